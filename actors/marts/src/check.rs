@@ -147,6 +147,13 @@ fn check_names(
         let table =
             engine.catalog().view().table_by_name(pinned.tenant(), mart.layer, &mart.name)?;
         let is_built = table.is_some();
+        if mart.layer == Layer::Gold
+            && pack.has_builtin_name(builtin)
+            && pinned.views()?.all.contains_key(&mart.name)
+        {
+            checked.notices.push(format!("{subject}: it is not stored, because {name} is a view"));
+            continue;
+        }
         let Some((owner, other)) = pinned.mart(mart.layer, &mart.name)? else {
             let writer =
                 table.and_then(|t| t.pack).map(|hash| engine.pack(&hash)).transpose()?.flatten();
@@ -166,9 +173,13 @@ fn check_names(
             (true, false) => checked.notices.push(format!(
                 "{subject}: it is not stored, because pack {owner_name} defines {name}"
             )),
-            (false, true) if !is_built => checked
+            (false, true) if !is_built || pinned.superseded_table(pack, mart)?.is_some() => checked
                 .notices
                 .push(format!("{subject}: it replaces the {name} of pack {owner_name}")),
+            (false, true) if mart.layer == Layer::Gold => {
+                let message = format!("pack {owner_name} already defines {name}, which has rows of earlier days; choose another name");
+                checked.refused.push((subject, invalid(message)));
+            }
             _ => {
                 let message =
                     format!("pack {owner_name} already defines {name}; choose another name");

@@ -5,7 +5,7 @@ use std::time::Instant;
 use arrow_schema::ArrowError;
 use lakewright_actors::services::Services;
 use lakewright_catalog::records::{GoldBuild, GoldInput, Refresh, Table};
-use lakewright_proto::{Error, ErrorCode, Layer};
+use lakewright_proto::{Error, ErrorCode, Layer, TableId};
 use lakewright_query::keyed::KeyedQuery;
 use lakewright_query::{Planned, QueryEngine, QuerySession, SessionRequest};
 use lakewright_storage::error::StorageError;
@@ -71,6 +71,8 @@ pub(crate) struct Job<'a> {
     pub(super) keyed: Result<KeyedQuery, Error>,
     /// Whether the mart's table is dropped when the build commits.
     pub(crate) replaces_table: bool,
+    /// The table of a built-in mart that the build drops.
+    supersedes: Option<TableId>,
     begun: Instant,
 }
 
@@ -123,6 +125,7 @@ impl<'a> Job<'a> {
             inputs: &task.inputs,
             snapshot: task.snapshot,
             now: task.now,
+            supersedes: session.superseded_table(&task.pack, &task.mart)?,
             keyed: keyed(&session, &planned, &task.mart),
             session,
             planned,
@@ -135,7 +138,7 @@ impl<'a> Job<'a> {
     pub(super) fn table(&self) -> Result<Option<Table>, Error> {
         let view = self.services.catalog.view();
         let table = view.table_by_name(self.session.tenant(), self.mart.layer, &self.mart.name)?;
-        Ok(table.filter(|_| !self.replaces_table))
+        Ok(table.filter(|table| !self.replaces_table && self.supersedes != Some(table.id)))
     }
 
     /// Returns the build's day. Platinum tables are not partitioned by day.
@@ -159,7 +162,13 @@ impl<'a> Job<'a> {
         refresh: Refresh,
     ) -> Result<GoldBuild, Error> {
         let latest = self.mart.days == Days::Latest;
-        let refresh = Refresh { latest, now: self.now, definition: self.definition(), ..refresh };
+        let refresh = Refresh {
+            latest,
+            now: self.now,
+            definition: self.definition(),
+            supersedes: self.supersedes,
+            ..refresh
+        };
         let is_recorded =
             self.mart.layer == Layer::Gold && self.services.catalog.view().supports_level(LEVEL)?;
         Ok(GoldBuild {

@@ -127,6 +127,21 @@ pub(super) fn begin_table(
             );
         }
     }
+    drop_table(tx, table)
+}
+
+/// Drops the table of a built-in mart whose name a tenant takes. Its readers compute it from then
+/// on, which is possible only for the current day.
+pub(super) fn supersede_mart(tx: &mut Tx<'_>, table: Table) -> Result<(), ApplyError> {
+    check_hold(hold_on(tx, &table, true)?)?;
+    if tx.between::<GoldBuilds>(&(table.id, 0), &(table.id, u32::MAX), 2)?.len() > 1 {
+        return crate::Rejection::MartHasDays.refuse(&[&table.name]);
+    }
+    drop_table(tx, table)
+}
+
+fn drop_table(tx: &mut Tx<'_>, table: Table) -> Result<(), ApplyError> {
+    let tenant = table.tenant_id;
     super::grants::follow(tx, &table, None)?;
     let changes = table.changes.map(|changes| table_by_id(tx, changes)).transpose()?;
     for table in changes.into_iter().chain([table]) {

@@ -46,6 +46,12 @@ pub(super) fn commit(tx: &mut Tx<'_>, c: &CommitGold) -> Result<Reply, ApplyErro
         let why = format!("a person was erased during the build of {}", c.spec.name);
         return refuse(ErrorCode::Conflict, why);
     }
+    if let Some(id) = c.build.supersedes() {
+        let table = tx.get::<Tables>(&(c.tenant, c.spec.layer, c.spec.name.clone()))?;
+        if let Some(table) = table.filter(|table| table.id == id) {
+            super::erasures::supersede_mart(tx, table)?;
+        }
+    }
     let id = ensure_table(tx, c.tenant, &c.spec, Some(&c.build.pack))?;
     let mut table = table_by_id(tx, id)?;
     if let Some((later, _)) =

@@ -5,7 +5,8 @@ use lakewright_proto::{ErrorCode, Layer, TenantId};
 use super::{clock, deletions, erasures, gold, limits, lineage, tables};
 use crate::command::{Command, CommitGold, PinViews, Reply, TableBuild};
 use crate::keyspace::{GoldBuilds, PackPins, Packs, Tables, ViewVersions};
-use crate::records::{ClockJump, Pack};
+use crate::levels::all_support_level;
+use crate::records::{ClockJump, GoldBuild, Pack};
 use crate::state::transaction::{refuse, ApplyError, Tx};
 use crate::state::view::Read;
 use crate::Rejection;
@@ -21,7 +22,10 @@ pub(super) fn pin(tx: &mut Tx<'_>, c: &PinViews) -> Result<Reply, ApplyError> {
     tables::pin_pack(tx, c.tenant, &c.pack.hash, &[])?;
     for name in &c.drops {
         if let Some(table) = tx.get::<Tables>(&(c.tenant, Layer::Gold, name.clone()))? {
-            erasures::begin_table(tx, c.tenant, table.id)?;
+            match &table.pack {
+                Some(hash) if yields_to_views(tx, hash)? => erasures::supersede_mart(tx, table)?,
+                _ => erasures::begin_table(tx, c.tenant, table.id)?,
+            }
         }
     }
     retain_recent(tx, c.tenant, &c.pack.hash)?;
@@ -45,6 +49,23 @@ pub(super) fn pin(tx: &mut Tx<'_>, c: &PinViews) -> Result<Reply, ApplyError> {
         }
     }
     Ok(Reply::Done)
+}
+
+/// Returns whether a view supersedes a mart of this pack version that has the same name.
+fn yields_to_views(tx: &Tx<'_>, hash: &str) -> Result<bool, ApplyError> {
+    Ok(all_support_level(tx, GoldBuild::SUPERSEDE_LEVEL)?
+        && tx.get::<Packs>(&hash.to_owned())?.is_some_and(|pack| pack.name != PinViews::PACK))
+}
+
+/// Returns whether a view took the name of another pack's mart during its build.
+fn is_superseded(tx: &Tx<'_>, c: &CommitGold, views: &str) -> Result<bool, ApplyError> {
+    let table = tx.get::<Tables>(&(c.tenant, Layer::Gold, c.spec.name.clone()))?;
+    let has_table = table.is_some_and(|table| table.pack.as_ref() == Some(&c.build.pack));
+    if c.spec.layer != Layer::Gold || has_table || !yields_to_views(tx, &c.build.pack)? {
+        return Ok(false);
+    }
+    let (path, views) = (PinViews::query_path(&c.spec.name), tx.get::<Packs>(&views.to_owned())?);
+    Ok(views.is_some_and(|pack| pack.files.iter().any(|file| file.path == path)))
 }
 
 /// Returns whether the previous definition was built from a newer snapshot in the meantime.
@@ -86,6 +107,9 @@ pub(super) fn check_build(tx: &Tx<'_>, c: &CommitGold) -> Result<(), ApplyError>
     let Some(pinned) = versions.last().filter(|pinned| **pinned != c.build.pack) else {
         return Ok(());
     };
+    if is_superseded(tx, c, pinned)? {
+        return Rejection::MartChanged.refuse(&[&c.spec.name]);
+    }
     if c.build.is_frozen() || !versions.contains(&c.build.pack) && tx.has::<Packs>(&c.build.pack)? {
         return Ok(());
     }

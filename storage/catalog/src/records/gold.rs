@@ -93,9 +93,20 @@ pub struct Refresh {
     /// Whether a statement built the table, which nothing then refreshes.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub frozen: bool,
+    /// The table of a built-in mart that this build drops, to take over its name.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub supersedes: Option<TableId>,
 }
 
 impl GoldBuild {
+    /// The catalog level from which a tenant's mart or view can supersede a built table.
+    pub const SUPERSEDE_LEVEL: u32 = 17;
+
+    /// Returns the table of a built-in mart that the build drops.
+    pub fn supersedes(&self) -> Option<TableId> {
+        self.refresh.as_ref()?.supersedes
+    }
+
     /// Returns whether the build recomputed only changed keys.
     pub fn is_incremental(&self) -> bool {
         self.changed_keys().is_some()

@@ -53,6 +53,8 @@ rejections! {
         "the build of {} is dated in the future; check this node's clock";
     MartChanged: Conflict,
         "gold.{} changed during its build";
+    MartHasDays: AlreadyExists,
+        "the built-in mart gold.{} has rows of earlier days; choose another name";
     BookmarkExists: AlreadyExists,
         "you have already saved an item with this name; choose another, or replace it";
     TooManyBookmarks: Unmet,

@@ -15,6 +15,7 @@ use parking_lot::Mutex;
 
 use super::borrowed::TEMPLATE_TENANT;
 use super::days;
+use super::superseded::Meaning;
 use crate::table::resolve::Scope;
 use crate::QuerySession;
 
@@ -81,7 +82,7 @@ impl LoadedPack {
         })
     }
 
-    fn entity(&self, table: &str) -> Option<&Entity> {
+    pub(super) fn entity(&self, table: &str) -> Option<&Entity> {
         self.pack.entities().iter().find(|entity| entity.table() == table)
     }
 }
@@ -129,15 +130,18 @@ impl Scope {
         Ok(Arc::clone(self.overlay.packs.get_or_init(|| packs)))
     }
 
-    /// Returns the mart that fills a table. A tenant's own mart supersedes a built-in one, so that a
-    /// new release cannot take over its name.
+    /// Returns the mart that fills a table. A tenant's own mart or view supersedes a built-in one,
+    /// so that a new release cannot take over its name.
     pub(crate) fn definition(&self, layer: Layer, name: &str) -> StorageResult<Option<Definition>> {
         if !matches!(layer, Layer::Gold | Layer::Platinum) {
             return Ok(None);
         }
         let packs = self.packs()?;
         let found = packs.iter().filter_map(|pack| Some((pack, pack.mart(layer, name)?)));
-        let found = found.min_by_key(|(pack, _)| pack.has_builtin_name(self.options.builtin));
+        let (meaning, builtin) = (self.meaning_of(layer, name)?, self.options.builtin);
+        let found = found
+            .filter(|(pack, _)| meaning != Some(Meaning::View) || !pack.has_builtin_name(builtin))
+            .min_by_key(|(pack, _)| (pack.pack.name() == VIEWS, pack.has_builtin_name(builtin)));
         Ok(found.map(|(pack, mart)| (Arc::clone(pack), mart.clone())))
     }
 
@@ -217,7 +221,9 @@ impl Scope {
     ) -> StorageResult<Option<Vec<String>>> {
         let base = days::base(layer, name);
         let borrowed = self.borrowed(layer, base)?.map(|(definition, _)| definition);
-        let Some((pack, mart)) = borrowed.or(self.definition(layer, base)?) else {
+        let own = self.overlay.pack.as_ref();
+        let own = own.and_then(|pack| Some((Arc::clone(pack), pack.mart(layer, base)?.clone())));
+        let Some((pack, mart)) = own.or(borrowed).or(self.definition(layer, base)?) else {
             return Ok(None);
         };
         let mut hidden: Vec<String> = gold_columns().iter().map(|f| f.name().clone()).collect();

@@ -19,6 +19,7 @@ use super::same_day::DayUse;
 use super::{days, LoadedPack, Relation, VIEWS};
 use crate::failure::query_error;
 use crate::table::resolve::Scope;
+use crate::views::Views;
 use crate::{Planned, QuerySession};
 
 /// Maximum marts in a chain in which each reads the next.
@@ -65,10 +66,14 @@ impl Scope {
         Box::pin(async move {
             let mut digest = std::hash::DefaultHasher::new();
             (pack.pack.hash(), mart.layer, &mart.name, self.overlay.trial).hash(&mut digest);
-            // Views change often, and built-in marts do not read them.
+            // Views change often, and affect built-in marts only by superseding them.
+            let views = Views::of(&self.packs()?);
             let is_builtin = pack.is_builtin(self.options.builtin);
             for pinned in self.packs()?.iter().filter(|p| !is_builtin || p.pack.name() != VIEWS) {
                 pinned.pack.hash().hash(&mut digest);
+                for other in pinned.pack.marts() {
+                    views.all.contains_key(&other.name).hash(&mut digest);
+                }
             }
             self.marts_read_one_day()?.hash(&mut digest);
             let key = (self.tenant, digest.finish());
@@ -94,8 +99,10 @@ impl Scope {
     fn enter(&self, pack: &Arc<LoadedPack>, mart: &Mart) -> Result<Self, Error> {
         let chain = &self.overlay.chain;
         // The first entry may be a query that only borrows the mart's scope, such as its explain query.
-        if let Some(at) = chain.iter().skip(1).position(|(layer, name)| mart.is(*layer, name)) {
-            let names: Vec<&str> = chain[at + 1..].iter().map(|(_, name)| name.as_str()).collect();
+        let mut visits = (1..chain.len()).filter(|at| mart.is(chain[*at].0, &chain[*at].1));
+        // A tenant's mart can depend on the built-in one that it supersedes.
+        if let Some(at) = visits.nth(usize::from(pack.has_builtin_name(self.options.builtin))) {
+            let names: Vec<&str> = chain[at..].iter().map(|(_, name)| name.as_str()).collect();
             return Err(invalid(format!(
                 "marts cannot read each other in a cycle: {} -> {}",
                 names.join(" -> "),
@@ -196,6 +203,10 @@ impl Scope {
         if let Some((own, superseded)) = own.filter(|(_, superseded)| superseded.sql != mart.sql) {
             self.note_definitions();
             return self.computed(own, superseded, name).await.map(Some);
+        }
+        if pack.has_builtin_name(self.options.builtin) && self.meaning_of(layer, base)?.is_some() {
+            self.note_definitions();
+            return self.computed(&pack, &mart, name).await.map(Some);
         }
         let is_built = self.find(layer, base)?.is_some();
         let is_redefined = layer == Layer::Gold && self.overlay.redefined.contains(&mart.name);

@@ -46,6 +46,7 @@ async fn check(session: &QuerySession, candidate: &LoadedPack) -> Result<Vec<Pac
         let view = model.tables().find(|(schema, table)| {
             schema.as_deref().is_none_or(|schema| schema == "gold")
                 && views.all.get(table.trim_end_matches("__days")).is_some_and(|v| !v.is_model())
+                && !matches!(session.has_builtin_mart(table), Ok(true))
         });
         if let Some((_, view)) = view {
             let cause = format!("it cannot read view {view}, which an analyst may change");

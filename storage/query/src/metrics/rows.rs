@@ -182,10 +182,11 @@ fn with_time(
         let mut step = ident(TIME);
         let period = Period::new(model.step.unwrap_or(Grain::Day), calendar);
         if step.get_type(plan.schema().as_ref())? != DataType::Date32 {
+            let packs = session.packs().map_err(external)?;
             // A mart's periods start at midnight UTC, which is the previous day further west.
             let is_period = (model.step.is_some() || model.key.contains(time))
                 && model.time_sql.is_none()
-                && session.mart(Layer::Gold, &model.table).map_err(external)?.is_some();
+                && packs.iter().any(|pack| pack.mart(Layer::Gold, &model.table).is_some());
             step = period.of(step, if is_period { "UTC" } else { &calendar.zone });
         } else if period.grain != Grain::Day {
             step = period.of(step, "UTC");

@@ -38,7 +38,7 @@ const MAX_TABLES: usize = 1_000;
 pub struct ViewChange {
     /// All views after the change.
     pub views: Views,
-    /// The materialized views whose tables must be dropped, each before those that it reads.
+    /// The Gold tables that must be dropped, each before those that it reads.
     pub drops: Vec<String>,
     /// The materialized views that must be built, each after those that it reads.
     pub builds: Vec<String>,
@@ -74,6 +74,11 @@ impl QuerySession {
         let mut drops = old.in_order(with_readers(old, &reshaped.cloned().collect()));
         drops.retain(|name| old.all.get(name).is_some_and(|view| view.materialized));
         drops.reverse();
+        for name in changed.iter().filter(|name| !old.all.contains_key(*name)) {
+            if self.has_builtin_mart(name)? {
+                drops.push(name.clone());
+            }
+        }
         let mut builds = affected;
         builds.retain(|name| views.all.get(name).is_some_and(|view| view.is_mart()));
         Ok(ViewChange { views, drops, builds })
@@ -318,13 +323,14 @@ impl QuerySession {
             return Err(invalid("names that start with pg_ are reserved for system tables"));
         }
         let Some(layer) = self.layer_of(name, None)? else { return Ok(()) };
-        // Users' views may have had these names before the system tables did.
-        if layer == Layer::System
-            && ["access_days", "access_log", "running_queries"].contains(&name)
+        // A view that reads the built-in table would be redirected.
+        let table = format!("{layer}.{name}");
+        if self.scope.cedes_to_views(layer, name)?
+            && (layer == Layer::System || self.views()?.readers(|read| read == table).is_empty())
         {
             return Ok(());
         }
-        let message = format!("table {layer}.{name} already exists; give the view another name");
+        let message = format!("table {table} already exists; give the view another name");
         Err(Error::new(ErrorCode::AlreadyExists, message))
     }
 }

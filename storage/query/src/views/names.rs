@@ -76,6 +76,7 @@ impl Scope {
         let is_meant = match schema {
             // Analysts must not be able to change the marts and metrics of other packs.
             _ if self.is_in_other_pack() && !view.is_model() => false,
+            _ if self.is_in_other_pack() && self.own_layer(&key)? == Some(Layer::Gold) => false,
             None if self.is_in_other_pack() => self.locate(&SEARCH[1..], name)?.is_none(),
             None if view.is_model() => {
                 self.locate(&self.search[..1], name)?.is_none_or(|layer| layer == Layer::Gold)

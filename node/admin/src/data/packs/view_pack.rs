@@ -249,10 +249,17 @@ impl AdminService {
         let mut note = |names: BTreeSet<String>, why: String| {
             broken.extend(names.into_iter().map(|name| (name, why.clone())));
         };
+        // A tenant's views take precedence over the tables of built-in packs.
+        let is_builtin = pack.has_builtin_name(self.engine().options().builtin);
         for table in new.difference(&old) {
             let name = unqualified(table);
             if views.all.contains_key(name) {
-                note([name.to_owned()].into(), format!("table {table} would have the same name"));
+                if !is_builtin {
+                    note(
+                        [name.to_owned()].into(),
+                        format!("table {table} would have the same name"),
+                    );
+                }
             } else if after.layer_of(name, None)? == Some(Layer::Gold) {
                 let hidden =
                     |r: &str| r != table && !r.starts_with("metrics.") && unqualified(r) == name;
@@ -288,10 +295,13 @@ impl AdminService {
                 .push(refusal(policy.title, format!("{}; alter the policy first", policy.cause)));
         }
         let own = after.for_pack(pack)?;
+        let is_view = |name: &&str| {
+            views.all.contains_key(*name) && !matches!(own.means_builtin_mart(name), Ok(true))
+        };
         for mart in pack.pack.marts() {
             let reads = own.relations_in(&mart.sql, None).await.unwrap_or_default();
             let mut in_gold = reads.iter().filter_map(|read| read.strip_prefix("gold."));
-            if let Some(view) = in_gold.find(|name| views.all.contains_key(*name)) {
+            if let Some(view) = in_gold.find(is_view) {
                 let why = format!("it cannot read view {view}, which an analyst may change");
                 entries.push(refusal(format!("mart {}", mart.name), why));
             }

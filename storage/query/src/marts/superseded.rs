@@ -1,0 +1,135 @@
+//! Built-in marts whose names a tenant uses for its own marts and views. Such a mart is not stored,
+//! and the packs that read it compute it.
+
+use lakewright_catalog::keyspace::GoldBuilds;
+use lakewright_catalog::records::GoldBuild;
+use lakewright_catalog::Read as _;
+use lakewright_proto::{Error, Layer, TableId};
+use lakewright_storage::error::Result as StorageResult;
+use lakewright_storage::pack::Mart;
+
+use super::{LoadedPack, VIEWS};
+use crate::table::resolve::Scope;
+use crate::QuerySession;
+
+/// The built-in tables whose names were free in d1d3a82, the first release with views. A new view
+/// may have one of these names, so add each new built-in table.
+pub(crate) const ADDED_TABLES: &[&str] = &[
+    "access_days",
+    "access_log",
+    "billing_event",
+    "billing_ledger",
+    "booking_ledger",
+    "contract_invoices",
+    "contract_renewals",
+    "contract_versions",
+    "customer_features",
+    "customer_identifiers",
+    "customer_links",
+    "customer_mart",
+    "customer_override",
+    "customer_suggestions",
+    "feed_account",
+    "feed_account_revisions",
+    "feed_accounts",
+    "feed_address",
+    "feed_agreement",
+    "feed_agreements",
+    "feed_charges",
+    "feed_entries",
+    "feed_events",
+    "feed_invoices",
+    "feed_offer",
+    "feed_offer_target",
+    "feed_product",
+    "feed_tax_item",
+    "metric_dimensions",
+    "metrics",
+    "payout_invoices",
+    "payouts",
+    "product_revenue_mart",
+    "reconciliation",
+    "resold_agreements",
+    "running_queries",
+    "settlement_checks",
+    "settlement_mart",
+    "usage_coverage",
+];
+
+/// What a name means if both a view and a built-in mart have it.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Meaning {
+    View,
+    BuiltinMart,
+}
+
+impl Scope {
+    /// Returns `None` if no view has the name. Analysts cannot change what packs read, and nobody
+    /// can change what built-in packs read.
+    pub(super) fn meaning_of(&self, layer: Layer, name: &str) -> StorageResult<Option<Meaning>> {
+        let views = self.saved_views()?;
+        let view = views.all.get(name).filter(|_| layer == Layer::Gold);
+        let reader = self.overlay.pack.as_ref().filter(|_| self.is_in_other_pack());
+        Ok(view.map(|view| match reader {
+            Some(pack) if !view.is_model() || pack.has_builtin_name(self.options.builtin) => {
+                Meaning::BuiltinMart
+            }
+            _ => Meaning::View,
+        }))
+    }
+
+    /// Returns whether a new view can take a name from the table that has it in `layer`.
+    pub(crate) fn cedes_to_views(&self, layer: Layer, name: &str) -> StorageResult<bool> {
+        let packs = self.packs()?;
+        let mut owners = Vec::from_iter(packs.iter().filter(|p| p.pack.name() != VIEWS));
+        owners
+            .retain(|p| p.entity(name).is_some() || p.pack.marts().iter().any(|m| m.name == name));
+        let has_table = |pack: &LoadedPack| match layer {
+            Layer::Silver => pack.entity(name).is_some(),
+            _ => pack.mart(layer, name).is_some(),
+        };
+        Ok(ADDED_TABLES.contains(&name)
+            && (layer == Layer::System || owners.iter().any(|pack| has_table(pack)))
+            && owners.iter().all(|pack| pack.has_builtin_name(self.options.builtin)))
+    }
+}
+
+impl QuerySession {
+    /// Returns whether a pinned built-in pack has this Gold mart, even if it is superseded.
+    pub(crate) fn has_builtin_mart(&self, name: &str) -> Result<bool, Error> {
+        let (packs, builtin) = (self.packs()?, self.scope.options.builtin);
+        Ok(packs.iter().any(|p| p.has_builtin_name(builtin) && p.mart(Layer::Gold, name).is_some()))
+    }
+
+    /// Returns whether `gold.NAME` is a built-in mart in the SQL of the session's pack.
+    pub fn means_builtin_mart(&self, name: &str) -> Result<bool, Error> {
+        let (found, builtin) = (self.mart(Layer::Gold, name)?, self.scope.options.builtin);
+        Ok(found.is_some_and(|(pack, _)| pack.has_builtin_name(builtin))
+            || self.scope.borrowed(Layer::Gold, name)?.is_some())
+    }
+
+    /// Returns the table of a built-in mart that the first build of a tenant's mart drops. A table
+    /// with earlier days is never dropped, because they cannot be computed again.
+    pub fn superseded_table(
+        &self,
+        pack: &LoadedPack,
+        mart: &Mart,
+    ) -> Result<Option<TableId>, Error> {
+        let builtin = self.scope.options.builtin;
+        if mart.layer != Layer::Gold || pack.has_builtin_name(builtin) {
+            return Ok(None);
+        }
+        let Some(table) = self.scope.find(Layer::Gold, &mart.name)? else { return Ok(None) };
+        let Some(hash) = &table.pack else { return Ok(None) };
+        // A copy of the built-in mart continues its table.
+        let is_foreign = self.scope.engine.pack(hash)?.is_some_and(|writer| {
+            writer.has_builtin_name(builtin)
+                && writer.mart(Layer::Gold, &mart.name).is_some_and(|old| old.sql != mart.sql)
+        });
+        let view = self.scope.catalog.view();
+        let is_dropped = is_foreign
+            && view.supports_level(GoldBuild::SUPERSEDE_LEVEL)?
+            && view.between::<GoldBuilds>(&(table.id, 0), &(table.id, u32::MAX), 2)?.len() < 2;
+        Ok(is_dropped.then_some(table.id))
+    }
+}
