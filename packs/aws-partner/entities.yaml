@@ -16,6 +16,8 @@ settings:
   ]
   # Neither does an identifier that is given for more company names than this.
   max_names_per_identifier: 10
+  # Whether stage_visits and stage_conversion include the stages that an opportunity skipped.
+  implied_stages: true
 
 # USD per unit of each currency, by start date. Override per tenant with `lakewright pack load DIR --rates FILE --pin`.
 rates:

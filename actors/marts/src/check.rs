@@ -141,6 +141,14 @@ fn check_names(
             format!("{name:?} is not a built-in pack; the built-in packs are {}", known.join(", "));
         checked.refused.push(("reads".to_owned(), invalid(message)));
     }
+    for entity in pack.pack.omitted() {
+        checked.notices.push(format!(
+            "entity {}: it is left out, because silver.{} is another table; to get it, rename that \
+             table and load the pack again",
+            entity.name(),
+            entity.table()
+        ));
+    }
     for mart in pack.pack.marts() {
         let (subject, name) =
             (format!("mart {}", mart.name), format!("{}.{}", mart.layer, mart.name));

@@ -65,7 +65,7 @@ visits AS (
     CASE WHEN lifecycle_stage = 'launched' AND seen_before AND (stage_before IS DISTINCT FROM 'launched')
       THEN CAST(last_modified_at AS BIGINT) - CAST(created_at AS BIGINT) END AS age_at_win,
     -- 0 is the visit itself. The oldest visit knows the furthest stage, and adds the open stages up to it.
-    unnest(range(0, 1 + CASE WHEN seen_before OR current_status = 'rejected' THEN 0
+    unnest(range(0, 1 + CASE WHEN NOT ${implied_stages} OR seen_before OR current_status = 'rejected' THEN 0
                              WHEN furthest IS NOT NULL OR current_status = 'lost' THEN least(furthest, 5) ELSE 0 END)) AS implied
   FROM starts
 ),
@@ -94,8 +94,9 @@ SELECT
   count(age_at_win) FILTER (WHERE is_visit) AS timed_wins,
   CAST(coalesce(sum(age_at_win) FILTER (WHERE is_visit), 0) AS DECIMAL(19, 0)) * CAST('0.000001' AS DECIMAL(6, 6)) AS seconds_to_win,
   max(CASE WHEN is_visit THEN 1 ELSE 0 END) AS entered,
-  count(furthest) FILTER (WHERE NOT is_visit) AS reached,
-  count(*) FILTER (WHERE NOT is_visit AND furthest > implied) AS passed,
+  CASE WHEN ${implied_stages} THEN count(furthest) FILTER (WHERE NOT is_visit) ELSE 1 END AS reached,
+  CASE WHEN ${implied_stages} THEN count(*) FILTER (WHERE NOT is_visit AND furthest > implied)
+       ELSE max(CASE WHEN is_visit AND next_step > step THEN 1 ELSE 0 END) END AS passed,
   count(*) FILTER (WHERE NOT is_visit AND furthest IS NULL) AS lost_unseen,
   current_origin AS aws_origin, current_industry AS industry, current_owner AS owner
 FROM stages

@@ -1,6 +1,7 @@
 //! Packs, the declarative models of source data. A pack defines entities, each with its fields,
 //! their paths in a record, and validation rules. The engine has no other domain knowledge.
 
+mod adaptation;
 mod change;
 mod definition;
 pub mod edit;
@@ -18,6 +19,7 @@ mod rules;
 mod settings;
 mod types;
 
+pub use adaptation::{Adaptation, ADAPTATION};
 pub use change::EntityChange;
 pub use definition::definition;
 pub use entity::{

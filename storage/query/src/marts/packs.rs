@@ -8,7 +8,7 @@ use arrow_schema::Schema;
 use lakewright_catalog::records::Table;
 use lakewright_proto::{Error, Layer, TableId, TenantId};
 use lakewright_storage::error::Result as StorageResult;
-use lakewright_storage::pack::{Days, Entity, Mart, Pack, RATES, SETTINGS};
+use lakewright_storage::pack::{Days, Entity, Mart, Pack, ADAPTATION, RATES, SETTINGS};
 use lakewright_storage::table::schemas::gold_columns;
 use lakewright_storage::table::stored_schema::{decode_schema, encode_schema};
 use parking_lot::Mutex;
@@ -69,9 +69,13 @@ impl LoadedPack {
         builtin.iter().any(|(name, _)| *name == self.pack.name())
     }
 
-    /// Returns whether the pack equals a built-in one, apart from the user's rates and settings.
+    /// Returns whether the pack equals a built-in one, apart from the tenant's own files.
     pub fn is_builtin(&self, builtin: BuiltinPacks) -> bool {
-        let own = || self.files.iter().filter(|(path, _)| path != RATES && path != SETTINGS);
+        let own = || {
+            self.files
+                .iter()
+                .filter(|(path, _)| ![ADAPTATION, RATES, SETTINGS].contains(&path.as_str()))
+        };
         builtin.iter().any(|(_, files)| {
             own().count() == files.len()
                 && own().all(|(path, content)| {
@@ -183,14 +187,23 @@ impl Scope {
     pub(crate) fn lent(&self, name: &str) -> StorageResult<Option<Table>> {
         let base = name.strip_suffix("__changes").unwrap_or(name);
         let Some(own) = &self.overlay.pack else { return Ok(None) };
-        if self.overrides.contains_key(base)
-            || own.entity(base).is_some() && self.tenant != TEMPLATE_TENANT
-        {
+        if own.entity(base).is_some() && self.tenant != TEMPLATE_TENANT {
             return Ok(None);
+        }
+        let empty = |entity: &Entity| {
+            let schema =
+                if base == name { entity.silver_schema() } else { entity.changes_schema() };
+            unstored(self.tenant, Layer::Silver, name, &schema).map(Some)
+        };
+        if let Some(omitted) = own.pack.omitted().iter().find(|entity| entity.table() == base) {
+            return empty(omitted);
         }
         for lender in std::iter::once(Arc::clone(own)).chain(self.lenders()) {
             let Some(entity) = lender.entity(base) else { continue };
-            let stored = self.catalog.view().table_by_name(self.tenant, Layer::Silver, base)?;
+            let stored = match self.overrides.get(base) {
+                Some(trial) => Some(trial.table.clone()),
+                None => self.catalog.view().table_by_name(self.tenant, Layer::Silver, base)?,
+            };
             if let Some(stored) = stored {
                 // An unrelated table can have the same name.
                 let columns = decode_schema(&stored.name, &stored.schema_ipc)?;
@@ -206,9 +219,7 @@ impl Scope {
                     return Ok(None);
                 }
             }
-            let schema =
-                if base == name { entity.silver_schema() } else { entity.changes_schema() };
-            return unstored(self.tenant, Layer::Silver, name, &schema).map(Some);
+            return empty(entity);
         }
         Ok(None)
     }

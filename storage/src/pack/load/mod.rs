@@ -10,13 +10,14 @@ use serde::de::DeserializeOwned;
 use serde_yaml_ng::Value;
 use sha2::{Digest, Sha256};
 
+use super::adaptation::{Adaptation, ADAPTATION};
 use super::entity::*;
 use super::key::{KeyDetails, KeyRepair, KEY_REPAIRS};
 use super::marts::{self, Mart};
 use super::path::Path;
 use super::platinum::{self, SearchIndex};
 use super::rates;
-use super::settings::{Settings, EMBEDDING_MODEL, SETTINGS};
+use super::settings::{Setting, Settings, EMBEDDING_MODEL, SETTINGS};
 use crate::cache::Cache;
 use crate::paths::is_name_letter;
 use lines::{Lines, HEAD};
@@ -56,6 +57,8 @@ pub struct Pack {
     hash: String,
     name: String,
     entities: Vec<Entity>,
+    omitted: Vec<Entity>,
+    is_adapted: bool,
     reads: Vec<String>,
     rates: Arc<CurrencyRates>,
     settings: Settings,
@@ -86,7 +89,7 @@ impl Pack {
         };
         let text = std::str::from_utf8(content)
             .map_err(|e| error(0, format!("the file is not valid UTF-8: {e}")))?;
-        let raw: RawPack = serde_yaml_ng::from_str(text)
+        let mut raw: RawPack = serde_yaml_ng::from_str(text)
             .map_err(|e| error(e.location().map_or(0, |l| l.line() as u32), e.to_string()))?;
         let user_rates = rates::user_rates(files).map_err(PackFaults)?;
         let mut check = Validator { lines: Lines::new(text), at: (0, HEAD, 0), errors: Vec::new() };
@@ -107,6 +110,10 @@ impl Pack {
             check.errors.sort_by_key(|f| f.line);
             return Err(PackFaults(check.errors));
         }
+        let adapted =
+            Adaptation::read(files).map_err(|e| error(0, format!("{ADAPTATION}: {e}")))?;
+        raw.settings.extend(adapted.defaults.iter().map(|(k, on)| (k.clone(), Setting::Flag(*on))));
+        let omitted = entities.extract_if(.., |e| adapted.omitted.contains(e.table())).collect();
         let settings = Settings::read(raw.settings, files).map_err(|e| {
             PackFaults(vec![PackFault { file: SETTINGS.to_owned(), line: 0, message: e.message }])
         })?;
@@ -119,6 +126,8 @@ impl Pack {
             hash,
             name: raw.pack,
             entities,
+            omitted,
+            is_adapted: !adapted.is_empty(),
             reads: raw.reads,
             rates,
             settings,
@@ -142,6 +151,11 @@ impl Pack {
         &self.entities
     }
 
+    /// Returns the entities that the [`Adaptation`] leaves out. The marts see them as empty.
+    pub fn omitted(&self) -> &[Entity] {
+        &self.omitted
+    }
+
     /// Returns the built-in packs whose tables the marts may read even if they are not pinned.
     pub fn reads(&self) -> &[String] {
         &self.reads
@@ -159,6 +173,9 @@ impl Pack {
 
     /// Returns the feature level that every node needs to read the pack.
     pub fn level(&self) -> u32 {
+        if self.is_adapted {
+            return 17;
+        }
         if self.settings.is_used
             || self.entities.iter().any(Entity::is_unique)
             || self

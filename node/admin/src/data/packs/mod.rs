@@ -1,5 +1,6 @@
 //! Pack RPCs.
 
+mod adapt;
 mod commit;
 pub(crate) mod delete;
 pub(crate) mod diff;
@@ -22,7 +23,9 @@ use lakewright_marts::check;
 use lakewright_proto::{Error, ErrorCode, TenantId};
 use lakewright_query::LoadedPack;
 use lakewright_server::auth::{Action, Principal};
-use lakewright_storage::pack::{Pack, PackFault, PackFaults, KEY_REPAIRS, RATES, SETTINGS};
+use lakewright_storage::pack::{
+    Pack, PackFault, PackFaults, ADAPTATION, KEY_REPAIRS, RATES, SETTINGS,
+};
 use tonic::Request;
 
 use crate::access::not_found;
@@ -103,7 +106,7 @@ impl AdminService {
         let requested = request.get_ref().clone();
         let caller = self.caller(&request, &requested.tenant, Action::ReadPacks)?;
         let record = self.pack(caller.tenant.id, &requested.pack)?;
-        let files = record.files.iter().filter(|f| f.path != KEY_REPAIRS);
+        let files = record.files.iter().filter(|f| f.path != KEY_REPAIRS && f.path != ADAPTATION);
         let files = files
             .map(|f| pb::PackFile { path: f.path.clone(), content: f.content.clone() })
             .collect();
@@ -351,7 +354,7 @@ impl AdminService {
     }
 
     /// Parses pack files, adding the tenant's exchange rates, settings and key repairs unless the
-    /// files include them.
+    /// files include them. A built-in pack is also adapted to the tenant.
     fn read_files(
         &self,
         tenant: Option<TenantId>,
@@ -362,6 +365,7 @@ impl AdminService {
                 files.iter().map(|f| (f.path.clone(), f.content.clone())).collect();
             Pack::parse(&files)
         };
+        files.retain(|f| f.path != ADAPTATION);
         let pack = match parse(files) {
             Ok(pack) => pack,
             faults => return Ok(faults),
@@ -385,9 +389,11 @@ impl AdminService {
         given.retain(|f| [RATES, KEY_REPAIRS].contains(&f.path.as_str()));
         given.extend(settings.map(|content| PackFile { path: SETTINGS.to_owned(), content }));
         given.retain(|f| files.iter().all(|own| own.path != f.path));
-        if given.is_empty() {
+        let adaptation = adapt::file(&self.services().catalog.view(), tenant, &pack)?;
+        if given.is_empty() && adaptation.is_none() {
             return Ok(Ok(pack));
         }
+        files.extend(adaptation);
         files.extend(given.into_iter().map(|f| pb::PackFile { path: f.path, content: f.content }));
         Ok(parse(files))
     }
