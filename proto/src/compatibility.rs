@@ -28,14 +28,14 @@ pub enum Release {
 /// What a release does differently from those before it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Behaviour {
-    /// `sum(integer) / n` truncates and `extract(...) / n` does not. Before, it was the reverse.
-    PostgresDivision,
-    /// Functions and casts return PostgreSQL's text, round floating-point ties to even and fail
-    /// outside their domain. Before, they returned DataFusion's results.
-    PostgresFunctions,
-    /// The PostgreSQL listener accepts writes by default, and its catalog reports business keys and
-    /// omits system columns. Before, it was read-only and reported the system key.
+    /// Expressions follow PostgreSQL where d1d3a82 documented another result. For example,
+    /// `sum(integer) / n` truncates and `extract(...) / n` does not, which was the reverse.
+    PostgresExpressions,
+    /// The PostgreSQL listener asks for SCRAM, lists business keys instead of system columns, and
+    /// can drop and alter ingested tables.
     PostgresListener,
+    /// The column cache is in addition to `node.total_cache_bytes`. The tenant `system` decides.
+    SeparateColumnCache,
     /// The console's CSV download has a byte order mark, and `_extra` last.
     SpreadsheetCsv,
     /// A mart that ignores `as_of_date` reads one day of a mart with an explicit `days: all`.
@@ -62,8 +62,8 @@ impl Behaviour {
     /// Returns the release that introduced the behaviour.
     const fn since(self) -> Release {
         match self {
-            Self::PostgresDivision
-            | Self::PostgresFunctions
+            Self::PostgresExpressions
+            | Self::SeparateColumnCache
             | Self::PostgresListener
             | Self::FilesByContent
             | Self::GuardedIngestion

@@ -341,6 +341,10 @@ impl FlightState {
             .plans
             .constant(caller.tenant_id, &claims.sql)
             .filter(|_| claims.options.has_default_dates())
+            .filter(|constant| {
+                let release = self.engine.catalog().view().compatibility(caller.tenant_id);
+                release.ok() == Some(constant.ready.query.compatibility())
+            })
         {
             self.plans.keep(claims.query, claims.options.clone(), constant.ready);
             constant.schemas

@@ -17,7 +17,7 @@ use datafusion::prelude::SessionConfig;
 use lakewright_catalog::keyspace::{PackPins, Tenants};
 use lakewright_catalog::records::AccessRules;
 use lakewright_catalog::{Catalog, ManifestCache, Read, ReadCache};
-use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
+use lakewright_proto::{Error, ErrorCode, Layer, Release, TenantId};
 use lakewright_search::embed::Embedder;
 use lakewright_search::segments::Segments;
 use lakewright_sql::{functions, rules};
@@ -148,7 +148,7 @@ pub struct QueryEngine {
     pub(crate) shapes: Arc<Shapes>,
     pub(crate) cluster: Arc<Cluster>,
     /// Caches each tenant's slug and the oldest readable catalog version.
-    known: Arc<ReadCache<TenantId, (String, u64)>>,
+    known: Arc<ReadCache<TenantId, (String, u64, Release)>>,
     pub(crate) rules: Arc<ReadCache<TenantId, Arc<AccessRules>>>,
     node: Arc<Node>,
     /// The templates of recently active tenants.
@@ -319,10 +319,11 @@ impl QueryEngine {
             let view = self.catalog.view();
             let Some(record) = view.get::<Tenants>(&tenant)? else { return Ok(None) };
             let oldest = view.cluster()?.map_or(0, |c| c.oldest_readable);
-            Ok::<_, Error>(Some((record.slug, oldest.max(view.erasure_floor(&tenant)?))))
+            let oldest = oldest.max(view.erasure_floor(&tenant)?);
+            Ok::<_, Error>(Some((record.slug, oldest, view.compatibility(tenant)?)))
         };
         let known = self.known.get(self.catalog.store(), tenant, read)?;
-        let (slug, oldest) =
+        let (slug, oldest, compatibility) =
             known.ok_or_else(|| Error::new(ErrorCode::NotFound, "the tenant does not exist"))?;
         // Read last, so that the current version is never older than the oldest readable one.
         let current = self.version()?;
@@ -349,6 +350,7 @@ impl QueryEngine {
             options: self.options.within(session_settings.timeout),
             tenant,
             slug,
+            compatibility,
             engine: self.clone(),
             views: ViewScope::default(),
             definitions: None,

@@ -101,11 +101,21 @@ impl Planned {
             return Ok(known);
         }
         let typed = planning(|| {
-            let Typed { plan, type_names } = typing::assign(&self.plan, state, self.result_types)?;
-            state.optimize(&prepare(plan)?).map(|plan| Typed { plan, type_names })
+            let Typed { plan, type_names, truncates_aggregate } =
+                typing::assign(&self.plan, state, self.result_types)?;
+            state.optimize(&prepare(plan)?).map(|plan| Typed {
+                plan,
+                type_names,
+                truncates_aggregate,
+            })
         });
         let typed = typed.map_err(|e| query_error(&e))?;
         Ok(self.optimized.get_or_init(|| Opaque::new(typed)))
+    }
+
+    /// Returns whether the query truncates a quotient of aggregates, once its schema is known.
+    pub(super) fn truncates_aggregate(&self) -> bool {
+        self.optimized.get().is_some_and(|typed| typed.truncates_aggregate)
     }
 
     /// Returns the number of executions, or `None` for a single one.
@@ -285,9 +295,7 @@ impl Planned {
         let filled = new(plan);
         if let Some(known) = self.optimized.get() {
             let plan = searches::bind(known.plan.clone(), &values).map_err(failed)?;
-            filled
-                .optimized
-                .get_or_init(|| Opaque::new(Typed { plan, type_names: known.type_names.clone() }));
+            filled.optimized.get_or_init(|| Opaque::new(Typed { plan, ..Typed::clone(known) }));
         }
         Ok(filled)
     }

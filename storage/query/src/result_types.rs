@@ -1,11 +1,10 @@
-//! Chooses the types in which a session returns results, and keeps those of stored SQL.
+//! Chooses the meaning of a text's expressions and the types of its results.
 
-use arrow_schema::SchemaRef;
+use arrow_schema::{DataType, Schema};
 use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::LogicalPlan;
-use lakewright_catalog::command::PinViews;
-use lakewright_proto::Error;
-use lakewright_sql::typing::{self, ResultTypes};
+use lakewright_proto::{Behaviour, Error, Release};
+use lakewright_sql::typing::{self, earlier, ResultTypes};
 
 use crate::failure::query_error;
 use crate::session::QuerySession;
@@ -26,52 +25,86 @@ impl QuerySession {
         }
     }
 
-    /// Adapts the plan of a view, mart or model, so that its columns keep their types.
+    /// Returns the tenant's `compatibility` setting.
+    pub fn compatibility(&self) -> Release {
+        self.scope.compatibility
+    }
+
+    /// Returns whether the client gets a behaviour of PostgreSQL, by its tenant or its own option.
+    pub fn follows_postgres(&self, behaviour: Behaviour) -> bool {
+        self.scope.follows_postgres(behaviour)
+    }
+
+    /// Returns whether the text being planned has [`Behaviour::PostgresExpressions`]. For stored
+    /// text, that never depends on who reads it.
+    pub(crate) fn has_postgres_expressions(&self) -> Result<bool, Error> {
+        let scope = &self.scope;
+        let of_tenant = scope.compatibility.has(Behaviour::PostgresExpressions);
+        if let Some(pack) = scope.overlay.pack.as_ref().filter(|_| scope.is_in_other_pack()) {
+            return Ok(of_tenant || pack.has_builtin_name(scope.options.builtin));
+        }
+        let mart = scope.overlay.chain.last().map(|(_, name)| name);
+        if let Some(name) = scope.views.enclosing.last().or(mart) {
+            let views = self.views()?;
+            let view = views.all.get(name);
+            return Ok(view.map_or(of_tenant, |view| view.postgres_division || view.is_model()));
+        }
+        // The setting must not change which rows a policy admits.
+        Ok(scope.access.subject.is_some() || scope.follows_postgres(Behaviour::PostgresExpressions))
+    }
+
+    /// Gives a plan the meaning of its text, and makes stored columns keep their types.
     pub(crate) fn keep_stored_types(&self, plan: LogicalPlan) -> Result<LogicalPlan, Error> {
-        let (overlay, enclosing) = (&self.scope.overlay, &self.scope.views.enclosing);
-        let mart = overlay.chain.last();
-        let adapted = if overlay.pack.as_ref().is_some_and(|own| own.pack.name() != PinViews::PACK)
-        {
-            match mart {
-                Some((layer, name)) => {
-                    self.keep_division(plan, self.table_schema(*layer, name).ok())
-                }
-                None => typing::keep_integers(plan).and_then(|p| typing::keep_fractions(p.data)),
-            }
+        let (scope, is_postgres) = (&self.scope, self.has_postgres_expressions()?);
+        let adapted = if scope.is_in_other_pack() {
+            self.adapt_pack(plan, is_postgres)
         } else if self.is_in_model()? {
             typing::keep_model_types(plan)
-        } else if let Some(name) = enclosing.last().or(mart.map(|(_, name)| name)) {
-            let plan = match self.views()?.all.get(name).filter(|view| !view.postgres_division) {
-                Some(view) => self.keep_division(plan, Some(view.schema())),
-                None => Ok(plan),
-            };
-            match enclosing.len() == 1 && self.scope.session_settings.has_postgres_types() {
+        } else {
+            let plan = if is_postgres { Ok(plan) } else { earlier::keep_results(plan) };
+            match scope.views.enclosing.len() == 1 && scope.session_settings.has_postgres_types() {
                 true => plan.and_then(|plan| typing::keep_listed_types(plan, &self.state)),
                 false => plan,
             }
-        } else {
-            Ok(plan)
         };
         adapted.map_err(|e| query_error(&e))
     }
 
-    /// Keeps the fractions of quotients, and truncates those that are stored as integers.
-    fn keep_division(&self, plan: LogicalPlan, stored: Option<SchemaRef>) -> DfResult<LogicalPlan> {
-        let plan = typing::keep_fractions(plan)?;
-        let Some(stored) = stored else { return Ok(plan) };
-        let truncated = typing::keep_integers(plan.clone())?;
-        if !truncated.transformed {
-            return Ok(plan);
+    /// In a pack, every release keeps the fraction of a sum. A mart also keeps the division that its
+    /// stored columns need.
+    fn adapt_pack(&self, plan: LogicalPlan, is_postgres: bool) -> DfResult<LogicalPlan> {
+        let mart = self.scope.overlay.chain.last();
+        let stored = mart.and_then(|(layer, name)| self.table_schema(*layer, name).ok());
+        let stores_as = |plan: &LogicalPlan, is_kind: fn(&DataType) -> bool| match &stored {
+            Some(stored) => self.stores_quotient(plan, stored, is_kind),
+            None => Ok(false),
+        };
+        if !is_postgres && !stores_as(&plan, DataType::is_floating)? {
+            return earlier::keep_results(plan);
         }
-        let typed = typing::assign(&plan, &self.state, ResultTypes::Stored)?.plan;
-        let changes = typed.schema().fields().iter().enumerate().any(|(at, new)| {
-            // A view's column list can rename its columns.
-            let old =
-                stored.fields().find(new.name()).map(|(_, old)| old).or(stored.fields().get(at));
+        let plan = typing::keep_fractions(plan)?;
+        match mart.is_none() || is_postgres && stores_as(&plan, DataType::is_integer)? {
+            true => Ok(typing::keep_integers(plan)?.data),
+            false => Ok(plan),
+        }
+    }
+
+    /// Returns whether a column that has a fraction only in PostgreSQL is stored in such a type.
+    fn stores_quotient(
+        &self,
+        plan: &LogicalPlan,
+        stored: &Schema,
+        is_kind: fn(&DataType) -> bool,
+    ) -> DfResult<bool> {
+        if !typing::keep_integers(plan.clone())?.transformed {
+            return Ok(false);
+        }
+        let typed = typing::assign(plan, &self.state, ResultTypes::Stored)?.plan;
+        let mut columns = typed.schema().fields().iter().zip(plan.schema().fields());
+        Ok(columns.any(|(new, declared)| {
             new.data_type().is_floating()
-                && plan.schema().field(at).data_type().is_integer()
-                && old.is_some_and(|old| old.data_type().is_integer())
-        });
-        Ok(if changes { truncated.data } else { plan })
+                && declared.data_type().is_integer()
+                && stored.field_with_name(new.name()).is_ok_and(|old| is_kind(old.data_type()))
+        }))
     }
 }

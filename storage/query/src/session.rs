@@ -154,6 +154,9 @@ impl QuerySession {
         if let Some(s) = written {
             limits::check_relations(s)?;
             refuse_updates(s)?;
+            if !self.has_postgres_expressions()? {
+                lakewright_sql::typing::earlier::keep_syntax(s);
+            }
             if is_result {
                 client::qualify(s, &self.scope)?;
             }

@@ -161,6 +161,11 @@ impl<'a> Job<'a> {
         rows: u64,
         refresh: Refresh,
     ) -> Result<GoldBuild, Error> {
+        let release = self.services.catalog.view().compatibility(self.session.tenant())?;
+        if release != self.session.compatibility() {
+            let message = "the tenant's compatibility changed during the build";
+            return Err(Error::new(ErrorCode::Conflict, message));
+        }
         let latest = self.mart.days == Days::Latest;
         let refresh = Refresh {
             latest,

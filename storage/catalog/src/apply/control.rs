@@ -112,6 +112,9 @@ pub(super) fn update_tenant(
 
 pub(super) fn set_compatibility(tx: &mut Tx<'_>, id: TenantId, release: Release) -> Done {
     let tenant = tx.need::<Tenants>(&id, || format!("tenant {id}"))?;
+    if release_of(tx, &tenant)? != release {
+        super::gold::outdate_marts(tx, id)?;
+    }
     tx.put::<Tenants>(&id, &Tenant { compatibility: Some(release), ..tenant })?;
     Ok(Reply::Done)
 }

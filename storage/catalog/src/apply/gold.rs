@@ -1,6 +1,6 @@
 //! Atomically replaces one day of a mart. A build lists the files that it keeps again.
 
-use lakewright_proto::{CommitSeq, ErrorCode, FileId, Layer};
+use lakewright_proto::{CommitSeq, ErrorCode, FileId, Layer, TenantId};
 use lakewright_storage::paths::Month;
 use lakewright_storage::table::SilverDelta;
 
@@ -20,6 +20,19 @@ const MAX_FILES: usize = 64;
 const MAX_SEGMENTS: usize = 1_024;
 /// Days that a mart with `days: latest` keeps, in addition to the last build of each month.
 const DAYS_KEPT: u32 = 35;
+
+/// Adds an input that is never current to the last build of each mart, so that a full build follows.
+pub(super) fn outdate_marts(tx: &mut Tx<'_>, tenant: TenantId) -> Result<(), ApplyError> {
+    for (_, table) in tx.scan::<Tables>(&(tenant, Layer::Gold))? {
+        let last = tx.scan::<GoldBuilds>(&table.id)?.pop();
+        if let Some((key, mut build)) = last.filter(|(_, build)| !build.is_frozen()) {
+            build.inputs.retain(|input| input.table != GoldInput::DEFINITIONS);
+            build.inputs.push(GoldInput::at_version(GoldInput::DEFINITIONS, 0));
+            tx.put::<GoldBuilds>(&key, &build)?;
+        }
+    }
+    Ok(())
+}
 
 /// Commits a build unless the table already has a later day or a newer snapshot.
 pub(super) fn commit(tx: &mut Tx<'_>, c: &CommitGold) -> Result<Reply, ApplyError> {

@@ -66,6 +66,7 @@ impl Scope {
         Box::pin(async move {
             let mut digest = std::hash::DefaultHasher::new();
             (pack.pack.hash(), mart.layer, &mart.name, self.overlay.trial).hash(&mut digest);
+            self.compatibility.hash(&mut digest);
             // Views change often, and affect built-in marts only by superseding them.
             let views = Views::of(&self.packs()?);
             let is_builtin = pack.is_builtin(self.options.builtin);

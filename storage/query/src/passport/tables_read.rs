@@ -24,6 +24,8 @@ use crate::{Planned, QuerySession};
 
 /// Microseconds per day.
 const DAY: i64 = 86_400 * 1_000_000;
+const TRUNCATION: &str = "an integer division of a count or a sum drops the fraction; cast one \
+    operand to numeric to keep it, or use div(a, b) to truncate without this notice";
 
 impl QuerySession {
     /// Returns the distinct tables that a query reads.
@@ -35,8 +37,12 @@ impl QuerySession {
     #[boxed]
     pub async fn passport(&self, planned: &Planned) -> std::result::Result<Passport, Error> {
         let tables = tables_read(planned.plan())?;
+        // Running the query reports any error.
+        let truncates = self.schema(planned).await.is_ok() && planned.truncates_aggregate();
+        let truncation = truncates.then(|| TRUNCATION.to_owned());
         if tables.is_empty() {
-            return Ok(passport(&self.scope, &tables, &[])?);
+            let notices = Vec::from_iter(truncation);
+            return Ok(Passport { notices, ..passport(&self.scope, &tables, &[])? });
         }
         let summed = match tables.iter().any(|(layer, _)| *layer == Layer::Gold) {
             true => days::summed_over_days(planned.plan()),
@@ -46,6 +52,7 @@ impl QuerySession {
         let read = move || passport(&scope, &tables, &summed).map_err(Error::from);
         let failed = |e| Error::new(ErrorCode::Internal, format!("reading the catalog: {e}"));
         let mut passport = tokio::task::spawn_blocking(read).await.map_err(failed)??;
+        passport.notices.extend(truncation);
         passport.notices.extend(self.mask_notice(planned)?);
         passport.notices.extend_from_slice(&planned.metric_notices);
         for table in passport.tables.iter_mut().filter(|table| table.layer == Layer::Gold) {

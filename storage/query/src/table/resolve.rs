@@ -9,7 +9,7 @@ use datafusion::catalog::{CatalogProvider, SchemaProvider, TableProvider};
 use datafusion::error::{DataFusionError, Result as DfResult};
 use lakewright_catalog::records::Table;
 use lakewright_catalog::{Catalog, ManifestCache, TableSnapshot};
-use lakewright_proto::{async_impl, Layer, TenantId};
+use lakewright_proto::{async_impl, Behaviour, Layer, Release, TenantId};
 use lakewright_search::segments::Segments;
 use lakewright_sql::rewrite::names::star::is_hidden;
 use lakewright_storage::deletion_vector::DeletedRows;
@@ -60,6 +60,8 @@ pub(crate) struct Scope {
     pub(crate) tenant: TenantId,
     /// The tenant's slug, which is the SQL catalog name.
     pub(crate) slug: String,
+    /// The tenant's setting when the session was opened.
+    pub(crate) compatibility: Release,
     /// The user and their session settings.
     pub(crate) session_settings: Arc<SessionSettings>,
     pub(crate) version: u64,
@@ -91,6 +93,11 @@ impl fmt::Debug for Scope {
 }
 
 impl Scope {
+    /// Returns whether the client gets a behaviour of PostgreSQL, by its tenant or its own option.
+    pub(crate) fn follows_postgres(&self, behaviour: Behaviour) -> bool {
+        self.compatibility.has(behaviour) || self.session_settings.has_postgres_types()
+    }
+
     /// Looks up a table in one schema.
     pub(crate) fn find(&self, layer: Layer, name: &str) -> Result<Option<Table>> {
         if self.is_withheld(layer, name) {

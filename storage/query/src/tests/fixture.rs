@@ -146,17 +146,9 @@ impl Lake {
 
     fn tenant_record(&self, id: TenantId, slug: &str) -> Tenant {
         let (slug, name, plan) = (slug.into(), slug.into(), "standard".into());
-        let status = Status::Active;
-        Tenant {
-            id,
-            slug,
-            name,
-            plan,
-            status,
-            created_at: 0,
-            postgres_compatibility: false,
-            compatibility: Some(Default::default()),
-        }
+        let (status, created_at) = (Status::Active, 0);
+        let (postgres_compatibility, compatibility) = (false, Some(Default::default()));
+        Tenant { id, slug, name, plan, status, created_at, postgres_compatibility, compatibility }
     }
 
     pub async fn propose(&self, command: Command) -> Reply {

@@ -23,7 +23,7 @@ pub struct Author {
     pub hidden: Vec<&'static str>,
     /// The first schema on the user's search path.
     pub first: Option<Layer>,
-    /// Whether every node supports [`SavedView::postgres_division`].
+    /// The [`SavedView::postgres_division`] of new views.
     pub postgres_division: bool,
 }
 

@@ -19,6 +19,7 @@ use datafusion::sql::parser::Statement;
 use datafusion::sql::sqlparser::ast::ObjectName;
 use lakewright_proto::{async_impl, reasons, Error, ErrorCode, Layer};
 use lakewright_sql::rewrite::limits;
+use lakewright_sql::typing::earlier;
 use lakewright_storage::table::schemas::gold_columns;
 use lakewright_storage::table::stored_schema::query_schema;
 
@@ -161,7 +162,11 @@ impl QuerySession {
         let columns = positions(view, plan.schema())?.into_iter().zip(view.names()).map(column);
         let columns: Vec<Expr> = columns.collect();
         let plan = Projection::try_new(columns, Arc::new(plan)).map_err(|e| query_error(&e))?;
-        Ok(Arc::new(ViewTable::new(LogicalPlan::Projection(plan), None)))
+        let mut plan = LogicalPlan::Projection(plan);
+        if inner.has_postgres_expressions()? && !self.has_postgres_expressions()? {
+            plan = earlier::exempt(plan).map_err(|e| query_error(&e))?;
+        }
+        Ok(Arc::new(ViewTable::new(plan, None)))
     }
 
     /// Returns the session that plans a view's query, which uses the default search path.

@@ -37,7 +37,7 @@ pub struct SavedView {
     pub(super) renamed_from: Vec<String>,
     /// The relations that the query reads, as `schema.name`.
     pub(crate) reads: BTreeSet<String>,
-    /// Whether its quotients have PostgreSQL's types, which those of older views did not.
+    /// Whether the tenant had `Behaviour::PostgresExpressions` when the view was created.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub postgres_division: bool,
     /// The schema and name, if a write transaction created it.

@@ -225,6 +225,8 @@ impl Pass {
                 value.of.kind = of.kind;
             }
             if both.iter().all(|value| value.of.is_scalar_number()) {
+                self.has_integer_division |=
+                    op == Operator::Divide && both.iter().all(|value| value.of.kind.is_integer());
                 return arithmetic(take(&mut both[0]), op, take(&mut both[1]));
             }
         }

@@ -11,6 +11,7 @@
 
 mod branches;
 mod calls;
+pub mod earlier;
 mod expressions;
 mod math;
 mod operators;
@@ -18,6 +19,7 @@ mod output;
 mod plans;
 mod stored;
 mod times;
+mod truncation;
 mod types;
 mod values;
 
@@ -64,6 +66,8 @@ pub struct Typed {
     pub plan: LogicalPlan,
     /// For each column, the name of a PostgreSQL type that its Arrow type does not imply.
     pub type_names: Vec<Option<String>>,
+    /// Whether an integer division drops the fraction of a count or a sum.
+    pub truncates_aggregate: bool,
 }
 
 #[derive(Default)]
@@ -79,6 +83,7 @@ struct Pass {
     times: times::Times,
     /// Grows whenever a schema may have changed.
     changes: usize,
+    has_integer_division: bool,
     /// Follows PostgreSQL where released programs may rely on another outcome: a zero divisor in a
     /// condition is an error, and a stored `real` has single precision.
     is_strict: bool,
@@ -131,7 +136,9 @@ pub fn assign(plan: &LogicalPlan, state: &SessionState, to: ResultTypes) -> DfRe
             }
         }
     }
-    Ok(Typed { plan: typed.with_columns(columns)?.plan, type_names })
+    let truncates_aggregate =
+        pass.has_integer_division && truncation::truncates_aggregate(&typed.plan)?;
+    Ok(Typed { plan: typed.with_columns(columns)?.plan, type_names, truncates_aggregate })
 }
 
 /// Returns the types of the parameters whose context implies one.

@@ -12,13 +12,18 @@ use crate::walk::{Rewrite as _, RewritePlan as _};
 
 /// Gives `sum(n) / 4` a fraction for all integer types.
 pub fn keep_fractions(plan: LogicalPlan) -> DfResult<LogicalPlan> {
-    let operand = |expr: Expr| match notes::split(&expr) {
-        (Some(notes::SHARE), value) => {
-            Ok(Transformed::yes(noted(value.clone(), DataType::Float64, notes::NUMERIC)))
-        }
-        _ => Ok(Transformed::no(expr)),
-    };
+    let operand = |expr: Expr| Ok(keep_fraction(expr));
     Ok(plan.rewrite_all_up(|node| rewrite_expressions(node, |e, _| e.rewrite_up(operand)))?.data)
+}
+
+/// The step of [`keep_fractions`] for one operand.
+pub(super) fn keep_fraction(operand: Expr) -> Transformed<Expr> {
+    match notes::split(&operand) {
+        (Some(notes::SHARE), value) => {
+            Transformed::yes(noted(value.clone(), DataType::Float64, notes::NUMERIC))
+        }
+        _ => Transformed::no(operand),
+    }
 }
 
 /// Truncates the quotients, such as `extract(year FROM d) / 10`, in columns declared as integers.

@@ -11,7 +11,9 @@ use lakewright_catalog::command::PinViews;
 use lakewright_catalog::keyspace::Users;
 use lakewright_catalog::Read as _;
 use lakewright_flight::{SqlUser, ViewStore};
-use lakewright_proto::{async_impl, Error, ErrorCode, Layer, TenantId, TokenId};
+use lakewright_proto::{
+    async_impl, reasons, Behaviour, Error, ErrorCode, Layer, TenantId, TokenId,
+};
 use lakewright_query::views::{Author, Draft, ViewStatement, Views, WriteStatement};
 use lakewright_query::QuerySession;
 use lakewright_server::auth::{authorize, Action, Principal};
@@ -72,6 +74,15 @@ impl ViewStore for ViewEndpoint {
             .write(reader, &author, draft, statement)
             .await?;
         if let Some((table, edit)) = new.silver.as_ref().filter(|_| draft.silver.is_none()) {
+            if !reader.follows_postgres(Behaviour::PostgresListener) {
+                let message = format!(
+                    "silver.{table} is read-only in SQL with compatibility {}; use `lakewright \
+                     table`, or turn on postgres_compatibility",
+                    reader.compatibility()
+                );
+                let error = Error::new(ErrorCode::InvalidArgument, message);
+                return Err(error.because(reasons::READ_ONLY, &[]));
+            }
             self.admin.edit_table(&by, table, edit, true).boxed().await?;
         }
         if statement.changes_access() {
@@ -104,16 +115,14 @@ impl ViewEndpoint {
         user: &SqlUser,
         first: Option<Layer>,
     ) -> Result<Author, Error> {
+        let view = self.admin.services().catalog.view();
         Ok(Author {
             user: by.user_id,
             may_change_all: authorize(by, Action::ManagePacks, by.tenant_id).is_ok(),
             hidden: user.hidden.clone(),
             first,
-            postgres_division: self
-                .admin
-                .services()
-                .catalog
-                .supports_level(PinViews::TABLES_LEVEL)?,
+            postgres_division: view.supports_level(PinViews::TABLES_LEVEL)?
+                && view.compatibility(by.tenant_id)?.has(Behaviour::PostgresExpressions),
         })
     }
 

@@ -233,7 +233,7 @@ fn power(columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
     // A very small power has lost digits that a float keeps.
     let nearest = |both| match exact(both).filter(|n| n.scale < MAX_SCALE || n.length() > 24) {
         Some(number) => Ok(number.to_float()),
-        None => floats::power(both.0.to_float(), both.1),
+        None => floats::power(both.0.to_float(), both.1, super::is_lenient(columns)),
     };
     let powers = (0..rows).map(|row| operands(row).map(nearest).transpose());
     Ok(Arc::new(powers.collect::<DfResult<Float64Array>>()?))

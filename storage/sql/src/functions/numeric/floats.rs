@@ -13,7 +13,7 @@ use datafusion::common::exec_err;
 use datafusion::error::Result as DfResult;
 
 use super::number::Number;
-use super::{divided_by_zero, Kernel};
+use super::{divided_by_zero, is_lenient, Kernel};
 use crate::functions::scalar::RowValues;
 
 pub(crate) const ADD: Kernel = Kernel("float_add", |c, n| operator(c, n, |a, b| a + b));
@@ -22,18 +22,21 @@ pub(crate) const MULTIPLY: Kernel = Kernel("float_multiply", |c, n| operator(c, 
 pub(crate) const DIVIDE: Kernel = Kernel("float_divide", |c, n| divide(c, n, |a, b| a / b));
 pub(crate) const REMAINDER: Kernel = Kernel("float_remainder", |c, n| divide(c, n, |a, b| a % b));
 pub(crate) const POWER: Kernel =
-    Kernel("float_power", |c, n| by_row(c, n, |a, b| power(a, b).map(Some)));
+    Kernel("float_power", |c, n| by_row(c, n, |a, b| power(a, b, is_lenient(c)).map(Some)));
 
 macro_rules! unary {
     ($name:literal, $compute:path) => {
-        Kernel(concat!("float_", $name), |columns, _| unary($name, &columns[0], $compute))
+        Kernel(concat!("float_", $name), |columns, _| unary($name, columns, $compute))
     };
 }
 
 /// Rounds to the digits that a computed float gets right.
 pub(crate) const SHORTEN: Kernel = unary!("shorten", shorten);
+/// Rounds ties away from zero.
+pub(crate) const ROUND_AWAY: Kernel = unary!("round_away", f64::round);
 
-pub(super) const ALL: [Kernel; 19] = [
+pub(super) const ALL: [Kernel; 20] = [
+    ROUND_AWAY,
     SHORTEN,
     ADD,
     SUBTRACT,
@@ -60,9 +63,11 @@ pub(crate) fn function(name: &str) -> Option<Kernel> {
     ALL.into_iter().find(|kernel| kernel.0.strip_prefix("float_") == Some(name))
 }
 
-fn unary(name: &str, values: &ArrayRef, compute: fn(f64) -> f64) -> DfResult<ArrayRef> {
+fn unary(name: &str, columns: &[ArrayRef], compute: fn(f64) -> f64) -> DfResult<ArrayRef> {
+    let (values, is_unchecked) = (&columns[0], is_lenient(columns));
     let results: Float64Array =
         values.as_primitive::<Float64Type>().try_unary(|x| match compute(x) {
+            y if is_unchecked => Ok(y + 0.0),
             y if y.is_nan() && !x.is_nan()
                 || y.is_infinite() && x.is_finite() && name != "atanh" =>
             {
@@ -84,9 +89,12 @@ fn checked(a: f64, b: f64, result: f64) -> DfResult<f64> {
     }
 }
 
-pub(super) fn power(base: f64, exponent: f64) -> DfResult<f64> {
+pub(super) fn power(base: f64, exponent: f64, is_unchecked: bool) -> DfResult<f64> {
     if base == 0.0 && exponent < 0.0 {
         return exec_err!("zero raised to the negative power {exponent} is undefined");
+    }
+    if is_unchecked {
+        return Ok(base.powf(exponent) + 0.0);
     }
     if base < 0.0 && exponent.fract().abs() > 0.0 {
         return exec_err!("a negative number raised to the power {exponent} is undefined");

@@ -61,7 +61,8 @@ impl Kernel {
 
 /// Returns every function of this module.
 pub(crate) fn all() -> impl Iterator<Item = ScalarUDF> {
-    let others = [NEGATE, convert::CONVERT, convert::APPROXIMATE, convert::PARSE];
+    let others =
+        [NEGATE, convert::CONVERT, convert::APPROXIMATE, convert::PARSE, convert::ARROW_CAST];
     let strict = DIVISIONS.map(|(division, name)| Kernel(name, division.1));
     decimals::ALL.into_iter().chain(floats::ALL).chain(others).chain(strict).map(Kernel::udf)
 }
@@ -89,9 +90,26 @@ pub(crate) fn tolerate_zero(mut expr: Expr) -> Transformed<Expr> {
     Transformed::new_transformed(expr, is_strict)
 }
 
+/// Makes a power or a function of one float return NaN or an infinity instead of failing.
+pub(crate) fn skip_domain_check(mut expr: Expr) -> Expr {
+    if let Expr::ScalarFunction(call) = &mut expr {
+        let is_own = floats::ALL.iter().chain([&decimals::POWER]).any(|f| f.0 == call.name());
+        let flag = lit("unchecked");
+        if is_own && call.args.last() != Some(&flag) {
+            call.args.push(flag);
+        }
+    }
+    expr
+}
+
+/// Returns whether a call has the flag of [`tolerate_zero`] or [`skip_domain_check`].
+fn is_lenient(columns: &[ArrayRef]) -> bool {
+    columns.last().is_some_and(|flag| flag.data_type().is_string())
+}
+
 /// Returns the result of a division by zero, given the arguments of the call.
 fn divided_by_zero<T>(columns: &[ArrayRef]) -> DfResult<Option<T>> {
-    match columns.last().is_some_and(|flag| flag.data_type().is_string()) {
+    match is_lenient(columns) {
         true => Ok(None),
         false => exec_err!("division by zero; use nullif(divisor, 0) to return NULL instead"),
     }
