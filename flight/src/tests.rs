@@ -410,6 +410,7 @@ fn session() -> SqlUser {
         plan: Default::default(),
         rights: None,
         may_send: false,
+        may_write: false,
     }
 }
 

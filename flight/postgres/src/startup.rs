@@ -139,6 +139,7 @@ impl Listener {
         let registration = self.registry.admit(session, &self.limits)?;
         let mut options = Options::postgres(Arc::new(Backend {
             pid: registration.pid,
+            may_write: who.may_write,
             database_alias: Some(database).filter(|name| !name.is_empty() && name != slug),
             server: channel.server,
             client: channel.client,

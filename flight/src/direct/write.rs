@@ -26,6 +26,10 @@ impl SqlSession {
     pub async fn write(&self, statement: &WriteStatement) -> Result<(), Error> {
         self.statement.iter().for_each(Statement::keep);
         let (service, caller) = (&self.service, self.current_caller()?);
+        // Otherwise the check of roles refuses the statement, and audits that.
+        if caller.may_write || self.options().asks_for_read_only() {
+            self.options().require_writable()?;
+        }
         let _slot = service.running.admit_write(&caller, self.statement.as_ref(), None).await?;
         // The statement may depend on a model that was just built through another node.
         service.current.catch_up().await?;

@@ -334,6 +334,7 @@ mod tests {
             plan: Default::default(),
             rights: None,
             may_send: false,
+            may_write: false,
         };
         (RunningQueries::new(FlightLimits::default()), user, Uuid::from_u128(2))
     }

@@ -53,6 +53,8 @@ pub struct SqlUser {
     pub rights: Option<Arc<Rights>>,
     /// Whether the user may use bulk ingestion.
     pub may_send: bool,
+    /// Whether the user may change tables or access rules on the PostgreSQL listener.
+    pub may_write: bool,
     /// How the user is connected.
     pub client: Client,
     /// The limits of the tenant's plan.

@@ -62,6 +62,7 @@ pub(crate) const NAMES: [&str; 7] = [
 /// The setting that holds the default isolation level.
 pub(crate) const ISOLATION: &str = "default_transaction_isolation";
 pub(crate) const READ_ONLY: &str = "default_transaction_read_only";
+const TRANSACTION_READ_ONLY: &str = "transaction_read_only";
 /// Maximum total size of the names and values of a session's settings.
 const MAX_SETTING_BYTES: usize = 32 << 10;
 const LAYERS: [Layer; 5] =
@@ -99,14 +100,32 @@ impl Options {
     }
 
     /// Returns whether the client has asked for writes to be rejected.
-    pub fn is_read_only(&self) -> bool {
-        self.block.modes.is_read_only.unwrap_or_else(|| self.is_on(READ_ONLY))
+    pub(crate) fn asks_for_read_only(&self) -> bool {
+        let by_setting = self.is_on(READ_ONLY) || self.is_on(TRANSACTION_READ_ONLY);
+        self.block.modes.is_read_only.unwrap_or(by_setting)
     }
 
-    /// Returns the value that is shown for `default_transaction_read_only`. Clients that select a
-    /// read-only server rely on `on`, which rejects writes only if the client has set it.
-    pub fn reports_read_only(&self) -> bool {
-        self.settings.get(READ_ONLY).map_or(!self.is_on(COMPATIBILITY), |value| value == "on")
+    /// Returns `default_transaction_read_only`. The listener starts with `on` for a user who cannot
+    /// write, so that clients can select it as a read-only server.
+    pub fn is_read_only_by_default(&self) -> bool {
+        let is_reader = self.backend().is_some_and(|backend| !backend.may_write);
+        let initial = is_reader && !self.is_on(COMPATIBILITY);
+        self.settings.get(READ_ONLY).map_or(initial, |value| value == "on")
+    }
+
+    /// Returns `transaction_read_only`.
+    fn is_read_only(&self) -> bool {
+        let by_setting = self.is_read_only_by_default() || self.is_on(TRANSACTION_READ_ONLY);
+        self.block.modes.is_read_only.unwrap_or(by_setting)
+    }
+
+    /// Fails if the session reports that it is read-only.
+    pub(crate) fn require_writable(&self) -> Result<(), Error> {
+        if !self.is_read_only() {
+            return Ok(());
+        }
+        let message = "cannot write in a read-only transaction";
+        Err(Error::new(ErrorCode::InvalidArgument, message).because(reasons::READ_ONLY, &[]))
     }
 
     pub(crate) fn is_on(&self, name: &str) -> bool {
@@ -249,10 +268,11 @@ impl Options {
                 .extend((!is_repeatable).then(|| (name.to_owned(), "read committed".to_owned())));
         }
         let is_postgres = self.backend.is_some();
-        if is_postgres {
-            let default = self.reports_read_only();
-            let current = self.block.modes.is_read_only.unwrap_or(default);
-            for (name, is_on) in [(READ_ONLY, default), ("transaction_read_only", current)] {
+        for (name, is_on) in [
+            (READ_ONLY, self.is_read_only_by_default()),
+            (TRANSACTION_READ_ONLY, self.is_read_only()),
+        ] {
+            if is_on || is_postgres {
                 settings.insert(name.to_owned(), if is_on { "on" } else { "off" }.to_owned());
             }
         }

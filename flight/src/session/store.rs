@@ -199,6 +199,7 @@ mod tests {
             plan: Default::default(),
             rights: None,
             may_send: false,
+            may_write: false,
         };
         Caller { who, state: Arc::default() }
     }

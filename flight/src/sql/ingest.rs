@@ -68,6 +68,7 @@ pub(crate) fn target_at(mut path: Vec<String>, catalog: &str) -> Result<Target, 
 impl FlightState {
     /// Marks a table for replacement.
     pub(super) fn drop_table(&self, caller: &Caller, table: &str) -> Result<(), Error> {
+        caller.state.options().require_writable()?;
         let may =
             caller.may_send && caller.state.options().schema.is_none_or(|s| s == Layer::Silver);
         let tables = self.tables.as_ref().filter(|_| may);
@@ -90,6 +91,7 @@ impl FlightSql {
         r: Request<PeekableFlightDataStream>,
     ) -> Result<i64, Status> {
         let Some(tables) = &self.parts.tables else { return read_only() };
+        caller.state.options().require_writable()?;
         let token = match credentials(r.metadata())? {
             Credentials::Basic(_, token) | Credentials::Bearer(token) => token,
         };

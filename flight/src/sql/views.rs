@@ -37,6 +37,7 @@ impl FlightState {
         let invalid = |message: &str| Error::new(ErrorCode::InvalidArgument, message);
         let views = self.view_store()?;
         let options = caller.state.options();
+        options.require_writable()?;
         let builds = match statement {
             ViewStatement::Create(create) => create.materialized,
             ViewStatement::Refresh(_) => true,

@@ -248,7 +248,21 @@ impl Authenticate for QueryAuthenticator {
         let client = Client { token: Some(principal.token_id), ..Client::default() };
         let plan = self.activity.limits(principal.tenant_id)?;
         let may_send = BulkIngestEndpoint::admit(&principal).is_ok();
+        let may_write = [Action::ManagePacks, Action::ManageAccess]
+            .into_iter()
+            .any(|action| authorize(&principal, action, principal.tenant_id).is_ok());
         let Principal { tenant_id, tenant_slug: slug, email: principal, user_id, .. } = principal;
-        Ok(SqlUser { tenant_id, slug, principal, user_id, hidden, rights, may_send, client, plan })
+        Ok(SqlUser {
+            tenant_id,
+            slug,
+            principal,
+            user_id,
+            hidden,
+            rights,
+            may_send,
+            may_write,
+            client,
+            plan,
+        })
     }
 }

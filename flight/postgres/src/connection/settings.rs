@@ -65,7 +65,7 @@ pub(super) fn reported(session: &SqlSession) -> Vec<(&'static str, String)> {
         ("session_authorization", session.user().principal.as_str()),
         ("standard_conforming_strings", "on"),
     ];
-    let read_only = if options.reports_read_only() { "on" } else { "off" };
+    let read_only = if options.is_read_only_by_default() { "on" } else { "off" };
     let changing = [
         ("application_name", shown(&options, catalog, "application_name")),
         ("DateStyle", shown(&options, catalog, "datestyle")),

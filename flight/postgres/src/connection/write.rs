@@ -1,6 +1,7 @@
 //! Runs the statements that change views and tables.
 
 use lakewright_query::views::{WriteStatement, IN_PLACE_HINT};
+use lakewright_query::COMPATIBILITY;
 use pgwire::messages::response::TransactionStatus;
 
 use super::settings::current;
@@ -19,9 +20,6 @@ pub(super) fn is_dbt_table(sql: &str) -> bool {
 impl Connection<'_> {
     pub(super) async fn write(&mut self, statement: &WriteStatement) -> Result<()> {
         let tag = statement.tag();
-        if self.session.options().is_read_only() {
-            return Err(SqlState::READ_ONLY.error("cannot write in a read-only transaction"));
-        }
         // dbt builds other models under a temporary name. This one would fail from its second run.
         if self.is_dbt_table
             && statement.new_table().is_some_and(|name| !name.ends_with("__dbt_tmp"))
@@ -30,10 +28,10 @@ impl Connection<'_> {
             return Err(SqlState::NOT_SUPPORTED.error(message));
         }
         self.session.write(statement).await.map_err(|e| match SqlError::from(e) {
-            // The session is read-only for this user, as it reports.
+            // Released clients expect the error of a read-only server.
             e if e.state == SqlState::INSUFFICIENT_PRIVILEGE
                 && !statement.changes_access()
-                && self.session.options().reports_read_only() =>
+                && current(&self.session, COMPATIBILITY) != "on" =>
             {
                 SqlError { state: SqlState::READ_ONLY, ..e }
             }

@@ -26,6 +26,8 @@ pub trait Control: Send + Sync {
 pub struct Backend {
     /// The process ID that the client was given.
     pub pid: i32,
+    /// Whether the user had a role that can write when they logged in.
+    pub may_write: bool,
     /// The database name that the client used, if it is not the tenant's slug.
     pub database_alias: Option<String>,
     /// The listener's address.

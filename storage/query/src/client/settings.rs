@@ -101,7 +101,7 @@ static SPECIFIC: &[Setting] = &[
         Own,
         "Whether new transactions read one snapshot or a new snapshot per query.",
     ),
-    one("default_transaction_read_only", "on", Switch, "Whether new transactions reject writes."),
+    one("default_transaction_read_only", "off", Switch, "Whether new transactions reject writes."),
     one(
         "distributed_queries",
         "auto",
@@ -196,7 +196,7 @@ static SPECIFIC: &[Setting] = &[
         Own,
         "Whether the transaction reads one snapshot or a new snapshot per query.",
     ),
-    one("transaction_read_only", "on", Switch, "Whether the transaction rejects writes."),
+    one("transaction_read_only", "off", Switch, "Whether the transaction rejects writes."),
     one("transform_null_equals", "off", OnlyDefault, "`x = NULL` is always null."),
     one(
         "work_mem",
