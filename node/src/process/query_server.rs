@@ -13,7 +13,7 @@ use lakewright_flight::{
     Authenticate, FlightLimits, FlightParts, ReadBarrier, SqlService, SqlUser,
 };
 use lakewright_postgres::{Limits, Socket, Tls};
-use lakewright_proto::{async_impl, Error, NodeId};
+use lakewright_proto::{async_impl, Behaviour, Error, NodeId};
 use lakewright_query::activity::{Activity, Client};
 use lakewright_query::{QueryEngine, QueryOptions};
 use lakewright_raft::MetaLog as _;
@@ -61,19 +61,28 @@ pub fn engine(
         service: embeddings.url.as_ref().map(service).transpose()?,
         common: Some(parts.services.cluster.system_tenant),
     };
+    let of_system =
+        parts.services.catalog.view().compatibility(parts.services.cluster.system_tenant)?;
+    let release = of_system.min(parts.config.node.default_compatibility);
+    let (column_cache, model_cache) = match flight.column_cache_bytes {
+        Some(size) => (size.0, caches.models.0),
+        None if release.has(Behaviour::SeparateColumnCache) => (memory / 4, caches.models.0),
+        // The node was sized for the total, of which the models have the largest share.
+        None => (caches.models.0 / 4, caches.models.0 - caches.models.0 / 4),
+    };
     let options = QueryOptions {
         embeddings,
         builtin: lakewright_server::packs::BUILTIN,
         memory_per_tenant: per_tenant as usize,
         memory: memory as usize,
         disk_cache: if is_remote { flight.disk_cache_bytes.0 } else { 0 },
-        column_cache: flight.column_cache_bytes.map_or(memory / 4, |size| size.0) as usize,
+        column_cache: column_cache as usize,
         spill_per_tenant: spill / 4,
         spill,
         delete_cache: caches.deletions.as_usize(),
         footer_cache: caches.footers.as_usize(),
         search_cache: caches.search.as_usize(),
-        model_cache: caches.models.0,
+        model_cache,
         key_cache: caches.pack_keys.0,
         probe_every: parts.config.search.probe_every,
         temp_dir,

@@ -8,6 +8,7 @@ use axum::response::IntoResponse as _;
 use chrono::{NaiveDate, NaiveDateTime, NaiveTime};
 use futures::stream::{self, BoxStream};
 use futures::{StreamExt as _, TryStreamExt as _};
+use lakewright_proto::{Behaviour, Release};
 use tokio::sync::Semaphore;
 
 use super::result::csv::to_csv;
@@ -34,9 +35,12 @@ pub(super) async fn download(cx: Context, form: Form) -> Result<Response> {
         Script::parse(&super::sql::text(&form))?.export(&cx).await?;
     let (format, table) = (form.get("format"), passport.tables.first().map(|table| table.name()));
     let name = file_name(form.get("name"), &table.unwrap_or_default());
+    let release = cx.session.tenant.compatibility.parse::<Release>().unwrap_or_default();
+    let is_spreadsheet =
+        format == "xlsx" || format != "exact" && release.has(Behaviour::SpreadsheetCsv);
     // In a spreadsheet, the unmapped fields come last.
     let mut order = Vec::from_iter(0..schema.fields().len());
-    order.sort_by_key(|at| format != "exact" && schema.field(*at).name() == "_extra");
+    order.sort_by_key(|at| is_spreadsheet && schema.field(*at).name() == "_extra");
     let schema = schema.project(&order)?;
     let mut batches =
         batches.map(move |batch| -> Result<_> { Ok(batch?.project(&order)?) }).boxed();
@@ -48,7 +52,11 @@ pub(super) async fn download(cx: Context, form: Form) -> Result<Response> {
             "xlsx",
             workbook(&cx, &schema, stream::iter([Ok(first)]).chain(batches).boxed()).await?,
         ),
-        _ => ("text/csv; charset=utf-8", "csv", csv(&first, batches, format != "exact")?),
+        _ => (
+            "text/csv; charset=utf-8",
+            "csv",
+            csv(&first, batches, format != "exact", is_spreadsheet)?,
+        ),
     };
     let disposition = format!("attachment; filename=\"{name}.{extension}\"");
     Ok(([(CONTENT_TYPE, kind.to_owned()), (CONTENT_DISPOSITION, disposition)], body)
@@ -64,9 +72,9 @@ fn file_name(title: &str, table: &str) -> String {
 }
 
 /// A later error aborts the response, so a partial file never looks complete.
-fn csv(first: &RecordBatch, rest: Batches, is_safe: bool) -> Result<Body> {
+fn csv(first: &RecordBatch, rest: Batches, is_safe: bool, has_mark: bool) -> Result<Body> {
     // Without a byte order mark, Excel assumes a legacy encoding.
-    let mut start = Vec::from(if is_safe { "\u{feff}" } else { "" });
+    let mut start = Vec::from(if has_mark { "\u{feff}" } else { "" });
     start.extend(to_csv(first, true, is_safe)?);
     let rest = rest.map(move |batch| -> Result<Vec<u8>> { Ok(to_csv(&batch?, false, is_safe)?) });
     let chunks = stream::iter([Ok(start)]).chain(rest);

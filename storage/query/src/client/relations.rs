@@ -7,7 +7,7 @@ use arrow_schema::{Fields, Schema, SchemaRef};
 use datafusion::catalog::CatalogProvider as _;
 use lakewright_catalog::records::Table;
 use lakewright_proto::sql_type::SqlType;
-use lakewright_proto::{Error, Layer};
+use lakewright_proto::{Behaviour, Error, Layer};
 use lakewright_storage::error::Result;
 use lakewright_storage::table::stored_schema::{decode_schema, user_columns_first};
 
@@ -127,6 +127,9 @@ pub(super) fn visible(
 ) -> Result<SchemaRef> {
     let mut hidden = match stored {
         _ if !scope.session_settings.is_postgres => return Ok(Arc::clone(all)),
+        _ if !scope.follows_postgres(Behaviour::PostgresListener) => {
+            return Ok(stored.map_or_else(|| Arc::clone(all), |_| Arc::new(user_columns_first(all))))
+        }
         Some((layer, name)) => scope.hidden_columns(&[*layer], name)?.unwrap_or_default(),
         None => Vec::new(),
     };

@@ -4,6 +4,7 @@
 use std::slice::from_ref;
 
 use arrow_schema::Field;
+use lakewright_proto::Behaviour;
 use lakewright_sql::rewrite::names::star::is_hidden;
 use lakewright_storage::error::Result;
 
@@ -87,7 +88,8 @@ impl Key {
 pub(crate) fn keys(known: &Metadata<'_>) -> Result<Vec<Key>> {
     let (scope, mut out) = (known.scope, Vec::new());
     let silver: Vec<&Relation> = known.relations.iter().filter(|r| r.schema == SILVER).collect();
-    let is_postgres = scope.session_settings.is_postgres;
+    let is_postgres =
+        scope.session_settings.is_postgres && scope.follows_postgres(Behaviour::PostgresListener);
     let mut business =
         is_postgres.then(|| scope.keys.business(&scope.catalog, scope.tenant)).transpose()?;
     for r in &silver {
