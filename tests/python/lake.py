@@ -171,6 +171,10 @@ class Node:
         self.cli("user", "create", "--tenant", slug, "--email", email, *[a for r in roles for a in ("--role", r)], token=admin)
         return self.json("token", "create", "--tenant", slug, "--user", email, token=admin)["secret"]
 
+    def set_compatibility(self, slug: str, release: str) -> None:
+        admin = (self.data / "admin.token").read_text().strip()
+        self.cli("tenant", "update", slug, "--compatibility", release, token=admin)
+
     def setup(self, slug="acme", connector="opps", pack=ROOT / "packs" / "aws-partner", **config):
         """A tenant with the pack and a files connector on the source directory."""
         self.token = self.tenant(slug)

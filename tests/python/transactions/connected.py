@@ -104,6 +104,12 @@ class Watched(Connected):
         self.latest |= row
         self.node.cli(*self.run)
 
+    def step_equal_delivery(self) -> None:
+        rows = self.rng.choice(list(self.files.values()))
+        self.write(self.new_path(), rows)
+        self.latest |= rows
+        self.node.cli(*self.run)
+
     def step_touch(self) -> None:
         self.rng.choice(list(self.files)).touch()
         self.node.cli(*self.run)
