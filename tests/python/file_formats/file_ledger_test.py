@@ -386,6 +386,7 @@ def test_new_behavior_waits_for_an_upgrade_whose_first_rewrite_can_be_undone(
         node.env = {}
         node.start()
         node.cli(*create)
+        node.set_compatibility(folder.tenant, "70f37cf")
         folder.write("year=2026/a.csv", "a2")
         assert folder.run() == "a2"
         node.cli("undo", "cell", "--yes")
@@ -411,6 +412,7 @@ def test_an_upgrade_rereads_nothing_and_a_kill_leaves_no_old_rows(tmp_path: Path
         node.env = {}
         node.start()
         assert (folder.run(), folder.records()) == (before, 202)
+        node.set_compatibility(folder.tenant, "70f37cf")
         for delivery in ["c3", "c4"]:
             folder.write("daily.csv", delivery)
             assert folder.run() == f"{before} {delivery}"

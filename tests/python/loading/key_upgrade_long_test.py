@@ -59,6 +59,7 @@ def test_tables_from_before_the_ledger(tmp_path: Path, request: pytest.FixtureRe
     node.env = {}
     node.start()
 
+    node.set_compatibility("acme", "70f37cf")
     assert loader.load("fuel.csv", "car,n / b,1 / b,2")["inserted"] == 0
     assert loader.load("copy.csv", large, "--name", "fuel")["inserted"] == 0
     edited = loader.load("edited.csv", large + "9", "--name", "fuel")
