@@ -61,7 +61,7 @@ sections:
     export_ambiguous: Files of one snapshot share keys, but were taken for parts of the same export.
     export_superseded: A run read [several exports](../guides/sources/files.md#modes) and deleted the rows that the latest one lacks.
     file_vanished: A file is deleted before it is fully read.
-    files_read_again: Files are read again because another part of their export changed, because a file equals an earlier one of its series, or because too many recent objects were deleted to determine which were already read.
+    files_read_again: Files are read again because another part of their export changed, because a delivery equals an earlier one, or because too many recent objects were deleted to determine which were already read.
     encoding_changed: A file's detected character encoding changes. It is read again from the start.
     line_completed: A last line that was ingested without a newline has grown and is ingested again.
     key_repeated: Different records of one file have the same [guessed key](../concepts/keys.md#guessed-keys), or records repeat a [unique key](../concepts/keys.md#unique-keys).
