@@ -20,6 +20,7 @@ pub mod functions;
 pub mod relations;
 pub mod rewrite;
 pub mod rules;
+mod scalar;
 pub mod subqueries;
 pub mod typing;
 pub mod upstream;

@@ -2,7 +2,7 @@
 //!
 //! - [`forms`], [`series`] and [`sorted`] rewrite the AST, [`pivot`] plans PIVOT, and [`spans`]
 //!   handles intervals.
-//! - The other modules implement functions, with shared helpers in [`scalar`] and `time`.
+//! - The other modules implement functions, with shared helpers in `crate::scalar` and `time`.
 
 pub(crate) mod casts;
 mod extras;
@@ -15,7 +15,6 @@ mod pivot;
 pub(crate) mod postgres;
 mod replace;
 mod rows;
-pub(crate) mod scalar;
 pub(crate) mod series;
 mod sets;
 pub(crate) mod sorted;
@@ -43,7 +42,7 @@ pub fn register(state: &mut SessionState) -> DfResult<()> {
         .chain(time::shifted::functions())
         .chain(spans::functions())
         .chain(extras::functions());
-    let own = own.chain([time::zones::at_time_zone()]).map(scalar::Scalar::udf);
+    let own = own.chain([time::zones::at_time_zone()]).map(crate::scalar::Scalar::udf);
     for function in
         own.chain([time::parts::date_part(), time::bins::date_bin(), to_char::to_char()])
     {

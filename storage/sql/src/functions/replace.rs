@@ -17,7 +17,7 @@ use regex::Regex;
 
 use crate::functions::extras::alternatives::variants;
 use crate::functions::extras::SUBSTITUTE;
-use crate::functions::scalar::{over_columns, RowStrings};
+use crate::scalar::{over_columns, RowStrings};
 
 /// Returns the replacements for DataFusion's functions.
 pub(super) fn functions() -> [ScalarUDF; 2] {

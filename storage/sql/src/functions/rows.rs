@@ -15,15 +15,16 @@ const MAX_RESULT_BYTES: usize = 256 << 20;
 /// The value of a `text[]`.
 pub(crate) type Texts = Vec<Option<String>>;
 
-/// Defines a function by its name, the number of required arguments, their types, and its result.
+/// Defines a function by its name, when it fails, the number of required arguments, their types,
+/// and its result.
 macro_rules! by_row {
-    ($name:expr, $required:expr, $types:expr, $result:ty, $body:expr) => {
-        $crate::functions::scalar::Scalar {
+    ($name:expr, $fails:expr, $required:expr, $types:expr, $result:ty, $body:expr) => {
+        $crate::scalar::Scalar {
             name: $name,
-            coerce: |given| {
-                $crate::functions::scalar::expect_arguments($name, given, $required, &$types)
-            },
+            coerce: |given| $crate::scalar::expect_arguments($name, given, $required, &$types),
             returns: |_| <$result as $crate::functions::rows::Output>::data_type(),
+            sql_type: $crate::scalar::SqlType::OfResult,
+            fails: $fails,
             work: |columns, rows| {
                 $crate::functions::rows::map_rows::<$result>(columns, rows, &mut $body)
             },

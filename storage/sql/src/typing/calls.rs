@@ -18,6 +18,7 @@ use super::{math, Pass};
 use crate::dialect::aggregates::aggregate;
 use crate::functions::spans::LENGTH;
 use crate::functions::total;
+use crate::scalar::{Scalar, SqlType};
 
 /// Returns a call's function name and number of arguments.
 pub(super) fn describe(expr: &Expr) -> Option<(&str, usize)> {
@@ -48,6 +49,21 @@ fn is_uniform(name: &str, at: usize, count: usize) -> bool {
 }
 
 /// Returns the type of a result. `first` is the common type of the arguments, or that of the first.
+fn declared_kind(declared: SqlType, first: &Type, result: &Type) -> Kind {
+    match declared {
+        SqlType::Integer => Kind::Int4,
+        SqlType::Numeric => Kind::Numeric,
+        SqlType::Bpchar => Kind::Named("bpchar"),
+        SqlType::OfArgument
+            if first.kind != Kind::Unknown && first.element() == result.element() =>
+        {
+            first.kind
+        }
+        SqlType::OfArgument | SqlType::OfResult => result.kind,
+    }
+}
+
+/// Does the same for a function that is not a [`Scalar`], such as one of DataFusion's.
 fn result_kind(name: &str, first: &Type, result: &Type) -> Kind {
     let kind = first.kind;
     match name {
@@ -61,22 +77,19 @@ fn result_kind(name: &str, first: &Type, result: &Type) -> Kind {
             Kind::Numeric
         }
         "median" if kind.is_numeric() => Kind::Numeric,
-        "to_number" => Kind::Numeric,
         "factorial" => Kind::Decimal,
         "array_length" | "array_ndims" | "array_position" | "array_positions" | "array_upper"
-        | "cardinality" | "json_length" | "ntile" | "num_nonnulls" | "num_nulls"
-        | "regexp_count" | "regexp_instr" | "width_bucket" => Kind::Int4,
+        | "cardinality" | "json_length" | "ntile" | "regexp_instr" => Kind::Int4,
         "bit_length" | "character_length" | "octet_length" | "strpos" => Kind::Int4,
         "uuid" => Kind::Named("uuid"),
-        "bpchar" => Kind::Named("bpchar"),
-        _ if kind != Kind::Unknown && selects(name) && first.element() == result.element() => kind,
+        _ if selects(name) => declared_kind(SqlType::OfArgument, first, result),
         _ => result.kind,
     }
 }
 
 /// Returns whether a function returns values or elements of its arguments, or others of their type.
 fn selects(name: &str) -> bool {
-    matches!(name, "abs" | "flatten" | "longest_run" | "max" | "min" | "plain" | "single_match")
+    matches!(name, "abs" | "flatten" | "max" | "min" | "plain" | "single_match")
         || matches!(name, "bit_and" | "bit_or" | "bit_xor" | "generate_series")
         || name.ends_with("_value")
         || name.starts_with("array_") && !matches!(name, "array_distance" | "array_to_string")
@@ -208,6 +221,10 @@ impl Pass {
         }
         let field = args.first().and_then(Value::as_text).unwrap_or_default().to_owned();
         let time = args.get(1).map(|time| time.of.kind);
+        let declared = match &call {
+            Expr::ScalarFunction(call) => Scalar::of(&call.func).map(|function| function.sql_type),
+            _ => None,
+        };
         let mut result = assemble(call, operands, schema)?;
         result.of.kind = match (name, time) {
             // `extract` becomes `date_part` with the field in upper case.
@@ -221,7 +238,10 @@ impl Pass {
                 Kind::Decimal
             }
             ("date_trunc", Some(Kind::Date)) => Kind::Timestamptz,
-            _ => result_kind(name, &first, &result.of),
+            _ => match declared {
+                Some(declared) => declared_kind(declared, &first, &result.of),
+                None => result_kind(name, &first, &result.of),
+            },
         };
         Ok(result)
     }

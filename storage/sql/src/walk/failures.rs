@@ -3,49 +3,46 @@
 use arrow_schema::DataType;
 use datafusion::common::tree_node::TreeNode as _;
 use datafusion::common::DFSchema;
-use datafusion::logical_expr::{Expr, ExprSchemable as _, Operator};
+use datafusion::logical_expr::{Expr, ExprSchemable as _, Operator, ScalarUDF};
 
-/// Functions that reject some ordinary values.
-const PARTIAL: &[&str] = &[
-    "chr",
-    "div",
-    "factorial",
-    "make_time",
-    "json_element_list",
-    "json_key_list",
-    "json_typeof",
-    "json_value_list",
-    "jsonb_sort_key",
-    "jsonb_contains",
-    "jsonb_exists",
-    "jsonb_exists_all",
-    "jsonb_exists_any",
-    "decimal_power",
-    "float_acos",
-    "float_acosh",
-    "float_asin",
-    "float_atanh",
-    "float_exp",
-    "float_ln",
-    "float_log10",
-    "float_log2",
-    "float_power",
-    "float_sqrt",
-    "float_to_decimal",
-    "make_date",
-    "parse",
-    "parse_local",
-    "parse_time",
-    "parse_decimal",
-    "to_date",
-    "to_number",
-    "to_timestamp",
-    "uuid_in",
-];
+use crate::scalar::{Fails, Scalar};
 
-/// Functions that reject some values of the arguments after the first, such as a negative length.
-const PARAMETERIZED: &[&str] =
-    &["interval_over", "overlay", "split_part", "substr", "width_bucket"];
+/// Returns when a function fails. One that is neither a [`Scalar`] nor listed here always can.
+fn failures(function: &ScalarUDF) -> Fails {
+    if let Some(definition) = Scalar::of(function) {
+        return definition.fails;
+    }
+    match function.name() {
+        // DataFusion's functions, and the wrappers that keep their names.
+        "coalesce" | "get_field" | "greatest" | "least" | "named_struct" | "nullif" | "nvl"
+        | "nvl2" | "struct" | "with_metadata" | "arrow_try_cast" | "arrow_typeof" => Fails::Never,
+        "abs" | "atan" | "atan2" | "cbrt" | "ceil" | "cos" | "degrees" | "floor" | "isnan"
+        | "iszero" | "nanvl" | "radians" | "random" | "round" | "signum" | "sin" | "tan"
+        | "trunc" => Fails::Never,
+        "ascii" | "bit_length" | "btrim" | "character_length" | "concat" | "concat_ws"
+        | "contains" | "ends_with" | "initcap" | "left" | "lower" | "ltrim" | "md5"
+        | "octet_length" | "replace" | "reverse" | "right" | "rtrim" | "sha256" | "starts_with"
+        | "strpos" | "to_hex" | "translate" | "upper" | "uuid" => Fails::Never,
+        "array_append" | "array_concat" | "array_element" | "array_has" | "array_has_all"
+        | "array_has_any" | "array_length" | "array_to_string" | "cardinality" | "empty"
+        | "make_array" | "string_to_array" => Fails::Never,
+        "json_as_text" | "json_contains" | "json_get" | "json_get_bool" | "json_get_float"
+        | "json_get_int" | "json_get_json" | "json_get_str" | "json_length"
+        | "json_union_to_text" => Fails::Never,
+        "date_bin" | "date_part" | "date_trunc" => Fails::ForFirst,
+        "encode" | "from_unixtime" | "lpad" | "overlay" | "regexp_like" | "regexp_replace"
+        | "repeat" | "rpad" | "split_part" | "substr" | "to_char" | "to_local_time" => {
+            Fails::ForParameters
+        }
+        // The operators and markers that rewrites insert.
+        "+" | "-" | "*" | "||" | "as_text" | "exactly" | "has_changed_key" | "midnight"
+        | "plain" | "unknown" | "wall_clock" | "whole_seconds" => Fails::Never,
+        name if name.starts_with("start_of_") => Fails::Never,
+        // These check the state of the query, not the values that a condition could exclude.
+        "only_row" | "single_match" | "wanted" => Fails::Never,
+        _ => Fails::ForAny,
+    }
+}
 
 /// The input that an expression must accept.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -76,16 +73,13 @@ pub(crate) fn can_fail(expr: &Expr, schema: &DFSchema, input: Input) -> bool {
             cast.expr.get_type(schema).is_ok_and(|from| is_partial(&from, cast.field.data_type()))
                 && is_variable(part)
         }
-        // The last argument is the divisor, or a constant that makes the division return null.
-        Expr::ScalarFunction(call)
-            if ["_divide", "_remainder"].iter().any(|end| call.name().ends_with(end)) =>
-        {
-            call.args.last().is_some_and(is_variable)
-        }
-        Expr::ScalarFunction(call) if PARAMETERIZED.contains(&call.name()) => {
-            call.args.iter().skip(1).any(is_variable)
-        }
-        Expr::ScalarFunction(call) => PARTIAL.contains(&call.name()) && is_variable(part),
+        Expr::ScalarFunction(call) => match failures(&call.func) {
+            Fails::Never => false,
+            Fails::ForFirst => call.args.first().is_some_and(is_variable),
+            Fails::ForParameters => call.args.iter().skip(1).any(is_variable),
+            Fails::ForLast => call.args.last().is_some_and(is_variable),
+            Fails::ForAny => is_variable(part),
+        },
         _ => false,
     };
     expr.exists(|part| Ok(fails(part))).unwrap_or(true)
@@ -97,5 +91,48 @@ fn is_partial(from: &DataType, to: &DataType) -> bool {
         (DataType::Decimal128(own, _), DataType::Decimal128(precision, _)) => precision < own,
         (DataType::Int64, DataType::Int16 | DataType::Decimal128(..19, _)) => true,
         _ => from.is_string() && !to.is_string(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    //! Tests of declared and undeclared functions.
+
+    use std::sync::Arc;
+
+    use datafusion::logical_expr::{col, create_udf, lit, ColumnarValue, Volatility};
+
+    use super::*;
+
+    fn needs_guard(call: Expr) -> bool {
+        can_fail(&call, &DFSchema::empty(), Input::Ordinary)
+    }
+
+    #[test]
+    fn an_undeclared_function_can_fail() {
+        let body = Arc::new(|args: &[ColumnarValue]| Ok(args[0].clone()));
+        let function =
+            create_udf("new", vec![DataType::Int64], DataType::Int64, Volatility::Immutable, body);
+        assert!(needs_guard(function.call(vec![col("a")])));
+    }
+
+    #[test]
+    fn a_definition_decides_which_arguments_need_a_guard() {
+        for (fails, expected) in [
+            (Fails::Never, [false, false, false]),
+            (Fails::ForFirst, [true, false, false]),
+            (Fails::ForParameters, [false, true, true]),
+            (Fails::ForLast, [false, false, true]),
+            (Fails::ForAny, [true, true, true]),
+        ] {
+            // The definition prevails over the built-in function of this name.
+            let function = Scalar::internal("abs", fails, |columns, _| Ok(Arc::clone(&columns[0])));
+            let guarded = [0, 1, 2].map(|variable| {
+                let mut args = vec![lit(1); 3];
+                args[variable] = col("a");
+                needs_guard(function.call(args))
+            });
+            assert_eq!(guarded, expected, "{fails:?}");
+        }
     }
 }

@@ -26,8 +26,8 @@ use datafusion::logical_expr::{
 use super::expressions::string_literal;
 use super::quoted::UNIFORM;
 use crate::functions::casts::{self, written::Written};
-use crate::functions::scalar::{RowValues, Scalar};
 use crate::functions::time::zones::ADD_IN_ZONE;
+use crate::scalar::{Fails, RowValues, Scalar, SqlType};
 
 /// 2000-01-01 in microseconds. PostgreSQL rounds ties away from this instant.
 const EPOCH: i64 = 946_684_800_000_000;
@@ -36,6 +36,8 @@ const ADD_DAYS: Scalar = Scalar {
     name: "add_days",
     coerce: |_| Ok(vec![DataType::Date32, DataType::Int64]),
     returns: |_| DataType::Date32,
+    sql_type: SqlType::OfResult,
+    fails: Fails::Never,
     work: add_days,
 };
 
@@ -45,7 +47,7 @@ pub(super) fn functions() -> impl Iterator<Item = ScalarUDF> {
 }
 
 fn rounding() -> ScalarUDF {
-    Scalar::internal("round_time", round_time)
+    Scalar::internal("round_time", Fails::Never, round_time)
 }
 
 /// Rewrites an expression of one of these forms.

@@ -20,28 +20,38 @@ use lakewright_proto::interval::normalize_interval_literal;
 
 use super::array_elements;
 use super::rows::{build, map_rows, Texts};
-use super::scalar::{RowStrings, Scalar};
 use super::spans::{length, INTERVAL};
 use super::time::between::timestamp_out_of_range;
 use super::time::clock::DAY;
 use super::time::zones::Zone;
+use crate::scalar::{Fails, RowStrings, Scalar, SqlType};
 pub(crate) use date_order::{EXPAND_YEAR, SWAP_DAY};
 use written::Written;
 
-const CONVERT: Scalar = to_second_type("cast_to", |c, _| convert(&c[0], c[1].data_type()));
+const CONVERT: Scalar =
+    to_second_type("cast_to", Fails::Never, |c, _| convert(&c[0], c[1].data_type()));
 /// The same for strings, which can be invalid.
-const PARSE: Scalar = Scalar { name: "parse", ..CONVERT };
+const PARSE: Scalar = Scalar { name: "parse", fails: Fails::ForAny, ..CONVERT };
 /// A written cast to `timestamp`, which ignores an offset in the string.
-pub(crate) const PARSE_LOCAL: Scalar =
-    to_second_type("parse_local", |c, _| parse_times(&cast(&c[0], &Utf8)?, c[1].data_type(), true));
+pub(crate) const PARSE_LOCAL: Scalar = to_second_type("parse_local", Fails::ForAny, |c, _| {
+    parse_times(&cast(&c[0], &Utf8)?, c[1].data_type(), true)
+});
 
 pub(crate) const FUNCTIONS: [Scalar; 5] = [CONVERT, PARSE, PARSE_LOCAL, SWAP_DAY, EXPAND_YEAR];
 
 const fn to_second_type(
     name: &'static str,
+    fails: Fails,
     work: fn(&[ArrayRef], usize) -> DfResult<ArrayRef>,
 ) -> Scalar {
-    Scalar { name, coerce: |types| Ok(types.to_vec()), returns: |types| types[1].clone(), work }
+    Scalar {
+        name,
+        coerce: |types| Ok(types.to_vec()),
+        returns: |types| types[1].clone(),
+        sql_type: SqlType::OfResult,
+        fails,
+        work,
+    }
 }
 
 /// Returns the function that replaces a cast, if it needs one.

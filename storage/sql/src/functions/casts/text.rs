@@ -9,7 +9,7 @@ use datafusion::error::Result as DfResult;
 
 use crate::functions::format_array;
 use crate::functions::rows::{build, map_rows};
-use crate::functions::scalar::RowStrings;
+use crate::scalar::RowStrings;
 
 /// A decimal with this many places stands for a `numeric` without a declared scale.
 const UNDECLARED_SCALE: i8 = 10;

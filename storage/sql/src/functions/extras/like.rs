@@ -10,13 +10,15 @@ use datafusion::common::{exec_err, plan_err};
 use datafusion::error::Result as DfResult;
 
 use crate::functions::postgres::among::any_element;
-use crate::functions::scalar::{expect_arguments, RowStrings, Scalar};
+use crate::scalar::{expect_arguments, Fails, RowStrings, Scalar, SqlType};
 
 pub(super) const FUNCTIONS: [Scalar; 2] = [
     Scalar {
         name: "like_escape",
         coerce: |types| expect_arguments("like_escape", types, 2, &[Utf8, Utf8]),
         returns: |_| Utf8,
+        sql_type: SqlType::OfResult,
+        fails: Fails::ForAny,
         work: like_escape,
     },
     // The last two arguments are constants that select ILIKE and NOT.
@@ -29,6 +31,8 @@ pub(super) const FUNCTIONS: [Scalar; 2] = [
             _ => plan_err!("LIKE ANY and LIKE ALL require an array of patterns"),
         },
         returns: |_| Boolean,
+        sql_type: SqlType::OfResult,
+        fails: Fails::ForParameters,
         work: like_any,
     },
 ];

@@ -12,7 +12,7 @@ pub use forms::array_elements;
 pub(super) use forms::rewrite;
 pub(super) use strings::SUBSTITUTE;
 
-use super::scalar::Scalar;
+use crate::scalar::Scalar;
 
 /// Returns the functions.
 pub(super) fn functions() -> impl Iterator<Item = Scalar> {

@@ -9,12 +9,14 @@ use chrono::{Days, NaiveDate, NaiveTime, Weekday};
 use datafusion::common::exec_datafusion_err;
 use datafusion::error::Result as DfResult;
 
-use crate::functions::scalar::{expect_arguments, RowStrings, Scalar};
+use crate::scalar::{expect_arguments, Fails, RowStrings, Scalar, SqlType};
 
 pub(super) const FUNCTION: Scalar = Scalar {
     name: "parse_time",
     coerce: |types| expect_arguments("parse_time", types, 2, &[Utf8, Utf8]),
     returns: |_| Utf8,
+    sql_type: SqlType::OfResult,
+    fails: Fails::ForAny,
     work,
 };
 

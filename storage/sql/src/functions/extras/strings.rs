@@ -11,7 +11,7 @@ use regex::{Captures, Regex, RegexBuilder};
 
 use super::alternatives::variants;
 use crate::functions::rows::{check_size, map_rows, Output, Row, Texts};
-use crate::functions::scalar::{expect_arguments, Scalar};
+use crate::scalar::{expect_arguments, Fails, Scalar, SqlType};
 
 /// Defines a function of a string and a pattern, given the position of its flags.
 macro_rules! matching {
@@ -20,6 +20,8 @@ macro_rules! matching {
             name: $name,
             coerce: |given| expect_arguments($name, given, 2, &$types),
             returns: |_| <$result as Output>::data_type(),
+            sql_type: SqlType::OfResult,
+            fails: Fails::ForParameters,
             work: |columns, rows| for_each_row::<$result>(columns, rows, $flags, $body),
         }
     };
@@ -31,9 +33,12 @@ pub(in crate::functions) const SUBSTITUTE: Scalar =
 
 pub(super) const FUNCTIONS: [Scalar; 6] = [
     SUBSTITUTE,
-    matching!("regexp_count", [Utf8, Utf8, Int64, Utf8], 3, i64, |row, pattern| {
-        Ok(Some(pattern.all(row.text(0), index(row, 2, 1)?).count() as i64))
-    }),
+    Scalar {
+        sql_type: SqlType::Integer,
+        ..matching!("regexp_count", [Utf8, Utf8, Int64, Utf8], 3, i64, |row, pattern| {
+            Ok(Some(pattern.all(row.text(0), index(row, 2, 1)?).count() as i64))
+        })
+    },
     matching!("regexp_match", [Utf8, Utf8, Utf8], 2, Texts, |row, pattern| {
         if pattern.is_global {
             return exec_err!("regexp_match does not support the flag 'g'; use regexp_matches");

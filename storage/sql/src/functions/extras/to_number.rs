@@ -7,7 +7,7 @@ use arrow_schema::DataType::{Decimal128, Utf8};
 use datafusion::common::exec_datafusion_err;
 use datafusion::error::Result as DfResult;
 
-use crate::functions::scalar::{expect_arguments, RowStrings, Scalar};
+use crate::scalar::{expect_arguments, Fails, RowStrings, Scalar, SqlType};
 
 /// The scale of the type `numeric`.
 const SCALE: usize = 10;
@@ -16,6 +16,8 @@ pub(super) const FUNCTION: Scalar = Scalar {
     name: "to_number",
     coerce: |types| expect_arguments("to_number", types, 2, &[Utf8, Utf8]),
     returns: |_| Decimal128(38, SCALE as i8),
+    sql_type: SqlType::Numeric,
+    fails: Fails::ForAny,
     work,
 };
 

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use super::document::{elements, members, quote, unquote, Node};
 use crate::functions::casts::text::{join_fields, join_items, to_text};
 use crate::functions::rows::{build, by_row, map_rows};
-use crate::functions::scalar::{RowStrings, Scalar};
+use crate::scalar::{Fails, RowStrings, Scalar, SqlType};
 
 /// Which strings of a value are JSON. An array has the shape of its elements.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -33,15 +33,15 @@ impl Shape {
 
 /// These functions get the shapes of their arguments as a last argument of type `LargeBinary`.
 pub(crate) const ENCODERS: [Scalar; 5] = [
-    encoder("to_json", |columns, _| Ok(encode_arguments(columns)?.swap_remove(0))),
-    encoder("json_build_array", |columns, rows| {
+    encoder("to_json", Fails::Never, |columns, _| Ok(encode_arguments(columns)?.swap_remove(0))),
+    encoder("json_build_array", Fails::Never, |columns, rows| {
         combine(columns, rows, |values| Ok(format!("[{}]", values.join(", "))))
     }),
-    encoder("json_build_object", |columns, rows| {
+    encoder("json_build_object", Fails::ForAny, |columns, rows| {
         combine(columns, rows, |values| Ok(format!("{{{}}}", pairs(values)?)))
     }),
     // The last two finish `json_agg` and `json_object_agg`, given the result of `array_agg`.
-    encoder("json_from_items", |columns, rows| {
+    encoder("json_from_items", Fails::Never, |columns, rows| {
         let is_nested =
             matches!(columns[0].data_type(), DataType::List(item) if item.data_type().is_nested());
         let separator = if is_nested { ", \n " } else { ", " };
@@ -49,7 +49,7 @@ pub(crate) const ENCODERS: [Scalar; 5] = [
             Ok(Some(format!("[{}]", elements(row.text(0))?.join(separator))))
         })
     }),
-    encoder("json_from_pairs", |columns, rows| {
+    encoder("json_from_pairs", Fails::ForAny, |columns, rows| {
         map_rows(&encode_arguments(columns)?, rows, &mut |row| {
             let mut values = Vec::new();
             for pair in elements(row.text(0))? {
@@ -61,8 +61,13 @@ pub(crate) const ENCODERS: [Scalar; 5] = [
 ];
 
 /// `json_object(keys_and_values)` and `json_object(keys, values)`.
-pub(super) const OBJECT: Scalar =
-    by_row!("json_object", 1, [Utf8, Utf8].map(|t| DataType::new_list(t, true)), String, |row| {
+pub(super) const OBJECT: Scalar = by_row!(
+    "json_object",
+    Fails::ForAny,
+    1,
+    [Utf8, Utf8].map(|t| DataType::new_list(t, true)),
+    String,
+    |row| {
         let (mut all, values) = (row.texts(0), row.texts(1));
         if all.len() == values.len() {
             all = all.into_iter().zip(values).flat_map(<[_; 2]>::from).collect();
@@ -71,10 +76,22 @@ pub(super) const OBJECT: Scalar =
         }
         let all: Vec<_> = all.iter().map(|s| s.as_deref().map_or("null".into(), quote)).collect();
         Ok(Some(format!("{{{}}}", pairs(&Vec::from_iter(all.iter().map(String::as_str)))?)))
-    });
+    }
+);
 
-const fn encoder(name: &'static str, work: fn(&[ArrayRef], usize) -> DfResult<ArrayRef>) -> Scalar {
-    Scalar { name, coerce: |types| Ok(types.to_vec()), returns: |_| Utf8, work }
+const fn encoder(
+    name: &'static str,
+    fails: Fails,
+    work: fn(&[ArrayRef], usize) -> DfResult<ArrayRef>,
+) -> Scalar {
+    Scalar {
+        name,
+        coerce: |types| Ok(types.to_vec()),
+        returns: |_| Utf8,
+        sql_type: SqlType::OfResult,
+        fails,
+        work,
+    }
 }
 
 /// Encodes each argument. There is at least one.

@@ -6,32 +6,38 @@ use datafusion::error::Result as DfResult;
 
 use super::document::{are_equal, elements, members, quote, unquote, Node, Style};
 use crate::functions::rows::{by_row, Row, Texts};
-use crate::functions::scalar::Scalar;
+use crate::scalar::{Fails, Scalar};
 
 fn texts() -> DataType {
     DataType::new_list(Utf8, true)
 }
 
 /// The cast to `jsonb`. Released clients rely on it to pass invalid text through.
-const JSONB_IN: Scalar = by_row!("jsonb_in", 1, [Utf8], String, |row| {
+const JSONB_IN: Scalar = by_row!("jsonb_in", Fails::Never, 1, [Utf8], String, |row| {
     Node::read(row.text(0)).map_or_else(|_| Ok(row.text(0).into()), |n| n.to_jsonb()).map(Some)
 });
-pub(crate) const CONCAT: Scalar = by_row!("jsonb_concat", 2, [Utf8, Utf8], String, concat);
+pub(crate) const CONCAT: Scalar =
+    by_row!("jsonb_concat", Fails::ForAny, 2, [Utf8, Utf8], String, concat);
 
 pub(crate) const SORT_KEY: Scalar =
-    by_row!("jsonb_sort_key", 1, [Utf8], String, |row| sort_key(row.text(0)).map(Some));
-pub(super) const CONTAINS: Scalar = by_row!("jsonb_contains", 2, [Utf8, Utf8], bool, |row| {
-    contains(row.text(0), row.text(1), 0).map(Some)
-});
-pub(super) const DELETE: Scalar = by_row!("jsonb_delete", 2, [Utf8, texts()], String, delete);
-pub(super) const DELETE_AT: Scalar = by_row!("jsonb_delete_at", 2, [Utf8, Int64], String, |row| {
-    elements(row.text(0))?;
-    change(row.text(0), &[row.integer(1).map(|at| at.to_string())], Change::Delete, 0).map(Some)
-});
+    by_row!("jsonb_sort_key", Fails::ForAny, 1, [Utf8], String, |row| sort_key(row.text(0))
+        .map(Some));
+pub(super) const CONTAINS: Scalar =
+    by_row!("jsonb_contains", Fails::ForAny, 2, [Utf8, Utf8], bool, |row| {
+        contains(row.text(0), row.text(1), 0).map(Some)
+    });
+pub(super) const DELETE: Scalar =
+    by_row!("jsonb_delete", Fails::ForAny, 2, [Utf8, texts()], String, delete);
+pub(super) const DELETE_AT: Scalar =
+    by_row!("jsonb_delete_at", Fails::ForAny, 2, [Utf8, Int64], String, |row| {
+        elements(row.text(0))?;
+        change(row.text(0), &[row.integer(1).map(|at| at.to_string())], Change::Delete, 0).map(Some)
+    });
 /// `->` and `->>` for an index, which can count from the end.
-pub(super) const ELEMENT: Scalar = by_row!("json_element", 2, [Utf8, Int64], String, element);
+pub(super) const ELEMENT: Scalar =
+    by_row!("json_element", Fails::Never, 2, [Utf8, Int64], String, element);
 pub(super) const ELEMENT_TEXT: Scalar =
-    by_row!("json_element_text", 2, [Utf8, Int64], String, |row| {
+    by_row!("json_element_text", Fails::Never, 2, [Utf8, Int64], String, |row| {
         Ok(element(row)?.as_deref().and_then(unquote))
     });
 
@@ -44,50 +50,50 @@ pub(super) const FUNCTIONS: [Scalar; 23] = [
     DELETE_AT,
     ELEMENT,
     ELEMENT_TEXT,
-    by_row!("json_in", 1, [Utf8], String, |row| Ok(Some(row.text(0).to_owned()))),
-    by_row!("json_at", 2, [Utf8, texts()], String, at_path),
-    by_row!("json_text_at", 2, [Utf8, texts()], String, |row| {
+    by_row!("json_in", Fails::Never, 1, [Utf8], String, |row| Ok(Some(row.text(0).to_owned()))),
+    by_row!("json_at", Fails::Never, 2, [Utf8, texts()], String, at_path),
+    by_row!("json_text_at", Fails::Never, 2, [Utf8, texts()], String, |row| {
         Ok(at_path(row)?.as_deref().and_then(unquote))
     }),
-    by_row!("json_typeof", 1, [Utf8], String, |row| {
+    by_row!("json_typeof", Fails::ForAny, 1, [Utf8], String, |row| {
         Ok(Some(Node::read(row.text(0))?.type_name().to_owned()))
     }),
-    by_row!("jsonb_pretty", 1, [Utf8], String, |row| {
+    by_row!("jsonb_pretty", Fails::ForAny, 1, [Utf8], String, |row| {
         Node::read(row.text(0))?.format(Style::Indented).map(Some)
     }),
-    by_row!("json_strip_nulls", 1, [Utf8], String, |row| {
+    by_row!("json_strip_nulls", Fails::ForAny, 1, [Utf8], String, |row| {
         Node::read(row.text(0))?.format(Style::WithoutNulls).map(Some)
     }),
-    by_row!("jsonb_exists", 2, [Utf8, Utf8], bool, |row| {
+    by_row!("jsonb_exists", Fails::ForAny, 2, [Utf8, Utf8], bool, |row| {
         Ok(Some(has_key(&Node::read(row.text(0))?, row.text(1))))
     }),
-    by_row!("jsonb_exists_any", 2, [Utf8, texts()], bool, |row| {
+    by_row!("jsonb_exists_any", Fails::ForAny, 2, [Utf8, texts()], bool, |row| {
         let node = Node::read(row.text(0))?;
         Ok(Some(row.texts(1).iter().flatten().any(|key| has_key(&node, key))))
     }),
-    by_row!("jsonb_exists_all", 2, [Utf8, texts()], bool, |row| {
+    by_row!("jsonb_exists_all", Fails::ForAny, 2, [Utf8, texts()], bool, |row| {
         let node = Node::read(row.text(0))?;
         Ok(Some(row.texts(1).iter().flatten().all(|key| has_key(&node, key))))
     }),
-    by_row!("jsonb_delete_path", 2, [Utf8, texts()], String, |row| {
+    by_row!("jsonb_delete_path", Fails::ForAny, 2, [Utf8, texts()], String, |row| {
         change(row.text(0), &row.texts(1), Change::Delete, 0).map(Some)
     }),
-    by_row!("jsonb_set", 3, [Utf8, texts(), Utf8, Boolean], String, |row| {
+    by_row!("jsonb_set", Fails::ForAny, 3, [Utf8, texts(), Utf8, Boolean], String, |row| {
         let set = Change::Set { value: row.text(2), creates: row.flag(3).unwrap_or(true) };
         change(row.text(0), &row.texts(1), set, 0).map(Some)
     }),
-    by_row!("jsonb_insert", 3, [Utf8, texts(), Utf8, Boolean], String, |row| {
+    by_row!("jsonb_insert", Fails::ForAny, 3, [Utf8, texts(), Utf8, Boolean], String, |row| {
         let insert = Change::Insert { value: row.text(2), is_after: row.flag(3) == Some(true) };
         change(row.text(0), &row.texts(1), insert, 0).map(Some)
     }),
     // With a second argument, the next two return text instead of JSON.
-    by_row!("json_element_list", 1, [Utf8, Boolean], Texts, |row| {
+    by_row!("json_element_list", Fails::ForAny, 1, [Utf8, Boolean], Texts, |row| {
         Ok(Some(elements(row.text(0))?.into_iter().map(|item| listed(row, item)).collect()))
     }),
-    by_row!("json_value_list", 1, [Utf8, Boolean], Texts, |row| {
+    by_row!("json_value_list", Fails::ForAny, 1, [Utf8, Boolean], Texts, |row| {
         Ok(Some(members(row.text(0))?.into_iter().map(|(_, item)| listed(row, item)).collect()))
     }),
-    by_row!("json_key_list", 1, [Utf8], Texts, |row| {
+    by_row!("json_key_list", Fails::ForAny, 1, [Utf8], Texts, |row| {
         Ok(Some(members(row.text(0))?.into_iter().map(|(key, _)| Some(key)).collect()))
     }),
 ];

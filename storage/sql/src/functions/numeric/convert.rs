@@ -15,20 +15,22 @@ use datafusion::error::Result as DfResult;
 use super::decimals::{collect, Numbers};
 use super::number::Number;
 use super::Kernel;
+use crate::scalar::Fails;
 
 /// A decimal loses its trailing zeros as text, and a float keeps all its digits as a decimal.
 pub(crate) const CONVERT: Kernel =
-    Kernel("convert_number", |c, _| convert(&c[1], c[0].data_type(), false));
+    Kernel("convert_number", Fails::Never, |c, _| convert(&c[1], c[0].data_type(), false));
 /// Like [`CONVERT`], but a float keeps only its reliable digits, as in PostgreSQL's cast.
 pub(crate) const APPROXIMATE: Kernel =
-    Kernel("float_to_decimal", |c, _| convert(&c[1], c[0].data_type(), true));
+    Kernel("float_to_decimal", Fails::ForAny, |c, _| convert(&c[1], c[0].data_type(), true));
 
 /// Arrow's own cast, which no later rule replaces with PostgreSQL's.
-pub(crate) const ARROW_CAST: Kernel = Kernel("plain_cast", |c, _| cast(&c[1], c[0].data_type()));
+pub(crate) const ARROW_CAST: Kernel =
+    Kernel("plain_cast", Fails::ForAny, |c, _| cast(&c[1], c[0].data_type()));
 
 /// Reads text as a decimal. Arrow's cast rejects `1e2`, and reads an empty string as 0.
 pub(crate) const PARSE: Kernel =
-    Kernel("parse_decimal", |columns, _| {
+    Kernel("parse_decimal", Fails::ForAny, |columns, _| {
         let texts = cast(&columns[1], &DataType::Utf8)?;
         let texts = texts.as_string::<i32>();
         collect(columns[0].data_type(), texts.len(), &|row| match Number::parse(

@@ -16,21 +16,26 @@ use datafusion::error::{DataFusionError, Result as DfResult};
 
 use super::number::{power_of_ten, Number, Rounding, MAX_SCALE};
 use super::{divided_by_zero, floats, Kernel};
-use crate::functions::scalar::{RowValues, Scalar};
+use crate::scalar::{Fails, RowValues, Scalar, SqlType};
 
-pub(crate) const MULTIPLY: Kernel = Kernel("decimal_multiply", multiply);
-pub(crate) const DIVIDE: Kernel = Kernel("decimal_divide", |c, n| divide(c, n, Number::divide));
+pub(crate) const MULTIPLY: Kernel = Kernel("decimal_multiply", Fails::Never, multiply);
+pub(crate) const DIVIDE: Kernel =
+    Kernel("decimal_divide", Fails::ForLast, |c, n| divide(c, n, Number::divide));
 pub(crate) const REMAINDER: Kernel =
-    Kernel("decimal_remainder", |c, n| divide(c, n, Number::remainder));
+    Kernel("decimal_remainder", Fails::ForLast, |c, n| divide(c, n, Number::remainder));
 /// The exponent is a float. The result is a float too, unless the exponent is whole.
-pub(crate) const POWER: Kernel = Kernel("decimal_power", power);
-pub(crate) const ROUND: Kernel = Kernel("decimal_round", |c, n| round(c, n, Rounding::Nearest));
-pub(crate) const TRUNC: Kernel = Kernel("decimal_trunc", |c, n| round(c, n, Rounding::TowardZero));
-pub(crate) const FLOOR: Kernel = Kernel("decimal_floor", |c, n| round(c, n, Rounding::Down));
-pub(crate) const CEIL: Kernel = Kernel("decimal_ceil", |c, n| round(c, n, Rounding::Up));
+pub(crate) const POWER: Kernel = Kernel("decimal_power", Fails::ForAny, power);
+pub(crate) const ROUND: Kernel =
+    Kernel("decimal_round", Fails::Never, |c, n| round(c, n, Rounding::Nearest));
+pub(crate) const TRUNC: Kernel =
+    Kernel("decimal_trunc", Fails::Never, |c, n| round(c, n, Rounding::TowardZero));
+pub(crate) const FLOOR: Kernel =
+    Kernel("decimal_floor", Fails::Never, |c, n| round(c, n, Rounding::Down));
+pub(crate) const CEIL: Kernel =
+    Kernel("decimal_ceil", Fails::Never, |c, n| round(c, n, Rounding::Up));
 
 /// Fails for a value beyond its type's precision, which Arrow's addition does not check.
-pub(crate) const FIT: Kernel = Kernel("decimal_fit", |columns, _| {
+pub(crate) const FIT: Kernel = Kernel("decimal_fit", Fails::Never, |columns, _| {
     let values = &columns[0];
     let checked = match values.as_primitive_opt::<Decimal128Type>() {
         Some(narrow) => narrow.validate_decimal_precision(38),
@@ -48,6 +53,8 @@ pub(crate) const SCALES: [Scalar; 3] = [
         name: "scale",
         coerce: one_number,
         returns: |_| DataType::Int32,
+        sql_type: SqlType::OfResult,
+        fails: Fails::Never,
         work: |c, _| scales(&c[0], |n| Some(n.scale)),
     },
     MIN_SCALE,
@@ -55,6 +62,8 @@ pub(crate) const SCALES: [Scalar; 3] = [
         name: "trim_scale",
         coerce: one_number,
         returns: |types| types[0].clone(),
+        sql_type: SqlType::OfResult,
+        fails: Fails::Never,
         work: |c, _| Ok(Arc::clone(&c[0])),
     },
 ];
@@ -62,6 +71,8 @@ pub(crate) const MIN_SCALE: Scalar = Scalar {
     name: "min_scale",
     coerce: one_number,
     returns: |_| DataType::Int32,
+    sql_type: SqlType::OfResult,
+    fails: Fails::Never,
     work: |c, _| scales(&c[0], |n| (0..=76).find(|places| n.ends_within(*places))),
 };
 

@@ -14,26 +14,32 @@ use datafusion::error::Result as DfResult;
 
 use super::number::Number;
 use super::{divided_by_zero, is_lenient, Kernel};
-use crate::functions::scalar::RowValues;
+use crate::scalar::{Fails, RowValues};
 
-pub(crate) const ADD: Kernel = Kernel("float_add", |c, n| operator(c, n, |a, b| a + b));
-pub(crate) const SUBTRACT: Kernel = Kernel("float_subtract", |c, n| operator(c, n, |a, b| a - b));
-pub(crate) const MULTIPLY: Kernel = Kernel("float_multiply", |c, n| operator(c, n, |a, b| a * b));
-pub(crate) const DIVIDE: Kernel = Kernel("float_divide", |c, n| divide(c, n, |a, b| a / b));
-pub(crate) const REMAINDER: Kernel = Kernel("float_remainder", |c, n| divide(c, n, |a, b| a % b));
-pub(crate) const POWER: Kernel =
-    Kernel("float_power", |c, n| by_row(c, n, |a, b| power(a, b, is_lenient(c)).map(Some)));
+pub(crate) const ADD: Kernel =
+    Kernel("float_add", Fails::Never, |c, n| operator(c, n, |a, b| a + b));
+pub(crate) const SUBTRACT: Kernel =
+    Kernel("float_subtract", Fails::Never, |c, n| operator(c, n, |a, b| a - b));
+pub(crate) const MULTIPLY: Kernel =
+    Kernel("float_multiply", Fails::Never, |c, n| operator(c, n, |a, b| a * b));
+pub(crate) const DIVIDE: Kernel =
+    Kernel("float_divide", Fails::ForLast, |c, n| divide(c, n, |a, b| a / b));
+pub(crate) const REMAINDER: Kernel =
+    Kernel("float_remainder", Fails::ForLast, |c, n| divide(c, n, |a, b| a % b));
+pub(crate) const POWER: Kernel = Kernel("float_power", Fails::ForAny, |c, n| {
+    by_row(c, n, |a, b| power(a, b, is_lenient(c)).map(Some))
+});
 
 macro_rules! unary {
-    ($name:literal, $compute:path) => {
-        Kernel(concat!("float_", $name), |columns, _| unary($name, columns, $compute))
+    ($name:literal, $fails:expr, $compute:path) => {
+        Kernel(concat!("float_", $name), $fails, |columns, _| unary($name, columns, $compute))
     };
 }
 
 /// Rounds to the digits that a computed float gets right.
-pub(crate) const SHORTEN: Kernel = unary!("shorten", shorten);
+pub(crate) const SHORTEN: Kernel = unary!("shorten", Fails::Never, shorten);
 /// Rounds ties away from zero.
-pub(crate) const ROUND_AWAY: Kernel = unary!("round_away", f64::round);
+pub(crate) const ROUND_AWAY: Kernel = unary!("round_away", Fails::ForAny, f64::round);
 
 pub(super) const ALL: [Kernel; 20] = [
     ROUND_AWAY,
@@ -44,18 +50,18 @@ pub(super) const ALL: [Kernel; 20] = [
     DIVIDE,
     REMAINDER,
     POWER,
-    unary!("acos", f64::acos),
-    unary!("acosh", f64::acosh),
-    unary!("asin", f64::asin),
-    unary!("atanh", f64::atanh),
-    unary!("ceil", f64::ceil),
-    unary!("exp", f64::exp),
-    unary!("ln", f64::ln),
-    unary!("log10", f64::log10),
-    unary!("log2", f64::log2),
-    unary!("round", f64::round_ties_even),
-    unary!("sqrt", f64::sqrt),
-    unary!("trunc", f64::trunc),
+    unary!("acos", Fails::ForAny, f64::acos),
+    unary!("acosh", Fails::ForAny, f64::acosh),
+    unary!("asin", Fails::ForAny, f64::asin),
+    unary!("atanh", Fails::ForAny, f64::atanh),
+    unary!("ceil", Fails::Never, f64::ceil),
+    unary!("exp", Fails::ForAny, f64::exp),
+    unary!("ln", Fails::ForAny, f64::ln),
+    unary!("log10", Fails::ForAny, f64::log10),
+    unary!("log2", Fails::ForAny, f64::log2),
+    unary!("round", Fails::Never, f64::round_ties_even),
+    unary!("sqrt", Fails::ForAny, f64::sqrt),
+    unary!("trunc", Fails::Never, f64::trunc),
 ];
 
 /// Returns the replacement for one of DataFusion's functions.

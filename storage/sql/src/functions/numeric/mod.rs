@@ -17,15 +17,15 @@ use datafusion::common::{exec_err, ScalarValue};
 use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::{lit, Expr, ScalarUDF};
 
-use super::scalar::Scalar;
+use crate::scalar::{Fails, Scalar};
 pub use convert::convert;
 
-/// The name and implementation of a function whose result has the type of its first argument.
+/// A function whose result has the type of its first argument.
 #[derive(Clone, Copy)]
-pub(crate) struct Kernel(&'static str, fn(&[ArrayRef], usize) -> DfResult<ArrayRef>);
+pub(crate) struct Kernel(&'static str, Fails, fn(&[ArrayRef], usize) -> DfResult<ArrayRef>);
 
 /// A negation that fails on overflow.
-pub(crate) const NEGATE: Kernel = Kernel("negate", |values, _| Ok(neg(&values[0])?));
+pub(crate) const NEGATE: Kernel = Kernel("negate", Fails::Never, |values, _| Ok(neg(&values[0])?));
 
 /// The divisions, each with the name of a copy that [`tolerate_zero`] does not change.
 const DIVISIONS: [(Kernel, &str); 4] = [
@@ -36,8 +36,12 @@ const DIVISIONS: [(Kernel, &str); 4] = [
 ];
 
 impl Kernel {
+    fn named(self, name: &'static str) -> Self {
+        Self(name, self.1, self.2)
+    }
+
     fn udf(self) -> ScalarUDF {
-        Scalar::internal(self.0, self.1)
+        Scalar::internal(self.0, self.1, self.2)
     }
 
     pub(crate) fn call(self, args: Vec<Expr>) -> Expr {
@@ -63,7 +67,7 @@ impl Kernel {
 pub(crate) fn all() -> impl Iterator<Item = ScalarUDF> {
     let others =
         [NEGATE, convert::CONVERT, convert::APPROXIMATE, convert::PARSE, convert::ARROW_CAST];
-    let strict = DIVISIONS.map(|(division, name)| Kernel(name, division.1));
+    let strict = DIVISIONS.map(|(division, name)| division.named(name));
     decimals::ALL.into_iter().chain(floats::ALL).chain(others).chain(strict).map(Kernel::udf)
 }
 
@@ -72,7 +76,7 @@ pub(crate) fn reject_zero(mut expr: Expr) -> Transformed<Expr> {
     let Expr::ScalarFunction(call) = &mut expr else { return Transformed::no(expr) };
     let found = DIVISIONS.into_iter().find(|(division, _)| division.0 == call.name());
     if let Some((division, name)) = found {
-        call.func = Kernel(name, division.1).udf().into();
+        call.func = division.named(name).udf().into();
     }
     Transformed::new_transformed(expr, found.is_some())
 }

@@ -12,14 +12,22 @@ use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::type_coercion::binary::comparison_coercion;
 use datafusion::logical_expr::ScalarUDF;
 
-use crate::functions::scalar::Scalar;
+use crate::scalar::{Fails, Scalar, SqlType};
 
 /// The function's SQL name.
 pub(super) const AMONG: &str = "is_among";
 
 /// `is_among(x, list)`.
 pub(super) fn is_among() -> ScalarUDF {
-    Scalar { name: AMONG, coerce, returns: |_| DataType::Boolean, work }.udf()
+    Scalar {
+        name: AMONG,
+        coerce,
+        returns: |_| DataType::Boolean,
+        sql_type: SqlType::OfResult,
+        fails: Fails::Never,
+        work,
+    }
+    .udf()
 }
 
 fn coerce(types: &[DataType]) -> DfResult<Vec<DataType>> {

@@ -25,33 +25,40 @@ use lakewright_proto::quote;
 use super::among::AMONG;
 use crate::functions::forms::{arguments, from_template, literal, text};
 use crate::functions::rows::by_row;
-use crate::functions::scalar::Scalar;
 use crate::rewrite::precedence::take_expr;
+use crate::scalar::{Fails, Scalar, SqlType};
 use crate::walk::Walk as _;
 
 /// The template of `quote_literal`.
 const QUOTED: &str = "('''' || replace(CAST($1 AS VARCHAR), '''', '''''') || '''')";
 
 /// The cast to `char(n)`. Like a stored value, the result is padded only where that is visible.
-pub(super) const BPCHAR: Scalar = by_row!("bpchar", 2, [Utf8, Int64], String, |row| {
-    let length = row.integer(1).and_then(|n| usize::try_from(n).ok()).unwrap_or(usize::MAX);
-    Ok(Some(String::from_iter(row.text(0).chars().take(length)).trim_end_matches(' ').to_owned()))
-});
+pub(super) const BPCHAR: Scalar = Scalar {
+    sql_type: SqlType::Bpchar,
+    ..by_row!("bpchar", Fails::Never, 2, [Utf8, Int64], String, |row| {
+        let length = row.integer(1).and_then(|n| usize::try_from(n).ok()).unwrap_or(usize::MAX);
+        Ok(Some(
+            String::from_iter(row.text(0).chars().take(length)).trim_end_matches(' ').to_owned(),
+        ))
+    })
+};
 
 /// Converts a SIMILAR TO pattern that is not a constant.
-pub(super) const SIMILAR: Scalar = by_row!("similar_to_escape", 2, [Utf8, Utf8], String, |row| {
-    Ok(Some(similar(row.text(0), row.text(1).chars().next())))
-});
+pub(super) const SIMILAR: Scalar =
+    by_row!("similar_to_escape", Fails::Never, 2, [Utf8, Utf8], String, |row| {
+        Ok(Some(similar(row.text(0), row.text(1).chars().next())))
+    });
 
 /// Checks the fraction of `percentile_disc`, and returns its position among a number of values.
-pub(super) const POSITION: Scalar = by_row!("percentile_position", 2, [Utf8, Int64], i64, |row| {
-    match row.text(0).parse::<f64>() {
-        Ok(share @ 0.0..=1.0) => {
-            Ok(row.integer(1).map(|n| (share * n as f64).ceil().max(1.0) as i64))
+pub(super) const POSITION: Scalar =
+    by_row!("percentile_position", Fails::ForFirst, 2, [Utf8, Int64], i64, |row| {
+        match row.text(0).parse::<f64>() {
+            Ok(share @ 0.0..=1.0) => {
+                Ok(row.integer(1).map(|n| (share * n as f64).ceil().max(1.0) as i64))
+            }
+            _ => exec_err!("percentile value {} is not between 0 and 1", row.text(0)),
         }
-        _ => exec_err!("percentile value {} is not between 0 and 1", row.text(0)),
-    }
-});
+    });
 
 /// Rewrites the function calls and casts in a statement.
 pub(super) fn rewrite(statement: &mut Statement, is_strict: bool) {

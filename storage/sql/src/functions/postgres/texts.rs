@@ -30,7 +30,7 @@ use datafusion::logical_expr::{
 
 use crate::functions::casts::has_own_format;
 use crate::functions::casts::text::to_text;
-use crate::functions::scalar::over_columns;
+use crate::scalar::over_columns;
 
 const DAY: i64 = 86_400_000_000;
 /// Functions that implicitly convert their arguments to strings.

@@ -14,8 +14,8 @@ use datafusion::logical_expr::{
 };
 
 use crate::functions::casts::{checked, convert, from_micros};
-use crate::functions::scalar::over_columns;
 use crate::functions::time::between::timestamp_out_of_range;
+use crate::scalar::over_columns;
 
 /// Replaces DataFusion's `to_timestamp`.
 pub(super) fn register(registry: &mut dyn FunctionRegistry) -> DfResult<()> {

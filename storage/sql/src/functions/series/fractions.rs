@@ -11,7 +11,7 @@ use datafusion::common::{plan_err, ScalarValue};
 use datafusion::error::Result as DfResult;
 
 use crate::functions::casts::checked;
-use crate::functions::scalar::RowValues;
+use crate::scalar::RowValues;
 
 /// The scale of the type `numeric`.
 const SCALE: i8 = 10;

@@ -34,11 +34,11 @@ use lakewright_proto::sql_type::SqlType;
 use parking_lot::RwLock;
 
 use super::casts::convert;
-use super::scalar::{over_columns, RowValues};
 use super::spans::INTERVAL;
 use super::time::between::{as_time, timestamp_out_of_range};
 use super::time::clock::DAY;
 use super::time::zones::Zone;
+use crate::scalar::{over_columns, RowValues};
 
 type Times = PrimitiveArray<TimestampMicrosecondType>;
 

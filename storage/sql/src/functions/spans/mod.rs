@@ -19,7 +19,7 @@ use datafusion::common::{exec_datafusion_err, plan_err};
 use datafusion::error::{DataFusionError, Result as DfResult};
 use datafusion::logical_expr::ScalarUDF;
 
-use super::scalar::{RowValues, Scalar};
+use crate::scalar::{Fails, RowValues, Scalar, SqlType};
 
 /// The interval type.
 pub(crate) const INTERVAL: DataType = DataType::Interval(IntervalUnit::MonthDayNano);
@@ -39,24 +39,32 @@ pub(super) fn functions() -> [Scalar; 4] {
             name: MAKE_INTERVAL,
             coerce: coerce_parts,
             returns: |_| INTERVAL,
+            sql_type: SqlType::OfResult,
+            fails: Fails::Never,
             work: make_intervals,
         },
         Scalar {
             name: "justify_days",
             coerce: coerce_intervals,
             returns: |_| INTERVAL,
+            sql_type: SqlType::OfResult,
+            fails: Fails::Never,
             work: |c, _| justify(c, |s| split(s.months, s.days, 0, s.nanoseconds)),
         },
         Scalar {
             name: "justify_hours",
             coerce: coerce_intervals,
             returns: |_| INTERVAL,
+            sql_type: SqlType::OfResult,
+            fails: Fails::Never,
             work: |c, _| justify(c, |s| split_day(s.months, s.days, s.nanoseconds)),
         },
         Scalar {
             name: "justify_interval",
             coerce: coerce_intervals,
             returns: |_| INTERVAL,
+            sql_type: SqlType::OfResult,
+            fails: Fails::Never,
             work: |c, _| justify(c, |s| split(s.months, s.days, s.nanoseconds, 0)),
         },
     ]
@@ -69,6 +77,8 @@ pub(crate) static MULTIPLY_INTERVAL: LazyLock<Arc<ScalarUDF>> = LazyLock::new(||
             name: "interval_times",
             coerce: coerce_scale_args,
             returns: |t| t[0].clone(),
+            sql_type: SqlType::OfResult,
+            fails: Fails::Never,
             work: |c, n| scale_intervals(c, n, |span, by| span * by),
         }
         .udf(),
@@ -81,6 +91,8 @@ pub(crate) static DIVIDE_INTERVAL: LazyLock<Arc<ScalarUDF>> = LazyLock::new(|| {
             name: "interval_over",
             coerce: coerce_scale_args,
             returns: |t| t[0].clone(),
+            sql_type: SqlType::OfResult,
+            fails: Fails::ForParameters,
             work: |c, n| scale_intervals(c, n, |span, by| span / by),
         }
         .udf(),
@@ -93,6 +105,8 @@ pub(crate) static LENGTH: LazyLock<Arc<ScalarUDF>> = LazyLock::new(|| {
             name: "interval_length",
             coerce: coerce_intervals,
             returns: |_| DataType::Decimal128(38, 0),
+            sql_type: SqlType::OfResult,
+            fails: Fails::Never,
             work: lengths,
         }
         .udf(),
@@ -106,6 +120,8 @@ pub(super) static LONGEST: LazyLock<Arc<ScalarUDF>> = LazyLock::new(|| {
             name: "longest",
             coerce: coerce_intervals,
             returns: |_| INTERVAL,
+            sql_type: SqlType::OfResult,
+            fails: Fails::Never,
             work: |c, n| extreme_per_row(c, n, true),
         }
         .udf(),
@@ -117,6 +133,8 @@ pub(super) static SHORTEST: LazyLock<Arc<ScalarUDF>> = LazyLock::new(|| {
             name: "shortest",
             coerce: coerce_intervals,
             returns: |_| INTERVAL,
+            sql_type: SqlType::OfResult,
+            fails: Fails::Never,
             work: |c, n| extreme_per_row(c, n, false),
         }
         .udf(),

@@ -19,7 +19,7 @@ use datafusion::error::{DataFusionError, Result as DfResult};
 use super::clock::{date, month_end, Unit, DAY};
 use super::microseconds::is_text;
 use super::zones::{to_local_times, LOCAL_TIMESTAMP};
-use crate::functions::scalar::{RowStrings, RowValues, Scalar};
+use crate::scalar::{Fails, RowStrings, RowValues, Scalar, SqlType};
 
 /// Returns the timestamp difference functions.
 pub(crate) fn functions() -> [Scalar; 4] {
@@ -28,24 +28,32 @@ pub(crate) fn functions() -> [Scalar; 4] {
             name: "datediff",
             coerce: part_and_times,
             returns: |_| DataType::Int64,
+            sql_type: SqlType::OfResult,
+            fails: Fails::ForFirst,
             work: |c, rows| count_units(c, rows, boundaries),
         },
         Scalar {
             name: "date_diff",
             coerce: part_and_times,
             returns: |_| DataType::Int64,
+            sql_type: SqlType::OfResult,
+            fails: Fails::ForFirst,
             work: |c, rows| count_units(c, rows, complete_units),
         },
         Scalar {
             name: "months_between",
             coerce: two_times,
             returns: |_| DataType::Float64,
+            sql_type: SqlType::OfResult,
+            fails: Fails::Never,
             work: months_between,
         },
         Scalar {
             name: "age",
             coerce: two_times,
             returns: |_| DataType::Interval(IntervalUnit::MonthDayNano),
+            sql_type: SqlType::OfResult,
+            fails: Fails::Never,
             work: ages,
         },
     ]

@@ -22,8 +22,8 @@ use super::between::{as_time, timestamp_out_of_range};
 use super::clock::{date, days, shift_months, DAY};
 use super::microseconds::is_text;
 use super::zones::Zone;
-use crate::functions::scalar::{over_columns, RowValues};
 use crate::functions::spans::INTERVAL;
+use crate::scalar::{over_columns, RowValues};
 
 /// Returns the replacement for DataFusion's `date_bin`.
 pub(crate) fn date_bin() -> ScalarUDF {

@@ -22,9 +22,9 @@ use super::between::{timestamp_out_of_range, units};
 use super::clock::{days, Unit, DAY};
 use super::zones::Zone;
 use crate::functions::casts::{from_micros, micros};
-use crate::functions::scalar::{over_columns, RowValues};
 use crate::functions::spans::INTERVAL;
 use crate::rewrite::precedence::WHOLE_SECONDS;
+use crate::scalar::{over_columns, RowValues};
 
 const MICROS: DataType = DataType::Timestamp(TimeUnit::Microsecond, None);
 

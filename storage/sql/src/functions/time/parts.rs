@@ -24,8 +24,8 @@ use datafusion::logical_expr::{
 use super::clock::DAY;
 use super::microseconds::is_text;
 use super::zones::{to_local_times, LOCAL_TIMESTAMP};
-use crate::functions::scalar::over_columns;
 use crate::functions::spans::INTERVAL;
+use crate::scalar::over_columns;
 
 const SECOND: i64 = 1_000_000;
 /// The Julian day of 1970-01-01.

@@ -17,8 +17,8 @@ use super::between::{as_time, timestamp_out_of_range, units};
 use super::clock::{date, day, days, month_end, shift_months, Unit, DAY};
 use super::microseconds::is_text;
 use super::zones::{to_local_times, Zone};
-use crate::functions::scalar::{RowValues, Scalar};
 use crate::functions::spans::{number, round_to_integers};
+use crate::scalar::{Fails, RowValues, Scalar, SqlType};
 
 type Times = PrimitiveArray<TimestampMicrosecondType>;
 
@@ -29,12 +29,16 @@ pub(crate) fn functions() -> [Scalar; 2] {
             name: "add_months",
             coerce: takes_months,
             returns: |types| types[0].clone(),
+            sql_type: SqlType::OfResult,
+            fails: Fails::Never,
             work: add_months,
         },
         Scalar {
             name: "last_day",
             coerce: takes_day,
             returns: |_| DataType::Date32,
+            sql_type: SqlType::OfResult,
+            fails: Fails::Never,
             work: last_day,
         },
     ]

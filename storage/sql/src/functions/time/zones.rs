@@ -22,8 +22,8 @@ use super::between::timestamp_out_of_range;
 use super::clock::add_interval;
 use super::microseconds::is_text;
 use crate::functions::casts::{convert as cast, from_micros, micros};
-use crate::functions::scalar::{RowStrings, RowValues, Scalar};
 use crate::functions::spans::INTERVAL;
+use crate::scalar::{Fails, RowStrings, RowValues, Scalar, SqlType};
 
 type Times = PrimitiveArray<TimestampMicrosecondType>;
 
@@ -201,7 +201,14 @@ fn offset(text: &str) -> Option<i64> {
 
 /// Returns `timezone(zone, time)`, which implements `time AT TIME ZONE zone`.
 pub(crate) fn at_time_zone() -> Scalar {
-    Scalar { name: "timezone", coerce, returns, work: |c, rows| convert(c, rows, None) }
+    Scalar {
+        name: "timezone",
+        coerce,
+        returns,
+        sql_type: SqlType::OfResult,
+        fails: Fails::ForFirst,
+        work: |c, rows| convert(c, rows, None),
+    }
 }
 
 /// The name of [`local_to_utc`].
@@ -211,12 +218,26 @@ pub(crate) const UTC_TO_LOCAL: &str = "utc_to_local";
 
 /// Returns a variant of `timezone` that reads an operand of any type as local time.
 pub(crate) fn local_to_utc() -> Scalar {
-    Scalar { name: LOCAL_TO_UTC, coerce, returns, work: |c, rows| convert(c, rows, Some(false)) }
+    Scalar {
+        name: LOCAL_TO_UTC,
+        coerce,
+        returns,
+        sql_type: SqlType::OfResult,
+        fails: Fails::ForFirst,
+        work: |c, rows| convert(c, rows, Some(false)),
+    }
 }
 
 /// Returns a variant of `timezone` that reads an operand of any type as UTC.
 pub(crate) fn utc_to_local() -> Scalar {
-    Scalar { name: UTC_TO_LOCAL, coerce, returns, work: |c, rows| convert(c, rows, Some(true)) }
+    Scalar {
+        name: UTC_TO_LOCAL,
+        coerce,
+        returns,
+        sql_type: SqlType::OfResult,
+        fails: Fails::ForFirst,
+        work: |c, rows| convert(c, rows, Some(true)),
+    }
 }
 
 fn coerce(types: &[DataType]) -> DfResult<Vec<DataType>> {
@@ -312,6 +333,8 @@ pub(crate) const ADD_IN_ZONE: Scalar = Scalar {
     name: "add_in_zone",
     coerce: |types| Ok(types.to_vec()),
     returns: |types| types[0].clone(),
+    sql_type: SqlType::OfResult,
+    fails: Fails::Never,
     work: add_in_zone,
 };
 

@@ -26,11 +26,11 @@ use datafusion::logical_expr::{
 };
 
 use super::casts::{from_micros, micros};
-use super::scalar::{over_columns, RowStrings, RowValues};
 use super::spans::INTERVAL;
 use super::time::clock::DAY;
 use super::time::microseconds::is_text;
 use super::time::zones::{Zone, LOCAL_TIMESTAMP};
+use crate::scalar::{over_columns, RowStrings, RowValues};
 use times::TimeFields;
 
 /// Returns the replacement for DataFusion's `to_char`.

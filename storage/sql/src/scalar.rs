@@ -12,6 +12,32 @@ use datafusion::logical_expr::{
     ColumnarValue, ScalarFunctionArgs, ScalarUDF, ScalarUDFImpl, Signature, Volatility,
 };
 
+/// The arguments for whose ordinary values a function can raise an error. Overflow does not count.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Fails {
+    Never,
+    /// The first, such as a unit or a time zone.
+    ForFirst,
+    /// Those after the first, such as a length or a pattern.
+    ForParameters,
+    /// The last, which is a divisor or a constant that makes a division by zero return null.
+    ForLast,
+    ForAny,
+}
+
+/// The PostgreSQL type of a function's result.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum SqlType {
+    /// The type that corresponds to the result's Arrow type.
+    OfResult,
+    /// The type of the first argument, or of its elements.
+    OfArgument,
+    Integer,
+    /// A `numeric` whose scale varies by row.
+    Numeric,
+    Bpchar,
+}
+
 /// The signature and implementation of a scalar function.
 pub(crate) struct Scalar {
     pub(crate) name: &'static str,
@@ -19,6 +45,8 @@ pub(crate) struct Scalar {
     pub(crate) coerce: fn(&[DataType]) -> DfResult<Vec<DataType>>,
     /// Derives the return type from the coerced argument types.
     pub(crate) returns: fn(&[DataType]) -> DataType,
+    pub(crate) sql_type: SqlType,
+    pub(crate) fails: Fails,
     /// Evaluates the given number of rows. Scalar arguments are passed as one-row arrays.
     pub(crate) work: fn(&[ArrayRef], usize) -> DfResult<ArrayRef>,
 }
@@ -27,9 +55,23 @@ impl Scalar {
     /// Creates a function for coerced arguments, whose result has the type of the first.
     pub(crate) fn internal(
         name: &'static str,
+        fails: Fails,
         work: fn(&[ArrayRef], usize) -> DfResult<ArrayRef>,
     ) -> ScalarUDF {
-        Self { name, coerce: |types| Ok(types.to_vec()), returns: |t| t[0].clone(), work }.udf()
+        Self {
+            name,
+            coerce: |types| Ok(types.to_vec()),
+            returns: |t| t[0].clone(),
+            sql_type: SqlType::OfResult,
+            fails,
+            work,
+        }
+        .udf()
+    }
+
+    /// Returns the definition of a function that [`Self::udf`] created.
+    pub(crate) fn of(function: &ScalarUDF) -> Option<&Self> {
+        function.inner().downcast_ref::<ScalarAdapter>().map(|adapter| &adapter.function)
     }
 
     /// Converts the definition to a DataFusion UDF.
