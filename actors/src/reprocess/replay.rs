@@ -95,7 +95,6 @@ async fn replay_as(
         shards: Vec::new(),
         scope: first_run.scope,
     };
-    let by = by;
     let first = services.catalog.make(&by, start).await?.id;
     if first != run.to_string() {
         return first.parse();

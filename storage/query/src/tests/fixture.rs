@@ -8,11 +8,11 @@ use arrow_schema::{Schema, SchemaRef};
 use lakewright_catalog::command::*;
 use lakewright_catalog::records::*;
 use lakewright_catalog::{Catalog, CatalogStore, LocalProposer, ManifestCache};
-use lakewright_proto::async_impl;
 use lakewright_proto::*;
 use lakewright_query::{QueryEngine, QueryOptions};
 use lakewright_storage::deletion_vector::DeletedRows;
 use lakewright_storage::table::*;
+use lakewright_storage::StorageError;
 use object_store::memory::InMemory;
 use object_store::ObjectStoreExt;
 use parking_lot::Mutex;
@@ -24,10 +24,7 @@ pub struct Vectors(Mutex<HashMap<String, Arc<RoaringTreemap>>>);
 
 #[async_impl]
 impl DeletedRows for Vectors {
-    async fn deleted(
-        &self,
-        v: &DeletionVectorRef,
-    ) -> lakewright_storage::Result<Arc<RoaringTreemap>> {
+    async fn deleted(&self, v: &DeletionVectorRef) -> Result<Arc<RoaringTreemap>, StorageError> {
         Ok(self.0.lock()[&v.path].clone())
     }
 }
