@@ -280,7 +280,10 @@ impl Planned {
     }
 
     fn with_values(&self, values: Vec<ScalarValue>) -> Result<Self, Error> {
-        let new = |plan| Self::new(plan).returning(self.result_types);
+        let new = |plan| Self {
+            metric_notices: self.metric_notices.clone(),
+            ..Self::new(plan).returning(self.result_types)
+        };
         if let Some(written) = self.deferred() {
             let written = Self::new(written.clone()).with_values(values.clone())?;
             let described = new(self.plan().clone()).with_values(values)?;

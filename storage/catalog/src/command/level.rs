@@ -74,6 +74,7 @@ impl Command {
             | Self::Erased { .. } => 5,
             Self::UpdateConnector { forget, .. } if !forget.is_empty() => 5,
             Self::EndShard { next, .. } if !next.is_empty() => 5,
+            Self::CommitGold(c) if c.build.supersedes().is_some() => 17,
             Self::CommitGold(c) if c.build.refresh.is_some() || !c.vectors.is_empty() => 10,
             Self::CommitGold(c) if c.spec.layer == Layer::Platinum => 5,
             // Older nodes deduplicate only the first condition.

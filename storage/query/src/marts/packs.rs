@@ -145,7 +145,9 @@ impl Scope {
         let (meaning, builtin) = (self.meaning_of(layer, name)?, self.options.builtin);
         let found = found
             .filter(|(pack, _)| meaning != Some(Meaning::View) || !pack.has_builtin_name(builtin))
-            .min_by_key(|(pack, _)| (pack.pack.name() == VIEWS, pack.has_builtin_name(builtin)));
+            .min_by_key(|(pack, _)| {
+                (meaning.is_some() && pack.pack.name() == VIEWS, pack.has_builtin_name(builtin))
+            });
         Ok(found.map(|(pack, mart)| (Arc::clone(pack), mart.clone())))
     }
 

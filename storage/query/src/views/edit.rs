@@ -139,6 +139,7 @@ impl QuerySession {
                     by.require_owner(name, view)?;
                     names.insert(name.to_owned());
                 }
+                None if drop.if_exists && self.require_free_name(name).is_ok() => {}
                 None if self.layer_of(name, None)?.is_some() => {
                     return Err(invalid(format!("{name} is a table, not a view")));
                 }

@@ -236,6 +236,10 @@ impl Views {
         for (name, view) in &self.all {
             let text = serde_json::to_string(view.as_ref()).map_err(|e| invalid(e.to_string()))?;
             lines.push(format!("  {}: {text}", json!(name)));
+            // The file tells the catalog to reject late builds of a superseded built-in mart.
+            if !view.is_mart() && crate::marts::ADDED_TABLES.contains(&name.as_str()) {
+                files.push((PinViews::query_path(name), String::new()));
+            }
             if view.is_mart() {
                 let path = PinViews::query_path(name);
                 let is_table = self.project.as_ref().is_some_and(|p| p.builds.is_some());
