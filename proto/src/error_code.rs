@@ -1,8 +1,13 @@
 //! Error codes and their mapping to gRPC status codes.
 
+mod cause;
+
 use std::fmt;
+use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
+
+pub use cause::Cause;
 
 /// An error category. Every crate maps its errors to these codes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -82,7 +87,7 @@ impl ErrorCode {
 }
 
 /// A user-facing error, shared by all crates.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Error {
     /// The error category.
     pub code: ErrorCode,
@@ -91,7 +96,18 @@ pub struct Error {
     /// The specific cause, for code that must distinguish errors of one category.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<Box<Reason>>,
+    /// The underlying error, for this node's log. It is not sent, stored or compared.
+    #[serde(skip)]
+    pub cause: Option<Arc<Cause>>,
 }
+
+impl PartialEq for Error {
+    fn eq(&self, other: &Self) -> bool {
+        self.code == other.code && self.message == other.message && self.reason == other.reason
+    }
+}
+
+impl Eq for Error {}
 
 /// A cause that does not depend on the wording of a message.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -118,7 +134,7 @@ pub fn invalid(message: impl Into<String>) -> Error {
 impl Error {
     /// Creates an error.
     pub fn new(code: ErrorCode, message: impl Into<String>) -> Self {
-        Self { code, message: message.into(), reason: None }
+        Self { code, message: message.into(), reason: None, cause: None }
     }
 
     /// Sets the reason.
@@ -144,8 +160,6 @@ impl fmt::Display for Error {
         f.write_str(&self.message)
     }
 }
-
-impl std::error::Error for Error {}
 
 impl From<Error> for tonic::Status {
     fn from(e: Error) -> Self {

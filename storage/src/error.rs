@@ -99,7 +99,7 @@ impl From<StorageError> for Error {
     fn from(e: StorageError) -> Self {
         match e {
             StorageError::Coded(e) => e,
-            e => Error::new(e.code(), e.to_string()),
+            e => Error::new(e.code(), e.to_string()).caused_by(&e),
         }
     }
 }

@@ -40,6 +40,7 @@ const TERMS_LEVEL: u32 = 9;
 
 fn chunk_error(e: ArrowError) -> Error {
     Error::new(ErrorCode::Internal, format!("cannot process search index chunks: {e}"))
+        .caused_by(&e)
 }
 
 /// Returns an index's table and latest build.

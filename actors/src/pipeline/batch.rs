@@ -85,7 +85,7 @@ pub struct Pipeline {
 }
 
 pub(super) fn internal_error(e: ArrowError) -> Error {
-    Error::new(ErrorCode::Internal, format!("record validation failed: {e}"))
+    Error::new(ErrorCode::Internal, format!("record validation failed: {e}")).caused_by(&e)
 }
 
 impl Pipeline {

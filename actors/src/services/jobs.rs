@@ -148,7 +148,13 @@ impl<J: TenantJob> Job for OnNode<J> {
         let job = Arc::clone(&self.job);
         let work = async move {
             let outcome = job.run(tenant, &mut state).await;
-            (state, outcome.map_err(|e| e.to_string()))
+            (
+                state,
+                outcome.map_err(|e| match e.causes() {
+                    Some(causes) => format!("{e}: {causes}"),
+                    None => e.message,
+                }),
+            )
         };
         Some(self.services.work.clone().of_tenant(tenant, work.boxed()).boxed())
     }

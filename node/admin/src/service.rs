@@ -241,7 +241,7 @@ impl AdminService {
         }
         result.map(Response::new).map_err(|e| {
             if e.code == lakewright_proto::ErrorCode::Internal {
-                tracing::error!(error = %e, "an admin call failed");
+                tracing::error!(call, error = %e, cause = e.causes(), "an admin call failed");
             }
             Status::from(e)
         })

@@ -194,7 +194,7 @@ async fn serve(config: Config, threads: Threads) -> Result<(), Error> {
         Ok(why) => {
             tracing::info!(why, "shutting down; committing buffered records")
         }
-        Err(e) => tracing::error!(error = %e, "stopping after a failure"),
+        Err(e) => tracing::error!(error = %e, cause = e.causes(), "stopping after a failure"),
     }
     links.health.record_stopping();
     let mut flush_within = Duration::from_secs(1);
@@ -225,7 +225,7 @@ async fn serve(config: Config, threads: Threads) -> Result<(), Error> {
     backups.close_journal().await;
     let closed = stopped.and_then(|()| parts.state.close().map_err(Error::from));
     if let Err(e) = &closed {
-        tracing::error!(error = %e, "failed to close the catalog; the next start will rebuild it from the snapshot and log");
+        tracing::error!(error = %e, cause = e.causes(), "failed to close the catalog; the next start will rebuild it from the snapshot and log");
     }
     tracing::info!(ended, "stopped");
     why.and(closed)

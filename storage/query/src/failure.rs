@@ -23,6 +23,15 @@ pub(crate) fn external(error: impl Into<Error>) -> DataFusionError {
 
 /// Converts a DataFusion error to an error code and message.
 pub fn query_error(e: &DataFusionError) -> Error {
+    let error = classify(e);
+    // The message explains an invalid query, and its causes could quote more of the tenant's data.
+    match error.cause.is_some() || error.code == ErrorCode::InvalidArgument {
+        true => error,
+        false => error.caused_by(e),
+    }
+}
+
+fn classify(e: &DataFusionError) -> Error {
     let root = e.find_root();
     let code = match root {
         DataFusionError::SQL(e, _) => {

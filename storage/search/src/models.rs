@@ -66,6 +66,7 @@ impl fmt::Debug for Models {
 
 fn store_error(e: &object_store::Error) -> Error {
     Error::new(ErrorCode::Unavailable, format!("cannot read the model from the object store: {e}"))
+        .caused_by(e)
 }
 
 fn bytes(model: &Opened) -> u64 {

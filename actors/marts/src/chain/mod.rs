@@ -325,7 +325,7 @@ pub async fn build(
             checked.map_err(|e| {
                 let message =
                     format!("{name} was built, but its check {} was not: {e}", check.name);
-                Error::new(e.code, message)
+                Error::new(e.code, message).caused_by(&e)
             })?;
         }
     }
@@ -362,7 +362,7 @@ async fn build_chain(
                         round.nodes[at].name(),
                         e.message
                     );
-                    return Err(Error::new(e.code, message));
+                    return Err(Error::new(e.code, message).caused_by(&e));
                 }
             }
         }

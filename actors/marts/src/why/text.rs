@@ -47,7 +47,7 @@ pub(crate) fn rows(batch: &RecordBatch) -> Result<Vec<Row>, Error> {
 }
 
 pub(super) fn failed(e: ArrowError) -> Error {
-    Error::new(ErrorCode::Internal, format!("cannot convert a value: {e}"))
+    Error::new(ErrorCode::Internal, format!("cannot convert a value: {e}")).caused_by(&e)
 }
 
 pub(crate) fn number(text: &str) -> Result<BigDecimal, Error> {

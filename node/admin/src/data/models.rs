@@ -19,6 +19,7 @@ use crate::service::AdminService;
 
 fn store_error(e: &object_store::Error) -> Error {
     Error::new(ErrorCode::Unavailable, format!("cannot access models in the object store: {e}"))
+        .caused_by(e)
 }
 
 impl AdminService {

@@ -23,7 +23,7 @@ fn refused(why: impl Into<String>) -> Error {
 }
 
 fn store_error(e: &object_store::Error) -> Error {
-    Error::new(ErrorCode::Unavailable, format!("the file could not be stored: {e}"))
+    Error::new(ErrorCode::Unavailable, format!("the file could not be stored: {e}")).caused_by(e)
 }
 
 impl AdminService {
