@@ -48,6 +48,11 @@ impl ErrorCode {
         matches!(self, Self::ResourceExhausted | Self::Unavailable)
     }
 
+    /// Returns whether the node or its store is at fault, and not the request.
+    pub fn is_fault(self) -> bool {
+        matches!(self, Self::DataLoss | Self::Internal | Self::Unavailable)
+    }
+
     /// Converts another node's gRPC code, choosing the least severe match if several apply.
     pub fn from_grpc(code: tonic::Code) -> Self {
         match code {

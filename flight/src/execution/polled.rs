@@ -11,6 +11,7 @@ use lakewright_proto::Error;
 use lakewright_query::QueryStream;
 use parking_lot::Mutex;
 use tokio::sync::watch;
+use tracing::Instrument as _;
 use uuid::Uuid;
 
 use super::plan_cache::PlannedQuery;
@@ -36,7 +37,7 @@ impl StartedQuery {
         acquired.inspect_err(|e| slot.statement.finish(Some(e)))?;
         slot.statement.reads(&ready.passport);
         let stream = tokio::select! {
-            stream = Box::pin(ready.query.run(ready.planned.clone())) => stream,
+            stream = ready.query.run(ready.planned.clone()).instrument(slot.statement.span()) => stream,
             () = until_cancelled(slot.permit.cancelled.clone()) => Err(cancelled()),
         };
         let stream = stream.inspect_err(|e| slot.statement.finish(Some(e)))?;

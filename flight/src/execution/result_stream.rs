@@ -190,7 +190,7 @@ impl Stream for MeteredStream {
         } else if let Some(first) = self.first.take() {
             Poll::Ready(Some(Ok(first)))
         } else {
-            stream.poll_next_unpin(cx)
+            self.slot.statement.span().in_scope(|| stream.poll_next_unpin(cx))
         };
         match next {
             Poll::Pending => {

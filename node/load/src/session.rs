@@ -204,7 +204,10 @@ impl Job<'_> {
             let read = plan.summary.read + plan.records;
             self.client.send(Event::Plan(LoadedTable { read, ..plan.summary.clone() })).await;
             let outcome = match locks.remove(&plan.to.name) {
-                Some(transaction) => Box::pin(self.load(plan, transaction)).await?,
+                Some(transaction) => {
+                    let span = crate::run::span(self.lake, &plan.to.name, &transaction);
+                    crate::run::traced(span, Box::pin(self.load(plan, transaction))).await?
+                }
                 None if self.options.dry_run => Box::pin(self.rehearse(plan)).await?,
                 None => return Err(internal(format!("table {} is not locked", plan.to.name))),
             };

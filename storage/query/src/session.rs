@@ -20,6 +20,7 @@ use lakewright_sql::rewrite::read_only::{read_only, read_only_error};
 use lakewright_sql::rewrite::relations::Tables;
 use lakewright_storage::shares::TenantShare;
 use tokio::task::JoinSet;
+use tracing::Instrument as _;
 
 use super::client;
 use super::failure::{duplicate_name, planning_error, query_error, with_tables};
@@ -87,7 +88,7 @@ impl QuerySession {
         let done = match self.scope.options.threads_for(self.share().is_busy()) {
             Some(threads) => {
                 let mut set = JoinSet::new();
-                set.spawn_on(work, threads);
+                set.spawn_on(work.in_current_span(), threads);
                 // Dropping the set aborts the task.
                 tokio::time::timeout(timeout, async move { set.join_next().await }).await.map(
                     |done| match done {

@@ -18,6 +18,7 @@ use lakewright_sql::cancel::CancelGuard;
 use lakewright_sql::rewrite::names::duplicates::shown_name;
 use tokio::runtime::Handle;
 use tokio::time::{interval_at, Instant, Interval};
+use tracing::Instrument as _;
 
 use super::cpu_meter::{CpuMeter, CHARGE_INTERVAL};
 use super::failure::query_error;
@@ -178,7 +179,7 @@ pub(super) fn spawn_stream(
         }
         Ok(())
     };
-    carrier.spawn_on(work, threads);
+    carrier.spawn_on(work.in_current_span(), threads);
     carrier.build()
 }
 

@@ -38,7 +38,19 @@ impl Bulk<'_> {
     ) -> Result<(), Error> {
         let (name, sent) = (&self.table.name, self.rows);
         let summary = format!("bulk ingestion of {sent} rows");
-        let mut transaction = lake.begin(name, OperationKind::Load, summary).await?;
+        let transaction = lake.begin(name, OperationKind::Load, summary).await?;
+        let span = super::span(lake, name, &transaction);
+        super::traced(span, self.load_within(lake, transaction, check)).await
+    }
+
+    #[boxed]
+    async fn load_within(
+        &self,
+        lake: &Lake,
+        mut transaction: Transaction,
+        check: &(dyn Fn() -> Result<(), Error> + Sync),
+    ) -> Result<(), Error> {
+        let (name, sent) = (&self.table.name, self.rows);
         let written = match check() {
             Ok(()) => Box::pin(self.write(lake, &mut transaction)).await,
             Err(e) => Err(e),

@@ -4,6 +4,7 @@ pub(crate) mod bulk;
 mod summary;
 mod trial;
 
+use std::future::Future;
 use std::time::Instant;
 
 use lakewright_actors::packs::infer::keys::Identity;
@@ -14,6 +15,7 @@ use lakewright_catalog::records::{Run, RunStatus};
 use lakewright_catalog::Read as _;
 use lakewright_proto::{Error, ErrorCode, RunId};
 use serde_json::Value;
+use tracing::{Instrument as _, Span};
 
 use crate::client::{stage, PROGRESS};
 use crate::files::input::Input;
@@ -55,6 +57,29 @@ async fn wait(lake: &Lake, id: RunId, mut show: impl FnMut(&Run)) -> Result<Run,
             return Err(internal(e));
         }
     }
+}
+
+/// Runs the load of one table in its span, and logs its end.
+pub(crate) async fn traced<T>(
+    span: Span,
+    load: impl Future<Output = Result<T, Error>>,
+) -> Result<T, Error> {
+    let outcome = load.instrument(span.clone()).await;
+    span.in_scope(|| match outcome.as_ref().err() {
+        Some(e) if e.code.is_fault() => {
+            tracing::warn!(error = %e, cause = e.causes(), "a load failed");
+        }
+        error => {
+            let code = error.map(|e| tracing::field::debug(e.code));
+            tracing::debug!(code, "a load ended");
+        }
+    });
+    outcome
+}
+
+/// Returns the span of the load that holds `transaction`.
+pub(crate) fn span(lake: &Lake, table: &str, transaction: &Transaction) -> Span {
+    tracing::info_span!("load", tenant = %lake.tenant, table, operation = %transaction.id())
 }
 
 /// Rolls back a transaction that has failed because of `cause`.

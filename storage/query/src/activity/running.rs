@@ -10,6 +10,7 @@ use lakewright_storage::clock::cluster_us;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
+use tracing::Span;
 use uuid::Uuid;
 
 use super::entry::{kind, Entry};
@@ -94,6 +95,7 @@ struct State {
     sql: String,
     started_at: i64,
     began: Instant,
+    span: Span,
     progress: Mutex<Progress>,
 }
 
@@ -119,6 +121,12 @@ impl Statement {
     fn progress(&self) -> parking_lot::MutexGuard<'_, Progress> {
         let Listed(_, state) = &*self.0;
         state.progress.lock()
+    }
+
+    /// Returns the span of its log events.
+    pub fn span(&self) -> Span {
+        let Listed(_, state) = &*self.0;
+        state.span.clone()
     }
 
     /// Marks it as more than a change of the session, so that it is recorded if it succeeds.
@@ -160,11 +168,26 @@ impl Statement {
     }
 }
 
+/// Only faults of the node are described, because other errors can quote the statement's literals.
+fn log_end(state: &State, done: &Progress) {
+    match &done.error {
+        Some(e) if e.code.is_fault() => {
+            tracing::warn!(error = %e, cause = e.causes(), "a query failed");
+        }
+        error => {
+            let code = error.as_ref().map(|e| tracing::field::debug(e.code));
+            tracing::debug!(rows = done.rows, took = ?state.began.elapsed(), code, "a query ended");
+        }
+    }
+}
+
 impl Drop for Listed {
     fn drop(&mut self) {
         let (activity, state) = (&self.0, &self.1);
         let done = std::mem::take(&mut *state.progress.lock());
         if done.tables.is_some() || done.error.is_some() {
+            let _entered = state.span.enter();
+            log_end(state, &done);
             let kind = kind(done.is_export || state.actor.client.is_export);
             let text = redact(&state.sql, done.error.as_ref());
             let mut entry = Entry::new(activity.node, &state.actor, kind, text);
@@ -208,6 +231,7 @@ impl Activity {
             id,
             // The low bits are random.
             pid: actor.client.pid.unwrap_or((id.as_u128() as i32 & i32::MAX).max(1)),
+            span: tracing::info_span!(parent: None, "query", tenant = %actor.tenant, query = %id),
             actor,
             sql: head(sql, MAX_SQL_BYTES).to_owned(),
             started_at: cluster_us(),
