@@ -56,27 +56,16 @@ pub struct NodeInfo {
 /// Maximum concurrent verifications and pack diffs. Each can use several hundred MiB.
 const MAX_VERIFICATIONS: usize = 2;
 
-/// The calls that return values of records, which the access log records as queries.
-const DATA_CALLS: &[&str] = &[
-    "alter_table",
-    "close_month",
-    "compare_metric",
-    "diff_pack",
-    "explain",
-    "explain_metric_change",
-    "explain_query",
-    "get_dead_letter",
-    "get_pack_drift",
-    "group_dead_letters",
-    "infer_pack",
-    "list_closings",
-    "list_dead_letters",
-    "list_quality_results",
-    "plan_subject_erasure",
-    "undo_operation",
-    "verify_connector",
-    "verify_table_from_bronze",
-];
+/// How the access log records a call.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Access {
+    /// Not at all.
+    Unlogged,
+    /// As a query, because it returns values of records.
+    Query,
+    /// As an export.
+    Export,
+}
 
 /// The admin API implementation.
 #[derive(Clone)]
@@ -229,12 +218,12 @@ impl AdminService {
         &self,
         by: Option<&Origin>,
         call: &str,
+        access: Access,
         mut result: Result<T, Error>,
     ) -> Result<Response<T>, Status> {
         if let Some((by, client, table)) = by {
-            let is_export = matches!(call, "export_backup" | "create_sink");
-            if is_export || DATA_CALLS.contains(&call) {
-                let actor = by.actor(Client { is_export, ..*client });
+            if access != Access::Unlogged {
+                let actor = by.actor(Client { is_export: access == Access::Export, ..*client });
                 self.engine.activity().call(&actor, call, table.clone(), result.as_ref().err());
             }
             result = self.denials.audit(by, call, result);
@@ -262,25 +251,25 @@ fn origin<T: 'static>(request: &Request<T>) -> Option<Origin> {
     ))
 }
 
-/// Forwards each RPC to the inherent method of the same name.
+/// Forwards each RPC to the inherent method of the same name. Each declares its [`Access`].
 macro_rules! calls {
     (
-        answers { $($call:ident($ask:ident) -> $answer:ident;)* }
-        streams { $($follow:ident($of:ident) -> $stream:ident of $part:ident;)* }
-        uploads { $($take:ident($piece:ident) -> $taken:ident;)* }
+        answers { $($call:ident($ask:ident) -> $answer:ident, $call_access:ident;)* }
+        streams { $($follow:ident($of:ident) -> $stream:ident of $part:ident, $follow_access:ident;)* }
+        uploads { $($take:ident($piece:ident) -> $taken:ident, $take_access:ident;)* }
     ) => {
         #[async_impl]
         impl pb::admin_server::Admin for AdminService {
             $(async fn $call(&self, request: Request<pb::$ask>) -> Result<Response<pb::$answer>, Status> {
                 let by = origin(&request);
-                self.respond(by.as_ref(), stringify!($call), self.$call(request).await)
+                self.respond(by.as_ref(), stringify!($call), Access::$call_access, self.$call(request).await)
             })*
             $(async fn $take(
                 &self,
                 request: Request<Streaming<pb::$piece>>,
             ) -> Result<Response<pb::$taken>, Status> {
                 let by = origin(&request);
-                self.respond(by.as_ref(), stringify!($take), self.$take(request).await)
+                self.respond(by.as_ref(), stringify!($take), Access::$take_access, self.$take(request).await)
             })*
             type LoadFilesStream = ReceiverStream<Result<pb::LoadFilesResponse, Status>>;
 
@@ -289,13 +278,13 @@ macro_rules! calls {
                 request: Request<Streaming<pb::LoadFilesRequest>>,
             ) -> Result<Response<Self::LoadFilesStream>, Status> {
                 let by = origin(&request);
-                self.respond(by.as_ref(), "load_files", self.load_files(request).await)
+                self.respond(by.as_ref(), "load_files", Access::Unlogged, self.load_files(request).await)
             }
             $(type $stream = ReceiverStream<Result<pb::$part, Status>>;
 
             async fn $follow(&self, request: Request<pb::$of>) -> Result<Response<Self::$stream>, Status> {
                 let by = origin(&request);
-                self.respond(by.as_ref(), stringify!($follow), self.$follow(request).await)
+                self.respond(by.as_ref(), stringify!($follow), Access::$follow_access, self.$follow(request).await)
             })*
         }
     };
@@ -303,142 +292,142 @@ macro_rules! calls {
 
 calls! {
     answers {
-        get_node(GetNodeRequest) -> Node;
-        get_cluster(GetClusterRequest) -> Cluster;
-        check_clock(CheckClockRequest) -> ClockStatus;
-        create_join_token(CreateJoinTokenRequest) -> CreateJoinTokenResponse;
-        set_member_state(SetMemberStateRequest) -> Member;
-        delete(DeleteRequest) -> DeleteResponse;
-        create_tenant(CreateTenantRequest) -> Tenant;
-        get_tenant_storage(GetTenantStorageRequest) -> TenantStorage;
-        get_tenant(GetTenantRequest) -> Tenant;
-        list_tenants(ListTenantsRequest) -> ListTenantsResponse;
-        update_tenant(UpdateTenantRequest) -> Tenant;
-        suspend_tenant(SuspendTenantRequest) -> Tenant;
-        create_user(CreateUserRequest) -> User;
-        get_caller(GetCallerRequest) -> GetCallerResponse;
-        get_user(GetUserRequest) -> User;
-        list_users(ListUsersRequest) -> ListUsersResponse;
-        change_access(ChangeAccessRequest) -> ChangeAccessResponse;
-        list_access_rules(ListAccessRulesRequest) -> ListAccessRulesResponse;
-        get_user_access(GetUserAccessRequest) -> UserAccess;
-        update_user(UpdateUserRequest) -> User;
-        create_token(CreateTokenRequest) -> CreateTokenResponse;
-        list_tokens(ListTokensRequest) -> ListTokensResponse;
-        revoke_token(RevokeTokenRequest) -> Token;
-        save_bookmark(SaveBookmarkRequest) -> Bookmark;
-        get_bookmark(BookmarkRequest) -> Bookmark;
-        list_bookmarks(ListBookmarksRequest) -> ListBookmarksResponse;
-        delete_bookmark(BookmarkRequest) -> Bookmark;
-        invite_user(InviteUserRequest) -> CreateTokenResponse;
-        set_identity_provider(SetIdentityProviderRequest) -> IdentityProvider;
-        get_identity_provider(GetIdentityProviderRequest) -> IdentityProvider;
-        delete_identity_provider(DeleteIdentityProviderRequest) -> DeleteIdentityProviderResponse;
-        create_connector(CreateConnectorRequest) -> Connector;
-        describe_sources(DescribeSourcesRequest) -> DescribeSourcesResponse;
-        connect_source(ConnectSourceRequest) -> ConnectSourceResponse;
-        update_connector(UpdateConnectorRequest) -> Connector;
-        list_connectors(ListConnectorsRequest) -> ListConnectorsResponse;
-        get_connector(GetConnectorRequest) -> Connector;
-        test_connector(TestConnectorRequest) -> TestConnectorResponse;
-        list_marts(ListMartsRequest) -> ListMartsResponse;
-        rebuild_mart(RebuildMartRequest) -> Mart;
-        explain(ExplainRequest) -> ExplainResponse;
-        explain_query(ExplainQueryRequest) -> ExplainResponse;
-        list_metrics(ListMetricsRequest) -> ListMetricsResponse;
-        get_metric(GetMetricRequest) -> GetMetricResponse;
-        explain_metric_change(ExplainMetricChangeRequest) -> MetricChange;
-        compare_metric(CompareMetricRequest) -> MetricComparison;
-        configure_pack(ConfigurePackRequest) -> ConfigurePackResponse;
-        close_month(CloseMonthRequest) -> Closing;
-        list_closings(ListClosingsRequest) -> ListClosingsResponse;
-        reopen_month(ReopenMonthRequest) -> ReopenMonthResponse;
-        plan_connector(PlanConnectorRequest) -> PlanConnectorResponse;
-        discover_connector(DiscoverConnectorRequest) -> DiscoverConnectorResponse;
-        pause_connector(PauseConnectorRequest) -> Connector;
-        resume_connector(ResumeConnectorRequest) -> Connector;
-        reset_connector(ResetConnectorRequest) -> Connector;
-        clear_broken(ClearBrokenRequest) -> Connector;
-        delete_connector(DeleteConnectorRequest) -> DeleteConnectorResponse;
-        list_models(ListModelsRequest) -> ListModelsResponse;
-        start_run(StartRunRequest) -> StartRunResponse;
-        get_run(GetRunRequest) -> IngestionRun;
-        list_runs(ListRunsRequest) -> ListRunsResponse;
-        cancel_run(CancelRunRequest) -> IngestionRun;
-        get_pack(GetPackRequest) -> GetPackResponse;
-        load_pack(LoadPackRequest) -> LoadPackResponse;
-        list_packs(ListPacksRequest) -> ListPacksResponse;
-        pin_pack(PinPackRequest) -> PinPackResponse;
-        plan_pack(PlanPackRequest) -> PlanPackResponse;
-        infer_pack(InferPackRequest) -> InferPackResponse;
-        get_pack_drift(GetPackDriftRequest) -> GetPackDriftResponse;
-        list_tables(ListTablesRequest) -> ListTablesResponse;
-        describe_table(DescribeTableRequest) -> DescribeTableResponse;
-        verify_table(VerifyTableRequest) -> VerifyTableResponse;
-        rebuild_table(RebuildTableRequest) -> TableRebuild;
-        list_operations(ListOperationsRequest) -> ListOperationsResponse;
-        compact_table(CompactTableRequest) -> CompactTableResponse;
-        list_quality_scores(ListQualityScoresRequest) -> ListQualityScoresResponse;
-        list_quality_results(ListQualityResultsRequest) -> ListQualityResultsResponse;
-        list_open_alerts(ListOpenAlertsRequest) -> ListAlertsResponse;
-        list_alerts(ListAlertsRequest) -> ListAlertsResponse;
-        set_schedule(SetScheduleRequest) -> Schedule;
-        list_schedules(ListSchedulesRequest) -> ListSchedulesResponse;
-        clear_schedule(ClearScheduleRequest) -> ClearScheduleResponse;
-        create_webhook(CreateWebhookRequest) -> CreateWebhookResponse;
-        list_webhooks(ListWebhooksRequest) -> ListWebhooksResponse;
-        delete_webhook(DeleteWebhookRequest) -> DeleteWebhookResponse;
-        test_webhook(TestWebhookRequest) -> TestWebhookResponse;
-        create_sink(CreateSinkRequest) -> Sink;
-        list_sinks(ListSinksRequest) -> ListSinksResponse;
-        delete_sink(DeleteSinkRequest) -> DeleteSinkResponse;
-        list_lance_datasets(ListLanceDatasetsRequest) -> ListLanceDatasetsResponse;
-        publish_lance_datasets(PublishLanceDatasetsRequest) -> ListLanceDatasetsResponse;
-        list_dead_letters(ListDeadLettersRequest) -> ListDeadLettersResponse;
-        group_dead_letters(GroupDeadLettersRequest) -> GroupDeadLettersResponse;
-        get_dead_letter(GetDeadLetterRequest) -> DeadLetter;
-        replay_dead_letters(ReplayDeadLettersRequest) -> ReplayDeadLettersResponse;
-        dismiss_dead_letters(DismissDeadLettersRequest) -> DismissDeadLettersResponse;
-        walk_lineage(WalkLineageRequest) -> WalkLineageResponse;
-        list_audit(ListAuditRequest) -> ListAuditResponse;
-        list_queries(ListQueriesRequest) -> ListQueriesResponse;
-        cancel_query(CancelQueryRequest) -> CancelQueryResponse;
-        set_plan(SetPlanRequest) -> Plan;
-        list_plans(ListPlansRequest) -> ListPlansResponse;
-        delete_plan(DeletePlanRequest) -> DeletePlanResponse;
-        get_tenant_usage(GetTenantUsageRequest) -> TenantUsage;
-        create_backup(CreateBackupRequest) -> Backup;
-        list_backups(ListBackupsRequest) -> ListBackupsResponse;
-        reseal_secrets(ResealSecretsRequest) -> ResealSecretsResponse;
-        publish_tables(PublishTablesRequest) -> PublishTablesResponse;
-        get_lifecycle_policy(GetLifecyclePolicyRequest) -> LifecyclePolicy;
-        update_lifecycle_policy(UpdateLifecyclePolicyRequest) -> LifecyclePolicy;
-        expire_data(ExpireDataRequest) -> ExpireDataResponse;
-        tier_files(TierFilesRequest) -> TierFilesResponse;
-        get_storage_cost(GetStorageCostRequest) -> StorageCost;
-        create_hold(CreateHoldRequest) -> Hold;
-        list_holds(ListHoldsRequest) -> ListHoldsResponse;
-        release_hold(ReleaseHoldRequest) -> ReleaseHoldResponse;
-        plan_subject_erasure(PlanSubjectErasureRequest) -> SubjectErasurePlan;
-        start_subject_erasure(StartSubjectErasureRequest) -> SubjectErasure;
-        get_subject_erasure(SubjectErasureRequest) -> SubjectErasure;
-        list_subject_erasures(ListSubjectErasuresRequest) -> ListSubjectErasuresResponse;
-        get_erasure_certificate(GetErasureCertificateRequest) -> ErasureCertificate;
-        lift_subject_erasure(SubjectErasureRequest) -> SubjectErasure;
-        release_backup(ReleaseBackupRequest) -> ReleaseBackupResponse;
+        get_node(GetNodeRequest) -> Node, Unlogged;
+        get_cluster(GetClusterRequest) -> Cluster, Unlogged;
+        check_clock(CheckClockRequest) -> ClockStatus, Unlogged;
+        create_join_token(CreateJoinTokenRequest) -> CreateJoinTokenResponse, Unlogged;
+        set_member_state(SetMemberStateRequest) -> Member, Unlogged;
+        delete(DeleteRequest) -> DeleteResponse, Unlogged;
+        create_tenant(CreateTenantRequest) -> Tenant, Unlogged;
+        get_tenant_storage(GetTenantStorageRequest) -> TenantStorage, Unlogged;
+        get_tenant(GetTenantRequest) -> Tenant, Unlogged;
+        list_tenants(ListTenantsRequest) -> ListTenantsResponse, Unlogged;
+        update_tenant(UpdateTenantRequest) -> Tenant, Unlogged;
+        suspend_tenant(SuspendTenantRequest) -> Tenant, Unlogged;
+        create_user(CreateUserRequest) -> User, Unlogged;
+        get_caller(GetCallerRequest) -> GetCallerResponse, Unlogged;
+        get_user(GetUserRequest) -> User, Unlogged;
+        list_users(ListUsersRequest) -> ListUsersResponse, Unlogged;
+        change_access(ChangeAccessRequest) -> ChangeAccessResponse, Unlogged;
+        list_access_rules(ListAccessRulesRequest) -> ListAccessRulesResponse, Unlogged;
+        get_user_access(GetUserAccessRequest) -> UserAccess, Unlogged;
+        update_user(UpdateUserRequest) -> User, Unlogged;
+        create_token(CreateTokenRequest) -> CreateTokenResponse, Unlogged;
+        list_tokens(ListTokensRequest) -> ListTokensResponse, Unlogged;
+        revoke_token(RevokeTokenRequest) -> Token, Unlogged;
+        save_bookmark(SaveBookmarkRequest) -> Bookmark, Unlogged;
+        get_bookmark(BookmarkRequest) -> Bookmark, Unlogged;
+        list_bookmarks(ListBookmarksRequest) -> ListBookmarksResponse, Unlogged;
+        delete_bookmark(BookmarkRequest) -> Bookmark, Unlogged;
+        invite_user(InviteUserRequest) -> CreateTokenResponse, Unlogged;
+        set_identity_provider(SetIdentityProviderRequest) -> IdentityProvider, Unlogged;
+        get_identity_provider(GetIdentityProviderRequest) -> IdentityProvider, Unlogged;
+        delete_identity_provider(DeleteIdentityProviderRequest) -> DeleteIdentityProviderResponse, Unlogged;
+        create_connector(CreateConnectorRequest) -> Connector, Unlogged;
+        describe_sources(DescribeSourcesRequest) -> DescribeSourcesResponse, Unlogged;
+        connect_source(ConnectSourceRequest) -> ConnectSourceResponse, Unlogged;
+        update_connector(UpdateConnectorRequest) -> Connector, Unlogged;
+        list_connectors(ListConnectorsRequest) -> ListConnectorsResponse, Unlogged;
+        get_connector(GetConnectorRequest) -> Connector, Unlogged;
+        test_connector(TestConnectorRequest) -> TestConnectorResponse, Unlogged;
+        list_marts(ListMartsRequest) -> ListMartsResponse, Unlogged;
+        rebuild_mart(RebuildMartRequest) -> Mart, Unlogged;
+        explain(ExplainRequest) -> ExplainResponse, Query;
+        explain_query(ExplainQueryRequest) -> ExplainResponse, Query;
+        list_metrics(ListMetricsRequest) -> ListMetricsResponse, Unlogged;
+        get_metric(GetMetricRequest) -> GetMetricResponse, Unlogged;
+        explain_metric_change(ExplainMetricChangeRequest) -> MetricChange, Query;
+        compare_metric(CompareMetricRequest) -> MetricComparison, Query;
+        configure_pack(ConfigurePackRequest) -> ConfigurePackResponse, Unlogged;
+        close_month(CloseMonthRequest) -> Closing, Query;
+        list_closings(ListClosingsRequest) -> ListClosingsResponse, Query;
+        reopen_month(ReopenMonthRequest) -> ReopenMonthResponse, Unlogged;
+        plan_connector(PlanConnectorRequest) -> PlanConnectorResponse, Unlogged;
+        discover_connector(DiscoverConnectorRequest) -> DiscoverConnectorResponse, Unlogged;
+        pause_connector(PauseConnectorRequest) -> Connector, Unlogged;
+        resume_connector(ResumeConnectorRequest) -> Connector, Unlogged;
+        reset_connector(ResetConnectorRequest) -> Connector, Unlogged;
+        clear_broken(ClearBrokenRequest) -> Connector, Unlogged;
+        delete_connector(DeleteConnectorRequest) -> DeleteConnectorResponse, Unlogged;
+        list_models(ListModelsRequest) -> ListModelsResponse, Unlogged;
+        start_run(StartRunRequest) -> StartRunResponse, Unlogged;
+        get_run(GetRunRequest) -> IngestionRun, Unlogged;
+        list_runs(ListRunsRequest) -> ListRunsResponse, Unlogged;
+        cancel_run(CancelRunRequest) -> IngestionRun, Unlogged;
+        get_pack(GetPackRequest) -> GetPackResponse, Unlogged;
+        load_pack(LoadPackRequest) -> LoadPackResponse, Unlogged;
+        list_packs(ListPacksRequest) -> ListPacksResponse, Unlogged;
+        pin_pack(PinPackRequest) -> PinPackResponse, Unlogged;
+        plan_pack(PlanPackRequest) -> PlanPackResponse, Unlogged;
+        infer_pack(InferPackRequest) -> InferPackResponse, Query;
+        get_pack_drift(GetPackDriftRequest) -> GetPackDriftResponse, Query;
+        list_tables(ListTablesRequest) -> ListTablesResponse, Unlogged;
+        describe_table(DescribeTableRequest) -> DescribeTableResponse, Unlogged;
+        verify_table(VerifyTableRequest) -> VerifyTableResponse, Unlogged;
+        rebuild_table(RebuildTableRequest) -> TableRebuild, Unlogged;
+        list_operations(ListOperationsRequest) -> ListOperationsResponse, Unlogged;
+        compact_table(CompactTableRequest) -> CompactTableResponse, Unlogged;
+        list_quality_scores(ListQualityScoresRequest) -> ListQualityScoresResponse, Unlogged;
+        list_quality_results(ListQualityResultsRequest) -> ListQualityResultsResponse, Query;
+        list_open_alerts(ListOpenAlertsRequest) -> ListAlertsResponse, Unlogged;
+        list_alerts(ListAlertsRequest) -> ListAlertsResponse, Unlogged;
+        set_schedule(SetScheduleRequest) -> Schedule, Unlogged;
+        list_schedules(ListSchedulesRequest) -> ListSchedulesResponse, Unlogged;
+        clear_schedule(ClearScheduleRequest) -> ClearScheduleResponse, Unlogged;
+        create_webhook(CreateWebhookRequest) -> CreateWebhookResponse, Unlogged;
+        list_webhooks(ListWebhooksRequest) -> ListWebhooksResponse, Unlogged;
+        delete_webhook(DeleteWebhookRequest) -> DeleteWebhookResponse, Unlogged;
+        test_webhook(TestWebhookRequest) -> TestWebhookResponse, Unlogged;
+        create_sink(CreateSinkRequest) -> Sink, Export;
+        list_sinks(ListSinksRequest) -> ListSinksResponse, Unlogged;
+        delete_sink(DeleteSinkRequest) -> DeleteSinkResponse, Unlogged;
+        list_lance_datasets(ListLanceDatasetsRequest) -> ListLanceDatasetsResponse, Unlogged;
+        publish_lance_datasets(PublishLanceDatasetsRequest) -> ListLanceDatasetsResponse, Unlogged;
+        list_dead_letters(ListDeadLettersRequest) -> ListDeadLettersResponse, Query;
+        group_dead_letters(GroupDeadLettersRequest) -> GroupDeadLettersResponse, Query;
+        get_dead_letter(GetDeadLetterRequest) -> DeadLetter, Query;
+        replay_dead_letters(ReplayDeadLettersRequest) -> ReplayDeadLettersResponse, Unlogged;
+        dismiss_dead_letters(DismissDeadLettersRequest) -> DismissDeadLettersResponse, Unlogged;
+        walk_lineage(WalkLineageRequest) -> WalkLineageResponse, Unlogged;
+        list_audit(ListAuditRequest) -> ListAuditResponse, Unlogged;
+        list_queries(ListQueriesRequest) -> ListQueriesResponse, Unlogged;
+        cancel_query(CancelQueryRequest) -> CancelQueryResponse, Unlogged;
+        set_plan(SetPlanRequest) -> Plan, Unlogged;
+        list_plans(ListPlansRequest) -> ListPlansResponse, Unlogged;
+        delete_plan(DeletePlanRequest) -> DeletePlanResponse, Unlogged;
+        get_tenant_usage(GetTenantUsageRequest) -> TenantUsage, Unlogged;
+        create_backup(CreateBackupRequest) -> Backup, Unlogged;
+        list_backups(ListBackupsRequest) -> ListBackupsResponse, Unlogged;
+        reseal_secrets(ResealSecretsRequest) -> ResealSecretsResponse, Unlogged;
+        publish_tables(PublishTablesRequest) -> PublishTablesResponse, Unlogged;
+        get_lifecycle_policy(GetLifecyclePolicyRequest) -> LifecyclePolicy, Unlogged;
+        update_lifecycle_policy(UpdateLifecyclePolicyRequest) -> LifecyclePolicy, Unlogged;
+        expire_data(ExpireDataRequest) -> ExpireDataResponse, Unlogged;
+        tier_files(TierFilesRequest) -> TierFilesResponse, Unlogged;
+        get_storage_cost(GetStorageCostRequest) -> StorageCost, Unlogged;
+        create_hold(CreateHoldRequest) -> Hold, Unlogged;
+        list_holds(ListHoldsRequest) -> ListHoldsResponse, Unlogged;
+        release_hold(ReleaseHoldRequest) -> ReleaseHoldResponse, Unlogged;
+        plan_subject_erasure(PlanSubjectErasureRequest) -> SubjectErasurePlan, Query;
+        start_subject_erasure(StartSubjectErasureRequest) -> SubjectErasure, Unlogged;
+        get_subject_erasure(SubjectErasureRequest) -> SubjectErasure, Unlogged;
+        list_subject_erasures(ListSubjectErasuresRequest) -> ListSubjectErasuresResponse, Unlogged;
+        get_erasure_certificate(GetErasureCertificateRequest) -> ErasureCertificate, Unlogged;
+        lift_subject_erasure(SubjectErasureRequest) -> SubjectErasure, Unlogged;
+        release_backup(ReleaseBackupRequest) -> ReleaseBackupResponse, Unlogged;
     }
     streams {
-        alter_table(AlterTableRequest) -> AlterTableStream of AlterTableResponse;
-        diff_pack(DiffPackRequest) -> DiffPackStream of DiffPackProgress;
-        verify_table_from_bronze(VerifyTableFromBronzeRequest) -> VerifyTableFromBronzeStream of VerifyTableProgress;
-        repair_table(RepairTableRequest) -> RepairTableStream of RepairTableResponse;
-        verify_connector(VerifyConnectorRequest) -> VerifyConnectorStream of SourceComparison;
-        verify_backup(VerifyBackupRequest) -> VerifyBackupStream of BackupVerification;
-        export_backup(ExportBackupRequest) -> ExportBackupStream of BackupChunk;
-        undo_operation(UndoOperationRequest) -> UndoOperationStream of UndoOperationResponse;
-        follow_run(FollowRunRequest) -> FollowRunStream of RunProgress;
+        alter_table(AlterTableRequest) -> AlterTableStream of AlterTableResponse, Query;
+        diff_pack(DiffPackRequest) -> DiffPackStream of DiffPackProgress, Query;
+        verify_table_from_bronze(VerifyTableFromBronzeRequest) -> VerifyTableFromBronzeStream of VerifyTableProgress, Query;
+        repair_table(RepairTableRequest) -> RepairTableStream of RepairTableResponse, Unlogged;
+        verify_connector(VerifyConnectorRequest) -> VerifyConnectorStream of SourceComparison, Query;
+        verify_backup(VerifyBackupRequest) -> VerifyBackupStream of BackupVerification, Unlogged;
+        export_backup(ExportBackupRequest) -> ExportBackupStream of BackupChunk, Export;
+        undo_operation(UndoOperationRequest) -> UndoOperationStream of UndoOperationResponse, Query;
+        follow_run(FollowRunRequest) -> FollowRunStream of RunProgress, Unlogged;
     }
     uploads {
-        upload_file(UploadFileRequest) -> UploadFileResponse;
+        upload_file(UploadFileRequest) -> UploadFileResponse, Unlogged;
     }
 }
