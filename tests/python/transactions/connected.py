@@ -106,9 +106,13 @@ class Watched(Connected):
 
     def step_equal_delivery(self) -> None:
         rows = self.rng.choice(list(self.files.values()))
-        self.write(self.new_path(), rows)
-        self.latest |= rows
-        self.node.cli(*self.run)
+        path = self.new_path()
+        # Correcting the delivery must leave the rows of its twin alone.
+        for version in (rows, {key: next(self.numbers) for key in rows}):
+            self.check()
+            self.write(path, version)
+            self.latest |= version
+            self.node.cli(*self.run)
 
     def step_touch(self) -> None:
         self.rng.choice(list(self.files)).touch()

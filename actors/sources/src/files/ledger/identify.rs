@@ -134,6 +134,11 @@ impl Tracker {
             };
             return Ok(original.map(|record| (record, true)));
         };
+        if self.is_delivery(&twin, file, now) {
+            if let Some(original) = self.find_arrival(file, now)? {
+                return Ok(Some((original, true)));
+            }
+        }
         let is_copy = twin.state == State::Present && !self.is_displaced(&twin)?;
         Ok(Some((twin, is_copy)))
     }

@@ -85,9 +85,14 @@ impl Tracker {
     fn shared_rows(&mut self, own: &Record) -> Result<Option<Record>, FileError> {
         if matches!(own.state, State::CopyOf(_)) {
             let mark = own.content.digest.unwrap_or(own.content.tag) ^ own.scope;
-            let foreign = self.find_marked(mark)?;
-            let mut all = self.ledger.find(Term::Content, mark).chain(&foreign);
-            return Ok(all.find(|r| !self.is_superseded(r)).cloned());
+            let is_original =
+                |r: &Record| own.original.is_some_and(|was| was.label == hash(&r.label));
+            let foreign = self.find_preferred(mark, |_, r| is_original(r))?;
+            let all = self.ledger.find(Term::Content, mark).chain(&foreign);
+            return Ok(all
+                .filter(|r| !self.is_superseded(r))
+                .min_by_key(|r| !is_original(r))
+                .cloned());
         }
         let mut others = self.siblings.iter().flat_map(|all| all.versions(hash(&own.label)));
         let is_shared = others.any(|other| other.is_present) || self.is_superseded(own);
@@ -168,7 +173,9 @@ impl Tracker {
                     && (f.name == rows.name || rows.is_same_inode(&file, &now));
                 if f.name != own.name
                     && is_related
-                    && (is_original || rows.is_start_of(&file, &now)?)
+                    && (is_original
+                        || (!self.is_read(&f.name) || !self.is_delivery(rows, &file, &now))
+                            && rows.is_start_of(&file, &now)?)
                 {
                     held.insert(rows.label.clone());
                 }

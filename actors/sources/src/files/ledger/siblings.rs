@@ -60,7 +60,7 @@ struct Sibling {
     /// The records in the head.
     changes: Summary,
     /// The records that resemble the pass's files, by their marks.
-    records: Option<HashMap<u64, Arc<Record>>>,
+    records: Option<HashMap<u64, Vec<Arc<Record>>>>,
 }
 
 /// The other shards of a stream.
@@ -204,15 +204,22 @@ impl Siblings {
 
     /// Returns the latest record with a mark.
     fn find(&mut self, store: &LedgerStore, mark: u64) -> Result<Option<Record>, SourceError> {
-        let mut matches = Vec::new();
+        Ok(self.find_all(store, mark)?.pop().map(Arc::unwrap_or_clone))
+    }
+
+    /// Returns the records with a mark, oldest first.
+    fn find_all(
+        &mut self,
+        store: &LedgerStore,
+        mark: u64,
+    ) -> Result<Vec<Arc<Record>>, SourceError> {
+        let mut matches: Vec<Arc<Record>> = Vec::new();
         for at in self.holders(mark) {
             let sibling = &mut self.current[at];
             if sibling.records.is_none() {
                 let ledger = store.load(&sibling.head)?.unwrap_or_default();
                 let records = sibling.records.insert(HashMap::new());
-                let mut all: Vec<&Record> = ledger.all().filter(|r| r.may_have_rows()).collect();
-                all.sort_by_key(|r| r.content.time);
-                for r in all.into_iter().filter(|r| !r.is_pending) {
+                for r in ledger.all().filter(|r| r.may_have_rows() && !r.is_pending) {
                     let is_expected = [r.content.size, hash(&r.entry.id), hash(&r.name)]
                         .iter()
                         .any(|n| self.expected.contains(n));
@@ -220,15 +227,24 @@ impl Siblings {
                         && matches!(r.state, State::Present | State::Gone)
                     {
                         let record = Arc::new(r.clone());
-                        records.extend(
-                            r.marks().into_iter().skip(1).map(|mark| (mark, Arc::clone(&record))),
-                        );
+                        for mark in r.marks().into_iter().skip(1) {
+                            records.entry(mark).or_default().push(Arc::clone(&record));
+                        }
                     }
                 }
             }
-            matches.extend(sibling.records.as_ref().and_then(|all| all.get(&mark)).cloned());
+            matches.extend(
+                sibling
+                    .records
+                    .as_ref()
+                    .and_then(|all| all.get(&mark))
+                    .into_iter()
+                    .flatten()
+                    .cloned(),
+            );
         }
-        Ok(matches.into_iter().max_by_key(|record| record.content.time).map(Arc::unwrap_or_clone))
+        matches.sort_by_key(|record| record.content.time);
+        Ok(matches)
     }
 }
 
@@ -278,8 +294,19 @@ impl Tracker {
 
     /// Returns another shard's record with a mark, unless it is superseded.
     pub(super) fn find_marked(&mut self, mark: u64) -> Result<Option<Record>, FileError> {
+        self.find_preferred(mark, |_, _| true)
+    }
+
+    /// Like [`Self::find_marked`], with a choice between equal deliveries, which share marks.
+    pub(super) fn find_preferred(
+        &mut self,
+        mark: u64,
+        is_preferred: impl Fn(&Self, &Record) -> bool,
+    ) -> Result<Option<Record>, FileError> {
         let Some(siblings) = &mut self.siblings else { return Ok(None) };
-        let found = siblings.find(&self.store, mark).map_err(transient)?;
+        let all = siblings.find_all(&self.store, mark).map_err(transient)?;
+        let found = all.iter().rfind(|record| is_preferred(self, record)).or(all.last());
+        let found = found.map(|record| Record::clone(record));
         let found = found.filter(|record| !self.is_superseded(record));
         Ok(found.map(|record| Record { id: FOREIGN, predecessor: None, ..record }))
     }
@@ -356,7 +383,9 @@ impl Tracker {
             marks.extend([digest(file, now.size)? ^ scope, tag(now) ^ scope]);
         }
         for mark in marks {
-            let Some(record) = self.find_marked(mark)? else {
+            let Some(record) =
+                self.find_preferred(mark, |own, r| !own.is_delivery(r, file, now))?
+            else {
                 continue;
             };
             if record.is_start_of(file, now)? {
