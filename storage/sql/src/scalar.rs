@@ -27,7 +27,7 @@ pub(crate) enum Fails {
 
 /// The PostgreSQL type of a function's result.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum SqlType {
+pub(crate) enum ResultType {
     /// The type that corresponds to the result's Arrow type.
     OfResult,
     /// The type of the first argument, or of its elements.
@@ -45,7 +45,7 @@ pub(crate) struct Scalar {
     pub(crate) coerce: fn(&[DataType]) -> DfResult<Vec<DataType>>,
     /// Derives the return type from the coerced argument types.
     pub(crate) returns: fn(&[DataType]) -> DataType,
-    pub(crate) sql_type: SqlType,
+    pub(crate) sql_type: ResultType,
     pub(crate) fails: Fails,
     /// Evaluates the given number of rows. Scalar arguments are passed as one-row arrays.
     pub(crate) work: fn(&[ArrayRef], usize) -> DfResult<ArrayRef>,
@@ -62,7 +62,7 @@ impl Scalar {
             name,
             coerce: |types| Ok(types.to_vec()),
             returns: |t| t[0].clone(),
-            sql_type: SqlType::OfResult,
+            sql_type: ResultType::OfResult,
             fails,
             work,
         }

@@ -20,14 +20,14 @@ use datafusion::logical_expr::{lit, Distinct, Expr, LogicalPlan, Operator};
 use lakewright_proto::sql_type::SqlType;
 
 use super::of_value;
-use crate::scalar::{Fails, Scalar, SqlType};
+use crate::scalar::{Fails, ResultType, Scalar};
 
 /// `enum_position(label, type)`.
 pub(crate) const POSITION: Scalar = Scalar {
     name: "enum_position",
     coerce: |_| Ok(vec![DataType::Utf8; 2]),
     returns: |_| DataType::Int64,
-    sql_type: SqlType::OfResult,
+    sql_type: ResultType::OfResult,
     fails: Fails::Never,
     work: positions,
 };

@@ -19,7 +19,7 @@ use datafusion::logical_expr::{lit, Case, Expr, LogicalPlan, Operator};
 use lakewright_proto::sql_type::SqlType;
 
 use super::{constant_text, of_value, ANY_LENGTH};
-use crate::scalar::{Fails, Scalar, SqlType};
+use crate::scalar::{Fails, ResultType, Scalar};
 
 /// Functions that take the value as it is, without a cast to text.
 const PADDED_ARGUMENTS: [&str; 8] = [
@@ -45,7 +45,7 @@ const TRIM_ELEMENTS: Scalar = Scalar {
     name: "trim_elements",
     coerce: |_| Ok(vec![DataType::new_list(DataType::Utf8, true)]),
     returns: |types| types[0].clone(),
-    sql_type: SqlType::OfResult,
+    sql_type: ResultType::OfResult,
     fails: Fails::Never,
     work: trim_elements,
 };

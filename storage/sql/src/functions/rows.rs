@@ -23,7 +23,7 @@ macro_rules! by_row {
             name: $name,
             coerce: |given| $crate::scalar::expect_arguments($name, given, $required, &$types),
             returns: |_| <$result as $crate::functions::rows::Output>::data_type(),
-            sql_type: $crate::scalar::SqlType::OfResult,
+            sql_type: $crate::scalar::ResultType::OfResult,
             fails: $fails,
             work: |columns, rows| {
                 $crate::functions::rows::map_rows::<$result>(columns, rows, &mut $body)

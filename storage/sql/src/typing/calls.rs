@@ -18,7 +18,7 @@ use super::{math, Pass};
 use crate::dialect::aggregates::aggregate;
 use crate::functions::spans::LENGTH;
 use crate::functions::total;
-use crate::scalar::{Scalar, SqlType};
+use crate::scalar::{ResultType, Scalar};
 
 /// Returns a call's function name and number of arguments.
 pub(super) fn describe(expr: &Expr) -> Option<(&str, usize)> {
@@ -49,17 +49,17 @@ fn is_uniform(name: &str, at: usize, count: usize) -> bool {
 }
 
 /// Returns the type of a result. `first` is the common type of the arguments, or that of the first.
-fn declared_kind(declared: SqlType, first: &Type, result: &Type) -> Kind {
+fn declared_kind(declared: ResultType, first: &Type, result: &Type) -> Kind {
     match declared {
-        SqlType::Integer => Kind::Int4,
-        SqlType::Numeric => Kind::Numeric,
-        SqlType::Bpchar => Kind::Named("bpchar"),
-        SqlType::OfArgument
+        ResultType::Integer => Kind::Int4,
+        ResultType::Numeric => Kind::Numeric,
+        ResultType::Bpchar => Kind::Named("bpchar"),
+        ResultType::OfArgument
             if first.kind != Kind::Unknown && first.element() == result.element() =>
         {
             first.kind
         }
-        SqlType::OfArgument | SqlType::OfResult => result.kind,
+        ResultType::OfArgument | ResultType::OfResult => result.kind,
     }
 }
 
@@ -82,7 +82,7 @@ fn result_kind(name: &str, first: &Type, result: &Type) -> Kind {
         | "cardinality" | "json_length" | "ntile" | "regexp_instr" => Kind::Int4,
         "bit_length" | "character_length" | "octet_length" | "strpos" => Kind::Int4,
         "uuid" => Kind::Named("uuid"),
-        _ if selects(name) => declared_kind(SqlType::OfArgument, first, result),
+        _ if selects(name) => declared_kind(ResultType::OfArgument, first, result),
         _ => result.kind,
     }
 }

@@ -27,7 +27,7 @@ use super::expressions::string_literal;
 use super::quoted::UNIFORM;
 use crate::functions::casts::{self, written::Written};
 use crate::functions::time::zones::ADD_IN_ZONE;
-use crate::scalar::{Fails, RowValues, Scalar, SqlType};
+use crate::scalar::{Fails, ResultType, RowValues, Scalar};
 
 /// 2000-01-01 in microseconds. PostgreSQL rounds ties away from this instant.
 const EPOCH: i64 = 946_684_800_000_000;
@@ -36,7 +36,7 @@ const ADD_DAYS: Scalar = Scalar {
     name: "add_days",
     coerce: |_| Ok(vec![DataType::Date32, DataType::Int64]),
     returns: |_| DataType::Date32,
-    sql_type: SqlType::OfResult,
+    sql_type: ResultType::OfResult,
     fails: Fails::Never,
     work: add_days,
 };

@@ -8,13 +8,13 @@ use arrow_array::{Array as _, ArrayRef, ListArray, StringArray};
 use arrow_schema::DataType::Utf8;
 use datafusion::error::Result as DfResult;
 
-use crate::scalar::{Fails, Scalar, SqlType};
+use crate::scalar::{Fails, ResultType, Scalar};
 
 pub(crate) const SWAP_DAY: Scalar = Scalar {
     name: "swap_day",
     coerce: |types| Ok(types.to_vec()),
     returns: |types| types[0].clone(),
-    sql_type: SqlType::OfResult,
+    sql_type: ResultType::OfResult,
     fails: Fails::Never,
     work: |c, _| rewrite(&c[0], swap_day),
 };

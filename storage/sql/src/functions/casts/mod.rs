@@ -24,7 +24,7 @@ use super::spans::{length, INTERVAL};
 use super::time::between::timestamp_out_of_range;
 use super::time::clock::DAY;
 use super::time::zones::Zone;
-use crate::scalar::{Fails, RowStrings, Scalar, SqlType};
+use crate::scalar::{Fails, ResultType, RowStrings, Scalar};
 pub(crate) use date_order::{EXPAND_YEAR, SWAP_DAY};
 use written::Written;
 
@@ -48,7 +48,7 @@ const fn to_second_type(
         name,
         coerce: |types| Ok(types.to_vec()),
         returns: |types| types[1].clone(),
-        sql_type: SqlType::OfResult,
+        sql_type: ResultType::OfResult,
         fails,
         work,
     }

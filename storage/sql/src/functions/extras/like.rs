@@ -10,14 +10,14 @@ use datafusion::common::{exec_err, plan_err};
 use datafusion::error::Result as DfResult;
 
 use crate::functions::postgres::among::any_element;
-use crate::scalar::{expect_arguments, Fails, RowStrings, Scalar, SqlType};
+use crate::scalar::{expect_arguments, Fails, ResultType, RowStrings, Scalar};
 
 pub(super) const FUNCTIONS: [Scalar; 2] = [
     Scalar {
         name: "like_escape",
         coerce: |types| expect_arguments("like_escape", types, 2, &[Utf8, Utf8]),
         returns: |_| Utf8,
-        sql_type: SqlType::OfResult,
+        sql_type: ResultType::OfResult,
         fails: Fails::ForAny,
         work: like_escape,
     },
@@ -31,7 +31,7 @@ pub(super) const FUNCTIONS: [Scalar; 2] = [
             _ => plan_err!("LIKE ANY and LIKE ALL require an array of patterns"),
         },
         returns: |_| Boolean,
-        sql_type: SqlType::OfResult,
+        sql_type: ResultType::OfResult,
         fails: Fails::ForParameters,
         work: like_any,
     },

@@ -11,7 +11,7 @@ use datafusion::common::{exec_datafusion_err, exec_err, plan_err};
 use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::type_coercion::binary::comparison_coercion;
 
-use crate::scalar::{expect_arguments, Fails, RowValues, Scalar, SqlType};
+use crate::scalar::{expect_arguments, Fails, ResultType, RowValues, Scalar};
 
 /// Holds every 64-bit integer and the digits of an ordinary float.
 const NUMBER: DataType = Decimal128(38, 18);
@@ -21,7 +21,7 @@ pub(super) const FUNCTIONS: [Scalar; 5] = [
         name: "width_bucket",
         coerce: coerce_buckets,
         returns: |_| Int64,
-        sql_type: SqlType::Integer,
+        sql_type: ResultType::Integer,
         fails: Fails::ForParameters,
         work: |c, rows| if c.len() == 2 { listed_buckets(c, rows) } else { equal_buckets(c, rows) },
     },
@@ -29,7 +29,7 @@ pub(super) const FUNCTIONS: [Scalar; 5] = [
         name: "div",
         coerce: |types| expect_arguments("div", types, 2, &[NUMBER, NUMBER]),
         returns: |_| Decimal128(38, 0),
-        sql_type: SqlType::OfResult,
+        sql_type: ResultType::OfResult,
         fails: Fails::ForAny,
         work: div,
     },
@@ -37,7 +37,7 @@ pub(super) const FUNCTIONS: [Scalar; 5] = [
         name: "num_nulls",
         coerce: |types| Ok(types.to_vec()),
         returns: |_| Int64,
-        sql_type: SqlType::Integer,
+        sql_type: ResultType::Integer,
         fails: Fails::Never,
         work: |columns, rows| Ok(count_nulls(columns, rows, true)),
     },
@@ -45,7 +45,7 @@ pub(super) const FUNCTIONS: [Scalar; 5] = [
         name: "num_nonnulls",
         coerce: |types| Ok(types.to_vec()),
         returns: |_| Int64,
-        sql_type: SqlType::Integer,
+        sql_type: ResultType::Integer,
         fails: Fails::Never,
         work: |columns, rows| Ok(count_nulls(columns, rows, false)),
     },
@@ -59,7 +59,7 @@ pub(super) const FUNCTIONS: [Scalar; 5] = [
             DataType::List(element) => element.data_type().clone(),
             other => other.clone(),
         },
-        sql_type: SqlType::OfArgument,
+        sql_type: ResultType::OfArgument,
         fails: Fails::Never,
         work: longest_run,
     },

@@ -9,13 +9,13 @@ use chrono::{Days, NaiveDate, NaiveTime, Weekday};
 use datafusion::common::exec_datafusion_err;
 use datafusion::error::Result as DfResult;
 
-use crate::scalar::{expect_arguments, Fails, RowStrings, Scalar, SqlType};
+use crate::scalar::{expect_arguments, Fails, ResultType, RowStrings, Scalar};
 
 pub(super) const FUNCTION: Scalar = Scalar {
     name: "parse_time",
     coerce: |types| expect_arguments("parse_time", types, 2, &[Utf8, Utf8]),
     returns: |_| Utf8,
-    sql_type: SqlType::OfResult,
+    sql_type: ResultType::OfResult,
     fails: Fails::ForAny,
     work,
 };

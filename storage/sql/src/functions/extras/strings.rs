@@ -11,7 +11,7 @@ use regex::{Captures, Regex, RegexBuilder};
 
 use super::alternatives::variants;
 use crate::functions::rows::{check_size, map_rows, Output, Row, Texts};
-use crate::scalar::{expect_arguments, Fails, Scalar, SqlType};
+use crate::scalar::{expect_arguments, Fails, ResultType, Scalar};
 
 /// Defines a function of a string and a pattern, given the position of its flags.
 macro_rules! matching {
@@ -20,7 +20,7 @@ macro_rules! matching {
             name: $name,
             coerce: |given| expect_arguments($name, given, 2, &$types),
             returns: |_| <$result as Output>::data_type(),
-            sql_type: SqlType::OfResult,
+            sql_type: ResultType::OfResult,
             fails: Fails::ForParameters,
             work: |columns, rows| for_each_row::<$result>(columns, rows, $flags, $body),
         }
@@ -34,7 +34,7 @@ pub(in crate::functions) const SUBSTITUTE: Scalar =
 pub(super) const FUNCTIONS: [Scalar; 6] = [
     SUBSTITUTE,
     Scalar {
-        sql_type: SqlType::Integer,
+        sql_type: ResultType::Integer,
         ..matching!("regexp_count", [Utf8, Utf8, Int64, Utf8], 3, i64, |row, pattern| {
             Ok(Some(pattern.all(row.text(0), index(row, 2, 1)?).count() as i64))
         })

@@ -7,7 +7,7 @@ use arrow_schema::DataType::{Decimal128, Utf8};
 use datafusion::common::exec_datafusion_err;
 use datafusion::error::Result as DfResult;
 
-use crate::scalar::{expect_arguments, Fails, RowStrings, Scalar, SqlType};
+use crate::scalar::{expect_arguments, Fails, ResultType, RowStrings, Scalar};
 
 /// The scale of the type `numeric`.
 const SCALE: usize = 10;
@@ -16,7 +16,7 @@ pub(super) const FUNCTION: Scalar = Scalar {
     name: "to_number",
     coerce: |types| expect_arguments("to_number", types, 2, &[Utf8, Utf8]),
     returns: |_| Decimal128(38, SCALE as i8),
-    sql_type: SqlType::Numeric,
+    sql_type: ResultType::Numeric,
     fails: Fails::ForAny,
     work,
 };

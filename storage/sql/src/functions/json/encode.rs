@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use super::document::{elements, members, quote, unquote, Node};
 use crate::functions::casts::text::{join_fields, join_items, to_text};
 use crate::functions::rows::{build, by_row, map_rows};
-use crate::scalar::{Fails, RowStrings, Scalar, SqlType};
+use crate::scalar::{Fails, ResultType, RowStrings, Scalar};
 
 /// Which strings of a value are JSON. An array has the shape of its elements.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -88,7 +88,7 @@ const fn encoder(
         name,
         coerce: |types| Ok(types.to_vec()),
         returns: |_| Utf8,
-        sql_type: SqlType::OfResult,
+        sql_type: ResultType::OfResult,
         fails,
         work,
     }

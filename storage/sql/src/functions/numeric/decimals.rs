@@ -16,7 +16,7 @@ use datafusion::error::{DataFusionError, Result as DfResult};
 
 use super::number::{power_of_ten, Number, Rounding, MAX_SCALE};
 use super::{divided_by_zero, floats, Kernel};
-use crate::scalar::{Fails, RowValues, Scalar, SqlType};
+use crate::scalar::{Fails, ResultType, RowValues, Scalar};
 
 pub(crate) const MULTIPLY: Kernel = Kernel("decimal_multiply", Fails::Never, multiply);
 pub(crate) const DIVIDE: Kernel =
@@ -53,7 +53,7 @@ pub(crate) const SCALES: [Scalar; 3] = [
         name: "scale",
         coerce: one_number,
         returns: |_| DataType::Int32,
-        sql_type: SqlType::OfResult,
+        sql_type: ResultType::OfResult,
         fails: Fails::Never,
         work: |c, _| scales(&c[0], |n| Some(n.scale)),
     },
@@ -62,7 +62,7 @@ pub(crate) const SCALES: [Scalar; 3] = [
         name: "trim_scale",
         coerce: one_number,
         returns: |types| types[0].clone(),
-        sql_type: SqlType::OfResult,
+        sql_type: ResultType::OfResult,
         fails: Fails::Never,
         work: |c, _| Ok(Arc::clone(&c[0])),
     },
@@ -71,7 +71,7 @@ pub(crate) const MIN_SCALE: Scalar = Scalar {
     name: "min_scale",
     coerce: one_number,
     returns: |_| DataType::Int32,
-    sql_type: SqlType::OfResult,
+    sql_type: ResultType::OfResult,
     fails: Fails::Never,
     work: |c, _| scales(&c[0], |n| (0..=76).find(|places| n.ends_within(*places))),
 };

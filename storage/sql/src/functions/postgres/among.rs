@@ -12,7 +12,7 @@ use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::type_coercion::binary::comparison_coercion;
 use datafusion::logical_expr::ScalarUDF;
 
-use crate::scalar::{Fails, Scalar, SqlType};
+use crate::scalar::{Fails, ResultType, Scalar};
 
 /// The function's SQL name.
 pub(super) const AMONG: &str = "is_among";
@@ -23,7 +23,7 @@ pub(super) fn is_among() -> ScalarUDF {
         name: AMONG,
         coerce,
         returns: |_| DataType::Boolean,
-        sql_type: SqlType::OfResult,
+        sql_type: ResultType::OfResult,
         fails: Fails::Never,
         work,
     }

@@ -26,7 +26,7 @@ use super::among::AMONG;
 use crate::functions::forms::{arguments, from_template, literal, text};
 use crate::functions::rows::by_row;
 use crate::rewrite::precedence::take_expr;
-use crate::scalar::{Fails, Scalar, SqlType};
+use crate::scalar::{Fails, ResultType, Scalar};
 use crate::walk::Walk as _;
 
 /// The template of `quote_literal`.
@@ -34,7 +34,7 @@ const QUOTED: &str = "('''' || replace(CAST($1 AS VARCHAR), '''', '''''') || '''
 
 /// The cast to `char(n)`. Like a stored value, the result is padded only where that is visible.
 pub(super) const BPCHAR: Scalar = Scalar {
-    sql_type: SqlType::Bpchar,
+    sql_type: ResultType::Bpchar,
     ..by_row!("bpchar", Fails::Never, 2, [Utf8, Int64], String, |row| {
         let length = row.integer(1).and_then(|n| usize::try_from(n).ok()).unwrap_or(usize::MAX);
         Ok(Some(

@@ -19,7 +19,7 @@ use datafusion::common::{exec_datafusion_err, plan_err};
 use datafusion::error::{DataFusionError, Result as DfResult};
 use datafusion::logical_expr::ScalarUDF;
 
-use crate::scalar::{Fails, RowValues, Scalar, SqlType};
+use crate::scalar::{Fails, ResultType, RowValues, Scalar};
 
 /// The interval type.
 pub(crate) const INTERVAL: DataType = DataType::Interval(IntervalUnit::MonthDayNano);
@@ -39,7 +39,7 @@ pub(super) fn functions() -> [Scalar; 4] {
             name: MAKE_INTERVAL,
             coerce: coerce_parts,
             returns: |_| INTERVAL,
-            sql_type: SqlType::OfResult,
+            sql_type: ResultType::OfResult,
             fails: Fails::Never,
             work: make_intervals,
         },
@@ -47,7 +47,7 @@ pub(super) fn functions() -> [Scalar; 4] {
             name: "justify_days",
             coerce: coerce_intervals,
             returns: |_| INTERVAL,
-            sql_type: SqlType::OfResult,
+            sql_type: ResultType::OfResult,
             fails: Fails::Never,
             work: |c, _| justify(c, |s| split(s.months, s.days, 0, s.nanoseconds)),
         },
@@ -55,7 +55,7 @@ pub(super) fn functions() -> [Scalar; 4] {
             name: "justify_hours",
             coerce: coerce_intervals,
             returns: |_| INTERVAL,
-            sql_type: SqlType::OfResult,
+            sql_type: ResultType::OfResult,
             fails: Fails::Never,
             work: |c, _| justify(c, |s| split_day(s.months, s.days, s.nanoseconds)),
         },
@@ -63,7 +63,7 @@ pub(super) fn functions() -> [Scalar; 4] {
             name: "justify_interval",
             coerce: coerce_intervals,
             returns: |_| INTERVAL,
-            sql_type: SqlType::OfResult,
+            sql_type: ResultType::OfResult,
             fails: Fails::Never,
             work: |c, _| justify(c, |s| split(s.months, s.days, s.nanoseconds, 0)),
         },
@@ -77,7 +77,7 @@ pub(crate) static MULTIPLY_INTERVAL: LazyLock<Arc<ScalarUDF>> = LazyLock::new(||
             name: "interval_times",
             coerce: coerce_scale_args,
             returns: |t| t[0].clone(),
-            sql_type: SqlType::OfResult,
+            sql_type: ResultType::OfResult,
             fails: Fails::Never,
             work: |c, n| scale_intervals(c, n, |span, by| span * by),
         }
@@ -91,7 +91,7 @@ pub(crate) static DIVIDE_INTERVAL: LazyLock<Arc<ScalarUDF>> = LazyLock::new(|| {
             name: "interval_over",
             coerce: coerce_scale_args,
             returns: |t| t[0].clone(),
-            sql_type: SqlType::OfResult,
+            sql_type: ResultType::OfResult,
             fails: Fails::ForParameters,
             work: |c, n| scale_intervals(c, n, |span, by| span / by),
         }
@@ -105,7 +105,7 @@ pub(crate) static LENGTH: LazyLock<Arc<ScalarUDF>> = LazyLock::new(|| {
             name: "interval_length",
             coerce: coerce_intervals,
             returns: |_| DataType::Decimal128(38, 0),
-            sql_type: SqlType::OfResult,
+            sql_type: ResultType::OfResult,
             fails: Fails::Never,
             work: lengths,
         }
@@ -120,7 +120,7 @@ pub(super) static LONGEST: LazyLock<Arc<ScalarUDF>> = LazyLock::new(|| {
             name: "longest",
             coerce: coerce_intervals,
             returns: |_| INTERVAL,
-            sql_type: SqlType::OfResult,
+            sql_type: ResultType::OfResult,
             fails: Fails::Never,
             work: |c, n| extreme_per_row(c, n, true),
         }
@@ -133,7 +133,7 @@ pub(super) static SHORTEST: LazyLock<Arc<ScalarUDF>> = LazyLock::new(|| {
             name: "shortest",
             coerce: coerce_intervals,
             returns: |_| INTERVAL,
-            sql_type: SqlType::OfResult,
+            sql_type: ResultType::OfResult,
             fails: Fails::Never,
             work: |c, n| extreme_per_row(c, n, false),
         }

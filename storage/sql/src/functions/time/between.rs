@@ -19,7 +19,7 @@ use datafusion::error::{DataFusionError, Result as DfResult};
 use super::clock::{date, month_end, Unit, DAY};
 use super::microseconds::is_text;
 use super::zones::{to_local_times, LOCAL_TIMESTAMP};
-use crate::scalar::{Fails, RowStrings, RowValues, Scalar, SqlType};
+use crate::scalar::{Fails, ResultType, RowStrings, RowValues, Scalar};
 
 /// Returns the timestamp difference functions.
 pub(crate) fn functions() -> [Scalar; 4] {
@@ -28,7 +28,7 @@ pub(crate) fn functions() -> [Scalar; 4] {
             name: "datediff",
             coerce: part_and_times,
             returns: |_| DataType::Int64,
-            sql_type: SqlType::OfResult,
+            sql_type: ResultType::OfResult,
             fails: Fails::ForFirst,
             work: |c, rows| count_units(c, rows, boundaries),
         },
@@ -36,7 +36,7 @@ pub(crate) fn functions() -> [Scalar; 4] {
             name: "date_diff",
             coerce: part_and_times,
             returns: |_| DataType::Int64,
-            sql_type: SqlType::OfResult,
+            sql_type: ResultType::OfResult,
             fails: Fails::ForFirst,
             work: |c, rows| count_units(c, rows, complete_units),
         },
@@ -44,7 +44,7 @@ pub(crate) fn functions() -> [Scalar; 4] {
             name: "months_between",
             coerce: two_times,
             returns: |_| DataType::Float64,
-            sql_type: SqlType::OfResult,
+            sql_type: ResultType::OfResult,
             fails: Fails::Never,
             work: months_between,
         },
@@ -52,7 +52,7 @@ pub(crate) fn functions() -> [Scalar; 4] {
             name: "age",
             coerce: two_times,
             returns: |_| DataType::Interval(IntervalUnit::MonthDayNano),
-            sql_type: SqlType::OfResult,
+            sql_type: ResultType::OfResult,
             fails: Fails::Never,
             work: ages,
         },

@@ -18,7 +18,7 @@ use super::clock::{date, day, days, month_end, shift_months, Unit, DAY};
 use super::microseconds::is_text;
 use super::zones::{to_local_times, Zone};
 use crate::functions::spans::{number, round_to_integers};
-use crate::scalar::{Fails, RowValues, Scalar, SqlType};
+use crate::scalar::{Fails, ResultType, RowValues, Scalar};
 
 type Times = PrimitiveArray<TimestampMicrosecondType>;
 
@@ -29,7 +29,7 @@ pub(crate) fn functions() -> [Scalar; 2] {
             name: "add_months",
             coerce: takes_months,
             returns: |types| types[0].clone(),
-            sql_type: SqlType::OfResult,
+            sql_type: ResultType::OfResult,
             fails: Fails::Never,
             work: add_months,
         },
@@ -37,7 +37,7 @@ pub(crate) fn functions() -> [Scalar; 2] {
             name: "last_day",
             coerce: takes_day,
             returns: |_| DataType::Date32,
-            sql_type: SqlType::OfResult,
+            sql_type: ResultType::OfResult,
             fails: Fails::Never,
             work: last_day,
         },

@@ -23,7 +23,7 @@ use super::clock::add_interval;
 use super::microseconds::is_text;
 use crate::functions::casts::{convert as cast, from_micros, micros};
 use crate::functions::spans::INTERVAL;
-use crate::scalar::{Fails, RowStrings, RowValues, Scalar, SqlType};
+use crate::scalar::{Fails, ResultType, RowStrings, RowValues, Scalar};
 
 type Times = PrimitiveArray<TimestampMicrosecondType>;
 
@@ -205,7 +205,7 @@ pub(crate) fn at_time_zone() -> Scalar {
         name: "timezone",
         coerce,
         returns,
-        sql_type: SqlType::OfResult,
+        sql_type: ResultType::OfResult,
         fails: Fails::ForFirst,
         work: |c, rows| convert(c, rows, None),
     }
@@ -222,7 +222,7 @@ pub(crate) fn local_to_utc() -> Scalar {
         name: LOCAL_TO_UTC,
         coerce,
         returns,
-        sql_type: SqlType::OfResult,
+        sql_type: ResultType::OfResult,
         fails: Fails::ForFirst,
         work: |c, rows| convert(c, rows, Some(false)),
     }
@@ -234,7 +234,7 @@ pub(crate) fn utc_to_local() -> Scalar {
         name: UTC_TO_LOCAL,
         coerce,
         returns,
-        sql_type: SqlType::OfResult,
+        sql_type: ResultType::OfResult,
         fails: Fails::ForFirst,
         work: |c, rows| convert(c, rows, Some(true)),
     }
@@ -333,7 +333,7 @@ pub(crate) const ADD_IN_ZONE: Scalar = Scalar {
     name: "add_in_zone",
     coerce: |types| Ok(types.to_vec()),
     returns: |types| types[0].clone(),
-    sql_type: SqlType::OfResult,
+    sql_type: ResultType::OfResult,
     fails: Fails::Never,
     work: add_in_zone,
 };
