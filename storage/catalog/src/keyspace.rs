@@ -230,7 +230,7 @@ spaces! {
     /// The keys whose archived records have been deleted or changed.
     StaleRecords = 0xc9 "stale_records": RawKey => ();
     /// Replaced archive files that backups may need, with the version and time of the replacement.
-    ReplacedArchiveFiles = 0xca "replaced_archive_files": FileId => (u64, i64);
+    ReplacedArchiveFiles = 0xca "replaced_archive_files": FileId => ArchiveReplacement;
     /// Original responses by command ID.
     Answers = 0x70 "answers": CommandId => Answer;
     /// Responses by expiry time.

@@ -63,15 +63,15 @@ pub fn decide(quota: &mut Quota, request: &QuotaRequest, now: i64) -> QuotaGrant
     let (ahead, max_calls) = reservation_limits(request.class);
     let gives_way = match request.class {
         QuotaClass::Live => 0,
-        QuotaClass::Sweep => quota.give_way.1,
-        QuotaClass::Backfill => quota.give_way.0.max(quota.give_way.1),
+        QuotaClass::Sweep => quota.give_way.to_live,
+        QuotaClass::Backfill => quota.give_way.to_sweep.max(quota.give_way.to_live),
     };
     let start = quota.next_at.max(now);
     if start - now > ahead || gives_way > now {
         let until = now + YIELD_US;
         match request.class {
-            QuotaClass::Live => quota.give_way.1 = until,
-            QuotaClass::Sweep => quota.give_way.0 = until,
+            QuotaClass::Live => quota.give_way.to_live = until,
+            QuotaClass::Sweep => quota.give_way.to_sweep = until,
             QuotaClass::Backfill => {}
         }
         let wait = (start - now - ahead).max(gives_way - now).clamp(50_000, SLACK);

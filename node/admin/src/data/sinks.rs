@@ -107,8 +107,8 @@ fn message(sink: Sink) -> pb::Sink {
         url: sink.url,
         target: sink.target,
         created_at: Some(time(sink.created_at)),
-        synced_at: sink.synced.map(|(at, _)| time(at)),
-        rows: sink.synced.map_or(0, |(_, rows)| rows),
+        synced_at: sink.synced.map(|sync| time(sync.at)),
+        rows: sink.synced.map_or(0, |sync| sync.rows),
         last_error: sink.last_error.unwrap_or_default(),
     }
 }

@@ -34,8 +34,15 @@ const WATCH_INTERVAL: Duration = Duration::from_secs(10);
 /// The minimum interval between two checks of one table.
 const RECHECK: Duration = Duration::from_secs(3_600);
 
-/// The time of each table's last check, and its rows and duplicates then.
-type Checked = HashMap<TableId, (Instant, u64, u64)>;
+/// A table's last check.
+#[derive(Clone, Copy)]
+struct LastCheck {
+    at: Instant,
+    rows: u64,
+    duplicates: u64,
+}
+
+type Checked = HashMap<TableId, LastCheck>;
 
 /// The state of a table's keys.
 #[derive(Default)]
@@ -148,13 +155,14 @@ impl AdminService {
 
     async fn report_duplicates(&self, table: &Table, checked: &mut Checked) -> Result<(), Error> {
         let (services, last) = (self.services(), checked.get(&table.id).copied());
-        let is_due = last.is_none_or(|(at, rows, _)| rows != table.rows && at.elapsed() >= RECHECK);
+        let is_due =
+            last.is_none_or(|last| last.rows != table.rows && last.at.elapsed() >= RECHECK);
         if !is_due || !services.is_home(table.tenant_id) || !services.catalog.supports_level(13)? {
             return Ok(());
         }
         // A check that fails is repeated after the same interval.
-        let known = last.map_or(0, |last| last.2);
-        checked.insert(table.id, (Instant::now(), 0, known));
+        let known = last.map_or(0, |last| last.duplicates);
+        checked.insert(table.id, LastCheck { at: Instant::now(), rows: 0, duplicates: known });
         let tenant = services.catalog.view().get::<Tenants>(&table.tenant_id)?;
         let Some((tenant, pack)) = tenant.zip(self.defining_pack(table)?) else { return Ok(()) };
         let sources = self.connectors_that_feed(table)?;
@@ -175,7 +183,10 @@ impl AdminService {
             let alert = Alert::new(tenant.id, "key_duplicated", name.as_str(), message);
             services.catalog.propose("node", Command::RaiseAlert(alert)).await?;
         }
-        checked.insert(table.id, (Instant::now(), table.rows, count));
+        checked.insert(
+            table.id,
+            LastCheck { at: Instant::now(), rows: table.rows, duplicates: count },
+        );
         Ok(())
     }
 

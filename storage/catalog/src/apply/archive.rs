@@ -6,6 +6,7 @@ use super::limits::{decrement, RUNS};
 use crate::command::{Command, Envelope, Reply};
 use crate::keyspace::{ArchiveFiles, KeySpace as _, ReplacedArchiveFiles, Runs, StaleRecords};
 use crate::records::archive::{path, ArchiveCommand, ArchiveStep, RawKey, Recalled};
+use crate::records::ArchiveReplacement;
 use crate::state::archive::read::{first_file, is_stale};
 use crate::state::archive::spaces::is_archived;
 use crate::state::transaction::{ApplyError, Tx};
@@ -74,7 +75,10 @@ fn apply_step(tx: &mut Tx<'_>, step: &ArchiveStep) -> Result<(), ApplyError> {
         require(tx.get::<ArchiveFiles>(&file.last)?.as_ref() == Some(file))?;
         tx.remove::<ArchiveFiles>(&file.last);
         if !step.added.contains(file) {
-            tx.put::<ReplacedArchiveFiles>(&file.id, &(tx.version, tx.now))?;
+            tx.put::<ReplacedArchiveFiles>(
+                &file.id,
+                &ArchiveReplacement { version: tx.version, at: tx.now },
+            )?;
         }
     }
     for key in &step.purged {

@@ -176,11 +176,12 @@ fn leave_stub(tx: &mut Tx<'_>, id: ShardId, first: u64, end: u64) -> Done {
     require(end == shard.next_offset || tx.get::<Offsets>(&(id, end))?.is_some())?;
     let oldest = tx.need::<Offsets>(&(id, first), || format!("record {id}/{first}"))?;
     require(oldest < first_needed(tx, &shard)?)?;
-    stubs.push(ExpiredRange { end, expired: (tx.now, tx.now) });
-    let closest = (1..stubs.len()).min_by_key(|i| stubs[*i].expired.1 - stubs[i - 1].expired.0);
+    stubs.push(ExpiredRange { end, expired: ExpiryTimes { first: tx.now, last: tx.now } });
+    let closest =
+        (1..stubs.len()).min_by_key(|i| stubs[*i].expired.last - stubs[i - 1].expired.first);
     if let Some(i) = closest.filter(|_| stubs.len() > MAX_STUBS) {
         let earlier = stubs.remove(i - 1);
-        stubs[i - 1].expired.0 = earlier.expired.0;
+        stubs[i - 1].expired.first = earlier.expired.first;
     }
     Ok(tx.put::<ExpiredRanges>(&id, &stubs)?)
 }

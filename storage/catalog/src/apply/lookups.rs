@@ -38,7 +38,7 @@ pub(super) fn commit(tx: &mut Tx<'_>, c: &CommitLookups) -> Result<Reply, ApplyE
             );
         }
         state.looked_up.insert(*source, *version);
-        sources.push((*source, from, *version));
+        sources.push(LookupRange { source: *source, from, to: *version });
     }
     let rows = table.rows;
     let moved = apply_delta(tx, &mut table, c.bucket, &c.delta, c.watermark)?;

@@ -147,7 +147,7 @@ fn control(tx: &mut Tx<'_>, t: &mut Times) -> Result<()> {
     t.each::<PastRates>(tx, |r, key, _| r.key(&mut key.2))?;
     t.each::<Closings>(tx, |r, _, v| r.past([&mut v.known_at]))?;
     t.each::<Sinks>(tx, |r, _, v| {
-        r.past(v.synced.iter_mut().map(|synced| &mut synced.0).chain([&mut v.created_at]));
+        r.past(v.synced.iter_mut().map(|synced| &mut synced.at).chain([&mut v.created_at]));
     })
 }
 
@@ -164,7 +164,7 @@ fn ingestion(tx: &mut Tx<'_>, t: &mut Times) -> Result<()> {
         r.past(v.last_at.iter_mut().chain([&mut v.created_at, &mut v.retry_at]));
     })?;
     t.each::<Quotas>(tx, |r, _, v| {
-        r.past([&mut v.next_at, &mut v.give_way.0, &mut v.give_way.1]);
+        r.past([&mut v.next_at, &mut v.give_way.to_sweep, &mut v.give_way.to_live]);
         v.slots.iter_mut().for_each(|slot| slot.index = slot.index.min(r.times.to / SLOT));
     })?;
     let run: Fields<Runs> = |r, _, v| {
@@ -229,7 +229,7 @@ fn cleanup(tx: &mut Tx<'_>, t: &mut Times) -> Result<()> {
         v.not_after = Some(r.times.to.min(v.not_after.unwrap_or(i64::MAX)));
         r.has_changed = true;
     })?;
-    t.each::<ReplacedArchiveFiles>(tx, |r, _, v| r.past([&mut v.1]))?;
+    t.each::<ReplacedArchiveFiles>(tx, |r, _, v| r.past([&mut v.at]))?;
     t.each::<BackupPins>(tx, |r, _, v| r.past([&mut v.at]))?;
     t.each::<Erasures>(tx, |r, _, v| {
         r.past(v.looked_at.iter_mut().chain(&mut v.gone_at).chain([&mut v.deleted_at]));
@@ -246,7 +246,7 @@ fn cleanup(tx: &mut Tx<'_>, t: &mut Times) -> Result<()> {
         r.has_changed |= v.notice.take_if(|notice| notice.at > to).is_some();
     })?;
     t.each::<ExpiredRanges>(tx, |r, _, v| {
-        r.past(v.iter_mut().flat_map(|range| [&mut range.expired.0, &mut range.expired.1]));
+        r.past(v.iter_mut().flat_map(|range| [&mut range.expired.first, &mut range.expired.last]));
     })
 }
 

@@ -61,7 +61,8 @@ pub(super) fn settle_sink(tx: &mut Tx<'_>, settled: &SettleSink) -> Done {
         raise(tx, &Alert::new(*tenant, kind, name, format!("sink {name:?} {news}")))?;
     }
     sink.last_error = outcome.clone().err();
-    sink.synced = outcome.as_ref().ok().map(|rows| (tx.now, *rows)).or(sink.synced);
+    sink.synced =
+        outcome.as_ref().ok().map(|rows| SinkSync { at: tx.now, rows: *rows }).or(sink.synced);
     tx.put::<Sinks>(&key, &sink)?;
     Ok(Reply::Done)
 }

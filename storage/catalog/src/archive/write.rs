@@ -13,6 +13,7 @@ use super::{path, ArchiveCommand, RawKey, LEVEL, ROOT};
 use crate::codec::end_of;
 use crate::command::Command;
 use crate::keyspace::{prefix_key, ArchiveFiles, PastRuns, ReplacedArchiveFiles, Runs};
+use crate::records::ArchiveReplacement;
 use crate::state::archive::files::{weight, MAX_WEIGHT};
 use crate::{is_orphan, Catalog, CatalogStore, ProposeError, Read as _, LATE_US};
 
@@ -157,7 +158,7 @@ pub async fn sweep(catalog: &Catalog, oldest_backup: u64) -> Result<(), Error> {
     };
     let mut named: HashSet<FileId> = current.iter().map(|(_, file)| file.id).collect();
     let mut due = Vec::new();
-    for (id, (version, at)) in replaced {
+    for (id, ArchiveReplacement { version, at }) in replaced {
         named.insert(id);
         // A node that lags behind may still read the file.
         due.extend((version <= oldest_backup && at + LATE_US < now).then_some(id));

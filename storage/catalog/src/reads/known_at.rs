@@ -167,7 +167,7 @@ impl View<'_> {
     fn refreshed_at(&self, table: &Table, events: &Events, requested: i64) -> Result<i64> {
         let next_event = events.0.iter().map(|(at, _)| *at).find(|at| *at > requested);
         let is_full = |c: &LookupCommit| {
-            c.sources.iter().all(|(_, from, _)| *from == 0)
+            c.sources.iter().all(|range| range.from == 0)
                 && next_event.is_none_or(|at| c.committed_at < at)
         };
         let mut last = requested;

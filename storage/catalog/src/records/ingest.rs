@@ -348,7 +348,7 @@ impl SilverCommit {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LookupCommit {
     /// Each lookup source with the range of catalog versions applied.
-    pub sources: Vec<(TableId, u64, u64)>,
+    pub sources: Vec<super::LookupRange>,
     /// The table's watermark at the time.
     pub watermark: CommitSeq,
     /// Files added.

@@ -133,7 +133,7 @@ pub struct ExpiredRange {
     /// The offset after the last record.
     pub end: u64,
     /// The first and last time at which records of the range expired.
-    pub expired: (i64, i64),
+    pub expired: super::ExpiryTimes,
 }
 
 /// An S3 storage class with immediate access, from warmest to coldest.

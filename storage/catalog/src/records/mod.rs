@@ -26,6 +26,7 @@ mod streams;
 mod subject;
 pub(crate) mod table_spec;
 mod tables;
+mod tuples;
 mod usage;
 mod webhook;
 
@@ -73,5 +74,6 @@ pub use tables::{
     Bucket, DeletionVectorEntry, DroppedFile, FileEntry, FileRange, IndexRunEntry, Manifest,
     PackedFile, Pause, RebuildRequest, Rebuilt, Table, TableLookups, TableName,
 };
+pub use tuples::{ArchiveReplacement, ExpiryTimes, GiveWay, LookupRange, SinkSync};
 pub use usage::{AccessCount, AccessCounts, AccessPeriod, AccessTally, PlanLimits, USAGE_LEVEL};
 pub use webhook::{Delivery, Webhook, WebhookFormat};

@@ -84,9 +84,8 @@ pub struct Quota {
     pub per_day: u32,
     /// The first unreserved time, in microseconds since 1970.
     pub next_at: i64,
-    /// Deadlines for yielding to a denied request: first for backfills only, then for both sweeps
-    /// and backfills.
-    pub give_way: (i64, i64),
+    /// Deadlines for yielding to a denied request.
+    pub give_way: super::GiveWay,
     /// The last 24 hours, oldest first.
     pub slots: Vec<QuotaSlot>,
 }

@@ -34,7 +34,7 @@ pub struct Sink {
     /// Microseconds since 1970.
     pub created_at: i64,
     /// Time and row count of the last successful sync.
-    pub synced: Option<(i64, u64)>,
+    pub synced: Option<super::SinkSync>,
     /// The last error, cleared by a successful sync.
     pub last_error: Option<String>,
 }

@@ -119,7 +119,10 @@ fn of_lifecycle() -> Vec<(String, Vec<u8>)> {
         space::<LifecyclePolicies>(&new),
         space::<Holds>(&hold),
         space::<Expiries>(&Expiry::default()),
-        space::<ExpiredRanges>(&vec![ExpiredRange { end: 3, expired: (1, 2) }]),
+        space::<ExpiredRanges>(&vec![ExpiredRange {
+            end: 3,
+            expired: ExpiryTimes { first: 1, last: 2 },
+        }]),
         space::<FileTiers>(&FileTier::default()),
         lifecycle("Lifecycle-policy", LifecycleCommand::SetPolicy { tenant: tenant(), old, new }),
         lifecycle("Lifecycle-hold", LifecycleCommand::PlaceHold(tenant(), hold)),
@@ -360,7 +363,7 @@ fn of_level_14() -> Vec<(String, Vec<u8>)> {
     vec![
         space::<ArchiveFiles>(&file),
         space::<StaleRecords>(&()),
-        space::<ReplacedArchiveFiles>(&(1, 2)),
+        space::<ReplacedArchiveFiles>(&ArchiveReplacement { version: 1, at: 2 }),
         ("command-Archive-forget".to_owned(), encode_command(&recalled).unwrap()),
         command("Archive-step", Command::Archive(ArchiveCommand::Step(step))),
         command("Clock-note", Command::Clock(ClockCommand::Note(1))),

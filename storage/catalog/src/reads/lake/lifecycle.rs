@@ -92,7 +92,7 @@ impl View<'_> {
         let ranges = self.get::<ExpiredRanges>(&address.shard)?.unwrap_or_default();
         let day = |at| chrono::DateTime::from_timestamp_micros(at).unwrap_or_default().date_naive();
         Ok(ranges.iter().find(|range| address.offset < range.end).map(|range| {
-            let when = match (day(range.expired.0), day(range.expired.1)) {
+            let when = match (day(range.expired.first), day(range.expired.last)) {
                 (first, last) if first == last => format!("on {first}"),
                 (first, last) => format!("between {first} and {last}"),
             };
