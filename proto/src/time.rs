@@ -3,6 +3,8 @@
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
+/// A day in microseconds.
+pub const DAY_US: i64 = 86_400 * 1_000_000;
 /// A clock that is off by more than this is wrong, and not merely unsynchronized.
 pub const WRONG_BY: Duration = Duration::from_secs(15 * 60);
 /// Catalog time that is ahead by less than this is ignored.

@@ -8,10 +8,11 @@ use lakewright_actors::services::Services;
 use lakewright_catalog::keyspace::Tenants;
 use lakewright_catalog::records::{ClockJump, LifecyclePolicy};
 use lakewright_catalog::Read as _;
+use lakewright_proto::time::DAY_US;
 use lakewright_proto::{boxed, Error, TenantId};
 use lakewright_storage::clock::cluster_us;
 
-use crate::pass::{Pass, DAY_US};
+use crate::pass::Pass;
 use crate::retention::{self, Mode};
 use crate::tiers;
 

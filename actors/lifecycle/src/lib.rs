@@ -10,4 +10,4 @@ pub mod tiers;
 
 pub use job::LifecycleJob;
 pub use limit::StorageLimitJob;
-pub use pass::{Pass, DAY_US};
+pub use pass::Pass;

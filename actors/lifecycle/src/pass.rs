@@ -18,8 +18,6 @@ use lakewright_storage::silver::live_rows;
 use lakewright_storage::table::DataFile;
 use roaring::RoaringTreemap;
 
-/// A day in microseconds.
-pub const DAY_US: i64 = 86_400 * 1_000_000;
 /// The system table that records each delivery of a key.
 pub(crate) const QUALITY_RESULTS: &str = "data_quality_results";
 /// The catalog checks each cutoff against the leader's clock, which may be slightly behind.

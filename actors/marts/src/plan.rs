@@ -3,10 +3,9 @@
 use std::time::Duration;
 
 use lakewright_catalog::records::{GoldBuild, GoldInput};
+use lakewright_proto::time::DAY_US;
 use lakewright_storage::retry::Backoff;
 
-/// One day in microseconds.
-pub const DAY: i64 = 86_400 * 1_000_000;
 /// Continuous changes delay a build by at most this many debounce intervals.
 const MAX_DEBOUNCES: i64 = 3;
 /// Maximum debounce intervals to wait for a batch run. Building from a partial load has little
@@ -47,7 +46,7 @@ pub enum When {
 
 /// Returns the UTC day of a timestamp, in days since 1970.
 pub fn day(now: i64) -> u32 {
-    u32::try_from(now.div_euclid(DAY)).unwrap_or_default()
+    u32::try_from(now.div_euclid(DAY_US)).unwrap_or_default()
 }
 
 /// Schedules the next build. A burst of changes or a load triggers one build at its end, and

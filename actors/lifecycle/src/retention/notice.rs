@@ -4,11 +4,12 @@ use lakewright_catalog::command::{Command, LifecycleCommand};
 use lakewright_catalog::keyspace::Alerts;
 use lakewright_catalog::records::{Alert, ExpiryNotice, Table, ROWS_EXPIRING};
 use lakewright_catalog::Read as _;
+use lakewright_proto::time::DAY_US;
 use lakewright_proto::Error;
 use lakewright_storage::error::Result;
 
 use super::{silver, Due, SILVER_ROUNDS};
-use crate::pass::{Pass, DAY_US};
+use crate::pass::Pass;
 
 /// How far an alert looks ahead, at least.
 const HORIZON_US: i64 = 7 * DAY_US;

@@ -9,6 +9,7 @@ use futures::TryStreamExt as _;
 use lakewright_catalog::command::Expired;
 use lakewright_catalog::records::Table;
 use lakewright_erasure::rewrite::{paused, BucketRewrite};
+use lakewright_proto::time::DAY_US;
 use lakewright_proto::{CommitSeq, FileId, Layer};
 use lakewright_storage::error::Result;
 use lakewright_storage::keyindex::{BlockCache, Entry, KeyIndex, Merged, State};
@@ -19,7 +20,7 @@ use xxhash_rust::xxh3::xxh3_64;
 
 use super::commits;
 use super::due::Due;
-use crate::pass::{Pass, DAY_US, QUALITY_RESULTS};
+use crate::pass::{Pass, QUALITY_RESULTS};
 
 /// Bytes of the index cache, which is separate to protect live merges.
 const BLOCKS: usize = 4 << 20;

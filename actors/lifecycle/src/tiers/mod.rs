@@ -11,6 +11,7 @@ use lakewright_catalog::keyspace::{DeletionVectors, FileTiers, GoldBuilds};
 use lakewright_catalog::records::StorageClass::{self, GlacierIr, Standard, StandardIa};
 use lakewright_catalog::records::{FileEntry, Table};
 use lakewright_catalog::Read as _;
+use lakewright_proto::time::DAY_US;
 use lakewright_proto::{boxed, FileId, Layer};
 use lakewright_storage::crash;
 use lakewright_storage::error::Result;
@@ -19,7 +20,7 @@ use lakewright_storage::paths::Month;
 use lakewright_storage::table::DataFile;
 use tokio::sync::Mutex;
 
-use crate::pass::{Pass, DAY_US};
+use crate::pass::Pass;
 use crate::retention::expiring;
 
 /// Files that are copied at a time.

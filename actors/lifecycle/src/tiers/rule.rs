@@ -1,8 +1,7 @@
 //! Chooses the storage class of one file. This module does no I/O.
 
 use lakewright_catalog::records::{FileTier, LifecyclePolicy, StorageClass};
-
-use crate::pass::DAY_US;
+use lakewright_proto::time::DAY_US;
 
 /// S3 bills smaller objects as this size outside Standard.
 pub(super) const MIN_BYTES: u64 = 128 << 10;

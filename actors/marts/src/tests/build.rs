@@ -17,7 +17,6 @@ use lakewright_storage::table::stored_schema::decode_schema;
 
 use crate::build::{commit, run, Built};
 use crate::last;
-use crate::plan::DAY;
 use crate::refresh::schema::spec;
 use crate::task::{Mode, Task};
 use crate::testing::lake::Lake;

@@ -3,12 +3,13 @@
 use std::time::Duration;
 
 use lakewright_catalog::records::{GoldBuild, GoldInput};
+use lakewright_proto::time::DAY_US;
 use lakewright_proto::{CommitSeq, TableId};
 
-use crate::plan::{day, when, Failure, State, When, DAY};
+use crate::plan::{day, when, Failure, State, When};
 
 const S: i64 = 1_000_000;
-const T: i64 = 20_000 * DAY;
+const T: i64 = 20_000 * DAY_US;
 const PAUSE: Duration = Duration::from_secs(5);
 
 fn input(watermark: u64) -> Vec<GoldInput> {
@@ -67,7 +68,7 @@ fn continuous_changes_do_not_starve_the_first_build() {
 
 #[test]
 fn a_load_is_built_at_its_end_or_after_five_minutes() {
-    for last in [None, built(T - DAY / 2, 3)] {
+    for last in [None, built(T - DAY_US / 2, 3)] {
         let loading = State { loading: true, waiting_since: T, ..state(4, T + 9 * S, last) };
         assert_eq!(when(&loading, PAUSE, T + 60 * S), When::At(T + 300 * S));
         assert_eq!(when(&loading, PAUSE, T + 300 * S), When::Now);
@@ -83,7 +84,7 @@ fn slow_builds_run_less_often() {
 
 #[test]
 fn a_new_day_and_a_new_pack_version_are_built_without_a_change() {
-    assert_eq!(when(&state(3, T, built(T, 3)), PAUSE, T + DAY), When::Now);
+    assert_eq!(when(&state(3, T, built(T, 3)), PAUSE, T + DAY_US), When::Now);
     let newer = State { pack: "q".into(), ..state(3, T, built(T, 3)) };
     assert_eq!(when(&newer, PAUSE, T + 2 * S), When::Now);
     assert_eq!(day(T), 20_000);

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use arrow_schema::Schema;
 use lakewright_catalog::records::{GoldBuild, GoldInput};
+use lakewright_proto::time::DAY_US;
 use lakewright_proto::{Layer, TableId, TenantId};
 use lakewright_query::marts::Input;
 use lakewright_query::{LoadedPack, MartShape};
@@ -15,11 +16,11 @@ use uuid::Uuid;
 use crate::chain::schedule::Action::{Build, Rest, Wait};
 use crate::chain::schedule::{decide, first_chain, Action};
 use crate::chain::{Node, Round};
-use crate::plan::{day, Failure, Pace, DAY};
+use crate::plan::{day, Failure, Pace};
 use crate::task::Mode::{Auto, KeyedOnly};
 
 const S: i64 = 1_000_000;
-const T: i64 = 20_000 * DAY;
+const T: i64 = 20_000 * DAY_US;
 
 /// Returns marts that were built at `T`, given each one's debounce seconds and upstream marts. All
 /// read one Silver table.

@@ -4,13 +4,14 @@
 use std::time::Duration;
 
 use futures::future::BoxFuture;
+use lakewright_proto::time::DAY_US;
 use lakewright_proto::{Error, TenantId};
 use tokio::sync::Notify;
 
 use super::{Builder, JobState, JobStates};
 use crate::chain::schedule::{decide, first_chain, Action, SHORT};
 use crate::chain::{Node, Outcome, Round};
-use crate::plan::{day, Pace, DAY};
+use crate::plan::{day, Pace};
 use crate::task::Mode;
 
 /// How often keyed marts are checked while another mart is being built.
@@ -146,7 +147,7 @@ fn plan(round: &Round, jobs: &mut JobStates, busy: &[String]) -> Vec<Option<Mode
         let (next, mode) = match action {
             // Each new day needs a build.
             Action::Rest => {
-                (node.last.is_some().then(|| (i64::from(day(round.now)) + 1) * DAY), None)
+                (node.last.is_some().then(|| (i64::from(day(round.now)) + 1) * DAY_US), None)
             }
             Action::Wait(time) => (Some(time), None),
             Action::Build(_) if is_short_only => (Some(round.now), short_mode(node, &pace)),

@@ -14,11 +14,12 @@ use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::PackPins;
 use lakewright_catalog::records::{Alert, GoldInput};
 use lakewright_catalog::Read as _;
+use lakewright_proto::time::DAY_US;
 use lakewright_proto::{boxed, Error, ErrorCode, Layer, TenantId};
 use lakewright_query::QueryEngine;
 use lakewright_storage::clock::cluster_us;
 
-use super::plan::{day, Failure, Pace, DAY};
+use super::plan::{day, Failure, Pace};
 use super::{probe, search, when, Built, Product, When, FIRST_LOAD_DEBOUNCE, INDEX_DEBOUNCE};
 
 /// The delay before the first check, and after a failed one.
@@ -213,7 +214,7 @@ impl Builder {
             Err(e) => return self.record_failure(tenant, table, kept, &e, Vec::new(), now).await,
         };
         state.waiting_since = *kept.pace.waiting_since.get_or_insert(now);
-        kept.next = state.last.is_some().then(|| (i64::from(day(now)) + 1) * DAY);
+        kept.next = state.last.is_some().then(|| (i64::from(day(now)) + 1) * DAY_US);
         let retry_at = kept.pace.failure.as_ref().map(|f| f.retry_at(&state.inputs));
         let is_first_load = state.loading
             && matches!(search::last(&services.catalog.view(), tenant, &name), Ok(None));

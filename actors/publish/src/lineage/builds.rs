@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use lakewright_catalog::records::BuildFact;
+use lakewright_proto::time::DAY_US;
 use lakewright_proto::{Error, ErrorCode, Layer};
 use lakewright_query::marts::{stored_table, ColumnLineage, Origin, Origins, Role};
 use lakewright_query::LoadedPack;
@@ -12,8 +13,6 @@ use serde_json::{json, Value};
 
 use super::dataset::Context;
 use super::event::{time, Event, Facet};
-
-const DAY_US: i64 = 86_400 * 1_000_000;
 
 /// Returns the tables that a mart reads and the origins of its columns.
 async fn trace(

@@ -12,6 +12,7 @@ use lakewright_catalog::invariants;
 use lakewright_catalog::keyspace::Files;
 use lakewright_catalog::reads::manifests::RECENT;
 use lakewright_catalog::records::Table;
+use lakewright_proto::time::DAY_US;
 use lakewright_proto::Layer;
 use lakewright_storage::clock::now_us;
 use proptest::prelude::*;
@@ -20,8 +21,6 @@ use super::*;
 use crate::maintenance::delete_dropped::sweep_once;
 use crate::maintenance::fold_manifests::fold_once;
 use crate::testing::lake::{Lake, Stream};
-
-const DAY: i64 = 24 * 3_600 * 1_000_000;
 
 fn quality(lake: &Lake, s: &Stream) -> Table {
     lake.services
@@ -144,7 +143,7 @@ async fn a_stream_of_commits_leaves_few_files_and_a_short_list() {
     let before = contents(&lake, &s, None).await;
     assert_eq!(before.num_rows(), 1_200);
     assert!(before.column_by_name("_added_version").is_none(), "the version column is hidden");
-    let dropped = sweep_once(&lake.services, now_us() + DAY + DAY / 24).await.unwrap();
+    let dropped = sweep_once(&lake.services, now_us() + DAY_US + DAY_US / 24).await.unwrap();
     assert!(dropped >= 590, "{dropped} objects deleted");
     assert_eq!(contents(&lake, &s, None).await, before);
     invariants::check_all(&lake.services.catalog.view()).unwrap();

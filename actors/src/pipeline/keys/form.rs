@@ -9,6 +9,7 @@ use arrow_array::builder::StringBuilder;
 use arrow_array::{Array as _, StringArray};
 use chrono::DateTime;
 use lakewright_connector::csv::trim;
+use lakewright_proto::time::DAY_US;
 use lakewright_storage::pack::{FieldType, Format};
 use lakewright_storage::table::{literals, KeyKind, KeyType};
 
@@ -16,8 +17,6 @@ use crate::pipeline::values::floats::{round_trips_as_float, without_noise};
 use crate::pipeline::values::lenient::{self, LenientValue};
 use crate::pipeline::values::parse;
 use crate::pipeline::values::typed::canonicalize;
-
-const DAY: i64 = 86_400_000_000;
 
 /// The canonical form of one part of a key.
 #[derive(Clone, Debug)]
@@ -168,19 +167,19 @@ impl KeyForm {
         let text = canonicalize(self.format.as_ref(), text).unwrap_or(text.into());
         let day = if self.kind == KeyKind::Date { parse::date(&text).ok().flatten() } else { None };
         let at = match day {
-            Some(day) => i64::from(day) * DAY,
+            Some(day) => i64::from(day) * DAY_US,
             None => parse::timestamp(&text).ok()??,
         };
         if let Some((day, [_, _, _, b':', _, _, b':', b'0'..=b'5', _, zone @ ..])) =
             text.as_bytes().split_at_checked(10)
         {
-            if is_day(day) && matches!(zone, [] | [b'Z']) && at % DAY != 0 {
+            if is_day(day) && matches!(zone, [] | [b'Z']) && at % DAY_US != 0 {
                 out.extend([text.get(..10)?, "T", text.get(11..19)?, "Z"]);
                 return Some(());
             }
         }
         let time = DateTime::from_timestamp_micros(at).filter(|_| !has_nanoseconds(&text))?;
-        match at % DAY {
+        match at % DAY_US {
             0 => write!(out, "{}", time.date_naive()).ok(),
             _ => write!(out, "{}T{}Z", time.date_naive(), time.time()).ok(),
         }

@@ -12,6 +12,7 @@ use arrow::datatypes::{
 };
 use arrow::json::writer::{make_encoder, EncoderOptions};
 use bytes::BufMut;
+use lakewright_proto::time::DAY_US;
 use lakewright_query::query_error;
 use lakewright_sql::functions::format_array;
 use pgwire::api::Type;
@@ -19,7 +20,7 @@ use tokio_postgres::types::Kind;
 use uuid::Uuid;
 
 use super::columns::type_of;
-use super::{numeric, DAY_MICROS, EPOCH_DAYS, EPOCH_MICROS};
+use super::{numeric, EPOCH_DAYS, EPOCH_MICROS};
 use crate::error::{Result, SqlState};
 
 /// The encoded values of a column.
@@ -122,7 +123,7 @@ fn binary(values: &ArrayRef, of: &Type, style: &Style) -> Result<Cells> {
         }),
         Type::INTERVAL if matches!(values.data_type(), DataType::Duration(_)) => {
             fixed::<DurationMicrosecondType, 16>(values, |v| {
-                Some(interval(v % DAY_MICROS, (v / DAY_MICROS) as i32, 0))
+                Some(interval(v % DAY_US, (v / DAY_US) as i32, 0))
             })
         }
         Type::INTERVAL => fixed::<IntervalMonthDayNanoType, 16>(values, |v| {

@@ -8,13 +8,14 @@ use bigdecimal::BigDecimal;
 use bytes::Buf as _;
 use chrono::{DateTime, NaiveDateTime};
 use lakewright_proto::quote;
+use lakewright_proto::time::DAY_US;
 use lakewright_sql::dialect::BIGINT_DIGITS;
 use lakewright_sql::functions::array_elements;
 use pgwire::api::Type;
 use tokio_postgres::types::Kind;
 use uuid::Uuid;
 
-use super::{numeric, DAY_MICROS, EPOCH_MICROS};
+use super::{numeric, EPOCH_MICROS};
 use crate::error::{Result, SqlState};
 
 /// The largest precision of the engine's decimals.
@@ -236,11 +237,9 @@ fn binary_to_text(mut bytes: &[u8], of: &Type) -> Option<String> {
         (Type::NUMERIC, _) => numeric::to_text(bytes)?,
         (Type::BYTEA, _) => format!("\\x{}", hex::encode(bytes)),
         (Type::UUID, 16) => hex::encode(bytes),
-        (Type::DATE, 4) => {
-            time(DAY_MICROS.checked_mul(bytes.get_i32().into())?)?.date().to_string()
-        }
+        (Type::DATE, 4) => time(DAY_US.checked_mul(bytes.get_i32().into())?)?.date().to_string(),
         (Type::TIME, 8) => {
-            let micros = Some(bytes.get_i64()).filter(|micros| (0..DAY_MICROS).contains(micros));
+            let micros = Some(bytes.get_i64()).filter(|micros| (0..DAY_US).contains(micros));
             time(micros?)?.time().to_string()
         }
         (Type::TIMESTAMP, 8) => time(bytes.get_i64())?.to_string(),

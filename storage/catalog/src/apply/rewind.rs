@@ -6,6 +6,7 @@
 
 use std::collections::BTreeMap;
 
+use lakewright_proto::time::DAY_US;
 use lakewright_storage::error::Result;
 
 use super::gold::retire;
@@ -16,7 +17,6 @@ use crate::records::*;
 use crate::state::transaction::{ApplyError, Tx};
 use crate::state::view::Read as _;
 
-const DAY_US: i64 = 86_400 * 1_000_000;
 /// Records read at a time.
 const PAGE: usize = 1_024;
 

@@ -2,6 +2,7 @@
 //! records, so they cannot dangle. They are paginated because a node can have hundreds of
 //! thousands.
 
+use lakewright_proto::time::DAY_US;
 use lakewright_proto::{
     CommitSeq, ConnectorId, FileId, Layer, RecordAddress, RunId, ShardId, SourcePosition, TableId,
 };
@@ -93,7 +94,6 @@ pub struct EdgePage {
 
 /// Maximum unrelated commits that one page skips.
 const MAX_SKIPPED: usize = 1_000;
-const DAY_US: i64 = 24 * 3_600 * 1_000_000;
 
 impl View<'_> {
     /// Returns a page of a node's edges, at a cost proportional to `limit`.

@@ -1,10 +1,9 @@
 //! Daily counts of users' actions, which outlive the audit log's entries.
 
+use lakewright_proto::time::DAY_US;
 use serde::{Deserialize, Serialize};
 
 use super::cluster::AuditEntry;
-
-const DAY_US: i64 = 86_400 * 1_000_000;
 
 /// The kinds that differ from an action's first two words. Kinds are part of the replicated state.
 const KINDS: [(&str, &str); 5] = [

@@ -1,8 +1,8 @@
 //! Gaps in catalog time, which are either downtime or a wrong clock. All values are microseconds.
 
+use lakewright_proto::time::DAY_US;
 use serde::{Deserialize, Serialize};
 
-const DAY_US: i64 = 86_400 * 1_000_000;
 /// An idle cluster leaves gaps of up to this size.
 const IDLE_US: i64 = DAY_US / 12;
 

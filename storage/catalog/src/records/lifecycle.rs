@@ -1,11 +1,10 @@
 //! Retention and tiering policies, legal holds, and the records of what has expired.
 
+use lakewright_proto::time::DAY_US;
 use lakewright_proto::Layer;
 use serde::{Deserialize, Serialize};
 
 use super::subject::SubjectTerm;
-
-const DAY_US: i64 = 86_400 * 1_000_000;
 
 /// A tenant's retention periods and tier thresholds in days. Zero means never.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,6 +1,7 @@
 //! A restore fences old owners, advances counters, recovers later runs and accepts old files while
 //! garbage collection is suspended.
 
+use lakewright_proto::time::DAY_US;
 use lakewright_proto::*;
 
 use super::world::*;
@@ -10,8 +11,6 @@ use crate::keyspace::*;
 use crate::records::*;
 use crate::{read_head, Read};
 
-const DAY: i64 = 24 * 3_600 * 1_000_000;
-
 fn restored(incarnation: u32) -> Command {
     Command::Restored(Restored {
         backup: "b".into(),
@@ -19,7 +18,7 @@ fn restored(incarnation: u32) -> Command {
         skip: 1_000_000,
         last_shard: 40,
         last_scan: 50,
-        hold_us: 7 * DAY,
+        hold_us: 7 * DAY_US,
     })
 }
 
@@ -81,7 +80,7 @@ fn a_hold_accepts_old_files_and_suspends_deletion() {
     let (run, shard) = w.start_run();
     let epoch = w.claim(shard);
     let mut old = w.bronze(shard, epoch, run, 0, 2, 0);
-    old.files[0].created_at -= 20 * DAY;
+    old.files[0].created_at -= 20 * DAY_US;
     assert_eq!(w.refused(Command::CommitBronze(old.clone())), ErrorCode::Conflict);
     w.done(restored(2));
     old.epoch = w.claim(shard);
@@ -93,7 +92,7 @@ fn a_hold_accepts_old_files_and_suspends_deletion() {
         inputs: vec![old.files[0].id],
         output: again,
     }));
-    let due = |w: &World| w.store.view().sweep_due(w.now + 3 * DAY, DAY).unwrap().len();
+    let due = |w: &World| w.store.view().sweep_due(w.now + 3 * DAY_US, DAY_US).unwrap().len();
     assert_eq!(due(&w), 0);
     w.done(Command::HoldObjects { until: None });
     assert_eq!(due(&w), 1);

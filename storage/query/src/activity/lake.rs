@@ -15,6 +15,7 @@ use lakewright_catalog::command::{Command, UsageCommand};
 use lakewright_catalog::keyspace::{AccessDays, Holds, LifecyclePolicies, Nodes, Tenants};
 use lakewright_catalog::records::{AccessCounts, NodeState, USAGE_LEVEL};
 use lakewright_catalog::Read as _;
+use lakewright_proto::time::DAY_US;
 use lakewright_proto::{boxed, Error, TenantId};
 use lakewright_storage::clock::cluster_us;
 use lakewright_storage::error::{Result, StorageError};
@@ -27,7 +28,7 @@ use parquet::basic::{Compression, ZstdLevel};
 use parquet::file::properties::WriterProperties;
 
 use super::entry::{Entry, COLUMNS};
-use super::spool::{self, Period, Spool, DAY_US, PART_BYTES};
+use super::spool::{self, Period, Spool, PART_BYTES};
 use super::Activity;
 use crate::system::cells::batch;
 use crate::system::pages::Pages;

@@ -10,12 +10,12 @@ use std::sync::Arc;
 use std::{fs, io};
 
 use lakewright_catalog::records::AccessCounts;
+use lakewright_proto::time::DAY_US;
 use lakewright_proto::{FileId, TenantId};
 use parking_lot::Mutex;
 
 use super::entry::Entry;
 
-pub(super) const DAY_US: i64 = 86_400 * 1_000_000;
 pub(super) const PART_BYTES: u64 = 2 << 20;
 /// Bounds a tenant's spool during an outage of the lake.
 const MAX_SPOOL_BYTES: u64 = 256 << 20;

@@ -3,6 +3,7 @@
 use datafusion::common::ScalarValue;
 use datafusion::logical_expr::{ident, lit, LogicalPlanBuilder};
 use lakewright_catalog::keyspace::GoldBuilds;
+use lakewright_proto::time::DAY_US;
 use lakewright_proto::{Error, Layer};
 use lakewright_storage::pack::{Days, Mart};
 
@@ -10,8 +11,6 @@ use super::{require_retained, silver, unknown};
 use crate::failure::query_error;
 use crate::table::resolve::Scope;
 use crate::Planned;
-
-const DAY_US: i64 = 86_400 * 1_000_000;
 
 /// Adds the days before the session's instant to the computed rows of a mart.
 pub(crate) async fn with_earlier_days(

@@ -11,6 +11,7 @@ use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::{Expr, FetchType, JoinType, Limit, LogicalPlan};
 use lakewright_catalog::keyspace::GoldBuilds;
 use lakewright_catalog::Read as _;
+use lakewright_proto::time::DAY_US;
 use lakewright_proto::{Error, Layer};
 use lakewright_sql::walk::RewritePlan as _;
 use lakewright_storage::error::Result as StorageResult;
@@ -19,7 +20,6 @@ use lakewright_storage::paths::Key;
 
 use super::columns::origins_of;
 use super::overlay::MartRows;
-use super::shape::DAY_US;
 use super::{days, last_build, table_of, Origin, Relation, Role};
 use crate::failure::query_error;
 use crate::table::resolve::Scope;

@@ -8,6 +8,7 @@ use arrow_schema::{DataType, Field, Schema, SchemaRef};
 use datafusion::common::ScalarValue;
 use datafusion::logical_expr::{lit, Expr, LogicalPlan, Projection};
 use futures::future::BoxFuture;
+use lakewright_proto::time::DAY_US;
 use lakewright_proto::{boxed, Behaviour, Error, ErrorCode, Layer, TenantId};
 use lakewright_storage::cache::Cache;
 use lakewright_storage::pack::{Clustering, Days, Mart};
@@ -26,7 +27,6 @@ use crate::{Planned, QuerySession};
 const MAX_CHAIN: usize = 32;
 /// The approximate size of a cached column or table name.
 const NAME_BYTES: usize = 160;
-pub(super) const DAY_US: i64 = 86_400 * 1_000_000;
 
 /// Shapes by tenant and a digest of the mart and the pinned packs.
 pub(crate) type Shapes = Cache<(TenantId, u64), Arc<MartShape>>;

@@ -22,8 +22,6 @@ use crate::search::table::SearchTable;
 use crate::table::resolve::Scope;
 use crate::{Planned, QuerySession};
 
-/// Microseconds per day.
-const DAY: i64 = 86_400 * 1_000_000;
 const TRUNCATION: &str = "an integer division of a count or a sum drops the fraction; cast one \
     operand to numeric to keep it, or use div(a, b) to truncate without this notice";
 

@@ -4,14 +4,13 @@ use std::collections::BTreeMap;
 
 use arrow_array::RecordBatch;
 use lakewright_catalog::records::AuditDay;
+use lakewright_proto::time::DAY_US;
 use lakewright_proto::Error;
 use lakewright_storage::error::Result;
 
 use super::cells::{batch, number, text, Cell};
 use super::SystemTable;
 use crate::table::resolve::Scope;
-
-const DAY_US: i64 = 86_400 * 1_000_000;
 
 pub(super) fn rows(scope: &Scope) -> Result<Vec<Vec<Cell>>> {
     Ok(cells(scope.catalog.store().audit_days(scope.tenant)?))

@@ -21,9 +21,10 @@ use datafusion::sql::sqlparser::ast::{
 use datafusion::sql::sqlparser::dialect::GenericDialect;
 use datafusion::sql::sqlparser::parser::Parser;
 use lakewright_proto::interval::normalize_interval_literal;
+use lakewright_proto::time::DAY_US;
 
 use super::spans::{MAKE_INTERVAL, PARTS};
-use super::time::clock::{Unit, DAY};
+use super::time::clock::Unit;
 use super::time::texts::expand_timestamp_literal;
 use crate::rewrite::precedence::take_expr;
 use crate::walk::{visit_expressions, Walk as _};
@@ -240,8 +241,10 @@ fn rewrite_dateadd(mut args: Vec<&mut Expr>) -> Option<Expr> {
     let span = match Unit::named(literal(args[0])?)? {
         Unit::Calendar(1) => "0, $1".to_owned(),
         Unit::Calendar(months) => format!("0, {months} * ($1)"),
-        Unit::Clock(DAY, _) => "0, 0, 0, $1".to_owned(),
-        Unit::Clock(length, _) if length % DAY == 0 => format!("0, 0, 0, {} * ($1)", length / DAY),
+        Unit::Clock(DAY_US, _) => "0, 0, 0, $1".to_owned(),
+        Unit::Clock(length, _) if length % DAY_US == 0 => {
+            format!("0, 0, 0, {} * ($1)", length / DAY_US)
+        }
         Unit::Clock(3_600_000_000, _) => "0, 0, 0, 0, $1".to_owned(),
         Unit::Clock(60_000_000, _) => "0, 0, 0, 0, 0, $1".to_owned(),
         Unit::Clock(1_000_000, _) => "0, 0, 0, 0, 0, 0, $1".to_owned(),

@@ -1,5 +1,6 @@
 //! Compares the dates of a file with those of the rows that it would replace.
 
+use lakewright_proto::time::DAY_US;
 use lakewright_storage::pack::{FieldType, Format};
 
 use super::naming::is_modification_time;
@@ -7,9 +8,6 @@ use crate::packs::infer::names::has_word;
 use crate::packs::infer::{Field, Kind};
 use crate::pipeline::values::parse;
 use crate::pipeline::values::typed::canonicalize;
-
-/// A day in microseconds.
-const DAY: i64 = 86_400_000_000;
 
 /// The range of days that stored rows have in one column.
 pub struct Period {
@@ -24,7 +22,7 @@ fn day(text: &str) -> Option<i64> {
         [_, _, _, _, b'-', _, _] => parse::timestamp(&format!("{text}-01")),
         _ => parse::timestamp(text),
     };
-    Some(instant.ok()??.div_euclid(DAY))
+    Some(instant.ok()??.div_euclid(DAY_US))
 }
 
 impl Period {

@@ -17,12 +17,12 @@ use datafusion::common::{exec_err, ScalarValue};
 use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::{lit, Expr};
 use lakewright_proto::interval::normalize_interval_literal;
+use lakewright_proto::time::DAY_US;
 
 use super::array_elements;
 use super::rows::{build, map_rows, Texts};
 use super::spans::{length, INTERVAL};
 use super::time::between::timestamp_out_of_range;
-use super::time::clock::DAY;
 use super::time::zones::Zone;
 use crate::scalar::{Fails, ResultType, RowStrings, Scalar};
 pub(crate) use date_order::{EXPAND_YEAR, SWAP_DAY};
@@ -106,10 +106,11 @@ pub(crate) fn convert(values: &ArrayRef, to: &DataType) -> DfResult<ArrayRef> {
             Ok(Arc::new(ListArray::try_new(Arc::clone(item), offsets, items, nulls)?))
         }
         (_, Interval(_)) => {
-            let span = |t: i64| IntervalMonthDayNano::new(0, (t / DAY) as i32, t % DAY * 1_000);
+            let span =
+                |t: i64| IntervalMonthDayNano::new(0, (t / DAY_US) as i32, t % DAY_US * 1_000);
             Ok(cast(&micros(values)?.unary::<_, IntervalMonthDayNanoType>(span), to)?)
         }
-        (_, Time64(_)) => from_micros(&micros(values)?.unary(|t| t.rem_euclid(DAY)), to),
+        (_, Time64(_)) => from_micros(&micros(values)?.unary(|t| t.rem_euclid(DAY_US)), to),
         _ => {
             let zone = Zone::of(to)?.unwrap_or(Zone::Fixed(0));
             let instant = |t| zone.local_to_utc(t).ok_or_else(timestamp_out_of_range);
@@ -133,7 +134,7 @@ pub(crate) fn micros(values: &ArrayRef) -> DfResult<Int64Array> {
     };
     match values.data_type() {
         Date32 => numbers(values)?
-            .try_unary(|day| day.checked_mul(DAY).ok_or_else(timestamp_out_of_range)),
+            .try_unary(|day| day.checked_mul(DAY_US).ok_or_else(timestamp_out_of_range)),
         Interval(_) => {
             cast(values, &INTERVAL)?.as_primitive::<IntervalMonthDayNanoType>().try_unary(|span| {
                 i64::try_from(length(span) / 1_000).map_err(|_| timestamp_out_of_range())
@@ -185,10 +186,10 @@ fn parse_times(texts: &ArrayRef, to: &DataType, ignores_zone: bool) -> DfResult<
     let read = |text: &str| {
         let Written { day, clock, zone } = Written::read(text)?;
         let (micros, unit) = match to {
-            Time64(unit) => (clock.filter(|clock| *clock < DAY)?, unit),
+            Time64(unit) => (clock.filter(|clock| *clock < DAY_US)?, unit),
             Timestamp(unit, _) => {
                 let zone = zone.filter(|_| !ignores_zone).unwrap_or(default_zone);
-                (zone.local_to_utc(day? * DAY + clock.unwrap_or(0))?, unit)
+                (zone.local_to_utc(day? * DAY_US + clock.unwrap_or(0))?, unit)
             }
             _ => return day,
         };

@@ -2,11 +2,12 @@
 //! as `3/14/2026 4:05 PM` and `March 14, 2026 16:05 EST`.
 
 use chrono::{Month, NaiveDate, Weekday};
+use lakewright_proto::time::DAY_US;
 
-use crate::functions::time::clock::{days, DAY};
+use crate::functions::time::clock::days;
 use crate::functions::time::zones::Zone;
 
-const HOUR: i64 = DAY / 24;
+const HOUR: i64 = DAY_US / 24;
 
 /// The parts of a date or time.
 #[derive(Default)]
@@ -82,7 +83,7 @@ fn clock(parts: &[&str]) -> Option<i64> {
     let (hours, minutes) = (hours.parse::<u8>().ok()?, minutes.parse::<u8>().ok()?);
     let seconds = parts.get(2).unwrap_or(&"0").parse::<f64>().ok().filter(|s| *s < 61.0)?;
     let whole = i64::from(hours) * HOUR + i64::from(minutes) * (HOUR / 60);
-    Some(whole + (seconds * 1e6).round() as i64).filter(|clock| minutes < 60 && *clock <= DAY)
+    Some(whole + (seconds * 1e6).round() as i64).filter(|clock| minutes < 60 && *clock <= DAY_US)
 }
 
 fn date(numbers: &[&str], month: Option<u32>) -> Option<NaiveDate> {

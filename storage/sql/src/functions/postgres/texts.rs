@@ -27,12 +27,12 @@ use datafusion::logical_expr::{
     ColumnarValue, Expr, ExprSchemable as _, ScalarFunctionArgs, ScalarUDF, ScalarUDFImpl,
     Signature, Volatility,
 };
+use lakewright_proto::time::DAY_US;
 
 use crate::functions::casts::has_own_format;
 use crate::functions::casts::text::to_text;
 use crate::scalar::over_columns;
 
-const DAY: i64 = 86_400_000_000;
 /// Functions that implicitly convert their arguments to strings.
 const JOINS: [&str; 2] = ["concat", "concat_ws"];
 
@@ -168,7 +168,7 @@ pub fn format_array(values: &ArrayRef) -> DfResult<ArrayRef> {
             let spans = cast(values, &DataType::Duration(TimeUnit::Microsecond))?;
             let spans = spans.as_primitive::<DurationMicrosecondType>();
             each(&|out, row| {
-                write_interval(out, 0, spans.value(row) / DAY, spans.value(row) % DAY)
+                write_interval(out, 0, spans.value(row) / DAY_US, spans.value(row) % DAY_US)
             })?;
         }
         DataType::Interval(_) => {

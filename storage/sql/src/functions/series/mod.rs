@@ -36,7 +36,6 @@ use parking_lot::RwLock;
 use super::casts::convert;
 use super::spans::INTERVAL;
 use super::time::between::{as_time, timestamp_out_of_range};
-use super::time::clock::DAY;
 use super::time::zones::Zone;
 use crate::scalar::{over_columns, RowValues};
 

@@ -15,9 +15,9 @@ use datafusion::logical_expr::{
     Accumulator, AggregateUDF, AggregateUDFImpl, Coercion, Documentation, GroupsAccumulator,
     ReversedUDAF, Signature, TypeSignature, TypeSignatureClass, Volatility,
 };
+use lakewright_proto::time::DAY_US;
 
 use super::{interval_out_of_range, scale_fields, INTERVAL};
-use crate::functions::time::clock::DAY;
 
 /// Extends DataFusion's `avg` or `sum`.
 pub(crate) fn with_intervals(inner: Arc<AggregateUDF>) -> Arc<AggregateUDF> {
@@ -161,11 +161,11 @@ impl Accumulator for Sums {
             true => scale_fields([months, days, micros].map(|sum| sum as f64 / count as f64)),
             false => {
                 // The time of an interval holds only 292 years.
-                let carried = if micros.checked_mul(1_000).is_some() { 0 } else { micros / DAY };
+                let carried = if micros.checked_mul(1_000).is_some() { 0 } else { micros / DAY_US };
                 Some(IntervalMonthDayNano::new(
                     months.try_into().ok()?,
                     days.checked_add(carried)?.try_into().ok()?,
-                    (micros - carried * DAY) * 1_000,
+                    (micros - carried * DAY_US) * 1_000,
                 ))
             }
         };

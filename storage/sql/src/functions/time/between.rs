@@ -15,8 +15,9 @@ use arrow_schema::{DataType, IntervalUnit, TimeUnit};
 use chrono::{Datelike as _, NaiveDate};
 use datafusion::common::{exec_datafusion_err, plan_err};
 use datafusion::error::{DataFusionError, Result as DfResult};
+use lakewright_proto::time::DAY_US;
 
-use super::clock::{date, month_end, Unit, DAY};
+use super::clock::{date, month_end, Unit};
 use super::microseconds::is_text;
 use super::zones::{to_local_times, LOCAL_TIMESTAMP};
 use crate::scalar::{Fails, ResultType, RowStrings, RowValues, Scalar};
@@ -207,9 +208,9 @@ fn age(a: i64, b: i64) -> Option<IntervalMonthDayNano> {
     let mut months =
         (later.year() - earlier.year()) * 12 + later.month() as i32 - earlier.month() as i32;
     let mut days = later.day() as i32 - earlier.day() as i32;
-    let mut clock = a.rem_euclid(DAY) - b.rem_euclid(DAY);
+    let mut clock = a.rem_euclid(DAY_US) - b.rem_euclid(DAY_US);
     if clock < 0 {
-        clock += DAY;
+        clock += DAY_US;
         days -= 1;
     }
     while days < 0 {

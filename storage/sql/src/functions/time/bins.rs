@@ -17,9 +17,10 @@ use datafusion::logical_expr::sort_properties::{ExprProperties, SortProperties};
 use datafusion::logical_expr::{
     ColumnarValue, ScalarFunctionArgs, ScalarUDF, ScalarUDFImpl, Signature, Volatility,
 };
+use lakewright_proto::time::DAY_US;
 
 use super::between::{as_time, timestamp_out_of_range};
-use super::clock::{date, days, shift_months, DAY};
+use super::clock::{date, days, shift_months};
 use super::microseconds::is_text;
 use super::zones::Zone;
 use crate::functions::spans::INTERVAL;
@@ -148,7 +149,7 @@ fn by_months(months: i32, time: i64, origin: i64) -> Option<i64> {
     let (first, last) = (date(origin)?, date(time)?);
     let passed = (last.year() - first.year()) * 12 + last.month() as i32 - first.month() as i32;
     let step =
-        |months: i32| Some(days(shift_months(first, months)?) * DAY + origin.rem_euclid(DAY));
+        |months: i32| Some(days(shift_months(first, months)?) * DAY_US + origin.rem_euclid(DAY_US));
     let steps = passed.div_euclid(months) * months;
     step(steps).filter(|begin| *begin <= time).or_else(|| step(steps - months))
 }

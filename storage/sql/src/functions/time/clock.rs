@@ -3,9 +3,8 @@
 
 use arrow_buffer::IntervalMonthDayNano;
 use chrono::{Datelike as _, Months, NaiveDate};
+use lakewright_proto::time::DAY_US;
 
-/// Microseconds per day.
-pub(crate) const DAY: i64 = 86_400_000_000;
 /// Days from the start of the common era to the Unix epoch.
 const TO_1970: i64 = 719_163;
 
@@ -31,9 +30,9 @@ const UNITS: [(&[&str], Unit); 13] = [
     (&["s", "sec", "secs", "second", "seconds"], Unit::Clock(1_000_000, 0)),
     (&["m", "mi", "min", "mins", "minute", "minutes"], Unit::Clock(60_000_000, 0)),
     (&["h", "hh", "hr", "hrs", "hour", "hours"], Unit::Clock(3_600_000_000, 0)),
-    (&["d", "dd", "day", "days"], Unit::Clock(DAY, 0)),
+    (&["d", "dd", "day", "days"], Unit::Clock(DAY_US, 0)),
     // 1970 began on a Thursday, and weeks begin on Mondays.
-    (&["w", "wk", "week", "weeks", "isoweek"], Unit::Clock(7 * DAY, 3 * DAY)),
+    (&["w", "wk", "week", "weeks", "isoweek"], Unit::Clock(7 * DAY_US, 3 * DAY_US)),
     (&["mm", "mon", "mons", "month", "months"], Unit::Calendar(1)),
     (&["q", "qtr", "qtrs", "quarter", "quarters"], Unit::Calendar(3)),
     (&["y", "yy", "yyy", "yyyy", "yr", "yrs", "year", "years"], Unit::Calendar(12)),
@@ -66,7 +65,7 @@ impl Unit {
 
 /// Returns the date of a timestamp.
 pub(crate) fn date(at: i64) -> Option<NaiveDate> {
-    day(at.div_euclid(DAY))
+    day(at.div_euclid(DAY_US))
 }
 
 /// Converts days since the epoch to a date.
@@ -96,12 +95,12 @@ pub(crate) fn month_end(date: NaiveDate) -> Option<NaiveDate> {
 
 /// Adds an interval to a timestamp: months first, then days, then time.
 pub(crate) fn add_interval(at: i64, by: IntervalMonthDayNano) -> Option<i64> {
-    let mut day = at.div_euclid(DAY);
+    let mut day = at.div_euclid(DAY_US);
     if by.months != 0 {
         day = days(shift_months(date(at)?, by.months)?);
     }
     let day = day.checked_add(by.days.into())?;
-    day.checked_mul(DAY)?.checked_add(at.rem_euclid(DAY))?.checked_add(by.nanoseconds / 1_000)
+    day.checked_mul(DAY_US)?.checked_add(at.rem_euclid(DAY_US))?.checked_add(by.nanoseconds / 1_000)
 }
 
 #[cfg(test)]
@@ -110,7 +109,7 @@ mod tests {
 
     #[test]
     fn adding_months_clamps_to_the_month_end() {
-        let at = |y, m, d| NaiveDate::from_ymd_opt(y, m, d).map(|d| days(d) * DAY + 7);
+        let at = |y, m, d| NaiveDate::from_ymd_opt(y, m, d).map(|d| days(d) * DAY_US + 7);
         let month = |n| IntervalMonthDayNano::new(n, 0, 0);
         assert_eq!(at(2026, 1, 31).and_then(|t| add_interval(t, month(1))), at(2026, 2, 28));
         assert_eq!(at(2024, 3, 31).and_then(|t| add_interval(t, month(-1))), at(2024, 2, 29));
@@ -128,11 +127,11 @@ mod tests {
     #[test]
     fn units_are_parsed_by_name() {
         assert_eq!(
-            Unit::named("Weeks").and_then(|w| w.number(4 * DAY)),
+            Unit::named("Weeks").and_then(|w| w.number(4 * DAY_US)),
             Some(1),
             "1970-01-05 was a Monday"
         );
-        assert_eq!(Unit::named("week").and_then(|w| w.number(4 * DAY - 1)), Some(0));
+        assert_eq!(Unit::named("week").and_then(|w| w.number(4 * DAY_US - 1)), Some(0));
         assert_eq!(
             (Unit::named("fortnight"), Unit::named("M")),
             (None, Some(Unit::Clock(60_000_000, 0)))

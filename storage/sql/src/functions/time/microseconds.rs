@@ -17,9 +17,10 @@ use datafusion::logical_expr::{
     cast, ColumnarValue, Expr, ExprSchemable as _, ReturnFieldArgs, ScalarFunctionArgs, ScalarUDF,
     ScalarUDFImpl, Signature, Volatility,
 };
+use lakewright_proto::time::DAY_US;
 
 use super::between::{timestamp_out_of_range, units};
-use super::clock::{days, Unit, DAY};
+use super::clock::{days, Unit};
 use super::zones::Zone;
 use crate::functions::casts::{from_micros, micros};
 use crate::functions::spans::INTERVAL;
@@ -217,7 +218,7 @@ fn truncate(columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
             Unit::Calendar(months) => {
                 Ok(IntervalMonthDayNano::new(span.months / months * months, 0, 0))
             }
-            Unit::Clock(DAY, _) => Ok(IntervalMonthDayNano { nanoseconds: 0, ..span }),
+            Unit::Clock(DAY_US, _) => Ok(IntervalMonthDayNano { nanoseconds: 0, ..span }),
             Unit::Clock(length, 0) => Ok(IntervalMonthDayNano {
                 nanoseconds: span.nanoseconds - span.nanoseconds % (length * 1_000),
                 ..span
@@ -243,7 +244,7 @@ fn start_of(unit: Unit, instant: i64, zone: Zone) -> Option<i64> {
     let local = zone.utc_to_local(instant)?;
     match unit {
         // Within a day, the offset stays the same.
-        Unit::Clock(length, _) if length < DAY => instant.checked_sub(local.rem_euclid(length)),
+        Unit::Clock(length, _) if length < DAY_US => instant.checked_sub(local.rem_euclid(length)),
         Unit::Clock(length, before) => {
             zone.local_to_utc(unit.number(local)?.checked_mul(length)?.checked_sub(before)?)
         }
@@ -251,7 +252,7 @@ fn start_of(unit: Unit, instant: i64, zone: Zone) -> Option<i64> {
             let month = unit.number(local)? as i32 * months + if months < 1_200 { 0 } else { 12 };
             let first =
                 NaiveDate::from_ymd_opt(month.div_euclid(12), month.rem_euclid(12) as u32 + 1, 1)?;
-            zone.local_to_utc(days(first) * DAY)
+            zone.local_to_utc(days(first) * DAY_US)
         }
     }
 }

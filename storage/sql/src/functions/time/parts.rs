@@ -20,8 +20,8 @@ use datafusion::logical_expr::{
     ColumnarValue, Expr, ReturnFieldArgs, ScalarFunctionArgs, ScalarUDF, ScalarUDFImpl, Signature,
     Volatility,
 };
+use lakewright_proto::time::DAY_US;
 
-use super::clock::DAY;
 use super::microseconds::is_text;
 use super::zones::{to_local_times, LOCAL_TIMESTAMP};
 use crate::functions::spans::INTERVAL;
@@ -240,7 +240,11 @@ fn extract_from_intervals(name: &str, spans: &ArrayRef) -> DfResult<ArrayRef> {
         DataType::Duration(_) => {
             let micros = cast(spans, &DataType::Int64)?;
             let span = |t: i64| {
-                Some(IntervalMonthDayNano::new(0, i32::try_from(t / DAY).ok()?, t % DAY * 1_000))
+                Some(IntervalMonthDayNano::new(
+                    0,
+                    i32::try_from(t / DAY_US).ok()?,
+                    t % DAY_US * 1_000,
+                ))
             };
             micros.as_primitive::<Int64Type>().unary_opt::<_, IntervalMonthDayNanoType>(span)
         }

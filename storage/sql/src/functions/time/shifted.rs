@@ -12,9 +12,10 @@ use arrow_array::{Array as _, ArrayRef, Date32Array, PrimitiveArray};
 use arrow_schema::DataType;
 use datafusion::common::plan_err;
 use datafusion::error::Result as DfResult;
+use lakewright_proto::time::DAY_US;
 
 use super::between::{as_time, timestamp_out_of_range, units};
-use super::clock::{date, day, days, month_end, shift_months, Unit, DAY};
+use super::clock::{date, day, days, month_end, shift_months, Unit};
 use super::microseconds::is_text;
 use super::zones::{to_local_times, Zone};
 use crate::functions::spans::{number, round_to_integers};
@@ -115,8 +116,9 @@ fn add_months(columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
     }
     by_row(times, rows, |row, time| {
         let Some(n) = numbers.at(row) else { return Ok(None) };
-        let day = month_ends_kept(time.div_euclid(DAY), n).and_then(|day| day.checked_mul(DAY));
-        day.map(|day| Some(day + time.rem_euclid(DAY))).ok_or_else(timestamp_out_of_range)
+        let day =
+            month_ends_kept(time.div_euclid(DAY_US), n).and_then(|day| day.checked_mul(DAY_US));
+        day.map(|day| Some(day + time.rem_euclid(DAY_US))).ok_or_else(timestamp_out_of_range)
     })
 }
 
@@ -129,7 +131,7 @@ fn last_day(columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
             Some(Unit::Calendar(months)) => months,
             Some(Unit::Clock(length, before)) => {
                 let next = (time + before).div_euclid(length) + 1;
-                return (length % DAY == 0).then(|| (next * length - before) / DAY - 1);
+                return (length % DAY_US == 0).then(|| (next * length - before) / DAY_US - 1);
             }
             None => return None,
         };

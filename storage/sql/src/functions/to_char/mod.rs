@@ -24,10 +24,10 @@ use datafusion::functions::datetime;
 use datafusion::logical_expr::{
     ColumnarValue, ScalarFunctionArgs, ScalarUDF, ScalarUDFImpl, Signature, Volatility,
 };
+use lakewright_proto::time::DAY_US;
 
 use super::casts::{from_micros, micros};
 use super::spans::INTERVAL;
-use super::time::clock::DAY;
 use super::time::microseconds::is_text;
 use super::time::zones::{Zone, LOCAL_TIMESTAMP};
 use crate::scalar::{over_columns, RowStrings, RowValues};
@@ -199,15 +199,20 @@ fn fields_by_row(values: &ArrayRef) -> DfResult<FieldsAt<'_>> {
         DataType::Date32 => {
             let dates = RowValues::<Date32Type>::new(values);
             let moment = move |day: i32| {
-                TimeFields::time(i64::from(day) * DAY, Some((Zone::Fixed(0), i64::from(day) * DAY)))
-                    .ok_or_else(timestamp_out_of_range)
+                TimeFields::time(
+                    i64::from(day) * DAY_US,
+                    Some((Zone::Fixed(0), i64::from(day) * DAY_US)),
+                )
+                .ok_or_else(timestamp_out_of_range)
             };
             Box::new(move |row| dates.at(row).map(moment).transpose())
         }
         DataType::Duration(_) => {
             let spans = RowValues::<DurationMicrosecondType>::new(values);
             Box::new(move |row| {
-                Ok(spans.at(row).map(|span| TimeFields::span(0, (span / DAY) as i32, span % DAY)))
+                Ok(spans
+                    .at(row)
+                    .map(|span| TimeFields::span(0, (span / DAY_US) as i32, span % DAY_US)))
             })
         }
         DataType::Interval(_) => {

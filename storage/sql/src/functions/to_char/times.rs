@@ -6,8 +6,9 @@
 use std::fmt::{self, Write};
 
 use chrono::{Datelike as _, NaiveDate};
+use lakewright_proto::time::DAY_US;
 
-use crate::functions::time::clock::{self, DAY};
+use crate::functions::time::clock::{self};
 use crate::functions::time::zones::Zone;
 
 /// Maximum pattern length in bytes.
@@ -57,7 +58,7 @@ impl TimeFields {
             years,
             months,
             days,
-            clock: wall.rem_euclid(DAY),
+            clock: wall.rem_euclid(DAY_US),
             date: Some(date),
             east,
             zone,
