@@ -167,6 +167,7 @@ def lifecycle(node, tokens, admin):
     node.cli("load", str(file))
     node.cli("erase", "run", "--subject", "member7@example.com", "--yes", timeout=300)
     node.cli("table", "publish")
+    node.cli("tenant", "create", "earlier", "--compatibility", "d1d3a82", token=admin)
     node.cli("hold", "create", "audit", "--table", "silver.members", "--tenant", "initech", token=admin)
     node.cli("plan", "set", "large", "--max-users", "1000", token=admin)
     # A stored lake must not expire as it ages.
