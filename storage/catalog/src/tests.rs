@@ -12,6 +12,7 @@ mod closings;
 mod commits;
 mod compat;
 mod compat_samples;
+mod compatibility;
 mod control;
 mod deleted;
 mod deletions;
