@@ -13,7 +13,7 @@ use crate::state::view::{Read, View};
 /// Entries read in one view.
 const SLICE: usize = 1_024;
 
-const DAY_US: u64 = 86_400 * 1_000_000;
+const DAY_US: u64 = lakewright_proto::time::DAY_US.unsigned_abs();
 
 /// Counts by UTC day and kind.
 type Days = BTreeMap<(u32, String), AuditDay>;

@@ -39,7 +39,7 @@ macro_rules! unary {
 /// Rounds to the digits that a computed float gets right.
 pub(crate) const SHORTEN: Kernel = unary!("shorten", Fails::Never, shorten);
 /// Rounds ties away from zero.
-pub(crate) const ROUND_AWAY: Kernel = unary!("round_away", Fails::ForAny, f64::round);
+pub(crate) const ROUND_AWAY: Kernel = unary!("round_away", Fails::Never, f64::round);
 
 pub(super) const ALL: [Kernel; 20] = [
     ROUND_AWAY,
