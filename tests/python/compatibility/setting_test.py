@@ -23,7 +23,10 @@ RESULTS = {
     "SELECT max(extract(year FROM day) / 10 * 10) FROM deals": (2020, 2026),
     "SELECT 'Q' || (extract(month FROM day) + 1) / 2 FROM deals WHERE n = 2": ("Q1", "Q1.5"),
     "SELECT count(*) FROM deals WHERE extract(month FROM day) / 2 = 1": (2, 1),
-    "SELECT count(*) FROM (SELECT 1 FROM deals GROUP BY ROLLUP (date_part('month', day) / 2))": (4, 5),
+    "SELECT count(*) FROM (SELECT 1 FROM deals GROUP BY ROLLUP (date_part('month', day) / 2))": (
+        4,
+        5,
+    ),
     "SELECT s / 4 FROM (SELECT coalesce(sum(n), 0) AS s FROM deals)": (2, 2.5),
     "SELECT array_agg(n ORDER BY n)::text FROM deals": ("[1, 2, 3, 4]", "{1,2,3,4}"),
     "SELECT ARRAY[1.5, 2.5]::text": ("[1.5, 2.5]", "{1.5,2.5}"),
@@ -45,7 +48,7 @@ def admin(node: Node) -> str:
 
 
 def choose(node: Node, release: str) -> None:
-    node.cli("tenant", "update", node.slug, "--compatibility", release, token=admin(node))
+    node.set_compatibility(node.slug, release)
 
 
 def value(node: Node, query: str) -> Any:
@@ -65,7 +68,7 @@ def pin_mart(node: Node, name: str, query: str) -> None:
     (pack := node.source / name).mkdir()
     mart = f"name: {name}, description: d, sql: q.sql, days: latest, grain: [id], by: [id]"
     (pack / "entities.yaml").write_text(f"pack: {name}\n")
-    (pack / "marts.yaml").write_text(f"marts:\n  - {{{mart}, debounce: 1s}}\n")
+    (pack / "marts.yaml").write_text(f"marts:\n  - {{{mart}, debounce_seconds: 1}}\n")
     (pack / "q.sql").write_text(query)
     node.cli("pack", "load", str(pack), "--pin")
     node.cli("mart", "rebuild", name)
@@ -84,7 +87,11 @@ def test_administrators_choose_the_release(shared_node: Node) -> None:
     assert created["compatibility"] == EARLIER
     own, engineer = node.tenant("own", roles=("admin",)), node.tenant("other")
     assert node.json("tenant", "show", "own", token=own)["compatibility"] == LATER
-    for slug, release, token in ("own", "1.0", own), ("other", EARLIER, own), ("other", EARLIER, engineer):
+    for slug, release, token in (
+        ("own", "1.0", own),
+        ("other", EARLIER, own),
+        ("other", EARLIER, engineer),
+    ):
         change = "tenant", "update", slug, "--compatibility", release
         assert node.cli(*change, token=token, check=False).returncode
     changed = node.json("tenant", "update", "own", "--compatibility", EARLIER, token=own)
@@ -96,7 +103,9 @@ def test_queries_follow_the_setting_and_views_keep_their_results(node: Node) -> 
     for at, release in enumerate((EARLIER, LATER)):
         choose(node, release)
         assert {q: value(node, q) for q in RESULTS} == {q: r[at] for q, r in RESULTS.items()}
-        columns = (f"({q}) AS c{n}" for n, (q, r) in enumerate(RESULTS.items()) if r[at] is not None)
+        columns = (
+            f"({q}) AS c{n}" for n, (q, r) in enumerate(RESULTS.items()) if r[at] is not None
+        )
         node.cli("sql", f"CREATE VIEW v{at} AS SELECT {', '.join(columns)}")
     both = tuple(r[at] for at in (0, 1) for r in RESULTS.values() if r[at] is not None)
     for release in LATER, EARLIER:
