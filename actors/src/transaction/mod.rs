@@ -301,7 +301,7 @@ impl Transaction {
         }
         match self.step(Step::Revise(Box::new(revision))).await {
             Err(ProposeError::NotDone(why)) if !displaced.records.is_empty() => {
-                return Box::pin(self.rollback()).await.and(Err(why))
+                return self.rollback().await.and(Err(why))
             }
             Err(ProposeError::NotDone(why)) => {
                 return Box::pin(self.commit(files)).await.map(|_| Err(why))
@@ -330,7 +330,7 @@ impl Transaction {
         };
         let outcome = Box::pin(revise).await;
         if outcome.is_err() {
-            Box::pin(discard_pack(&services, table.tenant_id, hash, since)).await;
+            discard_pack(&services, table.tenant_id, hash, since).await;
         }
         outcome
     }

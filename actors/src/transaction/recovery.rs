@@ -94,7 +94,7 @@ pub async fn discard_pack(services: &Services, tenant: TenantId, hash: &str, sin
 async fn fail(services: &Services, key: Key<'_>, open: &OpenOperation) -> Result<(), Error> {
     step(services, key, Step::Fail(INTERRUPTED.to_owned())).await?;
     if let (Some(revision), OperationKind::Alter) = (&open.revision, open.operation.kind) {
-        Box::pin(discard_pack(services, key.0, &revision.pack, open.operation.started_at)).await;
+        discard_pack(services, key.0, &revision.pack, open.operation.started_at).await;
     }
     Ok(())
 }

@@ -95,11 +95,11 @@ pub async fn repair(
     }
     for table in remade.into_values() {
         let name = format!("silver.{} of tenant {}", table.name, table.tenant_id);
-        match Box::pin(lakewright_actors::reprocess::rebuild::rebuild_lost_table(
+        match lakewright_actors::reprocess::rebuild::rebuild_lost_table(
             services,
             &table,
             "files referenced by the backup have been deleted",
-        ))
+        )
         .await
         {
             Ok(()) => out.rebuilt.push(name),

@@ -192,7 +192,7 @@ impl Eraser {
     async fn purge(&self, request: &SubjectErasure, person: &Person<'_>) -> Result<(), Error> {
         let (services, tenant) = (&self.services, request.tenant);
         quotes::clear(services, request, &person.quotes()).await?;
-        Box::pin(lakewright_catalog::archive::purge_runs(&services.catalog, tenant)).await?;
+        lakewright_catalog::archive::purge_runs(&services.catalog, tenant).await?;
         // The list comes first, so that the new snapshots and the backup need none of its files.
         let obsolete = objects::obsolete(services, tenant, &person.quotes()).await?;
         self.host.republish(tenant).await?;

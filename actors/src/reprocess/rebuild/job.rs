@@ -162,7 +162,7 @@ pub async fn rebuild_lost_table(
             StorageError::Corrupt { .. } => WorkError::Broken(e.to_string()),
             _ => WorkError::from(e),
         };
-        let live = Box::pin(salvage(&context, table.created_at, state.watermark, retained))
+        let live = salvage(&context, table.created_at, state.watermark, retained)
             .await
             .map_err(classify)?;
         let withdrawn = &job.selection.withdrawn;

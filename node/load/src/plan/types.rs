@@ -249,7 +249,7 @@ impl Job<'_> {
             return Ok(None);
         }
         let (old, new) = (Arc::new(parse(&stored.files)?), Arc::new(parse(&retyped.files)?));
-        if !Box::pin(losses(&self.lake.services, table, &old, &new)).await?.is_empty() {
+        if !losses(&self.lake.services, table, &old, &new).await?.is_empty() {
             return Ok(None);
         }
         let untyped = target.files.clone();
@@ -284,7 +284,7 @@ impl Job<'_> {
                 to.name
             )));
         } else if target.entity.key_types().len() < old.entity.key_types().len() {
-            warning = Box::pin(compare_as_text(services, table, &mut files, false)).await?;
+            warning = compare_as_text(services, table, &mut files, false).await?;
         }
         if files != target.files {
             target.update(files)?;

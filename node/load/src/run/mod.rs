@@ -84,7 +84,7 @@ pub(crate) fn span(lake: &Lake, table: &str, transaction: &Transaction) -> Span 
 
 /// Rolls back a transaction that has failed because of `cause`.
 async fn abandon(transaction: Transaction, cause: Error) -> Error {
-    if let Err(e) = Box::pin(transaction.rollback()).await {
+    if let Err(e) = transaction.rollback().await {
         tracing::warn!(error = %e, "the rollback of a load continues in the background");
     }
     cause
@@ -129,7 +129,7 @@ impl Job<'_> {
             if is_same && !replaces && !plan.is_pack_changed() && summary.table.deleted == 0 {
                 Box::pin(transaction.commit(Vec::new())).await?;
             } else {
-                Box::pin(transaction.rollback()).await?;
+                transaction.rollback().await?;
             }
             return Ok(summary.finish());
         }

@@ -171,7 +171,7 @@ impl<'a> Summary<'a> {
             return Ok(Ok(RecordSet::default()));
         }
         let (old, new) = (Arc::new(parse(&old.files)?), Arc::new(parse(&self.plan.target.files)?));
-        let kept = Box::pin(records_of_keys(&lake.services, table, [&old, &new], &live)).await?;
+        let kept = records_of_keys(&lake.services, table, [&old, &new], &live).await?;
         self.table.notices.extend(kept.is_some().then(|| {
             format!(
                 "kept {} earlier rows whose new records were rejected; pass --reject-invalid to \

@@ -134,7 +134,7 @@ impl Job<'_> {
             batches.notices.iter().for_each(|notice| summary.notice(&notice.message, inputs));
         }
         if !files.is_empty() {
-            Box::pin(trial.remove_unlisted(&Vec::from_iter(files))).await?;
+            trial.remove_unlisted(&Vec::from_iter(files)).await?;
         }
         summary.table.read += if plan.summary.documents > 0 { plan.records } else { done };
         summary.add_outcomes(Box::pin(trial.finish()).await?);

@@ -111,7 +111,7 @@ impl AdminService {
         self.make(&by.step(&format!("{hash} {since}")), Command::PutPack(pack)).await?;
         let outcome = self.make(by, command).await.map(drop);
         if outcome.is_err() {
-            Box::pin(discard_pack(self.services(), table.tenant_id, &hash, since)).await;
+            discard_pack(self.services(), table.tenant_id, &hash, since).await;
         }
         outcome
     }

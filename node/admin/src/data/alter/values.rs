@@ -100,8 +100,7 @@ impl AdminService {
         }
         if new.kind == FieldType::Text && stored.key_columns().contains(name) {
             let insists = column.def.kind == FieldType::Text;
-            let note =
-                Box::pin(compare_as_text(self.services(), table, &mut edit.files, insists)).await?;
+            let note = compare_as_text(self.services(), table, &mut edit.files, insists).await?;
             edit.notes.extend(note.map(|note| format!("Warning: {note}.")));
         }
         let has_rules = !lost.is_empty() && !stored.entity.rules().is_empty();
