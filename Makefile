@@ -17,7 +17,7 @@ pytest = $(PYTEST) --tier=$(1) -m serial; serial=$$?; \
 PAUSED_TIME := -p lakewright-paused-time --features paused --tests
 
 .NOTPARALLEL:
-.PHONY: help setup demo demo-cluster test test-build test-rust test-python test-long dist test-dist test-install reference sql-compare lint bench bench-stream bench-lineage bench-gold bench-sql bench-dashboard bench-publish bench-catalog bench-cluster bench-tenants bench-noisy bench-load bench-scale bench-search bench-sources soak-sources soak-catalog soak-crash soak-tables chaos container
+.PHONY: help setup demo demo-cluster test test-build test-rust test-python test-long test-released dist test-dist test-install reference sql-compare lint bench bench-stream bench-lineage bench-gold bench-sql bench-dashboard bench-publish bench-catalog bench-cluster bench-tenants bench-noisy bench-load bench-scale bench-search bench-sources soak-sources soak-catalog soak-crash soak-tables chaos container
 
 help: ## List the targets
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /  \1\t/' | expand -t 16
@@ -56,6 +56,9 @@ test-long: ## Run all other tests: kill matrices, chaos, source conformance, vec
 	@time cargo build --workspace --bins --tests
 	@tests/tools/check_container.sh
 	@$(call pytest,long)
+
+test-released: test-build ## Run the short tier of each release against this build (RELEASES="d1d3a82" TESTS="gold_test.py" selects a part)
+	@$(VENV)/bin/python tests/compat/released.py --jobs $(TEST_JOBS) $(addprefix --release=,$(RELEASES)) $(TESTS)
 
 dist: ## Build a tarball, a wheel and a .deb in dist/ (DIST_BINARY=FILE skips the release build; DIST_ARGS=--fast)
 	@tests/tools/setup.sh
