@@ -1,0 +1,156 @@
+"""A tenant's own names, marts and metrics keep their results beside newer built-in packs."""
+
+import json
+from pathlib import Path
+from typing import Any
+
+import pytest
+from lake import Node, clock, generate, until_noon
+from mart_inputs.shop import BY_REGION, ENTITIES, Shop, mart, sales
+
+TOTAL = "SELECT sum(n) AS n FROM sale"
+# The name makes this pack a built-in one. The real marts would take minutes to build.
+BUILTIN = "pack: aws-feeds"
+BUILTIN_MARTS = {
+    "payouts": mart("SELECT id, n * 10 AS paid FROM sale"),
+    "reconciliation": mart("SELECT sum(paid) AS paid FROM gold.payouts"),
+}
+BUILTIN_METRICS = """
+models: [{name: transfers, table: gold.payouts}]
+metrics: [{name: received, expression: SUM(paid)}]"""
+KINDS = ["VIEW", "MATERIALIZED VIEW", "mart"]
+
+
+def set_release(shop: Shop, release: str) -> None:
+    admin = (shop.node.data / "admin.token").read_text().strip()
+    shop.node.cli("tenant", "update", shop.slug, "--compatibility", release, token=admin)
+
+
+def taking_payouts(shop: Shop, kind: str, query: str = TOTAL) -> list[str]:
+    """Returns the command that creates the tenant's own `payouts`."""
+    if kind == "mart":
+        return ["pack", "load", shop.pack("pack: own", {"payouts": mart(query)}), "--pin"]
+    return ["sql", f"CREATE OR REPLACE {kind} payouts AS {query}"]
+
+
+def rebuilt(shop: Shop, name: str, columns: str) -> list[tuple[Any, ...]]:
+    shop.cli("mart", "rebuild", name)
+    return shop.sql(f"SELECT {columns} FROM {name} ORDER BY 1")
+
+
+@pytest.mark.parametrize("is_first", [True, False])
+@pytest.mark.parametrize("kind", KINDS)
+def test_an_own_name_wins_in_either_order(shared_node: Node, kind: str, is_first: bool) -> None:
+    shop = Shop(shared_node)
+    shop.read(sales(a=("x", 1)))
+    if is_first:
+        shop.cli(*taking_payouts(shop, kind))
+    assert ("not stored" in shop.pin(BUILTIN, BUILTIN_MARTS, BUILTIN_METRICS)) == is_first
+    assert rebuilt(shop, "reconciliation", "paid") == [(10,)]
+    if kind != "mart" and not is_first:
+        shop.cli("sql", f"DROP {kind} IF EXISTS payouts")
+    # It depends on the mart that it supersedes.
+    shop.cli(*taking_payouts(shop, kind, "SELECT paid + 1 AS n FROM reconciliation"))
+    shop.cli("sql", "CREATE MATERIALIZED VIEW reader AS SELECT n FROM payouts")
+    shop.pin(BUILTIN, BUILTIN_MARTS, BUILTIN_METRICS)
+    shop.read(sales(b=("y", 2)))
+    assert rebuilt(shop, "reader", "n") == shop.sql("SELECT n FROM gold.payouts") == [(31,)]
+    assert shop.sql("SELECT MEASURE(received) FROM metrics.transfers") == [(30,)]
+    listed = "SELECT table_name FROM information_schema.columns WHERE column_name = 'paid'"
+    assert not [name for (name,) in shop.sql(listed) if name.startswith("payouts")]
+    if kind != "mart":
+        shop.cli("sql", f"DROP {kind} payouts CASCADE")
+        assert rebuilt(shop, "payouts", "paid") == [(10,), (20,)]
+
+
+def test_a_view_does_not_redirect_the_readers_of_a_builtin_mart(shared_node: Node) -> None:
+    shop = Shop(shared_node)
+    shop.read(sales(a=("x", 1)))
+    shop.pin(BUILTIN, BUILTIN_MARTS | {"revenue_mart": mart(TOTAL)})
+    assert "already exists" in shop.error("sql", "CREATE VIEW revenue_mart AS SELECT 1")
+    shop.pin("pack: report", {"report": mart("SELECT paid FROM payouts")})
+    shop.cli("sql", "CREATE VIEW reader AS SELECT paid FROM payouts")
+    create = taking_payouts(shop, "MATERIALIZED VIEW", "SELECT 0 AS paid")
+    assert "already exists" in shop.error(*create)
+    shop.cli("sql", "DROP VIEW reader")
+    shop.cli(*create)
+    assert rebuilt(shop, "report", "paid") == [(10,)]
+    shop.cli("sql", "CREATE VIEW metrics AS SELECT 7 AS n")
+    assert shop.sql("SELECT n FROM metrics") == [(7,)]
+
+
+def test_aws_partner_is_pinned_beside_own_names(shared_node: Node) -> None:
+    shop = Shop(shared_node)
+    metrics = "models: [{name: work, table: sale}]\nmetrics: [{name: backlog, expression: SUM(n)}]"
+    shop.pin(ENTITIES, {}, metrics)
+    shop.read(sales(a=("x", 3)))
+    file = shared_node.dir / "customer_override.csv"
+    file.write_text("id,discount\nA,5\n")
+    shop.cli("load", str(file))
+    shop.cli("sql", f"CREATE VIEW customer_links AS {TOTAL}")
+    for _ in range(2):
+        notices = shop.cli("pack", "load", "aws-partner", "--pin", as_json=False).stderr
+        assert "CustomerOverride: it is left out" in notices and "is a view" in notices
+    file.write_text("id,discount,note\nA,6,new\n")
+    shop.cli("load", str(file))
+    assert shop.sql("SELECT discount, n FROM customer_override, customer_links") == [(6, 3)]
+    assert shop.json("metric", "query", "backlog") == [{"backlog": 3}]
+    assert rebuilt(shop, "customer_mart", "customer_id") == []
+    shop.cli("table", "rename", "customer_override", "discounts")
+    shop.cli("pack", "load", "aws-partner", "--pin")
+    assert shop.sql("SELECT count(source_id) FROM customer_override") == [(0,)]
+
+
+def test_stage_visits_keeps_its_rows(shared_node: Node) -> None:
+    shop, path = Shop(shared_node), shared_node.dir / "opportunities"
+    set_release(shop, "d1d3a82")
+    shop.cli("pack", "load", "aws-partner", "--pin")
+    generate(path, 20)
+    shop.read([json.loads(line) for line in path.read_text().splitlines()], "opportunity")
+    [(rows, entered, moved)] = rebuilt(shop, "stage_visits", "count(*), sum(entered), sum(moved_on)")
+    assert rows == entered
+    assert shop.sql("SELECT MEASURE(stage_conversion) FROM metrics.pipeline") == [(moved / rows,)]
+    set_release(shop, "70f37cf")
+    shop.cli("pack", "load", "aws-partner", "--pin")
+    assert rebuilt(shop, "stage_visits", f"count(*) > {rows}, sum(entered)") == [(True, rows)]
+
+
+def test_a_joined_sum_keeps_its_result_with_a_notice(shared_node: Node) -> None:
+    shop = Shop(shared_node, prices=mart("SELECT 'x' AS region, 5 AS price"))
+    shop.read(sales(a=("x", 1), b=("x", 1)))
+    shop.cli("mart", "rebuild", "prices")
+    metrics = """
+models:
+  - {name: sold, table: sale, joins: [{table: prices, on: {region: region}, take: {price: price}}]}
+metrics: [{name: income, expression: SUM(price) * 12}]"""
+    assert "SUM(price) fails if" in shop.pin("pack: priced", {}, metrics)
+    assert "more than once" in shop.error("metric", "query", "income")
+    set_release(shop, "d1d3a82")
+    assert shop.json("metric", "query", "income") == [{"income": 120}]
+    assert "once for each match" in shop.cli("metric", "query", "income", as_json=False).stderr
+    assert "once for each match" in shop.pin("pack: priced", {}, metrics)
+
+
+def test_earlier_days_are_read_and_never_dropped(tmp_path: Path) -> None:
+    node, noon = Node(tmp_path), until_noon()
+    node.env = clock(noon)
+    with node:
+        shop = Shop(node, every=mart(BY_REGION, days="all"))
+        share = "SELECT as_of_date AS day, n, (SELECT sum(n) FROM every) AS total FROM every"
+        readers = {"share": mart(share), "summed": mart("SELECT sum(n) AS n FROM every")}
+        assert "only on the day of its own build" in shop.pin("pack: readers", readers)
+        shop.pin(BUILTIN, BUILTIN_MARTS)
+        shop.read(sales(a=("x", 1)))
+        shop.settle()
+        node.stop(60)
+        node.env = clock(noon + 86_400)
+        node.start()
+        shop.read(sales(a=("x", 2)))
+        shop.settle()
+        assert rebuilt(shop, "share", "n, total") == [(1, 3), (2, 3)]
+        assert rebuilt(shop, "summed", "n") == [(2,)]
+        set_release(shop, "d1d3a82")
+        assert rebuilt(shop, "summed", "n") == [(3,)]
+        for kind in KINDS:
+            assert "rows of earlier days" in shop.error(*taking_payouts(shop, kind))
+        assert shop.sql("SELECT paid FROM payouts__days ORDER BY 1") == [(10,), (20,)]
