@@ -31,6 +31,7 @@ def fill(node):
     threading.Thread(target=server.serve_forever, daemon=True).start()
     tokens = {slug: node.tenant(slug) for slug in ("acme", "globex")}
     opportunities(node, tokens["acme"])
+    own_names(node)
     analytics(node)
     deals(node, tokens["globex"])
     tokens["initech"] = notes(node)
@@ -68,6 +69,16 @@ def opportunities(node, token):
     node.cli("connector", "pause", "bucket")
     node.cli("schedule", "set", "opportunities", "0 3 1 1 *", "--zone", "Europe/Berlin")
     load(node, "acme", "opportunities")
+    wait_for_marts(node)
+
+
+def own_names(node):
+    """Stores an adapted built-in pack, and a build that superseded a built-in mart."""
+    (node.dir / "daily_usage_revision.csv").write_text("id,note\nA,own\n")
+    node.cli("load", str(node.dir / "daily_usage_revision.csv"))
+    node.cli("pack", "load", "aws-usage", "--pin")
+    node.cli("mart", "rebuild", "contract_invoices")
+    node.cli("sql", "CREATE MATERIALIZED VIEW contract_invoices AS SELECT id FROM daily_usage_revision")
     wait_for_marts(node)
 
 

@@ -96,7 +96,7 @@ def test_aws_partner_is_pinned_beside_own_names(shared_node: Node) -> None:
     assert shop.sql("SELECT discount, n FROM customer_override, customer_links") == [(6, 3)]
     assert shop.json("metric", "query", "backlog") == [{"backlog": 3}]
     assert rebuilt(shop, "customer_mart", "customer_id") == []
-    shop.cli("table", "rename", "customer_override", "discounts")
+    shop.cli("table", "rename", "customer_override", "discounts", "--yes")
     shop.cli("pack", "load", "aws-partner", "--pin")
     assert shop.sql("SELECT count(source_id) FROM customer_override") == [(0,)]
 
