@@ -66,8 +66,9 @@ impl AdminService {
             let inputs = shape.reads.iter().filter(|(_, name)| !shape.lent.contains(name));
             let inputs = inputs.map(|(layer, name)| format!("{layer}.{}", base(name)));
             let required = mart.requires.iter().map(|name| name.trim_start_matches("silver."));
-            let required =
-                required.filter(|name| shape.lent.iter().all(|lent| base(lent) != *name));
+            let required = required
+                .filter(|name| shape.lent.iter().all(|lent| base(lent) != *name))
+                .filter(|name| pack.pack.omitted().iter().all(|entity| entity.table() != *name));
             let inputs: BTreeSet<String> =
                 inputs.chain(required.map(|name| format!("silver.{name}"))).collect();
             rest.push((inputs, pack, mart));
