@@ -3,7 +3,7 @@
 
   record.py NAME   with the binary of `cargo build -p lakewright-node`: writes NAME/lake.tar.xz, NAME/lake.yaml and NAME/offer.yaml
 """
-import json, pathlib, shutil, sys, tarfile, tempfile
+import datetime, json, pathlib, shutil, sys, tarfile, tempfile, time
 
 HERE = pathlib.Path(__file__).resolve().parent
 sys.path[:0] = [str(HERE.parent), str(HERE.parent / "python")]
@@ -13,7 +13,7 @@ import yaml  # noqa: E402
 from compat.content import content, today  # noqa: E402
 from compat.fill import fill  # noqa: E402
 from embeddings import Meanings  # noqa: E402
-from lake import Node  # noqa: E402
+from lake import Node, clock  # noqa: E402
 from compat.offer import offer  # noqa: E402
 
 # How the node ended: told to stop, or with SIGKILL.
@@ -58,7 +58,11 @@ def opened(archive, directory, end, binary=None):
     with tarfile.open(archive) as tar:
         tar.extractall(directory)
     made = json.loads((directory / "made.json").read_text())
-    return Node(directory / end, binary=binary), made
+    node = Node(directory / end, binary=binary)
+    # The night after it was stored: later, its schedule comes due and the gap counts as a clock jump.
+    at = datetime.datetime.fromisoformat(f"{made['made']}T00:30Z") + datetime.timedelta(days=1)
+    node.env = clock(int(at.timestamp() - time.time()))
+    return node, made
 
 
 def write(file, value):

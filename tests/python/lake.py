@@ -32,6 +32,8 @@ def clock(ahead):
     """The environment of a process whose clock is so many seconds ahead."""
     found = [str(p) for p in pathlib.Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1")]
     assert found, "faketime is missing: run tests/tools/setup.sh test"
+    # The tests themselves can run under `faketime`, whose offset this one replaces.
+    ahead += int(os.environ.get("FAKETIME", "0").removesuffix("s"))
     return {"LD_PRELOAD": found[0], "FAKETIME": f"{ahead:+}s", "FAKETIME_DONT_FAKE_MONOTONIC": "1"}
 
 

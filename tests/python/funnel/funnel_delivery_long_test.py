@@ -10,7 +10,7 @@ import pytest
 import yaml
 from funnel_histories import Streams, deliveries, generate, opportunity
 from funnel_tenant import GRAINS, Tenant
-from lake import ROOT, Node, clock, wait_until
+from lake import ROOT, Node, wait_until
 
 sys.path.insert(0, str(ROOT / "tests"))
 from compat.record import ARCHIVE, opened
@@ -98,7 +98,7 @@ def test_changed_status_map_applies_to_history(node: Node) -> None:
 
 def test_released_pipeline_mart_keeps_its_columns_and_days(tmp_path: Path) -> None:
     node, made = opened(ROOT / "tests" / "compat" / "46285a4" / ARCHIVE, tmp_path, "stopped")
-    node.env, node.token = clock(86_400), made["tokens"]["acme"]
+    node.token = made["tokens"]["acme"]
     node.start()
     try:
         queries = [

@@ -14,7 +14,7 @@ VIEW = "CREATE MATERIALIZED VIEW v AS SELECT sum(amount) AS n FROM sale"
 def set_clock(node: Node, days: int) -> None:
     """Takes effect within a second, if it was also called before the node started."""
     offset = node.dir / "clock"
-    offset.with_suffix(".new").write_text(f"{days * DAY:+d}\n")
+    offset.with_suffix(".new").write_text(clock(days * DAY)["FAKETIME"] + "\n")
     offset.with_suffix(".new").replace(offset)
     node.env = clock(0) | {"FAKETIME_TIMESTAMP_FILE": str(offset), "FAKETIME_CACHE_DURATION": "1"}
     del node.env["FAKETIME"]

@@ -15,7 +15,8 @@ def test_a_stored_transaction_is_repeated(tmp_path: Path) -> None:
     shutil.copy(entry, entry.with_stem(f"{999:020}"))
     for name in ("catalog", "raft"):
         shutil.rmtree(node.data / name)
-    subprocess.run([node.binary, "backup", "restore", "--yes", *node.configured()], check=True)
+    restore = [node.binary, "backup", "restore", "--yes", *node.configured()]
+    subprocess.run(restore, env=node.env, check=True)
     node.token = made["tokens"]["initech"]
     node.start()
     try:
