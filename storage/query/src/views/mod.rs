@@ -1,6 +1,7 @@
 //! Views that users save with SQL. They are stored in the tenant's pack `views`. A plain view is
 //! expanded when a query is planned, and a materialized view is a mart of that pack.
 
+mod captures;
 mod check;
 mod edit;
 mod expand;

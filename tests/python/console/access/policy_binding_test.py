@@ -141,6 +141,16 @@ def test_a_view_is_neither_dropped_nor_rolled_back(sales: Sales) -> None:
     sales.refuses("pack", "pin", first)
 
 
+def test_no_name_moves_within_a_view_that_a_policy_reads(sales: Sales) -> None:
+    sales.cli("sql", f"CREATE VIEW assigned AS {COPY}")
+    sales.cli("sql", f"CREATE VIEW mine AS SELECT id FROM deal WHERE {OWN.format('assigned')}")
+    sales.admit("id IN (SELECT id FROM mine)")
+    sales.refuses("sql", f"CREATE OR REPLACE VIEW assigned AS {RENAMED}")
+    correlated = f"{COPY} t WHERE EXISTS (SELECT 1 FROM deal d WHERE d.id = t.id)"
+    sales.cli("sql", f"CREATE OR REPLACE VIEW assigned AS {correlated}")
+    assert sales.seen() == [1]
+
+
 def test_dbt_can_rebuild_a_mapping_table(sales: Sales) -> None:
     sales.owner.execute(f"CREATE TABLE gold.reps AS {COPY}")
     sales.admit(OWN.format("reps"))

@@ -119,8 +119,15 @@ impl QuerySession {
                     if is_kept(table) && reads.iter().all(|read| is_kept(read)) {
                         continue;
                     }
-                    let Some(cause) = after.policy_fault(&rules, table, policy).await? else {
-                        continue;
+                    let cause = match after.policy_fault(&rules, table, policy).await? {
+                        Some(cause) => cause,
+                        // The checks of views report those that no longer plan.
+                        None => match fault(self.captured_view(after, &reads).await)? {
+                            Ok(Some(view)) => {
+                                format!("a name in view {view} would refer to another table")
+                            }
+                            _ => continue,
+                        },
                     };
                     // A policy that is broken already must not block its repair.
                     if self.protected_table(table)?.is_some()
