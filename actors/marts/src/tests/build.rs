@@ -9,6 +9,7 @@ use lakewright_catalog::command::CommitGold;
 use lakewright_catalog::keyspace::Alerts;
 use lakewright_catalog::records::{GoldBuild, Refresh};
 use lakewright_catalog::Read as _;
+use lakewright_proto::time::DAY_US;
 use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
 use lakewright_query::{LoadedPack, QueryEngine, QueryOptions};
 use lakewright_storage::clock::now_us;
@@ -195,9 +196,9 @@ async fn daily_verification_reports_and_replaces_wrong_rows() {
     };
     let (right, wrong) = (keyed(20), keyed(21));
     let latest = || last(&services.catalog.view(), tenant, &right).unwrap().unwrap();
-    build(services, &engine, tenant, &right, now - DAY).await.unwrap();
+    build(services, &engine, tenant, &right, now - DAY_US).await.unwrap();
     let refresh = *latest().refresh.unwrap();
-    build(services, &engine, tenant, &wrong, now - DAY).await.unwrap();
+    build(services, &engine, tenant, &wrong, now - DAY_US).await.unwrap();
 
     // Record the wrong rows as the result of an incremental build of the right query.
     let table =

@@ -31,6 +31,7 @@ use datafusion::physical_plan::memory::{LazyBatchGenerator, LazyMemoryExec};
 use datafusion::physical_plan::ExecutionPlan;
 use lakewright_proto::async_impl;
 use lakewright_proto::sql_type::SqlType;
+use lakewright_proto::time::DAY_US;
 use parking_lot::RwLock;
 
 use super::casts::convert;
@@ -204,7 +205,7 @@ impl Series {
         let days = *own == DataType::Date32;
         let at = |column: &ArrayRef, row: usize| {
             if days {
-                RowValues::<Date32Type>::new(column).at(row).map(|day| i64::from(day) * DAY)
+                RowValues::<Date32Type>::new(column).at(row).map(|day| i64::from(day) * DAY_US)
             } else {
                 RowValues::<TimestampMicrosecondType>::new(column).at(row)
             }
@@ -215,7 +216,7 @@ impl Series {
         for row in 0..rows {
             let all = at(&columns[0], row).zip(at(&columns[1], row)).zip(steps.at(row));
             if let Some(((begin, end), step)) = all {
-                if days && step.nanoseconds % (DAY * 1_000) != 0 {
+                if days && step.nanoseconds % (DAY_US * 1_000) != 0 {
                     return plan_err!(
                         "a series of dates needs a step of whole days; cast a bound to timestamp"
                     );

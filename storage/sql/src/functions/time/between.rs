@@ -154,7 +154,7 @@ fn whole_months(from: i64, to: i64) -> Option<i64> {
     let months = i64::from(ended.year() - begun.year()) * 12 + i64::from(ended.month())
         - i64::from(begun.month());
     let day = if month_end(ended)? == ended { begun.day().min(ended.day()) } else { begun.day() };
-    let is_over = (ended.day(), to.rem_euclid(DAY)) >= (day, from.rem_euclid(DAY));
+    let is_over = (ended.day(), to.rem_euclid(DAY_US)) >= (day, from.rem_euclid(DAY_US));
     Some(if is_over { months } else { months - 1 })
 }
 
@@ -169,7 +169,7 @@ fn months_between(columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
         }
         // The fractional part assumes a 31-day month.
         let days = f64::from(first.day()) - f64::from(second.day());
-        let clock = (a.rem_euclid(DAY) - b.rem_euclid(DAY)) as f64 / DAY as f64;
+        let clock = (a.rem_euclid(DAY_US) - b.rem_euclid(DAY_US)) as f64 / DAY_US as f64;
         Some(months + (days + clock) / 31.0)
     };
     Ok(Arc::new(map_pairs::<Float64Array, _>(columns, rows, between)?))

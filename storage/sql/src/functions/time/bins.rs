@@ -117,7 +117,7 @@ fn bin_timestamps(columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
         let begin = match (span.months, span.days, span.nanoseconds / 1_000) {
             (0, days, clock) => {
                 let Some(length) = i64::from(days)
-                    .checked_mul(DAY)
+                    .checked_mul(DAY_US)
                     .and_then(|days| days.checked_add(clock))
                     .filter(|n| *n > 0)
                 else {

@@ -213,10 +213,10 @@ fn extract_from_times(part: Part, times: &ArrayRef) -> DfResult<ArrayRef> {
             Arc::new(numbers.unary::<_, Float64Type>(|t| of_minute(t) * many / SECOND as f64))
         }
         Part::Julian if is_instant => Arc::new(
-            to_local_times(&micros)?.unary::<_, Float64Type>(|t| t as f64 / DAY as f64 + JULIAN),
+            to_local_times(&micros)?.unary::<_, Float64Type>(|t| t as f64 / DAY_US as f64 + JULIAN),
         ),
         Part::Julian => {
-            Arc::new(numbers.unary::<_, Float64Type>(|t| t as f64 / DAY as f64 + JULIAN))
+            Arc::new(numbers.unary::<_, Float64Type>(|t| t as f64 / DAY_US as f64 + JULIAN))
         }
         Part::Zone(parts, of) if is_instant => {
             let shown: PrimitiveArray<TimestampMicrosecondType> = to_local_times(&micros)?;
