@@ -11,7 +11,6 @@ use lakewright_proto::{Error, ErrorCode};
 use lakewright_query::QueryEngine;
 use lakewright_storage::crash;
 use lakewright_storage::pack::Mart;
-use tracing::Instrument as _;
 
 use crate::plan::day;
 use crate::refresh::job::{Fallback, Job};
@@ -36,13 +35,7 @@ pub(crate) async fn run(
     engine: &QueryEngine,
     task: &Task,
 ) -> Result<Option<Built>, Error> {
-    let table = format!("{}.{}", task.mart.layer, task.mart.name);
-    let span =
-        tracing::info_span!("mart_build", tenant = %task.tenant, table, snapshot = task.snapshot);
-    let outcome = refresh(services, engine, task).boxed().instrument(span.clone()).await;
-    let code = outcome.as_ref().err().map(|e| tracing::field::debug(e.code));
-    span.in_scope(|| tracing::debug!(code, "a mart build ended"));
-    outcome
+    task.traced(refresh(services, engine, task).boxed()).await
 }
 
 async fn refresh(

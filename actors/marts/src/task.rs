@@ -1,11 +1,13 @@
 //! The description of one build of a mart.
 
+use std::future::Future;
 use std::sync::Arc;
 
 use lakewright_catalog::records::GoldInput;
 use lakewright_proto::{Error, TenantId};
 use lakewright_query::{LoadedPack, QueryEngine, QuerySession, SessionRequest};
 use lakewright_storage::pack::Mart;
+use tracing::Instrument as _;
 
 /// Which rows a build computes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -36,6 +38,20 @@ pub struct Task {
 }
 
 impl Task {
+    /// Runs a build in its span, and logs its end.
+    pub(crate) async fn traced<T>(
+        &self,
+        build: impl Future<Output = Result<T, Error>>,
+    ) -> Result<T, Error> {
+        let Self { tenant, mart, snapshot, .. } = self;
+        let table = format!("{}.{}", mart.layer, mart.name);
+        let span = tracing::info_span!("mart_build", %tenant, table, snapshot);
+        let outcome = build.instrument(span.clone()).await;
+        let code = outcome.as_ref().err().map(|e| tracing::field::debug(e.code));
+        span.in_scope(|| tracing::debug!(code, "a mart build ended"));
+        outcome
+    }
+
     /// Opens the session in which the mart's query runs.
     pub fn session(
         &self,

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 from lake import Node, wait_until
 
-TARGETS = ("lakewright_query::activity", "lakewright_load::run", "lakewright_marts::build")
+TARGETS = ("lakewright_query::activity", "lakewright_load::run", "lakewright_marts::task")
 
 
 @pytest.fixture(scope="module")
@@ -43,7 +43,6 @@ def test_a_load_and_a_mart_build_name_their_tables(node: Node) -> None:
     assert ended["span"]["operation"] in node.cli("undo", "visit", "--list").stdout
 
     node.cli("sql", "CREATE MATERIALIZED VIEW cities AS SELECT DISTINCT city FROM visit")
-    node.cli("mart", "rebuild", "cities")
     built = event(node, "a mart build ended", name="mart_build", table="gold.cities")
     assert built["span"]["snapshot"] > 0
 

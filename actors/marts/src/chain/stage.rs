@@ -91,6 +91,6 @@ impl Staging {
         let mut job =
             Job::in_session(services, task, session.with_redefined(&self.changed)?).await?;
         job.replaces_table = self.dropped.contains(&task.mart.name);
-        full::build(&job, "the definition changed", None).await
+        task.traced(Box::pin(full::build(&job, "the definition changed", None))).await
     }
 }
