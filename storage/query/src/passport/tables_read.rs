@@ -12,6 +12,7 @@ use lakewright_catalog::keyspace::{
 };
 use lakewright_catalog::records::{valid_counts, GoldBuild, Table};
 use lakewright_catalog::{Read, View};
+use lakewright_proto::time::DAY_US;
 use lakewright_proto::{boxed, CommitSeq, Error, ErrorCode, Layer, TableId, TenantId};
 use lakewright_storage::error::Result;
 
@@ -257,7 +258,7 @@ struct Inputs {
 impl Inputs {
     fn add(&mut self, view: &View<'_>, layer: Layer, build: &GoldBuild) -> Result<()> {
         let is_of_today =
-            layer == Layer::Platinum || i64::from(build.date) >= self.at.div_euclid(DAY);
+            layer == Layer::Platinum || i64::from(build.date) >= self.at.div_euclid(DAY_US);
         let is_pinned = self.pins.contains(&build.pack);
         self.found.stale |= !(build.is_frozen() || is_of_today && is_pinned);
         for input in &build.inputs {
