@@ -17,7 +17,7 @@ use datafusion::prelude::SessionConfig;
 use lakewright_catalog::keyspace::{PackPins, Tenants};
 use lakewright_catalog::records::AccessRules;
 use lakewright_catalog::{Catalog, ManifestCache, Read, ReadCache};
-use lakewright_proto::{Error, ErrorCode, Layer, Release, TenantId};
+use lakewright_proto::{boxed, Error, ErrorCode, Layer, Release, TenantId};
 use lakewright_search::embed::Embedder;
 use lakewright_search::segments::Segments;
 use lakewright_sql::{functions, rules};
@@ -250,6 +250,7 @@ impl QueryEngine {
     }
 
     /// Deletes expired and erased data from the caches of rows. Called periodically by the node.
+    #[boxed]
     pub async fn sweep_caches(&self) {
         let (disk, columns) = (Arc::clone(&self.node.disk_cache), Arc::clone(&self.node.columns));
         let sweep = move || {

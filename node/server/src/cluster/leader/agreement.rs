@@ -8,7 +8,7 @@ use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::Conditions;
 use lakewright_catalog::records::{Alert, CLOCK_AGREES, CLOCK_DIFFERS};
 use lakewright_catalog::Read as _;
-use lakewright_proto::Error;
+use lakewright_proto::{boxed, Error};
 
 use super::plan::DEAD_AFTER;
 use crate::cluster::heartbeat::Beat;
@@ -93,6 +93,7 @@ impl Agreement {
     ///
     /// # Errors
     /// Fails if an alert cannot be raised.
+    #[boxed]
     pub async fn enforce(
         &mut self,
         services: &Services,
