@@ -107,7 +107,9 @@ def test_stage_visits_keeps_its_rows(shared_node: Node) -> None:
     shop.cli("pack", "load", "aws-partner", "--pin")
     generate(path, 20)
     shop.read([json.loads(line) for line in path.read_text().splitlines()], "opportunity")
-    [(rows, entered, moved)] = rebuilt(shop, "stage_visits", "count(*), sum(entered), sum(moved_on)")
+    [(rows, entered, moved)] = rebuilt(
+        shop, "stage_visits", "count(*), sum(entered), sum(moved_on)"
+    )
     assert rows == entered
     assert shop.sql("SELECT MEASURE(stage_conversion) FROM metrics.pipeline") == [(moved / rows,)]
     set_release(shop, "70f37cf")
