@@ -54,7 +54,9 @@ def test_a_replacement_takes_back_a_widening_to_text(loader: Loader) -> None:
 
 
 @pytest.mark.parametrize("mode", ["changes", "snapshot"])
-def test_a_file_with_a_random_suffix_returns_a_row_to_an_earlier_state(shared_node: Node, mode: str) -> None:
+def test_a_file_with_a_random_suffix_returns_a_row_to_an_earlier_state(
+    shared_node: Node, mode: str
+) -> None:
     folder = Folder(shared_node, KEYED, mode=mode)
     for suffix, row in [("f3ab", "a1"), ("c0de", "a2"), ("beef", "a1"), ("07ad", "a2")]:
         folder.write(f"state-{suffix}.csv", row)
@@ -180,7 +182,9 @@ class Unavailable(http.server.BaseHTTPRequestHandler):
         self.send_error(503)
 
 
-def test_an_outage_ends_a_batch_run_once_it_is_followed(loader: Loader, request: pytest.FixtureRequest) -> None:
+def test_an_outage_ends_a_batch_run_once_it_is_followed(
+    loader: Loader, request: pytest.FixtureRequest
+) -> None:
     node, server = loader.node, http.server.HTTPServer(("127.0.0.1", 0), Unavailable)
     threading.Thread(target=server.serve_forever, daemon=True).start()
     request.addfinalizer(server.shutdown)
@@ -193,4 +197,6 @@ def test_an_outage_ends_a_batch_run_once_it_is_followed(loader: Loader, request:
     assert {connector["status"] for connector in node.json("connector", "list")} == {"active"}
     assert node.json("run", "show", unattended)["status"] == "running"
     node.set_compatibility(node.slug, EARLIER)
-    wait_until("the restart limit", lambda: node.json("run", "show", unattended)["status"] == "failed")
+    wait_until(
+        "the restart limit", lambda: node.json("run", "show", unattended)["status"] == "failed"
+    )
