@@ -1,6 +1,7 @@
 """Loads and runs that were written for an earlier release keep their rows, types and outcome."""
 
 import http.server
+import json
 import threading
 from collections.abc import Iterator
 from contextlib import closing
@@ -106,6 +107,22 @@ def test_an_earlier_tenant_keeps_overwritten_and_copied_files(shared_node: Node)
     for word in ("e5", "f6"):
         folder.write("drop.csv", word)
         assert folder.run() == f"a1 b2 b2 c3 d4 d4 {word}"
+
+
+@pytest.mark.parametrize("new", ["c3", "b2"], ids=["new content", "known content"])
+def test_a_rewrite_that_deletes_rows_says_how_to_restore_them(shared_node: Node, new: str) -> None:
+    node, folder = shared_node, Folder(shared_node, KEYLESS)
+    folder.write("other.csv", "b2")
+    for word in ("a1", new):
+        folder.write("drop.csv", word)
+        folder.run()
+    (alert,) = [text for text in alerts(node, "file_replaced") if "deleted 1 row" in text]
+    _, undo, _, keep, _, copies, _ = alert.split("`")
+    node.cli(*undo.replace("TABLE", "cell").split()[1:], "--yes")
+    config = json.loads(folder.config) | {keep: True, copies: True}
+    node.cli("connector", "update", "in", "--config", json.dumps(config))
+    folder.write("again.csv", new)
+    assert folder.run() == f"a1 b2 {new}"
 
 
 def test_connector_settings_override_the_compatibility(shared_node: Node) -> None:

@@ -195,7 +195,7 @@ impl Export {
         self.take();
         let message = format!("{}: no rows were deleted because {why}", shard.stream);
         Ending {
-            notice: Some(SourceNotice { kind: "absence_refused", message }),
+            notices: vec![SourceNotice { kind: "absence_refused", message }],
             ..Ending::at(position)
         }
     }
@@ -273,14 +273,20 @@ impl Export {
                 shard.stream, absent.missing
             ),
         });
+        let mut notices = Vec::from_iter(notice.or(refusal));
+        // A load has its own summary.
+        let is_load = services.catalog.view().operation_run(run.tenant_id, run.id)?.is_some();
+        if claim.rewritten.is_some() && absent.missing > 0 && !is_load {
+            let message = format!(
+                "{}: deleted {} row(s) that rewritten files no longer have; if each version is a \
+                 separate delivery, restore them with `lakewright undo TABLE --run {}`, set \
+                 `keep_rewritten` and deliver the new records under another name with `read_copies`",
+                shard.stream, absent.missing, run.id
+            );
+            notices.push(SourceNotice { kind: "file_replaced", message });
+        }
         let (absent, before) = (Some(Box::new(absent)), self.position.clone());
-        Ok(Ending {
-            absent,
-            before,
-            notice: notice.or(refusal),
-            is_vouched,
-            ..Ending::at(position)
-        })
+        Ok(Ending { absent, before, notices, is_vouched, ..Ending::at(position) })
     }
 }
 
@@ -315,13 +321,19 @@ pub(super) struct Ending {
     absent: Option<Box<Absent>>,
     before: Option<SourcePosition>,
     after: Option<SourcePosition>,
-    notice: Option<SourceNotice>,
+    notices: Vec<SourceNotice>,
     is_vouched: bool,
 }
 
 impl Ending {
     fn at(position: SourcePosition) -> Self {
-        Self { absent: None, before: None, after: Some(position), notice: None, is_vouched: false }
+        Self {
+            absent: None,
+            before: None,
+            after: Some(position),
+            notices: Vec::new(),
+            is_vouched: false,
+        }
     }
 
     /// Returns the next batch. There is at least one, which may be empty.
@@ -346,7 +358,7 @@ impl Ending {
             // This source may supply versions that are higher than the scan number.
             version: self.is_vouched.then(|| Int64Array::from_value(i64::MAX, keys.len())),
             key: Some(StringArray::from(keys)),
-            notices: self.notice.iter().cloned().collect(),
+            notices: self.notices.clone(),
             ..RawBatch::new(PayloadFormat::Json, payload, position)
         }
     }

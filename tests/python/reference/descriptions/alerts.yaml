@@ -52,7 +52,7 @@ sections:
   Files:
     file_skipped: A file is skipped, for example because its format is unsupported.
     file_unreadable: A file cannot be opened, for example because access is denied.
-    file_replaced: A previously read file has different content. It is read again from the start.
+    file_replaced: A previously read file has different content. It is read again from the start. A second alert counts any rows that this deletes.
     file_truncated: A previously read file is truncated. It is read again from the start.
     file_repeated: A file is skipped because [the same content](../guides/sources/file-changes.md) was read under another name.
     file_overlaps: A new file of a table without a key repeats many records of earlier files.
