@@ -35,7 +35,7 @@ INTERIM_BUILDS = [
     "c77c1c2",
     "ef5e456",
 ]
-OLDER_RELEASES = ["46285a4", "c4870f5"]
+OLDER_RELEASES = ["46285a4", "c4870f5", "d1d3a82"]
 
 LONG = [
     "*_long",
