@@ -187,6 +187,7 @@ def test_a_session_writes_only_if_it_reports_that_it_can(node: Node) -> None:
     ):
         node.cli("user", "update", *scope, email, "--role", "engineer", token=admin(node))
         for session in promoted, engineer:
+            assert session.execute("SELECT pg_is_in_recovery()").fetchall() == [(True,)]
             for write in "DROP TABLE deals", "CREATE TABLE t AS SELECT 1 AS n", "CREATE SCHEMA s":
                 with pytest.raises(psycopg.errors.ReadOnlySqlTransaction):
                     session.execute(write)

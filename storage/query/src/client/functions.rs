@@ -179,8 +179,10 @@ pub(super) fn session_functions() -> Vec<Function> {
         }),
         one("pg_is_in_recovery", 0..=0, Boolean, |a, _| {
             let session = &a.scope.session_settings;
-            let is_reader = session.backend.as_ref().is_some_and(|backend| !backend.may_write);
-            flag(Some(is_reader && !session.has_postgres_types()))
+            let read_only = session.settings.get("default_transaction_read_only");
+            flag(Some(
+                read_only.is_some_and(|value| value == "on") && !session.has_postgres_types(),
+            ))
         }),
         one("pg_encoding_to_char", 1..=1, Utf8, |_, _| text("UTF8")),
         one("pg_get_userbyid", 1..=1, Utf8, |a, args| match as_integer(first(args)) {

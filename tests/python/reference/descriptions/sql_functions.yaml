@@ -130,7 +130,7 @@ sections:
     pg_indexes_size(table); pg_my_temp_schema(); pg_is_other_temp_schema(oid); pg_relation_is_publishable(oid); pg_partition_ancestors(oid): Zero, false or no rows. Provided for PostgreSQL clients.
     pg_get_function_arguments(oid); pg_get_function_identity_arguments(oid); pg_get_function_result(oid); pg_get_function_sqlbody(oid); pg_get_functiondef(oid); pg_get_ruledef(oid); pg_get_statisticsobjdef_columns(oid); pg_get_triggerdef(oid); pg_tablespace_location(oid); pg_collation_is_visible(oid); pg_conversion_is_visible(oid); pg_opclass_is_visible(oid); pg_operator_is_visible(oid); pg_opfamily_is_visible(oid); pg_statistics_obj_is_visible(oid); pg_ts_config_is_visible(oid); pg_get_serial_sequence(table, column): Null, because these objects cannot be created.
     pg_encoding_to_char(encoding): Always `UTF8`.
-    pg_is_in_recovery(): True on the PostgreSQL listener for a user who cannot write, unless `postgres_compatibility` is on.
+    pg_is_in_recovery(): True if `default_transaction_read_only` is on and `postgres_compatibility` is off.
     set_config(name, value, is_local): Like `SET [LOCAL]`, from the next statement on. Only on the PostgreSQL listener.
     pg_sleep(seconds): Delays the result. Only on the PostgreSQL listener.
     pg_cancel_backend(pid): Cancels a query that `pg_stat_activity` shows, on any node.
