@@ -17,6 +17,9 @@ const MONTHS: [&str; 12] = [
     "december",
 ];
 
+/// Words that people add to the name of a copy.
+const COPY_MARKS: [&str; 5] = ["copy", "old", "bak", "backup", "orig"];
+
 fn month(word: &str) -> Option<usize> {
     MONTHS.iter().position(|month| word.len() >= 3 && month.starts_with(word))
 }
@@ -65,13 +68,16 @@ pub fn family(path: &str) -> String {
     name.split(|c: char| !c.is_alphabetic()).filter(|w| w.len() > 1 && !is_month(w)).collect()
 }
 
-/// Returns the lower-case words of a path without its extension.
+/// Returns the lower-case words of a path, without its extension and the marks of a copy.
 fn words(path: &str) -> Vec<String> {
     let path = kinds::compression(path).0;
     let is_extension = |end: &str| end.chars().all(char::is_alphabetic);
     let stem = path.rsplit_once('.').filter(|(_, end)| is_extension(end)).map_or(path, |s| s.0);
+    // A browser numbers repeated downloads, as in `report (2).csv`.
+    let numbered = stem.strip_suffix(')').and_then(|rest| rest.rsplit_once('('));
+    let stem = numbered.filter(|(_, n)| n.parse::<u8>().is_ok()).map_or(stem, |s| s.0);
     let words = stem.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty());
-    words.map(str::to_lowercase).collect()
+    words.map(str::to_lowercase).filter(|word| !COPY_MARKS.contains(&word.as_str())).collect()
 }
 
 /// Returns whether a word is a stamp: a number, a month or an ID with digits.

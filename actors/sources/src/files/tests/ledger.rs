@@ -87,6 +87,8 @@ fn names_tell_deliveries_from_copies() {
         ("meter_4.csv", "archive/2026/meter_4.csv", false),
         ("meter_4.csv", "backup_4.csv", false),
         ("meter_4.csv", "meter_latest.csv", false),
+        ("meter (1).csv", "meter (2).csv", false),
+        ("meter_data.csv", "meter_copy.csv", false),
         ("meter.csv", "meter.csv.1", false),
     ] {
         assert_eq!([is_other_delivery(a, b), is_other_delivery(b, a)], [expected; 2], "{a}, {b}");
