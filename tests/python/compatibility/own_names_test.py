@@ -26,6 +26,13 @@ def set_release(shop: Shop, release: str) -> None:
     shop.node.cli("tenant", "update", shop.slug, "--compatibility", release, token=admin)
 
 
+def tenant_admin(shop: Shop) -> str:
+    node, tenant, email = shop.node, ("--tenant", shop.slug), f"admin@{shop.slug}.example"
+    root = (node.data / "admin.token").read_text().strip()
+    node.cli("user", "create", *tenant, "--email", email, "--role", "admin,analyst", token=root)
+    return node.json("token", "create", *tenant, "--user", email, token=root)["secret"]
+
+
 def taking_payouts(shop: Shop, kind: str, query: str = TOTAL) -> list[str]:
     """Returns the command that creates the tenant's own `payouts`."""
     if kind == "mart":
@@ -73,6 +80,11 @@ def test_a_view_does_not_redirect_the_readers_of_a_builtin_mart(shared_node: Nod
     create = taking_payouts(shop, "MATERIALIZED VIEW", "SELECT 0 AS paid")
     assert "already exists" in shop.error(*create)
     shop.cli("sql", "DROP VIEW reader")
+    shop.cli("mart", "rebuild", "payouts")
+    admin = tenant_admin(shop)
+    shared_node.cli("sql", "GRANT SELECT ON gold.payouts TO PUBLIC", token=admin)
+    assert "already exists" in shop.error(*create)
+    shared_node.cli("sql", "REVOKE SELECT ON gold.payouts FROM PUBLIC", token=admin)
     shop.cli(*create)
     assert rebuilt(shop, "report", "paid") == [(10,)]
     shop.cli("sql", "CREATE VIEW metrics AS SELECT 7 AS n")

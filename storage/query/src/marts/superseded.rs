@@ -1,8 +1,8 @@
 //! Built-in marts whose names a tenant uses for its own marts and views. Such a mart is not stored,
 //! and the packs that read it compute it.
 
-use lakewright_catalog::keyspace::GoldBuilds;
-use lakewright_catalog::records::GoldBuild;
+use lakewright_catalog::keyspace::{GoldBuilds, TenantRules};
+use lakewright_catalog::records::{GoldBuild, Securable};
 use lakewright_catalog::Read as _;
 use lakewright_proto::{Error, Layer, TableId};
 use lakewright_storage::error::Result as StorageResult;
@@ -78,8 +78,21 @@ impl Scope {
         }))
     }
 
+    /// Returns whether the tenant has loaded a built-in table or given it access rules, which a view
+    /// of the same name would inherit.
+    fn is_adopted(&self, layer: Layer, name: &str) -> StorageResult<bool> {
+        let rules = self.catalog.view().get::<TenantRules>(&self.tenant)?.unwrap_or_default();
+        let table = Securable::Table(layer.as_str().to_owned(), name.to_owned());
+        Ok(rules.grants.iter().any(|grant| grant.on == table)
+            || rules.row_security.contains_key(&format!("{layer}.{name}"))
+            || layer == Layer::Silver && self.find(layer, name)?.is_some_and(|t| t.rows > 0))
+    }
+
     /// Returns whether a new view can take a name from the table that has it in `layer`.
     pub(crate) fn cedes_to_views(&self, layer: Layer, name: &str) -> StorageResult<bool> {
+        if layer != Layer::System && self.is_adopted(layer, name)? {
+            return Ok(false);
+        }
         let packs = self.packs()?;
         let mut owners = Vec::from_iter(packs.iter().filter(|p| p.pack.name() != VIEWS));
         owners
