@@ -1,4 +1,4 @@
-//! Binds the row policies of earlier releases, and reports the policies that admit no row.
+//! Binds the row policies of earlier releases, and reports the broken ones.
 
 use std::collections::BTreeSet;
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
@@ -52,7 +52,7 @@ impl PolicyJob {
         for BrokenPolicy { title, cause, .. } in broken {
             if !reported.remove(&title) {
                 let message =
-                    format!("{title} admits no row: {cause}; use ALTER POLICY to bind it again");
+                    format!("{title} is broken: {cause}; use ALTER POLICY to bind it again");
                 alerts.push(Alert::new(tenant, POLICY_BROKEN, title, message));
             }
         }

@@ -116,7 +116,7 @@ def test_a_new_column_captures_no_name_and_cannot_be_taken_back(site: Site) -> N
 @pytest.mark.parametrize(
     "condition",
     [
-        OWN.format("public.patch"),
+        OWN.format("public.patch").replace("email", "public.patch.email"),
         OWN.format("(SELECT * FROM patch) p"),
         "account IN (WITH patch AS (SELECT account, email FROM patch)\n"
         "SELECT account FROM patch WHERE email = current_user)",

@@ -1,7 +1,6 @@
 //! Checks all policies of a tenant, as they are and against a proposed change.
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use lakewright_catalog::keyspace::TenantRules;
@@ -9,12 +8,12 @@ use lakewright_catalog::records::{policy_title, AccessRules, PolicyBinding, RowP
 use lakewright_catalog::Read as _;
 use lakewright_proto::Error;
 
-use super::{fault, sql_name};
+use super::{fault, sql_name, unknown_groups};
 use crate::access::Address;
 use crate::views::{base, Views};
 use crate::{QuerySession, SEARCH};
 
-/// A policy that admits no row, or would after a change.
+/// A policy that lacks something that it names, or would after a change.
 pub struct BrokenPolicy {
     /// For example, `policy own of silver.deal`.
     pub title: String,
@@ -28,7 +27,7 @@ pub struct BrokenPolicy {
 pub struct PolicyReview {
     /// The rules, with a binding for each policy whose table exists.
     pub rules: AccessRules,
-    /// The policies that admit no row.
+    /// The policies that need a repair.
     pub broken: Vec<BrokenPolicy>,
 }
 
@@ -71,17 +70,12 @@ impl QuerySession {
     }
 
     /// Returns the reason why a policy admits no row, if there is one.
-    async fn policy_fault(
-        &self,
-        rules: &Arc<AccessRules>,
-        table: &str,
-        policy: &RowPolicy,
-    ) -> Result<Option<String>, Error> {
+    async fn policy_fault(&self, table: &str, policy: &RowPolicy) -> Result<Option<String>, Error> {
         let Some(table) = self.protected_table(table)? else { return Ok(None) };
-        let (session, rules, policy) = (self.for_policies()?, Arc::clone(rules), policy.clone());
+        let (session, policy) = (self.for_policies()?, policy.clone());
         let checked = self.run_on_query_pool(Box::pin(async move {
             let own = session.relation_columns(&sql_name(&table)).await?;
-            session.require_bound(&rules, &policy, &table.1, &own).await?;
+            session.require_bound(&policy, &table.1, &own).await?;
             session.plan_condition(&table, &policy.condition).await
         }));
         Ok(fault(checked.await)?.err())
@@ -90,16 +84,22 @@ impl QuerySession {
     /// Binds the policies that have no binding, and checks all.
     pub fn review_policies(&self) -> BoxFuture<'_, Result<PolicyReview, Error>> {
         Box::pin(async move {
-            let (rules, mut broken) = (Arc::new(self.bound_rules().await?), Vec::new());
+            let (rules, mut broken) = (self.bound_rules().await?, Vec::new());
             for (table, own) in &rules.row_security {
                 for (name, policy) in &own.policies {
-                    if let Some(cause) = self.policy_fault(&rules, table, policy).await? {
+                    // Earlier releases accepted an unknown group. The other terms still apply.
+                    let group = unknown_groups(&rules, &policy.condition).pop();
+                    let cause = match self.policy_fault(table, policy).await? {
+                        Some(cause) => Some(format!("{cause}, so it admits no row")),
+                        None => group.map(|group| format!("group {group} does not exist")),
+                    };
+                    if let Some(cause) = cause {
                         let title = policy_title(table, name);
                         broken.push(BrokenPolicy { title, cause, reads: reads(policy) });
                     }
                 }
             }
-            Ok(PolicyReview { rules: Arc::unwrap_or_clone(rules), broken })
+            Ok(PolicyReview { rules, broken })
         })
     }
 
@@ -111,7 +111,7 @@ impl QuerySession {
         changed: &'a BTreeSet<String>,
     ) -> BoxFuture<'a, Result<Vec<BrokenPolicy>, Error>> {
         Box::pin(async move {
-            let (rules, mut broken) = (Arc::new(self.bound_rules().await?), Vec::new());
+            let (rules, mut broken) = (self.bound_rules().await?, Vec::new());
             let is_kept = |name: &str| name.starts_with("silver.") && !changed.contains(base(name));
             for (table, own) in &rules.row_security {
                 for (name, policy) in &own.policies {
@@ -119,7 +119,7 @@ impl QuerySession {
                     if is_kept(table) && reads.iter().all(|read| is_kept(read)) {
                         continue;
                     }
-                    let cause = match after.policy_fault(&rules, table, policy).await? {
+                    let cause = match after.policy_fault(table, policy).await? {
                         Some(cause) => cause,
                         // The checks of views report those that no longer plan.
                         None => match fault(self.captured_view(after, &reads).await)? {
@@ -131,7 +131,7 @@ impl QuerySession {
                     };
                     // A policy that is broken already must not block its repair.
                     if self.protected_table(table)?.is_some()
-                        && self.policy_fault(&rules, table, policy).await?.is_none()
+                        && self.policy_fault(table, policy).await?.is_none()
                     {
                         let title = policy_title(table, name);
                         broken.push(BrokenPolicy { title, cause, reads });

@@ -169,15 +169,12 @@ impl QuerySession {
     /// Fails unless a policy means what it meant when it was bound. `own` has the table's columns.
     pub(super) async fn require_bound(
         &self,
-        rules: &AccessRules,
         policy: &RowPolicy,
         table: &str,
         own: &Schema,
     ) -> Result<(), Error> {
         if let Some(PolicyBinding::Failed(cause)) = &policy.binding {
             return Err(invalid(cause.clone()));
-        } else if let Some(group) = unknown_groups(rules, &policy.condition).first() {
-            return Err(invalid(format!("group {group} does not exist")));
         }
         let names = Names::of(&policy.condition)?;
         let now = self.bind_names(&names, table, own).await?;
@@ -215,6 +212,9 @@ impl QuerySession {
         self.run_on_query_pool(Box::pin(async move {
             session.plan_condition(&table, &policy.condition).await?;
             let condition = names::qualified(&session.scope, &policy.condition)?;
+            if condition != policy.condition {
+                session.plan_condition(&table, &condition).await?;
+            }
             let (names, from) = (Names::of(&condition)?, sql_name(&table));
             let own = session.relation_columns(&from).await?;
             let bound = session.bind_names(&names, &table.1, &own).await?;

@@ -12,7 +12,7 @@ use datafusion::sql::sqlparser::ast::{
 };
 use datafusion::sql::sqlparser::tokenizer::{Span, Token};
 use lakewright_proto::{invalid, Error, Layer};
-use lakewright_sql::walk::Walk as _;
+use lakewright_sql::walk::{visit_expressions, Walk as _};
 
 use crate::client::visit_tables;
 use crate::failure::query_error;
@@ -38,7 +38,16 @@ fn parts(name: &ObjectName) -> Vec<Ident> {
 /// Adds the schema to each relation that the search path finds, and keeps the rest of the text.
 pub(super) fn qualified(scope: &Scope, condition: &str) -> Result<String, Error> {
     let (mut sql, mut tables) = (format!("{PREFIX}{condition})"), Vec::new());
-    visit_tables(parse(&sql)?.as_mut(), &mut |name| tables.push(parts(name)));
+    let mut statement = parse(&sql)?;
+    visit_tables(&mut statement, &mut |name| tables.push(parts(name)));
+    let _: ControlFlow<()> = visit_expressions(statement.as_ref(), |expr| {
+        if let Expr::CompoundIdentifier(parts) = expr {
+            if let [.., schema, table, _] = parts.as_slice() {
+                tables.push(vec![schema.clone(), table.clone()]);
+            }
+        }
+        ControlFlow::Continue(())
+    });
     let mut edits = BTreeMap::new();
     for written in &tables {
         let (first, table) = match written.as_slice() {
