@@ -1,7 +1,8 @@
 -- A condition on a function of a column does not make the column constant.
 SELECT sold_at FROM sale WHERE sold_at::date = '2026-01-31' ORDER BY 1;
-SELECT sold_at FROM sale WHERE sold_at::date = '2026-01-31' ORDER BY 1 DESC LIMIT 1;
-SELECT count(DISTINCT sold_at) FROM sale WHERE sold_at::date = '2026-01-31';
+SELECT sold_at FROM sale WHERE sold_at::date = '2026-03-29' ORDER BY 1;
+SELECT sold_at FROM sale WHERE sold_at::date = '2026-03-29' ORDER BY 1 DESC LIMIT 1;
+SELECT count(DISTINCT sold_at) FROM sale WHERE sold_at::date = '2026-03-29';
 SELECT sale_id FROM sale WHERE sale_id / 10 = 2 ORDER BY 1 DESC;
 SELECT n FROM (SELECT sale_id AS n FROM sale WHERE sale_id / 10 <= 2 LIMIT 99) s WHERE n >= 20 ORDER BY 1 DESC;
 SELECT count(DISTINCT n) FROM (SELECT g % 30 AS n FROM generate_series(1, 30000) g LIMIT 30000) s WHERE n / 10 = 1;
