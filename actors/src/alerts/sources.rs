@@ -32,7 +32,7 @@ fn subject(view: &View<'_>, run: &Run) -> Result<String, Error> {
 }
 
 /// Returns whether an outage of a run's source has been reported and has not ended.
-pub fn is_unavailable(view: &View<'_>, run: &Run) -> Result<bool, Error> {
+fn is_unavailable(view: &View<'_>, run: &Run) -> Result<bool, Error> {
     let condition = (run.tenant_id, SOURCE_UNAVAILABLE.to_owned(), subject(view, run)?);
     Ok(view.get::<Conditions>(&condition)?.is_some())
 }

@@ -21,7 +21,7 @@ EARLIER = "d1d3a82"
 
 @pytest.fixture(scope="module")
 def shared_node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
-    limits = ["restart.max_restarts=1", "restart.window=5s", "restart.backoff_max=200ms"]
+    limits = ["restart.max_restarts=1", "restart.backoff_max=200ms"]
     with Node(tmp_path_factory.mktemp("ingestion"), [*SETTINGS, *limits]) as node:
         yield node
 
@@ -199,21 +199,17 @@ class Unavailable(http.server.BaseHTTPRequestHandler):
         self.send_error(503)
 
 
-def test_an_outage_ends_a_batch_run_once_it_is_followed(
+def test_an_outage_ends_only_the_run_of_an_earlier_tenant(
     loader: Loader, request: pytest.FixtureRequest
 ) -> None:
     node, server = loader.node, http.server.HTTPServer(("127.0.0.1", 0), Unavailable)
     threading.Thread(target=server.serve_forever, daemon=True).start()
     request.addfinalizer(server.shutdown)
     pin(loader, PACK.replace("NAME", "pages"))
-    for name in ("unattended", "followed"):
-        connect(node, name, "sitemap", url=f"http://127.0.0.1:{server.server_port}/sitemap.xml")
-    unattended = run_id(node.cli("run", "start", "unattended").stdout)
-    done = node.cli("run", "start", "followed", "--follow", check=False)
-    assert done.returncode and "503" in done.stderr
-    assert {connector["status"] for connector in node.json("connector", "list")} == {"active"}
-    assert node.json("run", "show", unattended)["status"] == "running"
+    connect(node, "site", "sitemap", url=f"http://127.0.0.1:{server.server_port}/sitemap.xml")
+    run = run_id(node.cli("run", "start", "site").stdout)
+    wait_until("the restart limit", lambda: alerts(node, "source_unavailable"))
+    assert node.json("run", "show", run)["status"] == "running"
     node.set_compatibility(node.slug, EARLIER)
-    wait_until(
-        "the restart limit", lambda: node.json("run", "show", unattended)["status"] == "failed"
-    )
+    done = node.cli("run", "follow", run, check=False)
+    assert done.returncode and "503" in done.stderr

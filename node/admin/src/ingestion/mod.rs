@@ -9,7 +9,6 @@ pub(crate) mod connectors;
 pub(crate) mod dead_letters;
 pub(crate) mod delete_runs;
 pub(crate) mod open_letters;
-mod outage_limit;
 pub(crate) mod quality;
 mod resolved;
 pub(crate) mod runs;

@@ -21,7 +21,6 @@ use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Status};
 
 use super::alerts;
-use super::outage_limit::OutageLimit;
 use crate::access::not_found;
 use crate::convert;
 use crate::pages::{limit, token};
@@ -225,8 +224,6 @@ impl AdminService {
         let catalog = self.services().catalog.clone();
         let first = find(&catalog, caller.tenant.id, id)?;
         let estimate = self.estimate(&first).await;
-        let mut outage =
-            OutageLimit::of(self.services(), &first)?.filter(|_| caller.can(Action::RunConnectors));
         let (sender, receiver) = mpsc::channel(4);
         tokio::spawn(async move {
             let mut changed = catalog.store().subscribe();
@@ -249,11 +246,6 @@ impl AdminService {
                 }
                 if sender.send(Ok(message)).await.is_err() || over {
                     return;
-                }
-                if let Some(outage) = &mut outage {
-                    if let Err(e) = outage.enforce(&catalog, &run).await {
-                        tracing::warn!(run = %id, error = %e, "failed to end a run whose source is down");
-                    }
                 }
                 pause(&mut changed, || {
                     find(&catalog, caller.tenant.id, id).map_or(true, |run| run.ended_at.is_some())
