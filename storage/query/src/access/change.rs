@@ -63,24 +63,26 @@ pub(super) fn is_role(rules: &AccessRules, name: &str) -> bool {
     is_reserved(name) || rules.groups.contains_key(name)
 }
 
-/// Fails if a change leaves a condition with an unknown group that it did not have before.
-fn require_groups(old: &AccessRules, new: &AccessRules) -> Result<(), Error> {
+/// Returns a notice for each unknown group. Fails for a new one whose absence may show more rows.
+fn check_groups(old: &AccessRules, new: &AccessRules) -> Result<Vec<String>, Error> {
+    let mut notices = Vec::new();
     for (table, own) in &new.row_security {
         let stored = old.row_security.get(table);
         for (name, RowPolicy { condition, .. }) in &own.policies {
             let is_old =
                 stored.is_some_and(|own| own.policies.values().any(|p| p.condition == *condition));
-            let mut unknown = unknown_groups(new, condition).into_iter();
-            if let Some(group) = unknown.find(|group| !is_old || is_role(old, group)) {
-                let title = policy_title(table, name);
-                return Err(match is_old {
-                    true => invalid(format!("{title} names group {group}; change it first")),
-                    false => missing("group", &group),
-                });
+            for unknown in unknown_groups(new, condition) {
+                let (title, group) = (policy_title(table, name), unknown.name);
+                if unknown.may_restrict && !is_old {
+                    return Err(missing("group", &group));
+                } else if unknown.may_restrict && is_role(old, &group) {
+                    return Err(invalid(format!("{title} names group {group}; change it first")));
+                }
+                notices.push(format!("{title} names group {group}, which does not exist"));
             }
         }
     }
-    Ok(())
+    Ok(notices)
 }
 
 impl QuerySession {
@@ -119,7 +121,7 @@ impl QuerySession {
             }
             let Editor { mut rules, mut notices, .. } = editor;
             remove_empty(&mut rules);
-            require_groups(&stored, &rules)?;
+            notices.extend(check_groups(&stored, &rules)?);
             if TenantRules::encode(&rules)?.len() > MAX_RULES_BYTES {
                 let message = format!("a tenant's access rules are limited to {MAX_RULES_BYTES} bytes; grant to groups");
                 return Err(Error::new(ErrorCode::ResourceExhausted, message));

@@ -111,7 +111,7 @@ impl Guarded {
     async fn broken_policies(&self, session: &QuerySession) -> Result<Vec<String>, Error> {
         let (table, mut broken) = (&self.protection.address.1, Vec::new());
         for (name, policy) in self.protection.policies.as_deref().unwrap_or_default() {
-            let checked = session.require_bound(policy, table, &self.schema);
+            let checked = session.require_bound(&self.rights.rules, policy, table, &self.schema);
             if fault(checked.await)?.is_err() {
                 broken.push(name.clone());
             }

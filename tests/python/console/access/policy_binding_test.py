@@ -193,6 +193,18 @@ def test_an_unknown_group_admits_no_row(sales: Sales) -> None:
     sales.refuses_sql("DROP GROUP beech")
     misspelled = "CREATE POLICY p ON deal USING (NOT pg_has_role(current_user, 'beach', 'member'))"
     sales.refuses_sql(misspelled, "group beach does not exist")
+    branch = "CASE WHEN pg_has_role('beach', 'member') THEN id = 1 ELSE true END"
+    sales.refuses_sql(f"ALTER POLICY own ON deal USING ({branch})", "group beach does not exist")
+
+
+def test_a_group_that_only_gains_rows_can_come_later(site: Site) -> None:
+    sales = Sales(site, "audited")
+    sales.admit("id = 1 OR pg_has_role('audit', 'member')")
+    sales.await_alerts("policy_broken")
+    sales.owner.execute('CREATE GROUP audit WITH USER "ann@x.example"')
+    assert sales.seen() == [1, 2, 3]
+    sales.owner.execute("DROP GROUP audit")
+    assert sales.seen() == [1]
 
 
 def test_the_upgrade_binds_stored_policies(tmp_path: Path) -> None:

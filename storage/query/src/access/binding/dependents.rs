@@ -73,9 +73,10 @@ impl QuerySession {
     async fn policy_fault(&self, table: &str, policy: &RowPolicy) -> Result<Option<String>, Error> {
         let Some(table) = self.protected_table(table)? else { return Ok(None) };
         let (session, policy) = (self.for_policies()?, policy.clone());
+        let rules = self.stored_rules()?;
         let checked = self.run_on_query_pool(Box::pin(async move {
             let own = session.relation_columns(&sql_name(&table)).await?;
-            session.require_bound(&policy, &table.1, &own).await?;
+            session.require_bound(&rules, &policy, &table.1, &own).await?;
             session.plan_condition(&table, &policy.condition).await
         }));
         Ok(fault(checked.await)?.err())
@@ -87,11 +88,11 @@ impl QuerySession {
             let (rules, mut broken) = (self.bound_rules().await?, Vec::new());
             for (table, own) in &rules.row_security {
                 for (name, policy) in &own.policies {
-                    // Earlier releases accepted an unknown group. The other terms still apply.
+                    // Beside an unknown group that would only add rows, the other terms apply.
                     let group = unknown_groups(&rules, &policy.condition).pop();
                     let cause = match self.policy_fault(table, policy).await? {
                         Some(cause) => Some(format!("{cause}, so it admits no row")),
-                        None => group.map(|group| format!("group {group} does not exist")),
+                        None => group.map(|group| format!("group {} does not exist", group.name)),
                     };
                     if let Some(cause) = cause {
                         let title = policy_title(table, name);

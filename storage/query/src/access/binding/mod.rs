@@ -6,6 +6,7 @@
 //! it with the present.
 
 mod dependents;
+mod groups;
 mod names;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -19,20 +20,13 @@ use lakewright_catalog::records::{
 use lakewright_proto::{invalid, quote, Error, ErrorCode};
 
 pub use dependents::{BrokenPolicy, PolicyReview};
+pub(super) use groups::unknown_groups;
 use names::Names;
 
-use super::change::is_role;
 use super::Address;
 use crate::table::resolve::search;
 use crate::views::DAY_COLUMN;
 use crate::QuerySession;
-
-/// Returns the groups that a condition names and that do not exist.
-pub(super) fn unknown_groups(rules: &AccessRules, condition: &str) -> Vec<String> {
-    let mut roles = names::roles(condition);
-    roles.retain(|name| !is_role(rules, name));
-    roles
-}
 
 /// Separates a fault of a policy from an error that a retry may not repeat.
 pub(super) fn fault<T>(result: Result<T, Error>) -> Result<Result<T, String>, Error> {
@@ -169,12 +163,18 @@ impl QuerySession {
     /// Fails unless a policy means what it meant when it was bound. `own` has the table's columns.
     pub(super) async fn require_bound(
         &self,
+        rules: &AccessRules,
         policy: &RowPolicy,
         table: &str,
         own: &Schema,
     ) -> Result<(), Error> {
         if let Some(PolicyBinding::Failed(cause)) = &policy.binding {
             return Err(invalid(cause.clone()));
+        }
+        if let Some(group) =
+            unknown_groups(rules, &policy.condition).iter().find(|g| g.may_restrict)
+        {
+            return Err(invalid(format!("group {} does not exist", group.name)));
         }
         let names = Names::of(&policy.condition)?;
         let now = self.bind_names(&names, table, own).await?;

@@ -22,16 +22,16 @@ use crate::views::base;
 use crate::views::tokens::{offset, tokenize, Tokens};
 
 /// With a closing parenthesis, it makes a statement of a condition.
-const PREFIX: &str = "SELECT 1 WHERE (";
+pub(super) const PREFIX: &str = "SELECT 1 WHERE (";
 
-fn parse(sql: &str) -> Result<Box<Statement>, Error> {
+pub(super) fn parse(sql: &str) -> Result<Box<Statement>, Error> {
     match lakewright_sql::dialect::parse(sql).map_err(|e| query_error(&e))? {
         DfStatement::Statement(statement) => Ok(statement),
         _ => Err(invalid("expected a condition")),
     }
 }
 
-fn parts(name: &ObjectName) -> Vec<Ident> {
+pub(super) fn parts(name: &ObjectName) -> Vec<Ident> {
     name.0.iter().filter_map(|part| part.as_ident()).cloned().collect()
 }
 
@@ -71,22 +71,6 @@ pub(super) fn qualified(scope: &Scope, condition: &str) -> Result<String, Error>
         sql.replace_range(start..end, &format!("{schema}."));
     }
     Ok(sql[PREFIX.len()..sql.len() - 1].to_owned())
-}
-
-/// Returns the constant roles that a condition passes to `pg_has_role`.
-pub(super) fn roles(condition: &str) -> Vec<String> {
-    let tokens = tokenize(condition).unwrap_or_default();
-    let role = |at: usize| {
-        let mut call = Tokens(&tokens[at..]);
-        call.identifier().ok().filter(|name| name == "pg_has_role")?;
-        let mut argument = call.group()?.items().into_iter().nth_back(1)?;
-        let role = argument.string()?;
-        if argument.symbol(&Token::DoubleColon) {
-            argument.identifier().ok()?;
-        }
-        argument.0.is_empty().then_some(role)
-    };
-    (0..tokens.len()).filter_map(role).collect()
 }
 
 /// An item of a `FROM` clause.
@@ -244,7 +228,7 @@ fn column_of(expr: &Expr) -> Option<&Ident> {
     }
 }
 
-fn select_of(query: &Query) -> Option<&Select> {
+pub(super) fn select_of(query: &Query) -> Option<&Select> {
     let SetExpr::Select(select) = query.body.as_ref() else { return None };
     Some(select.as_ref())
 }
