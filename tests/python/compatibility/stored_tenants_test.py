@@ -44,3 +44,9 @@ def test_a_lake_that_two_releases_have_used(tmp_path: Path) -> None:
     node.env = {}
     with node:
         assert releases(node) == expected | {"scripted": "d1d3a82", "globex": "70f37cf"}
+
+
+def test_tenants_of_the_later_release_keep_it(tmp_path: Path) -> None:
+    node, _ = opened(ROOT / "tests/compat/70f37cf" / ARCHIVE, tmp_path, "stopped")
+    with node:
+        assert set(releases(node).values()) == {"70f37cf"}
