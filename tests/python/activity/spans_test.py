@@ -15,7 +15,7 @@ def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
     levels = ",".join(f"{target}=debug" for target in TARGETS)
     settings = ["log.format=json", f"log.filter=warn,{levels}"]
     with Node(tmp_path_factory.mktemp("spans"), settings=settings) as started:
-        started.token = started.tenant("acme")
+        started.token = started.tenant("acme", ("admin", "operator", "engineer", "analyst"))
         yield started
 
 
