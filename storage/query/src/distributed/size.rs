@@ -1,5 +1,6 @@
 //! Estimates how much of a plan's work other nodes could take over.
 
+use datafusion::datasource::physical_plan::FileSource as _;
 use datafusion::physical_expr::expressions::Column;
 use datafusion::physical_expr_common::physical_expr::is_dynamic_physical_expr;
 use datafusion::physical_plan::joins::HashJoinExec;
@@ -33,7 +34,7 @@ fn has_dynamic_filter(plan: &Plan) -> bool {
     if let [input] = plan.children().as_slice() {
         return has_dynamic_filter(input);
     }
-    let filter = as_lake_scan(plan).and_then(|(scan, _)| scan.file_source.filter());
+    let filter = as_lake_scan(plan).and_then(|(_, parquet)| parquet.filter());
     filter.as_ref().is_some_and(is_dynamic_physical_expr)
 }
 

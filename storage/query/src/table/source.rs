@@ -16,7 +16,8 @@ use datafusion::error::{DataFusionError, Result as DfResult};
 use datafusion::execution::memory_pool::{MemoryConsumer, MemoryReservation};
 use datafusion::execution::object_store::ObjectStoreUrl;
 use datafusion::execution::runtime_env::RuntimeEnv;
-use datafusion::physical_expr::expressions::{lit, Column, DynamicFilterPhysicalExpr};
+use datafusion::logical_expr::Operator;
+use datafusion::physical_expr::expressions::{lit, BinaryExpr, Column, DynamicFilterPhysicalExpr};
 use datafusion::physical_expr::projection::ProjectionExprs;
 use datafusion::physical_expr::utils::collect_columns;
 use datafusion::physical_expr::{EquivalenceProperties, PhysicalExprRef, PhysicalSortExpr};
@@ -182,6 +183,12 @@ impl LakeSource {
         Some(lookup?.locate(files, self.columns.as_ref()?, readers, &self.runtime).await)
     }
 
+    /// Returns whether the scan drops all rows that fail its filter, and does not merely prune.
+    fn evaluates_filters(&self) -> bool {
+        let parquet = self.parquet.downcast_ref::<ParquetSource>();
+        parquet.is_some_and(|source| source.table_parquet_options().global.pushdown_filters)
+    }
+
     fn with(&self, parquet: Arc<dyn FileSource>) -> Arc<dyn FileSource> {
         Arc::new(Self { parquet, ..self.clone() })
     }
@@ -265,7 +272,12 @@ impl FileSource for LakeSource {
     }
 
     fn filter(&self) -> Option<PhysicalExprRef> {
-        self.parquet.filter()
+        let filter = self.parquet.filter()?;
+        // DataFusion takes the equalities of a conjunction as true of every row.
+        Some(match self.evaluates_filters() {
+            true => filter,
+            false => Arc::new(BinaryExpr::new(filter, Operator::Or, lit(true))),
+        })
     }
 
     fn projection(&self) -> Option<&ProjectionExprs> {
@@ -289,9 +301,7 @@ impl FileSource for LakeSource {
         mut filters: Vec<PhysicalExprRef>,
         config: &ConfigOptions,
     ) -> DfResult<FilterPushdownPropagation<Arc<dyn FileSource>>> {
-        let parquet = self.parquet.downcast_ref::<ParquetSource>();
-        let evaluates =
-            parquet.is_some_and(|source| source.table_parquet_options().global.pushdown_filters);
+        let evaluates = self.evaluates_filters();
         let mut withheld = Vec::new();
         for (at, filter) in filters.iter_mut().enumerate() {
             if evaluates && computes_key(filter) || reads_float(filter, self.table_schema()) {
