@@ -125,6 +125,15 @@ def test_a_rewrite_that_deletes_rows_says_how_to_restore_them(shared_node: Node,
     assert folder.run() == f"a1 b2 {new}"
 
 
+def test_a_skipped_copy_stays_skipped_when_the_compatibility_changes(shared_node: Node) -> None:
+    folder = Folder(shared_node, KEYLESS)
+    for name in ("drop.csv", "twin.csv"):
+        folder.write(name, "a1")
+    folder.run()
+    shared_node.set_compatibility(folder.tenant, EARLIER)
+    assert folder.run("--full") == "a1"
+
+
 def test_connector_settings_override_the_compatibility(shared_node: Node) -> None:
     folder = Folder(shared_node, KEYLESS, read_copies=False, keep_rewritten=False)
     shared_node.set_compatibility(folder.tenant, EARLIER)

@@ -165,6 +165,7 @@ impl FilesConnector {
         let mut tracker = Tracker::new(engine, store, former);
         tracker.merges_versions =
             is_by_name && !self.sets_keep_rewritten && config.mode == Mode::Changes;
+        tracker.keeps_copies = is_by_name && !self.sets_read_copies;
         tracker.keeps_history = self.host.supports_level(HISTORY_LEVEL)?;
         tracker.has_versions = self.host.supports_level(VERSIONS_LEVEL)?;
         if tracker.keeps_history && config.shards > 1 {

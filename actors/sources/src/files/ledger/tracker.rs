@@ -56,6 +56,8 @@ pub struct Tracker {
     pub is_keyless: bool,
     /// Whether the versions of a keyless file share their keys, and none deletes another's rows.
     pub merges_versions: bool,
+    /// Whether copies that were skipped stay so in a full run, although new ones are read.
+    pub keeps_copies: bool,
     /// Notices for the engine to report.
     pub notices: Vec<SourceNotice>,
     /// Whether all nodes preserve the history in a record.
@@ -89,6 +91,7 @@ impl Tracker {
             former,
             is_keyless: engine.config.row_keys,
             merges_versions: false,
+            keeps_copies: false,
             notices: Vec::new(),
             keeps_history: true,
             has_versions: true,
@@ -132,7 +135,8 @@ impl Tracker {
             if let State::CopyOf(original) = state {
                 let is_present =
                     self.ledger.get(original).is_some_and(|r| r.state == State::Present);
-                if !is_present || self.config.read_copies {
+                let is_kept = self.keeps_copies && !has_moved;
+                if !is_kept && (!is_present || self.config.read_copies) {
                     self.ledger.remove(id);
                 }
                 continue;
