@@ -84,10 +84,9 @@ def test_changes_of_a_silver_table_are_refused(sales: Sales) -> None:
         "rename deal sale",
     ):
         sales.refuses("table", *command.split(), "--yes")
-    sales.refuses("load", sales.file("territory.csv", "rep,firm\nann,alder\n"), "--replace")
-    # A replacement that shares a field keeps the other columns, as null.
-    export = sales.file("territory.csv", TERRITORY.replace("account", "name"))
-    sales.cli("load", export, "--replace")
+    unrelated = sales.file("territory.csv", "rep,firm\nann,alder\n")
+    # A replacement keeps the columns that a policy needs, and says why.
+    assert TITLE in str(sales.cli("load", unrelated, "--replace", "--key", "rep"))
     assert sales.seen() == []
     sales.cli("undo", "territory", "--yes")
     sales.refuses("load", sales.file("deal.csv", "id,account,amount\n4,alder,unknown\n"))
