@@ -99,6 +99,10 @@ pub fn is_same_series(a: &str, b: &str) -> bool {
 /// Returns whether two paths name separate deliveries, whatever their content. The name of a copy
 /// keeps the stamps of its original, or has none.
 pub fn is_other_delivery(a: &str, b: &str) -> bool {
+    // An archive's folders have their own dates.
+    if file_name(a) == file_name(b) && !is_same_series(a, b) {
+        return false;
+    }
     // A random suffix need not have a digit, but it has a fixed length.
     if let ([start @ .., end], [other_start @ .., other_end]) =
         (words(file_name(a)).as_slice(), words(file_name(b)).as_slice())

@@ -85,6 +85,7 @@ fn names_tell_deliveries_from_copies() {
         ("meter.Qxzr.csv", "meter.k7Lp.csv", true),
         ("meter_4.csv", "meter_4 (2).csv", false),
         ("meter_4.csv", "archive/2026/meter_4.csv", false),
+        ("in/0504/meter_4.csv", "done/0505/meter_4.csv", false),
         ("meter_4.csv", "backup_4.csv", false),
         ("meter_4.csv", "meter_latest.csv", false),
         ("meter (1).csv", "meter (2).csv", false),
