@@ -84,12 +84,12 @@ impl QuerySession {
         Ok(ViewChange { views, drops, builds })
     }
 
-    /// Fails if `views` would break a row policy, unless `CASCADE` has dropped a relation that it
-    /// reads. dbt creates such a relation again, and until then the policy admits no row.
+    /// Fails if `views` would break a row policy, unless a statement has dropped a relation that it
+    /// reads. Scripts create such a relation again, and until then the policy admits no row.
     pub fn check_policies<'a>(
         &'a self,
         views: &'a Views,
-        cascaded: &'a BTreeSet<String>,
+        dropped: &'a BTreeSet<String>,
     ) -> BoxFuture<'a, Result<(), Error>> {
         Box::pin(async move {
             let mut after = self.among(views.clone());
@@ -98,7 +98,7 @@ impl QuerySession {
             for BrokenPolicy { title, cause, reads } in broken {
                 let names = reads.iter().filter_map(|read| read.split_once('.'));
                 let mut keys = names.map(|(schema, name)| key(Some(schema), base(name)));
-                if !keys.any(|key| cascaded.contains(&key) && !views.all.contains_key(&key)) {
+                if !keys.any(|key| dropped.contains(&key) && !views.all.contains_key(&key)) {
                     return Err(invalid(format!(
                         "the change would break {title}: {cause}; alter the policy first"
                     )));

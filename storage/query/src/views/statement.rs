@@ -58,8 +58,7 @@ pub struct DropViews {
     pub(super) names: Vec<ViewName>,
     pub(super) materialized: bool,
     pub(super) if_exists: bool,
-    /// Whether the statement has `CASCADE`.
-    pub cascade: bool,
+    pub(super) cascade: bool,
 }
 
 /// A statement that changes a view or the access rules.

@@ -135,13 +135,16 @@ def test_a_view_keeps_the_columns_that_a_policy_reads(sales: Sales, condition: s
     sales.refuses("sql", f"CREATE OR REPLACE VIEW patch AS {RENAMED}")
 
 
-def test_a_view_is_neither_dropped_nor_rolled_back(sales: Sales) -> None:
+def test_a_view_can_be_created_again_but_not_rolled_back(sales: Sales) -> None:
     sales.cli("sql", f"CREATE VIEW area AS {RENAMED}")
     first = sales.pinned("views")
     sales.cli("sql", f"CREATE OR REPLACE VIEW area AS {COPY}")
     sales.admit(OWN.format("area"))
-    sales.refuses("sql", "DROP VIEW area")
     sales.refuses("pack", "pin", first)
+    sales.cli("sql", "DROP VIEW area")
+    assert sales.seen() == []
+    sales.cli("sql", f"CREATE VIEW area AS {COPY}")
+    assert sales.seen() == [1]
 
 
 def test_no_name_moves_within_a_view_that_a_policy_reads(sales: Sales) -> None:
@@ -158,12 +161,11 @@ def test_dbt_can_rebuild_a_mapping_table(sales: Sales) -> None:
     sales.owner.execute(f"CREATE TABLE gold.reps AS {COPY}")
     sales.admit(OWN.format("reps"))
     sales.refuses_sql(rebuild("reps", RENAMED))
-    sales.refuses_sql("DROP TABLE reps")
     sales.refuses_sql("ALTER TABLE reps RENAME TO staff")
     sales.owner.execute(rebuild("reps", "SELECT id, 'cork' AS account, email FROM territory"))
     assert sales.seen() == [3]
 
-    sales.owner.execute("DROP TABLE reps CASCADE")
+    sales.owner.execute("DROP TABLE reps")
     assert sales.seen() == []
     sales.await_alerts("policy_broken")
     analyst = sales.site.user(sales.slug, "analyst")

@@ -229,9 +229,9 @@ impl ViewEndpoint {
         if change.views.all == before.all {
             return Ok(());
         }
-        let cascades = matches!(statement, ViewStatement::Drop(drop) if drop.cascade);
-        let cascaded = before.all.keys().filter(|_| cascades).cloned().collect();
-        session.check_policies(&change.views, &cascaded).await?;
+        let is_drop = matches!(statement, ViewStatement::Drop(_));
+        let dropped = before.all.keys().filter(|_| is_drop).cloned().collect();
+        session.check_policies(&change.views, &dropped).await?;
         self.admin.pin_views(&by.email.as_str().into(), by.tenant_id, &change, action).await
     }
 }

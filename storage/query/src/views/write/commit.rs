@@ -274,7 +274,7 @@ impl QuerySession {
             let replaced: BTreeSet<String> = draft.backups.keys().cloned().collect();
             let mut readers = views.readers_of(&replaced);
             readers.retain(|key| !draft.edits.contains_key(key));
-            let cascaded = &(&draft.cascaded | &draft.forced) | &readers;
+            let dropped = &(&draft.cascaded | &draft.dropped) | &readers;
             if replaced.iter().any(|key| !old.defines_alike(&views, key)) {
                 let mut broken = BTreeSet::new();
                 for (key, e) in self.recheck_views(&mut views, readers.clone()).boxed().await {
@@ -303,7 +303,7 @@ impl QuerySession {
             }
             views.project.get_or_insert_default().replaceable.extend(readers.iter().cloned());
             let mut change = self.check_views(old, views).boxed().await?;
-            self.check_policies(&change.views, &cascaded).await?;
+            self.check_policies(&change.views, &dropped).await?;
             change.builds.retain(|key| !readers.contains(key) || change.drops.contains(key));
             refreshed.extend(change.builds.drain(..));
             change.builds = change.views.in_order(refreshed);

@@ -208,8 +208,8 @@ impl Execution<'_> {
                 } else if !own.is_empty() && !cascade {
                     return Err(invalid(format!("schema {name} is not empty; use CASCADE")));
                 }
-                self.draft.forced.extend(self.views.remove(&own, true, self.by)?);
-                self.draft.forced.extend(own);
+                self.draft.dropped.extend(self.views.remove(&own, true, self.by)?);
+                self.draft.dropped.extend(own);
                 self.draft.schemas.insert(name.clone(), false);
             }
         }
@@ -340,9 +340,7 @@ impl Execution<'_> {
             }
         }
         self.draft.cascaded.extend(self.views.remove(&keys, drop.cascade, self.by)?);
-        if drop.cascade {
-            self.draft.forced.extend(keys);
-        }
+        self.draft.dropped.extend(keys);
         Ok(())
     }
 

@@ -41,8 +41,8 @@ pub struct Draft {
     backups: BTreeMap<String, String>,
     /// The keys of the views that `CASCADE` has dropped.
     cascaded: BTreeSet<String>,
-    /// The keys of the other relations that statements with `CASCADE` have dropped.
-    forced: BTreeSet<String>,
+    /// The keys of the other relations that statements have dropped.
+    dropped: BTreeSet<String>,
     /// A change to a Silver table, which is then the only one.
     pub silver: Option<(String, TableEdit)>,
     /// Changes to the access rules, which exclude other changes.
