@@ -27,7 +27,7 @@ use datafusion::common::tree_node::{Transformed, TreeNode as _, TreeNodeRecursio
 use datafusion::common::{exec_err, plan_err, resources_err, DFSchema};
 use datafusion::error::Result as DfResult;
 use datafusion::execution::memory_pool::{
-    GreedyMemoryPool, MemoryConsumer, MemoryPool, MemoryReservation,
+    GreedyMemoryPool, MemoryConsumer, MemoryLimit, MemoryPool, MemoryReservation,
 };
 use datafusion::execution::{FunctionRegistry, SessionState};
 use datafusion::logical_expr::expr_rewriter::FunctionRewrite;
@@ -41,6 +41,8 @@ use counted::counted;
 
 /// Results up to this size are not tracked. They are negligible even with thousands of columns.
 const UNTRACKED_BYTES: f64 = 64.0 * 1024.0;
+/// A tenant's calls get this much even while sorts fill its share of the node's memory.
+const ASSURED_BYTES: usize = 16 << 20;
 /// Maximum total bytes of constants folded during planning.
 const MAX_FOLDED_BYTES: f64 = 2.0 * 1024.0 * 1024.0;
 /// Calls that have only a worst-case estimate are split into parts of this size.
@@ -215,7 +217,13 @@ impl Hash for Bounded {
 impl Bounded {
     fn reserve(&self, bytes: f64) -> DfResult<MemoryReservation> {
         let memory = MemoryConsumer::new(self.name).register(&self.pool);
-        if bytes > MAX_RESULT_BYTES || memory.try_grow(bytes as usize).is_err() {
+        let assured = match self.pool.memory_limit() {
+            MemoryLimit::Finite(limit) => limit.min(ASSURED_BYTES),
+            _ => ASSURED_BYTES,
+        };
+        if self.pool.reserved() as f64 + bytes <= assured as f64 {
+            memory.grow(bytes as usize);
+        } else if bytes > MAX_RESULT_BYTES || memory.try_grow(bytes as usize).is_err() {
             return resources_err!("{} would allocate {bytes:.0} bytes at once", self.name);
         }
         Ok(memory)
