@@ -24,7 +24,9 @@ def read(name: str) -> list[Form]:
     return [("sale", is_ordered(sql), sql) for sql in statements if sql]
 
 
-CONSTRUCTS = {name: read(name) for name in ("joins", "subqueries", "optimizer", "dialect", "properties")}
+CONSTRUCTS = {
+    name: read(name) for name in ("joins", "subqueries", "optimizer", "dialect", "properties")
+}
 # These read `event`, which only the large data set has.
 STORAGE = read("storage")
 SPILLING = read("spilling")
