@@ -34,6 +34,7 @@ INTERIM_BUILDS = [
     "bd3261c",
     "c77c1c2",
     "ef5e456",
+    "fc43306",
 ]
 OLDER_RELEASES = ["46285a4", "c4870f5", "d1d3a82"]
 
