@@ -59,8 +59,8 @@ def render() -> Iterator[str]:
             aliases[name] = converted[1]
         elif found := list(keys(attributes, body)):
             declared[name] = found
-    # The node writes this type to a file that users neither see nor edit.
-    del declared["KeyRepair"]
+    # The node writes these types to files that users neither see nor edit.
+    del declared["KeyRepair"], declared["Adaptation"]
     sections = descriptions.load(FILE)
     descriptions.require_match(FILE, declared, sections)
     names = SCALARS | {name: section_link(section["title"]) for name, section in sections.items()}
