@@ -21,3 +21,7 @@ SELECT sale_id, rank() OVER (ORDER BY n)
 -- Tied probe rows of a join each repeat the order of the build side.
 SELECT sale_id, g, n, rank() OVER (ORDER BY qty, g) FROM generate_series(1, 6) g
   JOIN (SELECT sale_id, qty, rank() OVER (ORDER BY qty) AS n FROM sale) s ON g % 2 = sale_id % 2;
+-- A merge preserves only its own order, not every order of its inputs.
+SELECT qty, sale_id, NULL::bigint FROM sale UNION ALL SELECT minutes, NULL, visit_id FROM visit ORDER BY 1, 2, 3;
+SELECT n, rank() OVER (ORDER BY a, c) FROM (SELECT *, rank() OVER (ORDER BY a, b, c) AS n
+  FROM (SELECT qty, sale_id, NULL::bigint FROM sale UNION ALL SELECT minutes, NULL, visit_id FROM visit) u (a, b, c)) s;

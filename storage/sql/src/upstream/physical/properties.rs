@@ -53,6 +53,7 @@ fn isolate(node: Plan, is_result: bool) -> DfResult<Plan> {
         let is_isolated = misuses_properties(&node, side, &child)
             || misplaces_projection(&child)
             || (node.is::<SortExec>() && has_window_order(&child))
+            || (needs_order(&node, side) && unites_constants(&child))
             || (!is_result && (computes_volatile(&child) || (!is_limit && limits_rows(&child))));
         children.push(if is_isolated { barrier::above(child, Blocks::Everything) } else { child });
     }
@@ -74,6 +75,19 @@ fn has_window_order(node: &Plan) -> bool {
         || node.is::<BoundedWindowAggExec>()
         || (node.children().into_iter().zip(node.maintains_input_order()))
             .any(|(child, is_maintained)| is_maintained && has_window_order(child))
+}
+
+fn needs_order(node: &Plan, side: usize) -> bool {
+    node.is::<SortExec>() || node.required_input_ordering().get(side).is_some_and(Option::is_some)
+}
+
+/// A sort moves into the branches of a union, and omits the keys that are constant in each. The
+/// merge of the branches then declares these shorter orders too.
+fn unites_constants(node: &Plan) -> bool {
+    let has_constants = |branch: &&Plan| !branch.properties().eq_properties.constants().is_empty();
+    (node.name() == "UnionExec" && node.children().iter().any(has_constants))
+        || (node.children().into_iter().zip(node.maintains_input_order()))
+            .any(|(child, is_maintained)| is_maintained && unites_constants(child))
 }
 
 /// #24958, #25408: an outer sort moves below a limit, which then selects other rows.
