@@ -64,11 +64,18 @@ async fn refresh(
         // One partition is slower, but keeps only one copy of each aggregate and sort.
         Err(e) if e.code == ErrorCode::ResourceExhausted => {
             tracing::info!(mart = mart.name, error = %e, "retrying mart build with one partition");
+            await_release(engine, task).await?;
             in_full(services, engine, task, &reason, Some(1)).boxed().await
         }
         built => built,
     };
     built.map(Some)
+}
+
+/// Gives the tasks of a failed build time to release their memory.
+pub(crate) async fn await_release(engine: &QueryEngine, task: &Task) -> Result<(), Error> {
+    engine.session(task.tenant, None)?.await_release(0).boxed().await;
+    Ok(())
 }
 
 async fn by_key(

@@ -9,6 +9,7 @@ use lakewright_query::{LoadedPack, QueryEngine};
 use lakewright_storage::clock::cluster_us;
 
 use super::Round;
+use crate::build::await_release;
 use crate::refresh::full;
 use crate::refresh::job::Job;
 use crate::task::{Mode, Task};
@@ -68,6 +69,7 @@ impl Staging {
         };
         let commit = match Box::pin(self.write(services, engine, &task, None)).await {
             Err(e) if e.code == ErrorCode::ResourceExhausted => {
+                await_release(engine, &task).await?;
                 Box::pin(self.write(services, engine, &task, Some(1))).await?
             }
             written => written?,

@@ -109,7 +109,7 @@ impl QuerySession {
     }
 
     /// Waits briefly until the tenant's memory use is back at `reserved` bytes.
-    pub(crate) async fn await_release(&self, reserved: usize) {
+    pub async fn await_release(&self, reserved: usize) {
         let (interval, checks) = RELEASE_CHECKS;
         for _ in 0..checks {
             if self.state.runtime_env().memory_pool.reserved() <= reserved {
