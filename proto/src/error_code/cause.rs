@@ -63,7 +63,6 @@ impl Error {
 mod tests {
     //! Tests of what logs and clients see of a cause.
 
-    use super::*;
     use crate::invalid;
 
     #[test]
