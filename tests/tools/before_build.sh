@@ -6,7 +6,7 @@ cd "$(dirname "$0")/../.."
 target=${CARGO_TARGET_DIR:-target}
 if [ -x "$target/debug/lakewright" ]; then exit; fi
 
-disk_gib=15
+disk_gib=12
 memory_gib=6
 two_core_minutes=45
 
