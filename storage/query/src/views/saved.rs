@@ -236,7 +236,7 @@ impl Views {
         for (name, view) in &self.all {
             let text = serde_json::to_string(view.as_ref()).map_err(|e| invalid(e.to_string()))?;
             lines.push(format!("  {}: {text}", json!(name)));
-            // The file tells the catalog to reject late builds of a superseded built-in mart.
+            // With this file, the catalog rejects late builds of a superseded built-in mart.
             if !view.is_mart() && crate::marts::ADDED_TABLES.contains(&name.as_str()) {
                 files.push((PinViews::query_path(name), String::new()));
             }

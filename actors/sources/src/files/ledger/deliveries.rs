@@ -1,4 +1,4 @@
-//! Tells a further delivery of known content from a copy or a renamed file.
+//! Distinguishes a new delivery of known content from a copy or a renamed file.
 
 use super::content::{tag, Content};
 use super::{Record, State, Term, Tracker};
