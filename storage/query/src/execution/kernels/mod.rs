@@ -3,6 +3,7 @@
 
 mod days;
 mod operator;
+mod row_numbers;
 #[cfg(test)]
 mod tests;
 mod text;

@@ -1,4 +1,4 @@
-//! Inserts kernels into the filters, projections and grouping keys of a finished plan.
+//! Inserts kernels into the filters, projections, grouping keys and windows of a finished plan.
 
 use std::fmt;
 use std::sync::Arc;
@@ -17,6 +17,7 @@ use datafusion::physical_plan::{
 use lakewright_sql::walk::Rewrite as _;
 
 use super::accelerate;
+use super::row_numbers::RowNumbers;
 use crate::execution::Plan;
 
 /// Returns a plan with the same rows and properties.
@@ -69,7 +70,7 @@ fn rebuilt(node: &Plan) -> DfResult<Option<Plan>> {
             )?)));
         }
     }
-    Ok(None)
+    Ok(RowNumbers::replacing(node))
 }
 
 /// Returns whether an aggregate relies on no order, which it would derive from its keys.

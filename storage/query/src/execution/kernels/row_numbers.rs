@@ -1,0 +1,140 @@
+//! Computes `row_number()` over sorted rows a batch at a time. DataFusion slices every column for
+//! each window partition, which dominates a query that keeps the latest row of each key.
+
+use std::fmt;
+use std::sync::Arc;
+
+use arrow::array::make_comparator;
+use arrow::compute::{partition, SortOptions};
+use arrow_array::{ArrayRef, RecordBatch, UInt64Array};
+use arrow_schema::SchemaRef;
+use datafusion::error::Result as DfResult;
+use datafusion::execution::{SendableRecordBatchStream, TaskContext};
+use datafusion::functions_window::row_number::row_number_udwf;
+use datafusion::physical_expr::PhysicalExprRef;
+use datafusion::physical_plan::metrics::{BaselineMetrics, ExecutionPlanMetricsSet, MetricsSet};
+use datafusion::physical_plan::stream::RecordBatchStreamAdapter;
+use datafusion::physical_plan::windows::{BoundedWindowAggExec, StandardWindowExpr, WindowUDFExpr};
+use datafusion::physical_plan::{
+    DisplayAs, DisplayFormatType, ExecutionPlan, InputOrderMode, PlanProperties,
+};
+use futures::StreamExt as _;
+
+use crate::execution::Plan;
+
+/// Takes the place of a window operator whose only function is `row_number()`.
+#[derive(Debug)]
+pub(super) struct RowNumbers {
+    window: Plan,
+    keys: Vec<PhysicalExprRef>,
+    metrics: ExecutionPlanMetricsSet,
+}
+
+impl RowNumbers {
+    /// Returns `None` for any other operator.
+    pub(super) fn replacing(node: &Plan) -> Option<Plan> {
+        let window = node.downcast_ref::<BoundedWindowAggExec>()?;
+        let [call] = window.window_expr() else { return None };
+        let function = call.as_any().downcast_ref::<StandardWindowExpr>()?.get_standard_func_expr();
+        let function = function.as_any().downcast_ref::<WindowUDFExpr>()?.fun();
+        let (keys, input) = (call.partition_by().to_vec(), window.input().schema());
+        let is_plain = |key: &PhysicalExprRef| {
+            key.data_type(&input)
+                .is_ok_and(|of| !of.is_nested() && !of.is_floating() && !of.is_null())
+        };
+        let applies = *function == row_number_udwf()
+            && window.input_order_mode == InputOrderMode::Sorted
+            && !keys.is_empty()
+            && keys.iter().all(is_plain);
+        applies.then(|| Self::plan(Arc::clone(node), keys))
+    }
+
+    fn plan(window: Plan, keys: Vec<PhysicalExprRef>) -> Plan {
+        Arc::new(Self { window, keys, metrics: ExecutionPlanMetricsSet::new() })
+    }
+}
+
+/// Numbers the rows of one stream.
+struct Counter {
+    schema: SchemaRef,
+    keys: Vec<PhysicalExprRef>,
+    /// The key and number of the previous batch's last row.
+    last_key: Vec<ArrayRef>,
+    last_number: u64,
+}
+
+impl Counter {
+    fn number(&mut self, batch: &RecordBatch) -> DfResult<RecordBatch> {
+        let rows = batch.num_rows();
+        if rows == 0 {
+            return Ok(RecordBatch::new_empty(Arc::clone(&self.schema)));
+        }
+        let keys = self.keys.iter().map(|key| key.evaluate(batch)?.into_array(rows));
+        let keys = keys.collect::<DfResult<Vec<ArrayRef>>>()?;
+        let mut before = self.last_number;
+        for (last, key) in self.last_key.iter().zip(&keys) {
+            if make_comparator(last.as_ref(), key.as_ref(), SortOptions::default())?(0, 0).is_ne() {
+                before = 0;
+            }
+        }
+        let mut numbers: Vec<u64> = Vec::with_capacity(rows);
+        for range in partition(&keys)?.ranges() {
+            self.last_number = before + range.len() as u64;
+            numbers.extend(before + 1..=self.last_number);
+            before = 0;
+        }
+        self.last_key = keys.iter().map(|key| key.slice(rows - 1, 1)).collect();
+        let mut columns = batch.columns().to_vec();
+        columns.push(Arc::new(UInt64Array::from(numbers)));
+        Ok(RecordBatch::try_new(Arc::clone(&self.schema), columns)?)
+    }
+}
+
+impl DisplayAs for RowNumbers {
+    fn fmt_as(&self, format: DisplayFormatType, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.window.fmt_as(format, f)
+    }
+}
+
+impl ExecutionPlan for RowNumbers {
+    fn name(&self) -> &str {
+        self.window.name()
+    }
+
+    fn properties(&self) -> &Arc<PlanProperties> {
+        self.window.properties()
+    }
+
+    fn children(&self) -> Vec<&Plan> {
+        self.window.children()
+    }
+
+    fn with_new_children(self: Arc<Self>, children: Vec<Plan>) -> DfResult<Plan> {
+        Ok(Self::plan(Arc::clone(&self.window).with_new_children(children)?, self.keys.clone()))
+    }
+
+    fn metrics(&self) -> Option<MetricsSet> {
+        Some(self.metrics.clone_inner())
+    }
+
+    fn execute(
+        &self,
+        partition: usize,
+        context: Arc<TaskContext>,
+    ) -> DfResult<SendableRecordBatchStream> {
+        let metrics = BaselineMetrics::new(&self.metrics, partition);
+        let mut counter = Counter {
+            schema: self.schema(),
+            keys: self.keys.clone(),
+            last_key: Vec::new(),
+            last_number: 0,
+        };
+        let rows = self.children()[0].execute(partition, context)?.map(move |batch| {
+            let _timer = metrics.elapsed_compute().timer();
+            let batch = batch?;
+            metrics.record_output(batch.num_rows());
+            counter.number(&batch)
+        });
+        Ok(Box::pin(RecordBatchStreamAdapter::new(self.schema(), rows)))
+    }
+}
