@@ -15,7 +15,7 @@ use lakewright_storage::pack::Mart;
 use crate::plan::day;
 use crate::refresh::job::{Fallback, Job};
 use crate::refresh::stored::Stored;
-use crate::refresh::{full, incremental, renewal, verify};
+use crate::refresh::{difference, full, incremental, renewal, verify};
 use crate::task::{Mode, Task};
 
 /// The result of a build.
@@ -56,7 +56,8 @@ async fn refresh(
             Err(e) => tracing::debug!(error = %e, "cannot renew the last build"),
         }
     }
-    let reason = match by_key(services, engine, task, stored.as_ref()).boxed().await {
+    let mut planned = None;
+    let reason = match by_key(services, engine, task, stored.as_ref(), &mut planned).boxed().await {
         Ok(built) => return Ok(Some(built)),
         Err(_) if matches!(task.mode, Mode::KeyedOnly) => return Ok(None),
         Err(Fallback(reason)) => reason,
@@ -67,12 +68,17 @@ async fn refresh(
             tracing::warn!(mart = mart.name, error = %e, "cannot verify the mart's previous day");
         }
     }
-    let built = match in_full(services, engine, task, &reason, None).boxed().await {
+    let job = match planned {
+        Some(job) => job,
+        None => Job::plan(services, engine, task, None).boxed().await?,
+    };
+    let built = match in_full(services, engine, task, &reason, job).boxed().await {
         // One partition is slower, but keeps only one copy of each aggregate and sort.
         Err(e) if e.code == ErrorCode::ResourceExhausted => {
             tracing::info!(mart = mart.name, error = %e, "retrying mart build with one partition");
             await_release(engine, task).await?;
-            in_full(services, engine, task, &reason, Some(1)).boxed().await
+            let job = Job::plan(services, engine, task, Some(1)).boxed().await?;
+            in_full(services, engine, task, &reason, job).boxed().await
         }
         built => built,
     };
@@ -90,11 +96,13 @@ pub(crate) async fn await_release(engine: &QueryEngine, task: &Task) -> Result<(
     Ok(())
 }
 
-async fn by_key(
-    services: &Services,
+/// Leaves the query in `planned`, so that a full build need not plan it again.
+async fn by_key<'a>(
+    services: &'a Services,
     engine: &QueryEngine,
-    task: &Task,
+    task: &'a Task,
     stored: Option<&Stored>,
+    planned: &mut Option<Job<'a>>,
 ) -> Result<Built, Fallback> {
     let why = match stored {
         _ if task.mart.by.is_empty() => "the mart has no `by` key",
@@ -107,8 +115,8 @@ async fn by_key(
         Some(stored) if stored.build.date != day(task.now) => "the first build of the day",
         Some(stored) if stored.build.snapshot > task.snapshot => return Ok(built(&stored.build)),
         Some(stored) => {
-            let job = Job::plan(services, engine, task, None).await?;
-            return Ok(commit(services, &task.mart, incremental::build(&job, stored).await?).await?);
+            let job = planned.insert(Job::plan(services, engine, task, None).await?);
+            return Ok(commit(services, &task.mart, incremental::build(job, stored).await?).await?);
         }
     };
     Err(Fallback(why.to_owned()))
@@ -119,12 +127,21 @@ async fn in_full(
     engine: &QueryEngine,
     task: &Task,
     reason: &str,
-    partitions: Option<usize>,
+    job: Job<'_>,
 ) -> Result<Built, Error> {
-    let job = Job::plan(services, engine, task, partitions).await?;
     let last = Stored::last(&services.catalog.view(), task.tenant, &task.mart)?;
     let last =
         last.filter(|last| task.mode != Mode::Full && last.is_intact(&services.catalog.view()));
+    // A full build of a tenant's own mart is one file, which other programs may read directly.
+    let is_builtin = task.pack.is_builtin(engine.options().builtin);
+    if let Some(last) = last.as_ref().filter(|_| is_builtin) {
+        if let Some(changes) = difference::build(&job, reason, last).boxed().await? {
+            match commit(services, &task.mart, changes).await {
+                Err(e) if e.code == ErrorCode::Conflict => {}
+                committed => return committed,
+            }
+        }
+    }
     commit(services, &task.mart, full::build(&job, reason, last.as_ref()).await?).await
 }
 
@@ -136,9 +153,14 @@ async fn end_day(
     task: &Task,
     ended: &Stored,
 ) -> Result<(), Error> {
+    let is_keyed = !task.mart.by.is_empty();
+    if !is_keyed && (ended.files.is_empty() || ended.whole_file().is_some()) {
+        return Ok(());
+    }
     let Some(job) = Job::repeat(services, engine, task, &ended.build).await? else { return Ok(()) };
     let whole = full::build(&job, "the daily verification", None).await?;
-    if let Some(alert) = verify::compare(&job, ended, &whole).await? {
+    let alert = if is_keyed { verify::compare(&job, ended, &whole).await? } else { None };
+    if let Some(alert) = alert {
         services.catalog.propose("node", Command::RaiseAlert(alert)).await?;
     }
     commit(services, &task.mart, whole).await.map(drop)

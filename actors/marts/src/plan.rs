@@ -91,6 +91,8 @@ pub(crate) struct Pace {
     pub needs_full: Option<u64>,
     /// How many builds in a row became pending before the pause after their predecessor ended.
     pub early_builds: u32,
+    /// The duration of the last full build, which the record of a skipped one does not have.
+    pub full_took_us: i64,
 }
 
 impl Pace {
@@ -110,7 +112,7 @@ impl Pace {
 
     /// Returns the state of a mart that is current.
     pub fn rested(&self) -> Self {
-        Self { early_builds: self.early_builds, ..Self::default() }
+        Self { early_builds: self.early_builds, full_took_us: self.full_took_us, ..Self::default() }
     }
 }
 

@@ -125,7 +125,7 @@ fn on_its_own(round: &Round, at: usize, pace: &Pace, follows: bool) -> Action {
         .last
         .as_ref()
         .filter(|last| !node.mart.by.is_empty() && pace.needs_full != Some(last.snapshot));
-    match base.and_then(|last| due(if last.is_incremental() { excess } else { 0 })) {
+    match base.and_then(|last| due(if last.changed_keys().is_some() { excess } else { 0 })) {
         _ if any <= now => Action::Build(Mode::Auto),
         Some(keyed) if keyed <= now => Action::Build(Mode::KeyedOnly),
         keyed => Action::Wait(keyed.unwrap_or(any)),

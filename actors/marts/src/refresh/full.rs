@@ -18,10 +18,10 @@ pub(super) const KEEP_LEVEL: u32 = 14;
 
 /// Returns the file of `last` if it has the form of the one that this build writes.
 fn reusable<'a>(job: &Job<'_>, last: &'a Stored) -> Option<&'a DataFile> {
-    let [only] = last.files.as_slice() else { return None };
-    let is_alike =
-        only.vector.is_none() && last.build.date == job.date() && last.build.pack == job.pack;
-    (is_alike && job.services.catalog.supports_level(KEEP_LEVEL).ok()?).then_some(&only.file)
+    let is_alike = last.build.date == job.date()
+        && last.build.pack == job.pack
+        && job.services.catalog.supports_level(KEEP_LEVEL).ok()?;
+    last.whole_file().filter(|_| is_alike)
 }
 
 /// Runs the query and writes its rows to one file, unless `last` has the same rows.

@@ -14,8 +14,8 @@ use lakewright_storage::table::stored_schema::{decode_schema, query_schema};
 
 use super::changes;
 use super::job::{Fallback, Job};
-use super::output::{check_size, Output};
-use super::stored::{check_grain, conform, Part, Stored};
+use super::output::{Extended, Output};
+use super::stored::{check_grain, Part, Stored};
 use super::unchanged::Replaced;
 use crate::grain::select;
 
@@ -46,25 +46,13 @@ pub(crate) async fn build(job: &Job<'_>, last: &Stored) -> Result<CommitGold, Fa
         let spec = output.discard().await;
         return Ok(CommitGold { tenant, spec, build, files: Vec::new(), vectors: Vec::new() });
     }
-    let (mut parts, merged) = Part::compaction(parts);
-    for part in merged {
-        let mut rows = part.read(store, None).await?;
-        while let Some(batch) = rows.try_next().await? {
-            let batch = conform(&batch, &output.schema)?;
-            output.copy(batch).await?;
-        }
-    }
-    let kept = parts.len();
-    let vectors = Part::write_vectors(store, (tenant, &mart.name), &last.files, &parts).await?;
-    let (spec, file) = output.finish((kept > 0).then_some(last.build.snapshot)).await?;
-    if let Some(file) = &file {
-        parts.push(Part::whole(file));
+    let Extended { spec, file, vectors, parts } = output.extend(last, parts).await?;
+    if file.is_some() {
         // If the grain includes the key, new rows cannot collide with those of other keys.
         let is_local = mart.grain.is_empty() || mart.by.iter().all(|c| mart.grain.contains(c));
-        check_grain(store, mart, &parts[if is_local { kept } else { 0 }..]).await?;
+        check_grain(store, mart, &parts[if is_local { parts.len() - 1 } else { 0 }..]).await?;
     }
     let rows = parts.iter().map(Part::rows).sum();
-    check_size(mart, rows)?;
     let build = job.record(parts.iter().map(|part| &part.file), rows, refresh)?;
     Ok(CommitGold { tenant, spec, build, files: Vec::from_iter(file), vectors })
 }

@@ -2,16 +2,18 @@
 
 use arrow_array::RecordBatch;
 use arrow_schema::SchemaRef;
+use futures::TryStreamExt as _;
 use lakewright_catalog::command::TableSpec;
 use lakewright_proto::{CommitSeq, Error, ErrorCode, FileId, Layer, ShardEpoch};
 use lakewright_storage::pack::{Days, Mart};
 use lakewright_storage::parquet::{FileWriter, Owner, Profile, Span};
 use lakewright_storage::paths::{Day, Key};
 use lakewright_storage::table::stored_schema::decode_schema;
-use lakewright_storage::table::DataFile;
+use lakewright_storage::table::{DataFile, DeletionVectorRef};
 
 use super::job::Job;
 use super::schema::{columns, keep_numeric_types, spec, with_own_columns, with_sql_types};
+use super::stored::{conform, Part, Stored};
 use super::unchanged::{Replaced, RowSum};
 
 /// Maximum rows of a mart that every change rewrites.
@@ -20,13 +22,22 @@ const MAX_ROWS: u64 = 10_000_000;
 const MAX_KEYED_ROWS: u64 = 200_000_000;
 
 /// Fails if a mart has too many rows.
-pub(super) fn check_size(mart: &Mart, rows: u64) -> Result<(), Error> {
+fn check_size(mart: &Mart, rows: u64) -> Result<(), Error> {
     let max = if mart.by.is_empty() { MAX_ROWS } else { MAX_KEYED_ROWS };
     if rows <= max {
         return Ok(());
     }
     let message = format!("mart {} has more than {max} rows; group by fewer columns", mart.name);
     Err(Error::new(ErrorCode::InvalidArgument, message))
+}
+
+/// What a build wrote in addition to the files of the previous one.
+pub(super) struct Extended {
+    pub spec: TableSpec,
+    pub file: Option<DataFile>,
+    pub vectors: Vec<DeletionVectorRef>,
+    /// All files of the build. The new one is last.
+    pub parts: Vec<Part>,
 }
 
 /// An open data file. If the build fails, the file is garbage-collected as an orphan.
@@ -64,10 +75,14 @@ impl<'a> Output<'a> {
         Ok(Self { job, spec, schema, file, writer, sum: compares.then(RowSum::default) })
     }
 
+    /// Converts rows of the query to the table's columns.
+    pub fn stored_form(&self, batch: &RecordBatch) -> Result<RecordBatch, Error> {
+        with_own_columns(&self.schema, batch, self.job.now, self.job.snapshot, self.job.date())
+    }
+
     /// Writes rows of the query.
     pub async fn write(&mut self, batch: &RecordBatch) -> Result<(), Error> {
-        let job = self.job;
-        let rows = with_own_columns(&self.schema, batch, job.now, job.snapshot, job.date())?;
+        let rows = self.stored_form(batch)?;
         self.sum.take_if(|sum| sum.add(&rows).is_err());
         self.copy(rows).await
     }
@@ -89,6 +104,26 @@ impl<'a> Output<'a> {
     pub async fn copy(&mut self, rows: RecordBatch) -> Result<(), Error> {
         check_size(self.job.mart, self.writer.rows() + rows.num_rows() as u64)?;
         Ok(self.writer.write(rows).await?)
+    }
+
+    /// Closes the file as an addition to `parts`, the files of `last` without the replaced rows.
+    pub async fn extend(mut self, last: &Stored, parts: Vec<Part>) -> Result<Extended, Error> {
+        let job = self.job;
+        let store = &job.services.store;
+        let (mut parts, merged) = Part::compaction(parts);
+        for part in merged {
+            let mut rows = part.read(store, None).await?;
+            while let Some(batch) = rows.try_next().await? {
+                let batch = conform(&batch, &self.schema)?;
+                self.copy(batch).await?;
+            }
+        }
+        let table = (last.table.tenant_id, job.mart.name.as_str());
+        let vectors = Part::write_vectors(store, table, &last.files, &parts).await?;
+        let (spec, file) = self.finish((!parts.is_empty()).then_some(last.build.snapshot)).await?;
+        parts.extend(file.as_ref().map(Part::whole));
+        check_size(job.mart, parts.iter().map(Part::rows).sum())?;
+        Ok(Extended { spec, file, vectors, parts })
     }
 
     /// Closes the file. `extends` is the snapshot of an earlier build whose files are kept.

@@ -55,18 +55,18 @@ pub(crate) async fn build(
             return Ok(None);
         }
     }
-    let mut refresh =
-        Refresh { now: task.now, changed_keys: 0, supersedes: None, ..refresh.clone() };
-    if built.is_incremental() || !task.mart.by.is_empty() && task.mode != Mode::Unchecked {
-        refresh.base = Some(last.table.version);
-    } else {
-        refresh.reason = "no input row changed, so the rows were kept".to_owned();
-    }
+    let refresh = Refresh {
+        now: task.now,
+        base: Some(last.table.version),
+        reason: String::new(),
+        changed_keys: 0,
+        supersedes: None,
+        ..refresh.clone()
+    };
     let build = GoldBuild {
         snapshot: task.snapshot,
         inputs: task.inputs.clone(),
-        // The scheduler expects the next full build to take as long as the last.
-        took_us: if refresh.base.is_some() { 0 } else { built.took_us },
+        took_us: 0,
         refresh: Some(Box::new(refresh)),
         ..built.clone()
     };

@@ -15,11 +15,12 @@ pub(super) use lakewright_query::marts::{projection, Part};
 use lakewright_storage::error::Result;
 use lakewright_storage::object::Store;
 use lakewright_storage::pack::Mart;
+use lakewright_storage::table::DataFile;
 
 use crate::grain::{hashes, select, Grain, Share};
 
 /// Rows whose keys are held in memory at once, in about 100 MB.
-const ROWS_PER_PASS: u64 = 3_500_000;
+pub(super) const ROWS_PER_PASS: u64 = 3_500_000;
 
 /// A mart's latest build and its files.
 pub(crate) struct Stored {
@@ -41,6 +42,12 @@ impl Stored {
         let mut files = view.table_snapshot(&table, None)?.files;
         files.retain(|f| build.files.contains(&f.file.id));
         Ok(Some(Self { table, build, files }))
+    }
+
+    /// Returns the only file, unless there are several or it has deleted rows.
+    pub fn whole_file(&self) -> Option<&DataFile> {
+        let [only] = self.files.as_slice() else { return None };
+        only.vector.is_none().then_some(&only.file)
     }
 
     /// Returns whether none of the files is known to be damaged.

@@ -15,6 +15,16 @@ use crate::grain::hashes;
 /// A file and the positions of its rows that a build replaces.
 pub(super) type Replaced<'a> = (&'a DataFile, RoaringTreemap);
 
+/// Hashes each row, apart from the columns that identify the build that wrote it.
+pub(super) fn row_hashes(batch: &RecordBatch) -> Result<Vec<u128>> {
+    let columns = batch.schema_ref().fields().iter().zip(batch.columns());
+    let own: Vec<_> = columns
+        .filter(|(field, _)| !matches!(field.name().as_str(), "_built_at" | "_snapshot"))
+        .map(|(_, column)| column.clone())
+        .collect();
+    Ok(hashes(&own)?)
+}
+
 /// A hash of rows that depends on neither their order nor the build that wrote them.
 #[derive(Default, PartialEq, Eq)]
 pub(super) struct RowSum {
@@ -25,12 +35,7 @@ pub(super) struct RowSum {
 impl RowSum {
     /// Fails if a column's type cannot be hashed.
     pub fn add(&mut self, batch: &RecordBatch) -> Result<()> {
-        let columns = batch.schema_ref().fields().iter().zip(batch.columns());
-        let own: Vec<_> = columns
-            .filter(|(field, _)| !matches!(field.name().as_str(), "_built_at" | "_snapshot"))
-            .map(|(_, column)| column.clone())
-            .collect();
-        self.hash = hashes(&own)?.into_iter().fold(self.hash, u128::wrapping_add);
+        self.hash = row_hashes(batch)?.into_iter().fold(self.hash, u128::wrapping_add);
         self.rows += batch.num_rows() as u64;
         Ok(())
     }

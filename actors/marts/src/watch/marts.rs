@@ -143,6 +143,9 @@ fn plan(round: &Round, jobs: &mut JobStates, busy: &[String]) -> Vec<Option<Mode
         if !is_current && !round.is_idle(at) {
             pace.note_pending(node.last.as_ref(), round.now);
         }
+        if let Some(full) = node.last.as_ref().filter(|last| last.changed_keys().is_none()) {
+            pace.full_took_us = full.took_us;
+        }
         paces.push(pace);
     }
     let is_deferred = |at: &usize| {
@@ -175,5 +178,6 @@ fn short_mode(node: &Node, pace: &Pace) -> Option<Mode> {
     if !node.mart.by.is_empty() {
         return (pace.needs_full != Some(last.snapshot)).then_some(Mode::KeyedOnly);
     }
-    (last.took_us <= SHORT && !node.upstream.is_empty()).then_some(Mode::Auto)
+    (last.took_us.max(pace.full_took_us) <= SHORT && !node.upstream.is_empty())
+        .then_some(Mode::Auto)
 }

@@ -80,9 +80,9 @@ pub struct Refresh {
     pub latest: bool,
     /// The query's `now()`, in microseconds since 1970.
     pub now: i64,
-    /// The table version that an incremental build changed. `None` for a full build.
+    /// The table version that the build changed. `None` if it replaced all rows.
     pub base: Option<u64>,
-    /// Why the build was full.
+    /// Why the build computed all rows. With a `base`, it stored only those that differ.
     pub reason: String,
     /// The number of keys that an incremental build recomputed.
     pub changed_keys: u64,
@@ -98,6 +98,12 @@ pub struct Refresh {
     pub supersedes: Option<TableId>,
 }
 
+impl Refresh {
+    fn is_by_key(&self) -> bool {
+        self.base.is_some() && self.reason.is_empty()
+    }
+}
+
 impl GoldBuild {
     /// The catalog level from which a tenant's mart or view can supersede a built table.
     pub const SUPERSEDE_LEVEL: u32 = 17;
@@ -107,9 +113,9 @@ impl GoldBuild {
         self.refresh.as_ref()?.supersedes
     }
 
-    /// Returns whether the build recomputed only changed keys.
+    /// Returns whether the build kept the files of the previous one and stored its changes.
     pub fn is_incremental(&self) -> bool {
-        self.changed_keys().is_some()
+        self.refresh.as_ref().is_some_and(|r| r.base.is_some())
     }
 
     /// Returns whether the mart had `days: latest`.
@@ -124,7 +130,7 @@ impl GoldBuild {
 
     /// Returns `incremental` or `full`.
     pub fn method(&self) -> &'static str {
-        if self.is_incremental() {
+        if self.changed_keys().is_some() {
             "incremental"
         } else {
             "full"
@@ -133,11 +139,11 @@ impl GoldBuild {
 
     /// Returns why the build was full, if the reason was recorded.
     pub fn full_reason(&self) -> Option<&str> {
-        self.refresh.as_ref().filter(|r| r.base.is_none()).map(|r| r.reason.as_str())
+        self.refresh.as_ref().filter(|r| !r.is_by_key()).map(|r| r.reason.as_str())
     }
 
     /// Returns the number of keys that an incremental build recomputed.
     pub fn changed_keys(&self) -> Option<u64> {
-        self.refresh.as_ref().filter(|r| r.base.is_some()).map(|r| r.changed_keys)
+        self.refresh.as_ref().filter(|r| r.is_by_key()).map(|r| r.changed_keys)
     }
 }
