@@ -3,76 +3,34 @@
 //! A day is [recomputed](super::recompute) if its query reproduced it before the erasure. Any other
 //! day is searched for the person's values, in the columns that can have come from their tables.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap};
-use std::sync::Arc;
+use std::collections::{BTreeMap, BTreeSet};
 
 use arrow::array::{BooleanArray, RecordBatch};
 use arrow::compute::{filter_record_batch, not};
-use futures::{FutureExt as _, StreamExt as _, TryStreamExt as _};
+use futures::{FutureExt as _, TryStreamExt as _};
 use lakewright_actors::pipeline::subject::Subject;
 use lakewright_actors::services::Services;
 use lakewright_catalog::command::{ReplaceDay, SubjectCommand};
 use lakewright_catalog::keyspace::GoldBuilds;
-use lakewright_catalog::records::{GoldBuild, Table};
-use lakewright_catalog::{Read as _, SilverFile};
+use lakewright_catalog::records::Table;
 use lakewright_proto::{CommitSeq, FileId, Layer, ShardEpoch, TableId, TenantId};
 use lakewright_query::marts::stored_table;
 use lakewright_query::QueryEngine;
-use lakewright_storage::object::Store;
-use lakewright_storage::parquet::{FileReader, FileWriter, Owner, Profile, Span};
+use lakewright_storage::parquet::{FileWriter, Owner, Profile, Span};
 use lakewright_storage::paths::Key;
-use lakewright_storage::silver::{conform, live_rows};
+use lakewright_storage::silver::conform;
 use lakewright_storage::table::stored_schema::decode_schema;
 use lakewright_storage::table::DataFile;
 use lakewright_storage::Result;
 
-use super::recompute::{self, if_possible, Batches, ColumnName, Difference, Lineage, Origins};
+use super::days::{days, Day, Lineages, Queries};
+use super::recompute::{self, if_possible, ColumnName, Difference, Lineage, Origins};
 use crate::commands::propose;
-use crate::journal::{Baseline, DayId, Findings};
-use crate::rewrite::{deleted, describe, Hits};
+use crate::journal::{Baseline, Findings};
+use crate::rewrite::{describe, Hits};
 
 /// Maximum labels in all baselines, which the journal stores in about 20 MiB.
 const MAX_UNEXPLAINED: usize = 1_000_000;
-
-/// One day of a table.
-struct Day {
-    build: GoldBuild,
-    files: Vec<SilverFile>,
-}
-
-impl Day {
-    fn id(&self, table: &Table) -> DayId {
-        (table.id, self.build.date, self.build.snapshot)
-    }
-
-    fn is_index(&self) -> bool {
-        self.files.iter().any(|f| matches!(f.file.path.parse::<Key>(), Ok(Key::Segment { .. })))
-    }
-
-    fn live_rows(&self, store: &Store) -> Batches {
-        let store = store.clone();
-        let files = futures::stream::iter(self.files.clone()).then(move |stored| {
-            let store = store.clone();
-            async move {
-                let gone = deleted(&store, stored.vector.as_ref()).await?;
-                live_rows(&store, &stored.file, &gone, None).await
-            }
-        });
-        files.try_flatten().boxed()
-    }
-
-    /// Counts the selected rows of each file, including deleted ones.
-    async fn count(&self, store: &Store, select: Select<'_>) -> Result<Vec<u64>> {
-        let mut counts = Vec::new();
-        for SilverFile { file, .. } in &self.files {
-            counts.push(hits(store, select, &file.path, file.size).await?);
-        }
-        Ok(counts)
-    }
-}
-
-/// Marks the rows to remove.
-type Select<'a> = &'a (dyn Fn(&RecordBatch) -> Result<Vec<bool>> + Sync);
 
 /// A person's values.
 pub(crate) struct Values {
@@ -133,28 +91,6 @@ fn tables(services: &Services, tenant: TenantId, of: &Findings) -> Result<Vec<(T
     Ok(ordered)
 }
 
-fn days(services: &Services, table: &Table) -> Result<Vec<Day>> {
-    let view = services.catalog.view();
-    let files = view.table_snapshot(table, None)?.files.into_iter();
-    let mut files: BTreeMap<FileId, SilverFile> = files.map(|f| (f.file.id, f)).collect();
-    let builds = view.scan::<GoldBuilds>(&table.id)?.into_iter().map(|(_, build)| Day {
-        files: build.files.iter().filter_map(|id| files.remove(id)).collect(),
-        build,
-    });
-    Ok(builds.collect())
-}
-
-/// Counts the selected rows of a Parquet file, including deleted ones.
-pub async fn hits(store: &Store, select: Select<'_>, path: &str, size: u64) -> Result<u64> {
-    let mut batches = FileReader::open(store, path, size).await?.stream(None)?;
-    let mut count = 0;
-    while let Some(batch) = batches.try_next().await? {
-        count += select(&batch)?.into_iter().map(u64::from).sum::<u64>();
-        tokio::task::yield_now().await;
-    }
-    Ok(count)
-}
-
 /// Estimates the person's rows in marts from their values, without running a query.
 pub(crate) async fn count(
     services: &Services,
@@ -188,9 +124,6 @@ pub enum Days {
     Current,
 }
 
-/// The lineage of one mart by pack version, or `None` if its query can no longer be planned.
-type Lineages = HashMap<String, Option<Arc<Lineage>>>;
-
 /// A tenant's marts during an erasure.
 pub(crate) struct Marts<'a> {
     pub services: &'a Services,
@@ -203,45 +136,12 @@ pub(crate) struct Marts<'a> {
 }
 
 impl Marts<'_> {
-    fn part(&self, table: &Table, day: &Day) -> Days {
-        match day.build.is_frozen() || table.layer == Layer::Gold && day.build.date < self.today {
+    fn part(&self, day: &Day) -> Days {
+        match day.build.is_frozen() || day.table.layer == Layer::Gold && day.build.date < self.today
+        {
             true => Days::Past,
             false => Days::Current,
         }
-    }
-
-    async fn lineage(
-        &self,
-        known: &mut Lineages,
-        table: &Table,
-        build: &GoldBuild,
-    ) -> Result<Option<Arc<Lineage>>> {
-        if let Some(lineage) = known.get(&build.pack) {
-            return Ok(lineage.clone());
-        }
-        let lineage = if_possible(Lineage::of(self.engine, table, build).boxed().await)?;
-        Ok(known.entry(build.pack.clone()).or_insert(lineage.map(Arc::new)).clone())
-    }
-
-    async fn computed(&self, table: &Table, day: &Day) -> Result<Batches> {
-        let mut stored = day.live_rows(&self.services.store);
-        while let Some(sample) = stored.try_next().await? {
-            if sample.num_rows() > 0 {
-                return recompute::run(self.engine, table, &day.build, sample).boxed().await;
-            }
-        }
-        Ok(futures::stream::empty().boxed())
-    }
-
-    async fn compare<'a>(
-        &self,
-        of: &'a Lineage,
-        baseline: &'a Baseline,
-        table: &Table,
-        day: &Day,
-    ) -> Result<Difference<'a>> {
-        let computed = self.computed(table, day).await?;
-        Difference::of(of, baseline, day.live_rows(&self.services.store), computed).await
     }
 
     async fn shows_person(&self, column: &ColumnName) -> Result<bool> {
@@ -282,12 +182,12 @@ impl Marts<'_> {
             Findings { days: BTreeSet::new(), edited: Vec::new(), ..self.findings.clone() };
         let (mut origins, mut room) = (Origins::new(), MAX_UNEXPLAINED);
         let named = |rows: &RecordBatch| self.values.rows(rows, |_| false);
+        let (mut lineages, mut pending) = (Lineages::new(self.engine), Vec::new());
         for (table, is_affected) in tables(self.services, self.tenant, self.findings)? {
             let is_defined =
                 self.engine.session(self.tenant, None)?.mart(table.layer, &table.name)?.is_some();
-            let mut lineages = Lineages::new();
             for day in days(self.services, &table)? {
-                let is_rebuilt = is_defined && self.part(&table, &day) == Days::Current;
+                let is_rebuilt = is_defined && self.part(&day) == Days::Current;
                 if is_rebuilt || day.is_index() || day.files.is_empty() {
                     continue;
                 }
@@ -296,8 +196,7 @@ impl Marts<'_> {
                 {
                     continue;
                 }
-                let lineage = self.lineage(&mut lineages, &table, &day.build).await?;
-                let Some(lineage) = lineage else { continue };
+                let Some(lineage) = lineages.of(&day).await? else { continue };
                 lineage.extend(&table, &mut origins);
                 // The history of a shared row gets a gap, in which other people's rows lose a join.
                 let shared = &self.findings.shared;
@@ -308,17 +207,22 @@ impl Marts<'_> {
                 if lineage.is_edited {
                     baseline.derived = self.derived(&table, &lineage, &origins).boxed().await?;
                 }
-                let difference = self.compare(&lineage, &baseline, &table, &day).boxed().await;
-                let Some(unexplained) = if_possible(difference.map(Difference::into_labels))?
-                else {
-                    continue;
-                };
-                if lineage.is_edited && unexplained.len() <= room {
-                    room -= unexplained.len();
-                    found.edited.push((day.id(&table), Baseline { unexplained, ..baseline }));
-                } else if unexplained.is_empty() {
-                    found.days.insert(day.id(&table));
-                }
+                pending.push((day, lineage, baseline));
+            }
+        }
+        drop(lineages);
+        pending.sort_by_key(|(day, ..)| day.built_on());
+        let mut queries = Queries::new(self.engine, &self.services.store);
+        for (day, lineage, baseline) in pending {
+            let difference = queries.compare(&lineage, &baseline, &day).boxed().await;
+            let Some(unexplained) = if_possible(difference.map(Difference::into_labels))? else {
+                continue;
+            };
+            if lineage.is_edited && unexplained.len() <= room {
+                room -= unexplained.len();
+                found.edited.push((day.id(), Baseline { unexplained, ..baseline }));
+            } else if unexplained.is_empty() {
+                found.days.insert(day.id());
             }
         }
         Ok(found)
@@ -333,35 +237,38 @@ impl Marts<'_> {
         rebuilt: &[(Layer, String)],
     ) -> Result<BTreeSet<String>> {
         let floor = self.services.catalog.view().erasure_floor(&self.tenant)?;
-        let mut untraced = BTreeSet::new();
+        let (mut lineages, mut pending) = (Lineages::new(self.engine), Vec::new());
         for (table, is_affected) in tables(self.services, self.tenant, self.findings)? {
-            let mut lineages = Lineages::new();
             let mut days = days(self.services, &table)?;
             if rebuilt.contains(&(table.layer, table.name.clone())) {
                 days.pop();
             }
             for day in days {
-                if self.part(&table, &day) != part
-                    || day.build.snapshot >= floor
-                    || day.files.is_empty()
-                {
+                if self.part(&day) != part || day.build.snapshot >= floor || day.files.is_empty() {
                     continue;
                 }
                 if day.is_index() {
                     // It was not rebuilt, so no pack defines it.
                     let counts = day.files.iter().map(|stored| stored.file.rows).collect();
-                    self.commit(request, (&table, &day), None, counts).await?;
+                    self.commit(request, &day, None, counts).await?;
                     continue;
                 }
                 let mut lineage = None;
-                if is_affected || self.findings.baseline(day.id(&table)).is_some() {
-                    lineage = self.lineage(&mut lineages, &table, &day.build).await?;
+                if is_affected || self.findings.baseline(day.id()).is_some() {
+                    lineage = lineages.of(&day).await?;
                 }
-                let erased =
-                    self.erase_day(request, (&table, &day), lineage.as_deref(), is_affected);
-                if !erased.boxed().await? {
-                    untraced.insert(input_name(table.layer, &table.name));
-                }
+                pending.push((day, lineage, is_affected));
+            }
+        }
+        drop(lineages);
+        pending.sort_by_key(|(day, ..)| day.built_on());
+        let mut queries = Queries::new(self.engine, &self.services.store);
+        let mut untraced = BTreeSet::new();
+        for (day, lineage, is_affected) in pending {
+            let erased =
+                self.erase_day(request, &mut queries, &day, lineage.as_deref(), is_affected);
+            if !erased.boxed().await? {
+                untraced.insert(input_name(day.table.layer, &day.table.name));
             }
         }
         Ok(untraced)
@@ -371,14 +278,15 @@ impl Marts<'_> {
     async fn erase_day(
         &self,
         request: u32,
-        (table, day): (&Table, &Day),
+        queries: &mut Queries<'_>,
+        day: &Day,
         lineage: Option<&Lineage>,
         is_affected: bool,
     ) -> Result<bool> {
-        let (services, store) = (self.services, &self.services.store);
+        let (services, store, table) = (self.services, &self.services.store, &*day.table);
         let mut difference = None;
-        if let Some((lineage, baseline)) = lineage.zip(self.findings.baseline(day.id(table))) {
-            difference = if_possible(self.compare(lineage, baseline, table, day).boxed().await)?;
+        if let Some((lineage, baseline)) = lineage.zip(self.findings.baseline(day.id())) {
+            difference = if_possible(queries.compare(lineage, baseline, day).boxed().await)?;
         }
         let is_edited = lineage.is_some_and(|of| of.is_edited);
         let can_show = |column: &str| {
@@ -421,7 +329,7 @@ impl Marts<'_> {
             }
         }
         if let Some(difference) = difference.as_ref().filter(|of| of.has_replacements()) {
-            let mut computed = self.computed(table, day).await?;
+            let mut computed = queries.rows(day).await?;
             while let Some(batch) = computed.try_next().await? {
                 let rows = difference.select(&batch)?;
                 if rows.num_rows() > 0 {
@@ -434,18 +342,18 @@ impl Marts<'_> {
             services.footer(table.tenant_id, table.id, id, Owner::Bucket(0), ShardEpoch(0), span);
         footer.pack = Some(day.build.pack.clone());
         let file = writer.finish(&footer).await?;
-        self.commit(request, (table, day), Some(file), counts).await?;
+        self.commit(request, day, Some(file), counts).await?;
         Ok(is_traced)
     }
 
     async fn commit(
         &self,
         request: u32,
-        (table, day): (&Table, &Day),
+        day: &Day,
         file: Option<DataFile>,
         counts: Vec<u64>,
     ) -> Result<()> {
-        let services = self.services;
+        let (services, table) = (self.services, &*day.table);
         let mut evidence = Vec::new();
         for (old, rows) in day.files.iter().zip(counts) {
             evidence

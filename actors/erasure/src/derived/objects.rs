@@ -55,7 +55,7 @@ pub async fn obsolete(
         let select = |rows: &RecordBatch| subject.rows("", rows).map_err(StorageError::from);
         for (path, (_, size)) in orphans.clone() {
             if extension(&path) == "parquet"
-                && super::gold::hits(&services.store, &select, &path, size).await? == 0
+                && super::days::hits(&services.store, &select, &path, size).await? == 0
             {
                 orphans.remove(&path);
             }

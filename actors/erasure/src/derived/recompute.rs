@@ -8,6 +8,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
+use std::sync::Arc;
 
 use arrow::array::{Array as _, BooleanArray, RecordBatch, UInt32Array};
 use arrow::compute::{cast, filter_record_batch, take};
@@ -17,7 +18,7 @@ use futures::{StreamExt as _, TryStreamExt as _};
 use lakewright_actors::pipeline::subject::can_identify;
 use lakewright_catalog::records::{GoldBuild, Table};
 use lakewright_proto::{quote, Error, ErrorCode, Layer, TenantId};
-use lakewright_query::marts::{stored_table, Role};
+use lakewright_query::marts::{stored_table, Replay, Role};
 use lakewright_query::QueryEngine;
 use lakewright_storage::{Result, StorageError};
 
@@ -47,6 +48,7 @@ pub(super) fn if_possible<T>(result: Result<T>) -> Result<Option<T>> {
 }
 
 /// What a mart's query reads, through any other marts.
+#[derive(PartialEq, Eq)]
 pub(super) struct Lineage {
     /// The tables.
     pub reads: Vec<(Layer, String)>,
@@ -61,13 +63,18 @@ pub(super) struct Lineage {
 
 impl Lineage {
     /// Traces the definition that a build used.
-    pub async fn of(engine: &QueryEngine, table: &Table, build: &GoldBuild) -> Result<Self> {
+    pub async fn of(
+        engine: &QueryEngine,
+        plans: &Arc<Replay>,
+        table: &Table,
+        build: &GoldBuild,
+    ) -> Result<Self> {
         let (session, mart) = engine.session_of_build(table, build, true)?;
         if mart.clustering.is_some() {
             return Err(Error::new(ErrorCode::InvalidArgument, "clusters have no query").into());
         }
         let session = session.with_inline_marts()?;
-        let planned = session.plan(&mart.sql).await?;
+        let planned = session.plan_replayed(plans, build, &mart).await?;
         let schema = session.schema(&planned).await?;
         let columns = session.column_lineage(&planned).await?.columns;
         let reads = session.tables_of(&planned)?;
@@ -219,13 +226,18 @@ impl<'a> Difference<'a> {
 /// `sample`, which is a stored batch and also supplies the columns that a build adds.
 pub(super) async fn run(
     engine: &QueryEngine,
+    replay: Option<&Arc<Replay>>,
     table: &Table,
     build: &GoldBuild,
     sample: RecordBatch,
 ) -> Result<Batches> {
     let (session, mart) = engine.session_of_build(table, build, true)?;
     let session = session.known_to(build)?;
-    let rows = session.run(session.plan(&mart.sql).await?).await?;
+    let planned = match replay {
+        Some(replay) => session.plan_replayed(replay, build, &mart).await?,
+        None => session.plan(&mart.sql).await?,
+    };
+    let rows = session.run(planned).await?;
     let convert = move |rows: RecordBatch| -> Result<RecordBatch> {
         let first = UInt32Array::from_value(0, rows.num_rows());
         let mut columns = Vec::new();

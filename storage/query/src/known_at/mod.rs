@@ -7,6 +7,7 @@ mod appended;
 mod days;
 mod silver;
 mod spool;
+mod state;
 mod tables;
 
 use std::sync::Arc;
@@ -23,6 +24,7 @@ use lakewright_catalog::records::Table;
 use lakewright_proto::{Error, ErrorCode};
 use lakewright_storage::clock::{cluster_us, now_us};
 pub(crate) use spool::Spool;
+pub(crate) use state::SilverStates;
 pub(crate) use tables::unknown_column;
 use tables::PastTables;
 

@@ -207,7 +207,7 @@ impl Walk {
             let origin = |column| Origin { table: table.clone(), column, role: Role::Identity };
             schema.fields().iter().map(|f| Origins::from([origin(f.name().clone())])).collect()
         } else if let Some(computed) = computed {
-            self.plan(computed.planned.plan())?
+            self.computed(computed)?
         } else if let Some(view) = scan.source.get_logical_plan() {
             self.plan(&view)?
         } else {
@@ -215,6 +215,21 @@ impl Walk {
         };
         let read = scan.projection.clone().unwrap_or_else(|| (0..schema.fields().len()).collect());
         Ok(read.into_iter().map(|at| all.get(at).cloned().unwrap_or_default()).collect())
+    }
+
+    fn computed(&mut self, computed: &Computed) -> Result<Vec<Origins>> {
+        if self.trace.is_some() {
+            return self.plan(computed.planned.plan());
+        }
+        let (columns, rows) = match computed.origins.get() {
+            Some(known) => known,
+            None => {
+                let found = origins_of(computed.planned.plan())?;
+                computed.origins.get_or_init(|| found)
+            }
+        };
+        self.rows.extend(rows.iter().cloned());
+        Ok(columns.clone())
     }
 
     /// Terminates because the sets only grow, within a finite set of origins.

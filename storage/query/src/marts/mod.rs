@@ -3,6 +3,7 @@
 //! - [`packs`] finds the pack that defines a name, and the tables that `reads:` lends to a pack.
 //! - [`overlay`] derives sessions that replace tables with a [`relation`] or fix `now()`.
 //! - [`shape`] plans marts without reading them, and [`inputs`] reports the state of their inputs.
+//! - [`replay`] computes each mart once for all the past builds that read the same rows of it.
 //! - [`days`] and [`rates`] provide `MART__days` and `system.rates`.
 //! - [`trace`] follows result rows to Silver, one plan node at a time ([`trace_step`]), and
 //!   [`trace_found`] ranks and counts them.
@@ -17,6 +18,7 @@ mod packs;
 mod parts;
 pub(crate) mod rates;
 mod relation;
+mod replay;
 mod same_day;
 mod shape;
 mod superseded;
@@ -38,6 +40,7 @@ pub use packs::{BuiltinPacks, LoadedPack, VIEWS};
 pub use parts::{projection, Part};
 pub use relation::{table_of, Relation};
 pub(crate) use relation::{Computed, Named};
+pub use replay::Replay;
 pub use shape::MartShape;
 pub(crate) use shape::Shapes;
 pub(crate) use superseded::ADDED_TABLES;

@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, OnceLock};
+use std::sync::{Arc, OnceLock, Weak};
 
 use futures::future::BoxFuture;
 use lakewright_catalog::records::{GoldBuild, GoldInput, Table};
@@ -12,7 +12,7 @@ use lakewright_storage::table::stored_schema::{decode_schema, query_schema};
 use parking_lot::Mutex;
 use uuid::Uuid;
 
-use super::{LoadedPack, Relation};
+use super::{LoadedPack, Relation, Replay};
 use crate::engine::RESTRICTED;
 use crate::known_at::Spool;
 use crate::table::resolve::{search, Scope};
@@ -65,6 +65,8 @@ pub(crate) struct Overlay {
     inputs: Vec<GoldInput>,
     /// The rows of computed marts, by pack version and qualified name.
     pub(super) spools: Arc<Mutex<HashMap<String, Arc<Spool>>>>,
+    /// Shares computed marts with other sessions. Weak, because those marts hold their sessions.
+    pub(super) replay: Weak<Replay>,
     /// Keeps the cached plans of a session with trial tables apart from all others.
     pub(super) trial: Option<Uuid>,
     /// Set once planning has used definitions from outside `pack`.
@@ -75,6 +77,12 @@ impl Overlay {
     pub(crate) fn new(now_us: Option<i64>, partitions: Option<usize>, is_trial: bool) -> Self {
         let now_us = now_us.unwrap_or_else(lakewright_storage::clock::now_us);
         Self { now_us, partitions, trial: is_trial.then(Uuid::now_v7), ..Self::default() }
+    }
+
+    /// Stops sharing computed marts with the session that this was copied from.
+    pub(super) fn forget_computed(&mut self) {
+        self.spools = Arc::default();
+        self.replay = Weak::new();
     }
 
     /// Returns whether the SQL being planned is a mart's.
@@ -147,7 +155,7 @@ impl Scope {
 impl QuerySession {
     fn derive(&self, change: impl FnOnce(&mut Overlay)) -> Result<Self, Error> {
         let mut scope = self.scope.clone();
-        scope.overlay.spools = Arc::default();
+        scope.overlay.forget_computed();
         scope.overlay.current.clear();
         change(&mut scope.overlay);
         scope.session()

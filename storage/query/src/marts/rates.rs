@@ -64,7 +64,7 @@ impl QuerySession {
 }
 
 /// Returns the rates of the packs, without the changes after an instant.
-fn known(scope: &Scope, packs: &[Arc<LoadedPack>], at: Option<i64>) -> Result<Rates> {
+pub(super) fn known(scope: &Scope, packs: &[Arc<LoadedPack>], at: Option<i64>) -> Result<Rates> {
     let mut rates = Rates::new();
     for loaded in packs {
         let name = || loaded.pack.name().to_owned();

@@ -3,7 +3,7 @@
 use std::any::Any;
 use std::collections::HashMap;
 use std::fmt;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use arrow_array::RecordBatch;
 use arrow_schema::SchemaRef;
@@ -17,6 +17,7 @@ use datafusion::physical_plan::ExecutionPlan;
 use lakewright_proto::{async_impl, Error, Layer};
 use lakewright_sql::declared;
 
+use super::Origins;
 use crate::access::Guarded;
 use crate::failure::query_error;
 use crate::known_at::Spool;
@@ -62,7 +63,8 @@ impl Relation {
             Some((field.name().clone(), default))
         });
         let defaults: HashMap<_, _> = defaults.collect();
-        Ok(Self(Arc::new(Computed { session, planned, schema, defaults, reads, spool })))
+        let origins = OnceLock::new();
+        Ok(Self(Arc::new(Computed { session, planned, origins, schema, defaults, reads, spool })))
     }
 
     pub(super) fn empty(layer: Layer, name: &str, schema: SchemaRef) -> Self {
@@ -145,6 +147,8 @@ impl TableProvider for Named {
 pub(crate) struct Computed {
     pub(crate) session: QuerySession,
     pub(crate) planned: Planned,
+    /// The origins of its columns and of its rows. Many paths through a chain can lead to it.
+    pub(super) origins: OnceLock<(Vec<Origins>, Origins)>,
     schema: SchemaRef,
     defaults: HashMap<String, Expr>,
     reads: Vec<(Layer, String)>,

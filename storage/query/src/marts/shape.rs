@@ -16,6 +16,7 @@ use lakewright_storage::table::schemas::gold_columns;
 use lakewright_storage::table::stored_schema::query_schema;
 
 use super::overlay::MartRows;
+use super::replay::Slot;
 use super::same_day::DayUse;
 use super::{days, LoadedPack, Relation, VIEWS};
 use crate::failure::query_error;
@@ -99,6 +100,7 @@ impl Scope {
             let mut scope = self.enter(pack, mart)?;
             scope.overlay.rows = MartRows::Empty;
             scope.overlay.substitutes.clear();
+            scope.overlay.forget_computed();
             scope.overlay.uses_definitions = Arc::default();
             let shape = Arc::new(scope.plan_shape(mart, is_builtin).await?);
             let bytes = (shape.schema.fields().len() + shape.reads.len()) * NAME_BYTES;
@@ -292,10 +294,27 @@ impl Scope {
         if mart.name != name || mart.clustering.is_some() {
             return Err(invalid(format!("{}.{name} depends on earlier builds, so it cannot be computed from other rows than those stored", mart.layer)));
         }
-        let is_one_day = self.overlay.known_at.is_none() || self.reads_same_day(mart, name).await?;
-        let key = format!("{} {}.{name} {is_one_day}", pack.pack.hash(), mart.layer);
-        let spool = Arc::clone(self.overlay.spools.lock().entry(key).or_default());
+        let is_one_day = self.overlay.known_at.is_none()
+            || mart.layer != Layer::Gold
+            || mart.days != Days::All
+            || self.reads_same_day(mart, name).await?;
+        self.computed_days(pack, mart, is_one_day).await
+    }
+
+    /// Returns the result of a mart's query and, unless `is_one_day`, its stored earlier days.
+    pub(super) async fn computed_days(
+        &self,
+        pack: &Arc<LoadedPack>,
+        mart: &Mart,
+        is_one_day: bool,
+    ) -> Result<Relation, Error> {
+        let key = format!("{} {}.{} {is_one_day}", pack.pack.hash(), mart.layer, mart.name);
+        let spool = Arc::clone(self.overlay.spools.lock().entry(key.clone()).or_default());
         if let Some(relation) = spool.planned() {
+            return Ok(relation);
+        }
+        let slot = self.slot(pack, mart, key).await;
+        if let Some(relation) = slot.as_ref().and_then(Slot::get) {
             return Ok(relation);
         }
         let session = self.enter(pack, mart)?.session()?;
@@ -306,6 +325,9 @@ impl Scope {
         };
         let relation = Relation::spooled(session, planned, Arc::clone(&spool), true).await?;
         spool.share(&relation);
+        if let Some(slot) = slot {
+            slot.fill(relation.clone());
+        }
         Ok(relation)
     }
 
