@@ -5,9 +5,9 @@ use arrow_array::cast::AsArray as _;
 use arrow_schema::Schema;
 use futures::FutureExt as _;
 use lakewright_actors::services::Services;
-use lakewright_catalog::command::CommitGold;
+use lakewright_catalog::command::{Command, CommitGold, SubjectCommand};
 use lakewright_catalog::keyspace::Alerts;
-use lakewright_catalog::records::{GoldBuild, Refresh};
+use lakewright_catalog::records::{ErasureStep, GoldBuild, Refresh, SubjectErasure};
 use lakewright_catalog::Read as _;
 use lakewright_proto::time::DAY_US;
 use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
@@ -18,7 +18,9 @@ use lakewright_storage::table::stored_schema::decode_schema;
 
 use crate::build::{commit, run, Built};
 use crate::last;
+use crate::refresh::renewal;
 use crate::refresh::schema::spec;
+use crate::refresh::stored::Stored;
 use crate::task::{Mode, Task};
 use crate::testing::lake::Lake;
 
@@ -30,6 +32,22 @@ fn mart(sql: &str) -> Mart {
     Mart { grain: vec!["k".into()], ..Mart::new(Layer::Gold, "ranks", sql) }
 }
 
+fn task(engine: &QueryEngine, tenant: TenantId, mart: &Mart, now: i64) -> Task {
+    let entity = "{name: A, table: a, streams: [a], key: {path: $.k}, fields: [{name: k, type: string, from: $.k}]}";
+    let files =
+        vec![("entities.yaml".to_owned(), format!("pack: p\nentities: [{entity}]").into_bytes())];
+    Task {
+        tenant,
+        pack: LoadedPack::new(Pack::parse(&files).unwrap(), files),
+        mart: mart.clone(),
+        now,
+        snapshot: engine.version().unwrap(),
+        inputs: Vec::new(),
+        mode: Mode::Auto,
+        is_repeatable: false,
+    }
+}
+
 async fn build(
     services: &Services,
     engine: &QueryEngine,
@@ -37,20 +55,42 @@ async fn build(
     mart: &Mart,
     now: i64,
 ) -> Result<Built, Error> {
-    let entity = "{name: A, table: a, streams: [a], key: {path: $.k}, fields: [{name: k, type: string, from: $.k}]}";
-    let files =
-        vec![("entities.yaml".to_owned(), format!("pack: p\nentities: [{entity}]").into_bytes())];
-    let task = Task {
-        tenant,
-        pack: LoadedPack::new(Pack::parse(&files).unwrap(), files),
-        mart: mart.clone(),
-        now,
-        snapshot: engine.version()?,
-        inputs: Vec::new(),
-        mode: Mode::Auto,
-        is_repeatable: false,
+    Ok(run(services, engine, &task(engine, tenant, mart, now)).await?.unwrap())
+}
+
+#[tokio::test]
+async fn build_from_before_an_erasure_is_not_renewed() {
+    let lake = Lake::new().await;
+    let (tenant, engine) = (lake.stream("acme").await.tenant, lake.engine());
+    let (services, mart, now) = (&lake.services, mart("SELECT 1 AS k"), now_us());
+    let is_renewed = async || {
+        let task = Task { is_repeatable: true, ..task(&engine, tenant, &mart, now) };
+        let stored = Stored::last(&services.catalog.view(), tenant, &mart).unwrap().unwrap();
+        renewal::build(services, &task, &stored).await.unwrap().is_some()
     };
-    Ok(run(services, engine, &task).await?.unwrap())
+    build(services, &engine, tenant, &mart, now).await.unwrap();
+    assert!(is_renewed().await);
+
+    // Erased rows leave no change rows, so the inputs appear to be unchanged.
+    let erasure = SubjectErasure {
+        tenant,
+        number: 1,
+        terms: Vec::new(),
+        reference: String::new(),
+        requested_by: String::new(),
+        requested_at: now,
+        step: ErasureStep::Rebuild,
+        waiting_for: None,
+        cleared: 0,
+        completed_at: None,
+        is_lifted: false,
+    };
+    let command = Command::Subject(SubjectCommand::Reinstate(Box::new(erasure)));
+    services.catalog.propose("node", command).await.unwrap();
+    assert!(!is_renewed().await);
+
+    build(services, &engine, tenant, &mart, now).await.unwrap();
+    assert!(is_renewed().await);
 }
 
 #[tokio::test]
