@@ -1,6 +1,7 @@
 """An operation that may lose, repeat or restore rows reports that when it happens."""
 
 import json
+import re
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
@@ -141,6 +142,60 @@ def test_an_object_that_appears_after_upload_hours_is_read(moto: Moto, tmp_path:
             node.cli("run", "start", "slow", "--follow")
             assert node.sql("SELECT count(*) FROM bronze.files_slow") == [(count,)]
             node.cli("connector", "update", "slow", "--config", json.dumps(config))
+
+
+@pytest.mark.parametrize("mode", ["snapshot", "changes"])
+def test_a_late_upload_that_is_skipped_is_reported(moto: Moto, tmp_path: Path, mode: str) -> None:
+    def upload(name: str, n: int) -> None:
+        url = f"{config['endpoint']}/lake/{mode}/{name}.csv"
+        begun = requests.post(f"{url}?uploads", timeout=30).text
+        url += "?uploadId=" + re.findall("<UploadId>(.*?)<", begun)[0]
+        tag = requests.put(f"{url}&partNumber=1", f"id,n\n{n},1\n", timeout=30).headers["ETag"]
+        part = f"<Part><PartNumber>1</PartNumber><ETag>{tag}</ETag></Part>"
+        body = f"<CompleteMultipartUpload>{part}</CompleteMultipartUpload>"
+        requests.post(url, body, timeout=30).raise_for_status()
+
+    def read(*options: str) -> tuple[int, int]:
+        node.cli("run", "start", "slow", "--follow", *options)
+        return len(node.sql("SELECT * FROM slow")), len(alerts(node, "file_skipped"))
+
+    config = moto.connector(mode) | {"stream": "slow", "upload_hours": 1, "mode": mode}
+    # So many names move the ledger to the store.
+    for n, name in enumerate(["late", *(f"{'x' * 600}{n}" for n in range(12))]):
+        upload(name, n)
+    node = Node(tmp_path, settings=["sources.private_endpoints=true"])
+    node.env = clock(3 * 3_600)
+    with node:
+        node.token = node.tenant("acme")
+        pin(Loader(node, tmp_path), PACK.replace("NAME", "slow"))
+        connect(node, "slow", "files", **config, pattern="x*")
+        assert read() == (12, 0)
+        if mode == "changes":
+            node.stop()
+            for segment in node.lake.glob("ledgers/**/*.*"):
+                segment.unlink()
+            node.start()
+        assert read() == read() == (12, 0)
+        node.cli("connector", "update", "slow", "--config", json.dumps(config))
+        assert read() == (12, 1) and "late.csv" in alerts(node, "file_skipped")[0]
+        assert read("--full") == read() == (13, 1)
+
+
+def test_a_key_that_is_compared_without_its_zone(loader: Loader) -> None:
+    node = loader.node
+    pack = PACK.replace("NAME", "hours").replace("int64", "timestamp, zone: Europe/Berlin", 1)
+    pin(loader, pack)
+    folder = watch(node, "hours")
+
+    def read(n: int, time: str) -> int:
+        folder.write(f"{n}.csv", f"id,n / 2024-07-05 {time},{n}")
+        node.cli("run", "start", "hours", "--follow")
+        return len(alerts(node, "key_zone_ignored"))
+
+    assert [read(1, "19:15:00"), read(2, "12:00+01"), read(3, "17:15")] == [0, 0, 1]
+    pin(loader, pack.replace("zone:", "format: '%Y-%m-%d %H:%M | iso', zone:"))
+    wait_until("the replaced row is back", lambda: loader.values("hours", "n") == [1, 2, 3])
+    assert read(4, "19:15") == 1 and loader.values("hours", "n") == [2, 3, 4]
 
 
 @pytest.mark.parametrize("release", ["d1d3a82", "70f37cf"])

@@ -6,7 +6,7 @@ use lakewright_catalog::records::Shard;
 use lakewright_connector::SourceNotice;
 use lakewright_proto::time::DAY_US;
 use lakewright_proto::{Error, Layer};
-use lakewright_storage::pack::{FieldDef, FieldSource, FieldType, Pack};
+use lakewright_storage::pack::{FieldDef, FieldSource, FieldType, Format, Pack};
 use lakewright_storage::table::evolve::{has_dates, id_of};
 use lakewright_storage::table::stored_schema::decode_schema;
 
@@ -27,6 +27,11 @@ pub(super) struct Midnights {
     pub notice: SourceNotice,
     /// Set if they state their offset, and so cannot be read as local dates.
     pub mix: Option<AlterTable>,
+}
+
+/// Parses a timestamp to microseconds since 1970.
+pub(super) fn instant(format: Option<&Format>, text: &str) -> Option<i64> {
+    parse::timestamp(&canonicalize(format, text).ok()?).ok()?
 }
 
 fn is_unix_time(text: &str) -> bool {
@@ -66,12 +71,10 @@ impl DatedColumn {
     /// Looks for records that state midnight UTC as a time of day or as Unix time.
     pub fn midnights(&self, decoded: &RecordBatch) -> Option<Midnights> {
         let FieldSource::Path(path, how) = &self.def.source else { return None };
-        let instant = |text: &str| -> Option<i64> {
-            parse::timestamp(&canonicalize(how.format.as_ref(), text).ok()?).ok()?
-        };
         let values = texts(decoded, path).ok()?;
         let times = values.iter().flatten().filter(|text| text.contains(':') || is_unix_time(text));
-        let midnights = times.filter(|text| instant(text).is_some_and(|at| at % DAY_US == 0));
+        let midnights = times
+            .filter(|text| instant(how.format.as_ref(), text).is_some_and(|at| at % DAY_US == 0));
         let is_mixed = midnights.map(|text| has_offset(text) || is_unix_time(text)).max()?;
         let (kind, effect) = match is_mixed {
             true => ("midnight_ambiguous", "so it cannot be read in time zones west of UTC"),

@@ -17,6 +17,7 @@ mod repeats;
 mod schema;
 mod state;
 mod waits;
+mod zoned_keys;
 
 pub use actor::{ShardActor, ShardArgs};
 pub(crate) use export::sorter::Sorter;

@@ -26,6 +26,7 @@ use tokio_util::sync::CancellationToken;
 use super::midnights::{DatedColumn, Midnights};
 use super::repeats::{Needs, Repeats, KEY_REPEATED};
 use super::waits::WaitReporter;
+use super::zoned_keys::ZonedKey;
 use crate::error::WorkError;
 use crate::packs::infer::follow::{review, Evidence, Presence, Review, FILE};
 use crate::packs::masks::Extension;
@@ -72,6 +73,7 @@ pub(super) struct Checked {
     fetched: Fetched,
     evidence: Evidence,
     midnights: Vec<Midnights>,
+    notices: Vec<SourceNotice>,
     by: Arc<Validator>,
 }
 
@@ -95,6 +97,7 @@ pub(super) struct Validator {
     /// Whether the run belongs to a load, which has already fitted the pack to its files.
     is_load: bool,
     dated: Vec<DatedColumn>,
+    zoned: Vec<ZonedKey>,
 }
 
 impl Validator {
@@ -105,9 +108,9 @@ impl Validator {
         let is_load = services.catalog.view().operation_run(run.tenant_id, run.id)?.is_some();
         let has_state = services.catalog.view().supports_level(STREAM_STATE_LEVEL)?;
         let dated = DatedColumn::all(services, shard, &pack)?;
+        let (zoned, text) = (ZonedKey::all(services, shard, &pack)?, String::new());
         let (services, shard, run) = (Arc::clone(services), shard.clone(), run.clone());
-        let mut own =
-            Self { services, shard, run, pipeline, pack, text: String::new(), is_load, dated };
+        let mut own = Self { services, shard, run, pipeline, pack, text, is_load, dated, zoned };
         if has_state && !is_load && own.pack.entities_for(&own.shard.stream).any(Entity::follows) {
             let file = own.files()?.into_iter().find(|(path, _)| path == FILE);
             own.text = file.and_then(|(_, text)| String::from_utf8(text).ok()).unwrap_or_default();
@@ -128,6 +131,7 @@ impl Validator {
         let decoded = output.decoded.take();
         let midnights =
             self.dated.iter().filter_map(|of| of.midnights(decoded.as_ref()?)).collect();
+        let notices = self.zoned.iter().filter_map(|key| key.check(decoded.as_ref()?)).collect();
         if let Some(people) = crate::services::erased::people(&self.services, tenant)? {
             output = self.pipeline.suppress(&people, output)?;
             output.decoded = None;
@@ -145,7 +149,7 @@ impl Validator {
             }
         };
         self.services.work.charge_cpu(tenant, begun.elapsed());
-        Ok(Box::new(Checked { output, fetched, evidence, midnights, by: self }))
+        Ok(Box::new(Checked { output, fetched, evidence, midnights, notices, by: self }))
     }
 
     /// Returns whether a table's entity is inferred and has not been edited.
@@ -371,6 +375,7 @@ impl SchemaGuard {
         if let Some((found, state)) = reviewed {
             self.accept(found, &state).await?;
         }
+        self.raise(&checked.notices).await?;
         for Midnights { notice, mix } in checked.midnights {
             let catalog = &self.validator.services.catalog;
             let can_mark = catalog.supports_level(AlterTable::MIDNIGHTS_LEVEL)?;

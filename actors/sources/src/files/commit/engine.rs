@@ -70,7 +70,7 @@ pub struct Engine {
     /// The position before the snapshot.
     pub(super) before_export: Option<SourcePosition>,
     pub(super) snapshot: Snapshot,
-    /// Unsupported file extensions that were already reported.
+    /// Unsupported file extensions and skipped files that were already reported.
     pub(super) passed: HashSet<String>,
     pub(super) dirty: bool,
     /// The number of deleted objects that the stored position still tracks.

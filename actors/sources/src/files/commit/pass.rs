@@ -10,7 +10,7 @@ use super::engine::{Engine, Step};
 use crate::files::decide::ledger::Survey;
 use crate::files::decide::position::filter::{LateDetector, ListingFilter};
 use crate::files::decide::position::skip::OldNames;
-use crate::files::decide::snapshot::Census;
+use crate::files::decide::snapshot::{mirrors, Census};
 use crate::files::decode::open::kinds;
 use crate::files::find::auxiliary::Omission;
 use crate::files::find::listing::{now_micros, Extent, FileInfo};
@@ -100,6 +100,30 @@ impl Engine {
         }
     }
 
+    /// Reports the late uploads that the pass does not read, each once per run.
+    fn report_late(&mut self, late: &[FileInfo], found: &[FileInfo]) {
+        if late.is_empty() {
+            return;
+        }
+        let read: HashSet<&str> = found.iter().map(|f| f.name.as_str()).collect();
+        let mut names = Vec::from_iter(late.iter().map(|f| f.name.as_str()));
+        names.retain(|&name| {
+            !read.contains(name)
+                && !self.state.entries.contains_key(name)
+                && self.passed.insert(name.to_owned())
+        });
+        let skipped = match names.as_slice() {
+            [] => return,
+            [name] => (*name).to_owned(),
+            [name, others @ ..] => format!("{name} and {} more", others.len()),
+        };
+        let text = format!(
+            "skipped {skipped}: the upload began more than `upload_hours` ago and the ledger has \
+             no record of it; if its rows are missing, start a run with --full"
+        );
+        self.note(FILE_SKIPPED, text);
+    }
+
     /// Fills the queue. Returns a step if there is nothing to read now.
     fn refill(&mut self) -> Result<Option<Step>, SourceError> {
         if let Some(tracker) = &mut self.tracker {
@@ -179,6 +203,10 @@ impl Engine {
         found.retain(|f| self.state.wants(f, now));
         if let Some(done) = listed.done {
             found.extend(self.find_late(listed.late, done, &extent, listed.cut.as_deref())?);
+        }
+        // A mirror reads all files again when their names change.
+        if listed.cut.is_none() && !mirrors(&self.config) {
+            self.report_late(&survey.late, &found);
         }
         self.consult_ledger(survey, &mut found, &mut census, (&extent, listed.cut.as_deref()))
             .map_err(|fault| retry_error(&self.config.url, fault))?;

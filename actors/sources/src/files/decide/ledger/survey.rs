@@ -8,6 +8,7 @@ use super::content::Content;
 use super::moves::usable;
 use super::{Record, State, Tracker};
 use crate::files::config::Mode;
+use crate::files::decide::position::recent::is_multipart;
 use crate::files::decide::position::Position;
 use crate::files::decode::entry::Entry;
 use crate::files::decode::open::entry_of;
@@ -26,6 +27,8 @@ pub struct Survey {
     seen: HashSet<u64>,
     /// Files to examine even if the watermarks cover them.
     pub changed: Vec<FileInfo>,
+    /// Uploads that may have finished late. Reading them could repeat rows or restore an old export.
+    pub late: Vec<FileInfo>,
     /// New files.
     new: Vec<FileInfo>,
     /// The recent files of other shards.
@@ -52,7 +55,9 @@ impl Tracker {
             None if !position.done(f.time, &f.name) => Some(&mut survey.new),
             None if head.is_partial => None,
             None if head.is_adopting => Some(&mut survey.old),
-            None if !has_changes || self.may_precede_ledger(survey, f) => None,
+            None if !has_changes || self.may_precede_ledger(survey, f) => {
+                (self.listing.is_bucket() && is_multipart(&f.id)).then_some(&mut survey.late)
+            }
             // A slow upload has the time of its start, and a moved directory's files keep theirs.
             None => Some(&mut survey.changed),
         };

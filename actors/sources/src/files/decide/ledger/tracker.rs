@@ -136,7 +136,8 @@ impl Tracker {
                 if stored.is_some() {
                     let text = "the ledger of the files that were read is missing or damaged in \
                                 the object store, and is rebuilt from the current files; rows of \
-                                files that were renamed or removed may be added again";
+                                files that were renamed or removed may be added again, and an upload \
+                                that has exceeded `upload_hours` needs a run with --full";
                     self.note("file_ledger_lost", text.to_owned());
                 }
                 let mut head = Head::new(url, *from != Position::default());

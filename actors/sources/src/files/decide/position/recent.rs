@@ -58,7 +58,7 @@ fn key(name: &str, size: u64, modified: i64, tag: &str) -> Key {
 }
 
 /// Returns whether an ETag ends in a part count, which indicates a multipart upload.
-fn is_multipart(tag: &str) -> bool {
+pub fn is_multipart(tag: &str) -> bool {
     tag.trim_matches('"')
         .rsplit_once('-')
         .is_some_and(|(_, n)| !n.is_empty() && n.bytes().all(|b| b.is_ascii_digit()))
