@@ -94,7 +94,9 @@ impl FlightState {
         match setting {
             Setting::Show(_) => {}
             Setting::Set(name, value) => {
-                state.change(|o| o.set(&caller.slug, name, value.as_deref()))?
+                state.change(|o| o.set(&caller.slug, name, value.as_deref()))?;
+                let notice = lakewright_query::setting_notice(name, value.as_deref());
+                return Ok(Vec::from_iter(notice.map(str::to_owned)));
             }
             Setting::Reset => state.restore(Options::default()),
             Setting::Several(all) => state.change(|o| {

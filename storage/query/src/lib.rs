@@ -44,7 +44,7 @@ pub use client::{
 pub use distributed::{WorkerService, Workers};
 pub use engine::{Budget, QueryEngine, SessionRequest};
 pub use failure::query_error;
-pub use lakewright_sql::notices::of_zone as zone_notice;
+pub use lakewright_sql::notices::of_setting as setting_notice;
 pub use marts::{table_of, BuiltinPacks, LoadedPack, MartShape, Relation, Substitute, Traced};
 pub use metrics::MetricCell;
 pub use options::QueryOptions;

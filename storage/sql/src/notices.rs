@@ -14,9 +14,15 @@ const ZERO_DIVISOR: &str =
     of failing; write nullif(divisor, 0) to do so without this notice";
 
 /// Returns the notice for a time zone that is only an offset.
-pub fn of_zone(zone: &str) -> Option<&'static str> {
+fn of_zone(zone: &str) -> Option<&'static str> {
     let amount = zone.strip_prefix(['+', '-'])?;
     amount.contains(|c: char| matches!(c, '1'..='9')).then_some(OFFSET)
+}
+
+/// Returns the notice for the value of a session option.
+pub fn of_setting(name: &str, value: Option<&str>) -> Option<&'static str> {
+    // A plain number of hours is always east.
+    value.filter(|zone| name == "timezone" && zone.contains(':')).and_then(of_zone)
 }
 
 /// Returns the notices of a query.

@@ -38,6 +38,12 @@ def test_rounding_and_ambiguous_expressions_give_notices(ours: Tenant) -> None:
         assert "t.x was rounded" in notices[0]
 
 
+def test_flight_reports_an_ambiguous_time_zone(ours: Tenant) -> None:
+    for zone in ("+02:00", "2", "Europe/Berlin"):
+        for words in ([f"SET TIME ZONE '{zone}'"], ["--set", f"timezone={zone}", "SELECT 1"]):
+            assert ours.node.cli("sql", *words).stderr.count("Greenwich") == (zone == "+02:00")
+
+
 def test_invalid_rows_fail_the_commit_by_default(ours: Tenant) -> None:
     ours.sql("CREATE TABLE t (n int PRIMARY KEY)")
     for sql, table, state in [

@@ -2,7 +2,7 @@
 //! restores options, closes cursors and discards uncommitted changes.
 
 use lakewright_flight::{setting, Setting};
-use lakewright_query::{zone_notice, Effects};
+use lakewright_query::{setting_notice, Effects};
 use pgwire::messages::response::TransactionStatus as Status;
 
 use super::settings::set_option;
@@ -95,9 +95,7 @@ impl Connection<'_> {
         let mut options = self.session.options();
         set_option(&mut options, catalog, name, value.as_deref())?;
         self.session.restore(options);
-        // A plain number of hours is always east.
-        let zone = value.as_deref().filter(|zone| name == "timezone" && zone.contains(':'));
-        if let Some(notice) = zone.and_then(zone_notice) {
+        if let Some(notice) = setting_notice(name, value.as_deref()) {
             self.out.notice("NOTICE", &SqlState::SUCCESS.error(notice))?;
         }
         if !is_local {

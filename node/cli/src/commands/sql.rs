@@ -77,7 +77,7 @@ async fn execute(ctx: &Context, args: SqlArgs) -> Result<(), Error> {
     }
     let mut client = connect_to_tenant(ctx).await?;
     for statement in &args.set {
-        Box::pin(begin(&mut client, statement.clone())).await?;
+        print_notices(&Box::pin(begin(&mut client, statement.clone())).await?, ctx.out);
     }
     match query {
         Some(query) => {
@@ -135,6 +135,16 @@ pub(crate) async fn begin(client: &mut Client, query: String) -> Result<FlightIn
     client.execute(query, None).await.map_err(|e| explain_flight(&e))
 }
 
+/// Prints the notices of a planned statement, and returns its passport.
+fn print_notices(info: &FlightInfo, out: Output) -> serde_json::Value {
+    let passport: serde_json::Value =
+        serde_json::from_slice(&info.app_metadata).unwrap_or_default();
+    for notice in passport["notices"].as_array().into_iter().flatten().filter_map(|n| n.as_str()) {
+        out.notice(notice);
+    }
+    passport
+}
+
 /// Fetches the rows of a planned statement and shows them.
 pub(crate) async fn show(
     client: &mut Client,
@@ -155,11 +165,7 @@ pub(crate) async fn show_styled(
     styles: Vec<lakewright_metrics::Style>,
     shown: &mut (dyn FnMut(RecordBatch) -> Result<RecordBatch, Error> + Send),
 ) -> Result<(), Error> {
-    let passport: serde_json::Value =
-        serde_json::from_slice(&info.app_metadata).unwrap_or_default();
-    for notice in passport["notices"].as_array().into_iter().flatten().filter_map(|n| n.as_str()) {
-        out.notice(notice);
-    }
+    let passport = print_notices(&info, out);
     // Only the passport of a query lists tables.
     if passport["tables"].is_null()
         && info.clone().try_decode_schema().is_ok_and(|s| s.fields().is_empty())
