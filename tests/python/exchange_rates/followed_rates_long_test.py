@@ -30,6 +30,9 @@ def test_closing_rates_arrive_only_while_they_are_followed(tmp_path: Path) -> No
     def alerts() -> str:
         return repr(node.sql("SELECT message FROM system.alerts WHERE kind = 'rates_outdated'"))
 
+    def is_open() -> bool:
+        return "Rates outdated" in office.console().get("/").text
+
     node.env = at("2026-02-27T12:00")
     with node:
         office = Office(node)
@@ -47,6 +50,7 @@ def test_closing_rates_arrive_only_while_they_are_followed(tmp_path: Path) -> No
         bank.is_truncated = True
         restart("2026-02-27T13:00")
         wait_until("the alert", lambda: "incomplete" in alerts())
+        assert is_open()
 
         bank.is_truncated, before = False, bank.requests
         restart("2026-02-27T23:59:35")
@@ -54,9 +58,15 @@ def test_closing_rates_arrive_only_while_they_are_followed(tmp_path: Path) -> No
         assert len(office.rates("GBP")) == 2
         bank.days["2026-02-27"] = {"USD": "1.4", "GBP": "0.7"}
         wait_until("the closing rate", lambda: office.rates("GBP").get("2026-02-27") == 2, 90)
-        assert len(office.rates("EUR")) == 2
+        assert len(office.rates("EUR")) == 2 and not is_open()
+        assert len(node.sql("SELECT 1 FROM system.alerts WHERE kind = 'rates_restored'")) == 1
+
+        bank.is_truncated = True
+        restart("2026-02-28T01:00")
+        wait_until("another alert", is_open)
 
         (own := tmp_path / "own.yaml").write_text("GBP: [{from: 2026-01-01, rate: 3}]")
         office.pin("--rates", str(own))
         assert "Stop following" not in office.console().get("/rates").text
+        assert not is_open()
     bank.shutdown()

@@ -26,10 +26,11 @@ const MAX_OPEN: usize = 200;
 /// Alert kind: a user has closed the earlier alerts of the [`group`] in its subject.
 const DISMISSED: &str = "alerts_dismissed";
 /// Kinds that the catalog does not track as conditions, and the kinds that resolve them.
-const RECOVERIES: [(&str, &str); 4] = [
+const RECOVERIES: [(&str, &str); 5] = [
     ("index_late", "index_caught_up"),
     ("index_recall", "index_recall_restored"),
     ("metric_restated", "metric_restored"),
+    ("rates_outdated", "rates_restored"),
     ("sink_failed", "sink_restored"),
 ];
 
@@ -68,7 +69,7 @@ impl AlertFilter {
 impl AdminService {
     /// Returns the unresolved alerts other than conditions, newest first. Only lasting failures
     /// are older than `oldest`.
-    fn unresolved(&self, tenant: TenantId, oldest: i64) -> Result<Vec<Alert>, Error> {
+    pub(crate) fn unresolved(&self, tenant: TenantId, oldest: i64) -> Result<Vec<Alert>, Error> {
         let (mut all, mut open) = (Vec::<Alert>::new(), Vec::new());
         self.services().catalog.each::<Alerts>(&tenant, |_, alert| all.push(alert))?;
         let (mut seen, mut dismissed, mut listed) =

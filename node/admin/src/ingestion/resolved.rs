@@ -37,6 +37,7 @@ impl AdminService {
                 _ => false,
             },
             "mart_failed" => self.is_built_or_gone(tenant, alert)?,
+            "rates_outdated" => self.following_rates(tenant)?.is_empty(),
             "rebuild_failed" => {
                 let table = catalog.view().table_by_name(tenant, Layer::Silver, subject)?;
                 table.is_none_or(|table| table.pending_rebuild.is_none())

@@ -56,7 +56,7 @@ sections:
     glue_optimizer_removed: An enabled [table optimizer](../guides/glue.md#table-optimizers) was found and deleted.
     glue_optimizer_unchecked: A table's optimizers cannot be read or deleted.
   Files:
-    file_skipped: A file is skipped, for example because its format is unsupported.
+    file_skipped: A file is skipped, for example because its format is unsupported or its upload exceeded `upload_hours`.
     file_unreadable: A file cannot be opened, for example because access is denied.
     file_replaced: A previously read file has different content. It is read again from the start. A second alert counts any rows that this deletes.
     file_truncated: A previously read file is truncated. It is read again from the start.
@@ -72,6 +72,7 @@ sections:
     files_read_again: Files are read again because another part of their export changed, because a delivery equals an earlier one, or because too many recent objects were deleted to determine which were already read.
     encoding_changed: A file's detected character encoding changes. It is read again from the start.
     line_completed: A last line that was ingested without a newline has grown and is ingested again.
+    key_zone_ignored: A timestamp key has a spelling that is compared without its `zone`. List that spelling in the field's `format`, which rebuilds the table.
     key_repeated: Different records of one file have the same [guessed key](../concepts/keys.md#guessed-keys), or records repeat a [unique key](../concepts/keys.md#unique-keys).
     key_duplicated: A table that compares its key as text has rows with [equal keys](../concepts/keys.md#check-and-repair).
     title_passed: Lines above a table are skipped.
@@ -104,6 +105,7 @@ sections:
     object_damaged: An object is missing or damaged, and is being [repaired](../operations/repair.md).
     object_lost: A missing or damaged object cannot be derived.
     rates_outdated: The followed [exchange rates](../guides/exchange-rates.md) cannot be updated, so the last ones still apply.
+    rates_restored: The followed exchange rates are up to date again.
     object_unreadable: The [scrub](../operations/checksums.md) cannot read an object, although the store is available. Correct its permissions, or delete it to start its repair.
     object_repaired: A missing or damaged object is replaced, intact again or no longer in use.
     deletions_forgotten: A lost key index is [rebuilt](../operations/repair.md) without the deletions that Bronze no longer has.

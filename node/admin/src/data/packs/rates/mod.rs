@@ -61,6 +61,13 @@ fn users_of_rates(pinned: &[Arc<LoadedPack>]) -> Vec<String> {
 }
 
 impl AdminService {
+    /// Returns the pinned packs that follow published rates.
+    pub(crate) fn following_rates(&self, tenant: TenantId) -> Result<Vec<Arc<LoadedPack>>, Error> {
+        let mut packs = self.engine().packs(tenant)?.to_vec();
+        packs.retain(|loaded| loaded.files.iter().any(|(path, _)| path == FOLLOWED_RATES));
+        Ok(packs)
+    }
+
     pub(crate) async fn configure_rates(
         &self,
         request: Request<pb::ConfigureRatesRequest>,
@@ -122,14 +129,9 @@ pub struct Schedule {
 }
 
 impl RatesJob {
-    fn following(&self, tenant: TenantId) -> Result<Vec<Arc<LoadedPack>>, Error> {
-        let mut packs = self.0.engine().packs(tenant)?.to_vec();
-        packs.retain(|loaded| loaded.files.iter().any(|(path, _)| path == FOLLOWED_RATES));
-        Ok(packs)
-    }
-
     fn versions(&self, tenant: TenantId) -> Result<Vec<String>, Error> {
-        Ok(self.following(tenant)?.iter().map(|loaded| loaded.pack.hash().to_owned()).collect())
+        let packs = self.0.following_rates(tenant)?;
+        Ok(packs.iter().map(|loaded| loaded.pack.hash().to_owned()).collect())
     }
 
     async fn follow(&self, tenant: TenantId) -> Result<(), Error> {
@@ -141,7 +143,7 @@ impl RatesJob {
             })
         };
         let mut followed = Vec::new();
-        for old in self.following(tenant)? {
+        for old in self.0.following_rates(tenant)? {
             let by = Requester::from("node");
             let new = Box::pin(self.0.edit_pack(by, tenant, old.pack.name(), &edit)).await?;
             followed.extend(RateSheet::of(&new.files)?.followed);
@@ -170,7 +172,7 @@ impl TenantJob for RatesJob {
     fn applies(&self, tenant: TenantId) -> Result<bool, Error> {
         let found = self.0.services().catalog.view().get::<Tenants>(&tenant)?;
         let is_active = found.is_some_and(|found| found.status == Status::Active);
-        Ok(is_active && !self.following(tenant)?.is_empty())
+        Ok(is_active && !self.0.following_rates(tenant)?.is_empty())
     }
 
     #[boxed]
@@ -180,9 +182,21 @@ impl TenantJob for RatesJob {
             return Ok(Some(state.due_at));
         }
         let failure = Box::pin(self.follow(tenant)).await.err();
-        if let (Some(e), false) = (&failure, state.is_failing) {
-            let text = format!("the last known exchange rates still apply, because {}", e.message);
-            let alert = Alert::new(tenant, "rates_outdated", "rates", text);
+        let is_outdated = |alert: &Alert| alert.kind == "rates_outdated";
+        let alert = match &failure {
+            Some(e) if !state.is_failing => {
+                let text =
+                    format!("the last known exchange rates still apply, because {}", e.message);
+                Some(Alert::new(tenant, "rates_outdated", "rates", text))
+            }
+            // The failure may precede a restart.
+            None if self.0.unresolved(tenant, i64::MIN)?.iter().any(is_outdated) => {
+                let text = "the followed exchange rates are up to date again";
+                Some(Alert::new(tenant, "rates_restored", "rates", text))
+            }
+            _ => None,
+        };
+        if let Some(alert) = alert {
             self.0.services().catalog.propose("node", Command::RaiseAlert(alert)).await?;
         }
         let is_failing = failure.is_some();
