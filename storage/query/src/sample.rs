@@ -89,9 +89,8 @@ pub(crate) fn in_past_days(
     for read in tables.iter().filter(|read| read.layer == Layer::Gold) {
         let (name, base) = (&read.table, days::base(Layer::Gold, &read.table));
         let Some(table) = view.table_by_name(tenant, Layer::Gold, base)? else { continue };
-        if name == base
-            && (view.is_latest_only(&table)? || !days::read_over_days(plan).contains(name))
-        {
+        let reads_past = || days::read_over_days(plan).contains(name) || days::names_day(plan);
+        if name == base && (view.is_latest_only(&table)? || !reads_past()) {
             continue;
         }
         let builds = view.between::<GoldBuilds>(&(table.id, 0), &(table.id, u32::MAX), 2)?;

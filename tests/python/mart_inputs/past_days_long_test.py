@@ -42,5 +42,6 @@ def test_changes_report_their_effect_on_earlier_days(tmp_path: Path) -> None:
             "newest__days": True,
             "every": True,
             "every WHERE as_of_date = current_date": False,
+            "every WHERE as_of_date = current_date - 1": True,
         }.items():
             assert ("sample data" in notices(f"SELECT n FROM {table}")) == has_samples, table

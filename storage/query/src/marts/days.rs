@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use datafusion::common::tree_node::TreeNodeRecursion;
+use datafusion::common::tree_node::{TreeNode as _, TreeNodeRecursion};
 use datafusion::logical_expr::utils::split_conjunction;
 use datafusion::logical_expr::{Expr, LogicalPlan, Operator};
 use lakewright_catalog::keyspace::GoldBuilds;
@@ -90,6 +90,22 @@ pub(crate) fn summed_over_days(plan: &LogicalPlan) -> Vec<String> {
 pub(crate) fn read_over_days(plan: &LogicalPlan) -> BTreeSet<String> {
     let mut found = BTreeSet::from_iter(summed_over_days(plan));
     find_unfixed(plan, Vec::new(), &mut found);
+    found
+}
+
+/// Returns whether a plan selects a day by a constant, which need not be the newest day.
+pub(crate) fn names_day(plan: &LogicalPlan) -> bool {
+    let has_constant = |term: &Expr| {
+        term.exists(|e| Ok(matches!(e, Expr::Literal(..) | Expr::Placeholder(_)))).unwrap_or(true)
+    };
+    let mut found = false;
+    let _ = plan.apply_with_subqueries(|node| {
+        node.apply_expressions(|expr| {
+            found |=
+                split_conjunction(expr).into_iter().any(|e| mentions_day(e) && has_constant(e));
+            Ok(TreeNodeRecursion::Continue)
+        })
+    });
     found
 }
 
