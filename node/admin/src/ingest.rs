@@ -8,7 +8,7 @@ use lakewright_actors::packs::infer::table_name;
 use lakewright_catalog::records::{Connector, Role};
 use lakewright_flight::{BulkIngest, IfExists, Rows, Target};
 use lakewright_load::{delete_upload, Bulk, Lake};
-use lakewright_proto::{async_impl, invalid, Error, ErrorCode, Layer, RunId, TenantId};
+use lakewright_proto::{async_impl, invalid, Error, ErrorCode, Layer, TenantId};
 use lakewright_query::views::Seed;
 use lakewright_server::auth::{authorize, Action, Authenticator, Principal};
 use lakewright_storage::paths;
@@ -53,25 +53,20 @@ impl BulkIngestEndpoint {
 }
 
 impl AdminService {
-    /// Replaces the Silver table of a seed.
-    pub(crate) async fn load_seed(&self, by: &Principal, seed: Seed) -> Result<RunId, Error> {
+    /// Replaces or extends the Silver table of a seed.
+    pub(crate) async fn load_seed(&self, by: &Principal, seed: Seed) -> Result<(), Error> {
         let existing = if seed.appends { IfExists::Append } else { IfExists::Replace };
         let to = Target { table: seed.table, create_if_missing: true, existing };
         // Engineers cannot create connectors, but this one reads only the rows that they sent.
         let by = Principal { roles: vec![Role::Engineer, Role::Operator], ..by.clone() };
         let rows: Vec<_> = seed.rows.into_iter().map(Ok).collect();
         let loader = Loader { admin: self.clone() };
-        loader.load(by, to, Box::pin(futures::stream::iter(rows))).await.map(|loaded| loaded.id)
+        loader.load(by, to, Box::pin(futures::stream::iter(rows))).await.map(drop)
     }
 }
 
-struct Loaded {
-    id: RunId,
-    rows: u64,
-}
-
 impl Loader {
-    async fn load(&self, by: Principal, to: Target, rows: Rows) -> Result<Loaded, Error> {
+    async fn load(&self, by: Principal, to: Target, rows: Rows) -> Result<u64, Error> {
         if by.tenant_slug == SYSTEM {
             return Err(invalid(
                 "cannot load data into the system tenant; use a token for another tenant",
@@ -136,7 +131,7 @@ impl Loader {
         name: &str,
         mut upload: Upload,
         mut rows: Rows,
-    ) -> Result<Loaded, Error> {
+    ) -> Result<u64, Error> {
         while let Some(batch) = rows.try_next().await? {
             upload.take(&batch).await?;
         }
@@ -152,9 +147,8 @@ impl Loader {
         let check =
             || self.upload_connector(by.tenant_id, &to.table).and_then(|_| self.check(by, to));
         let replaces = to.existing == IfExists::Replace;
-        let id =
-            Bulk { table: &table, upload: name, rows: sent, replaces }.load(lake, &check).await?;
-        Ok(Loaded { id, rows: sent })
+        Bulk { table: &table, upload: name, rows: sent, replaces }.load(lake, &check).await?;
+        Ok(sent)
     }
 }
 
@@ -169,6 +163,6 @@ impl BulkIngest for BulkIngestEndpoint {
     async fn take(&self, token: &str, to: Target, rows: Rows) -> Result<u64, Error> {
         let by = self.authenticator.bearer(token)?;
         self.loader.admin.denials().audit(&by, "bulk_ingest", Self::admit(&by))?;
-        Ok(self.loader.load(by, to, rows).await?.rows)
+        self.loader.load(by, to, rows).await
     }
 }

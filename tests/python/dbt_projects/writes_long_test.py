@@ -208,6 +208,37 @@ def test_only_committed_rows_survive_a_crash_and_a_restore(tmp_path: Path) -> No
         assert ours.sql("SELECT sum(a) FROM s.t") == [(4,)]
 
 
+def test_a_crashed_commit_leaves_no_rows_in_a_seed(tmp_path: Path) -> None:
+    with Server(tmp_path) as node:
+        ours = Tenant(node)
+
+        def crash(point: str, sql: str) -> None:
+            node.kill()
+            node.start(crash_at=point)
+            ours.error(sql)
+            wait_until("the crash", lambda: not node.alive())
+            node.start()
+
+        create = "CREATE TABLE t (a int); INSERT INTO t VALUES (1)"
+        crash("sql.tables.built", create)
+        [(seed,)] = ours.sql("SELECT min(tablename) FROM pg_tables WHERE tablename LIKE 'seed%'")
+        query = f"SELECT a::int FROM silver.{seed} ORDER BY 1"
+        assert "no committed table" in node.cli("sql", query).stderr
+        ours.sql(create, "INSERT INTO t VALUES (2)", "UPDATE t SET a = -a")
+        assert "no committed table" not in node.cli("sql", query).stderr
+        for point, first in (
+            ("sql.tables.built", ""),
+            ("load.commit.after", "TRUNCATE t;"),
+            ("sql.tables.built", "DROP TABLE t; CREATE TABLE t (b int);"),
+        ):
+            crash(point, f"{first} INSERT INTO t VALUES (9)")
+            wait_until("the rollback", lambda: len(ours.sql(f"SELECT 1 FROM silver.{seed}")) == 2)
+            assert ours.sql(query) == [(1,), (2,)]
+        ours.sql("ALTER TABLE t RENAME TO u")
+        crash("sql.tables.built", "INSERT INTO u VALUES (3)")
+        assert ours.sql("INSERT INTO u VALUES (3)", query) == [(1,), (2,), (3,)]
+
+
 def test_writes_need_the_upgrade(tmp_path: Path) -> None:
     node = Node(tmp_path)
     node.env = {"LAKEWRIGHT_CATALOG_LEVEL": "14"}
@@ -234,5 +265,8 @@ def test_tables_are_built_through_all_nodes_at_once(tmp_path: Path) -> None:
 
         with ThreadPoolExecutor(3) as pool:
             assert list(pool.map(build, range(3))) == [[(6,)]] * 3
+            list(pool.map(lambda n: sides[n % 3].sql(f"INSERT INTO t0_0 VALUES ({n})"), range(6)))
+        [(seed,)] = sides[0].sql("SELECT min(tablename) FROM pg_tables WHERE tablename ~ 'seed_t0'")
+        assert len(sides[0].sql(f"TABLE silver.{seed}")) == len(sides[0].sql("TABLE t0_0")) == 7
     finally:
         cluster.close()

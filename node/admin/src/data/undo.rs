@@ -12,7 +12,6 @@ use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Status};
 
-use crate::access::Caller;
 use crate::convert;
 use crate::service::AdminService;
 
@@ -87,9 +86,10 @@ impl AdminService {
         let table = self.logged_table(caller.tenant.id, &request.get_ref().table)?;
         let (admin, (sender, answer)) = (self.clone(), mpsc::channel(1));
         self.services().work.spawn(async move {
+            let (tenant, by) = (caller.tenant.id, &caller.principal.email);
             tokio::select! {
                 () = sender.closed() => {}
-                result = Box::pin(admin.undo(&caller, &table.name, request.get_ref())) => {
+                result = Box::pin(admin.undo(tenant, by, &table.name, request.get_ref())) => {
                     drop(sender.send(result.map_err(Status::from)).await);
                 }
             }
@@ -99,11 +99,11 @@ impl AdminService {
 
     pub(crate) async fn undo(
         &self,
-        caller: &Caller,
+        tenant: TenantId,
+        by: &str,
         table: &str,
         r: &pb::UndoOperationRequest,
     ) -> Result<pb::UndoOperationResponse, Error> {
-        let (tenant, by) = (caller.tenant.id, &caller.principal.email);
         let target = match (r.id.as_str(), r.file.as_str()) {
             ("", "") => Target::Default,
             ("", file) => Target::File(file.to_owned()),

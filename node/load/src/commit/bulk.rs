@@ -5,7 +5,7 @@ use lakewright_actors::packs::infer::stored::extend_pack;
 use lakewright_actors::packs::infer::Table;
 use lakewright_actors::transaction::Transaction;
 use lakewright_catalog::records::OperationKind;
-use lakewright_proto::{boxed, Error, ErrorCode, RunId};
+use lakewright_proto::{boxed, Error, ErrorCode};
 use serde_json::json;
 
 use super::{abandon, wait};
@@ -26,7 +26,7 @@ pub struct Bulk<'a> {
 }
 
 impl Bulk<'_> {
-    /// Loads the rows in a transaction, and returns its ID. `check` runs once the table is locked.
+    /// Loads the rows in a transaction. `check` runs once the table is locked.
     ///
     /// # Errors
     /// Fails if any row is rejected. Only an append then keeps the other rows.
@@ -35,13 +35,12 @@ impl Bulk<'_> {
         &self,
         lake: &Lake,
         check: &(dyn Fn() -> Result<(), Error> + Sync),
-    ) -> Result<RunId, Error> {
+    ) -> Result<(), Error> {
         let (name, sent) = (&self.table.name, self.rows);
         let summary = format!("bulk ingestion of {sent} rows");
         let transaction = lake.begin(name, OperationKind::Load, summary).await?;
         let span = super::span(lake, name, &transaction);
-        let id = transaction.id();
-        super::traced(span, self.load_within(lake, transaction, check)).await.map(|()| id)
+        super::traced(span, self.load_within(lake, transaction, check)).await
     }
 
     #[boxed]

@@ -8,8 +8,10 @@ use super::{denied, Address};
 use crate::table::resolve::Scope;
 use crate::views::LOAD_COLUMN;
 
+const PREFIX: &str = "seed_";
+
 fn may_be_seed((schema, name): &Address) -> bool {
-    schema == "silver" && name.starts_with("seed_")
+    schema == "silver" && name.starts_with(PREFIX)
 }
 
 impl Scope {
@@ -20,6 +22,15 @@ impl Scope {
         }
         let views = self.saved_views()?;
         Ok(views.seeded_by(&copy.1).map(|(schema, name)| (schema.to_owned(), name.to_owned())))
+    }
+
+    /// Returns whether a Silver table was loaded for a seed that no commit has created.
+    pub(crate) fn is_uncommitted_seed(&self, name: &str) -> Result<bool, Error> {
+        if !name.starts_with(PREFIX) || self.saved_views()?.seeded_by(name).is_some() {
+            return Ok(false);
+        }
+        let Some(copy) = self.find(Layer::Silver, name)? else { return Ok(false) };
+        Ok(decode_schema(&copy.name, &copy.schema_ipc)?.index_of(LOAD_COLUMN).is_ok())
     }
 
     /// Fails unless grants cover a relation and, if it is a seed's copy, all rows of the seed.
@@ -39,11 +50,8 @@ impl Scope {
                     "it includes rows that the policies of {schema}.{name} hide"
                 ));
             }
-        } else if let Some(copy) = self.find(Layer::Silver, &address.1)? {
-            let columns = decode_schema(&copy.name, &copy.schema_ipc)?;
-            if columns.index_of(LOAD_COLUMN).is_ok() && !rights.reads_raw() {
-                return refuse("its seed is not committed, so it requires RAW");
-            }
+        } else if !rights.reads_raw() && self.is_uncommitted_seed(&address.1)? {
+            return refuse("its seed is not committed, so it requires RAW");
         }
         Ok(())
     }

@@ -60,6 +60,14 @@ impl QuerySession {
             Box::pin(self.add_limits(planned, &mut passport)).await?;
         }
         passport.notices.extend_from_slice(&planned.metric_notices);
+        for table in passport.tables.iter().filter(|table| table.layer == Layer::Silver) {
+            let name = crate::views::base(&table.table);
+            if self.scope.is_uncommitted_seed(name)? {
+                let notice =
+                    format!("silver.{name} has seed rows that belong to no committed table");
+                passport.notices.push(notice);
+            }
+        }
         for table in passport.tables.iter_mut().filter(|table| table.layer == Layer::Gold) {
             if let Some(build) = table.build.as_mut().filter(|build| !build.stale) {
                 build.stale = Box::pin(self.has_new_input(&table.table)).await?;

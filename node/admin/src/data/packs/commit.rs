@@ -8,7 +8,6 @@ use futures::future::BoxFuture;
 use futures::FutureExt as _;
 use lakewright_actors::packs::infer::column_name;
 use lakewright_actors::services::erased;
-use lakewright_api::admin::UndoOperationRequest;
 use lakewright_catalog::command::TableBuild;
 use lakewright_proto::{Error, ErrorCode, FileId, Layer, ShardEpoch, TableId, TenantId};
 use lakewright_query::views::{Draft, StoredTable, TableEdit, Views, WriteHost};
@@ -17,7 +16,6 @@ use lakewright_storage::crash;
 use lakewright_storage::object::Store;
 use lakewright_storage::parquet::{Footer, Owner, Span};
 use lakewright_storage::StorageError;
-use parking_lot::Mutex;
 use tokio::sync::OnceCell;
 
 use super::new_record;
@@ -25,9 +23,6 @@ use super::view_pack::load;
 use super::views::ViewEndpoint;
 use crate::access::Caller;
 use crate::service::AdminService;
-
-/// The requests that undo the loads of seeds.
-type Loads = Mutex<Vec<UndoOperationRequest>>;
 
 impl ViewEndpoint {
     pub(super) async fn commit_draft(
@@ -46,17 +41,30 @@ impl ViewEndpoint {
         }
         let before = admin.views(tenant)?;
         draft.drop_backups(&before)?;
-        let loads = Loads::default();
-        let result = self.store(by, &mut draft, &before, &loads, is_final).boxed().await;
-        if result.as_ref().is_err_and(|e| e.code != ErrorCode::Unavailable) {
-            let mut loads = loads.into_inner();
-            loads.retain(|load| before.seeds().contains(&load.table));
-            for load in loads {
-                if let Err(e) = admin.undo(by, &load.table, &load).boxed().await {
-                    tracing::warn!(table = load.table, error = %e, "cannot undo the load of a seed");
+        let (planned, mut locks) = (draft.apply(&before)?, Vec::new());
+        let seeds = planned.seeds_to_load();
+        // All commits lock in the order of the names, and before they wait for their turn.
+        for seed in &seeds {
+            locks.push(admin.lock_seed(tenant, seed).boxed().await?);
+            // An append would adopt the rows that an interrupted commit has left.
+            if planned.key_of_seed(seed).is_some() {
+                admin.roll_back_seed(tenant, seed).await?;
+            }
+        }
+        let result = self.store(by, &mut draft, &before, is_final).boxed().await;
+        // `SeedsJob` rolls back later if the commit may yet take effect, or if this fails.
+        let has_failed = result
+            .as_ref()
+            .is_err_and(|e| !matches!(e.code, ErrorCode::Unavailable | ErrorCode::UnknownOutcome));
+        if has_failed {
+            for seed in &seeds {
+                if let Err(e) = admin.roll_back_seed(tenant, seed).await {
+                    tracing::warn!(table = seed, error = %e, "cannot undo the load of a seed");
                 }
             }
         }
+        // The node releases them in the background.
+        drop(locks);
         let views = draft.apply(&before)?;
         let unused = match &result {
             Ok(()) => &before.seeds() - &views.seeds(),
@@ -79,7 +87,6 @@ impl ViewEndpoint {
         by: &Caller,
         draft: &mut Draft,
         before: &Views,
-        loads: &Loads,
         is_final: &AtomicBool,
     ) -> Result<(), Error> {
         let (admin, tenant, mut replaced) = (&self.admin, by.tenant.id, Vec::new());
@@ -92,7 +99,7 @@ impl ViewEndpoint {
                 .outages
                 .check()
                 .map_err(|why| Error::new(ErrorCode::Unavailable, why))?;
-            admin.copy_seed(by, &session, draft, &key, loads).boxed().await?;
+            admin.copy_seed(by, &session, draft, &key).boxed().await?;
             replaced
                 .push(admin.draft_session(tenant, draft, before)?.store_table(before, &key).await?);
         }
@@ -101,7 +108,7 @@ impl ViewEndpoint {
         let (draft, replaced, seeded) = (&*draft, &replaced, &seeded);
         let pin = |current: Arc<Views>| {
             async move {
-                let extend = admin.extend_seeds(by, draft.clone(), &current, loads).boxed();
+                let extend = admin.extend_seeds(by, draft.clone(), &current).boxed();
                 let draft = seeded.get_or_try_init(move || extend).await?;
                 let (session, mut tables) =
                     (admin.draft_session(tenant, draft, &current)?, replaced.clone());
@@ -155,15 +162,9 @@ impl AdminService {
         session: &QuerySession,
         draft: &mut Draft,
         key: &str,
-        loads: &Loads,
     ) -> Result<(), Error> {
         let Some(seed) = session.seed(key, column_name).await? else { return Ok(()) };
-        let id = self.load_seed(&by.principal, seed.clone()).boxed().await?.to_string();
-        loads.lock().push(UndoOperationRequest {
-            table: seed.table.clone(),
-            id,
-            ..Default::default()
-        });
+        self.load_seed(&by.principal, seed.clone()).boxed().await?;
         let loaded = self.engine().session(by.tenant.id, None)?;
         loaded.adopt_seed(draft, key, &seed).await
     }
@@ -173,11 +174,10 @@ impl AdminService {
         by: &Caller,
         mut draft: Draft,
         committed: &Views,
-        loads: &Loads,
     ) -> Result<Draft, Error> {
         let session = self.draft_session(by.tenant.id, &draft, committed)?;
         for key in session.views()?.written(true) {
-            self.copy_seed(by, &session, &mut draft, &key, loads).boxed().await?;
+            self.copy_seed(by, &session, &mut draft, &key).boxed().await?;
         }
         Ok(draft)
     }

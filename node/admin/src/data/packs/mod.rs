@@ -11,6 +11,7 @@ pub(crate) mod infer;
 mod own_names;
 pub mod rates;
 mod saved_metrics;
+pub mod seeds;
 mod settings;
 mod store;
 mod view_pack;

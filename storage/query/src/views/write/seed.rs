@@ -38,6 +38,12 @@ pub struct Seed {
     columns: BTreeMap<String, String>,
 }
 
+impl Rows {
+    fn extends_seed(&self) -> bool {
+        self.is_seed && self.files.len() + self.buffer.len() > 0
+    }
+}
+
 impl SavedView {
     pub(super) fn seed(&self) -> Option<&String> {
         self.table.as_ref()?.seed.as_ref()
@@ -50,9 +56,33 @@ impl Views {
         self.all.values().filter_map(|view| view.seed().cloned()).collect()
     }
 
+    /// Returns the key of the table that has this Silver table as its seed.
+    pub fn key_of_seed(&self, seed: &str) -> Option<&str> {
+        self.all.iter().find_map(|(key, view)| (view.seed()? == seed).then_some(key.as_str()))
+    }
+
+    /// Returns the Silver tables into which a commit of these views may load rows.
+    pub fn seeds_to_load(&self) -> BTreeSet<String> {
+        let seeds =
+            self.all.iter().filter(|(_, view)| view.rows().is_some_and(|rows| rows.extends_seed()));
+        seeds.map(|(key, view)| self.seed_table(key, view)).collect()
+    }
+
+    fn seed_table(&self, key: &str, view: &SavedView) -> String {
+        view.seed().cloned().unwrap_or_else(|| {
+            // A renamed table keeps its seed, whose name is then not free.
+            let (mut table, taken) = (hashed("seed", key), self.seeds());
+            while taken.contains(&table) {
+                table = hashed("seed", &table);
+            }
+            table
+        })
+    }
+
     /// Returns the schema and name of the table whose inserted rows a Silver table holds.
     pub(crate) fn seeded_by(&self, seed: &str) -> Option<(&str, &str)> {
-        self.all.iter().find_map(|(key, view)| (view.seed()? == seed).then(|| view.address(key)))
+        let (key, view) = self.all.get_key_value(self.key_of_seed(seed)?)?;
+        Some(view.address(key))
     }
 }
 
@@ -66,16 +96,11 @@ impl QuerySession {
         column_name: fn(&str) -> String,
     ) -> Result<Option<Seed>, Error> {
         let views = self.views()?;
-        let is_seed = |rows: &Arc<Rows>| rows.is_seed && rows.files.len() + rows.buffer.len() > 0;
         let found = views.all.get(key).and_then(|view| Some((view, view.rows()?)));
-        let Some((view, changed)) = found.filter(|(_, rows)| is_seed(rows)) else {
+        let Some((view, changed)) = found.filter(|(_, rows)| rows.extends_seed()) else {
             return Ok(None);
         };
-        // A renamed table keeps its seed, whose name is then not free.
-        let (mut table, taken) = (hashed("seed", key), views.seeds());
-        while taken.contains(&table) {
-            table = hashed("seed", &table);
-        }
+        let table = views.seed_table(key, view);
         let (mut names, mut texts) = (vec![LOAD_COLUMN.to_owned()], Vec::new());
         for (name, _) in &view.columns {
             let mut column = column_name(name);
@@ -97,7 +122,6 @@ impl QuerySession {
             if !stored.is_ok_and(|all| names.iter().all(|name| all.index_of(name).is_ok())) {
                 return Ok(None);
             }
-            table.clone_from(known);
             self.check_keys(key, view, changed).boxed().await?;
         }
         let (mut session, load) = (self.writing(false)?, Uuid::new_v4().simple().to_string());
