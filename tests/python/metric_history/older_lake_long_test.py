@@ -43,3 +43,5 @@ def test_an_instant_before_the_upgrade_has_a_notice_about_lookups(tmp_path: Path
         for instant, is_in_doubt in ((before, True), (after, False)):
             query = f"SELECT MEASURE(staged) FROM metrics.deals WHERE known_at = '{instant}'"
             assert ("new lookup columns" in node.cli("sql", query).stderr) == is_in_doubt
+            why = node.cli("metric", "why", "staged", "--since", instant.isoformat())
+            assert ("new lookup columns" in why.stderr) == is_in_doubt

@@ -148,6 +148,8 @@ pub struct Change {
     pub after: Option<String>,
     /// The parts of its formula.
     pub parts: Vec<PartChange>,
+    /// Reasons why the values may be inexact.
+    pub notices: Vec<String>,
 }
 
 /// The lake at two instants. Its marts are computed once for all explanations.
@@ -216,7 +218,10 @@ impl Period {
                 );
             }
             let metric = format!("{}.{}", subject.model.name, subject.metric.name);
-            Ok(Change { metric, before, after, parts })
+            let mut notices = Vec::from_iter(subject.metric.notices.iter().cloned());
+            notices.extend(self.before.history_notice()?);
+            notices.extend(self.after.history_notice()?);
+            Ok(Change { metric, before, after, parts, notices })
         }
         .boxed()
     }

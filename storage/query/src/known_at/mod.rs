@@ -78,7 +78,7 @@ impl QuerySession {
     }
 
     /// Returns a warning if the rows at the session's instant cannot be proved exact.
-    pub(crate) fn history_notice(&self) -> Result<Option<String>, Error> {
+    pub fn history_notice(&self) -> Result<Option<String>, Error> {
         let Some(at) = self.scope.overlay.known_at else { return Ok(None) };
         let notice = format!(
             "at {}, the lake ran a release that did not record new lookup columns; one that it \

@@ -99,12 +99,14 @@ impl AdminService {
     ) -> Result<pb::ReopenMonthResponse, Error> {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::CloseMonths)?;
         let (r, tenant) = (request.into_inner(), caller.tenant.id);
+        let (reader, mut deleted) = (Box::new(self.session_of(&caller, None)?), Vec::new());
         for closing in self.closings(tenant, &r.month)? {
             self.may_replace(&caller.principal, &closing)?;
+            deleted.push(message(granted(&reader, closing), true));
         }
         let command = Command::ReopenMonth(tenant, r.month);
         self.propose(&caller.principal, &r.request_id, command).await?;
-        Ok(pb::ReopenMonthResponse {})
+        Ok(pb::ReopenMonthResponse { deleted })
     }
 
     /// Returns the revisions of a month, oldest first.

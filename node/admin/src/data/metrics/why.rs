@@ -52,6 +52,7 @@ impl AdminService {
         let view = services.catalog.view();
         Ok(pb::MetricChange {
             metric: change.metric,
+            notices: change.notices,
             since: Some(time(since)),
             until: Some(time(until)),
             change: plain(difference(change.before.as_deref(), change.after.as_deref())),

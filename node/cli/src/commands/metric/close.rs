@@ -74,12 +74,8 @@ pub(super) async fn list(ctx: &Context, args: ListArgs) -> Result<(), Error> {
 pub(super) async fn reopen(ctx: &Context, args: ReopenArgs) -> Result<(), Error> {
     let (month, request_id) = (args.month, uuid::Uuid::now_v7().to_string());
     let request = pb::ReopenMonthRequest { tenant: ctx.tenant(), month: month.clone(), request_id };
-    let mut admin = ctx.admin().await?;
-    let listed = pb::ListClosingsRequest { tenant: ctx.tenant(), month: month.clone() };
-    // Reopening reports the same errors.
-    let revisions = admin.list_closings(listed).await.map(|found| found.into_inner().closings);
-    admin.reopen_month(request).await.map_err(|s| explain(&s))?;
-    for closing in revisions.unwrap_or_default() {
+    let reopened = ctx.admin().await?.reopen_month(request).await.map_err(|s| explain(&s))?;
+    for closing in reopened.into_inner().deleted {
         let figures = closing.figures.iter().filter(|figure| !figure.value.is_empty());
         let figures: Vec<String> = figures.map(|f| format!("{} {}", f.metric, f.value)).collect();
         ctx.out.notice(&format!(

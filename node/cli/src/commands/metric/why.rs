@@ -45,6 +45,7 @@ pub(super) async fn run(ctx: &Context, args: Args) -> Result<(), Error> {
     let request = pb::ExplainMetricChangeRequest { tenant, metric, since, until, filters, limit };
     let response = ctx.admin().await?.explain_metric_change(request).await;
     let change = response.map_err(|status| explain(&status))?.into_inner();
+    change.notices.iter().for_each(|notice| ctx.out.notice(notice));
     match ctx.out.format() {
         Format::Json => ctx.out.json(&json!({
             "metric": change.metric, "since": instant(change.since), "until": instant(change.until),

@@ -67,6 +67,7 @@ struct Restatement {
     figure: Line,
     /// The changed rows of each aggregate in the metric.
     parts: Vec<(String, Vec<Line>)>,
+    notices: Vec<String>,
 }
 
 fn months_ago(count: u32) -> String {
@@ -245,7 +246,7 @@ async fn restatement(cx: Context) -> Result<Response> {
     }
     let title = format!("{} in {name}", figure.name);
     let frame = page("close", &title).parent("Month end", url("/close", &[("month", month)]));
-    cx.render(frame, &Restatement { title, figure, parts })
+    cx.render(frame, &Restatement { title, figure, parts, notices: change.notices })
 }
 
 /// Puts the customer's name before the keys that have a customer or an agreement.
