@@ -44,7 +44,7 @@ marts:
     requires: *revenue
     columns:
       day: *day
-      basis: "instalment, inferred instalment, monthly fee, renewal, shortfall or usage"
+      basis: "instalment, inferred instalment, amendment, monthly fee, renewal, shortfall or usage"
       agreement_id: *charged
       customer_id: *customer_id
       product: *product
@@ -174,10 +174,10 @@ marts:
       dimension: "the pricing dimension"
       customer_name: *customer
       metered: "quantity that AWS accepted, on the days that the usage feed covers"
-      billed: "quantity in the usage feed, since the first metering record"
+      billed: "quantity in the usage feed, from the first metering record to the last"
       not_compared: "quantity metered before or after the days of the usage feed"
       unbilled: "metered less billed"
-      unbilled_usd: "unbilled at the row's average price; null if nothing was billed, or without a rate"
+      unbilled_usd: "unbilled at the row's average price; null if nothing was billed, or without a rate or a resale's wholesale share"
       comparison: "matched, underbilled, overbilled, not metered or not compared"
 
   - name: monthly_usage
@@ -187,9 +187,10 @@ marts:
     requires: [daily_usage, billing_event, marketplace_invoice]
     columns:
       used: "the value of the usage, from the usage feed or, before it begins, from invoices"
-      revenue: "the part of used that is not in MRR"
+      revenue: "the part of used that is not in MRR; null while it awaits its invoice"
       is_invoiced: "whether the month's usage has been invoiced"
-      starts_on_first: "whether its agreements began on the first day of this month"
+      full_used: "used or, in a partial first month, that of the next if it is higher"
+      full_revenue: "the same for revenue"
 
   - name: billing_terms
     description: "the term, payment schedule and renewal of each agreement"
@@ -203,6 +204,8 @@ marts:
       end_day: "first day after the agreed term"
       stop_day: "first day on which the agreement is no longer in force"
       renews: *renews
+      added: "the value that amendments added within invoice_lag_days; null without any, or if it is unknown"
+      amended_on: "the day of the first of them, or else of a change whose value is unknown"
 
   - name: sales_invoices
     description: "invoiced sales by agreement and day, with usage apart"

@@ -16,6 +16,8 @@ settings:
   ]
   # Neither does an identifier that is given for more company names than this.
   max_names_per_identifier: 10
+  # Mail domains that link accounts whatever their company names.
+  company_mail_domains: [""]
   # IDs or titles of professional services, for products whose type the API does not report.
   service_products: [""]
   # Assumptions or subjects that revenue_assumptions omits.

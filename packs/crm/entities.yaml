@@ -10,6 +10,8 @@ settings:
   sql_stages: [salesqualifiedlead, opportunity, customer, evangelist]
   # The currency of deals and spend that name none. Until it is set, they count as USD, with a notice for deals.
   currency: ""
+  # Assumptions that marketing_assumptions omits.
+  accepted_assumptions: [""]
 
 entities:
   - name: CrmAccount

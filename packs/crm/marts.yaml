@@ -44,11 +44,11 @@ marts:
   - name: marketing_assumptions
     description: "what marketing_mart assumes where the data cannot decide"
     sql: marts/marketing_assumptions.sql
-    requires: [crm_deal, marketing_spend]
+    requires: [crm_lead, crm_contact, crm_deal, marketing_spend]
     grain: [assumption]
     checks: [marketing_events, marketing_mart]
-    notice: "marketing figures assume that deals without a currency are in USD, or that repeated spend adds up"
+    notice: "some marketing figures rest on assumptions that the data cannot confirm"
     columns:
       assumption: "the kind of assumption"
-      records: "number of deals or spend rows that it affects"
-      remedy: "what is assumed, and how to correct it"
+      records: "number of leads, deals or spend rows that it affects"
+      remedy: "what is assumed, and how to correct it; the setting accepted_assumptions confirms it"

@@ -4,7 +4,8 @@ WITH billed AS (
          min(reseller) AS reseller_name, min(product_id) AS product_entity_id, min(product) AS product_title,
          min(offer_id) AS offer_id, min(currency) AS currency, min(invoiced_at) AS first_invoice, max(invoiced_at) AS last_invoice,
          CASE WHEN min(currency) = max(currency) THEN sum(amount) FILTER (WHERE NOT is_usage) END AS net,
-         sum(amount) FILTER (WHERE is_charge) AS gross, max(day) FILTER (WHERE is_charge) > min(day) + 27 AS has_instalments,
+         sum(amount) FILTER (WHERE is_charge) AS gross,
+         max(day) FILTER (WHERE is_charge) > min(day) FILTER (WHERE line = 'invoiced') + 27 AS has_instalments,
          min(paid_from) FILTER (WHERE is_charge) AS first_day, max(paid_from) FILTER (WHERE is_charge) AS last_start,
          max(paid_until) AS paid_until, bool_or(period_end >= current_date AND period_end + 1 < paid_until) AS may_recur
   FROM (SELECT *, line = 'invoiced' AND NOT is_usage AS is_charge FROM gold.feed_sales WHERE is_resold) AS sales

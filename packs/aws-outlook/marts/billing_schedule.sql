@@ -9,6 +9,8 @@ WITH advances AS (
 ), terms AS (
   SELECT t.*, last_day, last_amount, invoiced, coalesce(cardinality(instalment_days), 0) > 0 AS is_scheduled,
          greatest(round((end_day - start_day) / 30.44), 1)::bigint AS term_months,
+         start_day + ${invoice_lag_days} >= (SELECT min(day) FROM gold.sales_invoices) AS has_all_invoices,
+         coalesce(invoiced >= committed - added, false) AS was_prepaid,
          -- The feeds have no payment schedule, so the invoices so far give the months between instalments.
          CASE WHEN NOT has_terms
               THEN nullif(round(CASE WHEN paid_until < end_day THEN paid_until - paid_from ELSE gap END / 30.44), 0)::bigint END AS pace
@@ -23,31 +25,38 @@ WITH advances AS (
 ), renewed AS (
   SELECT *, unnest(range(0, CASE WHEN renews THEN 14 / cycle + 2 ELSE 1 END)) AS renewals FROM agreed
 ), paced AS (
-  SELECT *, coalesce(pace, greatest(round(last_amount / nullif(mrr, 0)), 1)::bigint) AS step,
-         start_day + ${invoice_lag_days} >= (SELECT min(day) FROM gold.sales_invoices) AS has_all_invoices
+  SELECT *, coalesce(pace, greatest(round(last_amount / nullif(mrr, 0)), 1)::bigint) AS step
   FROM terms
-  WHERE NOT has_terms AND end_day IS NOT NULL AND last_amount > 0 AND coalesce(committed > invoiced, pace IS NOT NULL)
+  WHERE NOT has_terms AND end_day IS NOT NULL AND last_amount > 0 AND coalesce(committed > invoiced, pace IS NOT NULL) AND NOT was_prepaid
 ), continued AS (
   SELECT *, unnest(range(1, round((stop_day - last_day) / 30.44 / step)::bigint)) AS n,
          (committed - invoiced) / nullif(round((end_day - last_day) / 30.44 / step) - 1, 0) AS share
   FROM paced
   WHERE has_all_invoices OR pace IS NOT NULL
+), invoiced_since AS (
+  SELECT t.agreement_id, sum(amount) AS since
+  FROM gold.billing_terms t JOIN gold.sales_invoices i ON i.agreement_id = t.agreement_id AND i.currency = t.currency
+  WHERE usage_month IS NULL AND day >= amended_on
+  GROUP BY 1
+), amended AS (
+  -- An agreement without instalments is charged at each amendment. Until its first invoice, that one includes them.
+  SELECT t.*, least(added, greatest(added - coalesce(since, 0), CASE WHEN has_all_invoices THEN committed - invoiced END)) AS uninvoiced
+  FROM terms t LEFT JOIN invoiced_since s ON s.agreement_id = t.agreement_id
+  WHERE amended_on IS NOT NULL AND NOT is_scheduled AND usage_allowance = 0 AND end_day IS NOT NULL AND stop_day > current_date
+    AND (last_day IS NOT NULL OR current_date - start_day > ${invoice_lag_days})
+    AND CASE WHEN committed IS NULL THEN NOT has_terms AND pace IS NULL AND since IS NULL AND (mrr IS DISTINCT FROM 0)
+             ELSE (committed IS DISTINCT FROM invoiced)
+                  AND (has_terms OR was_prepaid OR last_day IS NULL OR pace IS NULL AND NOT has_all_invoices) END
 ), months AS (
-  SELECT dateadd(month, n, date_trunc('month', current_date))::date AS month FROM generate_series(-1, 12) AS numbers (n)
-), known AS (
-  -- Without the usage feed, the previous month is unknown until it is invoiced.
-  SELECT max(month) AS last_month FROM gold.monthly_usage
-  WHERE coalesce(used > 0, true) AND datediff(month, month, current_date) IN (1, 2)
+  SELECT *, dateadd(month, 1, month)::date - month AS days
+  FROM (SELECT n AS ahead, dateadd(month, n, date_trunc('month', current_date))::date AS month FROM generate_series(-1, 12) AS numbers (n)) AS firsts
 ), run_rates AS (
-  SELECT customer_id, product, currency, min(customer_name) AS customer_name, min(last_month) AS last_month,
-         (sum(used) FILTER (WHERE datediff(month, month, last_month) < 3)
-          / least(max(datediff(month, month, last_month)) + 1, 3))::decimal(18, 2) AS average,
-         sum(used) FILTER (WHERE datediff(month, month, current_date) = 1) AS previous,
-         max(month) FILTER (WHERE is_invoiced) AS invoiced_month
-  FROM gold.monthly_usage JOIN known ON month <= last_month
-  WHERE coalesce(used > 0, true)
+  SELECT customer_id, product, currency, min(customer_name) AS customer_name, max(month) FILTER (WHERE is_invoiced) AS invoiced_month,
+         (CASE WHEN bool_or(age = 1) THEN sum(full_used) FILTER (WHERE age BETWEEN 1 AND 3) / least(max(age), 3) ELSE 0 END)::decimal(18, 2) AS average,
+         sum(used) FILTER (WHERE age = 1) AS previous, sum(used) FILTER (WHERE age = 0) AS so_far
+  FROM (SELECT *, datediff(month, month, current_date) AS age FROM gold.monthly_usage WHERE coalesce(used > 0, true)) AS aged
   GROUP BY 1, 2, 3
-  HAVING bool_or(month = known.last_month)
+  HAVING min(age) <= 1
 ), subscribed AS (
   SELECT customer_id, product, max(CASE WHEN renews OR stop_day IS NULL THEN DATE '9999-12-31' ELSE stop_day END) AS stop_day
   FROM gold.billing_terms
@@ -55,11 +64,12 @@ WITH advances AS (
 ), commitments AS (
   -- A commitment without a product covers all of the customer's usage.
   SELECT agreement_id, t.customer_id, t.customer_name, t.product, t.currency, end_day,
-         usage_allowance - coalesce(sum(used), 0) AS shortfall
+         usage_allowance - coalesce(sum(greatest(used, (average * least(end_day - month, days) / days)::decimal(18, 2))), 0) AS shortfall
   FROM gold.billing_terms t
   LEFT JOIN (SELECT month, customer_id, product, currency, used FROM gold.monthly_usage WHERE datediff(month, month, current_date) > 0
-             UNION ALL
-             SELECT month, customer_id, product, currency, average FROM run_rates JOIN months ON month > last_month) AS u
+             UNION ALL BY NAME
+             SELECT month, customer_id, product, currency, CASE WHEN ahead = 0 THEN so_far END AS used, average, days
+             FROM run_rates JOIN months ON ahead >= 0) AS u
     ON u.customer_id = t.customer_id AND u.currency = t.currency AND coalesce(u.product = t.product, true)
        AND month >= date_trunc('month', start_day)::date AND month < end_day
   WHERE usage_allowance > 0 AND stop_day >= end_day AND end_day >= current_date
@@ -81,6 +91,12 @@ WITH advances AS (
          (CASE WHEN has_all_invoices THEN coalesce(share, last_amount) ELSE least(share, last_amount) END)::decimal(18, 2)
   FROM continued
   UNION ALL
+  -- The wholesale price of a resale is unknown until it is invoiced.
+  SELECT agreement_id, customer_id, customer_name, product, currency, greatest(amended_on, start_day), 'amendment',
+         has_terms AND added IS NOT NULL, uninvoiced::decimal(18, 2)
+  FROM amended
+  WHERE uninvoiced > 0 OR committed IS NULL
+  UNION ALL
   SELECT agreement_id, customer_id, customer_name, product, currency, end_day, 'shortfall', false, greatest(shortfall, 0)::decimal(18, 2)
   FROM commitments
   UNION ALL
@@ -90,7 +106,8 @@ WITH advances AS (
   WHERE monthly_fee > 0 AND NOT EXISTS (SELECT 1 FROM gold.sales_invoices i WHERE i.agreement_id = t.agreement_id AND i.day >= month)
   UNION ALL
   SELECT NULL, r.customer_id, customer_name, r.product, currency, dateadd(month, 1, month)::date + 2, 'usage', false,
-         coalesce(CASE WHEN datediff(month, month, current_date) = 1 THEN previous END, average)::decimal(18, 2)
+         coalesce(CASE WHEN ahead < 0 THEN previous WHEN stop_day <= current_date THEN so_far END,
+                  greatest(CASE WHEN ahead = 0 THEN so_far END, (average * least(stop_day - month, days) / days)::decimal(18, 2)))::decimal(18, 2)
   FROM run_rates r
   LEFT JOIN subscribed s ON s.customer_id = r.customer_id AND (s.product IS NOT DISTINCT FROM r.product)
   JOIN months ON coalesce(month < stop_day, true) AND coalesce(month > invoiced_month, true)

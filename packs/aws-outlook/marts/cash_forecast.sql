@@ -1,19 +1,25 @@
 -- Expected invoices, and the payouts of those and of the open ones. See docs/marts/forecast.md.
 WITH collections AS (
   SELECT seller, invoice_id, max(day) AS collected_on FROM gold.billing_ledger WHERE line = 'collected' GROUP BY 1, 2
+), invoices AS (
+  -- A credit memo that offsets doubtful invoices is not deducted from the expected payouts.
+  SELECT *, CASE WHEN awaiting_buyer > 0 THEN days_overdue > ${doubtful_days}
+                 ELSE sum(CASE WHEN awaiting_buyer < 0 OR days_overdue > ${doubtful_days} THEN awaiting_buyer END)
+                        OVER (PARTITION BY agreement_id, currency) >= 0 END AS is_doubtful
+  FROM gold.settlement_mart
+  WHERE outstanding <> 0
 ), items AS (
   SELECT unnest(ARRAY['billing', 'payout']) AS flow, basis, certainty, agreement_id, NULL AS invoice_id, customer_id, customer_name,
          product, currency, amount, day
   FROM gold.billing_schedule
   UNION ALL
   SELECT 'payout', unnest(ARRAY['open invoice', 'collected invoice']),
-         unnest(ARRAY[CASE WHEN days_overdue > ${doubtful_days} AND awaiting_buyer > 0 THEN 'doubtful' ELSE 'contracted' END, 'contracted']),
+         unnest(ARRAY[CASE WHEN is_doubtful THEN 'doubtful' ELSE 'contracted' END, 'contracted']),
          agreement_id, s.invoice_id, customer_id, customer_name, product, currency,
          unnest(ARRAY[awaiting_buyer::decimal(18, 2), awaiting_payout::decimal(18, 2)]),
          unnest(ARRAY[coalesce(due_date, invoice_date), collected_on])
-  FROM gold.settlement_mart s
+  FROM invoices s
   LEFT JOIN collections c ON c.seller = s.seller AND c.invoice_id = s.invoice_id
-  WHERE outstanding <> 0
 ), delayed AS (
   -- With a join to the overall row, a trace would list every invoice.
   SELECT i.*, coalesce(terms_days, (SELECT max(terms_days) FROM gold.payment_delays WHERE is_overall), 0) AS terms_days,

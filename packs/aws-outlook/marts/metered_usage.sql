@@ -21,13 +21,20 @@ WITH aliases AS (
   LEFT JOIN aliases l ON l.alias = m.license_arn
   LEFT JOIN aliases c ON c.alias = m.customer_identifier
   UNION ALL
-  SELECT usage_time::date, dimension, NULL, quantity::decimal(28, 6), (estimated_revenue::decimal(18, 6) * r.rate::decimal(18, 8))::decimal(22, 6),
+  -- The feed has the buyer's price, of which a resale pays only the manufacturer's share.
+  SELECT usage_time::date, dimension, NULL, quantity::decimal(28, 6),
+         (CASE WHEN d.source = 'resale' AND estimated_revenue <> 0
+               THEN (estimated_revenue::double * counted::double / nullif(delivered, 0)::double)::decimal(18, 6)
+               ELSE estimated_revenue::decimal(18, 6) END * r.rate::decimal(18, 8))::decimal(22, 6),
          coalesce(d.account_id, a.aws_account_id, end_user_account)
   FROM billed u
   LEFT JOIN gold.contract_details d ON d.agreement_id = u.agreement_id
+  LEFT JOIN gold.usage_adjustments w
+    ON w.agreement_id = u.agreement_id AND w.currency = u.currency AND w.month = date_trunc('month', usage_time)::date
   LEFT JOIN gold.feed_accounts a ON a.account_id = u.end_user_account
   LEFT JOIN system.rates r ON r.currency = u.currency AND usage_time::date >= r.valid_from AND usage_time::date < r.valid_to
   WHERE deleted_at IS NULL AND usage_time::date >= (SELECT min(usage_time)::date FROM silver.meter_usage)
+    AND usage_time::date <= (SELECT max(usage_time)::date FROM silver.meter_usage)
 ), covered AS (
   SELECT *, coalesce(day >= (SELECT min(usage_time)::date FROM silver.daily_usage)
                      AND day <= (SELECT max(usage_time)::date FROM silver.daily_usage), false) AS is_covered

@@ -32,12 +32,23 @@ WITH catalog AS (
   FROM mentions
   GROUP BY 1
   HAVING (bool_or(is_private) OR count(account_id) > 0) AND (min(state) IS DISTINCT FROM 'Draft')
+), named AS (
+  -- An amendment can name another offer, and only invoices name that of an agreement that no source lists.
+  SELECT offer_id, agreement_id, 1 AS preference, CASE WHEN lag(offer_id) OVER revisions <> offer_id THEN valid_from::date END AS amended_on,
+         estimated_value - lag(estimated_value) OVER revisions AS added
+  FROM gold.feed_agreement_revisions
+  WINDOW revisions AS (PARTITION BY agreement_id ORDER BY valid_from)
+  QUALIFY offer_id IS DISTINCT FROM lag(offer_id) OVER revisions
+  UNION ALL SELECT offer_id, agreement_id, 2, NULL, NULL FROM gold.contract_details
+  UNION ALL SELECT DISTINCT offer_id, agreement_id, 3, NULL::date, NULL::int FROM gold.feed_sales
 ), accepted AS (
   -- Automatic renewals name the same offer.
-  SELECT offer_id, agreement_id, customer_id, customer_name, product, currency, committed, accepted_on
-  FROM gold.contract_versions
+  SELECT n.offer_id, v.agreement_id, customer_id, customer_name, product, currency, coalesce(amended_on, v.accepted_on) AS accepted_on,
+         CASE WHEN amended_on IS NOT NULL THEN added WHEN source <> 'invoice' THEN committed END AS committed,
+         source <> 'invoice' AS is_dated
+  FROM named n JOIN gold.contract_versions v ON v.agreement_id = n.agreement_id
   WHERE is_first AND (status IS DISTINCT FROM 'rolled_back')
-  QUALIFY row_number() OVER (PARTITION BY offer_id ORDER BY accepted_on, agreement_id) = 1
+  QUALIFY row_number() OVER (PARTITION BY n.offer_id ORDER BY v.accepted_on, v.agreement_id, preference, amended_on NULLS FIRST) = 1
 ), products AS (
   SELECT entity_id, first_value(title ORDER BY title IS NULL, preference, since DESC) AS title
   FROM (SELECT entity_id, title, 1 AS preference, last_modified_at AS since FROM silver.marketplace_product
@@ -50,7 +61,7 @@ WITH catalog AS (
               WHEN expires_on - current_date <= ${expiring_days} THEN 'expiring' ELSE 'open' END AS offer_status,
          released_on, expires_on, accepted_on, agreement_id,
          -- The feeds can begin after an offer was accepted.
-         CASE WHEN accepted_on >= released_on THEN accepted_on - released_on END AS days_to_accept,
+         CASE WHEN is_dated AND accepted_on >= released_on THEN accepted_on - released_on END AS days_to_accept,
          coalesce(a.currency, o.currency) AS currency, coalesce(committed, total, upfront_price)::decimal(18, 2) AS offered
   FROM offers o
   LEFT JOIN schedules s ON s.offer_id = o.offer_id

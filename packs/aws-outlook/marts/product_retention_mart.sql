@@ -1,26 +1,22 @@
 -- MRR plus usage in each complete month since a customer first paid for a product. See docs/marts/retention.md.
 WITH amounts AS (
-  SELECT month, customer_id, customer_name, product_name AS product, mrr_usd::decimal(18, 2) AS usd, false AS is_usage, false AS starts_on_first
+  SELECT month, customer_id, customer_name, product_name AS product, mrr_usd::decimal(18, 2) AS usd, mrr_usd::decimal(18, 2) AS whole_usd
   FROM gold.contract_mart
   WHERE mrr_local IS DISTINCT FROM 0
   UNION ALL
-  SELECT month, customer_id, customer_name, product, (revenue * rate::decimal(18, 8))::decimal(18, 2), true, starts_on_first
+  SELECT month, customer_id, customer_name, product, (revenue * rate::decimal(18, 8))::decimal(18, 2),
+         (full_revenue * rate::decimal(18, 8))::decimal(18, 2)
   FROM gold.monthly_usage u
   LEFT JOIN system.rates r ON r.currency = u.currency AND dateadd(month, 1, month)::date > r.valid_from AND dateadd(month, 1, month)::date <= r.valid_to
   WHERE coalesce(revenue > 0, true)
 ), paid AS (
   SELECT month, customer_id, product, min(customer_name) AS customer_name, CASE WHEN count(usd) = count(*) THEN sum(usd) END AS usd,
-         sum(usd) FILTER (WHERE is_usage) AS usage_usd, bool_or(starts_on_first) AS starts_on_first
+         CASE WHEN count(usd) = count(*) THEN sum(whole_usd) END AS whole_usd
   FROM amounts
   WHERE customer_id IS NOT NULL AND month < date_trunc('month', current_date)::date
   GROUP BY 1, 2, 3
 ), followed AS (
-  SELECT *, first_value(month) OVER series AS cohort,
-         -- The month in which usage begins is incomplete, so later months are compared with the usage of the next.
-         usd + CASE WHEN NOT starts_on_first AND datediff(month, month, lead(month) OVER series) = 1
-                         AND (lag(usage_usd) OVER series IS NULL OR datediff(month, lag(month) OVER series, month) > 1)
-                    THEN greatest(lead(usage_usd) OVER series - usage_usd, 0) ELSE 0 END AS whole_usd,
-         datediff(month, month, coalesce(lead(month) OVER series, current_date)) AS length
+  SELECT *, first_value(month) OVER series AS cohort, datediff(month, month, coalesce(lead(month) OVER series, current_date)) AS length
   FROM paid
   WINDOW series AS (PARTITION BY customer_id, product ORDER BY month)
 ), months AS (

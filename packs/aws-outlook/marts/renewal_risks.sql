@@ -1,9 +1,7 @@
 -- Agreements that end soon without an accepted renewal. See docs/marts/renewals.md.
-WITH known AS (
-  SELECT max(month) AS last_month FROM gold.monthly_usage WHERE datediff(month, month, current_date) IN (1, 2)
-), aged AS (
-  SELECT customer_id, product, currency, used, datediff(month, month, coalesce(last_month, dateadd(month, -1, current_date)::date)) AS age
-  FROM gold.monthly_usage CROSS JOIN known
+WITH aged AS (
+  SELECT customer_id, product, currency, full_used AS used, datediff(month, month, current_date) - 1 AS age
+  FROM gold.monthly_usage
   WHERE used IS DISTINCT FROM 0
 ), trends AS (
   SELECT customer_id, product, currency,
@@ -11,11 +9,18 @@ WITH known AS (
           / nullif(sum(used) FILTER (WHERE age BETWEEN 1 AND 5), 0) - 1)::decimal(18, 4) AS usage_change
   FROM aged
   GROUP BY 1, 2, 3
+), owed AS (
+  -- A credit memo has its own number, and offsets the oldest open invoices of its agreement.
+  SELECT customer_id, invoice_id, days_overdue, usd_rate,
+         least(awaiting_buyer, sum(awaiting_buyer) OVER (PARTITION BY agreement_id, currency
+                                                         ORDER BY awaiting_buyer > 0, days_overdue DESC, invoice_id, product_id, account_id)) AS amount
+  FROM gold.settlement_mart
+  WHERE awaiting_buyer > 0 AND invoiced > 0 AND days_overdue > 0 OR awaiting_buyer < 0 AND refunded < 0
 ), debts AS (
   SELECT customer_id, count(DISTINCT invoice_id) AS overdue_invoices, max(days_overdue) AS days_overdue,
-         (CASE WHEN count(usd_rate) = count(*) THEN sum(awaiting_buyer::decimal(18, 2) * usd_rate) END)::decimal(18, 2) AS overdue_usd
-  FROM gold.settlement_mart
-  WHERE awaiting_buyer > 0 AND invoiced > 0 AND days_overdue > 0
+         (CASE WHEN count(usd_rate) = count(*) THEN sum(amount::decimal(18, 2) * usd_rate) END)::decimal(18, 2) AS overdue_usd
+  FROM owed
+  WHERE amount > 0
   GROUP BY 1
 ), examined AS (
   SELECT m.agreement_id, m.customer_id, m.customer_name, product_name AS product, reseller, m.currency, renewal_date,

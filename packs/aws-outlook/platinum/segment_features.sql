@@ -1,10 +1,12 @@
 -- Each customer's features in its last active month, so that a lost customer keeps its segment.
 WITH months AS (
-  SELECT customer_id, month, is_active, tenure_months, mrr_usd, mrr_trend, usage_trend,
-         -- The last month's usage is usually incomplete.
-         coalesce(nullif(avg(usage_usd) OVER (PARTITION BY customer_id ORDER BY month ROWS BETWEEN 3 PRECEDING AND 1 PRECEDING), 0),
-                  usage_usd, 0)::decimal(18, 2) AS usage_usd
+  SELECT customer_id, month, is_active, tenure_months, mrr_usd, mrr_trend,
+         -- The first and last months are usually incomplete. A trend that reaches back to the first shows steady usage as growth.
+         CASE WHEN tenure_months > 6 THEN usage_trend END AS usage_trend,
+         coalesce(nullif(avg(CASE WHEN tenure_months > 0 THEN usage_usd END) OVER recent, 0),
+                  greatest(usage_usd, max(usage_usd) OVER recent), 0)::decimal(18, 2) AS usage_usd
   FROM platinum.customer_features
+  WINDOW recent AS (PARTITION BY customer_id ORDER BY month ROWS BETWEEN 3 PRECEDING AND 1 PRECEDING)
 ), latest AS (
   SELECT *, (mrr_usd + usage_usd)::decimal(18, 2) AS monthly_usd, usage_usd::double / nullif(mrr_usd + usage_usd, 0)::double AS usage_share
   FROM months

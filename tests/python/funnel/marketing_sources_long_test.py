@@ -19,7 +19,7 @@ def test_copies_count_once_and_the_currency_can_be_set(node: Node) -> None:
     tenant.pin("aws-partner", "crm")
     emails = ["Kim@a.example", "Kim@a.example", "lee@b.example", None, None]
     won = SALESFORCE | {"IsWon": True, "Amount": 100, "CloseDate": "2026-01-20"}
-    deal = hubspot(hs_is_closed_won="true", closedate=LATE, amount="100")
+    deal = hubspot(hs_is_closed_won="true", closedate=EARLY, amount="100")
     lead = {"Lead": {"Interactions": [{"Contact": {"Email": "lee@b.example"}}]}}
     spend = [{"day": "2026-01-20", "channel": name, "amount": 40} for name in ("Web", "Radio")]
     tenant.feed(
@@ -48,11 +48,13 @@ def test_copies_count_once_and_the_currency_can_be_set(node: Node) -> None:
     assert leads == [("aws", 1, 0), ("event", 1, 1), ("web", 3, 0)]
     totals = "SELECT sum(new_customers), sum(won_usd), sum(spend_usd) FROM marketing_mart"
     assert node.sql(totals) == [(2, 200, 100)]
-    assert node.sql(ASSUMPTIONS) == [("distinct_spend", 1), ("dollars", 3)]
+    unmatched = [("distinct_customers", 1), ("distinct_leads", 2)]
+    assert node.sql(ASSUMPTIONS) == [*unmatched, ("distinct_spend", 1), ("dollars", 3)]
     assert "see gold.marketing_assumptions" in node.cli("metric", "query", "roi").stderr
     assert not node.sql("SELECT 1 FROM system.alerts WHERE kind = 'mart_check_failed'")
 
-    tenant.cli("pack", "set", "crm", "currency=eur")
+    accepted = "accepted_assumptions=distinct_leads,distinct_customers"
+    tenant.cli("pack", "set", "crm", "currency=eur", accepted)
     tenant.rebuild("marketing_mart")
     assert node.sql(totals) == [(2, 250, 125)]
     assert node.sql(ASSUMPTIONS) == [("distinct_spend", 1)]

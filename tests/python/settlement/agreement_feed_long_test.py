@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 from feed_deals import Deals, month
-from feed_seller import PACK, Seller, serve
+from feed_seller import PACK, TODAY, Seller, serve
 from lake import Node
 
 REFUND = {"transaction_type": "SELLER_REV_SHARE_REFUND"}
@@ -83,12 +83,74 @@ def resales(d: Deals) -> None:
     d.bill("seats", 1, 13, 1200)
     d.resell("seats", 1, 13, on=4, intent="AMEND")
     d.bill("seats", 1, 13, 900, on=4)
-    for name in ("metered", "uninvoiced"):
+    for name in ("metered", "uninvoiced", "dear", "dearer", "rebilled"):
         d.resell(name, 1, None)
-        d.use(name, 5, 100)
-        d.use(name, 6, 50)
+        d.use(name, 5, 100, dimension_key="calls")
+        d.use(name, 6, 50, dimension_key="calls")
+        used = {"CustomerAWSAccountId": d.numbers[name], "Dimension": "calls", "Quantity": 3}
+        record = {"MeteringRecordId": name, "UsageRecord": used | {"Timestamp": month(5, 5)}}
+        d.api["marketplace_usage"].append(record | {"Status": "Success"})
+    d.use("dear", 4, 100)
+    d.bill("dear", 4, 5, 70, on=5)
+    for name in ("dear", "dearer"):
+        d.bill(name, 5, 6, 600, on=6)
     d.bill("metered", 1, 4, 25, on=4)
     d.bill("metered", 5, 6, 80, on=6)
+
+
+def corrections(d: Deals) -> None:
+    d.bill("rebilled", 5, 6, 30, on=6)
+    d.bill("rebilled", 5, 6, -30, on=6, **REFUND)
+    d.bill("rebilled", 5, 6, 60, on=6)
+    d.resell("reissued", 1, 13)
+    d.revise("stopped", 1, 13, 2400)
+    d.revise("stopped", 1, 5, 2400, on=5, status="CANCELLED")
+    for name, end in (("reissued", 13), ("stopped", 7)):
+        d.bill(name, 1, end, 1200)
+        d.bill(name, 1, end, -1200, on=2, **REFUND)
+        d.bill(name, 1, end, 1200, on=3)
+    d.resell("monthend", 1, 13, start_time=month(1, 31), end_time=month(13, 31))
+    d.bill("monthend", 1, 2, 1200, invoice_date=month(1, 31))
+
+
+def amendments(d: Deals) -> None:
+    """Each agreement was prepaid with 1,200, and was amended two days ago."""
+    day = month(6, 18)
+    amended = {"valid_from": day, "update_date": day, "intent": "AMEND"}
+    for name in ("raised", "feedonly", "settled", "part", "lowered", "ancient"):
+        start = -18 if name == "ancient" else 1
+        d.revise(name, start, 13, 1200)
+        d.revise(name, start, 13, 900 if name == "lowered" else 1700, **amended)
+    for name in ("raised", "settled", "part", "apionly"):
+        d.describe(name, 1, 13, 1700, lastUpdateTime=day)
+    for name in ("wholesale", "charged"):
+        d.resell(name, 1, 13)
+        d.resell(name, 1, 13, **amended)
+    for name in (
+        "raised",
+        "feedonly",
+        "settled",
+        "part",
+        "lowered",
+        "apionly",
+        "wholesale",
+        "charged",
+    ):
+        d.bill(name, 1, 13, 1200)
+    for name, amount in (("settled", 500), ("part", 200), ("charged", 400)):
+        d.bill(name, 1, 13, amount, on=6, invoice_date=day)
+
+
+def opportunity(d: Deals, key: str, name: str, offer: str = "", **account: str) -> None:
+    d.api["opportunity"].append(
+        {
+            "Id": key,
+            "LastModifiedDate": month(1),
+            "LifeCycle": {"Stage": "Launched"},
+            "Customer": {"Account": {"CompanyName": name} | account},
+            "RelatedEntityIdentifiers": {"AwsMarketplaceOfferSets": [f"arn/OfferSet/{offer}"]},
+        }
+    )
 
 
 def commitments(d: Deals) -> None:
@@ -123,23 +185,31 @@ def invoices(d: Deals) -> None:
     }
     d.api["marketplace_invoice"] += [listed | {"invoiceId": name} for name in ("early", "both")]
     d.bill("old", 5, 9, 400, invoice_id="both")
-    d.api["opportunity"].append(
-        {
-            "Id": "O1",
-            "LastModifiedDate": month(1),
-            "LifeCycle": {"Stage": "Launched"},
-            "Customer": {"Account": {"CompanyName": "Old"}},
-            "RelatedEntityIdentifiers": {"AwsMarketplaceOfferSets": ["arn/OfferSet/set"]},
-        }
-    )
+    opportunity(d, "O1", "Old", "set")
 
 
 def companies(d: Deals) -> None:
     d.account("tax1", tax="DE 100.200.300")
     d.account("tax2", tax="100200300")
     d.account("abroad", tax="100200300", country="NO")
-    d.account("alders", "Mail.Alder.co.uk")
-    d.account("subsidiary", "mail.alder.co.uk")
+    for domain, names in {
+        "Mail.Alder.co.uk": ("Alder Labs", "The Alder Group"),
+        "bw.example": ("Birch Works GmbH", "Birch Works, Inc."),
+        "holding.example": ("parent", "subsidiary"),
+        "sky.example": ("Sky Telecom", "Skylark", "Bakery"),
+        "hillnet.example": ("Florist",),
+        "kana.example": ("さくら", "もみじ"),
+    }.items():
+        for name in names:
+            d.account(name, domain)
+    opportunity(d, "O2", "Sky", WebsiteUrl="https://www.sky.example")
+    opportunity(d, "O3", "Hillnet", WebsiteUrl="hillnet.example")
+    # The reseller also buys, and the opportunities of its customers have its account or its name.
+    d.revise("partner", 1, 13, 1200)
+    opportunity(d, "O4", "Partner Ltd", AwsAccountId=d.numbers["partner"])
+    opportunity(d, "O5", "PARTNER", WebsiteUrl="partner.example")
+    opportunity(d, "O6", "Client", AwsAccountId=d.numbers["partner"])
+    opportunity(d, "O7", "Partner", WebsiteUrl="partner.example", AwsAccountId=d.numbers["ramp"])
     for n in (1, 2):
         d.account(f"brand{n}", "yahoo.co.uk", "N/A")
         d.account(f"regional{n}", "valleynet.example")
@@ -173,9 +243,22 @@ def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
 def seller(node: Node) -> Seller:
     seller, deals = Seller(node), Deals()
     seller.cli("pack", "load", str(PACK.with_name("aws-partner")), "--pin")
-    settings = ("service_products=Training", "accepted_assumptions=Confirmed")
+    settings = (
+        "service_products=Training",
+        "accepted_assumptions=Confirmed",
+        "company_mail_domains=holding.example",
+    )
     seller.cli("pack", "set", "aws-partner", *settings)
-    for add in (direct_sales, resales, commitments, invoices, companies, doubts):
+    for add in (
+        direct_sales,
+        resales,
+        corrections,
+        amendments,
+        commitments,
+        invoices,
+        companies,
+        doubts,
+    ):
         add(deals)
     deals.deliver(seller)
     seller.ingest({"DailyUsage": deals.feeds["DailyUsage"]}, "copy")
@@ -218,6 +301,9 @@ def monthly(seller: Seller, column: str, customer: str) -> list[Any]:
         ("training", [0] * 6, {1: 1200}),
         ("prepaid", [100] * 6, {1: 1200}),
         ("seats", [100] * 3 + [200] * 3, {1: 1200, 4: 900}),
+        ("reissued", [100] * 6, {1: 1200, 2: -1200, 3: 1200}),
+        ("stopped", [200] * 4 + [0] * 2, {1: 2400, 5: -1200}),
+        ("monthend", [100] * 6, {1: 1200}),
         ("metered", [0] * 6, {}),
         ("committed", [100] * 6, {1: 1200}),
         ("base", [100] * 6, {1: 1200}),
@@ -237,15 +323,20 @@ def test_mrr_and_bookings(
         *((name, [0, 400, 500, 0, 0, 0]) for name in ("upfront", "base")),
         ("blank", [0, 30, 0, 0, 0, 0]),
         ("metered", [0, 0, 0, 0, 80, 40]),
+        ("dear", [0, 0, 0, 70, 70, 35]),
+        ("rebilled", [0, 0, 0, 0, 60, 30]),
     ],
 )
 def test_usage_revenue(seller: Seller, customer: str, usage: list[int]) -> None:
     assert monthly(seller, "usage_usd", customer) == usage
 
 
-def test_resold_usage_is_missing_until_it_is_invoiced(seller: Seller) -> None:
-    assert monthly(seller, "unpriced", "uninvoiced") == [0, 0, 0, 0, 1, 1]
-    assert monthly(seller, "usage_usd", "uninvoiced") == [0] * 6
+@pytest.mark.parametrize("customer", ["uninvoiced", "dearer"])
+def test_resold_usage_is_missing_until_an_invoice_gives_its_share(
+    seller: Seller, customer: str
+) -> None:
+    assert monthly(seller, "unpriced", customer) == [0, 0, 0, 0, 1, 1]
+    assert monthly(seller, "usage_usd", customer) == [0] * 6
 
 
 @pytest.mark.parametrize(
@@ -271,7 +362,16 @@ def test_only_identifiers_of_the_company_link_accounts(seller: Seller) -> None:
     assert seller.sql(
         "SELECT array_sort(array_agg(source_name)) FROM customer_links "
         "GROUP BY customer_id HAVING count(*) > 1 ORDER BY min(source_name)"
-    ) == [(["Old", "old"],), (["alders", "subsidiary"],), (["tax1", "tax2"],)]
+    ) == [
+        (["Alder Labs", "The Alder Group"],),
+        (["Birch Works GmbH", "Birch Works, Inc."],),
+        (["Old", "old"],),
+        (["PARTNER", "Partner Ltd", "partner"],),
+        (["Partner", "ramp"],),
+        (["Sky", "Sky Telecom"],),
+        (["parent", "subsidiary"],),
+        (["tax1", "tax2"],),
+    ]
 
 
 def sources(seller: Seller, *cell: str) -> set[tuple[str, str]]:
@@ -311,20 +411,59 @@ def test_what_the_data_cannot_decide_is_listed(seller: Seller) -> None:
     answer = seller.node.cli("metric", "query", "mrr", token=seller.token)
     assert "cannot confirm; see gold.revenue_assumptions" in answer.stderr
     assert seller.sql("SELECT assumption, subject FROM revenue_assumptions ORDER BY 1, 2") == [
+        *(("above_retail", name) for name in ("dear", "dearer")),
         ("distinct_invoices", "confirmed"),
-        ("mail_provider", "valleynet.example"),
+        *(
+            ("mail_provider", f"{name}.example")
+            for name in ("hillnet", "kana", "partner", "sky", "valleynet")
+        ),
         ("recurring_product", "Untyped"),
         ("recurring_product", "unknown"),
+        ("reseller_purchase", "partner"),
         *(("resold_usage", name) for name in ("daily", "monthly", "overage")),
         ("undated_upgrade", "units"),
         ("unused_agreement", "unread-2"),
     ]
 
 
-def test_a_partial_month_of_usage_is_no_base_for_retention(seller: Seller) -> None:
+@pytest.fixture(scope="module")
+def outlook(seller: Seller) -> Seller:
     seller.cli("pack", "load", str(PACK.with_name("aws-outlook")), "--pin")
-    seller.cli("mart", "rebuild", "retention_mart")
-    assert seller.sql(
+    for mart in ("retention_mart", "metered_usage", "cash_forecast"):
+        seller.cli("mart", "rebuild", mart)
+    return seller
+
+
+def test_unbilled_units_of_a_resale_have_the_wholesale_price(outlook: Seller) -> None:
+    # The metering records end in May, so June is not compared.
+    assert outlook.sql(
+        "SELECT customer_name, unbilled, unbilled_usd FROM metered_usage ORDER BY 1"
+    ) == [
+        ("dear", 2, 140),
+        ("dearer", 2, None),
+        ("metered", 2, 160),
+        ("rebilled", 2, 120),
+        ("uninvoiced", 2, None),
+    ]
+    assert outlook.sql("SELECT MEASURE(unbilled_usage__missing) FROM metrics.metering") == [(2,)]
+
+
+def test_an_amendment_is_forecast_until_it_is_invoiced(outlook: Seller) -> None:
+    assert outlook.sql(
+        "SELECT agreement_id, day, certainty, amount FROM cash_forecast WHERE flow = 'billing' "
+        "AND (basis = 'amendment' OR agreement_id = 'feedonly') ORDER BY 1"
+    ) == [
+        ("ancient", TODAY, "estimated", 500),
+        ("apionly", TODAY, "estimated", 500),
+        ("feedonly", TODAY, "estimated", 500),
+        ("part", TODAY, "contracted", 300),
+        ("raised", TODAY, "contracted", 500),
+        ("wholesale", TODAY, "estimated", None),
+    ]
+
+
+def test_a_partial_month_of_usage_is_no_base_for_retention(outlook: Seller) -> None:
+    assert outlook.sql(
         "SELECT customer_name, recurring_usd, year_ago_usd, starting_usd FROM retention_mart "
         f"WHERE month = '{month(3)}' AND customer_name IN ('partial', 'whole') ORDER BY 1"
     ) == [("partial", 120, 100, 100), ("whole", 120, 10, 10)]

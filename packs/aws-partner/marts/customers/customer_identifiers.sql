@@ -27,55 +27,62 @@ WITH overrides AS (
 ), records AS (
   -- The first 15 characters of a Salesforce ID identify the record.
   SELECT o.record, o.name, 4 AS name_rank, o.created_at, o.website_url AS website, o.account, o.duns, d.account_id AS crm_account,
-         NULL AS taxpayer
+         NULL AS taxpayer, false AS is_seller
   FROM silver.crm_deal d
   RIGHT JOIN opportunities o ON regexp_replace(d.deal_id, '^(006.{12}).{3}$', '\1') = regexp_replace(o.deal_id, '^(006.{12}).{3}$', '\1')
   UNION ALL
-  SELECT o.record, o.name, 4, o.created_at, NULL, b.account, NULL, NULL, NULL
+  SELECT o.record, o.name, 4, o.created_at, NULL, b.account, NULL, NULL, NULL, false
   FROM buyers b
   JOIN (SELECT record, name, created_at, unnest(offers) AS arn FROM opportunities) o ON b.offer_id = split_part(o.arn, '/', -1)
   UNION ALL
-  SELECT 'crm_account:' || account_id, name, 2, created_at, website, NULL, NULL, NULL, NULL FROM silver.crm_account
+  SELECT 'crm_account:' || account_id, name, 2, created_at, website, NULL, NULL, NULL, NULL, false FROM silver.crm_account
   UNION ALL
-  SELECT 'aws_account:' || a.aws_account_id, company_name, 3, NULL, c.domain, NULL, NULL, NULL, t.taxpayer
+  SELECT 'aws_account:' || a.aws_account_id, company_name, 3, NULL, c.domain, NULL, NULL, NULL, t.taxpayer, c.is_seller IS TRUE
   FROM gold.feed_accounts a
   LEFT JOIN gold.feed_companies c ON c.account_id = a.account_id
   LEFT JOIN gold.feed_companies t ON t.account_id = a.account_id AND t.tax_number NOT IN (${ignored_identifiers})
   WHERE a.aws_account_id IS NOT NULL
-), sellers AS (
-  -- The accounts that a reseller manages for its customers can have its mail domain and tax number.
-  SELECT unnest(ARRAY['aws_account:' || aws_account_id, 'domain:' || domain, 'taxpayer:' || taxpayer]) AS identifier
-  FROM gold.feed_companies
-  WHERE is_seller
 ), cleaned AS (
   SELECT record, nullif(trim(name), '') AS name, name_rank, created_at, trim(account) AS account, replace(trim(duns), '-', '') AS duns,
-         crm_account, taxpayer, regexp_replace(lower(trim(website)), '^([a-z]+://)?(www\.)?([^/:?#]*).*$', '\3') AS host
+         crm_account, taxpayer, regexp_replace(lower(trim(website)), '^([a-z]+://)?(www\.)?([^/:?#]*).*$', '\3') AS host, is_seller,
+         nullif(regexp_replace(trim(regexp_replace(replace(lower(name), '.', ''), '[[:punct:][:space:]]+', ' ', 'g')),
+           '^the |( (inc|incorporated|corp|corporation|co|company|llc|llp|ltd|limited|plc|pty|gmbh|ag|kg|sa|sas|bv|nv|ab|kk))+$', '', 'g'), '') AS words
   FROM records
+), roles AS (
+  SELECT c.* EXCEPT (is_seller), bool_or(buyer_account_id IS NOT NULL) OVER (PARTITION BY record) AS is_resale,
+         (is_seller OR name_rank = 2 AND host <> ''
+                       AND starts_with(min(CASE WHEN is_seller THEN words END) OVER (PARTITION BY host) || ' ', words || ' ')) IS TRUE AS is_seller,
+         -- No list has every mail provider, and a provider can be a customer, so each account's own name must confirm its mail domain.
+         name_rank <> 3 OR host IN (${company_mail_domains})
+           OR replace(split_part(regexp_replace(host, '(\.(ac|co|com|ne|net|org))?\.[a-z]+$', ''), '.', -1), '-', '')
+              IN (split_part(words, ' ', 1), split_part(words, ' ', 1) || split_part(words, ' ', 2), replace(words, ' ', '')) AS owns_host
+  FROM cleaned c
+  LEFT JOIN (SELECT DISTINCT buyer_account_id FROM gold.resold_agreements WHERE buyer_account_id <> reseller_account_id) r
+    ON buyer_account_id = account
 ), listed AS (
-  SELECT record, name, name_rank, created_at, unnest(ARRAY[
+  SELECT record, name, name_rank, created_at, words, is_resale, is_seller, owns_host, unnest(ARRAY[
     record,
     'taxpayer:' || taxpayer,
     CASE WHEN ltrim(account, '0') <> '' THEN 'aws_account:' || account END,
     CASE WHEN ltrim(duns, '0') <> '' THEN 'duns:' || duns END,
     CASE WHEN crm_account <> '' THEN 'crm_account:' || crm_account END,
     CASE WHEN host LIKE '%_.__%' THEN 'domain:' || host END]) AS identifier
-  FROM cleaned
-), counted AS (
-  SELECT *, dense_rank() OVER (PARTITION BY identifier ORDER BY lower(name)) AS nth_name,
-         -- No list has every mail provider, so a mail domain must also be a website or begin a company's name.
-         name_rank <> 3 OR identifier NOT LIKE 'domain:%'
-           OR starts_with(regexp_replace(lower(name), '^the |[^a-z0-9]', '', 'g'),
-                          replace(split_part(regexp_replace(identifier, '^domain:|(\.(ac|co|com|ne|net|org))?\.[a-z]+$', '', 'g'), '.', -1), '-', ''))
-           AS is_confirmed
-  FROM listed l
-  WHERE (identifier = record OR split_part(identifier, ':', 2) NOT IN (${ignored_identifiers}))
-    AND NOT EXISTS (SELECT 1 FROM sellers s WHERE s.identifier = nullif(l.identifier, l.record))
+  FROM roles
+), confirmed AS (
+  SELECT * FROM listed
+  WHERE identifier = record OR split_part(identifier, ':', 2) NOT IN (${ignored_identifiers})
+  WINDOW sharing AS (PARTITION BY identifier)
+  QUALIFY identifier = record
+    OR (identifier NOT LIKE 'domain:%' OR owns_host
+        OR words IS NOT NULL AND (bool_or(owns_host) OVER (PARTITION BY identifier, words) OR min(words) OVER sharing = max(words) OVER sharing))
+       -- A reseller's customers can have its identifiers, and the accounts that it manages even its name.
+       AND (is_seller OR NOT bool_or(is_seller) OVER sharing
+            OR name_rank <> 3 AND NOT is_resale
+               AND starts_with(max(CASE WHEN is_seller THEN words END) OVER sharing || ' ', words || ' '))
 ), trusted AS (
   -- A value that many companies share is a placeholder or belongs to a reseller.
-  SELECT * FROM counted
-  QUALIFY max(nth_name) OVER (PARTITION BY identifier)
-            <= CASE WHEN bool_or(is_confirmed) OVER (PARTITION BY identifier) THEN ${max_names_per_identifier} WHEN name IS NOT NULL THEN 1 END
-          OR identifier = record
+  SELECT * FROM (SELECT *, dense_rank() OVER (PARTITION BY identifier ORDER BY lower(name)) AS nth_name FROM confirmed) AS counted
+  QUALIFY max(nth_name) OVER (PARTITION BY identifier) <= ${max_names_per_identifier} OR identifier = record
 ), edges AS (
   SELECT record, identifier, name, name_rank, created_at
   FROM trusted t

@@ -32,11 +32,32 @@ WITH found AS (
   GROUP BY i.agreement_id, date_trunc('month', i.day), i.currency, i.amount
   HAVING bool_or(f.invoice_id IS NULL) AND bool_or(f.invoice_id IS NOT NULL)
   UNION ALL
+  SELECT 'above_retail', s.agreement_id,
+         'An invoice exceeds the retail price of its usage, so an earlier one supplies the share, if any. If it includes a fee, override its MRR.'
+  FROM gold.feed_sales s
+  JOIN gold.usage_adjustments u ON u.agreement_id = s.agreement_id AND u.currency = s.currency AND month = date_trunc('month', period_start)::date
+  WHERE reason = 'resold' AND is_usage AND line = 'invoiced'
+  GROUP BY s.agreement_id, s.currency, month, delivered
+  HAVING sum(amount) > round(delivered, 2)
+  UNION ALL
   SELECT 'mail_provider', domain,
-         'Accounts with this mail domain count as separate customers. If they are one company, link them in customer_override.'
-  FROM gold.feed_companies JOIN gold.customer_links ON source = 'aws_account' AND source_id = aws_account_id
+         'Records with this domain count as separate customers. If they are one company, use company_mail_domains or customer_override.'
+  FROM gold.feed_companies
+  JOIN gold.customer_links a ON a.source = 'aws_account' AND a.source_id = aws_account_id
+  LEFT JOIN (SELECT identifier, min(record) AS record FROM gold.customer_identifiers GROUP BY 1) i ON identifier = 'domain:' || domain
+  LEFT JOIN gold.customer_links w ON w.source || ':' || w.source_id = record
+  LEFT JOIN gold.contract_details d ON d.account_id = aws_account_id AND d.source <> 'resale'
   WHERE domain NOT IN (${ignored_identifiers})
   GROUP BY 2
-  HAVING min(customer_id) < max(customer_id) AND NOT bool_or(is_seller)
+  HAVING (min(a.customer_id) < max(a.customer_id) OR bool_or(a.customer_id <> w.customer_id))
+     AND (NOT bool_or(is_seller) OR count(agreement_id) > 0)
+  UNION ALL
+  SELECT 'reseller_purchase', agreement_id,
+         'A reseller bought this, but an opportunity for its account has another name. If they are one company, link them in customer_override.'
+  FROM gold.feed_companies
+  JOIN gold.contract_details d ON d.account_id = aws_account_id
+  LEFT JOIN silver.partner_central_opportunity o ON trim(customer_aws_account_id) = aws_account_id
+  JOIN gold.customer_links l ON l.source = 'opportunity' AND l.source_id = coalesce(d.pc_opportunity_id, o.pc_opportunity_id)
+  WHERE is_seller AND l.customer_id <> d.customer_id
 )
 SELECT DISTINCT * FROM found WHERE assumption NOT IN (${accepted_assumptions}) AND subject NOT IN (${accepted_assumptions})
