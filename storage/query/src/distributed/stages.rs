@@ -19,6 +19,7 @@ use datafusion::physical_expr::projection::{ProjectionExpr, ProjectionExprs};
 use datafusion::physical_expr::PhysicalExprRef;
 use datafusion::physical_expr_common::physical_expr::is_volatile;
 use datafusion::physical_plan::coalesce_partitions::CoalescePartitionsExec;
+use datafusion::physical_plan::coop::CooperativeExec;
 use datafusion::physical_plan::joins::{
     CrossJoinExec, HashJoinExec, NestedLoopJoinExec, PartitionMode,
 };
@@ -34,6 +35,7 @@ use datafusion_distributed::{
     NetworkShuffleExec, Stage,
 };
 use lakewright_proto::NodeId;
+use lakewright_sql::upstream::Barrier;
 use uuid::Uuid;
 
 use super::codec::Codec;
@@ -200,9 +202,7 @@ impl Cutter {
         let keys =
             node.downcast_ref::<JoinKeysExec>().filter(|k| matches!(k.role, Role::Collect { .. }));
         let (rows, tasks) = match build.inputs.as_slice() {
-            [input]
-                if keys.is_some() || matches!(node.name(), "BarrierExec" | "CooperativeExec") =>
-            {
+            [input] if keys.is_some() || node.is::<Barrier>() || node.is::<CooperativeExec>() => {
                 collected.extend(keys.map(JoinKeysExec::id));
                 return self.codec.seal(node, vec![self.broadcast(input, collected)?]);
             }

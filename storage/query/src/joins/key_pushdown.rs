@@ -26,6 +26,7 @@ use datafusion::physical_plan::joins::{HashJoinExec, PartitionMode};
 use datafusion::physical_plan::projection::ProjectionExec;
 use datafusion::physical_plan::repartition::RepartitionExec;
 use datafusion::physical_plan::{with_new_children_if_necessary, ExecutionPlanProperties as _};
+use lakewright_sql::upstream::Barrier;
 
 use super::key_filter::{JoinKeysExec, Role, SharedKeys};
 use super::spilling::SpillingJoinExec;
@@ -149,8 +150,7 @@ fn origins(plan: &Plan, column: usize) -> Option<Vec<(usize, usize)>> {
         || plan.is::<CoalescePartitionsExec>()
         || plan.is::<CooperativeExec>()
         || plan.is::<JoinKeysExec>()
-        // It guards against DataFusion's rules, and passes its rows on unchanged.
-        || plan.name() == "BarrierExec"
+        || plan.is::<Barrier>()
     {
         column
     } else {

@@ -10,6 +10,7 @@ pub(crate) mod physical;
 use datafusion::common::config::ConfigOptions;
 
 pub use optional::disable_optional;
+pub use physical::barrier::Barrier;
 
 /// Switches off the faulty optimisations that have a setting.
 pub(crate) fn disable_faulty(options: &mut ConfigOptions) {

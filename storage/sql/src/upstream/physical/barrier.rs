@@ -22,8 +22,9 @@ pub(crate) enum Blocks {
     Everything,
 }
 
+/// Passes its rows on unchanged, and guards them against DataFusion's rules.
 #[derive(Debug)]
-pub(crate) struct Barrier {
+pub struct Barrier {
     pub(super) input: Plan,
     pub(crate) blocks: Blocks,
     properties: Arc<PlanProperties>,
