@@ -21,7 +21,7 @@ use parking_lot::Mutex;
 use super::{Plan, HASH_ENTRY};
 use crate::stream::coalesce_batches;
 
-pub(super) type Batches = BoxStream<'static, DfResult<RecordBatch>>;
+pub(crate) type Batches = BoxStream<'static, DfResult<RecordBatch>>;
 
 /// Rows per batch read from a spill file.
 const READ_ROWS: usize = 2_048;
@@ -122,7 +122,7 @@ impl Spilled {
 }
 
 /// A stream as the input of an operator that runs once.
-pub(super) struct Once {
+pub(crate) struct Once {
     schema: SchemaRef,
     rows: Mutex<Batches>,
 }
@@ -149,7 +149,7 @@ impl PartitionStream for Once {
     }
 
     fn execute(&self, _: Arc<TaskContext>) -> SendableRecordBatchStream {
-        let used = stream::iter([Err(internal_datafusion_err!("a join input was read twice"))]);
+        let used = stream::iter([Err(internal_datafusion_err!("an input was read twice"))]);
         let rows = std::mem::replace(&mut *self.rows.lock(), used.boxed());
         Box::pin(RecordBatchStreamAdapter::new(Arc::clone(&self.schema), rows))
     }

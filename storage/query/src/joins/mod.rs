@@ -21,6 +21,7 @@ use datafusion::physical_plan::recursive_query::RecursiveQueryExec;
 use datafusion::physical_plan::ExecutionPlan;
 
 use crate::statistics::{Estimate, Estimator};
+pub(crate) use blocks::{Batches, Once};
 pub(crate) use key_filter::{JoinKeysExec, Role, SharedKeys};
 pub(crate) use nested_loop::with_blocks;
 pub(crate) use spilling::SpillingJoinExec;

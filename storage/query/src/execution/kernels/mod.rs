@@ -2,6 +2,9 @@
 //! pruning, estimates and other nodes see only the original expressions.
 
 mod days;
+mod decimals;
+mod grouping;
+mod groups;
 mod operator;
 mod row_numbers;
 #[cfg(test)]
@@ -14,15 +17,17 @@ use std::sync::Arc;
 
 use arrow::compute::and_kleene;
 use arrow_array::cast::AsArray as _;
-use arrow_array::{ArrayRef, BooleanArray, RecordBatch};
+use arrow_array::{BooleanArray, RecordBatch};
 use arrow_schema::{DataType, FieldRef, Schema};
 use datafusion::common::tree_node::{Transformed, TreeNode as _};
 use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::{ColumnarValue, Operator};
 use datafusion::physical_expr::expressions::{BinaryExpr, Column, LikeExpr, Literal, NotExpr};
-use datafusion::physical_expr::{PhysicalExpr, PhysicalExprRef};
+use datafusion::physical_expr::{PhysicalExpr, PhysicalExprRef, ScalarFunctionExpr};
+use datafusion::physical_expr_common::datum::apply;
 
 use days::PerDay;
+use decimals::Addition;
 pub(super) use operator::with_kernels;
 use text::TextTest;
 
@@ -35,18 +40,22 @@ pub(crate) fn accelerate(
     if let Some(kernel) = kernel {
         return Ok(Transformed::yes(Arc::new(Accelerated { original: expr, kernel })));
     }
+    let is_arithmetic = (expr.downcast_ref::<ScalarFunctionExpr>())
+        .is_some_and(|call| call.return_type().is_decimal());
     // Other expressions can give their operands a different input.
-    if !(expr.is::<BinaryExpr>() || expr.is::<NotExpr>()) {
+    if !(is_arithmetic || expr.is::<BinaryExpr>() || expr.is::<NotExpr>()) {
         return Ok(Transformed::no(expr));
     }
     let is_cheap_and = (expr.downcast_ref::<BinaryExpr>())
         .is_some_and(|both| *both.op() == Operator::And && is_cheap(both.right(), input));
+    let kernel = match is_cheap_and {
+        true => Some(Kernel::And),
+        false => Addition::of(&expr, input).map(Kernel::Addition),
+    };
     let expr = expr.map_children(|operand| accelerate(operand, input))?;
-    Ok(match is_cheap_and {
-        true => {
-            Transformed::yes(Arc::new(Accelerated { original: expr.data, kernel: Kernel::And }))
-        }
-        false => expr,
+    Ok(match kernel {
+        Some(kernel) => Transformed::yes(Arc::new(Accelerated { original: expr.data, kernel })),
+        None => expr,
     })
 }
 
@@ -96,6 +105,7 @@ enum Kernel {
         is_negated: bool,
     },
     PerDay(PerDay),
+    Addition(Addition),
     /// Evaluates both operands for all rows. DataFusion would first copy every column of the rows
     /// that pass the left one.
     And,
@@ -109,25 +119,31 @@ struct Accelerated {
 }
 
 impl Accelerated {
-    fn run_kernel(&self, batch: &RecordBatch) -> DfResult<Option<ArrayRef>> {
+    fn run_kernel(&self, batch: &RecordBatch) -> DfResult<Option<ColumnarValue>> {
         match &self.kernel {
             Kernel::Text { column, test, is_negated } => {
                 let values = batch.column(*column);
                 let matches = values.as_string_opt().and_then(|texts| test.matches(texts));
                 let matches = matches.map(|bits| if *is_negated { !&bits } else { bits });
-                Ok(matches
-                    .map(|bits| Arc::new(BooleanArray::new(bits, values.logical_nulls())) as _))
+                Ok(matches.map(|bits| {
+                    ColumnarValue::Array(Arc::new(BooleanArray::new(bits, values.logical_nulls())))
+                }))
             }
-            Kernel::PerDay(function) => Ok(function.evaluate(batch)),
+            Kernel::PerDay(function) => Ok(function.evaluate(batch).map(ColumnarValue::Array)),
+            Kernel::Addition(addition) => {
+                let [left, right] = self.original.children()[..] else { return Ok(None) };
+                let (left, right) = (left.evaluate(batch)?, right.evaluate(batch)?);
+                apply(&left, &right, |left, right| addition.evaluate(left, right)).map(Some)
+            }
             Kernel::And => {
                 let [left, right] = self.original.children()[..] else { return Ok(None) };
                 let left = left.evaluate(batch)?.into_array(batch.num_rows())?;
                 let Some(passed) = left.as_boolean_opt() else { return Ok(None) };
                 if passed.false_count() == passed.len() {
-                    return Ok(Some(left));
+                    return Ok(Some(ColumnarValue::Array(left)));
                 }
                 let right = right.evaluate(batch)?.into_array(batch.num_rows())?;
-                Ok(Some(Arc::new(and_kleene(passed, right.as_boolean())?)))
+                Ok(Some(ColumnarValue::Array(Arc::new(and_kleene(passed, right.as_boolean())?))))
             }
         }
     }
@@ -148,7 +164,7 @@ impl PhysicalExpr for Accelerated {
 
     fn evaluate(&self, batch: &RecordBatch) -> DfResult<ColumnarValue> {
         match self.run_kernel(batch)? {
-            Some(values) => Ok(ColumnarValue::Array(values)),
+            Some(values) => Ok(values),
             None => self.original.evaluate(batch),
         }
     }

@@ -1,4 +1,4 @@
-//! Inserts kernels into the filters, projections, grouping keys and windows of a finished plan.
+//! Inserts kernels into the filters, projections, aggregates and windows of a finished plan.
 
 use std::fmt;
 use std::sync::Arc;
@@ -9,15 +9,15 @@ use datafusion::execution::{SendableRecordBatchStream, TaskContext};
 use datafusion::physical_expr::PhysicalExprRef;
 use datafusion::physical_plan::aggregates::{AggregateExec, PhysicalGroupBy};
 use datafusion::physical_plan::filter::{FilterExec, FilterExecBuilder};
-use datafusion::physical_plan::metrics::MetricsSet;
+use datafusion::physical_plan::metrics::{ExecutionPlanMetricsSet, MetricsSet};
 use datafusion::physical_plan::projection::ProjectionExec;
 use datafusion::physical_plan::{
     DisplayAs, DisplayFormatType, ExecutionPlan, InputOrderMode, PlanProperties,
 };
 use lakewright_sql::walk::Rewrite as _;
 
-use super::accelerate;
 use super::row_numbers::RowNumbers;
+use super::{accelerate, grouping};
 use crate::execution::Plan;
 
 /// Returns a plan with the same rows and properties.
@@ -26,7 +26,7 @@ pub(in crate::execution) fn with_kernels(plan: Plan) -> DfResult<Plan> {
         Ok(match rebuilt(&node)?.filter(|operator| operator.schema() == node.schema()) {
             Some(operator) => {
                 let properties = Arc::clone(node.properties());
-                Transformed::yes(Arc::new(Rebuilt { operator, properties }) as Plan)
+                Transformed::yes(Rebuilt::plan(operator, properties))
             }
             None => Transformed::no(node),
         })
@@ -69,6 +69,7 @@ fn rebuilt(node: &Plan) -> DfResult<Option<Plan>> {
                 aggregate.input_schema(),
             )?)));
         }
+        return Ok(grouping::accepts(aggregate).then(|| Arc::clone(node)));
     }
     Ok(RowNumbers::replacing(node))
 }
@@ -87,6 +88,17 @@ fn is_hashed(aggregate: &AggregateExec) -> bool {
 struct Rebuilt {
     operator: Plan,
     properties: Arc<PlanProperties>,
+    /// The metrics of an aggregate that [`grouping`] runs.
+    grouped: Option<ExecutionPlanMetricsSet>,
+}
+
+impl Rebuilt {
+    fn plan(operator: Plan, properties: Arc<PlanProperties>) -> Plan {
+        let is_grouped = (operator.downcast_ref::<AggregateExec>())
+            .is_some_and(|aggregate| is_hashed(aggregate) && grouping::accepts(aggregate));
+        let grouped = is_grouped.then(ExecutionPlanMetricsSet::new);
+        Arc::new(Self { operator, properties, grouped })
+    }
 }
 
 impl DisplayAs for Rebuilt {
@@ -110,11 +122,14 @@ impl ExecutionPlan for Rebuilt {
 
     fn with_new_children(self: Arc<Self>, children: Vec<Plan>) -> DfResult<Plan> {
         let operator = Arc::clone(&self.operator).with_new_children(children)?;
-        Ok(Arc::new(Self { operator, properties: Arc::clone(&self.properties) }))
+        Ok(Self::plan(operator, Arc::clone(&self.properties)))
     }
 
     fn metrics(&self) -> Option<MetricsSet> {
-        self.operator.metrics()
+        match &self.grouped {
+            Some(metrics) => Some(metrics.clone_inner()),
+            None => self.operator.metrics(),
+        }
     }
 
     fn execute(
@@ -122,6 +137,9 @@ impl ExecutionPlan for Rebuilt {
         partition: usize,
         context: Arc<TaskContext>,
     ) -> DfResult<SendableRecordBatchStream> {
-        self.operator.execute(partition, context)
+        match self.operator.downcast_ref::<AggregateExec>().zip(self.grouped.as_ref()) {
+            Some((aggregate, metrics)) => grouping::execute(aggregate, partition, context, metrics),
+            None => self.operator.execute(partition, context),
+        }
     }
 }

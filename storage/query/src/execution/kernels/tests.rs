@@ -1,7 +1,7 @@
 //! Each kernel returns what DataFusion's own evaluation does.
 #![expect(clippy::unwrap_used, reason = "tests")]
 
-use arrow_array::{Date32Array, StringArray};
+use arrow_array::{ArrayRef, Date32Array, StringArray};
 use datafusion::common::DFSchema;
 use datafusion::functions::expr_fn::{concat, date_part};
 use datafusion::logical_expr::execution_props::ExecutionProps;

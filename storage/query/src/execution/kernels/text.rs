@@ -53,7 +53,7 @@ impl TextTest {
 }
 
 /// Returns the first bytes as an integer, padded with zeros.
-fn first_word(bytes: &[u8]) -> u64 {
+pub(super) fn first_word(bytes: &[u8]) -> u64 {
     match bytes.first_chunk() {
         Some(word) => u64::from_le_bytes(*word),
         None => bytes.iter().rfold(0, |word, byte| (word << 8) | u64::from(*byte)),

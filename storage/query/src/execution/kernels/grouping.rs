@@ -1,0 +1,234 @@
+//! Runs either stage of a parallel `GROUP BY` with [`Groups`] and DataFusion's accumulators.
+//!
+//! When memory runs out, the partial stage emits its groups and starts again. The final stage passes
+//! them and the rest of its input to DataFusion's operator, which can spill.
+
+use std::sync::Arc;
+
+use arrow_array::cast::AsArray as _;
+use arrow_array::{ArrayRef, RecordBatch};
+use arrow_schema::SchemaRef;
+use datafusion::error::Result as DfResult;
+use datafusion::execution::memory_pool::{MemoryConsumer, MemoryReservation};
+use datafusion::execution::{SendableRecordBatchStream, TaskContext};
+use datafusion::logical_expr::{EmitTo, GroupsAccumulator};
+use datafusion::physical_expr::PhysicalExprRef;
+use datafusion::physical_plan::aggregates::{aggregate_expressions, AggregateExec, AggregateMode};
+use datafusion::physical_plan::metrics::{BaselineMetrics, ExecutionPlanMetricsSet};
+use datafusion::physical_plan::stream::RecordBatchStreamAdapter;
+use datafusion::physical_plan::ExecutionPlan as _;
+use futures::{stream, StreamExt as _, TryStreamExt as _};
+
+use super::accelerate;
+use super::groups::{is_one_integer, Groups};
+use crate::joins::{Batches, Once};
+
+/// Partial aggregation does not pay if a batch of at least this many rows consists of new keys.
+const SAMPLE_ROWS: usize = 4_096;
+/// The share of new keys that shows this. Random keys exceed it from about 400,000 distinct values.
+const NEW_KEYS: f64 = 0.99;
+/// The batches that are then passed on, before the next sample.
+const PASSED_BATCHES: usize = 16;
+
+/// Returns whether [`execute`] can run a hashed aggregate. It can reorder the rows of a group.
+pub(super) fn accepts(aggregate: &AggregateExec) -> bool {
+    let ignores_order = aggregate.aggr_expr().iter().all(|call| {
+        let result = call.field();
+        matches!(call.fun().name(), "count" | "sum" | "min" | "max")
+            && !(call.is_distinct() || result.data_type().is_floating())
+            && !result.data_type().is_nested()
+            && call.groups_accumulator_supported()
+    });
+    ignores_order
+        && match aggregate.mode() {
+            AggregateMode::Partial => !aggregate.group_expr().is_empty(),
+            AggregateMode::FinalPartitioned => {
+                key_schema(aggregate).is_ok_and(|keys| is_one_integer(&keys))
+            }
+            _ => false,
+        }
+}
+
+fn key_schema(aggregate: &AggregateExec) -> DfResult<SchemaRef> {
+    aggregate.group_expr().group_schema(&aggregate.input().schema())
+}
+
+pub(super) fn execute(
+    aggregate: &AggregateExec,
+    partition: usize,
+    context: Arc<TaskContext>,
+    metrics: &ExecutionPlanMetricsSet,
+) -> DfResult<SendableRecordBatchStream> {
+    let keys = aggregate.group_expr().input_exprs();
+    let mut arguments = aggregate_expressions(aggregate.aggr_expr(), aggregate.mode(), keys.len())?;
+    for argument in arguments.iter_mut().flatten() {
+        *argument = accelerate(Arc::clone(argument), &aggregate.input().schema())?.data;
+    }
+    let consumer = MemoryConsumer::new(format!("GroupedHashAggregateStream[{partition}]"));
+    let stage = Stage {
+        aggregate: Arc::new(aggregate.clone()),
+        input: aggregate.input().execute(partition, Arc::clone(&context))?,
+        keys,
+        arguments,
+        table: None,
+        to_pass: 0,
+        memory: consumer.with_can_spill(true).register(context.memory_pool()),
+        baseline: BaselineMetrics::new(metrics, partition),
+        metrics: metrics.clone(),
+        context,
+    };
+    let parts = stream::try_unfold(Some(stage), |stage: Option<Stage>| async move {
+        match stage {
+            Some(stage) => stage.advance().await.map(Some),
+            None => Ok(None),
+        }
+    });
+    Ok(Box::pin(RecordBatchStreamAdapter::new(aggregate.schema(), parts.try_flatten())))
+}
+
+struct Table {
+    groups: Groups,
+    accumulators: Vec<Box<dyn GroupsAccumulator>>,
+    /// The group of each row of the current batch.
+    assigned: Vec<usize>,
+}
+
+impl Table {
+    fn new(aggregate: &AggregateExec) -> DfResult<Self> {
+        let calls = aggregate.aggr_expr().iter();
+        Ok(Self {
+            groups: Groups::new(key_schema(aggregate)?)?,
+            accumulators: calls.map(|c| c.create_groups_accumulator()).collect::<DfResult<_>>()?,
+            assigned: Vec::new(),
+        })
+    }
+
+    fn bytes(&self) -> usize {
+        self.groups.bytes() + self.accumulators.iter().map(|one| one.size()).sum::<usize>()
+    }
+}
+
+/// One partition of a stage.
+struct Stage {
+    aggregate: Arc<AggregateExec>,
+    input: SendableRecordBatchStream,
+    keys: Vec<PhysicalExprRef>,
+    arguments: Vec<Vec<PhysicalExprRef>>,
+    /// `None` while there is no group.
+    table: Option<Table>,
+    to_pass: usize,
+    memory: MemoryReservation,
+    baseline: BaselineMetrics,
+    metrics: ExecutionPlanMetricsSet,
+    context: Arc<TaskContext>,
+}
+
+impl Stage {
+    fn is_partial(&self) -> bool {
+        *self.aggregate.mode() == AggregateMode::Partial
+    }
+
+    /// Reads until there is output. Returns the stage too, unless that is all of its output.
+    async fn advance(mut self) -> DfResult<(Batches, Option<Self>)> {
+        while let Some(batch) = self.input.next().await.transpose()? {
+            if batch.num_rows() == 0 {
+                continue;
+            }
+            if let Some(passed) = self.add(&batch)? {
+                self.baseline.record_output(passed.num_rows());
+                return Ok((stream::iter([Ok(passed)]).boxed(), Some(self)));
+            }
+            if self.memory.try_resize(self.table.as_ref().map_or(0, Table::bytes)).is_err() {
+                return match self.is_partial() {
+                    true => Ok((self.output()?, Some(self))),
+                    false => Ok((self.hand_over()?, None)),
+                };
+            }
+        }
+        Ok((self.output()?, None))
+    }
+
+    /// Adds rows to their groups, or returns each as a group of its own.
+    fn add(&mut self, batch: &RecordBatch) -> DfResult<Option<RecordBatch>> {
+        let time = self.baseline.elapsed_compute().clone();
+        let _timer = time.timer();
+        let rows = batch.num_rows();
+        let evaluate = |exprs: &[PhysicalExprRef]| -> DfResult<Vec<ArrayRef>> {
+            exprs.iter().map(|expr| expr.evaluate(batch)?.into_array_of_size(rows)).collect()
+        };
+        let mut table = self.table.take().map_or_else(|| Table::new(&self.aggregate), Ok)?;
+        let (passes, before) = (self.to_pass > 0, table.groups.count());
+        let mut columns = evaluate(&self.keys)?;
+        if !passes {
+            table.groups.assign(&columns, &mut table.assigned)?;
+        }
+        let count = table.groups.count();
+        for (at, accumulator) in table.accumulators.iter_mut().enumerate() {
+            let values = evaluate(&self.arguments[at])?;
+            if !self.is_partial() {
+                accumulator.merge_batch(&values, &table.assigned, None, count)?;
+                continue;
+            }
+            let filter = evaluate(self.aggregate.filter_expr()[at].as_slice())?;
+            let filter = filter.first().map(|filter| filter.as_boolean());
+            match passes {
+                true => columns.extend(accumulator.convert_to_state(&values, filter)?),
+                false => accumulator.update_batch(&values, &table.assigned, filter, count)?,
+            }
+        }
+        self.to_pass = self.to_pass.saturating_sub(1);
+        if self.is_partial()
+            && rows >= SAMPLE_ROWS
+            && (count - before) as f64 > self.most_new_keys(count) * rows as f64
+            && table.accumulators.iter().all(|one| one.supports_convert_to_state())
+        {
+            self.to_pass = PASSED_BATCHES;
+        }
+        self.table = (count > 0).then_some(table);
+        Ok(passes.then(|| RecordBatch::try_new(self.aggregate.schema(), columns)).transpose()?)
+    }
+
+    /// With many groups, DataFusion's lower threshold applies.
+    fn most_new_keys(&self, groups: usize) -> f64 {
+        let options = &self.context.session_config().options().execution;
+        match groups < options.skip_partial_aggregation_probe_rows_threshold {
+            true => NEW_KEYS,
+            false => options.skip_partial_aggregation_probe_ratio_threshold,
+        }
+    }
+
+    fn output(&mut self) -> DfResult<Batches> {
+        self.baseline.record_output(self.table.as_ref().map_or(0, |table| table.groups.count()));
+        self.take_groups(self.aggregate.schema(), self.is_partial())
+    }
+
+    /// Removes the groups, with their intermediate states or their results.
+    fn take_groups(&mut self, schema: SchemaRef, as_states: bool) -> DfResult<Batches> {
+        let Some(table) = self.table.take() else { return Ok(stream::empty().boxed()) };
+        let _timer = self.baseline.elapsed_compute().timer();
+        let mut columns = table.groups.into_keys()?;
+        for mut accumulator in table.accumulators {
+            match as_states {
+                true => columns.extend(accumulator.state(EmitTo::All)?),
+                false => columns.push(accumulator.evaluate(EmitTo::All)?),
+            }
+        }
+        self.memory.free();
+        let all = RecordBatch::try_new(schema, columns)?;
+        let (rows, size) = (all.num_rows(), self.context.session_config().batch_size());
+        let slices = (0..rows).step_by(size).map(move |at| Ok(all.slice(at, size.min(rows - at))));
+        Ok(stream::iter(slices).boxed())
+    }
+
+    fn hand_over(mut self) -> DfResult<Batches> {
+        let schema = self.aggregate.input().schema();
+        let states = self.take_groups(schema, true)?.chain(self.input).boxed();
+        let input = Once::plan(vec![states], self.aggregate.input())?;
+        let spilling = self.aggregate.with_new_children(vec![input])?;
+        let rows = spilling.execute(0, self.context)?;
+        for metric in spilling.metrics().unwrap_or_default().iter() {
+            self.metrics.register(Arc::clone(metric));
+        }
+        Ok(rows.boxed())
+    }
+}
