@@ -1,14 +1,15 @@
 //! Sessions for other protocols, with the authentication, limits and plan cache of Flight SQL.
 
 mod activity;
+mod describe;
 mod write;
 
 use std::sync::Arc;
 
-use arrow_schema::{DataType, SchemaRef};
+use arrow_schema::SchemaRef;
 use lakewright_proto::{boxed, Error, ErrorCode};
 use lakewright_query::activity::{Client, Connected, Statement};
-use lakewright_query::{Passport, Planned, QuerySession};
+use lakewright_query::Passport;
 use tokio_util::task::task_tracker::TaskTrackerToken;
 use uuid::Uuid;
 
@@ -30,6 +31,7 @@ pub struct SqlSession {
     /// The statement that is being handled.
     statement: Option<Statement>,
     listing: Option<Connected>,
+    descriptions: Box<describe::Descriptions>,
 }
 
 /// A query that is planned at one catalog version and meets the session's requirements.
@@ -62,7 +64,14 @@ impl SqlService {
         };
         who.client = Client { token: who.client.token, ..client };
         let caller = Caller { who, state: Arc::default() };
-        Ok(SqlSession { service, token: token.to_owned(), caller, statement: None, listing: None })
+        Ok(SqlSession {
+            service,
+            token: token.to_owned(),
+            caller,
+            statement: None,
+            listing: None,
+            descriptions: Box::default(),
+        })
     }
 }
 
@@ -113,31 +122,6 @@ impl SqlSession {
     /// Ends the transaction, if any.
     pub fn end_transaction(&self) {
         self.caller.state.transact(None, None);
-    }
-
-    /// Returns the names of a query's parameters and the types that can be inferred.
-    #[boxed]
-    pub async fn parameters(&self, sql: &str) -> Result<Vec<(String, Option<DataType>)>, Error> {
-        self.plan(sql).await?.1.typed_parameters()
-    }
-
-    /// Returns the columns of a query, which may have unbound parameters.
-    #[boxed]
-    pub async fn describe(&self, sql: &str) -> Result<SchemaRef, Error> {
-        let (query, planned) = self.plan(sql).await?;
-        query.schema_with_origins(&planned).await
-    }
-
-    async fn plan(&self, sql: &str) -> Result<(QuerySession, Planned), Error> {
-        let caller = self.current_caller()?;
-        let claims = self.service.new_claims(&caller, Use::Handle, sql.to_owned(), None, None);
-        self.service.catch_up_if_fresh(&claims).await?;
-        let query = self.service.open_session(&caller, &claims, None, None)?;
-        let planned = query.plan(sql).await;
-        self.service
-            .note_refusal(&caller, self.statement.as_ref(), sql, planned.as_ref().err())
-            .await;
-        Ok((query, planned?))
     }
 
     /// Plans a query. The plan is cached under `handle`, which must identify this text in this

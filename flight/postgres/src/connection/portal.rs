@@ -73,8 +73,10 @@ impl Cursor {
                 let count = batch.num_rows().min(limit).min(self.chunk_rows);
                 self.unread = Some(batch.slice(count, batch.num_rows() - count));
                 self.position += count;
-                // Encoding shares its threads with other connections.
-                tokio::task::yield_now().await;
+                // Encoding shares its threads with other connections. A lookup would only be delayed.
+                if self.position > 1 {
+                    tokio::task::yield_now().await;
+                }
                 return Ok(Some(batch.slice(0, count)));
             }
             match std::mem::replace(&mut self.source, Source::Finished) {
