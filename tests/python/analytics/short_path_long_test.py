@@ -2,8 +2,8 @@
 
 import psycopg
 import pytest
-from analytics.short_path import Paths, load
-from lake import Node
+from analytics.short_path import Paths, load, short_queries
+from lake import Node, wait_until
 
 
 def test_lookups_follow_column_changes_undo_and_a_restart(own_tenant: Node) -> None:
@@ -74,3 +74,34 @@ def test_declared_types_views_and_uncommitted_rows(own_tenant: Node, compatibili
         assert paths.short.execute(query.format(2)).fetchall() == [(9,)]
         paths.execute("ROLLBACK")
         assert paths.compare(query, [2]) == [[(3,)]]
+
+
+def test_repeated_descriptions_follow_changes(own_tenant: Node) -> None:
+    with Paths(own_tenant) as paths:
+
+        def types() -> list[str]:
+            paths.short.pgconn.prepare(b"", b"SELECT v FROM t WHERE id = $1")
+            result = paths.short.pgconn.describe_prepared(b"")
+            assert not result.error_message
+            oids = (result.param_type(0), result.ftype(0))
+            return [psycopg.postgres.types[oid].name for oid in oids]
+
+        def takes_short_path(key: object) -> bool:
+            before = short_queries(own_tenant)
+            for _ in range(5):
+                rows = paths.short.execute("SELECT v FROM t WHERE id = %s", [key], prepare=False)
+                assert rows.fetchall() == [("a",)]
+            return short_queries(own_tenant) > before
+
+        paths.general.execute("CREATE TABLE t (id bigint, v text); INSERT INTO t VALUES (1, 'a')")
+        wait_until("a typed parameter takes the short path", lambda: takes_short_path(1))
+        wait_until("an untyped parameter takes the short path", lambda: takes_short_path("1"))
+        assert types() == types() == ["int8", "text"]
+        paths.general.execute("DROP TABLE t; CREATE TABLE t (id date, v boolean)")
+        assert types() == types() == ["date", "bool"]
+        paths.short.execute("BEGIN")
+        assert types() == ["date", "bool"]
+        paths.short.execute("DROP TABLE t; CREATE TABLE t (id text, v date)")
+        assert types() == ["text", "date"]
+        paths.short.execute("ROLLBACK")
+        assert types() == ["date", "bool"]

@@ -27,6 +27,7 @@ def read(name: str) -> list[Form]:
 CONSTRUCTS = {
     name: read(name) for name in ("joins", "subqueries", "optimizer", "dialect", "properties")
 }
+GROUPING = read("grouping")
 # These read `event`, which only the large data set has.
 STORAGE = read("storage")
-SPILLING = read("spilling")
+SPILLING = read("spilling") + GROUPING
