@@ -6,6 +6,7 @@ marts:
     explain: marts/settlement_mart.explain.sql
     requires: [billing_event]
     grain: [seller, invoice_id, agreement_id, product_id, account_id, currency]
+    by: agreement_id
     columns:
       seller: &seller "the seller's account in the feeds"
       invoice_id: &invoice "the invoice, or event:ID for a charge without one"
@@ -72,6 +73,7 @@ marts:
     explain: marts/payout_invoices.explain.sql
     requires: [billing_event]
     grain: [seller, payout_id, invoice_id, agreement_id, product_id, account_id, currency]
+    by: agreement_id
     columns:
       seller: *seller
       payout_id: *payout
@@ -131,6 +133,7 @@ marts:
     explain: marts/event.explain.sql
     requires: [billing_event]
     grain: [seller, billing_event_id]
+    by: agreement_id
     columns:
       seller: *seller
       billing_event_id: "the event"
@@ -199,6 +202,7 @@ marts:
     explain: marts/event.explain.sql
     requires: [billing_event]
     grain: [seller, billing_event_id]
+    by: agreement_id
 
   - name: resold_agreements
     description: "agreements that channel partners sold, at wholesale value"
@@ -218,6 +222,7 @@ marts:
     sql: marts/feed_invoices.sql
     requires: [billing_event]
     grain: [agreement_id, invoice_id, day, currency]
+    by: agreement_id
 
   - name: feed_entries
     description: "billing events joined to their charges and payouts"
@@ -232,6 +237,14 @@ marts:
     explain: marts/event.explain.sql
     requires: [billing_event]
     grain: [seller, charge_id]
+    by: agreement_id
+
+  - name: feed_charge_events
+    description: "invoiced events with the agreement and product that related events imply"
+    sql: marts/feed_charge_events.sql
+    explain: marts/event.explain.sql
+    requires: [billing_event]
+    grain: [seller, charge_id]
 
   - name: feed_events
     description: "current billing events with their seller and category"
@@ -239,6 +252,15 @@ marts:
     explain: marts/event.explain.sql
     requires: [billing_event]
     grain: [seller, billing_event_id]
+    by: billing_event_id
+
+  # The marts of billing events follow this one, so its debounce is theirs.
+  - name: feed_sellers
+    description: "the seller of the billing events that do not name one"
+    sql: marts/feed_sellers.sql
+    requires: [billing_event]
+    grain: [scope]
+    debounce_seconds: 1
 
   - name: feed_agreements
     description: "the current revision of each agreement in the feeds"

@@ -144,6 +144,7 @@ marts:
     sql: marts/receivable_months.sql
     explain: marts/receivable_months.explain.sql
     grain: [month, seller, invoice_id, agreement_id, product_id, account_id, currency]
+    by: agreement_id
     requires: [billing_event]
     columns:
       month: *month

@@ -1,4 +1,4 @@
--- One row per invoiced event, and per later event whose parent is not in the feed, with its parties.
+-- Each charge with its parties.
 WITH offer_revisions AS (
   SELECT offer_id, seller_account_id, valid_from, delete_date
   FROM silver.feed_offer
@@ -6,54 +6,19 @@ WITH offer_revisions AS (
 ), offers AS (
   SELECT offer_id, seller_account_id FROM offer_revisions WHERE delete_date IS NULL
   QUALIFY row_number() OVER (PARTITION BY offer_id ORDER BY valid_from DESC) = 1
-), children AS (
-  SELECT seller, parent_id, min(currency) AS currency FROM gold.feed_events GROUP BY 1, 2
-), charges AS (
-  -- A refund takes what it lacks from the sale that it names.
-  SELECT e.seller, e.billing_event_id AS charge_id, e.action = 'INVOICED' AS is_invoiced, e.category, e.invoice_id,
-         e.buyer_invoice_id,
-         coalesce(e.invoiced_at, CASE WHEN e.action = 'INVOICED' THEN e.day::timestamptz END) AS invoiced_at, e.due_date,
-         coalesce(CASE WHEN e.action = 'INVOICED' THEN e.balance_impacting END, e.category <> 'aws_tax') AS in_balance,
-         coalesce(e.currency, c.currency, p.currency) AS currency,
-         coalesce(p.reference, p.buyer_invoice_id, e.reference, e.buyer_invoice_id, e.billing_event_id) AS sale,
-         coalesce(p.invoice_id, e.invoice_id, e.billing_event_id) AS first_invoice,
-         coalesce(e.agreement_id, p.agreement_id) AS agreement_id, coalesce(e.product_id, p.product_id) AS product_id,
-         coalesce(e.offer_id, p.offer_id) AS offer_id, coalesce(e.end_user, p.end_user) AS end_user,
-         coalesce(p.period_start, e.period_start) AS period_start, coalesce(p.period_end, e.period_end) AS period_end,
-         CASE WHEN e.category IN ('invoiced', 'refunded') THEN nullif(e.from_account_id, e.seller) END AS payer,
-         e.billing_address_id, e.charge_variant
-  FROM gold.feed_events e
-  LEFT JOIN gold.feed_events p ON p.seller = e.seller AND p.billing_event_id = e.parent_id AND p.category NOT LIKE 'payout%'
-  LEFT JOIN children c ON c.seller = e.seller AND c.parent_id = e.billing_event_id
-  WHERE e.category NOT LIKE 'payout%' AND (e.action = 'INVOICED' OR p.billing_event_id IS NULL)
-), sales AS (
-  -- Fees and taxes take what they lack from their sale, unless its rows disagree.
-  SELECT seller, sale, min(first_invoice) AS first_invoice,
-         CASE WHEN min(agreement_id) = max(agreement_id) THEN min(agreement_id) END AS agreement_id,
-         CASE WHEN min(product_id) = max(product_id) THEN min(product_id) END AS product_id,
-         CASE WHEN min(end_user) = max(end_user) THEN min(end_user) END AS end_user
-  FROM (SELECT * EXCEPT (sale), unnest(ARRAY[sale, buyer_invoice_id, invoice_id]) AS sale FROM charges) AS named
-  WHERE category IN ('invoiced', 'refunded')
-  GROUP BY 1, 2
-), filled AS (
-  SELECT c.* EXCEPT (agreement_id, product_id, end_user, sale, first_invoice),
-         coalesce(c.agreement_id, s.agreement_id,
-                  'invoice:' || coalesce(s.first_invoice, c.first_invoice) || coalesce('/' || coalesce(c.product_id, s.product_id), '')) AS agreement_id,
-         coalesce(c.product_id, s.product_id) AS product_id, coalesce(c.end_user, s.end_user) AS end_user
-  FROM charges c LEFT JOIN sales s ON s.seller = c.seller AND s.sale = c.sale
 ), deals AS (
   -- A manufacturer sees the reseller as the payer, and no end user.
   SELECT seller, agreement_id, min(payer) AS payer, min(end_user) AS end_user, min(offer_id) AS offer_id,
          min(billing_address_id) AS billing_address_id, bool_or(charge_variant = 'RESALE') AS says_resold,
          bool_or(is_invoiced AND category = 'invoiced') AND count(end_user) = 0 AS looks_resold
-  FROM filled
+  FROM gold.feed_charge_events
   WHERE category IN ('invoiced', 'refunded')
   GROUP BY 1, 2
 ), bills AS (
   -- A fee or a reseller's cost can have an invoice of its own, but is settled with the sale that it names.
   SELECT seller, buyer_invoice_id, agreement_id, min(due_date) AS due_date, array_agg(invoice_id) AS invoices,
          coalesce(min(CASE WHEN category = 'invoiced' THEN invoice_id END), min(invoice_id)) AS invoice_id
-  FROM filled
+  FROM gold.feed_charge_events
   WHERE category IN ('invoiced', 'refunded')
   GROUP BY 1, 2, 3
 ), parties AS (
@@ -64,7 +29,7 @@ WITH offer_revisions AS (
          CASE WHEN a.acceptor IS NULL THEN d.billing_address_id END AS billing_address_id,
          coalesce(nullif(d.says_resold, false), a.proposer <> c.seller, o.seller_account_id <> c.seller, d.says_resold, d.looks_resold, false) AS is_resold,
          coalesce(nullif(a.proposer, c.seller), nullif(o.seller_account_id, c.seller), d.payer) AS partner
-  FROM filled c
+  FROM gold.feed_charge_events c
   LEFT JOIN deals d ON d.seller = c.seller AND d.agreement_id = c.agreement_id
   LEFT JOIN bills i ON i.seller = c.seller AND i.buyer_invoice_id = c.buyer_invoice_id AND i.agreement_id = c.agreement_id
                        AND array_has(i.invoices, c.invoice_id) IS NOT TRUE

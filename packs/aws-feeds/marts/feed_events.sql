@@ -1,16 +1,5 @@
 -- The current billing events, each with its seller and with the category that its own columns imply.
-WITH clues AS (
-  -- Older files do not name the seller. It pays the listing fees and receives the sales.
-  SELECT scope, implied_seller
-  FROM (SELECT _key_scope AS scope, billing_event_id,
-               CASE WHEN transaction_type = 'AWS_REV_SHARE' THEN from_account_id ELSE to_account_id END AS implied_seller,
-               CASE WHEN transaction_type = 'AWS_REV_SHARE' AND action = 'INVOICED' THEN 1
-                    WHEN transaction_type = 'SELLER_REV_SHARE' AND action = 'INVOICED' AND amount > 0 THEN 2
-                    WHEN transaction_type = 'DISBURSEMENT' THEN 3 WHEN transaction_type LIKE 'SELLER%' THEN 4 END AS preference
-        FROM silver.billing_event WHERE recipient_account_id IS NULL) AS candidates
-  WHERE preference IS NOT NULL AND implied_seller IS NOT NULL
-  QUALIFY row_number() OVER (PARTITION BY scope ORDER BY preference, billing_event_id) = 1
-), latest AS (
+WITH latest AS (
   SELECT coalesce(recipient_account_id, implied_seller, 'unknown') AS seller, billing_event_id, action, transaction_type, amount,
          upper(currency) AS currency, balance_impacting, parent_billing_event_id AS parent_id,
          disbursement_billing_event_id AS payout_id, disbursement_amount, upper(disbursement_currency) AS disbursement_currency,
@@ -25,7 +14,7 @@ WITH clues AS (
          recipient_account_id IS NULL AND transaction_type = 'AWS_REV_SHARE' AND action = 'INVOICED'
            AND from_account_id <> implied_seller AS has_other_seller,
          regexp_replace(transaction_type, '_(REFUND|CREDIT)$', '') AS base_type
-  FROM clues c RIGHT JOIN silver.billing_event e ON e._key_scope = c.scope
+  FROM gold.feed_sellers c RIGHT JOIN silver.billing_event e ON e._key_scope = c.scope
   -- Two connectors may have read the same feed.
   QUALIFY row_number() OVER (PARTITION BY coalesce(recipient_account_id, implied_seller), billing_event_id
                              ORDER BY _version DESC, _commit_seq DESC) = 1

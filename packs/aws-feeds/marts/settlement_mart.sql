@@ -5,9 +5,9 @@ WITH entries AS (
   FROM gold.billing_ledger
 ), rounded AS (
   -- The parts of a payment can miss the charge by a cent.
-  SELECT seller AS rounded_seller, charge_id AS rounded_id FROM entries
+  SELECT seller AS rounded_seller, charge_id AS rounded_id, agreement_id AS rounded_agreement FROM entries
   WHERE is_matched
-  GROUP BY 1, 2
+  GROUP BY 1, 2, 3
   HAVING bool_or(line = 'paid_out') AND sum(owed) <> 0 AND abs(sum(owed)) * 100 <= 1
 ), invoices AS (
   SELECT seller, coalesce(invoice_id, 'event:' || charge_id) AS invoice_id, agreement_id, product_id, account_id, currency,
@@ -34,7 +34,7 @@ WITH entries AS (
          sum(CASE WHEN rounded_id IS NULL THEN 0 ELSE owed END) AS rounding,
          sum(CASE WHEN is_matched AND rounded_id IS NULL THEN owed ELSE 0 END) AS outstanding,
          sum(CASE WHEN NOT is_matched THEN 0 WHEN is_payable THEN amount WHEN line = 'collected' THEN -amount ELSE 0 END) AS unpaid
-  FROM entries LEFT JOIN rounded ON rounded_seller = seller AND rounded_id = charge_id
+  FROM entries LEFT JOIN rounded ON rounded_seller = seller AND rounded_id = charge_id AND rounded_agreement = agreement_id
   GROUP BY 1, 2, 3, 4, 5, 6
 ), aged AS (
   -- Older files have no collections, but what was paid out must have been collected.

@@ -11,9 +11,10 @@ WITH changes AS (
   -- The parts of a payment can miss the charge by a cent.
   SELECT *, CASE WHEN sum(payments) OVER charge > 0 AND abs(sum(owed) OVER charge) * 100 <= 1 THEN 0 ELSE sum(owed) OVER charge END AS balance
   FROM changes
-  WINDOW charge AS (PARTITION BY seller, charge_id, currency ORDER BY month)
+  WINDOW charge AS (PARTITION BY agreement_id, seller, charge_id, currency ORDER BY month)
 ), steps AS (
-  SELECT *, (balance - coalesce(lag(balance) OVER (PARTITION BY seller, charge_id, currency ORDER BY month), 0))::decimal(22, 6) AS step FROM charges
+  SELECT *, (balance - coalesce(lag(balance) OVER (PARTITION BY agreement_id, seller, charge_id, currency ORDER BY month), 0))::decimal(22, 6) AS step
+  FROM charges
 ), balances AS (
   -- Only the last row of a month has a length.
   SELECT seller, invoice_id, agreement_id, product_id, account_id, currency, month,

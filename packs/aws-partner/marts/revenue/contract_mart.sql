@@ -47,6 +47,12 @@ WITH rate_months AS (
                _version AS version, _commit_seq AS arrival
         FROM silver.daily_usage) AS delivered
   QUALIFY row_number() OVER (PARTITION BY agreement_id, correlation_id ORDER BY version DESC, arrival DESC) = 1 AND deleted_at IS NULL
+), used AS (
+  -- Charges, credits, zeros and unknown amounts are summed separately, because `months` tests for each.
+  SELECT agreement_id, min(day) AS day, currency, sum(estimated_revenue) AS amount
+  FROM records
+  WHERE day <= current_date
+  GROUP BY agreement_id, date_trunc('month', day), currency, estimated_revenue > 0, estimated_revenue < 0
 ), amounts AS (
   SELECT agreement_id, n, currency, 'backlog' AS kind,
          (CASE WHEN NOT is_open THEN 0 WHEN in_force THEN yearly_local * thirtieths_left / 360 ELSE net_local END)::decimal(22, 6) AS amount,
@@ -60,7 +66,7 @@ WITH rate_months AS (
   FROM states
   UNION ALL BY NAME
   SELECT agreement_id, datediff(month, DATE '1900-01-01', day) AS n, currency, kind, amount::decimal(22, 6) AS amount, false AS in_force, booked_local
-  FROM (SELECT agreement_id, day, currency, 'usage' AS kind, estimated_revenue AS amount, NULL::decimal(18, 2) AS booked_local FROM records
+  FROM (SELECT agreement_id, day, currency, 'usage' AS kind, amount, NULL::decimal(18, 2) AS booked_local FROM used
         UNION ALL
         SELECT agreement_id, month, currency, 'usage', unnest(ARRAY[-delivered, counted]), NULL FROM gold.usage_adjustments
         UNION ALL

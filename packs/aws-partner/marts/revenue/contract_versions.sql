@@ -44,10 +44,11 @@ WITH mentions AS (
   -- AWS leaves the agreement of some usage blank.
   SELECT coalesce(agreement_id, 'usage:' || end_user_account || '/' || coalesce(product_entity_id, '')) AS agreement_id,
          6 AS preference, 'usage' AS source, min(aws_account_id) AS account_id, min(product_entity_id) AS product_entity_id,
-         min(currency) AS currency, min(usage_time) AS start_at, date_trunc('month', max(usage_time)) + INTERVAL '2 months' AS end_at,
-         0::decimal(38, 2) AS contract_value, min(usage_time) AS last_updated_at
-  FROM gold.feed_accounts JOIN silver.daily_usage ON end_user_account = account_id
-  WHERE deleted_at IS NULL
+         min(currency) AS currency, min(first_use) AS start_at, date_trunc('month', max(last_use)) + INTERVAL '2 months' AS end_at,
+         0::decimal(38, 2) AS contract_value, min(first_use) AS last_updated_at
+  FROM gold.feed_accounts
+  JOIN (SELECT agreement_id, end_user_account, product_entity_id, currency, min(usage_time) AS first_use, max(usage_time) AS last_use
+        FROM silver.daily_usage WHERE deleted_at IS NULL GROUP BY 1, 2, 3, 4) AS used ON end_user_account = account_id
   GROUP BY 1
 ), agreements AS (
   -- Two connectors may have read the same agreement.
