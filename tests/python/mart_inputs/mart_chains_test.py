@@ -359,5 +359,6 @@ def test_a_change_stops_at_the_first_mart_that_it_does_not_affect(node: Node) ->
     ):
         shop.read(sale)
         shop.settle()
-        assert [name for name, m in shop.marts().items() if "were kept" in m["full_reason"]] == kept
+        skipped = {n: m["took_seconds"] for n, m in shop.marts().items() if m["refresh"] != "full"}
+        assert skipped == dict.fromkeys(kept, 0)
         assert shop.sql("SELECT c.n, t.n AS t, s.n AS s FROM counted c, timed t, sold s") == [rows]

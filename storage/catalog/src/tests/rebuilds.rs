@@ -142,6 +142,48 @@ fn a_rebuild_replaces_the_table_and_its_row_count() {
 }
 
 #[test]
+fn lookups_are_unlisted_only_after_a_rebuild_without_an_event() {
+    let mut w = World::new();
+    let (_, _, _, epoch) = merged(&mut w);
+    w.pin_with_lookups("a");
+    let table = |w: &World| w.store.view().table(silver()).unwrap();
+    let is_unlisted = |w: &World, of: &Table| w.store.view().has_unlisted_lookups(of).unwrap();
+    assert!(!is_unlisted(&w, &table(&w)));
+
+    let watermark = w.store.view().bucket_state(silver(), 0).unwrap().watermark;
+    let last_rebuild = Some(Rebuilt {
+        pack: "p1".into(),
+        upto: watermark,
+        live_rows: 1,
+        at: 1,
+        revised: true,
+        kept_upto: None,
+    });
+    let of_earlier_release = Table { last_rebuild, ..table(&w) };
+    assert!(is_unlisted(&w, &of_earlier_release));
+    assert!(!is_unlisted(&w, &Table { lookups: None, ..of_earlier_release }));
+
+    w.done(Command::RequestRebuild { tenant: tenant(), table: silver(), reason: "r".into() });
+    let files = vec![w.file(0x31, 1)];
+    let rebuild = CommitRebuild {
+        table: silver(),
+        bucket: 0,
+        epoch,
+        watermark,
+        version: table(&w).version,
+        pack: table(&w).pending_rebuild.unwrap().pack,
+        made: BucketState { files, live_rows: 1, watermark, ..BucketState::default() },
+        changes: vec![],
+        quality: vec![],
+        dead_letters: vec![],
+        revised: true,
+        partial: None,
+    };
+    w.done(Command::CommitRebuild(rebuild));
+    assert!(!is_unlisted(&w, &table(&w)));
+}
+
+#[test]
 fn a_large_rebuild_is_staged_and_swapped_atomically() {
     let mut w = World::new();
     let (_, _, _, epoch) = merged(&mut w);
