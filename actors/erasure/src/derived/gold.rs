@@ -343,6 +343,7 @@ impl Marts<'_> {
         footer.pack = Some(day.build.pack.clone());
         let file = writer.finish(&footer).await?;
         self.commit(request, day, Some(file), counts).await?;
+        lakewright_storage::crash::point("erasure.day.replaced");
         Ok(is_traced)
     }
 
