@@ -5,7 +5,7 @@ import re
 from pathlib import Path
 
 from lake import ROOT, Node
-from tutorial_test import check_output
+from page_examples import Terminal
 
 PAGES = [
     "guides/load",
@@ -14,6 +14,7 @@ PAGES = [
     "guides/table-changes",
     "guides/sources/files",
     "guides/sources/file-changes",
+    "guides/schema-changes",
     "operations/access-log",
     "operations/retention",
 ]
@@ -25,7 +26,7 @@ def test_the_guides_show_the_real_output(tmp_path: Path) -> None:
     with node:
         (node.data / "node.pid").write_text(str(node.process.pid))
         for page in PAGES:
-            assert check_output(ROOT / f"docs/{page}.md", node.source) == 1, page
+            Terminal(node.source).check(page)
 
 
 def test_the_node_may_assume_every_role_of_the_examples() -> None:

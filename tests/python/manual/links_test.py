@@ -83,6 +83,12 @@ def test_the_index_lists_every_page() -> None:
     assert set(index.parent.rglob("*.md")) - listed == {index}
 
 
+def test_the_index_has_the_title_of_each_page() -> None:
+    _, *entries = re.findall(r"\[(.*)\]\((.*)\)", (ROOT / "docs" / "SUMMARY.md").read_text())
+    for title, page in entries:
+        assert f"# {title}" in (ROOT / "docs" / page).read_text().splitlines(), page
+
+
 def test_no_link_leaves_the_manual() -> None:
     """The site contains nothing else of the repository."""
     manual = ROOT.resolve() / "docs"
