@@ -16,6 +16,7 @@ use serde_json::Value;
 use uuid::Uuid;
 
 use super::access::Caller;
+use super::data::packs::seeds::SEED_LOAD;
 use super::service::AdminService;
 use staging::Upload;
 
@@ -38,12 +39,13 @@ pub struct BulkIngestEndpoint {
 #[derive(Clone)]
 struct Loader {
     admin: AdminService,
+    summary: Option<&'static str>,
 }
 
 impl BulkIngestEndpoint {
     /// Creates the endpoint.
     pub fn new(admin: AdminService, authenticator: Authenticator) -> Self {
-        Self { loader: Loader { admin }, authenticator }
+        Self { loader: Loader { admin, summary: None }, authenticator }
     }
 
     /// Checks that the principal may use bulk ingestion.
@@ -60,7 +62,7 @@ impl AdminService {
         // Engineers cannot create connectors, but this one reads only the rows that they sent.
         let by = Principal { roles: vec![Role::Engineer, Role::Operator], ..by.clone() };
         let rows: Vec<_> = seed.rows.into_iter().map(Ok).collect();
-        let loader = Loader { admin: self.clone() };
+        let loader = Loader { admin: self.clone(), summary: Some(SEED_LOAD) };
         loader.load(by, to, Box::pin(futures::stream::iter(rows))).await.map(drop)
     }
 }
@@ -147,7 +149,9 @@ impl Loader {
         let check =
             || self.upload_connector(by.tenant_id, &to.table).and_then(|_| self.check(by, to));
         let replaces = to.existing == IfExists::Replace;
-        Bulk { table: &table, upload: name, rows: sent, replaces }.load(lake, &check).await?;
+        let bulk =
+            Bulk { table: &table, upload: name, rows: sent, replaces, summary: self.summary };
+        bulk.load(lake, &check).await?;
         Ok(sent)
     }
 }

@@ -4,6 +4,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import psycopg
+import pyarrow as pa
 import pytest
 from cluster import Cluster
 from lake import Node, wait_until
@@ -237,6 +238,10 @@ def test_a_crashed_commit_leaves_no_rows_in_a_seed(tmp_path: Path) -> None:
         ours.sql("ALTER TABLE t RENAME TO u")
         crash("sql.tables.built", "INSERT INTO u VALUES (3)")
         assert ours.sql("INSERT INTO u VALUES (3)", query) == [(1,), (2,), (3,)]
+
+        with node.connect() as flight, flight.cursor() as cursor:
+            cursor.adbc_ingest(seed, pa.table({"a": ["4"]}), mode="append")
+        assert ours.sql("INSERT INTO u VALUES (5)", query)[3:] == [(4,), (5,)]
 
 
 def test_writes_need_the_upgrade(tmp_path: Path) -> None:

@@ -23,6 +23,8 @@ pub struct Bulk<'a> {
     pub rows: u64,
     /// Whether they replace those of the table.
     pub replaces: bool,
+    /// Replaces the default entry in the table's log.
+    pub summary: Option<&'a str>,
 }
 
 impl Bulk<'_> {
@@ -37,7 +39,8 @@ impl Bulk<'_> {
         check: &(dyn Fn() -> Result<(), Error> + Sync),
     ) -> Result<(), Error> {
         let (name, sent) = (&self.table.name, self.rows);
-        let summary = format!("bulk ingestion of {sent} rows");
+        let summary =
+            self.summary.map_or_else(|| format!("bulk ingestion of {sent} rows"), str::to_owned);
         let transaction = lake.begin(name, OperationKind::Load, summary).await?;
         let span = super::span(lake, name, &transaction);
         super::traced(span, self.load_within(lake, transaction, check)).await

@@ -15,6 +15,9 @@ use lakewright_query::marts::last_build;
 
 use crate::service::AdminService;
 
+/// Marks the loads of seeds in a table's log. It is stored, so it must not change.
+pub(crate) const SEED_LOAD: &str = "seed";
+
 impl AdminService {
     /// Waits for the commits on all nodes that load a seed.
     pub(super) async fn lock_seed(
@@ -48,10 +51,9 @@ impl AdminService {
             if view.find_commit(first)?.is_none_or(|commit| commit.seq <= read.watermark) {
                 break;
             }
-            // Loading files or redoing a load is the user's own decision.
-            let is_own = load.files.is_empty() && load.reversed == 0;
-            let is_load = matches!(load.kind, OperationKind::Load | OperationKind::Replace);
-            if is_own && is_load && load.state == OperationState::Committed {
+            // Any other load, and a redo, is the user's own decision.
+            let is_own = load.summary == SEED_LOAD && load.reversed == 0;
+            if is_own && load.state == OperationState::Committed {
                 found.push(load.id);
             }
         }
