@@ -286,7 +286,7 @@ def test_a_new_node_and_its_copy(tmp_path: Path) -> None:
         node.cli("webhook", "create", "ops", receiver.url, token=node.tenant("shop"))
         node.stop()
         receiver.shutdown()
-    shutil.copytree(node.dir, tmp_path / "copy")
+    shutil.copytree(node.dir, tmp_path / "copy", ignore=shutil.ignore_patterns("*.sock"))
     with Node(tmp_path / "copy") as copy:
         terminal = Terminal.connected(copy, token, copy.source)
         terminal.actual |= {"/srv/lake": str(node.lake), "/srv/copy": str(copy.lake)}
