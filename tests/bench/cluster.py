@@ -13,7 +13,7 @@ exchange    rows on their way from the node that checked them to the one that me
 commits     small catalog commands a second, and how long one takes, with one node and with three: proposed to the leader from
             another process, as other nodes propose theirs; each is answered when most nodes have it on disk and it is applied
 failover    from SIGKILL of a node to the first accepted commit of the new owner of its shards; the leader and another node in turn,
-            20 kills while records keep coming (limit: 10 s for the worst, and for the last of its shards)
+            20 kills while records keep coming (limits for the worst: 5 s, and 10 s for the last of its shards)
 placement   100,000 shards and buckets on 1,000 nodes, from nothing and after the death of 10 (limit: 1 s)
 """
 import argparse, json, os, pathlib, re, shutil, statistics, subprocess, sys, time

@@ -146,7 +146,7 @@ def targets(args: argparse.Namespace) -> Iterator[Target]:
     yield from compare(f"dashboard, {args.small_rows:,} rows", small, DASHBOARD, "PostgreSQL", 0.5)
     large = measure(args.rows, DASHBOARD | LOOKUP, args)
     yield from compare(f"dashboard, {args.rows:,} rows", large, DASHBOARD, "DuckDB", 1.2)
-    yield from compare(f"lookup, {args.rows:,} rows", large, LOOKUP, "PostgreSQL", 4)
+    yield from compare(f"lookup, {args.rows:,} rows", large, LOOKUP, "PostgreSQL", 3)
     tenfold = measure(10 * args.rows, LOOKUP, args)
     yield from compare(f"lookup, {10 * args.rows:,} rows", tenfold, LOOKUP, "PostgreSQL", None)
     # The time must stay level. The margin is for noise.
