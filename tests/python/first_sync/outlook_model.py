@@ -63,10 +63,11 @@ def charges(business: Business, deal: Agreement, api: bool, feeds: bool) -> Iter
     if today < business.month(0, 3):
         yield Charge(business.month(0, 3), "estimated", used.get(business.month(-1), Decimal(0)))
     within_term = [n for n in range(12) if business.month(n) < deal.until]
+    coming = [max(average, used.get(business.month(n), average)) for n in range(12)]
     for n in range(12) if renews else within_term:
-        yield Charge(business.month(n + 1, 3), "estimated", average)
+        yield Charge(business.month(n + 1, 3), "estimated", coming[n])
     if deal.is_commitment:
-        yield Charge(deal.until, "estimated", value - sum(past) - average * len(within_term))
+        yield Charge(deal.until, "estimated", value - sum(past) - sum(coming[: len(within_term)]))
 
 
 def median_days(spans: Iterable[timedelta]) -> timedelta:
