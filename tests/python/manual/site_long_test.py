@@ -39,4 +39,5 @@ def test_a_search_leads_to_the_page(site: Path) -> None:
         page = browser.new_page()
         page.goto((site / "index.html").as_uri() + "?search=rolling%20upgrade")
         page.locator("#mdbook-searchresults a").first.click()
+        page.wait_for_url(re.compile("operations/upgrades"))
         expect(page.locator("main h1")).to_have_text("Maintenance and upgrades")
