@@ -197,13 +197,15 @@ def companies(d: Deals) -> None:
         "bw.example": ("Birch Works GmbH", "Birch Works, Inc."),
         "holding.example": ("parent", "subsidiary"),
         "sky.example": ("Sky Telecom", "Skylark", "Bakery"),
-        "hillnet.example": ("Florist",),
+        "hillnet.example": ("Hill Florist",),
+        "getelm.example": ("Elm Holdings",),
         "kana.example": ("さくら", "もみじ"),
     }.items():
         for name in names:
             d.account(name, domain)
     opportunity(d, "O2", "Sky", WebsiteUrl="https://www.sky.example")
-    opportunity(d, "O3", "Hillnet", WebsiteUrl="hillnet.example")
+    opportunity(d, "O3", "Hill Net", WebsiteUrl="hillnet.example")
+    opportunity(d, "O8", "Elm", WebsiteUrl="getelm.example")
     # The reseller also buys, and the opportunities of its customers have its account or its name.
     d.revise("partner", 1, 13, 1200)
     opportunity(d, "O4", "Partner Ltd", AwsAccountId=d.numbers["partner"])
@@ -365,6 +367,7 @@ def test_only_identifiers_of_the_company_link_accounts(seller: Seller) -> None:
     ) == [
         (["Alder Labs", "The Alder Group"],),
         (["Birch Works GmbH", "Birch Works, Inc."],),
+        (["Elm", "Elm Holdings"],),
         (["Old", "old"],),
         (["PARTNER", "Partner Ltd", "partner"],),
         (["Partner", "ramp"],),

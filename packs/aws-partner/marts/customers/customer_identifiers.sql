@@ -74,7 +74,8 @@ WITH overrides AS (
   WINDOW sharing AS (PARTITION BY identifier)
   QUALIFY identifier = record
     OR (identifier NOT LIKE 'domain:%' OR owns_host
-        OR words IS NOT NULL AND (bool_or(owns_host) OVER (PARTITION BY identifier, words) OR min(words) OVER sharing = max(words) OVER sharing))
+        OR words IS NOT NULL AND (bool_or(owns_host) OVER (PARTITION BY identifier, words) OR min(words) OVER sharing = max(words) OVER sharing)
+        OR starts_with(words, min(CASE WHEN owns_host THEN words END) OVER (PARTITION BY identifier, split_part(words, ' ', 1)) || ' '))
        -- A reseller's customers can have its identifiers, and the accounts that it manages even its name.
        AND (is_seller OR NOT bool_or(is_seller) OVER sharing
             OR name_rank <> 3 AND NOT is_resale
