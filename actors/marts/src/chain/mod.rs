@@ -294,7 +294,8 @@ impl Round {
         if is_done && mode != Mode::Full || node.upstream.iter().any(|i| !current[*i]) {
             return Ok(Outcome::Skipped);
         }
-        let mode = match (mode, shape.uses_definitions) {
+        // A repeatable mart depends on other packs only through an input that its builds record.
+        let mode = match (mode, shape.uses_definitions && !shape.is_repeatable) {
             (Mode::KeyedOnly, true) => return Ok(Outcome::NeedsFull),
             (Mode::Auto, true) => Mode::Unchecked,
             (mode, _) => mode,
