@@ -7,7 +7,7 @@ WITH advances AS (
   WHERE usage_month IS NULL
   WINDOW earlier AS (PARTITION BY agreement_id, currency ORDER BY day)
 ), terms AS (
-  SELECT t.*, last_day, last_amount, invoiced, coalesce(cardinality(instalment_days), 0) > 0 AS is_scheduled,
+  SELECT t.*, last_day, last_amount, invoiced, paid_until, coalesce(cardinality(instalment_days), 0) > 0 AS is_scheduled,
          greatest(round((end_day - start_day) / 30.44), 1)::bigint AS term_months,
          start_day + ${invoice_lag_days} >= (SELECT min(day) FROM gold.sales_invoices) AS has_all_invoices,
          coalesce(invoiced >= committed - added, false) AS was_prepaid,
@@ -29,9 +29,12 @@ WITH advances AS (
   FROM terms
   WHERE NOT has_terms AND end_day IS NOT NULL AND last_amount > 0 AND coalesce(committed > invoiced, pace IS NOT NULL) AND NOT was_prepaid
 ), continued AS (
-  SELECT *, unnest(range(1, round((stop_day - last_day) / 30.44 / step)::bigint)) AS n,
-         (committed - invoiced) / nullif(round((end_day - last_day) / 30.44 / step) - 1, 0) AS share
-  FROM paced
+  -- The last instalment in arrears follows the end of the term.
+  SELECT *, unnest(range(1, round((stop_day - last_day) / 30.44 / step)::bigint + after_end)) AS n,
+         (committed - invoiced) / nullif(round((end_day - last_day) / 30.44 / step) + after_end - 1, 0) AS share
+  FROM (SELECT *, CASE WHEN paid_until <= last_day OR paid_until IS NULL AND invoiced < mrr * round((last_day - start_day) / 30.44) + 1
+                       THEN 1 ELSE 0 END AS after_end
+        FROM paced) AS timed
   WHERE has_all_invoices OR pace IS NOT NULL
 ), invoiced_since AS (
   SELECT t.agreement_id, sum(amount) AS since
