@@ -22,7 +22,7 @@ WITH offer_revisions AS (
   WHERE category IN ('invoiced', 'refunded')
   GROUP BY 1, 2, 3
 ), parties AS (
-  SELECT c.* EXCEPT (currency, offer_id, end_user, payer, billing_address_id, charge_variant, invoice_id, buyer_invoice_id, due_date),
+  SELECT c.* EXCEPT (as_of_date, currency, offer_id, end_user, payer, billing_address_id, charge_variant, invoice_id, buyer_invoice_id, due_date),
          coalesce(i.invoice_id, c.invoice_id) AS invoice_id, coalesce(i.due_date, c.due_date) AS due_date, c.invoice_id AS issued_invoice_id,
          coalesce(c.currency, a.currency, 'USD') AS currency, coalesce(c.offer_id, a.offer_id, d.offer_id) AS offer_id,
          coalesce(a.acceptor, c.end_user, d.end_user, d.payer) AS buyer,
