@@ -108,7 +108,7 @@ marts:
       agreement_id: "the agreement of that acceptance"
       days_to_accept: "days from released_on to accepted_on"
       currency: *currency
-      offered: "the accepted value, or else the offer's payment schedule or fixed price"
+      offered: "the accepted value, or else the offer's payment schedule or fixed price; a resale has an accepted value once its term is invoiced"
       offered_usd: "offered at the rate of its acceptance, or today's"
 
   - name: retention_mart
@@ -187,7 +187,7 @@ marts:
     grain: [month, customer_id, product, currency]
     requires: [daily_usage, billing_event, marketplace_invoice]
     columns:
-      used: "the value of the usage, from the usage feed or, before it begins, from invoices"
+      used: "the value of the usage, from the usage feed or, before it begins and after it stops, from invoices"
       revenue: "the part of used that is not in MRR; null while it awaits its invoice"
       is_invoiced: "whether the month's usage has been invoiced"
       full_used: "used or, in a partial first month, that of the next if it is higher"

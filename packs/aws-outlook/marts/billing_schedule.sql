@@ -64,10 +64,27 @@ WITH advances AS (
   SELECT customer_id, product, max(CASE WHEN renews OR stop_day IS NULL THEN DATE '9999-12-31' ELSE stop_day END) AS stop_day
   FROM gold.billing_terms
   GROUP BY 1, 2
+), first_months AS (
+  -- The share of a commitment's first month of usage that follows its start. Invoices show only which agreement had it.
+  SELECT t.agreement_id AS commitment, u.month AS first_month,
+         coalesce(sum(CASE WHEN day >= t.start_day THEN delivered ELSE 0 END)::double / nullif(sum(delivered), 0)::double,
+                  sum(CASE WHEN o.stop_day <= t.start_day THEN 0 ELSE invoiced END)::double / nullif(sum(invoiced), 0)::double) AS share
+  FROM gold.billing_terms t
+  JOIN gold.billing_terms o ON o.customer_id = t.customer_id AND o.currency = t.currency AND coalesce(o.product = t.product, true)
+  JOIN (SELECT coalesce(agreement_id, 'usage:' || end_user_account || '/' || coalesce(product_entity_id, '')) AS agreement_id,
+               date_trunc('month', usage_time)::date AS month, usage_time::date AS day, estimated_revenue AS delivered
+        FROM silver.daily_usage
+        WHERE deleted_at IS NULL
+        UNION ALL BY NAME
+        SELECT agreement_id, usage_month AS month, amount AS invoiced FROM gold.sales_invoices) AS u
+    ON u.agreement_id = o.agreement_id AND u.month = date_trunc('month', t.start_day)::date
+  WHERE t.usage_allowance > 0 AND t.end_day >= current_date AND extract(day FROM t.start_day) > 1
+  GROUP BY 1, 2
 ), commitments AS (
   -- A commitment without a product covers all of the customer's usage.
   SELECT agreement_id, t.customer_id, t.customer_name, t.product, t.currency, end_day,
-         usage_allowance - coalesce(sum(greatest(used, (average * least(end_day - month, days) / days)::decimal(18, 2))), 0) AS shortfall
+         usage_allowance - coalesce(sum(greatest(coalesce((used::double * share)::decimal(18, 2), used),
+           (average * (least(end_day - month, days) - greatest(start_day - month, 0)) / days)::decimal(18, 2))), 0) AS shortfall
   FROM gold.billing_terms t
   LEFT JOIN (SELECT month, customer_id, product, currency, used FROM gold.monthly_usage WHERE datediff(month, month, current_date) > 0
              UNION ALL BY NAME
@@ -75,6 +92,7 @@ WITH advances AS (
              FROM run_rates JOIN months ON ahead >= 0) AS u
     ON u.customer_id = t.customer_id AND u.currency = t.currency AND coalesce(u.product = t.product, true)
        AND month >= date_trunc('month', start_day)::date AND month < end_day
+  LEFT JOIN first_months ON commitment = agreement_id AND first_month = month
   WHERE usage_allowance > 0 AND stop_day >= end_day AND end_day >= current_date
   GROUP BY 1, 2, 3, 4, 5, 6, usage_allowance
 ), charges AS (

@@ -1,4 +1,4 @@
--- Usage from the usage feed or, until it has a whole month, from invoices.
+-- Usage from the usage feed or, before its first whole month and after it has stopped, from invoices.
 WITH amounts AS (
   SELECT month, agreement_id, coalesce(currency, 'USD') AS currency, 'revenue' AS kind, usage_local::decimal(22, 6) AS amount
   FROM gold.contract_mart
@@ -23,8 +23,12 @@ WITH amounts AS (
   FROM amounts a LEFT JOIN gold.billing_terms t ON t.agreement_id = a.agreement_id
   WHERE kind <> 'awaited' OR coalesce(stop_day > month, true)
   GROUP BY 1, 2, 3
-), early AS (
-  SELECT *, CASE WHEN coalesce(month <= (SELECT min(first_month) FROM gold.usage_coverage), true)
+), stopped AS (
+  SELECT date_trunc('month', max(usage_time)::date + 1)::date AS since
+  FROM silver.daily_usage
+  HAVING current_date - max(usage_time)::date > ${invoice_lag_days}
+), completed AS (
+  SELECT *, CASE WHEN coalesce(month <= (SELECT min(first_month) FROM gold.usage_coverage), true) OR month >= (SELECT min(since) FROM stopped)
                  THEN greatest(invoiced - used, 0) ELSE 0 END AS undelivered
   FROM agreements
 ), months AS (
@@ -33,7 +37,7 @@ WITH amounts AS (
          (CASE WHEN bool_and(is_known AND (is_invoiced OR undelivered = 0 OR is_committed) IS TRUE)
                THEN sum(revenue + CASE WHEN is_committed THEN 0 ELSE undelivered END) END)::decimal(18, 2) AS revenue,
          min(start_day) AS start_day, bool_or(has_mrr) IS TRUE AS has_mrr
-  FROM early a LEFT JOIN gold.contract_details d ON d.agreement_id = a.agreement_id
+  FROM completed a LEFT JOIN gold.contract_details d ON d.agreement_id = a.agreement_id
   WHERE is_service IS NOT TRUE AND (is_invoiced OR NOT is_known OR used + undelivered <> 0)
   GROUP BY 1, 2, 3, 4
 ), followed AS (

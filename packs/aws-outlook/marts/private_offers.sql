@@ -44,9 +44,12 @@ WITH catalog AS (
 ), accepted AS (
   -- Automatic renewals name the same offer.
   SELECT n.offer_id, v.agreement_id, customer_id, customer_name, product, currency, coalesce(amended_on, v.accepted_on) AS accepted_on,
-         CASE WHEN amended_on IS NOT NULL THEN added WHEN source <> 'invoice' THEN committed END AS committed,
+         CASE WHEN source = 'resale' THEN wholesale WHEN amended_on IS NOT NULL THEN added WHEN source <> 'invoice' THEN committed END AS committed,
          source <> 'invoice' AS is_dated
   FROM named n JOIN gold.contract_versions v ON v.agreement_id = n.agreement_id
+  -- The value of a resale is known once its whole term is invoiced.
+  LEFT JOIN (SELECT agreement_id, contract_value::decimal(18, 2) AS wholesale FROM gold.resold_agreements WHERE agreed_end::date + 1 >= end_date::date) r
+    ON r.agreement_id = n.agreement_id AND amended_on IS NULL
   WHERE is_first AND (status IS DISTINCT FROM 'rolled_back')
   QUALIFY row_number() OVER (PARTITION BY n.offer_id ORDER BY v.accepted_on, v.agreement_id, preference, amended_on NULLS FIRST) = 1
 ), products AS (

@@ -6,6 +6,7 @@ from typing import Any
 import pytest
 from feed_deals import Deals, month
 from feed_seller import PACK, Seller, serve
+from lake import Node
 
 CREDIT = {"transaction_type": "SELLER_REV_SHARE_CREDIT"}
 
@@ -58,23 +59,42 @@ def usage(d: Deals) -> None:
     bill_usage(d, "seasonal", {-10: 50, -8: 10, -7: 200, 4: 10})
 
 
+def commitments(d: Deals) -> None:
+    terms = [{"commitmentTerm": {"totalAmount": "1200"}}]
+    for name, start in (("fed", month(6, 4)), ("unfed", month(5, 16))):
+        d.revise(name, 1, 7, 0, end_time=start)
+        d.describe(f"{name}-2", start.month, 7, 1200, startTime=start, acceptedTerms=terms)
+    d.use("fed", 6, 400, usage_date=month(6, 2))
+    d.use("fed-2", 6, 100)
+    bill_usage(d, "unfed", {5: 300})
+    bill_usage(d, "unfed-2", {5: 90})
+
+
 def offers(d: Deals) -> None:
     d.bill("unlisted", 1, 13, 1200, offer_id="offer-unlisted")
-    for name in ("amended", "more", "unlisted"):
+    d.resell("wholesale", 1, 7)
+    d.bill("wholesale", 1, 4, 200)
+    d.bill("wholesale", 4, 7, 200)
+    for name in ("amended", "more", "resold", "unlisted", "wholesale"):
         offer = {"offer_id": f"offer-{name}", "offer_revision": 1}
         d.add("Offer", month(0), expiration_date=month(6), **offer)
         target = {"offer_target_id": name, "target_type": "BuyerAccounts", "value": "1"}
         d.add("OfferTarget", month(0), **offer | target)
 
 
+def with_outlook(node: Node) -> Seller:
+    seller = Seller(node)
+    for pack in ("aws-usage", "aws-partner", "aws-outlook"):
+        seller.cli("pack", "load", str(PACK.with_name(pack)), "--pin")
+    return seller
+
+
 @pytest.fixture(scope="module")
 def seller(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Seller]:
     for node in serve(tmp_path_factory.mktemp("outlook")):
-        seller, deals = Seller(node), Deals()
-        for pack in ("aws-usage", "aws-partner", "aws-outlook"):
-            seller.cli("pack", "load", str(PACK.with_name(pack)), "--pin")
+        seller, deals = with_outlook(node), Deals()
         seller.cli("pack", "set", "aws-outlook", "invoice_lag_days=17")
-        for add in (contracts, usage, offers):
+        for add in (contracts, usage, commitments, offers):
             add(deals)
         deals.deliver(seller)
         for mart in ("cash_forecast", "renewal_risks", "retention_mart", "private_offers"):
@@ -138,7 +158,30 @@ def test_a_credit_memo_offsets_an_overdue_invoice(seller: Seller) -> None:
 def test_a_revision_or_an_invoice_shows_that_an_offer_was_accepted(seller: Seller) -> None:
     assert seller.sql(
         "SELECT offer_status, days_to_accept, offered FROM private_offers ORDER BY offer_id"
-    ) == [("accepted", 31, 1200), ("accepted", 151, 800), ("accepted", None, None)]
+    ) == [
+        ("accepted", 31, 1200),
+        ("accepted", 151, 800),
+        ("accepted", 31, None),
+        ("accepted", None, None),
+        ("accepted", 31, 400),
+    ]
+
+
+def test_usage_before_a_commitment_does_not_lower_its_shortfall(seller: Seller) -> None:
+    query = "SELECT customer_name, amount FROM billing_schedule WHERE basis = 'shortfall'"
+    assert dict(seller.sql(query)) == {"fed": 1200 - 100, "unfed": 1200 - 90 - 390}
+
+
+def test_invoices_replace_a_usage_feed_that_has_stopped(seller: Seller) -> None:
+    stalled, d = with_outlook(seller.node), Deals()
+    d.revise("steady", 1, None, 0)
+    bill_usage(d, "steady", dict.fromkeys(range(1, 6), 90))
+    for number, amount in ((1, 90), (2, 90), (3, 90), (4, 15)):
+        d.use("steady", number, amount)
+    d.deliver(stalled)
+    stalled.cli("mart", "rebuild", "billing_schedule")
+    assert stalled.sql("SELECT used FROM monthly_usage") == [(90,)] * 5
+    assert stalled.sql("SELECT amount FROM billing_schedule") == [(90,)] * 12
 
 
 def test_steady_usage_of_a_new_customer_is_not_growth(seller: Seller) -> None:
