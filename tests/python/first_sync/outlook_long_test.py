@@ -9,6 +9,7 @@ from datetime import date, datetime
 
 import outlook_model as model
 import pytest
+from erasure.erased import holders
 from lake import ROOT, Node, clock
 from outlook_model import total
 from outlook_test import FORECAST, OFFERS
@@ -78,6 +79,10 @@ class Months:
             if now < NOON:
                 seller.cli("metric", "close", "2026-02")
 
+    def closed_figures(self) -> dict[str, str]:
+        closed = self.seller.json("metric", "closed", "2026-02")
+        return {figure["metric"]: figure["value"] for figure in closed["figures"]}
+
     def advance(self, now: datetime) -> None:
         for path, text in feeds.files(self.business).items():
             header, *rows = csv.reader(text.splitlines())
@@ -139,14 +144,10 @@ def test_the_last_forecast_of_a_month_is_compared_with_what_happened(months: Mon
 
 
 def test_later_months_do_not_change_a_closed_one(months: Months) -> None:
-    def figures() -> dict[str, str]:
-        closed = months.seller.json("metric", "closed", "2026-02")
-        return {figure["metric"]: figure["value"] for figure in closed["figures"]}
-
-    before = figures()
+    before = months.closed_figures()
     assert before["receivable_history.receivable_balance"] and before["retention.cohort_size"]
     months.seller.cli("metric", "close", "2026-02", "--again")
-    assert figures() == before
+    assert months.closed_figures() == before
 
 
 def test_finance_reads_the_outlook_and_an_observer_only_totals(months: Months) -> None:
@@ -189,7 +190,19 @@ def test_an_erasure_reaches_the_kept_forecasts(months: Months) -> None:
         return [seller.sql(count)[0][0] for count in counts]
 
     errors = set(seller.sql(queries("forecast")[1]))
-    assert all(mentions())
+    closed = months.closed_figures()
+    # The request has only the name. The mail domain and the tax number are in the same records.
+    (values,) = seller.sql(
+        "SELECT tax_name, email_domain, tax_number "
+        f"FROM feed_account_revisions WHERE tax_name = '{name}'"
+    )
+    assert all(mentions()) and all(holders(months.node.lake / "gold", value) for value in values)
     seller.cli("erase", "run", "--subject", name, "--reference", "request-1", "--yes")
     assert not any(mentions())
     assert set(seller.sql(queries("forecast")[1])) == errors
+    assert months.closed_figures() == closed
+    assert [path for value in values for path in holders(months.node.lake, value)] == []
+    exceptions = seller.json("erase", "certificate", "1")["certificate"]["exceptions"]
+    remaining = {exception["kind"]: exception.get("tables") for exception in exceptions}
+    assert set(remaining) <= {"aggregates", "derived"}, exceptions
+    assert not {f"gold.{mart}" for mart in marts} & set(remaining.get("derived", []))
