@@ -37,7 +37,7 @@ use super::opaque::Opaque;
 use super::options::QueryOptions;
 use super::passport::Passport;
 use super::session::QuerySession;
-use super::table::columns::ColumnCache;
+use super::table::columns::{ColumnCache, MartSession};
 use super::table::deletes::CachedDeletes;
 use super::table::disk_cache::DiskCache;
 use super::table::footers::Footers;
@@ -379,6 +379,9 @@ impl QueryEngine {
         state.register_catalog_list(Arc::new(catalogs));
         if let Some(partitions) = scope.overlay.partitions {
             state.config_mut().options_mut().execution.target_partitions = partitions;
+        }
+        if scope.overlay.caches_as_mart {
+            state.config_mut().set_extension(Arc::new(MartSession));
         }
         client::begin(&mut state, &scope).map_err(|e| query_error(&e))?;
         // Fix the value of now().

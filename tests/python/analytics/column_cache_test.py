@@ -3,6 +3,7 @@
 import re
 import urllib.request
 from collections.abc import Iterator
+from pathlib import Path
 
 import duckdb
 import psycopg
@@ -242,3 +243,21 @@ def test_statistics_do_not_hide_nan(own_tenant: Node) -> None:
         "SELECT b.id FROM readings a JOIN readings b USING (level) WHERE a.id = 500",
     ]:
         assert [node.sql(query) for _ in range(3)] == [peer.execute(query).fetchall()] * 3, query
+
+
+def test_marts_leave_half_of_the_cache_to_queries(tmp_path: Path) -> None:
+    budget, columns = 2 << 20, [f"c{n}" for n in range(12)]
+    with Node(tmp_path, [f"flight.column_cache_bytes={budget}"]) as node:
+        node.token = node.tenant("acme")
+        values = ", ".join(f"i AS {column}" for column in columns)
+        load(node, "wide", f"SELECT i AS id, {values} FROM range(30000) t(i)")
+        query = "SELECT sum(id) FROM wide"
+        warm(node, query)
+        before = wait_until("the usage is published", lambda: used_bytes(node))
+        sums = " UNION ALL ".join(f"SELECT sum({column}) AS total FROM wide" for column in columns)
+        for view in "first_sums", "second_sums":
+            node.sql(f"CREATE MATERIALIZED VIEW {view} AS {sums}")
+        assert is_cached(node, query)
+        wait_until("the marts use the cache", lambda: used_bytes(node) - before > budget // 4)
+        assert used_bytes(node) - before <= budget // 2
+        assert node.sql("SELECT total FROM second_sums") == [(sum(range(30000)),)] * 12

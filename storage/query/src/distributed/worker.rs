@@ -40,6 +40,8 @@ pub(super) struct Ticket {
     timeout: Duration,
     /// The join keys that every node collects in full.
     keys: Vec<usize>,
+    #[serde(default)]
+    caches_as_mart: bool,
 }
 
 impl Ticket {
@@ -53,6 +55,7 @@ impl Ticket {
             now_us: scope.overlay.now_us,
             timeout: scope.options.timeout,
             keys,
+            caches_as_mart: scope.overlay.caches_as_mart,
         }
     }
 
@@ -63,10 +66,13 @@ impl Ticket {
         }
         let (zone, timeout, now_us) = (self.zone.clone(), Some(self.timeout), Some(self.now_us));
         let session_settings = SessionSettings { zone, timeout, ..SessionSettings::default() };
-        engine.open(
-            self.tenant,
-            SessionRequest { session_settings, now_us, ..SessionRequest::default() },
-        )
+        let request = SessionRequest { session_settings, now_us, ..SessionRequest::default() };
+        let mut session = engine.open(self.tenant, request)?;
+        if self.caches_as_mart {
+            session.scope.overlay.caches_as_mart = true;
+            return session.scope.session();
+        }
+        Ok(session)
     }
 }
 

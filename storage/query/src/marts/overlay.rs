@@ -54,6 +54,8 @@ pub(crate) struct Overlay {
     pub(crate) pack: Option<Arc<LoadedPack>>,
     /// The marts being planned. Each reads the next.
     pub(crate) chain: Vec<(Layer, String)>,
+    /// Whether scans keep to the marts' share of the column cache.
+    pub(crate) caches_as_mart: bool,
     pub(super) rows: MartRows,
     /// Gold marts whose stored rows belong to another definition.
     pub(super) redefined: Vec<String>,
@@ -226,7 +228,9 @@ impl QuerySession {
 
     /// Returns the session for a mart's SQL: that of its pack, in UTC and without restricted tables.
     pub fn for_mart(&self, pack: &Arc<LoadedPack>, mart: &Mart) -> Result<Self, Error> {
-        self.scope.of_mart(pack, mart).session()
+        let mut scope = self.scope.of_mart(pack, mart);
+        scope.overlay.caches_as_mart = true;
+        scope.session()
     }
 }
 

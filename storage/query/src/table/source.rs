@@ -150,7 +150,7 @@ impl LakeSource {
             readers = caching;
         }
         let parquet = Arc::new(parquet.with_parquet_file_reader_factory(readers));
-        let columns = state.config().get_extension().map(|cache| CacheUser::new(cache, tenant));
+        let columns = CacheUser::of(state.config(), tenant);
         Ok(Self {
             parquet,
             deletes: Arc::clone(deletes),

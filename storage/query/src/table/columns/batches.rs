@@ -15,7 +15,7 @@ use parquet::arrow::arrow_reader::{ArrowReaderMetadata, RowSelection, RowSelecti
 use parquet::arrow::async_reader::{AsyncFileReader, ParquetRecordBatchStream};
 use parquet::arrow::{ParquetRecordBatchStreamBuilder, ProjectionMask};
 
-use super::chunks::{ChunkId, Content, ScanSize};
+use super::chunks::{ChunkId, Content, ScanKind};
 use super::scan::CachedScan;
 use crate::table::owner::Owner;
 
@@ -45,7 +45,7 @@ pub(super) struct OpenFile {
     pub file: PartitionedFile,
     pub footer: ArrowReaderMetadata,
     pub owner: Owner,
-    pub size: ScanSize,
+    pub kind: ScanKind,
 }
 
 impl OpenFile {
@@ -115,7 +115,7 @@ impl Batches {
         for (at, column) in columns.positions.iter().copied().enumerate() {
             let id =
                 ChunkId { file: Arc::clone(&path), content: Content::Values { group, column } };
-            let arrays = file.scan.cache.chunks.lock().get(file.owner, file.size, &id);
+            let arrays = file.scan.cache.chunks.lock().get(file.owner, file.kind, &id);
             if !batches.iter().all(|batch| has(&arrays, *batch)) {
                 missing.push((at, id));
             }
@@ -149,7 +149,7 @@ impl Batches {
                 file.scan.misses.add(rows);
                 for ((at, id), mut array) in self.missing.iter().zip(decoded.into_parts().1) {
                     array.shrink_to_fit();
-                    file.scan.cache.chunks.lock().put(file.owner, file.size, id, batch, &array);
+                    file.scan.cache.chunks.lock().put(file.owner, file.kind, id, batch, &array);
                     arrays[*at] = Some(array);
                 }
             }

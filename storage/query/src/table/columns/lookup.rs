@@ -26,7 +26,7 @@ use parquet::arrow::arrow_reader::{ArrowReaderMetadata, ArrowReaderOptions};
 use parquet::arrow::async_reader::AsyncFileReader;
 use parquet::arrow::{ParquetRecordBatchStreamBuilder, ProjectionMask};
 
-use super::chunks::{ChunkId, Content, ScanSize};
+use super::chunks::{ChunkId, Content, ScanKind};
 use super::value_index::{add_hashes, ValueIndex, BYTES_PER_ROW, MAX_ROWS};
 use super::{name_bit, CacheUser};
 use crate::statistics::Estimate;
@@ -118,7 +118,7 @@ impl Lookup {
         let mut build_rows = 0;
         for (at, file) in files.iter().map(|f| &f.file).enumerate() {
             let Some(id) = self.index_of(file) else { continue };
-            let index = cache.chunks.lock().get(owner, ScanSize::Small, &id).pop().flatten();
+            let index = cache.chunks.lock().get(owner, ScanKind::Small, &id).pop().flatten();
             if let Some(index) = index {
                 found[at] = self.candidates(&index);
             } else if cache.admits(request, &id.file, name)
@@ -140,7 +140,7 @@ impl Lookup {
         while let Some((at, id, index)) = builds.next().await {
             match index {
                 Ok(index) => {
-                    cache.chunks.lock().put(owner, ScanSize::Small, &id, 0, &index);
+                    cache.chunks.lock().put(owner, ScanKind::Small, &id, 0, &index);
                     found[at] = self.candidates(&index);
                 }
                 // The scan reports the error if it needs the same data.

@@ -16,6 +16,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::Arc;
 use std::time::Instant;
 
+use datafusion::prelude::SessionConfig;
 use lakewright_catalog::Catalog;
 use lakewright_proto::TenantId;
 use lakewright_storage::cache::Cache;
@@ -51,13 +52,20 @@ pub(crate) struct CacheUser {
     cache: Arc<ColumnCache>,
     tenant: TenantId,
     scan: u64,
+    is_mart: bool,
 }
 
 impl CacheUser {
-    pub fn new(cache: Arc<ColumnCache>, tenant: TenantId) -> Self {
-        Self { scan: cache.next_scan(), cache, tenant }
+    /// Returns `None` if the node has no cache.
+    pub fn of(config: &SessionConfig, tenant: TenantId) -> Option<Self> {
+        let cache = config.get_extension::<ColumnCache>()?;
+        let is_mart = config.get_extension::<MartSession>().is_some();
+        Some(Self { scan: cache.next_scan(), cache, tenant, is_mart })
     }
 }
+
+/// Marks the configuration of a session that runs a mart's SQL.
+pub(crate) struct MartSession;
 
 /// The node's cache.
 pub(crate) struct ColumnCache {

@@ -16,7 +16,7 @@ use object_store::path::Path;
 use parquet::arrow::async_reader::AsyncFileReader;
 
 use super::batches::decoder;
-use super::chunks::{ChunkId, Content, ScanSize};
+use super::chunks::{ChunkId, Content, ScanKind};
 use super::lookup::{arrow_footer, position_in, Candidates, Lookup};
 use super::ColumnCache;
 use crate::table::owner::Owner;
@@ -62,7 +62,7 @@ pub(crate) struct RowReader {
     cache: Arc<ColumnCache>,
     owner: Owner,
     columns: SchemaRef,
-    size: ScanSize,
+    kind: ScanKind,
     /// A batch of wide rows spans many pages, so such a row is decoded alone and is not cached.
     is_wide: bool,
 }
@@ -77,14 +77,14 @@ impl RowReader {
         rows: f64,
     ) -> Self {
         let owner = Owner::of(&cache.catalog, tenant);
-        let size = if cache.is_large(width * rows) { ScanSize::Large } else { ScanSize::Small };
-        Self { cache, owner, columns, size, is_wide: width >= WIDE_ROW }
+        let kind = if cache.is_large(width * rows) { ScanKind::Large } else { ScanKind::Small };
+        Self { cache, owner, columns, kind, is_wide: width >= WIDE_ROW }
     }
 
     /// Returns `None` unless the file's index is cached.
     pub fn candidates(&self, lookup: &Lookup, file: &DataFile) -> Option<Candidates> {
         let id = lookup.index_of(file)?;
-        let index = self.cache.chunks.lock().get(self.owner, ScanSize::Small, &id).pop()??;
+        let index = self.cache.chunks.lock().get(self.owner, ScanKind::Small, &id).pop()??;
         lookup.candidates(&index)
     }
 
@@ -116,7 +116,7 @@ impl RowReader {
         let size = self.cache.batch_rows;
         self.assemble(address, address.row % size, &|column| {
             let id = address.chunk(column);
-            let batches = self.cache.chunks.lock().get(self.owner, self.size, &id);
+            let batches = self.cache.chunks.lock().get(self.owner, self.kind, &id);
             batches.into_iter().nth(address.row / size).flatten()
         })
     }
@@ -147,7 +147,7 @@ impl RowReader {
             for (column, array) in columns.iter().zip(&mut arrays) {
                 array.shrink_to_fit();
                 let id = address.chunk(*column);
-                self.cache.chunks.lock().put(self.owner, self.size, &id, batch, array);
+                self.cache.chunks.lock().put(self.owner, self.kind, &id, batch, array);
             }
         }
         self.assemble(address, address.row % size, &|column| {

@@ -29,7 +29,7 @@ use parquet::arrow::arrow_reader::{ArrowReaderMetadata, ArrowReaderOptions};
 use parquet::file::metadata::ParquetMetaData;
 
 use super::batches::{Columns, OpenFile};
-use super::chunks::ScanSize;
+use super::chunks::ScanKind;
 use super::file_scan::FileScan;
 use super::lookup::Candidates;
 use super::{name_bit, CacheUser, ColumnCache, Names};
@@ -50,6 +50,7 @@ pub(crate) struct CachedScan {
     pub(super) top: Option<TopRows>,
     id: u64,
     tenant: TenantId,
+    is_mart: bool,
     owner: OnceLock<Owner>,
     names: Names,
     /// The stored size of the files of all partitions.
@@ -101,6 +102,7 @@ impl CachedScan {
             top,
             id: user.scan,
             tenant: user.tenant,
+            is_mart: user.is_mart,
             owner: OnceLock::new(),
             names,
             file_bytes: files.map(PartitionedFile::effective_size).sum(),
@@ -159,7 +161,13 @@ impl CachedScan {
         }
         let files = self.file_bytes as f64 / file.object_meta.size.max(1) as f64;
         let scan_bytes = (other_bytes + decoded_bytes(&footer, filtered)) * files;
-        let is_large = self.cache.is_large(scan_bytes);
+        let kind = match self.is_mart {
+            // The scan would evict its own columns before anything could read them again.
+            true if scan_bytes > self.cache.chunks.lock().mart_limit() as f64 => return Ok(None),
+            true => ScanKind::Mart,
+            false if self.cache.is_large(scan_bytes) => ScanKind::Large,
+            false => ScanKind::Small,
+        };
 
         let access = match predicate.as_ref().filter(|_| !is_located) {
             Some(predicate) => self.prune(file, &footer, predicate, live.clone()),
@@ -168,8 +176,7 @@ impl CachedScan {
         let projection = projection.try_map_exprs(|expr| self.bind(expr, &columns))?;
         let projector = projection.make_projector(&columns.schema)?;
         let owner = *self.owner.get_or_init(|| Owner::of(&self.cache.catalog, self.tenant));
-        let size = if is_large { ScanSize::Large } else { ScanSize::Small };
-        let file = Arc::new(OpenFile { scan: self, file: file.clone(), footer, owner, size });
+        let file = Arc::new(OpenFile { scan: self, file: file.clone(), footer, owner, kind });
         Ok(Some(Box::new(FileScan { file, access, filter, columns, projector })))
     }
 
