@@ -253,7 +253,8 @@ def test_marts_leave_half_of_the_cache_to_queries(tmp_path: Path) -> None:
         load(node, "wide", f"SELECT i AS id, {values} FROM range(30000) t(i)")
         query = "SELECT sum(id) FROM wide"
         warm(node, query)
-        before = wait_until("the usage is published", lambda: used_bytes(node))
+        wait_until("the usage includes the whole column", lambda: used_bytes(node) >= 30_000 * 8)
+        before = used_bytes(node)
         sums = " UNION ALL ".join(f"SELECT sum({column}) AS total FROM wide" for column in columns)
         for view in "first_sums", "second_sums":
             node.sql(f"CREATE MATERIALIZED VIEW {view} AS {sums}")
