@@ -28,6 +28,19 @@ def profile_settings(request: pytest.FixtureRequest) -> Iterator[None]:
         yield
 
 
+@pytest.fixture(autouse=True)
+def snapshot_order(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> None:
+    """One test indexes a result without ORDER BY, and expects the order of PostgreSQL's heap."""
+    if request.node.name == "test_valid_to_current":
+        run = request.module.run_sql_with_adapter
+        order = "ORDER BY id >= 10 AND test_valid_to = '2099-12-31', id"
+        monkeypatch.setattr(
+            request.module,
+            "run_sql_with_adapter",
+            lambda adapter, sql, fetch: run(adapter, f"{sql} {order}", fetch),
+        )
+
+
 def pytest_pycollect_makeitem(
     collector: pytest.Collector, name: str, obj: object
 ) -> pytest.Class | None:
