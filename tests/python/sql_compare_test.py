@@ -32,7 +32,9 @@ SEED, COUNT = 2026, 300
 
 @pytest.fixture(scope="module")
 def sql_node(tmp_path_factory):
-    with Node(tmp_path_factory.mktemp("sql")) as node:
+    # With one batch per source file, the row groups of `event` do not depend on when merges start.
+    settings = ["ingest.batch_bytes=64MiB", "ingest.tenant_credit_bytes=96MiB", "ingest.commit_interval=1m"]
+    with Node(tmp_path_factory.mktemp("sql"), settings) as node:
         yield node
 
 
