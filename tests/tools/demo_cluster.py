@@ -1,6 +1,6 @@
 """`make demo-cluster`: three nodes on this machine, a connector with many shards, one node killed, and the numbers that prove that
 nothing was lost or doubled, then one query on all nodes. Needs Python alone. `--exit` ends it; otherwise it serves on until Ctrl-C."""
-import argparse, pathlib, shutil, sys, tempfile, time
+import argparse, pathlib, shutil, signal, sys, tempfile, time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "python"))
 from cluster import Cluster  # noqa: E402
@@ -44,6 +44,7 @@ def main():
     options.add_argument("--records", type=int, default=24_000)
     options.add_argument("--exit", action="store_true", help="end when all is shown")
     options = options.parse_args()
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
     directory = pathlib.Path(tempfile.mkdtemp(prefix="lakewright-cluster-"))
     cluster = Cluster(directory, settings=["ingest.batch_rows=500"])
     try:
