@@ -77,7 +77,7 @@ impl Ecb {
 
 fn attribute(element: &BytesStart<'_>, name: &str) -> Result<Option<String>, Error> {
     let found = element.try_get_attribute(name).map_err(unavailable)?;
-    Ok(found.map(|found| String::from_utf8_lossy(&found.value).into_owned()))
+    Ok(found.map(|found| found.value.into_owned()))
 }
 
 impl History {
@@ -88,7 +88,7 @@ impl History {
         loop {
             let cube = match reader.read_event().map_err(unavailable)? {
                 Event::Start(element) | Event::Empty(element) => element,
-                Event::End(element) if element.local_name().as_ref() == b"Envelope" => break,
+                Event::End(element) if element.local_name().as_ref() == "Envelope" => break,
                 Event::Eof => {
                     return Err(unavailable("the file is incomplete or has another format"))
                 }

@@ -46,14 +46,14 @@ fn xml(text: &str) -> Result<Listed, Box<dyn std::error::Error>> {
     loop {
         match reader.read_event()? {
             Event::Start(root) if depth == 0 => {
-                is_index = root.local_name().as_ref() == b"sitemapindex";
+                is_index = root.local_name().as_ref() == "sitemapindex";
                 if !is_index && root.local_name().as_ref() != b"urlset" {
                     return Err("the root element must be <urlset> or <sitemapindex>".into());
                 }
                 depth = 1;
             }
             // Image and video `loc` elements are nested deeper.
-            Event::Start(tag) if depth == 2 && tag.local_name().as_ref() == b"loc" => {
+            Event::Start(tag) if depth == 2 && tag.local_name().as_ref() == "loc" => {
                 let written = reader.read_text(tag.name())?;
                 let literal = written.trim().strip_prefix("<![CDATA[");
                 urls.push(match literal.and_then(|rest| rest.strip_suffix("]]>")) {

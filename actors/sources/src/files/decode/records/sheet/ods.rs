@@ -21,7 +21,7 @@ pub struct Survey {
 
 pub(super) fn attribute<T: std::str::FromStr>(element: &BytesStart<'_>, name: &str) -> Option<T> {
     let found = element.try_get_attribute(name).ok().flatten();
-    found.and_then(|a| std::str::from_utf8(&a.value).ok()?.parse().ok())
+    found.and_then(|a| a.value.parse().ok())
 }
 
 fn count(element: &BytesStart<'_>, name: &str) -> u32 {
@@ -42,7 +42,7 @@ pub fn survey(content: impl BufRead) -> Result<Vec<Survey>, FileError> {
         let element = match xml.read_event_into(&mut buffer) {
             Ok(Event::Start(element) | Event::Empty(element)) => element,
             Ok(Event::Text(own)) if !own.trim_ascii().is_empty() => {
-                let shown = std::str::from_utf8(&own).unwrap_or_default();
+                let shown: &str = &own;
                 let is_kept = number.is_some_and(|number| is_code(shown, number));
                 let size = own.len() + if is_kept { size_of::<Code>() } else { 0 };
                 text = text.saturating_add(size.saturating_mul(rows.len() * columns.len()));
@@ -64,18 +64,17 @@ pub fn survey(content: impl BufRead) -> Result<Vec<Survey>, FileError> {
         };
         let after = |at: u32, name: &str| at.saturating_add(count(&element, name));
         match element.name().as_ref() {
-            b"table:table" => {
+            "table:table" => {
                 sheets.push(Survey::default());
                 (earlier, area, width, rows) = (earlier + area, 0, 0, 0..0);
             }
-            b"table:table-row" => {
+            "table:table-row" => {
                 (rows, columns) = (rows.end..after(rows.end, "table:number-rows-repeated"), 0..0);
             }
-            b"table:table-cell" | b"table:covered-table-cell" => {
+            "table:table-cell" | "table:covered-table-cell" => {
                 columns = columns.end..after(columns.end, "table:number-columns-repeated");
                 number = attribute(&element, "office:value");
-                let is_content =
-                    |key: &[u8]| key.starts_with(b"office:") || key == b"table:formula";
+                let is_content = |key: &str| key.starts_with("office:") || key == "table:formula";
                 if !element.attributes().flatten().any(|a| is_content(a.key.as_ref())) {
                     continue;
                 }
