@@ -16,16 +16,16 @@ use crate::{Error, ErrorCode};
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]
 pub enum Release {
-    /// c4870f5.
+    /// 0.1.
     #[serde(rename = "c4870f5")]
-    Rc4870f5,
-    /// 46285a4 and d1d3a82.
+    V0_1,
+    /// 0.2 and 0.3.
     #[serde(rename = "d1d3a82")]
-    Rd1d3a82,
-    /// 70f37cf.
+    V0_3,
+    /// 0.4 and 1.0.
     #[default]
     #[serde(rename = "70f37cf")]
-    R70f37cf,
+    V0_4,
 }
 
 /// What a release does differently from those before it.
@@ -33,7 +33,7 @@ pub enum Release {
 pub enum Behaviour {
     /// Timestamps, intervals and floats become PostgreSQL's text. Before, they became Arrow's.
     PostgresText,
-    /// Expressions follow PostgreSQL where d1d3a82 documented another result. For example,
+    /// Expressions follow PostgreSQL where 0.3 documented another result. For example,
     /// `sum(integer) / n` truncates and `extract(...) / n` does not, which was the reverse.
     PostgresExpressions,
     /// The PostgreSQL listener asks for SCRAM, lists business keys instead of system columns, and
@@ -67,7 +67,7 @@ impl Behaviour {
     /// Returns the release that introduced the behaviour.
     const fn since(self) -> Release {
         match self {
-            Self::PostgresText => Release::Rd1d3a82,
+            Self::PostgresText => Release::V0_3,
             Self::PostgresExpressions
             | Self::SeparateColumnCache
             | Self::PostgresListener
@@ -78,7 +78,7 @@ impl Behaviour {
             | Self::MartsReadOneDay
             | Self::JoinedRowsCountOnce
             | Self::ImpliedStages
-            | Self::SpreadsheetCsv => Release::R70f37cf,
+            | Self::SpreadsheetCsv => Release::V0_4,
         }
     }
 }
@@ -90,33 +90,51 @@ impl Release {
     }
 
     /// Returns the release's name.
-    pub const fn as_str(self) -> &'static str {
+    pub const fn name(self) -> &'static str {
         match self {
-            Self::Rc4870f5 => "c4870f5",
-            Self::Rd1d3a82 => "d1d3a82",
-            Self::R70f37cf => "70f37cf",
+            Self::V0_1 => "0.1",
+            Self::V0_3 => "0.3",
+            Self::V0_4 => "0.4",
+        }
+    }
+
+    /// Returns the release's commit, which stands for it in stored data and in the API's responses.
+    pub const fn commit(self) -> &'static str {
+        match self {
+            Self::V0_1 => "c4870f5",
+            Self::V0_3 => "d1d3a82",
+            Self::V0_4 => "70f37cf",
         }
     }
 }
 
+/// Accepts a name or a commit.
 impl FromStr for Release {
     type Err = Error;
 
     fn from_str(name: &str) -> Result<Self, Error> {
         match name {
-            "c4870f5" => Ok(Self::Rc4870f5),
-            "46285a4" | "d1d3a82" => Ok(Self::Rd1d3a82),
-            "70f37cf" => Ok(Self::R70f37cf),
+            "0.1" | "c4870f5" => Ok(Self::V0_1),
+            "0.2" | "46285a4" | "0.3" | "d1d3a82" => Ok(Self::V0_3),
+            "0.4" | "70f37cf" | "1.0" | "781c629" => Ok(Self::V0_4),
             _ => Err(Error::new(
                 ErrorCode::InvalidArgument,
-                format!("unknown release {name:?}; use c4870f5, 46285a4, d1d3a82 or 70f37cf"),
+                format!("unknown release {name:?}; use 0.1, 0.2, 0.3, 0.4 or 1.0"),
             )),
         }
     }
 }
 
+/// Writes the commit, because programs read it in the API and the audit log.
 impl fmt::Display for Release {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.as_str())
+        f.write_str(self.commit())
     }
+}
+
+#[allow(non_upper_case_globals, missing_docs)]
+impl Release {
+    pub const Rc4870f5: Self = Self::V0_1;
+    pub const Rd1d3a82: Self = Self::V0_3;
+    pub const R70f37cf: Self = Self::V0_4;
 }

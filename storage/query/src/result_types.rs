@@ -72,7 +72,7 @@ impl QuerySession {
         adapted.map_err(|e| query_error(&e))
     }
 
-    /// c4870f5 had no views, so all of them have [`Behaviour::PostgresText`].
+    /// Release 0.1 had no views, so all of them have [`Behaviour::PostgresText`].
     fn keep_earlier_results(&self, plan: LogicalPlan) -> DfResult<LogicalPlan> {
         let scope = &self.scope;
         let is_query = scope.views.enclosing.is_empty() && scope.overlay.chain.is_empty();

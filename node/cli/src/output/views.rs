@@ -1,6 +1,7 @@
 //! Converts admin API responses to the JSON values used by all output formats.
 
 use lakewright_api::admin as api;
+use lakewright_proto::Release;
 use prost_types::Timestamp;
 use serde_json::{json, Value};
 
@@ -39,6 +40,7 @@ pub(crate) fn tenant(t: &api::Tenant) -> Value {
         "created_at": time(&t.created_at), "pack": text(&t.pack),
         "postgres_compatibility": t.postgres_compatibility,
         "compatibility": text(&t.compatibility),
+        "compatibility_name": t.compatibility.parse().ok().map(Release::name),
     })
 }
 

@@ -66,7 +66,12 @@ impl Setting for String {
 
 impl Setting for Release {
     fn from_value(v: &Value) -> Result<Self, String> {
-        text(v)?.parse::<Self>().map_err(|e| e.message)
+        let name = match v {
+            // TOML reads an unquoted 0.3 as a float. This format keeps the zero of 1.0.
+            Value::Num(_, Num::F64(number)) => format!("{number:?}"),
+            v => text(v)?.to_owned(),
+        };
+        name.parse::<Self>().map_err(|e| e.message)
     }
 }
 

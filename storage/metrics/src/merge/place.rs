@@ -13,7 +13,7 @@ use crate::parse::{RawExtension, RawMetric};
 const CORE_MODELS: [&str; 6] =
     ["opportunities", "revenue", "contracts", "pipeline", "marketing", "compliance"];
 
-/// The built-in metrics whose names were free in d1d3a82, the first release with metrics.
+/// The built-in metrics whose names were free in 0.3, the first release with metrics.
 const ADDED: [&str; 27] = [
     "accesses",
     "awaiting_buyer",

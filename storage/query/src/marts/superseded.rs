@@ -12,7 +12,7 @@ use super::{LoadedPack, VIEWS};
 use crate::table::resolve::Scope;
 use crate::QuerySession;
 
-/// The built-in tables whose names were free in d1d3a82, the first release with views. A new view
+/// The built-in tables whose names were free in 0.3, the first release with views. A new view
 /// may have one of these names, so add each new built-in table.
 pub(crate) const ADDED_TABLES: &[&str] = &[
     "access_days",

@@ -142,7 +142,7 @@ fn fingerprint(scope: &Scope, model: &Arc<Model>, all: &Definitions) -> Result<u
     let (mut hash, calendar) = (Xxh3::new(), &all.calendar);
     // The cached table keeps the model alive, so its address is not reused.
     hash.update(format!("{} {:p} {calendar:?}", scope.tenant, Arc::as_ptr(model)).as_bytes());
-    hash.update(scope.compatibility.as_str().as_bytes());
+    hash.update(scope.compatibility.commit().as_bytes());
     for loaded in scope.packs()?.iter() {
         hash.update(loaded.pack.hash().as_bytes());
     }

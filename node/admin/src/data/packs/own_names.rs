@@ -12,15 +12,15 @@ use crate::service::AdminService;
 
 /// The tables that were added to `aws-partner`, with the first release that has them.
 const ADDED: [(&str, Release); 9] = [
-    ("customer_override", Release::R70f37cf),
-    ("marketplace_entitlement", Release::Rd1d3a82),
-    ("marketplace_invoice", Release::Rd1d3a82),
-    ("marketplace_offer", Release::Rd1d3a82),
-    ("marketplace_product", Release::Rd1d3a82),
-    ("marketplace_public_offer", Release::Rd1d3a82),
-    ("meter_usage", Release::Rd1d3a82),
-    ("mrr_override", Release::Rd1d3a82),
-    ("subscription", Release::Rd1d3a82),
+    ("customer_override", Release::V0_4),
+    ("marketplace_entitlement", Release::V0_3),
+    ("marketplace_invoice", Release::V0_3),
+    ("marketplace_offer", Release::V0_3),
+    ("marketplace_product", Release::V0_3),
+    ("marketplace_public_offer", Release::V0_3),
+    ("meter_usage", Release::V0_3),
+    ("mrr_override", Release::V0_3),
+    ("subscription", Release::V0_3),
 ];
 
 /// Returns whether a pack leaves all streams of a table to other packs.

@@ -78,7 +78,7 @@ impl ViewStore for ViewEndpoint {
                 let message = format!(
                     "silver.{table} is read-only in SQL with compatibility {}; use `lakewright \
                      table`, or turn on postgres_compatibility",
-                    reader.compatibility()
+                    reader.compatibility().name()
                 );
                 let error = Error::new(ErrorCode::InvalidArgument, message);
                 return Err(error.because(reasons::READ_ONLY, &[]));
