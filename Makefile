@@ -57,7 +57,7 @@ test-long: ## Run all other tests: kill matrices, chaos, source conformance, vec
 	@tests/tools/check_container.sh
 	@$(call pytest,long)
 
-test-released: test-build ## Run the short tier of each release against this build (RELEASES="d1d3a82" TESTS="gold_test.py" selects a part)
+test-released: test-build ## Run the short tier of each release against this build (RELEASES="0.3" TESTS="gold_test.py" selects a part)
 	@$(VENV)/bin/python tests/compat/released.py --jobs $(TEST_JOBS) $(addprefix --release=,$(RELEASES)) $(TESTS)
 
 dist: ## Build a tarball, a wheel and a .deb in dist/ (DIST_BINARY=FILE skips the release build; DIST_ARGS=--fast)

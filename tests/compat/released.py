@@ -19,24 +19,40 @@ ROOT = HERE.parents[1]
 # The mirror has no history of its own.
 REPOSITORY = Path(os.environ.get("LAKEWRIGHT_CHECKOUT", ROOT))
 FAILURES = HERE / "released_failures.yaml"
-RELEASES = ["70f37cf", "d1d3a82", "46285a4", "c4870f5"]
+# The commit of each release, newest first.
+RELEASES = {
+    "1.0": "781c629",
+    "0.4": "70f37cf",
+    "0.3": "d1d3a82",
+    "0.2": "46285a4",
+    "0.1": "c4870f5",
+}
+# Later releases have the setting, so their tests choose it themselves.
+BEFORE_COMPATIBILITY_SETTING = ["0.4", "0.3", "0.2", "0.1"]
 # Earlier releases had one tier, which this release's rules divide.
-FIRST_WITH_TIERS = "d1d3a82"
+FIRST_WITH_TIERS = RELEASES["0.3"]
 # These mocks lack calls that the real services answer, so a later release's replace them.
-LATER_MOCKS = {"46285a4": ["d1d3a82", "tests/standin/hubspot.py", "tests/standin/marketplace.py"]}
+LATER_MOCKS = {"0.2": [RELEASES["0.3"], "tests/standin/hubspot.py", "tests/standin/marketplace.py"]}
 KINDS = ["corrected result", "security fix", "wording", "accepted refusal"]
 # The links that setup.sh creates. They have every package that the releases pin.
 ENVIRONMENTS = [".venv*", ".node*", ".pgbouncer", ".prometheus"]
 
 
+def release_name(name_or_commit: str) -> str:
+    """Returns the name of the release with this commit, and any other text unchanged."""
+    names = {commit: name for name, commit in RELEASES.items()}
+    return names.get(name_or_commit, name_or_commit)
+
+
 def expected_failures(text: str) -> dict[str, dict[str, str]]:
     """Parses the list into the reason of each test, by release."""
     found: dict[str, dict[str, str]] = {release: {} for release in RELEASES}
-    for entry in yaml.safe_load(text):
+    # This loader keeps 0.3 a string.
+    for entry in yaml.load(text, yaml.BaseLoader):
         if entry.get("kind") not in KINDS or not entry.get("reason"):
             sys.exit(f"{FAILURES.name}: give a reason and a kind ({', '.join(KINDS)}) in {entry}")
         for test, releases in entry["tests"].items():
-            for release in releases:
+            for release in map(release_name, releases):
                 if release not in found:
                     sys.exit(f"{FAILURES.name}: {release} is not a release")
                 found[release][test] = f"{entry['kind']}: {entry['reason']}"
@@ -57,7 +73,7 @@ def extract(release: str, directory: Path) -> Path:
     """Writes a release's tree, with this checkout's environments. Returns its Python tests."""
     tree = directory / "tree"
     tree.mkdir()
-    subprocess.run(["tar", "-x", "-C", tree], input=git("archive", release), check=True)
+    subprocess.run(["tar", "-x", "-C", tree], input=git("archive", RELEASES[release]), check=True)
     if mocks := LATER_MOCKS.get(release):
         subprocess.run(["tar", "-x", "-C", tree], input=git("archive", *mocks), check=True)
     # Some tests list the repository's files with Git.
@@ -82,9 +98,11 @@ def run(
     (directory / "expected.yaml").write_text(yaml.safe_dump(expected))
     environment = os.environ | {
         "CARGO_TARGET_DIR": str((ROOT / os.environ.get("CARGO_TARGET_DIR", "target")).resolve()),
-        "LAKEWRIGHT__NODE__DEFAULT_COMPATIBILITY": release,
         "PYTHONPATH": str(directory),
     }
+    environment.pop("LAKEWRIGHT__NODE__DEFAULT_COMPATIBILITY", None)
+    if release in BEFORE_COMPATIBILITY_SETTING:
+        environment["LAKEWRIGHT__NODE__DEFAULT_COMPATIBILITY"] = release
     environment.pop("PYTHONDONTWRITEBYTECODE", None)
     command = [sys.executable, "-m", "pytest", "-q", "-rfEs", "-p", "released_plugin"]
     if (directory / "tiers.py").exists():
@@ -100,7 +118,9 @@ def run(
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, fromfile_prefix_chars="@")
-    parser.add_argument("--release", action="append", choices=RELEASES, help="default: all")
+    parser.add_argument(
+        "--release", action="append", type=release_name, choices=RELEASES, help="default: all"
+    )
     parser.add_argument("--jobs", default="4", help="the number of pytest workers")
     parser.add_argument("tests", nargs="*", metavar="TEST")
     options = parser.parse_args()

@@ -56,7 +56,7 @@ def bookings(node: Node) -> float:
 
 
 def test_definitions_change_only_when_pinned_and_closings_remain(tmp_path: Path) -> None:
-    node, made = opened(ROOT / "tests" / "compat" / "d1d3a82" / ARCHIVE, tmp_path, "stopped")
+    node, made = opened(ROOT / "tests" / "compat" / "0.3" / ARCHIVE, tmp_path, "stopped")
     node.token = made["tokens"]["acme"]
     with node:
         sign(node)

@@ -40,7 +40,7 @@ INTERIM_BUILDS = [
     "ef5e456",
     "fc43306",
 ]
-OLDER_RELEASES = ["46285a4", "c4870f5", "d1d3a82"]
+OLDER_RELEASES = ["0.1", "0.2", "0.3"]
 
 LONG = [
     "repair/matrix::any_other_object",

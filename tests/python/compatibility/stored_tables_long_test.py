@@ -15,7 +15,7 @@ from compat.record import ARCHIVE, opened  # noqa: E402
 
 
 def test_a_released_seed_and_model_can_be_changed(tmp_path: Path) -> None:
-    node, made = opened(ROOT / "tests/compat/70f37cf" / ARCHIVE, tmp_path, "stopped")
+    node, made = opened(ROOT / "tests/compat/0.4" / ARCHIVE, tmp_path, "stopped")
     with node:
         seeds = "SELECT tablename FROM pg_tables WHERE tablename LIKE 'seed_stag%' ORDER BY 1"
         tenants = {token: Database(node.postgres(token)) for token in made["tokens"].values()}

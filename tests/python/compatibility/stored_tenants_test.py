@@ -25,7 +25,7 @@ def cache_bytes(node: Node) -> float:
 
 
 def test_a_lake_that_two_releases_have_used(tmp_path: Path) -> None:
-    node, made = opened(ROOT / "tests/compat/d1d3a82" / ARCHIVE, tmp_path, "killed")
+    node, made = opened(ROOT / "tests/compat/0.3" / ARCHIVE, tmp_path, "killed")
     expected = dict.fromkeys(["system", *made["tokens"]], "d1d3a82") | {"later": "70f37cf"}
     change = "tenant", "update", "globex", "--compatibility", "70f37cf"
     node.env = {"LAKEWRIGHT_CATALOG_LEVEL": "16"}
@@ -47,6 +47,6 @@ def test_a_lake_that_two_releases_have_used(tmp_path: Path) -> None:
 
 
 def test_tenants_of_the_later_release_keep_it(tmp_path: Path) -> None:
-    node, _ = opened(ROOT / "tests/compat/70f37cf" / ARCHIVE, tmp_path, "stopped")
+    node, _ = opened(ROOT / "tests/compat/0.4" / ARCHIVE, tmp_path, "stopped")
     with node:
         assert set(releases(node).values()) == {"70f37cf"}

@@ -97,7 +97,7 @@ def test_changed_status_map_applies_to_history(node: Node) -> None:
 
 
 def test_released_pipeline_mart_keeps_its_columns_and_days(tmp_path: Path) -> None:
-    node, made = opened(ROOT / "tests" / "compat" / "46285a4" / ARCHIVE, tmp_path, "stopped")
+    node, made = opened(ROOT / "tests" / "compat" / "0.2" / ARCHIVE, tmp_path, "stopped")
     node.token = made["tokens"]["acme"]
     node.start()
     try:

@@ -18,7 +18,7 @@ metrics: [{{name: staged, model: deals, expression: COUNT(aws_stage)}}]
 
 
 def test_an_instant_before_the_upgrade_has_a_notice_about_lookups(tmp_path: Path) -> None:
-    node, made = opened(ROOT / "tests/compat/46285a4" / ARCHIVE, tmp_path, "stopped")
+    node, made = opened(ROOT / "tests/compat/0.2" / ARCHIVE, tmp_path, "stopped")
     with node:
         node.token = made["tokens"]["acme"]
         (pack := tmp_path / "own").mkdir()
