@@ -90,7 +90,7 @@ def test_administrators_choose_the_release(shared_node: Node) -> None:
     own, engineer = node.tenant("own", roles=("admin",)), node.tenant("other")
     assert node.json("tenant", "show", "own", token=own)["compatibility"] == LATER
     for slug, release, token in (
-        ("own", "1.0", own),
+        ("own", "0.5", own),
         ("other", EARLIER, own),
         ("other", EARLIER, engineer),
     ):
