@@ -1,21 +1,27 @@
 //! Types that every crate shares: validated ids, layers, source positions and error codes.
 
+pub mod action;
 pub mod compatibility;
 pub mod error_code;
+pub mod feature;
 pub mod format;
 pub mod grpc;
 pub mod ids;
 pub mod interval;
 pub mod layer;
 pub mod operation;
+pub mod pages;
 pub mod position;
 pub mod quote;
 pub mod reasons;
+pub mod source_kind;
 pub mod sql_type;
 pub mod time;
 
+pub use action::Action;
 pub use compatibility::{Behaviour, Release};
 pub use error_code::{invalid, Error, ErrorCode};
+pub use feature::Feature;
 pub use ids::{
     ClusterId, CommandId, CommitSeq, ConnectorId, FileId, NodeId, RecordAddress, RunId, ShardEpoch,
     ShardId, TableId, TenantId, TokenId, UserId,
@@ -24,6 +30,7 @@ pub use lakewright_macros::{async_impl, boxed};
 pub use layer::Layer;
 pub use operation::RecordOperation;
 pub use position::SourcePosition;
+pub use source_kind::SourceKind;
 
 /// Expands to the product's version, as a literal that `concat!` accepts.
 #[macro_export]

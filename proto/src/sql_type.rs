@@ -52,8 +52,6 @@ fn labels(mut rest: &str) -> Option<Vec<String>> {
 }
 
 impl SqlType {
-    /// The catalog level from which columns can have these types.
-    pub const LEVEL: u32 = 15;
     /// The key in a stored column's metadata.
     pub const KEY: &'static str = "lakewright.sql_type";
 

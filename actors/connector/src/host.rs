@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use lakewright_catalog::records::{QuotaGrant, QuotaRequest, Shard};
-use lakewright_proto::{ConnectorId, Release, ShardId, SourcePosition, TenantId};
+use lakewright_proto::{ConnectorId, Feature, Release, ShardId, SourcePosition, TenantId};
 use lakewright_storage::object::Store;
 use lakewright_storage::shares::TenantShare;
 
@@ -86,8 +86,8 @@ pub trait SourceHost: Send + Sync + 'static {
     fn stored_shards(&self, _stream: &str) -> Result<Vec<Shard>, SourceError> {
         Ok(Vec::new())
     }
-    /// Returns whether every node supports a catalog level.
-    fn supports_level(&self, _level: u32) -> Result<bool, SourceError> {
+    /// Returns whether every node supports a feature.
+    fn supports(&self, _feature: Feature) -> Result<bool, SourceError> {
         Ok(true)
     }
     /// Returns the release whose behaviour the tenant keeps.

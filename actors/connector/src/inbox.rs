@@ -24,12 +24,6 @@ const CONCURRENCY: usize = 16;
 /// The length of the mark and the time-ordered UUID that follows it. An object without the mark is
 /// a plain body.
 const PREFIX: usize = MARK.len() + 16;
-/// The catalog level from which all nodes can decode a [`Request`].
-pub const REQUEST_FORMAT_LEVEL: u32 = 9;
-/// The catalog level from which all nodes notify [`Arrivals`].
-pub const ARRIVALS_LEVEL: u32 = 14;
-/// The catalog level from which all nodes delete the receipts of ingested requests.
-pub const RECEIPT_LEVEL: u32 = 20;
 
 /// The connectors that have a reader in this process.
 static WATCHED: LazyLock<Mutex<HashMap<ConnectorId, Weak<Arrivals>>>> =

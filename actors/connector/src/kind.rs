@@ -4,7 +4,7 @@ use std::marker::PhantomData;
 use std::sync::Arc;
 
 use async_trait::async_trait;
-use lakewright_proto::{Error, TenantId};
+use lakewright_proto::{Error, Feature, TenantId};
 use serde_json::Value;
 
 use super::access::SourceReach;
@@ -22,9 +22,9 @@ pub trait Configured: Sized + Send + Sync + 'static {
 
     /// Parses a configuration, returning all errors if it is invalid.
     fn read(config: &Value) -> Result<Self, Vec<String>>;
-    /// Returns the catalog level from which all nodes understand the configuration.
-    fn level(&self) -> u32 {
-        0
+    /// Returns the feature that all nodes need to understand the configuration.
+    fn feature(&self) -> Feature {
+        Feature::Base
     }
     /// Returns the configuration's violations of the tenant's access policy.
     fn access_violations(&self, _: TenantId, _: &SourceReach) -> Vec<String> {
@@ -61,8 +61,8 @@ impl<C: Configured> ConnectorKind for Kind<C> {
         C::read(config).err().unwrap_or_default()
     }
 
-    fn level(&self, config: &Value) -> u32 {
-        C::read(config).map_or(0, |config| config.level())
+    fn feature(&self, config: &Value) -> Feature {
+        C::read(config).map_or(Feature::Base, |config| config.feature())
     }
 
     fn check_access(&self, config: &Value, tenant: TenantId, reach: &SourceReach) -> Vec<String> {

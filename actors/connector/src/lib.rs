@@ -29,7 +29,7 @@ use arrow_array::{
 };
 use async_trait::async_trait;
 use lakewright_catalog::records::RunScope;
-use lakewright_proto::{Error, RecordOperation, SourcePosition, TenantId};
+use lakewright_proto::{Error, Feature, RecordOperation, SourcePosition, TenantId};
 
 use self::access::SourceReach;
 use self::csv::Dialect;
@@ -407,9 +407,9 @@ pub trait ConnectorKind: Send + Sync + 'static {
     }
     /// Returns all errors in a configuration. Each message names the setting.
     fn check(&self, config: &serde_json::Value) -> Vec<String>;
-    /// Returns the catalog level from which all nodes understand a configuration.
-    fn level(&self, _config: &serde_json::Value) -> u32 {
-        0
+    /// Returns the feature that all nodes need to understand a configuration.
+    fn feature(&self, _config: &serde_json::Value) -> Feature {
+        Feature::Base
     }
     /// Returns the access policy violations of a validated configuration with decrypted secrets.
     fn check_access(

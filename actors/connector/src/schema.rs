@@ -46,11 +46,6 @@ pub struct Money {
     pub minus_million: String,
 }
 
-impl NativeType {
-    /// The catalog level from which packs can have these types.
-    pub const LEVEL: u32 = SqlType::LEVEL;
-}
-
 /// A column of the stream that a reader is reading.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SourceColumn {

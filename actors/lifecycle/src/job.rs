@@ -9,7 +9,7 @@ use lakewright_catalog::keyspace::Tenants;
 use lakewright_catalog::records::{ClockJump, LifecyclePolicy};
 use lakewright_catalog::Read as _;
 use lakewright_proto::time::DAY_US;
-use lakewright_proto::{boxed, Error, TenantId};
+use lakewright_proto::{boxed, Error, Feature, TenantId};
 use lakewright_storage::clock::cluster_us;
 
 use crate::pass::Pass;
@@ -61,7 +61,7 @@ impl TenantJob for LifecycleJob {
         let view = self.0.catalog.view();
         Ok(view.get::<Tenants>(&tenant)?.is_some()
             && (self.0.store.has_classes() || view.lifecycle_policy(tenant)?.retention)
-            && view.supports_level(11)?)
+            && view.supports(Feature::Lifecycle)?)
     }
 
     #[boxed]

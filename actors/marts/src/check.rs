@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use lakewright_catalog::command::TableSpec;
 use lakewright_catalog::TableSnapshot;
-use lakewright_proto::{boxed, invalid, Behaviour, Error, Layer, TenantId};
+use lakewright_proto::{boxed, invalid, Behaviour, Error, Feature, Layer, TenantId};
 use lakewright_query::marts::VIEWS;
 use lakewright_query::{LoadedPack, QueryEngine, QuerySession, SessionRequest, TableOverrides};
 use lakewright_storage::pack::{Days, Entity, Mart};
@@ -194,7 +194,9 @@ fn check_names(
             let writer =
                 table.and_then(|t| t.pack).map(|hash| engine.pack(&hash)).transpose()?.flatten();
             if let Some(writer) = writer.filter(|w| {
-                mart.level() > 0 && mart.layer == Layer::Gold && w.pack.name() != pack.pack.name()
+                mart.feature() > Feature::Base
+                    && mart.layer == Layer::Gold
+                    && w.pack.name() != pack.pack.name()
             }) {
                 let message = format!("{name} still has the rows of pack {}; remove them with `lakewright table delete {name}`", writer.pack.name());
                 checked.refused.push((subject, invalid(message)));
@@ -234,7 +236,7 @@ async fn check_mart(
 ) -> Result<Vec<String>, Error> {
     let shape = trial.mart_shape(pack, mart).await?;
     // Without the newer keys, invalid columns fail the build, so that such a pack can still be pinned.
-    if mart.level() > 0 {
+    if mart.feature() > Feature::Base {
         refresh::schema::columns(mart, &shape.schema)?;
     }
     let session = trial.for_mart(pack, mart)?;

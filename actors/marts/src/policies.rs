@@ -11,9 +11,9 @@ use lakewright_actors::services::jobs::{after, Cadence, TenantJob};
 use lakewright_actors::services::policy_inputs::{PolicyInputs, PolicyTracer};
 use lakewright_catalog::command::{Command, GrantCommand};
 use lakewright_catalog::keyspace::{Conditions, PackPins, TenantRules, Tenants};
-use lakewright_catalog::records::{Alert, PolicyBinding, Status, POLICY_BROKEN, POLICY_RESTORED};
+use lakewright_catalog::records::{Alert, Status, POLICY_BROKEN, POLICY_RESTORED};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{boxed, Error, TenantId};
+use lakewright_proto::{boxed, Error, Feature, TenantId};
 use lakewright_query::access::{BrokenPolicy, PolicyReview, PresetChoice};
 use lakewright_query::QueryEngine;
 use lakewright_storage::clock::cluster_us;
@@ -123,7 +123,7 @@ impl TenantJob for PolicyJob {
     #[boxed]
     async fn run(&self, tenant: TenantId, seen: &mut Self::State) -> Result<Option<i64>, Error> {
         // The end of a rolling upgrade is no change of the tenant, so it is polled.
-        if !self.0.catalog().supports_level(PolicyBinding::LEVEL)? {
+        if !self.0.catalog().supports(Feature::PolicyBindings)? {
             return Ok(Some(cluster_us()));
         }
         let current = Some(self.fingerprint(tenant)?);

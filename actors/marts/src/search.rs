@@ -14,7 +14,7 @@ use lakewright_catalog::command::{Command, CommitGold, TableSpec};
 use lakewright_catalog::keyspace::GoldBuilds;
 use lakewright_catalog::records::{GoldBuild, GoldInput, Table};
 use lakewright_catalog::{Read as _, View};
-use lakewright_proto::{CommitSeq, Error, ErrorCode, FileId, Layer, TableId, TenantId};
+use lakewright_proto::{CommitSeq, Error, ErrorCode, Feature, FileId, Layer, TableId, TenantId};
 use lakewright_query::{QueryEngine, QuerySession, SessionRequest};
 use lakewright_search::chunks::chunks;
 use lakewright_search::index::Index;
@@ -35,8 +35,6 @@ use super::build::Built;
 const TEXT: usize = 32 << 20;
 /// Maximum total size in bytes of the older segments in a merge.
 const LARGE: u64 = 64 << 20;
-/// The catalog level from which nodes can read [`Format::Terms`].
-const TERMS_LEVEL: u32 = 9;
 
 fn chunk_error(e: ArrowError) -> Error {
     Error::new(ErrorCode::Internal, format!("cannot process search index chunks: {e}"))
@@ -55,7 +53,7 @@ pub fn last(
 
 /// Returns the newest segment format that every node can read.
 fn segment_format(view: &View<'_>) -> Result<Format, Error> {
-    let is_upgraded = view.members()?.iter().all(|node| node.level >= TERMS_LEVEL);
+    let is_upgraded = view.supports(Feature::TermSegments)?;
     Ok(if is_upgraded { Format::Terms } else { Format::Text })
 }
 

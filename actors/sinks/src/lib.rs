@@ -20,7 +20,7 @@ use async_trait::async_trait;
 use lakewright_catalog::keyspace::PackPins;
 use lakewright_catalog::records::{Sink, SinkKind};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{boxed, invalid, Error, ErrorCode};
+use lakewright_proto::{boxed, invalid, Error, ErrorCode, Feature};
 use serde::Serialize;
 
 pub use follower::Follower;
@@ -28,7 +28,7 @@ pub use job::SinkJob;
 
 use lakewright_actors::services::Services;
 use lakewright_connector::access::SourceReach;
-use lakewright_connector::aws::{secrets, IDENTITY_LEVEL};
+use lakewright_connector::aws::secrets;
 
 /// The timeout for one store operation.
 const TIMEOUT: Duration = Duration::from_secs(20);
@@ -131,7 +131,7 @@ pub async fn check(services: &Services, sink: &Sink, secret: &str) -> Result<(),
     if secrets::is_reference(secret)
         || (sink.kind == SinkKind::Pgvector && pgvector::uses_iam(secret))
     {
-        services.catalog.require_level(IDENTITY_LEVEL)?;
+        services.catalog.require(Feature::AwsIdentity)?;
     }
     let secret = &secrets::resolve(secret, sink.tenant_id, reach, Duration::ZERO).await?;
     let listed =

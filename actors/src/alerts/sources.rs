@@ -9,7 +9,7 @@ use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::{Alerts, Conditions, Connectors, OpenRuns, Runs};
 use lakewright_catalog::records::{Alert, Run};
 use lakewright_catalog::{Read as _, View};
-use lakewright_proto::{boxed, Error, RunId, TenantId};
+use lakewright_proto::{boxed, Error, Feature, RunId, TenantId};
 use lakewright_storage::clock::cluster_us;
 use lakewright_storage::silver::rebuild::samples::shortened;
 
@@ -18,8 +18,6 @@ use crate::services::Services;
 
 const SOURCE_UNAVAILABLE: &str = "source_unavailable";
 const SOURCE_RESTORED: &str = "source_restored";
-/// The catalog level from which these alerts form a condition.
-const LEVEL: u32 = 14;
 /// The shortest outage that raises an alert.
 const MIN_REPORTED: Duration = Duration::from_secs(30);
 /// The interval between the two checks that end an outage.
@@ -45,7 +43,7 @@ pub(crate) async fn report_failure(
     is_frequent: bool,
 ) {
     let raise = async {
-        if services.catalog.supports_level(LEVEL)? {
+        if services.catalog.supports(Feature::SourceAlerts)? {
             let alert = due_alert(&services.catalog.view(), run, why, is_frequent)?;
             if let Some(alert) = alert {
                 services.catalog.propose("node", Command::RaiseAlert(alert)).await?;

@@ -8,9 +8,10 @@
 use std::collections::{BTreeSet, VecDeque};
 use std::time::{Duration, Instant};
 
-use lakewright_catalog::command::{Command, IndexCommand, INDEX_LEVEL};
+use lakewright_catalog::command::{Command, IndexCommand};
 use lakewright_catalog::keyspace::ReaderPins;
 use lakewright_catalog::Read as _;
+use lakewright_proto::Feature;
 use lakewright_storage::table::IndexVersion;
 
 use super::delete_dropped::delete;
@@ -57,7 +58,7 @@ impl Reclaimer {
     async fn pass(&mut self, services: &Services) -> Result<Duration, WorkError> {
         let is_alone = services.catalog.view().members()?.len() <= 1;
         let (interval, delay) = if is_alone { SINGLE_NODE } else { CLUSTER };
-        if !services.catalog.supports_level(INDEX_LEVEL)? {
+        if !services.catalog.supports(Feature::IndexMerges)? {
             return Ok(interval);
         }
         self.record_readers(services, is_alone).await?;

@@ -9,18 +9,15 @@ use lakewright_catalog::records::{Disposition, QuotaGrant, QuotaRequest, Shard};
 use lakewright_catalog::{Catalog, Read as _};
 use lakewright_connector::access::SourceReach;
 use lakewright_connector::host::{SecretStore, Streams};
-use lakewright_connector::inbox::{Inbox, ARRIVALS_LEVEL};
+use lakewright_connector::inbox::Inbox;
 use lakewright_connector::{Known, Rows, SourceError, SourceHost};
-use lakewright_proto::{ConnectorId, Error, ErrorCode, Release, SourcePosition, TenantId};
+use lakewright_proto::{ConnectorId, Error, ErrorCode, Feature, Release, SourcePosition, TenantId};
 use lakewright_storage::clock::now_us;
 use lakewright_storage::object::Store;
 use lakewright_storage::shares::TenantShare;
 use lakewright_storage::StorageError;
 
 use super::live_keys::LiveKeys;
-
-/// The catalog level from which all nodes can read a position that has a file ledger.
-const LEDGER_LEVEL: u32 = 13;
 
 /// Gives a source access to the catalog and object store.
 #[derive(Clone)]
@@ -103,8 +100,8 @@ impl SourceHost for NodeHost {
         self.catalog.view().shards(self.tenant, self.connector, stream).map_err(read_error)
     }
 
-    fn supports_level(&self, level: u32) -> Result<bool, SourceError> {
-        self.catalog.view().supports_level(level).map_err(read_error)
+    fn supports(&self, feature: Feature) -> Result<bool, SourceError> {
+        self.catalog.view().supports(feature).map_err(read_error)
     }
 
     fn compatibility(&self) -> Result<Release, SourceError> {
@@ -119,7 +116,7 @@ impl SourceHost for NodeHost {
     }
 
     fn ledgers(&self) -> Result<Option<Store>, SourceError> {
-        let is_supported = self.supports_level(LEDGER_LEVEL)?;
+        let is_supported = self.supports(Feature::FileLedgers)?;
         let place = lakewright_storage::paths::ledgers(self.tenant);
         is_supported.then(|| self.store.below(&place)).transpose().map_err(read_error)
     }
@@ -143,7 +140,7 @@ impl SourceHost for NodeHost {
     }
 
     fn notifies_arrivals(&self) -> bool {
-        self.store.is_remote() && self.catalog.supports_level(ARRIVALS_LEVEL).unwrap_or(false)
+        self.store.is_remote() && self.catalog.supports(Feature::ArrivalNotices).unwrap_or(false)
     }
 
     fn streams(&self) -> Result<Streams, SourceError> {

@@ -10,7 +10,7 @@ use lakewright_catalog::{Catalog, Read as _};
 use lakewright_connector::aws::secrets::{is_reference, Fields};
 use lakewright_connector::host::SecretStore;
 use lakewright_connector::SourceError;
-use lakewright_proto::{ConnectorId, Error, ErrorCode, TenantId};
+use lakewright_proto::{ConnectorId, Error, ErrorCode, Feature, TenantId};
 
 use crate::services::{SecretOpener, Services};
 
@@ -74,7 +74,7 @@ impl CatalogSecrets {
         let version = old.as_ref().map_or(0, |old| old.version);
         let new = new.map(|new| self.keys.seal(self.tenant, self.connector, field, version, new));
         let (key, new) = ((self.tenant, self.connector, field.to_owned()), new.transpose()?);
-        let command = if self.catalog.supports_level(9)? {
+        let command = if self.catalog.supports(Feature::SecretSwaps)? {
             Command::SwapSecret(SwapSecret { key, old, new })
         } else if let Some((old, new)) = old.zip(new) {
             Command::Reseal(Reseal { secrets: vec![(key, old, new)], ..Reseal::default() })

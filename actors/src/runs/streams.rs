@@ -3,18 +3,15 @@
 use lakewright_catalog::keyspace::{OpenRuns, Shards, SourceShards, Tables};
 use lakewright_catalog::{Read as _, View};
 use lakewright_connector::host::Streams;
-use lakewright_proto::{ConnectorId, Layer, TenantId};
+use lakewright_proto::{ConnectorId, Feature, Layer, TenantId};
 use lakewright_storage::StorageError;
-
-/// The first catalog level whose nodes share a source's log between streams.
-const SHARED_LOG_LEVEL: u32 = 9;
 
 pub(super) fn of(
     view: &View<'_>,
     tenant: TenantId,
     connector: ConnectorId,
 ) -> Result<Streams, StorageError> {
-    let has_older_nodes = !view.supports_level(SHARED_LOG_LEVEL)?;
+    let has_older_nodes = !view.supports(Feature::SharedLogs)?;
     let mut streams = Streams { has_older_nodes, ..Streams::default() };
     for ((_, _, stream, _), id) in view.scan::<SourceShards>(&(tenant, connector))? {
         streams.positions.insert(stream, view.get::<Shards>(&id)?.and_then(|shard| shard.position));

@@ -19,14 +19,14 @@ mod undo;
 
 use std::sync::Arc;
 
-use lakewright_catalog::command::{Command, OperationStep as Step, OPERATION_LEVEL};
+use lakewright_catalog::command::{Command, OperationStep as Step};
 use lakewright_catalog::keyspace::Connectors;
 use lakewright_catalog::records::{
     Connector, OpenOperation, OperationState, RecordSet, Revision, RunMode, RunScope, Table,
 };
 pub use lakewright_catalog::records::{Effect, LoadedFile, Operation, OperationKind};
 use lakewright_catalog::{ProposeError, Read as _, View};
-use lakewright_proto::{boxed, Error, ErrorCode, Layer, RunId, TenantId};
+use lakewright_proto::{boxed, Error, ErrorCode, Feature, Layer, RunId, TenantId};
 use lakewright_storage::crash;
 use serde_json::Value;
 use tokio::sync::OwnedMutexGuard;
@@ -99,7 +99,7 @@ impl Transaction {
             table: table.to_owned(),
             id: RunId::generate(),
             kept: RecordSet::default(),
-            is_logged: services.catalog.supports_level(OPERATION_LEVEL)?,
+            is_logged: services.catalog.supports(Feature::Operations)?,
         };
         if tx.is_logged {
             Box::pin(tx.acquire(Operation::new(tx.id, kind, principal, summary))).await?;
@@ -162,7 +162,7 @@ impl Transaction {
     }
 
     fn state(&self) -> Result<(Table, OpenOperation), Error> {
-        self.services.catalog.require_level(OPERATION_LEVEL)?;
+        self.services.catalog.require(Feature::Operations)?;
         let view = self.services.catalog.view();
         let missing =
             || Error::new(ErrorCode::NotFound, format!("table {} does not exist", self.table));

@@ -157,7 +157,7 @@ impl AdminService {
     /// has nodes too old for the command.
     pub(super) async fn audit_read(&self, principal: &Principal, what: &str) -> Result<(), Error> {
         let command = Command::NoteRead { what: what.to_owned() };
-        if self.services().catalog.supports_level(command.level())? {
+        if self.services().catalog.supports(command.feature())? {
             self.propose(principal, "", command).await?;
         } else {
             tracing::warn!(principal = principal.email, what, "privileged read");

@@ -9,7 +9,7 @@ use lakewright_actors::packs::infer::table_name;
 use lakewright_catalog::records::{Connector, Role};
 use lakewright_flight::{BulkIngest, IfExists, Rows, Target};
 use lakewright_load::{delete_upload, Bulk, Lake};
-use lakewright_proto::{async_impl, invalid, Error, ErrorCode, Layer, TenantId};
+use lakewright_proto::{async_impl, invalid, Error, ErrorCode, Feature, Layer, TenantId};
 use lakewright_query::views::Seed;
 use lakewright_server::auth::{authorize, Action, Authenticator, Principal};
 use lakewright_storage::paths;
@@ -24,8 +24,6 @@ use staging::{unfit, Upload};
 
 /// The system tenant, whose packs are shared with all tenants.
 const SYSTEM: &str = "system";
-/// The catalog level from which nodes read staged Parquet files and replace tables of any size.
-const COLUMNAR_LEVEL: u32 = 12;
 /// Maximum rows in replace mode below that level.
 const MAX_REPLACE_ROWS: u64 = 5_000_000;
 /// Permissions required for bulk ingestion.
@@ -84,7 +82,7 @@ impl Loader {
         let upload_name = format!("{name}-{}", Uuid::new_v4().simple());
         let place =
             self.admin.services().store.below(&paths::uploads(by.tenant_id, &upload_name))?;
-        let allows_parquet = self.admin.services().catalog.supports_level(COLUMNAR_LEVEL)?;
+        let allows_parquet = self.admin.services().catalog.supports(Feature::ColumnarIngest)?;
         let upload = Upload::new(place, allows_parquet);
         let caller = Caller { tenant: self.admin.tenant(&by, "")?, principal: by.clone() };
         let lake = load::lake(&self.admin, caller);
@@ -142,7 +140,7 @@ impl Loader {
             losses.observe(&batch).map_err(unfit)?;
         }
         let (table, sent) = upload.finish(&to.table).await?;
-        let is_limited = !self.admin.services().catalog.supports_level(COLUMNAR_LEVEL)?;
+        let is_limited = !self.admin.services().catalog.supports(Feature::ColumnarIngest)?;
         if to.existing == IfExists::Replace && is_limited && sent > MAX_REPLACE_ROWS {
             let message = format!(
                 "replace mode is limited to {MAX_REPLACE_ROWS} rows until all nodes are upgraded"

@@ -19,10 +19,8 @@ use lakewright_catalog::records::{Connector, Status};
 use lakewright_catalog::Read as _;
 use lakewright_connector::aws::secrets;
 use lakewright_connector::config_error;
-use lakewright_connector::inbox::{
-    Arrivals, Inbox, Request as StoredRequest, RECEIPT_LEVEL, REQUEST_FORMAT_LEVEL,
-};
-use lakewright_proto::{invalid, ConnectorId, Error, ErrorCode};
+use lakewright_connector::inbox::{Arrivals, Inbox, Request as StoredRequest};
+use lakewright_proto::{invalid, ConnectorId, Error, ErrorCode, Feature};
 use lakewright_query::activity::Client;
 use lakewright_raft::MetaLog as _;
 use lakewright_server::auth::{authorize, client_of, Action, Authenticator, LoginLog};
@@ -285,7 +283,7 @@ impl PushEndpoint {
     fn needs_receipt(&self, connector: &Connector, stream: &str) -> Result<bool, Error> {
         let view = self.admin.services().catalog.view();
         let run = view.get::<OpenRuns>(&(connector.tenant_id, connector.id, stream.to_owned()))?;
-        Ok(run.is_none() && view.supports_level(RECEIPT_LEVEL)?)
+        Ok(run.is_none() && view.supports(Feature::PushReceipts)?)
     }
 
     /// Notifies the connector's reader. If that fails, it finds the request in its next listing.
@@ -306,7 +304,7 @@ impl PushEndpoint {
 
     /// Returns the object to store. During a rolling upgrade, that is the body alone.
     fn encode(&self, config: &Config, headers: &HeaderMap, body: Bytes) -> Result<Bytes, Error> {
-        if !self.admin.services().catalog.view().supports_level(REQUEST_FORMAT_LEVEL)? {
+        if !self.admin.services().catalog.view().supports(Feature::PushRequests)? {
             return Ok(body);
         }
         let headers = headers.iter().map(|(name, value)| (name.as_str(), value.as_bytes()));

@@ -12,12 +12,11 @@ use lakewright_actors::transaction;
 use lakewright_catalog::keyspace::{Connectors, Packs};
 use lakewright_catalog::records::{
     Connector, ConnectorStatus, Disposition, Operation, OperationState, RecordSet, Table,
-    DELIVERY_LEVEL,
 };
 use lakewright_catalog::{Read as _, View};
 use lakewright_connector::delivery::{Ledger, Policy};
 use lakewright_connector::names::is_stream_of;
-use lakewright_proto::{boxed, Error, Layer};
+use lakewright_proto::{boxed, Error, Feature, Layer};
 use lakewright_storage::pack::{Entity, FieldType, Pack};
 use serde_json::Value;
 
@@ -131,7 +130,7 @@ impl Destination {
                 Some(own) if is_chosen => is_source(&view, &table, own, input)?,
                 _ => false,
             };
-            if is_taken && view.supports_level(DELIVERY_LEVEL)? {
+            if is_taken && view.supports(Feature::Deliveries)? {
                 let own = to.connector_name.insert(format!("{name}-loads"));
                 to.connector =
                     view.connector_by_name(lake.tenant, own)?.filter(|c| deleted_at(c).is_none());

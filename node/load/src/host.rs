@@ -7,9 +7,8 @@ use lakewright_actors::packs::infer::stored::Files;
 use lakewright_actors::services::Services;
 use lakewright_actors::transaction::Transaction;
 use lakewright_api::admin::Alert;
-use lakewright_catalog::command::OPERATION_LEVEL;
 use lakewright_catalog::records::{Connector, ConnectorStatus, OperationKind, Run, Table};
-use lakewright_proto::{Behaviour, ConnectorId, Error, TenantId};
+use lakewright_proto::{Behaviour, ConnectorId, Error, Feature, TenantId};
 use lakewright_storage::pack::Pack;
 use serde_json::Value;
 
@@ -87,7 +86,7 @@ impl Lake {
 
     /// Returns whether all nodes support replacements, alterations and partition columns.
     pub(crate) fn is_upgraded(&self) -> Result<bool, Error> {
-        self.services.catalog.supports_level(OPERATION_LEVEL)
+        self.services.catalog.supports(Feature::Operations)
     }
 
     /// Returns whether the tenant's compatibility includes a behaviour.

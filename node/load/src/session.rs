@@ -11,8 +11,8 @@ use lakewright_actors::transaction::Transaction;
 use lakewright_api::admin::load_files_response::Event;
 use lakewright_api::admin::{LoadFilesRequest, LoadOptions, LoadResult, LoadedTable};
 use lakewright_catalog::command::{Command, OperationCommand, OperationStep};
-use lakewright_catalog::records::{Disposition, OperationKind, DELIVERY_LEVEL};
-use lakewright_proto::{Error, ErrorCode, RunId, TenantId};
+use lakewright_catalog::records::{Disposition, OperationKind};
+use lakewright_proto::{Error, ErrorCode, Feature, RunId, TenantId};
 use parking_lot::Mutex;
 use tokio::runtime::Handle;
 use tokio::sync::Semaphore;
@@ -171,11 +171,10 @@ impl Job<'_> {
         if files.iter().any(|file| !file.origin.partitions.is_empty()) && !lake.is_upgraded()? {
             return Err(invalid("partition columns cannot be loaded until all nodes are upgraded"));
         }
-        for (is_used, level) in [(options.no_quotes, 13), (options.binary_hex, 14)] {
-            lake.services.catalog.require_level(if is_used { level } else { 0 })?;
-        }
+        lake.services.catalog.require(Feature::FileOptions.when(options.no_quotes))?;
+        lake.services.catalog.require(Feature::BinaryHex.when(options.binary_hex))?;
         if !options.mode.is_empty() {
-            lake.services.catalog.require_level(DELIVERY_LEVEL)?;
+            lake.services.catalog.require(Feature::Deliveries)?;
             if !lake.host.may_edit_packs() {
                 return Err(Error::new(
                     ErrorCode::PermissionDenied,

@@ -38,7 +38,7 @@ pub use lakewright_catalog::command::SiteCommand;
 use lakewright_catalog::command::{Command, Restored};
 use lakewright_catalog::keyspace::{Connectors, Shards, Tenants};
 use lakewright_catalog::{Catalog, Read as _};
-use lakewright_proto::{boxed, Error, ErrorCode, FileId, ShardId};
+use lakewright_proto::{boxed, Error, ErrorCode, Feature, FileId, ShardId};
 use lakewright_raft::rescue::copy::bootstrap;
 use lakewright_raft::{RaftNode, RaftRuntime};
 use lakewright_server::backup::inventory::{self, shard_of, Inventory};
@@ -64,8 +64,6 @@ use plan::{plan, Plan};
 use report::{Lost, Report};
 use source::{from_file, from_store};
 
-/// The catalog level from which every node writes the journal.
-const JOURNAL_LEVEL: u32 = 14;
 /// The temporary local copy of the backup.
 const COPY: &str = "restore.copy";
 /// How long object deletion is suspended unless released, in microseconds.
@@ -198,8 +196,7 @@ impl Restore {
         report.is_copy = is_copy;
         report.catalog_time = state.clock()?.0;
         report.journal_entries = replayed.index - self.backup.log_index;
-        report.journal_gap =
-            self.gap(replayed, state.view().supports_level(JOURNAL_LEVEL)?).await?;
+        report.journal_gap = self.gap(replayed, state.view().supports(Feature::Journal)?).await?;
         let replicated = Arc::new(CatalogState(Arc::clone(&state)));
         let (home, id) = (data.join("raft"), self.config.node.id);
         // The node registers its addresses at startup.

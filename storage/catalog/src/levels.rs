@@ -2,17 +2,17 @@
 //! so each node registers its build's level and the cluster uses the lowest. The cluster's level
 //! never decreases, which lets a node check it against local state.
 
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{Error, ErrorCode, Feature};
 use lakewright_storage::error::Result;
 
 use super::keyspace::Nodes;
 use super::records::{NodeRecord, NodeState};
 use super::state::store::CatalogStore;
+use super::state::transaction::Tx;
 use super::state::view::{Read, View};
 
-/// The level of this build's commands and `apply` behaviour. See
-/// [`Command`](super::command::Command) for when to increment it.
-pub const LEVEL: u32 = 20;
+/// The level of this build's commands and `apply` behaviour.
+pub const LEVEL: u32 = Feature::NEWEST.level();
 
 /// Returns this build's level. With debug assertions, `LAKEWRIGHT_CATALOG_LEVEL` overrides it so
 /// that tests can simulate an upgrade with one binary.
@@ -26,20 +26,20 @@ pub fn level() -> u32 {
     LEVEL
 }
 
-/// Returns whether every member supports `level`. `apply` uses this to switch behaviour on all
-/// nodes at the same log entry.
-pub(super) fn all_support_level(catalog: &impl Read, level: u32) -> Result<bool> {
+/// Returns whether every member supports a feature.
+pub(super) fn all_support(catalog: &impl Read, feature: Feature) -> Result<bool> {
+    let level = feature.level();
     Ok(catalog.all::<Nodes>()?.iter().all(|(_, n)| n.state == NodeState::Left || n.level >= level))
 }
 
-/// Rejects a command that would stop a member with a lower level.
+/// Rejects a command that would stop a member that lacks the feature.
 ///
 /// # Errors
 /// Returns `Unavailable` and lists the nodes to upgrade.
-pub fn check_command(level: u32, members: &[NodeRecord]) -> Result<(), Error> {
+pub fn check_command(feature: Feature, members: &[NodeRecord]) -> Result<(), Error> {
     let old: Vec<String> = members
         .iter()
-        .filter(|n| n.level < level)
+        .filter(|n| n.level < feature.level())
         .map(|n| format!("node {} ({})", n.id, n.version))
         .collect();
     if old.is_empty() {
@@ -72,9 +72,17 @@ pub fn check_build(level: u32, members: &[NodeRecord]) -> Result<(), Error> {
 }
 
 impl View<'_> {
-    /// Returns whether every member supports `level`.
-    pub fn supports_level(&self, level: u32) -> Result<bool> {
-        all_support_level(self, level)
+    /// Returns whether every member supports a feature.
+    pub fn supports(&self, feature: Feature) -> Result<bool> {
+        all_support(self, feature)
+    }
+}
+
+impl Tx<'_> {
+    /// Returns whether every member supports a feature, which switches the behaviour of `apply` on
+    /// all nodes at the same log entry.
+    pub(crate) fn supports(&self, feature: Feature) -> Result<bool> {
+        all_support(self, feature)
     }
 }
 

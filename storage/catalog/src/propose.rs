@@ -4,15 +4,14 @@ use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
 use async_trait::async_trait;
-use lakewright_proto::{boxed, CommandId, Error, ErrorCode};
+use lakewright_proto::{boxed, CommandId, Error, ErrorCode, Feature};
 use lakewright_storage::retry::Backoff;
 use parking_lot::Mutex;
 
 use super::command::durability::Durability;
-use super::command::statistics::STATISTICS_LEVEL;
-use super::command::{Command, Envelope, Reply, Requester, REQUEST_LEVEL};
+use super::command::{Command, Envelope, Reply, Requester};
 use super::keyspace::Answers;
-use super::levels::{all_support_level, check_command};
+use super::levels::check_command;
 use super::records::CreatedObject;
 use super::state::journal::Journal;
 use super::wording::display_rejection;
@@ -116,19 +115,19 @@ impl Catalog {
         &self.store
     }
 
-    /// Returns whether every node supports `level`.
-    pub fn supports_level(&self, level: u32) -> Result<bool, Error> {
-        Ok(all_support_level(&self.view(), level)?)
+    /// Returns whether every node supports a feature.
+    pub fn supports(&self, feature: Feature) -> Result<bool, Error> {
+        Ok(self.view().supports(feature)?)
     }
 
-    /// Checks that every node supports `level`.
+    /// Checks that every node supports a feature.
     ///
     /// # Errors
     /// Returns `Unavailable` and lists the nodes to upgrade.
-    pub fn require_level(&self, level: u32) -> Result<(), Error> {
-        match level {
-            0 => Ok(()),
-            _ => check_command(level, &self.view().members()?),
+    pub fn require(&self, feature: Feature) -> Result<(), Error> {
+        match feature {
+            Feature::Base => Ok(()),
+            _ => check_command(feature, &self.view().members()?),
         }
     }
 
@@ -140,7 +139,7 @@ impl Catalog {
         principal: &str,
         mut command: Command,
     ) -> Result<Reply, ProposeError> {
-        command.limit_statistics(|| self.supports_level(STATISTICS_LEVEL).unwrap_or(false));
+        command.limit_statistics(|| self.supports(Feature::ColumnStatistics).unwrap_or(false));
         self.propose_envelope(&Envelope::new(principal, command)).await
     }
 
@@ -150,7 +149,7 @@ impl Catalog {
         let durability = envelope.durability();
         let journal = self.journal.get().and_then(Weak::upgrade);
         let Some(journal) = journal.filter(|_| durability != Durability::Deferred) else {
-            return self.propose_at(envelope.level(), envelope).await;
+            return self.propose_at(envelope.feature(), envelope).await;
         };
         if durability == Durability::Required {
             journal.check(REQUIRED_WITHIN).await.map_err(|e| {
@@ -161,7 +160,7 @@ impl Catalog {
                 ProposeError::NotDone(Error::new(ErrorCode::Unavailable, why))
             })?;
         }
-        let reply = self.propose_at(envelope.level(), envelope).await?;
+        let reply = self.propose_at(envelope.feature(), envelope).await?;
         if durability == Durability::Preferred {
             let within = PREFERRED_WITHIN / if journal.is_failing() { 5 } else { 1 };
             // The journal reports an outage and retries, but no retry helps after a restore.
@@ -187,8 +186,10 @@ impl Catalog {
         let mut envelope = Envelope::new(by.principal.as_str(), command);
         if let Some((id, mark)) = by.request {
             envelope.id = id;
-            envelope.request =
-                self.supports_level(REQUEST_LEVEL).map_err(ProposeError::NotDone)?.then_some(mark);
+            envelope.request = self
+                .supports(Feature::RequestFingerprints)
+                .map_err(ProposeError::NotDone)?
+                .then_some(mark);
         }
         self.propose_envelope(&envelope).await?;
         let first = self
@@ -218,14 +219,14 @@ impl Catalog {
         Ok(first.made)
     }
 
-    /// Proposes a command only if every node supports `level`.
+    /// Proposes a command only if every node supports a feature.
     pub(super) async fn propose_at(
         &self,
-        level: u32,
+        feature: Feature,
         envelope: &Envelope,
     ) -> Result<Reply, ProposeError> {
         let fault = |e: lakewright_storage::StorageError| ProposeError::NotDone(e.into());
-        self.require_level(level).map_err(ProposeError::NotDone)?;
+        self.require(feature).map_err(ProposeError::NotDone)?;
         let bytes = self.store.recall(envelope).and_then(|e| encode_command(&e)).map_err(fault)?;
         // In the log, a command that cannot be decoded would stop every node.
         super::decode_command(&bytes).map_err(fault)?;

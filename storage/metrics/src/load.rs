@@ -9,7 +9,7 @@ use std::sync::{Arc, LazyLock};
 use lakewright_catalog::keyspace::{PackPins, Packs};
 use lakewright_catalog::levels::check_command;
 use lakewright_catalog::{Read as _, View};
-use lakewright_proto::{invalid, Behaviour, Error, ErrorCode, Release, TenantId};
+use lakewright_proto::{invalid, Behaviour, Error, ErrorCode, Feature, Release, TenantId};
 use lakewright_storage::cache::Cache;
 use lakewright_storage::error::{Result, StorageError};
 use lakewright_storage::pack::{Pack, PackFault};
@@ -103,10 +103,10 @@ pub fn check(view: &View<'_>, tenant: TenantId, files: &[File]) -> Result<Vec<Pa
     let spans_models =
         merged.metrics().any(|(_, m)| m.formula.parts().iter().any(|part| part.model.is_some()));
     if source.parsed.needs_level_16() || spans_models {
-        check_command(16, &view.members()?)?;
+        check_command(Feature::MetricExpressions, &view.members()?)?;
     }
     if !source.parsed.joins.is_empty() {
-        check_command(20, &view.members()?)?;
+        check_command(Feature::MetricJoins, &view.members()?)?;
     }
     if source
         .parsed
@@ -114,7 +114,7 @@ pub fn check(view: &View<'_>, tenant: TenantId, files: &[File]) -> Result<Vec<Pa
         .iter()
         .any(|model| model.unconverted.is_some() || model.dimensions.iter().any(|d| d.is_optional))
     {
-        check_command(20, &view.members()?)?;
+        check_command(Feature::MetricJoins, &view.members()?)?;
     }
     let (own, others): (Vec<Fault>, Vec<Fault>) =
         merged.faults.into_iter().partition(|fault| fault.origin.pack == name);

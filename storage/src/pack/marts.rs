@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use lakewright_proto::Layer;
+use lakewright_proto::{Feature, Layer};
 use serde::Deserialize;
 use sqlparser::dialect::GenericDialect;
 use sqlparser::parser::Parser;
@@ -92,15 +92,17 @@ impl Mart {
         }
     }
 
-    /// Returns the feature level that every node needs to read the definition.
-    pub fn level(&self) -> u32 {
+    /// Returns the feature that every node needs to read the definition.
+    pub fn feature(&self) -> Feature {
         match self.has_level_10_keys {
-            _ if self.freshness.is_some() || self.sql.contains("system.removed_samples") => 20,
-            _ if self.notice.is_some() => 20,
-            _ if !self.checks.is_empty() => 16,
-            _ if self.is_in_project => 15,
-            true => 10,
-            false => 0,
+            _ if self.freshness.is_some() || self.sql.contains("system.removed_samples") => {
+                Feature::MartFreshness
+            }
+            _ if self.notice.is_some() => Feature::MartFreshness,
+            _ if !self.checks.is_empty() => Feature::PackSettings,
+            _ if self.is_in_project => Feature::SqlTables,
+            true => Feature::IncrementalMarts,
+            false => Feature::Base,
         }
     }
 
@@ -333,7 +335,7 @@ mod tests {
         ] {
             let yaml = format!("marts: [{{name: a, description: d, sql: marts/a.sql, {keys}}}]");
             let mart = parse(&files(&yaml, "SELECT 1")).unwrap().remove(0);
-            assert_eq!((mart.days, mart.level()), (days, level), "{keys}");
+            assert_eq!((mart.days, mart.feature().level()), (days, level), "{keys}");
         }
     }
 

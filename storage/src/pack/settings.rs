@@ -202,7 +202,7 @@ mod tests {
     fn values_are_quoted_and_expanded_once() {
         let pack = pack(r#"kinds: ["it's", "${days}"]"#).unwrap();
         assert_eq!(pack.marts()[0].sql, "SELECT 3, '${other}' IN ('it''s', '${days}')");
-        assert_eq!(pack.level(), 16);
+        assert_eq!(pack.feature().level(), 16);
     }
 
     #[test]

@@ -45,9 +45,6 @@ const NO_CREDENTIALS: &str =
 /// Settings whose values are secrets.
 pub const SECRETS: &[&str] = &["secret_access_key", "session_token", "external_id"];
 
-/// The catalog level from which all nodes support secret references, and roles for S3 and RDS.
-pub const IDENTITY_LEVEL: u32 = 16;
-
 /// The settings of [`Access`].
 pub const SETTINGS: [&str; 8] = [
     "region",

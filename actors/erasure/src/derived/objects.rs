@@ -8,10 +8,10 @@ use futures::future::try_join_all;
 use futures::TryStreamExt as _;
 use lakewright_actors::pipeline::subject::Subject;
 use lakewright_actors::services::Services;
-use lakewright_catalog::command::{SubjectCommand, INDEX_LEVEL};
+use lakewright_catalog::command::SubjectCommand;
 use lakewright_catalog::keyspace::Dropped;
 use lakewright_catalog::reads::manifests;
-use lakewright_proto::{Error, ErrorCode, FileId, TenantId};
+use lakewright_proto::{Error, ErrorCode, Feature, FileId, TenantId};
 use lakewright_storage::clock::cluster_us;
 use lakewright_storage::paths::{belongs_to, tenant_roots, Key};
 use lakewright_storage::StorageError;
@@ -37,7 +37,7 @@ pub async fn obsolete(
 ) -> Result<Vec<String>, Error> {
     let mut orphans = Listing::new();
     // Older nodes would commit a banned run.
-    let bans_runs = services.catalog.supports_level(INDEX_LEVEL)?;
+    let bans_runs = services.catalog.supports(Feature::IndexMerges)?;
     for root in tenant_roots(tenant) {
         let mut objects = services.store.list(&root);
         while let Some(object) = objects.try_next().await? {

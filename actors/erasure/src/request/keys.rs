@@ -7,17 +7,13 @@ use lakewright_actors::services::Services;
 use lakewright_catalog::keyspace::{Connectors, Shards, SourceShards};
 use lakewright_catalog::records::TermScope;
 use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_proto::{Error, ErrorCode, Feature, TenantId};
 use lakewright_storage::Result;
 
 use crate::rewrite::{Found, RowKey};
 
 /// Maximum keys of Silver rows per request.
 const MAX_KEYS: usize = 250_000;
-/// The catalog level from which every node understands claims on keys.
-const CLAIM_LEVEL: u32 = 14;
-/// The catalog level from which every node compares the names of a key's owners.
-const NAME_LEVEL: u32 = 15;
 
 /// Hashes the keys of one tenant.
 pub(super) struct Keys {
@@ -55,8 +51,8 @@ impl Keys {
                 }
             }
         }
-        let has_claims = services.catalog.supports_level(CLAIM_LEVEL)?;
-        let has_names = services.catalog.supports_level(NAME_LEVEL)?;
+        let has_claims = services.catalog.supports(Feature::KeyClaims)?;
+        let has_names = services.catalog.supports(Feature::OwnerNames)?;
         Ok(Self { key: key.clone(), has_claims, has_names, positional, keyless })
     }
 

@@ -5,7 +5,7 @@ use lakewright_catalog::keyspace::Alerts;
 use lakewright_catalog::records::{Alert, ExpiryNotice, Table, ROWS_EXPIRING};
 use lakewright_catalog::Read as _;
 use lakewright_proto::time::DAY_US;
-use lakewright_proto::Error;
+use lakewright_proto::{Error, Feature};
 use lakewright_storage::error::Result;
 
 use super::{silver, Due, SILVER_ROUNDS};
@@ -26,7 +26,7 @@ pub(super) async fn expire(
     notice: Option<ExpiryNotice>,
 ) -> Result<Due> {
     let horizon = HORIZON_US.max((pass.now - before) / SILVER_ROUNDS);
-    let is_supported = pass.services.catalog.supports_level(ExpiryNotice::LEVEL)?;
+    let is_supported = pass.services.catalog.supports(Feature::ExpiryNotices)?;
     let mut due = Due::default();
     // After the period was extended, an old notice says nothing about the new dates.
     let notice = notice.filter(|notice| notice.before - notice.at <= before + horizon - pass.now);

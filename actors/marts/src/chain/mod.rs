@@ -17,7 +17,7 @@ use lakewright_catalog::records::{
     Alert, BuildFact, GoldBuild, GoldInput, LineageFact, LineageTable,
 };
 use lakewright_catalog::{Read as _, View};
-use lakewright_proto::{boxed, Error, ErrorCode, Layer, TableId, TenantId};
+use lakewright_proto::{boxed, Error, ErrorCode, Feature, Layer, TableId, TenantId};
 use lakewright_query::marts::{stored_table, Input};
 use lakewright_query::{LoadedPack, MartShape, QueryEngine, QuerySession};
 use lakewright_storage::pack::Mart;
@@ -228,7 +228,7 @@ impl Round {
     pub fn is_idle(&self, at: usize) -> bool {
         let node = &self.nodes[at];
         let is_constant = node.shape.as_ref().is_ok_and(|shape| shape.is_constant());
-        let is_maintained = node.mart.level() > 0 && node.last.is_some();
+        let is_maintained = node.mart.feature() > Feature::Base && node.last.is_some();
         self.inputs(at).is_empty() && !is_constant && !is_maintained
     }
 

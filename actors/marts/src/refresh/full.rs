@@ -3,7 +3,7 @@
 use futures::{StreamExt as _, TryStreamExt as _};
 use lakewright_catalog::command::CommitGold;
 use lakewright_catalog::records::Refresh;
-use lakewright_proto::Error;
+use lakewright_proto::{Error, Feature};
 use lakewright_storage::table::DataFile;
 use roaring::RoaringTreemap;
 
@@ -13,14 +13,11 @@ use super::stored::{check_grain, Part, Stored};
 use crate::clusters;
 use crate::grain::Grain;
 
-/// The catalog level from which a full build can keep the previous file.
-pub(super) const KEEP_LEVEL: u32 = 14;
-
 /// Returns the file of `last` if it has the form of the one that this build writes.
 fn reusable<'a>(job: &Job<'_>, last: &'a Stored) -> Option<&'a DataFile> {
     let is_alike = last.build.date == job.date()
         && last.build.pack == job.pack
-        && job.services.catalog.supports_level(KEEP_LEVEL).ok()?;
+        && job.services.catalog.supports(Feature::KeptBuilds).ok()?;
     last.whole_file().filter(|_| is_alike)
 }
 

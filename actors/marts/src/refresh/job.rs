@@ -5,7 +5,7 @@ use std::time::Instant;
 use arrow_schema::ArrowError;
 use lakewright_actors::services::Services;
 use lakewright_catalog::records::{GoldBuild, GoldInput, Refresh, Table};
-use lakewright_proto::{Error, ErrorCode, Layer, TableId};
+use lakewright_proto::{Error, ErrorCode, Feature, Layer, TableId};
 use lakewright_query::keyed::KeyedQuery;
 use lakewright_query::{Planned, QueryEngine, QuerySession, SessionRequest};
 use lakewright_storage::error::StorageError;
@@ -15,8 +15,6 @@ use lakewright_storage::table::DataFile;
 use crate::plan::day;
 use crate::task::Task;
 
-/// The catalog level from which builds record how they were computed.
-const LEVEL: u32 = 10;
 /// Maximum characters of an error in the reason for a full build.
 const MAX_REASON: usize = 300;
 
@@ -174,8 +172,8 @@ impl<'a> Job<'a> {
             supersedes: self.supersedes,
             ..refresh
         };
-        let is_recorded =
-            self.mart.layer == Layer::Gold && self.services.catalog.view().supports_level(LEVEL)?;
+        let is_recorded = self.mart.layer == Layer::Gold
+            && self.services.catalog.view().supports(Feature::IncrementalMarts)?;
         Ok(GoldBuild {
             date: self.date(),
             snapshot: self.snapshot,

@@ -5,10 +5,9 @@ use lakewright_actors::services::Services;
 use lakewright_catalog::appended::read::added_files;
 use lakewright_catalog::command::CommitGold;
 use lakewright_catalog::records::{GoldBuild, GoldInput, Refresh};
-use lakewright_proto::{Error, Layer};
+use lakewright_proto::{Error, Feature, Layer};
 use lakewright_query::marts::last_build;
 
-use super::full::KEEP_LEVEL;
 use super::schema::spec_of;
 use super::stored::Stored;
 use crate::plan::day;
@@ -29,7 +28,7 @@ pub(crate) async fn build(
         && built.date == day(task.now)
         && (oldest..=task.snapshot).contains(&built.snapshot)
         && built.inputs.len() == task.inputs.len()
-        && services.catalog.supports_level(KEEP_LEVEL)?
+        && services.catalog.supports(Feature::KeptBuilds)?
         && last.is_intact(&services.catalog.view());
     let Some(refresh) = built.refresh.as_deref().filter(|_| is_alike) else { return Ok(None) };
     for at in 0..task.inputs.len() {

@@ -10,7 +10,7 @@ use arrow_schema::{ArrowError, DataType, Field, Schema, SchemaRef};
 use lakewright_catalog::command::TableSpec;
 use lakewright_catalog::records::Table;
 use lakewright_proto::sql_type::SqlType;
-use lakewright_proto::{Error, ErrorCode, Layer, TableId, TenantId};
+use lakewright_proto::{Error, ErrorCode, Feature, Layer, TableId, TenantId};
 use lakewright_storage::pack::Mart;
 use lakewright_storage::paths::{gold_root, platinum_root};
 use lakewright_storage::table::evolve::{evolve, widens, with_dates};
@@ -91,7 +91,7 @@ pub(super) fn with_sql_types(
     old: Option<&Table>,
     schema: Schema,
 ) -> Result<Schema, Error> {
-    if !job.services.catalog.supports_level(SqlType::LEVEL)? {
+    if !job.services.catalog.supports(Feature::SqlTypes)? {
         return Ok(schema);
     }
     let old = old.filter(|_| !job.mart.is_in_project);

@@ -9,10 +9,10 @@ use lakewright_actors::services::jobs::{after, Cadence, TenantJob};
 use lakewright_catalog::keyspace::Erasures;
 use lakewright_catalog::records::TableName;
 use lakewright_catalog::Read as _;
-use lakewright_proto::{boxed, Error, TenantId};
+use lakewright_proto::{boxed, Error, Feature, TenantId};
 use lakewright_storage::clock::cluster_us;
 
-use super::publisher::{Publisher, LEVEL};
+use super::publisher::Publisher;
 
 /// The minimum interval between two checks of a busy tenant.
 const CHECK_INTERVAL: Duration = Duration::from_secs(5);
@@ -57,7 +57,7 @@ impl TenantJob for PublishJob {
     }
 
     fn applies(&self, _tenant: TenantId) -> Result<bool, Error> {
-        self.0.services.catalog.supports_level(LEVEL)
+        self.0.services.catalog.supports(Feature::Publications)
     }
 
     #[boxed]

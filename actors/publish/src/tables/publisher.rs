@@ -11,18 +11,16 @@ use lakewright_catalog::command::{Command, PublishCommand};
 use lakewright_catalog::keyspace::Publications;
 use lakewright_catalog::reads::lake::publish::Publishable;
 use lakewright_catalog::records::{
-    IcebergMetadata, Integration, Publication, TableName, NOTICE_LEVEL, SNAPSHOT_GRACE_US,
+    IcebergMetadata, Integration, Publication, TableName, SNAPSHOT_GRACE_US,
 };
 use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
+use lakewright_proto::{Error, ErrorCode, Feature, Layer, TenantId};
 use lakewright_query::QueryEngine;
 use lakewright_storage::clock::cluster_us;
 use tokio::sync::{Mutex, Semaphore};
 
 use super::mirror::Mirror;
 
-/// The catalog level that introduced publications.
-pub(super) const LEVEL: u32 = 11;
 /// Tables whose metadata a node writes at the same time.
 const MAX_WRITERS: usize = 8;
 /// Concurrent calls to the external catalog.
@@ -148,7 +146,7 @@ impl Publisher {
     /// none, because each build would otherwise be published twice.
     pub(super) fn lasting_notice(&self, name: &TableName) -> Result<String, Error> {
         let notices = self.engine.lasting_mart_notices(name)?;
-        if notices.is_empty() || !self.services.catalog.supports_level(NOTICE_LEVEL)? {
+        if notices.is_empty() || !self.services.catalog.supports(Feature::PublicationNotices)? {
             return Ok(String::new());
         }
         Ok(notices.join("\n"))

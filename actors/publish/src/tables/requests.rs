@@ -7,13 +7,13 @@ use futures::future::join_all;
 use lakewright_catalog::records::{Table, TableName};
 use lakewright_catalog::View;
 use lakewright_iceberg::{delete_all, delete_unused, write_hint, NOTICE};
-use lakewright_proto::{boxed, Error, TenantId};
+use lakewright_proto::{boxed, Error, Feature, TenantId};
 use lakewright_storage::clock::cluster_us;
 use lakewright_storage::error::Result as StorageResult;
 use serde_json::Value;
 
 use super::mirror::Published;
-use super::publisher::{Publisher, LEVEL};
+use super::publisher::Publisher;
 use super::steps::{disabled, not_found};
 
 /// How long a reader waits for a new snapshot if there is an older one.
@@ -87,7 +87,7 @@ impl Publisher {
         if !self.options.enabled {
             return Err(disabled());
         }
-        self.services.catalog.require_level(LEVEL)
+        self.services.catalog.require(Feature::Publications)
     }
 
     async fn request(self: &Arc<Self>, name: &TableName, interval: Duration) -> Result<(), Error> {

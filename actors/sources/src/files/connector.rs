@@ -7,12 +7,12 @@ use std::time::Duration;
 use async_trait::async_trait;
 use lakewright_catalog::records::RunScope;
 use lakewright_connector::access::SourceReach;
-use lakewright_connector::aws::{self, IDENTITY_LEVEL};
+use lakewright_connector::aws;
 use lakewright_connector::{
     config_error, Connector, ConnectorKind, Fetch, OpenShard, RunPlan, ShardReader, SourceError,
     SourceHost, SourceShard, StreamInfo, StreamPlan,
 };
-use lakewright_proto::{Behaviour, Error, SourcePosition, TenantId};
+use lakewright_proto::{Behaviour, Error, Feature, SourcePosition, TenantId};
 use lakewright_storage::object::StoreConfig;
 use serde_json::Value;
 
@@ -20,27 +20,25 @@ use super::access::check_readable;
 use super::commit::engine::Engine;
 use super::commit::reader::FilesReader;
 use super::config::{FilesConfig, Mode};
-use super::decide::ledger::{LedgerStore, Siblings, BUDGET, HISTORY_LEVEL, VERSIONS_LEVEL};
+use super::decide::ledger::{LedgerStore, Siblings, BUDGET};
 use super::decide::position::Position;
 use super::decide::snapshot::mirrors;
 use super::decode::open::inspect::sheet_streams;
 use super::find::listing::{Extent, Listing};
 use super::find::source::SourceFile;
 
-/// The catalog level from which all nodes add partition columns.
-const PARTITIONS_LEVEL: u32 = 13;
-/// The settings that nodes below a catalog level reject.
-const SETTING_LEVELS: [(&str, u32); 10] = [
-    ("/csv/quotes", 13),
-    ("/leading_zeros", 13),
-    ("/read_copies", 13),
-    ("/keep_rewritten", 13),
-    ("/folders", PARTITIONS_LEVEL),
-    ("/binary_hex", 14),
-    ("/session_token", IDENTITY_LEVEL),
-    ("/role_arn", IDENTITY_LEVEL),
-    ("/external_id", IDENTITY_LEVEL),
-    ("/sts_endpoint_url", IDENTITY_LEVEL),
+/// The settings that nodes without a feature reject.
+const SETTING_FEATURES: [(&str, Feature); 10] = [
+    ("/csv/quotes", Feature::FileOptions),
+    ("/leading_zeros", Feature::FileOptions),
+    ("/read_copies", Feature::FileOptions),
+    ("/keep_rewritten", Feature::FileOptions),
+    ("/folders", Feature::PartitionColumns),
+    ("/binary_hex", Feature::BinaryHex),
+    ("/session_token", Feature::AwsIdentity),
+    ("/role_arn", Feature::AwsIdentity),
+    ("/external_id", Feature::AwsIdentity),
+    ("/sts_endpoint_url", Feature::AwsIdentity),
 ];
 
 /// Builds `files` connectors.
@@ -56,9 +54,9 @@ impl ConnectorKind for FilesKind {
         FilesConfig::parse(config).err().unwrap_or_default()
     }
 
-    fn level(&self, config: &Value) -> u32 {
-        let used = SETTING_LEVELS.iter().filter(|(path, _)| config.pointer(path).is_some());
-        used.map(|(_, level)| *level).max().unwrap_or(0)
+    fn feature(&self, config: &Value) -> Feature {
+        let used = SETTING_FEATURES.iter().filter(|(path, _)| config.pointer(path).is_some());
+        used.map(|(_, feature)| *feature).max().unwrap_or(Feature::Base)
     }
 
     fn check_access(&self, config: &Value, tenant: TenantId, reach: &SourceReach) -> Vec<String> {
@@ -177,8 +175,8 @@ impl FilesConnector {
         tracker.merges_versions =
             is_by_name && !self.sets_keep_rewritten && config.mode == Mode::Changes;
         tracker.keeps_copies = is_by_name && !self.sets_read_copies;
-        tracker.keeps_history = self.host.supports_level(HISTORY_LEVEL)?;
-        tracker.has_versions = self.host.supports_level(VERSIONS_LEVEL)?;
+        tracker.keeps_history = self.host.supports(Feature::LedgerHistory)?;
+        tracker.has_versions = self.host.supports(Feature::LedgerVersions)?;
         if tracker.keeps_history && config.shards > 1 {
             tracker.siblings = Some(Siblings::new(Arc::clone(&self.host), open, config.shards));
         }
@@ -301,7 +299,7 @@ impl Connector for FilesConnector {
         }
         let (listing, state) = (self.listing()?, Position::decode(position)?);
         let mut engine = Engine::new(listing, self.config.clone(), stream, place, state);
-        engine.has_partitions = self.host.supports_level(PARTITIONS_LEVEL)?;
+        engine.has_partitions = self.host.supports(Feature::PartitionColumns)?;
         self.attach_ledger(&mut engine, &open)?;
         Ok(Box::new(FilesReader::new(engine, Duration::from_millis(self.config.poll_ms))))
     }

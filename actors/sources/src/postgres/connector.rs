@@ -15,7 +15,7 @@ use lakewright_connector::{
     Connector, DeclaredColumn, KeyPath, OpenShard, RunPlan, ShardReader, SourceError, SourceHost,
     SourceShard, StreamInfo, StreamPlan,
 };
-use lakewright_proto::{Error, SourcePosition, TenantId};
+use lakewright_proto::{Error, Feature, SourcePosition, TenantId};
 use serde::Deserialize;
 use serde_json::Value;
 use tokio::sync::Mutex;
@@ -115,12 +115,8 @@ impl Configured for Config {
         })
     }
 
-    fn level(&self) -> u32 {
-        if self.iam.is_some() || self.streams.is_some() {
-            aws::IDENTITY_LEVEL
-        } else {
-            0
-        }
+    fn feature(&self) -> Feature {
+        Feature::AwsIdentity.when(self.iam.is_some() || self.streams.is_some())
     }
 
     fn access_violations(&self, tenant: TenantId, reach: &SourceReach) -> Vec<String> {

@@ -8,7 +8,7 @@ mod tests;
 mod types;
 
 pub use columns::Column;
-use lakewright_proto::{invalid, Error};
+use lakewright_proto::{invalid, Error, Feature};
 use lakewright_storage::pack::edit::{edit, parse as parse_yaml, Value};
 use lakewright_storage::pack::{
     origin, Pack, FOLLOWED_RATES, KEY_REPAIRS, PLATINUM, RATES, SETTINGS,
@@ -77,7 +77,7 @@ fn edit_entity(
     Ok(with_entities_text(files.to_vec(), text))
 }
 
-/// Rewrites a pack for a cluster that is below [`origin::LEVEL`].
+/// Rewrites a pack for a cluster that is below [`Feature::ColumnOrigins`].
 pub(crate) fn as_comments(files: Files) -> Result<Files, Error> {
     let text = origin::as_comments(&entities_text(&files)).map_err(invalid)?;
     Ok(with_entities_text(files, text))
@@ -161,7 +161,7 @@ pub fn rename_table(files: &[File], entity: &str, new: &str) -> Result<Files, Er
         }
     })?;
     // The pack stays readable by the same nodes.
-    match pack.level() < origin::LEVEL {
+    match pack.feature() < Feature::ColumnOrigins {
         true => as_comments(edited),
         false => Ok(edited),
     }

@@ -8,7 +8,7 @@ use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::Queue;
 use lakewright_catalog::records::{Damage, OpenOperation, Revision, Table, RECORDS_CHANGED};
 use lakewright_catalog::View;
-use lakewright_proto::{boxed, CommitSeq, Error, RunId, TableId};
+use lakewright_proto::{boxed, CommitSeq, Error, Feature, RunId, TableId};
 use lakewright_storage::silver::rebuild::carry::Carry;
 use lakewright_storage::silver::rebuild::patch::Patch;
 use lakewright_storage::silver::rebuild::salvage::salvage;
@@ -101,7 +101,7 @@ pub(super) async fn rebuild(services: &Arc<Services>, table: TableId) -> Result<
     // Block merges until the swap is complete.
     let _held = services.rebuilds.hold(table).await;
     let (record, state) = read_unchanged(services, &job.table)?;
-    if !is_revised(&context) && services.catalog.view().supports_level(9)? {
+    if !is_revised(&context) && services.catalog.view().supports(Feature::RevisedMerges)? {
         return Err(WorkError::Superseded("the cluster was upgraded during the rebuild".into()));
     }
     job.follow(state.watermark).await?;
@@ -296,7 +296,7 @@ pub(crate) fn rebuild_context(
     {
         context.changes_schema = decode_schema(&spec.name, &spec.schema_ipc)?;
     }
-    if services.catalog.view().supports_level(9)? {
+    if services.catalog.view().supports(Feature::RevisedMerges)? {
         context.revised_from = CommitSeq(0);
     }
     Ok(context)

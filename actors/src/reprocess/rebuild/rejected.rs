@@ -8,10 +8,9 @@ use arrow_array::cast::AsArray as _;
 use arrow_array::types::Int64Type;
 use arrow_array::{ArrayRef, RecordBatch, TimestampMicrosecondArray};
 use lakewright_catalog::keyspace::{BronzeCommits, Packs};
-use lakewright_catalog::levels::check_command;
 use lakewright_catalog::records::{BronzeCommit, Table};
 use lakewright_catalog::Read as _;
-use lakewright_proto::CommitSeq;
+use lakewright_proto::{CommitSeq, Feature};
 use lakewright_storage::clock::now_us;
 use lakewright_storage::object::parts::FILE_BYTES;
 use lakewright_storage::parquet::{Footer, Owner, Profile, Span};
@@ -25,9 +24,6 @@ use crate::reprocess::commits::{feeds, rebuild_pack};
 use crate::services::Services;
 use crate::supervision::merge::from_bronze::{ranges, revalidate_all};
 use crate::supervision::shard::open_file::{append, finish, OpenFile};
-
-/// The catalog level that supports dead letters in a rebuild commit.
-const LEVEL: u32 = 3;
 
 /// Files of this age are rewritten, because the catalog rejects those started 12 hours ago.
 const MAX_FILE_AGE: Duration = Duration::from_secs(6 * 3_600);
@@ -90,7 +86,7 @@ impl RejectedRecords {
             return Ok(());
         }
         // Fail now instead of after reading the whole table.
-        check_command(LEVEL, &services.catalog.view().members()?)?;
+        services.catalog.require(Feature::RebuildDeadLetters)?;
         // A new table never contained these records.
         self.records += if feeds(commit, table) { new.len() } else { 0 };
         self.commits.push((commit.seq, new));

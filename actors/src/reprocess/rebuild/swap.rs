@@ -6,7 +6,7 @@ use lakewright_catalog::command::{
     Command, CommitRebuild, OperationStep, PartialRebuild, RebuildCommand,
 };
 use lakewright_catalog::records::Table;
-use lakewright_proto::RunId;
+use lakewright_proto::{Feature, RunId};
 use lakewright_storage::clock::now_us;
 use lakewright_storage::crash;
 use lakewright_storage::error::Result as StorageResult;
@@ -114,7 +114,7 @@ impl Swap<'_> {
             revised: is_revised(self.context),
             partial: partial.map(Box::new),
         };
-        if !services.catalog.view().supports_level(12)? {
+        if !services.catalog.view().supports(Feature::StagedRebuilds)? {
             services.catalog.propose("node", Command::CommitRebuild(command)).await?;
             return Ok(());
         }

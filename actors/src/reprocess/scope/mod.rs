@@ -16,9 +16,8 @@ use std::sync::Arc;
 use arrow_array::cast::AsArray as _;
 use arrow_array::Array as _;
 use arrow_schema::Schema;
-use lakewright_catalog::command::PARTIAL_REBUILD_LEVEL;
 use lakewright_catalog::records::{BronzeCommit, Table};
-use lakewright_proto::{boxed, CommitSeq, RecordAddress};
+use lakewright_proto::{boxed, CommitSeq, Feature, RecordAddress};
 use lakewright_storage::keyindex::Key;
 use lakewright_storage::pack::Pack;
 use lakewright_storage::silver::rebuild::patch::Patch;
@@ -193,7 +192,7 @@ impl Change<'_> {
             && table.streams == streams
             && !new.entity().keeps_versions()
             && table.pending_rebuild.as_ref().is_none_or(|request| request.may_keep_rows)
-            && view.supports_level(PARTIAL_REBUILD_LEVEL)?
+            && view.supports(Feature::PartialRebuilds)?
             && view.retained_offsets(table)?.is_none()
             && view.retained_without(table, &self.selection.withdrawn)?.is_none())
     }

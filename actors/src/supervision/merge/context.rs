@@ -3,11 +3,10 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use lakewright_catalog::command::INDEX_LEVEL;
 use lakewright_catalog::keyspace::{Deliveries, LateDeliveries};
 use lakewright_catalog::records::Table;
 use lakewright_catalog::{LookupSource, Read as _, View};
-use lakewright_proto::{CommitSeq, ShardEpoch, TableId};
+use lakewright_proto::{CommitSeq, Feature, ShardEpoch, TableId};
 use lakewright_storage::clock::now_us;
 use lakewright_storage::pack::Entity;
 use lakewright_storage::silver::{LateLookup, LateRecords, Lookups, SilverContext};
@@ -53,7 +52,7 @@ pub(crate) fn silver_context_over(
     Ok(SilverContext {
         store: services.store.clone(),
         blocks: Arc::clone(&services.blocks),
-        compact_index: services.catalog.supports_level(INDEX_LEVEL)?,
+        compact_index: services.catalog.supports(Feature::IndexMerges)?,
         cluster: services.cluster.id,
         incarnation: u64::from(services.cluster.incarnation),
         tenant: table.tenant_id,

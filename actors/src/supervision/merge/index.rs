@@ -5,11 +5,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::FutureExt as _;
-use lakewright_catalog::command::{Command, IndexCommand, IndexMerge, INDEX_LEVEL};
+use lakewright_catalog::command::{Command, IndexCommand, IndexMerge};
 use lakewright_catalog::keyspace::Buckets;
 use lakewright_catalog::records::Alert;
 use lakewright_catalog::{ProposeError, Read as _};
-use lakewright_proto::{ErrorCode, ShardEpoch, TableId, TenantId};
+use lakewright_proto::{ErrorCode, Feature, ShardEpoch, TableId, TenantId};
 use lakewright_storage::crash;
 use lakewright_storage::keyindex::{is_backlogged, plan_merge, run_merge, IndexTarget, MergePlan};
 use lakewright_storage::retry::Backoff;
@@ -130,7 +130,7 @@ impl Job {
     }
 
     fn is_due(&self) -> Result<bool, WorkError> {
-        let is_supported = self.services.catalog.supports_level(INDEX_LEVEL)?;
+        let is_supported = self.services.catalog.supports(Feature::IndexMerges)?;
         Ok(is_supported && plan_merge(&self.state()?).is_some())
     }
 

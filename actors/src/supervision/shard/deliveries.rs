@@ -6,13 +6,11 @@ use std::ops::Range;
 use arrow_array::cast::AsArray as _;
 use arrow_array::{Array as _, StringArray};
 use lakewright_catalog::keyspace::{Connectors, Tables};
-use lakewright_catalog::records::{
-    Delivery, FollowedPack, LoadedFile, Question, DELIVERY_LEVEL, MAX_DELIVERIES, PRECEDENCE_LEVEL,
-};
+use lakewright_catalog::records::{Delivery, FollowedPack, LoadedFile, Question, MAX_DELIVERIES};
 use lakewright_catalog::Read as _;
 use lakewright_connector::delivery::{is_dated, Arrival, Place};
 use lakewright_connector::SourceNotice;
-use lakewright_proto::{Layer, RunId, ShardId};
+use lakewright_proto::{Feature, Layer, RunId, ShardId};
 
 use super::export::path_of;
 use super::schema::{Begun, Validator};
@@ -56,10 +54,10 @@ impl Deliveries {
     pub fn resume(by: &Validator) -> Result<Option<Self>, WorkError> {
         let (view, shard) = (by.services.catalog.view(), &by.shard);
         let connector = view.get::<Connectors>(&(shard.tenant_id, shard.connector_id))?;
-        if connector.is_none_or(|c| c.kind != "files") || !view.supports_level(DELIVERY_LEVEL)? {
+        if connector.is_none_or(|c| c.kind != "files") || !view.supports(Feature::Deliveries)? {
             return Ok(None);
         }
-        let has_precedence = view.supports_level(PRECEDENCE_LEVEL)?;
+        let has_precedence = view.supports(Feature::Precedence)?;
         let has_file_keys = by.pipeline.has_location_keys() || by.pipeline.has_positional_keys;
         let mut own = Self {
             has_precedence,

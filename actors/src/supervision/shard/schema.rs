@@ -10,14 +10,13 @@ use lakewright_catalog::command::{AlterTable, Command};
 use lakewright_catalog::keyspace::{PackPins, Packs, StreamStates, Tables};
 use lakewright_catalog::records::{
     Alert, Question, Run, RunMode, RunStatus, Shard, StreamChange, StreamKey, StreamState,
-    STREAM_STATE_LEVEL,
 };
 use lakewright_catalog::Read as _;
 use lakewright_connector::delivery::Arrival;
 use lakewright_connector::schema::{NativeType, SourceColumn};
 use lakewright_connector::{RawBatch, SourceNotice};
-use lakewright_proto::{Behaviour, Error, ErrorCode, Layer};
-use lakewright_storage::pack::{origin, Entity, Pack};
+use lakewright_proto::{Behaviour, Error, ErrorCode, Feature, Layer};
+use lakewright_storage::pack::{Entity, Pack};
 use lakewright_storage::retry::Backoff;
 use lakewright_storage::silver::rebuild::samples::shortened;
 use lakewright_storage::silver::COLUMN_NAME_SEPARATOR;
@@ -107,7 +106,7 @@ impl Validator {
         let pipeline = services.packs.pipeline(&services.catalog, shard, run)?;
         let pack = services.packs.pack(&services.catalog, pipeline.pack_hash())?;
         let is_load = services.catalog.view().operation_run(run.tenant_id, run.id)?.is_some();
-        let has_state = services.catalog.view().supports_level(STREAM_STATE_LEVEL)?;
+        let has_state = services.catalog.view().supports(Feature::StreamStates)?;
         let dated = DatedColumn::all(services, shard, &pack)?;
         let (zoned, text) = (ZonedKey::all(services, shard, &pack)?, String::new());
         let (services, shard, run) = (Arc::clone(services), shard.clone(), run.clone());
@@ -147,7 +146,7 @@ impl Validator {
                 let entities: Vec<_> = self.pack.entities_for(&self.shard.stream).collect();
                 let follows = !self.text.is_empty();
                 let mut columns = columns.clone();
-                if !self.services.catalog.supports_level(NativeType::LEVEL)? {
+                if !self.services.catalog.supports(Feature::SqlTypes)? {
                     columns.iter_mut().for_each(|of| of.column.native = NativeType::default());
                 }
                 Evidence::of(batch, columns, &output, decoded, &entities, follows)
@@ -215,7 +214,7 @@ impl Validator {
 
     /// Changes the stream's state.
     pub async fn note(&self, change: StreamChange) -> Result<(), WorkError> {
-        if self.services.catalog.view().supports_level(STREAM_STATE_LEVEL)? {
+        if self.services.catalog.view().supports(Feature::StreamStates)? {
             let command = Command::NoteStream(key(&self.shard), change);
             self.services.catalog.propose("node", command).await?;
         }
@@ -328,7 +327,8 @@ impl SchemaGuard {
             // The position may already have the new columns when a stopped stream tries again.
             evidence.was_altered = checked.fetched.was_altered || state.mismatch.is_some();
             evidence.may_drop_columns = !by.is_guarded()?;
-            evidence.may_add_formats = by.services.catalog.view().supports_level(origin::LEVEL)?;
+            evidence.may_add_formats =
+                by.services.catalog.view().supports(Feature::ColumnOrigins)?;
             let found =
                 review(&by.text, by.pack.entities_for(&by.shard.stream), evidence, &state.schema);
             if found.text.is_none() && found.mismatches.is_empty() {
@@ -383,7 +383,7 @@ impl SchemaGuard {
         self.raise(&checked.notices).await?;
         for Midnights { notice, mix } in checked.midnights {
             let catalog = &self.validator.services.catalog;
-            let can_mark = catalog.supports_level(AlterTable::MIDNIGHTS_LEVEL)?;
+            let can_mark = catalog.supports(Feature::MixedMidnights)?;
             if let Some(mix) = mix.filter(|_| can_mark && !self.raised.contains(&notice.message)) {
                 catalog.propose("node", Command::AlterTable(mix)).await?;
             }

@@ -9,8 +9,8 @@ use lakewright_catalog::records::{
     self, OperationKind as Kind, OperationState as State, PackFile, RecordSet,
 };
 use lakewright_catalog::Read as _;
-use lakewright_proto::{boxed, Error};
-use lakewright_storage::pack::{origin, FieldDef, FieldType, Pack};
+use lakewright_proto::{boxed, Error, Feature};
+use lakewright_storage::pack::{FieldDef, FieldType, Pack};
 
 use super::{store_for, Undo};
 use crate::packs::alter::revert::{widened, Reversal, Reverted};
@@ -268,7 +268,7 @@ impl Undo {
     }
 
     async fn store(&self, mut files: Files) -> Result<Arc<Pack>, Error> {
-        if !self.tx.services.catalog.supports_level(origin::LEVEL)? {
+        if !self.tx.services.catalog.supports(Feature::ColumnOrigins)? {
             files = as_comments(files)?;
         }
         let pack = parse(&files)?;

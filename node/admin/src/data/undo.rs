@@ -3,10 +3,8 @@
 use lakewright_actors::repair::Retry;
 use lakewright_actors::transaction::{find_delivery, history, Effect, Target, Transaction, Undo};
 use lakewright_api::admin as pb;
-use lakewright_catalog::records::{
-    Delivery, Operation, OperationKind, OperationState, Table, DELIVERY_LEVEL,
-};
-use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_catalog::records::{Delivery, Operation, OperationKind, OperationState, Table};
+use lakewright_proto::{Error, ErrorCode, Feature, TenantId};
 use lakewright_server::auth::{authorize, Action};
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
@@ -73,7 +71,7 @@ impl AdminService {
             }
             operations.push(listed);
         }
-        let has_deliveries = view.supports_level(DELIVERY_LEVEL)?;
+        let has_deliveries = view.supports(Feature::Deliveries)?;
         Ok(pb::ListOperationsResponse { operations, has_deliveries })
     }
 

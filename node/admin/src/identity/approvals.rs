@@ -9,9 +9,9 @@ use lakewright_api::admin as pb;
 use lakewright_catalog::command::Credential;
 use lakewright_catalog::keyspace::{IdentityProviders, Tokens, Users};
 use lakewright_catalog::reads::tokens;
-use lakewright_catalog::records::{Tenant, TokenKind, IDENTITY_LEVEL};
+use lakewright_catalog::records::{Tenant, TokenKind};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{invalid, Error, TenantId};
+use lakewright_proto::{invalid, Error, Feature, TenantId};
 use lakewright_query::activity::Actor;
 use lakewright_server::auth::Action;
 use lakewright_server::secrets::Purpose;
@@ -96,7 +96,7 @@ impl AdminService {
     ) -> Result<pb::ApproveSignInResponse, Error> {
         let by = self.caller(&request, "", Action::ManageOwnTokens)?.principal;
         let r = request.into_inner();
-        self.services().catalog.require_level(IDENTITY_LEVEL)?;
+        self.services().catalog.require(Feature::Identity)?;
         let is_part = |part: &str| part.len() == 4 && part.bytes().all(|b| ALPHABET.contains(&b));
         if !r.code.split('-').map(is_part).eq([true; 3]) {
             return Err(invalid("this is not a code from `lakewright login`"));

@@ -9,9 +9,9 @@ use std::time::Instant;
 use lakewright_api::admin as pb;
 use lakewright_catalog::command::{Command, Credential, IdentityCommand};
 use lakewright_catalog::keyspace::{IdentityProviders, Passwords, Tokens, Users};
-use lakewright_catalog::records::{is_same_address, Password, TokenKind, User, IDENTITY_LEVEL};
+use lakewright_catalog::records::{is_same_address, Password, TokenKind, User};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{invalid, Error, ErrorCode, TenantId};
+use lakewright_proto::{invalid, Error, ErrorCode, Feature, TenantId};
 use lakewright_query::activity::Actor;
 use lakewright_server::auth::{password, Action};
 use lakewright_storage::clock::now_us;
@@ -35,7 +35,7 @@ impl AdminService {
     ) -> Result<pb::CreateTokenResponse, Error> {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageUsers)?;
         let (r, tenant, principal) = (request.into_inner(), caller.tenant.id, caller.principal);
-        self.services().catalog.require_level(IDENTITY_LEVEL)?;
+        self.services().catalog.require(Feature::Identity)?;
         self.require_lasting_access(&principal, "create an invitation")?;
         self.check_passwords_allowed(tenant)?;
         let user = self.user(tenant, &r.user)?;

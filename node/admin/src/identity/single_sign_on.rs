@@ -10,10 +10,9 @@ use lakewright_catalog::keyspace::{ExternalAccounts, IdentityProviders, Tenants,
 use lakewright_catalog::reads::users;
 use lakewright_catalog::records::{
     is_same_address, AccountDetail, ExternalAccount, IdentityProvider, Role, Tenant, User,
-    ACCOUNTS_LEVEL,
 };
 use lakewright_catalog::{Read as _, Rejection};
-use lakewright_proto::{invalid, Error, ErrorCode, TenantId};
+use lakewright_proto::{invalid, Error, ErrorCode, Feature, TenantId};
 use lakewright_query::activity::Actor;
 use lakewright_server::auth::oidc::{Grant, Person, Progress};
 use lakewright_storage::clock::now_us;
@@ -131,7 +130,7 @@ impl AdminService {
         let (catalog, tenant) = (&self.services().catalog, actor.tenant);
         actor.user.clone_from(&person.email);
         let roles = mapped_roles(provider, &person);
-        let has_accounts = catalog.supports_level(ACCOUNTS_LEVEL)?;
+        let has_accounts = catalog.supports(Feature::Accounts)?;
         let mut detail = AccountDetail::default();
         if has_accounts {
             detail.object_id.clone_from(&person.object_id);

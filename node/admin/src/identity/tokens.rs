@@ -6,9 +6,9 @@ use lakewright_api::{admin as pb, time};
 use lakewright_catalog::command::{Command, Credential, IdentityCommand};
 use lakewright_catalog::keyspace::{TokenIds, Tokens, Users};
 use lakewright_catalog::reads::tokens;
-use lakewright_catalog::records::{ScramKeys, Token, TokenKind, User, IDENTITY_LEVEL};
+use lakewright_catalog::records::{Token, TokenKind, User};
 use lakewright_catalog::{Read as _, View};
-use lakewright_proto::{Error, ErrorCode, TenantId, TokenId};
+use lakewright_proto::{Error, ErrorCode, Feature, TenantId, TokenId};
 use lakewright_server::auth::{Action, Principal, TokenSecret, LINK_TOKEN_NAME};
 use lakewright_storage::clock::now_us;
 use tonic::Request;
@@ -89,7 +89,7 @@ impl AdminService {
         expires_at: Option<i64>,
     ) -> Result<(Token, TokenSecret), Error> {
         let secret = TokenSecret::generate();
-        let has_scram = self.services().catalog.supports_level(ScramKeys::LEVEL)?;
+        let has_scram = self.services().catalog.supports(Feature::Scram)?;
         let token = Token {
             id: TokenId::generate(),
             tenant_id: user.tenant_id,
@@ -112,7 +112,7 @@ impl AdminService {
         by: Option<Credential>,
     ) -> Result<Command, Error> {
         let token = token.clone();
-        Ok(match self.services().catalog.supports_level(IDENTITY_LEVEL)? {
+        Ok(match self.services().catalog.supports(Feature::Identity)? {
             true => Command::Identity(IdentityCommand::Issue { token, hash, kind, by }),
             false => Command::CreateToken { token, hash },
         })

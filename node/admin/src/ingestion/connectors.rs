@@ -10,10 +10,9 @@ use lakewright_catalog::keyspace::{Connectors, SourceShards};
 use lakewright_catalog::records::{Connector, ConnectorStatus, SealedSecret};
 use lakewright_catalog::Read as _;
 use lakewright_connector::aws::secrets::{references, resolve_all, with_values};
-use lakewright_connector::aws::IDENTITY_LEVEL;
 use lakewright_connector::ConnectorKind;
 use lakewright_proto::ids::validate_slug;
-use lakewright_proto::{ConnectorId, Error, ErrorCode, TenantId};
+use lakewright_proto::{ConnectorId, Error, ErrorCode, Feature, TenantId};
 use lakewright_server::auth::{authorize, Action};
 use serde_json::Value;
 use tonic::Request;
@@ -97,7 +96,7 @@ impl AdminService {
         let reach = self.services().reach_of(tenant)?;
         let mut references = references(&config, kind.secret_keys());
         if !references.is_empty() {
-            self.services().catalog.require_level(IDENTITY_LEVEL)?;
+            self.services().catalog.require(Feature::AwsIdentity)?;
         }
         let values = resolve_all(&references, tenant, &reach, Duration::ZERO).await?;
         config = with_values(config, &values);
@@ -109,7 +108,7 @@ impl AdminService {
                 faults.join("\n- ")
             )));
         }
-        self.services().catalog.require_level(kind.level(&config))?;
+        self.services().catalog.require(kind.feature(&config))?;
         let refused = kind.check_access(&config, tenant, &reach);
         if !refused.is_empty() {
             return Err(Error::new(

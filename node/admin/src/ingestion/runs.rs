@@ -8,12 +8,11 @@ use lakewright_api::admin as pb;
 use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::{Connectors, OpenRuns, Runs};
 use lakewright_catalog::records::{
-    Connector, ConnectorStatus, Run, RunMode, RunScope, RunStatus, Status as TenantStatus,
-    StreamRead, Tenant,
+    Connector, ConnectorStatus, Run, RunMode, RunScope, RunStatus, Status as TenantStatus, Tenant,
 };
 use lakewright_catalog::{Catalog, Read as _, WaitReason};
 use lakewright_connector::SourceError;
-use lakewright_proto::{Error, ErrorCode, RunId, TenantId};
+use lakewright_proto::{Error, ErrorCode, Feature, RunId, TenantId};
 use lakewright_server::auth::Action;
 use lakewright_storage::table::OutcomeCounts;
 use tokio::sync::{mpsc, watch};
@@ -58,7 +57,7 @@ impl AdminService {
         // Run discovery even for a named stream, so that an unreachable source fails immediately.
         let found = build_source(self.services(), &record)?.discover().await;
         let catalog = &self.services().catalog;
-        if found.is_err() && catalog.supports_level(StreamRead::LEVEL)? {
+        if found.is_err() && catalog.supports(Feature::StreamReads)? {
             catalog.propose("node", Command::NoteUnreadable(record.tenant_id, record.id)).await?;
         }
         let found = found.map_err(|e| unreadable(&record.name, &e))?;

@@ -2,13 +2,12 @@
 
 use lakewright_api::admin as pb;
 use lakewright_catalog::command::{Command, LifecycleCommand};
-use lakewright_catalog::levels::check_command;
 use lakewright_catalog::records::{Alert, Hold, HoldScope, LifecyclePolicy, ROWS_EXPIRING};
 use lakewright_lifecycle::retention::{self, Mode};
 use lakewright_lifecycle::{cost, tiers, Pass};
 use lakewright_proto::ids::validate_slug;
 use lakewright_proto::time::DAY_US;
-use lakewright_proto::{invalid, Error, TenantId};
+use lakewright_proto::{invalid, Error, Feature, TenantId};
 use lakewright_server::auth::Action;
 use tonic::Request;
 
@@ -89,7 +88,7 @@ impl AdminService {
         if !self.services().store.has_classes() {
             return Err(invalid("the lake is a local directory; only S3 has storage classes"));
         }
-        check_command(11, &self.services().catalog.view().members()?)?;
+        self.services().catalog.require(Feature::Lifecycle)?;
         let pass = Pass::open(self.services(), caller.tenant.id)?;
         let (files, bytes) = Box::pin(tiers::run(&pass)).await?;
         Ok(pb::TierFilesResponse { files, bytes })

@@ -4,7 +4,7 @@ use lakewright_api::admin as pb;
 use lakewright_catalog::command::{Command, GrantCommand};
 use lakewright_catalog::records::{AccessRules, Status};
 use lakewright_catalog::Rejection;
-use lakewright_proto::{invalid, Error, Layer};
+use lakewright_proto::{invalid, Error, Feature, Layer};
 use lakewright_query::access::{AccessStatement, PresetChoice};
 use lakewright_query::SessionRequest;
 use lakewright_server::auth::{allowed, Action};
@@ -63,7 +63,7 @@ impl AdminService {
         edit: &Edit,
         is_dry_run: bool,
     ) -> Result<pb::ChangeAccessResponse, Error> {
-        self.services().catalog.require_level(AccessRules::LEVEL)?;
+        self.services().catalog.require(Feature::AccessRules)?;
         for _ in 0..MAX_RULE_ATTEMPTS {
             let request = SessionRequest { first, ..SessionRequest::default() };
             let session = self.engine().open(by.tenant.id, request)?;
@@ -73,7 +73,7 @@ impl AdminService {
                 Edit::Preset(choice) => session.apply_preset(choice).await?,
             };
             let Some(change) = change else { return Ok(pb::ChangeAccessResponse::default()) };
-            self.services().catalog.require_level(change.rules.level())?;
+            self.services().catalog.require(change.rules.feature())?;
             if change.rules.revision != old.revision {
                 continue;
             } else if !is_dry_run {

@@ -4,11 +4,11 @@ use lakewright_actors::runs::system_tables;
 use lakewright_api::admin as pb;
 use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::{PackPins, Tenants};
-use lakewright_catalog::records::{Role, Status, Tenant, COMPATIBILITY_LEVEL};
+use lakewright_catalog::records::{Role, Status, Tenant};
 use lakewright_catalog::usage::Usage;
 use lakewright_catalog::Read as _;
 use lakewright_proto::ids::validate_slug;
-use lakewright_proto::{Error, ErrorCode, Release, TenantId};
+use lakewright_proto::{Error, ErrorCode, Feature, Release, TenantId};
 use lakewright_server::auth::{Action, Principal};
 use tonic::Request;
 
@@ -59,7 +59,7 @@ impl AdminService {
         if !name.is_empty() {
             return name.parse().map(Some);
         }
-        let can_store = self.services().catalog.view().supports_level(COMPATIBILITY_LEVEL)?;
+        let can_store = self.services().catalog.view().supports(Feature::Compatibility)?;
         Ok(can_store.then_some(self.default_compatibility))
     }
 

@@ -4,7 +4,7 @@
 use std::collections::HashSet;
 
 use lakewright_actors::transaction::Displaced;
-use lakewright_proto::Error;
+use lakewright_proto::{Error, Feature};
 
 use super::ledger::tag;
 use super::{Job, Plan};
@@ -28,7 +28,7 @@ impl Job<'_> {
                 )));
             };
             // An older node would not withdraw the correction with its file.
-            services.catalog.require_level(16)?;
+            services.catalog.require(Feature::Corrections)?;
             let original = Displaced::by_correction(services, table, address.parse()?, is_keyed);
             plan.displaced = Box::pin(original).await?;
             return Ok(());

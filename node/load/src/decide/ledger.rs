@@ -16,7 +16,7 @@ use lakewright_connector::delivery::names::{
     follows, is_other_delivery, without_number, without_tag,
 };
 use lakewright_connector::delivery::Delivered;
-use lakewright_proto::Error;
+use lakewright_proto::{Error, Feature};
 use sha2::{Digest as _, Sha256};
 use xxhash_rust::xxh3::xxh3_128;
 
@@ -29,8 +29,6 @@ use crate::host::Lake;
 const PATH_TAG: usize = 8;
 /// The maximum number of key ranges in a query.
 const MAX_RANGES: usize = 16;
-/// The catalog level from which entries have samples, and many entries are stored in the lake.
-pub(crate) const LEVEL: u32 = 15;
 /// The record hashes in an entry.
 pub(crate) const SAMPLE: usize = 16;
 /// The size of the entries that one catalog command holds.
@@ -113,7 +111,7 @@ pub(crate) async fn record(lake: &Lake, inputs: &[Input]) -> Result<Vec<LoadedFi
         return Ok(all);
     }
     let mut list = LoadedFile::default();
-    if lake.services.catalog.supports_level(LEVEL)? {
+    if lake.services.catalog.supports(Feature::LoadSamples)? {
         let bytes = serde_json::to_vec(&all).map_err(crate::internal)?;
         list.digest = format!("{:032x}", xxh3_128(&bytes));
         lake.services.store.put(&list_path(lake.tenant, &list.digest), bytes.into()).await?;

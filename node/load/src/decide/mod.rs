@@ -21,9 +21,8 @@ use lakewright_actors::packs::infer::keys::{Choice, Identity, Load};
 use lakewright_actors::packs::infer::stored::{extend_pack, new_pack, Files, Stored};
 use lakewright_actors::transaction::Displaced;
 use lakewright_api::admin::{LoadOptions, LoadedTable};
-use lakewright_catalog::records::DELIVERY_LEVEL;
 use lakewright_connector::delivery::content_id;
-use lakewright_proto::{Behaviour, Error, ErrorCode};
+use lakewright_proto::{Behaviour, Error, ErrorCode, Feature};
 use lakewright_storage::pack::{origin, KeyScope};
 use serde_json::Value;
 
@@ -193,7 +192,7 @@ impl Job<'_> {
         let is_guarded = lake.has(Behaviour::GuardedIngestion)?;
         let load = Load { choice: &choice, stored: basis, replaces: options.replace, is_guarded };
         Box::pin(self.upload_early(&group, &to, load)).await?;
-        let adds_formats = lake.services.catalog.supports_level(origin::LEVEL)?;
+        let adds_formats = lake.services.catalog.supports(Feature::ColumnOrigins)?;
         let mut found = Box::pin(examine(client, &group, options, load, adds_formats)).await?;
         if !found.table.ambiguities.is_empty() {
             return Err(invalid(ambiguity_messages(&found.table).join("; ")));
@@ -340,13 +339,13 @@ impl Job<'_> {
         found: &mut Examined,
     ) -> Result<(Vec<Input>, u64), Error> {
         let is_keyless = found.identity == Identity::Position;
-        if self.lake.services.catalog.supports_level(DELIVERY_LEVEL)? {
+        if self.lake.services.catalog.supports(Feature::Deliveries)? {
             for input in group.inputs.iter_mut().filter(|input| input.file.path.is_some()) {
                 input.content = Some(content_id(input.file.hash, &input.file.origin.partitions));
             }
         }
         let is_sampled = is_keyless || found.identity == Identity::Record;
-        if is_sampled && self.lake.services.catalog.supports_level(ledger::LEVEL)? {
+        if is_sampled && self.lake.services.catalog.supports(Feature::LoadSamples)? {
             for (input, sample) in group.inputs.iter_mut().zip(&found.samples) {
                 input.sample = sample.0.iter().copied().take(ledger::SAMPLE).collect();
             }

@@ -10,7 +10,7 @@ use lakewright_catalog::keyspace::{TenantSlugs, Tenants, TokenIds, Tokens, Users
 use lakewright_catalog::records::{ScramKeys, Token};
 use lakewright_catalog::{Catalog, Read as _};
 use lakewright_flight::session::auth::{Account, Proven, SCRAM_ITERATIONS, SCRAM_SALT};
-use lakewright_proto::{Behaviour, Error};
+use lakewright_proto::{Behaviour, Error, Feature};
 use lakewright_storage::clock::now_us;
 use ring::{hmac, pbkdf2};
 use sha2::{Digest as _, Sha256};
@@ -93,7 +93,7 @@ pub fn is_offered(catalog: &Catalog, account: &Account) -> Result<bool, Error> {
             return Ok(false);
         }
     }
-    Ok(view.supports_level(ScramKeys::LEVEL)?)
+    Ok(view.supports(Feature::Scram)?)
 }
 
 /// Finds the token that signed `message`, even if it is revoked, expired or of another account.

@@ -5,9 +5,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use lakewright_catalog::command::{Command, IdentityCommand};
-use lakewright_catalog::records::{TokenKey, IDENTITY_LEVEL};
+use lakewright_catalog::records::TokenKey;
 use lakewright_catalog::Catalog;
-use lakewright_proto::boxed;
+use lakewright_proto::{boxed, Feature};
 use parking_lot::Mutex;
 use tokio_util::sync::CancellationToken;
 
@@ -32,7 +32,7 @@ impl TokenUses {
     #[boxed]
     pub async fn store(&self, catalog: &Catalog) {
         let pending = Vec::from_iter(self.0.lock().clone());
-        if catalog.require_level(IDENTITY_LEVEL).is_err() {
+        if catalog.require(Feature::Identity).is_err() {
             return;
         }
         for uses in pending.chunks(TOKENS_PER_COMMAND) {

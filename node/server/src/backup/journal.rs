@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use lakewright_catalog::journal::{Entry, Journal};
-use lakewright_proto::{async_impl, boxed, Error, ErrorCode};
+use lakewright_proto::{async_impl, boxed, Error, ErrorCode, Feature};
 use tokio::sync::Mutex;
 use tokio::time::Instant;
 
@@ -18,8 +18,6 @@ const INTERVAL: Duration = Duration::from_secs(60);
 const TICK: Duration = Duration::from_secs(1);
 /// The limit on an attempt in the background, which may include a backup.
 const ATTEMPT_WITHIN: Duration = Duration::from_secs(600);
-/// The catalog level from which nodes record the head of the journal.
-const HEAD_LEVEL: u32 = 15;
 
 /// This node's knowledge of the journal.
 #[derive(Default)]
@@ -127,7 +125,7 @@ impl Backups {
         }
         entries.retain(|entry| entry.index > end);
         end = entries.last().map_or(end, |last| last.index);
-        let has_head = services.catalog.supports_level(HEAD_LEVEL)?;
+        let has_head = services.catalog.supports(Feature::JournalHead)?;
         let written =
             segment::write(&services.store, services.cluster.incarnation, entries).await?;
         let head = segment::set_head(&services.store, written.filter(|_| has_head));

@@ -11,8 +11,8 @@ use futures::FutureExt as _;
 use lakewright_actors::placement::labelled;
 use lakewright_actors::services::Services;
 use lakewright_api::cluster::ActivityMessage;
-use lakewright_catalog::records::{NodeRecord, NodeState, USAGE_LEVEL};
-use lakewright_proto::{Error, ErrorCode, NodeId};
+use lakewright_catalog::records::{NodeRecord, NodeState};
+use lakewright_proto::{Error, ErrorCode, Feature, NodeId};
 use lakewright_query::activity::{Activity, Peers, Reply};
 use lakewright_query::{QueryEngine, WorkerService, Workers};
 use lakewright_raft::RaftMetaLog;
@@ -27,8 +27,6 @@ use tower::ServiceExt as _;
 
 use super::peers::{within, SharedPeers};
 
-/// The catalog level from which nodes run query stages.
-const LEVEL: u32 = 12;
 const ACTIVITY_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Runs query stages for other nodes. It trusts the plans, so only the peer listener may serve it.
@@ -96,7 +94,7 @@ struct ClusterWorkers {
 
 impl ClusterWorkers {
     fn eligible(&self) -> Result<Vec<NodeId>, Error> {
-        if !self.services.catalog.supports_level(LEVEL)? {
+        if !self.services.catalog.supports(Feature::QueryStages)? {
             return Ok(Vec::new());
         }
         let members = self.services.catalog.view().members()?;
@@ -140,7 +138,7 @@ impl Peers for ClusterWorkers {
         let unavailable =
             || Error::new(ErrorCode::Unavailable, "the node is down or runs an earlier release");
         let send = |node: NodeRecord| {
-            let can_answer = node.state != NodeState::Dead && node.level >= USAGE_LEVEL;
+            let can_answer = node.state != NodeState::Dead && node.level >= Feature::Usage.level();
             let address = self.log.address_of(node.id.0).filter(|_| can_answer);
             let (peers, body) = (Arc::clone(&self.peers), body.clone());
             let call = self.network.spawn(async move {

@@ -15,8 +15,6 @@ use super::leader::plan::voters::is_spot;
 use super::links::Links;
 use crate::config::Config;
 
-/// The catalog level of the first release whose leader moves the votes of draining nodes.
-pub const LEVEL: u32 = 19;
 /// A restart takes less than this, so it moves no votes.
 const DEPARTED_AFTER: Duration = Duration::from_secs(60);
 const RELEASE_WITHIN: Duration = Duration::from_secs(5);

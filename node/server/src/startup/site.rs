@@ -9,7 +9,7 @@ use lakewright_catalog::command::{Command, SiteCommand};
 use lakewright_catalog::keyspace::{Nodes, Publications};
 use lakewright_catalog::records::{NodeRecord, Place, Site};
 use lakewright_catalog::{levels, Catalog, CatalogStore, Read as _, Rejection};
-use lakewright_proto::{boxed, ClusterId, Error, ErrorCode, NodeId};
+use lakewright_proto::{boxed, ClusterId, Error, ErrorCode, Feature, NodeId};
 use lakewright_raft::{MetaLog as _, RaftRuntime};
 use lakewright_storage::object::Store;
 use lakewright_storage::paths;
@@ -109,7 +109,7 @@ pub(super) async fn settle(
         );
         return Err(Error::new(ErrorCode::Unavailable, message));
     }
-    if levels::level() < Site::LEVEL {
+    if levels::level() < Feature::Sites.level() {
         return Ok(());
     }
     let here = links.store.place()?;
@@ -122,7 +122,7 @@ pub(super) async fn settle(
     refuse_outdated(config, raft, catalog, store, &site).await?;
     // The node otherwise registers its level after the actors have started.
     let registered = catalog.view().get::<Nodes>(&NodeId(config.node.id))?;
-    if let Some(node) = registered.filter(|node| node.level < Site::LEVEL) {
+    if let Some(node) = registered.filter(|node| node.level < Feature::Sites.level()) {
         let upgraded = NodeRecord { level: levels::level(), ..node };
         catalog.propose("node", Command::PutNode(upgraded)).await?;
     }
@@ -189,7 +189,8 @@ async fn open_copy(
 
 /// Records a way to reach the current store. Returns false if a node is too old for that.
 async fn record(catalog: &Catalog, place: &Place) -> Result<bool, Error> {
-    let is_supported = levels::level() >= Site::LEVEL && catalog.supports_level(Site::LEVEL)?;
+    let is_supported =
+        levels::level() >= Feature::Sites.level() && catalog.supports(Feature::Sites)?;
     let is_new = !catalog.view().site()?.places.contains(place);
     if is_supported && is_new {
         catalog.propose("node", Command::Site(SiteCommand::AddPlace(place.clone()))).await?;
@@ -227,7 +228,7 @@ pub async fn restores_copy(
         }
         Relation::Same => Ok(false),
         Relation::Unknown => Ok(wants_clone),
-        Relation::Other | Relation::Elsewhere => Ok(levels::level() >= Site::LEVEL),
+        Relation::Other | Relation::Elsewhere => Ok(levels::level() >= Feature::Sites.level()),
     }
 }
 

@@ -19,8 +19,6 @@ mod year_tests;
 
 use crate::records::{EntityCounts, EntityProfile, History};
 
-/// The catalog level of [`observe`].
-pub const OBSERVE_LEVEL: u32 = 20;
 /// Number of runs in the baseline.
 pub const RUNS: usize = 14;
 /// Minimum number of runs for a baseline.

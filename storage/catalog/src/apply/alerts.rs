@@ -1,10 +1,9 @@
 //! Stores a bounded number of alerts per tenant. An ongoing condition raises only one alert.
 
-use lakewright_proto::RunId;
+use lakewright_proto::{Feature, RunId};
 
 use crate::command::Reply;
 use crate::keyspace::*;
-use crate::levels::all_support_level;
 use crate::records::*;
 use crate::state::transaction::{ApplyError, Tx};
 use crate::state::view::Read;
@@ -59,7 +58,7 @@ pub(super) fn raise(tx: &mut Tx<'_>, alert: &Alert) -> Done {
 /// Lists a gap on its run. Returns false if it is already listed.
 fn list_gap(tx: &mut Tx<'_>, run: RunId, alert: &Alert) -> Result<bool, ApplyError> {
     let key = (alert.tenant, run);
-    let (Some(mut run), true) = (tx.get::<Runs>(&key)?, all_support_level(tx, 9)?) else {
+    let (Some(mut run), true) = (tx.get::<Runs>(&key)?, tx.supports(Feature::RunGaps)?) else {
         return Ok(true);
     };
     if run.gaps.contains(&alert.message) {

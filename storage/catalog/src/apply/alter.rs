@@ -1,13 +1,12 @@
 //! Drops and renames the tables of pinned packs. A renamed table keeps its ID, entity and directory.
 
-use lakewright_proto::{ConnectorId, ErrorCode, Layer, TableId, TenantId};
+use lakewright_proto::{ConnectorId, ErrorCode, Feature, Layer, TableId, TenantId};
 
 use super::lifecycle::check_hold;
 use super::tables::{pin_pack, table_by_id};
 use super::{deleted, erasures, undelete};
 use crate::command::{AlterTable, PackSwap, Reply, TableChange, TableSpec};
 use crate::keyspace::*;
-use crate::levels::all_support_level;
 use crate::reads::lake::lifecycle::hold_on;
 use crate::records::*;
 use crate::state::transaction::{refuse, ApplyError, Tx};
@@ -80,7 +79,7 @@ pub(super) fn apply(tx: &mut Tx<'_>, c: &AlterTable) -> Result<Reply, ApplyError
 
 /// Refuses a new table that would share the directory or the records of a renamed one.
 pub(super) fn check_new(tx: &Tx<'_>, tenant: TenantId, spec: &TableSpec) -> Done {
-    if spec.changes.is_none() || !all_support_level(tx, AlterTable::LEVEL)? {
+    if spec.changes.is_none() || !tx.supports(Feature::AlterTable)? {
         return Ok(());
     }
     for (_, other) in tx.scan::<Tables>(&(tenant, Layer::Silver))? {

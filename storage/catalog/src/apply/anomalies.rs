@@ -1,10 +1,9 @@
 //! Checks a finalized run for anomalies and adds it to the history.
 
-use lakewright_proto::{RunId, TenantId};
+use lakewright_proto::{Feature, RunId, TenantId};
 
 use crate::anomaly;
 use crate::keyspace::*;
-use crate::levels::all_support_level;
 use crate::records::*;
 use crate::state::transaction::{ApplyError, Tx};
 use crate::state::view::Read;
@@ -27,7 +26,7 @@ pub(super) fn gather(
     let key = (run.tenant_id, run.id, entity.to_owned());
     let mut sum = tx.get::<RunProfiles>(&key)?.unwrap_or_default();
     sum.add(profile);
-    if !sum.magnitudes.is_empty() && !all_support_level(tx, anomaly::OBSERVE_LEVEL)? {
+    if !sum.magnitudes.is_empty() && !tx.supports(Feature::ObservedRuns)? {
         sum.magnitudes.clear();
     }
     tx.put::<RunProfiles>(&key, &sum)?;
@@ -70,10 +69,10 @@ pub(super) fn compare(tx: &mut Tx<'_>, run: &Run) -> Result<(), ApplyError> {
         let key = (tenant, connector, entity);
         let mut history = tx.get::<Histories>(&key)?.unwrap_or_default();
         // Builds below level 4 do not track the rejection rate.
-        let knows_rejects = all_support_level(tx, 4)?;
+        let knows_rejects = tx.supports(Feature::RejectionRates)?;
         let mut findings = anomaly::detect(&history, &checked, &profile);
         findings.retain(|found| knows_rejects || found.kind != anomaly::REJECTS);
-        if all_support_level(tx, anomaly::OBSERVE_LEVEL)? {
+        if tx.supports(Feature::ObservedRuns)? {
             findings.extend(anomaly::observe(&mut history, checked.total(), &profile, tx.now));
         }
         for found in findings {

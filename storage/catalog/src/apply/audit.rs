@@ -1,12 +1,11 @@
 //! The audit log. Retention is per tenant, so one tenant cannot evict another's entries.
 
-use lakewright_proto::{Error, TenantId};
+use lakewright_proto::{Error, Feature, TenantId};
 use lakewright_storage::error::Result;
 use uuid::Uuid;
 
 use crate::command::Envelope;
 use crate::keyspace::{Audit, AuditCounts, AuditDays, AuditOf, AuditTallies, Nodes, Tenants};
-use crate::levels::all_support_level;
 use crate::records::AuditEntry;
 use crate::state::transaction::Tx;
 use crate::state::view::Read;
@@ -43,7 +42,10 @@ pub(super) fn record(
     tx.put::<Audit>(&at, &entry)?;
     tx.put::<AuditOf>(&(of, at), &())?;
     // The level is unknown until the first node has registered.
-    if tx.has::<Tenants>(&of)? && !tx.all::<Nodes>()?.is_empty() && all_support_level(tx, 10)? {
+    if tx.has::<Tenants>(&of)?
+        && !tx.all::<Nodes>()?.is_empty()
+        && tx.supports(Feature::AuditDays)?
+    {
         count_days(tx, of, &entry)?;
     }
     let mut count = tx.get::<AuditCounts>(&of)?.unwrap_or(0) + 1;

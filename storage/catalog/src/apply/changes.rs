@@ -4,13 +4,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use lakewright_proto::Feature;
 use lakewright_storage::error::Result;
 use serde_json::{json, Value};
 
 use crate::command::{Command, IdentityCommand};
 use crate::keyspace::*;
-use crate::levels::all_support_level;
-use crate::records::{Connector, ConnectorStatus, USAGE_LEVEL};
+use crate::records::{Connector, ConnectorStatus};
 use crate::state::transaction::Tx;
 use crate::state::view::Read as _;
 
@@ -23,10 +23,7 @@ const HIDDEN: char = '_';
 /// Returns the changes that the current command has made.
 pub(super) fn describe(tx: &Tx<'_>, command: &Command) -> Result<String> {
     // The level is unknown until the first node has registered.
-    if !command.is_audited()
-        || tx.all::<Nodes>()?.is_empty()
-        || !all_support_level(tx, USAGE_LEVEL)?
-    {
+    if !command.is_audited() || tx.all::<Nodes>()?.is_empty() || !tx.supports(Feature::Usage)? {
         return Ok(String::new());
     }
     let mut all = Changes { tx, found: Vec::new() };

@@ -1,10 +1,10 @@
 //! Records gaps in catalog time, and applies the decisions about them.
 
+use lakewright_proto::Feature;
 use lakewright_storage::error::Result;
 
 use crate::command::{ClockCommand, Reply};
 use crate::keyspace::{Cluster, Nodes, Schedules};
-use crate::levels::all_support_level;
 use crate::records::{ClockJump, ClusterRecord};
 use crate::state::transaction::{ApplyError, Tx};
 use crate::state::view::Read as _;
@@ -15,7 +15,7 @@ const DELAY_US: i64 = 60 * 1_000_000;
 
 /// Returns whether the cluster checks its clock. The level is unknown until a node has registered.
 pub(super) fn is_checked(tx: &Tx<'_>) -> Result<bool> {
-    Ok(!tx.all::<Nodes>()?.is_empty() && all_support_level(tx, ClockJump::LEVEL)?)
+    Ok(!tx.all::<Nodes>()?.is_empty() && tx.supports(Feature::ClockJumps)?)
 }
 
 /// Returns whether nothing may be removed for its age.

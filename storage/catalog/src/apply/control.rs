@@ -1,11 +1,12 @@
 //! Cluster, tenants, users, tokens, connectors.
 
-use lakewright_proto::{ConnectorId, ErrorCode, Release, RunId, TenantId, TokenId, UserId};
+use lakewright_proto::{
+    ConnectorId, ErrorCode, Feature, Release, RunId, TenantId, TokenId, UserId,
+};
 
 use super::tables::ensure_table;
 use crate::command::{Command, Reply, TableSpec};
 use crate::keyspace::*;
-use crate::levels::all_support_level;
 use crate::reads::compatibility::release_of;
 use crate::records::*;
 use crate::state::transaction::{refuse, ApplyError, Tx};
@@ -80,7 +81,7 @@ pub(super) fn create_tenant(tx: &mut Tx<'_>, tenant: &Tenant, tables: &[TableSpe
     tx.put::<TenantSlugs>(&tenant.slug, &tenant.id)?;
     tx.put::<Tenants>(&tenant.id, &tenant)?;
     // Without a registered node the level is unknown, and the entry may be from an old log.
-    if !tx.all::<Nodes>()?.is_empty() && all_support_level(tx, 11)? {
+    if !tx.all::<Nodes>()?.is_empty() && tx.supports(Feature::Lifecycle)? {
         let policy = LifecyclePolicy { retention: true, ..LifecyclePolicy::default() };
         tx.put::<LifecyclePolicies>(&tenant.id, &policy)?;
     }
@@ -123,13 +124,12 @@ pub(super) fn set_compatibility(tx: &mut Tx<'_>, id: TenantId, release: Release)
 /// Stores the release of older tenants as soon as all nodes can keep it, because its evidence expires.
 /// `replaced` is the level of the build that has just left the cluster.
 pub(super) fn store_compatibility(tx: &mut Tx<'_>, replaced: Option<u32>) -> Done {
-    // Nothing else distinguishes the tenants of c4870f5 from those of the next release.
-    let is_from_first = replaced == Some(4) && all_support_level(tx, 18)?;
-    if all_support_level(tx, COMPATIBILITY_LEVEL)? {
+    // Nothing else distinguishes the tenants of 0.1 from those of the next release.
+    let is_from_first = replaced == Some(4) && tx.supports(Feature::FirstReleaseCompatibility)?;
+    if tx.supports(Feature::Compatibility)? {
         for (id, tenant) in tx.all::<Tenants>()? {
             if tenant.compatibility.is_none() {
-                let release =
-                    if is_from_first { Release::Rc4870f5 } else { release_of(tx, &tenant)? };
+                let release = if is_from_first { Release::V0_1 } else { release_of(tx, &tenant)? };
                 set_compatibility(tx, id, release)?;
             }
         }

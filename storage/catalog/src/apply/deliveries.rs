@@ -1,9 +1,8 @@
 //! Keeps the ledger of deliveries, and gives a new shard the key scope of its stream.
 
-use lakewright_proto::{ConnectorId, TenantId};
+use lakewright_proto::{ConnectorId, Feature, TenantId};
 
 use crate::keyspace::*;
-use crate::levels::all_support_level;
 use crate::reads::lake::scopes::shared_scope;
 use crate::records::*;
 use crate::state::transaction::{ApplyError, Tx};
@@ -14,7 +13,7 @@ type Done = Result<(), ApplyError>;
 
 /// Decides the key scope of a shard that is not yet stored.
 pub(super) fn join_scope(tx: &Tx<'_>, shard: &mut Shard, is_load: bool) -> Done {
-    if !all_support_level(tx, DELIVERY_LEVEL)? {
+    if !tx.supports(Feature::Deliveries)? {
         return Ok(());
     }
     if let Some(connector) = tx.get::<Connectors>(&(shard.tenant_id, shard.connector_id))? {
@@ -71,7 +70,7 @@ fn put(tx: &mut Tx<'_>, shard: &mut Shard, delivery: &Delivery, part: &Delivery)
             &(),
         )?;
     }
-    let keeps_more = all_support_level(tx, PRECEDENCE_LEVEL)?;
+    let keeps_more = tx.supports(Feature::Precedence)?;
     let is_kept = |old: Delivery| {
         old.question.is_some() || keeps_more && (shard.is_loaded || old.is_permanent())
     };

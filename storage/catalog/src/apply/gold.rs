@@ -1,6 +1,6 @@
 //! Atomically replaces one day of a mart. A build lists the files that it keeps again.
 
-use lakewright_proto::{CommitSeq, ErrorCode, FileId, Layer, TableId, TenantId};
+use lakewright_proto::{CommitSeq, ErrorCode, Feature, FileId, Layer, TableId, TenantId};
 use lakewright_storage::paths::Month;
 use lakewright_storage::table::SilverDelta;
 
@@ -8,7 +8,6 @@ use super::silver::apply_delta;
 use super::tables::{add_file, end_vector, ensure_table, remove_file, table_by_id, touch};
 use crate::command::{CommitGold, Reply};
 use crate::keyspace::*;
-use crate::levels::all_support_level;
 use crate::reads::lake::lifecycle::hold_on;
 use crate::reads::lake::publish::DAYS_SUFFIX;
 use crate::records::*;
@@ -51,7 +50,8 @@ pub(super) fn commit(tx: &mut Tx<'_>, c: &CommitGold) -> Result<Reply, ApplyErro
     }
     let max_files = if is_platinum { MAX_SEGMENTS } else { MAX_FILES };
     let base = c.build.refresh.as_ref().and_then(|refresh| refresh.base);
-    let writes_nothing = c.files.is_empty() && c.vectors.is_empty() && all_support_level(tx, 14)?;
+    let writes_nothing =
+        c.files.is_empty() && c.vectors.is_empty() && tx.supports(Feature::KeptBuilds)?;
     let keeps_files = is_platinum || base.is_some() || writes_nothing;
     if !keeps_files && c.build.files.len() != c.files.len() || c.build.files.len() > max_files {
         return refuse(

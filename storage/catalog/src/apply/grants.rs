@@ -2,11 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lakewright_proto::{Layer, TenantId};
+use lakewright_proto::{Feature, Layer, TenantId};
 
 use crate::command::{GrantCommand, PinViews, Reply, TableSpec};
 use crate::keyspace::{PackPins, Packs, Tables, TenantRules, Tenants, Users};
-use crate::levels::all_support_level;
 use crate::records::{
     AccessRules, ColumnMask, Exposure, Grantee, NameChange, Pack, Privilege, RowSecurity,
     Securable, Table,
@@ -156,7 +155,7 @@ fn has_view(pack: &Pack, relation: &str) -> bool {
 pub(super) fn follow_pack(tx: &mut Tx<'_>, tenant: TenantId, new: &Pack) -> Result<(), ApplyError> {
     let mut ruled = tx.get::<TenantRules>(&tenant)?.unwrap_or_default().relations();
     ruled.retain(|name| !name.starts_with("silver."));
-    if ruled.is_empty() || !all_support_level(tx, Exposure::QUERY_LEVEL)? {
+    if ruled.is_empty() || !tx.supports(Feature::QueryExposure)? {
         return Ok(());
     }
     let mut pinned = Vec::new();
@@ -198,14 +197,14 @@ pub(super) fn keep_limits(
     new: &Pack,
     specs: &[TableSpec],
 ) -> Result<(), ApplyError> {
-    if specs.is_empty() || !all_support_level(tx, AccessRules::SUCCESSION_LEVEL)? {
+    if specs.is_empty() || !tx.supports(Feature::Succession)? {
         return Ok(());
     }
     let silver = tx.scan::<Tables>(&(tenant, Layer::Silver))?;
     let tables = || silver.iter().map(|(_, table)| table).filter(|table| table.buckets > 0);
     let redefined = tables().filter(|table| specs.iter().any(|spec| spec.name == table.name));
     let replaced: BTreeSet<&String> = redefined.filter_map(|table| table.pack.as_ref()).collect();
-    let follows_copies = all_support_level(tx, Exposure::QUERY_LEVEL)?;
+    let follows_copies = tx.supports(Feature::QueryExposure)?;
     for hash in replaced.into_iter().filter(|hash| **hash != new.hash) {
         let Some(old) = tx.get::<Packs>(hash)? else { continue };
         let own = Vec::from_iter(tables().filter(|table| table.pack.as_ref() == Some(hash)));

@@ -1,15 +1,14 @@
 //! Shards and Bronze commits. Data and position are committed atomically under the owner's epoch.
 
 use lakewright_proto::{
-    CommitSeq, ErrorCode, NodeId, ShardEpoch, ShardId, SourcePosition, TableId, TenantId,
+    CommitSeq, ErrorCode, Feature, NodeId, ShardEpoch, ShardId, SourcePosition, TableId, TenantId,
 };
 use lakewright_storage::table::{DataFile, StreamCounts};
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::tables::{add_file, system_table, table_by_id, touch};
-use crate::command::{CommitBronze, CommitReplay, Reply, PARTIAL_REBUILD_LEVEL};
+use crate::command::{CommitBronze, CommitReplay, Reply};
 use crate::keyspace::*;
-use crate::levels::all_support_level;
 use crate::records::*;
 use crate::state::transaction::{refuse, ApplyError, Tx};
 use crate::state::view::Read as _;
@@ -80,7 +79,7 @@ pub(super) fn fence(shard: &Shard, epoch: ShardEpoch) -> Result<(), ApplyError> 
 /// values push sled's cache far beyond its limit.
 fn for_lineage(tx: &Tx<'_>, position: &SourcePosition) -> Result<SourcePosition, ApplyError> {
     let text = position.0.as_str();
-    if text.len() <= WHOLE_POSITION || !all_support_level(tx, 7)? {
+    if text.len() <= WHOLE_POSITION || !tx.supports(Feature::ShortPositions)? {
         return Ok(position.clone());
     }
     let beginning = &text[..text.floor_char_boundary(POSITION_BEGINNING)];
@@ -91,7 +90,7 @@ pub(super) fn commit_bronze(tx: &mut Tx<'_>, c: &CommitBronze) -> Done {
     let mut shard = tx.need::<Shards>(&c.shard, || format!("shard {}", c.shard))?;
     fence(&shard, c.epoch)?;
     let is_released = shard.owner.is_none() && shard.epoch > ShardEpoch(0);
-    if is_released && all_support_level(tx, DeletedTable::LEVEL)? {
+    if is_released && tx.supports(Feature::Undelete)? {
         return crate::Rejection::ShardReleased.refuse(&[&shard.id]);
     }
     if shard.next_offset != c.first_offset {
@@ -225,7 +224,7 @@ fn record(
 ) -> Result<CommitSeq, ApplyError> {
     let mut run = open_run(tx, shard, run_id)?;
     // The merge may need this pack to validate the records again.
-    if !tx.has::<Packs>(&pack.to_owned())? && all_support_level(tx, 5)? {
+    if !tx.has::<Packs>(&pack.to_owned())? && tx.supports(Feature::Deletions)? {
         return refuse(
             ErrorCode::Conflict,
             format!("pack {pack} was deleted meanwhile: check the records by the one that is used"),
@@ -234,7 +233,7 @@ fn record(
     let mut cluster = tx.cluster()?;
     cluster.last_commit_seq += 1;
     let seq = CommitSeq(cluster.last_commit_seq);
-    if cluster.revised_from.is_none() && all_support_level(tx, 9)? {
+    if cluster.revised_from.is_none() && tx.supports(Feature::RevisedMerges)? {
         cluster.revised_from = Some(seq.0);
     }
     tx.put_cluster(&cluster)?;
@@ -285,7 +284,7 @@ fn record(
         run.awaits.insert(*table, seq);
     }
     // Older nodes would store these counts without it.
-    let plain = if all_support_level(tx, PARTIAL_REBUILD_LEVEL)? { counts.plain } else { 0 };
+    let plain = if tx.supports(Feature::PartialRebuilds)? { counts.plain } else { 0 };
     let counts = &StreamCounts { plain, ..*counts };
     run.counts.add(counts);
     run.commits += 1;
@@ -304,7 +303,7 @@ fn record(
         feeds,
         counts: *counts,
         committed_at: tx.now,
-        version: crate::levels::all_support_level(tx, 10)?.then_some(tx.version),
+        version: tx.supports(Feature::TableHistory)?.then_some(tx.version),
     };
     tx.put::<BronzeCommits>(&seq, &commit)?;
     Ok(seq)

@@ -1,12 +1,11 @@
 //! Limits on object counts. Every object uses memory on all nodes and lengthens listings.
 
-use lakewright_proto::{ErrorCode, TenantId};
+use lakewright_proto::{ErrorCode, Feature, TenantId};
 use lakewright_storage::error::Result;
 use uuid::Uuid;
 
 use crate::command::{Command, PinViews};
 use crate::keyspace::*;
-use crate::levels::all_support_level;
 use crate::records::Pack;
 use crate::state::transaction::{refuse, ApplyError, Tx};
 use crate::state::view::Read;
@@ -83,7 +82,7 @@ pub(super) fn admit(tx: &mut Tx<'_>, command: &Command) -> Result<(), ApplyError
         }
         _ => return Ok(()),
     };
-    if !all_support_level(tx, 5)? {
+    if !tx.supports(Feature::ObjectLimits)? {
         return Ok(());
     }
     let key = (of, limit.name.to_owned());
@@ -106,7 +105,7 @@ pub(super) fn admit(tx: &mut Tx<'_>, command: &Command) -> Result<(), ApplyError
 /// Rejects a new table at the limit. Tables are created rarely, so they are recounted each time.
 pub(super) fn admit_table(tx: &Tx<'_>, tenant: TenantId) -> Result<(), ApplyError> {
     if tx.stored_keys(&prefix_key::<Tables>(&tenant))? >= TABLES.max_count
-        && all_support_level(tx, 5)?
+        && tx.supports(Feature::ObjectLimits)?
     {
         return refuse(
             ErrorCode::ResourceExhausted,

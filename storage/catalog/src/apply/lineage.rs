@@ -1,12 +1,11 @@
 //! Queues lineage events for OpenLineage webhooks. An event is stored by the command that it
 //! describes, so a crash cannot lose it. Tenants without such a webhook store nothing.
 
-use lakewright_proto::TenantId;
+use lakewright_proto::{Feature, TenantId};
 use lakewright_storage::error::Result;
 
 use crate::command::{CommitGold, Reply};
 use crate::keyspace::{LineageEvents, LineageQueues, Runs, Tables, Webhooks};
-use crate::levels::all_support_level;
 use crate::records::{
     BuildFact, BuildOutput, LineageEvent, LineageFact, LineageQueue, LineageTable, Run,
 };
@@ -68,7 +67,8 @@ pub(super) fn note_build(tx: &mut Tx<'_>, c: &CommitGold) -> Result<(), ApplyErr
             .extend(table.map(|table| LineageTable { version: table.version.min(read), ..table }));
     }
     // A full build that keeps its file overwrites nothing.
-    let is_kept = c.files.is_empty() && !c.build.files.is_empty() && all_support_level(tx, 14)?;
+    let is_kept =
+        c.files.is_empty() && !c.build.files.is_empty() && tx.supports(Feature::KeptBuilds)?;
     let output = BuildOutput {
         date: c.build.date,
         rows: c.files.iter().map(|file| file.rows).sum(),

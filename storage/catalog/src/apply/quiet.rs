@@ -1,11 +1,11 @@
 //! Prunes empty runs. Polling every minute creates half a million a year, and nothing references
 //! them. The most recent are kept to show that the source was polled.
 
+use lakewright_proto::Feature;
 use lakewright_storage::error::Result;
 
 use super::limits::{decrement, RUNS};
 use crate::keyspace::{QuietRuns, Runs};
-use crate::levels::all_support_level;
 use crate::records::{Run, RunStatus};
 use crate::state::transaction::Tx;
 use crate::state::view::Read;
@@ -15,7 +15,7 @@ pub(crate) const KEPT: usize = 100;
 
 /// Records a finished run if it is empty, and prunes the oldest empty runs.
 pub(super) fn prune_empty_runs(tx: &mut Tx<'_>, run: &Run) -> Result<()> {
-    if run.commits > 0 || !all_support_level(tx, 2)? {
+    if run.commits > 0 || !tx.supports(Feature::QuietRuns)? {
         return Ok(());
     }
     // Only failures evict failures, which preserves their error messages.

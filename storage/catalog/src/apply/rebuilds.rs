@@ -1,16 +1,13 @@
 //! Requests rebuilds from Bronze and swaps in the results under the bucket's epoch.
 
-use lakewright_proto::{CommitSeq, ErrorCode, TableId, TenantId};
+use lakewright_proto::{CommitSeq, ErrorCode, Feature, TableId, TenantId};
 use lakewright_storage::table::SilverDelta;
 use uuid::Uuid;
 
 use super::silver::{add_changes, apply_delta, fence};
 use super::tables::{table_by_id, touch};
-use crate::command::{
-    CommitRebuild, RebuildCommand, RebuildStage, Reply, TableSpec, PARTIAL_REBUILD_LEVEL,
-};
+use crate::command::{CommitRebuild, RebuildCommand, RebuildStage, Reply, TableSpec};
 use crate::keyspace::*;
-use crate::levels::all_support_level;
 use crate::reads::lake::damage::repairing_since;
 use crate::records::*;
 use crate::state::transaction::{refuse, ApplyError, Tx};
@@ -32,7 +29,7 @@ pub(super) fn request(
 /// Returns whether the rows are right for the pack versions and records that produced them.
 pub(super) fn may_keep_rows(tx: &Tx<'_>, table: &Table) -> Result<bool, ApplyError> {
     let is_sound = table.pending_rebuild.as_ref().is_none_or(|earlier| earlier.may_keep_rows);
-    Ok(is_sound && all_support_level(tx, PARTIAL_REBUILD_LEVEL)?)
+    Ok(is_sound && tx.supports(Feature::PartialRebuilds)?)
 }
 
 pub(super) fn request_with(

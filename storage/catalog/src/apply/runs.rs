@@ -1,14 +1,13 @@
 //! The run lifecycle. A run reads its shards, waits for the Silver merges and is then finalized.
 
 use lakewright_proto::{
-    CommitSeq, ConnectorId, ErrorCode, RunId, ShardEpoch, ShardId, TableId, TenantId,
+    CommitSeq, ConnectorId, ErrorCode, Feature, RunId, ShardEpoch, ShardId, TableId, TenantId,
 };
 use lakewright_storage::table::StreamCounts;
 
 use super::tables::ensure_table;
 use crate::command::{Command, Reply};
 use crate::keyspace::*;
-use crate::levels::all_support_level;
 use crate::records::*;
 use crate::state::transaction::{refuse, ApplyError, Tx};
 use crate::state::view::Read;
@@ -232,7 +231,7 @@ pub(super) fn set_wait_reason(
         return Ok(Reply::Done);
     };
     // Builds below level 4 reset the start time when another shard reports.
-    let is_one = all_support_level(tx, 4)?;
+    let is_one = tx.supports(Feature::SharedWaits)?;
     match why {
         Some(why) => {
             let since =
@@ -308,7 +307,7 @@ pub(super) fn note_unreadable(
 
 /// Records whether a run that has ended could read its source.
 fn note_outcome(tx: &mut Tx<'_>, run: &Run) -> Result<(), ApplyError> {
-    if run.replay_of.is_some() || !all_support_level(tx, StreamRead::LEVEL)? {
+    if run.replay_of.is_some() || !tx.supports(Feature::StreamReads)? {
         return Ok(());
     }
     let key = (run.tenant_id, run.connector_id, run.entity.clone());
@@ -346,7 +345,7 @@ pub(super) fn reset_stream(
     for (_, id) in tx.scan::<SourceShards>(&(tenant, connector, stream.to_owned()))? {
         let mut shard = tx.need::<Shards>(&id, || format!("shard {id}"))?;
         let cleared = shard.position.take();
-        if cleared.is_some() && crate::levels::all_support_level(tx, 13)? {
+        if cleared.is_some() && tx.supports(Feature::FormerPositions)? {
             shard.former_position = cleared;
         }
         shard.position_no += 1;

@@ -1,16 +1,16 @@
 //! Records the events of Silver tables from level 10 on.
 
 use arrow_schema::Schema;
+use lakewright_proto::Feature;
 use lakewright_storage::error::Result;
 
 use crate::command::TableSpec;
 use crate::keyspace::TableEvents;
-use crate::levels::all_support_level;
 use crate::records::{Table, TableEvent};
 use crate::state::transaction::Tx;
 
 pub(super) fn record(tx: &mut Tx<'_>, table: &Table, event: &TableEvent) -> Result<()> {
-    if table.buckets > 0 && all_support_level(tx, 10)? {
+    if table.buckets > 0 && tx.supports(Feature::TableHistory)? {
         tx.put::<TableEvents>(&(table.id, tx.now as u64), event)?;
     }
     Ok(())

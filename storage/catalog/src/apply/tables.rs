@@ -1,13 +1,12 @@
 //! Packs, tables and the file lifecycle.
 
 use arrow_schema::SchemaRef;
-use lakewright_proto::{CommitSeq, ErrorCode, FileId, Layer, TableId, TenantId};
+use lakewright_proto::{CommitSeq, ErrorCode, Feature, FileId, Layer, TableId, TenantId};
 use lakewright_storage::table::stored_schema::decode_schema;
 use lakewright_storage::table::{evolve, DataFile};
 
 use crate::command::{Reply, TableSpec};
 use crate::keyspace::*;
-use crate::levels::all_support_level;
 use crate::reads::deletable::written_at;
 use crate::reads::lake::damage::repairing_since;
 use crate::records::*;
@@ -73,7 +72,7 @@ pub(super) fn replace_pack(
 fn keep_replaced_rates(tx: &mut Tx<'_>, tenant: TenantId, new: &Pack) -> Result<(), ApplyError> {
     let pinned = tx.get::<PackPins>(&(tenant, new.name.clone()))?;
     let Some(hash) = pinned.filter(|hash| *hash != new.hash) else { return Ok(()) };
-    if !all_support_level(tx, 16)? {
+    if !tx.supports(Feature::PastRates)? {
         return Ok(());
     }
     let Some(old) = tx.get::<Packs>(&hash)? else { return Ok(()) };
@@ -116,9 +115,9 @@ pub(super) fn ensure_table(
         if table.schema_ipc != spec.schema_ipc {
             let (old, new) =
                 (columns(&table.name, &table.schema_ipc)?, columns(&spec.name, &spec.schema_ipc)?);
-            let widens = match (all_support_level(tx, 8)?, all_support_level(tx, 3)?) {
-                (true, _) if all_support_level(tx, 15)? => evolve::widened_at_15,
-                (true, _) if all_support_level(tx, 9)? => evolve::widens,
+            let widens = match (tx.supports(Feature::Floats)?, tx.supports(Feature::WideningAt3)?) {
+                (true, _) if tx.supports(Feature::SqlTypes)? => evolve::widened_at_15,
+                (true, _) if tx.supports(Feature::WideningAt9)? => evolve::widens,
                 (true, _) => evolve::widened_at_8,
                 (_, true) => evolve::widened_at_3,
                 _ => evolve::widened_at_2,

@@ -2,13 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lakewright_proto::{CommitSeq, ConnectorId, Layer, TableId, TenantId};
+use lakewright_proto::{CommitSeq, ConnectorId, Feature, Layer, TableId, TenantId};
 
 use super::operations::{withdraw, withdraw_connector};
 use super::tables::{pin_pack, table_by_id};
 use crate::command::{AlterTable, PackReturn, PackSwap, Reply, Revocation};
 use crate::keyspace::*;
-use crate::levels::all_support_level;
 use crate::reads::lake::deleted::obstacle;
 use crate::reads::lake::lifecycle::shards_of;
 use crate::records::*;
@@ -56,7 +55,7 @@ pub(super) fn delete(tx: &mut Tx<'_>, tenant: TenantId, id: TableId, by: Definit
         withdraw_connector(tx, &deleted.table, connector)?;
         deleted.withdrawn = deleted.records.without(&in_effect(tx, &deleted.table)?);
     }
-    if all_support_level(tx, DeletedTable::LEVEL)? {
+    if tx.supports(Feature::Undelete)? {
         tx.put::<DeletedTables>(&(tenant, id), &deleted)?;
     }
     Ok(())

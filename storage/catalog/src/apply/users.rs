@@ -1,12 +1,11 @@
 //! Keeps each address with one user, and each tenant with an administrator.
 
-use lakewright_proto::{TenantId, UserId};
+use lakewright_proto::{Feature, TenantId, UserId};
 
 use crate::command::{Command, Deletion, Envelope};
 use crate::keyspace::{Nodes, Passwords, UserEmails, Users};
-use crate::levels::all_support_level;
 use crate::reads::users;
-use crate::records::{is_same_address, Password, Role, Status, User, ACCOUNTS_LEVEL};
+use crate::records::{is_same_address, Password, Role, Status, User};
 use crate::state::transaction::{ApplyError, Tx};
 use crate::state::view::Read as _;
 use crate::wording::rejections::Rejection;
@@ -17,7 +16,7 @@ const MAX_FORMER_ADDRESSES: usize = 8;
 
 /// Without a registered node the level is unknown, and the entry may be from an old log.
 pub(super) fn has_accounts_level(tx: &Tx<'_>) -> Done<bool> {
-    Ok(!tx.all::<Nodes>()?.is_empty() && all_support_level(tx, ACCOUNTS_LEVEL)?)
+    Ok(!tx.all::<Nodes>()?.is_empty() && tx.supports(Feature::Accounts)?)
 }
 
 /// Fails if another user has this user's address, and takes it from those who once had it.

@@ -1,12 +1,11 @@
 //! Versions of the pack that holds a tenant's views.
 
-use lakewright_proto::{ErrorCode, Layer, TenantId};
+use lakewright_proto::{ErrorCode, Feature, Layer, TenantId};
 
 use super::{clock, deletions, erasures, gold, limits, lineage, tables, undelete};
 use crate::command::{Command, CommitGold, PinViews, Reply, TableBuild};
 use crate::keyspace::{DeletedTables, GoldBuilds, PackPins, Packs, Tables, ViewVersions};
-use crate::levels::all_support_level;
-use crate::records::{ClockJump, GoldBuild, Pack};
+use crate::records::{ClockJump, Pack};
 use crate::state::transaction::{refuse, ApplyError, Tx};
 use crate::state::view::Read;
 use crate::Rejection;
@@ -58,7 +57,7 @@ pub(super) fn pin(tx: &mut Tx<'_>, c: &PinViews) -> Result<Reply, ApplyError> {
 
 /// Returns whether a view supersedes a mart of this pack version that has the same name.
 fn yields_to_views(tx: &Tx<'_>, hash: &str) -> Result<bool, ApplyError> {
-    Ok(all_support_level(tx, GoldBuild::SUPERSEDE_LEVEL)?
+    Ok(tx.supports(Feature::SupersededMarts)?
         && tx.get::<Packs>(&hash.to_owned())?.is_some_and(|pack| pack.name != PinViews::PACK))
 }
 

@@ -2,10 +2,10 @@
 
 use std::borrow::Cow;
 
-use lakewright_proto::{FileId, RunId, TableId, TenantId};
+use lakewright_proto::{Feature, FileId, RunId, TableId, TenantId};
 use lakewright_storage::error::Result;
 
-use super::{RawKey, Recalled, LEVEL};
+use super::{RawKey, Recalled};
 use crate::command::{
     Command, Deletion, Envelope, Expired, LifecycleCommand, QuotedValue, SubjectCommand,
 };
@@ -44,7 +44,7 @@ impl CatalogStore {
         }
         let recalled =
             Recalled { records, erasable: erasable.into_iter().map(RawKey::from).collect() };
-        if recalled.is_empty() || !view.supports_level(LEVEL)? {
+        if recalled.is_empty() || !view.supports(Feature::Archive)? {
             return Ok(Cow::Borrowed(envelope));
         }
         Ok(Cow::Owned(Envelope { recalled, ..envelope.clone() }))

@@ -5,11 +5,11 @@ use std::collections::{BTreeSet, HashSet};
 use std::sync::Arc;
 
 use futures::{FutureExt as _, TryStreamExt as _};
-use lakewright_proto::{boxed, Error, ErrorCode, FileId, TenantId};
+use lakewright_proto::{boxed, Error, ErrorCode, Feature, FileId, TenantId};
 use lakewright_storage::error::Result;
 
 use super::plan::{self, Built};
-use super::{path, ArchiveCommand, RawKey, LEVEL, ROOT};
+use super::{path, ArchiveCommand, RawKey, ROOT};
 use crate::codec::end_of;
 use crate::command::Command;
 use crate::keyspace::{prefix_key, ArchiveFiles, PastRuns, ReplacedArchiveFiles, Runs};
@@ -39,7 +39,7 @@ impl Archiver {
     /// Runs one pass and returns the number of records moved.
     #[boxed]
     pub async fn pass(&mut self, catalog: &Catalog) -> Result<usize, Error> {
-        if !catalog.supports_level(LEVEL)? {
+        if !catalog.supports(Feature::Archive)? {
             return Ok(0);
         }
         let mut groups = match self.pending.take() {

@@ -175,9 +175,6 @@ pub struct CommitRebuild {
     pub partial: Option<Box<PartialRebuild>>,
 }
 
-/// The catalog level of rebuilds that keep rows.
-pub const PARTIAL_REBUILD_LEVEL: u32 = 18;
-
 /// What a rebuild of some keys does to the other rows.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PartialRebuild {

@@ -6,8 +6,7 @@ use lakewright_proto::{TenantId, TokenId, UserId};
 use serde::{Deserialize, Serialize};
 
 use crate::records::{
-    AccountDetail, ExternalAccount, IdentityProvider, Password, ProviderOptions, SealedSecret,
-    Token, TokenKey, TokenKind, ACCOUNTS_LEVEL, IDENTITY_LEVEL,
+    ExternalAccount, IdentityProvider, Password, SealedSecret, Token, TokenKey, TokenKind,
 };
 
 /// The credential that authorized a command, which fails if it was withdrawn in the meantime.
@@ -82,20 +81,6 @@ impl IdentityCommand {
             | Self::SetAddress(tenant, ..)
             | Self::LimitTokens { tenant, .. }
             | Self::Link(tenant, ..) => Some(*tenant),
-        }
-    }
-
-    pub(super) fn level(&self) -> u32 {
-        match self {
-            Self::Unlink(..) | Self::SetAddress(..) | Self::LimitTokens { .. } => ACCOUNTS_LEVEL,
-            Self::SetProvider(_, new, _) if new.options != ProviderOptions::default() => {
-                ACCOUNTS_LEVEL
-            }
-            Self::Link(_, _, account) if account.detail != AccountDetail::default() => {
-                ACCOUNTS_LEVEL
-            }
-            Self::Issue { kind: TokenKind::Preview(_), .. } => ACCOUNTS_LEVEL,
-            _ => IDENTITY_LEVEL,
         }
     }
 

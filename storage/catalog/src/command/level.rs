@@ -1,157 +1,296 @@
-//! The catalog level that each command requires.
+//! The feature, and thus the catalog level, that each command requires. The matches have no
+//! wildcard arm, so a new command or step does not compile until it is listed.
+#![deny(clippy::wildcard_enum_match_arm)]
 
-use lakewright_proto::{Layer, Release};
+use lakewright_proto::{Feature, Layer, Release};
 use lakewright_storage::table::IndexRun;
 
-use super::{Command, CommitRebuild, Expired, GrantCommand, LifecycleCommand, RewriteCommand};
+use super::*;
+use crate::records::archive::ArchiveCommand;
 use crate::records::{
-    Delivery, Role, User, WebhookFormat, COMPATIBILITY_LEVEL, CONDITIONS, DELIVERY_LEVEL,
-    KEY_EXPORTED, KEY_NOT_EXPORTED, POLICY_BROKEN, POLICY_RESTORED,
+    AccountDetail, Alert, Delivery, ProviderOptions, Role, TokenKind, User, WebhookFormat,
+    CONDITIONS, KEY_EXPORTED, KEY_NOT_EXPORTED, POLICY_BROKEN, POLICY_RESTORED,
 };
 
 impl Command {
-    /// Returns the level that every node needs for this command, or 0 if it predates levels. A
-    /// newer field counts only when set: `Self::Older { added: Some(_), .. } => 2`.
-    pub fn level(&self) -> u32 {
+    /// Returns the newest feature that the command uses, which every node must support. A field
+    /// that was added to an older command counts only when it is set.
+    pub fn feature(&self) -> Feature {
         match self {
-            _ if self.is_partial_rebuild() => super::PARTIAL_REBUILD_LEVEL,
-            Self::CommitBronze(c) if !c.deliveries.is_empty() => {
-                c.deliveries.iter().map(Delivery::level).fold(0, u32::max)
+            Self::InitCluster { .. }
+            | Self::RotateTicketKey { .. }
+            | Self::UpdateTenant { .. }
+            | Self::RevokeToken { .. }
+            | Self::CreateConnector { .. }
+            | Self::SetConnectorStatus { .. }
+            | Self::ResetStream { .. }
+            | Self::PinPack { .. }
+            | Self::StartRun { .. }
+            | Self::FinishRun { .. }
+            | Self::ClaimShard { .. }
+            | Self::ClaimBucket { .. }
+            | Self::CommitReplay(_)
+            | Self::ForgetFiles { .. }
+            | Self::FoldFiles { .. }
+            | Self::ReplaceBronze(_)
+            | Self::ReplaceAppended(_)
+            | Self::SetSchedule(_)
+            | Self::ClearSchedule { .. }
+            | Self::MoveSchedule { .. }
+            | Self::DeleteWebhook { .. }
+            | Self::SettleAlerts { .. }
+            | Self::RequestRebuild { .. }
+            | Self::TakeQuota(_)
+            | Self::PutNode(_)
+            | Self::SetNodeState { .. }
+            | Self::CreateJoinToken { .. }
+            | Self::UseJoinToken { .. }
+            | Self::Assign { .. }
+            | Self::ShardRead { .. }
+            | Self::Restored(_)
+            | Self::AdoptRun(_)
+            | Self::HoldObjects { .. } => Feature::Base,
+
+            Self::CreateTenant { tenant, .. } => {
+                tenant.compatibility.map_or(Feature::Base, compatibility)
             }
-            Self::Operation(c) if c.is_of_deliveries() => match &c.step {
-                super::OperationStep::ReinstateDeliveries(all) => {
-                    all.iter().map(Delivery::level).fold(DELIVERY_LEVEL, u32::max)
-                }
-                _ => DELIVERY_LEVEL,
-            },
-            Self::AlterTable(c) if matches!(c.change, super::TableChange::MixMidnights(_)) => {
-                super::AlterTable::MIDNIGHTS_LEVEL
+            Self::SetCompatibility(_, release) => compatibility(*release),
+            Self::SetPostgresCompatibility(..) => Feature::PostgresCompatibility,
+            Self::CreateUser(User { roles, .. }) | Self::UpdateUser { roles: Some(roles), .. } => {
+                Feature::AccessRules.when(roles.contains(&Role::Viewer))
             }
-            Self::AlterTable(c) if matches!(c.change, super::TableChange::Undelete(_)) => {
-                crate::records::DeletedTable::LEVEL
+            Self::UpdateUser { roles: None, .. } => Feature::Base,
+            Self::CreateToken { token, .. } => Feature::Scram.when(token.scram.is_some()),
+            Self::Identity(c) => identity(c),
+            Self::Grants(_, GrantCommand::Replace { rules, .. }) => rules.feature(),
+            Self::Grants(_, GrantCommand::Provide { .. }) => Feature::AccessRules,
+            Self::Grants(_, GrantCommand::RevokeOnDeleted(_)) => Feature::Undelete,
+            Self::SetBookmark(..) => Feature::Bookmarks,
+            Self::SetWatch(..) | Self::NoteWatch(..) => Feature::Watches,
+            Self::NoteRead { .. } => Feature::AuditedReads,
+            Self::NoteDenial { .. } => Feature::AuditedDenials,
+            Self::Usage(
+                UsageCommand::SetPlan(..) | UsageCommand::DeletePlan(..) | UsageCommand::Count(..),
+            ) => Feature::Usage,
+
+            Self::UpdateConnector { forget, .. } => Feature::SecretRemoval.when(!forget.is_empty()),
+            Self::DeleteConnector { .. } => Feature::ConnectorDeletion,
+            Self::SwapSecret(_) => Feature::SecretSwaps,
+            Self::EndShard { next, .. } => Feature::ShardSuccessors.when(!next.is_empty()),
+            Self::RunWaits { .. } => Feature::RunWaits,
+            Self::NoteStream(..) => Feature::StreamStates,
+            Self::NoteUnreadable(..) => Feature::StreamReads,
+            Self::NoteResolved(..) => Feature::ResolvedDeadLetters,
+            Self::Dismiss(..) => Feature::Dismissals,
+            Self::CommitBronze(c) => deliveries(&c.deliveries),
+
+            Self::PutPack(pack) => Feature::DerivedPacks.when(pack.is_derived),
+            Self::ReplacePack(..) => Feature::PackReplacement,
+            Self::PinViews(c) => views(c),
+            Self::CommitSilver(c) => index_runs(&c.delta.index_added),
+            Self::CommitCompaction(c) => index_runs(&c.delta.index_added),
+            Self::CommitLookups(c) => index_runs(&c.delta.index_added),
+            Self::CommitGold(c) => build(c),
+            Self::CommitRebuild(c) => rebuild(c),
+            Self::Rebuild(c) => staged_rebuild(c),
+            Self::Index(
+                IndexCommand::Merge(..)
+                | IndexCommand::PinReaders(..)
+                | IndexCommand::PinBackup(..),
+            ) => Feature::IndexMerges,
+            Self::Operation(c) => operation(&c.step),
+            Self::AlterTable(c) => table_change(&c.change),
+            Self::NoteProbe(..) => Feature::IndexProbes,
+            Self::Tick => Feature::TableHistory,
+            Self::CloseMonth(_) | Self::ReopenMonth(..) | Self::NoteClosingCheck(_) => {
+                Feature::Closings
             }
-            Self::Reseal(c) if c.discards => 19,
-            Self::PinViews(c) if !c.deleted.is_empty() => 19,
-            Self::Grants(_, GrantCommand::RevokeOnDeleted(_)) => 19,
-            Self::SetCompatibility(_, Release::Rc4870f5) => 18,
-            Self::CreateTenant { tenant, .. }
-                if tenant.compatibility == Some(Release::Rc4870f5) =>
-            {
-                18
+
+            Self::RaiseAlert(raised) => alert(raised),
+            Self::CreateWebhook(w) if w.format == WebhookFormat::Slack => Feature::SlackWebhooks,
+            Self::CreateWebhook(w) => Feature::LineageEvents.when(!w.format.is_alerts()),
+            Self::NoteLineage(..) => Feature::LineageEvents,
+            Self::CreateSink(..) | Self::DeleteSink(..) | Self::SettleSink(_) => Feature::Sinks,
+            Self::Publish(c) => publication(c),
+
+            Self::Delete { what, .. } => deletion(what),
+            Self::Erase(_) | Self::EraseTable { .. } | Self::Erased { .. } => Feature::Deletions,
+            Self::Lifecycle(c) => lifecycle(c),
+            Self::Subject(c) => subject(c),
+            Self::Rewrite(c) => rewrite(c),
+            Self::Damage(c) => damage(c),
+            Self::Archive(ArchiveCommand::Step(..) | ArchiveCommand::Forget(..)) => {
+                Feature::Archive
             }
-            Self::SetCompatibility(..) => COMPATIBILITY_LEVEL,
-            Self::CreateTenant { tenant, .. } if tenant.compatibility.is_some() => {
-                COMPATIBILITY_LEVEL
-            }
-            Self::PutPack(pack) if pack.is_derived => crate::records::Pack::DERIVED_LEVEL,
-            Self::SetWatch(..) | Self::NoteWatch(..) => crate::records::Watch::LEVEL,
-            Self::SetBookmark(..) | Self::ReplacePack(..) => 16,
-            Self::Publish(c) if c.has_notice() => crate::records::NOTICE_LEVEL,
-            Self::Identity(c) => c.level(),
-            Self::RaiseAlert(a) if [POLICY_BROKEN, POLICY_RESTORED].contains(&&*a.kind) => 17,
-            Self::Grants(_, GrantCommand::Replace { rules, .. }) => rules.level(),
-            Self::Grants(..) => 16,
-            Self::CreateWebhook(w) if w.format == WebhookFormat::Slack => 16,
-            Self::CreateUser(User { roles, .. }) | Self::UpdateUser { roles: Some(roles), .. }
-                if roles.contains(&Role::Viewer) =>
-            {
-                16
-            }
-            Self::SetPostgresCompatibility(..) => 15,
-            Self::CreateToken { token, .. } if token.scram.is_some() => 15,
-            Self::Archive(_) => crate::records::archive::LEVEL,
-            Self::Clock(_) | Self::Lifecycle(LifecycleCommand::Announce(..)) => 14,
-            Self::PinViews(c) if c.names.iter().any(|own| own.exposure.query.is_some()) => 19,
-            Self::PinViews(c) if !c.names.is_empty() => 18,
-            Self::PinViews(c) if !c.tables.is_empty() => 15,
-            Self::PinViews(c) if !c.builds.is_empty() => 14,
-            Self::Lifecycle(LifecycleCommand::SetPolicy { new, .. })
-                if new.current_rows.is_some() =>
-            {
-                14
-            }
-            Self::RaiseAlert(a)
-                if ["source_unavailable", "source_restored"].contains(&&*a.kind) =>
-            {
-                14
-            }
-            Self::Site(_) => crate::records::Site::LEVEL,
-            Self::Usage(_) => crate::records::USAGE_LEVEL,
-            Self::Damage(
-                super::DamageCommand::Accept(_) | super::DamageCommand::Reindex { .. },
-            ) => crate::records::LOSS_LEVEL,
-            Self::Damage(_) => crate::records::DAMAGE_LEVEL,
-            Self::NoteUnreadable(..) => crate::records::StreamRead::LEVEL,
-            Self::Dismiss(..) => 13,
-            Self::AlterTable(_) | Self::Operation(_) => 13,
-            Self::NoteStream(..) => 13,
-            Self::Index(_) | Self::Rebuild(_) => 12,
-            _ if self.added_runs().iter().any(|run| run.keys.is_some()) => 12,
-            Self::Publish(_) | Self::Lifecycle(_) | Self::Subject(_) | Self::Rewrite(_) => 11,
-            Self::NoteLineage(..) => 11,
-            Self::CreateWebhook(w) if !w.format.is_alerts() => 11,
-            Self::PinViews(_) => 10,
-            Self::CommitRebuild(CommitRebuild { revised: true, .. })
-            | Self::NoteResolved(..)
-            | Self::NoteDenial { .. } => 9,
-            Self::Tick
-            | Self::CloseMonth(_)
-            | Self::ReopenMonth(..)
-            | Self::NoteClosingCheck(_) => 10,
-            Self::DeleteConnector { .. } => 1,
-            Self::Reseal(_) => 2,
-            Self::NoteKeyExport(_) => 19,
-            Self::RaiseAlert(a) if [KEY_NOT_EXPORTED, KEY_EXPORTED].contains(&&*a.kind) => 19,
-            Self::SwapSecret(_) => 9,
-            Self::RunWaits { .. } => 3,
-            Self::CommitRebuild(c) if !c.dead_letters.is_empty() || !c.quality.is_empty() => 3,
-            Self::NoteRead { .. }
-            | Self::Delete { .. }
-            | Self::Erase(_)
-            | Self::EraseTable { .. }
-            | Self::Erased { .. } => 5,
-            Self::UpdateConnector { forget, .. } if !forget.is_empty() => 5,
-            Self::EndShard { next, .. } if !next.is_empty() => 5,
-            Self::CommitGold(c) if c.build.supersedes().is_some() => 17,
-            Self::CommitGold(c) if c.build.refresh.is_some() || !c.vectors.is_empty() => 10,
-            Self::CommitGold(c) if c.spec.layer == Layer::Platinum => 5,
-            // Older nodes deduplicate only the first condition.
-            Self::RaiseAlert(a)
-                if CONDITIONS[1..]
-                    .iter()
-                    .any(|(begin, end)| a.kind == *begin || a.kind == *end) =>
-            {
-                5
-            }
-            Self::CreateSink(..) | Self::DeleteSink(..) | Self::SettleSink(_) => 6,
-            Self::NoteProbe(..) => 6,
-            _ => 0,
+
+            Self::Reseal(c) => Feature::Resealing.max(Feature::DiscardedSecrets.when(c.discards)),
+            Self::NoteKeyExport(_) => Feature::KeyExports,
+            Self::Clock(
+                ClockCommand::Note(..) | ClockCommand::Confirm(..) | ClockCommand::Rewind { .. },
+            ) => Feature::ClockJumps,
+            Self::Site(
+                SiteCommand::AddPlace(..)
+                | SiteCommand::OpenCopy { .. }
+                | SiteCommand::Moved
+                | SiteCommand::Cloned
+                | SiteCommand::Resume(..),
+            ) => Feature::Sites,
         }
     }
+}
 
-    fn is_partial_rebuild(&self) -> bool {
-        let swaps = |c: &super::RebuildCommand| matches!(c, super::RebuildCommand::Swap { commit, .. } if commit.partial.is_some());
-        match self {
-            Self::CommitRebuild(c) => c.partial.is_some(),
-            Self::Rebuild(c) => swaps(c),
-            Self::Operation(c) => matches!(&c.step, super::OperationStep::Swap(c, _) if swaps(c)),
-            _ => false,
+fn compatibility(release: Release) -> Feature {
+    match release {
+        Release::V0_1 => Feature::FirstReleaseCompatibility,
+        Release::V0_3 | Release::V0_4 => Feature::Compatibility,
+    }
+}
+
+fn identity(command: &IdentityCommand) -> Feature {
+    use IdentityCommand::*;
+    let needs_accounts = match command {
+        Unlink(..) | SetAddress(..) | LimitTokens { .. } => true,
+        SetProvider(_, new, _) => new.options != ProviderOptions::default(),
+        Link(_, _, account) => account.detail != AccountDetail::default(),
+        Issue { kind, .. } => matches!(kind, TokenKind::Preview(_)),
+        RevokeTree(..) | NoteUse(..) | SetPassword { .. } | DeleteProvider(..) => false,
+    };
+    Feature::Identity.max(Feature::Accounts.when(needs_accounts))
+}
+
+fn deliveries(all: &[Delivery]) -> Feature {
+    all.iter().map(Delivery::feature).fold(Feature::Base, Feature::max)
+}
+
+fn views(c: &PinViews) -> Feature {
+    let has_query = c.names.iter().any(|own| own.exposure.query.is_some());
+    Feature::Views
+        .max(Feature::ViewBuilds.when(!c.builds.is_empty()))
+        .max(Feature::SqlTables.when(!c.tables.is_empty()))
+        .max(Feature::Succession.when(!c.names.is_empty()))
+        .max(Feature::QueryExposure.when(has_query))
+        .max(Feature::Undelete.when(!c.deleted.is_empty()))
+}
+
+fn index_runs(added: &[IndexRun]) -> Feature {
+    Feature::IndexMerges.when(added.iter().any(|run| run.keys.is_some()))
+}
+
+fn build(c: &CommitGold) -> Feature {
+    Feature::Platinum
+        .when(c.spec.layer == Layer::Platinum)
+        .max(Feature::IncrementalMarts.when(c.build.refresh.is_some() || !c.vectors.is_empty()))
+        .max(Feature::SupersededMarts.when(c.build.supersedes().is_some()))
+}
+
+fn rebuild(c: &CommitRebuild) -> Feature {
+    Feature::RebuildDeadLetters
+        .when(!c.dead_letters.is_empty() || !c.quality.is_empty())
+        .max(Feature::RevisedMerges.when(c.revised))
+        .max(index_runs(&c.made.index))
+        .max(Feature::PartialRebuilds.when(c.partial.is_some()))
+}
+
+fn staged_rebuild(command: &RebuildCommand) -> Feature {
+    match command {
+        RebuildCommand::Stage(..) => Feature::StagedRebuilds,
+        RebuildCommand::Swap { commit, .. } => Feature::StagedRebuilds.max(rebuild(commit)),
+    }
+}
+
+fn operation(step: &OperationStep) -> Feature {
+    use OperationStep::*;
+    match step {
+        Begin(..) | Pin(..) | Stage(..) | Run(..) | Commit(..) | Revise(..) | Fail(..)
+        | Settle(..) | Release | Follow(..) | Reinstate(..) => Feature::Operations,
+        Swap(c, _) => Feature::Operations.max(staged_rebuild(c)),
+        Skip(..) | SetDisposition(..) => Feature::Deliveries,
+        ReinstateDeliveries(all) => Feature::Deliveries.max(deliveries(all)),
+    }
+}
+
+fn table_change(change: &TableChange) -> Feature {
+    use TableChange::*;
+    match change {
+        Drop(..) | Rename(..) | ExtendErasures { .. } => Feature::AlterTable,
+        Undelete(..) => Feature::Undelete,
+        MixMidnights(..) => Feature::MixedMidnights,
+    }
+}
+
+/// Older nodes do not deduplicate the alerts of a condition that they do not know.
+fn alert(alert: &Alert) -> Feature {
+    match alert.kind.as_str() {
+        KEY_NOT_EXPORTED | KEY_EXPORTED => Feature::KeyExports,
+        POLICY_BROKEN | POLICY_RESTORED => Feature::PolicyBindings,
+        "source_unavailable" | "source_restored" => Feature::SourceAlerts,
+        kind => Feature::AlertConditions
+            .when(CONDITIONS[1..].iter().any(|(begin, end)| kind == *begin || kind == *end)),
+    }
+}
+
+fn publication(c: &PublishCommand) -> Feature {
+    use PublishStep::*;
+    match c.step {
+        Commit { .. } | Acknowledge(..) | Fail { .. } | Cleaned(..) | Withdraw(..) | Forget => {
+            Feature::Publications.max(Feature::PublicationNotices.when(c.has_notice()))
         }
     }
+}
 
-    /// Returns the index runs in a command that predates level 12.
-    fn added_runs(&self) -> &[IndexRun] {
-        match self {
-            Self::CommitSilver(c) => &c.delta.index_added,
-            Self::CommitCompaction(c) => &c.delta.index_added,
-            Self::CommitLookups(c) => &c.delta.index_added,
-            Self::CommitRebuild(c) => &c.made.index,
-            Self::Rewrite(RewriteCommand::Silver(c)) => &c.delta.index_added,
-            Self::Lifecycle(LifecycleCommand::Expire(step)) => match &step.what {
-                Expired::Rows(c) => &c.delta.index_added,
-                _ => &[],
-            },
-            _ => &[],
+fn deletion(what: &Deletion) -> Feature {
+    use Deletion::*;
+    match what {
+        Token(..) | User(..) | Runs(..) | Pack(..) | Table(..) | Tenant => Feature::Deletions,
+    }
+}
+
+fn lifecycle(command: &LifecycleCommand) -> Feature {
+    use LifecycleCommand::*;
+    match command {
+        SetPolicy { new, .. } if new.current_rows.is_some() => Feature::CurrentRowRetention,
+        SetPolicy { .. } | PlaceHold(..) | ReleaseHold(..) | Tiered(..) => Feature::Lifecycle,
+        Expire(step) => {
+            let Expired::Rows(c) = &step.what else { return Feature::Lifecycle };
+            Feature::Lifecycle.max(index_runs(&c.delta.index_added))
         }
+        Announce(..) => Feature::ExpiryNotices,
+    }
+}
+
+fn subject(command: &SubjectCommand) -> Feature {
+    use SubjectCommand::*;
+    match command {
+        CreateKey(..)
+        | Request(..)
+        | Reinstate(..)
+        | AddKeys(..)
+        | Advance { .. }
+        | Wait(..)
+        | ReplaceDay(..)
+        | Clear(..)
+        | Ban(..)
+        | Certify(..)
+        | Lift(..) => Feature::SubjectErasure,
+    }
+}
+
+fn rewrite(command: &RewriteCommand) -> Feature {
+    use RewriteCommand::*;
+    match command {
+        Unfold { .. } | Pause { .. } | Renew { .. } | Resume { .. } | Appended(..) => {
+            Feature::SubjectErasure
+        }
+        Silver(c) => Feature::SubjectErasure.max(index_runs(&c.delta.index_added)),
+    }
+}
+
+fn damage(command: &DamageCommand) -> Feature {
+    use DamageCommand::*;
+    match command {
+        Record(..) | Repeat(..) | Lose(..) | Clear(..) | Reopen { .. } | Replace { .. } => {
+            Feature::Damage
+        }
+        Accept(..) | Reindex { .. } => Feature::AcceptedLosses,
     }
 }

@@ -1,15 +1,12 @@
 //! Idempotent client requests. A retry returns the original response.
 
-use lakewright_proto::CommandId;
+use lakewright_proto::{CommandId, Feature};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 use uuid::Uuid;
 
 use super::{Command, IdentityCommand};
 use crate::records::archive::Recalled;
-
-/// The first level that deduplicates commands by request fingerprint.
-pub(crate) const REQUEST_LEVEL: u32 = 5;
 
 /// A command with its identity.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -41,9 +38,9 @@ impl Envelope {
         }
     }
 
-    /// The level that every node must have before this may be proposed.
-    pub fn level(&self) -> u32 {
-        self.command.level().max(if self.request.is_some() { REQUEST_LEVEL } else { 0 })
+    /// The feature that every node must support before this may be proposed.
+    pub fn feature(&self) -> Feature {
+        self.command.feature().max(Feature::RequestFingerprints.when(self.request.is_some()))
     }
 }
 

@@ -4,8 +4,6 @@ use lakewright_storage::table::DataFile;
 
 use super::Command;
 
-/// The level at which files can have column statistics.
-pub(crate) const STATISTICS_LEVEL: u32 = 11;
 /// Maximum column summaries in one command, which is about 256 KiB.
 const MAX_SUMMARIES: usize = 4_096;
 

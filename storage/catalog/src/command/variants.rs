@@ -11,10 +11,10 @@ use crate::records::*;
 
 /// A change to the catalog.
 /// During a rolling upgrade, an older node stops at an unknown command or field. To add either:
-/// - Increment [`LEVEL`](crate::levels::LEVEL), and require it for each use in [`Command::level`].
+/// - Add a [`Feature`](lakewright_proto::Feature), and require it in [`Command::feature`].
 /// - Omit a field that has its default value: `#[serde(default, skip_serializing_if = "...")]`.
 /// - Change a command's behaviour or stored records only where the addition is used, or guard the
-///   change with a new level and `all_support_level`.
+///   change with `Tx::supports`.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub enum Command {
     /// The first command of a cluster.

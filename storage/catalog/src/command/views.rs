@@ -45,10 +45,6 @@ pub struct TableBuild {
 }
 
 impl PinViews {
-    /// The catalog level that supports `builds`.
-    pub const BUILDS_LEVEL: u32 = 14;
-    /// The catalog level that supports write transactions.
-    pub const TABLES_LEVEL: u32 = 15;
     /// The name of the pack.
     pub const PACK: &str = "views";
 

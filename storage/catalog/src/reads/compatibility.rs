@@ -26,10 +26,10 @@ pub(crate) fn release_of(catalog: &impl Read, tenant: &Tenant) -> Result<Release
     // All releases create `system` alike, so it follows the first tenant after it.
     let others = catalog.all::<Tenants>()?.into_iter().filter(|(id, _)| *id != tenant.id);
     let first = others.min_by_key(|(_, other)| other.created_at);
-    first.map_or(Ok(Release::R70f37cf), |(_, first)| creator(catalog, &first))
+    first.map_or(Ok(Release::V0_4), |(_, first)| creator(catalog, &first))
 }
 
-/// Only 70f37cf lists the changes in the audit entry that creates a tenant. If that entry has
+/// Only 0.4 lists the changes in the audit entry that creates a tenant. If that entry has
 /// expired, the oldest token decides: earlier releases stored no SCRAM verifier.
 fn creator(catalog: &impl Read, tenant: &Tenant) -> Result<Release> {
     let is_earlier = match catalog.get::<Audit>(&(tenant.created_at as u64))? {
@@ -43,5 +43,5 @@ fn creator(catalog: &impl Read, tenant: &Tenant) -> Result<Release> {
             oldest.is_some_and(|token| token.scram.is_none())
         }
     };
-    Ok(if is_earlier { Release::Rd1d3a82 } else { Release::R70f37cf })
+    Ok(if is_earlier { Release::V0_3 } else { Release::V0_4 })
 }

@@ -11,8 +11,6 @@ use crate::codec::KeyPart;
 
 /// The directory of the archive in the lake.
 pub const ROOT: &str = "_lakewright/archive";
-/// The first catalog level with an archive.
-pub const LEVEL: u32 = 14;
 
 /// A whole key of another key space.
 pub type RawKey = Bytes;

@@ -35,11 +35,6 @@ pub struct Watch {
     pub state: WatchState,
 }
 
-impl Watch {
-    /// The catalog level that stores watches.
-    pub const LEVEL: u32 = 20;
-}
-
 /// The progress of a watch.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WatchState {

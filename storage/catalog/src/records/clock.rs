@@ -21,8 +21,6 @@ pub struct ClockJump {
 }
 
 impl ClockJump {
-    /// The catalog level from which jumps are recorded.
-    pub const LEVEL: u32 = 14;
     /// The smallest gap that is recorded.
     pub const MIN: i64 = lakewright_proto::time::WRONG_BY.as_micros() as i64;
     /// The largest gap that is taken for downtime without confirmation.

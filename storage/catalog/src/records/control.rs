@@ -35,14 +35,11 @@ pub struct Tenant {
     /// The default of the session option of this name on the PostgreSQL listener.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub postgres_compatibility: bool,
-    /// The release whose behaviour it keeps. It is unset below [`COMPATIBILITY_LEVEL`], so read it
+    /// The release whose behaviour it keeps. It is unset below `Feature::Compatibility`, so read it
     /// with `View::compatibility`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub compatibility: Option<Release>,
 }
-
-/// The catalog level from which tenants store their `compatibility`.
-pub const COMPATIBILITY_LEVEL: u32 = 17;
 
 /// A deleted tenant and its cleanup progress.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -116,7 +113,7 @@ pub struct Token {
     pub expires_at: Option<i64>,
     /// Microseconds since 1970, once it is revoked.
     pub revoked_at: Option<i64>,
-    /// Absent if the token was created below [`ScramKeys::LEVEL`].
+    /// Absent if the token was created below `Feature::Scram`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub scram: Option<Box<ScramKeys>>,
 }
@@ -128,11 +125,6 @@ pub struct ScramKeys {
     pub stored: [u8; 32],
     /// Signs the server's response.
     pub server: [u8; 32],
-}
-
-impl ScramKeys {
-    /// The catalog level that stores verifiers.
-    pub const LEVEL: u32 = 15;
 }
 
 /// Whether a connector runs.
@@ -227,11 +219,6 @@ pub struct Pack {
     /// Whether only an undo or its preview stored it. Its name then selects it only if it is pinned.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_derived: bool,
-}
-
-impl Pack {
-    /// The catalog level that `is_derived` needs.
-    pub const DERIVED_LEVEL: u32 = 18;
 }
 
 /// A file of a pack.

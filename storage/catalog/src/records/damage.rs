@@ -7,11 +7,6 @@ use serde::{Deserialize, Serialize};
 
 use super::archive::RawKey;
 
-/// The catalog level that records damage.
-pub const DAMAGE_LEVEL: u32 = 19;
-/// The catalog level that accepts losses and indexes the remains of a table.
-pub const LOSS_LEVEL: u32 = 20;
-
 /// The tenant, table and path of a damaged object.
 pub type DamageKey = (TenantId, TableId, String);
 

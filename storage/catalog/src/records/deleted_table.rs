@@ -48,9 +48,6 @@ pub struct SqlTable {
 }
 
 impl DeletedTable {
-    /// The catalog level from which deletions can be undone.
-    pub const LEVEL: u32 = 19;
-
     /// Returns the schema and the name that users know.
     pub fn address(&self) -> (&str, &str) {
         match &self.sql {

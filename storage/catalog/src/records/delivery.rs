@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lakewright_proto::{RunId, ShardId};
+use lakewright_proto::{Feature, RunId, ShardId};
 use lakewright_storage::error::{Result, StorageError};
 use lakewright_storage::parquet::Origin;
 use serde::{Deserialize, Serialize};
@@ -10,10 +10,6 @@ use uuid::Uuid;
 
 use super::{LoadedFile, OffsetSet, RecordSet};
 
-/// The catalog level of the ledger, and of key scopes that loads share with connectors.
-pub const DELIVERY_LEVEL: u32 = 18;
-/// The catalog level of [`Delivery::yields_to`] and [`Question::corrects`].
-pub const PRECEDENCE_LEVEL: u32 = 19;
 /// The recent deliveries that the ledger keeps for each shard of a folder. It keeps all of a load.
 pub const MAX_DELIVERIES: u64 = 1_000;
 
@@ -132,11 +128,11 @@ impl Delivery {
         self.number == 0 || self.affects_rows()
     }
 
-    pub(crate) fn level(&self) -> u32 {
+    pub(crate) fn feature(&self) -> Feature {
         let corrects = self.question.as_ref().is_some_and(|asked| !asked.corrects.is_empty());
         match corrects || !self.yields_to.is_empty() || self.compared.is_some() {
-            true => PRECEDENCE_LEVEL,
-            false => DELIVERY_LEVEL,
+            true => Feature::Precedence,
+            false => Feature::Deliveries,
         }
     }
 

@@ -105,9 +105,6 @@ impl Refresh {
 }
 
 impl GoldBuild {
-    /// The catalog level from which a tenant's mart or view can supersede a built table.
-    pub const SUPERSEDE_LEVEL: u32 = 17;
-
     /// Returns the table of a built-in mart that the build drops.
     pub fn supersedes(&self) -> Option<TableId> {
         self.refresh.as_ref()?.supersedes

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lakewright_proto::UserId;
+use lakewright_proto::{Feature, UserId};
 use serde::{Deserialize, Serialize};
 
 use super::{ColumnMask, FormerHolder};
@@ -91,7 +91,7 @@ pub struct RowPolicy {
     pub is_restrictive: bool,
     /// The SQL condition.
     pub condition: String,
-    /// `None` until a policy from before [`PolicyBinding::LEVEL`] has been bound.
+    /// `None` until a policy from before [`Feature::PolicyBindings`] has been bound.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub binding: Option<PolicyBinding>,
 }
@@ -122,11 +122,6 @@ pub enum PolicyBinding {
     Bound(BoundNames),
     /// The cause. The policy admits no row until its condition is set again.
     Failed(String),
-}
-
-impl PolicyBinding {
-    /// The catalog level that supports bindings and their alerts.
-    pub const LEVEL: u32 = 17;
 }
 
 /// What a condition reads. Relations are named, because dbt replaces them.
@@ -197,36 +192,30 @@ pub struct AccessRules {
 }
 
 impl AccessRules {
-    /// The catalog level that supports the rules and the role `viewer`.
-    pub const LEVEL: u32 = 16;
-
-    /// The catalog level that supports presets, `COMPARE`, `TRACE` and `CLOSE`.
-    pub const PRESET_LEVEL: u32 = 18;
-
     /// Returns whether a group follows a preset.
     pub fn has_presets(&self) -> bool {
         self.groups.values().any(|group| group.preset.is_some())
     }
 
-    /// Returns the catalog level that these rules need.
-    pub fn level(&self) -> u32 {
+    /// Returns the newest feature that these rules use.
+    pub fn feature(&self) -> Feature {
         if self.vacated.values().any(|holder| holder.exposure.query.is_some())
             || self.grants.iter().any(|grant| grant.privileges.contains(&Privilege::Totals))
         {
-            return 19;
+            return Feature::QueryExposure;
         }
         let strict = self.policies_where(|_, names| names.is_strict);
         if !(self.masks.is_empty() && self.vacated.is_empty() && strict.is_empty()) {
-            return Self::SUCCESSION_LEVEL;
+            return Feature::Succession;
         }
         let mut granted = self.grants.iter().flat_map(|grant| &grant.privileges);
         if self.has_presets() || granted.any(|privilege| *privilege > Privilege::Raw) {
-            return Self::PRESET_LEVEL;
+            return Feature::AccessPresets;
         }
         let mut policies = self.row_security.values().flat_map(|own| own.policies.values());
         match policies.any(|policy| policy.binding.is_some()) {
-            true => PolicyBinding::LEVEL,
-            false => Self::LEVEL,
+            true => Feature::PolicyBindings,
+            false => Feature::AccessRules,
         }
     }
 

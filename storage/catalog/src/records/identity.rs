@@ -7,12 +7,6 @@ use serde::{Deserialize, Serialize};
 
 use super::control::{Role, Status, User};
 
-/// The catalog level that stores the records of this module.
-pub const IDENTITY_LEVEL: u32 = 16;
-/// The catalog level from which addresses are unique in any case and can change. It also stores
-/// token limits, [`ProviderOptions`] and [`AccountDetail`].
-pub const ACCOUNTS_LEVEL: u32 = 18;
-
 const GOOGLE_ISSUERS: [&str; 2] = ["https://accounts.google.com", "accounts.google.com"];
 
 /// Returns whether two addresses differ at most in letter case.
@@ -111,7 +105,7 @@ pub struct IdentityProvider {
     pub options: ProviderOptions,
 }
 
-/// The settings of a provider that need [`ACCOUNTS_LEVEL`].
+/// The settings of a provider that need `Feature::Accounts`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ProviderOptions {
     /// The domains whose addresses receive the default roles. Empty means all.
@@ -160,7 +154,7 @@ pub struct ExternalAccount {
     pub detail: AccountDetail,
 }
 
-/// The facts about an account that need [`ACCOUNTS_LEVEL`].
+/// The facts about an account that need `Feature::Accounts`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AccountDetail {
     /// Entra ID's claim `oid`, which is the same for all clients.

@@ -214,11 +214,6 @@ pub struct StreamRead {
     pub failed_at: Option<i64>,
 }
 
-impl StreamRead {
-    /// The catalog level from which it is written.
-    pub const LEVEL: u32 = 20;
-}
-
 /// The reason that an open run is blocked, such as an exhausted quota or an unavailable source.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RunWaits {

@@ -121,11 +121,6 @@ pub struct ExpiryNotice {
     pub before: i64,
 }
 
-impl ExpiryNotice {
-    /// The catalog level that supports notices.
-    pub const LEVEL: u32 = 14;
-}
-
 /// A stub for expired Bronze records. It starts at the end of the shard's previous stub.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ExpiredRange {

@@ -47,7 +47,7 @@ pub use cluster::{
 };
 pub use control::{
     Connector, ConnectorStatus, Erasure, Pack, PackFile, Role, ScramKeys, Status, Tenant, Token,
-    User, COMPATIBILITY_LEVEL,
+    User,
 };
 pub use damage::*;
 pub use deleted_table::{DeletedTable, SqlTable};
@@ -87,5 +87,5 @@ pub use tables::{
     PackedFile, Pause, RebuildRequest, Rebuilt, Table, TableLookups, TableName, RECORDS_CHANGED,
 };
 pub use tuples::{ArchiveReplacement, ExpiryTimes, GiveWay, LookupRange, SinkSync};
-pub use usage::{AccessCount, AccessCounts, AccessPeriod, AccessTally, PlanLimits, USAGE_LEVEL};
+pub use usage::{AccessCount, AccessCounts, AccessPeriod, AccessTally, PlanLimits};
 pub use webhook::{Webhook, WebhookFormat, WebhookOutcome};

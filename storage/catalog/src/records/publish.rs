@@ -10,8 +10,6 @@ use super::tables::{Table, TableName};
 pub const SNAPSHOT_GRACE_US: i64 = 24 * 3_600 * 1_000_000;
 /// How long an outdated publication can keep a dropped file, in microseconds.
 pub const MAX_PIN_US: i64 = 7 * SNAPSHOT_GRACE_US;
-/// The catalog level that supports [`IcebergMetadata::notice`].
-pub const NOTICE_LEVEL: u32 = 16;
 /// The directory of Iceberg objects under a table's root.
 pub const ICEBERG_DIRECTORY: &str = "_iceberg";
 

@@ -73,7 +73,7 @@ pub struct Inherited {
     pub is_cloned: bool,
 }
 
-/// The lake's place and identity. Empty until every node supports [`Site::LEVEL`].
+/// The lake's place and identity. Empty until every node supports `Feature::Sites`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Site {
     /// The ways in which nodes reach the store.
@@ -89,9 +89,6 @@ pub struct Site {
 }
 
 impl Site {
-    /// The catalog level that records it.
-    pub const LEVEL: u32 = 19;
-
     /// The instructions for a lake that is not yet declared moved or cloned.
     pub const UNDECIDED: &str =
         "the lake was opened in a new place, so the connectors, sinks, webhooks and Glue updates \

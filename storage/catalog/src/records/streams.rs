@@ -6,9 +6,6 @@ use serde::{Deserialize, Serialize};
 /// A stream's tenant, connector and name.
 pub type StreamKey = (TenantId, ConnectorId, String);
 
-/// The catalog level that stores [`StreamState`].
-pub const STREAM_STATE_LEVEL: u32 = 13;
-
 /// The state of a stream.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StreamState {

@@ -21,9 +21,6 @@ pub struct Exposure {
 }
 
 impl Exposure {
-    /// The catalog level that supports `query`, and the succession of a pack's relations.
-    pub const QUERY_LEVEL: u32 = 19;
-
     /// Returns the digest of a query, regardless of its indentation.
     pub fn digest(sql: &str) -> String {
         hex::encode(
@@ -106,9 +103,6 @@ impl NameChange {
 }
 
 impl AccessRules {
-    /// The catalog level that supports [`NameChange`], stored masks and strict conditions.
-    pub const SUCCESSION_LEVEL: u32 = 18;
-
     /// Returns the `schema.name` of each relation that has grants or policies of its own.
     pub fn relations(&self) -> BTreeSet<String> {
         let granted = self.grants.iter().filter_map(|grant| match &grant.on {

@@ -4,9 +4,6 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-/// The catalog level that has plans, access counts and the changes of audit entries.
-pub const USAGE_LEVEL: u32 = 16;
-
 /// The limits of the tenants that name a plan. The limits of the nodes also apply.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PlanLimits {

@@ -1,5 +1,7 @@
 //! Tests of jumps in catalog time and of their repair.
 
+use lakewright_proto::Feature;
+
 use super::world::*;
 use crate::command::{ClockCommand, Command};
 use crate::keyspace::{Audit, BronzeCommits};
@@ -22,7 +24,7 @@ fn only_a_step_of_the_same_size_undoes_a_jump() {
 #[test]
 fn a_rewind_keeps_the_order_of_packed_commits_and_of_the_audit_log() {
     let mut w = World::new();
-    w.done(Command::PutNode(NodeRecord { level: ClockJump::LEVEL, ..a_node(1) }));
+    w.done(Command::PutNode(NodeRecord { level: Feature::ClockJumps.level(), ..a_node(1) }));
     let (run, shard) = w.start_run();
     let epoch = w.claim(shard);
     let mut offsets = 0..;

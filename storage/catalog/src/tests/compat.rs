@@ -471,7 +471,7 @@ fn newer_commands_require_their_level() {
         for path in commands {
             let frozen = hex::decode(std::fs::read_to_string(&path).unwrap().trim()).unwrap();
             assert_eq!(
-                decode_command(&frozen).unwrap().command.level(),
+                decode_command(&frozen).unwrap().command.feature().level(),
                 *level,
                 "{}: see `Command`",
                 path.display()

@@ -426,10 +426,10 @@ fn of_level_15() -> Vec<(String, Vec<u8>)> {
 }
 
 pub(super) fn of_level_17() -> Vec<(String, Vec<u8>)> {
-    let kept = Tenant { compatibility: Some(Release::Rd1d3a82), ..a_tenant(1, "acme") };
+    let kept = Tenant { compatibility: Some(Release::V0_3), ..a_tenant(1, "acme") };
     vec![
         ("space-tenants-release".to_owned(), Tenants::encode(&kept).unwrap()),
-        command("SetCompatibility", Command::SetCompatibility(tenant(), Release::R70f37cf)),
+        command("SetCompatibility", Command::SetCompatibility(tenant(), Release::V0_4)),
     ]
 }
 

@@ -1,6 +1,6 @@
 //! How the tenants of earlier releases get their `compatibility`.
 
-use lakewright_proto::{NodeId, Release};
+use lakewright_proto::{Feature, NodeId, Release};
 
 use super::world::*;
 use crate::command::Command;
@@ -21,8 +21,8 @@ fn the_release_is_stored_when_the_last_older_node_leaves() {
     };
     register(&mut w, 1, 16);
     w.done(Command::CreateTenant { tenant: later, tables: vec![] });
-    register(&mut w, 2, COMPATIBILITY_LEVEL);
-    let expected = [Release::Rd1d3a82, Release::R70f37cf];
+    register(&mut w, 2, Feature::Compatibility.level());
+    let expected = [Release::V0_3, Release::V0_4];
     assert_eq!(stored(&w), [None, None]);
     assert_eq!(ids.map(|id| w.store.view().compatibility(id).unwrap()), expected);
     w.done(Command::SetNodeState { node: NodeId(1), state: NodeState::Left });
@@ -32,7 +32,7 @@ fn the_release_is_stored_when_the_last_older_node_leaves() {
 #[test]
 fn the_oldest_token_decides_after_the_audit_entry_has_expired() {
     let verifier = Box::new(ScramKeys { stored: [1; 32], server: [2; 32] });
-    for (scram, expected) in [(None, Release::Rd1d3a82), (Some(verifier), Release::R70f37cf)] {
+    for (scram, expected) in [(None, Release::V0_3), (Some(verifier), Release::V0_4)] {
         let mut w = World::new();
         let Command::InitCluster { admin, token, .. } = init() else { unreachable!() };
         w.now += 401 * 86_400 * 1_000_000;
@@ -48,7 +48,7 @@ fn the_oldest_token_decides_after_the_audit_entry_has_expired() {
 
 #[test]
 fn an_upgrade_from_the_first_release_keeps_its_behaviour() {
-    for (level, expected) in [(4, Release::Rc4870f5), (8, Release::Rd1d3a82)] {
+    for (level, expected) in [(4, Release::V0_1), (8, Release::V0_3)] {
         let mut w = World::new();
         register(&mut w, 1, level);
         register(&mut w, 1, crate::levels::LEVEL);

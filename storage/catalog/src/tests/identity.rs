@@ -1,6 +1,6 @@
 //! Token ancestry against a model, withdrawn credentials and cleanup.
 
-use lakewright_proto::{ErrorCode, TokenId, UserId};
+use lakewright_proto::{ErrorCode, Feature, TokenId, UserId};
 use proptest::prelude::*;
 
 use super::compat_samples::{command, space};
@@ -165,7 +165,7 @@ fn an_address_names_one_user() {
     };
     // Earlier levels admit a pair.
     w.done(create(0x901, "ana@acme"));
-    w.done(Command::PutNode(NodeRecord { level: ACCOUNTS_LEVEL, ..a_node(1) }));
+    w.done(Command::PutNode(NodeRecord { level: Feature::Accounts.level(), ..a_node(1) }));
     assert_eq!(w.refused(create(0x902, "ANA@acme")), ErrorCode::AlreadyExists);
     assert!(found(&w, "ANA@acme").is_err());
     w.done(set_address("Émile@acme"));

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use lakewright_proto::{ErrorCode, NodeId};
+use lakewright_proto::{ErrorCode, Feature, NodeId};
 
 use super::world::*;
 use crate::command::*;
@@ -36,7 +36,9 @@ async fn a_command_is_rejected_until_every_node_supports_it() {
     for (upgraded, left) in [(2, "node 1 (0.0.0), node 3 (0.0.0)"), (1, "node 3 (0.0.0)")] {
         catalog.propose("node", at(1, upgraded)).await.unwrap();
         let before = store.clock().unwrap();
-        let Err(ProposeError::NotDone(refusal)) = catalog.propose_at(1, &newer).await else {
+        let Err(ProposeError::NotDone(refusal)) =
+            catalog.propose_at(Feature::ConnectorDeletion, &newer).await
+        else {
             panic!("the command would stop node 3")
         };
         assert!(
@@ -45,10 +47,13 @@ async fn a_command_is_rejected_until_every_node_supports_it() {
             "{refusal}"
         );
         assert_eq!(store.clock().unwrap(), before, "the command reached the log");
-        catalog.propose_at(0, &Envelope::new("ana", newer.command.clone())).await.unwrap();
+        catalog
+            .propose_at(Feature::Base, &Envelope::new("ana", newer.command.clone()))
+            .await
+            .unwrap();
     }
     catalog.propose("node", at(1, 3)).await.unwrap();
-    catalog.propose_at(1, &newer).await.unwrap();
+    catalog.propose_at(Feature::ConnectorDeletion, &newer).await.unwrap();
 }
 
 #[test]

@@ -7,11 +7,11 @@ use lakewright_catalog::command::Revocation;
 use lakewright_catalog::keyspace::{KeySpace as _, TenantRules};
 use lakewright_catalog::reads::users;
 use lakewright_catalog::records::{
-    policy_title, AccessRules, Grant, Grantee, PolicyBinding, Privilege, Role, RowPolicy,
-    RowSecurity, Securable, User, UserGroup,
+    policy_title, AccessRules, Grant, Grantee, Privilege, Role, RowPolicy, RowSecurity, Securable,
+    User, UserGroup,
 };
 use lakewright_metrics::SCHEMA as METRICS;
-use lakewright_proto::{invalid, quote, reasons, Error, ErrorCode, Layer};
+use lakewright_proto::{invalid, quote, reasons, Error, ErrorCode, Feature, Layer};
 
 use super::binding::unknown_roles;
 use super::effects::void_policies;
@@ -460,7 +460,7 @@ impl Editor<'_> {
         if matches!(edit, PolicyEdit::Create { .. } | PolicyEdit::Alter { condition: Some(_), .. })
         {
             policy = self.session.bind_policy(&table, policy).await?;
-            if !self.session.scope.catalog.supports_level(PolicyBinding::LEVEL)? {
+            if !self.session.scope.catalog.supports(Feature::PolicyBindings)? {
                 policy.binding = None;
             }
         }

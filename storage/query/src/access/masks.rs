@@ -7,7 +7,7 @@ use std::sync::Arc;
 use lakewright_catalog::keyspace::TableIds;
 use lakewright_catalog::records::{AccessRules, ColumnMask, Privilege};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{invalid, Error, Layer, TableId};
+use lakewright_proto::{invalid, Error, Feature, Layer, TableId};
 use lakewright_storage::pack::marks::{inputs, lost, marked_paths, overlap, source_path};
 use lakewright_storage::pack::{Entity, FieldSource, Pack, Path};
 use lakewright_storage::table::evolve::id_of;
@@ -102,7 +102,7 @@ impl Scope {
         column: &str,
         is_masked: bool,
     ) -> Result<(), Error> {
-        self.catalog.require_level(AccessRules::SUCCESSION_LEVEL)?;
+        self.catalog.require(Feature::Succession)?;
         let table = self.find(Layer::Silver, name)?.filter(|_| schema == "silver");
         let Some((table, pack)) = table.zip(self.marking_pack(name)?) else {
             return Err(invalid(format!(
@@ -187,7 +187,7 @@ impl QuerySession {
         let Some(old) = packs.iter().find(|old| old.pack.name() == new.name()) else {
             return Ok(Vec::new());
         };
-        let is_kept = catalog.supports_level(AccessRules::SUCCESSION_LEVEL)?;
+        let is_kept = catalog.supports(Feature::Succession)?;
         let mut notices = Vec::new();
         for was in old.pack.entities() {
             let table = was.table();

@@ -2,9 +2,9 @@
 //! columns by ID.
 
 use lakewright_catalog::keyspace::{TableEvents, TableIds, TenantRules};
-use lakewright_catalog::records::{AccessRules, GoldBuild, Table, TableEvent};
+use lakewright_catalog::records::{GoldBuild, Table, TableEvent};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, Layer, TableId};
+use lakewright_proto::{Error, Feature, Layer, TableId};
 use lakewright_storage::pack::{marks, Path};
 use lakewright_storage::table::evolve::id_of;
 use lakewright_storage::table::stored_schema::decode_schema;
@@ -149,7 +149,7 @@ impl QuerySession {
     ) -> Result<(), Error> {
         let scope = &self.scope;
         // Below that level, the mark of a dropped column is not kept.
-        let is_kept = scope.catalog.supports_level(AccessRules::SUCCESSION_LEVEL)?;
+        let is_kept = scope.catalog.supports(Feature::Succession)?;
         for id in found.silver_tables().into_iter().filter(|_| is_kept) {
             let Some(table) = scope.table_with_id(id)? else { continue };
             let pack = scope.marking_pack(&table.name)?;

@@ -13,10 +13,10 @@ use chrono::{DateTime, NaiveDate};
 use futures::{stream, StreamExt as _, TryFutureExt as _, TryStreamExt as _};
 use lakewright_catalog::command::{Command, UsageCommand};
 use lakewright_catalog::keyspace::{AccessDays, Holds, LifecyclePolicies, Nodes, Tenants};
-use lakewright_catalog::records::{AccessCounts, NodeState, USAGE_LEVEL};
+use lakewright_catalog::records::{AccessCounts, NodeState};
 use lakewright_catalog::Read as _;
 use lakewright_proto::time::DAY_US;
-use lakewright_proto::{boxed, Error, TenantId};
+use lakewright_proto::{boxed, Error, Feature, TenantId};
 use lakewright_storage::clock::cluster_us;
 use lakewright_storage::error::{Result, StorageError};
 use lakewright_storage::integrity::embedded::Format;
@@ -75,7 +75,7 @@ impl Activity {
         let _turn = spool.turn.lock().await;
         *spool.file.lock() = None;
         let exists = self.catalog.view().get::<Tenants>(&tenant)?.is_some();
-        let can_count = self.catalog.supports_level(USAGE_LEVEL)?;
+        let can_count = self.catalog.supports(Feature::Usage)?;
         let (is_due, periods) = {
             let mut periods = spool.periods.lock();
             let age = |p: &Period| Duration::from_micros(cluster_us().abs_diff(p.opened_at));

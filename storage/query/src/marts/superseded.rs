@@ -2,9 +2,9 @@
 //! and the packs that read it compute it.
 
 use lakewright_catalog::keyspace::{GoldBuilds, TenantRules};
-use lakewright_catalog::records::{GoldBuild, Securable};
+use lakewright_catalog::records::Securable;
 use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, Layer, TableId};
+use lakewright_proto::{Error, Feature, Layer, TableId};
 use lakewright_storage::error::Result as StorageResult;
 use lakewright_storage::pack::Mart;
 
@@ -174,7 +174,7 @@ impl QuerySession {
         });
         let view = self.scope.catalog.view();
         let is_dropped = is_foreign
-            && view.supports_level(GoldBuild::SUPERSEDE_LEVEL)?
+            && view.supports(Feature::SupersededMarts)?
             && view.between::<GoldBuilds>(&(table.id, 0), &(table.id, u32::MAX), 2)?.len() < 2;
         Ok(is_dropped.then_some(table.id))
     }

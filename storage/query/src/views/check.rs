@@ -8,7 +8,7 @@ use datafusion::sql::parser::Statement as DfStatement;
 use datafusion::sql::sqlparser::ast::Statement;
 use futures::future::BoxFuture;
 use futures::FutureExt as _;
-use lakewright_proto::{boxed, Error, ErrorCode, Layer};
+use lakewright_proto::{boxed, Error, ErrorCode, Feature, Layer};
 use lakewright_sql::rewrite::limits;
 use lakewright_sql::rewrite::names::duplicates::shown_name;
 use lakewright_sql::typing::PG_TYPE;
@@ -27,8 +27,6 @@ use crate::failure::query_error;
 use crate::session::QuerySession;
 use crate::table::resolve::{search, SEARCH};
 
-/// The catalog level from which a table or materialized view can have a column `as_of_date`.
-const OWN_DAY_LEVEL: u32 = 20;
 /// Maximum plain views per tenant.
 const MAX_VIEWS: usize = 1_000;
 /// Maximum materialized views per tenant.
@@ -262,7 +260,7 @@ impl QuerySession {
         let columns = views.all.get(name).into_iter().flat_map(|view| &view.columns);
         let may_own_day =
             views.all.get(name).is_some_and(|view| view.is_model() || !view.reads_days())
-                && self.scope.catalog.supports_level(OWN_DAY_LEVEL)?;
+                && self.scope.catalog.supports(Feature::OwnDayColumn)?;
         let mut reserved = columns.filter(|(column, _)| {
             column == DAY_COLUMN && !may_own_day
                 || match views.project {

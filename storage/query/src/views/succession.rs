@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use lakewright_catalog::command::TableBuild;
-use lakewright_catalog::records::{AccessRules, Exposure, NameChange};
-use lakewright_proto::{Error, Layer};
+use lakewright_catalog::records::{Exposure, NameChange};
+use lakewright_proto::{Error, Feature, Layer};
 
 use super::{SavedView, ViewChange, Views};
 use crate::QuerySession;
@@ -47,7 +47,7 @@ impl QuerySession {
         tables: &[TableBuild],
     ) -> Result<Vec<NameChange>, Error> {
         let (old, new, mut all) = (self.views()?, &change.views, Vec::new());
-        if !self.scope.catalog.supports_level(AccessRules::SUCCESSION_LEVEL)? {
+        if !self.scope.catalog.supports(Feature::Succession)? {
             return Ok(all);
         }
         let is_in = |views: &Views, key: &String, view: &SavedView| {

@@ -6,6 +6,7 @@ pub(crate) mod raw;
 use std::fmt;
 use std::sync::{Arc, LazyLock};
 
+use lakewright_proto::Feature;
 use serde::de::DeserializeOwned;
 use serde_yaml_ng::Value;
 use sha2::{Digest, Sha256};
@@ -14,7 +15,7 @@ use super::adaptation::{Adaptation, ADAPTATION};
 use super::entity::*;
 use super::key::{KeyDetails, KeyRepair, KEY_REPAIRS};
 use super::marts::{self, Mart};
-use super::origin::{self, Decisions};
+use super::origin::Decisions;
 use super::path::Path;
 use super::platinum::{self, SearchIndex};
 use super::rates;
@@ -172,22 +173,24 @@ impl Pack {
         &self.settings
     }
 
-    /// Returns the feature level that every node needs to read the pack.
-    pub fn level(&self) -> u32 {
-        if self.marts.iter().any(|m| m.level() >= 20) {
-            return 20;
+    /// Returns the feature that every node needs to read the pack.
+    pub fn feature(&self) -> Feature {
+        if self.marts.iter().any(|m| m.feature() >= Feature::MartFreshness) {
+            return Feature::MartFreshness;
         }
         if self.entities.iter().any(|entity| entity.is_recorded) {
-            return origin::LEVEL;
+            return Feature::ColumnOrigins;
         }
         if self.is_adapted {
-            return 17;
+            return Feature::AdaptedPacks;
         }
         if self.settings.is_used
             || self.entities.iter().any(Entity::is_unique)
-            || self.marts.iter().any(|m| m.level() >= 16 || m.sql.contains("system.access_days"))
+            || self.marts.iter().any(|m| {
+                m.feature() >= Feature::PackSettings || m.sql.contains("system.access_days")
+            })
         {
-            return 16;
+            return Feature::PackSettings;
         }
         let has_database_type = |field: &FieldDef| {
             use FieldType::{Interval, List, LocalTimestamp, Time};
@@ -196,24 +199,24 @@ impl Pack {
                 || field.sql_type.is_some()
         };
         if self.entities.iter().flat_map(Entity::fields).any(has_database_type) {
-            return 15;
+            return Feature::SqlTypes;
         }
         let converts = |field: &FieldDef| {
             matches!(&field.source, FieldSource::Path(_, Transform { format: Some(format), .. })
                 if format.is_conversion())
         };
         if self.entities.iter().flat_map(Entity::fields).any(converts) {
-            return 14;
+            return Feature::Conversions;
         }
         if self.entities.iter().any(|entity| entity.key_repair().is_some()) {
-            return 13;
+            return Feature::KeyTypes;
         }
         if self.entities.is_empty()
             || !self.reads.is_empty()
             || self.entities.iter().any(Entity::keeps_versions)
-            || self.marts.iter().any(|mart| mart.level() >= 10)
+            || self.marts.iter().any(|mart| mart.feature() >= Feature::IncrementalMarts)
         {
-            return 10;
+            return Feature::Views;
         }
         let has_ascii_names = |e: &Entity| {
             e.name().is_ascii() && e.table.is_ascii() && e.fields.iter().all(|f| f.name.is_ascii())
@@ -226,13 +229,10 @@ impl Pack {
             e.is_per_record || e.is_rekeyed || e.then.is_some() || rounds
         };
         if !is_ascii || self.entities.iter().any(has_newer_keys) {
-            return 9;
+            return Feature::PackKeyOptions;
         }
         let mut fields = self.entities.iter().flat_map(Entity::fields);
-        match fields.any(|field| field.kind == FieldType::Float) {
-            true => 8,
-            false => 0,
-        }
+        Feature::Floats.when(fields.any(|field| field.kind == FieldType::Float))
     }
 
     /// Returns the tables defined in SQL.

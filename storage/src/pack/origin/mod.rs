@@ -15,9 +15,6 @@ use super::key::KeyOrigin;
 use super::path::Path;
 use comments::Comments;
 
-/// The catalog level from which nodes read `origin`, the settings beside it and several formats.
-pub const LEVEL: u32 = 18;
-
 /// Starts the description that names the unit of a column.
 pub const UNIT_PREFIX: &str = "Unit: ";
 
@@ -25,7 +22,7 @@ pub const UNIT_PREFIX: &str = "Unit: ";
 const MAPPING: [&str; 7] = ["streams", "key", "version", "known", "only", "operation", "fields"];
 /// The settings of a column that do not affect its values.
 const ANNOTATIONS: [&str; 5] = ["description", "pii", "personal", "references", "origin"];
-/// The settings of a column that need [`LEVEL`].
+/// The settings of a column that need `Feature::ColumnOrigins`.
 const RECORDED: [&str; 4] = ["origin", "aliases", "unit", "dates"];
 
 /// Who chose a column's type.
@@ -129,7 +126,7 @@ fn checksum(entity: &Value) -> String {
     format!("c{:07x}", xxh3_64(mapping.as_bytes()) >> 36)
 }
 
-/// Returns whether an entity has settings that need [`LEVEL`], apart from its formats.
+/// Returns whether an entity needs `Feature::ColumnOrigins` for more than its formats.
 fn is_recorded(entity: &Value) -> bool {
     let has_own = |field: &Value| RECORDED.iter().any(|key| field.get(*key).is_some());
     entity.get("origin").or(entity["version"].get("optional")).is_some()

@@ -212,7 +212,7 @@ pub fn inherit(pinned: &str, text: &str) -> Result<String, String> {
     write(text, &changed)
 }
 
-/// States the decisions in comments, for a cluster that is below [`LEVEL`](super::LEVEL).
+/// States the decisions in comments, for a cluster that is below `Feature::ColumnOrigins`.
 pub fn as_comments(text: &str) -> Result<String, String> {
     let mut all = entities(text)?;
     all.retain(|found| is_recorded(&found.value));

@@ -147,7 +147,7 @@ fn comments_state_the_same_decisions() {
     stored.declare_key(&["id".to_owned()]).unwrap();
     stored.declare_types(&["n".to_owned()]).unwrap();
     let commented = origin::as_comments(&text(&stored.files)).unwrap();
-    assert_eq!(parse(&commented).level(), 0);
+    assert_eq!(parse(&commented).feature().level(), 0);
     let requoted = origin::inherit(&commented, &commented.replace('\'', "\"")).unwrap();
     for pack in [commented, requoted] {
         let mut own = open(&pack);

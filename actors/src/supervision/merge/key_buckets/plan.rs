@@ -1,10 +1,9 @@
 //! Chooses the number of key buckets and their nodes.
 
-use lakewright_catalog::command::INDEX_LEVEL;
 use lakewright_catalog::keyspace::Shards;
 use lakewright_catalog::records::Table;
 use lakewright_catalog::Read as _;
-use lakewright_proto::{NodeId, ShardId};
+use lakewright_proto::{Feature, NodeId, ShardId};
 use lakewright_storage::table::schemas::PAYLOAD;
 use lakewright_storage::table::stored_schema::decode_schema;
 use lakewright_storage::Result;
@@ -39,7 +38,7 @@ fn count(services: &Services, table: &Table, nodes: usize, limit: u64) -> Result
     let options = &services.options;
     let cores = nodes.saturating_mul(options.key_buckets_per_node) as u64;
     let count = doubled(table.rows, options.key_bucket_rows, limit.min(cores));
-    if count == 1 || !services.catalog.supports_level(INDEX_LEVEL)? {
+    if count == 1 || !services.catalog.supports(Feature::IndexMerges)? {
         return Ok(1);
     }
     let schema = decode_schema(&table.name, &table.schema_ipc)?;

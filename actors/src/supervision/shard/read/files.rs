@@ -3,10 +3,10 @@
 use std::collections::HashSet;
 use std::sync::Arc;
 
-use lakewright_catalog::records::{Disposition, Table, DELIVERY_LEVEL, PRECEDENCE_LEVEL};
+use lakewright_catalog::records::{Disposition, Table};
 use lakewright_connector::delivery::{Doubt, Policy};
 use lakewright_connector::{RawBatch, SourceNotice};
-use lakewright_proto::{Layer, RecordAddress, TableId};
+use lakewright_proto::{Feature, Layer, RecordAddress, TableId};
 use lakewright_storage::clock::now_us;
 use lakewright_storage::pack::Entity;
 
@@ -87,7 +87,7 @@ impl ReadLoop {
     /// Passes the ledger to the reader, once it has the records before `offset`.
     pub(super) async fn supply_ledger(&mut self, offset: u64) -> Result<(), WorkError> {
         let (by, services) = (Arc::clone(&self.validator), Arc::clone(&self.services));
-        let is_supported = services.catalog.supports_level(DELIVERY_LEVEL)?;
+        let is_supported = services.catalog.supports(Feature::Deliveries)?;
         let Some((entity, table)) = target(&by)?.filter(|_| is_supported) else { return Ok(()) };
         if !self.await_commit(offset).await? {
             return Ok(());
@@ -99,7 +99,7 @@ impl ReadLoop {
         // A load has already asked its questions.
         policy.is_declared |= shard.is_loaded;
         policy.takes_corrections &=
-            !shard.is_loaded && services.catalog.supports_level(PRECEDENCE_LEVEL)?;
+            !shard.is_loaded && services.catalog.supports(Feature::Precedence)?;
         let ledger = ledger(&services, &table, &shard.stream, &scope).await?;
         self.reader.use_ledger(policy, ledger);
         if self.reader.replaces() || is_keyed && self.reader.follows_exports() {
@@ -159,7 +159,7 @@ impl ReadLoop {
             comparison.examine(&output, &mut batch.arrivals).await?;
         }
         if has_places {
-            let is_recorded = services.catalog.supports_level(PRECEDENCE_LEVEL)?;
+            let is_recorded = services.catalog.supports(Feature::Precedence)?;
             let mut notices = keep_places(services, table, &output, batch, is_recorded).await?;
             notices.retain(|notice| pass.reported.insert(notice.message.clone()));
             batch.notices.extend(notices);

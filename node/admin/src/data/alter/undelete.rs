@@ -9,7 +9,7 @@ use lakewright_catalog::command::{AlterTable, Command, PackReturn, Requester, Ta
 use lakewright_catalog::keyspace::{DroppedTables, PackPins, Packs};
 use lakewright_catalog::records::{DeletedTable, OperationKind, Pack, SqlTable, Table};
 use lakewright_catalog::{Read as _, Rejection};
-use lakewright_proto::{Error, ErrorCode, Layer};
+use lakewright_proto::{Error, ErrorCode, Feature, Layer};
 use lakewright_query::views::Views;
 use lakewright_server::auth::Action;
 use lakewright_storage::pack::EntityChange;
@@ -134,7 +134,7 @@ impl AdminService {
     /// Returns the note that says how a deletion is undone, if all nodes support that.
     pub(crate) fn undelete_note(&self, table: &Table) -> Result<Option<String>, Error> {
         let note = format!("For a day, `lakewright table undelete {}` brings it back.", table.name);
-        Ok(self.services().catalog.supports_level(DeletedTable::LEVEL)?.then_some(note))
+        Ok(self.services().catalog.supports(Feature::Undelete)?.then_some(note))
     }
 
     /// Plans the pack version that defines a deleted table again.

@@ -8,7 +8,7 @@ use lakewright_api::admin as pb;
 use lakewright_catalog::keyspace::{PackPins, Packs};
 use lakewright_catalog::records::Table;
 use lakewright_catalog::Read as _;
-use lakewright_proto::{invalid, Error, Layer, TenantId};
+use lakewright_proto::{invalid, Error, Feature, Layer, TenantId};
 use lakewright_query::LoadedPack;
 use lakewright_storage::pack::{origin, Entity, Pack};
 
@@ -34,7 +34,7 @@ impl AdminService {
     ) -> Result<bool, Error> {
         let Some(file) = files.iter_mut().find(|file| file.path == FILE) else { return Ok(false) };
         let (catalog, text) = (&self.services().catalog, String::from_utf8_lossy(&file.content));
-        let new = if catalog.supports_level(origin::LEVEL)? {
+        let new = if catalog.supports(Feature::ColumnOrigins)? {
             let pin = |tenant: TenantId| {
                 catalog.view().get::<PackPins>(&(tenant, pack.name().to_owned()))
             };
@@ -53,7 +53,7 @@ impl AdminService {
                 catalog.view().get::<Packs>(&hash)?.into_iter().flat_map(|of| of.files);
             let Some(old) = pinned.find(|old| old.path == FILE) else { return Ok(false) };
             origin::inherit(&String::from_utf8_lossy(&old.content), &text)
-        } else if pack.level() >= origin::LEVEL {
+        } else if pack.feature() >= Feature::ColumnOrigins {
             origin::as_comments(&text)
         } else {
             return Ok(false);

@@ -8,8 +8,7 @@ use lakewright_actors::packs::infer::{source, table_name, Kind, Table};
 use lakewright_actors::runs::source::build_source;
 use lakewright_actors::runs::stream_names;
 use lakewright_api::admin as pb;
-use lakewright_connector::schema::NativeType;
-use lakewright_proto::{Behaviour, Error, ErrorCode, Layer, TenantId};
+use lakewright_proto::{Behaviour, Error, ErrorCode, Feature, Layer, TenantId};
 use lakewright_server::auth::Action;
 use lakewright_storage::table::evolve::widens;
 use lakewright_storage::table::stored_schema::decode_schema;
@@ -125,7 +124,7 @@ impl AdminService {
     /// Gives new columns their native types, and keeps the types of stored columns where the
     /// inferred ones could not replace them.
     fn keep_stored_types(&self, tenant: TenantId, table: &mut Table) -> Result<(), Error> {
-        let has_native_types = self.services().catalog.supports_level(NativeType::LEVEL)?;
+        let has_native_types = self.services().catalog.supports(Feature::SqlTypes)?;
         let view = self.services().catalog.view();
         let is_precise = view.compatibility(tenant)?.has(Behaviour::PreciseInference);
         let stored = view.table_by_name(tenant, Layer::Silver, &table.name)?;

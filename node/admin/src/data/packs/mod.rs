@@ -83,7 +83,7 @@ impl AdminService {
         let record = new_record(&loaded, caller.tenant.id);
         let mut notices = Vec::new();
         if !r.check_only {
-            self.services().catalog.require_level(pack.level())?;
+            self.services().catalog.require(pack.feature())?;
             if pin.is_empty() {
                 self.make(&by, Command::PutPack(record.clone())).await?;
             } else {
@@ -300,7 +300,7 @@ impl AdminService {
         }
         let (tables, planned) = self.plan(tenant, pack).await?;
         store::require_allowed(&planned.plan)?;
-        self.services().catalog.require_level(pack.pack.level())?;
+        self.services().catalog.require(pack.pack.feature())?;
         if let Some(by) = stores {
             self.make(by, Command::PutPack(new_record(pack, tenant))).await?;
         }

@@ -83,7 +83,7 @@ impl AdminService {
         files.push((ADAPTATION.to_owned(), adaptation.file()?));
         let parsed = Pack::parse(&files).map_err(|e| invalid(e.to_string()))?;
         let reduced = LoadedPack::new(parsed, files);
-        self.services().catalog.require_level(reduced.pack.level())?;
+        self.services().catalog.require(reduced.pack.feature())?;
         let (tables, _) = plan_for(self.services(), tenant, &reduced.pack)?;
         let hash = reduced.pack.hash().to_owned();
         self.propose(by, "", Command::PutPack(new_record(&reduced, tenant))).await?;

@@ -99,7 +99,7 @@ impl AdminService {
         require_allowed(&planned.plan)?;
         let (replaced, record) = (old.pack.hash().to_owned(), new_record(&new, tenant));
         let command = Command::ReplacePack(tenant, replaced, record, tables);
-        self.services().catalog.require_level(command.level().max(new.pack.level()))?;
+        self.services().catalog.require(command.feature().max(new.pack.feature()))?;
         self.make(by, command).await?;
         self.after_pin(tenant, &new).await;
         Ok(new)

@@ -57,7 +57,7 @@ impl AdminService {
         let (services, tenant) = (self.services(), caller.tenant.id);
         let files = files.into_iter().map(|(path, content)| pb::PackFile { path, content });
         let pack = self.pack_or_files(tenant, "", files.collect())?;
-        services.catalog.require_level(pack.pack.level())?;
+        services.catalog.require(pack.pack.feature())?;
         Box::pin(self.restored_views(tenant, &pack)).await?;
         Box::pin(self.check_pack(tenant, &pack, revises)).await?;
         if !dry_run {

@@ -9,10 +9,9 @@ use lakewright_catalog::command::{
     Command, CommitGold, PinViews, Requester, TableBuild, TableSpec,
 };
 use lakewright_catalog::keyspace::TenantRules;
-use lakewright_catalog::records::DeletedTable;
 use lakewright_catalog::Read as _;
 use lakewright_marts::{check, Staging};
-use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
+use lakewright_proto::{Error, ErrorCode, Feature, Layer, TenantId};
 use lakewright_query::views::{base, Draft, ViewChange, Views};
 use lakewright_query::{LoadedPack, QuerySession};
 use lakewright_storage::pack::Pack;
@@ -110,7 +109,7 @@ impl AdminService {
             Staging { tenant, pack: Arc::clone(&pack), changed, dropped: change.drops.clone() };
         let names = self.view_session(tenant)?.name_changes(change, &tables)?;
         let mut deleted = self.views(tenant)?.deleted_by(change);
-        if !self.services().catalog.supports_level(DeletedTable::LEVEL)? {
+        if !self.services().catalog.supports(Feature::Undelete)? {
             deleted.clear();
         }
         Ok(PinViews {
@@ -163,7 +162,7 @@ impl AdminService {
                 Error { message, ..e }
             })?);
         }
-        let is_supported = self.services().catalog.supports_level(PinViews::BUILDS_LEVEL)?;
+        let is_supported = self.services().catalog.supports(Feature::ViewBuilds)?;
         builds.truncate(if is_supported { MAX_STAGED } else { 0 });
         Ok(builds)
     }
@@ -219,7 +218,7 @@ impl AdminService {
         old.all.extend(current.all.clone().into_iter().filter(|(_, view)| view.is_table()));
         let mut views = Views { all: old.all, ..Views::clone(&current) };
         if old.project.is_some() {
-            self.services().catalog.require_level(PinViews::TABLES_LEVEL)?;
+            self.services().catalog.require(Feature::SqlTables)?;
             views = Draft::default().apply(&views)?;
         }
         let session = self.view_session(tenant)?;

@@ -7,12 +7,11 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use futures::FutureExt as _;
-use lakewright_catalog::command::PinViews;
 use lakewright_catalog::keyspace::{GoldBuilds, Users};
 use lakewright_catalog::Read as _;
 use lakewright_flight::{SqlUser, ViewStore};
 use lakewright_proto::{
-    async_impl, reasons, Behaviour, Error, ErrorCode, Layer, TableId, TenantId, TokenId,
+    async_impl, reasons, Behaviour, Error, ErrorCode, Feature, Layer, TableId, TenantId, TokenId,
 };
 use lakewright_query::views::{Author, Draft, ViewStatement, Views, WriteStatement, Written};
 use lakewright_query::QuerySession;
@@ -135,7 +134,7 @@ impl ViewEndpoint {
             may_change_all: authorize(by, Action::ManagePacks, by.tenant_id).is_ok(),
             hidden: user.hidden.clone(),
             first,
-            postgres_division: view.supports_level(PinViews::TABLES_LEVEL)?
+            postgres_division: view.supports(Feature::SqlTables)?
                 && view.compatibility(by.tenant_id)?.has(Behaviour::PostgresExpressions),
         })
     }
@@ -149,7 +148,7 @@ impl ViewEndpoint {
         };
         let allowed = authorize(&principal, action, principal.tenant_id);
         self.admin.denials().audit(&principal, call, allowed)?;
-        self.admin.services().catalog.require_level(PinViews::TABLES_LEVEL)?;
+        self.admin.services().catalog.require(Feature::SqlTables)?;
         Ok(Caller { tenant: self.admin.tenant(&principal, "")?, principal })
     }
 

@@ -17,7 +17,7 @@ use lakewright_catalog::keyspace::{Conditions, Schedules};
 use lakewright_catalog::records::{Alert, ClockJump, CLOCK_JUMPED, CLOCK_SETTLED};
 use lakewright_catalog::{Catalog, Read as _};
 use lakewright_proto::time::Rewinding;
-use lakewright_proto::{boxed, ConnectorId, Error, TenantId};
+use lakewright_proto::{boxed, ConnectorId, Error, Feature, TenantId};
 use lakewright_storage::clock::{cluster_us, now_us};
 
 use super::links::Links;
@@ -127,7 +127,7 @@ pub async fn start(node: u64, catalog: &Catalog, links: &Links) -> Result<(), Er
         }
     }
     let gap = now_us() - Reading::take(catalog)?.catalog;
-    if gap > ClockJump::MAX_DOWNTIME && !catalog.supports_level(ClockJump::LEVEL)? {
+    if gap > ClockJump::MAX_DOWNTIME && !catalog.supports(Feature::ClockJumps)? {
         UNRECORDED.store(gap, Ordering::Relaxed);
     }
     Ok(())
@@ -136,7 +136,7 @@ pub async fn start(node: u64, catalog: &Catalog, links: &Links) -> Result<(), Er
 /// Records a jump that preceded the upgrade, once the cluster's level allows it.
 pub async fn record_jump(catalog: &Catalog) -> Result<(), Error> {
     let by = UNRECORDED.load(Ordering::Relaxed);
-    if by > 0 && catalog.supports_level(ClockJump::LEVEL)? {
+    if by > 0 && catalog.supports(Feature::ClockJumps)? {
         catalog.propose("node", Command::Clock(ClockCommand::Note(by))).await?;
         UNRECORDED.store(0, Ordering::Relaxed);
     }
@@ -174,7 +174,7 @@ impl Watcher<'_> {
     async fn settle(&mut self, has_majority: bool) -> Result<(), Error> {
         let catalog = &self.services.catalog;
         let is_registered = !catalog.view().members()?.is_empty();
-        if !is_registered || !catalog.supports_level(ClockJump::LEVEL)? {
+        if !is_registered || !catalog.supports(Feature::ClockJumps)? {
             return Ok(());
         }
         undo_jump(catalog).await?;

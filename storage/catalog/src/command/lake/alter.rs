@@ -20,13 +20,6 @@ pub struct AlterTable {
     pub change: TableChange,
 }
 
-impl AlterTable {
-    /// The catalog level that introduced the command.
-    pub const LEVEL: u32 = 13;
-    /// The level of [`TableChange::MixMidnights`].
-    pub const MIDNIGHTS_LEVEL: u32 = 20;
-}
-
 /// A change to a table.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum TableChange {

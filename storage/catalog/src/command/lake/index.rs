@@ -7,9 +7,6 @@ use lakewright_proto::{FileId, NodeId, ShardEpoch, TableId};
 use lakewright_storage::table::{IndexRun, IndexVersion};
 use serde::{Deserialize, Serialize};
 
-/// The level of these commands and of range-split index runs.
-pub const INDEX_LEVEL: u32 = 12;
-
 /// A change to key indexes that changes no row.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum IndexCommand {

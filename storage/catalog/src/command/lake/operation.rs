@@ -11,9 +11,6 @@ use crate::records::{
     Delivery, Disposition, Effect, LoadedFile, Operation, OperationState, RecordSet, Revision,
 };
 
-/// The catalog level of table transactions.
-pub const OPERATION_LEVEL: u32 = 13;
-
 /// A step of the transaction `id`. It is refused unless that transaction holds the table.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct OperationCommand {
@@ -64,11 +61,6 @@ pub enum OperationStep {
 }
 
 impl OperationCommand {
-    pub(crate) fn is_of_deliveries(&self) -> bool {
-        use OperationStep::{ReinstateDeliveries, SetDisposition, Skip};
-        matches!(self.step, ReinstateDeliveries(_) | SetDisposition(_) | Skip(_))
-    }
-
     pub(crate) fn is_audited(&self) -> bool {
         use OperationStep::{Commit, Fail, Follow, Pin, Revise, SetDisposition, Skip};
         match &self.step {

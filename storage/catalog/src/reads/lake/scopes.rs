@@ -5,13 +5,13 @@
 
 use std::collections::BTreeSet;
 
-use lakewright_proto::{ConnectorId, TenantId};
+use lakewright_proto::{ConnectorId, Feature, TenantId};
 use lakewright_storage::error::Result;
 use lakewright_storage::pack::KeyRepair;
 
 use super::operations::records_of;
 use crate::keyspace::*;
-use crate::levels::all_support_level;
+use crate::levels::all_support;
 use crate::records::*;
 use crate::state::view::{Read, View};
 
@@ -77,7 +77,7 @@ pub(crate) fn shared_scope(
     if let Some(earlier) = all.iter().find(|feed| feed.connector.key_scope() == own) {
         return Ok(earlier.shard.key_scope.clone());
     }
-    if connector.configured_scope().is_some() || !all_support_level(catalog, DELIVERY_LEVEL)? {
+    if connector.configured_scope().is_some() || !all_support(catalog, Feature::Deliveries)? {
         return Ok(None);
     }
     let has_source = all.iter().any(|feed| !feed.is_loaded());
@@ -95,7 +95,7 @@ pub(crate) fn scope_records(
     connector: &Connector,
 ) -> Result<RecordSet> {
     let mut records = records_of(catalog, table, connector.id)?;
-    if !all_support_level(catalog, DELIVERY_LEVEL)? {
+    if !all_support(catalog, Feature::Deliveries)? {
         return Ok(records);
     }
     let pack = table.pack.as_ref().map(|hash| catalog.get::<Packs>(hash)).transpose()?.flatten();

@@ -18,7 +18,7 @@ use datafusion::logical_expr::LogicalPlan;
 use lakewright_catalog::records::{
     AccessRules, BoundNames, BoundRelation, PolicyBinding, RowPolicy, TypeClass,
 };
-use lakewright_proto::{invalid, quote, Error, ErrorCode};
+use lakewright_proto::{invalid, quote, Error, ErrorCode, Feature};
 
 pub use dependents::{BrokenPolicy, PolicyReview};
 use groups::unknown_groups;
@@ -198,8 +198,7 @@ impl QuerySession {
     }
 
     fn is_strict(&self, condition: &str) -> Result<bool, Error> {
-        Ok(self.scope.catalog.supports_level(AccessRules::SUCCESSION_LEVEL)?
-            && nulls::is_strict(condition))
+        Ok(self.scope.catalog.supports(Feature::Succession)? && nulls::is_strict(condition))
     }
 
     async fn plan_condition(&self, table: &Address, condition: &str) -> Result<(), Error> {

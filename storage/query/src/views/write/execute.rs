@@ -5,11 +5,11 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use futures::FutureExt as _;
-use lakewright_proto::{reasons, Error, ErrorCode, Layer};
+use lakewright_proto::{reasons, Error, ErrorCode, Feature, Layer};
 
 use super::definition::{Alteration, CreateTable, TableEdit};
 use super::output::WriteHost;
-use super::parse::{Write, WriteStatement, EDITS_LEVEL};
+use super::parse::{Write, WriteStatement};
 use super::Draft;
 use crate::passport::open_loads;
 use crate::session::QuerySession;
@@ -66,7 +66,7 @@ impl QuerySession {
     ) -> BoxFuture<'a, Result<Written, Error>> {
         Box::pin(async move {
             let before = draft.apply(&*self.views()?)?;
-            self.scope.catalog.require_level(statement.level())?;
+            self.scope.catalog.require(statement.feature())?;
             let mut reader = reader.clone();
             // Rows that are copied must not be older than the table's revision.
             if !matches!(statement.0, Write::Change(_)) {
@@ -171,7 +171,7 @@ impl Execution<'_> {
                         )))
                     }
                     (Some(Found::Saved(key, _)), _) => {
-                        self.reader.scope.catalog.require_level(EDITS_LEVEL)?;
+                        self.reader.scope.catalog.require(Feature::TableEdits)?;
                         for action in actions {
                             let table = Arc::clone(&self.views.all[&key]);
                             self.alter(&key, &table, action).boxed().await?;

@@ -3,10 +3,9 @@
 
 use std::sync::Arc;
 
-use lakewright_proto::{quote, Error};
+use lakewright_proto::{quote, Error, Feature};
 
 use super::execute::Execution;
-use super::parse::EDITS_LEVEL;
 use crate::access::AccessStatement;
 use crate::views::names::key;
 use crate::views::saved::Views;
@@ -24,7 +23,7 @@ impl Execution<'_> {
                     return Err(invalid("a temporary table cannot be granted"))
                 }
                 Some(view) if self.draft.edits.contains_key(&key) => {
-                    self.reader.scope.catalog.require_level(EDITS_LEVEL)?;
+                    self.reader.scope.catalog.require(Feature::TableEdits)?;
                     Arc::make_mut(view).grantees.extend(grantees.iter().cloned());
                 }
                 _ => {}

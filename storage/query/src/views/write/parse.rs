@@ -3,8 +3,7 @@
 use std::fmt;
 
 use datafusion::sql::sqlparser::tokenizer::Token;
-use lakewright_catalog::command::PinViews;
-use lakewright_proto::Error;
+use lakewright_proto::{Error, Feature};
 use parking_lot::Mutex;
 
 use super::change::{Action, Batches, Change, Clause, Effect, Source};
@@ -12,9 +11,6 @@ use super::definition::{Alteration, CreateTable, NewConstraint, Rule};
 use crate::access::AccessStatement;
 use crate::views::statement::{check_length, DropViews, ViewName, ViewStatement};
 use crate::views::tokens::{tokenize, Tokens};
-
-/// The catalog level from which all nodes keep defaults, and can erase a person from changed rows.
-pub(super) const EDITS_LEVEL: u32 = 20;
 
 pub(super) enum Write {
     View(ViewStatement),
@@ -76,8 +72,8 @@ impl WriteStatement {
         view.stored_query()
     }
 
-    /// Returns the catalog level that the statement needs.
-    pub(super) fn level(&self) -> u32 {
+    /// Returns the feature that the statement needs.
+    pub(super) fn feature(&self) -> Feature {
         let is_new = match &self.0 {
             Write::Change(change) => {
                 !matches!(change.action, Action::Insert { conflict: None, .. })
@@ -88,9 +84,9 @@ impl WriteStatement {
             _ => false,
         };
         if is_new {
-            EDITS_LEVEL
+            Feature::TableEdits
         } else {
-            PinViews::TABLES_LEVEL
+            Feature::SqlTables
         }
     }
 

@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use futures::FutureExt as _;
-use lakewright_proto::{boxed, quote, Error, ErrorCode};
+use lakewright_proto::{boxed, quote, Error, ErrorCode, Feature};
 use uuid::Uuid;
 
 use super::columns::{no_column, output, select_list};
@@ -14,7 +14,6 @@ use super::conflict;
 use super::constraints::{canonical, same_key, FOREIGN, REFERENCED};
 use super::definition::{NewConstraint, Rule};
 use super::execute::{exists, Execution};
-use super::parse::EDITS_LEVEL;
 use crate::views::invalid;
 use crate::views::saved::{Constraint, NamedConstraint, SavedTable, SavedView, Views};
 use crate::views::statement::ViewName;
@@ -166,7 +165,7 @@ impl Execution<'_> {
         parent: &ViewName,
         referenced: &[String],
     ) -> Result<Constraint, Error> {
-        self.reader.scope.catalog.require_level(EDITS_LEVEL)?;
+        self.reader.scope.catalog.require(Feature::TableEdits)?;
         // The table can reference itself.
         self.reader = self.reader.with_draft(self.views.clone())?;
         let ((parent_key, parent), child) = (self.table(parent)?, &self.views.all[key]);

@@ -38,10 +38,6 @@ use crate::files::find::listing::FileInfo;
 
 /// The memory for the ledgers of one stream.
 pub const BUDGET: usize = 56 << 20;
-/// The catalog level from which records have a history, and shards consult each other's ledgers.
-pub const HISTORY_LEVEL: u32 = 14;
-/// The catalog level from which ledgers have tombstones, fingerprints and the versions of originals.
-pub const VERSIONS_LEVEL: u32 = 15;
 /// The approximate memory of a record and its index entries, without the names.
 const RECORD_BYTES: usize = 624;
 

@@ -67,7 +67,7 @@ pub struct Tracker {
     pub notices: Vec<SourceNotice>,
     /// Whether all nodes preserve the history in a record.
     pub keeps_history: bool,
-    /// Whether the cluster has reached [`super::VERSIONS_LEVEL`].
+    /// Whether the cluster has reached `Feature::LedgerVersions`.
     pub has_versions: bool,
     /// The sizes of the copies that have become unread, as they may have in other shards.
     pub(super) released: HashSet<u64>,
