@@ -1,9 +1,27 @@
 //! Selects the node that runs a tenant's background jobs.
 
+use std::collections::BTreeSet;
+
+use lakewright_catalog::records::{NodeRecord, NodeState};
 use lakewright_proto::{NodeId, TenantId};
 use xxhash_rust::xxh3::xxh3_64;
 
-/// Selects a tenant's home among the active `nodes` by rendezvous hashing, regardless of their
+/// Returns the nodes that can be homes: the active ones, or without any, the draining ones. Every
+/// node computes the same list, so that none takes itself for a home beside another.
+pub fn home_candidates(members: &[NodeRecord], avoided: &BTreeSet<NodeId>) -> Vec<NodeId> {
+    let in_state = |state: NodeState| -> Vec<NodeId> {
+        let ids = members.iter().filter(|node| node.state == state).map(|node| node.id);
+        ids.filter(|id| !avoided.contains(id)).collect()
+    };
+    let active = in_state(NodeState::Active);
+    if active.is_empty() {
+        in_state(NodeState::Draining)
+    } else {
+        active
+    }
+}
+
+/// Selects a tenant's home among `nodes` by rendezvous hashing, regardless of their
 /// order. A membership change moves only that node's share of tenants, spread evenly.
 pub fn home(tenant: TenantId, nodes: &[NodeId]) -> Option<NodeId> {
     let drawn = |node: &NodeId| {

@@ -16,7 +16,7 @@ use std::time::Duration;
 
 use lakewright_catalog::command::{Command, OperationCommand, OperationStep};
 use lakewright_catalog::keyspace::Tenants;
-use lakewright_catalog::records::{ClusterRecord, NodeState, SealedSecret};
+use lakewright_catalog::records::{ClusterRecord, SealedSecret};
 use lakewright_catalog::{Catalog, ManifestCache, ProposeError, Read as _, View};
 use lakewright_connector::access::SourceReach;
 use lakewright_connector::ConnectorKind;
@@ -35,9 +35,9 @@ use crate::handover::credit::Credit;
 use crate::handover::key_buckets::KeyBucketBudget;
 use crate::handover::remote::{NoRemoteHandover, RemoteHandover};
 use crate::pipeline::pack_cache::PackCache;
-use crate::placement::home;
 use crate::placement::load_meter::Loads;
 use crate::placement::refusals::Refusals;
+use crate::placement::{home, home_candidates};
 use crate::runtime::restart::RestartPolicy;
 use crate::runtime::workers::Workers;
 use crate::services::rebuilds::Rebuilds;
@@ -226,14 +226,11 @@ impl Services {
     pub fn homes(&self) -> impl Fn(TenantId) -> bool + Send + Sync + 'static {
         let (me, members) = (self.node, self.catalog.view().members());
         let avoided = self.outages.avoided();
-        let active = members.map(|all| {
-            let active = all.into_iter().filter(|n| n.state == NodeState::Active || n.id == me);
-            active.map(|n| n.id).filter(|id| !avoided.contains(id))
-        });
-        let active = active.map(Iterator::collect::<Vec<_>>);
+        let candidates = members.map(|members| home_candidates(&members, &avoided));
         // If in doubt, run the job: a duplicate is safer than an omission.
         move |tenant| {
-            active.as_ref().map_or(true, |nodes| home(tenant, nodes).is_none_or(|node| node == me))
+            let home = candidates.as_ref().ok().and_then(|nodes| home(tenant, nodes));
+            home.is_none_or(|node| node == me)
         }
     }
 
