@@ -131,10 +131,3 @@ impl fmt::Display for Release {
         f.write_str(self.commit())
     }
 }
-
-#[allow(non_upper_case_globals, missing_docs)]
-impl Release {
-    pub const Rc4870f5: Self = Self::V0_1;
-    pub const Rd1d3a82: Self = Self::V0_3;
-    pub const R70f37cf: Self = Self::V0_4;
-}
