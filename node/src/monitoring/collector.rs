@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use lakewright_actors::error::WorkError;
 use lakewright_actors::services::Services;
-use lakewright_catalog::keyspace::{Nodes, PackPins, Quotas, Tenants};
-use lakewright_catalog::records::{NodeState, Status};
+use lakewright_catalog::keyspace::{PackPins, Quotas, Tenants};
+use lakewright_catalog::records::Status;
 use lakewright_catalog::{quota, Read as _};
 use lakewright_proto::TenantId;
 use lakewright_server::platform::metric_names as names;
@@ -37,17 +37,15 @@ impl Collector {
 
     pub fn collect(&mut self, services: &Services) -> Result<Samples, WorkError> {
         let catalog = &services.catalog;
-        let (clock, changed, node) = {
+        let (clock, changed) = {
             let view = catalog.view();
             let changed = view.store().tenants_changed_after(self.previous.1);
-            (view.store().clock()?, changed, view.get::<Nodes>(&services.node)?)
+            (view.store().clock()?, changed)
         };
         let changed: Option<HashSet<TenantId>> = changed.map(HashSet::from_iter);
-        // A draining node still considers itself a home, but other nodes have taken over.
-        let is_active = node.is_none_or(|node| node.state == NodeState::Active);
         let (is_home, mut tenants) = (services.homes(), Vec::new());
         catalog.each::<Tenants>(&(), |id, tenant| {
-            if is_active && tenant.status == Status::Active && is_home(id) {
+            if tenant.status == Status::Active && is_home(id) {
                 tenants.push(tenant);
             }
         })?;
@@ -57,7 +55,7 @@ impl Collector {
         catalog.each::<Quotas>(&(), |name, record| {
             let used = quota::used(&record, now);
             // Tenants can share a quota, which the home of the first one reports.
-            if is_active && used.keys().next().is_some_and(|tenant| is_home(*tenant)) {
+            if used.keys().next().is_some_and(|tenant| is_home(*tenant)) {
                 let labels = [("quota", name.as_str())];
                 out.add(names::QUOTA_USED, &labels, used.values().sum::<u64>() as f64);
                 out.add(names::QUOTA_LIMIT, &labels, f64::from(record.per_day));
