@@ -149,7 +149,7 @@ fn record(url: &str, response: &Response, size_limit: usize) -> Result<Vec<u8>, 
     let fields = if body.len() as u64 > document::MAX_BYTES {
         Err(format!("the page exceeds {} MiB", document::MAX_BYTES >> 20))
     } else if document::is_pdf(body) {
-        document::fields(url, body)
+        document::fields(url, body).map_err(|e| e.to_string())
     } else {
         // Detect the encoding like a browser: byte order mark, header, HTML head, then content.
         let head = String::from_utf8_lossy(&body[..body.len().min(1_024)]).to_lowercase();
@@ -159,7 +159,7 @@ fn record(url: &str, response: &Response, size_limit: usize) -> Result<Vec<u8>, 
         let (text, ..) = declared.unwrap_or_else(guess).decode(body);
         match text.contains('\0') {
             true => Err(format!("the content ({kind}) is neither text nor PDF")),
-            false => document::fields(url, text.as_bytes()),
+            false => document::fields(url, text.as_bytes()).map_err(|e| e.to_string()),
         }
     };
     let record = serde_json::to_vec(&BTreeMap::from(fields?)).map_err(|e| e.to_string())?;

@@ -77,7 +77,7 @@ impl Collection {
         }
         let bytes = std::fs::read(file).map_err(|e| e.to_string())?;
         let fields = if document::is_pdf(&bytes) {
-            document::fields(path, &bytes)?
+            document::fields(path, &bytes)
         } else {
             let detected = || Encoding::for_label(legacy_encoding(file)?.as_bytes());
             let (text, encoding, is_malformed) =
@@ -88,8 +88,9 @@ impl Collection {
                     encoding.name()
                 ));
             }
-            document::fields(path, text.as_bytes())?
+            document::fields(path, text.as_bytes())
         };
+        let fields = fields.map_err(|e| e.to_string())?;
         Ok(fields.into_iter().chain([("file", key.to_owned())]).collect())
     }
 

@@ -266,8 +266,11 @@ Sources:
   actors/sources/src/files/decode/records/totals.rs:
     Subtotals in a CSV file: <MAX_SUBTOTALS>
     CSV footer: <FOOTER|bytes>; a longer one is read as records
-  actors/sources/src/common/document.rs:
+  actors/sources/src/common/document/mod.rs:
     Document: <MAX_BYTES|bytes>
+  actors/sources/src/common/document/child.rs:
+    Memory for parsing a document: <MEMORY_BYTES|bytes>
+    CPU time for parsing a document: <BASE_TIME|seconds>, plus <TIME_PER_MIB|seconds> per MiB
   actors/sources/src/postgres/wal/window.rs:
     Decoded PostgreSQL transaction: <MAX_SPILL_BYTES|bytes>, buffered on disk beyond <MEMORY_BYTES|bytes>
   actors/sources/src/common/messages/mod.rs:

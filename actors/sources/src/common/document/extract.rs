@@ -1,23 +1,14 @@
-//! Converts a document to one record with a path, title and text. Headings start with `#` in every
-//! format, so that search can split the text into chunks there.
+//! Parses Markdown, HTML and PDF. Headings start with `#` in every format, so that search can split
+//! the text into chunks there.
 
 use std::path::Path;
-use std::sync::Arc;
 
-use arrow_array::{ArrayRef, RecordBatch, StringArray};
 use pulldown_cmark::{Event, HeadingLevel, Options, Parser, Tag, TagEnd};
 
-/// Maximum document size in bytes.
-pub const MAX_BYTES: u64 = 64 << 20;
+use super::{is_pdf, pdf};
+
 /// Wide enough to prevent line wrapping.
 const WIDTH: usize = 100_000;
-
-/// The notice kind for an unreadable document.
-pub const BAD_DOCUMENT: &str = "bad_document";
-
-fn bad(why: impl std::fmt::Display) -> String {
-    format!("cannot parse the document: {why}")
-}
 
 /// The content extracted from a document.
 #[derive(Debug, PartialEq, Eq)]
@@ -26,21 +17,8 @@ struct Extracted {
     text: String,
 }
 
-/// Returns whether a file is a PDF, which must not be decoded as text.
-pub fn is_pdf(head: &[u8]) -> bool {
-    head.starts_with(b"%PDF")
-}
-
-/// Converts a document to a record. `bytes` is a raw PDF or decoded text.
-pub fn record(name: &str, bytes: &[u8]) -> Result<RecordBatch, String> {
-    let column = |text: String| -> ArrayRef { Arc::new(StringArray::from(vec![text])) };
-    fields(name, bytes).and_then(|fields| {
-        RecordBatch::try_from_iter(fields.map(|(name, text)| (name, column(text)))).map_err(bad)
-    })
-}
-
-/// Extracts a document's fields as name-value pairs.
-pub fn fields(name: &str, bytes: &[u8]) -> Result<[(&'static str, String); 3], String> {
+/// Returns a document's title and text, or the reason why it cannot be parsed.
+pub(super) fn title_and_text(name: &str, bytes: &[u8]) -> Result<(String, String), String> {
     let path = Path::new(name);
     let ends = |known: &[&str]| {
         path.extension()
@@ -50,14 +28,14 @@ pub fn fields(name: &str, bytes: &[u8]) -> Result<[(&'static str, String); 3], S
     let is_page =
         bytes.trim_ascii_start().starts_with(b"<") && !ends(&["md", "markdown", "mdx", "txt"]);
     let extracted = match bytes {
-        _ if is_pdf(bytes) => pdf(bytes)?,
-        _ if ends(&["pdf"]) && !is_page => return Err(bad("the file is not a PDF")),
+        _ if is_pdf(bytes) => Extracted { title: None, text: pdf::text(bytes)? },
+        _ if ends(&["pdf"]) && !is_page => return Err("the file is not a PDF".to_owned()),
         _ if is_page || ends(&["html", "htm", "xhtml"]) => html(bytes)?,
         _ => markdown(&String::from_utf8_lossy(bytes)),
     };
     let stem = path.file_stem().map(|stem| stem.to_string_lossy().into_owned());
     let title = extracted.title.or(stem).unwrap_or_default();
-    Ok([("path", name.to_owned()), ("title", title), ("text", extracted.text.trim().to_owned())])
+    Ok((title, extracted.text.trim().to_owned()))
 }
 
 /// Parses Markdown with optional front matter.
@@ -149,21 +127,11 @@ fn html(bytes: &[u8]) -> Result<Extracted, String> {
     let text = html2text::config::plain_no_decorate()
         .raw_mode(true)
         .string_from_read(bytes, WIDTH)
-        .map_err(bad)?;
+        .map_err(|e| e.to_string())?;
     Ok(Extracted {
         title: element_text(bytes, "title").or_else(|| element_text(bytes, "h1")),
         text,
     })
-}
-
-fn pdf(bytes: &[u8]) -> Result<Extracted, String> {
-    // The library panics on some files.
-    let read = std::panic::catch_unwind(|| pdf_extract::extract_text_from_mem(bytes));
-    let text = read.map_err(|_| bad("the PDF is corrupt or unsupported"))?.map_err(bad)?;
-    if text.trim().is_empty() {
-        return Err(bad("the PDF contains only images and no text"));
-    }
-    Ok(Extracted { title: None, text })
 }
 
 #[cfg(test)]
@@ -173,7 +141,7 @@ mod tests {
 
     use arrow_array::cast::AsArray as _;
 
-    use super::record;
+    use crate::common::document::record;
 
     fn read(name: &str, text: &str) -> [String; 3] {
         let record = record(name, text.as_bytes()).unwrap();
