@@ -11,6 +11,9 @@ mod server;
 mod sheet;
 mod web;
 
+// Templates name it as `crate::Action`.
+use lakewright_proto::Action;
+
 pub use analysis::{
     as_text, bind_question, compare_question, only_statement, to_csv, with_amounts,
 };

@@ -3,7 +3,7 @@
 use lakewright_api::admin as pb;
 use lakewright_metrics::question::{Bound, Measure, Omission, Outline, Question};
 use lakewright_metrics::{Calendar, Format, Order, Style};
-use lakewright_proto::boxed;
+use lakewright_proto::{boxed, Action};
 use tonic::Status;
 
 use super::result::passport::Omitted;
@@ -126,7 +126,7 @@ pub(super) async fn answer(cx: &Context, ask: &Bound) -> Result<ResultSet> {
 
 /// Returns the page that adds the rates of some currencies, or nothing if the user cannot.
 pub(super) fn rates_href(cx: &Context, currencies: &[String]) -> String {
-    match cx.can("ManagePacks") && !currencies.is_empty() {
+    match cx.can(Action::ManagePacks) && !currencies.is_empty() {
         true => url("/rates", &[("currency", currencies.join(",").as_str())]),
         false => String::new(),
     }

@@ -4,24 +4,12 @@ use lakewright_api::admin as pb;
 use lakewright_proto::quote;
 
 use super::Link;
-use crate::web::{segment, url, Context, Result};
+use crate::web::{all_pages, segment, url, Context, Result};
 
 pub(crate) async fn tables(cx: &Context, layer: pb::Layer) -> Result<Vec<pb::Table>> {
-    let (mut all, mut page_token) = (Vec::new(), String::new());
-    loop {
-        let request = pb::ListTablesRequest {
-            tenant: cx.tenant(),
-            layer: layer.into(),
-            page_size: 1_000,
-            page_token,
-        };
-        let found = cx.admin().list_tables(request).await?.into_inner();
-        all.extend(found.tables);
-        page_token = found.next_page_token;
-        if page_token.is_empty() {
-            return Ok(all);
-        }
-    }
+    let request =
+        pb::ListTablesRequest { tenant: cx.tenant(), layer: layer.into(), ..Default::default() };
+    Ok(all_pages!(cx, list_tables, tables, request))
 }
 
 pub(super) async fn marts(cx: &Context) -> Result<Vec<pb::Mart>> {

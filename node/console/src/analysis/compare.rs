@@ -8,6 +8,7 @@ use chrono::NaiveDate;
 use lakewright_api::admin as pb;
 use lakewright_metrics::question::{self, Bound, Period, Question, Sort};
 use lakewright_metrics::Grain;
+use lakewright_proto::Action;
 use serde_json::Value;
 
 use super::ask::{bind, compare_question, of_page, rates_href};
@@ -122,7 +123,7 @@ impl Subject {
 }
 
 pub(super) async fn show(cx: Context) -> Result<Response> {
-    if !cx.can("CompareMetrics") {
+    if !cx.can(Action::CompareMetrics) {
         return Err(Error::denied(
             "comparing periods requires the analyst or engineer role, or COMPARE",
         ));

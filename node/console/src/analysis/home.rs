@@ -5,6 +5,7 @@ use chrono::NaiveDate;
 use lakewright_api::admin as pb;
 use lakewright_metrics::question::{Bound, Measure, Period, Question, Sort};
 use lakewright_metrics::{Format, Grain};
+use lakewright_proto::Action;
 use tonic::Code;
 
 use super::ask::{add_omissions, answer, bind};
@@ -69,11 +70,11 @@ pub(crate) async fn home_charts(cx: &Context) -> Result<String> {
     let tables = catalog::tables(cx, pb::Layer::Gold).await?;
     let (pipeline, revenue) =
         futures::join!(Box::pin(funnel(cx, &tables)), Box::pin(bridge(cx, &tables)));
-    let mut charts = Charts { can_compare: cx.can("CompareMetrics"), ..Charts::default() };
+    let mut charts = Charts { can_compare: cx.can(Action::CompareMetrics), ..Charts::default() };
     for (title, card) in [("Pipeline funnel", pipeline), ("MRR bridge", revenue)] {
         match card {
             Ok(card) => charts.cards.extend(card),
-            Err(e) if !cx.can("QueryData") && is_unavailable(&e) => {}
+            Err(e) if !cx.can(Action::QueryData) && is_unavailable(&e) => {}
             Err(e) => charts.errors.push((title, e.message)),
         }
     }
@@ -94,7 +95,7 @@ async fn headline(
     metric: &str,
 ) -> Result<Option<Bound>> {
     let table = tables.iter().find(|table| table.name == mart);
-    if table.is_none() && cx.can("ReadAlerts") {
+    if table.is_none() && cx.can(Action::ReadAlerts) {
         let request = pb::ListOpenAlertsRequest { tenant: cx.tenant(), include_older: false };
         let alerts = cx.admin().list_open_alerts(request).await?.into_inner().alerts;
         if alerts.iter().any(|alert| alert.kind == "mart_failed" && alert.subject == mart) {
@@ -102,7 +103,7 @@ async fn headline(
         }
     }
     let has_rows = table.is_some_and(|table| table.rows > 0);
-    let is_shown = match cx.can("QueryData") {
+    let is_shown = match cx.can(Action::QueryData) {
         true => has_rows,
         false => catalog::metrics(cx).await?.models.iter().any(|granted| granted.name == model),
     };

@@ -2,6 +2,7 @@
 
 use askama::Template;
 use lakewright_api::admin as pb;
+use lakewright_proto::Action;
 
 use super::look::Look;
 use super::{catalog, explore, page};
@@ -45,7 +46,7 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
         &Metrics {
             models,
             errors: found.errors,
-            is_restricted: !cx.can("ReadTables") && cx.is_own_tenant(),
+            is_restricted: !cx.can(Action::ReadTables) && cx.is_own_tenant(),
         },
     )
 }

@@ -4,6 +4,7 @@
 
 use askama::Template;
 use lakewright_api::admin as pb;
+use lakewright_proto::Action;
 
 use super::result::script::Script;
 use super::{page, sql};
@@ -56,7 +57,7 @@ pub(super) async fn list(cx: Context) -> Result<Response> {
 
 /// Renders the cards of the home page.
 pub(crate) async fn pinned(cx: &Context) -> Result<String> {
-    if !cx.can("RunQueries") {
+    if !cx.can(Action::RunQueries) {
         return Ok(String::new());
     }
     let items = own(cx).await?.into_iter().filter(|item| item.pinned).collect();

@@ -2,7 +2,7 @@
 
 use askama::Template;
 use lakewright_api::admin as pb;
-use lakewright_proto::quote;
+use lakewright_proto::{quote, Action};
 use tonic::Code;
 
 use super::catalog::{self, link, relation};
@@ -62,7 +62,7 @@ struct Table {
 pub(super) async fn show(cx: Context) -> Result<Response> {
     let mut body = describe(&cx, cx.path("name")).await?;
     let is_unbuilt = body.stored.is_none() && body.mart.is_some();
-    if cx.can("RunQueries") && !is_unbuilt {
+    if cx.can(Action::RunQueries) && !is_unbuilt {
         let sql = preview_sql(&body);
         let result = select(&cx, &sql, PREVIEW_ROWS).await;
         // Only the query shows whether a view exists.
@@ -89,7 +89,7 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
             .push(Link { text: "Query".to_owned(), href: url("/sql", &[("q", query.as_str())]) });
     }
     let has_lineage = !body.name.starts_with("bronze.") && !body.name.starts_with("system.");
-    if cx.can("ReadLineage") && has_lineage && !is_unbuilt {
+    if cx.can(Action::ReadLineage) && has_lineage && !is_unbuilt {
         body.actions.push(Link {
             text: "Lineage".to_owned(),
             href: url("/lineage", &[("table", body.name.as_str())]),
@@ -97,12 +97,12 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
     }
     let silver = body.stored.as_ref().filter(|table| table.layer() == pb::Layer::Silver);
     let entity = silver.map(|table| table.subject.clone()).unwrap_or_default();
-    if !entity.is_empty() && !body.name.ends_with("__changes") && cx.can("ManagePacks") {
+    if !entity.is_empty() && !body.name.ends_with("__changes") && cx.can(Action::ManagePacks) {
         let href = format!("{}/changes", body.href);
         body.actions.push(Link { text: "Undo or change".to_owned(), href });
     }
     body.dead_letters_href = url("/dead-letters", &[("entity", entity.as_str())]);
-    body.has_scores = !entity.is_empty() && cx.can("ReadQuality");
+    body.has_scores = !entity.is_empty() && cx.can(Action::ReadQuality);
     if cx.param("tab") == "quality" && !entity.is_empty() {
         body.scores = Some(scores(&cx, entity).await?);
     }
@@ -126,7 +126,7 @@ async fn describe(cx: &Context, name: &str) -> Result<Table> {
         }
         _ => None,
     };
-    if let Some(status) = missing.filter(|_| mart.is_none() && !cx.can("RunQueries")) {
+    if let Some(status) = missing.filter(|_| mart.is_none() && !cx.can(Action::RunQueries)) {
         return Err(status.into());
     }
     let mut body = Table { href: link(&name).href, name, ..Table::default() };
@@ -134,7 +134,7 @@ async fn describe(cx: &Context, name: &str) -> Result<Table> {
     if let Some(mart) = &mart {
         (body.state, body.rows) = (mart_state(mart), fmt::count(mart.rows));
         body.notices = vec![mart.error.clone(), mart.waiting.clone()];
-        body.can_rebuild = cx.can("RunConnectors");
+        body.can_rebuild = cx.can(Action::RunConnectors);
     }
     if let Some(rebuild) = found.rebuild.filter(|rebuild| !rebuild.reason.is_empty()) {
         body.notices.push(format!("A rebuild is pending: {}", rebuild.reason));

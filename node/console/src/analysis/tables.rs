@@ -2,6 +2,7 @@
 
 use askama::Template;
 use lakewright_api::admin as pb;
+use lakewright_proto::{pages, Action};
 
 use super::catalog::{self, link, qualified, relation};
 use super::result::{in_place, Query};
@@ -60,19 +61,15 @@ pub(super) async fn list(cx: Context) -> Result<Response> {
     items.retain(|item| {
         (layer.is_empty() || item.layer == layer) && item.name.to_lowercase().contains(&filter)
     });
-    items.sort_by_cached_key(|item| {
-        (item.is_empty, TABS.iter().position(|tab| tab.0 == item.layer), item.name.clone())
-    });
-    let start = match cx.page_token().as_str() {
-        "" => 0,
-        token => token.parse::<u32>().map_err(|_| Error::invalid("invalid page token"))? as usize,
+    let key = |item: &Item| {
+        let tab = TABS.iter().position(|tab| tab.0 == item.layer).unwrap_or_default();
+        pages::key(&[&item.is_empty, &tab, &item.name])
     };
-    let end = start + PAGE_SIZE as usize;
-    let next = if end < items.len() { end.to_string() } else { String::new() };
-    let mut items: Vec<Item> = items.into_iter().take(end).skip(start).collect();
-    let can_query = cx.can("RunQueries");
+    let (mut items, next) = pages::page(items, PAGE_SIZE as usize, &cx.page_token(), key)
+        .map_err(|_| Error::invalid("invalid page token"))?;
+    let can_query = cx.can(Action::RunQueries);
     // One table that a viewer is refused would fail the query of all passports.
-    let (passports, error) = match cx.can("QueryData") {
+    let (passports, error) = match cx.can(Action::QueryData) {
         true => in_place(add_passports(&cx, &mut items).await)?,
         false => (None, String::new()),
     };
@@ -88,7 +85,7 @@ pub(super) async fn list(cx: Context) -> Result<Response> {
         items,
         has_passports: passports.is_some(),
         can_load: cx.can_load(),
-        can_undelete: cx.can("MaintainTables"),
+        can_undelete: cx.can(Action::MaintainTables),
         error,
         pager: cx.pager(&next),
     };

@@ -4,9 +4,12 @@ use std::collections::HashMap;
 
 use askama::Template;
 use lakewright_api::admin as pb;
+use lakewright_proto::Action;
 
 use super::{new_connector, view};
-use crate::web::{self, fmt, segment, Context, Error, Form, Markup, Params, Response, Result};
+use crate::web::{
+    self, all_pages, fmt, segment, Context, Error, Form, Markup, Params, Response, Result,
+};
 
 /// The length of a run strip.
 const RECENT_RUNS: u32 = 14;
@@ -15,17 +18,9 @@ const MAX_SHARDS_SHOWN: usize = 100;
 
 /// Returns the tenant's schedules by connector ID.
 async fn schedules(cx: &Context) -> Result<HashMap<String, pb::Schedule>> {
-    let (mut all, mut page_token) = (HashMap::new(), String::new());
-    loop {
-        let request =
-            pb::ListSchedulesRequest { tenant: cx.tenant(), page_size: u32::MAX, page_token };
-        let page = cx.admin().list_schedules(request).await?.into_inner();
-        all.extend(page.schedules.into_iter().map(|s| (s.connector_id.clone(), s)));
-        page_token = page.next_page_token;
-        if page_token.is_empty() {
-            return Ok(all);
-        }
-    }
+    let request = pb::ListSchedulesRequest { tenant: cx.tenant(), ..Default::default() };
+    let all = all_pages!(cx, list_schedules, schedules, request);
+    Ok(all.into_iter().map(|s| (s.connector_id.clone(), s)).collect())
 }
 
 #[derive(Template)]
@@ -134,8 +129,8 @@ async fn render(cx: &Context, feedback: Feedback) -> Result<Response> {
         href: href(cx),
         is_upload: config["url"].as_str().is_some_and(|url| url.starts_with("upload:")),
         is_paused: connector.status() == pb::ConnectorStatus::Paused,
-        can_run: exists && cx.can("RunConnectors"),
-        can_manage: exists && cx.can("ManageConnectors"),
+        can_run: exists && cx.can(Action::RunConnectors),
+        can_manage: exists && cx.can(Action::ManageConnectors),
         config: format!("{config:#}"),
         connector,
         shard_count,

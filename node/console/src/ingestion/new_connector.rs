@@ -4,6 +4,7 @@ use askama::Template;
 use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use axum::response::IntoResponse as _;
 use lakewright_api::admin as pb;
+use lakewright_proto::Action;
 
 use super::view;
 use crate::web::{self, fmt, segment, url, Context, Error, Form, Params, Response, Result};
@@ -106,7 +107,8 @@ async fn finish(cx: &Context) -> Result<Response> {
         .await?
         .into_inner()
         .marts;
-    let (mut to, mut problems) = (if cx.can("RunQueries") { "/tables" } else { "/" }, Vec::new());
+    let (mut to, mut problems) =
+        (if cx.can(Action::RunQueries) { "/tables" } else { "/" }, Vec::new());
     for mart in marts.into_iter().filter(|mart| HOME_MARTS.contains(&mart.name.as_str())) {
         to = "/";
         if mart.stale || mart.built_at.is_none() {
@@ -127,7 +129,7 @@ pub(super) async fn create(cx: Context, form: Form) -> Result<Response> {
 }
 
 async fn respond(cx: &Context, kind: &str, form: &Params, action: &str) -> Result<Response> {
-    if !cx.can("ManageConnectors") {
+    if !cx.can(Action::ManageConnectors) {
         return Err(Error::denied("creating a connector requires the role operator"));
     }
     let mut page = view::page("connectors", "New connector").parent("Connectors", "/connectors");

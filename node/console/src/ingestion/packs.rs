@@ -2,6 +2,7 @@
 
 use askama::Template;
 use lakewright_api::admin as pb;
+use lakewright_proto::Action;
 
 use super::{new_connector, view};
 use crate::web::{self, fmt, Context, Error, Form, Markup, Response, Result, PAGE_SIZE};
@@ -36,7 +37,7 @@ pub(super) async fn list(cx: Context) -> Result<Response> {
     };
     let found = cx.admin().list_packs(request).await?.into_inner();
     let pager = cx.pager(&found.next_page_token);
-    let builtin = match cx.can("ManagePacks") {
+    let builtin = match cx.can(Action::ManagePacks) {
         true => new_connector::describe(&cx, None).await?.builtin_packs,
         false => Vec::new(),
     };
@@ -71,7 +72,7 @@ async fn render(cx: &Context, diff: Option<pb::DiffPackReport>) -> Result<Respon
     let pb::GetPackResponse { pack, files } = cx.admin().get_pack(request).await?.into_inner();
     let pack = pack.unwrap_or_default();
     let (mut plan, mut plan_error) = (None::<pb::PlanPackResponse>, String::new());
-    if cx.can("ManagePacks") && !is_pinned(cx, &pack) {
+    if cx.can(Action::ManagePacks) && !is_pinned(cx, &pack) {
         let request =
             pb::PlanPackRequest { tenant: cx.tenant(), pack: pack.hash.clone(), files: Vec::new() };
         match cx.admin().plan_pack(request).await {
@@ -132,7 +133,7 @@ struct Drift<'a> {
 /// Reads Bronze, so it waits until the user submits the form.
 pub(super) async fn drift(cx: Context) -> Result<Response> {
     let mut report = None;
-    if !cx.params().all("entity").is_empty() || !cx.can("ManagePacks") {
+    if !cx.params().all("entity").is_empty() || !cx.can(Action::ManagePacks) {
         let request = pb::GetPackDriftRequest {
             tenant: cx.tenant(),
             entity: cx.param("entity").trim().to_owned(),

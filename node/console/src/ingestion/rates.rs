@@ -4,6 +4,7 @@ use askama::Template;
 use axum::body::{to_bytes, Body};
 use axum::http::HeaderMap;
 use lakewright_api::admin as pb;
+use lakewright_proto::Action;
 
 use super::multipart::Multipart;
 use super::view;
@@ -70,7 +71,7 @@ pub(super) async fn act(cx: Context, form: Form) -> Result<Response> {
 }
 
 pub(super) async fn upload(cx: Context, headers: HeaderMap, body: Body) -> Result<Response> {
-    if !cx.can("ManagePacks") {
+    if !cx.can(Action::ManagePacks) {
         return Err(Error::denied("your role cannot change exchange rates"));
     }
     let body = to_bytes(body, MAX_FILE_BYTES).await.map_err(|_| {

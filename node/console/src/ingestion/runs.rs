@@ -2,6 +2,7 @@
 
 use askama::Template;
 use lakewright_api::admin as pb;
+use lakewright_proto::Action;
 
 use super::view;
 use crate::web::{self, fmt, Context, Error, Markup, Response, Result, PAGE_SIZE};
@@ -56,6 +57,7 @@ struct Show<'a> {
     run: pb::IngestionRun,
     counts: pb::RunCounts,
     alerts: Vec<pb::Alert>,
+    has_more_alerts: bool,
     can_cancel: bool,
 }
 
@@ -88,24 +90,32 @@ impl Show<'_> {
 pub(super) async fn show(cx: Context) -> Result<Response> {
     let request = pb::GetRunRequest { tenant: cx.tenant(), id: cx.path("id").to_owned() };
     let run = cx.admin().get_run(request).await?.into_inner();
-    let mut alerts = Vec::new();
-    if run.ended_at.is_some() && cx.can("ReadAlerts") {
+    let (mut alerts, mut has_more_alerts) = (Vec::new(), false);
+    if run.ended_at.is_some() && cx.can(Action::ReadAlerts) {
         let request = pb::ListAlertsRequest {
             tenant: cx.tenant(),
             run_id: run.id.clone(),
             page_size: MAX_ALERTS,
             ..Default::default()
         };
-        alerts = cx.admin().list_alerts(request).await?.into_inner().alerts;
+        let listed = cx.admin().list_alerts(request).await?.into_inner();
+        (alerts, has_more_alerts) = (listed.alerts, !listed.next_page_token.is_empty());
         // The page already shows the run's error.
         alerts.retain(|alert| alert.kind != "run_failed");
     }
     let page =
         view::page("runs", &format!("Run {}", fmt::short_id(&run.id))).parent("Runs", "/runs");
-    let can_cancel = run.status() == pb::RunStatus::Running && cx.can("RunConnectors");
+    let can_cancel = run.status() == pb::RunStatus::Running && cx.can(Action::RunConnectors);
     cx.render(
         page,
-        &Show { cx: &cx, counts: run.counts.unwrap_or_default(), run, alerts, can_cancel },
+        &Show {
+            cx: &cx,
+            counts: run.counts.unwrap_or_default(),
+            run,
+            alerts,
+            has_more_alerts,
+            can_cancel,
+        },
     )
 }
 

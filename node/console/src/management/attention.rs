@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, HashSet};
 
 use lakewright_api::admin as pb;
+use lakewright_proto::Action;
 use prost_types::Timestamp;
 
 use super::lists::runs;
@@ -114,7 +115,7 @@ pub(super) fn is_of_loads(connector: &pb::Connector) -> bool {
 }
 
 fn retry_of(cx: &Context, connector: &pb::Connector) -> Option<(&'static str, String)> {
-    (cx.can("RunConnectors") && !is_of_loads(connector))
+    (cx.can(Action::RunConnectors) && !is_of_loads(connector))
         .then(|| ("connector", connector.name.clone()))
 }
 
@@ -155,7 +156,7 @@ pub(super) fn of_table(cx: &Context, table: &pb::Table) -> Option<Problem> {
         return None;
     }
     let name = qualified(table);
-    let (action, href) = match cx.can("QueryData") {
+    let (action, href) = match cx.can(Action::QueryData) {
         true => ("Review", url("/dead-letters", &[("entity", table.subject.as_str())])),
         false => ("Open table", format!("/tables/{}", segment(&name))),
     };
@@ -171,7 +172,7 @@ pub(super) fn of_table(cx: &Context, table: &pb::Table) -> Option<Problem> {
 }
 
 pub(super) async fn of_alerts(cx: &Context) -> Result<Vec<Problem>> {
-    if !cx.can("ReadAlerts") {
+    if !cx.can(Action::ReadAlerts) {
         return Ok(Vec::new());
     }
     let request = pb::ListOpenAlertsRequest { tenant: cx.tenant(), include_older: true };
@@ -206,7 +207,7 @@ fn of_group(cx: &Context, alerts: &[pb::Alert], dismissible_kinds: &[String]) ->
     };
     let mut title = format!("{}: {shown}", fmt::label(kind));
     let history = ("View alerts", url("/alerts", &[("kind", kind.as_str())]));
-    let (action, href) = if kind == "metric_restated" && cx.can("CloseMonths") {
+    let (action, href) = if kind == "metric_restated" && cx.can(Action::CloseMonths) {
         ("Review", url("/close", &[("month", subject.as_str())]))
     } else if alerts.len() > 1 {
         title = format!("{title} and {} more", alerts.len() - 1);
@@ -220,8 +221,9 @@ fn of_group(cx: &Context, alerts: &[pb::Alert], dismissible_kinds: &[String]) ->
         ("Open run", format!("/runs/{run_id}"))
     };
     let (detail, more) = distinct(alerts.iter().map(|alert| &alert.message));
-    let retry = (kind == MART_FAILED && cx.can("RunConnectors")).then(|| ("mart", subject.clone()));
-    let can_dismiss = cx.can("RunConnectors") && dismissible_kinds.contains(kind);
+    let retry =
+        (kind == MART_FAILED && cx.can(Action::RunConnectors)).then(|| ("mart", subject.clone()));
+    let can_dismiss = cx.can(Action::RunConnectors) && dismissible_kinds.contains(kind);
     let dismissible = alerts.first().filter(|_| can_dismiss).cloned();
     Some(Problem {
         tone: "warn",

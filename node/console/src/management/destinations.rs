@@ -3,7 +3,7 @@
 use askama::Template;
 use lakewright_api::admin as pb;
 
-use crate::web::{fmt, icon, Context, Error, Form, Page, Response, Result};
+use crate::web::{all_pages, fmt, icon, Context, Error, Form, Page, Response, Result};
 
 const PATH: &str = "/alerts/destinations";
 
@@ -46,9 +46,8 @@ fn describe(webhook: &pb::Webhook) -> String {
 }
 
 pub(super) async fn list(cx: Context) -> Result<Response> {
-    let request =
-        pb::ListWebhooksRequest { tenant: cx.tenant(), page_size: 1_000, ..Default::default() };
-    let all = cx.admin().list_webhooks(request).await?.into_inner().webhooks;
+    let request = pb::ListWebhooksRequest { tenant: cx.tenant(), ..Default::default() };
+    let all = all_pages!(cx, list_webhooks, webhooks, request);
     let rows = all.iter().map(|webhook| (webhook.clone(), describe(webhook))).collect();
     let body = Destinations { cx: &cx, rows, topics: TOPICS.map(|(topic, _)| topic) };
     cx.render(Page::new("", "Destinations").parent("Alerts", "/alerts"), &body)

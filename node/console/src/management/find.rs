@@ -2,7 +2,7 @@
 
 use askama::Template;
 use lakewright_api::admin as pb;
-use lakewright_proto::quote;
+use lakewright_proto::{quote, Action};
 
 use super::lists;
 use crate::analysis::catalog::{qualified, relation};
@@ -15,10 +15,10 @@ const SEARCHED_RUNS: u32 = 500;
 const TABLES_PER_QUERY: usize = 16;
 const MAX_RECORDS: usize = 50;
 /// The label, path and required permission of each command.
-const COMMANDS: [(&str, &str, &str); 3] = [
-    ("New connector", "/new-connector", "ManageConnectors"),
-    ("Alerts", "/alerts", "ReadAlerts"),
-    ("Backups", "/cluster/backups", "ManageBackups"),
+const COMMANDS: [(&str, &str, Action); 3] = [
+    ("New connector", "/new-connector", Action::ManageConnectors),
+    ("Alerts", "/alerts", Action::ReadAlerts),
+    ("Backups", "/cluster/backups", Action::ManageBackups),
 ];
 
 struct Hit {
@@ -37,23 +37,25 @@ fn hit(icon: &'static str, name: &str, context: &str, href: String) -> Hit {
 struct Find<'a> {
     text: &'a str,
     hits: Vec<Hit>,
+    has_more: bool,
 }
 
 pub(super) async fn show(cx: Context) -> Result<Response> {
     let text = cx.param("q").trim();
-    let hits = match cx.param("in") {
-        _ if text.is_empty() => commands(&cx),
+    let (hits, has_more) = match cx.param("in") {
+        _ if text.is_empty() => (commands(&cx), false),
         "records" => records(&cx, text).await?,
         _ => names(&cx, text).await?,
     };
-    cx.render(Page::new("find", "Go to"), &Find { text, hits })
+    cx.render(Page::new("find", "Go to"), &Find { text, hits, has_more })
 }
 
-async fn names(cx: &Context, text: &str) -> Result<Vec<Hit>> {
+/// Returns the best matches, and whether there are others.
+async fn names(cx: &Context, text: &str) -> Result<(Vec<Hit>, bool)> {
     let wanted = text.to_lowercase();
     let mut kinds = vec![commands(cx), tables(cx).await?, connectors(cx).await?];
     kinds.push(runs(cx, &wanted).await?);
-    if cx.can("RunQueries") {
+    if cx.can(Action::RunQueries) {
         kinds.push(metrics(cx).await?);
         kinds.push(columns(cx, &wanted).await?);
     }
@@ -62,19 +64,20 @@ async fn names(cx: &Context, text: &str) -> Result<Vec<Hit>> {
         let name = hit.name.to_lowercase();
         name != wanted && name.split_once('.').is_none_or(|(_, plain)| plain != wanted)
     };
-    let mut hits = Vec::new();
+    let (mut hits, mut has_more) = (Vec::new(), false);
     for mut kind in kinds {
         kind.retain(|hit| hit.name.to_lowercase().contains(&wanted));
         kind.sort_by_cached_key(is_partial);
+        has_more |= kind.len() > MAX_PER_KIND;
         hits.extend(kind.into_iter().take(MAX_PER_KIND));
     }
     hits.sort_by_cached_key(is_partial);
-    if cx.can("QueryData") {
+    if cx.can(Action::QueryData) {
         // Reading every table is too expensive to do on each keystroke.
         let href = url("/find", &[("q", text), ("in", "records")]);
         hits.push(hit("key", &format!("Find records with the key {text}"), "Command", href));
     }
-    Ok(hits)
+    Ok((hits, has_more))
 }
 
 fn commands(cx: &Context) -> Vec<Hit> {
@@ -102,7 +105,9 @@ async fn connectors(cx: &Context) -> Result<Vec<Hit>> {
 }
 
 async fn runs(cx: &Context, id: &str) -> Result<Vec<Hit>> {
-    if !cx.can("ReadRuns") || id.len() < 6 || !id.chars().all(|c| c.is_ascii_hexdigit() || c == '-')
+    if !cx.can(Action::ReadRuns)
+        || id.len() < 6
+        || !id.chars().all(|c| c.is_ascii_hexdigit() || c == '-')
     {
         return Ok(Vec::new());
     }
@@ -133,10 +138,11 @@ async fn columns(cx: &Context, wanted: &str) -> Result<Vec<Hit>> {
         "SELECT column_name, table_schema || '.' || table_name FROM information_schema.columns \
          WHERE table_schema IN ('silver', 'gold') AND left(column_name, 1) <> '_' \
          AND strpos(table_name, '__') = 0 AND strpos(lower(column_name), {}) > 0 \
-         ORDER BY length(column_name), 1, 2 LIMIT {MAX_PER_KIND}",
-        quote::literal(wanted)
+         ORDER BY length(column_name), 1, 2 LIMIT {}",
+        quote::literal(wanted),
+        MAX_PER_KIND + 1
     );
-    let rows = cx.sql_text(sql, MAX_PER_KIND).await?;
+    let rows = cx.sql_text(sql, MAX_PER_KIND + 1).await?;
     let hits = rows.iter().filter_map(|row| {
         let [Some(column), Some(table)] = row.as_slice() else { return None };
         Some(hit("column", column, &format!("Column of {table}"), table_path(table)))
@@ -144,7 +150,8 @@ async fn columns(cx: &Context, wanted: &str) -> Result<Vec<Hit>> {
     Ok(hits.collect())
 }
 
-async fn records(cx: &Context, key: &str) -> Result<Vec<Hit>> {
+/// Returns the first records that have a key, and whether there are others.
+async fn records(cx: &Context, key: &str) -> Result<(Vec<Hit>, bool)> {
     let mut selects = Vec::new();
     for table in lists::tables(cx).await? {
         if table.layer() == pb::Layer::Silver && table.rows > 0 && !table.name.contains("__") {
@@ -158,7 +165,7 @@ async fn records(cx: &Context, key: &str) -> Result<Vec<Hit>> {
     }
     let mut hits = Vec::new();
     for chunk in selects.chunks(TABLES_PER_QUERY) {
-        for row in cx.sql_text(chunk.join(" UNION ALL "), MAX_RECORDS - hits.len()).await? {
+        for row in cx.sql_text(chunk.join(" UNION ALL "), MAX_RECORDS + 1 - hits.len()).await? {
             let [Some(table), scope] = row.as_slice() else { continue };
             let scope = scope.as_deref().unwrap_or_default();
             let href =
@@ -166,7 +173,9 @@ async fn records(cx: &Context, key: &str) -> Result<Vec<Hit>> {
             hits.push(hit("key", key, &format!("Record in {table}"), href));
         }
     }
-    Ok(hits)
+    let has_more = hits.len() > MAX_RECORDS;
+    hits.truncate(MAX_RECORDS);
+    Ok((hits, has_more))
 }
 
 fn table_path(name: &str) -> String {

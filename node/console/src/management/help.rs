@@ -1,6 +1,7 @@
 //! The help page, which leads from a task to its page.
 
 use askama::Template;
+use lakewright_proto::Action;
 
 use crate::web::{Context, Page, Response, Result};
 
@@ -9,7 +10,7 @@ struct Task {
     how: &'static str,
     action: &'static str,
     href: &'static str,
-    needs: &'static str,
+    needs: Action,
 }
 
 const TASKS: &[Task] = &[
@@ -18,70 +19,70 @@ const TASKS: &[Task] = &[
         how: "Drop it on any page, check the preview, and load it.",
         action: "Load files",
         href: "/load",
-        needs: "ManageConnectors",
+        needs: Action::ManageConnectors,
     },
     Task {
         title: "Connect AWS or a CRM",
         how: "Choose the source, and follow its form.",
         action: "Connect a source",
         href: "/new-connector",
-        needs: "ManageConnectors",
+        needs: Action::ManageConnectors,
     },
     Task {
         title: "Count, total or pivot a table",
         how: "Open the table and choose Explore.",
         action: "Choose a table",
         href: "/tables",
-        needs: "RunQueries",
+        needs: Action::RunQueries,
     },
     Task {
         title: "See why a figure changed",
         how: "Open its metric and choose Compare periods.",
         action: "Choose a metric",
         href: "/metrics",
-        needs: "CompareMetrics",
+        needs: Action::CompareMetrics,
     },
     Task {
         title: "Follow one customer",
         how: "Its contracts, invoices and payouts are on one timeline.",
         action: "Find a customer",
         href: "/customers",
-        needs: "RunQueries",
+        needs: Action::RunQueries,
     },
     Task {
         title: "Get a message about a figure",
         how: "Save its chart, and choose Watch.",
         action: "Open your charts",
         href: "/saved",
-        needs: "RunQueries",
+        needs: Action::RunQueries,
     },
     Task {
         title: "Reconcile payouts and close a month",
         how: "A closed month reports every later change.",
         action: "Choose a month",
         href: "/close",
-        needs: "CloseMonths",
+        needs: Action::CloseMonths,
     },
     Task {
         title: "Undo a load, or delete a table",
         how: "Open the table and choose Undo or change.",
         action: "Choose a table",
         href: "/tables",
-        needs: "ManagePacks",
+        needs: Action::ManagePacks,
     },
     Task {
         title: "Fix rejected records",
         how: "Each shows the value at fault.",
         action: "Review them",
         href: "/dead-letters",
-        needs: "ReadRawData",
+        needs: Action::ReadRawData,
     },
     Task {
         title: "Connect a BI tool or an assistant",
         how: "It signs in with a token of yours.",
         action: "Create a token",
         href: "/tokens",
-        needs: "ManageOwnTokens",
+        needs: Action::ManageOwnTokens,
     },
 ];
 

@@ -4,6 +4,7 @@ use std::cmp::Reverse;
 
 use askama::Template;
 use lakewright_api::admin as pb;
+use lakewright_proto::Action;
 
 use super::attention::{self, Problem};
 use super::lists;
@@ -51,7 +52,7 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
     }
     let latest = lists::runs(&cx, &cx.tenant(), "", pb::RunStatus::Unspecified, SHOWN_RUNS).await?;
     let succeeded = lists::runs(&cx, &cx.tenant(), "", pb::RunStatus::Succeeded, 1).await?;
-    let charts = match cx.can("RunQueries") && !cx.session.is_update {
+    let charts = match cx.can(Action::RunQueries) && !cx.session.is_update {
         true => Box::pin(crate::analysis::home_charts(&cx)).await,
         false => Ok(String::new()),
     };
@@ -73,7 +74,7 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
 /// Returns the open problems, newest first.
 async fn problems(cx: &Context, node: &pb::Node) -> Result<Vec<Problem>> {
     // This call reads every tenant's work, so it is made only for those who can act on it.
-    let cluster = match cx.can("ManageNodes") {
+    let cluster = match cx.can(Action::ManageNodes) {
         true => cx.admin().get_cluster(pb::GetClusterRequest {}).await?.into_inner(),
         false => pb::Cluster::default(),
     };

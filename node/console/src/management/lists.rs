@@ -1,32 +1,17 @@
 //! Reads lists. The tenant's quotas limit the length of those that are complete.
 
 use lakewright_api::admin as pb;
+use lakewright_proto::Action;
 
 use crate::analysis::catalog;
-use crate::web::{Context, Result};
-
-const LARGEST_PAGE: u32 = 1000;
+use crate::web::{all_pages, Context, Result};
 
 pub(super) async fn connectors(cx: &Context, tenant: &str) -> Result<Vec<pb::Connector>> {
-    if !cx.can("ReadConnectors") {
+    if !cx.can(Action::ReadConnectors) {
         return Ok(Vec::new());
     }
-    let (mut all, mut page_token) = (Vec::new(), String::new());
-    loop {
-        let tenant = tenant.to_owned();
-        let request = pb::ListConnectorsRequest {
-            tenant,
-            page_size: LARGEST_PAGE,
-            page_token,
-            recent_runs: 0,
-        };
-        let page = cx.admin().list_connectors(request).await?.into_inner();
-        all.extend(page.connectors);
-        page_token = page.next_page_token;
-        if page_token.is_empty() {
-            return Ok(all);
-        }
-    }
+    let request = pb::ListConnectorsRequest { tenant: tenant.to_owned(), ..Default::default() };
+    Ok(all_pages!(cx, list_connectors, connectors, request))
 }
 
 /// Returns the newest runs. An empty `connector` selects all connectors.
@@ -37,7 +22,7 @@ pub(super) async fn runs(
     status: pb::RunStatus,
     page_size: u32,
 ) -> Result<Vec<pb::IngestionRun>> {
-    if !cx.can("ReadRuns") {
+    if !cx.can(Action::ReadRuns) {
         return Ok(Vec::new());
     }
     let request = pb::ListRunsRequest {
@@ -52,7 +37,7 @@ pub(super) async fn runs(
 
 /// Returns no tables if the user may not view them.
 pub(super) async fn tables(cx: &Context) -> Result<Vec<pb::Table>> {
-    if !cx.can("ListTables") {
+    if !cx.can(Action::ListTables) {
         return Ok(Vec::new());
     }
     catalog::tables(cx, pb::Layer::Unspecified).await

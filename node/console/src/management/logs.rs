@@ -4,9 +4,10 @@ use std::collections::HashMap;
 
 use askama::Template;
 use lakewright_api::admin as pb;
+use lakewright_proto::Action;
 
 use super::lists::connectors;
-use crate::web::{fmt, icon, Context, Markup, Page, Response, Result, PAGE_SIZE};
+use crate::web::{all_pages, fmt, icon, Context, Markup, Page, Response, Result, PAGE_SIZE};
 
 const ID_LENGTH: usize = 36;
 
@@ -32,9 +33,8 @@ fn phrases(action: &str, names: &HashMap<String, String>) -> Vec<Phrase> {
 }
 
 async fn names(cx: &Context) -> Result<HashMap<String, String>> {
-    let request =
-        pb::ListUsersRequest { tenant: cx.tenant(), page_size: 1000, ..Default::default() };
-    let users = cx.admin().list_users(request).await?.into_inner().users;
+    let request = pb::ListUsersRequest { tenant: cx.tenant(), ..Default::default() };
+    let users = all_pages!(cx, list_users, users, request);
     let connectors = connectors(cx, &cx.tenant()).await?.into_iter().map(|c| (c.id, c.name));
     Ok(users.into_iter().map(|user| (user.id, user.email)).chain(connectors).collect())
 }
@@ -48,7 +48,7 @@ struct Audit {
 }
 
 pub(super) async fn audit(cx: Context) -> Result<Response> {
-    let all_tenants = cx.can("ManageTenants") && cx.is_own_tenant();
+    let all_tenants = cx.can(Action::ManageTenants) && cx.is_own_tenant();
     let tenant = if all_tenants { String::new() } else { cx.tenant() };
     let request =
         pb::ListAuditRequest { tenant, page_size: PAGE_SIZE, page_token: cx.page_token() };
@@ -72,6 +72,7 @@ pub(super) async fn alerts(cx: Context) -> Result<Response> {
     let request = pb::ListAlertsRequest {
         tenant: cx.tenant(),
         kind: kind.to_owned(),
+        run_id: cx.param("run").to_owned(),
         page_size: PAGE_SIZE,
         page_token: cx.page_token(),
         ..Default::default()

@@ -3,6 +3,7 @@
 use askama::Template;
 use lakewright_api::admin as pb;
 use lakewright_api::admin::sign_in_request::Credentials;
+use lakewright_proto::Action;
 
 use crate::lifetimes::{LINK_LIFETIME, LINK_TOKEN_NAME};
 use crate::web::{
@@ -34,7 +35,7 @@ impl Tokens<'_> {
 
     /// Returns whether a confirmation can give a longer lifetime.
     fn can_confirm(&self) -> bool {
-        self.limit.seconds == 0 || self.cx.can("ManageTokens")
+        self.limit.seconds == 0 || self.cx.can(Action::ManageTokens)
     }
 
     fn offered_days(&self) -> Vec<u64> {

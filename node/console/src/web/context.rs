@@ -10,6 +10,7 @@ use axum::http::Uri;
 use axum::response::{IntoResponse as _, Redirect, Response};
 use futures::TryStreamExt as _;
 use lakewright_api::admin as pb;
+use lakewright_proto::Action;
 
 use super::backend::{Admin, Backend, Flight, Transport};
 use super::cookies::{Cookies, NOTICE};
@@ -62,7 +63,7 @@ impl Context {
     /// Opens a new SQL session.
     pub fn flight(&self) -> Result<Flight> {
         // SQL always runs in the token's tenant, whose rows must not appear under another's name.
-        if !self.can("RunQueries") {
+        if !self.can(Action::RunQueries) {
             return Err(Error::denied(format!(
                 "{} is not allowed to read rows and records: this requires a user of the tenant \
                  with the role engineer or analyst or viewer",
@@ -126,8 +127,8 @@ impl Context {
     }
 
     /// Returns whether to offer an action. The API decides whether it is allowed.
-    pub fn can(&self, permission: &str) -> bool {
-        self.session.permissions.iter().any(|granted| granted == permission)
+    pub fn can(&self, action: Action) -> bool {
+        self.session.permissions.iter().any(|granted| granted == action.name())
     }
 
     /// Returns a parameter of the route.

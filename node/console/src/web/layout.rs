@@ -3,6 +3,7 @@
 use askama::Template;
 use axum::http::StatusCode;
 use axum::response::{Html, IntoResponse as _, Response};
+use lakewright_proto::Action;
 
 use super::context::Context;
 use super::cookies::{NOTICE, THEME};
@@ -16,14 +17,14 @@ pub(crate) struct Screen {
     pub label: &'static str,
     pub icon: &'static str,
     /// The permissions without which the screen is useless.
-    needs: &'static [&'static str],
+    needs: &'static [Action],
 }
 
 const fn screen(
     key: &'static str,
     label: &'static str,
     icon: &'static str,
-    needs: &'static [&'static str],
+    needs: &'static [Action],
 ) -> Screen {
     Screen { key, label, icon, needs }
 }
@@ -33,33 +34,33 @@ const MENU: [(&str, &[Screen]); 4] = [
     (
         "Ingest",
         &[
-            screen("connectors", "Connectors", "plug", &["ReadConnectors"]),
-            screen("runs", "Runs", "play", &["ReadRuns"]),
-            screen("dead-letters", "Dead letters", "inbox", &["ReadRawData"]),
-            screen("packs", "Packs", "package", &["ReadPacks"]),
+            screen("connectors", "Connectors", "plug", &[Action::ReadConnectors]),
+            screen("runs", "Runs", "play", &[Action::ReadRuns]),
+            screen("dead-letters", "Dead letters", "inbox", &[Action::ReadRawData]),
+            screen("packs", "Packs", "package", &[Action::ReadPacks]),
         ],
     ),
     (
         "Explore",
         &[
-            screen("tables", "Tables", "table", &["ListTables"]),
-            screen("sql", "SQL", "code", &["RunQueries"]),
-            screen("metrics", "Metrics", "chart", &["RunQueries"]),
-            screen("customers", "Customers", "building", &["RunQueries"]),
-            screen("saved", "Saved", "bookmark", &["RunQueries"]),
-            screen("close", "Month end", "check", &["CloseMonths"]),
-            screen("lineage", "Lineage", "graph", &["ReadLineage"]),
-            screen("search", "Search", "search", &["RunQueries"]),
+            screen("tables", "Tables", "table", &[Action::ListTables]),
+            screen("sql", "SQL", "code", &[Action::RunQueries]),
+            screen("metrics", "Metrics", "chart", &[Action::RunQueries]),
+            screen("customers", "Customers", "building", &[Action::RunQueries]),
+            screen("saved", "Saved", "bookmark", &[Action::RunQueries]),
+            screen("close", "Month end", "check", &[Action::CloseMonths]),
+            screen("lineage", "Lineage", "graph", &[Action::ReadLineage]),
+            screen("search", "Search", "search", &[Action::RunQueries]),
         ],
     ),
     (
         "Manage",
         &[
-            screen("cluster", "Cluster", "server", &["ReadNode"]),
-            screen("tenants", "Tenants", "building", &["ManageTenants"]),
-            screen("users", "Users", "users", &["ReadUsers"]),
+            screen("cluster", "Cluster", "server", &[Action::ReadNode]),
+            screen("tenants", "Tenants", "building", &[Action::ManageTenants]),
+            screen("users", "Users", "users", &[Action::ReadUsers]),
             screen("tokens", "Tokens", "key", &[]),
-            screen("audit", "Audit log", "scroll", &["ReadAudit"]),
+            screen("audit", "Audit log", "scroll", &[Action::ReadAudit]),
             screen("help", "Help", "info", &[]),
         ],
     ),
@@ -112,14 +113,14 @@ struct Layout<'a> {
 impl Context {
     /// Returns the screens that the user can use, by heading.
     pub fn menu(&self) -> Vec<(&'static str, Vec<&'static Screen>)> {
-        let usable = |screen: &&Screen| screen.needs.iter().all(|need| self.can(need));
+        let usable = |screen: &&Screen| screen.needs.iter().all(|need| self.can(*need));
         let groups = MENU.map(|(name, all)| (name, all.iter().filter(usable).collect::<Vec<_>>()));
         groups.into_iter().filter(|(_, screens)| !screens.is_empty()).collect()
     }
 
     /// Returns whether the user can load files, which creates a connector and a pack.
     pub fn can_load(&self) -> bool {
-        self.can("ManageConnectors") && self.can("ManagePacks")
+        self.can(Action::ManageConnectors) && self.can(Action::ManagePacks)
     }
 
     /// Renders a template inside the frame.

@@ -9,6 +9,7 @@ mod error;
 pub(crate) mod fmt;
 mod layout;
 mod markup;
+mod pages;
 mod params;
 
 pub(crate) use advice::{advice, first_sentence, plain};
@@ -19,4 +20,5 @@ pub(crate) use context::{Context, Session, PAGE_SIZE};
 pub(crate) use error::{optional, Error, Result};
 pub(crate) use layout::{fragment, Page};
 pub(crate) use markup::{icon, Markup};
+pub(crate) use pages::all_pages;
 pub(crate) use params::{segment, url, Form, Params};

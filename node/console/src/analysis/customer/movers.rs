@@ -5,6 +5,7 @@ use std::collections::HashMap;
 use chrono::NaiveDate;
 use lakewright_api::admin as pb;
 use lakewright_metrics::question::{Bound, Period};
+use lakewright_proto::Action;
 use serde_json::Value;
 
 use super::events::{any_of, readable, Event, CONTRACTS};
@@ -73,7 +74,7 @@ impl Stories {
         Ok(Some(Self {
             dimension,
             events,
-            is_complete: !result.is_truncated && cx.can("QueryData"),
+            is_complete: !result.is_truncated && cx.can(Action::QueryData),
         }))
     }
 

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use askama::Template;
 use lakewright_api::admin as pb;
-use lakewright_proto::quote;
+use lakewright_proto::{quote, Action};
 use serde_json::value::RawValue;
 use serde_json::Value;
 
@@ -156,7 +156,7 @@ async fn choose_scope(cx: &Context, error: Error) -> Result<Response> {
 
 /// Explains a cell of any query's result.
 pub(super) async fn queried(cx: Context, form: Form) -> Result<Response> {
-    if !cx.can("TraceValues") {
+    if !cx.can(Action::TraceValues) {
         return Err(Error::denied(
             "tracing a value requires the role engineer or analyst, or TRACE",
         ));
@@ -189,7 +189,7 @@ fn explanation(cx: &Context, found: &pb::ExplainResponse) -> Explanation {
     }
     let is_cell = !found.column.is_empty();
     let mut body = Explanation {
-        reads_runs: cx.can("ReadRuns"),
+        reads_runs: cx.can(Action::ReadRuns),
         title: if is_cell { found.column.clone() } else { "Row".to_owned() },
         value: is_cell.then(|| plain(&found.value_json)),
         mart: found.mart.clone(),

@@ -3,6 +3,7 @@
 use askama::Template;
 use lakewright_metrics::question::{self, Bound, Measure, RANGES, TOTAL};
 use lakewright_metrics::{Grain, TableModelName};
+use lakewright_proto::Action;
 
 use crate::analysis::look::Look;
 use crate::analysis::result::{in_place, select, Query};
@@ -142,7 +143,7 @@ async fn filter(
     let (is_open, mut values, mut note) =
         (cx.param("pick") == name && ask.allows(name), Vec::new(), String::new());
     let mut null = "NULL";
-    if ask.allows(name) && !cx.can("QueryData") && (is_open || chosen.contains(&None)) {
+    if ask.allows(name) && !cx.can(Action::QueryData) && (is_open || chosen.contains(&None)) {
         let sql = ask.values(name, "")?;
         let (planned, _) = in_place(Query::plan(cx.flight()?, &sql).await)?;
         null = planned.map_or(null, |query| query.passport.null_text(name));

@@ -8,7 +8,7 @@ use askama::Template;
 use lakewright_api::admin as pb;
 use lakewright_metrics::question::{Bound, Filter, Measure, OVER_TIME};
 use lakewright_metrics::{TableModelName, SAVED_PACK};
-use lakewright_proto::quote;
+use lakewright_proto::{quote, Action};
 
 use self::form::Controls;
 use self::pivot::Pivot;
@@ -63,13 +63,13 @@ pub(super) async fn show(cx: &Context) -> Result<Response> {
     let compared = ask.compared(ask.outline.calendar.today());
     let explored = TableModelName::parse(&ask.outline.model);
     let mut body = Metric {
-        can_define: cx.can("ManagePacks") && explored.is_some_and(|of| of.schema == "silver"),
-        can_delete: cx.can("ManagePacks") && metric.pack == SAVED_PACK,
+        can_define: cx.can(Action::ManagePacks) && explored.is_some_and(|of| of.schema == "silver"),
+        can_delete: cx.can(Action::ManagePacks) && metric.pack == SAVED_PACK,
         times: Vec::new(),
         address: ask.question.address(),
         label: Look::of(&ask, &metric.name).label,
         words: ask.words(),
-        can_compare: cx.can("CompareMetrics")
+        can_compare: cx.can(Action::CompareMetrics)
             && metric.dimensions.iter().any(|name| name == "month"),
         comparison: compared.map(|question| question.address()).unwrap_or_default(),
         controls: None,
@@ -79,7 +79,7 @@ pub(super) async fn show(cx: &Context) -> Result<Response> {
         metric,
         model,
     };
-    if cx.can("RunQueries") {
+    if cx.can(Action::RunQueries) {
         body.controls = Some(Box::pin(Controls::new(cx, &ask)).await?);
         (body.values, body.error) = in_place(Box::pin(values(cx, &ask)).await)?;
     }

@@ -16,6 +16,7 @@ use futures::{StreamExt as _, TryStreamExt as _};
 
 use self::passport::Passport;
 use crate::web::{Context, Error, Flight, Result};
+use lakewright_proto::Action;
 
 /// Maximum rows on a page.
 pub(super) const MAX_ROWS: usize = 1_000;
@@ -47,7 +48,7 @@ impl Query {
     }
 
     fn read_by(mut self, cx: &Context) -> Self {
-        self.passport.is_restricted = !cx.can("QueryData");
+        self.passport.is_restricted = !cx.can(Action::QueryData);
         self
     }
 
