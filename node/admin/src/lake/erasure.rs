@@ -44,7 +44,11 @@ impl AdminService {
             files: t.files,
             mentions: t.mentions,
         });
-        Ok(pb::SubjectErasurePlan { tables: tables.collect(), holds: plan.holds })
+        Ok(pb::SubjectErasurePlan {
+            tables: tables.collect(),
+            holds: plan.holds,
+            ..Default::default()
+        })
     }
 
     pub(crate) async fn start_subject_erasure(
