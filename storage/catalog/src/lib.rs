@@ -29,6 +29,7 @@ pub use reads::erasable::LATE_US;
 pub use reads::lineage::{Cursor, Direction, EdgePage, LineageEdge, LineageNode};
 pub use reads::lookups::LookupSource;
 pub use reads::manifests::{fold_due, FoldPlan, ManifestCache};
+pub use reads::ownership::TenantRecord;
 pub use reads::repack_due::{repack_due, RepackPlan};
 pub use reads::waits::WaitReason;
 pub use reads::work_owners::NodeAssignments;

@@ -28,8 +28,8 @@ const PAGE: usize = 256;
 /// Returns every group that has resident records.
 pub(super) fn groups(store: &CatalogStore) -> Result<Vec<Vec<u8>>> {
     let mut groups = Vec::new();
-    for (space, _) in ALL.iter().filter(|(space, _)| spaces::group_length(*space).is_some()) {
-        let (mut from, to) = (vec![*space], end_of(&[*space]));
+    for space in SPACES.iter().filter(|space| spaces::is_archived(&[space.prefix])) {
+        let (mut from, to) = (vec![space.prefix], end_of(&[space.prefix]));
         while let Some((key, _)) = store.view().resident().raw_first(&from, &to)? {
             let Some(group) = spaces::group(&key) else { break };
             from = end_of(group);

@@ -1,6 +1,7 @@
 //! Catalog encoding. Keys preserve order, and values have a version byte and a checksum.
 
 mod decoder;
+mod texts;
 
 use lakewright_proto::{
     CommandId, CommitSeq, ConnectorId, FileId, Layer, NodeId, RunId, ShardId, TableId, TenantId,
@@ -9,6 +10,7 @@ use lakewright_proto::{
 use lakewright_storage::error::{Result, StorageError};
 use serde::de::DeserializeOwned;
 use serde::Serialize;
+pub(crate) use texts::value_texts;
 use uuid::Uuid;
 
 /// The only value format so far: this byte, CRC-32 of the rest (little endian), MessagePack with
@@ -57,6 +59,10 @@ pub trait KeyPart: Sized {
     fn put(&self, out: &mut Vec<u8>);
     /// Takes the part off the front.
     fn take(bytes: &mut &[u8]) -> Option<Self>;
+    /// Returns the strings in the part.
+    fn texts(self) -> Vec<String> {
+        Vec::new()
+    }
 }
 
 /// A suffix that sorts after every real key suffix.
@@ -157,6 +163,9 @@ impl KeyPart for String {
         *bytes = &bytes[end + 1..];
         Some(text)
     }
+    fn texts(self) -> Vec<String> {
+        vec![self]
+    }
 }
 
 impl KeyPart for Layer {
@@ -191,6 +200,9 @@ macro_rules! tuple_part {
             }
             fn take(bytes: &mut &[u8]) -> Option<Self> {
                 Some(($($name::take(bytes)?,)+))
+            }
+            fn texts(self) -> Vec<String> {
+                [$(self.$i.texts()),+].concat()
             }
         }
     };

@@ -1,23 +1,17 @@
 //! Lists the remaining keys of a deleted tenant or table. Children precede their parents, so the
-//! keys can be erased in batches.
+//! keys can be erased in batches. `apply` erases these batches, so all releases must agree on them.
 
-use lakewright_proto::{ShardId, TableId, TenantId};
+use lakewright_proto::{TableId, TenantId};
 use lakewright_storage::error::Result;
 
-use crate::codec::{end_of, KeyPart};
-use crate::keyspace::*;
+use super::ownership::{linked_keys, OwnerId};
+use crate::codec::end_of;
+use crate::keyspace::SPACES;
 use crate::records::Erasure;
 use crate::state::view::{Read, View};
 
 /// How long a partitioned node may keep writing a deleted tenant's objects, in microseconds.
 pub const LATE_US: i64 = 3_600 * 1_000_000;
-
-/// Collects keys to erase until there are at least `limit`.
-pub(crate) struct KeyCollector<'a, R> {
-    catalog: &'a R,
-    limit: usize,
-    keys: Vec<Vec<u8>>,
-}
 
 /// Returns the next keys to erase for a deleted tenant.
 pub(crate) fn remaining_keys(
@@ -25,71 +19,9 @@ pub(crate) fn remaining_keys(
     tenant: TenantId,
     limit: usize,
 ) -> Result<Vec<Vec<u8>>> {
-    let mut found = KeyCollector { catalog, limit, keys: Vec::new() };
-    for (key, hash) in found.under::<TokenIds>(&tenant)? {
-        if let Some(detail) = catalog.get::<TokenDetails>(&key)? {
-            found.keys.extend(detail.parent.map(|(_, id)| TokenChildren::key(&(id, key.1))));
-            found.keys.push(TokenDetails::key(&key));
-        }
-        found.keys.extend([Tokens::key(&hash), TokenIds::key(&key)]);
-    }
-    for (key, user) in found.under::<Users>(&tenant)? {
-        let password = crate::records::Password::key(&user);
-        found.keys.extend(catalog.get::<Passwords>(&password)?.map(|_| Passwords::key(&password)));
-        found.keys.extend([UserEmails::key(&(user.email, tenant)), Users::key(&key)]);
-    }
-    for (key, shard) in found.under::<SourceShards>(&tenant)? {
-        found.shard(shard)?;
-        found.last([Shards::key(&shard), SourceShards::key(&key)]);
-    }
-    for (key, table) in found.under::<Tables>(&tenant)? {
-        found.table(table.id)?;
-        found.last([TableIds::key(&table.id), Tables::key(&key)]);
-    }
-    for (key, run) in found.under::<Runs>(&tenant)? {
-        found.all::<ShardsRead>(&run.id)?;
-        found.last([Runs::key(&key)]);
-    }
-    macro_rules! all {
-        ($($space:ident),*) => { $(found.all::<$space>(&tenant)?;)* };
-    }
-    all!(
-        Connectors,
-        ConnectorNames,
-        Secrets,
-        Schedules,
-        Webhooks,
-        LineageQueues,
-        LineageEvents,
-        Sinks,
-        LifecyclePolicies,
-        TenantRules,
-        Holds,
-        Closings,
-        PackPins,
-        PastRates,
-        OpenRuns,
-        QuietRuns,
-        StreamReads,
-        PastRuns,
-        RunProfiles
-    );
-    all!(
-        StreamStates,
-        Histories,
-        TableFreshness,
-        TableQuality,
-        Alerts,
-        AlertCounts,
-        Conditions,
-        Counts
-    );
-    all!(AccessDays, AccessPeriods, AccessTallies);
-    all!(Dismissals, ViewVersions, AuditDays, AuditTallies, OpenOperations, OperationRuns);
-    all!(IdentityProviders, ExternalAccounts, TokenLimits, Bookmarks, DeletedTables, Damages);
-    all!(Watches);
-    all!(SubjectErasures, ErasedKeys, RewrittenFiles, ErasureCounters, BannedFiles, Renamings);
-    Ok(found.keys)
+    let mut collector = KeyCollector { catalog, limit, keys: Vec::new() };
+    collector.add_owned(OwnerId::Tenant(tenant))?;
+    Ok(collector.keys)
 }
 
 /// Returns the next keys to erase for a deleted table.
@@ -98,82 +30,46 @@ pub(crate) fn remaining_table_keys(
     table: TableId,
     limit: usize,
 ) -> Result<Vec<Vec<u8>>> {
-    let mut found = KeyCollector { catalog, limit, keys: Vec::new() };
-    found.table(table)?;
-    Ok(found.keys)
+    let mut collector = KeyCollector { catalog, limit, keys: Vec::new() };
+    collector.add_owned(OwnerId::Table(table))?;
+    Ok(collector.keys)
+}
+
+/// Collects keys to erase until there are at least `limit`.
+struct KeyCollector<'a, R> {
+    catalog: &'a R,
+    limit: usize,
+    keys: Vec<Vec<u8>>,
 }
 
 impl<R: Read> KeyCollector<'_, R> {
-    fn is_full(&self) -> bool {
-        self.keys.len() >= self.limit
-    }
-
-    /// Returns the first pairs with a prefix, up to the remaining limit.
-    fn under<S: KeySpace>(&self, parts: &impl KeyPart) -> Result<Vec<(S::Key, S::Value)>> {
-        let from = prefix_key::<S>(parts);
-        let pairs = self.catalog.raw_range(
-            &from,
-            &end_of(&from),
-            self.limit.saturating_sub(self.keys.len()),
-        )?;
-        pairs
-            .into_iter()
-            .map(|(key, value)| Ok((S::decode_key(&key)?, S::decode(&value)?)))
-            .collect()
-    }
-
-    fn all<S: KeySpace>(&mut self, parts: &impl KeyPart) -> Result<()> {
-        let keys = self.under::<S>(parts)?.into_iter().map(|(key, _)| S::key(&key));
-        self.keys.extend(keys);
+    fn add_owned(&mut self, owner: OwnerId) -> Result<()> {
+        for space in SPACES.iter().filter(|space| space.owners.iter().any(|o| o.erases())) {
+            let Some(from) = owner.prefix_in(self.catalog, space)? else { continue };
+            let room = self.limit.saturating_sub(self.keys.len());
+            for (key, value) in self.catalog.raw_range(&from, &end_of(&from), room)? {
+                if let Some(child) = OwnerId::defined_by(&key, &value)? {
+                    self.add_owned(child)?;
+                    // It may own more records, which only this one leads to.
+                    if self.keys.len() >= self.limit {
+                        continue;
+                    }
+                }
+                self.add_linked(&key, &value)?;
+                self.keys.push(key);
+            }
+        }
         Ok(())
     }
 
-    /// Adds parent keys if all their children have been collected.
-    fn last<const N: usize>(&mut self, keys: [Vec<u8>; N]) {
-        if !self.is_full() {
-            self.keys.extend(keys);
+    fn add_linked(&mut self, key: &[u8], value: &[u8]) -> Result<()> {
+        for link in linked_keys(key, value)? {
+            if link.is_optional {
+                let Some(value) = self.catalog.raw(&link.key)? else { continue };
+                self.add_linked(&link.key, &value)?;
+            }
+            self.keys.push(link.key);
         }
-    }
-
-    fn shard(&mut self, shard: ShardId) -> Result<()> {
-        for (key, seq) in self.under::<Offsets>(&shard)? {
-            self.keys.extend([BronzeCommits::key(&seq), Offsets::key(&key)]);
-        }
-        for (key, ()) in self.under::<Replays>(&shard)? {
-            self.keys.extend([BronzeCommits::key(&key.1), Replays::key(&key)]);
-        }
-        self.all::<ExpiredRanges>(&shard)?;
-        self.all::<Withdrawals>(&shard)?;
-        self.all::<Deliveries>(&shard)?;
-        if let Some(own) = self.catalog.get::<Shards>(&shard)? {
-            self.all::<LateDeliveries>(&(own.tenant_id, own.stream, shard))?;
-        }
-        self.all::<Packed>(&shard)
-    }
-
-    fn table(&mut self, table: TableId) -> Result<()> {
-        macro_rules! all {
-            ($($space:ident),*) => { $(self.all::<$space>(&table)?;)* };
-        }
-        all!(
-            Files,
-            DeletionVectors,
-            IndexRuns,
-            RebuildStages,
-            Manifests,
-            EndedFiles,
-            EndedVectors,
-            Buckets,
-            Queue,
-            SilverCommits,
-            GoldBuilds,
-            IndexProbes,
-            TableEvents,
-            Operations,
-            Expiries,
-            FileTiers,
-            LookupCommits
-        );
         Ok(())
     }
 }

@@ -10,6 +10,7 @@ pub(crate) mod lineage;
 mod lineage_facts;
 pub(crate) mod lookups;
 pub mod manifests;
+pub(crate) mod ownership;
 pub(crate) mod repack_due;
 pub mod sealed;
 mod site;

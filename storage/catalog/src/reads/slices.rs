@@ -44,16 +44,33 @@ impl Catalog {
         parts: &impl KeyPart,
         mut visit: impl FnMut(S::Key, S::Value),
     ) -> Result<()> {
-        let mut from = prefix_key::<S>(parts);
+        Self::each_under(view, prefix_key::<S>(parts), |key, value| {
+            visit(S::decode_key(key)?, S::decode(value)?);
+            Ok(())
+        })
+    }
+
+    /// Visits every encoded pair whose whole key starts with `prefix`.
+    pub(super) fn each_encoded(
+        &self,
+        prefix: Vec<u8>,
+        visit: impl FnMut(&[u8], &[u8]) -> Result<()>,
+    ) -> Result<()> {
+        Self::each_under(|| self.view(), prefix, visit)
+    }
+
+    fn each_under<'a>(
+        view: impl Fn() -> View<'a>,
+        mut from: Vec<u8>,
+        mut visit: impl FnMut(&[u8], &[u8]) -> Result<()>,
+    ) -> Result<()> {
         let to = end_of(&from);
         loop {
             let pairs = view().raw_range(&from, &to, BATCH_SIZE)?;
             let Some((last, _)) = pairs.last() else { return Ok(()) };
             // The smallest key after `last`.
             from = [last.as_slice(), &[0]].concat();
-            for (key, value) in pairs {
-                visit(S::decode_key(&key)?, S::decode(&value)?);
-            }
+            pairs.iter().try_for_each(|(key, value)| visit(key, value))?;
         }
     }
 

@@ -7,27 +7,7 @@ use lakewright_proto::TenantId;
 use parking_lot::Mutex;
 use uuid::Uuid;
 
-use crate::keyspace::*;
-
-/// Tenant-prefixed key spaces that determine a tenant's work.
-const OF_TENANTS: &[u8] = &[
-    AccessTallies::PREFIX,
-    AuditTallies::PREFIX,
-    Tenants::PREFIX,
-    Connectors::PREFIX,
-    PackPins::PREFIX,
-    Runs::PREFIX,
-    OpenRuns::PREFIX,
-    Tables::PREFIX,
-    Sinks::PREFIX,
-    LineageQueues::PREFIX,
-    Closings::PREFIX,
-    LifecyclePolicies::PREFIX,
-    Holds::PREFIX,
-    Damages::PREFIX,
-    SubjectErasures::PREFIX,
-    Watches::PREFIX,
-];
+use crate::keyspace::{Space, Wakes};
 
 /// The last change of each tenant.
 #[derive(Default)]
@@ -52,17 +32,17 @@ impl TenantChanges {
     pub fn note<'a>(&self, keys: impl Iterator<Item = &'a [u8]>, version: u64) {
         let mut last = self.0.lock();
         for key in keys {
-            match key.split_first() {
-                Some((&(Nodes::PREFIX | Sites::PREFIX), _)) => {
+            match Space::of(key).map(|space| space.wakes) {
+                Some(Wakes::Everyone) => {
                     last.all = version;
                     last.tenants.clear();
                 }
-                Some((prefix, rest)) if OF_TENANTS.contains(prefix) => {
-                    if let Some(id) = rest.first_chunk::<16>() {
+                Some(Wakes::Tenant) => {
+                    if let Some(id) = key[1..].first_chunk::<16>() {
                         last.tenants.insert(TenantId(Uuid::from_bytes(*id)), version);
                     }
                 }
-                _ => {}
+                Some(Wakes::Nobody) | None => {}
             }
         }
     }

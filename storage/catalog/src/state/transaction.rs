@@ -64,6 +64,11 @@ impl<'a> Tx<'a> {
         Ok(())
     }
 
+    /// Puts an encoded value of any space.
+    pub(crate) fn put_encoded(&mut self, key: Vec<u8>, value: Vec<u8>) {
+        self.current.insert(key, Some(value));
+    }
+
     /// Removes a key.
     pub fn remove<S: KeySpace>(&mut self, key: &S::Key) {
         self.current.insert(S::key(key), None);

@@ -100,8 +100,9 @@ impl Twins {
     fn compare(&mut self) {
         self.follow();
         let (plain, copy) = (self.plain.store.view(), self.catalog.view());
-        for (space, name) in
-            ALL.iter().filter(|(space, _)| crate::state::archive::spaces::is_archived(&[*space]))
+        for Space { prefix: space, name, .. } in SPACES
+            .iter()
+            .filter(|space| crate::state::archive::spaces::is_archived(&[space.prefix]))
         {
             let (prefix, end) = ([*space], end_of(&[*space]));
             let all = plain.raw_scan(&prefix).unwrap();

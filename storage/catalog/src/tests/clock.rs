@@ -2,10 +2,11 @@
 
 use lakewright_proto::Feature;
 
+use super::ownership::{edit, sample};
 use super::world::*;
 use crate::command::{ClockCommand, Command};
-use crate::keyspace::{Audit, BronzeCommits};
-use crate::records::{ClockJump, NodeRecord};
+use crate::keyspace::{Audit, BronzeCommits, Damages, KeySpace as _};
+use crate::records::{ClockJump, Damage, NodeRecord};
 use crate::Read as _;
 
 #[test]
@@ -53,4 +54,27 @@ fn a_rewind_keeps_the_order_of_packed_commits_and_of_the_audit_log() {
     assert_eq!(audit.len(), entries + 2);
     assert_eq!(audit[entries + 1].1.action, "undo clock jump");
     assert!(!view.holds_objects(w.now).unwrap());
+}
+
+#[test]
+fn a_rewind_moves_the_time_of_damage_only_if_every_node_does() {
+    for (level, is_moved) in [(20, false), (21, true)] {
+        let mut w = World::new();
+        w.done(Command::PutNode(NodeRecord { level, ..a_node(1) }));
+        w.done(Command::PutNode(NodeRecord { level: 21, ..a_node(2) }));
+        let to = w.now + 1_000_000;
+        w.now += 100 * ClockJump::MAX_DOWNTIME;
+        w.done(Command::Tick);
+        let damage = Damage { found_at: w.now, ..Damages::decode(&sample(Damages::NAME)).unwrap() };
+        edit(&w, |tx| tx.put::<Damages>(&damage.key(), &damage).unwrap());
+
+        w.now = to;
+        let schedules = Vec::new();
+        w.done(Command::Clock(ClockCommand::Rewind { to, is_confirmed: false, schedules }));
+        let found_at = w.store.view().get::<Damages>(&damage.key()).unwrap().unwrap().found_at;
+        match is_moved {
+            true => assert!((to..to + ClockJump::MIN).contains(&found_at)),
+            false => assert_eq!(found_at, damage.found_at),
+        }
+    }
 }

@@ -49,7 +49,7 @@ fn dir(version: &str) -> PathBuf {
 }
 
 /// A cluster in which every space has a value.
-fn everything() -> (World, Vec<(String, Vec<u8>)>) {
+pub(super) fn everything() -> (World, Vec<(String, Vec<u8>)>) {
     let mut w = World::new();
     let (run, shard) = w.start_run();
     let merged = run;
@@ -349,7 +349,7 @@ fn today() -> Vec<(String, Vec<u8>)> {
     out.extend(compat_samples::of_usage().into_iter().chain(super::deliveries::samples()));
     out.extend(compat_samples::of_packs_and_notices());
     out.extend(super::rebuilds::samples());
-    for (prefix, name) in ALL {
+    for Space { prefix, name, .. } in SPACES.iter() {
         if out.iter().any(|(known, _)| known.strip_prefix("space-") == Some(*name)) {
             continue;
         }
@@ -398,15 +398,6 @@ fn today() -> Vec<(String, Vec<u8>)> {
 }
 
 /// Decodes and re-encodes a frozen value to check that nothing is lost.
-macro_rules! round_trip {
-    ($name:expr, $bytes:expr; $($space:ident),*) => {
-        match $name {
-            $(n if n == <$space as KeySpace>::NAME => <$space as KeySpace>::encode(&<$space as KeySpace>::decode($bytes).unwrap()).unwrap(),)*
-            n => panic!("space {n} is not known"),
-        }
-    };
-}
-
 fn decode_again(name: &str, bytes: &[u8]) -> Vec<u8> {
     if name == "manifest" {
         let entries = manifests::decode(name, bytes).unwrap();
@@ -422,15 +413,10 @@ fn decode_again(name: &str, bytes: &[u8]) -> Vec<u8> {
     }
     match name.split_once('-') {
         Some(("command", _)) => encode_command(&decode_command(bytes).unwrap()).unwrap(),
-        Some(("space", space)) => round_trip!(space.split('-').next().unwrap(), bytes;
-            Cluster, Nodes, Sites, JoinTokens, ShardsRead, QuietRuns, StreamReads, PastRuns, Tenants, TenantSlugs, Users, UserEmails, Tokens, TokenIds, Connectors, ConnectorNames, Secrets, Packs, PackPins,
-            Shards, SourceShards, Runs, OpenRuns, RunProfiles, Histories, Tables, TableIds, Files, DeletionVectors, IndexRuns, Manifests, EndedFiles, EndedVectors, Buckets, Dropped,
-            BronzeCommits, Queue, Offsets, Packed, SilverCommits, Replays, TableFreshness, TableQuality, Answers, AnswerExpiry, Audit, AuditOf, AuditCounts, Alerts, AlertCounts, Conditions, Webhooks, Schedules, Quotas, Counts, Erasures, DroppedTables, DeletedTables, GoldBuilds, LookupCommits, Sinks, IndexProbes,
-            PastRates, ViewVersions, AuditDays, AuditTallies, Closings, TableEvents, Publications, LineageQueues, LineageEvents,
-            TenantRules, LifecyclePolicies, Holds, Expiries, ExpiredRanges, FileTiers, AccessDays, AccessPeriods, AccessTallies, Plans,
-            ReplacedRuns, ReaderPins, BackupPins, RebuildStages, Damages, ArchiveFiles, StaleRecords, ReplacedArchiveFiles,
-            Operations, OpenOperations, OperationRuns, Withdrawals, Deliveries, LateDeliveries, Dismissals, Renamings, StreamStates, TokenDetails, TokenChildren, Passwords, IdentityProviders, ExternalAccounts, TokenLimits, Bookmarks, Watches,
-            SubjectErasures, ErasedKeys, RewrittenFiles, ErasureCounters, BannedFiles),
+        Some(("space", sample)) => {
+            let space = SPACES.iter().find(|space| sample.split('-').next() == Some(space.name));
+            (space.unwrap().recode)(bytes).unwrap()
+        }
         _ => panic!("{name} is not known"),
     }
 }
@@ -481,8 +467,20 @@ fn newer_commands_require_their_level() {
     assert!(VERSIONS.iter().all(|(_, level)| *level <= LEVEL), "see `Command`");
 }
 
+#[test]
+fn a_space_has_the_level_of_its_first_sample() {
+    for space in SPACES.iter() {
+        let has_sample = |(version, _): &&(&str, u32)| {
+            let files = ["", "-current"].map(|end| format!("space-{}{end}.hex", space.name));
+            files.iter().any(|file| dir(version).join(file).exists())
+        };
+        let first = VERSIONS.iter().find(has_sample).map(|(_, level)| *level);
+        assert_eq!(first, Some(space.since.level()), "{}", space.name);
+    }
+}
+
 /// The last frozen bytes of a value.
-fn newest(name: &str) -> Option<String> {
+pub(super) fn newest(name: &str) -> Option<String> {
     let read = |(version, _): &(&str, u32)| {
         std::fs::read_to_string(dir(version).join(format!("{name}.hex"))).ok()
     };

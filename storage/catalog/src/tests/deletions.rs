@@ -159,11 +159,11 @@ fn only_unreferenced_tables_can_be_deleted() {
 fn nothing_is_left_of_a_deleted_tenant() {
     // Compare with a catalog that never had the tenant, ignoring counters and audit entries.
     let keys = |w: &World| {
-        let all = ALL.iter().filter(|(_, name)| {
+        let all = SPACES.iter().filter(|Space { name, .. }| {
             !["cluster", "answers", "answer_expiry", "erasures", "dropped"].contains(name)
         });
-        let all = all.filter(|(_, name)| !name.starts_with("audit") && *name != "counts");
-        all.flat_map(|(prefix, _)| w.store.view().raw_scan(&[*prefix]).unwrap())
+        let all = all.filter(|Space { name, .. }| !name.starts_with("audit") && *name != "counts");
+        all.flat_map(|space| w.store.view().raw_scan(&[space.prefix]).unwrap())
             .map(|(key, _)| key)
             .collect::<Vec<_>>()
     };

@@ -91,3 +91,46 @@ fn an_outdated_build_rejects_the_state_without_changing_it() {
         assert_eq!(refusal.code(), ErrorCode::Conflict, "{refusal}");
     }
 }
+
+#[test]
+fn released_levels_keep_their_features() {
+    // Released nodes register these levels, and would not understand a feature added to one.
+    const RELEASED: [&str; 21] = [
+        "Base",
+        "ConnectorDeletion",
+        "Resealing QuietRuns",
+        "RunWaits RebuildDeadLetters WideningAt3",
+        "RejectionRates SharedWaits",
+        "Deletions RequestFingerprints ObjectLimits AuditedReads SecretRemoval ShardSuccessors \
+         Platinum AlertConditions",
+        "Sinks IndexProbes",
+        "ShortPositions",
+        "Floats",
+        "RunGaps RevisedMerges WideningAt9 ResolvedDeadLetters AuditedDenials SecretSwaps \
+         PushRequests TermSegments SharedLogs PackKeyOptions",
+        "Views IncrementalMarts Closings TableHistory AuditDays",
+        "Publications Lifecycle SubjectErasure LineageEvents ColumnStatistics",
+        "IndexMerges StagedRebuilds ColumnarIngest QueryStages",
+        "Operations AlterTable Dismissals StreamStates FileLedgers PartitionColumns FileOptions \
+         KeyTypes FormerPositions CredentialDigests",
+        "Archive ClockJumps Journal ExpiryNotices CurrentRowRetention KeptBuilds ViewBuilds \
+         SourceAlerts ArrivalNotices KeyClaims LedgerHistory BinaryHex Conversions",
+        "SqlTypes SqlTables PostgresCompatibility Scram JournalHead OwnerNames LedgerVersions \
+         LoadSamples",
+        "Identity AccessRules Usage Bookmarks SlackWebhooks PackReplacement PackSettings \
+         PastRates PublicationNotices AwsIdentity MetricExpressions Corrections",
+        "Compatibility PolicyBindings SupersededMarts AdaptedPacks",
+        "Deliveries PartialRebuilds FirstReleaseCompatibility Accounts DerivedPacks \
+         ColumnOrigins AccessPresets Succession",
+        "Precedence Damage Undelete Sites QueryExposure KeyExports DiscardedSecrets \
+         DrainingVotes",
+        "Watches StreamReads AcceptedLosses MixedMidnights ObservedRuns PushReceipts \
+         FollowedRates OwnDayColumn TableEdits MartFreshness MetricJoins",
+    ];
+    for (level, expected) in (0..).zip(RELEASED) {
+        let features = Feature::ALL.iter().filter(|feature| feature.level() == level);
+        let names: Vec<String> = features.map(|feature| format!("{feature:?}")).collect();
+        assert_eq!(names.join(" "), expected, "level {level}");
+    }
+    assert!(Feature::ALL.is_sorted_by_key(|feature| feature.level()));
+}

@@ -2,10 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use lakewright_proto::ConnectorId;
+use lakewright_proto::{ConnectorId, Feature};
 use lakewright_storage::error::Result;
 
 use crate::codec::encode_value;
+use crate::keyspace::times::Times;
 use crate::keyspace::*;
 use crate::records::RunStatus;
 use crate::state::store::Pair;
@@ -38,23 +39,13 @@ pub(crate) fn group(key: &[u8]) -> Option<&[u8]> {
 
 /// Replaces the times after `limit` that a fast clock has left in a record.
 pub(crate) fn limit_times((key, value): &mut Pair, limit: i64) -> Result<()> {
-    fn edit<S: KeySpace>(value: &mut Vec<u8>, change: impl FnOnce(&mut S::Value)) -> Result<()> {
-        let mut record = S::decode(value)?;
-        change(&mut record);
-        *value = S::encode(&record)?;
-        Ok(())
+    let Some(map) = Space::of(key).and_then(|space| space.times.as_ref()) else { return Ok(()) };
+    // A file is sorted by key, so a record whose key has such a time remains as it is.
+    let limited = map(&mut Times::new(limit, 0, Feature::NEWEST.level()), key, value)?;
+    if let Some((_, new)) = limited.filter(|(new_key, _)| new_key == key) {
+        *value = new;
     }
-    let cap = |time: &mut i64| *time = limit.min(*time);
-    match key[0] {
-        Runs::PREFIX | PastRuns::PREFIX => edit::<Runs>(value, |run| {
-            run.ended_at.iter_mut().chain([&mut run.started_at]).for_each(cap);
-        }),
-        BronzeCommits::PREFIX => edit::<BronzeCommits>(value, |c| cap(&mut c.committed_at)),
-        SilverCommits::PREFIX => edit::<SilverCommits>(value, |c| cap(&mut c.committed_at)),
-        LookupCommits::PREFIX => edit::<LookupCommits>(value, |c| cap(&mut c.committed_at)),
-        Operations::PREFIX => edit::<Operations>(value, |of| cap(&mut of.started_at)),
-        _ => Ok(()),
-    }
+    Ok(())
 }
 
 /// Hashes a filter. The result is stored.
