@@ -95,7 +95,9 @@ impl Mart {
     /// Returns the feature that every node needs to read the definition.
     pub fn feature(&self) -> Feature {
         match self.has_level_10_keys {
-            _ if self.freshness.is_some() || self.sql.contains("system.removed_samples") => {
+            _ if self.freshness.is_some()
+                || self.sql.to_ascii_lowercase().contains("system.removed_samples") =>
+            {
                 Feature::MartFreshness
             }
             _ if self.notice.is_some() => Feature::MartFreshness,

@@ -187,7 +187,8 @@ impl Pack {
         if self.settings.is_used
             || self.entities.iter().any(Entity::is_unique)
             || self.marts.iter().any(|m| {
-                m.feature() >= Feature::PackSettings || m.sql.contains("system.access_days")
+                m.feature() >= Feature::PackSettings
+                    || m.sql.to_ascii_lowercase().contains("system.access_days")
             })
         {
             return Feature::PackSettings;

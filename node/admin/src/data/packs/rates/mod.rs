@@ -49,7 +49,10 @@ fn users_of_rates(pinned: &[Arc<LoadedPack>]) -> Vec<String> {
         let is_pinned = |name: &String| pinned.iter().any(|of| of.pack.name() == name.as_str());
         let borrows = Record::BUILTIN.contains(&pack.name()) && pack.reads().iter().any(is_pinned);
         let reads = pack.name() != VIEWS
-            && pack.marts().iter().any(|mart| mart.sql.contains("system.rates"));
+            && pack
+                .marts()
+                .iter()
+                .any(|mart| mart.sql.to_ascii_lowercase().contains("system.rates"));
         if !pack.rates().is_empty() || reads && !borrows {
             names.push(pack.name().to_owned());
         }
