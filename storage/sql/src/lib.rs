@@ -74,7 +74,7 @@ pub fn normalize(statement: &mut Statement, tables: &Tables, is_strict: bool) ->
             ControlFlow::Continue(())
         });
     }
-    functions::rewrite(statement, is_strict);
+    functions::rewrite(statement, tables, is_strict)?;
     row_values::expand(statement);
 
     if Tables::are_needed(statement) {

@@ -381,7 +381,7 @@ fn alias_cast_columns(select: &mut Select) {
 }
 
 /// Returns the column beneath any casts and AT TIME ZONE clauses, and whether there were any.
-pub(super) fn column(expr: &Expr) -> Option<(Ident, bool)> {
+pub(crate) fn column(expr: &Expr) -> Option<(Ident, bool)> {
     match expr {
         Expr::Identifier(name) => Some((name.clone(), false)),
         Expr::CompoundIdentifier(parts) => parts.last().map(|name| (name.clone(), false)),

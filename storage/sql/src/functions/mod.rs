@@ -36,6 +36,8 @@ use datafusion::functions_aggregate::average::avg_udaf;
 use datafusion::logical_expr::ScalarUDF;
 use datafusion::sql::sqlparser::ast::Statement;
 
+use crate::rewrite::relations::{self, Tables};
+
 /// Adds the functions to a session.
 pub fn register(state: &mut SessionState) -> DfResult<()> {
     let own = time::between::functions()
@@ -77,13 +79,16 @@ pub(crate) fn unregistered() -> [Arc<ScalarUDF>; 9] {
 }
 
 /// Rewrites syntax that DataFusion cannot plan.
-pub(super) fn rewrite(statement: &mut Statement, is_strict: bool) {
+pub(super) fn rewrite(statement: &mut Statement, tables: &Tables, is_strict: bool) -> DfResult<()> {
     sets::rewrite(statement);
-    series::names::rewrite(statement);
+    if series::names::rewrite(statement) {
+        relations::series::resolve(statement, tables)?;
+    }
     forms::alias_casts(statement);
     syntax::rewrite(statement);
     forms::rewrite(statement);
     extras::rewrite(statement);
     sorted::rewrite(statement);
     postgres::rewrite(statement, is_strict);
+    Ok(())
 }

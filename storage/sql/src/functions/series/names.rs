@@ -1,7 +1,7 @@
 //! PostgreSQL's column naming and non-constant bounds for series.
 //!
 //! - In `SELECT d FROM generate_series(…) AS d`, `d` refers to the series column, which is also
-//!   available as `value`.
+//!   available as `value`. `rewrite::relations::series` resolves these references.
 //! - `generate_series((SELECT min(day) FROM t), …)` becomes a subquery, because DataFusion's table
 //!   functions accept only constants.
 //! - `SELECT generate_series(…)::date` returns rows. Without the cast it returns a list, as in
@@ -17,7 +17,7 @@ use std::ops::ControlFlow;
 
 use datafusion::sql::sqlparser::ast::{
     DataType, Expr, Function, FunctionArg, FunctionArgExpr, FunctionArguments, Ident, ObjectName,
-    OrderByKind, Query, Select, SelectItem, SetExpr, Statement, TableAliasColumnDef, TableFactor,
+    Query, Select, SelectItem, SetExpr, Statement, TableAliasColumnDef, TableFactor,
     TableFunctionArgs, Value, VisitorMut,
 };
 use datafusion::sql::sqlparser::dialect::GenericDialect;
@@ -25,34 +25,43 @@ use datafusion::sql::sqlparser::parser::Parser;
 
 use crate::functions::forms::{arguments, column, from_template, literal, text};
 use crate::rewrite::precedence::{call, take_expr};
-use crate::rewrite::relations::table_alias;
+use crate::rewrite::relations::{table_alias, using_columns};
 use crate::walk::{visit_expressions, Walk as _};
 
 /// The column of a series.
-const VALUE: &str = "value";
+pub(crate) const VALUE: &str = "value";
 
-/// Rewrites series so that DataFusion can plan them.
-pub(crate) fn rewrite(statement: &mut Statement) {
-    let mut used = HashSet::new();
+/// Rewrites series so that DataFusion can plan them. Returns whether an alias stands for the
+/// column [`VALUE`].
+pub(crate) fn rewrite(statement: &mut Statement) -> bool {
+    let mut series = Series::default();
     let _: ControlFlow<()> = visit_expressions(&*statement, |expr| {
-        used.extend(column(expr).map(|(name, _)| normalize_ident(&name)));
+        series.used.extend(column(expr).map(|(name, _)| normalize_ident(&name)));
+        if let Expr::CompoundIdentifier(parts) = expr {
+            series.qualified.extend(parts.last().map(normalize_ident));
+        }
         ControlFlow::Continue(())
     });
-    let _: ControlFlow<()> = statement.walk_mut(&mut Series { named: Vec::new(), used, depth: 0 });
+    let _: ControlFlow<()> = statement.walk_mut(&mut series);
+    series.has_value_alias
 }
 
+#[derive(Default)]
 struct Series {
     /// For each enclosing SELECT, the series that have no column alias.
     named: Vec<Vec<String>>,
     /// The column names that occur anywhere in the statement.
     used: HashSet<String>,
+    /// Those of them that occur with a table name.
+    qualified: HashSet<String>,
     /// The number of enclosing queries.
     depth: usize,
+    has_value_alias: bool,
 }
 
 impl Series {
     /// Gives a function's column its PostgreSQL name if the statement uses that name.
-    fn name_column(&self, factor: &mut TableFactor, is_passed_on: bool) {
+    fn name_column(&self, factor: &mut TableFactor, is_passed_on: bool, join_keys: &[String]) {
         let (alias, function) = match factor {
             TableFactor::Table { name, args: Some(_), alias, .. } if is_series(name) => {
                 (alias, "generate_series")
@@ -64,7 +73,9 @@ impl Series {
         };
         let mut own = alias.clone().unwrap_or_else(|| table_alias(Ident::new(function)));
         let renames = alias.is_none() || is_passed_on && !self.used.contains(VALUE);
-        if renames && own.columns.is_empty() && self.used.contains(&normalize_ident(&own.name)) {
+        let name = normalize_ident(&own.name);
+        let is_needed = renames && self.used.contains(&name) || join_keys.contains(&name);
+        if is_needed && own.columns.is_empty() {
             own.columns.push(TableAliasColumnDef { name: own.name.clone(), data_type: None });
             *alias = Some(own);
         }
@@ -88,9 +99,10 @@ impl VisitorMut for Series {
         let has_star = select.projection.iter().any(|item| matches!(item, SelectItem::Wildcard(_)));
         let has_join = select.from.len() > 1 || select.from.iter().any(|f| !f.joins.is_empty());
         for from in &mut select.from {
+            let join_keys = using_columns(from);
             let joined = from.joins.iter_mut().map(|join| &mut join.relation);
             joined.chain([&mut from.relation]).for_each(|factor| {
-                self.name_column(factor, has_star && self.depth > 1);
+                self.name_column(factor, has_star && self.depth > 1, &join_keys);
                 // `*` is expanded table by table, so each needs a name.
                 if let TableFactor::Table { name, args: Some(_), alias: alias @ None, .. } = factor
                 {
@@ -110,7 +122,11 @@ impl VisitorMut for Series {
             unnest_cast_series(expr);
             let SelectItem::UnnamedExpr(expr) = &mut *item else { continue };
             let Some((alias, _)) = column(expr) else { continue };
-            if self.named.last().is_some_and(|known| known.contains(&normalize_ident(&alias))) {
+            let name = normalize_ident(&alias);
+            // A subquery's column for an outer series is `value`, unless it is read as `q.name`.
+            let is_read_by_name = self.qualified.contains(&name) && !self.used.contains(VALUE);
+            let scopes = if is_read_by_name { self.named.len() } else { 1 };
+            if self.named.iter().rev().take(scopes).any(|known| known.contains(&name)) {
                 *item = SelectItem::ExprWithAlias { expr: take_expr(expr), alias };
             }
         }
@@ -127,23 +143,8 @@ impl VisitorMut for Series {
         ControlFlow::Continue(())
     }
 
-    fn post_visit_query(&mut self, query: &mut Query) -> ControlFlow<()> {
+    fn post_visit_query(&mut self, _: &mut Query) -> ControlFlow<()> {
         self.depth -= 1;
-        let SetExpr::Select(select) = query.body.as_ref() else { return ControlFlow::Continue(()) };
-        let is_output = |name: &String| {
-            select.projection.iter().any(|item| matches!(item, SelectItem::ExprWithAlias { alias, .. } if normalize_ident(alias) == *name))
-        };
-        let known: Vec<String> =
-            without_column_alias(select).into_iter().filter(|name| !is_output(name)).collect();
-        if let Some(OrderByKind::Expressions(order)) =
-            query.order_by.as_mut().map(|order| &mut order.kind)
-        {
-            self.named.push(known);
-            order.iter_mut().for_each(|by| {
-                let _ = by.expr.walk_mut(self);
-            });
-            self.named.pop();
-        }
         ControlFlow::Continue(())
     }
 
@@ -171,23 +172,16 @@ impl VisitorMut for Series {
         if let Some(computed) = to_subquery(factor) {
             *factor = computed;
         }
+        self.has_value_alias |= value_alias(factor).is_some();
         ControlFlow::Continue(())
     }
 
     fn post_visit_expr(&mut self, expr: &mut Expr) -> ControlFlow<()> {
-        let name = match expr {
+        match expr {
             Expr::Function(series) if is_series(&series.name) => {
                 start_at_time(arguments(series).unwrap_or_default());
-                return ControlFlow::Continue(());
             }
-            Expr::Identifier(name) => name,
-            Expr::CompoundIdentifier(parts) if matches!(parts.as_slice(), [of, name] if normalize_ident(of) == normalize_ident(name)) => {
-                &parts[0]
-            }
-            _ => return ControlFlow::Continue(()),
-        };
-        if self.named.iter().flatten().any(|known| *known == normalize_ident(name)) {
-            *expr = Expr::CompoundIdentifier(vec![name.clone(), Ident::new(VALUE)]);
+            _ => {}
         }
         ControlFlow::Continue(())
     }
@@ -202,7 +196,7 @@ fn normalize_ident(name: &Ident) -> String {
     }
 }
 
-fn is_series(name: &ObjectName) -> bool {
+pub(crate) fn is_series(name: &ObjectName) -> bool {
     ["generate_series", "range"].iter().any(|known| name.to_string().eq_ignore_ascii_case(known))
 }
 
@@ -211,23 +205,25 @@ fn without_column_alias(select: &Select) -> Vec<String> {
     let factors = select.from.iter().flat_map(|from| {
         std::iter::once(&from.relation).chain(from.joins.iter().map(|join| &join.relation))
     });
-    let name = |factor: &TableFactor| match factor {
-        // A lateral series is handled by another rewrite, which names its column after the table.
-        TableFactor::Table { name, alias: Some(alias), args: Some(args), .. }
-            if is_series(name) && alias.columns.is_empty() =>
-        {
-            (!classify_args(&args.args).0 || classify_args(&args.args).1)
-                .then(|| normalize_ident(&alias.name))
+    factors.filter_map(value_alias).map(normalize_ident).collect()
+}
+
+/// Returns the alias of a series whose column is [`VALUE`].
+pub(crate) fn value_alias(factor: &TableFactor) -> Option<&Ident> {
+    // A lateral series is handled by another rewrite, which names its column after the table.
+    let (alias, has_value) = match factor {
+        TableFactor::Table { name, alias, args: Some(args), .. } if is_series(name) => {
+            let (has_column, is_computed) = classify_args(&args.args);
+            (alias, !has_column || is_computed)
+        }
+        TableFactor::Function { name, alias, args, .. } if is_series(name) => {
+            (alias, !classify_args(args).0)
         }
         // A series that was already rewritten to a subquery.
-        TableFactor::Derived { subquery, alias: Some(alias), .. }
-            if alias.columns.is_empty() && is_generated(subquery) =>
-        {
-            Some(normalize_ident(&alias.name))
-        }
-        _ => None,
+        TableFactor::Derived { subquery, alias, .. } => (alias, is_generated(subquery)),
+        _ => return None,
     };
-    factors.filter_map(name).collect()
+    alias.as_ref().filter(|alias| has_value && alias.columns.is_empty()).map(|alias| &alias.name)
 }
 
 fn is_generated(query: &Query) -> bool {

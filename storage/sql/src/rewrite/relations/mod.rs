@@ -2,12 +2,14 @@
 
 mod grouping;
 mod namespace;
+mod outputs;
 pub(crate) mod queries;
+pub(crate) mod series;
 pub(crate) mod shadowing;
 mod syntax;
 mod tables;
 pub(crate) mod using;
 mod widths;
 
-pub(crate) use syntax::{alias_of, folded, table_alias};
+pub(crate) use syntax::{alias_of, folded, table_alias, using_columns};
 pub use tables::Tables;

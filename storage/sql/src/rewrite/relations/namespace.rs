@@ -30,6 +30,8 @@ pub(super) struct Columns {
     pub(super) key: Vec<String>,
     /// Whether this is a function's only column, which then stands for the whole row.
     pub(super) is_scalar: bool,
+    /// Whether this is a series whose alias is a second name of its column.
+    pub(super) is_series: bool,
     /// Whether an outer join can supply a row of nulls.
     pub(super) is_optional: bool,
 }
@@ -128,6 +130,18 @@ impl Namespace {
 
     pub(super) fn provides(&self, name: &str) -> bool {
         !self.providers(name).is_empty()
+    }
+
+    /// Returns whether a name is the alias of a series. Returns `None` unless it is that, a known
+    /// column or, with `is_qualifier`, a table.
+    pub(super) fn is_series(&self, name: &str, is_qualifier: bool) -> Option<bool> {
+        let table = self.tables().find(|own| own.0 == name).map(|own| own.2.is_series);
+        if is_qualifier || table == Some(true) {
+            return table;
+        }
+        let has_column =
+            |part: &Part| matches!(part, Part::Table { columns, .. } if columns.has(name));
+        self.0.iter().any(has_column).then_some(false)
     }
 
     /// Returns the value of a name that unambiguously refers to a join key.

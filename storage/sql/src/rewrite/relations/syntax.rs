@@ -9,6 +9,8 @@ use datafusion::sql::sqlparser::ast::{
 use datafusion::sql::sqlparser::dialect::GenericDialect;
 use datafusion::sql::sqlparser::parser::Parser;
 
+use super::namespace::last_name;
+
 /// Folds an unquoted identifier to lower case.
 pub(crate) fn folded(name: &Ident) -> String {
     match name.quote_style {
@@ -73,6 +75,17 @@ pub(super) fn joins_by_name(from: &mut TableWithJoins) -> bool {
             matches!(constraint, Some((JoinConstraint::Using(_) | JoinConstraint::Natural, _)))
                 || within(&mut join.relation)
         })
+}
+
+/// Returns the columns in the USING clauses of a chain of joins.
+pub(crate) fn using_columns(from: &mut TableWithJoins) -> Vec<String> {
+    let mut columns = Vec::new();
+    for join in &mut from.joins {
+        if let Some((JoinConstraint::Using(names), _)) = constraint_of(&mut join.join_operator) {
+            columns.extend(names.iter().map(last_name));
+        }
+    }
+    columns
 }
 
 /// Builds `SELECT items FROM relation`.

@@ -15,35 +15,38 @@ use datafusion::error::{DataFusionError, Result as DfResult};
 use datafusion::sql::sqlparser::ast::helpers::attached_token::AttachedToken;
 use datafusion::sql::sqlparser::ast::{
     AccessExpr, BinaryOperator, CaseWhen, Distinct, Expr, FunctionArgExpr, JoinOperator,
-    OrderByKind, Query, Select, SelectItem, SelectItemQualifiedWildcardKind, SetExpr, Statement,
-    TableFactor, TableWithJoins, Value, VisitorMut,
+    OrderByKind, Query, Select, SelectItem, SetExpr, Statement, TableFactor, TableWithJoins, Value,
+    VisitorMut,
 };
 
-use super::namespace::{excluded, last_name, Columns, Namespace};
+use super::namespace::{last_name, Columns, Namespace};
+use super::outputs::{function_columns, output_columns};
+use super::series;
 use super::syntax::{
     alias_of, constraint_of, folded, joins_by_name, quoted, row_arguments, table_alias, Side,
 };
 use super::tables::Tables;
-use super::widths::Width;
 use crate::rewrite::precedence::{call, take_expr};
 use crate::walk::Walk;
 
 /// Rewrites a statement. With `is_strict`, `*` always lists the keys of a join first, and a
 /// numeric key has the wider type of its columns.
 pub(crate) fn resolve(statement: &mut Statement, tables: &Tables, is_strict: bool) -> DfResult<()> {
-    Resolver {
-        tables,
-        ctes: Vec::new(),
-        scopes: Vec::new(),
-        named: 0,
-        outputs: Vec::new(),
-        is_strict,
-    }
-    .references(statement)?;
+    Resolver::new(tables, Pass::Joins { is_strict }).references(statement)?;
     Ok(())
 }
 
-struct Resolver<'a> {
+/// The names that a traversal resolves.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Pass {
+    /// Only the aliases of series, as [`super::series`] describes.
+    Series,
+    /// Join keys and whole rows.
+    Joins { is_strict: bool },
+}
+
+/// Visits each expression with the FROM clauses that are visible to it.
+pub(super) struct Resolver<'a> {
     tables: &'a Tables,
     /// The visible WITH queries, innermost last.
     ctes: Vec<(String, Columns)>,
@@ -53,12 +56,16 @@ struct Resolver<'a> {
     named: usize,
     /// The visible output names, which hide tables.
     outputs: Vec<String>,
-    is_strict: bool,
+    pass: Pass,
 }
 
-impl Resolver<'_> {
+impl<'a> Resolver<'a> {
+    pub(super) fn new(tables: &'a Tables, pass: Pass) -> Self {
+        Self { tables, ctes: Vec::new(), scopes: Vec::new(), named: 0, outputs: Vec::new(), pass }
+    }
+
     /// Replaces the references to join keys. Returns whether a key was computed from both sides.
-    fn references(&mut self, node: &mut impl Walk) -> DfResult<bool> {
+    pub(super) fn references(&mut self, node: &mut impl Walk) -> DfResult<bool> {
         let mut visitor = References { resolver: self, depth: 0, is_computed: false };
         match node.walk_mut(&mut visitor) {
             ControlFlow::Break(error) => Err(error),
@@ -83,7 +90,7 @@ impl Resolver<'_> {
         self.scopes.iter().rev().find_map(|scope| scope.row(name))
     }
 
-    fn within<T>(&mut self, scope: &Namespace, work: impl FnOnce(&mut Self) -> T) -> T {
+    pub(super) fn within<T>(&mut self, scope: &Namespace, work: impl FnOnce(&mut Self) -> T) -> T {
         self.scopes.push(scope.clone());
         let result = work(self);
         self.scopes.pop();
@@ -115,6 +122,8 @@ impl Resolver<'_> {
             _ => Vec::new(),
         };
         let columns = self.body(&mut query.body, order)?;
+        self.references(&mut query.limit_clause)?;
+        self.references(&mut query.fetch)?;
         self.ctes.truncate(outer_ctes);
         Ok(columns)
     }
@@ -140,11 +149,14 @@ impl Resolver<'_> {
     }
 
     fn select(&mut self, select: &mut Select, mut order: Vec<&mut Expr>) -> DfResult<Columns> {
-        let needs_aliases = select.from.iter_mut().any(joins_by_name);
+        let needs_aliases = self.pass != Pass::Series && select.from.iter_mut().any(joins_by_name);
         let mut scope = Namespace::default();
         for from in &mut select.from {
             let joined = self.joins(from, &scope, needs_aliases)?;
             scope.extend(joined);
+        }
+        if self.pass == Pass::Series {
+            return self.within(&scope, |this| series::in_select(this, select, order, &scope));
         }
         let columns = output_columns(&select.projection, &scope);
         self.within(&scope, |this| {
@@ -214,13 +226,15 @@ impl Resolver<'_> {
             let mut both = left.clone();
             both.extend(right.clone());
             self.within(&both, |this| this.references(&mut join.join_operator))?;
+            let Pass::Joins { is_strict } = self.pass else {
+                left = both;
+                continue;
+            };
             match &mut join.join_operator {
                 JoinOperator::LeftSemi(_) | JoinOperator::LeftAnti(_) => {}
                 JoinOperator::RightSemi(_) | JoinOperator::RightAnti(_) => left = right,
                 other => match constraint_of(other) {
-                    Some((constraint, side)) => {
-                        left.join(right, constraint, side, self.is_strict)?
-                    }
+                    Some((constraint, side)) => left.join(right, constraint, side, is_strict)?,
                     None => left = both,
                 },
             }
@@ -259,6 +273,9 @@ impl Resolver<'_> {
                 function_columns(factor)
             }
         };
+        if self.pass == Pass::Series {
+            columns = series::columns(factor).unwrap_or(columns);
+        }
         if let Some(alias) = alias_of(factor) {
             if alias.is_none() && qualifier.is_empty() && needs_aliases {
                 self.named += 1;
@@ -270,73 +287,6 @@ impl Resolver<'_> {
             }
         }
         Ok(Namespace::table(qualifier, columns))
-    }
-}
-
-fn function_columns(factor: &TableFactor) -> Columns {
-    match factor {
-        TableFactor::Table { name, alias: Some(alias), with_ordinality: false, .. }
-            if last_name(name) == "generate_series" && !alias.columns.is_empty() =>
-        {
-            Columns { is_scalar: true, ..Columns::default() }
-        }
-        TableFactor::UNNEST { alias: Some(alias), with_ordinality, array_exprs, .. }
-            if !with_ordinality || alias.columns.len() > array_exprs.len() =>
-        {
-            Columns { is_scalar: alias.columns.len() == 1, ..Columns::default() }
-        }
-        _ => Columns::unknown(),
-    }
-}
-
-fn output_columns(items: &[SelectItem], scope: &Namespace) -> Columns {
-    let mut all = Columns::default();
-    for item in items {
-        let (table, options) = match item {
-            SelectItem::Wildcard(options) => (None, options),
-            SelectItem::QualifiedWildcard(
-                SelectItemQualifiedWildcardKind::ObjectName(table),
-                options,
-            ) => (Some(last_name(table)), options),
-            SelectItem::ExprWithAlias { expr, alias } => {
-                all.widths.extend(column_width(expr, scope).map(|width| (folded(alias), width)));
-                all.names.push(folded(alias));
-                continue;
-            }
-            SelectItem::UnnamedExpr(expr) => {
-                all.widths.extend(column_width(expr, scope).map(|w| (column_name(expr), w)));
-                all.names.push(column_name(expr));
-                continue;
-            }
-            _ => return Columns::unknown(),
-        };
-        let (columns, excluded) = (scope.columns(table.as_deref()), excluded(options));
-        all.names.extend(columns.names.into_iter().filter(|name| !excluded.contains(name)));
-        if options.opt_replace.is_none() {
-            all.widths.extend(columns.widths.into_iter().filter(|own| !excluded.contains(&own.0)));
-        }
-        all.is_partial |= columns.is_partial;
-    }
-    all
-}
-
-fn column_width(expr: &Expr, scope: &Namespace) -> Option<Width> {
-    match expr {
-        Expr::Identifier(name) => scope.width(None, &folded(name)),
-        Expr::CompoundIdentifier(parts) => {
-            let [table, name] = parts.last_chunk()?;
-            scope.width(Some(&folded(table)), &folded(name))
-        }
-        _ => None,
-    }
-}
-
-fn column_name(expr: &Expr) -> String {
-    match expr {
-        Expr::Identifier(name) => folded(name),
-        Expr::CompoundIdentifier(parts) => parts.last().map(folded).unwrap_or_default(),
-        Expr::Nested(inner) => column_name(inner),
-        _ => String::new(),
     }
 }
 
@@ -367,9 +317,10 @@ impl VisitorMut for References<'_, '_> {
 
     fn pre_visit_expr(&mut self, expr: &mut Expr) -> ControlFlow<DataFusionError> {
         let counted = if matches!(expr, Expr::IsNull(_)) { "num_nonnulls" } else { "num_nulls" };
+        let is_series_pass = self.resolver.pass == Pass::Series;
         match expr {
             _ if self.depth > 0 => {}
-            Expr::IsNull(name) | Expr::IsNotNull(name) => {
+            Expr::IsNull(name) | Expr::IsNotNull(name) if !is_series_pass => {
                 if let Some((_, values)) = self.resolver.row(name) {
                     *expr = compare_count(counted, values, BinaryOperator::Eq);
                 }
@@ -385,6 +336,7 @@ impl VisitorMut for References<'_, '_> {
                     }
                 }
             }
+            _ if is_series_pass => {}
             other => {
                 for (table, arg) in row_arguments(other) {
                     if let Some(row) = self.resolver.table(&table) {
@@ -397,7 +349,9 @@ impl VisitorMut for References<'_, '_> {
     }
 
     fn post_visit_expr(&mut self, expr: &mut Expr) -> ControlFlow<DataFusionError> {
-        if let (0, Expr::Identifier(name)) = (self.depth, &*expr) {
+        if self.depth == 0 && self.resolver.pass == Pass::Series {
+            series::qualify(expr, &self.resolver.scopes);
+        } else if let (0, Expr::Identifier(name)) = (self.depth, &*expr) {
             let name = folded(name);
             let scope = self.resolver.scopes.iter().rfind(|scope| scope.provides(&name));
             if let Some(value) = scope.and_then(|scope| scope.key(&name)) {
