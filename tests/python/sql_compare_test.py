@@ -26,6 +26,8 @@ from sql_compare.partitions import compare_parts, partitioned
 from sql_compare.postgres import postgres
 from sql_compare.sides import UNOPTIMIZED, Sides
 from sql_compare.tables import TABLES
+from sql_compare.upper_case import in_upper_case
+from tiers import SEED as TIER_SEED
 
 SEED, COUNT = 2026, 300
 
@@ -62,7 +64,12 @@ def shop(served):
 
 
 def different(connect, queries):
-    """The queries that are answered otherwise; some are asked at once, over connections of their own."""
+    """The queries that are answered otherwise; some are asked at once, over connections of their own.
+
+    A quarter, which the seed of the tier selects, is also asked in upper case.
+    """
+    queries = [*queries, *((in_upper_case(sql), is_ordered) for sql, is_ordered in queries[TIER_SEED % 4::4])]
+
     def ask(share):
         sides = connect()
         try:
@@ -105,8 +112,9 @@ def test_case(shop, case: Case):
     if case.postgres is not None:
         want = [[readable(v) for v in row] for row in shop.expected(case.postgres or case.sql)]
         assert same_rows(want, case.rows, is_ordered), f"PostgreSQL answers {want}"
-    got = [[readable(v) for v in row] for row in shop.answered(case.sql)]
-    assert same_rows(got, case.rows, is_ordered), f"{case.what}: {got}"
+    for sql in case.sql, in_upper_case(case.sql):
+        got = [[readable(v) for v in row] for row in shop.answered(sql)]
+        assert same_rows(got, case.rows, is_ordered), f"{case.what}: {sql}: {got}"
 
 
 def test_combinations(served):

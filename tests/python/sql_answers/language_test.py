@@ -14,6 +14,7 @@ from sql_compare.answers import is_ordered
 from sql_compare.dataset import Dataset
 from sql_compare.postgres import postgres
 from sql_compare.sides import Sides
+from sql_compare.upper_case import in_upper_case
 
 COLUMNS = {
     "id": "int",
@@ -100,8 +101,10 @@ def fetch(cursor: flight.Cursor, sql: str) -> pa.Table:
 
 
 def statements(subject: str) -> list[str]:
+    """Returns the statements of a file as they are written, and again in upper case."""
     lines = (Path(__file__).parent / "language" / f"{subject}.sql").read_text().splitlines()
-    return [line for line in lines if not line.startswith("--")]
+    written = [line for line in lines if not line.startswith("--")]
+    return [*written, *map(in_upper_case, written)]
 
 
 def assert_same(sides: Sides, queries: Iterable[str]) -> None:
@@ -216,6 +219,19 @@ def test_mistakes_are_invalid_arguments(cursor: flight.Cursor) -> None:
             faults.append(f"{sql}\n  {message}")
     if faults:
         pytest.fail("\n".join(faults), pytrace=False)
+
+
+def test_a_series_keeps_its_column_value_beside_its_alias(cursor: flight.Cursor) -> None:
+    sql = "SELECT *, k, value + k, -k FROM RANGE(1, 3) k WHERE k > (SELECT min(id) FROM item)"
+    assert fetch(cursor, sql).to_pylist() == [
+        {"value": 2, "k": 2, "k.value + k.value": 4, "(- k.value)": -2}
+    ]
+
+
+def test_names_in_extensions_are_folded(cursor: flight.Cursor) -> None:
+    sql = "SELECT * EXCLUDE (_SOURCE_KEY, _EXTRA) FROM item"
+    assert fetch(cursor, sql).column_names == [*COLUMNS]
+    assert "generate_series" in str(fetch(cursor, "EXPLAIN SELECT * FROM GENERATE_SERIES(1, 2)"))
 
 
 def test_result_types(cursor: flight.Cursor) -> None:

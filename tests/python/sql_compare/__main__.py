@@ -24,7 +24,7 @@ from .partitions import compare_parts, partitioned
 from .postgres import postgres
 from .repeated import compare_repeated, repeated
 from .replicated import ListenerSides, replicate
-from .sides import Sides, Verdict, reason
+from .sides import SERIAL, Sides, Verdict, reason
 from .tree import Piece
 
 WORKERS = 3
@@ -47,7 +47,7 @@ class Fault:
 def told(seed: int, number: int, query: Piece, verdict: Verdict, small: Piece, least: Verdict) -> str:
     """A fault as one reads it."""
     lines = [f"{verdict.kind} --seed {seed} --only {number}", f"  {query}"]
-    lines.append(f"  with {verdict.mode}")
+    lines.append(f"  with {verdict.mode}" + ", in upper case" * (verdict.mode == SERIAL))
     if str(small) != str(query):
         lines.append(f"  smaller: {small}")
     return "\n".join([*lines, f"  node:       {str(least.got)[:600]}", f"  PostgreSQL: {str(least.want)[:600]}"])

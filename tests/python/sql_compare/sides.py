@@ -15,6 +15,7 @@ from psycopg.types.json import set_json_loads
 from .answers import Json, plain, same_rows
 from .dataset import Dataset
 from .tree import Piece, smaller
+from .upper_case import in_upper_case
 
 SECONDS = 30  # for one answer
 # The tables are small, so by default no query would get the plan of a large one.
@@ -41,7 +42,7 @@ class Sides:
     """A connection to each."""
 
     def __init__(self, node, connect, data: Dataset, token: str | None = None, both_ways: bool = False):
-        """With `both_ways`, each query also runs on one core, with and without optional optimisations."""
+        """With `both_ways`, each query also runs on one core: in upper case, and without optional optimisations."""
         self.postgres = connect()
         self.postgres.execute(f"SET search_path = {data.name}")
         self.postgres.execute(f"SET statement_timeout = '{SECONDS}s'")
@@ -80,7 +81,7 @@ class Sides:
         return [[plain(v) for v in row] for row in zip(*columns)]
 
     def compare(self, sql: str, is_ordered: bool = False, other: str | None = None) -> Verdict:
-        """`other`: how PostgreSQL is asked, where its words differ."""
+        """`other`: how PostgreSQL is asked, where its words differ. In the mode SERIAL, the node gets upper case."""
         try:
             want = self.expected(other or sql)
         except psycopg.Error as error:
@@ -90,7 +91,7 @@ class Sides:
             return Verdict("invalid", want=str(error))
         for mode in (PARALLEL, *self.others):
             try:
-                got = self.answered(sql, mode)
+                got = self.answered(in_upper_case(sql) if mode == SERIAL else sql, mode)
             except Exception as error:  # whatever the driver raises is the answer
                 return Verdict("refused", str(error), want, mode)
             if not same_rows(got, want, is_ordered):

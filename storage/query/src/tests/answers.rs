@@ -1,7 +1,8 @@
 //! Runs the sqllogictest files in `answers/`, which hold PostgreSQL's results for a stored table.
 //!
 //! `tests/python/sql_answers/recorded_test.py` writes the results. They are compared by value,
-//! because the two engines give quotients different numbers of digits.
+//! because the two engines give quotients different numbers of digits. Each query also runs in
+//! upper case.
 
 use arrow::compute::cast;
 use arrow::compute::kernels::cast_utils::parse_decimal;
@@ -120,6 +121,30 @@ fn difference(batches: &[RecordBatch], expected: QueryExpect<DefaultColumnType>)
     results.first().map(|line| format!("missing row {line}"))
 }
 
+/// Converts everything outside string literals and quoted identifiers to upper case.
+fn in_upper_case(sql: &str) -> String {
+    let mut upper = sql.to_ascii_uppercase();
+    let mut at = 0;
+    while at < sql.len() {
+        let rest = &sql.as_bytes()[at..];
+        let Some(quote) = ["'", "\"", "$$"].into_iter().find(|q| rest.starts_with(q.as_bytes()))
+        else {
+            at += 1;
+            continue;
+        };
+        let before = upper[..at].strip_suffix('E');
+        let has_escapes = before.is_some_and(|before| !before.ends_with(char::is_alphanumeric));
+        let mut end = quote.len();
+        while !rest[end..].starts_with(quote.as_bytes()) {
+            end += if has_escapes && rest[end] == b'\\' { 2 } else { 1 };
+        }
+        let quoted = at..at + end + quote.len();
+        at = quoted.end;
+        upper.replace_range(quoted.clone(), &sql[quoted]);
+    }
+    upper
+}
+
 async fn run_file(subject: &str) {
     let lake = Lake::new().await;
     let item = item();
@@ -133,13 +158,17 @@ async fn run_file(subject: &str) {
             Record::Comment(_) | Record::Newline => continue,
             other => panic!("unsupported record: {other:?}"),
         };
-        let session = lake.engine.session(tenant.id, None).unwrap();
-        let failure = match (session.collect(&sql).await, expected) {
-            (Ok(batches), expected) => difference(&batches, expected),
-            (Err(error), QueryExpect::Error(_)) if error.code == ErrorCode::InvalidArgument => None,
-            (Err(error), _) => Some(format!("{error:?}")),
-        };
-        failures.extend(failure.map(|failure| format!("{location}: {sql}\n  {failure}")));
+        for sql in [in_upper_case(&sql), sql] {
+            let session = lake.engine.session(tenant.id, None).unwrap();
+            let failure = match (session.collect(&sql).await, expected.clone()) {
+                (Ok(batches), expected) => difference(&batches, expected),
+                (Err(error), QueryExpect::Error(_)) if error.code == ErrorCode::InvalidArgument => {
+                    None
+                }
+                (Err(error), _) => Some(format!("{error:?}")),
+            };
+            failures.extend(failure.map(|failure| format!("{location}: {sql}\n  {failure}")));
+        }
     }
     assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
@@ -149,6 +178,12 @@ fn run(subject: &'static str) {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
     let thread = std::thread::Builder::new().stack_size(16 << 20);
     thread.spawn(move || runtime.block_on(run_file(subject))).unwrap().join().unwrap();
+}
+
+#[test]
+fn upper_case_keeps_quoted_text() {
+    let sql = r#"select e'a\'b', 'it''s', "c", $$d$$, date'today' from t"#;
+    assert_eq!(in_upper_case(sql), r#"SELECT E'a\'b', 'it''s', "c", $$d$$, DATE'today' FROM T"#);
 }
 
 #[test]
@@ -169,6 +204,11 @@ fn names() {
 #[test]
 fn numbers() {
     run("numbers");
+}
+
+#[test]
+fn series() {
+    run("series");
 }
 
 #[test]

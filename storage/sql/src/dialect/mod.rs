@@ -15,6 +15,7 @@ mod patterns;
 mod precision;
 mod quoted;
 mod row_count;
+mod table_functions;
 mod tokens;
 pub(crate) mod windows;
 
@@ -50,8 +51,9 @@ pub(crate) fn unregistered() -> impl Iterator<Item = ScalarUDF> {
     crate::functions::numeric::all().chain(dates::functions())
 }
 
-/// Resolves named windows and literals. Must precede [`crate::normalize`].
+/// Resolves table functions, named windows and literals. Must precede [`crate::normalize`].
 pub fn rewrite(statement: &mut Statement) -> DfResult<()> {
+    table_functions::fold_names(statement);
     windows::named::inline(statement)?;
     call_names::resolve(statement);
     row_count::mark(statement);

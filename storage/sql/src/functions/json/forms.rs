@@ -116,7 +116,9 @@ fn is_document(value: &Expr) -> bool {
     match value {
         Expr::Nested(inner) => is_document(inner),
         Expr::BinaryOp { op, .. } => *op == BinaryOperator::Arrow,
-        Expr::Function(function) => function.name.to_string().starts_with("jsonb_"),
+        Expr::Function(function) => {
+            function.name.to_string().to_ascii_lowercase().starts_with("jsonb_")
+        }
         _ => false,
     }
 }

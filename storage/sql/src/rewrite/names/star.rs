@@ -153,7 +153,7 @@ impl Omit<'_> {
 }
 
 fn last_name(n: &ObjectName) -> String {
-    n.0.last().and_then(|p| p.as_ident()).map(|i| i.value.clone()).unwrap_or_default()
+    n.0.last().and_then(|p| p.as_ident()).map(folded).unwrap_or_default()
 }
 
 fn rewrite(item: SelectItem, relations: &[Relation]) -> Vec<SelectItem> {
@@ -218,8 +218,7 @@ fn exclude(options: &mut WildcardAdditionalOptions, hidden: &[String]) {
         .opt_except
         .iter()
         .flat_map(|e| std::iter::once(&e.first_element).chain(&e.additional_elements));
-    let excluded: Vec<String> =
-        names.iter().map(last_name).chain(excepted.map(|i| i.value.clone())).collect();
+    let excluded: Vec<String> = names.iter().map(last_name).chain(excepted.map(folded)).collect();
     let new = hidden.iter().filter(|h| !excluded.contains(h));
     names.extend(new.map(|h| ObjectName::from(vec![Ident::with_quote('"', h)])));
     if !names.is_empty() {

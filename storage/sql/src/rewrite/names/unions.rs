@@ -17,6 +17,7 @@ use datafusion::sql::sqlparser::ast::{
 
 use super::columns::{default_name, has_single_table};
 use crate::rewrite::precedence::take_expr;
+use crate::rewrite::relations::folded;
 use crate::walk::Walk as _;
 
 /// Aliases the columns of each branch.
@@ -86,7 +87,7 @@ fn name_once(select: &mut Select) {
     for item in &mut select.projection {
         let (expr, name) = match item {
             SelectItem::ExprWithAlias { alias, .. } => {
-                *known.entry(alias.value.clone()).or_default() += 1;
+                *known.entry(folded(alias)).or_default() += 1;
                 continue;
             }
             SelectItem::UnnamedExpr(expr) => {
