@@ -10,6 +10,7 @@ use object_store::client::{
 };
 use object_store::ClientOptions;
 
+use super::listings;
 use crate::error::Result;
 use crate::object::StoreConfig;
 
@@ -65,6 +66,7 @@ impl HttpService for Service {
         let is_conditional = [IF_MATCH, IF_NONE_MATCH]
             .iter()
             .any(|condition| request.headers().contains_key(condition));
+        let is_listing = listings::is_listing(&request);
         let response = self.0.execute(request).await.map_err(|e| {
             if never_sent(&e) {
                 HttpError::new(HttpErrorKind::Request, e)
@@ -74,6 +76,9 @@ impl HttpService for Service {
         })?;
         if is_conditional && response.status() == StatusCode::CONFLICT {
             return make_conflict_retryable(response).await;
+        }
+        if is_listing && response.status().is_success() {
+            return listings::limited(response).await;
         }
         Ok(response)
     }

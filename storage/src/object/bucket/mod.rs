@@ -4,6 +4,7 @@ pub mod address;
 pub mod classes;
 pub(crate) mod http;
 pub(crate) mod lifecycle;
+mod listings;
 pub mod own;
 pub mod probe;
 pub mod s3;
