@@ -10,7 +10,11 @@ permissions:
   contents: read
 
 jobs:
+  dependencies:
+    uses: ./.github/workflows/dependencies.yml
+
   packages:
+    needs: dependencies
     strategy:
       matrix: &machines
         include:

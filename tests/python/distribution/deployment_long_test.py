@@ -141,6 +141,6 @@ def test_the_compose_services_fit_together(tmp_path: Path) -> None:
 
 def test_the_release_workflow_is_valid() -> None:
     workflow = ROOT / ".github" / "workflows" / "release.yml"
-    run(TOOLS / "actionlint", workflow)
+    run(TOOLS / "actionlint", *workflow.parent.glob("*.yml"))
     targets = set(re.findall(r"^([\w-]+):", (ROOT / "Makefile").read_text(), re.M))
     assert {"dist"} <= set(re.findall(r"run: make (\S+)", workflow.read_text())) <= targets
