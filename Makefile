@@ -15,9 +15,12 @@ PYTEST := env -u PYTHONDONTWRITEBYTECODE $(VENV)/bin/python -m pytest -q -ra --d
 pytest = $(PYTEST) --tier=$(1) -m serial; serial=$$?; \
 	$(PYTEST) --tier=$(1) -m 'not serial' -n $(TEST_JOBS) --no-loadscope-reorder && exit $$serial
 PAUSED_TIME := -p lakewright-paused-time --features paused --tests
+DEMO_ENV = $(if $(LAKEWRIGHT),LAKEWRIGHT_BINARY="$(LAKEWRIGHT)")
+# Runs a command that compiles, then keeps the target directory within its budget.
+pruned = $(1); status=$$?; tests/tools/prune_target.py; exit $$status
 
 .NOTPARALLEL:
-.PHONY: help setup demo demo-cluster test test-build test-rust test-python test-long test-released dist test-dist test-install manual reference sql-compare lint bench bench-stream bench-lineage bench-gold bench-sql bench-dashboard bench-publish bench-copy bench-catalog bench-cluster bench-tenants bench-noisy bench-load bench-scale bench-search bench-sources soak-sources soak-catalog soak-crash soak-tables chaos container
+.PHONY: help setup demo demo-cluster demo-binary check test test-build test-rust test-python test-long test-released dist test-dist test-install manual reference sql-compare lint lint-types bench bench-stream bench-lineage bench-gold bench-sql bench-dashboard bench-publish bench-copy bench-catalog bench-cluster bench-tenants bench-noisy bench-load bench-scale bench-search bench-sources soak-sources soak-catalog soak-crash soak-tables chaos container
 
 help: ## List the targets
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /  \1\t/' | expand -t 16
@@ -25,24 +28,33 @@ help: ## List the targets
 setup: ## Install the tools and Python environments for `make test`
 	@tests/tools/setup.sh test
 
-demo: ## Connect a seller's mock AWS account, and show its MRR, payouts and forecast
-	@tests/tools/before_build.sh
+demo: demo-binary ## Connect a seller's mock AWS account, and show its MRR, payouts and forecast (LAKEWRIGHT=FILE uses a built binary)
 	@tests/tools/setup.sh demo
-	@cargo build -p lakewright-node --bin lakewright
-	@.venv-standin/bin/python tests/tools/demo.py $(DEMO_ARGS)
+	@$(DEMO_ENV) .venv-standin/bin/python tests/tools/demo.py $(DEMO_ARGS)
 
-demo-cluster: ## Run three local nodes, kill one, verify that no record is lost, and query on all three
+demo-cluster: demo-binary ## Run three local nodes, kill one, verify that no record is lost, and query on all three (LAKEWRIGHT=FILE as for demo)
+	@tests/tools/setup.sh demo-cluster
+	@$(DEMO_ENV) python3 tests/tools/demo_cluster.py $(DEMO_ARGS)
+
+demo-binary:
+ifdef LAKEWRIGHT
+	@[ -f "$(LAKEWRIGHT)" ] && [ -x "$(LAKEWRIGHT)" ] || { echo "demo: LAKEWRIGHT=$(LAKEWRIGHT) is not an executable file" >&2; exit 1; }
+else
 	@tests/tools/before_build.sh
 	@tests/tools/setup.sh
-	@cargo build -p lakewright-node --bin lakewright
-	@python3 tests/tools/demo_cluster.py $(DEMO_ARGS)
+	@$(call pruned,cargo build -p lakewright-node --bin lakewright)
+endif
+
+check: ## Lint and test only what has changed (BASE=COMMIT; CHECK_ARGS=--dry-run shows the selection)
+	@tests/tools/setup.sh lint
+	@$(call pruned,tests/tools/check_changed.py --jobs $(TEST_JOBS) $(addprefix --base=,$(BASE)) $(CHECK_ARGS))
 
 test: test-rust test-python ## Test every feature with real clients (LAKEWRIGHT_TEST_SEED selects the sample of long tests)
 
 test-build:
 	@tests/tools/setup.sh test
-	@time cargo build --workspace --bins --tests
-	@cargo build $(PAUSED_TIME)
+	@$(call pruned,time cargo build --workspace --bins --tests)
+	@$(call pruned,cargo build $(PAUSED_TIME))
 
 test-rust: test-build ## Run only the Rust part of `make test`
 	@time cargo test --workspace --no-fail-fast
@@ -53,7 +65,7 @@ test-python: test-build ## Run only the Python part of `make test`
 
 test-long: ## Run all other tests: kill matrices, chaos, source conformance, vector stores (needs micromamba and sudo)
 	@tests/tools/setup.sh test-long
-	@time cargo build --workspace --bins --tests
+	@$(call pruned,time cargo build --workspace --bins --tests)
 	@tests/tools/check_container.sh
 	@$(call pytest,long)
 
@@ -63,7 +75,7 @@ test-released: test-build ## Run the short tier of each release against this bui
 dist: ## Build a tarball, a wheel and a .deb in dist/ (DIST_BINARY=FILE skips the release build; DIST_ARGS=--fast)
 	@tests/tools/setup.sh
 ifndef DIST_BINARY
-	@cargo build --release --locked -p lakewright-node --bin lakewright
+	@$(call pruned,cargo build --release --locked -p lakewright-node --bin lakewright)
 endif
 	@python3 packaging/dist.py "$(or $(DIST_BINARY),$(CARGO_TARGET_DIR)/release/lakewright)" $(DIST_ARGS)
 
@@ -81,107 +93,110 @@ manual: ## Build the manual as a searchable site in site/
 
 reference: ## Regenerate the reference pages of the manual
 	@tests/tools/setup.sh python
-	@cargo build -p lakewright-node --bin lakewright
+	@$(call pruned,cargo build -p lakewright-node --bin lakewright)
 	@$(VENV)/bin/python tests/python/reference/generate.py
 
 sql-compare: ## Compare 2,000 generated queries with PostgreSQL (SQL_ARGS="--seed 2 --count 500", "--only 17" or "--low-memory")
 	@tests/tools/setup.sh test
-	@cargo build -p lakewright-node --bin lakewright
+	@$(call pruned,cargo build -p lakewright-node --bin lakewright)
 	@cd tests/python && $(VENV)/bin/python -m sql_compare $(SQL_ARGS)
 
-lint: ## Check formatting, dependency features, clippy, ruff and mypy; warnings are errors
-	@tests/tools/setup.sh lint
+lint: lint-types ## Check formatting, dependency features, clippy, ruff and mypy; warnings are errors
 	@cargo fmt --all --check
 	@$(VENV)/bin/ruff check --quiet .
 	@$(VENV)/bin/ruff format --quiet --check .
-	@.venv-mypy/bin/mypy --strict --python-version 3.11 --cache-dir /dev/null --no-error-summary packaging/dist.py
 	@$(VENV)/bin/python tests/tools/check_features.py
-	@time cargo clippy --workspace --all-targets -- -D warnings
+	@$(call pruned,time cargo clippy --workspace --all-targets --target-dir "$(CARGO_TARGET_DIR)/lint" -- -D warnings)
+
+lint-types:
+	@tests/tools/setup.sh lint
+	@.venv-mypy/bin/mypy --strict --python-version 3.11 --cache-dir /dev/null --no-error-summary \
+		packaging/dist.py tests/tools/check_changed.py tests/tools/prune_target.py
 
 bench: ## Compare ingestion with DuckDB (BENCH_ARGS="throughput" runs one benchmark)
 	@tests/tools/setup.sh bench
-	@cargo build --release -p lakewright-node --bin lakewright
+	@$(call pruned,cargo build --release -p lakewright-node --bin lakewright)
 	@$(VENV)/bin/python tests/bench/bench.py $(BENCH_ARGS)
 
 bench-stream: ## Measure file counts and query times during 30 minutes of small commits (STREAM_ARGS="--minutes 6 --every 0.5")
 	@tests/tools/setup.sh python
-	@cargo build --release -p lakewright-node --bin lakewright
+	@$(call pruned,cargo build --release -p lakewright-node --bin lakewright)
 	@$(VENV)/bin/python tests/bench/stream.py $(STREAM_ARGS)
 
 bench-lineage: ## Measure lineage walks over 1,000,000 edges and `explain cell` over 1,000,000 rows (LINEAGE_ARGS="--edges 10000")
 	@tests/tools/setup.sh python
-	@cargo build --release -p lakewright-node --bin lakewright
+	@$(call pruned,cargo build --release -p lakewright-node --bin lakewright)
 	@$(VENV)/bin/python tests/bench/lineage.py $(LINEAGE_ARGS)
 	@$(VENV)/bin/python tests/bench/bench.py explain
 
 bench-gold: ## Measure incremental refresh, metric queries and revenue_mart (BENCH_ARGS="refresh" runs one)
 	@tests/tools/setup.sh python
-	@cargo build --release -p lakewright-node --bin lakewright
+	@$(call pruned,cargo build --release -p lakewright-node --bin lakewright)
 	@$(VENV)/bin/python tests/bench/gold.py $(BENCH_ARGS)
 
 bench-catalog: ## Measure the catalog's size and load time as commits accumulate (BENCH_ARGS=500000 sets the runs)
 	@tests/tools/setup.sh
-	@cargo run --release -p lakewright-tests --bin catalog-growth -- $(BENCH_ARGS)
+	@$(call pruned,cargo run --release -p lakewright-tests --bin catalog-growth -- $(BENCH_ARGS))
 
 bench-cluster: ## Measure cluster overhead, batch transfer, commits, failover and placement (BENCH_ARGS="failover" runs one)
 	@tests/tools/setup.sh python
-	@cargo build --release -p lakewright-node --bin lakewright
+	@$(call pruned,cargo build --release -p lakewright-node --bin lakewright)
 	@$(VENV)/bin/python tests/bench/cluster.py $(BENCH_ARGS)
 
 soak-catalog: ## Kill a node repeatedly during catalog commits for an hour (or SOAK_SECONDS)
 	@tests/tools/setup.sh python
-	@cargo build -p lakewright-node --bin lakewright
+	@$(call pruned,cargo build -p lakewright-node --bin lakewright)
 	@$(VENV)/bin/python tests/tools/soak_catalog.py --seconds $${SOAK_SECONDS:-3600}
 
 soak-crash: ## Kill a node over 60 times while it ingests 100,000 records, then verify the tables
 	@tests/tools/setup.sh python
-	@cargo build -p lakewright-node --bin lakewright
+	@$(call pruned,cargo build -p lakewright-node --bin lakewright)
 	@LAKEWRIGHT_CRASH_RECORDS=100000 LAKEWRIGHT_CRASH_KILLS=80 $(VENV)/bin/python -m pytest -q -s tests/python/crash_test.py
 
 soak-tables: ## Compare tables with a model through random loads, undos, kills and restores (SEEDS=1-200 STEPS=25)
 	@tests/tools/setup.sh test
-	@cargo build -p lakewright-node --bin lakewright
+	@$(call pruned,cargo build -p lakewright-node --bin lakewright)
 	@LAKEWRIGHT_MODEL_SEEDS=$(or $(SEEDS),1-200) LAKEWRIGHT_MODEL_STEPS=$(or $(STEPS),25) \
 		$(VENV)/bin/python -m pytest -q -n $(TEST_JOBS) tests/python/transactions/{model,doors,restricted,statements_long}_test.py
 
 bench-tenants: ## Measure the memory and CPU usage of 10,000 idle tenants
 	@tests/tools/setup.sh python
-	@cargo build --release -p lakewright-node --bin lakewright
+	@$(call pruned,cargo build --release -p lakewright-node --bin lakewright)
 	@cd tests/bench && $(VENV)/bin/python tenants.py $(TENANTS_ARGS)
 
 bench-sql: ## Check TPC-H and TPC-DS against DuckDB, and time TPC-H (BENCH_ARGS="--suite tpch --scale 0.1")
 	@tests/tools/setup.sh sql
-	@cargo build --release -p lakewright-node --bin lakewright
+	@$(call pruned,cargo build --release -p lakewright-node --bin lakewright)
 	@.venv-sql/bin/python tests/bench/sql.py $(BENCH_ARGS)
 
 bench-dashboard: ## Compare dashboard queries and key lookups with DuckDB and PostgreSQL (BENCH_ARGS="--rows 100000")
 	@tests/tools/setup.sh test
-	@cargo build --release -p lakewright-node --bin lakewright
+	@$(call pruned,cargo build --release -p lakewright-node --bin lakewright)
 	@$(VENV)/bin/python tests/bench/dashboard.py $(BENCH_ARGS)
 
 bench-copy: ## Compare COPY FROM STDIN with PostgreSQL, and measure its memory
 	@tests/tools/setup.sh test
-	@cargo build --release -p lakewright-node --bin lakewright
+	@$(call pruned,cargo build --release -p lakewright-node --bin lakewright)
 	@$(VENV)/bin/python tests/bench/copy_from.py $(BENCH_ARGS)
 
 bench-publish: ## Measure the lag of Iceberg publishing and its cost to ingestion
 	@tests/tools/setup.sh python
-	@cargo build --release -p lakewright-node --bin lakewright
+	@$(call pruned,cargo build --release -p lakewright-node --bin lakewright)
 	@$(VENV)/bin/python tests/bench/publish.py $(BENCH_ARGS)
 
 bench-load: ## Compare the time from a 100 MB CSV file to the first query result with DuckDB and dlt
 	@tests/tools/setup.sh load
-	@cargo build --release -p lakewright-node --bin lakewright
+	@$(call pruned,cargo build --release -p lakewright-node --bin lakewright)
 	@.venv-load/bin/python tests/bench/load.py $(LOAD_ARGS)
 
 bench-scale: ## Measure a growing table, 1 GiB loads, a PostgreSQL snapshot and two nodes (BENCH_ARGS="growth --loads 8" runs part)
 	@tests/tools/setup.sh test
-	@cargo build --release -p lakewright-node --bin lakewright
+	@$(call pruned,cargo build --release -p lakewright-node --bin lakewright)
 	@$(VENV)/bin/python tests/bench/scale.py $(BENCH_ARGS)
 
 bench-search: ## Compare search with pgvector, LanceDB and FAISS; measure embedding speed and index lag (BEIR=FOLDER measures only relevance)
 	@tests/tools/setup.sh search
-	@cargo build --release -p lakewright-node --bin lakewright
+	@$(call pruned,cargo build --release -p lakewright-node --bin lakewright)
 ifdef BEIR
 	@.venv-search/bin/python tests/bench/search_quality.py $(BEIR) $(SEARCH_ARGS)
 else
@@ -192,22 +207,22 @@ endif
 
 bench-sources: ## Measure latency from Kinesis to a query, and compare Singer ingestion with target-parquet
 	@tests/tools/setup.sh sources
-	@cargo build --release -p lakewright-node --bin lakewright
+	@$(call pruned,cargo build --release -p lakewright-node --bin lakewright)
 	@$(VENV)/bin/python tests/bench/sources.py $(SOURCES_ARGS)
 
 soak-sources: ## Run the conformance suite with clock skew and 20 kills for every source
 	@tests/tools/setup.sh test
-	@cargo build -p lakewright-node --bin lakewright
+	@$(call pruned,cargo build -p lakewright-node --bin lakewright)
 	@LAKEWRIGHT_SOURCE_KILLS=20 $(VENV)/bin/python -m pytest -q -s tests/python/conformance_test.py
 
 bench-noisy: ## Measure how a busy tenant affects another tenant on the same node
 	@tests/tools/setup.sh python
-	@cargo build --release -p lakewright-node --bin lakewright
+	@$(call pruned,cargo build --release -p lakewright-node --bin lakewright)
 	@cd tests/bench && $(VENV)/bin/python noisy.py $(NOISY_ARGS)
 
 chaos: ## Inject process, network, disk, clock and object store faults into three nodes (needs root; CHAOS_SECONDS, CHAOS_SEED, CHAOS_FAULTS)
 	@tests/tools/setup.sh test
-	@cargo build -p lakewright-node -p lakewright-tests --bin lakewright --bin registers
+	@$(call pruned,cargo build -p lakewright-node -p lakewright-tests --bin lakewright --bin registers)
 	@$(VENV)/bin/python tests/chaos/main.py
 
 container: ## Build and test the container image with podman or docker (CONTAINER_BINARY=FILE skips the release build)

@@ -3,7 +3,9 @@ import json, os, pathlib, random, shutil, signal, socket, subprocess, time
 from typing import Self
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-BINARY = pathlib.Path(os.environ.get("CARGO_TARGET_DIR", ROOT / "target")) / "debug" / "lakewright"
+DEBUG_BINARY = pathlib.Path(os.environ.get("CARGO_TARGET_DIR", ROOT / "target")) / "debug" / "lakewright"
+# `make demo LAKEWRIGHT=FILE` sets this variable.
+BINARY = pathlib.Path(os.environ.get("LAKEWRIGHT_BINARY", DEBUG_BINARY)).absolute()
 GENERATOR = ROOT / "tests" / "tools" / "gen_opportunities.py"
 # aws-partner without its marts and search indexes, which take more CPU time than ingestion. For tests that do not read them.
 INGEST_PACK = ROOT / "tests" / "python" / "entities" / "aws-partner"

@@ -5,7 +5,7 @@ exactly one tier. Without `--tier`, pytest runs everything that it collects.
 
 A pattern is `SUITE` or `SUITE::PREFIX`. SUITE is a file's path without `_test.py`. PREFIX is the
 start of a test's name after `test_`, where `*` matches any text. A pattern that matches no test
-is an error.
+is an error, unless `--some-files` says that only some files were given.
 """
 
 import gc
@@ -275,28 +275,28 @@ class Scheduler(LoadFileScheduling):
         return DEFAULT_PORTS[0] if suite in DEFAULT_PORTS else suite
 
 
-def matching(patterns: Iterable[str], tests: set[str]) -> set[str]:
-    """Returns the test IDs that match any of the patterns."""
+def matching(patterns: Iterable[str], tests: set[str], is_complete: bool) -> set[str]:
+    """Returns the test IDs that match any of the patterns. `is_complete` describes `tests`."""
     found: set[str] = set()
     for pattern in patterns:
         suite, _, prefix = pattern.partition("::")
         start = re.escape(f"{suite}_test.py::test_{prefix}").replace(r"\*", ".*")
         matches = {test for test in tests if re.match(start, test)}
-        if not matches:
+        if is_complete and not matches:
             raise pytest.UsageError(
                 f"the pattern {pattern!r} in tiers.py matches no collected test; "
-                "update it, or omit --tier to run only some files"
+                "update it, or add --some-files to run only some files"
             )
         found |= matches
     return found
 
 
-def long_tier(tests: set[str]) -> set[str]:
+def long_tier(tests: set[str], is_complete: bool) -> set[str]:
     """Returns the test IDs of the long tier. The first rule that matches a test decides."""
-    long = matching(LONG, tests)
+    long = matching(LONG, tests, is_complete)
     undecided = tests - long
     for size, patterns in SAMPLED:
-        pool = matching(patterns, undecided)
+        pool = matching(patterns, undecided, is_complete)
         undecided -= pool
         # Each test draws its own rank, so adding a test does not reshuffle the pool.
         long.update(sorted(pool, key=lambda test: random.Random(f"{SEED} {test}").random())[size:])
@@ -305,6 +305,9 @@ def long_tier(tests: set[str]) -> set[str]:
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--tier", choices=["short", "long"], help="run one tier of tests/python")
+    parser.addoption(
+        "--some-files", action="store_true", help="draw the tier's samples from the given files"
+    )
 
 
 def pytest_configure(config: pytest.Config) -> None:
@@ -336,10 +339,13 @@ def pytest_collection_modifyitems(
     if tier is None or session.testsfailed:
         return
     tests = {item.nodeid for item in items}
-    long, serial = long_tier(tests), matching(SERIAL, tests)
+    is_complete = not config.getoption("some_files")
+    long, serial = long_tier(tests, is_complete), matching(SERIAL, tests, is_complete)
     selected = long if tier == "long" else tests - long
     order = [*DEFAULT_PORTS, *SLOWEST]
-    rank = {test: n for n, suite in enumerate(order) for test in matching([suite], tests)}
+    rank = {
+        test: n for n, suite in enumerate(order) for test in matching([suite], tests, is_complete)
+    }
     config.hook.pytest_deselected(items=[item for item in items if item.nodeid not in selected])
     items[:] = [item for item in items if item.nodeid in selected]
     items.sort(key=lambda item: rank.get(item.nodeid, len(order)))

@@ -3,7 +3,8 @@
 # Needs no container engine.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
-CARGO_TARGET_DIR=$(realpath -m "${CARGO_TARGET_DIR:-target}")
+# Clippy has already checked the dependencies there.
+CARGO_TARGET_DIR=$(realpath -m "${CARGO_TARGET_DIR:-target}/lint")
 export CARGO_TARGET_DIR
 context=$(mktemp -d)
 trap 'rm -rf "$context"' EXIT

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Installs the missing prerequisites of a make target. Requires Rust and Python; system packages
-# come from apt-get.
+# Installs the missing prerequisites of a make target. Requires Python and, except for the demos,
+# Rust. System packages come from apt-get.
 #
-# Usage: tests/tools/setup.sh [build|demo|python|lint|manual|dist|test|engines|test-long|bench|sql|load|search|sources]
+# Usage: tests/tools/setup.sh [build|demo|demo-cluster|python|lint|manual|dist|test|engines|test-long|bench|sql|load|search|sources]
 #
 # Python environments and npm packages are cached in ~/.cache/lakewright/environments, keyed by
 # their requirements, and linked into the repository. A new clone therefore installs nothing.
@@ -171,14 +171,17 @@ test_tools() {
   tool_venvs taps ministack harlequin cfn-lint
 }
 
-has cargo || fail "cargo was not found; install Rust 1.95 or later from https://rustup.rs"
+# A demo can run a binary that was built elsewhere.
+if [[ ${1:-} != demo* ]]; then
+  has cargo || fail "cargo was not found; install Rust 1.95 or later from https://rustup.rs"
+  has cc || apt_install build-essential
+fi
 interpreter=$(python3 -c 'import sys; assert sys.version_info >= (3, 11); print(sys.base_prefix, sys.version)' 2>/dev/null) ||
   fail "Python 3.11 or later is required as python3"
-has cc || apt_install build-essential
 python3 -c 'import ensurepip' 2>/dev/null || apt_install python3-venv
 
 case ${1:-build} in
-  build) ;;
+  build | demo-cluster) ;;
   # The mock AWS servers read botocore's API models, and Marketplace uses CBOR.
   demo) venv .venv-standin <(grep -E '^(botocore|cbor2)' tests/python/requirements.txt) ;;
   python) clients ;;
