@@ -310,7 +310,7 @@ features! {
         MetricJoins,
     }
     21: {
-        /// A build records which of its inputs are suspect.
+        /// Nodes report the inputs that they were decoding when they crashed.
         SuspectInputs,
         /// Undoing a jump of the clock also moves the times at which damage was found.
         RewoundDamage,

@@ -43,6 +43,7 @@ mod rights;
 mod schedules;
 mod site;
 mod specs;
+mod suspects;
 mod undelete;
 mod usage;
 mod views;

@@ -297,6 +297,9 @@ pub(super) fn set_connector_status(
     if let ConnectorStatus::Broken { reason, .. } = status {
         super::alerts::connector_broken(tx, &connector, None, reason)?;
     }
+    if *status == ConnectorStatus::Active {
+        super::suspects::forget_records(tx, tenant, id)?;
+    }
     connector.status = match status {
         ConnectorStatus::Broken { reason, .. } => {
             ConnectorStatus::Broken { reason: reason.clone(), since: tx.now }

@@ -51,6 +51,7 @@ mod silver;
 mod site;
 mod streams;
 mod subject;
+mod suspects;
 mod table_events;
 mod tables;
 mod undelete;
@@ -300,6 +301,9 @@ fn apply_command(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyError
         Command::Operation(c) => operations::apply(tx, c),
         Command::AlterTable(c) => alter::apply(tx, c),
         Command::NoteStream(key, change) => streams::note(tx, key, change),
+        Command::RecordCrash { tenant, process, inputs } => {
+            suspects::record_crash(tx, *tenant, *process, inputs)
+        }
         Command::NoteUnreadable(tenant, id) => runs::note_unreadable(tx, *tenant, *id),
         Command::TakeQuota(ask) => quotas::take(tx, ask),
         Command::PutNode(node) => nodes::put(tx, node),

@@ -140,6 +140,7 @@ impl fmt::Display for Command {
             }
             Self::NoteStream((_, id, stream), _) => write!(f, "note stream {id}/{stream}"),
             Self::NoteUnreadable(_, id) => write!(f, "note that connector {id} is unreadable"),
+            Self::RecordCrash { process, .. } => write!(f, "record the crash of process {process}"),
             Self::TakeQuota(a) => write!(f, "take {} calls of quota {}", a.calls, a.name),
             Self::PutNode(n) => write!(f, "register node {} {}", n.id, n.name),
             Self::SetNodeState { node, state } => write!(f, "set node {node} to {state:?}"),
@@ -239,6 +240,7 @@ impl Command {
                 | Self::NoteProbe(..)
                 | Self::NoteStream(..)
                 | Self::NoteUnreadable(..)
+                | Self::RecordCrash { .. }
                 | Self::NoteResolved(..)
                 | Self::TakeQuota(_)
                 | Self::SwapSecret(_)

@@ -80,6 +80,7 @@ impl Command {
             Self::RunWaits { .. } => Feature::RunWaits,
             Self::NoteStream(..) => Feature::StreamStates,
             Self::NoteUnreadable(..) => Feature::StreamReads,
+            Self::RecordCrash { .. } => Feature::SuspectInputs,
             Self::NoteResolved(..) => Feature::ResolvedDeadLetters,
             Self::Dismiss(..) => Feature::Dismissals,
             Self::CommitBronze(c) => deliveries(&c.deliveries),

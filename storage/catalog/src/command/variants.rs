@@ -478,4 +478,13 @@ pub enum Command {
     NoteWatch(BookmarkKey, Box<Watch>, WatchState),
     /// Stores and pins a pack version, if the version with the given hash is still pinned.
     ReplacePack(TenantId, String, Pack, Vec<TableSpec>),
+    /// Reports what a node was decoding when it crashed.
+    RecordCrash {
+        /// The owner of the inputs.
+        tenant: TenantId,
+        /// The process that crashed.
+        process: uuid::Uuid,
+        /// The inputs.
+        inputs: Vec<SourceInput>,
+    },
 }

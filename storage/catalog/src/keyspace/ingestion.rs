@@ -160,6 +160,11 @@ spaces! {
     Dismissals = 0x6e "dismissals": (TenantId, ShardId, u64, u32) => Dismissal {
         since: Dismissals, wakes: Nobody, owner: tenant(ErasedAt(36)), times: None,
     }
+
+    /// The inputs during which nodes have crashed, oldest first.
+    SuspectInputs = 0x62 "suspect_inputs": TenantId => Vec<Suspect> {
+        since: SuspectInputs, wakes: Nobody, owner: tenant(Erased), times: None,
+    }
 }
 
 fn run_times(t: &mut Times, run: &mut Run) {

@@ -30,6 +30,7 @@ mod site;
 mod streams;
 mod subject;
 mod succession;
+mod suspect;
 pub(crate) mod table_spec;
 mod tables;
 mod tuples;
@@ -82,6 +83,7 @@ pub use site::*;
 pub use streams::*;
 pub use subject::*;
 pub use succession::*;
+pub use suspect::{SourceInput, Suspect, SET_ASIDE_AFTER};
 pub use tables::{
     Bucket, DeletionVectorEntry, DroppedFile, FileEntry, FileRange, IndexRunEntry, Manifest,
     PackedFile, Pause, RebuildRequest, Rebuilt, Table, TableLookups, TableName, RECORDS_CHANGED,

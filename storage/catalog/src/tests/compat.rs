@@ -42,6 +42,7 @@ const VERSIONS: &[(&str, u32)] = &[
     ("v017", 18),
     ("v018", 19),
     ("v019", 20),
+    ("v020", 21),
 ];
 
 fn dir(version: &str) -> PathBuf {
@@ -348,7 +349,7 @@ fn today() -> Vec<(String, Vec<u8>)> {
     );
     out.extend(compat_samples::of_usage().into_iter().chain(super::deliveries::samples()));
     out.extend(compat_samples::of_packs_and_notices());
-    out.extend(super::rebuilds::samples());
+    out.extend([super::rebuilds::samples(), super::suspects::samples()].concat());
     for Space { prefix, name, .. } in SPACES.iter() {
         if out.iter().any(|(known, _)| known.strip_prefix("space-") == Some(*name)) {
             continue;
