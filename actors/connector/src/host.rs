@@ -11,6 +11,7 @@ use lakewright_storage::shares::TenantShare;
 
 use crate::access::SourceReach;
 use crate::inbox::Inbox;
+use crate::suspects::Suspects;
 use crate::SourceError;
 
 /// Keys of a stream's live rows, with their version.
@@ -74,6 +75,10 @@ pub trait SourceHost: Send + Sync + 'static {
     }
     /// Returns the connector's secrets, or `None` if the connector is not stored.
     fn secrets(&self) -> Option<Arc<dyn SecretStore>> {
+        None
+    }
+    /// Returns the tenant's inputs that have crashed a node, or `None` if the caller watches them.
+    fn suspects(&self) -> Option<Suspects> {
         None
     }
     /// Acquires API calls from a quota.

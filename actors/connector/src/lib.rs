@@ -19,6 +19,7 @@ pub mod postgres;
 pub mod python;
 pub mod schema;
 pub mod settings;
+pub mod suspects;
 pub mod wording;
 
 use std::sync::Arc;

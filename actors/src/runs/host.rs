@@ -10,6 +10,7 @@ use lakewright_catalog::{Catalog, Read as _};
 use lakewright_connector::access::SourceReach;
 use lakewright_connector::host::{SecretStore, Streams};
 use lakewright_connector::inbox::Inbox;
+use lakewright_connector::suspects::Suspects;
 use lakewright_connector::{Known, Rows, SourceError, SourceHost};
 use lakewright_proto::{ConnectorId, Error, ErrorCode, Feature, Release, SourcePosition, TenantId};
 use lakewright_storage::clock::now_us;
@@ -58,6 +59,10 @@ impl SourceHost for NodeHost {
 
     fn secrets(&self) -> Option<Arc<dyn SecretStore>> {
         self.secrets.clone()
+    }
+
+    fn suspects(&self) -> Option<Suspects> {
+        Some(Suspects { catalog: self.catalog.clone(), tenant: self.tenant })
     }
 
     async fn take(&self, ask: QuotaRequest) -> Result<QuotaGrant, SourceError> {

@@ -300,6 +300,7 @@ impl Connector for FilesConnector {
         let (listing, state) = (self.listing()?, Position::decode(position)?);
         let mut engine = Engine::new(listing, self.config.clone(), stream, place, state);
         engine.has_partitions = self.host.supports(Feature::PartitionColumns)?;
+        engine.suspects = self.host.suspects();
         self.attach_ledger(&mut engine, &open)?;
         Ok(Box::new(FilesReader::new(engine, Duration::from_millis(self.config.poll_ms))))
     }

@@ -4,6 +4,7 @@ mod corrections;
 mod exports;
 mod files;
 mod policies;
+mod suspects;
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -366,10 +367,11 @@ impl ReadLoop {
 
     /// Fetches from the source and returns any credit acquired. Returns `None` if stopped.
     async fn fetch(&mut self, offset: u64) -> Result<Option<(Fetch, Option<Permit>)>, WorkError> {
+        let watched = self.watch(offset, 1).await?;
         let ready = tokio::select! {
             biased;
             () = self.stop.cancelled() => return Ok(None),
-            ready = self.waits.during(SLOW_SOURCE, self.reader.ready()) => ready?,
+            ready = self.waits.during(SLOW_SOURCE, watched.during(self.reader.ready())) => ready?,
         };
         if let Some(fetch) = ready {
             return Ok(Some((fetch, None)));
@@ -383,7 +385,7 @@ impl ReadLoop {
         tokio::select! {
             biased;
             () = self.stop.cancelled() => Ok(None),
-            fetched = self.waits.during(SLOW_SOURCE, self.reader.next(bytes)) => Ok(Some((fetched?, Some(permit)))),
+            fetched = self.waits.during(SLOW_SOURCE, watched.during(self.reader.next(bytes))) => Ok(Some((fetched?, Some(permit)))),
         }
     }
 
@@ -432,7 +434,10 @@ impl ReadLoop {
         let (export, unreviewed) = (is_of_export.then(|| self.export.clone()), self.checks.token());
         let (columns, was_altered) = (self.reader.columns(), self.reader.was_altered());
         let fetched = Fetched { batch, columns, was_altered, offset, ingested_at, questions };
+        let watched = self.watch(offset, records).await?;
         let checking = tokio::task::spawn_blocking(move || {
+            let _decoding = watched.decode_blocking();
+            lakewright_storage::crash::on_input("validate", fetched.batch.payload.iter().flatten());
             let checked = validator.check(fetched)?;
             export.iter().for_each(|export| export.add(&checked.output));
             Ok(checked)

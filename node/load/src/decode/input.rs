@@ -7,10 +7,14 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
 use lakewright_actors::runs::source::build_source;
-use lakewright_catalog::records::RecordSet;
+use lakewright_catalog::command::Command;
+use lakewright_catalog::records::{Alert, RecordSet};
 use lakewright_catalog::records::{QuotaGrant, QuotaRequest, RunScope};
 use lakewright_connector::access::SourceReach;
 use lakewright_connector::delivery::{Ledger, Policy};
+use lakewright_connector::suspects::{
+    file_input, Decoding, Suspects, FILE_SET_ASIDE, SET_ASIDE_REASON,
+};
 use lakewright_connector::{
     Connector, ConnectorKind as _, Fetch, Known, OpenShard, RawBatch, Rows, SourceError,
     SourceHost, SourceNotice, SourceShard,
@@ -93,11 +97,30 @@ impl Input {
         FilesKind.build(&config, host).map(Arc::from)
     }
 
+    /// Attributes a crash of the node to this file. Fails if the file is set aside.
+    pub async fn decode(&self) -> Result<Option<Decoding>, Error> {
+        // The node's own source watches a URL.
+        let Some(lake) = self.lake.as_ref().filter(|_| self.file.path.is_some()) else {
+            return Ok(None);
+        };
+        let suspects = Suspects { catalog: lake.services.catalog.clone(), tenant: lake.tenant };
+        let watched = suspects.watch(file_input(self.shown(), self.file.digest));
+        if !watched.is_set_aside() {
+            return Ok(Some(watched.decode().await));
+        }
+        let message = format!("{}: {SET_ASIDE_REASON}", self.shown());
+        let alert = Alert::new(lake.tenant, FILE_SET_ASIDE, "load", message.clone());
+        suspects.catalog.propose("node", Command::RaiseAlert(alert)).await?;
+        Err(invalid(message))
+    }
+
     /// Reads batches until `take` returns false, and returns the source's notices.
     pub async fn read(
         &self,
         mut take: impl FnMut(RawBatch) -> Result<bool, Error>,
     ) -> Result<Vec<SourceNotice>, Error> {
+        let _decoding = self.decode().await?;
+        lakewright_storage::crash::on_input("load.examine", [self.shown().as_bytes()]);
         let mut batches = Batches::open(&*self.connector()?, "records", None).await?;
         while let Some(batch) = batches.next().await? {
             if !take(batch)? {

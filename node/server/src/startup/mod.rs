@@ -1,6 +1,7 @@
 //! The startup sequence: keys, catalog, Raft, cluster, store, actors and listeners. Each step
 //! depends on the previous ones, and clients are served only after the last.
 
+mod crashes;
 pub mod first_start;
 pub mod lake;
 pub mod loops;
@@ -123,6 +124,7 @@ pub async fn start(
     .await?;
     wait_for(&raft, "its cluster", || lakewright_actors::transaction::fail_interrupted(&services))
         .await?;
+    wait_for(&raft, "its cluster", || crashes::report(data, &services.catalog)).await?;
     let root = RootHandle::start(Arc::clone(&services))
         .await
         .map_err(|e| startup_error("starting the actors", e))?;

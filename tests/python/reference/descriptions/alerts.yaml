@@ -94,6 +94,8 @@ sections:
     bad_compression: A file or message cannot be decompressed.
     records_misrouted: Aggregated Kinesis records outside their shard's hash key range were skipped.
     bad_document: Text cannot be extracted from a document or web page.
+    file_set_aside: A file is skipped because [a node crashed twice](../operations/health.md#inputs-that-crash-a-node) while reading it.
+    records_set_aside: A stream stops because [a node crashed twice](../operations/health.md#inputs-that-crash-a-node) while reading its next records.
     bad_header: A CSV header is invalid.
     bad_binary: Two values of a binary column would become the same string. Set `binary_hex` and start a full run.
     bad_parquet: A Parquet file cannot be read.

@@ -4,6 +4,7 @@ use std::collections::{HashMap, HashSet, VecDeque};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use lakewright_connector::suspects::{Suspects, Watched};
 use lakewright_connector::{DeclaredColumn, RawBatch, SourceError, SourceNotice};
 use lakewright_proto::SourcePosition;
 
@@ -49,6 +50,10 @@ pub struct Engine {
     /// The ledger, if the shard has one.
     pub tracker: Option<Tracker>,
     pub(super) intake: Intake,
+    /// The tenant's inputs that have crashed a node, if this is a node.
+    pub suspects: Option<Suspects>,
+    /// The open file as such an input.
+    pub(super) watched: Option<Watched>,
     /// Whether the files of one snapshot may be successive exports.
     pub may_repeat_exports: bool,
     /// Whether partition folders become columns.
@@ -96,6 +101,8 @@ impl Engine {
             state,
             tracker: None,
             intake: Intake::default(),
+            suspects: None,
+            watched: None,
             may_repeat_exports: false,
             has_partitions: true,
             queue: VecDeque::new(),
@@ -235,6 +242,9 @@ impl Engine {
     ) -> Result<(), SourceError> {
         while batch.bytes + batch.cells.bytes() < max_bytes && batch.rows < BATCH_ROWS {
             let Some(mut c) = self.next_file()? else { break };
+            let _decoding = self.watched.as_ref().map(Watched::decode_blocking);
+            lakewright_storage::crash::point("file.decode");
+            lakewright_storage::crash::on_input("file.decode", [c.now.name.as_bytes()]);
             if batch.is_empty() {
                 batch.kind = Some(c.kind.clone());
                 *columns = c.body.columns().to_vec();
@@ -309,6 +319,10 @@ impl Engine {
             self.queue.push_front(c.listed);
         }
         while let Some(listed) = self.queue.pop_front() {
+            if !self.watch(&listed)? {
+                continue;
+            }
+            let _decoding = self.watched.as_ref().map(Watched::decode_blocking);
             match self.open_file(&listed) {
                 Ok(Some((c, _))) if self.intake.is_copy => self.pass_over(Box::new(c))?,
                 Ok(Some((c, reported))) => {

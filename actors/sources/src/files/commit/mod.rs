@@ -6,3 +6,4 @@ mod exports;
 mod intake;
 mod pass;
 pub mod reader;
+mod suspects;

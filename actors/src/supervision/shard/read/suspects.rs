@@ -1,0 +1,29 @@
+//! Stops a shard at records that have crashed a node twice. They cannot be skipped without loss.
+
+use lakewright_catalog::records::SourceInput;
+use lakewright_connector::suspects::{Suspects, Watched};
+use lakewright_connector::SourceNotice;
+
+use super::ReadLoop;
+use crate::error::WorkError;
+
+impl ReadLoop {
+    /// Looks up the records that are about to be fetched or validated. Fails if they are set aside.
+    pub(super) async fn watch(&mut self, from: u64, records: u64) -> Result<Watched, WorkError> {
+        let (catalog, tenant) = (self.services.catalog.clone(), self.shard.tenant_id);
+        let input = SourceInput::Records { shard: self.shard.id, from, until: from + records };
+        let watched = Suspects { catalog, tenant }.watch(input);
+        if !watched.is_set_aside() {
+            return Ok(watched);
+        }
+        let message = format!(
+            "the next records of stream {} are set aside, because a node crashed twice while \
+             reading them; they remain at the source. To try again, run `lakewright connector \
+             clear-broken`, or `resume` if the connector is not broken",
+            self.shard.stream
+        );
+        let notice = SourceNotice { kind: "records_set_aside", message };
+        self.validator.alert(&notice).await?;
+        Err(WorkError::Broken(notice.message))
+    }
+}
