@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use cpu_time::ThreadTime;
-use lakewright_catalog::command::{AlterTable, Command};
+use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::{PackPins, Packs, StreamStates, Tables};
 use lakewright_catalog::records::{
     Alert, Question, Run, RunMode, RunStatus, Shard, StreamChange, StreamKey, StreamState,

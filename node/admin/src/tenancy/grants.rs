@@ -2,7 +2,7 @@
 
 use lakewright_api::admin as pb;
 use lakewright_catalog::command::{Command, GrantCommand};
-use lakewright_catalog::records::{AccessRules, Status};
+use lakewright_catalog::records::Status;
 use lakewright_catalog::Rejection;
 use lakewright_proto::{invalid, Error, Feature, Layer};
 use lakewright_query::access::{AccessStatement, PresetChoice};

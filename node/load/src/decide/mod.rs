@@ -23,7 +23,7 @@ use lakewright_actors::transaction::Displaced;
 use lakewright_api::admin::{LoadOptions, LoadedTable};
 use lakewright_connector::delivery::content_id;
 use lakewright_proto::{Behaviour, Error, ErrorCode, Feature};
-use lakewright_storage::pack::{origin, KeyScope};
+use lakewright_storage::pack::KeyScope;
 use serde_json::Value;
 
 use crate::client::Client;
