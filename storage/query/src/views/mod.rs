@@ -25,9 +25,9 @@ pub(crate) use saved::DAY_COLUMN;
 pub use saved::{Project, SavedView, Views};
 pub use statement::{CreateView, DropViews, ViewName, ViewStatement};
 pub use succession::Definition;
-pub(crate) use write::LOAD_COLUMN;
 pub use write::{
-    Draft, Seed, StoredTable, TableEdit, WriteHost, WriteStatement, Written, CONSTRAINT_REASONS,
+    Draft, Seed, StoredTable, Supply, TableEdit, WriteHost, WriteStatement, Written,
+    CONSTRAINT_REASONS, LOAD_COLUMN,
 };
 
 use crate::marts::{LoadedPack, Relation};

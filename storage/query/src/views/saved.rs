@@ -13,7 +13,7 @@ use serde_json::json;
 
 use super::invalid;
 use super::names::TEMPORARY;
-use super::write::{Rows, SourceQuery};
+use super::write::{Rows, SourceQuery, Supply};
 
 /// The pack file that holds the definitions.
 const VIEWS_FILE: &str = "views.json";
@@ -143,6 +143,9 @@ pub struct Project {
     /// The queries that supplied that table's rows, unless these are exactly the result of one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) queries: Option<Vec<SourceQuery>>,
+    /// How that table got its rows. Earlier releases do not record it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) supply: Option<Supply>,
     /// Where that table's values come from.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub derivation: Option<crate::access::Derivation>,

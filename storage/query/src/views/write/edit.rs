@@ -16,6 +16,7 @@ use lakewright_proto::{Error, ErrorCode};
 use roaring::RoaringTreemap;
 
 use super::columns::output;
+use super::lineage::Supply;
 use super::output::{batch_of, conform, failed, strict_cast, widest, Output, PLAIN_SCALE};
 use super::rows::{digests, Rows};
 use super::scan::ADDRESS;
@@ -144,6 +145,9 @@ impl<'a> Edit<'a> {
             let names = columns.iter().cloned().zip((0..columns.len()).map(output)).collect();
             self.rows.lineage.remember(&self.session, &self.key, sql, names).boxed().await?;
         }
+        if step.deletes && step.columns.is_some() {
+            self.rows.lineage.supply = self.rows.lineage.supply.max(Supply::Updated);
+        }
         self.rows.is_seed = false;
         let mut keys = vec![HashSet::new(); step.keys.len()];
         let mut result = query.session.run(query.planned).await?;
@@ -191,6 +195,7 @@ impl<'a> Edit<'a> {
         rows: RecordBatch,
         casts: bool,
     ) -> Result<(), Error> {
+        self.rows.lineage.supply = Supply::Mixed;
         let (mut names, mut all) = (names.to_vec(), rows.columns().to_vec());
         let (mut positions, mut values) = (Vec::new(), Vec::new());
         for (at, name) in names.iter().enumerate().filter(|_| casts) {

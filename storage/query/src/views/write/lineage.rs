@@ -29,8 +29,22 @@ pub(crate) struct SourceQuery {
     reads: BTreeSet<String>,
 }
 
+/// How a table got its rows, from the most traceable way to the least.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Supply {
+    /// Its remembered queries supplied all of them.
+    #[default]
+    Queried,
+    /// The same, but statements have updated rows since.
+    Updated,
+    /// Some came from a client, or from a query that is not remembered.
+    Mixed,
+}
+
 #[derive(Clone, Default)]
 pub(super) struct Lineage {
+    pub supply: Supply,
     pub derivation: Derivation,
     pub inputs: Vec<GoldInput>,
     /// The keys of the inputs that the same transaction writes.
@@ -73,6 +87,7 @@ impl Lineage {
             all.add_query(query);
         }
         all.writes += own.writes;
+        all.supply = all.supply.max(own.supply);
         (all.snapshot, all.now) = (all.snapshot.max(own.snapshot), all.now.max(own.now));
         Ok(all)
     }
@@ -84,6 +99,7 @@ impl Lineage {
         }
         let pack = session.scope.engine.pack(&build.pack)?;
         let mut context = Views::clone(&Views::of(pack.as_slice()));
+        let supply = context.supply();
         let (own, listed) =
             (context.all.remove(key), context.project.take().and_then(|p| p.queries));
         let only = own.as_ref().map(|own| SourceQuery {
@@ -92,6 +108,7 @@ impl Lineage {
             reads: own.reads.clone(),
         });
         Ok(Self {
+            supply,
             derivation: session.derivation_of(key, &build).await?,
             uncommitted: BTreeSet::new(),
             reads: own.map(|own| own.reads.clone()).unwrap_or_default(),
@@ -126,6 +143,7 @@ impl Lineage {
         }
         if self.queries.len() > MAX_QUERIES {
             self.queries.remove(1);
+            self.supply = Supply::Mixed;
         }
     }
 
@@ -183,9 +201,11 @@ impl Lineage {
             // Uncommitted rows are in no snapshot, so their queries represent them.
             let definition = if !upstream.queries.is_empty() {
                 let definition = upstream.definition(view, false);
+                self.supply = self.supply.max(upstream.supply);
                 context.all.extend(upstream.context.all);
                 definition
             } else if view.is_temporary() {
+                self.supply = Supply::Mixed;
                 return Ok(());
             } else if view.is_table() || view.is_stored() {
                 let stored = view.defined_as(String::new(), BTreeSet::new(), true);
@@ -195,7 +215,9 @@ impl Lineage {
             };
             context.all.insert(name, Arc::new(definition));
         }
-        if !context.with_sources(&reads).contains(&format!("gold.{key}")) {
+        if context.with_sources(&reads).contains(&format!("gold.{key}")) {
+            self.supply = Supply::Mixed;
+        } else {
             self.context.all.extend(context.all);
             self.add_query(SourceQuery { sql, columns, reads });
         }
@@ -206,7 +228,11 @@ impl Lineage {
     fn without_readers_of(mut self, key: &str) -> Self {
         let own = format!("gold.{key}");
         self.reads.remove(&own);
+        let before = self.queries.len();
         self.queries.retain(|query| !self.context.with_sources(&query.reads).contains(&own));
+        if self.queries.len() < before {
+            self.supply = Supply::Mixed;
+        }
         let needed = self.context.needed_by(&self.named());
         self.context.all.retain(|name, _| needed.contains(name));
         self
@@ -255,9 +281,10 @@ impl Lineage {
     ) -> Result<Views, Error> {
         let own = self.without_readers_of(key);
         let definition = own.definition(table, true);
-        let Self { mut context, queries, writes, derivation, .. } = own;
+        let Self { mut context, queries, writes, derivation, supply, .. } = own;
         let queries = (writes > 1 || writes != queries.len()).then_some(queries);
-        let mut project = Project { builds: Some(key.to_owned()), queries, ..Project::default() };
+        let (builds, supply) = (Some(key.to_owned()), Some(supply));
+        let mut project = Project { builds, queries, supply, ..Project::default() };
         session.record_derivation(&mut project, key, derivation)?;
         context.all.insert(key.to_owned(), Arc::new(definition));
         Ok(Views { all: context.all, project: Some(project), ..Views::default() })
@@ -268,6 +295,18 @@ impl Views {
     /// Returns whether this version describes a table whose rows are not the result of one query.
     pub fn describes_edited_table(&self) -> bool {
         self.project.as_ref().is_some_and(|project| project.queries.is_some())
+    }
+
+    /// Returns how the table that this version describes got its rows.
+    pub fn supply(&self) -> Supply {
+        let assumed = if self.describes_edited_table() { Supply::Mixed } else { Supply::Queried };
+        self.project.as_ref().and_then(|project| project.supply).unwrap_or(assumed)
+    }
+
+    /// Returns the `serial` columns of a table, which no query supplies.
+    pub fn serial_columns(&self, key: &str) -> Vec<String> {
+        let table = self.all.get(key).and_then(|view| view.table.as_ref());
+        table.into_iter().flat_map(|table| table.sequences.keys().cloned()).collect()
     }
 
     /// Adds everything that the views among some `schema.name` read.

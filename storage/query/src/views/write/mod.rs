@@ -35,11 +35,11 @@ pub use constraints::CONSTRAINT_REASONS;
 pub use definition::TableEdit;
 pub use execute::Written;
 pub(crate) use lineage::SourceQuery;
+pub use lineage::Supply;
 pub use output::WriteHost;
 pub use parse::WriteStatement;
 pub(crate) use rows::Rows;
-pub use seed::Seed;
-pub(crate) use seed::LOAD_COLUMN;
+pub use seed::{Seed, LOAD_COLUMN};
 pub use store::StoredTable;
 
 use super::saved::{OnCommit, SavedTable, SavedView, Views};

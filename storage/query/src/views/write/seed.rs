@@ -21,7 +21,7 @@ use crate::views::saved::{SavedView, Views};
 use crate::QuerySession;
 
 /// The column of a seed's Silver table that identifies the load.
-pub(crate) const LOAD_COLUMN: &str = "seed_load";
+pub const LOAD_COLUMN: &str = "seed_load";
 /// A table with more text than this is not copied to Silver.
 const MAX_SEED_BYTES: usize = 64 << 20;
 
