@@ -33,6 +33,12 @@ pub(crate) struct Findings {
     pub keys: BTreeSet<[u8; 32]>,
     /// The values that occurred only in their rows.
     pub traces: Vec<SubjectTerm>,
+    /// Their IDs that can be any number elsewhere, and their texts that a seed or a mart's query has.
+    #[serde(default)]
+    pub ambiguous: Vec<SubjectTerm>,
+    /// Digests of both kinds, by the qualified Silver column in which only their rows had them.
+    #[serde(default)]
+    pub columns: BTreeMap<String, BTreeSet<u64>>,
     /// The qualified names of the tables that had their rows. Older entries have no list.
     #[serde(default)]
     pub tables: Option<BTreeSet<String>>,
@@ -48,12 +54,21 @@ pub(crate) struct Findings {
     /// The marts with days that could only be searched for values.
     #[serde(default)]
     pub untraced: BTreeSet<String>,
+    /// The number of saved charts and queries that had an identifier.
+    #[serde(default)]
+    pub saved_items: usize,
 }
 
 impl Findings {
     /// Returns the baseline of a day, if it can be recomputed.
     pub fn baseline(&self, day: DayId) -> Option<&Baseline> {
-        static EXACT: Baseline = Baseline { derived: BTreeSet::new(), unexplained: Vec::new() };
+        static EXACT: Baseline = Baseline {
+            is_outdated: false,
+            derived: BTreeSet::new(),
+            unexplained: Vec::new(),
+            generated: BTreeSet::new(),
+            entered: Vec::new(),
+        };
         let edited = self.edited.iter().find(|(id, _)| *id == day).map(|(_, baseline)| baseline);
         edited.or(self.days.contains(&day).then_some(&EXACT))
     }
@@ -62,13 +77,22 @@ impl Findings {
 /// How a changed table compared with its queries before anything was erased.
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub(crate) struct Baseline {
-    /// The columns that are computed from one with the person's values.
+    /// Whether it is the result of one query, which no longer returns the same rows.
+    #[serde(default)]
+    pub is_outdated: bool,
+    /// The columns that are computed from one with an identifier.
     pub derived: BTreeSet<String>,
     /// The stored labels that the queries did not return.
     pub unexplained: Vec<u64>,
+    /// The columns outside the label whose values differ from one run of the queries to the next.
+    #[serde(default)]
+    pub generated: BTreeSet<String>,
+    /// The fingerprints and numbers of the other rows that the queries did not supply.
+    #[serde(default)]
+    pub entered: Vec<(u64, u32)>,
 }
 
-/// A table, a day and the catalog version that its build read.
+/// A table, a day and the catalog version that its build read or, for a SQL table, its commit time.
 pub(crate) type DayId = (TableId, u32, u64);
 
 #[derive(Serialize, Deserialize)]

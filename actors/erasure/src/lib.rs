@@ -8,6 +8,7 @@
 pub mod certificate;
 mod commands;
 mod derived;
+mod detector;
 pub mod job;
 pub mod journal;
 pub mod request;

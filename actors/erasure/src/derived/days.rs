@@ -6,7 +6,7 @@ use std::sync::Arc;
 use arrow::array::RecordBatch;
 use futures::{FutureExt as _, StreamExt as _, TryStreamExt as _};
 use lakewright_actors::services::Services;
-use lakewright_catalog::keyspace::GoldBuilds;
+use lakewright_catalog::keyspace::{GoldBuilds, Packs};
 use lakewright_catalog::records::{GoldBuild, Table};
 use lakewright_catalog::{Read as _, SilverFile};
 use lakewright_proto::time::DAY_US;
@@ -27,12 +27,28 @@ use crate::rewrite::deleted;
 pub(super) struct Day {
     pub table: Arc<Table>,
     pub build: GoldBuild,
+    /// The pack version whose queries are tried if that of the build has been deleted. Only the last
+    /// day of a SQL table keeps its own.
+    substitute: Option<String>,
     pub files: Vec<SilverFile>,
 }
 
 impl Day {
     pub fn id(&self) -> DayId {
-        (self.table.id, self.build.date, self.build.snapshot)
+        // A statement that reads no table changes the rows but not the snapshot.
+        let (build, committed) = (&self.build, self.build.built_at as u64);
+        (self.table.id, build.date, if build.is_frozen() { committed } else { build.snapshot })
+    }
+
+    /// Returns whether it belongs to a SQL table and still has the queries that supplied its rows.
+    pub fn has_statements(&self) -> bool {
+        self.build.is_frozen() && self.substitute.is_none()
+    }
+
+    /// Returns the build to repeat.
+    fn replayed(&self) -> GoldBuild {
+        let pack = self.substitute.as_ref().unwrap_or(&self.build.pack).clone();
+        GoldBuild { pack, ..self.build.clone() }
     }
 
     /// Returns the UTC day of the build's commit. A recomputation reads no stored rows of a later
@@ -75,12 +91,17 @@ pub(super) fn days(services: &Services, table: &Table) -> Result<Vec<Day>> {
     let files = view.table_snapshot(table, None)?.files.into_iter();
     let mut files: BTreeMap<FileId, SilverFile> = files.map(|f| (f.file.id, f)).collect();
     let shared = Arc::new(table.clone());
-    let builds = view.scan::<GoldBuilds>(&table.id)?.into_iter().map(|(_, build)| Day {
-        table: Arc::clone(&shared),
-        files: build.files.iter().filter_map(|id| files.remove(id)).collect(),
-        build,
-    });
-    Ok(builds.collect())
+    let mut days = Vec::new();
+    for (_, build) in view.scan::<GoldBuilds>(&table.id)? {
+        let has_lost_pack = build.is_frozen() && view.get::<Packs>(&build.pack)?.is_none();
+        days.push(Day {
+            table: Arc::clone(&shared),
+            substitute: table.pack.clone().filter(|_| has_lost_pack),
+            files: build.files.iter().filter_map(|id| files.remove(id)).collect(),
+            build,
+        });
+    }
+    Ok(days)
 }
 
 /// Counts the selected rows of a Parquet file, including deleted ones.
@@ -113,9 +134,14 @@ impl<'a> Lineages<'a> {
         if let Some(lineage) = versions.get(&day.build.pack) {
             return Ok(lineage.clone());
         }
-        let traced = Lineage::of(self.engine, &self.plans, &day.table, &day.build).boxed().await;
+        let build = day.replayed();
+        let traced = Lineage::of(self.engine, &self.plans, &day.table, &build).boxed().await;
+        let lineage = if_possible(traced)?.map(|mut lineage| {
+            // The queries of another day count only if they reproduce all of this one.
+            lineage.is_edited &= day.substitute.is_none();
+            Arc::new(lineage)
+        });
         // Most versions of a pack leave a mart unchanged, and need no copy of their own.
-        let lineage = if_possible(traced)?.map(Arc::new);
         let lineage =
             versions.values().find(|known| **known == lineage).cloned().unwrap_or(lineage);
         versions.insert(day.build.pack.clone(), lineage.clone());
@@ -169,8 +195,8 @@ impl<'a> Queries<'a> {
         let mut stored = day.live_rows(self.store);
         while let Some(sample) = stored.try_next().await? {
             if sample.num_rows() > 0 {
-                let replay = self.replay.as_ref();
-                return recompute::run(self.engine, replay, &day.table, &day.build, sample)
+                let (replay, build) = (self.replay.as_ref(), day.replayed());
+                return recompute::run(self.engine, replay, &day.table, &build, sample)
                     .boxed()
                     .await;
             }

@@ -1,19 +1,18 @@
-//! Removes a person's rows from the days of marts that are not rebuilt.
+//! Removes a person's rows from SQL tables and from the days of marts that are not rebuilt.
 //!
-//! A day is [recomputed](super::recompute) if its query reproduced it before the erasure. Any other
-//! day is searched for the person's values, in the columns that can have come from their tables.
+//! A row is removed if it has an identifier, or if lineage leads from it to an erased row. A day is
+//! [recomputed](super::recompute) if its query reproduced it before the erasure. For any other day of
+//! a mart, the lineage of its [columns](super::values) decides.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use arrow::array::{BooleanArray, RecordBatch};
 use arrow::compute::{filter_record_batch, not};
 use futures::{FutureExt as _, TryStreamExt as _};
-use lakewright_actors::pipeline::subject::Subject;
 use lakewright_actors::services::Services;
 use lakewright_catalog::command::{ReplaceDay, SubjectCommand};
-use lakewright_catalog::keyspace::GoldBuilds;
 use lakewright_catalog::records::Table;
-use lakewright_proto::{CommitSeq, FileId, Layer, ShardEpoch, TableId, TenantId};
+use lakewright_proto::{CommitSeq, FileId, Layer, ShardEpoch, TenantId};
 use lakewright_query::marts::stored_table;
 use lakewright_query::QueryEngine;
 use lakewright_storage::parquet::{FileWriter, Owner, Profile, Span};
@@ -24,7 +23,10 @@ use lakewright_storage::table::DataFile;
 use lakewright_storage::Result;
 
 use super::days::{days, Day, Lineages, Queries};
+use super::edited::{self, Unexplained};
 use super::recompute::{self, if_possible, ColumnName, Difference, Lineage, Origins};
+use super::tables::{self, has_rows, input_name, Derived};
+use super::values::{Scale, Values};
 use crate::commands::propose;
 use crate::journal::{Baseline, Findings};
 use crate::rewrite::{describe, Hits};
@@ -32,75 +34,17 @@ use crate::rewrite::{describe, Hits};
 /// Maximum labels in all baselines, which the journal stores in about 20 MiB.
 const MAX_UNEXPLAINED: usize = 1_000_000;
 
-/// A person's values.
-pub(crate) struct Values {
-    /// Those in the request.
-    pub identifiers: Subject,
-    /// Those that only the person's rows had.
-    pub traces: Subject,
-}
-
-impl Values {
-    /// Marks the rows with an identifier, or with a trace in a column that `can_show` one.
-    fn rows(&self, rows: &RecordBatch, can_show: impl Fn(&str) -> bool) -> Result<Vec<bool>> {
-        let mut hits = self.identifiers.rows("", rows)?;
-        let shown =
-            (0..rows.num_columns()).filter(|at| can_show(rows.schema_ref().field(*at).name()));
-        let shown = rows.project(&shown.collect::<Vec<_>>())?;
-        self.traces.visit_rows("", &shown, &mut |row, _| hits[row] = true)?;
-        Ok(hits)
-    }
-}
-
-/// Returns the qualified name of a table, which its change table shares.
-pub fn input_name(layer: Layer, name: &str) -> String {
-    format!("{layer}.{}", stored_table(layer, name))
-}
-
-fn has_rows(findings: &Findings, (layer, name): &(Layer, String)) -> bool {
-    findings.tables.as_ref().is_none_or(|tables| tables.contains(&input_name(*layer, name)))
-}
-
-/// Returns the Gold and Platinum tables, each after those that it has read, and whether it has
-/// read a table that had the person's rows or that no longer exists.
-fn tables(services: &Services, tenant: TenantId, of: &Findings) -> Result<Vec<(Table, bool)>> {
-    let all = services.catalog.view().tables(tenant)?;
-    let mut unaffected = BTreeSet::new();
-    let mut pending: Vec<(Table, BTreeSet<TableId>)> = Vec::new();
-    for table in all {
-        if matches!(table.layer, Layer::Gold | Layer::Platinum) {
-            let mut inputs = BTreeSet::new();
-            services.catalog.each::<GoldBuilds>(&table.id, |_, build| {
-                inputs.extend(build.inputs.iter().filter(|i| i.is_table()).map(|i| i.table));
-            })?;
-            pending.push((table, inputs));
-        } else if !has_rows(of, &(table.layer, table.name)) {
-            unaffected.insert(table.id);
-        }
-    }
-    let mut ordered = Vec::new();
-    while !pending.is_empty() {
-        let is_pending = |id: &TableId| pending.iter().any(|(table, _)| table.id == *id);
-        let ready = pending.iter().position(|(_, inputs)| !inputs.iter().any(is_pending));
-        let (table, inputs) = pending.remove(ready.unwrap_or(0));
-        // A build that a restore has adopted may have no record of its inputs.
-        let is_affected = inputs.is_empty() || !inputs.is_subset(&unaffected);
-        unaffected.extend((!is_affected).then_some(table.id));
-        ordered.push((table, is_affected));
-    }
-    Ok(ordered)
-}
-
-/// Estimates the person's rows in marts from their values, without running a query.
+/// Counts the stored rows that have an identifier.
 pub(crate) async fn count(
     services: &Services,
     tenant: TenantId,
-    values: &Values,
-    findings: &Findings,
+    values: &Values<'_>,
 ) -> Result<BTreeMap<(Layer, String), Hits>> {
     let mut found = BTreeMap::<_, Hits>::new();
-    for (table, is_affected) in tables(services, tenant, findings)? {
-        let select = |rows: &RecordBatch| values.rows(rows, |_| is_affected);
+    let select = |rows: &RecordBatch| values.identified(rows);
+    let mut tables = services.catalog.view().tables(tenant)?;
+    tables.retain(|table| matches!(table.layer, Layer::Gold | Layer::Platinum));
+    for table in tables {
         for day in days(services, &table)? {
             if day.is_index() {
                 continue;
@@ -130,7 +74,7 @@ pub(crate) struct Marts<'a> {
     pub engine: &'a QueryEngine,
     pub tenant: TenantId,
     pub findings: &'a Findings,
-    pub values: Values,
+    pub values: Values<'a>,
     /// In days since 1970.
     pub today: u32,
 }
@@ -144,10 +88,21 @@ impl Marts<'_> {
         }
     }
 
-    async fn shows_person(&self, column: &ColumnName) -> Result<bool> {
+    /// Returns whether the erasure replaces a day by a new build.
+    pub(super) fn is_rebuilt(&self, day: &Day) -> Result<bool> {
+        if self.part(day) == Days::Past {
+            return Ok(false);
+        }
+        let session = self.engine.session(self.tenant, None)?;
+        Ok(session.mart(day.table.layer, &day.table.name)?.is_some())
+    }
+
+    async fn has_identifier(&self, column: &ColumnName) -> Result<bool> {
+        let ((layer, table), _) = column;
+        let scope = if *layer == Layer::Silver { table.as_str() } else { "" };
         let mut all = recompute::column(self.engine, self.tenant, column).boxed().await?;
         while let Some(rows) = all.try_next().await? {
-            if self.values.rows(&rows, |_| true)?.contains(&true) {
+            if self.values.identifiers.rows(scope, &rows)?.contains(&true) {
                 return Ok(true);
             }
         }
@@ -165,8 +120,9 @@ impl Marts<'_> {
         for name in lineage.shows.keys() {
             let own = ((table.layer, table.name.clone()), name.clone());
             for from in origins.get(&own).cloned().unwrap_or_default() {
-                if has_rows(self.findings, &from.0)
-                    && if_possible(self.shows_person(&from).await)? == Some(true)
+                let (layer, source) = &from.0;
+                if has_rows(self.findings, *layer, source)
+                    && if_possible(self.has_identifier(&from).await)? == Some(true)
                 {
                     derived.insert(name.clone());
                 }
@@ -175,54 +131,72 @@ impl Marts<'_> {
         Ok(derived)
     }
 
+    /// Compares a day with its queries before any row is erased. Returns `None` if they cannot
+    /// show which of its rows depend on the person.
+    pub(super) async fn baseline(
+        &self,
+        queries: &mut Queries<'_>,
+        day: &Day,
+        lineage: &Lineage,
+        origins: &Origins,
+    ) -> Result<Option<Baseline>> {
+        // The history of a shared row gets a gap, in which other people's rows lose a join.
+        let shared = &self.findings.shared;
+        if lineage.reads.iter().any(|(l, name)| shared.contains(stored_table(*l, name))) {
+            return Ok(None);
+        }
+        let mut baseline = Baseline::default();
+        if !lineage.is_edited {
+            let difference = queries.compare(lineage, &baseline, day).boxed().await;
+            match if_possible(difference.map(Difference::into_labels))? {
+                Some(labels) if labels.is_empty() => return Ok(Some(baseline)),
+                Some(_) if day.has_statements() => baseline.is_outdated = true,
+                _ => return Ok(None),
+            }
+        }
+        baseline.derived = self.derived(&day.table, lineage, origins).boxed().await?;
+        let difference = queries.compare(lineage, &baseline, day).boxed().await;
+        let Some(unexplained) = if_possible(difference.map(Difference::into_labels))? else {
+            return Ok(None);
+        };
+        baseline.unexplained = unexplained;
+        let stored = day.live_rows(&self.services.store);
+        let completed =
+            edited::complete(&mut baseline, lineage, queries, day, stored).boxed().await;
+        Ok(if_possible(completed)?.map(|()| baseline))
+    }
+
     /// Adds the days that may show the person and that their queries reproduce. Call this before
     /// any row is erased.
     pub async fn with_reproducible(&self) -> Result<Findings> {
         let mut found =
             Findings { days: BTreeSet::new(), edited: Vec::new(), ..self.findings.clone() };
         let (mut origins, mut room) = (Origins::new(), MAX_UNEXPLAINED);
-        let named = |rows: &RecordBatch| self.values.rows(rows, |_| false);
         let (mut lineages, mut pending) = (Lineages::new(self.engine), Vec::new());
-        for (table, is_affected) in tables(self.services, self.tenant, self.findings)? {
-            let is_defined =
-                self.engine.session(self.tenant, None)?.mart(table.layer, &table.name)?.is_some();
-            for day in days(self.services, &table)? {
-                let is_rebuilt = is_defined && self.part(&day) == Days::Current;
-                if is_rebuilt || day.is_index() || day.files.is_empty() {
-                    continue;
-                }
-                if !is_affected
-                    && day.count(&self.services.store, &named).await?.iter().all(|n| *n == 0)
-                {
+        let mut affected = tables::all(self.services, self.tenant, self.findings)?;
+        affected.retain(|own| own.is_affected);
+        for Derived { table, .. } in &affected {
+            for day in days(self.services, table)? {
+                if day.is_index() || day.files.is_empty() || self.is_rebuilt(&day)? {
                     continue;
                 }
                 let Some(lineage) = lineages.of(&day).await? else { continue };
-                lineage.extend(&table, &mut origins);
-                // The history of a shared row gets a gap, in which other people's rows lose a join.
-                let shared = &self.findings.shared;
-                if lineage.reads.iter().any(|(l, name)| shared.contains(stored_table(*l, name))) {
-                    continue;
-                }
-                let mut baseline = Baseline::default();
-                if lineage.is_edited {
-                    baseline.derived = self.derived(&table, &lineage, &origins).boxed().await?;
-                }
-                pending.push((day, lineage, baseline));
+                lineage.extend(table, &mut origins);
+                pending.push((day, lineage));
             }
         }
         drop(lineages);
-        pending.sort_by_key(|(day, ..)| day.built_on());
+        pending.sort_by_key(|(day, _)| day.built_on());
         let mut queries = Queries::new(self.engine, &self.services.store);
-        for (day, lineage, baseline) in pending {
-            let difference = queries.compare(&lineage, &baseline, &day).boxed().await;
-            let Some(unexplained) = if_possible(difference.map(Difference::into_labels))? else {
-                continue;
-            };
-            if lineage.is_edited && unexplained.len() <= room {
-                room -= unexplained.len();
-                found.edited.push((day.id(), Baseline { unexplained, ..baseline }));
-            } else if unexplained.is_empty() {
+        for (day, lineage) in pending {
+            let baseline = self.baseline(&mut queries, &day, &lineage, &origins).boxed().await?;
+            let Some(baseline) = baseline else { continue };
+            let size = baseline.unexplained.len() + baseline.entered.len();
+            if !lineage.is_partial(&baseline) {
                 found.days.insert(day.id());
+            } else if size <= room {
+                room -= size;
+                found.edited.push((day.id(), baseline));
             }
         }
         Ok(found)
@@ -238,8 +212,9 @@ impl Marts<'_> {
     ) -> Result<BTreeSet<String>> {
         let floor = self.services.catalog.view().erasure_floor(&self.tenant)?;
         let (mut lineages, mut pending) = (Lineages::new(self.engine), Vec::new());
-        for (table, is_affected) in tables(self.services, self.tenant, self.findings)? {
-            let mut days = days(self.services, &table)?;
+        let all = tables::all(self.services, self.tenant, self.findings)?;
+        for &Derived { ref table, is_affected, .. } in &all {
+            let mut days = days(self.services, table)?;
             if rebuilt.contains(&(table.layer, table.name.clone())) {
                 days.pop();
             }
@@ -263,11 +238,11 @@ impl Marts<'_> {
         drop(lineages);
         pending.sort_by_key(|(day, ..)| day.built_on());
         let mut queries = Queries::new(self.engine, &self.services.store);
-        let mut untraced = BTreeSet::new();
+        let (mut untraced, upstream) = (BTreeSet::new(), Origins::new());
         for (day, lineage, is_affected) in pending {
-            let erased =
-                self.erase_day(request, &mut queries, &day, lineage.as_deref(), is_affected);
-            if !erased.boxed().await? {
+            let (values, lineage) = (&self.values, lineage.as_deref());
+            let scale = Scale { values, day: &day, lineage, tables: &all, upstream: &upstream };
+            if !self.erase_day(request, &mut queries, &scale, is_affected).boxed().await? {
                 untraced.insert(input_name(day.table.layer, &day.table.name));
             }
         }
@@ -279,37 +254,34 @@ impl Marts<'_> {
         &self,
         request: u32,
         queries: &mut Queries<'_>,
-        day: &Day,
-        lineage: Option<&Lineage>,
+        scale: &Scale<'_>,
         is_affected: bool,
     ) -> Result<bool> {
+        let (day, lineage) = (scale.day, scale.lineage);
         let (services, store, table) = (self.services, &self.services.store, &*day.table);
-        let mut difference = None;
-        if let Some((lineage, baseline)) = lineage.zip(self.findings.baseline(day.id())) {
+        let (compared, mut difference) = (lineage.zip(self.findings.baseline(day.id())), None);
+        if let Some((lineage, baseline)) = compared {
             difference = if_possible(queries.compare(lineage, baseline, day).boxed().await)?;
         }
-        let is_edited = lineage.is_some_and(|of| of.is_edited);
-        let can_show = |column: &str| {
-            lineage.filter(|_| !is_edited).map_or(is_affected, |of| {
-                of.shows
-                    .get(column)
-                    .into_iter()
-                    .flatten()
-                    .any(|(from, _)| has_rows(self.findings, from))
-            })
-        };
-        let select = |rows: &RecordBatch| match &difference {
-            Some(difference) if is_edited => {
-                let both =
-                    difference.rows(rows)?.into_iter().zip(self.values.rows(rows, can_show)?);
-                Ok(both.map(|(differs, shows)| differs || shows).collect())
+        let is_partial = compared.is_some_and(|(lineage, baseline)| lineage.is_partial(baseline));
+        let start_pass = || compared.map(|(lineage, baseline)| Unexplained::new(lineage, baseline));
+        let select = |pass: &Option<Unexplained<'_>>, rows: &RecordBatch| -> Result<Vec<bool>> {
+            let Some((difference, pass)) = difference.as_ref().zip(pass.as_ref()) else {
+                return scale.certain(rows);
+            };
+            let mut hits = difference.rows(rows)?;
+            if day.build.is_frozen() {
+                let (spared, digests) = (pass.rows(rows)?, difference.rows_with_digest(rows)?);
+                for (row, is_identified) in self.values.identified(rows)?.into_iter().enumerate() {
+                    hits[row] = is_identified || digests[row] || hits[row] && !spared[row];
+                }
             }
-            Some(difference) => difference.rows(rows),
-            None => self.values.rows(rows, can_show),
+            Ok(hits)
         };
-        let counts = day.count(store, &select).await?;
+        let pass = start_pass();
+        let counts = day.count(store, &|rows: &RecordBatch| select(&pass, rows)).await?;
         let has_hits = counts.iter().any(|count| *count > 0);
-        let is_traced = difference.is_some() && !is_edited || !is_affected && !has_hits;
+        let is_traced = difference.is_some() && !is_partial || !is_affected && !has_hits;
         // No query gives the deleted rows of an incremental build.
         let has_deleted = is_affected && day.files.iter().any(|stored| stored.vector.is_some());
         if !has_hits && !has_deleted {
@@ -321,9 +293,9 @@ impl Marts<'_> {
         let schema = decode_schema(&table.name, &table.schema_ipc)?;
         let key = day.files[0].file.path.parse::<Key>()?.with_file(id);
         let mut writer = FileWriter::start(store, key, &schema, &Profile::Gold)?;
-        let mut stored = day.live_rows(store);
+        let (mut stored, pass) = (day.live_rows(store), start_pass());
         while let Some(batch) = stored.try_next().await? {
-            let others = not(&BooleanArray::from(select(&batch)?))?;
+            let others = not(&BooleanArray::from(select(&pass, &batch)?))?;
             if others.true_count() > 0 {
                 writer.write(conform(&filter_record_batch(&batch, &others)?, &schema)?).await?;
             }
@@ -364,10 +336,4 @@ impl Marts<'_> {
         let command = ReplaceDay { table: table.id, build: day.build.clone(), file, evidence };
         Ok(propose(services, SubjectCommand::ReplaceDay(self.tenant, Box::new(command))).await?)
     }
-}
-
-/// Returns the marts that may have rows that were computed from the person's.
-pub(crate) fn affected(services: &Services, tenant: TenantId, of: &Findings) -> Result<Vec<Table>> {
-    let tables = tables(services, tenant, of)?.into_iter();
-    Ok(tables.filter_map(|(table, is_affected)| is_affected.then_some(table)).collect())
 }

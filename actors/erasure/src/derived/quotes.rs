@@ -1,10 +1,14 @@
-//! Clears the catalog records that quote a person's values.
+//! Clears the catalog records that quote a person's values, and deletes the saved items that do.
+
+use std::collections::BTreeSet;
 
 use lakewright_actors::pipeline::subject::Subject;
 use lakewright_actors::services::Services;
-use lakewright_catalog::command::{QuotedValue, SubjectCommand};
-use lakewright_catalog::keyspace::{Alerts, Closings, Histories, PastRuns, RunProfiles, Runs};
-use lakewright_catalog::records::{Run, SubjectErasure};
+use lakewright_catalog::command::{Command, QuotedValue, SubjectCommand};
+use lakewright_catalog::keyspace::{
+    Alerts, Bookmarks, Closings, Histories, KeySpace as _, PastRuns, RunProfiles, Runs,
+};
+use lakewright_catalog::records::{BookmarkKey, Run, SubjectErasure};
 use lakewright_catalog::Catalog;
 use lakewright_proto::{Error, TenantId};
 
@@ -36,6 +40,53 @@ fn find(catalog: &Catalog, tenant: TenantId, subject: &Subject) -> Result<Vec<Qu
         }
     })?;
     Ok(found)
+}
+
+/// Returns the saved charts and queries whose name, filters or SQL have an identifier.
+pub fn saved_items(
+    catalog: &Catalog,
+    tenant: TenantId,
+    subject: &Subject,
+) -> Result<Vec<BookmarkKey>, Error> {
+    let mut keys = Vec::new();
+    catalog.each::<Bookmarks>(&tenant, |key, saved| {
+        let texts = [saved.name, saved.address.replace('+', " ")];
+        keys.extend(texts.iter().any(|text| subject.text(text.as_bytes())).then_some(key));
+    })?;
+    Ok(keys)
+}
+
+/// Deletes saved items with their watches. Without the identifier, one would ask another question.
+pub async fn delete_saved(services: &Services, keys: Vec<BookmarkKey>) -> Result<(), Error> {
+    for key in keys {
+        services.catalog.propose("node", Command::SetBookmark(key, None)).await?;
+    }
+    Ok(())
+}
+
+/// Returns the catalog keys of the records that an erasure would clear or delete.
+pub fn keys(
+    catalog: &Catalog,
+    tenant: TenantId,
+    subject: &Subject,
+    quotes: &Subject,
+) -> Result<BTreeSet<Vec<u8>>, Error> {
+    let saved = saved_items(catalog, tenant, subject)?;
+    let mut keys: BTreeSet<_> = saved.iter().map(Bookmarks::key).collect();
+    for value in find(catalog, tenant, quotes)? {
+        let key = match value {
+            QuotedValue::Alert(at) => Alerts::key(&(tenant, at)),
+            QuotedValue::Run(run) => {
+                keys.insert(PastRuns::key(&(tenant, run)));
+                Runs::key(&(tenant, run))
+            }
+            QuotedValue::Profile(run, entity, _) => RunProfiles::key(&(tenant, run, entity)),
+            QuotedValue::History(of, entity, _) => Histories::key(&(tenant, of, entity)),
+            QuotedValue::Closing(month, revision) => Closings::key(&(tenant, month, revision)),
+        };
+        keys.insert(key);
+    }
+    Ok(keys)
 }
 
 /// Clears alerts, run errors, profiles and restatements.

@@ -3,14 +3,14 @@
 //! Rows are compared by their **label**, which is every column but the totals. If the query gives
 //! the stored labels before an erasure, then those that differ afterwards are due to the person.
 //!
-//! In a table that statements have changed, this holds for each label on its own. A digest of the
-//! person's values is then a label too, which finds the rows whose other columns are outdated.
+//! In a table that statements have changed, this holds for each label on its own. A digest of an
+//! identifier is then a label too, which finds the rows whose other columns are outdated.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::sync::Arc;
 
-use arrow::array::{Array as _, BooleanArray, RecordBatch, UInt32Array};
+use arrow::array::{Array as _, ArrayRef, BooleanArray, RecordBatch, UInt32Array};
 use arrow::compute::{cast, filter_record_batch, take};
 use arrow::util::display::{ArrayFormatter, FormatOptions};
 use futures::stream::BoxStream;
@@ -19,6 +19,7 @@ use lakewright_actors::pipeline::subject::can_identify;
 use lakewright_catalog::records::{GoldBuild, Table};
 use lakewright_proto::{quote, Error, ErrorCode, Layer, TenantId};
 use lakewright_query::marts::{stored_table, Replay, Role};
+use lakewright_query::views::Supply;
 use lakewright_query::QueryEngine;
 use lakewright_storage::{Result, StorageError};
 
@@ -54,8 +55,13 @@ pub(super) struct Lineage {
     pub reads: Vec<(Layer, String)>,
     /// Each column with those whose texts or IDs it can show.
     pub shows: BTreeMap<String, BTreeSet<ColumnName>>,
+    /// The columns that are the copy of one other.
+    pub copies: BTreeSet<String>,
     /// The columns of the label, and whether each is collected from rows in no particular order.
     label: Vec<(String, bool)>,
+    /// The remaining columns, except those that get new values for each statement.
+    pub others: Vec<String>,
+    pub supply: Supply,
     /// Whether statements have changed the rows. The query then returns others too, and any column
     /// can have values from elsewhere.
     pub is_edited: bool,
@@ -79,7 +85,10 @@ impl Lineage {
         let columns = session.column_lineage(&planned).await?.columns;
         let reads = session.tables_of(&planned)?;
         let is_edited = session.views()?.describes_edited_table();
-        let mut lineage = Self { is_edited, reads, shows: BTreeMap::new(), label: Vec::new() };
+        let supply = session.views()?.supply();
+        let serial = engine.session(table.tenant_id, None)?.views()?.serial_columns(&table.name);
+        let (shows, copies, label, others) = Default::default();
+        let mut lineage = Self { reads, shows, copies, label, others, supply, is_edited };
         for (field, (name, origins)) in schema.fields().iter().zip(columns) {
             let has = |role: Role| origins.iter().any(|origin| origin.role == role);
             let is_total = field.data_type().is_numeric()
@@ -87,6 +96,11 @@ impl Lineage {
                 && (has(Role::Aggregation) || has(Role::Window));
             if !is_total && !origins.is_empty() {
                 lineage.label.push((name.clone(), has(Role::Aggregation)));
+            } else if !field.data_type().is_temporal() && !serial.contains(&name) {
+                lineage.others.push(name.clone());
+            }
+            if origins.len() == 1 && has(Role::Identity) {
+                lineage.copies.insert(name.clone());
             }
             for origin in origins.iter().filter(|origin| origin.role <= Role::Aggregation) {
                 let (layer, source) = &origin.table;
@@ -101,6 +115,11 @@ impl Lineage {
         Ok(lineage)
     }
 
+    /// Returns whether the query explains only some rows, so that each label is compared on its own.
+    pub fn is_partial(&self, baseline: &Baseline) -> bool {
+        self.is_edited || baseline.is_outdated
+    }
+
     /// Adds the columns of its `table` to `known`, with their origins through the known ones.
     pub fn extend(&self, table: &Table, known: &mut Origins) {
         for (name, from) in &self.shows {
@@ -110,22 +129,42 @@ impl Lineage {
         }
     }
 
-    fn labels(&self, rows: &RecordBatch) -> Result<Vec<u64>> {
+    /// Returns a hash of each row's label.
+    pub fn labels(&self, rows: &RecordBatch) -> Result<Vec<u64>> {
         let mut hashes = vec![DefaultHasher::new(); rows.num_rows()];
-        let options = FormatOptions::default().with_null("\0");
         for (name, is_unordered) in &self.label {
             let column = rows.column(rows.schema_ref().index_of(name)?);
-            let values = ArrayFormatter::try_new(column.as_ref(), &options)?;
-            for (row, hash) in hashes.iter_mut().enumerate() {
-                let mut text = values.value(row).try_to_string()?.into_bytes();
-                if *is_unordered && !column.data_type().is_primitive() {
-                    text.sort_unstable();
-                }
-                text.hash(hash);
-            }
+            hash_column(column, *is_unordered, &mut hashes)?;
         }
         Ok(hashes.iter().map(DefaultHasher::finish).collect())
     }
+}
+
+/// Adds each value to the hash of its row.
+pub(super) fn hash_column(
+    column: &ArrayRef,
+    is_unordered: bool,
+    hashes: &mut [DefaultHasher],
+) -> Result<()> {
+    let options = FormatOptions::default().with_null("\0");
+    let values = ArrayFormatter::try_new(column.as_ref(), &options)?;
+    for (row, hash) in hashes.iter_mut().enumerate() {
+        let mut text = values.value(row).try_to_string()?.into_bytes();
+        if is_unordered && !column.data_type().is_primitive() {
+            text.sort_unstable();
+        }
+        text.hash(hash);
+    }
+    Ok(())
+}
+
+/// Fails if a day has too many distinct rows to be compared.
+pub(super) fn check_size(labels: usize) -> Result<()> {
+    if labels > MAX_LABELS {
+        let why = format!("the day has more than {MAX_LABELS} rows");
+        return Err(Error::new(ErrorCode::ResourceExhausted, why).into());
+    }
+    Ok(())
 }
 
 /// The labels whose number of rows differs between a stored day and its query.
@@ -153,7 +192,7 @@ impl<'a> Difference<'a> {
             );
         }
         difference.counts.retain(|_, [stored, computed]| {
-            if lineage.is_edited {
+            if lineage.is_partial(baseline) {
                 *computed == 0
             } else {
                 stored != computed
@@ -165,10 +204,9 @@ impl<'a> Difference<'a> {
         Ok(difference)
     }
 
-    /// Returns each label with the position of its row.
-    fn labels(&self, rows: &RecordBatch) -> Result<Vec<(usize, u64)>> {
-        let mut labels: Vec<_> = self.lineage.labels(rows)?.into_iter().enumerate().collect();
-        let options = FormatOptions::default();
+    /// Returns the label of each digest with the position of its row.
+    fn digests(&self, rows: &RecordBatch) -> Result<Vec<(usize, u64)>> {
+        let (mut labels, options) = (Vec::new(), FormatOptions::default());
         for name in &self.baseline.derived {
             let column = rows.column(rows.schema_ref().index_of(name)?);
             let values = ArrayFormatter::try_new(column.as_ref(), &options)?;
@@ -186,13 +224,11 @@ impl<'a> Difference<'a> {
 
     async fn add(&mut self, side: usize, mut batches: Batches) -> Result<()> {
         while let Some(batch) = batches.try_next().await? {
-            for (_, label) in self.labels(&batch)? {
+            let digests = self.digests(&batch)?.into_iter().map(|(_, label)| label);
+            for label in self.lineage.labels(&batch)?.into_iter().chain(digests) {
                 self.counts.entry(label).or_default()[side] += 1;
             }
-            if self.counts.len() > MAX_LABELS {
-                let why = format!("the day has more than {MAX_LABELS} rows");
-                return Err(Error::new(ErrorCode::ResourceExhausted, why).into());
-            }
+            check_size(self.counts.len())?;
             tokio::task::yield_now().await;
         }
         Ok(())
@@ -209,8 +245,13 @@ impl<'a> Difference<'a> {
 
     /// Returns which rows have one of the labels.
     pub fn rows(&self, rows: &RecordBatch) -> Result<Vec<bool>> {
+        Ok(self.lineage.labels(rows)?.iter().map(|label| self.counts.contains_key(label)).collect())
+    }
+
+    /// Returns which rows have one of the digests.
+    pub fn rows_with_digest(&self, rows: &RecordBatch) -> Result<Vec<bool>> {
         let mut hits = vec![false; rows.num_rows()];
-        for (row, label) in self.labels(rows)? {
+        for (row, label) in self.digests(rows)? {
             hits[row] |= self.counts.contains_key(&label);
         }
         Ok(hits)

@@ -1,24 +1,28 @@
-//! Finds the values that occur only in a person's rows.
+//! Finds the values that occur only in a person's Silver rows, and the columns that hold them.
 //!
-//! A day of a mart that cannot be recomputed may show the person by a name or ID that the
-//! request does not mention. A value that no other row has ever had identifies such rows.
+//! Such a **trace** may be a name, but also a town or a job title, so an equal value elsewhere
+//! proves nothing. [`super::values`] weighs it by the lineage of its column.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use arrow::array::{BooleanArray, RecordBatch};
-use arrow::compute::{filter_record_batch, not};
+use arrow::compute::filter_record_batch;
 use futures::TryStreamExt as _;
 use lakewright_actors::pipeline::subject::{cells, fields, holds_values, ErasureKey, Subject};
 use lakewright_actors::services::erased::pinned_packs;
 use lakewright_actors::services::Services;
 use lakewright_catalog::records::{SubjectTerm, Table, TermScope};
 use lakewright_proto::{Layer, TenantId};
+use lakewright_query::marts::stored_table;
+use lakewright_query::views::LOAD_COLUMN;
 use lakewright_storage::pack::FieldSource;
 use lakewright_storage::parquet::FileReader;
 use lakewright_storage::table::adapt::rename;
 use lakewright_storage::table::stored_schema::decode_schema;
 use lakewright_storage::Result;
 
+use super::tables::input_name;
+use crate::journal::Findings;
 use crate::rewrite::Found;
 
 /// Maximum values per request.
@@ -37,121 +41,173 @@ pub fn is_distinctive(value: &str) -> bool {
     is_long && !is_keyword && !is_date
 }
 
-/// Returns the hashed values of the subject's Silver rows that occur in no other row. The `known`
-/// values from before a restore are checked again, because other people may have them by now.
+/// Returns the short form of a term in [`Findings::columns`].
+pub(super) fn digest(term: &SubjectTerm) -> u64 {
+    term.hmac[..8].iter().fold(0, |digest, byte| (digest << 8) | u64::from(*byte))
+}
+
+/// Returns whether a term is an ID, which matches only whole values, instead of a text.
+pub(super) fn is_id(term: &SubjectTerm) -> bool {
+    term.scope == TermScope::Field
+}
+
+/// The candidates that the scans have not ruled out.
+#[derive(Default)]
+struct Traces {
+    unique: BTreeSet<SubjectTerm>,
+    ambiguous: BTreeSet<SubjectTerm>,
+    /// The values that the person's rows have, by column.
+    own: BTreeMap<String, BTreeSet<u64>>,
+    /// The IDs that other rows have, by column.
+    shared: BTreeMap<String, BTreeSet<u64>>,
+}
+
+impl Traces {
+    fn add(&mut self, term: Option<SubjectTerm>, is_distinctive: bool) {
+        if self.unique.len() + self.ambiguous.len() < MAX_TRACES {
+            let terms = if is_distinctive { &mut self.unique } else { &mut self.ambiguous };
+            terms.extend(term);
+        }
+    }
+
+    fn doubt(&mut self, term: &SubjectTerm) {
+        self.ambiguous.extend(self.unique.take(term));
+    }
+
+    /// Notes that another row has a value in a column.
+    fn share(&mut self, term: &SubjectTerm, column: &str, is_unrelated_seed: bool) {
+        if is_id(term) {
+            self.shared.entry(column.to_owned()).or_default().insert(digest(term));
+        }
+        if is_id(term) || is_unrelated_seed {
+            self.doubt(term);
+        } else {
+            self.unique.remove(term);
+            self.ambiguous.remove(term);
+        }
+    }
+
+    fn store(mut self, findings: &mut Findings) {
+        let remaining: BTreeSet<u64> =
+            self.unique.iter().chain(&self.ambiguous).map(digest).collect();
+        self.own.retain(|column, values| {
+            let shared = self.shared.remove(column).unwrap_or_default();
+            values.retain(|value| remaining.contains(value) && !shared.contains(value));
+            !values.is_empty()
+        });
+        findings.traces = self.unique.into_iter().collect();
+        findings.ambiguous = self.ambiguous.into_iter().collect();
+        findings.columns = self.own;
+    }
+}
+
+/// Updates the traces in the `findings`. Those from before a restore are checked again, because
+/// other people may have them by now.
 pub async fn find(
     services: &Services,
     tenant: TenantId,
     key: &ErasureKey,
     subject: &Subject,
     found: &Found,
-    known: &[SubjectTerm],
-) -> Result<BTreeSet<SubjectTerm>> {
+    findings: &mut Findings,
+) -> Result<()> {
     let mut tables = services.catalog.view().tables(tenant)?;
     tables.retain(|table| table.layer == Layer::Silver);
+    let has_person = |table: &Table| {
+        let name = stored_table(table.layer, &table.name);
+        found.tables.keys().any(|(layer, own)| stored_table(*layer, own) == name)
+    };
     let keys: BTreeSet<&str> = found.keys.keys().map(|of| of.key.as_str()).collect();
-    let mut terms: BTreeSet<SubjectTerm> = known.iter().cloned().collect();
-    for table in &tables {
-        if found.tables.contains_key(&(table.layer, table.name.clone())) {
-            let mut collect = |rows: &RecordBatch| candidates(key, &keys, rows, &mut terms);
-            scan(services, table, subject, true, &mut collect).await?;
-        }
-    }
-    let all = Subject::of(key, &Vec::from_iter(terms.clone()), []);
-    for table in &tables {
-        if terms.is_empty() {
-            break;
-        }
-        let references = references_to(&table.name);
-        let mut discard = |rows: &RecordBatch| -> Result<()> {
-            all.visit_rows("", rows, &mut |_, term| {
-                terms.remove(term);
-            })?;
-            // The ID of a product that only the person bought still identifies the product.
-            if let Some(keys) = rows.column_by_name("_source_key") {
-                cells(keys, &mut |_, cell| {
-                    for column in &references {
-                        all.visit_cell("", column, cell, &mut |term| {
-                            terms.remove(term);
-                        });
+    let mut traces = Traces { own: findings.columns.clone(), ..Traces::default() };
+    // Earlier releases stored IDs with the name of their column.
+    let known = findings.traces.iter().filter(|t| !matches!(t.scope, TermScope::Column { .. }));
+    traces.unique.extend(known.cloned());
+    traces.ambiguous.extend(findings.ambiguous.iter().cloned());
+
+    for table in tables.iter().filter(|table| has_person(table)) {
+        let base = stored_table(table.layer, &table.name);
+        let mut collect = |batch: &Batch<'_>| -> Result<()> {
+            let rows = filter_record_batch(&batch.rows, &BooleanArray::from(batch.is_own.clone()))?;
+            for (field, column) in rows.schema_ref().fields().iter().zip(rows.columns()) {
+                let name = field.name();
+                if batch.looked_up.contains(name) {
+                    continue;
+                }
+                cells(column, &mut |_, cell| {
+                    let is_key = name.ends_with("_id") || keys.contains(cell);
+                    let is_text = is_distinctive(cell) && !is_amount(cell);
+                    if !is_text && (is_key || subject.cell(base, name, cell)) {
+                        traces.add(key.term(TermScope::Field, cell), is_distinctive(cell));
                     }
+                    fields(cell, &mut |value| {
+                        if is_distinctive(value) && !is_amount(value) {
+                            traces.add(key.term(TermScope::Mention, value), true);
+                        }
+                    });
                 })?;
             }
             Ok(())
         };
-        scan(services, table, subject, false, &mut discard).await?;
+        scan(services, table, subject, &mut collect).await?;
     }
-    // A mart's query can produce a text that no row has, and can give a name to any number.
-    for mart in pinned_packs(services, tenant)?.iter().flat_map(|pack| pack.marts()) {
-        all.visit_cell("", "", &mart.sql.replace('\'', " "), &mut |term| {
-            terms.remove(term);
-        });
-        let sql = mart.sql.to_lowercase().replace([',', '"', ')'], " ");
-        let words: Vec<&str> = sql.split_whitespace().collect();
-        terms.retain(|term| match &term.scope {
-            TermScope::Column { column, .. } if !column.ends_with("_id") => {
-                !words.windows(2).any(|pair| pair == ["as", column.as_str()])
-            }
-            _ => true,
-        });
-    }
-    Ok(terms)
-}
 
-/// Returns the conventional names of the columns that refer to a table's key.
-fn references_to(table: &str) -> Vec<String> {
-    let table = table.strip_suffix("__changes").unwrap_or(table);
-    let endings = [("", ""), ("s", ""), ("es", ""), ("ies", "y")].into_iter();
-    endings
-        .filter_map(|(plural, singular)| {
-            Some(format!("{}{singular}_id", table.strip_suffix(plural)?))
-        })
-        .collect()
-}
-
-fn candidates(
-    key: &ErasureKey,
-    keys: &BTreeSet<&str>,
-    rows: &RecordBatch,
-    terms: &mut BTreeSet<SubjectTerm>,
-) -> Result<()> {
-    for (field, column) in rows.schema_ref().fields().iter().zip(rows.columns()) {
-        let name = field.name();
-        let mut add = |scope: TermScope, value: &str| {
-            if terms.len() < MAX_TRACES {
-                terms.extend(key.term(scope, value));
+    let candidates: Vec<_> = traces.unique.union(&traces.ambiguous).cloned().collect();
+    let all = Subject::of(key, &candidates, []);
+    for table in tables.iter().filter(|_| !candidates.is_empty()) {
+        // A seed is the copy of a SQL table, whose matches must be reported.
+        let schema = decode_schema(&table.name, &table.schema_ipc)?;
+        let is_unrelated_seed = schema.index_of(LOAD_COLUMN).is_ok() && !has_person(table);
+        let mut compare = |Batch { rows, is_own, looked_up }: &Batch<'_>| -> Result<()> {
+            for (field, values) in rows.schema_ref().fields().iter().zip(rows.columns()) {
+                let column = format!("{}.{}", input_name(table.layer, &table.name), field.name());
+                let is_copy = looked_up.contains(field.name());
+                cells(values, &mut |row, cell| {
+                    all.visit_cell("", "", cell, &mut |term| {
+                        if !is_own[row] && !is_copy {
+                            traces.share(term, &column, is_unrelated_seed);
+                        } else if !(is_copy && is_id(term)) {
+                            traces.own.entry(column.clone()).or_default().insert(digest(term));
+                        }
+                    });
+                })?;
             }
+            Ok(())
         };
-        cells(column, &mut |_, cell| {
-            // A number identifies someone only in its own column, because sums can equal it.
-            if name.ends_with("_id") || keys.contains(cell) {
-                add(TermScope::Column { table: None, column: name.clone() }, cell);
-            }
-            fields(cell, &mut |value| {
-                let is_amount = value.parse::<f64>().is_ok() && !value.starts_with('+');
-                if is_distinctive(value) && !is_amount {
-                    add(TermScope::Mention, value);
-                }
-            });
-        })?;
+        scan(services, table, subject, &mut compare).await?;
     }
+    // A mart's query can produce a value that no row has.
+    for mart in pinned_packs(services, tenant)?.iter().flat_map(|pack| pack.marts()) {
+        all.visit_cell("", "", &mart.sql.replace('\'', " "), &mut |term| traces.doubt(term));
+    }
+    traces.store(findings);
     Ok(())
 }
 
-/// Visits the subject's rows of a table, or all others, without the columns copied by lookups.
+fn is_amount(value: &str) -> bool {
+    value.parse::<f64>().is_ok() && !value.starts_with('+')
+}
+
+/// Some rows of a Silver table, without its bookkeeping columns.
+struct Batch<'a> {
+    rows: RecordBatch,
+    /// Whether each row is the subject's.
+    is_own: Vec<bool>,
+    /// The columns that lookups have copied from other rows.
+    looked_up: &'a [String],
+}
+
 async fn scan(
     services: &Services,
     table: &Table,
     subject: &Subject,
-    is_own: bool,
-    visit: &mut (dyn FnMut(&RecordBatch) -> Result<()> + Send),
+    visit: &mut (dyn FnMut(&Batch<'_>) -> Result<()> + Send),
 ) -> Result<()> {
-    let base = table.name.strip_suffix("__changes").unwrap_or(&table.name);
-    let mut skipped = vec!["tenant_id".to_owned()];
+    let base = stored_table(table.layer, &table.name);
+    let mut looked_up = Vec::new();
     let schema = decode_schema(&table.name, &table.schema_ipc)?;
     for pack in pinned_packs(services, table.tenant_id)? {
         let all = pack.entities().iter().filter(|e| e.table() == base).flat_map(|e| e.fields());
-        skipped.extend(
+        looked_up.extend(
             all.filter(|f| matches!(f.source, FieldSource::Lookup(..))).map(|f| f.name.clone()),
         );
     }
@@ -162,11 +218,10 @@ async fn scan(
         let reader = FileReader::open(&services.store, &stored.file.path, stored.file.size).await?;
         let mut batches = reader.stream(None)?;
         while let Some(batch) = batches.try_next().await? {
-            let batch = project(&rename(&batch, &schema)?, |name| !skipped.contains(name))?;
-            let hits = BooleanArray::from(subject.rows(base, &batch)?);
-            let wanted = if is_own { hits } else { not(&hits)? };
-            let values = project(&batch, |name| holds_values(name))?;
-            visit(&filter_record_batch(&values, &wanted)?)?;
+            let batch = project(&rename(&batch, &schema)?, |name| name != "tenant_id")?;
+            let is_own = subject.rows(base, &project(&batch, |name| !looked_up.contains(name))?)?;
+            let rows = project(&batch, |name| holds_values(name))?;
+            visit(&Batch { rows, is_own, looked_up: &looked_up })?;
             tokio::task::yield_now().await;
         }
     }

@@ -3,7 +3,7 @@
 mod report;
 mod rescan;
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -23,7 +23,9 @@ use lakewright_storage::clock::cluster_us;
 use lakewright_storage::retry::Backoff;
 
 use crate::commands::{add_keys, propose, rewritten};
-use crate::derived::{gold, objects, quotes, staged};
+use crate::derived::review::Stage;
+use crate::derived::{gold, objects, quotes, records, staged};
+use crate::detector::Detector;
 use crate::journal::Entry;
 use crate::request::{self, Person};
 use crate::{certificate, rewrite};
@@ -176,7 +178,10 @@ impl Eraser {
             ErasureStep::Purge => {
                 entry.findings.edited.clear();
                 entry.rows.extend(report::rows_by_table(&rewritten(services, request)?));
+                let saved = quotes::saved_items(&services.catalog, tenant, &person.subject())?;
+                entry.findings.saved_items = entry.findings.saved_items.max(saved.len());
                 entry.write(services, true).await?;
+                quotes::delete_saved(services, saved).await?;
                 self.purge(request, person).boxed().await?;
                 ErasureStep::Verify
             }
@@ -233,10 +238,17 @@ impl Eraser {
                 format!("the rescan found rows in {layer}.{name}, so the erasure is repeated");
             return Err(Error::new(ErrorCode::Conflict, why));
         }
-        let detector = Arc::new(rescan::Detector::new(&person.key, &request.terms));
+        let detector = Arc::new(Detector::new(&person.key, &request.terms));
+        let records = records::search(services, &self.engine, tenant, &detector, BTreeSet::new())
+            .boxed()
+            .await?;
+        let review = person.marts(&self.engine).review(Stage::After).boxed().await?;
         let checks = report::Checks {
             found,
             rescan: rescan::rescan(services, tenant, &detector).boxed().await?,
+            records,
+            review,
+            saved_items: person.findings.saved_items as u64,
             kept_uploads,
             backups: self.host.backups().await?,
             keeps_versions: services.store.keeps_versions().await.ok(),

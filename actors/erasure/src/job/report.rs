@@ -12,18 +12,18 @@ use lakewright_storage::clock::cluster_us;
 use lakewright_storage::paths::Key;
 use serde_json::{json, Value};
 
-use super::rescan::{is_searchable, Detector, Rescan};
+use super::rescan::Rescan;
 use super::KeptBackup;
+use crate::derived::records::RecordsByKind;
+use crate::derived::review::Review;
+use crate::detector::{is_searchable, Detector};
 use crate::rewrite::Found;
 
 /// The places that no erasure searches, and what they can hold.
 const NEVER_CHECKED: [(&str, &str); 7] = [
     ("object_versions", "earlier versions, replicas and snapshots of the lake's storage"),
     ("backups", "catalog backups with their journal and archive files, which can quote values"),
-    (
-        "catalog_history",
-        "the audit and access logs, positions in commit records and earlier pack versions",
-    ),
+    ("catalog_history", "the access log, and records that the catalog has replaced"),
     ("node_files", "the Raft log, the catalog's files and log files on each node"),
     ("sinks", "vector stores are synchronized but not searched"),
     ("external", "sources, exports, query results, and delivered alerts and lineage events"),
@@ -34,6 +34,10 @@ const NEVER_CHECKED: [(&str, &str); 7] = [
 pub(super) struct Checks {
     pub found: Found,
     pub rescan: Rescan,
+    pub records: RecordsByKind,
+    pub review: Review,
+    /// The number of deleted saved charts and queries.
+    pub saved_items: u64,
     pub kept_uploads: u64,
     pub backups: Vec<KeptBackup>,
     /// Whether the bucket keeps deleted objects, if it could be asked.
@@ -92,6 +96,10 @@ pub(super) fn certificate(
             "holds": "no rows; alerts, profiles and archived runs in it may quote single values",
         })
     });
+    let matches = checks.review.matches.iter().map(|own| {
+        let (table, column) = (detector.printable(&own.table), detector.printable(&own.column));
+        json!({ "table": table, "column": column, "rows": own.rows })
+    });
     let sinks = view.running_sinks(tenant)?.into_iter().map(|sink| sink.name);
     let slug = view.get::<Tenants>(&tenant)?.map(|record| record.slug);
     Ok(json!({
@@ -109,7 +117,7 @@ pub(super) fn certificate(
         "files": files,
         "rebuilt": rebuilt,
         "sinks": sinks.collect::<Vec<_>>(),
-        "catalog_records_cleared": request.cleared,
+        "catalog_records_cleared": request.cleared + checks.saved_items,
         "rescan": {
             "files": checks.found.files_scanned,
             "rows": checks.found.rows_scanned,
@@ -119,6 +127,7 @@ pub(super) fn certificate(
             "objects_with_mentions": checks.rescan.hits.len(),
         },
         "backups": backups.collect::<Vec<_>>(),
+        "matches": matches.collect::<Vec<_>>(),
         "exceptions": exceptions,
         "not_checked": not_checked(request, &checks.rescan),
     }))
@@ -167,10 +176,25 @@ fn exceptions(
         };
         all.push(json!({ "kind": "versions", "reason": reason }));
     }
-    if !checks.rescan.records.is_empty() {
-        let reason =
-            "an identifier occurs in the catalog, such as in a file name or a user account";
-        all.push(json!({ "kind": "catalog", "reason": reason, "records": checks.rescan.records }));
+    if !checks.records.is_empty() {
+        let counts: BTreeMap<_, _> =
+            checks.records.iter().map(|(kind, own)| (*kind, own.kept)).collect();
+        let definitions = checks.records.values().flat_map(|own| &own.definitions);
+        all.push(json!({
+            "kind": "catalog",
+            "reason": "an identifier occurs in the catalog, such as in a file name, a user account \
+                       or the stored SQL of a table or view",
+            "records": counts.keys().collect::<Vec<_>>(),
+            "counts": counts,
+            "definitions": definitions.collect::<Vec<_>>(),
+        }));
+    }
+    if !checks.review.sql_tables.is_empty() {
+        let reason = "rows of SQL tables have one of the subject's values, but neither an \
+                      identifier nor lineage to an erased row, and were kept";
+        let tables: Vec<_> =
+            checks.review.sql_tables.iter().map(|name| detector.printable(name)).collect();
+        all.push(json!({ "kind": "matches", "reason": reason, "tables": tables }));
     }
     if !checks.spared.is_empty() {
         let reason = "records that have one of the subject's keys but no identifier were kept, \
@@ -179,8 +203,8 @@ fn exceptions(
         all.push(json!({ "kind": "keys", "reason": reason, "tables": tables }));
     }
     if !checks.untraced.is_empty() {
-        let reason = "some days cannot be recomputed, so they were searched for the subject's \
-                      values, and values computed from those may remain";
+        let reason = "some rows cannot be recomputed, so values that come from the subject's may \
+                      remain in them";
         all.push(json!({ "kind": "derived", "reason": reason, "tables": checks.untraced }));
     }
     if checks.kept_uploads > 0 {

@@ -5,9 +5,10 @@ mod keys;
 mod owners;
 mod survey;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use futures::FutureExt as _;
 use lakewright_actors::pipeline::subject::ErasureKey;
 use lakewright_actors::services::Services;
 use lakewright_catalog::command::{Command, SubjectCommand};
@@ -15,11 +16,17 @@ use lakewright_catalog::keyspace::{ErasureCounters, Secrets, SubjectErasures};
 use lakewright_catalog::records::{ErasureStep, SubjectErasure, SubjectTerm};
 use lakewright_catalog::Read as _;
 use lakewright_proto::{boxed, invalid, Error, ErrorCode, TenantId};
+use lakewright_query::QueryEngine;
 
 pub use self::identifiers::Identifiers;
 use self::identifiers::MAX_BYTES;
 pub(crate) use self::survey::Person;
 use crate::commands::propose;
+pub use crate::derived::records::{Records, RecordsByKind};
+pub use crate::derived::review::Match;
+use crate::derived::review::Stage;
+use crate::derived::{quotes, records};
+use crate::detector::Detector;
 use crate::journal::{Entry, Findings};
 use crate::rewrite;
 
@@ -44,6 +51,12 @@ pub struct Plan {
     pub tables: BTreeMap<String, PlannedTable>,
     /// The legal holds that forbid it.
     pub holds: Vec<String>,
+    /// The rows that it keeps although they may be the person's.
+    pub matches: Vec<Match>,
+    /// The tables in which values that were computed from the person's may remain.
+    pub untraced: BTreeSet<String>,
+    /// The catalog records that contain an identifier or quote the person.
+    pub records: RecordsByKind,
 }
 
 async fn ensure_key(services: &Services, tenant: TenantId) -> Result<ErasureKey, Error> {
@@ -77,6 +90,7 @@ pub fn get(services: &Services, tenant: TenantId, number: u32) -> Result<Subject
 #[boxed]
 pub async fn plan(
     services: &Arc<Services>,
+    engine: &QueryEngine,
     tenant: TenantId,
     who: Identifiers<'_>,
 ) -> Result<Plan, Error> {
@@ -87,7 +101,7 @@ pub async fn plan(
     let terms = who.hash(services, tenant, &key)?;
     let mut person = Person::new(services, tenant, key, &terms)?;
     let found = person.survey().await?;
-    let mut plan = Plan { tables: BTreeMap::new(), holds: person.holds(&found).await? };
+    let mut plan = Plan { holds: person.holds(&found).await?, ..Plan::default() };
     for ((layer, name), hits) in found.tables {
         let table = PlannedTable { rows: hits.rows, files: hits.files, mentions: 0 };
         plan.tables.insert(format!("{layer}.{name}"), table);
@@ -96,6 +110,16 @@ pub async fn plan(
         let table = plan.tables.entry(format!("{layer}.{name}")).or_default();
         table.mentions = hits.rows.saturating_sub(table.rows);
     }
+    let review = person.marts(engine).review(Stage::Before).boxed().await?;
+    for (name, hits) in review.removed {
+        let table = plan.tables.entry(name).or_default();
+        table.rows += hits.rows;
+        table.files = table.files.max(hits.files);
+    }
+    (plan.matches, plan.untraced) = (review.matches, review.untraced);
+    let cleared = quotes::keys(&services.catalog, tenant, &person.subject(), &person.quotes())?;
+    let detector = Arc::new(Detector::new(&person.key, &terms));
+    plan.records = records::search(services, engine, tenant, &detector, cleared).boxed().await?;
     Ok(plan)
 }
 

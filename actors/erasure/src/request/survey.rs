@@ -13,7 +13,8 @@ use lakewright_storage::pack::Pack;
 
 use super::keys::Keys;
 use super::owners;
-use crate::derived::{gold, traces};
+use crate::derived::values::Values;
+use crate::derived::{gold, tables, traces};
 use crate::journal::Findings;
 use crate::rewrite::{self, Found};
 
@@ -61,11 +62,8 @@ impl<'a> Person<'a> {
         self.matcher(&self.widened().collect::<Vec<_>>())
     }
 
-    fn values(&self) -> gold::Values {
-        gold::Values {
-            identifiers: Subject::of(&self.key, self.terms, []),
-            traces: Subject::of(&self.key, &self.findings.traces, []),
-        }
+    fn values(&self) -> Values<'_> {
+        Values::new(&self.key, self.terms, self.widened().collect(), &self.findings)
     }
 
     /// Returns the tenant's marts, for the removal of the person's rows.
@@ -107,18 +105,17 @@ impl<'a> Person<'a> {
                 found = rewrite::find(services, tenant, &self.subject()).await?;
             }
         }
-        let (subject, known) = (self.subject(), &self.findings.traces);
-        let traces = traces::find(services, tenant, &self.key, &subject, &found, known).await?;
-        let findings = &mut self.findings;
+        let identified = gold::count(services, tenant, &self.values()).await?;
+        let (subject, findings) = (self.subject(), &mut self.findings);
+        traces::find(services, tenant, &self.key, &subject, &found, findings).await?;
         if keys.has_claims && !findings.keys.is_empty() {
-            let texts = traces.iter().filter(|term| term.scope == TermScope::Mention);
+            let texts = findings.traces.iter().filter(|term| term.scope == TermScope::Mention);
             findings.keys.extend(texts.map(|term| term.hmac).chain(keys.reusable(&found)));
         }
-        findings.traces = traces.into_iter().collect();
+        found.tables.extend(identified);
         findings.shared.extend(found.shared.iter().cloned());
-        let tables = found.tables.keys().map(|(layer, name)| gold::input_name(*layer, name));
-        findings.tables.get_or_insert_default().extend(tables);
-        found.tables.extend(gold::count(services, tenant, &self.values(), &self.findings).await?);
+        let names = found.tables.keys().map(|(layer, name)| tables::input_name(*layer, name));
+        findings.tables.get_or_insert_default().extend(names);
         Ok(found)
     }
 
@@ -139,10 +136,10 @@ impl<'a> Person<'a> {
             };
             names.extend(covers.then_some(hold.name));
         }
-        let marts = gold::affected(services, tenant, &self.findings)?;
+        let marts = tables::all(services, tenant, &self.findings)?;
         let view = services.catalog.view();
-        for table in &marts {
-            names.extend(view.hold_on(table)?.map(|hold| hold.name));
+        for mart in marts.iter().filter(|mart| mart.is_affected) {
+            names.extend(view.hold_on(&mart.table)?.map(|hold| hold.name));
         }
         for (layer, name) in found.tables.keys() {
             if let Some(table) = view.table_by_name(tenant, *layer, name)? {

@@ -25,9 +25,11 @@ impl AdminService {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::MaintainTables)?;
         let (r, tenant, services) =
             (request.into_inner(), caller.tenant.id, self.services().clone());
+        let admin = self.clone();
         let scan = Box::pin(async move {
             erasures::plan(
                 &services,
+                admin.engine(),
                 tenant,
                 Identifiers { subjects: &r.subjects, mentions: &r.mentions },
             )
@@ -44,10 +46,23 @@ impl AdminService {
             files: t.files,
             mentions: t.mentions,
         });
+        let matches = plan.matches.into_iter().map(|own| pb::SubjectErasureMatch {
+            table: own.table,
+            column: own.column,
+            rows: own.rows,
+        });
+        let records = plan.records.into_iter().map(|(kind, own)| pb::SubjectErasureRecords {
+            kind: kind.to_owned(),
+            cleared: own.cleared,
+            kept: own.kept,
+            definitions: own.definitions.into_iter().collect(),
+        });
         Ok(pb::SubjectErasurePlan {
             tables: tables.collect(),
             holds: plan.holds,
-            ..Default::default()
+            matches: matches.collect(),
+            catalog_records: records.collect(),
+            untraced_tables: plan.untraced.into_iter().collect(),
         })
     }
 

@@ -83,9 +83,10 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
         Cmd::Plan(person) => show_plan(ctx, &plan(ctx, person).await?),
         Cmd::Run { person, reference, yes, no_wait } => {
             if !yes {
-                let tables = plan(ctx, person.clone()).await?.tables;
+                let plan = plan(ctx, person.clone()).await?;
+                show_remains(ctx, &plan);
                 let each: Vec<_> =
-                    tables.iter().map(|t| format!("{} in {}", t.rows, t.table)).collect();
+                    plan.tables.iter().map(|t| format!("{} in {}", t.rows, t.table)).collect();
                 let rows = if each.is_empty() { "none".to_owned() } else { each.join(", ") };
                 confirm(
                     &format!(
@@ -178,7 +179,25 @@ fn show_plan(ctx: &Context, plan: &api::SubjectErasurePlan) -> Result<(), Error>
     );
     let rows: Vec<Value> = rows.collect();
     if matches!(ctx.out.format(), Format::Json) {
-        return ctx.out.json(&json!({ "tables": rows, "holds": plan.holds }));
+        let matches = plan
+            .matches
+            .iter()
+            .map(|own| json!({ "table": own.table, "column": own.column, "rows": own.rows }));
+        let records = plan.catalog_records.iter().map(|own| {
+            json!({
+                "kind": own.kind,
+                "cleared": own.cleared,
+                "kept": own.kept,
+                "definitions": own.definitions,
+            })
+        });
+        return ctx.out.json(&json!({
+            "tables": rows,
+            "holds": plan.holds,
+            "matches": matches.collect::<Vec<_>>(),
+            "untraced_tables": plan.untraced_tables,
+            "catalog_records": records.collect::<Vec<_>>(),
+        }));
     }
     let columns =
         [("TABLE", "table"), ("ROWS", "rows"), ("FILES", "files"), ("MENTIONS KEPT", "mentions")];
@@ -186,10 +205,43 @@ fn show_plan(ctx: &Context, plan: &api::SubjectErasurePlan) -> Result<(), Error>
     if plan.tables.iter().any(|table| table.mentions > 0) {
         ctx.out.remark("other records mention the subject; use --mention to erase them too");
     }
+    show_remains(ctx, plan);
     for hold in &plan.holds {
         ctx.out.remark(&format!("legal hold {hold} prevents this erasure"));
     }
     Ok(())
+}
+
+fn show_match(ctx: &Context, table: &str, column: &str, rows: u64) {
+    let rows = if rows == 1 { "1 row has".to_owned() } else { format!("{rows} rows have") };
+    ctx.out.remark(&format!("kept in {table}: {rows} one of the subject's values in {column}"));
+}
+
+/// Lists what the user must judge, and the catalog records that change.
+fn show_remains(ctx: &Context, plan: &api::SubjectErasurePlan) {
+    for own in &plan.matches {
+        show_match(ctx, &own.table, &own.column, own.rows);
+    }
+    if !plan.matches.is_empty() {
+        ctx.out.remark("if those rows are the subject's, add an identifier that they have");
+    }
+    if !plan.untraced_tables.is_empty() {
+        let tables = plan.untraced_tables.join(", ");
+        ctx.out.remark(&format!("values that come from the subject's may remain in {tables}"));
+    }
+    for api::SubjectErasureRecords { kind, cleared, kept, definitions } in &plan.catalog_records {
+        if *cleared > 0 {
+            ctx.out.remark(&format!("catalog records to clear or delete: {cleared} in {kind}"));
+        }
+        if *kept > 0 {
+            let sql = match definitions.is_empty() {
+                true => String::new(),
+                false => format!(", with the SQL of {}", definitions.join(", ")),
+            };
+            ctx.out
+                .remark(&format!("catalog records that keep an identifier: {kept} in {kind}{sql}"));
+        }
+    }
 }
 
 async fn follow(ctx: &Context, mut erasure: api::SubjectErasure) -> Result<(), Error> {
@@ -215,6 +267,10 @@ async fn follow(ctx: &Context, mut erasure: api::SubjectErasure) -> Result<(), E
     let content = &signed["certificate"];
     for exception in content["exceptions"].as_array().into_iter().flatten() {
         ctx.out.remark(&format!("exception: {}", exception["reason"].as_str().unwrap_or_default()));
+    }
+    for own in content["matches"].as_array().into_iter().flatten() {
+        let name = |member: &str| own[member].as_str().unwrap_or_default();
+        show_match(ctx, name("table"), name("column"), own["rows"].as_u64().unwrap_or_default());
     }
     let text = format!(
         "erasure {number} rewrote {} files, and the rescan found none of the subject's rows; print \

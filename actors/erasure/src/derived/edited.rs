@@ -1,0 +1,147 @@
+//! Tells the rows that a SQL table's queries supplied from those that got there in another way.
+//!
+//! A row that a client wrote can have the [label](super::recompute) of one that a query returns. It
+//! counts as the query's only if its other columns are equal too, and each returned row accounts for
+//! one stored row.
+
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+use std::hash::{DefaultHasher, Hash as _, Hasher as _};
+use std::sync::{Mutex, PoisonError};
+
+use arrow::array::{new_null_array, RecordBatch};
+use arrow::datatypes::DataType;
+use futures::TryStreamExt as _;
+use lakewright_proto::invalid;
+use lakewright_query::views::Supply;
+use lakewright_storage::Result;
+
+use super::days::{Day, Queries};
+use super::recompute::{check_size, hash_column, Batches, Lineage};
+use crate::journal::Baseline;
+
+/// The sum of the hashes of a result's labels, and those of its other columns.
+#[derive(Default)]
+struct Checksums {
+    labels: u64,
+    columns: BTreeMap<String, u64>,
+}
+
+impl Checksums {
+    async fn of(lineage: &Lineage, mut batches: Batches) -> Result<Self> {
+        let mut sums = Self::default();
+        while let Some(rows) = batches.try_next().await? {
+            sums.labels = lineage.labels(&rows)?.into_iter().fold(sums.labels, u64::wrapping_add);
+            for name in &lineage.others {
+                let mut hashes = vec![DefaultHasher::new(); rows.num_rows()];
+                hash_other(&rows, name, &mut hashes)?;
+                let sum = sums.columns.entry(name.clone()).or_default();
+                *sum = hashes.iter().map(DefaultHasher::finish).fold(*sum, u64::wrapping_add);
+            }
+            tokio::task::yield_now().await;
+        }
+        Ok(sums)
+    }
+}
+
+/// The files from before a column was added lack it.
+fn hash_other(rows: &RecordBatch, name: &str, hashes: &mut [DefaultHasher]) -> Result<()> {
+    match rows.column_by_name(name) {
+        Some(column) => hash_column(column, false, hashes),
+        None => hash_column(&new_null_array(&DataType::Utf8, hashes.len()), false, hashes),
+    }
+}
+
+/// Returns the label of each row, and a hash of the row without its `generated` columns.
+fn fingerprints(
+    lineage: &Lineage,
+    generated: &BTreeSet<String>,
+    rows: &RecordBatch,
+) -> Result<Vec<(u64, u64)>> {
+    let labels = lineage.labels(rows)?;
+    let mut hashes = vec![DefaultHasher::new(); rows.num_rows()];
+    labels.iter().zip(&mut hashes).for_each(|(label, hash)| label.hash(hash));
+    for name in lineage.others.iter().filter(|name| !generated.contains(*name)) {
+        hash_other(rows, name, &mut hashes)?;
+    }
+    Ok(labels.into_iter().zip(hashes.iter().map(DefaultHasher::finish)).collect())
+}
+
+/// Adds the generated columns and the entered rows to the baseline of a day that `queries` has just
+/// compared. Fails if the queries are not repeatable, because any row could then seem to disappear.
+pub(super) async fn complete(
+    baseline: &mut Baseline,
+    lineage: &Lineage,
+    queries: &Queries<'_>,
+    day: &Day,
+    stored: Batches,
+) -> Result<()> {
+    let first = Checksums::of(lineage, queries.rows(day).await?).await?;
+    let second = Checksums::of(lineage, queries.rows(day).await?).await?;
+    if first.labels != second.labels {
+        return Err(invalid("the queries return other rows each time").into());
+    }
+    if lineage.supply == Supply::Queried {
+        return Ok(());
+    }
+    let random = first.columns.iter().filter(|(name, sum)| second.columns.get(*name) != Some(*sum));
+    baseline.generated = random.map(|(name, _)| name.clone()).collect();
+
+    // The stored and the computed rows of each label and fingerprint.
+    let mut labels = HashMap::<u64, [u32; 2]>::new();
+    let mut counts = HashMap::<(u64, u64), [u32; 2]>::new();
+    for (side, mut batches) in [stored, queries.rows(day).await?].into_iter().enumerate() {
+        while let Some(rows) = batches.try_next().await? {
+            for row in fingerprints(lineage, &baseline.generated, &rows)? {
+                labels.entry(row.0).or_default()[side] += 1;
+                counts.entry(row).or_default()[side] += 1;
+            }
+            check_size(counts.len())?;
+            tokio::task::yield_now().await;
+        }
+    }
+    for ((label, fingerprint), [stored, computed]) in counts {
+        let [with_label, returned] = labels[&label];
+        // If only updates have intervened, a row is the query's unless one has taken its label.
+        let is_doubtful = lineage.supply == Supply::Mixed || with_label > returned;
+        if is_doubtful && returned > 0 && stored > computed {
+            baseline.entered.push((fingerprint, stored - computed));
+        }
+    }
+    Ok(())
+}
+
+/// Recognizes the rows that the queries did not supply, during one pass over a day.
+pub(super) struct Unexplained<'a> {
+    lineage: &'a Lineage,
+    baseline: &'a Baseline,
+    labels: HashSet<u64>,
+    /// The entered rows that the pass has yet to meet, by fingerprint.
+    entered: Mutex<HashMap<u64, u32>>,
+}
+
+impl<'a> Unexplained<'a> {
+    pub fn new(lineage: &'a Lineage, baseline: &'a Baseline) -> Self {
+        let labels = baseline.unexplained.iter().copied().collect();
+        let entered = Mutex::new(baseline.entered.iter().copied().collect());
+        Self { lineage, baseline, labels, entered }
+    }
+
+    /// Marks them among the next rows.
+    pub fn rows(&self, rows: &RecordBatch) -> Result<Vec<bool>> {
+        let mut entered = self.entered.lock().unwrap_or_else(PoisonError::into_inner);
+        if self.labels.is_empty() && entered.is_empty() {
+            return Ok(vec![false; rows.num_rows()]);
+        }
+        let mut marks = Vec::new();
+        for (label, fingerprint) in fingerprints(self.lineage, &self.baseline.generated, rows)? {
+            marks.push(match entered.get_mut(&fingerprint) {
+                Some(left) if *left > 0 => {
+                    *left -= 1;
+                    true
+                }
+                _ => self.labels.contains(&label),
+            });
+        }
+        Ok(marks)
+    }
+}
