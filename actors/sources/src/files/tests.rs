@@ -11,6 +11,7 @@ mod remote;
 mod skips;
 mod snapshots;
 mod units;
+mod unread;
 mod uploads;
 
 use std::path::Path;

@@ -183,9 +183,9 @@ impl Job<'_> {
                     summary.leftovers = summary.leftovers.saturating_sub(effect.deleted);
                 }
                 Err(why) if typed.is_some() => {
-                    summary.notice(&format!("empty columns remain text: {why}"), &[]);
+                    summary.notice(format!("empty columns remain text: {why}"));
                 }
-                Err(why) => summary.notice(&why.message, &[]),
+                Err(why) => summary.notice(why.message),
             }
         } else if let Some(effect) = Box::pin(transaction.commit(files)).await? {
             summary.set_effect(effect);
@@ -243,7 +243,7 @@ impl Job<'_> {
             let mut alerts = lake.host.alerts(&run)?;
             // This alert says that rows keep their values, but a replacement keeps none.
             alerts.retain(|alert| !plan.replaces || alert.kind != "column_missing");
-            alerts.iter().for_each(|alert| summary.notice(&alert.message, inputs));
+            alerts.iter().for_each(|alert| summary.alert(&alert.kind, &alert.message, inputs));
             if run.counts.rejected > 0 {
                 let limit = if plan.replaces || overwrites_rows(plan) { MAX_KEYS } else { REASONS };
                 for row in dead_letters(lake, &run, limit).await? {

@@ -8,7 +8,7 @@ use lakewright_api::admin::{LoadRejection, LoadedTable};
 use lakewright_catalog::records::{Effect, RecordSet, Run};
 use lakewright_proto::quote::literal;
 use lakewright_proto::{Error, ErrorCode};
-use lakewright_sources::files::describe_place;
+use lakewright_sources::files::{describe_place, BAD_JSON, CONTENT_SKIPPED, LISTS_NESTED};
 use lakewright_storage::table::OutcomeCounts;
 
 use super::{overwrites_rows, rewrites_files};
@@ -111,8 +111,14 @@ impl<'a> Summary<'a> {
         }
     }
 
-    pub fn notice(&mut self, message: &str, inputs: &[Input]) {
-        let message = with_paths(message, inputs);
+    /// Reports an alert of a run, as a warning if the table lacks rows for some of the data.
+    pub fn alert(&mut self, kind: &str, message: &str, inputs: &[Input]) {
+        let is_warning = [BAD_JSON, CONTENT_SKIPPED, LISTS_NESTED].contains(&kind);
+        let label = if is_warning { "warning: " } else { "" };
+        self.notice(format!("{label}{}", with_paths(message, inputs)));
+    }
+
+    pub fn notice(&mut self, message: String) {
         if !self.table.notices.contains(&message) {
             self.table.notices.push(message);
         }

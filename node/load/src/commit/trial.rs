@@ -174,7 +174,10 @@ impl Job<'_> {
                     .await?;
                 client.progress(LoadProgress { done, ..stage("loading", name, plan.records) });
             }
-            batches.notices.iter().for_each(|notice| summary.notice(&notice.message, inputs));
+            batches
+                .notices
+                .iter()
+                .for_each(|notice| summary.alert(notice.kind, &notice.message, inputs));
         }
         if !files.is_empty() {
             trial.remove_unlisted(&Vec::from_iter(files)).await?;

@@ -56,6 +56,7 @@ impl Engine {
             }
         }
         self.report_doubt(&mut c);
+        self.report_envelope(&mut c);
         if let Body::Rows(rows) = &c.body {
             if !rows.non_finite.is_empty() {
                 let (name, columns) = (c.label.trim_end_matches('@'), &rows.non_finite);
@@ -102,6 +103,15 @@ impl Engine {
             let notices = Vec::from_iter(f.take_doubt());
             named(c.label.trim_end_matches('@'), notices)
                 .for_each(|n| self.note(n.kind, n.message));
+        }
+    }
+
+    /// Reports what a JSON document has besides its list of records.
+    fn report_envelope(&mut self, c: &mut OpenFile) {
+        let Body::Frames(frames) = &mut c.body else { return };
+        if let Some(envelope) = frames.scanner.envelope.take() {
+            let notices = named(c.label.trim_end_matches('@'), envelope.finish()).collect();
+            self.note_opened(&c.now.name, notices);
         }
     }
 

@@ -10,7 +10,7 @@ use lakewright_actors::packs::infer::keys::FirstRows;
 use lakewright_actors::packs::infer::{is_flat, text_lengths};
 use lakewright_connector::{PayloadFormat, RawBatch, SourceNotice};
 use lakewright_proto::Error;
-use lakewright_sources::files::FilesConfig;
+use lakewright_sources::files::{parquet_metadata, FilesConfig};
 use parquet::arrow::arrow_reader::ParquetRecordBatchReaderBuilder;
 use parquet::arrow::ProjectionMask;
 
@@ -51,11 +51,10 @@ impl Rest {
     fn open(input: &Input, offset: u64) -> Option<Self> {
         let is_plain = input.member.is_none() && input.file.origin.partitions.is_empty();
         let path = input.file.path.as_ref().filter(|_| is_plain)?;
-        let mut file = File::open(path).ok()?;
-        // Avro has the same payload format, and the reader has checked only a Parquet file's footer.
-        let mut magic = [0_u8; 4];
-        std::io::Read::read_exact(&mut file, &mut magic).ok().filter(|()| &magic == b"PAR1")?;
-        let builder = ParquetRecordBatchReaderBuilder::try_new(file).ok()?;
+        // An Avro file has the same payload format, but no such footer.
+        let metadata = parquet_metadata(path)?;
+        let builder =
+            ParquetRecordBatchReaderBuilder::new_with_metadata(File::open(path).ok()?, metadata);
         let has_more = builder.metadata().file_metadata().num_rows() > offset as i64;
         (has_more && is_flat(builder.schema()))
             .then(|| Self(builder.with_batch_size(BATCH_ROWS).with_offset(offset as usize)))

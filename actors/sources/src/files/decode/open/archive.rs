@@ -1,12 +1,17 @@
 //! Lists ZIP members as byte ranges of the archive, without extracting them to disk.
 
 use std::io::{self, Read, Seek, SeekFrom};
+use std::ops::Range;
 
 use flate2::read::DeflateDecoder;
 use flate2::CrcReader;
+use lakewright_connector::SourceNotice;
+use memchr::memmem;
 use zip::{CompressionMethod, ZipArchive};
 
+use crate::files::config::extensions::has_data_extension;
 use crate::files::config::FilesConfig;
+use crate::files::decode::records::envelope::CONTENT_SKIPPED;
 use crate::files::find::auxiliary::{has_manifest_name, is_manifest, Omission};
 use crate::files::find::source::{
     expansion_limit, expansion_message, FileError, SourceFile, SourceReader, FILE_SKIPPED,
@@ -16,6 +21,15 @@ use crate::files::find::source::{
 pub const MAGIC: &[u8] = b"PK\x03\x04";
 /// Maximum members per archive.
 const MAX_MEMBERS: usize = 100_000;
+/// The size of a member's header up to its name, and the offset of the name's length in it.
+const HEADER_BYTES: usize = 30;
+const NAME_LENGTH: usize = 26;
+/// The maximum size of the descriptor that may follow a member's data.
+const DESCRIPTOR_BYTES: usize = 24;
+/// The bytes that are searched for the header and name of an unlisted member.
+const GAP_BYTES: u64 = 1 << 10;
+/// The members that a notice names.
+const MAX_NAMED: usize = 20;
 
 /// A file in an archive.
 #[derive(Clone, Debug)]
@@ -77,9 +91,11 @@ fn read_error(e: &io::Error) -> FileError {
 }
 
 /// The contents of an archive.
-struct Members {
+pub struct Members {
     /// Files that may hold records, in the order of the archive.
-    files: Vec<Member>,
+    pub files: Vec<Member>,
+    /// Reports on the data that is not among `files`.
+    pub notices: Vec<SourceNotice>,
     /// Whether the archive is a workbook.
     is_sheet: bool,
     /// A description of the format, if the archive is an unsupported type of document.
@@ -117,7 +133,7 @@ impl Seek for Seekable {
 }
 
 /// Lists an archive's members. Returns `None` for other files, including workbooks.
-pub fn data_members(file: &SourceFile) -> Result<Option<Vec<Member>>, FileError> {
+pub fn data_members(file: &SourceFile) -> Result<Option<Members>, FileError> {
     if file.read_at(0, MAGIC.len()).map_err(|e| FileError::of(&e))? != MAGIC {
         return Ok(None);
     }
@@ -125,7 +141,7 @@ pub fn data_members(file: &SourceFile) -> Result<Option<Vec<Member>>, FileError>
     if let Some(document) = found.document {
         return Err(FileError::Bad(FILE_SKIPPED, format!("the content appears to be {document}")));
     }
-    Ok((!found.is_sheet).then_some(found.files))
+    Ok((!found.is_sheet).then_some(found))
 }
 
 /// Reads the list of an archive's members.
@@ -146,10 +162,12 @@ fn members(file: &SourceFile) -> Result<Members, FileError> {
             archive.len()
         )));
     }
-    let mut found = Members { files: Vec::new(), is_sheet: false, document: None };
+    let mut found =
+        Members { files: Vec::new(), notices: Vec::new(), is_sheet: false, document: None };
     found.is_sheet =
         ["mimetype", "content.xml"].iter().all(|n| archive.index_for_name(n).is_some());
     let mut left = expansion_limit(file.size);
+    let (mut hidden, mut extents) = (Vec::new(), Vec::new());
     for i in 0..archive.len() {
         let member = archive
             .by_index_raw(i)
@@ -168,9 +186,18 @@ fn members(file: &SourceFile) -> Result<Members, FileError> {
             "META-INF/MANIFEST.MF" => Some("a Java archive"),
             _ => None,
         });
+        let end = member.data_start().unwrap_or(0).saturating_add(member.compressed_size());
+        extents.push(member.header_start()..end);
+        if member.is_dir() || member.size() == 0 {
+            continue;
+        }
+        let omission = name.split('/').filter_map(Omission::of).max();
         // macOS adds a metadata file for each member.
         let is_hidden = |part: &str| part.starts_with('.') && part != "." || part == "__MACOSX";
-        if member.is_dir() || name.split('/').any(is_hidden) || member.size() == 0 {
+        if name.split('/').any(is_hidden) {
+            if omission != Some(Omission::Certain) && has_data_extension(&name) {
+                hidden.push(name);
+            }
             continue;
         }
         if member.encrypted() {
@@ -193,7 +220,6 @@ fn members(file: &SourceFile) -> Result<Members, FileError> {
             .data_start()
             .ok_or_else(|| bad(format!("archive member {name} has no data offset")))?;
         let (packed, checksum) = (member.compressed_size(), member.crc32());
-        let omission = name.split('/').filter_map(Omission::of).max();
         let mut member = Member { name, at, packed, deflated, omission, checksum };
         // Reading the member reports any damage.
         if has_manifest_name(&member.name)
@@ -206,5 +232,48 @@ fn members(file: &SourceFile) -> Result<Members, FileError> {
     if let [only] = found.files.as_mut_slice() {
         only.omission = None;
     }
+    let unlisted = unlisted_members(&file, extents, archive.central_directory_start())?;
+    found.notices.extend(skipped(&hidden, "a part of the path starts with a dot"));
+    found.notices.extend(skipped(
+        &unlisted,
+        "a later member has the same name, or the table of contents omits it and possibly those \
+         after it",
+    ));
     file.take_failure().map_or(Ok(found), Err)
+}
+
+fn skipped(names: &[String], why: &str) -> Option<SourceNotice> {
+    let (named, others) = names.split_at(names.len().min(MAX_NAMED));
+    let more =
+        if others.is_empty() { String::new() } else { format!(" and {} more", others.len()) };
+    let message = format!("skipped the archive's members {named:?}{more}: {why}");
+    (!names.is_empty()).then_some(SourceNotice { kind: CONTENT_SKIPPED, message })
+}
+
+/// Names the first member in each gap between the listed ones. The library keeps one member of each
+/// name, and only the last of concatenated archives.
+fn unlisted_members(
+    file: &SourceFile,
+    mut extents: Vec<Range<u64>>,
+    directory: u64,
+) -> Result<Vec<String>, FileError> {
+    extents.sort_unstable_by_key(|extent| extent.start);
+    extents.push(directory..directory);
+    let (mut names, mut end) = (Vec::new(), 0);
+    for extent in extents {
+        let length = extent.start.saturating_sub(end).min(GAP_BYTES) as usize;
+        if length > HEADER_BYTES {
+            let gap = file.read_at(end, length)?;
+            let start = memmem::find(&gap, MAGIC).filter(|start| *start <= DESCRIPTOR_BYTES);
+            names.extend(start.and_then(|start| header_name(&gap[start..])));
+        }
+        end = end.max(extent.end);
+    }
+    Ok(names)
+}
+
+fn header_name(header: &[u8]) -> Option<String> {
+    let (fixed, rest) = header.split_at_checked(HEADER_BYTES)?;
+    let length = u16::from_le_bytes([fixed[NAME_LENGTH], fixed[NAME_LENGTH + 1]]);
+    Some(String::from_utf8_lossy(&rest[..rest.len().min(length.into())]).into_owned())
 }

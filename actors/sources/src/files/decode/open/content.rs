@@ -129,6 +129,10 @@ impl Content {
             Compression::None => head,
             _ => first_bytes(open_decoded(file, coding, 0)?)?,
         };
+        if compression != Compression::None && kinds::compressed(&plain).is_some() {
+            let why = "the file is compressed more than once; decompress it first".to_owned();
+            return Err(FileError::beyond_limit(why));
+        }
         let format = match config.format {
             Format::Auto => kinds::format(stem, &plain),
             configured => Some(configured),
@@ -255,8 +259,12 @@ impl Content {
             let why = format!("the document exceeds the limit of {} MiB", size_limit >> 20);
             return Err(FileError::Bad("bad_document", why));
         }
-        document::record(&self.name, &bytes)
-            .map_err(|why| FileError::Bad(document::BAD_DOCUMENT, why))
+        document::record(&self.name, &bytes).map_err(|e| match e {
+            document::DocumentError::Bad(_) => {
+                FileError::Bad(document::BAD_DOCUMENT, e.to_string())
+            }
+            document::DocumentError::Unavailable(_) => FileError::Transient(e.to_string()),
+        })
     }
 
     fn reopen(&self, file: &SourceFile) -> Reopen {
@@ -301,12 +309,14 @@ impl Content {
         start: Start,
     ) -> Result<Opened, FileError> {
         let Start { mut at, open, mut in_array } = start;
-        let (mut framing, mut lists) = (Framing::Line, None);
+        let (mut framing, mut lists, mut envelope) = (Framing::Line, None, None);
+        let mut notices = Vec::new();
         if config.format != Format::Ndjson {
             let named = if self.format == Format::Json { Framing::Json } else { Framing::Line };
             let path = config.records_path.as_deref();
             let form = form(open_decoded(file, self.coding, 0)?, named, path)?;
-            framing = form.framing;
+            (framing, envelope) = (form.framing, form.envelope);
+            notices.extend(form.notice);
             if form.has_lists {
                 let scanner = Scanner::new(framing, framing == Framing::Elements);
                 lists = Lists::detect(
@@ -319,11 +329,18 @@ impl Content {
             if at < first {
                 (at, in_array) = (first, framing != Framing::Line);
             }
+            if let Some(envelope) = envelope.as_mut().filter(|_| !in_array) {
+                // Reading resumes after the list, and the position does not say where that ended.
+                let mut passed = open_decoded(file, self.coding, form.start)?.take(at - form.start);
+                io::copy(&mut passed, envelope)?;
+                envelope.require_list_end();
+            }
         }
-        let notices =
-            lists.iter().filter(|_| start.at == 0).flat_map(|l| l.notices.clone()).collect();
-        let (read, scanner) =
+        notices.extend(lists.iter().flat_map(|lists| lists.notices.clone()));
+        notices.retain(|_| start.at == 0);
+        let (read, mut scanner) =
             (open_decoded(file, self.coding, at)?, Scanner::new(framing, in_array));
+        scanner.envelope = envelope;
         let mut framer =
             Framer::new(read, scanner, at, config.max_record_bytes, open).with_lists(lists);
         framer.reopen = Some(self.reopen(file));

@@ -3,12 +3,14 @@
 use std::io::{BufRead as _, BufReader, Read as _};
 use std::path::Path;
 
+use parquet::arrow::arrow_reader::ArrowReaderMetadata;
 use serde_json::Value;
 
 use super::archive::{self, Member};
 use super::content::{open_decoded, Content};
 use crate::files::config::extensions::is_workbook;
 use crate::files::config::{FilesConfig, Format};
+use crate::files::decode::records::parquet_footer;
 use crate::files::decode::records::sheet::book::Book;
 use crate::files::find::auxiliary::Omission;
 use crate::files::find::source::{FileError, SourceFile};
@@ -17,7 +19,16 @@ use crate::files::find::source::{FileError, SourceFile};
 /// file and for an unreadable one.
 pub fn archive_members(path: &Path) -> Vec<(String, Option<Omission>)> {
     let members = SourceFile::local(path).and_then(|file| archive::data_members(&file).ok()?);
-    members.into_iter().flatten().map(|member| (member.name, member.omission)).collect()
+    members
+        .into_iter()
+        .flat_map(|all| all.files)
+        .map(|member| (member.name, member.omission))
+        .collect()
+}
+
+/// Returns the footer of a local Parquet file that is within the limits.
+pub fn parquet_metadata(path: &Path) -> Option<ArrowReaderMetadata> {
+    parquet_footer::metadata(&SourceFile::local(path)?).ok()
 }
 
 fn open_member(
@@ -40,7 +51,7 @@ pub fn describe_place(
     let file = SourceFile::local(path)?;
     let (content, file) = match member {
         Some(name) => {
-            let members = archive::data_members(&file).ok()??;
+            let members = archive::data_members(&file).ok()??.files;
             open_member(&config, &file, members.iter().find(|own| own.name == name)?).ok()?
         }
         None => (Content::of(&config, &path.to_string_lossy(), &file, false).ok()?, file),
@@ -69,7 +80,9 @@ pub fn sheet_streams(config: &FilesConfig, file: &SourceFile) -> Result<Vec<Stri
     match archive::data_members(file)? {
         None => tabs = Book::open(file)?.tabs()?,
         Some(members) => {
-            for member in members.iter().filter(|m| m.is_selected(config) && is_workbook(&m.name)) {
+            for member in
+                members.files.iter().filter(|m| m.is_selected(config) && is_workbook(&m.name))
+            {
                 let (content, part) = open_member(config, file, member)?;
                 tabs.extend(Book::open(&content.unpacked(&part)?)?.tabs()?);
             }

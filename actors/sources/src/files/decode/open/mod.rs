@@ -16,7 +16,7 @@ use crate::files::config::{FilesConfig, Format};
 use crate::files::find::auxiliary::Omission;
 use crate::files::find::listing::FileInfo;
 use crate::files::find::source::{FileError, SourceFile, FILE_SKIPPED};
-use archive::Member;
+use archive::{Member, Members};
 use content::{Body, Coding, Content, Opened};
 
 /// The low bits of an archive offset hold the offset in the member. The rest hold its index.
@@ -315,7 +315,8 @@ pub fn open(
         now,
         file,
     };
-    if let Some(members) = members {
+    if let Some(Members { files: members, notices, .. }) = members {
+        reported.extend(named(&current.now.name, notices).filter(|_| !is_resumed));
         let (number, at) = (start.at >> IN_MEMBER, start.at & ((1 << IN_MEMBER) - 1));
         let from = Start { at, ..start };
         let number = usize::try_from(number).unwrap_or(usize::MAX);

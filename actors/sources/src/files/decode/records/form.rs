@@ -3,6 +3,9 @@
 
 use std::io::Read;
 
+use lakewright_connector::SourceNotice;
+
+use super::envelope::Envelope;
 use super::sample::{Sample, SAMPLE};
 use super::scanner::{Framing, ScanResult, Scanner};
 use crate::common::BOM;
@@ -48,11 +51,19 @@ const PAGINATION_KEYS: [&str; 28] = [
     "error",
     "message",
 ];
+/// Substrings of keys that only a page of records has.
+const PAGE_KEYS: [&str; 6] = ["next", "more", "cursor", "token", "total", "pagin"];
+/// Keys of the lists in which a response describes its own problems.
+const PROBLEM_KEYS: [&str; 2] = ["errors", "warnings"];
+/// The notice kind for a document with several lists that is read as one record.
+pub const LISTS_NESTED: &str = "lists_nested";
+/// The lists that such a notice names.
+const MAX_NAMED: usize = 20;
 /// Keys that identify an object as a record.
 const RECORD_KEYS: [&str; 8] = ["id", "_id", "uuid", "key", "arn", "name", "email", "number"];
 
 /// The layout of the records in a JSON file.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Debug)]
 pub struct Form {
     /// How records are separated.
     pub framing: Framing,
@@ -60,6 +71,22 @@ pub struct Form {
     pub start: u64,
     /// Whether the first record is a list.
     pub has_lists: bool,
+    /// The document up to `start`, if the records are a list in one.
+    pub envelope: Option<Box<Envelope>>,
+    /// A doubt about the layout.
+    pub notice: Option<SourceNotice>,
+}
+
+impl Form {
+    fn whole(framing: Framing) -> Self {
+        Self { framing, start: 0, has_lists: false, envelope: None, notice: None }
+    }
+
+    /// Describes the list that begins with the last byte of `head`.
+    fn list(head: &[u8]) -> Self {
+        let envelope = Some(Box::new(Envelope::new(head)));
+        Self { start: head.len() as u64, envelope, ..Self::whole(Framing::Elements) }
+    }
 }
 
 /// Detects the layout, falling back to `named`, which the file name implies. `path` locates the
@@ -76,18 +103,15 @@ pub fn form(
             if at.is_some() || sample.whole || sample.bytes.len() >= MAX_SEARCH_BYTES {
                 let wrong = || format!("no array of records found at {path:?}; check records_path");
                 let at = at.ok_or_else(|| FileError::Bad("no_records", wrong()))?;
-                return Ok(Form {
-                    framing: Framing::Elements,
-                    start: at as u64,
-                    has_lists: is_list(&sample.bytes[at..]),
-                });
+                let (head, rest) = sample.bytes.split_at(at);
+                return Ok(Form { has_lists: is_list(rest), ..Form::list(head) });
             }
             sample.fill(sample.bytes.len().max(SAMPLE) * 4)?;
         }
     }
     let (bytes, whole) = (&sample.bytes[..], sample.whole);
     let begin = begin(bytes);
-    let alone = |framing| Ok(Form { framing, start: 0, has_lists: false });
+    let alone = |framing| Ok(Form::whole(framing));
     if let Some(inner) = bytes[begin..].strip_prefix(b"[") {
         let mut lines = bytes[begin..].split(|b| *b == b'\n').map(<[u8]>::trim_ascii);
         let is_row = |line: &[u8]| is_list(line) && line.ends_with(b"]");
@@ -95,25 +119,30 @@ pub fn form(
             && lines.next().is_some_and(is_row)
             && lines.next().is_some_and(is_row);
         let framing = if by_line { Framing::Line } else { Framing::Json };
-        return Ok(Form { framing, start: 0, has_lists: by_line || is_list(inner) });
+        return Ok(Form { has_lists: by_line || is_list(inner), ..Form::whole(framing) });
     }
     if bytes.get(begin) != Some(&b'{') {
         return alone(named);
     }
-    let find_wrapped = || {
+    let wrapped_or = |framing| {
         // An NDJSON file may have only one line so far.
         let is_open = path.is_none() && named != Framing::Line;
-        is_open.then(|| find_record_array(bytes, begin, DEPTH)).flatten()
+        let object = if is_open { examine(bytes, begin, DEPTH) } else { Object::Record };
+        Ok(match object {
+            Object::Record => Form::whole(framing),
+            Object::Page(start) | Object::EmptyPage(start) => Form::list(&bytes[..start]),
+            Object::Lists(keys) => {
+                Form { notice: Some(nested_notice(&keys)), ..Form::whole(framing) }
+            }
+        })
     };
-    let elements =
-        |at: usize| Ok(Form { framing: Framing::Elements, start: at as u64, has_lists: false });
     match Scanner::new(Framing::Json, false).scan(&bytes[begin..]) {
         ScanResult::End(n) => {
             let (value, rest) = bytes[begin..].split_at(n);
             let is_line = !value.contains(&b'\n');
             let gap = rest.iter().take_while(|b| b.is_ascii_whitespace()).count();
             match rest.get(gap) {
-                None if whole => find_wrapped().map_or_else(|| alone(named), elements),
+                None if whole => wrapped_or(named),
                 None => alone(named),
                 Some(_) if is_line && rest[..gap].contains(&b'\n') => alone(Framing::Line),
                 Some(_) => alone(Framing::Json),
@@ -121,7 +150,7 @@ pub fn form(
         }
         // The first record is broken, or the value is long.
         _ if is_mostly_lines(&bytes[begin..]) => alone(Framing::Line),
-        _ => find_wrapped().map_or_else(|| alone(Framing::Json), elements),
+        _ => wrapped_or(Framing::Json),
     }
 }
 
@@ -181,33 +210,64 @@ impl<'a> Iterator for Members<'a> {
     }
 }
 
-/// Returns the offset just inside an array of objects.
-fn elements(bytes: &[u8], list: usize) -> Option<usize> {
+/// What a JSON object is.
+enum Object<'a> {
+    Record,
+    /// An API response whose records start at this offset.
+    Page(usize),
+    /// The same without records.
+    EmptyPage(usize),
+    /// An API response with lists of records under these keys.
+    Lists(Vec<&'a str>),
+}
+
+/// An array of objects.
+struct List<'a> {
+    key: &'a str,
+    /// The offset after its opening bracket.
+    start: usize,
+    /// Whether it is in a conventional place for records.
+    is_known: bool,
+}
+
+fn nested_notice(keys: &[&str]) -> SourceNotice {
+    let message = format!(
+        "read the document as one record, because it has several lists, such as {:?}; to read the \
+         entries of one as rows, name it in the `records_path` of a files connector",
+        &keys[..keys.len().min(MAX_NAMED)]
+    );
+    SourceNotice { kind: LISTS_NESTED, message }
+}
+
+/// Returns the offset just inside an array whose content starts with `first`.
+fn inside_list(bytes: &[u8], list: usize, first: u8) -> Option<usize> {
     let inner = bytes.get(list..)?.strip_prefix(b"[")?;
-    (inner.get(blanks(inner)) == Some(&b'{')).then_some(list + 1)
+    (inner.get(blanks(inner)) == Some(&first)).then_some(list + 1)
 }
 
 /// Finds the records in an API response, which has one array of objects and optional metadata.
-fn find_record_array(bytes: &[u8], object: usize, depth: usize) -> Option<usize> {
-    let mut found: Option<(usize, bool)> = None;
-    let mut is_page = true;
+fn examine(bytes: &[u8], object: usize, depth: usize) -> Object<'_> {
+    let (mut lists, mut wrapped_keys, mut empty) = (Vec::new(), Vec::new(), None);
+    let (mut is_page, mut has_paging) = (true, false);
     for (key, value) in (Members { bytes, at: object }) {
         let name = key.to_ascii_lowercase();
-        if let Some(list) = elements(bytes, value) {
-            if found.replace((list, LISTS.contains(&name.as_str()))).is_some() {
-                return None;
-            }
+        let is_known = LISTS.contains(&name.as_str());
+        if let Some(start) = inside_list(bytes, value, b'{') {
+            lists.push(List { key, start, is_known });
             continue;
         }
-        if bytes.get(value) == Some(&b'{') {
-            if let Some(list) = Some(depth - 1)
-                .filter(|d| *d > 0 && WRAPPER_KEYS.contains(&name.as_str()))
-                .and_then(|d| find_record_array(bytes, value, d))
-            {
-                if found.replace((list, true)).is_some() {
-                    return None;
+        if let Some(start) = inside_list(bytes, value, b']').filter(|_| is_known) {
+            empty = Some(start);
+            continue;
+        }
+        if bytes.get(value) == Some(&b'{') && depth > 1 && WRAPPER_KEYS.contains(&name.as_str()) {
+            match examine(bytes, value, depth - 1) {
+                Object::Page(start) => {
+                    lists.push(List { key, start, is_known: true });
+                    continue;
                 }
-                continue;
+                Object::Lists(keys) => wrapped_keys = keys,
+                Object::Record | Object::EmptyPage(_) => {}
             }
         }
         let is_of_page = PAGINATION_KEYS.iter().any(|part| name.contains(part));
@@ -216,11 +276,24 @@ fn find_record_array(bytes: &[u8], object: usize, depth: usize) -> Option<usize>
             || key.ends_with("Id")
             || key.ends_with("ID");
         if is_key && !is_of_page {
-            return None;
+            return Object::Record;
         }
         is_page &= is_of_page;
+        has_paging |= name == "count" || PAGE_KEYS.iter().any(|part| name.contains(part));
     }
-    found.filter(|(_, is_known)| *is_known || is_page).map(|(list, _)| list)
+    if is_page && lists.iter().any(|list| list.is_known) {
+        lists.retain(|list| !PROBLEM_KEYS.iter().any(|key| list.key.eq_ignore_ascii_case(key)));
+    }
+    let is_response = lists.iter().any(|list| list.is_known) || is_page && empty.is_none();
+    match (lists.as_slice(), empty) {
+        ([], Some(start)) if is_page && has_paging => Object::EmptyPage(start),
+        ([], _) if !wrapped_keys.is_empty() => Object::Lists(wrapped_keys),
+        ([only], _) if is_response => Object::Page(only.start),
+        ([_, _, ..], _) if is_response => {
+            Object::Lists(lists.iter().map(|list| list.key).collect())
+        }
+        _ => Object::Record,
+    }
 }
 
 /// Finds the array at a path such as `result.items`.

@@ -39,7 +39,8 @@ pub enum Pull {
 /// Splits one file into records.
 pub struct Framer {
     read: Box<dyn Read + Send>,
-    scanner: Scanner,
+    /// Finds the ends of records.
+    pub scanner: Scanner,
     carry: Vec<u8>,
     /// The number of bytes of `carry` already scanned.
     scanned: usize,

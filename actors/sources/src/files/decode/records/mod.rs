@@ -1,12 +1,15 @@
 //! Finds record boundaries and column names in files.
 
+mod avro_schema;
 mod binary;
 pub(crate) mod csv;
+pub(crate) mod envelope;
 pub(crate) mod form;
 pub(crate) mod framer;
 pub(crate) mod header;
 pub(crate) mod lists;
 mod lookahead;
+pub(crate) mod parquet_footer;
 mod quotes;
 pub(crate) mod rows;
 mod sample;

@@ -14,25 +14,19 @@ use lakewright_connector::bulk::{is_staged, WholeFloats};
 use lakewright_connector::schema::from_arrow;
 use lakewright_connector::{DeclaredColumn, DeclaredType, PayloadFormat, SourceError};
 use memchr::memchr_iter;
-use parquet::arrow::arrow_reader::{
-    ArrowReaderMetadata, ArrowReaderOptions, ParquetRecordBatchReaderBuilder,
-};
+use parquet::arrow::arrow_reader::ParquetRecordBatchReaderBuilder;
 use parquet::basic::LogicalType;
 use parquet::errors::ParquetError;
-use parquet::file::metadata::ParquetMetaDataReader;
 use parquet::schema::types::TypePtr;
 use uuid::Uuid;
 
 use super::binary::{is_binary, BinaryColumns};
 use super::framer::Pull;
+use super::{avro_schema, parquet_footer};
 use crate::common::batch::{BatchBuilder, Oversize, Span};
 use crate::files::find::source::{check_columns, FileError, SourceFile};
 
 const BATCH_ROWS: usize = 1024;
-/// Maximum depth of a Parquet schema. A list or map takes two levels.
-const MAX_DEPTH: usize = 64;
-/// The stack for parsing a Parquet schema, which recurses before its depth can be checked.
-const SCHEMA_STACK: usize = 128 << 20;
 
 /// A file's rows.
 pub struct Rows {
@@ -58,7 +52,7 @@ impl Rows {
     /// Opens a Parquet file at row `at`.
     pub fn parquet(file: &SourceFile, at: u64, limit: usize) -> Result<Self, FileError> {
         let bad = |e: ParquetError| FileError::from_parquet(&e);
-        let metadata = parquet_metadata(file)?;
+        let metadata = parquet_footer::metadata(file)?;
         let file = file.cached(metadata.parquet_schema().num_columns());
         let builder = ParquetRecordBatchReaderBuilder::new_with_metadata(file.clone(), metadata);
         let is_uuid =
@@ -94,6 +88,11 @@ impl Rows {
     /// Opens an Avro file at row `at`.
     pub fn avro(file: &SourceFile, at: u64, limit: usize) -> Result<Self, FileError> {
         let (file, kind) = (file.cached(1), "bad_avro");
+        let header = arrow_avro::reader::read_header_info(BufReader::new(file.reader(0)));
+        let schema = header.and_then(|header| header.writer_schema());
+        avro_schema::check(
+            &schema.map_err(|e| read_error(Some(&file), kind, &e.into()))?.json_string,
+        )?;
         let read = BufReader::with_capacity(256 << 10, file.reader(0));
         let builder = arrow_avro::reader::ReaderBuilder::new().with_batch_size(BATCH_ROWS);
         let reader = builder.build(read).map_err(|e| read_error(Some(&file), kind, &e))?;
@@ -283,25 +282,4 @@ fn text_keys(entries: &FieldRef, is_sorted: bool) -> DataType {
 
 fn read_error(file: Option<&SourceFile>, kind: &'static str, e: &ArrowError) -> FileError {
     file.and_then(SourceFile::take_failure).unwrap_or_else(|| FileError::Bad(kind, e.to_string()))
-}
-
-/// Reads a Parquet footer and checks its schema against the limits.
-fn parquet_metadata(file: &SourceFile) -> Result<ArrowReaderMetadata, FileError> {
-    let read = || {
-        let bad = |e: ParquetError| FileError::from_parquet(&e);
-        let metadata = ParquetMetaDataReader::new().parse_and_finish(file).map_err(bad)?;
-        let columns = metadata.file_metadata().schema_descr().columns();
-        check_columns(columns.len())?;
-        if columns.iter().any(|column| column.path().parts().len() > MAX_DEPTH) {
-            let why =
-                format!("columns are nested beyond the limit of {MAX_DEPTH} levels; flatten them");
-            return Err(FileError::beyond_limit(why));
-        }
-        ArrowReaderMetadata::try_new(Arc::new(metadata), ArrowReaderOptions::new()).map_err(bad)
-    };
-    std::thread::scope(|scope| {
-        let thread = std::thread::Builder::new().stack_size(SCHEMA_STACK).spawn_scoped(scope, read);
-        let joined = thread.map_err(|e| FileError::Transient(e.to_string()))?.join();
-        joined.map_err(|_| FileError::Bad("bad_parquet", "the footer is invalid".to_owned()))?
-    })
 }

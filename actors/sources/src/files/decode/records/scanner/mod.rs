@@ -10,6 +10,7 @@ mod values;
 use lakewright_connector::csv::Dialect;
 use memchr::memchr;
 
+use super::envelope::Envelope;
 use lines::CsvLine;
 use values::JsonValue;
 
@@ -22,7 +23,7 @@ pub enum Framing {
     Csv(Dialect),
     /// JSON values, or the elements of a top-level array.
     Json,
-    /// The elements of one array. Anything after the array is ignored.
+    /// The elements of one array. Anything after the array goes to the envelope.
     Elements,
 }
 
@@ -47,6 +48,8 @@ pub struct Scanner {
     pub was_multiline: bool,
     /// Whether the record array has ended.
     is_over: bool,
+    /// The document around the record array.
+    pub envelope: Option<Box<Envelope>>,
     line: CsvLine,
     value: JsonValue,
     /// The indentation of the current record.
@@ -62,6 +65,7 @@ impl Scanner {
             was_multiline: false,
             // A reader that resumes after the array must not find more records.
             is_over: framing == Framing::Elements && !in_array,
+            envelope: None,
             line: CsvLine::default(),
             value: JsonValue::default(),
             indent: 0,
@@ -80,6 +84,9 @@ impl Scanner {
     /// Consumes leading separators and returns their length.
     pub fn gap(&mut self, bytes: &[u8]) -> usize {
         if self.is_over {
+            if let Some(envelope) = &mut self.envelope {
+                envelope.feed(bytes);
+            }
             return bytes.len();
         }
         if !self.is_json() {
@@ -96,7 +103,7 @@ impl Scanner {
                     self.in_array = false;
                     if self.framing == Framing::Elements {
                         self.is_over = true;
-                        return bytes.len();
+                        return n + self.gap(&bytes[n..]);
                     }
                 }
                 _ => break,
