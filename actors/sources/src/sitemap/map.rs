@@ -47,7 +47,7 @@ fn xml(text: &str) -> Result<Listed, Box<dyn std::error::Error>> {
         match reader.read_event()? {
             Event::Start(root) if depth == 0 => {
                 is_index = root.local_name().as_ref() == "sitemapindex";
-                if !is_index && root.local_name().as_ref() != b"urlset" {
+                if !is_index && root.local_name().as_ref() != "urlset" {
                     return Err("the root element must be <urlset> or <sitemapindex>".into());
                 }
                 depth = 1;
@@ -69,6 +69,9 @@ fn xml(text: &str) -> Result<Listed, Box<dyn std::error::Error>> {
             Event::Eof => return Err("the XML is truncated".into()),
             _ => {}
         }
+    }
+    if text.get(reader.buffer_position() as usize..).is_some_and(|rest| rest.contains("loc>")) {
+        return Err("more entries follow the end of the root element".into());
     }
     Ok(if is_index { Listed::Maps(urls) } else { Listed::Pages(urls) })
 }
@@ -94,6 +97,7 @@ mod tests {
         for (text, why) in [
             ("<urlset><url><loc>http://a/</loc></url>", "truncated"),
             ("<!DOCTYPE html><html><body>Not found</body></html>", "<urlset>"),
+            ("<urlset/><urlset><url><loc>http://a/</loc></url></urlset>", "more entries"),
             ("", "neither XML"),
         ] {
             assert!(
