@@ -13,6 +13,8 @@ use crate::walk::visit_relations;
 const MAX_SQL: usize = 1 << 20;
 /// Maximum operators per statement. The stacks of planner threads can hold many times more.
 const MAX_OPERATORS: usize = 1_000;
+/// Maximum nesting. The parser's own, lower limit does not apply to types and intervals.
+const MAX_NESTING: usize = 256;
 /// Maximum table references per statement.
 const MAX_RELATIONS: usize = 200;
 
@@ -20,7 +22,7 @@ fn too_large(what: String) -> Error {
     Error::new(ErrorCode::InvalidArgument, what)
 }
 
-/// Checks the length and operator count of a statement before it is parsed.
+/// Checks the length, nesting and operator count of a statement before it is parsed.
 pub fn check_text(sql: &str, dialect: &str) -> Result<(), Error> {
     if sql.len() > MAX_SQL {
         return Err(too_large(format!(
@@ -36,7 +38,7 @@ pub fn check_text(sql: &str, dialect: &str) -> Result<(), Error> {
     // The parser reports tokenizer errors before it builds an AST.
     let dialect = dialect_from_str(dialect).unwrap_or_else(|| Box::new(GenericDialect {}));
     let Ok(tokens) = Tokenizer::new(dialect.as_ref(), sql).tokenize() else { return Ok(()) };
-    let operators = count_operators(tokens);
+    let (depth, operators) = (nesting(&tokens), count_operators(tokens));
     if operators > MAX_OPERATORS {
         let hint = "for a long list of values, use `IN (...)`, `VALUES` or a join";
         return Err(too_large(format!(
@@ -44,7 +46,49 @@ pub fn check_text(sql: &str, dialect: &str) -> Result<(), Error> {
         ))
         .because(reasons::STATEMENT_LIMIT, &[]));
     }
+    if depth > MAX_NESTING {
+        return Err(too_large(format!(
+            "the statement is nested too deeply: it has {depth} levels, and the limit is \
+             {MAX_NESTING}"
+        ))
+        .because(reasons::STATEMENT_LIMIT, &[]));
+    }
     Ok(())
+}
+
+/// Returns the greatest depth of parentheses and successive `INTERVAL` keywords.
+fn nesting(tokens: &[Token]) -> usize {
+    // The last argument of `arrow_cast` is a type in a string, which is also parsed recursively.
+    let is_cast = |name: &str| {
+        ["arrow_cast", "arrow_try_cast"].iter().any(|own| name.eq_ignore_ascii_case(own))
+    };
+    let (mut open, mut intervals, mut deepest, mut has_cast) = (0_usize, 0, 0, false);
+    for token in tokens {
+        match token {
+            Token::Whitespace(_) => continue,
+            Token::Word(word) if word.keyword == Keyword::INTERVAL => {
+                intervals += 1;
+                deepest = deepest.max(intervals);
+                continue;
+            }
+            Token::Word(word) => has_cast |= is_cast(&word.value),
+            Token::LParen => open += 1,
+            Token::RParen => open = open.saturating_sub(1),
+            other if has_cast => deepest = deepest.max(parentheses(&other.to_string())),
+            _ => {}
+        }
+        (intervals, deepest) = (0, deepest.max(open));
+    }
+    deepest
+}
+
+/// Returns the greatest depth of the parentheses in a text.
+fn parentheses(text: &str) -> usize {
+    let depths = text.bytes().scan(0_usize, |open, byte| {
+        *open = (*open + usize::from(byte == b'(')).saturating_sub(usize::from(byte == b')'));
+        Some(*open)
+    });
+    depths.max().unwrap_or(0)
 }
 
 /// Counts operators, except in short alternatives such as `OR (a = 1 AND b = 2)`. BI tools send
@@ -82,6 +126,9 @@ fn is_operator(token: &Token) -> bool {
                 | Keyword::NOT
                 | Keyword::IS
                 | Keyword::IN
+                | Keyword::NOTNULL
+                | Keyword::OVERLAPS
+                | Keyword::OF
                 | Keyword::BETWEEN
                 | Keyword::LIKE
                 | Keyword::ILIKE
@@ -158,6 +205,9 @@ mod tests {
             "[1]",
             " UNION SELECT 1",
             " IS NULL",
+            " NOTNULL",
+            " OVERLAPS a",
+            " MEMBER OF (a)",
             " COLLATE c",
             " -1",
             "->'k'",

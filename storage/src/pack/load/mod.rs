@@ -1,6 +1,7 @@
 //! Parses and validates a pack, reporting every error with its file and line.
 
 pub(crate) mod lines;
+mod nesting;
 pub(crate) mod raw;
 
 use std::fmt;
@@ -83,6 +84,7 @@ impl Pack {
     }
 
     fn validate(hash: String, files: &[(String, Vec<u8>)]) -> Result<Self, PackFaults> {
+        nesting::check(files)?;
         let error = |line, message| {
             PackFaults(vec![PackFault { file: ENTITIES.to_owned(), line, message }])
         };

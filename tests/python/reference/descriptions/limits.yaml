@@ -66,6 +66,7 @@ SQL:
   storage/sql/src/rewrite/limits.rs:
     Statement length: <MAX_SQL|bytes>
     Operators per statement: <MAX_OPERATORS>
+    Nesting of parentheses and types: <MAX_NESTING>; expressions and subqueries have a lower limit
     Table references per statement: <MAX_RELATIONS>
   storage/sql/src/functions/pivot.rs:
     Columns created by `PIVOT`: <MAX_COLUMNS>
@@ -143,6 +144,8 @@ Packs and tables:
     Queued loads and other operations per table and node: <MAX_QUEUED>
   node/cli/src/commands/pack.rs:
     Pack size: <MAX_BYTES|bytes>
+  storage/src/pack/load/nesting.rs:
+    Nesting in a YAML file: 128; <MAX_OPEN_BRACKETS> open brackets, counting those in strings and comments
   storage/src/paths/names.rs:
     Table or column name: <s.len() <= ? && s.starts_with> bytes
     Bronze source name (`kind.stream`): <s.len() <= ? && s.split_once> bytes
@@ -237,6 +240,8 @@ Ingestion:
   node/admin/src/ingestion/schedules.rs:
     Schedule jitter: <MAX_JITTER_SECONDS|seconds>
 Sources:
+  storage/src/object/bucket/listings.rs:
+    Page of an S3 listing: <MAX_BYTES|bytes> and <MAX_ATTRIBUTES> XML attributes
   node/admin/src/ingestion/uploads.rs:
     Uploaded file: <MAX_BYTES|bytes>
   actors/sources/src/files/config/mod.rs:
@@ -253,8 +258,13 @@ Sources:
   actors/sources/src/files/find/source.rs:
     Columns in a file: <MAX_COLUMNS>
     Decompressed size of a file or archive: <FREE_EXPANSION|bytes> or <MAX_RATIO> times its size, whichever is greater
-  actors/sources/src/files/decode/records/rows.rs:
+  actors/sources/src/files/decode/records/parquet_footer.rs:
     Parquet nesting depth: <MAX_DEPTH>; a list or map counts twice
+  actors/sources/src/files/decode/records/avro_schema.rs:
+    Avro nesting depth: <MAX_DEPTH>; recursive types are refused
+    Types in an Avro schema: <MAX_TYPES>, counting each use of a named type
+  actors/sources/src/files/decode/records/envelope.rs:
+    Metadata member of a JSON document that is skipped without an alert: <METADATA_BYTES|bytes>
   actors/sources/src/files/decode/layout/head.rs:
     Rows searched for a header: <HEAD_ROWS>
   actors/sources/src/files/config/header.rs:
