@@ -5,11 +5,11 @@ use std::sync::Arc;
 use base64::Engine as _;
 use lakewright_catalog::records::{Role, Status, Tenant, Token, User};
 use lakewright_console::{LINK_LIFETIME, LINK_TOKEN_NAME};
-use lakewright_proto::{reasons, Error, ErrorCode, TenantId};
+use lakewright_proto::{reasons, Action, Error, ErrorCode, TenantId};
 use subtle::ConstantTimeEq as _;
 use zeroize::Zeroizing;
 
-use super::permission::{authorize, Action};
+use super::permission::authorize;
 use super::principal::Principal;
 use super::token::TokenSecret;
 use super::token_uses::TokenUses;

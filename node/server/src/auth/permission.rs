@@ -1,158 +1,46 @@
 //! The role permission table. Anything not listed is denied.
 
 use lakewright_catalog::records::Role;
-use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_proto::{Action, Error, ErrorCode, TenantId};
 
 use super::principal::Principal;
 
-/// An operation that requires permission.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Action {
-    /// View a node's version, addresses and health.
-    ReadNode,
-    /// Add, drain and remove nodes.
-    ManageNodes,
-    /// Create, update and suspend tenants.
-    ManageTenants,
-    /// View a tenant's name, plan and status.
-    ReadTenant,
-    /// Create and update users and their roles.
-    ManageUsers,
-    /// View users.
-    ReadUsers,
-    /// Create, list and revoke any user's tokens.
-    ManageTokens,
-    /// Create, list and revoke the caller's tokens.
-    ManageOwnTokens,
-    /// Create, update, test, discover, reset and delete connectors.
-    ManageConnectors,
-    /// Pause, resume and clear connectors, start and cancel runs, and rebuild marts.
-    RunConnectors,
-    /// View connectors and their positions, without secrets.
-    ReadConnectors,
-    /// View and follow runs and their ledgers.
-    ReadRuns,
-    /// Load, pin and plan pack versions, and create and alter tables.
-    ManagePacks,
-    /// Upload and delete embedding models.
-    ManageModels,
-    /// View packs.
-    ReadPacks,
-    /// View the names, columns and sizes of all tables, and erasure requests.
-    ReadTables,
-    /// Verify, compact, rebuild and delete tables, and erase a person.
-    MaintainTables,
-    /// Read all rows without masks or policies, and save views.
-    QueryData,
-    /// Connect with SQL. Without `QueryData`, grants decide what the user reads.
-    RunQueries,
-    /// List tables and metrics. Without `ReadTables`, only granted ones are listed.
-    ListTables,
-    /// Read dead letters and source keys. Viewers can be granted this as `RAW`.
-    ReadRawData,
-    /// Compare a metric between periods. Viewers can be granted this as `COMPARE`.
-    CompareMetrics,
-    /// Trace values and changes to their records. Viewers can be granted this as `TRACE`.
-    TraceValues,
-    /// Close months and read their figures. Viewers can be granted this as `CLOSE`.
-    CloseMonths,
-    /// View and change groups, grants and row policies.
-    ManageAccess,
-    /// View quality scores and results.
-    ReadQuality,
-    /// View alerts and webhooks.
-    ReadAlerts,
-    /// Configure alert webhooks.
-    ManageWebhooks,
-    /// Replay and dismiss dead letters.
-    ReplayDeadLetters,
-    /// Push records into a connector over Flight.
-    IngestData,
-    /// View lineage.
-    ReadLineage,
-    /// View the audit log.
-    ReadAudit,
-    /// Back up the catalog and release the deletion hold after a restore.
-    ManageBackups,
-    /// Change retention periods, legal holds and storage tiers.
-    ManageRetention,
-}
-
-impl Action {
-    /// All actions, for tests and documentation.
-    pub const ALL: [Self; 34] = [
-        Self::ReadNode,
-        Self::ManageNodes,
-        Self::ManageTenants,
-        Self::ReadTenant,
-        Self::ManageUsers,
-        Self::ReadUsers,
-        Self::ManageTokens,
-        Self::ManageOwnTokens,
-        Self::ManageConnectors,
-        Self::RunConnectors,
-        Self::ReadConnectors,
-        Self::ReadRuns,
-        Self::ManagePacks,
-        Self::ManageModels,
-        Self::ReadPacks,
-        Self::ReadTables,
-        Self::MaintainTables,
-        Self::QueryData,
-        Self::RunQueries,
-        Self::ListTables,
-        Self::ReadRawData,
-        Self::CompareMetrics,
-        Self::TraceValues,
-        Self::CloseMonths,
-        Self::ManageAccess,
-        Self::ReadQuality,
-        Self::ReadAlerts,
-        Self::ManageWebhooks,
-        Self::ReplayDeadLetters,
-        Self::IngestData,
-        Self::ReadLineage,
-        Self::ReadAudit,
-        Self::ManageBackups,
-        Self::ManageRetention,
-    ];
-
-    fn describe(self) -> &'static str {
-        match self {
-            Self::ReadNode => "view the node",
-            Self::ManageNodes => "manage nodes",
-            Self::ManageTenants => "manage tenants",
-            Self::ReadTenant => "view the tenant",
-            Self::ManageUsers => "manage users",
-            Self::ReadUsers => "view users",
-            Self::ManageTokens => "manage other users' tokens",
-            Self::ManageOwnTokens => "manage their own tokens",
-            Self::ManageConnectors => "manage connectors",
-            Self::RunConnectors => "run connectors",
-            Self::ReadConnectors => "view connectors",
-            Self::ReadRuns => "view runs",
-            Self::ManagePacks => "load and pin packs",
-            Self::ManageModels => "manage embedding models",
-            Self::ReadPacks => "view packs",
-            Self::ReadTables | Self::ListTables => "view tables",
-            Self::MaintainTables => "verify and compact tables",
-            Self::QueryData
-            | Self::RunQueries
-            | Self::ReadRawData
-            | Self::CompareMetrics
-            | Self::TraceValues
-            | Self::CloseMonths => "read rows and records",
-            Self::ManageAccess => "manage access",
-            Self::ReadQuality => "view quality results",
-            Self::ReadAlerts => "view alerts",
-            Self::ManageWebhooks => "manage webhooks",
-            Self::ReplayDeadLetters => "replay or dismiss dead letters",
-            Self::IngestData => "push records",
-            Self::ReadLineage => "view lineage",
-            Self::ReadAudit => "view the audit log",
-            Self::ManageBackups => "back up the catalog",
-            Self::ManageRetention => "manage retention, legal holds and storage tiers",
-        }
+fn describe(action: Action) -> &'static str {
+    use Action as A;
+    match action {
+        A::ReadNode => "view the node",
+        A::ManageNodes => "manage nodes",
+        A::ManageTenants => "manage tenants",
+        A::ReadTenant => "view the tenant",
+        A::ManageUsers => "manage users",
+        A::ReadUsers => "view users",
+        A::ManageTokens => "manage other users' tokens",
+        A::ManageOwnTokens => "manage their own tokens",
+        A::ManageConnectors => "manage connectors",
+        A::RunConnectors => "run connectors",
+        A::ReadConnectors => "view connectors",
+        A::ReadRuns => "view runs",
+        A::ManagePacks => "load and pin packs",
+        A::ManageModels => "manage embedding models",
+        A::ReadPacks => "view packs",
+        A::ReadTables | A::ListTables => "view tables",
+        A::MaintainTables => "verify and compact tables",
+        A::QueryData
+        | A::RunQueries
+        | A::ReadRawData
+        | A::CompareMetrics
+        | A::TraceValues
+        | A::CloseMonths => "read rows and records",
+        A::ManageAccess => "manage access",
+        A::ReadQuality => "view quality results",
+        A::ReadAlerts => "view alerts",
+        A::ManageWebhooks => "manage webhooks",
+        A::ReplayDeadLetters => "replay or dismiss dead letters",
+        A::IngestData => "push records",
+        A::ReadLineage => "view lineage",
+        A::ReadAudit => "view the audit log",
+        A::ManageBackups => "back up the catalog",
+        A::ManageRetention => "manage retention, legal holds and storage tiers",
     }
 }
 
@@ -293,7 +181,7 @@ pub fn authorize(principal: &Principal, action: Action, tenant: TenantId) -> Res
         format!(
             "{} is not allowed to {}: {}",
             principal.email,
-            action.describe(),
+            describe(action),
             required_roles(action)
         ),
     ))

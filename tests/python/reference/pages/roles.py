@@ -7,6 +7,7 @@ from reference import rust
 from reference.markdown import code, table
 
 SOURCE = "node/server/src/auth/permission.rs"
+ACTIONS = "proto/src/action.rs"
 INTRO = """# Roles and permissions
 
 A user has the permissions of all their [roles](../operations/tenants.md#roles) in their own tenant.
@@ -23,7 +24,7 @@ def render() -> Iterator[str]:
     (across,) = rust.capture(SOURCE, r"fn allowed_across_tenants.*?matches!\((.*?)\)")
     columns = {code(role): own for role, own in permissions().items()}
     columns["System administrator"] = set(re.findall(r"A::(\w+)", across))
-    actions = re.findall(r"^    /// (.*)\n    (\w+),$", (rust.ROOT / SOURCE).read_text(), re.M)
+    actions = re.findall(r"^    /// (.*)\n    (\w+),$", (rust.ROOT / ACTIONS).read_text(), re.M)
     assert {name for _, name in actions} == set().union(*columns.values())
     yield INTRO
     yield table(
