@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use lakewright_connector::ConnectorKind;
+use lakewright_proto::SourceKind;
 
 use super::crm::{HubSpotKind, SalesforceKind};
 use super::files::FilesKind;
@@ -17,18 +18,22 @@ use super::taps::TapKind;
 
 /// Returns all connector kinds.
 pub fn kinds() -> Vec<Arc<dyn ConnectorKind>> {
-    vec![
-        Arc::new(FilesKind),
-        Arc::new(PartnerCentralKind),
-        Arc::new(MarketplaceKind::default()),
-        Arc::new(SalesforceKind::default()),
-        Arc::new(HubSpotKind::default()),
-        Arc::new(PushKind::default()),
-        Arc::new(SqsKind::default()),
-        Arc::new(KinesisKind::default()),
-        Arc::new(TapKind::singer()),
-        Arc::new(TapKind::airbyte()),
-        Arc::new(PostgresKind::default()),
-        Arc::new(SitemapKind::default()),
-    ]
+    SourceKind::ALL.map(implementation).into()
+}
+
+fn implementation(kind: SourceKind) -> Arc<dyn ConnectorKind> {
+    match kind {
+        SourceKind::Files => Arc::new(FilesKind),
+        SourceKind::PartnerCentral => Arc::new(PartnerCentralKind),
+        SourceKind::Marketplace => Arc::new(MarketplaceKind::default()),
+        SourceKind::Salesforce => Arc::new(SalesforceKind::default()),
+        SourceKind::HubSpot => Arc::new(HubSpotKind::default()),
+        SourceKind::Push => Arc::new(PushKind::default()),
+        SourceKind::Sqs => Arc::new(SqsKind::default()),
+        SourceKind::Kinesis => Arc::new(KinesisKind::default()),
+        SourceKind::Singer => Arc::new(TapKind::singer()),
+        SourceKind::Airbyte => Arc::new(TapKind::airbyte()),
+        SourceKind::Postgres => Arc::new(PostgresKind::default()),
+        SourceKind::Sitemap => Arc::new(SitemapKind::default()),
+    }
 }

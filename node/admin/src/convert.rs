@@ -6,7 +6,7 @@ use lakewright_catalog::records::{
     Alert, Connector, ConnectorStatus, EntityLedger, Role, Run, RunMode, RunScope, RunStatus,
     Shard, Status, Table, Tenant, User,
 };
-use lakewright_proto::{Layer, Release};
+use lakewright_proto::{Layer, Release, SourceKind};
 use lakewright_storage::table::OutcomeCounts;
 
 pub(super) fn tenant(t: &Tenant, pack: String, compatibility: Release) -> pb::Tenant {
@@ -78,9 +78,25 @@ pub(super) fn user(u: &User) -> pb::User {
     }
 }
 
-pub(super) fn connector_kind(kind: &str) -> pb::ConnectorKind {
-    pb::ConnectorKind::from_str_name(&format!("CONNECTOR_KIND_{}", kind.to_ascii_uppercase()))
-        .unwrap_or_default()
+pub(super) fn connector_kind(kind: SourceKind) -> pb::ConnectorKind {
+    match kind {
+        SourceKind::Files => pb::ConnectorKind::Files,
+        SourceKind::PartnerCentral => pb::ConnectorKind::PartnerCentral,
+        SourceKind::Marketplace => pb::ConnectorKind::Marketplace,
+        SourceKind::Salesforce => pb::ConnectorKind::Salesforce,
+        SourceKind::HubSpot => pb::ConnectorKind::Hubspot,
+        SourceKind::Push => pb::ConnectorKind::Push,
+        SourceKind::Sqs => pb::ConnectorKind::Sqs,
+        SourceKind::Kinesis => pb::ConnectorKind::Kinesis,
+        SourceKind::Singer => pb::ConnectorKind::Singer,
+        SourceKind::Airbyte => pb::ConnectorKind::Airbyte,
+        SourceKind::Postgres => pb::ConnectorKind::Postgres,
+        SourceKind::Sitemap => pb::ConnectorKind::Sitemap,
+    }
+}
+
+pub(super) fn source_kind(kind: pb::ConnectorKind) -> Option<SourceKind> {
+    SourceKind::ALL.into_iter().find(|known| connector_kind(*known) == kind)
 }
 
 pub(super) fn connector(c: &Connector, secrets: &[&str], shards: Vec<Shard>) -> pb::Connector {
@@ -105,7 +121,7 @@ pub(super) fn connector(c: &Connector, secrets: &[&str], shards: Vec<Shard>) -> 
         id: c.id.to_string(),
         tenant_id: c.tenant_id.to_string(),
         name: c.name.clone(),
-        kind: connector_kind(&c.kind) as i32,
+        kind: SourceKind::named(&c.kind).map(connector_kind).unwrap_or_default() as i32,
         config_json: config.to_string(),
         status: status as i32,
         broken,

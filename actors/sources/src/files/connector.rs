@@ -12,7 +12,7 @@ use lakewright_connector::{
     config_error, Connector, ConnectorKind, Fetch, OpenShard, RunPlan, ShardReader, SourceError,
     SourceHost, SourceShard, StreamInfo, StreamPlan,
 };
-use lakewright_proto::{Behaviour, Error, Feature, SourcePosition, TenantId};
+use lakewright_proto::{Behaviour, Error, Feature, SourceKind, SourcePosition, TenantId};
 use lakewright_storage::object::StoreConfig;
 use serde_json::Value;
 
@@ -47,7 +47,7 @@ pub struct FilesKind;
 #[async_trait]
 impl ConnectorKind for FilesKind {
     fn name(&self) -> &'static str {
-        "files"
+        SourceKind::Files.name()
     }
 
     fn check(&self, config: &Value) -> Vec<String> {

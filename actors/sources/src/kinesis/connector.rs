@@ -13,7 +13,7 @@ use lakewright_connector::{
     Connector, Fetch, OpenShard, RunPlan, ShardReader, SourceError, SourceHost, SourceNotice,
     SourceShard, StreamInfo, StreamPlan,
 };
-use lakewright_proto::{Error, SourcePosition, TenantId};
+use lakewright_proto::{Error, SourceKind, SourcePosition, TenantId};
 use serde_json::{json, Value};
 use tokio::sync::Mutex;
 
@@ -33,7 +33,7 @@ pub type KinesisKind = Kind<Config>;
 
 #[async_trait]
 impl Configured for Config {
-    const NAME: &'static str = "kinesis";
+    const NAME: &'static str = SourceKind::Kinesis.name();
     const SECRETS: &'static [&'static str] = aws::SECRETS;
 
     fn read(config: &Value) -> Result<Self, Vec<String>> {

@@ -10,7 +10,7 @@ use lakewright_connector::{
     Connector, OpenShard, RunPlan, ShardReader, SourceError, SourceHost, SourceShard, StreamInfo,
     StreamPlan,
 };
-use lakewright_proto::{Error, SourcePosition, TenantId};
+use lakewright_proto::{Error, SourceKind, SourcePosition, TenantId};
 use serde_json::Value;
 
 use super::api::{Api, RequestError};
@@ -25,7 +25,7 @@ pub type MarketplaceKind = Kind<Config>;
 
 #[async_trait]
 impl Configured for Config {
-    const NAME: &'static str = "marketplace";
+    const NAME: &'static str = SourceKind::Marketplace.name();
     const SECRETS: &'static [&'static str] = aws::SECRETS;
     const PREFIXES_STREAMS: bool = true;
 

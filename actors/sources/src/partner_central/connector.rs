@@ -9,7 +9,7 @@ use lakewright_connector::{
     Connector, ConnectorKind, Known, OpenShard, Rows, RunPlan, ShardReader, SourceError,
     SourceHost, SourceShard, StreamInfo,
 };
-use lakewright_proto::{Error, ErrorCode, SourcePosition, TenantId};
+use lakewright_proto::{Error, ErrorCode, SourceKind, SourcePosition, TenantId};
 use serde_json::{json, Value};
 
 use super::api::pace::quota_name;
@@ -33,7 +33,7 @@ pub struct PartnerCentralKind;
 #[async_trait]
 impl ConnectorKind for PartnerCentralKind {
     fn name(&self) -> &'static str {
-        "partner_central"
+        SourceKind::PartnerCentral.name()
     }
 
     fn check(&self, config: &Value) -> Vec<String> {

@@ -15,7 +15,7 @@ use lakewright_connector::{
     Connector, DeclaredColumn, KeyPath, OpenShard, RunPlan, ShardReader, SourceError, SourceHost,
     SourceShard, StreamInfo, StreamPlan,
 };
-use lakewright_proto::{Error, Feature, SourcePosition, TenantId};
+use lakewright_proto::{Error, Feature, SourceKind, SourcePosition, TenantId};
 use serde::Deserialize;
 use serde_json::Value;
 use tokio::sync::Mutex;
@@ -69,7 +69,7 @@ struct Raw {
 }
 
 impl Configured for Config {
-    const NAME: &'static str = "postgres";
+    const NAME: &'static str = SourceKind::Postgres.name();
     const SECRETS: &'static [&'static str] =
         &["password", "secret_access_key", "session_token", "external_id"];
 

@@ -3,11 +3,12 @@
 use std::time::Duration;
 
 use lakewright_connector::names::is_upload_name;
+use lakewright_proto::SourceKind;
 use serde::Deserialize;
 use serde_json::Value;
 
 /// The kind's name.
-pub const KIND: &str = "push";
+pub const KIND: &str = SourceKind::Push.name();
 
 /// A validated configuration.
 #[derive(Clone)]

@@ -17,7 +17,7 @@ use lakewright_connector::{
     Connector, OpenShard, RunPlan, ShardReader, SourceError, SourceHost, SourceShard, StreamInfo,
     StreamPlan,
 };
-use lakewright_proto::{Error, SourcePosition, TenantId};
+use lakewright_proto::{Error, SourceKind, SourcePosition, TenantId};
 use reqwest::Url;
 use serde::Deserialize;
 use serde_json::Value;
@@ -67,7 +67,7 @@ impl Config {
 }
 
 impl Configured for Config {
-    const NAME: &'static str = "sitemap";
+    const NAME: &'static str = SourceKind::Sitemap.name();
     const SECRETS: &'static [&'static str] = &[];
 
     fn read(config: &Value) -> Result<Self, Vec<String>> {

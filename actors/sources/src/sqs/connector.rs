@@ -12,7 +12,7 @@ use lakewright_connector::{
     Connector, OpenShard, RunPlan, ShardReader, SourceError, SourceHost, SourceShard, StreamInfo,
     StreamPlan,
 };
-use lakewright_proto::{Error, SourcePosition, TenantId};
+use lakewright_proto::{Error, SourceKind, SourcePosition, TenantId};
 use serde_json::Value;
 
 use super::api::Api;
@@ -26,7 +26,7 @@ pub type SqsKind = Kind<Config>;
 
 #[async_trait]
 impl Configured for Config {
-    const NAME: &'static str = "sqs";
+    const NAME: &'static str = SourceKind::Sqs.name();
     const SECRETS: &'static [&'static str] = aws::SECRETS;
 
     fn read(config: &Value) -> Result<Self, Vec<String>> {

@@ -11,6 +11,7 @@ use std::time::Duration;
 use lakewright_connector::names::sanitize;
 use lakewright_connector::python;
 use lakewright_connector::{DeclaredColumn, KeyPath, SourceError};
+use lakewright_proto::SourceKind;
 use serde_json::value::RawValue;
 use serde_json::Value;
 use tokio::sync::Mutex;
@@ -74,8 +75,8 @@ impl Protocol {
     /// The connector kind's name.
     pub fn name(self) -> &'static str {
         match self {
-            Self::Singer => "singer",
-            Self::Airbyte => "airbyte",
+            Self::Singer => SourceKind::Singer.name(),
+            Self::Airbyte => SourceKind::Airbyte.name(),
         }
     }
 

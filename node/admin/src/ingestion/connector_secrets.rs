@@ -4,7 +4,7 @@ use lakewright_catalog::keyspace::Secrets;
 use lakewright_catalog::records::Connector;
 use lakewright_catalog::Read as _;
 use lakewright_connector::ConnectorKind;
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{Error, ErrorCode, SourceKind};
 use serde_json::{Map, Value};
 
 use crate::service::AdminService;
@@ -104,19 +104,25 @@ fn keep(kind: &str, old: &Value, new: &mut Value, had: &[(String, String)]) -> R
 /// Returns the settings that determine where secrets are sent and as which identity. An omitted
 /// account ID is inherited from `old`.
 fn address(kind: &str, old: &Value, config: &Value) -> Value {
+    let Some(kind) = SourceKind::named(kind) else { return config.clone() };
     let keys: &[&str] = match kind {
-        "files" => &["endpoint", "sts_endpoint_url", "access_key_id", "role_arn"],
-        "partner_central" | "sqs" | "kinesis" | "marketplace" => {
+        SourceKind::Files => &["endpoint", "sts_endpoint_url", "access_key_id", "role_arn"],
+        SourceKind::PartnerCentral
+        | SourceKind::Sqs
+        | SourceKind::Kinesis
+        | SourceKind::Marketplace => {
             &["endpoint_url", "sts_endpoint_url", "access_key_id", "role_arn", "queue_url"]
         }
-        "salesforce" => &["client_id", "username"],
+        SourceKind::Salesforce => &["client_id", "username"],
         // The URL also controls server verification, and `sslrootcert` selects the trusted CA.
-        "postgres" => &["url", "sslrootcert", "sts_endpoint_url", "access_key_id", "role_arn"],
-        "singer" | "airbyte" => &["tap"],
+        SourceKind::Postgres => {
+            &["url", "sslrootcert", "sts_endpoint_url", "access_key_id", "role_arn"]
+        }
+        SourceKind::Singer | SourceKind::Airbyte => &["tap"],
         // HubSpot's token is sent to `url`, handled below. A push secret is never sent.
-        "hubspot" | "push" => &[],
-        // For any other kind, treat every change as a new address.
-        _ => return config.clone(),
+        SourceKind::HubSpot | SourceKind::Push => &[],
+        // Every change counts as a new address.
+        SourceKind::Sitemap => return config.clone(),
     };
     let given = |from: &Value, key: &str| from.get(key).filter(|value| !value.is_null()).cloned();
     let mut out: Map<String, Value> =

@@ -1,16 +1,17 @@
 //! `lakewright connector`.
 
 use std::ffi::OsStr;
+use std::sync::LazyLock;
 
-use clap::builder::TypedValueParser;
+use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use clap::error::ErrorKind;
-use clap::{Arg, Subcommand, ValueEnum};
+use clap::{Arg, Subcommand};
 use lakewright_api::admin::{
     self as api, ClearBrokenRequest, CreateConnectorRequest, DiscoverConnectorRequest,
     GetConnectorRequest, ListConnectorsRequest, PauseConnectorRequest, PlanConnectorRequest,
     ResetConnectorRequest, ResumeConnectorRequest, TestConnectorRequest, UpdateConnectorRequest,
 };
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{Error, ErrorCode, SourceKind};
 use serde_json::json;
 
 use crate::client::args::LimitArgs;
@@ -31,8 +32,8 @@ pub(crate) enum Cmd {
         #[arg(long)]
         name: String,
         /// Type of source.
-        #[arg(long, value_enum)]
-        kind: Kind,
+        #[arg(long, value_parser = kind_parser())]
+        kind: api::ConnectorKind,
         /// Configuration as a JSON object, or @FILE to read it from a file.
         #[arg(long, value_parser = JsonOrFile)]
         config: String,
@@ -132,34 +133,19 @@ pub(crate) enum Cmd {
     },
 }
 
-#[derive(Clone, Copy, Debug, ValueEnum)]
-pub(crate) enum Kind {
-    /// Files in a directory or an S3 prefix: CSV, JSON, Excel, Parquet, Avro.
-    Files,
-    /// AWS Partner Central opportunities, AWS opportunity summaries, solutions, engagements and
-    /// invitations.
-    PartnerCentral,
-    /// AWS Marketplace: products, offers, agreements, entitlements.
-    Marketplace,
-    /// Salesforce: accounts, contacts, leads, opportunities, and other objects.
-    Salesforce,
-    /// HubSpot: companies, contacts, deals, and other objects.
-    #[value(name = "hubspot")]
-    HubSpot,
-    /// Records pushed over HTTP, such as webhook events.
-    Push,
-    /// Messages from an SQS queue, such as EventBridge events.
-    Sqs,
-    /// Records from a Kinesis stream.
-    Kinesis,
-    /// A Singer tap, run by the node.
-    Singer,
-    /// An Airbyte source, run by the node.
-    Airbyte,
-    /// PostgreSQL tables, using logical replication (CDC).
-    Postgres,
-    /// Web pages listed in a sitemap, ingested as documents.
-    Sitemap,
+/// Parses `--kind`, whose values have hyphens in place of underscores.
+fn kind_parser() -> impl TypedValueParser<Value = api::ConnectorKind> {
+    static NAMES: LazyLock<[String; SourceKind::ALL.len()]> =
+        LazyLock::new(|| SourceKind::ALL.map(|kind| kind.name().replace('_', "-")));
+    let names = NAMES
+        .iter()
+        .zip(SourceKind::ALL)
+        .map(|(name, kind)| PossibleValue::new(name.as_str()).help(kind.about()));
+    PossibleValuesParser::new(names).try_map(|name| {
+        let kind = SourceKind::named(&name.replace('-', "_"));
+        kind.and_then(|kind| api::ConnectorKind::from_str_name(&kind.api_name()))
+            .ok_or("the admin API has no such kind")
+    })
 }
 
 /// Parses `--config`. Unlike clap's default parser, it omits the value from errors because it may
@@ -206,20 +192,6 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
     let mut summary = None;
     let (name, response) = match cmd {
         Cmd::Create { name, kind, config } => {
-            let kind = match kind {
-                Kind::Files => api::ConnectorKind::Files,
-                Kind::PartnerCentral => api::ConnectorKind::PartnerCentral,
-                Kind::Marketplace => api::ConnectorKind::Marketplace,
-                Kind::Salesforce => api::ConnectorKind::Salesforce,
-                Kind::HubSpot => api::ConnectorKind::Hubspot,
-                Kind::Push => api::ConnectorKind::Push,
-                Kind::Sqs => api::ConnectorKind::Sqs,
-                Kind::Kinesis => api::ConnectorKind::Kinesis,
-                Kind::Postgres => api::ConnectorKind::Postgres,
-                Kind::Sitemap => api::ConnectorKind::Sitemap,
-                Kind::Singer => api::ConnectorKind::Singer,
-                Kind::Airbyte => api::ConnectorKind::Airbyte,
-            };
             let request = CreateConnectorRequest {
                 tenant: tenant.clone(),
                 name: name.clone(),

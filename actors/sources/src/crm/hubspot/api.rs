@@ -8,7 +8,7 @@ use async_trait::async_trait;
 use chrono::{DateTime, NaiveDate};
 use lakewright_connector::http::{client, send, RequestError, Response, SchemaCache, Skew};
 use lakewright_connector::SourceError;
-use lakewright_proto::Error;
+use lakewright_proto::{Error, SourceKind};
 use lakewright_storage::network::NetworkPolicy;
 use reqwest::{Client, StatusCode};
 use serde::Deserialize;
@@ -418,7 +418,7 @@ impl Crm for HubSpot {
 }
 
 impl Vendor for HubSpot {
-    const NAME: &'static str = "hubspot";
+    const NAME: &'static str = SourceKind::HubSpot.name();
     const SECRETS: &'static [&'static str] = &["access_token"];
     const KEY: &'static str = "id";
     const OBJECTS: &'static [&'static str] = &["companies", "contacts", "deals"];

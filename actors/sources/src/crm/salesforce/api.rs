@@ -5,7 +5,7 @@ use std::time::Duration;
 use async_trait::async_trait;
 use lakewright_connector::http::{client, send, RequestError, Response, SchemaCache, Skew};
 use lakewright_connector::{DeclaredColumn, SourceError};
-use lakewright_proto::Error;
+use lakewright_proto::{Error, SourceKind};
 use lakewright_storage::network::NetworkPolicy;
 use reqwest::{Client, RequestBuilder, StatusCode};
 use serde::Deserialize;
@@ -244,7 +244,7 @@ impl Crm for Salesforce {
 }
 
 impl Vendor for Salesforce {
-    const NAME: &'static str = "salesforce";
+    const NAME: &'static str = SourceKind::Salesforce.name();
     const SECRETS: &'static [&'static str] = SECRETS;
     const KEY: &'static str = "Id";
     const OBJECTS: &'static [&'static str] = &["Account", "Contact", "Lead", "Opportunity"];

@@ -3,7 +3,7 @@
 use lakewright_api::admin as pb;
 use lakewright_connector::access::external_id;
 use lakewright_connector::aws;
-use lakewright_proto::{invalid, Error, TenantId};
+use lakewright_proto::{invalid, Error, SourceKind, TenantId};
 use serde_json::{json, Map, Value};
 
 struct Field {
@@ -32,6 +32,7 @@ const fn choices(
 
 const STREAM: Field = text("stream", "Stream name", "orders");
 const REGION: Field = text("region", "AWS region", "us-east-1");
+const LOCATION: Field = text("url", "Directory or URL", "s3://bucket/exports");
 const PRODUCT_CODES: Field =
     text("product_codes", "Product codes, to read entitlements", "code1, code2");
 const CREDENTIALS: &[Field] = &[
@@ -47,145 +48,171 @@ const BUCKET_SETTINGS: [&str; 3] = ["endpoint", "allow_http", "virtual_hosted"];
 pub(super) const REVENUE_PACKS: [&str; 2] = ["aws-partner", "aws-outlook"];
 
 struct Source {
-    name: &'static str,
+    /// The place in the list of forms.
+    position: u8,
     title: &'static str,
     icon: &'static str,
     about: &'static str,
     fields: &'static [Field],
     is_aws: bool,
+    /// The built-in pack, or `None` to infer one.
+    pack: Option<&'static str>,
 }
 
-const SOURCES: &[Source] = &[
-    Source {
-        name: "aws",
-        title: "AWS seller account",
-        icon: "building",
-        about: "Partner Central, Marketplace and the seller data feeds",
-        fields: &[
-            choices("services", "Services", &["partner_central", "marketplace"]),
-            PRODUCT_CODES,
-            text("feeds_url", "Data feed bucket, if any", "s3://company-feeds"),
-            text("feeds_region", "Region of the bucket", "found automatically"),
-        ],
-        is_aws: true,
-    },
-    Source {
-        name: "files",
-        title: "Files",
-        icon: "file",
-        about: "CSV, JSON, Excel, Parquet or Avro in a directory or on S3",
-        fields: &[text("url", "Directory or URL", "s3://bucket/exports"), STREAM, REGION],
-        is_aws: true,
-    },
-    Source {
-        name: "postgres",
-        title: "PostgreSQL",
-        icon: "server",
-        about: "Tables, kept current by logical replication",
-        fields: &[
-            text("url", "URL", "postgresql://reader@db.example/shop"),
-            secret("password", "Password"),
-            text("publication", "Publication", "lakewright"),
-        ],
-        is_aws: false,
-    },
-    Source {
-        name: "salesforce",
-        title: "Salesforce",
-        icon: "building",
-        about: "Accounts, contacts and opportunities",
-        fields: &[
-            text("url", "URL", "https://acme.my.salesforce.com"),
-            text("client_id", "Client ID", ""),
-            secret("client_secret", "Client secret"),
-            choices("objects", "Tables", &["Account", "Contact", "Lead", "Opportunity"]),
-        ],
-        is_aws: false,
-    },
-    Source {
-        name: "hubspot",
-        title: "HubSpot",
-        icon: "users",
-        about: "Companies, contacts and deals",
-        fields: &[
-            secret("access_token", "Access token"),
-            choices("objects", "Tables", &["companies", "contacts", "deals"]),
-        ],
-        is_aws: false,
-    },
-    Source {
-        name: "partner_central",
-        title: "AWS Partner Central",
-        icon: "graph",
-        about: "Opportunities, solutions and engagements",
-        fields: &[],
-        is_aws: true,
-    },
-    Source {
-        name: "marketplace",
-        title: "AWS Marketplace",
-        icon: "package",
-        about: "Products, offers and agreements",
-        fields: &[PRODUCT_CODES],
-        is_aws: true,
-    },
-    Source {
-        name: "sqs",
-        title: "Amazon SQS",
-        icon: "inbox",
-        about: "Messages from a queue",
-        fields: &[text("queue_url", "Queue URL", ""), STREAM],
-        is_aws: true,
-    },
-    Source {
-        name: "kinesis",
-        title: "Amazon Kinesis",
-        icon: "chart",
-        about: "Records from a data stream",
-        fields: &[text("kinesis_stream", "Kinesis stream", "clicks"), REGION],
-        is_aws: true,
-    },
-    Source {
-        name: "push",
-        title: "HTTP push",
-        icon: "upload",
-        about: "Records that your applications send",
-        fields: &[STREAM],
-        is_aws: false,
-    },
-    Source {
-        name: "sitemap",
-        title: "Website",
-        icon: "search",
-        about: "The pages in a sitemap, as documents",
-        fields: &[text("url", "Sitemap URL", "https://docs.example/sitemap.xml")],
-        is_aws: false,
-    },
-    Source {
-        name: "singer",
-        title: "Singer",
-        icon: "code",
-        about: "A tap that is installed on the node",
-        fields: &[text("tap", "Tap", "tap-hubspot")],
-        is_aws: false,
-    },
-    Source {
-        name: "airbyte",
-        title: "Airbyte",
-        icon: "plug",
-        about: "A source that is installed on the node",
-        fields: &[text("tap", "Source", "source-faker")],
-        is_aws: false,
-    },
-];
+const SELLER_NAME: &str = "aws";
+/// The form that creates several connectors for one account.
+const SELLER: Source = Source {
+    position: 0,
+    title: "AWS seller account",
+    icon: "building",
+    about: "Partner Central, Marketplace and the seller data feeds",
+    fields: &[
+        choices("services", "Services", &["partner_central", "marketplace"]),
+        PRODUCT_CODES,
+        text("feeds_url", "Data feed bucket, if any", "s3://company-feeds"),
+        text("feeds_region", "Region of the bucket", "found automatically"),
+    ],
+    is_aws: true,
+    pack: None,
+};
 
-fn pack_of(kind: &str) -> Option<&'static str> {
+const fn form_of(kind: SourceKind) -> Source {
     match kind {
-        "partner_central" | "marketplace" => Some("aws-partner"),
-        "salesforce" | "hubspot" => Some("crm"),
-        "sitemap" => Some("documents"),
-        _ => None,
+        SourceKind::Files => Source {
+            position: 1,
+            title: "Files",
+            icon: "file",
+            about: "CSV, JSON, Excel, Parquet or Avro in a directory or on S3",
+            fields: &[LOCATION, STREAM, REGION],
+            is_aws: true,
+            pack: None,
+        },
+        SourceKind::Postgres => Source {
+            position: 2,
+            title: "PostgreSQL",
+            icon: "server",
+            about: "Tables, kept current by logical replication",
+            fields: const {
+                &[
+                    text("url", "URL", "postgresql://reader@db.example/shop"),
+                    secret("password", "Password"),
+                    text("publication", "Publication", "lakewright"),
+                ]
+            },
+            is_aws: false,
+            pack: None,
+        },
+        SourceKind::Salesforce => Source {
+            position: 3,
+            title: "Salesforce",
+            icon: "building",
+            about: "Accounts, contacts and opportunities",
+            fields: const {
+                &[
+                    text("url", "URL", "https://acme.my.salesforce.com"),
+                    text("client_id", "Client ID", ""),
+                    secret("client_secret", "Client secret"),
+                    choices("objects", "Tables", &["Account", "Contact", "Lead", "Opportunity"]),
+                ]
+            },
+            is_aws: false,
+            pack: Some("crm"),
+        },
+        SourceKind::HubSpot => Source {
+            position: 4,
+            title: "HubSpot",
+            icon: "users",
+            about: "Companies, contacts and deals",
+            fields: const {
+                &[
+                    secret("access_token", "Access token"),
+                    choices("objects", "Tables", &["companies", "contacts", "deals"]),
+                ]
+            },
+            is_aws: false,
+            pack: Some("crm"),
+        },
+        SourceKind::PartnerCentral => Source {
+            position: 5,
+            title: "AWS Partner Central",
+            icon: "graph",
+            about: "Opportunities, solutions and engagements",
+            fields: &[],
+            is_aws: true,
+            pack: Some("aws-partner"),
+        },
+        SourceKind::Marketplace => Source {
+            position: 6,
+            title: "AWS Marketplace",
+            icon: "package",
+            about: "Products, offers and agreements",
+            fields: &[PRODUCT_CODES],
+            is_aws: true,
+            pack: Some("aws-partner"),
+        },
+        SourceKind::Sqs => Source {
+            position: 7,
+            title: "Amazon SQS",
+            icon: "inbox",
+            about: "Messages from a queue",
+            fields: const { &[text("queue_url", "Queue URL", ""), STREAM] },
+            is_aws: true,
+            pack: None,
+        },
+        SourceKind::Kinesis => Source {
+            position: 8,
+            title: "Amazon Kinesis",
+            icon: "chart",
+            about: "Records from a data stream",
+            fields: const { &[text("kinesis_stream", "Kinesis stream", "clicks"), REGION] },
+            is_aws: true,
+            pack: None,
+        },
+        SourceKind::Push => Source {
+            position: 9,
+            title: "HTTP push",
+            icon: "upload",
+            about: "Records that your applications send",
+            fields: &[STREAM],
+            is_aws: false,
+            pack: None,
+        },
+        SourceKind::Sitemap => Source {
+            position: 10,
+            title: "Website",
+            icon: "search",
+            about: "The pages in a sitemap, as documents",
+            fields: const { &[text("url", "Sitemap URL", "https://docs.example/sitemap.xml")] },
+            is_aws: false,
+            pack: Some("documents"),
+        },
+        SourceKind::Singer => Source {
+            position: 11,
+            title: "Singer",
+            icon: "code",
+            about: "A tap that is installed on the node",
+            fields: const { &[text("tap", "Tap", "tap-hubspot")] },
+            is_aws: false,
+            pack: None,
+        },
+        SourceKind::Airbyte => Source {
+            position: 12,
+            title: "Airbyte",
+            icon: "plug",
+            about: "A source that is installed on the node",
+            fields: const { &[text("tap", "Source", "source-faker")] },
+            is_aws: false,
+            pack: None,
+        },
     }
+}
+
+/// Returns the name and form of each source, in the order in which they are offered.
+fn sources() -> Vec<(&'static str, Source)> {
+    let mut sources = Vec::from(SourceKind::ALL.map(|kind| (kind.name(), form_of(kind))));
+    sources.push((SELLER_NAME, SELLER));
+    sources.sort_by_key(|(_, source)| source.position);
+    sources
 }
 
 pub(super) fn all() -> Vec<pb::SourceForm> {
@@ -197,24 +224,24 @@ pub(super) fn all() -> Vec<pb::SourceForm> {
         choices: field.choices.iter().map(|choice| (*choice).to_owned()).collect(),
         aws_credential,
     };
-    let form = |source: &Source| {
+    let form = |(name, source): (&str, Source)| {
         let credentials = CREDENTIALS.iter().filter(|_| source.is_aws).map(|f| field(f, true));
         pb::SourceForm {
-            name: source.name.to_owned(),
+            name: name.to_owned(),
             title: source.title.to_owned(),
             icon: source.icon.to_owned(),
             about: source.about.to_owned(),
             fields: source.fields.iter().map(|f| field(f, false)).chain(credentials).collect(),
         }
     };
-    SOURCES.iter().map(form).collect()
+    sources().into_iter().map(form).collect()
 }
 
 /// A connector to create.
 #[derive(Clone)]
 pub(super) struct Part {
     pub name: String,
-    pub kind: &'static str,
+    pub kind: SourceKind,
     pub config: Value,
     /// The built-in pack, or `None` to infer one.
     pub pack: Option<&'static str>,
@@ -222,7 +249,7 @@ pub(super) struct Part {
 
 impl Part {
     pub fn has_agreements(&self) -> bool {
-        self.kind == "marketplace" || self.pack == Some("aws-feeds")
+        self.kind == SourceKind::Marketplace || self.pack == Some("aws-feeds")
     }
 }
 
@@ -232,24 +259,19 @@ pub(super) fn parts(
     name: &str,
     tenant: TenantId,
 ) -> Result<Vec<Part>, Error> {
-    let source =
-        SOURCES.iter().find(|s| s.name == given.source.replace('-', "_")).ok_or_else(|| {
-            let known: Vec<&str> = SOURCES.iter().map(|source| source.name).collect();
-            invalid(format!(
-                "unknown source {:?}; expected one of {}",
-                given.source,
-                known.join(", ")
-            ))
-        })?;
-    let name = if name.is_empty() { source.name.replace('_', "-") } else { name.to_owned() };
+    let source = given.source.replace('-', "_");
+    let kind = SourceKind::named(&source);
+    if kind.is_none() && source != SELLER_NAME {
+        let known = Vec::from_iter(sources().into_iter().map(|(name, _)| name)).join(", ");
+        return Err(invalid(format!("unknown source {:?}; expected one of {known}", given.source)));
+    }
+    let name = if name.is_empty() { source.replace('_', "-") } else { name.to_owned() };
     let mut config = configuration(given)?;
     if config.contains_key("role_arn") {
         config.entry("external_id").or_insert_with(|| external_id(tenant).into());
     }
-    if source.name == "aws" {
-        return seller_parts(config, &name);
-    }
-    Ok(vec![Part { name, kind: source.name, config: config.into(), pack: pack_of(source.name) }])
+    let Some(kind) = kind else { return seller_parts(config, &name) };
+    Ok(vec![Part { name, kind, config: config.into(), pack: form_of(kind).pack }])
 }
 
 fn configuration(given: &pb::SourceSettings) -> Result<Map<String, Value>, Error> {
@@ -295,18 +317,23 @@ fn seller_parts(mut shared: Map<String, Value>, name: &str) -> Result<Vec<Part>,
     if has_feeds && is_plain && !shared.contains_key("endpoint") {
         shared.entry("allow_http").or_insert(json!(true));
     }
-    let part = |suffix: &str, kind: &'static str, own: &[(&str, &Option<Value>)]| {
+    let part = |suffix: &str, kind: SourceKind, own: &[(&str, &Option<Value>)]| {
         let mut config = shared.clone();
         config.retain(|key, _| match kind {
-            "files" if is_local => !aws::SETTINGS.contains(&key.as_str()),
-            "files" => key != "endpoint_url",
+            SourceKind::Files if is_local => !aws::SETTINGS.contains(&key.as_str()),
+            SourceKind::Files => key != "endpoint_url",
             _ => !has_feeds || !BUCKET_SETTINGS.contains(&key.as_str()),
         });
         config.extend(
             own.iter()
                 .filter_map(|(key, value)| Some(((*key).to_owned(), value.as_ref()?.clone()))),
         );
-        Part { name: format!("{name}-{suffix}"), kind, config: config.into(), pack: pack_of(kind) }
+        Part {
+            name: format!("{name}-{suffix}"),
+            kind,
+            config: config.into(),
+            pack: form_of(kind).pack,
+        }
     };
     let unknown = || invalid("services: expected a list of partner_central and marketplace");
     let services = services.unwrap_or_else(|| json!(["partner_central", "marketplace"]));
@@ -314,11 +341,11 @@ fn seller_parts(mut shared: Map<String, Value>, name: &str) -> Result<Vec<Part>,
     for service in services.as_array().ok_or_else(unknown)? {
         parts.push(match service.as_str() {
             Some("partner_central" | "partner-central") => {
-                part("partner-central", "partner_central", &[])
+                part("partner-central", SourceKind::PartnerCentral, &[])
             }
             Some("marketplace") => part(
                 "marketplace",
-                "marketplace",
+                SourceKind::Marketplace,
                 &[("product_codes", &codes), ("invoices", &invoices)],
             ),
             _ => return Err(unknown()),
@@ -332,7 +359,7 @@ fn seller_parts(mut shared: Map<String, Value>, name: &str) -> Result<Vec<Part>,
         let by = Some(json!("directory"));
         let feeds = part(
             "feeds",
-            "files",
+            SourceKind::Files,
             &[("url", &url), ("region", &region), ("endpoint", &endpoint), ("stream_by", &by)],
         );
         parts.push(Part { pack: Some("aws-feeds"), ..feeds });

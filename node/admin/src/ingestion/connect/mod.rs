@@ -12,13 +12,14 @@ use lakewright_catalog::keyspace::{PackPins, SourceShards};
 use lakewright_catalog::records::{Connector, ConnectorStatus};
 use lakewright_catalog::Read as _;
 use lakewright_connector::access::external_id;
-use lakewright_proto::{invalid, Error, ErrorCode, TenantId};
+use lakewright_proto::{invalid, Error, ErrorCode, SourceKind, TenantId};
 use lakewright_server::auth::Action;
 use lakewright_server::packs::BUILTIN;
 use lakewright_sources::files::FilesConfig;
 use serde_json::Value;
 use tonic::Request;
 
+use crate::convert::connector_kind;
 use crate::service::AdminService;
 use forms::Part;
 
@@ -118,7 +119,7 @@ impl Flow<'_> {
             Ok(()) if r.create_only => Ok(String::new()),
             Ok(())
                 if r.offer_tables
-                    && part.kind == "postgres"
+                    && part.kind == SourceKind::Postgres
                     && part.config["streams"].is_null()
                     && !self.has_run(part)? =>
             {
@@ -128,7 +129,7 @@ impl Flow<'_> {
                     _ => Ok("the database can be read".to_owned()),
                 }
             }
-            Ok(()) if part.kind == "files" => self.test_files(part).boxed().await?,
+            Ok(()) if part.kind == SourceKind::Files => self.test_files(part).boxed().await?,
             Ok(()) => self.test(part).await?,
         };
         let (connector, ok) = (part.name.clone(), outcome.is_ok());
@@ -170,9 +171,12 @@ impl Flow<'_> {
 
     /// Adds to each failed API how to connect without it, because a seller need not use both.
     fn suggest_services(&mut self, parts: &[Part]) {
-        let apis = parts.iter().zip(&mut self.done.checks).filter(|(part, _)| part.kind != "files");
+        let apis = parts
+            .iter()
+            .zip(&mut self.done.checks)
+            .filter(|(part, _)| part.kind != SourceKind::Files);
         let (passed, failed): (Vec<_>, Vec<_>) = apis.partition(|(_, check)| check.ok);
-        let others = passed.iter().map(|(part, _)| part.kind).collect::<Vec<_>>().join(",");
+        let others = passed.iter().map(|(part, _)| part.kind.name()).collect::<Vec<_>>().join(",");
         for (_, check) in failed {
             check.message.push_str(&format!(
                 "; if the account does not use this service, leave it out (services={others})"
@@ -191,13 +195,9 @@ impl Flow<'_> {
         let (tenant, name) = self.names(part);
         let old = self.admin.connector(self.tenant, &name).ok();
         let Some(old) =
-            old.filter(|old| old.kind == part.kind && !self.request.get_ref().create_only)
+            old.filter(|old| old.kind == part.kind.name() && !self.request.get_ref().create_only)
         else {
-            let kind = pb::ConnectorKind::from_str_name(&format!(
-                "CONNECTOR_KIND_{}",
-                part.kind.to_uppercase()
-            ));
-            let (kind, config_json) = (kind.unwrap_or_default().into(), part.config.to_string());
+            let (kind, config_json) = (connector_kind(part.kind).into(), part.config.to_string());
             let create = pb::CreateConnectorRequest {
                 tenant,
                 name,
@@ -209,7 +209,7 @@ impl Flow<'_> {
             return Ok(());
         };
         let config = if self.has_run(part)? {
-            extended(&old, part, self.admin.kind(part.kind)?.secret_keys())?
+            extended(&old, part, self.admin.kind(part.kind.name())?.secret_keys())?
         } else {
             part.config.clone()
         };

@@ -1,5 +1,6 @@
 //! Generates the IAM policies, and a CloudFormation template, for the role of some connectors.
 
+use lakewright_proto::SourceKind;
 use lakewright_storage::object::StoreUrl;
 use reqwest::Url;
 use serde_json::{json, Value};
@@ -52,11 +53,11 @@ fn statements(part: &Part) -> Option<Vec<Value>> {
     let config = &part.config;
     let region = config["region"].as_str().unwrap_or("us-east-1");
     Some(match part.kind {
-        "partner_central" => {
+        SourceKind::PartnerCentral => {
             let reads = allow("partnercentral", &PARTNER_CENTRAL, "*");
             std::iter::once(reads).chain(queue(&config["events_queue_url"])).collect()
         }
-        "marketplace" => {
+        SourceKind::Marketplace => {
             let mut actions = MARKETPLACE.to_vec();
             actions.extend(config["product_codes"].is_array().then_some("GetEntitlements"));
             actions.extend(
@@ -65,9 +66,9 @@ fn statements(part: &Part) -> Option<Vec<Value>> {
             );
             vec![allow("aws-marketplace", &actions, "*")]
         }
-        "files" => bucket(config["url"].as_str()?, partition(region))?,
-        "sqs" => vec![queue(&config["queue_url"])?],
-        "kinesis" => {
+        SourceKind::Files => bucket(config["url"].as_str()?, partition(region))?,
+        SourceKind::Sqs => vec![queue(&config["queue_url"])?],
+        SourceKind::Kinesis => {
             let stream = config["kinesis_stream"].as_str()?;
             let named = format!("arn:{}:kinesis:{region}:*:stream/{stream}", partition(region));
             vec![allow(
@@ -76,7 +77,13 @@ fn statements(part: &Part) -> Option<Vec<Value>> {
                 if stream.starts_with("arn:") { stream } else { &named },
             )]
         }
-        _ => return None,
+        SourceKind::Salesforce
+        | SourceKind::HubSpot
+        | SourceKind::Push
+        | SourceKind::Singer
+        | SourceKind::Airbyte
+        | SourceKind::Postgres
+        | SourceKind::Sitemap => return None,
     })
 }
 
