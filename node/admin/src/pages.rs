@@ -1,33 +1,22 @@
-//! Stateless pagination. A page token encodes the position to resume from.
+//! The page sizes and tokens of list calls. Lists that are read with SQL use a `Cursor` instead.
 
 use std::str::FromStr;
 
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{pages, Error};
 
-/// Returns one page of a sorted list and the next page token.
-pub(super) fn page<T>(all: Vec<T>, size: u32, token: &str) -> Result<(Vec<T>, String), Error> {
-    let start = offset(token)?;
-    let size = limit(size);
-    let total = all.len();
-    let rows: Vec<T> = all.into_iter().skip(start).take(size).collect();
-    let end = start + rows.len();
-    Ok((rows, if end < total { end.to_string() } else { String::new() }))
+/// Returns one page of a list, in the order of its unique keys, and the next page token.
+pub(super) fn page<T>(
+    all: Vec<T>,
+    size: u32,
+    token: &str,
+    key_of: impl Fn(&T) -> String,
+) -> Result<(Vec<T>, String), Error> {
+    pages::page(all, limit(size), token, key_of)
 }
 
-/// Parses a page token that counts the rows to skip.
-pub(super) fn offset(text: &str) -> Result<usize, Error> {
-    Ok(if text.is_empty() { 0 } else { token::<u32>(text)? as usize })
-}
-
-/// Parses a numeric page token.
-pub(super) fn number(text: &str) -> Result<u64, Error> {
-    token(text)
-}
-
-/// Parses a page token as a number or ID.
+/// Parses a page token that is the plain time or ID of the last entry.
 pub(super) fn token<T: FromStr>(text: &str) -> Result<T, Error> {
-    text.parse()
-        .map_err(|_| Error::new(ErrorCode::InvalidArgument, format!("invalid page token {text:?}")))
+    text.parse().map_err(|_| pages::invalid_token(text))
 }
 
 /// Applies the default and maximum page size.

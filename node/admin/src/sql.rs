@@ -1,5 +1,7 @@
 //! Helpers for RPCs that query a tenant's system tables.
 
+mod cursor;
+
 use arrow_array::cast::AsArray;
 use arrow_array::types::{Int64Type, TimestampMicrosecondType};
 use arrow_array::{Array, RecordBatch};
@@ -7,6 +9,7 @@ use lakewright_catalog::records::Tenant;
 use lakewright_proto::{quote, Error, ErrorCode};
 
 use crate::service::AdminService;
+pub(crate) use cursor::{Cursor, Rows, Sort};
 
 impl AdminService {
     /// Runs an internal query for a tenant. Untrusted strings must be escaped with [`quote::literal`].

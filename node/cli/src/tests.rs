@@ -17,7 +17,7 @@ use tokio::net::TcpListener;
 use tonic::{Code, Status};
 
 use super::client::args::Globals;
-use super::client::{all, explain, find_token};
+use super::client::{explain, find_token};
 use super::output::{self, Format, Output};
 use super::*;
 
@@ -215,9 +215,10 @@ async fn lists_are_read_page_by_page_up_to_their_limit() {
             if end < 5 { end.to_string() } else { String::new() },
         ))
     };
-    assert_eq!(all(100, page).await.unwrap(), [0, 1, 2, 3, 4]);
-    assert_eq!(all(3, page).await.unwrap(), [0, 1, 2]);
-    assert!(all(0, page).await.unwrap().is_empty());
+    for (limit, shown) in [(None, 5), (Some(100), 5), (Some(5), 5), (Some(4), 4), (Some(0), 0)] {
+        let listed = crate::client::lists::fetch(limit, page).await.unwrap();
+        assert_eq!((listed.to_vec(), listed.has_more), (Vec::from_iter(0..shown), shown < 5));
+    }
 }
 
 #[test]

@@ -11,7 +11,7 @@ use tonic::Request;
 
 use crate::access::principal;
 use crate::convert::{self, time};
-use crate::pages::{limit, number};
+use crate::pages::{limit, token};
 use crate::service::AdminService;
 
 /// A page of the audit log ends once its actions have this size.
@@ -102,7 +102,7 @@ impl AdminService {
         let r = request.into_inner();
         let view = self.services().catalog.view();
         // The token is the last entry's timestamp, so new entries do not shift pages.
-        let before = if r.page_token.is_empty() { u64::MAX } else { number(&r.page_token)? };
+        let before = if r.page_token.is_empty() { u64::MAX } else { token(&r.page_token)? };
         let tenant = (!whole).then_some(caller.tenant.id);
         let mut rows = view.audit(tenant, before, limit(r.page_size)).map_err(Error::from)?;
         let (count, mut bytes) = (rows.len(), 0);

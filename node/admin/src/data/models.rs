@@ -76,7 +76,9 @@ impl AdminService {
             }
         }
         let (models, next_page_token) =
-            page(models.into_values().collect(), r.page_size, &r.page_token)?;
+            page(models.into_values().collect(), r.page_size, &r.page_token, |model| {
+                model.name.clone()
+            })?;
         Ok(pb::ListModelsResponse { models, next_page_token })
     }
 

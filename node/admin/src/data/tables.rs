@@ -10,7 +10,7 @@ use lakewright_api::cluster::CompactRequest;
 use lakewright_catalog::keyspace::{Buckets, TableQuality};
 use lakewright_catalog::records::Table;
 use lakewright_catalog::Read as _;
-use lakewright_proto::{CommitSeq, Error, ErrorCode, Layer, TableId, TenantId};
+use lakewright_proto::{pages, CommitSeq, Error, ErrorCode, Layer, TableId, TenantId};
 use lakewright_query::SEARCH;
 use lakewright_server::auth::{authorize, Action};
 use lakewright_storage::table::stored_schema::decode_schema;
@@ -73,7 +73,8 @@ impl AdminService {
         if let Some(session) = self.listing(&caller)? {
             all.retain(|t| session.is_granted(t.layer, &t.name));
         }
-        let (rows, next_page_token) = page(all, r.page_size, &r.page_token)?;
+        let key = |t: &Table| pages::key(&[&(t.layer as u8), &t.name]);
+        let (rows, next_page_token) = page(all, r.page_size, &r.page_token, key)?;
         Ok(pb::ListTablesResponse {
             tables: rows
                 .iter()

@@ -13,8 +13,8 @@ use tonic::{Request, Status};
 use crate::convert;
 use crate::service::AdminService;
 
-/// The operations that are listed.
-const LISTED: usize = 100;
+const DEFAULT_LISTED: u32 = 100;
+const MAX_LISTED: u32 = 10_000;
 
 fn message(operation: &Operation, withdrawn: bool) -> pb::TableOperation {
     pb::TableOperation {
@@ -58,8 +58,15 @@ impl AdminService {
         let open = open
             .map(|open| open.operation)
             .filter(|of| of.state == OperationState::Open && !of.runs.is_empty());
-        let limit = LISTED - usize::from(open.is_some());
-        let found = history(self.services(), &table, limit, request.get_ref().files)?;
+        let limit = match request.get_ref().limit {
+            0 => DEFAULT_LISTED,
+            limit if limit <= MAX_LISTED => limit,
+            _ => {
+                let message = format!("the limit is at most {MAX_LISTED}");
+                return Err(Error::new(ErrorCode::InvalidArgument, message));
+            }
+        } as usize;
+        let found = history(self.services(), &table, limit + 1, request.get_ref().files)?;
         let (view, mut operations) = (self.services().catalog.view(), Vec::new());
         let withdrawn = view.withdrawn_from(&table)?;
         for of in open.iter().chain(&found) {
@@ -71,8 +78,11 @@ impl AdminService {
             }
             operations.push(listed);
         }
+        let end = limit + operations.iter().filter(|of| of.state == "held").count();
+        let truncated = operations.len() > end;
+        operations.truncate(end);
         let has_deliveries = view.supports(Feature::Deliveries)?;
-        Ok(pb::ListOperationsResponse { operations, has_deliveries })
+        Ok(pb::ListOperationsResponse { operations, has_deliveries, truncated })
     }
 
     pub(crate) async fn undo_operation(

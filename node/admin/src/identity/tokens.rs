@@ -183,7 +183,7 @@ impl AdminService {
                     .filter(|t| only.is_none_or(|u| t.user_id == u)),
             );
         }
-        let (rows, next_page_token) = page(all, r.page_size, &r.page_token)?;
+        let (rows, next_page_token) = page(all, r.page_size, &r.page_token, |t| t.id.to_string())?;
         let tokens = self.describe_with_users(&view, &rows)?;
         Ok(pb::ListTokensResponse { tokens, next_page_token })
     }

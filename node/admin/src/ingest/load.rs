@@ -182,6 +182,6 @@ impl Host for CallerHost {
     }
 
     fn alerts(&self, run: &Run) -> Result<Vec<pb::Alert>, Error> {
-        alerts::of_run(&self.admin.services().catalog, run)
+        Ok(alerts::of_run(&self.admin.services().catalog, run, usize::MAX)?.0)
     }
 }

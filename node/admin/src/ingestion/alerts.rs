@@ -7,6 +7,7 @@ use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::{Alerts, Conditions};
 use lakewright_catalog::records::{Alert, Run, CONDITIONS};
 use lakewright_catalog::{Catalog, Read as _};
+use lakewright_proto::pages::{token_after, Start};
 use lakewright_proto::{invalid, ConnectorId, Error, RunId, TenantId};
 use lakewright_server::auth::Action;
 use tonic::Request;
@@ -14,11 +15,11 @@ use tonic::Request;
 use super::resolved::LASTING;
 use crate::access::Caller;
 use crate::convert;
-use crate::pages::{limit, offset, page};
+use crate::pages::{limit, token};
 use crate::service::AdminService;
 
 /// Maximum alerts in a run's final progress message.
-const MAX_RUN_ALERTS: usize = 100;
+pub(super) const MAX_RUN_ALERTS: usize = 100;
 /// How long an alert that is not a condition counts as recent, in microseconds.
 const RECENT_FOR: i64 = 86_400_000_000;
 /// Beyond this number of open alerts, only the newest of each kind and connector is listed.
@@ -161,35 +162,48 @@ impl AdminService {
             },
             run: if r.run_id.is_empty() { None } else { Some(r.run_id.parse()?) },
         };
-        let (needed, mut found) = (offset(&r.page_token)? + limit(r.page_size), Vec::new());
-        let catalog = &self.services().catalog;
+        let (skipped, before) = match Start::parse(&r.page_token)? {
+            Start::Offset(offset) => (offset, u64::MAX),
+            Start::After(at) => (0, token(&at)?),
+        };
+        let (end, mut alerts) = (skipped + limit(r.page_size), Vec::new());
+        let (catalog, tenant) = (&self.services().catalog, caller.tenant.id);
         if wanted.kind.is_none() && wanted.connector.is_none() && wanted.run.is_none() {
-            catalog.back::<Alerts>(&caller.tenant.id, None, |_, alert| {
-                found.push(alert);
-                found.len() <= needed
+            catalog.back::<Alerts>(&tenant, Some(&(tenant, before)), |(_, at), alert| {
+                alerts.push((at, alert));
+                alerts.len() <= end
             })?;
         } else {
             // A filter may have to read every alert, which is faster in key order.
-            catalog.each::<Alerts>(&caller.tenant.id, |_, alert| {
-                found.extend(wanted.takes(&alert).then_some(alert));
+            catalog.each::<Alerts>(&tenant, |(_, at), alert| {
+                alerts.extend((at < before && wanted.takes(&alert)).then_some((at, alert)));
             })?;
-            found.reverse();
+            alerts.reverse();
         }
-        let (rows, next_page_token) = page(found, r.page_size, &r.page_token)?;
+        let has_more = alerts.len() > end;
+        alerts.truncate(end);
+        let last = alerts.last().filter(|_| has_more);
+        let next_page_token = last.map(|(at, _)| token_after(&at.to_string())).unwrap_or_default();
+        let rows = alerts.iter().skip(skipped).map(|(_, alert)| convert::alert(alert));
         Ok(pb::ListAlertsResponse {
-            alerts: shown_to(&caller, rows.iter().map(convert::alert).collect()),
+            alerts: shown_to(&caller, rows.collect()),
             next_page_token,
             dismissible_kinds: Vec::new(),
         })
     }
 }
 
-/// Returns the alerts raised for a run or its connector since the run started, oldest first.
-pub(crate) fn of_run(catalog: &Catalog, run: &Run) -> Result<Vec<pb::Alert>, Error> {
+/// Returns the alerts raised for a run or its connector since the run started, oldest first, and
+/// whether there are more than `limit`.
+pub(crate) fn of_run(
+    catalog: &Catalog,
+    run: &Run,
+    limit: usize,
+) -> Result<(Vec<pb::Alert>, bool), Error> {
     let view = catalog.view();
     let mut found = Vec::new();
     let mut from = (run.tenant_id, run.started_at as u64);
-    while found.len() < MAX_RUN_ALERTS {
+    while found.len() <= limit {
         let Some(((tenant, at), alert)) =
             view.next::<Alerts>(&run.tenant_id, &from).map_err(Error::from)?
         else {
@@ -200,7 +214,9 @@ pub(crate) fn of_run(catalog: &Catalog, run: &Run) -> Result<Vec<pb::Alert>, Err
         }
         from = (tenant, at + 1);
     }
-    Ok(found)
+    let has_more = found.len() > limit;
+    found.truncate(limit);
+    Ok((found, has_more))
 }
 
 #[cfg(test)]
@@ -266,7 +282,7 @@ mod tests {
         raise("of_another_connector", Some(ConnectorId::generate()), None).await;
         raise("of_a_table", None, None).await;
         let kinds: Vec<String> =
-            of_run(&catalog, &run).unwrap().into_iter().map(|a| a.kind).collect();
+            of_run(&catalog, &run, MAX_RUN_ALERTS).unwrap().0.into_iter().map(|a| a.kind).collect();
         assert_eq!(kinds, ["of_the_run", "of_the_connector"]);
     }
 

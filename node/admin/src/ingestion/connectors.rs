@@ -12,7 +12,7 @@ use lakewright_catalog::Read as _;
 use lakewright_connector::aws::secrets::{references, resolve_all, with_values};
 use lakewright_connector::ConnectorKind;
 use lakewright_proto::ids::validate_slug;
-use lakewright_proto::{ConnectorId, Error, ErrorCode, Feature, TenantId};
+use lakewright_proto::{ConnectorId, Error, ErrorCode, Feature, SourceKind, TenantId};
 use lakewright_server::auth::{authorize, Action};
 use serde_json::Value;
 use tonic::Request;
@@ -193,9 +193,8 @@ impl AdminService {
         if !lakewright_storage::paths::is_identifier(&r.name) {
             validate_slug("connector name", &r.name)?;
         }
-        let kind =
-            r.kind().as_str_name().trim_start_matches("CONNECTOR_KIND_").to_ascii_lowercase();
-        let kind = Arc::clone(self.kind(&kind)?);
+        let kind = convert::source_kind(r.kind()).map_or("unspecified", SourceKind::name);
+        let kind = Arc::clone(self.kind(kind)?);
         let id = ConnectorId::generate();
         // The catalog refuses a duplicate name, so do not spend a single-use token on it.
         let is_new = self.connector(caller.tenant.id, &r.name).is_err();
@@ -269,10 +268,9 @@ impl AdminService {
             .view()
             .scan::<Connectors>(&caller.tenant.id)
             .map_err(Error::from)?;
-        let mut all: Vec<Connector> =
+        let all: Vec<Connector> =
             all.into_iter().map(|(_, c)| c).filter(|c| deleted_at(c).is_none()).collect();
-        all.sort_by(|a, b| a.name.cmp(&b.name));
-        let (rows, next_page_token) = page(all, r.page_size, &r.page_token)?;
+        let (rows, next_page_token) = page(all, r.page_size, &r.page_token, |c| c.name.clone())?;
         let mut connectors: Vec<pb::Connector> =
             rows.iter().map(|c| self.connector_message(c, false)).collect::<Result<_, _>>()?;
         if r.recent_runs > 0 {

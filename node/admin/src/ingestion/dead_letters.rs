@@ -18,16 +18,29 @@ use lakewright_server::auth::Action;
 use tonic::Request;
 
 use super::open_letters::{close_resolved, History, ReplaySelection, DISMISSED, REPLAYED};
-use super::quality::next;
 use crate::access::not_found;
 use crate::convert::{self, time};
-use crate::pages::{limit, offset};
+use crate::pages::limit;
 use crate::run_index::RunFilter;
 use crate::service::AdminService;
-use crate::sql::{equals, filter, Columns};
+use crate::sql::{equals, filter, Columns, Cursor, Rows, Sort};
 
 const PLAIN: &str = "tenant_id, connector_id, ingestion_run_id, entity, address_shard, address_offset, source_key, reason, detail, rule, \
                      location, payload_bytes, payload_sha256, pack, rejected_at";
+
+/// A replay's dead letter has the time of the original, and a rebuild's also has its run.
+const fn order(time: Sort) -> [Sort; 6] {
+    [
+        time,
+        Sort::Number("address_shard"),
+        Sort::Number("address_offset"),
+        Sort::Text("entity"),
+        Sort::Text("ingestion_run_id"),
+        Sort::Text("pack"),
+    ]
+}
+const NEWEST_FIRST: &[Sort] = &order(Sort::Newest("rejected_at"));
+const OLDEST_FIRST: &[Sort] = &order(Sort::Oldest("rejected_at"));
 
 /// Maximum dead letters fetched for one record.
 const SHOWN: usize = 8;
@@ -68,6 +81,33 @@ fn of_addresses(addresses: &[String]) -> Result<Option<String>, Error> {
     }))
 }
 
+/// Reads the [`PLAIN`] columns, and the payload if it was selected.
+fn read_letter(c: &Columns<'_>, row: usize) -> Result<pb::DeadLetter, Error> {
+    Ok(pb::DeadLetter {
+        tenant_id: c.text("tenant_id", row)?,
+        connector_id: c.text("connector_id", row)?,
+        ingestion_run_id: c.text("ingestion_run_id", row)?,
+        entity: c.text("entity", row)?,
+        address: format!(
+            "{}/{}",
+            c.number("address_shard", row)?,
+            c.number("address_offset", row)?
+        ),
+        source_key: c.text("source_key", row)?,
+        reason: c.text("reason", row)?,
+        detail: c.text("detail", row)?,
+        rule: c.text("rule", row)?,
+        location: c.text("location", row)?,
+        payload_bytes: c.number("payload_bytes", row)? as u64,
+        payload_sha256: c.text("payload_sha256", row)?,
+        pack: c.text("pack", row)?,
+        rejected_at: Some(time(c.time("rejected_at", row)?)),
+        payload: if c.has("payload", row) { c.bytes("payload", row)? } else { Vec::new() },
+        open: true,
+        ..Default::default()
+    })
+}
+
 impl AdminService {
     /// Returns the condition for a connector, unless `name` is empty.
     fn of_connector(&self, tenant: &Tenant, name: &str) -> Result<Option<String>, Error> {
@@ -100,42 +140,31 @@ impl AdminService {
         Ok(Some(format!("ingestion_run_id IN ({})", ids.join(", "))))
     }
 
-    async fn letters(
+    /// Runs a query that selects the [`PLAIN`] columns, and perhaps the payload.
+    async fn selected_letters(
         &self,
         tenant: &Tenant,
         sql: &str,
-        with_payload: bool,
     ) -> Result<Vec<pb::DeadLetter>, Error> {
-        let mut out = Vec::new();
+        let mut letters = Vec::new();
         for batch in self.rows(tenant, sql).await? {
-            let c = Columns(&batch);
             for row in 0..batch.num_rows() {
-                out.push(pb::DeadLetter {
-                    tenant_id: c.text("tenant_id", row)?,
-                    connector_id: c.text("connector_id", row)?,
-                    ingestion_run_id: c.text("ingestion_run_id", row)?,
-                    entity: c.text("entity", row)?,
-                    address: format!(
-                        "{}/{}",
-                        c.number("address_shard", row)?,
-                        c.number("address_offset", row)?
-                    ),
-                    source_key: c.text("source_key", row)?,
-                    reason: c.text("reason", row)?,
-                    detail: c.text("detail", row)?,
-                    rule: c.text("rule", row)?,
-                    location: c.text("location", row)?,
-                    payload_bytes: c.number("payload_bytes", row)? as u64,
-                    payload_sha256: c.text("payload_sha256", row)?,
-                    pack: c.text("pack", row)?,
-                    rejected_at: Some(time(c.time("rejected_at", row)?)),
-                    payload: if with_payload { c.bytes("payload", row)? } else { Vec::new() },
-                    open: true,
-                    ..Default::default()
-                });
+                letters.push(read_letter(&Columns(&batch), row)?);
             }
         }
-        Ok(out)
+        Ok(letters)
+    }
+
+    /// Returns the next dead letters that satisfy the `WHERE` clause `wanted`, without payloads.
+    async fn letters(
+        &self,
+        tenant: &Tenant,
+        wanted: &str,
+        cursor: &Cursor,
+        count: usize,
+    ) -> Result<Rows<pb::DeadLetter>, Error> {
+        let sql = format!("SELECT {PLAIN} FROM system.dead_letters {wanted}");
+        self.rows_after(tenant, &sql, cursor, count, read_letter).await
     }
 
     pub(crate) async fn list_dead_letters(
@@ -155,39 +184,35 @@ impl AdminService {
             self.of_entity(&caller.tenant, &r.entity)?,
             equals("reason", &r.reason),
         ]);
-        let (size, mut start) = (limit(r.page_size), offset(&r.page_token)?);
+        let (size, mut cursor) = (limit(r.page_size), Cursor::parse(NEWEST_FIRST, &r.page_token)?);
         let (mut dead_letters, mut checks) = (Vec::new(), History::default());
         let mut resolved = 0;
         loop {
-            let sql = format!(
-                "SELECT {PLAIN} FROM system.dead_letters {wanted} ORDER BY rejected_at DESC, address_shard, address_offset, entity \
-                 LIMIT {} OFFSET {start}",
-                if r.open_only { OPEN_PAGE } else { size } + 1
-            );
-            let mut found = self.letters(&caller.tenant, &sql, false).await?;
-            self.mark_letters(&caller.tenant, &mut checks, &mut found).await?;
+            let count = if r.open_only { OPEN_PAGE } else { size };
+            let mut rows = self.letters(&caller.tenant, &wanted, &cursor, count).await?;
+            self.mark_letters(&caller.tenant, &mut checks, &mut rows.entries).await?;
             let (services, tenant) = (self.services(), caller.tenant.id);
             if !r.open_only {
-                let next_page_token = next(&mut found, start, size);
-                close_resolved(services, tenant, &mut found, &[Accepted, Superseded]).await?;
-                return Ok(pb::ListDeadLettersResponse { dead_letters: found, next_page_token });
+                let (mut dead_letters, next_page_token) = rows.into_page(cursor);
+                close_resolved(services, tenant, &mut dead_letters, &[Accepted, Superseded])
+                    .await?;
+                return Ok(pb::ListDeadLettersResponse { dead_letters, next_page_token });
             }
-            let more = found.len() > OPEN_PAGE;
-            found.truncate(OPEN_PAGE);
+            let mut keys = rows.keys.into_iter();
             // Each comparison reads Bronze, so stop as soon as the page is full.
-            for chunk in found.chunks_mut(COMPARED) {
+            for chunk in rows.entries.chunks_mut(COMPARED) {
                 resolved +=
                     close_resolved(services, tenant, chunk, &[Accepted, Superseded]).await?;
                 for letter in chunk {
                     if dead_letters.len() == size || resolved > MAX_RESOLVED {
-                        let next_page_token = start.to_string();
+                        let next_page_token = cursor.token();
                         return Ok(pb::ListDeadLettersResponse { dead_letters, next_page_token });
                     }
-                    start += 1;
+                    cursor.advance(keys.next());
                     dead_letters.extend(letter.open.then(|| std::mem::take(letter)));
                 }
             }
-            if !more {
+            if !rows.has_more {
                 return Ok(pb::ListDeadLettersResponse {
                     dead_letters,
                     next_page_token: String::new(),
@@ -241,7 +266,7 @@ impl AdminService {
         let here = Some(format!("address_shard = {} AND address_offset = {}", a.shard, a.offset));
         let wanted = filter([here, self.of_entity(&caller.tenant, &r.entity)?]);
         let sql = format!("SELECT {PLAIN}, payload FROM system.dead_letters {wanted} ORDER BY rejected_at DESC LIMIT {SHOWN}");
-        let mut found = self.letters(&caller.tenant, &sql, true).await?;
+        let mut found = self.selected_letters(&caller.tenant, &sql).await?;
         self.mark_letters(&caller.tenant, &mut History::default(), &mut found).await?;
         close_resolved(self.services(), caller.tenant.id, &mut found, &[Accepted, Superseded])
             .await?;
@@ -331,20 +356,16 @@ impl AdminService {
         closed_by: &[Resolution],
         mut visit: impl FnMut(Vec<pb::DeadLetter>) -> bool,
     ) -> Result<bool, Error> {
-        let (mut checks, mut start) = (History::default(), 0);
+        let (mut checks, mut cursor) = (History::default(), Cursor::new(OLDEST_FIRST));
         loop {
-            let sql = format!(
-                "SELECT {PLAIN} FROM system.dead_letters {wanted} ORDER BY rejected_at, address_shard, address_offset, entity, \
-                 ingestion_run_id LIMIT {MAX_ADDRESSES} OFFSET {start}"
-            );
-            let mut found = self.letters(tenant, &sql, false).await?;
-            let count = found.len();
-            self.mark_letters(tenant, &mut checks, &mut found).await?;
-            close_resolved(self.services(), tenant.id, &mut found, closed_by).await?;
-            start += count;
-            if !visit(found) || count < MAX_ADDRESSES {
-                return Ok(count < MAX_ADDRESSES);
+            let Rows { mut entries, keys, has_more } =
+                self.letters(tenant, wanted, &cursor, MAX_ADDRESSES).await?;
+            self.mark_letters(tenant, &mut checks, &mut entries).await?;
+            close_resolved(self.services(), tenant.id, &mut entries, closed_by).await?;
+            if !visit(entries) || !has_more {
+                return Ok(!has_more);
             }
+            cursor.advance(keys);
         }
     }
 

@@ -6,9 +6,24 @@ use lakewright_server::auth::Action;
 use tonic::Request;
 
 use crate::convert::time;
-use crate::pages::{limit, offset};
+use crate::pages::limit;
 use crate::service::AdminService;
-use crate::sql::{equals, filter, Columns};
+use crate::sql::{equals, filter, Columns, Cursor, Sort};
+
+const SCORE_ORDER: &[Sort] = &[
+    Sort::Newest("started"),
+    Sort::Text("entity"),
+    Sort::Text("ingestion_run_id"),
+    Sort::Text("connector_id"),
+];
+const RESULT_ORDER: &[Sort] = &[
+    Sort::Number("address_shard"),
+    Sort::Number("address_offset"),
+    Sort::Oldest("checked_at"),
+    Sort::Text("entity"),
+    Sort::Text("ingestion_run_id"),
+    Sort::Flag("is_valid"),
+];
 
 impl AdminService {
     pub(crate) async fn list_quality_scores(
@@ -18,7 +33,7 @@ impl AdminService {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadQuality)?;
         let r = request.into_inner();
         let wanted = filter([equals("entity", &r.entity), equals("ingestion_run_id", &r.run_id)]);
-        let (size, start) = (limit(r.page_size), offset(&r.page_token)?);
+        let (size, cursor) = (limit(r.page_size), Cursor::parse(SCORE_ORDER, &r.page_token)?);
         let sql = format!(
             "SELECT r.entity, r.ingestion_run_id, r.connector_id, COUNT(*) AS total,
                     SUM(CASE WHEN is_valid THEN 1 ELSE 0 END) AS valid,
@@ -28,28 +43,24 @@ impl AdminService {
              FROM (SELECT * FROM system.data_quality_results {wanted}) r
              LEFT JOIN (SELECT DISTINCT ingestion_run_id, address_shard, address_offset FROM system.dead_letters) d
              ON d.ingestion_run_id = r.ingestion_run_id AND d.address_shard = r.address_shard AND d.address_offset = r.address_offset
-             GROUP BY 1, 2, 3 ORDER BY started DESC, entity LIMIT {} OFFSET {start}",
-            size + 1
+             GROUP BY 1, 2, 3"
         );
-        let mut scores = Vec::new();
-        for batch in self.rows(&caller.tenant, &sql).await? {
-            let c = Columns(&batch);
-            for row in 0..batch.num_rows() {
-                let (total, valid) = (c.number("total", row)?, c.number("valid", row)?);
-                scores.push(pb::QualityScore {
-                    entity: c.text("entity", row)?,
-                    ingestion_run_id: c.text("ingestion_run_id", row)?,
-                    connector_id: c.text("connector_id", row)?,
-                    total_records: total as u64,
-                    valid_records: valid as u64,
-                    quality_score: if total > 0 { valid as f64 / total as f64 } else { 1.0 },
-                    flagged: c.number("flagged", row)? as u64,
-                    warned: c.number("warned", row)? as u64,
-                    run_started_at: Some(time(c.time("started", row)?)),
-                });
-            }
-        }
-        let next_page_token = next(&mut scores, start, size);
+        let score = |c: &Columns<'_>, row: usize| {
+            let (total, valid) = (c.number("total", row)?, c.number("valid", row)?);
+            Ok(pb::QualityScore {
+                entity: c.text("entity", row)?,
+                ingestion_run_id: c.text("ingestion_run_id", row)?,
+                connector_id: c.text("connector_id", row)?,
+                total_records: total as u64,
+                valid_records: valid as u64,
+                quality_score: if total > 0 { valid as f64 / total as f64 } else { 1.0 },
+                flagged: c.number("flagged", row)? as u64,
+                warned: c.number("warned", row)? as u64,
+                run_started_at: Some(time(c.time("started", row)?)),
+            })
+        };
+        let rows = self.rows_after(&caller.tenant, &sql, &cursor, size, score).await?;
+        let (scores, next_page_token) = rows.into_page(cursor);
         Ok(pb::ListQualityScoresResponse { scores, next_page_token })
     }
 
@@ -64,45 +75,30 @@ impl AdminService {
             .then(|| "(cardinality(failed_rules) > 0 OR cardinality(warnings) > 0)".to_owned());
         let wanted =
             filter([equals("entity", &r.entity), equals("ingestion_run_id", &r.run_id), failed]);
-        let (size, start) = (limit(r.page_size), offset(&r.page_token)?);
-        let sql = format!(
-            "SELECT * FROM system.data_quality_results {wanted} ORDER BY address_shard, address_offset, checked_at LIMIT {} OFFSET {start}",
-            size + 1
-        );
+        let (size, cursor) = (limit(r.page_size), Cursor::parse(RESULT_ORDER, &r.page_token)?);
+        let sql = format!("SELECT * FROM system.data_quality_results {wanted}");
         let shows_keys =
             self.permit(&caller.principal, Action::ReadRawData, caller.tenant.id).is_ok();
-        let mut results = Vec::new();
-        for batch in self.rows(&caller.tenant, &sql).await? {
-            let c = Columns(&batch);
-            for row in 0..batch.num_rows() {
-                results.push(pb::QualityResult {
-                    tenant_id: c.text("tenant_id", row)?,
-                    connector_id: c.text("connector_id", row)?,
-                    ingestion_run_id: c.text("ingestion_run_id", row)?,
-                    entity: c.text("entity", row)?,
-                    address: format!(
-                        "{}/{}",
-                        c.number("address_shard", row)?,
-                        c.number("address_offset", row)?
-                    ),
-                    source_key: if shows_keys { c.text("source_key", row)? } else { String::new() },
-                    is_valid: c.flag("is_valid", row)?,
-                    failed_rules: c.texts("failed_rules", row)?,
-                    warnings: c.texts("warnings", row)?,
-                    checked_at: Some(time(c.time("checked_at", row)?)),
-                });
-            }
-        }
-        let next_page_token = next(&mut results, start, size);
+        let result = |c: &Columns<'_>, row: usize| {
+            Ok(pb::QualityResult {
+                tenant_id: c.text("tenant_id", row)?,
+                connector_id: c.text("connector_id", row)?,
+                ingestion_run_id: c.text("ingestion_run_id", row)?,
+                entity: c.text("entity", row)?,
+                address: format!(
+                    "{}/{}",
+                    c.number("address_shard", row)?,
+                    c.number("address_offset", row)?
+                ),
+                source_key: if shows_keys { c.text("source_key", row)? } else { String::new() },
+                is_valid: c.flag("is_valid", row)?,
+                failed_rules: c.texts("failed_rules", row)?,
+                warnings: c.texts("warnings", row)?,
+                checked_at: Some(time(c.time("checked_at", row)?)),
+            })
+        };
+        let rows = self.rows_after(&caller.tenant, &sql, &cursor, size, result).await?;
+        let (results, next_page_token) = rows.into_page(cursor);
         Ok(pb::ListQualityResultsResponse { results, next_page_token })
     }
-}
-
-/// Removes the lookahead row and returns the next page token.
-pub(crate) fn next<T>(rows: &mut Vec<T>, start: usize, size: usize) -> String {
-    if rows.len() > size {
-        rows.truncate(size);
-        return (start + size).to_string();
-    }
-    String::new()
 }

@@ -244,7 +244,8 @@ impl AdminService {
                 let mut message = progress(&run, estimate, waits);
                 if over {
                     // Report completion even if the alerts cannot be read.
-                    message.alerts = alerts::of_run(&catalog, &run).unwrap_or_default();
+                    (message.alerts, message.alerts_truncated) =
+                        alerts::of_run(&catalog, &run, alerts::MAX_RUN_ALERTS).unwrap_or_default();
                 }
                 if sender.send(Ok(message)).await.is_err() || over {
                     return;
@@ -363,6 +364,7 @@ fn progress(run: &Run, estimate: Option<(u64, u64)>, waits: Option<WaitReason>) 
         settling,
         error: run.error.clone().unwrap_or_default(),
         alerts: Vec::new(),
+        alerts_truncated: false,
         waits_for: waits.map(|w| w.why).unwrap_or_default(),
     }
 }

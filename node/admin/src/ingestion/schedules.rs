@@ -6,7 +6,7 @@ use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::{Connectors, Schedules};
 use lakewright_catalog::records::Schedule;
 use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{pages, Error, ErrorCode};
 use lakewright_server::auth::Action;
 use lakewright_storage::clock::now_us;
 use tonic::Request;
@@ -71,8 +71,8 @@ impl AdminService {
             let connector = view.get::<Connectors>(&key).map_err(Error::from)?;
             all.push(message(&schedule, connector.as_ref().map_or("", |c| c.name.as_str())));
         }
-        all.sort_by(|a, b| a.connector.cmp(&b.connector));
-        let (schedules, next_page_token) = page(all, r.page_size, &r.page_token)?;
+        let key = |s: &pb::Schedule| pages::key(&[&s.connector, &s.connector_id]);
+        let (schedules, next_page_token) = page(all, r.page_size, &r.page_token, key)?;
         Ok(pb::ListSchedulesResponse { schedules, next_page_token })
     }
 

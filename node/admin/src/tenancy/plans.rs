@@ -92,7 +92,8 @@ impl AdminService {
         let all = self.services().catalog.view().all::<Plans>()?;
         let all: Vec<pb::Plan> =
             all.into_iter().map(|(name, limits)| message(name, limits)).collect();
-        let (plans, next_page_token) = page(all, r.page_size, &r.page_token)?;
+        let (plans, next_page_token) =
+            page(all, r.page_size, &r.page_token, |plan| plan.name.clone())?;
         Ok(pb::ListPlansResponse { plans, next_page_token })
     }
 

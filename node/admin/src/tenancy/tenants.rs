@@ -115,8 +115,7 @@ impl AdminService {
             .map(|(_, t)| t)
             .collect();
         all.retain(|t| principal.is_system_admin || t.id == principal.tenant_id);
-        all.sort_by(|a, b| a.slug.cmp(&b.slug));
-        let (rows, next_page_token) = page(all, r.page_size, &r.page_token)?;
+        let (rows, next_page_token) = page(all, r.page_size, &r.page_token, |t| t.slug.clone())?;
         Ok(pb::ListTenantsResponse {
             tenants: rows.iter().map(|t| self.tenant_message(t)).collect::<Result<_, _>>()?,
             next_page_token,

@@ -4,9 +4,9 @@ use lakewright_api::admin as pb;
 use lakewright_catalog::command::{Command, IdentityCommand};
 use lakewright_catalog::keyspace::Users;
 use lakewright_catalog::reads::users;
-use lakewright_catalog::records::{Role, Status, User, ACCOUNTS_LEVEL};
+use lakewright_catalog::records::{Role, Status, User};
 use lakewright_catalog::{Read as _, Rejection};
-use lakewright_proto::{Error, ErrorCode, TenantId, UserId};
+use lakewright_proto::{pages, Error, ErrorCode, Feature, TenantId, UserId};
 use lakewright_server::auth::Action;
 use tonic::Request;
 
@@ -64,7 +64,7 @@ impl AdminService {
             has_sample_data: !samples.is_empty(),
             user: Some(convert::user(&user)),
             token: Some(self.describe_token(&token)?),
-            permissions: permitted.map(|action| format!("{action:?}")).collect(),
+            permissions: permitted.map(|action| action.name().to_owned()).collect(),
             tenant: Some(
                 self.get_tenant(request.map(|r| pb::GetTenantRequest { tenant: r.tenant })).await?,
             ),
@@ -90,7 +90,8 @@ impl AdminService {
         let r = request.into_inner();
         let mut all = self.users(caller.tenant.id)?;
         all.sort_by(|a, b| a.email.cmp(&b.email));
-        let (rows, next_page_token) = page(all.clone(), r.page_size, &r.page_token)?;
+        let (rows, next_page_token) =
+            page(all.clone(), r.page_size, &r.page_token, |u| pages::key(&[&u.email, &u.id]))?;
         Ok(pb::ListUsersResponse {
             users: rows.iter().map(|user| describe(user, &all)).collect(),
             next_page_token,
@@ -115,7 +116,7 @@ impl AdminService {
             further.push(IdentityCommand::SetAddress(tenant, user, r.email.clone()));
         }
         if !further.is_empty() {
-            self.services().catalog.require_level(ACCOUNTS_LEVEL)?;
+            self.services().catalog.require(Feature::Accounts)?;
         }
         let status = match r.status() {
             pb::UserStatus::Active => Some(Status::Active),

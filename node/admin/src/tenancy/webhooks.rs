@@ -106,8 +106,12 @@ impl AdminService {
             .view()
             .scan::<Webhooks>(&caller.tenant.id)
             .map_err(Error::from)?;
-        let (rows, next_page_token) =
-            page(all.into_iter().map(|(_, w)| w).collect(), r.page_size, &r.page_token)?;
+        let (rows, next_page_token) = page(
+            all.into_iter().map(|(_, w)| w).collect(),
+            r.page_size,
+            &r.page_token,
+            |w: &Webhook| w.name.clone(),
+        )?;
         let whole = authorize(&caller.principal, Action::ManageWebhooks, caller.tenant.id).is_ok();
         let shown = |w: &Webhook| {
             if whole {

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::Args;
 use lakewright_server::config::{Sources, DEFAULT_FILE};
 
-use crate::output::{Format, Output};
+use crate::output::Format;
 
 /// Default admin API address of a local node.
 pub(crate) const SERVER: &str = "http://127.0.0.1:7401";
@@ -112,16 +112,15 @@ pub(crate) struct CompletionsArgs {
 /// Limits the length of a list.
 #[derive(Clone, Copy, Debug, Args)]
 pub(crate) struct LimitArgs {
+    /// Maximum number of entries to show. Defaults to all.
+    #[arg(long)]
+    pub limit: Option<usize>,
+}
+
+/// Limits the length of a log, which is too long to list whole by default.
+#[derive(Clone, Copy, Debug, Args)]
+pub(crate) struct LogLimitArgs {
     /// Maximum number of entries to show.
     #[arg(long, default_value_t = 200)]
     pub limit: usize,
-}
-
-impl LimitArgs {
-    /// Prints a note if the list may have been truncated.
-    pub(crate) fn remark_if_reached(&self, out: &Output, found: usize) {
-        if found >= self.limit {
-            out.remark(&format!("showing the first {found} entries; increase --limit to see more"));
-        }
-    }
 }

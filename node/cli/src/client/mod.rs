@@ -2,6 +2,7 @@
 
 pub(crate) mod args;
 pub(crate) mod confirm;
+pub(crate) mod lists;
 pub(crate) mod session;
 pub(crate) mod suggestions;
 
@@ -27,6 +28,7 @@ use zeroize::Zeroizing;
 
 use super::Context;
 use args::{Globals, SERVER};
+pub(crate) use lists::pages;
 
 /// Default Flight SQL address of a local node.
 const FLIGHT: &str = "http://127.0.0.1:7402";
@@ -311,41 +313,6 @@ pub(crate) fn change_interrupted() -> Error {
 pub(crate) fn explain_change(status: &Status) -> Error {
     status.source().map_or_else(|| explain(status), |_| change_interrupted())
 }
-
-/// Fetches pages until the list ends or has `limit` entries.
-pub(crate) async fn all<T, F, R>(limit: usize, mut page: F) -> Result<Vec<T>, Status>
-where
-    F: FnMut(u32, String) -> R,
-    R: Future<Output = Result<(Vec<T>, String), Status>>,
-{
-    let mut found = Vec::new();
-    let mut token = String::new();
-    while found.len() < limit {
-        let size = u32::try_from((limit - found.len()).min(1000)).unwrap_or(1000);
-        let (entries, next) = page(size, token).await?;
-        found.extend(entries);
-        if next.is_empty() {
-            break;
-        }
-        token = next;
-    }
-    found.truncate(limit);
-    Ok(found)
-}
-
-/// Fetches all pages of a list RPC: `pages!(admin, limit, list_users, ListUsersRequest { tenant },
-/// users)`.
-macro_rules! pages {
-    ($admin:expr, $limit:expr, $call:ident, $Request:ident { $($field:ident: $value:expr),* $(,)? }, $entries:ident) => {
-        $crate::client::all($limit, |page_size, page_token| {
-            let mut admin = $admin.clone();
-            let request = $Request { $($field: $value.clone(),)* page_size, page_token };
-            async move { admin.$call(request).await.map(|r| { let r = r.into_inner(); (r.$entries, r.next_page_token) }) }
-        })
-        .await
-    };
-}
-pub(crate) use pages;
 
 /// Returns the root cause's message, because tonic itself reports only "transport error".
 fn root_cause(e: &dyn std::error::Error) -> String {

@@ -10,7 +10,7 @@ use lakewright_proto::Error;
 use lakewright_storage::nearest::suggestion;
 use tonic::{Code, Status};
 
-use super::{explain, Admin};
+use super::{explain, pages, Admin};
 use crate::output::views;
 
 /// The kind of resource that was looked up.
@@ -52,49 +52,41 @@ pub(crate) async fn explain_with_suggestions(
 }
 
 async fn names(admin: &Admin, what: What, tenant: &str) -> Result<Vec<String>, Status> {
-    let mut admin = admin.clone();
-    let (tenant, page_size, page_token) = (tenant.to_owned(), 1000, String::new());
+    let tenant = tenant.to_owned();
     Ok(match what {
         What::Tenant => {
-            let list = admin
-                .list_tenants(ListTenantsRequest { page_size, page_token })
-                .await?
-                .into_inner();
-            list.tenants.into_iter().map(|t| t.slug).collect()
+            let tenants = pages!(admin, None, list_tenants, ListTenantsRequest {}, tenants)?;
+            tenants.iter().map(|t| t.slug.clone()).collect()
         }
         What::User => {
-            let list = admin
-                .list_users(ListUsersRequest { tenant, page_size, page_token })
-                .await?
-                .into_inner();
-            list.users.into_iter().map(|u| u.email).collect()
+            let users =
+                pages!(admin, None, list_users, ListUsersRequest { tenant: tenant }, users)?;
+            users.iter().map(|u| u.email.clone()).collect()
         }
         What::Connector => {
-            let list = admin
-                .list_connectors(ListConnectorsRequest {
-                    tenant,
-                    page_size,
-                    page_token,
-                    recent_runs: 0,
-                })
-                .await?
-                .into_inner();
-            list.connectors.into_iter().map(|c| c.name).collect()
+            let connectors = pages!(
+                admin,
+                None,
+                list_connectors,
+                ListConnectorsRequest { tenant: tenant, recent_runs: 0_u32 },
+                connectors
+            )?;
+            connectors.iter().map(|c| c.name.clone()).collect()
         }
         What::Table => {
-            let list = admin
-                .list_tables(ListTablesRequest { tenant, layer: 0, page_size, page_token })
-                .await?
-                .into_inner();
-            list.tables.iter().map(views::table_name).collect()
+            let tables = pages!(
+                admin,
+                None,
+                list_tables,
+                ListTablesRequest { tenant: tenant, layer: 0_i32 },
+                tables
+            )?;
+            tables.iter().map(views::table_name).collect()
         }
         What::Pack => {
-            let list = admin
-                .list_packs(ListPacksRequest { page_size, page_token, tenant: String::new() })
-                .await?
-                .into_inner();
-            let names: BTreeSet<_> = list.packs.into_iter().map(|p| p.name).collect();
-            names.into_iter().collect()
+            let any = String::new();
+            let packs = pages!(admin, None, list_packs, ListPacksRequest { tenant: any }, packs)?;
+            Vec::from_iter(BTreeSet::from_iter(packs.iter().map(|p| p.name.clone())))
         }
     })
 }

@@ -5,7 +5,7 @@ use lakewright_api::admin::{GetNodeRequest, ListAuditRequest};
 use lakewright_proto::Error;
 use serde_json::Value;
 
-use crate::client::args::LimitArgs;
+use crate::client::args::LogLimitArgs;
 use crate::client::suggestions::{explain_with_suggestions, What};
 use crate::client::{explain, pages};
 use crate::output::views;
@@ -15,7 +15,7 @@ use crate::Context;
 #[derive(Debug, Args)]
 pub(crate) struct ListArgs {
     #[command(flatten)]
-    limit: LimitArgs,
+    limit: LogLimitArgs,
 }
 
 /// Prints the node's status.

@@ -11,9 +11,6 @@ use crate::client::suggestions::{explain_with_suggestions, What};
 use crate::client::{explain, pages};
 use crate::Context;
 
-/// Maximum number of active runs to count.
-const MAX_COUNTED_RUNS: usize = 100;
-
 pub(crate) async fn run(ctx: &Context, name: &str, yes: bool) -> Result<(), Error> {
     let mut admin = ctx.admin().await?;
     let tenant = ctx.tenant();
@@ -34,7 +31,7 @@ pub(crate) async fn run(ctx: &Context, name: &str, yes: bool) -> Result<(), Erro
         let status: i32 = api::RunStatus::Running.into();
         let open = pages!(
             admin,
-            MAX_COUNTED_RUNS,
+            None,
             list_runs,
             ListRunsRequest { tenant: tenant, connector: id, status: status },
             runs

@@ -9,7 +9,7 @@ use lakewright_proto::{Error, RecordAddress};
 use serde_json::{json, Value};
 
 use super::progress;
-use crate::client::args::LimitArgs;
+use crate::client::args::LogLimitArgs;
 use crate::client::suggestions::{explain_with_suggestions, What};
 use crate::client::{explain, pages};
 use crate::output::views;
@@ -37,7 +37,7 @@ pub(crate) enum Cmd {
         #[arg(long)]
         open: bool,
         #[command(flatten)]
-        limit: LimitArgs,
+        limit: LogLimitArgs,
     },
     /// Show one rejected record with its payload.
     Show {
@@ -123,9 +123,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                         ("REJECTED", "rejected_at"),
                         ("OPEN", "open"),
                     ];
-                    ctx.out.list(&rows, &columns, "no dead letters")?;
-                    limit.remark_if_reached(&ctx.out, rows.len());
-                    Ok(())
+                    ctx.out.list(&rows, &columns, "no dead letters")
                 }
                 Err(status) => Err(explain_with_suggestions(
                     &admin,

@@ -75,9 +75,14 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
     };
     found.caveats.iter().for_each(|caveat| ctx.out.notice(caveat));
     if ctx.out.format() == Format::Json {
-        return ctx.out.json(&views::explanation(&found));
+        ctx.out.json(&views::explanation(&found))?;
+    } else {
+        print_explanation(ctx, &found)?;
     }
-    print_explanation(ctx, &found)
+    if found.truncated {
+        ctx.out.notice("output truncated; increase --limit to see more");
+    }
+    Ok(())
 }
 
 /// Prints the requested value followed by its origin, in human-readable form.
@@ -123,9 +128,6 @@ fn print_explanation(ctx: &Context, e: &ExplainResponse) -> Result<(), Error> {
             out.remark(format!("({} other) {}", e.other_rows, e.other_amount).trim_end());
         }
         sources(ctx, e)?;
-    }
-    if e.truncated {
-        out.remark("output truncated; increase --limit to see more");
     }
     Ok(())
 }

@@ -71,6 +71,14 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             return Err(explain_with_suggestions(&admin, What::Table, &tenant, &table, status).await)
         }
     };
+    print(ctx, &found)?;
+    if found.truncated {
+        ctx.out.notice("output truncated; increase --limit to see more");
+    }
+    Ok(())
+}
+
+fn print(ctx: &Context, found: &lakewright_api::admin::WalkLineageResponse) -> Result<(), Error> {
     let mut nodes: Vec<_> = found.nodes.iter().map(views::lineage_node).collect();
     if ctx.out.format() == Format::Json {
         let edges: Vec<_> = found.edges.iter().map(views::lineage_edge).collect();
@@ -92,9 +100,5 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
         &nodes,
         &[("STEP", "depth"), ("KIND", "kind"), ("WHAT", "label"), ("FACTS", "facts"), ("AT", "at")],
         "no lineage",
-    )?;
-    if found.truncated {
-        ctx.out.remark("output truncated; increase --limit to see more");
-    }
-    Ok(())
+    )
 }

@@ -14,6 +14,7 @@ use serde_json::{json, Value};
 
 use crate::client::args::LimitArgs;
 use crate::client::confirm::confirm;
+use crate::client::lists::Listed;
 use crate::client::{explain, pages, Admin};
 use crate::Context;
 
@@ -166,7 +167,10 @@ fn default_name(model: &str) -> &str {
     own.rsplit('/').next().unwrap_or_default()
 }
 
-async fn list(ctx: &Context, limit: usize) -> Result<Vec<lakewright_api::admin::Model>, Error> {
+async fn list(
+    ctx: &Context,
+    limit: Option<usize>,
+) -> Result<Listed<lakewright_api::admin::Model>, Error> {
     let (admin, tenant) = (ctx.admin().await?, ctx.tenant());
     pages!(admin, limit, list_models, ListModelsRequest { tenant: tenant }, models)
         .map_err(|s| explain(&s))
@@ -178,7 +182,7 @@ pub(super) async fn ensure(ctx: &Context, model: &str) -> Result<String, Error> 
         return Ok(model.to_owned());
     }
     let name = default_name(model);
-    if !list(ctx, usize::MAX).await?.iter().any(|known| known.name == name) {
+    if !list(ctx, None).await?.iter().any(|known| known.name == name) {
         ctx.out.remark(&format!("adding model {model}"));
         upload(ctx, model, name).await?;
     }

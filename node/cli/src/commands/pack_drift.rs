@@ -49,6 +49,10 @@ pub(crate) fn show(ctx: &Context, entities: &[EntityDrift]) -> Result<(), Error>
                 "example",
             ]
             .map(|c| ("", c));
+            for entity in entities.iter().filter(|entity| entity.more) {
+                ctx.out
+                    .notice(&format!("{} has more unmapped fields than are listed", entity.entity));
+            }
             ctx.out.list(&rows, &columns, "")
         }
         Format::Table if entities.is_empty() => ctx.out.line("the tenant has no pinned packs"),

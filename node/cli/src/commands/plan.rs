@@ -115,10 +115,12 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
 pub(super) async fn usage(ctx: &Context, args: UsageArgs) -> Result<(), Error> {
     let mut admin = ctx.admin().await?;
     let mut slugs = vec![args.slug.unwrap_or_else(|| ctx.tenant())];
+    // This outlives the output, so that a notice of omitted tenants follows it.
+    let tenants;
     if slugs[0].is_empty() {
-        let all = pages!(admin, args.limit.limit, list_tenants, ListTenantsRequest {}, tenants);
-        slugs = all.map_err(|s| explain(&s))?.iter().map(|tenant| tenant.slug.clone()).collect();
-        args.limit.remark_if_reached(&ctx.out, slugs.len());
+        tenants = pages!(admin, args.limit.limit, list_tenants, ListTenantsRequest {}, tenants)
+            .map_err(|s| explain(&s))?;
+        slugs = tenants.iter().map(|tenant| tenant.slug.clone()).collect();
     }
     let mut rows = Vec::new();
     for tenant in slugs {

@@ -84,6 +84,7 @@ pub(crate) async fn follow(
             ctx.out.list(&alerts, crate::commands::quality::ALERT_COLUMNS, "")?;
         }
     }
+    ended.iter().filter_map(omitted_alerts).for_each(|text| ctx.out.notice(&text));
     match ended.iter().find(|p| p.status() != RunStatus::Succeeded) {
         None => Ok(()),
         Some(p) => {
@@ -135,6 +136,7 @@ pub(crate) async fn finished_run(
 ) -> Result<IngestionRun, Error> {
     let id = ended.run_id.as_str();
     ended.alerts.iter().for_each(|alert| report(&alert.message));
+    omitted_alerts(ended).iter().for_each(|text| report(text));
     if ended.status() != RunStatus::Succeeded {
         return Err(Error::new(
             ErrorCode::Unavailable,
@@ -143,6 +145,14 @@ pub(crate) async fn finished_run(
     }
     let request = GetRunRequest { tenant: tenant.to_owned(), id: id.to_owned() };
     Ok(admin.clone().get_run(request).await.map_err(|s| explain(&s))?.into_inner())
+}
+
+/// Returns a notice if a run's last message lacks some of its alerts.
+fn omitted_alerts(ended: &RunProgress) -> Option<String> {
+    let (shown, id) = (ended.alerts.len(), &ended.run_id);
+    ended.alerts_truncated.then(|| {
+        format!("showing the first {shown} alerts of run {id}; see `lakewright quality alerts`")
+    })
 }
 
 fn with_alerts(mut run: Value, end: &RunProgress) -> Value {

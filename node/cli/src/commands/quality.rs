@@ -6,7 +6,7 @@ use lakewright_api::admin::{
 };
 use lakewright_proto::Error;
 
-use crate::client::args::LimitArgs;
+use crate::client::args::LogLimitArgs;
 use crate::client::pages;
 use crate::client::suggestions::{explain_with_suggestions, What};
 use crate::output::views;
@@ -41,7 +41,7 @@ pub(crate) enum Cmd {
         #[arg(long, default_value = "", hide_default_value = true)]
         run: String,
         #[command(flatten)]
-        limit: LimitArgs,
+        limit: LogLimitArgs,
     },
 }
 
@@ -54,7 +54,7 @@ pub(crate) struct Filters {
     #[arg(long, default_value = "", hide_default_value = true)]
     run: String,
     #[command(flatten)]
-    limit: LimitArgs,
+    limit: LogLimitArgs,
 }
 
 pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {

@@ -12,7 +12,7 @@ use lakewright_server::config::parse_duration;
 use serde_json::Value;
 
 use super::progress;
-use crate::client::args::LimitArgs;
+use crate::client::args::LogLimitArgs;
 use crate::client::suggestions::{explain_with_suggestions, What};
 use crate::client::{explain, pages};
 use crate::output::views;
@@ -51,7 +51,7 @@ pub(crate) enum Cmd {
         #[arg(long, value_enum)]
         status: Option<Status>,
         #[command(flatten)]
-        limit: LimitArgs,
+        limit: LogLimitArgs,
     },
     /// Show one run with its ledger.
     Show {

@@ -9,6 +9,7 @@ use lakewright_proto::{Error, ErrorCode};
 use serde_json::{json, Value};
 
 use crate::client::confirm::confirm;
+use crate::client::lists::notice_limit;
 use crate::client::{change_interrupted, explain, explain_change, Admin};
 use crate::output::views;
 use crate::{local, Context};
@@ -32,6 +33,9 @@ pub(crate) struct UndoArgs {
     /// With --list, also list each file.
     #[arg(long, requires = "list")]
     files: bool,
+    /// With --list, the maximum number of operations. Defaults to 100.
+    #[arg(long, value_name = "N", requires = "list", value_parser = clap::value_parser!(u32).range(1..))]
+    limit: Option<u32>,
     /// Show the effect without changing the table.
     #[arg(long)]
     dry_run: bool,
@@ -71,11 +75,16 @@ fn view(of: &TableOperation) -> Value {
 }
 
 pub(crate) async fn run(ctx: &Context, args: UndoArgs) -> Result<(), Error> {
-    let UndoArgs { table, run, file, redo, list, files, dry_run, yes } = args;
+    let UndoArgs { table, run, file, redo, list, files, limit, dry_run, yes } = args;
     let (mut admin, tenant) = (ctx.admin().await?, ctx.tenant());
     if list {
         let found = admin
-            .list_operations(ListOperationsRequest { tenant, table, files })
+            .list_operations(ListOperationsRequest {
+                tenant,
+                table,
+                files,
+                limit: limit.unwrap_or(0),
+            })
             .await
             .map_err(|s| explain(&s))?;
         let rows: Vec<Value> = found.get_ref().operations.iter().map(view).collect();
@@ -88,7 +97,11 @@ pub(crate) async fn run(ctx: &Context, args: UndoArgs) -> Result<(), Error> {
             ("WITHDRAWN", "withdrawn"),
             ("SUMMARY", "summary"),
         ];
-        return ctx.out.list(&rows, &columns, "no operations");
+        ctx.out.list(&rows, &columns, "no operations")?;
+        if found.get_ref().truncated {
+            notice_limit(rows.len());
+        }
+        return Ok(());
     }
     let (id, file, choice) = (run.unwrap_or_default(), file.unwrap_or_default(), String::new());
     let request = UndoOperationRequest { tenant, table, id, redo, dry_run, file, choice };
@@ -99,7 +112,7 @@ pub(crate) async fn resolve(ctx: &Context, args: ResolveArgs) -> Result<(), Erro
     let ResolveArgs { table, choice, file, delivery, dry_run, yes } = args;
     let (mut admin, tenant) = (ctx.admin().await?, ctx.tenant());
     let Some(choice) = choice else {
-        let request = ListOperationsRequest { tenant, table, files: false };
+        let request = ListOperationsRequest { tenant, table, ..Default::default() };
         let found = admin.list_operations(request).await.map_err(|s| explain(&s))?.into_inner();
         let rows: Vec<Value> =
             found.operations.iter().filter(|of| of.state == "held").map(view).collect();
@@ -127,7 +140,8 @@ async fn apply(
     // An older node ignores these fields, and would undo the last operation.
     if request.id.is_empty() && !(request.file.is_empty() && request.choice.is_empty()) {
         let (tenant, table) = (request.tenant.clone(), request.table.clone());
-        let listed = admin.list_operations(ListOperationsRequest { tenant, table, files: false });
+        let listed =
+            admin.list_operations(ListOperationsRequest { tenant, table, ..Default::default() });
         if !listed.await.map_err(|s| explain(&s))?.get_ref().has_deliveries {
             let message = "the cluster does not record deliveries yet; finish its upgrade";
             return Err(Error::new(ErrorCode::Unavailable, message));

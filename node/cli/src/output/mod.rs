@@ -129,14 +129,19 @@ impl Output {
 
     /// Prints a warning about a result to standard error, in every format.
     pub(crate) fn notice(&self, text: &str) {
-        // Ignore a closed standard error.
-        let _ = writeln!(io::stderr().lock(), "notice: {}", printable(text));
+        notice(text);
     }
 
     /// Returns whether to draw progress bars.
     pub(crate) fn draws_progress(&self) -> bool {
         self.format == Format::Table && io::stderr().is_terminal()
     }
+}
+
+/// Like [`Output::notice`], for code that has no `Output`.
+pub(crate) fn notice(text: &str) {
+    // Ignore a closed standard error.
+    let _ = writeln!(io::stderr().lock(), "notice: {}", printable(text));
 }
 
 /// Ignores a broken pipe, as caused by `| head`.

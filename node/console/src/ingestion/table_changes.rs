@@ -23,6 +23,7 @@ const TYPES: [(&str, &str); 7] = [
 struct Changes<'a> {
     cx: &'a Context,
     operations: Vec<pb::TableOperation>,
+    truncated: bool,
     columns: Vec<Choice>,
     types: Vec<Choice>,
     form: &'a Params,
@@ -64,9 +65,13 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
 
 async fn render(cx: &Context, form: &Params, error: Option<Error>) -> Result<Response> {
     let table = cx.path("name").to_owned();
-    let request =
-        pb::ListOperationsRequest { tenant: cx.tenant(), table: table.clone(), files: false };
-    let operations = cx.admin().list_operations(request).await?.into_inner().operations;
+    let request = pb::ListOperationsRequest {
+        tenant: cx.tenant(),
+        table: table.clone(),
+        ..Default::default()
+    };
+    let pb::ListOperationsResponse { operations, truncated, .. } =
+        cx.admin().list_operations(request).await?.into_inner();
     let request = pb::DescribeTableRequest { tenant: cx.tenant(), table };
     let described = cx.admin().describe_table(request).await?.into_inner();
     let choice = |field: &str, value: &str, label: String| Choice {
@@ -86,7 +91,7 @@ async fn render(cx: &Context, form: &Params, error: Option<Error>) -> Result<Res
         page = page.status(error.http_status());
     }
     let error = error.map(|e| e.message).unwrap_or_default();
-    cx.render(page, &Changes { cx, operations, columns, types, form, error })
+    cx.render(page, &Changes { cx, operations, truncated, columns, types, form, error })
 }
 
 pub(super) async fn act(cx: Context, form: Form) -> Result<Response> {

@@ -14,6 +14,10 @@ INTRO = """# CLI
 
 Run `lakewright COMMAND --help` to show a command's options in the terminal. The
 [global options](#global-options) can go before or after the command.
+
+A list of resources, such as users or tables, is complete by default. A log, such as runs, alerts or
+dead letters, stops at a default `--limit`. Whenever a limit omits entries, the command says so on
+standard error, in every output format, and exits with status 0.
 """
 OPTION = r"^ {2,6}([-<\[].*)\n((?:(?: {10}.*)?\n)*)"
 ANNOTATIONS = {"default": "Default", "env": "Environment", "possible values": "Values"}

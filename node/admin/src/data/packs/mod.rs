@@ -26,7 +26,7 @@ use lakewright_catalog::keyspace::{PackPins, Packs, Tenants};
 use lakewright_catalog::records::{Pack as Record, PackFile};
 use lakewright_catalog::Read as _;
 use lakewright_marts::check;
-use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_proto::{pages, Error, ErrorCode, TenantId};
 use lakewright_query::LoadedPack;
 use lakewright_server::auth::{Action, Principal};
 use lakewright_storage::pack::{
@@ -205,7 +205,7 @@ impl AdminService {
         let principal =
             self.caller(&request, &request.get_ref().tenant, Action::ReadPacks)?.principal;
         let r = request.into_inner();
-        let mut packs = if principal.is_system_admin && r.tenant.is_empty() {
+        let packs = if principal.is_system_admin && r.tenant.is_empty() {
             self.services()
                 .catalog
                 .view()
@@ -217,8 +217,8 @@ impl AdminService {
         } else {
             self.packs_of(self.tenant(&principal, &r.tenant)?.id)?
         };
-        packs.sort_by_key(|p| std::cmp::Reverse(p.created_at));
-        let (rows, next_page_token) = page(packs, r.page_size, &r.page_token)?;
+        let key = |p: &Record| pages::key(&[&pages::newest_first(p.created_at), &p.hash]);
+        let (rows, next_page_token) = page(packs, r.page_size, &r.page_token, key)?;
         let packs =
             rows.iter().map(|p| self.pack_message(p, &principal)).collect::<Result<_, _>>()?;
         Ok(pb::ListPacksResponse { packs, next_page_token })

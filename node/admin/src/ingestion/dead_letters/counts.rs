@@ -12,8 +12,9 @@ use lakewright_catalog::records::{OffsetSet, QualitySummary, Table};
 use lakewright_catalog::{Read as _, View};
 use lakewright_proto::{boxed, quote, Error, Feature, Layer, TableId};
 
-use super::{close_resolved, History, PLAIN, REPLAYED};
+use super::{close_resolved, History, NEWEST_FIRST, REPLAYED};
 use crate::service::AdminService;
+use crate::sql::{Cursor, Rows};
 
 /// The minimum interval between counts of resolved dead letters.
 const COUNT_INTERVAL: Duration = Duration::from_secs(10);
@@ -107,27 +108,24 @@ impl AdminService {
     ) -> Result<(), Error> {
         let catalog = &self.services().catalog;
         let Some(tenant) = catalog.view().get::<Tenants>(&table.tenant_id)? else { return Ok(()) };
-        let (mut history, mut start, mut closed) = (History::default(), 0, 0_u64);
+        let wanted = format!("WHERE entity = {}", quote::literal(&table.subject));
+        let (mut history, mut cursor, mut closed) =
+            (History::default(), Cursor::new(NEWEST_FIRST), 0_u64);
         let resolved = loop {
-            let sql = format!(
-                "SELECT {PLAIN} FROM system.dead_letters WHERE entity = {} ORDER BY rejected_at \
-                 DESC, address_shard, address_offset, ingestion_run_id LIMIT {MAX_ADDRESSES} \
-                 OFFSET {start}",
-                quote::literal(&table.subject)
-            );
-            let mut found = self.letters(&tenant, &sql, false).await?;
+            let Rows { entries: mut found, keys, has_more } =
+                self.letters(&tenant, &wanted, &cursor, MAX_ADDRESSES).await?;
             self.mark_letters(&tenant, &mut history, &mut found).await?;
             close_resolved(self.services(), tenant.id, &mut found, &[Accepted, Superseded]).await?;
             let open = found.iter().filter(|letter| letter.open).count() as u64;
             closed += found.iter().filter(|l| !l.open && l.closed_as != REPLAYED).count() as u64;
             // The closed ones may include those of a dropped table with the same name.
             let at_most = summary.open_letters.saturating_sub(open);
-            if found.len() < MAX_ADDRESSES {
+            if !has_more {
                 break at_most;
             } else if open > 0 {
                 break closed.min(at_most);
             }
-            start += MAX_ADDRESSES;
+            cursor.advance(keys);
         };
         if resolved != summary.resolved.unwrap_or(0) {
             catalog.propose("node", Command::NoteResolved(table.id, resolved)).await?;

@@ -69,7 +69,7 @@ impl AdminService {
             let addresses: Vec<String> =
                 chunk.iter().map(|at| letters[*at].address.clone()).collect();
             let sql = hashed(&of_addresses(&addresses)?.unwrap_or_default());
-            let found = Box::pin(self.letters(tenant, &sql, false)).await?;
+            let found = Box::pin(self.selected_letters(tenant, &sql)).await?;
             let hashes: HashMap<String, String> =
                 found.into_iter().map(|of| (of.address, of.payload_sha256)).collect();
             for at in chunk {
@@ -97,7 +97,7 @@ impl AdminService {
         }
         let runs = Vec::from_iter(runs.into_iter().rev().take(MAX_RUNS)).join(", ");
         let sql = hashed(&format!("ingestion_run_id IN ({runs})"));
-        let mut letters = self.letters(tenant, &sql, false).await?;
+        let mut letters = self.selected_letters(tenant, &sql).await?;
         history.mark(catalog, tenant.id, &mut letters)?;
         for letter in letters.iter().filter(|letter| letter.closed_as == DISMISSED) {
             for hash in ["", letter.payload_sha256.as_str()] {

@@ -101,8 +101,8 @@ impl Destination<'_> {
     async fn check_pinned_packs(&self) -> Result<(), Error> {
         let tenant = self.tenant.to_owned();
         let packs =
-            pages!(self.admin, usize::MAX, list_packs, ListPacksRequest { tenant: tenant }, packs);
-        let mut pinned = packs.map_err(|s| explain(&s))?;
+            pages!(self.admin, None, list_packs, ListPacksRequest { tenant: tenant }, packs);
+        let mut pinned = packs.map_err(|s| explain(&s))?.to_vec();
         pinned.retain(|pack| pack.pinned_by.contains(&tenant));
         for pack in pinned {
             if PACKS.contains(&pack.name.as_str()) {
@@ -180,7 +180,7 @@ impl Destination<'_> {
         &self,
         (connector, stream): Stream,
     ) -> Result<Option<IngestionRun>, Error> {
-        let pages = client::all(usize::MAX, |page_size, page_token| async move {
+        let pages = client::lists::fetch(None, |page_size, page_token| async move {
             let request = ListRunsRequest {
                 tenant: self.tenant.into(),
                 connector: connector.into(),
@@ -191,7 +191,7 @@ impl Destination<'_> {
             let page = self.admin.clone().list_runs(request).await?.into_inner();
             Ok((page.runs, page.next_page_token))
         });
-        Ok(pages.await.map_err(|s| explain(&s))?.into_iter().rfind(|run| {
+        Ok(pages.await.map_err(|s| explain(&s))?.iter().cloned().rfind(|run| {
             run.entity == stream
                 && !matches!(run.status(), RunStatus::Failed | RunStatus::Cancelled)
         }))

@@ -65,6 +65,9 @@ fn describe(pass: &ScrubPass) -> String {
         bytes(pass.bytes)
     )];
     lines.extend(pass.faults.iter().map(|fault| format!("{}: {}", fault.path, fault.fault)));
+    if *faulty_objects > pass.faults.len() as u64 {
+        lines.push(format!("only the first {} are listed", pass.faults.len()));
+    }
     lines.join("\n")
 }
 

@@ -18,7 +18,7 @@ pub(super) async fn list(ctx: &Context, model: String) -> Result<(), Error> {
     let columns = [("METRIC", "name"), ("MODEL", "model"), ("DESCRIPTION", "description")];
     ctx.out.list(&rows, &columns, "no metrics; define them in a pack's metrics.yaml")?;
     for error in &found.errors {
-        ctx.out.remark(&format!("some metrics are omitted because of an error in {error}"));
+        ctx.out.notice(&format!("some metrics are omitted because of an error in {error}"));
     }
     Ok(())
 }
