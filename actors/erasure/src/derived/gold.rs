@@ -283,7 +283,15 @@ impl Marts<'_> {
         let has_hits = counts.iter().any(|count| *count > 0);
         let is_traced = difference.is_some() && !is_partial || !is_affected && !has_hits;
         // No query gives the deleted rows of an incremental build.
-        let has_deleted = is_affected && day.files.iter().any(|stored| stored.vector.is_some());
+        let mut has_deleted = day.files.iter().any(|stored| stored.vector.is_some());
+        if has_deleted && !is_affected {
+            // A user may have deleted the matches that the plan listed.
+            let suspected = |rows: &RecordBatch| self.values.suspected(rows);
+            let is_held = services.catalog.view().hold_on(table)?.is_some();
+            has_deleted = day.build.is_frozen()
+                && !is_held
+                && day.count(store, &suspected).await?.iter().any(|rows| *rows > 0);
+        }
         if !has_hits && !has_deleted {
             return Ok(is_traced);
         }
