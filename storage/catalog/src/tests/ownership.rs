@@ -56,7 +56,11 @@ fn populate(w: &World) {
                 tx.put_encoded(key, sample(space.name));
             }
         }
-        let (key, hash) = tx.scan::<TokenIds>(&tenant()).unwrap().remove(0);
+        let (key, _) = tx.scan::<TokenIds>(&tenant()).unwrap().remove(0);
+        // The sample is the hash of the system tenant's token.
+        let hash = [0x70; 32];
+        tx.put::<TokenIds>(&key, &hash).unwrap();
+        tx.put_encoded(Tokens::key(&hash), sample(Tokens::NAME));
         let parent = (tenant(), TokenId(id(0x7001)));
         let detail = TokenDetail { parent: Some(parent), ..Default::default() };
         tx.put::<TokenDetails>(&key, &detail).unwrap();
@@ -66,9 +70,6 @@ fn populate(w: &World) {
         tx.put::<Users>(&(tenant(), user_id), &user).unwrap();
         tx.put::<UserEmails>(&(user.email.clone(), tenant()), &user_id).unwrap();
         tx.put_encoded(Passwords::key(&Password::key(&user)), sample(Passwords::NAME));
-        if tx.get::<Tokens>(&hash).unwrap().is_none() {
-            tx.put_encoded(Tokens::key(&hash), sample(Tokens::NAME));
-        }
         let published = Publications::key(&(tenant(), Layer::Silver, "t".into()));
         tx.put_encoded(published, sample(Publications::NAME));
         let dropped = Table { id: TableId(id(0x7002)), ..table };
@@ -84,7 +85,9 @@ fn populate(w: &World) {
 
 /// A cluster whose tenant has a shard, a run, tables and a record in every other space.
 fn populated() -> World {
-    let (w, _) = everything();
+    let (mut w, _) = everything();
+    // `everything` winds the IDs back to keep the frozen ones.
+    w.next_id = 0x10_000;
     populate(&w);
     w
 }
