@@ -110,10 +110,13 @@ def test_nested_documents_are_skipped_and_the_others_are_loaded(lake: Node, tmp_
 
 def test_a_folder_reports_a_document_that_overflows_the_stack(lake: Node) -> None:
     write(lake.source, {"a.pdf": NESTED["draws_itself.pdf"], "b.pdf": pdf()})
-    config = f'{{"url": "{lake.source}", "format": "document", "stream": "papers"}}'
+    config = f'{{"url": "{lake.source}", "format": "document", "stream": "documents"}}'
     lake.cli("connector", "create", "--name", "papers", "--kind", "files", "--config", config)
+    lake.cli("pack", "load", "documents", "--pin")
     run = lake.settled(lake.run(connector="papers"))
-    assert (run["status"], run["counts"]["read"]) == ("succeeded", 1)
+    assert run["status"] == "succeeded"
+    [(text,)] = lake.sql("SELECT text FROM document")
+    assert text.split() == ["Readable", "Readable"], "the words of two pages stay apart"
     [alert] = [a for a in lake.json("quality", "alerts") if a["kind"] == "bad_document"]
     assert "a.pdf" in alert["message"] and "nested too deeply" in alert["message"]
 
@@ -139,7 +142,7 @@ def test_a_parser_has_limits_and_none_of_the_secrets(tmp_path: Path) -> None:
 
 def test_a_document_that_exhausts_the_memory_is_skipped(lake: Node, tmp_path: Path) -> None:
     # Every level of the form holds its own decompressed copy.
-    content = zlib.compress(b"/X Do\0" + b"\0" * (64 << 20))
+    content = zlib.compress(b"/X Do )" + b"\0" * (256 << 20), 1)
     files = {"large.pdf": pdf(form=stream(content, b"/Filter /FlateDecode")), "plain.pdf": pdf()}
     skipped = load(lake, write(tmp_path / "papers", files))
     assert list(skipped) == ["large.pdf"] and "2 GiB of memory" in skipped["large.pdf"]

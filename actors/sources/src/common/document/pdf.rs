@@ -26,8 +26,11 @@ fn read(bytes: &[u8]) -> Result<String, String> {
     }
     list_widths(&mut pdf);
     let mut text = String::new();
-    pdf_extract::output_doc(&pdf, &mut PlainTextOutput::new(&mut text))
-        .map_err(|e| e.to_string())?;
+    // A shared output would join the last word of a page to a first word at the same height.
+    for page in pdf.get_pages().into_keys() {
+        pdf_extract::output_doc_page(&pdf, &mut PlainTextOutput::new(&mut text), page)
+            .map_err(|e| e.to_string())?;
+    }
     Ok(text)
 }
 
