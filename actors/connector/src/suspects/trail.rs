@@ -1,13 +1,15 @@
 //! A local file that lists the inputs being decoded, and so outlives a crash of the process.
 //!
-//! It has fixed-size lines of JSON: a header, then one slot per input. It is never synced, because
-//! the page cache survives the process, and a power failure says nothing about an input.
+//! It has a byte for [`fault::FLAG`], then fixed-size lines of JSON: a header, and one slot per input.
+//! It is never synced, because the page cache survives the process, and a power failure says nothing
+//! about an input.
 
 use std::fs::File;
 use std::io;
 use std::os::unix::fs::FileExt as _;
 use std::path::Path;
 use std::sync::OnceLock;
+use std::time::{Duration, Instant};
 
 use lakewright_catalog::records::SourceInput;
 use lakewright_proto::TenantId;
@@ -19,13 +21,16 @@ use super::fault;
 
 const FILE_NAME: &str = "decoding";
 const LINE_BYTES: usize = 256;
+/// The age at which the header is written again, so that an earlier kill of another process does
+/// not count.
+const HEADER_AGE: Duration = Duration::from_secs(1);
 
 static TRAIL: OnceLock<Trail> = OnceLock::new();
 
 #[derive(Serialize, Deserialize)]
 struct Header {
     process: Uuid,
-    /// The kernel's count of out-of-memory kills when the process started.
+    /// The kernel's count of out-of-memory kills shortly before the newest input.
     oom_kills: u64,
 }
 
@@ -40,6 +45,8 @@ pub struct Crash {
 
 struct Trail {
     file: File,
+    process: Uuid,
+    header_written: Mutex<Instant>,
     /// Whether each slot is in use.
     slots: Mutex<Vec<bool>>,
 }
@@ -52,19 +59,24 @@ pub(super) struct Mark {
 
 impl Trail {
     fn create(data_dir: &Path, header: &Header) -> io::Result<Self> {
-        let trail = Self { file: File::create(data_dir.join(FILE_NAME))?, slots: Mutex::default() };
+        let trail = Self {
+            file: File::create(data_dir.join(FILE_NAME))?,
+            process: header.process,
+            header_written: Mutex::new(Instant::now()),
+            slots: Mutex::default(),
+        };
         trail.write(0, Some(header))?;
         Ok(trail)
     }
 
-    /// Replaces a line. Its first byte is left for [`fault::FLAG`].
+    /// Replaces a line.
     fn write(&self, line: usize, value: Option<&impl Serialize>) -> io::Result<()> {
         let mut bytes = [b' '; LINE_BYTES];
         bytes[LINE_BYTES - 1] = b'\n';
         if let Some(value) = value {
-            serde_json::to_writer(&mut bytes[1..LINE_BYTES - 1], value)?;
+            serde_json::to_writer(&mut bytes[..LINE_BYTES - 1], value)?;
         }
-        self.file.write_all_at(&bytes, (line * LINE_BYTES) as u64)
+        self.file.write_all_at(&bytes, (1 + line * LINE_BYTES) as u64)
     }
 
     fn mark(&'static self, tenant: TenantId, input: SourceInput) -> Mark {
@@ -79,6 +91,11 @@ impl Trail {
         };
         // A full disk must not stop reading. It only leaves a crash unexplained.
         let _ = self.write(1 + slot, Some(&(tenant, input)));
+        if let Some(mut at) = self.header_written.try_lock().filter(|at| at.elapsed() > HEADER_AGE)
+        {
+            *at = Instant::now();
+            let _ = self.write(0, Some(&Header { process: self.process, oom_kills: oom_kills() }));
+        }
         Mark { trail: self, slot }
     }
 }
@@ -106,18 +123,19 @@ pub fn start(data_dir: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// Returns the crash of the previous process, if it faulted or may have run out of memory. Any other
-/// kill is not the fault of an input.
+/// Returns the crash of the previous process, if it faulted or may have run out of memory while it
+/// was decoding. Any other kill is not the fault of an input.
 pub fn last_crash(data_dir: &Path) -> Option<Crash> {
     parse(&std::fs::read(data_dir.join(FILE_NAME)).ok()?, oom_kills())
 }
 
 fn parse(trail: &[u8], oom_kills: u64) -> Option<Crash> {
-    let mut lines = trail.chunks_exact(LINE_BYTES).map(|line| &line[1..]);
+    let (flag, lines) = trail.split_first()?;
+    let mut lines = lines.chunks_exact(LINE_BYTES);
     let header: Header = serde_json::from_slice(lines.next()?).ok()?;
-    let inputs = lines.filter_map(|line| serde_json::from_slice(line).ok()).collect();
-    let has_crashed = trail[0] == fault::FLAG || oom_kills > header.oom_kills;
-    has_crashed.then_some(Crash { process: header.process, inputs })
+    let inputs: Vec<_> = lines.filter_map(|line| serde_json::from_slice(line).ok()).collect();
+    let has_crashed = *flag == fault::FLAG || oom_kills > header.oom_kills;
+    (has_crashed && !inputs.is_empty()).then_some(Crash { process: header.process, inputs })
 }
 
 /// Returns the machine's out-of-memory kills since it booted, including those within cgroups.
@@ -138,7 +156,8 @@ mod tests {
     #[test]
     fn only_a_fault_or_lack_of_memory_implicates_the_open_inputs() {
         let (dir, tenant) = (tempfile::tempdir().unwrap(), TenantId::generate());
-        let header = Header { process: Uuid::new_v4(), oom_kills: 3 };
+        let kills = oom_kills();
+        let header = Header { process: Uuid::new_v4(), oom_kills: kills };
         let trail = Box::leak(Box::new(Trail::create(dir.path(), &header).unwrap()));
         let longest =
             SourceInput::Records { shard: ShardId(u64::MAX), from: u64::MAX, until: u64::MAX };
@@ -148,11 +167,10 @@ mod tests {
         let crash = Some(Crash { process: header.process, inputs: vec![(tenant, longest)] });
 
         let mut bytes = std::fs::read(dir.path().join(FILE_NAME)).unwrap();
-        assert_eq!(parse(&bytes, 3), None);
-        assert_eq!(parse(&bytes, 0), None, "the machine restarted");
-        assert_eq!(parse(&bytes, 4), crash);
+        assert_eq!(parse(&bytes, kills), None);
+        assert_eq!(parse(&bytes, u64::MAX), crash);
         bytes[0] = fault::FLAG;
-        assert_eq!(parse(&bytes, 3), crash);
-        assert_eq!(parse(&bytes[..10], 4), None);
+        assert_eq!(parse(&bytes, kills), crash);
+        assert_eq!(parse(&bytes[..10], u64::MAX), None);
     }
 }
