@@ -5,6 +5,7 @@ import signal
 from contextlib import closing
 from pathlib import Path
 
+import openpyxl
 from cluster import Cluster
 from lake import Node, wait_until
 
@@ -73,6 +74,28 @@ def test_a_file_is_skipped_until_it_is_renamed(tmp_path: Path) -> None:
         (node.source / "poison.ndjson").rename(node.source / "renamed.ndjson")
         node.settled(node.run())
         assert ids(node) == [1, 2, 3]
+
+
+def test_a_workbook_that_crashes_the_search_for_streams_is_skipped(tmp_path: Path) -> None:
+    node = Node(tmp_path)
+    node.env["LAKEWRIGHT_CRASH_ON"] = "file.decode:poison"
+    with node:
+        connect(node, tmp_path, {})
+        config = json.dumps({"url": str(node.source), "stream_by": "sheet"})
+        node.cli("connector", "create", "--name", "books", "--kind", "files", "--config", config)
+        book = openpyxl.Workbook()
+        book.active.title = "sales"
+        for row in ["id"], [1]:
+            book.active.append(row)
+        book.save(node.source / "poison.xlsx")
+        for _ in range(2):
+            node.run(connector="books", check=False)
+            await_crash(node)
+            node.start()
+        assert "set aside" in node.cli("run", "start", "books", check=False).stderr
+        book.save(node.source / "sound.xlsx")
+        node.settled(node.run(connector="books"))
+        assert ids(node) == [1] and alerts(node, "file_set_aside")
 
 
 def test_kills_set_nothing_aside(tmp_path: Path) -> None:

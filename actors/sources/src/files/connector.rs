@@ -8,6 +8,7 @@ use async_trait::async_trait;
 use lakewright_catalog::records::RunScope;
 use lakewright_connector::access::SourceReach;
 use lakewright_connector::aws;
+use lakewright_connector::suspects::{Watched, SET_ASIDE_REASON};
 use lakewright_connector::{
     config_error, Connector, ConnectorKind, Fetch, OpenShard, RunPlan, ShardReader, SourceError,
     SourceHost, SourceShard, StreamInfo, StreamPlan,
@@ -19,6 +20,7 @@ use serde_json::Value;
 use super::access::check_readable;
 use super::commit::engine::Engine;
 use super::commit::reader::FilesReader;
+use super::commit::suspects::input;
 use super::config::{FilesConfig, Mode};
 use super::decide::ledger::{LedgerStore, Siblings, BUDGET};
 use super::decide::position::Position;
@@ -187,6 +189,7 @@ impl FilesConnector {
     /// Returns the file count and total size of each stream.
     async fn sums(&self, extent: Extent) -> Result<BTreeMap<String, Sum>, SourceError> {
         let (listing, config) = (self.listing()?, Arc::clone(&self.config));
+        let suspects = self.host.suspects();
         let summed = tokio::task::spawn_blocking(move || {
             let mut sums: BTreeMap<String, Sum> = BTreeMap::new();
             let mut workbooks = Vec::new();
@@ -199,13 +202,26 @@ impl FilesConnector {
                 None if workbooks.len() < WORKBOOKS => workbooks.push(f),
                 None => {}
             })?;
+            let mut set_aside = None;
             for found in workbooks {
+                let watched =
+                    suspects.as_ref().map(|of| of.watch(input(&config, &listing.root, &found)));
+                if watched.is_some_and(|watched| watched.is_set_aside()) {
+                    set_aside = Some(found.name);
+                    continue;
+                }
+                let _decoding = watched.as_ref().map(Watched::decode_blocking);
+                lakewright_storage::crash::on_input("file.decode", [found.name.as_bytes()]);
                 // Unreadable workbooks are reported by the run that reads them.
                 let names = SourceFile::open(&listing.root, &found)
                     .and_then(|(f, _)| sheet_streams(&config, &f));
                 names.into_iter().flatten().for_each(|name| add(name, found.size));
             }
-            Ok(sums)
+            match set_aside.filter(|_| sums.is_empty()) {
+                // Without a stream, no run would report it.
+                Some(name) => Err(SourceError::Fatal(format!("{name}: {SET_ASIDE_REASON}"))),
+                None => Ok(sums),
+            }
         });
         summed.await.map_err(|e| SourceError::Retry {
             message: format!("internal error while listing {}: {e}", self.config.url),

@@ -2,6 +2,7 @@
 
 use std::time::{Duration, Instant};
 
+use lakewright_connector::suspects::FILE_SET_ASIDE;
 use lakewright_connector::SourceError;
 
 use super::engine::Engine;
@@ -179,7 +180,9 @@ impl Engine {
                 } else if !denied && (read == 0 || self.tracker.is_none()) {
                     // A load, which has no tracker, never returns to a file.
                     let outcome = match read {
-                        0 if self.tracker.is_some() => "; it will be read when it changes",
+                        0 if self.tracker.is_some() && kind != FILE_SET_ASIDE => {
+                            "; it will be read when it changes"
+                        }
                         0 => "",
                         _ => "; the rest of the file is damaged or unreadable, and was skipped",
                     };

@@ -6,4 +6,4 @@ mod exports;
 mod intake;
 mod pass;
 pub mod reader;
-mod suspects;
+pub mod suspects;

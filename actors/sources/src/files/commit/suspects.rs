@@ -5,13 +5,15 @@ use lakewright_connector::suspects::{file_input, FILE_SET_ASIDE, SET_ASIDE_REASO
 use lakewright_connector::SourceError;
 
 use super::engine::Engine;
+use crate::files::config::FilesConfig;
 use crate::files::find::listing::{FileInfo, Root};
 use crate::files::find::source::{FileError, SourceFile, FINGERPRINT_BYTES};
 
 impl Engine {
     /// Makes a file the watched input. Returns false if it is set aside.
     pub(super) fn watch(&mut self, listed: &FileInfo) -> Result<bool, SourceError> {
-        self.watched = self.suspects.as_ref().map(|suspects| suspects.watch(self.input(listed)));
+        let input = || input(&self.config, &self.listing.root, listed);
+        self.watched = self.suspects.as_ref().map(|suspects| suspects.watch(input()));
         if !self.watched.is_some_and(|watched| watched.is_set_aside()) {
             return Ok(true);
         }
@@ -22,19 +24,20 @@ impl Engine {
         let fault = FileError::Bad(FILE_SET_ASIDE, SET_ASIDE_REASON.to_owned());
         self.handle_error(listed, listed, None, fault).map(|()| false)
     }
+}
 
-    fn input(&self, listed: &FileInfo) -> SourceInput {
-        match &self.listing.root {
-            // The name of an upload has its checksum.
-            Root::Remote(..) if self.config.upload().is_some() => file_input(&listed.name, ""),
-            Root::Remote(..) => file_input(&listed.name, &listed.id),
-            // A file that grows between two crashes is still the same input.
-            root @ Root::Local(..) => {
-                let head = SourceFile::open(root, listed)
-                    .ok()
-                    .and_then(|(file, _)| file.fingerprints(file.size.min(FINGERPRINT_BYTES)).ok());
-                file_input(&listed.name, head.unwrap_or_default().0)
-            }
+/// Returns the identity under which the crashes of a file are counted.
+pub fn input(config: &FilesConfig, root: &Root, listed: &FileInfo) -> SourceInput {
+    match root {
+        // The name of an upload has its checksum.
+        Root::Remote(..) if config.upload().is_some() => file_input(&listed.name, ""),
+        Root::Remote(..) => file_input(&listed.name, &listed.id),
+        // A file that grows between two crashes is still the same input.
+        Root::Local(..) => {
+            let head = SourceFile::open(root, listed)
+                .ok()
+                .and_then(|(file, _)| file.fingerprints(file.size.min(FINGERPRINT_BYTES)).ok());
+            file_input(&listed.name, head.unwrap_or_default().0)
         }
     }
 }
