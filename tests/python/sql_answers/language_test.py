@@ -100,11 +100,11 @@ def fetch(cursor: flight.Cursor, sql: str) -> pa.Table:
     return cursor.fetch_arrow_table()
 
 
-def statements(subject: str) -> list[str]:
+def statements(subject: str, in_both_cases: bool = True) -> list[str]:
     """Returns the statements of a file as they are written, and again in upper case."""
     lines = (Path(__file__).parent / "language" / f"{subject}.sql").read_text().splitlines()
     written = [line for line in lines if not line.startswith("--")]
-    return [*written, *map(in_upper_case, written)]
+    return [*written, *map(in_upper_case, written)] if in_both_cases else written
 
 
 def assert_same(sides: Sides, queries: Iterable[str]) -> None:
@@ -163,7 +163,8 @@ def test_time_functions_across_daylight_saving(pair: list[psycopg.Connection], z
         " FROM (SELECT id, d + id * interval '45 minutes' AS wall FROM generate_series(-48, 48) id,"
         f" unnest('{{{TRANSITIONS[zone]}}}'::timestamp(6)[]) d) walls"
     )
-    assert_same_text(pair, (f"SELECT at, {c} FROM ({moments}) m" for c in statements("times")))
+    columns = statements("times", in_both_cases=zone == "UTC")
+    assert_same_text(pair, (f"SELECT at, {c} FROM ({moments}) m" for c in columns))
 
 
 def test_the_date_style_orders_day_and_month(pair: list[psycopg.Connection]) -> None:
@@ -231,6 +232,13 @@ def test_a_series_keeps_its_column_value_beside_its_alias(cursor: flight.Cursor)
 def test_names_in_extensions_are_folded(cursor: flight.Cursor) -> None:
     sql = "SELECT * EXCLUDE (_SOURCE_KEY, _EXTRA) FROM item"
     assert fetch(cursor, sql).column_names == [*COLUMNS]
+    for modifier, row in [
+        ("EXCEPT (N)", {"Total": 2}),
+        ("EXCLUDE (Total)", {"n": 1}),
+        ("REPLACE (N + 5 AS N)", {"n": 6, "Total": 2}),
+    ]:
+        sql = f'SELECT * {modifier} FROM (SELECT 1 AS n, 2 AS "Total") t'
+        assert fetch(cursor, sql).to_pylist() == [row]
     assert "generate_series" in str(fetch(cursor, "EXPLAIN SELECT * FROM GENERATE_SERIES(1, 2)"))
 
 

@@ -6,6 +6,7 @@ mod outputs;
 pub(crate) mod queries;
 pub(crate) mod series;
 pub(crate) mod shadowing;
+mod spelling;
 mod syntax;
 mod tables;
 pub(crate) mod using;

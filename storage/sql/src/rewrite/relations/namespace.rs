@@ -139,9 +139,17 @@ impl Namespace {
         if is_qualifier || table == Some(true) {
             return table;
         }
-        let has_column =
-            |part: &Part| matches!(part, Part::Table { columns, .. } if columns.has(name));
-        self.0.iter().any(has_column).then_some(false)
+        self.has_column(name).then_some(false)
+    }
+
+    /// Returns whether any table is known to have a column.
+    pub(super) fn has_column(&self, name: &str) -> bool {
+        self.0.iter().any(|part| matches!(part, Part::Table { columns, .. } if columns.has(name)))
+    }
+
+    /// Returns whether there is a table of this name that has a column, or may have it.
+    pub(super) fn has_table_column(&self, table: &str, name: &str) -> bool {
+        self.tables().any(|own| own.0 == table && (own.2.is_partial || own.2.has(name)))
     }
 
     /// Returns the value of a name that unambiguously refers to a join key.

@@ -15,8 +15,10 @@ use lakewright_proto::boxed;
 
 use super::grouping::ungrouped;
 use super::namespace::{last_name, Columns, Namespace};
+use super::spelling::unfolded_names;
 use super::syntax::{alias_of, folded, joins_by_name, row_arguments};
 use super::widths::Width;
+use crate::functions::series::names::VALUE;
 use crate::rewrite::names::star::Hidden;
 use crate::walk::columns::declared_type;
 use crate::walk::{visit_relations, Walk as _};
@@ -30,7 +32,8 @@ pub struct Tables {
 }
 
 impl Tables {
-    /// Returns whether a statement joins by name, or may use a whole row or an ungrouped column.
+    /// Returns whether a statement joins by name, or may use a whole row, an ungrouped column or a
+    /// name that must be respelled.
     pub fn are_needed(statement: &mut Statement) -> bool {
         let mut search = Search::default();
         statement.walk_mut(&mut search).is_break() || !search.tables.is_disjoint(&search.values)
@@ -97,7 +100,7 @@ fn widths(table: &dyn TableProvider) -> HashMap<String, Width> {
 #[derive(Default)]
 struct Search {
     tables: BTreeSet<String>,
-    /// The unqualified names in expressions.
+    /// The unqualified names in expressions, and the qualifiers of a function's column.
     values: BTreeSet<String>,
 }
 
@@ -115,6 +118,14 @@ impl VisitorMut for Search {
     fn pre_visit_expr(&mut self, expr: &mut Expr) -> ControlFlow<()> {
         match expr {
             Expr::Identifier(name) => self.values.extend([folded(name)]),
+            Expr::CompoundIdentifier(parts) => match parts.as_slice() {
+                [table, name]
+                    if [folded(table).as_str(), VALUE].contains(&folded(name).as_str()) =>
+                {
+                    self.values.extend([folded(table)]);
+                }
+                _ => {}
+            },
             other => self.values.extend(row_arguments(other).into_iter().map(|(table, _)| table)),
         }
         ControlFlow::Continue(())
@@ -134,6 +145,7 @@ impl VisitorMut for Search {
 
     fn pre_visit_select(&mut self, select: &mut Select) -> ControlFlow<()> {
         match select.from.iter_mut().any(joins_by_name)
+            || select.projection.iter_mut().any(|item| !unfolded_names(item).is_empty())
             || !ungrouped(select, &[], &Namespace::default()).is_empty()
         {
             true => ControlFlow::Break(()),

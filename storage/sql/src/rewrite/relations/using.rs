@@ -21,11 +21,11 @@ use datafusion::sql::sqlparser::ast::{
 
 use super::namespace::{last_name, Columns, Namespace};
 use super::outputs::{function_columns, output_columns};
-use super::series;
 use super::syntax::{
     alias_of, constraint_of, folded, joins_by_name, quoted, row_arguments, table_alias, Side,
 };
 use super::tables::Tables;
+use super::{series, spelling};
 use crate::rewrite::precedence::{call, take_expr};
 use crate::walk::Walk;
 
@@ -157,6 +157,9 @@ impl<'a> Resolver<'a> {
         }
         if self.pass == Pass::Series {
             return self.within(&scope, |this| series::in_select(this, select, order, &scope));
+        }
+        for item in &mut select.projection {
+            spelling::fold_wildcard_names(item, &scope);
         }
         let columns = output_columns(&select.projection, &scope);
         self.within(&scope, |this| {
@@ -361,6 +364,8 @@ impl VisitorMut for References<'_, '_> {
                 self.is_computed = true;
                 *expr = row_value(row);
             }
+        } else if self.depth == 0 {
+            spelling::skip_nearer_column(expr, &self.resolver.scopes);
         }
         ControlFlow::Continue(())
     }
