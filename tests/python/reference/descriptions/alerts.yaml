@@ -90,7 +90,7 @@ sections:
     sheets_passed: Some sheets of a workbook are skipped.
     content_skipped: A JSON document has [data outside its list of records](file-formats.md#lists-in-a-json-document), or an archive has members that are hidden or replaced.
     lists_nested: A JSON document with several lists of objects is read as one record.
-    bad_json: Further documents or malformed JSON follow the list of records, and are not read.
+    bad_json: A JSON file ends within its list of records, or further documents or malformed JSON follow the list and are not read.
     no_records: A JSON file has no array at `records_path`.
     bad_archive: An archive cannot be read.
     bad_avro: An Avro file cannot be read.

@@ -3,13 +3,14 @@
 use std::time::{Duration, Instant};
 
 use lakewright_connector::suspects::FILE_SET_ASIDE;
-use lakewright_connector::SourceError;
+use lakewright_connector::{SourceError, SourceNotice};
 
 use super::engine::Engine;
 use crate::common::batch::BatchBuilder;
 use crate::files::decode::entry::Entry;
 use crate::files::decode::open::content::Body;
 use crate::files::decode::open::{entry_of, named, OpenFile};
+use crate::files::decode::records::envelope::BAD_JSON;
 use crate::files::find::listing::{now_micros, FileInfo, Root};
 use crate::files::find::source::{FileError, FILE_SKIPPED, FILE_UNREADABLE};
 
@@ -57,7 +58,7 @@ impl Engine {
             }
         }
         self.report_doubt(&mut c);
-        self.report_envelope(&mut c);
+        self.report_envelope(&mut c, open_bytes);
         if let Body::Rows(rows) = &c.body {
             if !rows.non_finite.is_empty() {
                 let (name, columns) = (c.label.trim_end_matches('@'), &rows.non_finite);
@@ -107,13 +108,20 @@ impl Engine {
         }
     }
 
-    /// Reports what a JSON document has besides its list of records.
-    fn report_envelope(&mut self, c: &mut OpenFile) {
+    /// Reports what a JSON document has besides its list of records, and a list that is cut off.
+    fn report_envelope(&mut self, c: &mut OpenFile, open_bytes: u64) {
         let Body::Frames(frames) = &mut c.body else { return };
-        if let Some(envelope) = frames.scanner.envelope.take() {
-            let notices = named(c.label.trim_end_matches('@'), envelope.finish()).collect();
-            self.note_opened(&c.now.name, notices);
+        let mut notices =
+            frames.scanner.envelope.take().map(|own| own.finish()).unwrap_or_default();
+        // A watched array may still grow, and an incomplete record is rejected.
+        let is_final = self.has_snapshots() || self.tracker.is_none();
+        if frames.scanner.in_array && is_final && open_bytes == 0 {
+            let message =
+                "the file ends within its list of records, and may be incomplete".to_owned();
+            notices.push(SourceNotice { kind: BAD_JSON, message });
         }
+        let notices = named(c.label.trim_end_matches('@'), notices).collect();
+        self.note_opened(&c.now.name, notices);
     }
 
     /// Returns `Ok` if an unterminated last line can be delivered, or else the time to wait. A line

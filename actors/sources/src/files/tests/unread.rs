@@ -21,7 +21,7 @@ fn ordinary_envelopes_are_not_reported() {
         (r#"{"count":2,"data":["#, r#"],"next":"a\"]}[{\\","errors":[],"debug":{"a":null}}"#),
         (r#"{"_shards":{"total":1},"hits":{"total":{"value":2},"hits":["#, "]}}\r\n"),
         (r#"{"items":["#, r#"],"links":[{"rel":"next","href":"/2"}],"meta":{"page":{"n":1}}}"#),
-        ("\u{feff}{\"bbox\":[1,2,3,4],\"features\":[", "]"),
+        ("\u{feff}{\"bbox\":[1,2,3,4],\"features\":[", "]}"),
     ] {
         assert_eq!(notices(head, tail), "", "{head}{tail}");
     }
@@ -47,6 +47,7 @@ fn other_data_is_named() {
         (r#"{"data":["#, &format!("]{many}}}"), r#""n19" (1 entry), and others;"#),
         (r#"{"data":["#, "]}\n200", "content_skipped skipped 3 bytes after"),
         (r#"{"data":["#, "]}\n{\"data\":[]}", "bad_json skipped 11 bytes after"),
+        (r#"{"data":["#, r#"],"more":["#, "bad_json the JSON around"),
         (r#"{"data":["#, r#"],{"a":2}]}"#, "bad_json the JSON around"),
         (r#"{"data":["#, r#"],"a":"b,"c":[{"d":1}]}"#, "bad_json the JSON around"),
     ] {

@@ -247,8 +247,8 @@ impl Envelope {
 
     /// Reports what was not read, at the end of the file.
     pub fn finish(mut self) -> Vec<SourceNotice> {
-        // A missing quote hides the structure of everything after it.
-        self.is_malformed |= self.quote.is_some();
+        // A missing quote or bracket hides the structure of everything after it.
+        self.is_malformed |= self.has_list_ended && !self.open.is_empty();
         while !self.open.is_empty() {
             self.close();
         }
@@ -267,8 +267,8 @@ impl Envelope {
         }
         if self.is_malformed {
             let message = format!(
-                "the JSON around the list {records:?} is malformed, and what follows the list was \
-                 skipped; correct the file"
+                "the JSON around the list {records:?} is malformed or incomplete, and what follows \
+                 the list was skipped; correct the file"
             );
             notices.push(SourceNotice { kind: BAD_JSON, message });
         } else if let Some(start) = self.trailer {

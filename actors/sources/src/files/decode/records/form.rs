@@ -53,8 +53,6 @@ const PAGINATION_KEYS: [&str; 28] = [
 ];
 /// Substrings of keys that only a page of records has.
 const PAGE_KEYS: [&str; 6] = ["next", "more", "cursor", "token", "total", "pagin"];
-/// Keys of the lists in which a response describes its own problems.
-const PROBLEM_KEYS: [&str; 2] = ["errors", "warnings"];
 /// The notice kind for a document with several lists that is read as one record.
 pub const LISTS_NESTED: &str = "lists_nested";
 /// The lists that such a notice names.
@@ -245,10 +243,22 @@ fn inside_list(bytes: &[u8], list: usize, first: u8) -> Option<usize> {
     (inner.get(blanks(inner)) == Some(&first)).then_some(list + 1)
 }
 
+/// Returns whether a member of a response may describe an error. `value` continues to its end.
+fn is_failure(name: &str, value: &[u8]) -> bool {
+    let is_any = |starts: &[&str]| starts.iter().any(|start| value.starts_with(start.as_bytes()));
+    match name {
+        "status" | "success" => !is_any(&["true", "2", "\"ok", "\"OK", "\"success"]),
+        _ if name.contains("error") || name.contains("message") => {
+            !is_any(&["null", "false", "0", "\"\"", "[]", "{}"])
+        }
+        _ => false,
+    }
+}
+
 /// Finds the records in an API response, which has one array of objects and optional metadata.
 fn examine(bytes: &[u8], object: usize, depth: usize) -> Object<'_> {
     let (mut lists, mut wrapped_keys, mut empty) = (Vec::new(), Vec::new(), None);
-    let (mut is_page, mut has_paging) = (true, false);
+    let (mut is_page, mut has_paging, mut has_failed) = (true, false, false);
     for (key, value) in (Members { bytes, at: object }) {
         let name = key.to_ascii_lowercase();
         let is_known = LISTS.contains(&name.as_str());
@@ -279,14 +289,12 @@ fn examine(bytes: &[u8], object: usize, depth: usize) -> Object<'_> {
             return Object::Record;
         }
         is_page &= is_of_page;
+        has_failed |= is_failure(&name, &bytes[value..]);
         has_paging |= name == "count" || PAGE_KEYS.iter().any(|part| name.contains(part));
-    }
-    if is_page && lists.iter().any(|list| list.is_known) {
-        lists.retain(|list| !PROBLEM_KEYS.iter().any(|key| list.key.eq_ignore_ascii_case(key)));
     }
     let is_response = lists.iter().any(|list| list.is_known) || is_page && empty.is_none();
     match (lists.as_slice(), empty) {
-        ([], Some(start)) if is_page && has_paging => Object::EmptyPage(start),
+        ([], Some(start)) if is_page && has_paging && !has_failed => Object::EmptyPage(start),
         ([], _) if !wrapped_keys.is_empty() => Object::Lists(wrapped_keys),
         ([only], _) if is_response => Object::Page(only.start),
         ([_, _, ..], _) if is_response => {
