@@ -91,8 +91,12 @@ fn run(cli: Cli, serve_mcp: commands::mcp::Serve) -> Result<(), Error> {
         }
         command => command,
     };
-    let runtime =
-        tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(|e| {
+    // `pack infer` runs a node's readers, which recurse through nested columns.
+    let runtime = tokio::runtime::Builder::new_current_thread()
+        .thread_stack_size(lakewright_server::threads::STACK)
+        .enable_all()
+        .build()
+        .map_err(|e| {
             Error::new(ErrorCode::Internal, format!("cannot start the async runtime: {e}"))
         })?;
     runtime.block_on(Box::pin(dispatch(&ctx, command, serve_mcp)))

@@ -13,7 +13,7 @@ use crate::platform::startup_error;
 const BLOCKING_THREADS: usize = 64;
 /// Thread stack size. Query planning recurses through nested operators; unused stack takes no
 /// memory.
-pub(crate) const STACK: usize = 16 << 20;
+pub const STACK: usize = 16 << 20;
 /// Nice value for ingestion, merges and maintenance.
 const WORK: i32 = 5;
 /// Nice value for large queries and marts.

@@ -45,6 +45,7 @@ pub use distributed::{WorkerService, Workers};
 pub use engine::{Budget, QueryEngine, SessionRequest};
 pub use failure::query_error;
 pub use lakewright_sql::notices::of_setting as setting_notice;
+pub use lakewright_sql::rewrite::limits::check_text as check_statement_text;
 pub use marts::{table_of, BuiltinPacks, LoadedPack, MartShape, Relation, Substitute, Traced};
 pub use metrics::MetricCell;
 pub use options::QueryOptions;

@@ -83,6 +83,7 @@ fn is_table(sql: &str, before: &[Lexeme]) -> bool {
 fn syntax_error(sql: &str) -> Option<usize> {
     let command = Command::parse(sql);
     let query = command.as_ref().map_or(Some(sql), Command::query)?;
+    lakewright_sql::rewrite::limits::check_text(query, "generic").ok()?;
     let (start, error) =
         (sql.find(query)?, lakewright_sql::dialect::parse(query).err()?.to_string());
     let Some((line, column)) = location_in(&error) else {

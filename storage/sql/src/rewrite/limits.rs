@@ -13,7 +13,7 @@ use crate::walk::visit_relations;
 const MAX_SQL: usize = 1 << 20;
 /// Maximum operators per statement. The stacks of planner threads can hold many times more.
 const MAX_OPERATORS: usize = 1_000;
-/// Maximum nesting. The parser's own, lower limit does not apply to types and intervals.
+/// Maximum nesting. The parser's own, lower limit does not apply to types, intervals or `EXPLAIN`.
 const MAX_NESTING: usize = 256;
 /// Maximum table references per statement.
 const MAX_RELATIONS: usize = 200;
@@ -56,7 +56,7 @@ pub fn check_text(sql: &str, dialect: &str) -> Result<(), Error> {
     Ok(())
 }
 
-/// Returns the greatest depth of parentheses and successive `INTERVAL` keywords.
+/// Returns the greatest depth of parentheses, `EXPLAIN` and successive `INTERVAL` keywords.
 fn nesting(tokens: &[Token]) -> usize {
     // The last argument of `arrow_cast` is a type in a string, which is also parsed recursively.
     let is_cast = |name: &str| {
@@ -79,7 +79,10 @@ fn nesting(tokens: &[Token]) -> usize {
         }
         (intervals, deepest) = (0, deepest.max(open));
     }
-    deepest
+    let statements = tokens.split(|token| *token == Token::SemiColon);
+    let is_explain =
+        |token: &&Token| matches!(token, Token::Word(word) if word.keyword == Keyword::EXPLAIN);
+    statements.map(|own| own.iter().filter(is_explain).count()).fold(deepest, usize::max)
 }
 
 /// Returns the greatest depth of the parentheses in a text.
@@ -118,6 +121,8 @@ fn count_operators(mut tokens: Vec<Token>) -> usize {
 
 fn is_operator(token: &Token) -> bool {
     match token {
+        // This is not a keyword of the parser.
+        Token::Word(word) if word.value.eq_ignore_ascii_case("ISNULL") => true,
         Token::Word(word) => matches!(
             word.keyword,
             Keyword::AND
@@ -205,6 +210,7 @@ mod tests {
             "[1]",
             " UNION SELECT 1",
             " IS NULL",
+            " ISNULL",
             " NOTNULL",
             " OVERLAPS a",
             " MEMBER OF (a)",

@@ -320,6 +320,8 @@ Administration:
   node/admin/src/data/explain/mod.rs:
     Rows returned by `explain`: <MAX_LIMIT>
     Payload returned by `explain`: <MAX_PAYLOAD|bytes>
+  node/admin/src/data/undo.rs:
+    Operations listed by `undo --list`: <MAX_LISTED>
   node/admin/src/data/lineage.rs:
     Nodes per lineage walk: <MAX_NODES>
   node/admin/src/ingestion/alerts.rs:

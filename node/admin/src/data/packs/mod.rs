@@ -13,6 +13,7 @@ pub mod rates;
 mod saved_metrics;
 pub mod seeds;
 mod settings;
+mod sql_limits;
 mod store;
 mod view_pack;
 pub mod views;
@@ -371,7 +372,7 @@ impl AdminService {
         let parse = |files: &[pb::PackFile]| {
             let files: Vec<(String, Vec<u8>)> =
                 files.iter().map(|f| (f.path.clone(), f.content.clone())).collect();
-            Pack::parse(&files)
+            sql_limits::check(&files).and_then(|()| Pack::parse(&files))
         };
         files.retain(|f| f.path != ADAPTATION);
         let pack = match parse(files) {
