@@ -15,7 +15,9 @@ use lakewright_sql::cancel::{CancelGuard, CancelToken};
 use lakewright_sql::dialect;
 use lakewright_sql::rewrite::limits;
 use lakewright_sql::rewrite::names::duplicates::{keep_name, mark_result};
-use lakewright_sql::rewrite::names::star::{number_placeholders, omit_hidden, Hidden};
+use lakewright_sql::rewrite::names::star::{
+    has_column_aliases, number_placeholders, omit_hidden, Hidden,
+};
 use lakewright_sql::rewrite::read_only::{read_only, read_only_error};
 use lakewright_sql::rewrite::relations::Tables;
 use lakewright_storage::shares::TenantShare;
@@ -236,7 +238,7 @@ impl QuerySession {
             .collect()
     }
 
-    /// Excludes system columns from `SELECT *` and natural joins, if the statement has any.
+    /// Excludes system columns from `SELECT *`, natural joins and column alias lists.
     fn omit_hidden(
         &self,
         statement: &mut Statement,
@@ -244,7 +246,9 @@ impl QuerySession {
         hides_extra: bool,
     ) -> Result<(), Error> {
         let sql = sql.to_ascii_lowercase();
-        if ["*", "natural", "table"].iter().any(|word| sql.contains(word)) {
+        if ["*", "natural", "table"].iter().any(|word| sql.contains(word))
+            || has_column_aliases(statement)
+        {
             omit_hidden(statement, &self.hidden(statement, hides_extra)?);
         }
         Ok(())

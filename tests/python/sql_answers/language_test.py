@@ -187,6 +187,17 @@ def test_forms_that_need_the_compatibility_option(pair: list[psycopg.Connection]
     assert_same_text(pair, queries)
 
 
+def test_column_aliases_skip_the_hidden_day_of_a_sql_table(pair: list[psycopg.Connection]) -> None:
+    for connection in pair:
+        connection.execute("CREATE TABLE stock AS SELECT id, kind FROM item WHERE id < 3")
+    queries = [
+        "SELECT a, b FROM stock x (a, b)",
+        "SELECT * FROM stock x (a)",
+        "SELECT id FROM item WHERE n IN (SELECT a + 2 FROM stock x (a, b))",
+    ]
+    assert_same_text(pair, queries)
+
+
 def test_hundreds_of_alternatives(pair: list[psycopg.Connection]) -> None:
     alternatives = " OR ".join(f"(n = {n} AND kind <> 'cog')" for n in range(260))
     assert_same_text(pair, [f"SELECT id FROM item WHERE {alternatives}"])

@@ -25,7 +25,7 @@ use datafusion::sql::sqlparser::parser::Parser;
 
 use crate::functions::forms::{arguments, column, from_template, literal, text};
 use crate::rewrite::precedence::{call, take_expr};
-use crate::rewrite::relations::{table_alias, using_columns};
+use crate::rewrite::relations::{has_natural_join, table_alias, using_columns};
 use crate::walk::{visit_expressions, Walk as _};
 
 /// The column of a series.
@@ -60,8 +60,13 @@ struct Series {
 }
 
 impl Series {
-    /// Gives a function's column its PostgreSQL name if the statement uses that name.
-    fn name_column(&self, factor: &mut TableFactor, is_passed_on: bool, join_keys: &[String]) {
+    /// Gives a function's column its PostgreSQL name if the statement uses or joins on that name.
+    fn name_column(
+        &self,
+        factor: &mut TableFactor,
+        is_passed_on: bool,
+        is_key: impl Fn(&String) -> bool,
+    ) {
         let (alias, function) = match factor {
             TableFactor::Table { name, args: Some(_), alias, .. } if is_series(name) => {
                 (alias, "generate_series")
@@ -74,7 +79,7 @@ impl Series {
         let mut own = alias.clone().unwrap_or_else(|| table_alias(Ident::new(function)));
         let renames = alias.is_none() || is_passed_on && !self.used.contains(VALUE);
         let name = normalize_ident(&own.name);
-        let is_needed = renames && self.used.contains(&name) || join_keys.contains(&name);
+        let is_needed = renames && self.used.contains(&name) || is_key(&name);
         if is_needed && own.columns.is_empty() {
             own.columns.push(TableAliasColumnDef { name: own.name.clone(), data_type: None });
             *alias = Some(own);
@@ -100,9 +105,11 @@ impl VisitorMut for Series {
         let has_join = select.from.len() > 1 || select.from.iter().any(|f| !f.joins.is_empty());
         for from in &mut select.from {
             let join_keys = using_columns(from);
+            let is_natural = has_natural_join(from) && !self.used.contains(VALUE);
+            let is_key = |name: &String| is_natural || join_keys.contains(name);
             let joined = from.joins.iter_mut().map(|join| &mut join.relation);
             joined.chain([&mut from.relation]).for_each(|factor| {
-                self.name_column(factor, has_star && self.depth > 1, &join_keys);
+                self.name_column(factor, has_star && self.depth > 1, is_key);
                 // `*` is expanded table by table, so each needs a name.
                 if let TableFactor::Table { name, args: Some(_), alias: alias @ None, .. } = factor
                 {

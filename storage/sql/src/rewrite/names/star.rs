@@ -12,10 +12,10 @@ use std::ops::ControlFlow;
 use datafusion::sql::sqlparser::ast::{
     ExcludeSelectItem, Ident, ObjectName, Query, Select, SelectItem,
     SelectItemQualifiedWildcardKind, Statement, TableFactor, TableWithJoins, Value, ValueWithSpan,
-    VisitorMut, WildcardAdditionalOptions,
+    Visitor, VisitorMut, WildcardAdditionalOptions,
 };
 
-use crate::rewrite::relations::folded;
+use crate::rewrite::relations::{alias_of, derived, folded, select_from};
 use crate::walk::Walk as _;
 
 /// System columns that `SELECT *` includes: unmapped fields and change table metadata.
@@ -34,7 +34,26 @@ pub(crate) fn is_extra(column: &str) -> bool {
 /// Hidden columns, keyed by the table name as written in the statement.
 pub type Hidden = HashMap<String, Vec<String>>;
 
-/// Rewrites the wildcards of a statement.
+/// Returns whether a stored table may have a list of column aliases, which skips hidden columns.
+pub fn has_column_aliases(statement: &Statement) -> bool {
+    struct Search;
+    impl Visitor for Search {
+        type Break = ();
+        fn pre_visit_table_factor(&mut self, factor: &TableFactor) -> ControlFlow<()> {
+            match factor {
+                TableFactor::Table { alias: Some(alias), args: None, .. }
+                    if !alias.columns.is_empty() =>
+                {
+                    ControlFlow::Break(())
+                }
+                _ => ControlFlow::Continue(()),
+            }
+        }
+    }
+    statement.walk(&mut Search).is_break()
+}
+
+/// Rewrites the wildcards and column alias lists of a statement.
 pub fn omit_hidden(statement: &mut Statement, hidden: &Hidden) {
     let mut v = Omit { hidden, ctes: Vec::new(), is_early: false };
     let _: ControlFlow<()> = statement.walk_mut(&mut v);
@@ -82,7 +101,7 @@ impl VisitorMut for Omit<'_> {
 
     fn pre_visit_select(&mut self, select: &mut Select) -> ControlFlow<()> {
         let mut relations = Vec::new();
-        for from in &select.from {
+        for from in &mut select.from {
             self.relations(from, &mut relations);
         }
         let items = std::mem::take(&mut select.projection);
@@ -98,14 +117,14 @@ struct Relation {
 }
 
 impl Omit<'_> {
-    fn relations(&self, from: &TableWithJoins, out: &mut Vec<Relation>) {
-        self.factor(&from.relation, out);
-        for join in &from.joins {
-            self.factor(&join.relation, out);
+    fn relations(&self, from: &mut TableWithJoins, out: &mut Vec<Relation>) {
+        self.factor(&mut from.relation, out);
+        for join in &mut from.joins {
+            self.factor(&mut join.relation, out);
         }
     }
 
-    fn factor(&self, factor: &TableFactor, out: &mut Vec<Relation>) {
+    fn factor(&self, factor: &mut TableFactor, out: &mut Vec<Relation>) {
         match factor {
             TableFactor::Table { name, alias, .. } => {
                 let shadowed = matches!(name.0.as_slice(), [one] if one.as_ident().is_some_and(|i| self.ctes.iter().flatten().any(|c| *c == folded(i))));
@@ -117,6 +136,14 @@ impl Omit<'_> {
                 let qualifier = alias
                     .as_ref()
                     .map_or_else(|| name.clone(), |a| ObjectName::from(vec![a.name.clone()]));
+                // The planner skips only the columns that it can recognize by their names.
+                let is_renamed = alias.as_ref().is_some_and(|alias| !alias.columns.is_empty());
+                if is_renamed && hidden.iter().any(|name| !name.starts_with('_')) {
+                    if let Some(shown) = shown_columns(factor.clone()) {
+                        *factor = shown;
+                        return self.factor(factor, out);
+                    }
+                }
                 out.push(Relation { qualifier: Some(qualifier), hidden });
             }
             TableFactor::NestedJoin { table_with_joins, alias: None, .. } => {
@@ -150,6 +177,12 @@ impl Omit<'_> {
             _ => out.push(Relation { qualifier: None, hidden: Vec::new() }),
         }
     }
+}
+
+/// Rewrites `t AS x (a)` to `(SELECT * FROM t) AS x (a)`.
+fn shown_columns(mut table: TableFactor) -> Option<TableFactor> {
+    let alias = alias_of(&mut table)?.take()?;
+    Some(derived(select_from("*", table).ok()?, alias))
 }
 
 fn last_name(n: &ObjectName) -> String {

@@ -12,5 +12,7 @@ mod tables;
 pub(crate) mod using;
 mod widths;
 
-pub(crate) use syntax::{alias_of, folded, table_alias, using_columns};
+pub(crate) use syntax::{
+    alias_of, derived, folded, has_natural_join, select_from, table_alias, using_columns,
+};
 pub use tables::Tables;

@@ -88,8 +88,14 @@ pub(crate) fn using_columns(from: &mut TableWithJoins) -> Vec<String> {
     columns
 }
 
+/// Returns whether a chain of joins has a NATURAL one.
+pub(crate) fn has_natural_join(from: &mut TableWithJoins) -> bool {
+    let mut constraints = from.joins.iter_mut().map(|join| constraint_of(&mut join.join_operator));
+    constraints.any(|constraint| matches!(constraint, Some((JoinConstraint::Natural, _))))
+}
+
 /// Builds `SELECT items FROM relation`.
-pub(super) fn select_from(items: &str, relation: TableFactor) -> DfResult<Box<Query>> {
+pub(crate) fn select_from(items: &str, relation: TableFactor) -> DfResult<Box<Query>> {
     let parser = Parser::new(&GenericDialect {}).try_with_sql(&format!("SELECT {items}"));
     let Ok(mut query) = parser.and_then(|mut parser| parser.parse_query()) else {
         return internal_err!("invalid select list: {items}");
@@ -100,7 +106,7 @@ pub(super) fn select_from(items: &str, relation: TableFactor) -> DfResult<Box<Qu
     Ok(query)
 }
 
-pub(super) fn derived(subquery: Box<Query>, alias: TableAlias) -> TableFactor {
+pub(crate) fn derived(subquery: Box<Query>, alias: TableAlias) -> TableFactor {
     TableFactor::Derived { lateral: false, subquery, alias: Some(alias), sample: None }
 }
 
