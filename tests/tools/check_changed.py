@@ -27,8 +27,14 @@ SUITE = "tests/python"
 MAX_RELATED_TESTS = 20
 # These affect every crate.
 BUILD_FILES = {"Cargo.toml", "Cargo.lock", ".cargo/config.toml", ".rustfmt.toml"}
-# Folders that a crate compiles although they are outside it.
-EMBEDDED = {"proto/v1": "proto/api", "packs": "node/server"}
+# Folders that are compiled into other crates than the enclosing one, or read by their tests.
+EMBEDDED = {
+    "packaging/monitoring": ["node/cli"],
+    "packs": ["node/server"],
+    "proto/v1": ["proto/api"],
+    "storage/tests/compat": ["storage", "storage/catalog"],
+    "tests/fixtures": ["actors", "actors/sources"],
+}
 TESTS_CRATE = "lakewright-tests"
 # Its tests need their own build of Tokio, so they run separately.
 PAUSED_TIME = "lakewright-paused-time"
@@ -104,13 +110,13 @@ def users_of_helper(path: str) -> list[str]:
     return [*importing, *beside]
 
 
-def owning_crate(path: str, packages: dict[str, str]) -> str | None:
+def owning_crates(path: str, packages: dict[str, str]) -> list[str]:
     if embedded := innermost(path, EMBEDDED):
-        return packages[EMBEDDED[embedded]]
+        return [packages[folder] for folder in EMBEDDED[embedded]]
     folder = innermost(path, packages)
     # The crate in `tests` shares its folder with everything else that tests the product.
     is_source = path.endswith((".rs", "Cargo.toml")) or folder != "tests"
-    return packages[folder] if folder and is_source and not path.endswith("README.md") else None
+    return [packages[folder]] if folder and is_source and not path.endswith("README.md") else []
 
 
 def select(changed: list[str]) -> Selection:
@@ -118,9 +124,8 @@ def select(changed: list[str]) -> Selection:
     related: dict[str, list[str]] = {}
     for path in changed:
         exists = (ROOT / path).exists()
-        crate, key = owning_crate(path, packages), innermost(path, mapped)
-        if crate and crate not in selection.crates:
-            selection.crates.append(crate)
+        owners, key = owning_crates(path, packages), innermost(path, mapped)
+        selection.crates += [crate for crate in owners if crate not in selection.crates]
         selection.changes_build |= path in BUILD_FILES or path.endswith("/Cargo.toml")
         if exists and path.endswith(".py"):
             selection.python_files.append(path)
@@ -138,7 +143,7 @@ def select(changed: list[str]) -> Selection:
             users = [test for name in mapped.get(key or "", []) for test in short_tests(name)]
         if users:
             related[key or path] = users
-        elif not crate:
+        elif not owners:
             selection.unmapped_files.append(path)
 
     # Each changed area gets its most relevant tests before any area gets more.

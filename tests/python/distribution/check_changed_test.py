@@ -32,6 +32,11 @@ def test_every_crate_has_an_entry_and_every_entry_names_something() -> None:
         ("actors/sources/src/sitemap/mod.rs", ["lakewright-sources"], "sitemap_test.py"),
         ("proto/v1/admin.proto", ["lakewright-api"], "admin_test.py"),
         ("packs/aws-partner/marts.yaml", ["lakewright-server"], "funnel/funnel_marts_test.py"),
+        (
+            "storage/tests/compat/a.hex",
+            ["lakewright-storage", "lakewright-catalog"],
+            "compat_test.py",
+        ),
         ("tests/faultproxy/main.rs", ["lakewright-tests"], "faultproxy_test.py"),
         ("storage/sql/README.md", [], "manual/links_test.py"),
         ("tests/python/stop_test.py", [], "stop_test.py"),
