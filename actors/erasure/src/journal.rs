@@ -33,7 +33,7 @@ pub(crate) struct Findings {
     pub keys: BTreeSet<[u8; 32]>,
     /// The values that occurred only in their rows.
     pub traces: Vec<SubjectTerm>,
-    /// Their IDs that can be any number elsewhere, and their texts that a seed or a mart's query has.
+    /// Their IDs that can be any number elsewhere, and their texts that a SQL table or a query has.
     #[serde(default)]
     pub ambiguous: Vec<SubjectTerm>,
     /// Digests of both kinds, by the qualified Silver column in which only their rows had them.
@@ -63,7 +63,7 @@ impl Findings {
     /// Returns the baseline of a day, if it can be recomputed.
     pub fn baseline(&self, day: DayId) -> Option<&Baseline> {
         static EXACT: Baseline = Baseline {
-            is_outdated: false,
+            is_irreplaceable: false,
             derived: BTreeSet::new(),
             unexplained: Vec::new(),
             generated: BTreeSet::new(),
@@ -77,9 +77,9 @@ impl Findings {
 /// How a changed table compared with its queries before anything was erased.
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub(crate) struct Baseline {
-    /// Whether it is the result of one query, which no longer returns the same rows.
+    /// Whether it is the result of one query, but a new result cannot replace its rows.
     #[serde(default)]
-    pub is_outdated: bool,
+    pub is_irreplaceable: bool,
     /// The columns that are computed from one with an identifier.
     pub derived: BTreeSet<String>,
     /// The stored labels that the queries did not return.

@@ -17,6 +17,7 @@ use lakewright_storage::Result;
 
 use super::days::{Day, Queries};
 use super::recompute::{check_size, hash_column, Batches, Lineage};
+use super::values::Scale;
 use crate::journal::Baseline;
 
 /// The sum of the hashes of a result's labels, and those of its other columns.
@@ -80,9 +81,6 @@ pub(super) async fn complete(
     if first.labels != second.labels {
         return Err(invalid("the queries return other rows each time").into());
     }
-    if lineage.supply == Supply::Queried {
-        return Ok(());
-    }
     let random = first.columns.iter().filter(|(name, sum)| second.columns.get(*name) != Some(*sum));
     baseline.generated = random.map(|(name, _)| name.clone()).collect();
 
@@ -101,7 +99,7 @@ pub(super) async fn complete(
     }
     for ((label, fingerprint), [stored, computed]) in counts {
         let [with_label, returned] = labels[&label];
-        // If only updates have intervened, a row is the query's unless one has taken its label.
+        // Without entered rows, only an update or an earlier run can give a row another's label.
         let is_doubtful = lineage.supply == Supply::Mixed || with_label > returned;
         if is_doubtful && returned > 0 && stored > computed {
             baseline.entered.push((fingerprint, stored - computed));
@@ -110,8 +108,8 @@ pub(super) async fn complete(
     Ok(())
 }
 
-/// Recognizes the rows that the queries did not supply, during one pass over a day.
-pub(super) struct Unexplained<'a> {
+/// Recognizes the rows that must stay even if their label disappears, during one pass over a day.
+pub(super) struct Spared<'a> {
     lineage: &'a Lineage,
     baseline: &'a Baseline,
     labels: HashSet<u64>,
@@ -119,7 +117,7 @@ pub(super) struct Unexplained<'a> {
     entered: Mutex<HashMap<u64, u32>>,
 }
 
-impl<'a> Unexplained<'a> {
+impl<'a> Spared<'a> {
     pub fn new(lineage: &'a Lineage, baseline: &'a Baseline) -> Self {
         let labels = baseline.unexplained.iter().copied().collect();
         let entered = Mutex::new(baseline.entered.iter().copied().collect());
@@ -127,20 +125,20 @@ impl<'a> Unexplained<'a> {
     }
 
     /// Marks them among the next rows.
-    pub fn rows(&self, rows: &RecordBatch) -> Result<Vec<bool>> {
+    pub fn rows(&self, scale: &Scale<'_>, rows: &RecordBatch) -> Result<Vec<bool>> {
         let mut entered = self.entered.lock().unwrap_or_else(PoisonError::into_inner);
-        if self.labels.is_empty() && entered.is_empty() {
-            return Ok(vec![false; rows.num_rows()]);
-        }
-        let mut marks = Vec::new();
-        for (label, fingerprint) in fingerprints(self.lineage, &self.baseline.generated, rows)? {
-            marks.push(match entered.get_mut(&fingerprint) {
-                Some(left) if *left > 0 => {
-                    *left -= 1;
-                    true
-                }
-                _ => self.labels.contains(&label),
-            });
+        let (lineage, likely, mut marks) = (self.lineage, scale.likely(rows)?, Vec::new());
+        let all = fingerprints(lineage, &self.baseline.generated, rows)?;
+        for ((label, fingerprint), is_likely) in all.into_iter().zip(likely) {
+            // A surplus row can then only be from an earlier run, and the value shows whose it was.
+            let is_repeated = lineage.supply == Supply::Queried && is_likely;
+            let left = entered.get_mut(&fingerprint).filter(|left| **left > 0 && !is_repeated);
+            let is_entered = left.is_some();
+            if let Some(left) = left {
+                *left -= 1;
+            }
+            let may_be_anothers = lineage.changes_other_rows() && !is_likely;
+            marks.push(is_entered || may_be_anothers || self.labels.contains(&label));
         }
         Ok(marks)
     }

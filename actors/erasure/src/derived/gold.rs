@@ -23,7 +23,7 @@ use lakewright_storage::table::DataFile;
 use lakewright_storage::Result;
 
 use super::days::{days, Day, Lineages, Queries};
-use super::edited::{self, Unexplained};
+use super::edited::{self, Spared};
 use super::recompute::{self, if_possible, ColumnName, Difference, Lineage, Origins};
 use super::tables::{self, has_rows, input_name, Derived};
 use super::values::{Scale, Values};
@@ -147,10 +147,14 @@ impl Marts<'_> {
         }
         let mut baseline = Baseline::default();
         if !lineage.is_edited {
+            // A new result would change other people's rows, of which a SQL table has the only copy.
+            let is_replaceable = !lineage.coupling.is_entangled && !lineage.coupling.is_volatile;
             let difference = queries.compare(lineage, &baseline, day).boxed().await;
             match if_possible(difference.map(Difference::into_labels))? {
-                Some(labels) if labels.is_empty() => return Ok(Some(baseline)),
-                Some(_) if day.has_statements() => baseline.is_outdated = true,
+                Some(labels) if labels.is_empty() && is_replaceable => return Ok(Some(baseline)),
+                Some(labels) if labels.is_empty() || day.has_statements() => {
+                    baseline.is_irreplaceable = true
+                }
                 _ => return Ok(None),
             }
         }
@@ -212,7 +216,8 @@ impl Marts<'_> {
     ) -> Result<BTreeSet<String>> {
         let floor = self.services.catalog.view().erasure_floor(&self.tenant)?;
         let (mut lineages, mut pending) = (Lineages::new(self.engine), Vec::new());
-        let all = tables::all(self.services, self.tenant, self.findings)?;
+        let (all, mut upstream) =
+            (tables::all(self.services, self.tenant, self.findings)?, Origins::new());
         for &Derived { ref table, is_affected, .. } in &all {
             let mut days = days(self.services, table)?;
             if rebuilt.contains(&(table.layer, table.name.clone())) {
@@ -232,13 +237,16 @@ impl Marts<'_> {
                 if is_affected || self.findings.baseline(day.id()).is_some() {
                     lineage = lineages.of(&day).await?;
                 }
+                if let Some(lineage) = lineage.as_ref().filter(|_| day.build.is_frozen()) {
+                    lineage.extend(table, &mut upstream);
+                }
                 pending.push((day, lineage, is_affected));
             }
         }
         drop(lineages);
         pending.sort_by_key(|(day, ..)| day.built_on());
         let mut queries = Queries::new(self.engine, &self.services.store);
-        let (mut untraced, upstream) = (BTreeSet::new(), Origins::new());
+        let mut untraced = BTreeSet::new();
         for (day, lineage, is_affected) in pending {
             let (values, lineage) = (&self.values, lineage.as_deref());
             let scale = Scale { values, day: &day, lineage, tables: &all, upstream: &upstream };
@@ -264,17 +272,22 @@ impl Marts<'_> {
             difference = if_possible(queries.compare(lineage, baseline, day).boxed().await)?;
         }
         let is_partial = compared.is_some_and(|(lineage, baseline)| lineage.is_partial(baseline));
-        let start_pass = || compared.map(|(lineage, baseline)| Unexplained::new(lineage, baseline));
-        let select = |pass: &Option<Unexplained<'_>>, rows: &RecordBatch| -> Result<Vec<bool>> {
-            let Some((difference, pass)) = difference.as_ref().zip(pass.as_ref()) else {
-                return scale.certain(rows);
-            };
+        let partial = compared.filter(|_| is_partial);
+        let start_pass = || partial.map(|(lineage, baseline)| Spared::new(lineage, baseline));
+        let select = |pass: &Option<Spared<'_>>, rows: &RecordBatch| -> Result<Vec<bool>> {
+            let Some(difference) = &difference else { return scale.certain(rows) };
             let mut hits = difference.rows(rows)?;
-            if day.build.is_frozen() {
-                let (spared, digests) = (pass.rows(rows)?, difference.rows_with_digest(rows)?);
-                for (row, is_identified) in self.values.identified(rows)?.into_iter().enumerate() {
-                    hits[row] = is_identified || digests[row] || hits[row] && !spared[row];
+            if let Some(pass) = pass {
+                let (spared, digests) =
+                    (pass.rows(scale, rows)?, difference.rows_with_digest(rows)?);
+                for (row, hit) in hits.iter_mut().enumerate() {
+                    *hit = digests[row] || *hit && !spared[row];
                 }
+            }
+            if day.build.is_frozen() {
+                hits.iter_mut()
+                    .zip(self.values.identified(rows)?)
+                    .for_each(|(hit, has)| *hit |= has);
             }
             Ok(hits)
         };

@@ -18,7 +18,7 @@ use futures::{StreamExt as _, TryStreamExt as _};
 use lakewright_actors::pipeline::subject::can_identify;
 use lakewright_catalog::records::{GoldBuild, Table};
 use lakewright_proto::{quote, Error, ErrorCode, Layer, TenantId};
-use lakewright_query::marts::{stored_table, Replay, Role};
+use lakewright_query::marts::{stored_table, Coupling, Replay, Role};
 use lakewright_query::views::Supply;
 use lakewright_query::QueryEngine;
 use lakewright_storage::{Result, StorageError};
@@ -62,6 +62,8 @@ pub(super) struct Lineage {
     /// The remaining columns, except those that get new values for each statement.
     pub others: Vec<String>,
     pub supply: Supply,
+    /// Only that of a SQL table is examined. A `serial` column counts as volatile.
+    pub coupling: Coupling,
     /// Whether statements have changed the rows. The query then returns others too, and any column
     /// can have values from elsewhere.
     pub is_edited: bool,
@@ -87,8 +89,13 @@ impl Lineage {
         let is_edited = session.views()?.describes_edited_table();
         let supply = session.views()?.supply();
         let serial = engine.session(table.tenant_id, None)?.views()?.serial_columns(&table.name);
+        let mut coupling = Coupling::default();
+        if build.is_frozen() {
+            coupling = session.coupling(&planned).await?;
+            coupling.is_volatile |= !serial.is_empty();
+        }
         let (shows, copies, label, others) = Default::default();
-        let mut lineage = Self { reads, shows, copies, label, others, supply, is_edited };
+        let mut lineage = Self { reads, shows, copies, label, others, supply, coupling, is_edited };
         for (field, (name, origins)) in schema.fields().iter().zip(columns) {
             let has = |role: Role| origins.iter().any(|origin| origin.role == role);
             let is_total = field.data_type().is_numeric()
@@ -117,7 +124,17 @@ impl Lineage {
 
     /// Returns whether the query explains only some rows, so that each label is compared on its own.
     pub fn is_partial(&self, baseline: &Baseline) -> bool {
-        self.is_edited || baseline.is_outdated
+        self.is_edited || baseline.is_irreplaceable
+    }
+
+    /// Returns whether a label can also disappear because someone else's row has changed.
+    pub fn changes_other_rows(&self) -> bool {
+        self.coupling.is_entangled || self.coupling.combines_rows
+    }
+
+    /// Returns whether a column is collected from several rows.
+    pub fn is_aggregate(&self, column: &str) -> bool {
+        self.label.iter().any(|(name, is_collected)| *is_collected && name == column)
     }
 
     /// Adds the columns of its `table` to `known`, with their origins through the known ones.

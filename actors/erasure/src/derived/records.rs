@@ -63,7 +63,10 @@ pub(crate) async fn search(
             })?;
         }
         let views = engine.session(tenant, None)?.views()?;
-        let named = views.all.iter().filter(|(_, view)| detector.bytes(view.sql.as_bytes()));
+        // Defaults, constraints and comments can have an identifier too.
+        let named = views.all.iter().filter(|(_, view)| {
+            serde_json::to_vec(view.as_ref()).is_ok_and(|definition| detector.bytes(&definition))
+        });
         names.extend(named.map(|(key, _)| key.clone()));
         records.definitions =
             names.iter().map(|name| detector.printable(&format!("gold.{name}"))).collect();

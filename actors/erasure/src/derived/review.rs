@@ -7,7 +7,7 @@ use futures::{FutureExt as _, TryStreamExt as _};
 use lakewright_storage::Result;
 
 use super::days::{days, Lineages, Queries};
-use super::edited::Unexplained;
+use super::edited::Spared;
 use super::gold::Marts;
 use super::recompute::Origins;
 use super::tables;
@@ -38,7 +38,8 @@ pub(crate) struct Review {
     pub matches: Vec<Match>,
     /// The SQL tables that have matches.
     pub sql_tables: BTreeSet<String>,
-    /// The rows without an identifier that lineage leads to, and their days, by table.
+    /// The rows without an identifier that lineage leads to, and their days, by table. A SQL table
+    /// can also lose rows in which no value is recognizable, so it is listed even without any.
     pub removed: BTreeMap<String, Hits>,
     /// The tables in which values that were computed from the person's may remain.
     pub untraced: BTreeSet<String>,
@@ -52,11 +53,13 @@ enum Fate<'a> {
     /// They are computed again.
     Recomputed,
     /// The same, except for those that no query supplied.
-    Compared(Unexplained<'a>),
+    Compared(Spared<'a>),
 }
 
 #[derive(Default)]
 struct Tally {
+    /// Whether the day's queries run again.
+    is_compared: bool,
     removed: u64,
     /// By column.
     kept: BTreeMap<String, u64>,
@@ -71,7 +74,7 @@ impl Tally {
             columns.insert(column);
         })?;
         let unexplained = match fate {
-            Fate::Compared(pass) => pass.rows(rows)?,
+            Fate::Compared(pass) => pass.rows(scale, rows)?,
             _ => vec![false; rows.num_rows()],
         };
         let identified = scale.values.identified(rows)?;
@@ -120,13 +123,14 @@ impl Marts<'_> {
         }
         let fate = match &compared {
             Some((lineage, baseline)) if lineage.is_partial(baseline) => {
-                Fate::Compared(Unexplained::new(lineage, baseline))
+                Fate::Compared(Spared::new(lineage, baseline))
             }
             None if !is_rebuilt => Fate::Weighed,
             _ => Fate::Recomputed,
         };
         let is_traced = matches!(fate, Fate::Recomputed);
         let mut tally = self.tally(scale, fate).await?;
+        tally.is_compared = compared.is_some();
         tally.kept.retain(|_, _| is_table || !is_traced);
         Ok((tally, is_traced))
     }
@@ -172,7 +176,7 @@ impl Marts<'_> {
                 review
                     .sql_tables
                     .extend((is_table && !tally.kept.is_empty()).then(|| name.clone()));
-                if tally.removed > 0 {
+                if tally.removed > 0 || is_table && tally.is_compared {
                     let removed = review.removed.entry(name.clone()).or_default();
                     removed.rows += tally.removed;
                     removed.files += 1;

@@ -21,6 +21,7 @@ use lakewright_storage::table::adapt::rename;
 use lakewright_storage::table::stored_schema::decode_schema;
 use lakewright_storage::Result;
 
+use super::days::days;
 use super::tables::input_name;
 use crate::journal::Findings;
 use crate::rewrite::Found;
@@ -181,6 +182,41 @@ pub async fn find(
     }
     traces.store(findings);
     Ok(())
+}
+
+/// Returns the texts that only the rows with an identifier have in a SQL table. Silver may not know
+/// them, and they are only reported.
+pub async fn in_sql_table(
+    services: &Services,
+    key: &ErasureKey,
+    identifiers: &Subject,
+    table: &Table,
+) -> Result<BTreeSet<SubjectTerm>> {
+    let (mut texts, mut all) = (BTreeSet::new(), days(services, table)?);
+    all.retain(|day| day.build.is_frozen());
+    for is_own in [true, false] {
+        let known = Subject::of(key, &Vec::from_iter(texts.iter().cloned()), []);
+        for day in &all {
+            let mut batches = day.live_rows(&services.store);
+            while let Some(batch) = batches.try_next().await? {
+                let wanted =
+                    identifiers.rows("", &batch)?.into_iter().map(|hit| Some(hit == is_own));
+                let rows = filter_record_batch(&batch, &wanted.collect::<BooleanArray>())?;
+                known.visit_rows("", &rows, &mut |_, term| {
+                    texts.remove(term);
+                })?;
+                for column in rows.columns().iter().filter(|_| is_own) {
+                    cells(column, &mut |_, cell| {
+                        if is_distinctive(cell) && !is_amount(cell) && texts.len() < MAX_TRACES {
+                            texts.extend(key.term(TermScope::Mention, cell));
+                        }
+                    })?;
+                }
+                tokio::task::yield_now().await;
+            }
+        }
+    }
+    Ok(texts)
 }
 
 fn is_amount(value: &str) -> bool {

@@ -13,7 +13,7 @@ use lakewright_storage::Result;
 
 use super::days::Day;
 use super::recompute::{ColumnName, Lineage, Origins};
-use super::tables::{input_name, Derived};
+use super::tables::{has_rows, input_name, Derived};
 use super::traces::{digest, is_id};
 use crate::journal::Findings;
 
@@ -74,6 +74,8 @@ struct Source<'a> {
     namesakes: Vec<&'a BTreeSet<u64>>,
     /// Whether an origin was itself computed from the person's tables, such as a cluster's member.
     has_computed_origin: bool,
+    /// Whether an origin has nothing to do with the person.
+    has_unrelated_origin: bool,
     /// Whether all its values come from Silver.
     is_from_silver: bool,
     /// Whether it is the copy of one column.
@@ -98,10 +100,12 @@ impl Scale<'_> {
         let earlier = shown.clone().filter_map(|origin| self.upstream.get(origin)).flatten();
         let origins: BTreeSet<&ColumnName> = shown.chain(earlier).collect();
         for ((layer, table), name) in origins {
+            let has_person = has_rows(self.values.findings, *layer, table);
             let table = input_name(*layer, table);
+            let stored = self.tables.iter().find(|own| own.name() == table);
+            source.has_unrelated_origin |= !stored.map_or(has_person, |own| own.is_affected);
             source.origins.extend(held.get(&format!("{table}.{name}")));
             if matches!(layer, Layer::Gold | Layer::Platinum) {
-                let stored = self.tables.iter().find(|own| own.name() == table);
                 let stored = stored.filter(|own| own.is_from_silver);
                 source.is_from_silver &= stored.is_some();
                 source.has_computed_origin |= stored.is_some_and(|own| own.is_affected);
@@ -129,6 +133,9 @@ impl Scale<'_> {
             };
             return (is_unique || is_notable).then_some(Evidence::Equal);
         }
+        if source.has_unrelated_origin && self.day.build.is_frozen() {
+            return Some(Evidence::Equal);
+        }
         let is_certain = source.is_from_silver && (is_unique || is_id(term) && source.is_copy);
         Some(if is_certain { Evidence::Certain } else { Evidence::Likely })
     }
@@ -154,6 +161,17 @@ impl Scale<'_> {
             })?;
         }
         Ok(())
+    }
+
+    /// Marks the rows that have a value which probably came from an erased row, except in aggregates.
+    pub fn likely(&self, rows: &RecordBatch) -> Result<Vec<bool>> {
+        let mut hits = vec![false; rows.num_rows()];
+        self.visit(rows, &mut |row, column, evidence| {
+            let name = rows.schema_ref().field(column).name();
+            let is_aggregate = self.lineage.is_some_and(|of| of.is_aggregate(name));
+            hits[row] |= evidence >= Evidence::Likely && !is_aggregate;
+        })?;
+        Ok(hits)
     }
 
     /// Marks the rows that have an identifier or a value that is certainly the person's.

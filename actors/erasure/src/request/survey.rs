@@ -106,6 +106,14 @@ impl<'a> Person<'a> {
             }
         }
         let identified = gold::count(services, tenant, &self.values()).await?;
+        let identifiers = Subject::of(&self.key, self.terms, []);
+        for (layer, name) in identified.keys() {
+            let table = services.catalog.view().table_by_name(tenant, *layer, name)?;
+            if let Some(table) = table {
+                let texts = traces::in_sql_table(services, &self.key, &identifiers, &table).await?;
+                self.findings.ambiguous.extend(texts);
+            }
+        }
         let (subject, findings) = (self.subject(), &mut self.findings);
         traces::find(services, tenant, &self.key, &subject, &found, findings).await?;
         if keys.has_claims && !findings.keys.is_empty() {

@@ -219,6 +219,10 @@ fn show_match(ctx: &Context, table: &str, column: &str, rows: u64) {
 
 /// Lists what the user must judge, and the catalog records that change.
 fn show_remains(ctx: &Context, plan: &api::SubjectErasurePlan) {
+    for own in plan.tables.iter().filter(|own| own.rows == 0 && own.files > 0) {
+        ctx.out
+            .remark(&format!("{} loses any rows that were computed from the subject's", own.table));
+    }
     for own in &plan.matches {
         show_match(ctx, &own.table, &own.column, own.rows);
     }

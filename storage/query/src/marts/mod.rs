@@ -10,6 +10,7 @@
 
 mod borrowed;
 mod columns;
+mod coupling;
 pub(crate) mod days;
 mod inputs;
 mod largest;
@@ -31,6 +32,7 @@ mod typed_uses;
 
 pub(crate) use columns::Trace;
 pub use columns::{ColumnLineage, Origin, Origins, Role};
+pub use coupling::Coupling;
 pub(crate) use inputs::{input_of, pseudo_input};
 pub use inputs::{last_build, stored_table, Input};
 pub use largest::Largest;
