@@ -30,6 +30,7 @@ def fill(node):
     server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Taker)
     threading.Thread(target=server.serve_forever, daemon=True).start()
     tokens = {slug: node.tenant(slug) for slug in ("acme", "globex")}
+    crashed(node, tokens["acme"])
     opportunities(node, tokens["acme"])
     own_names(node)
     analytics(node)
@@ -54,6 +55,18 @@ def fill(node):
     deletions(node, tokens["globex"], admin)
     server.shutdown()
     return tokens
+
+
+def crashed(node, token):
+    """Stores an input during which the node crashed."""
+    (file := node.dir / "suspect.csv").write_text("id\n1\n")
+    node.stop()
+    node.env["LAKEWRIGHT_CRASH_ON"] = "load.examine:suspect"
+    node.start()
+    assert node.cli("load", str(file), token=token, check=False).returncode
+    node.process.wait(60)
+    del node.env["LAKEWRIGHT_CRASH_ON"]
+    node.start()
 
 
 def opportunities(node, token):
