@@ -1,6 +1,7 @@
 """Uploads behave as `lakewright load` does, with the user's rights."""
 
 import io
+import json
 import zipfile
 
 import pytest
@@ -57,6 +58,13 @@ def test_rows_without_a_key_belong_to_their_file_name(site: Site, client: Client
     assert str(site.node.data) not in page.text
     assert "Existing table" in words(submit(client, page, "preview", mode="append"))
     assert "Inserted 2 Updated 0" in words(submit(client, page, "load", mode="append"))
+
+
+def test_a_list_that_is_not_read_is_named(client: Client) -> None:
+    document = {"rows": [{"id": 1, "n": 2}], "codes": ["a", "b"]}
+    page = upload(client, {"report.json": json.dumps(document)})
+    for shown in (page, submit(client, page, "load")):
+        assert 'skipped "codes" (2 entries)' in words(shown)
 
 
 def test_the_preview_offers_a_table_and_to_reject_stray_values(client: Client) -> None:
