@@ -200,6 +200,6 @@ mod tests {
     #[test]
     fn corrupt_pdf_is_an_error() {
         let error = record("a.pdf", b"%PDF-1.7 nothing").unwrap_err();
-        assert!(format!("{error:?}").contains("cannot parse the document"), "{error:?}");
+        assert!(error.to_string().contains("cannot parse the document"), "{error:?}");
     }
 }
