@@ -271,10 +271,11 @@ def test_a_setting_is_not_parsed_to_locate_its_error(node: Node) -> None:
 
 
 @pytest.mark.parametrize("query", ["INTERVAL " * 7_000 + "'1 day'", "1" + "+1" * 32_000], ids=len)
-def test_marts(node: Node, tmp_path: Path, query: str) -> None:
+@pytest.mark.parametrize(("file", "section"), [("marts", "marts"), ("platinum", "tables")])
+def test_marts(node: Node, tmp_path: Path, query: str, file: str, section: str) -> None:
     (tmp_path / "entities.yaml").write_text(PACK)
-    (tmp_path / "marts.yaml").write_text("marts: [{name: deep, sql: deep.sql, grain: [a]}]")
-    (tmp_path / "deep.sql").write_text(f"SELECT {query} AS a")
+    (tmp_path / f"{file}.yaml").write_text(section + ": [{name: deep, sql: deep.txt, grain: [a]}]")
+    (tmp_path / "deep.txt").write_text(f"SELECT {query} AS a")
     done = node.cli("pack", "load", str(tmp_path), check=False)
     assert done.returncode > 0 and "the limit is" in done.stderr, done.stderr[-2_000:]
 
