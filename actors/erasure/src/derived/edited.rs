@@ -8,8 +8,8 @@ use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::sync::{Mutex, PoisonError};
 
-use arrow::array::{new_null_array, RecordBatch};
-use arrow::datatypes::DataType;
+use arrow::array::{new_null_array, AsArray as _, RecordBatch};
+use arrow::datatypes::{DataType, Int64Type};
 use futures::TryStreamExt as _;
 use lakewright_proto::invalid;
 use lakewright_query::views::Supply;
@@ -74,7 +74,7 @@ pub(super) async fn complete(
     lineage: &Lineage,
     queries: &Queries<'_>,
     day: &Day,
-    stored: Batches,
+    mut stored: Batches,
 ) -> Result<()> {
     let first = Checksums::of(lineage, queries.rows(day).await?).await?;
     let second = Checksums::of(lineage, queries.rows(day).await?).await?;
@@ -84,28 +84,60 @@ pub(super) async fn complete(
     let random = first.columns.iter().filter(|(name, sum)| second.columns.get(*name) != Some(*sum));
     baseline.generated = random.map(|(name, _)| name.clone()).collect();
 
-    // The stored and the computed rows of each label and fingerprint.
+    // The stored and the computed rows of each label.
     let mut labels = HashMap::<u64, [u32; 2]>::new();
-    let mut counts = HashMap::<(u64, u64), [u32; 2]>::new();
-    for (side, mut batches) in [stored, queries.rows(day).await?].into_iter().enumerate() {
-        while let Some(rows) = batches.try_next().await? {
-            for row in fingerprints(lineage, &baseline.generated, &rows)? {
-                labels.entry(row.0).or_default()[side] += 1;
-                counts.entry(row).or_default()[side] += 1;
-            }
-            check_size(counts.len())?;
-            tokio::task::yield_now().await;
+    let mut counts = HashMap::<(u64, u64), Twins>::new();
+    while let Some(rows) = stored.try_next().await? {
+        let snapshots = rows.column(rows.schema_ref().index_of("_snapshot")?);
+        let snapshots = snapshots.as_primitive::<Int64Type>().values();
+        let all = fingerprints(lineage, &baseline.generated, &rows)?;
+        for (row, snapshot) in all.into_iter().zip(snapshots.iter()) {
+            labels.entry(row.0).or_default()[0] += 1;
+            counts.entry(row).or_default().add_stored(*snapshot);
         }
+        check_size(counts.len())?;
+        tokio::task::yield_now().await;
     }
-    for ((label, fingerprint), [stored, computed]) in counts {
+    let mut computed = queries.rows(day).await?;
+    while let Some(rows) = computed.try_next().await? {
+        for row in fingerprints(lineage, &baseline.generated, &rows)? {
+            labels.entry(row.0).or_default()[1] += 1;
+            counts.entry(row).and_modify(|twins| twins.computed += 1);
+        }
+        tokio::task::yield_now().await;
+    }
+    for ((label, fingerprint), twins) in counts {
         let [with_label, returned] = labels[&label];
         // Without entered rows, only an update or an earlier run can give a row another's label.
         let is_doubtful = lineage.supply == Supply::Mixed || with_label > returned;
-        if is_doubtful && returned > 0 && stored > computed {
-            baseline.entered.push((fingerprint, stored - computed));
+        // All queries run on the input of the last, so they cannot vouch for an earlier statement.
+        let explained = if is_doubtful { twins.latest.min(twins.computed) } else { twins.latest };
+        if returned > 0 && twins.stored > explained {
+            baseline.entered.push((fingerprint, twins.stored - explained));
         }
     }
     Ok(())
+}
+
+/// The numbers of rows that have one fingerprint.
+#[derive(Default)]
+struct Twins {
+    stored: u32,
+    /// Those that the last of their statements wrote.
+    latest: u32,
+    /// The catalog version that it read.
+    snapshot: i64,
+    computed: u32,
+}
+
+impl Twins {
+    fn add_stored(&mut self, snapshot: i64) {
+        if snapshot > self.snapshot {
+            (self.snapshot, self.latest) = (snapshot, 0);
+        }
+        self.stored += 1;
+        self.latest += u32::from(snapshot == self.snapshot);
+    }
 }
 
 /// Recognizes the rows that must stay even if their label disappears, during one pass over a day.
