@@ -218,6 +218,10 @@ def candidates(profile: Path, workspace: Workspace) -> Iterator[Candidate]:
             users = reachable([unit], lambda unit: unit.dependents)
             yield Candidate("superseded", unit.paths(), max(user.built_at for user in users))
     for cache in entries(profile / "incremental"):
+        # The compiler keeps its previous session too, but reads only the latest that it finished.
+        sessions = [s for s in entries(cache) if s.is_dir() and not s.name.endswith("-working")]
+        sessions.sort(key=lambda session: session.stat().st_mtime)
+        yield from (Candidate("obsolete", [session]) for session in sessions[:-1])
         yield Candidate("incremental", [cache], cache.stat().st_mtime)
 
 

@@ -134,6 +134,17 @@ def test_a_dependency_goes_with_its_version(project: Project) -> None:
     assert (project.count("debug/deps/lib*.rlib"), project.compiled("build")) == (4, set())
 
 
+def test_a_cache_loses_its_earlier_session_first(project: Project) -> None:
+    sessions = "debug/incremental/app-*/s-*/"
+    [earlier] = project.target.glob(sessions)
+    project.edit("app/src/main.rs", "{}", "{}!")
+    project.compiled("build")
+    [latest] = set(project.target.glob(sessions)) - {earlier}
+    size = int(project.run("du", "-sB1", project.target).split()[0])
+    project.prune("--budget-gb", str((size - 1) / 1e9))
+    assert list(project.target.glob(sessions)) == [latest]
+
+
 def test_it_stops_at_the_budget_and_leaves_a_running_build_alone(project: Project) -> None:
     caches = project.target / "debug/incremental"
     for age, name in enumerate(("older", "oldest"), 1):
