@@ -6,6 +6,7 @@ Usage: tests/tools/mirror.py COMMAND...
 Cargo compares modification times, so it recompiles a new clone, and it can mistake the output of
 another checkout for current. The mirror has a fixed path and one user at a time. A file in it is
 rewritten, and so gets the current time, exactly when its contents differ from the checkout's.
+After the command, prune_target.py keeps the target directory within its budget.
 """
 
 import fcntl
@@ -80,7 +81,10 @@ def main(command: list[str]) -> int:
         # The lock must outlast the command.
         for number in (signal.SIGINT, signal.SIGTERM):
             signal.signal(number, lambda received, _: child.send_signal(received))
-        return child.wait()
+        status = child.wait()
+        prune = MIRROR / "tests/tools/prune_target.py"
+        subprocess.run([prune], cwd=MIRROR, env=os.environ | environment, check=False)
+        return status
 
 
 if __name__ == "__main__":

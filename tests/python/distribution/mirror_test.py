@@ -18,6 +18,7 @@ def test_the_mirror_runs_the_checkouts_code(tmp_path: Path) -> None:
         tree = tmp_path / name
         (tree / SCRIPT).parent.mkdir(parents=True)
         shutil.copy(ROOT / SCRIPT, tree / SCRIPT)
+        shutil.copy(ROOT / "tests/tools/prune_target.py", (tree / SCRIPT).parent)
         manifest = 'package = { name = "word" }\nbin = [{ name = "word", path = "main.rs" }]'
         (tree / "Cargo.toml").write_text(manifest)
         (tree / "main.rs").write_text(f'fn main() {{ print!("{word}") }}')
@@ -36,3 +37,9 @@ def test_the_mirror_runs_the_checkouts_code(tmp_path: Path) -> None:
     assert output.endswith("new") and "Compiling" not in output, output
     assert mirrored(older).endswith("old")
     assert "folder" not in mirrored(older, "ls")
+
+    caches = tmp_path / "target/debug/incremental"
+    assert any(caches.iterdir())
+    environment["LAKEWRIGHT_TARGET_GB"] = "0"
+    mirrored(older)
+    assert not any(caches.iterdir())
