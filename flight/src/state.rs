@@ -7,7 +7,8 @@ use arrow_array::RecordBatch;
 use async_trait::async_trait;
 use futures::stream::BoxStream;
 use lakewright_proto::{Error, Layer, TenantId};
-use lakewright_query::views::{Draft, ViewStatement, WriteStatement, Written};
+use lakewright_query::tables::{Draft, WriteStatement, Written};
+use lakewright_query::views::ViewStatement;
 use lakewright_query::{QueryEngine, QuerySession};
 use tokio_util::sync::CancellationToken;
 

@@ -54,9 +54,9 @@ const MESSAGE_READERS: [&str; 11] = [
     "storage/src/pack/load/mod.rs",
     // DataFusion and Arrow.
     "flight/postgres/src/error.rs",
-    "storage/query/src/distributed/stages.rs",
-    "storage/query/src/failure.rs",
-    "storage/query/src/metrics/guard/refusal.rs",
+    "storage/query/src/planning/distributed/stages.rs",
+    "storage/query/src/execution/failure.rs",
+    "storage/query/src/planning/metrics/guard/refusal.rs",
     // Stored text, which only affects what is displayed.
     "node/console/src/ingestion/dead_letters.rs",
     "node/console/src/web/advice.rs",

@@ -3,7 +3,7 @@
 use arrow::error::ArrowError;
 use lakewright_flight::SetOptionError;
 use lakewright_proto::{reasons, Error, ErrorCode};
-use lakewright_query::views::CONSTRAINT_REASONS;
+use lakewright_query::tables::CONSTRAINT_REASONS;
 use pgwire::error::PgWireError;
 
 pub(crate) type Result<T> = std::result::Result<T, SqlError>;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use lakewright_proto::{boxed, Error};
 use lakewright_query::activity::Statement;
-use lakewright_query::views::{Draft, WriteStatement};
+use lakewright_query::tables::{Draft, WriteStatement};
 
 use super::SqlSession;
 use crate::execution::ticket::Use;
@@ -28,7 +28,7 @@ impl SqlSession {
         let claims = service.new_claims(&caller, Use::Handle, String::new(), None, None);
         service.catch_up_if_fresh(&claims).await?;
         match caller.may_write {
-            true => statement.probes(&service.open_session(&caller, &claims, None, None)?),
+            true => service.open_session(&caller, &claims, None, None)?.probes(statement),
             false => Ok(Vec::new()),
         }
     }

@@ -7,7 +7,7 @@ use std::sync::{Arc, Once};
 use std::time::{Duration, Instant};
 
 use lakewright_proto::{Error, ErrorCode, TenantId, UserId};
-use lakewright_query::views::Draft;
+use lakewright_query::tables::Draft;
 use lakewright_query::Passport;
 use parking_lot::Mutex;
 use tonic::metadata::{Ascii, MetadataMap, MetadataValue};

@@ -10,7 +10,7 @@ use lakewright_catalog::records::{Connector, Role};
 use lakewright_flight::{BulkIngest, IfExists, Rows, Target};
 use lakewright_load::{delete_upload, Bulk, Lake};
 use lakewright_proto::{async_impl, invalid, Error, ErrorCode, Feature, Layer, TenantId};
-use lakewright_query::views::Seed;
+use lakewright_query::tables::Seed;
 use lakewright_server::auth::{authorize, Action, Authenticator, Principal};
 use lakewright_storage::paths;
 use serde_json::Value;

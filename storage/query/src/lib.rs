@@ -1,63 +1,110 @@
-//! The query engine for Flight SQL and marts: sessions, name resolution and table providers. A
-//! session reads one tenant's tables at one catalog version.
+//! The query engine for Flight SQL and marts. A session reads one tenant's tables at one catalog
+//! version.
+//!
+//! The modules are layers, each of which imports only those before it: `execution`, `relations`,
+//! `planning`, `statements` and `session`. This file groups the public items by subject.
 
 #![allow(clippy::redundant_clone, reason = "it proves again that each boxed future is `Send`")]
 
-pub mod access;
-pub mod activity;
-mod client;
-mod cpu_meter;
-mod distributed;
-mod engine;
 mod execution;
-mod failure;
-mod history;
-mod joins;
-pub mod keyed;
-mod known_at;
-pub mod marts;
-mod memory;
-mod metrics;
-mod opaque;
-mod options;
-mod passport;
-mod pausing;
-mod planned;
-mod result_types;
-pub mod sample;
-mod search;
+mod planning;
+mod relations;
 mod session;
-mod short;
-mod statistics;
-mod stream;
-mod system;
-pub mod table;
-pub mod views;
+mod statements;
 
-pub use client::backend::{Backend, Control, Effects};
-pub use client::listing::TableListing;
-pub use client::origins::origin;
-pub use client::{
-    pg_field_type, pg_type, pg_type_named, posix_zone, setting, time_zone, SessionSettings,
-    Setting, COMPATIBILITY, POSTGRES_VERSION,
+pub use crate::execution::cluster::Workers;
+pub use crate::execution::failure::query_error;
+pub use crate::execution::stream::QueryStream;
+pub use crate::execution::table::deletes::CachedDeletes;
+pub use crate::planning::catalog::table_of;
+pub use crate::planning::client::{pg_field_type, pg_type, pg_type_named, time_zone};
+pub use crate::planning::distributed::WorkerService;
+pub use crate::planning::metrics::MetricCell;
+pub use crate::planning::planned::Planned;
+pub use crate::relations::client::backend::{Backend, Control, Effects};
+pub use crate::relations::client::session_settings::SessionSettings;
+pub use crate::relations::client::settings::{
+    posix_zone, setting, Setting, COMPATIBILITY, POSTGRES_VERSION,
 };
-pub use distributed::{WorkerService, Workers};
-pub use engine::{Budget, QueryEngine, SessionRequest};
-pub use failure::query_error;
+pub use crate::relations::indexes::OpenIndex;
+pub use crate::relations::keys::ForeignKey;
+pub use crate::relations::marts::{BuiltinPacks, LoadedPack, MartShape, Substitute};
+pub use crate::relations::options::QueryOptions;
+pub use crate::relations::passport::{
+    BuildPassport, Passport, Requirements, SourcePassport, TablePassport,
+};
+pub use crate::relations::relation::Relation;
+pub use crate::relations::resources::{Budget, SessionRequest};
+pub use crate::relations::scope::{TableOverrides, SEARCH};
+pub use crate::session::engine::QueryEngine;
+pub use crate::session::QuerySession;
+pub use crate::statements::listing::TableListing;
+pub use crate::statements::origins::origin;
+pub use crate::statements::short::{Pattern, ShortPlan, ShortQuery, ShortText};
+pub use crate::statements::trace::found::Traced;
 pub use lakewright_sql::notices::of_setting as setting_notice;
 pub use lakewright_sql::rewrite::limits::check_text as check_statement_text;
-pub use marts::{table_of, BuiltinPacks, LoadedPack, MartShape, Relation, Substitute, Traced};
-pub use metrics::MetricCell;
-pub use options::QueryOptions;
-pub use passport::{BuildPassport, Passport, Requirements, SourcePassport, TablePassport};
-pub use planned::Planned;
-pub use search::open::OpenIndex;
-pub use session::QuerySession;
-pub use short::{Pattern, ShortPlan, ShortQuery, ShortText};
-pub use stream::QueryStream;
-pub use table::deletes::CachedDeletes;
-pub use table::keys::ForeignKey;
-pub use table::resolve::{TableOverrides, SEARCH};
+
+/// Grants, row policies and masks.
+pub mod access {
+    pub use crate::planning::access::applied::TableAccess;
+    pub use crate::relations::access::{Derivation, Rights};
+    pub use crate::statements::access::change::RuleChange;
+    pub use crate::statements::access::dependents::{BrokenPolicy, PolicyReview};
+    pub use crate::statements::access::presets::PresetChoice;
+    pub use crate::statements::access::statement::AccessStatement;
+}
+
+/// The access log and the running queries.
+pub mod activity {
+    pub use crate::relations::activity::{
+        Activity, Actor, Client, Connected, ConnectionInfo, Peers, QueryInfo, QueryState, Reply,
+        Request, Response, Statement, Target,
+    };
+}
+
+/// Queries for some values of a key.
+pub mod keyed {
+    pub use crate::statements::keyed::{KeySet, KeyedQuery};
+}
+
+/// The packs, inputs and lineage of marts.
+pub mod marts {
+    pub use crate::planning::catalog::table_of;
+    pub use crate::planning::marts::columns::{ColumnLineage, Origin, Origins, Role};
+    pub use crate::relations::marts::{
+        last_build, projection, stored_table, BuiltinPacks, Input, LoadedPack, MartShape, Part,
+        Replay, Substitute, VIEWS,
+    };
+    pub use crate::relations::relation::Relation;
+    pub use crate::statements::coupling::Coupling;
+    pub use crate::statements::trace::found::{Traced, TracedRows};
+    pub use crate::statements::trace::largest::Largest;
+}
+
+/// The sample records of `lakewright demo`.
+pub mod sample {
+    pub use crate::relations::sample::connectors;
+}
+
+/// Transactions that write SQL tables.
+pub mod tables {
+    pub use crate::relations::tables::files::WriteHost;
+    pub use crate::relations::tables::origins::Supply;
+    pub use crate::relations::views::LOAD_COLUMN;
+    pub use crate::statements::tables::{
+        Draft, Seed, StoredTable, TableEdit, WriteStatement, Written, CONSTRAINT_REASONS,
+    };
+}
+
+/// Views that users save with SQL.
+pub mod views {
+    pub use crate::relations::views::{base, Project, SavedView, Views};
+    pub use crate::statements::views::check::ViewChange;
+    pub use crate::statements::views::edit::Author;
+    pub use crate::statements::views::statement::{CreateView, DropViews, ViewName, ViewStatement};
+    pub use crate::statements::views::succession::Definition;
+}
 
 #[cfg(test)]
 mod tests;

@@ -251,7 +251,7 @@ GROUP BY 1, 2;
 #[tokio::test]
 async fn every_system_table_can_be_read() {
     let (lake, t, _) = acme().await;
-    for table in super::system::SystemTable::ALL {
+    for table in crate::relations::system::SystemTable::ALL {
         let n = ints(&lake, &t, &format!("SELECT count(*) FROM system.{}", table.name())).await;
         let least = i64::from(
             ![

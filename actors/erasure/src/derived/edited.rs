@@ -12,7 +12,7 @@ use arrow::array::{new_null_array, AsArray as _, RecordBatch};
 use arrow::datatypes::{DataType, Int64Type};
 use futures::TryStreamExt as _;
 use lakewright_proto::invalid;
-use lakewright_query::views::Supply;
+use lakewright_query::tables::Supply;
 use lakewright_storage::Result;
 
 use super::days::{Day, Queries};

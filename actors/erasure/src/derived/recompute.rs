@@ -19,7 +19,7 @@ use lakewright_actors::pipeline::subject::can_identify;
 use lakewright_catalog::records::{GoldBuild, Table};
 use lakewright_proto::{quote, Error, ErrorCode, Layer, TenantId};
 use lakewright_query::marts::{stored_table, Coupling, Replay, Role};
-use lakewright_query::views::Supply;
+use lakewright_query::tables::Supply;
 use lakewright_query::QueryEngine;
 use lakewright_storage::{Result, StorageError};
 

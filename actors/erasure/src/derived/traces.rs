@@ -14,7 +14,7 @@ use lakewright_actors::services::Services;
 use lakewright_catalog::records::{SubjectTerm, Table, TermScope};
 use lakewright_proto::{Layer, TenantId};
 use lakewright_query::marts::stored_table;
-use lakewright_query::views::LOAD_COLUMN;
+use lakewright_query::tables::LOAD_COLUMN;
 use lakewright_storage::pack::FieldSource;
 use lakewright_storage::parquet::FileReader;
 use lakewright_storage::table::adapt::rename;

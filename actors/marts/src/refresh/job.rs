@@ -192,7 +192,7 @@ fn keyed(session: &QuerySession, planned: &Planned, mart: &Mart) -> Result<Keyed
     if mart.by.is_empty() {
         return Err(Error::new(ErrorCode::InvalidArgument, "the mart has no `by` key"));
     }
-    KeyedQuery::new(session, planned, &mart.by).map_err(|e| {
+    session.keyed(planned, &mart.by).map_err(|e| {
         let (by, why) = (mart.by.join(", "), e.message);
         Error::new(e.code, format!("the query cannot be refreshed by {by}: {why} (or remove `by`)"))
     })

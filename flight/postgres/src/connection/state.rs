@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use lakewright_flight::{Options, SqlSession};
-use lakewright_query::views::Draft;
+use lakewright_query::tables::Draft;
 use pgwire::messages::response::TransactionStatus;
 use tokio::sync::mpsc;
 

@@ -2,7 +2,7 @@
 
 use lakewright_flight::{setting, Setting};
 use lakewright_proto::quote;
-use lakewright_query::views::WriteStatement;
+use lakewright_query::tables::WriteStatement;
 use pgwire::api::Type;
 
 use super::copy::CopyFormat;

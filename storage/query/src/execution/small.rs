@@ -15,16 +15,16 @@ use datafusion::physical_plan::filter::FilterExec;
 use datafusion::physical_plan::limit::GlobalLimitExec;
 use datafusion::physical_plan::projection::ProjectionExec;
 
-use super::{Plan, Rule};
-use crate::table::columns::lookup::Candidates;
-use crate::table::scan::SnapshotTable;
-use crate::table::source::as_lake_scan;
+use crate::execution::table::columns::lookup::Candidates;
+use crate::execution::table::scan::SnapshotTable;
+use crate::execution::table::source::as_lake_scan;
+use crate::execution::{Plan, Rule};
 
 /// Cores share work in batches, so they gain nothing on fewer than these.
 const MAX_BATCHES: usize = 4;
 
 /// Returns whether a plan reads only small stored tables, and is not expected to multiply rows.
-pub(super) fn needs_one_core(plan: &LogicalPlan, batch_rows: usize) -> DfResult<bool> {
+pub(crate) fn needs_one_core(plan: &LogicalPlan, batch_rows: usize) -> DfResult<bool> {
     let mut rows = 0.0;
     plan.apply_with_subqueries(|node| {
         rows += match node {
@@ -62,7 +62,7 @@ fn stored_rows(scan: &TableScan) -> Option<f64> {
 
 /// Returns whether a plan only filters and projects rows that an index has located. It has one
 /// partition and requires no order, so it can run as it is.
-pub(super) fn is_lookup(plan: &Plan) -> bool {
+pub(crate) fn is_lookup(plan: &Plan) -> bool {
     if plan.is::<ProjectionExec>()
         || plan.is::<FilterExec>()
         || plan.is::<GlobalLimitExec>()
@@ -78,7 +78,7 @@ pub(super) fn is_lookup(plan: &Plan) -> bool {
 
 /// Skips a rule for lookups, which take less time to run than to optimize.
 #[derive(Debug)]
-pub(super) struct UnlessLookup(Rule);
+pub(crate) struct UnlessLookup(Rule);
 
 impl UnlessLookup {
     pub fn wrap(rule: Rule) -> Rule {

@@ -25,14 +25,14 @@ use datafusion_datasource::file_groups::FileGroup;
 use datafusion_datasource::source::DataSourceExec;
 use lakewright_sql::walk::Rewrite as _;
 
-use super::Plan;
-use crate::table::source::{as_lake_scan, LakeSource, TopRows};
+use crate::execution::table::source::{as_lake_scan, LakeSource, TopRows};
+use crate::execution::Plan;
 
 /// With a higher limit, the first batches set a bound that too many rows pass.
 const MAX_LIMIT: usize = 1_024;
 
 #[derive(Debug)]
-pub(super) struct FilterTopRows;
+pub(crate) struct FilterTopRows;
 
 impl PhysicalOptimizerRule for FilterTopRows {
     fn name(&self) -> &'static str {

@@ -22,7 +22,7 @@ use datafusion::physical_plan::{DisplayAs, DisplayFormatType, ExecutionPlan, Pla
 use futures::StreamExt as _;
 use lakewright_sql::walk::Rewrite as _;
 
-use super::Plan;
+use crate::execution::Plan;
 
 static IS_ENABLED: LazyLock<bool> = LazyLock::new(|| {
     let is_requested = std::env::var("LAKEWRIGHT_VERIFY_PLANS").is_ok_and(|value| value == "1");
@@ -30,7 +30,7 @@ static IS_ENABLED: LazyLock<bool> = LazyLock::new(|| {
 });
 
 /// In test builds, makes a plan fail if any operator contradicts its properties.
-pub(super) fn verified(plan: Plan) -> DfResult<Plan> {
+pub(crate) fn verified(plan: Plan) -> DfResult<Plan> {
     if !*IS_ENABLED {
         return Ok(plan);
     }

@@ -18,9 +18,9 @@ use tonic::transport::{Channel, Endpoint, Server};
 
 use super::fixture::{Lake, TenantLake};
 use super::{acme, rows, schema};
-use crate::distributed::{reject_plain_scans, scanned_rows, Codec};
 use crate::execution::physical_plan;
-use crate::table::source::as_lake_scan;
+use crate::execution::table::source::as_lake_scan;
+use crate::planning::distributed::{reject_plain_scans, scanned_rows, Codec};
 use crate::{QueryEngine, QueryOptions, QuerySession, SessionRequest, Workers};
 
 /// Returns far more rows than the network buffers hold.
@@ -204,7 +204,11 @@ async fn a_scan_that_one_node_can_skip_does_not_count() {
         ("SELECT a.title FROM opportunity a JOIN opportunity b USING (id)", true),
     ] {
         let planned = session.plan(sql).await.unwrap();
-        let plan = physical_plan(planned.optimized(&session.state).unwrap(), &session.state).await;
+        let plan = physical_plan(
+            planned.optimized(&session.planner.state).unwrap(),
+            &session.planner.state,
+        )
+        .await;
         assert_eq!(scanned_rows(&plan.unwrap()) > 0, counts, "{sql}");
     }
 }
@@ -286,13 +290,16 @@ async fn a_worker_rejects_another_tenants_file() {
     let other = lake.tenant("globex", schema()).await;
     let [owner, other] = [owner.id, other.id].map(|id| lake.engine.session(id, None).unwrap());
     let planned = owner.plan("SELECT id FROM opportunity").await.unwrap();
-    let scan = physical_plan(planned.optimized(&owner.state).unwrap(), &owner.state).await.unwrap();
-    let codec = |session: &QuerySession| Codec::new(session, Default::default());
+    let scan =
+        physical_plan(planned.optimized(&owner.planner.state).unwrap(), &owner.planner.state)
+            .await
+            .unwrap();
+    let codec = |session: &QuerySession| Codec::new(&session.planner, Default::default());
     let leaf = codec(&owner).split_scan(&scan, 2).unwrap().unwrap();
     let part = leaf.downcast_ref::<DistributedLeafExec>().unwrap().variants()[0].clone();
     let mut encoded = Vec::new();
     codec(&owner).try_encode(part, &mut encoded).unwrap();
-    let decode = |s: &QuerySession| codec(s).try_decode(&encoded, &[], &s.state.task_ctx());
+    let decode = |s: &QuerySession| codec(s).try_decode(&encoded, &[], &s.planner.state.task_ctx());
     reject_plain_scans(&decode(&owner).unwrap()).unwrap();
     assert!(decode(&other).unwrap_err().to_string().contains("outside its tenant"));
 

@@ -5,7 +5,7 @@ use lakewright_catalog::reads::manifests;
 use lakewright_proto::{FileId, RunId};
 
 use super::*;
-use crate::system::pages::ROWS;
+use crate::relations::system::pages::ROWS;
 
 pub(super) async fn texts(lake: &Lake, t: &TenantLake, sql: &str) -> Vec<String> {
     let batches = lake

@@ -42,7 +42,8 @@ async fn a_snapshot_with_another_tenants_file_is_rejected() {
     let table = view.table(other.silver).unwrap();
     let mut snapshot = view.table_snapshot(&table, None).unwrap();
     drop(view);
-    let provide = |s| crate::table::scan::SnapshotTable::new(s, other.id, lake.vectors.clone());
+    let provide =
+        |s| crate::execution::table::scan::SnapshotTable::new(s, other.id, lake.vectors.clone());
     assert!(provide(snapshot.clone()).is_ok());
     snapshot.files.push(SilverFile { file: first.clone(), vector: None });
     assert_eq!(provide(snapshot.clone()).err().unwrap().code(), ErrorCode::Internal);

@@ -161,7 +161,7 @@ async fn sorts_finish_whatever_other_operators_hold() {
     };
     let sql = format!("{} UNION ALL {} ORDER BY 1, 2", half(0), half(1));
     let session = lake.engine.session(t.id, None).unwrap();
-    let pool = Arc::clone(&session.state.runtime_env().memory_pool);
+    let pool = Arc::clone(&session.planner.state.runtime_env().memory_pool);
     let other = MemoryConsumer::new("other").register(&pool);
     for held in [0, MEMORY / 2, MEMORY] {
         other.resize(held);

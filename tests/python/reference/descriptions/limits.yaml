@@ -9,7 +9,7 @@ Tenants:
     Pack versions per tenant: '<"packs", max_count: ?,>'
     Tables per tenant: '<"tables", max_count: ?,>'
     Runs per tenant, excluding archived runs: '<"runs", max_count: ?,>'
-  storage/query/src/access/change.rs:
+  storage/query/src/statements/access/change.rs:
     Groups, grants and row policies of a tenant: <MAX_RULES_BYTES|bytes>
   node/console/src/analysis/download.rs:
     Excel download: <MAX_SHEET_CELLS> cells and <MAX_SHEET_BYTES|bytes>
@@ -44,11 +44,11 @@ Retention:
     Gaps listed on a run: The latest <MAX_GAPS>
   storage/src/paths/system.rs:
     Access log entries: At least <ACCESS_LOG_DAYS> days
-  storage/query/src/activity/spool.rs:
+  storage/query/src/relations/activity/spool.rs:
     Access log entries that wait for the lake, per tenant and node: <MAX_SPOOL_BYTES|bytes>
-  storage/query/src/activity/mod.rs:
+  storage/query/src/relations/activity/mod.rs:
     Recorded logins with unknown credentials, per tenant and node: <MAX_ANONYMOUS> per minute
-  storage/query/src/activity/redact.rs:
+  storage/query/src/relations/activity/redact.rs:
     Text of a statement in the access log: <MAX_TEXT_BYTES|bytes>
   storage/catalog/src/apply/audit.rs:
     Audit entries per tenant: The latest <MAX_AUDIT_ENTRIES>, for <KEEP|micros>
@@ -74,25 +74,25 @@ SQL:
     Number pattern in `to_char`: <MAX_PATTERN_BYTES|bytes>
   storage/sql/src/functions/to_char/times.rs:
     Timestamp pattern in `to_char`: <MAX_PATTERN_BYTES|bytes>
-  storage/query/src/memory/mod.rs:
+  storage/query/src/execution/memory/mod.rs:
     Output of a function for one batch of rows: <MAX_RESULT_BYTES|bytes>
     Character comparisons by `levenshtein` per batch: <PAIRS>
-  storage/query/src/client/settings.rs:
+  storage/query/src/relations/client/settings.rs:
     Session setting value: <MAX_VALUE_BYTES|bytes>; longer values are truncated
 Views:
-  storage/query/src/views/check.rs:
+  storage/query/src/statements/views/check.rs:
     Plain views per tenant: <MAX_VIEWS>
     Materialized views per tenant: <MAX_MATERIALIZED_VIEWS>
     Tables per tenant that SQL creates: <MAX_TABLES>
-  storage/query/src/views/write/execute.rs:
+  storage/query/src/statements/tables/execute.rs:
     Relations that one transaction changes: <MAX_CHANGES>
-  storage/query/src/views/write/seed.rs:
+  storage/query/src/statements/tables/seed.rs:
     Seed that is copied to Silver: <MAX_SEED_BYTES|bytes>
-  storage/query/src/views/statement.rs:
+  storage/query/src/statements/views/statement.rs:
     Length of a view statement: <MAX_VIEW_SQL|bytes>
-  storage/query/src/views/saved.rs:
+  storage/query/src/relations/views/saved.rs:
     All view definitions of a tenant: <MAX_PACK_BYTES|bytes>
-  storage/query/src/views/expand.rs:
+  storage/query/src/planning/views.rs:
     Nesting of views: <MAX_VIEW_DEPTH>
     Plan nodes of an expanded view: <MAX_VIEW_NODES>
   storage/catalog/src/apply/views.rs:
@@ -119,14 +119,14 @@ Flight SQL:
   flight/src/execution/parameters.rs:
     Bound parameters: <MAX_BYTES|bytes>
     Bindings kept per node for clients that ignore the updated handle: <MAX_PENDING>, with <MAX_PENDING_BYTES|bytes> in total, for <PENDING_TTL|seconds>
-  storage/query/src/metrics/instants.rs:
+  storage/query/src/planning/metrics/instants.rs:
     Instants in a `known_at` list: <MAX_INSTANTS>
-  storage/query/src/metrics/aggregate.rs:
+  storage/query/src/planning/metrics/aggregate.rs:
     Grouping sets for a metric with `at`, `window` or `ago`: <MAX_TIMED_SETS>
-  storage/query/src/metrics/time/steps.rs:
+  storage/query/src/planning/metrics/time/steps.rs:
     Different `at`, `window` and `ago` settings per aggregate: <TIMING_BITS>
     Pairs of a period and a step that it reads: <MAX_STEPS>
-  storage/query/src/planned.rs:
+  storage/query/src/planning/planned.rs:
     Parameter rows per execution: <MAX_ROWS>
   flight/src/sql/repeated.rs:
     One `DoExchange` result: <MAX_RESULT_BYTES|bytes>
@@ -151,7 +151,7 @@ Packs and tables:
     Bronze source name (`kind.stream`): <s.len() <= ? && s.split_once> bytes
   storage/src/pack/types.rs:
     Decimal precision: <..=?).contains(&precision)> digits
-  storage/query/src/marts/shape.rs:
+  storage/query/src/planning/marts/shape.rs:
     Marts in a chain: <MAX_CHAIN>
   storage/src/pack/marts.rs:
     SQL file of a mart: <MAX_SQL|bytes>
@@ -159,7 +159,7 @@ Packs and tables:
   actors/marts/src/refresh/output.rs:
     Rows per mart build: <MAX_ROWS>
     Rows of a mart with a `by` key: <MAX_KEYED_ROWS>
-  storage/query/src/keyed/mod.rs:
+  storage/query/src/statements/keyed/mod.rs:
     Keys per incremental build: <MAX_KEYS>
   actors/marts/src/refresh/changes.rs:
     Changed key values per input of an incremental build: <MAX_CHANGED_BYTES|bytes>
@@ -187,12 +187,12 @@ Packs and tables:
     Numeric columns checked for a changed scale: <MAX_AMOUNTS>
     Enum columns checked for new values: <MAX_ENUMS>, each with up to <MAX_VALUES> values totalling <MAX_VALUE_BYTES|bytes>
 Search and sinks:
-  storage/query/src/search/mod.rs:
+  storage/query/src/planning/search/mod.rs:
     Searches per statement: <MAX_SEARCHES>
-  storage/query/src/search/call.rs:
+  storage/query/src/planning/search/call.rs:
     Results per search (`k`): <MAX_RESULTS>
     Query text: <MAX_QUERY_BYTES|bytes>
-  storage/query/src/search/searcher.rs:
+  storage/query/src/planning/search/searcher.rs:
     Rows matched by `filter`: <MAX_FILTER_ROWS>
     Text that `similar` uses as keywords: <SIMILAR_QUERY_CHARS> characters
   storage/src/pack/platinum/mod.rs:

@@ -25,10 +25,10 @@ UNREGISTERED = {
     "storage/sql/src/functions/extras/forms.rs": MATCH_ARM,
     "storage/sql/src/functions/syntax.rs": MATCH_ARM,
     "storage/sql/src/functions/mod.rs": r'register_udtf\(\s*"\w+"',
-    "storage/query/src/client/rewrite.rs": r'\(name\) == "\w+"',
-    "storage/query/src/client/rewrite/sets.rs": r'"generate_subscripts"',
-    "storage/query/src/search/call.rs": r'"(?:search|similar)"',
-    "storage/query/src/system/mod.rs": r'"passport"',
+    "storage/query/src/planning/client/rewrite.rs": r'\(name\) == "\w+"',
+    "storage/query/src/planning/client/rewrite/sets.rs": r'"generate_subscripts"',
+    "storage/query/src/planning/search/call.rs": r'"(?:search|similar)"',
+    "storage/query/src/relations/system/mod.rs": r'"passport"',
 }
 
 

@@ -14,7 +14,7 @@ use lakewright_api::admin::alter_table_request::Change;
 use lakewright_catalog::command::{AlterTable, Command, TableChange};
 use lakewright_catalog::records::{HoldScope, OperationKind, Table};
 use lakewright_proto::{invalid, Error, ErrorCode, Feature};
-use lakewright_query::views::TableEdit;
+use lakewright_query::tables::TableEdit;
 use lakewright_query::LoadedPack;
 use lakewright_server::auth::Action;
 use tokio::sync::mpsc;

@@ -12,7 +12,8 @@ use lakewright_catalog::keyspace::TenantRules;
 use lakewright_catalog::Read as _;
 use lakewright_marts::{check, Staging};
 use lakewright_proto::{Error, ErrorCode, Feature, Layer, TenantId};
-use lakewright_query::views::{base, Draft, ViewChange, Views};
+use lakewright_query::tables::Draft;
+use lakewright_query::views::{base, ViewChange, Views};
 use lakewright_query::{LoadedPack, QuerySession};
 use lakewright_storage::pack::Pack;
 

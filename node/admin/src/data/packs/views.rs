@@ -13,7 +13,8 @@ use lakewright_flight::{SqlUser, ViewStore};
 use lakewright_proto::{
     async_impl, reasons, Behaviour, Error, ErrorCode, Feature, Layer, TableId, TenantId, TokenId,
 };
-use lakewright_query::views::{Author, Draft, ViewStatement, Views, WriteStatement, Written};
+use lakewright_query::tables::{Draft, WriteStatement, Written};
+use lakewright_query::views::{Author, ViewStatement, Views};
 use lakewright_query::QuerySession;
 use lakewright_server::auth::{authorize, Action, Principal};
 use parking_lot::Mutex;

@@ -21,7 +21,7 @@ use futures::{stream, StreamExt as _, TryStreamExt as _};
 
 use super::accelerate;
 use super::groups::{is_one_integer, Groups};
-use crate::joins::{Batches, Once};
+use crate::execution::joins::{Batches, Once};
 
 /// Partial aggregation does not pay if a batch of at least this many rows consists of new keys.
 const SAMPLE_ROWS: usize = 4_096;

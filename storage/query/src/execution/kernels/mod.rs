@@ -30,8 +30,9 @@ use datafusion::physical_expr_common::datum::apply;
 
 use days::PerDay;
 use decimals::Addition;
-pub(super) use operator::with_kernels;
 use text::TextTest;
+
+pub(crate) use operator::with_kernels;
 
 /// Returns an equivalent expression that uses kernels where it can.
 pub(crate) fn accelerate(

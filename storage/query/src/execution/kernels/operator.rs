@@ -22,11 +22,11 @@ use lakewright_sql::walk::Rewrite as _;
 
 use super::windows::SortedWindow;
 use super::{accelerate, grouping};
+use crate::execution::joins::{JoinKeysExec, Role};
 use crate::execution::Plan;
-use crate::joins::{JoinKeysExec, Role};
 
 /// Returns a plan with the same rows and properties.
-pub(in crate::execution) fn with_kernels(plan: Plan) -> DfResult<Plan> {
+pub(crate) fn with_kernels(plan: Plan) -> DfResult<Plan> {
     let rewritten = plan.rewrite_up(|node| {
         Ok(match rebuilt(&node)?.filter(|operator| operator.schema() == node.schema()) {
             Some(operator) => {

@@ -15,8 +15,8 @@ use datafusion::physical_plan::windows::{BoundedWindowAggExec, StandardWindowExp
 use datafusion::physical_plan::InputOrderMode;
 use futures::StreamExt as _;
 
+use crate::execution::joins::Batches;
 use crate::execution::Plan;
-use crate::joins::Batches;
 
 /// Returns the partition keys of a window operator whose only function is `row_number()`.
 pub(super) fn keys(node: &Plan) -> Option<Vec<PhysicalExprRef>> {

@@ -1,0 +1,14 @@
+//! Scans of stored tables, with file pruning, deletion vectors and caches.
+
+pub(crate) mod columns;
+pub(crate) mod deletes;
+pub(crate) mod disk_cache;
+pub(crate) mod footers;
+mod owner;
+pub(crate) mod prune;
+mod read_ahead;
+mod readers;
+mod row_selection;
+pub(crate) mod scan;
+pub(crate) mod snapshots;
+pub(crate) mod source;

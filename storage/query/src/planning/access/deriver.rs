@@ -1,0 +1,268 @@
+//! Follows the columns of a mart to Silver and `system` tables, through the queries that built its
+//! stored rows. The result is the same for every user.
+
+use std::collections::{BTreeMap, BTreeSet, HashSet};
+use std::sync::{Arc, LazyLock};
+
+use futures::future::BoxFuture;
+use lakewright_catalog::keyspace::{GoldBuilds, Packs, TableIds};
+use lakewright_catalog::records::{GoldBuild, GoldInput};
+use lakewright_catalog::Read as _;
+use lakewright_proto::{boxed, Error, ErrorCode, Layer};
+use lakewright_storage::cache::Cache;
+use lakewright_storage::pack::{Clustering, Mart};
+use xxhash_rust::xxh3::xxh3_128;
+
+use crate::planning::marts::columns::{self, Role, Trace};
+use crate::planning::planned::Planned;
+use crate::planning::planner::Planner;
+use crate::relations::access::derivation::Source;
+use crate::relations::access::Derivation;
+use crate::relations::marts::{days, last_build, LoadedPack, VIEWS};
+use crate::relations::resources::SessionRequest;
+use crate::relations::scope::Scope;
+
+/// The memory for cached traces, and the estimate for one origin.
+const TRACE_CACHE_BYTES: u64 = 16 << 20;
+const ORIGIN_BYTES: usize = 160;
+/// The columns that a build adds.
+const BUILD_COLUMNS: [&str; 3] = ["_built_at", "_snapshot", "as_of_date"];
+
+/// Traces by a digest of the mart and the pinned packs.
+static TRACES: LazyLock<Cache<u128, Arc<Trace>>> = LazyLock::new(|| Cache::new(TRACE_CACHE_BYTES));
+
+/// Derives the marts of one chain, each once.
+pub(crate) struct Deriver {
+    /// An unrestricted session of the current version.
+    planner: Planner,
+    /// By pack version and mart. An unfinished entry is unknown, which ends cycles.
+    known: BTreeMap<(String, Layer, String), Derivation>,
+}
+
+impl Deriver {
+    pub(crate) fn new(scope: &Scope) -> Result<Self, Error> {
+        let planner = Planner::open(&scope.resources, scope.tenant, SessionRequest::default())?;
+        Ok(Self { planner, known: BTreeMap::new() })
+    }
+
+    /// Returns the builds whose rows a name reads, the oldest for each pack version and inputs.
+    pub(crate) fn builds(&self, layer: Layer, name: &str) -> Result<Vec<GoldBuild>, Error> {
+        let (scope, base) = (&self.planner.scope, days::base(layer, name));
+        let Some(table) = scope.find(layer, base)? else { return Ok(Vec::new()) };
+        let view = scope.catalog.view();
+        if base == name && view.is_latest_only(&table)? {
+            return Ok(Vec::from_iter(last_build(&view, table.id)?));
+        }
+        let (all, mut seen) = (view.scan::<GoldBuilds>(&table.id)?, HashSet::new());
+        let kind =
+            |b: &GoldBuild| (b.pack.clone(), Vec::from_iter(b.inputs.iter().map(|i| i.table)));
+        Ok(all
+            .into_iter()
+            .map(|(_, build)| build)
+            .filter(|build| seen.insert(kind(build)))
+            .collect())
+    }
+
+    /// Combines every definition from which a table's rows can come, including that in the
+    /// `reader`'s pack version.
+    pub(crate) fn of_table<'a>(
+        &'a mut self,
+        layer: Layer,
+        name: &'a str,
+        builds: Vec<GoldBuild>,
+        reader: Option<&'a Arc<LoadedPack>>,
+    ) -> BoxFuture<'a, Result<Derivation, Error>> {
+        Box::pin(async move {
+            let (base, mut all) = (days::base(layer, name), Derivation::default());
+            for build in builds {
+                all.add(self.of_build(layer, base, &build).await?);
+            }
+            let pinned = self.planner.scope.definition(layer, base)?.map(|(pack, _)| pack);
+            let reader = reader.filter(|pack| pack.mart(layer, base).is_some());
+            for pack in Vec::from_iter(pinned.iter().chain(reader)) {
+                all.add(self.of_mart(pack, layer, base).await?);
+            }
+            all.is_incomplete |= all.columns.is_empty();
+            for name in BUILD_COLUMNS {
+                all.columns.entry(name.to_owned()).or_default();
+            }
+            Ok(all)
+        })
+    }
+
+    async fn of_build(
+        &mut self,
+        layer: Layer,
+        name: &str,
+        build: &GoldBuild,
+    ) -> Result<Derivation, Error> {
+        let Some(pack) = self.planner.scope.resources.pack(&build.pack)? else {
+            return Ok(Derivation::unknown());
+        };
+        if let Some(recorded) = self.planner.scope.recorded(build)? {
+            return Ok(recorded);
+        }
+        let mut found = self.of_mart(&pack, layer, name).await?;
+        // The query's names must still mean the tables that it read.
+        for input in build.inputs.iter().filter(|input| input.is_table()) {
+            let table = self.planner.scope.catalog.view().get::<TableIds>(&input.table)?;
+            found.is_incomplete |= match table {
+                None => true,
+                Some(table) if table.layer == Layer::Silver => {
+                    !found.tables.contains(&Source::Silver(input.table))
+                }
+                Some(table) => {
+                    pack.mart(table.layer, &table.name).is_none()
+                        && self.is_redefined(input, build)?
+                }
+            };
+        }
+        Ok(found)
+    }
+
+    /// Returns whether an input's rows come from a newer definition than the one that a build read.
+    fn is_redefined(&self, input: &GoldInput, build: &GoldBuild) -> Result<bool, Error> {
+        let (scope, since) = (&self.planner.scope, build.built_at);
+        let last = last_build(&scope.catalog.view(), input.table)?;
+        if let Some(last) = last.as_ref().filter(|last| last.is_frozen()) {
+            // A statement can commit between the start of the build and its commit.
+            let started = build.refresh.as_ref().map_or(since, |refresh| refresh.now.min(since));
+            let is_changed = scope.catalog.view().table(input.table)?.version > input.looked_up;
+            return Ok(is_changed && scope.covered_since(last)? > started);
+        }
+        Ok(match last.filter(|last| last.built_at > since) {
+            Some(last) => scope
+                .catalog
+                .view()
+                .get::<Packs>(&last.pack)?
+                .is_none_or(|pack| pack.created_at > since),
+            None => false,
+        })
+    }
+
+    async fn of_mart(
+        &mut self,
+        pack: &Arc<LoadedPack>,
+        layer: Layer,
+        name: &str,
+    ) -> Result<Derivation, Error> {
+        let key = (pack.pack.hash().to_owned(), layer, name.to_owned());
+        if let Some(known) = self.known.get(&key) {
+            return Ok(known.clone());
+        }
+        self.known.insert(key.clone(), Derivation::unknown());
+        let Some(mart) = pack.mart(layer, name) else { return Ok(Derivation::unknown()) };
+        let trace = match Box::pin(self.trace(pack, mart)).await {
+            Err(e) if matches!(e.code, ErrorCode::InvalidArgument | ErrorCode::NotFound) => {
+                return Ok(Derivation::unknown())
+            }
+            trace => trace?,
+        };
+        let mut found = self.of_trace(&trace, Some(pack), BTreeMap::new()).await?;
+        if mart.clustering.is_some() {
+            let all: BTreeSet<_> = found.columns.values().flatten().cloned().collect();
+            found.columns = Clustering::schema()
+                .fields()
+                .iter()
+                .map(|f| (f.name().clone(), all.clone()))
+                .collect();
+        }
+        self.known.insert(key, found.clone());
+        Ok(found)
+    }
+
+    /// `uncommitted` has the derivations of the tables that an open transaction has changed.
+    async fn of_trace(
+        &mut self,
+        trace: &Trace,
+        pack: Option<&Arc<LoadedPack>>,
+        mut uncommitted: BTreeMap<String, Derivation>,
+    ) -> Result<Derivation, Error> {
+        let mut found = Derivation { is_incomplete: trace.has_search, ..Derivation::default() };
+        let mut inputs = BTreeMap::new();
+        for table in &trace.tables {
+            let (layer, name) = (table.0, table.1.as_str());
+            let mut source = Source::Other(layer, days::base(layer, name).to_owned());
+            let mut upstream = Derivation::default();
+            if let Some(mut own) =
+                (layer == Layer::Gold).then(|| uncommitted.remove(name)).flatten()
+            {
+                inputs.insert(table, (source, std::mem::take(&mut own.columns)));
+                found.add(own);
+                continue;
+            } else if layer == Layer::Silver {
+                let scope = &self.planner.scope;
+                // A table that `reads:` lends is empty.
+                let Some(stored) = scope.find(layer, &scope.address(layer, name)?.1)? else {
+                    continue;
+                };
+                source = Source::Silver(stored.id);
+            } else if pack
+                .map_or(Ok(false), |pack| self.planner.scope.lacks_lent_mart(pack, layer, name))?
+            {
+                continue;
+            } else if matches!(layer, Layer::Gold | Layer::Platinum) {
+                let builds = self.builds(layer, name)?;
+                upstream = self.of_table(layer, name, builds, pack).await?;
+            }
+            found.tables.insert(source.clone());
+            inputs.insert(table, (source, std::mem::take(&mut upstream.columns)));
+            found.add(upstream);
+        }
+        for (name, origins) in &trace.columns {
+            let own = found.columns.entry(name.clone()).or_default();
+            // The greater roles only select, match or order rows.
+            for origin in origins.iter().filter(|origin| origin.role <= Role::Conditional) {
+                let Some((source, upstream)) = inputs.get(&origin.table) else { continue };
+                let stored = || BTreeSet::from([(source.clone(), origin.column.clone())]);
+                own.extend(upstream.get(&origin.column).cloned().unwrap_or_else(stored));
+            }
+        }
+        Ok(found)
+    }
+
+    async fn trace(&self, pack: &Arc<LoadedPack>, mart: &Mart) -> Result<Arc<Trace>, Error> {
+        // Views change often, and built-in marts do not read them.
+        let (all, is_builtin) =
+            (self.planner.scope.packs()?, pack.is_builtin(self.planner.scope.options.builtin));
+        let pinned = all.iter().filter(|own| !is_builtin || own.pack.name() != VIEWS);
+        let pinned: String = pinned.map(|own| own.pack.hash()).collect();
+        let (tenant, hash) = (self.planner.scope.tenant, pack.pack.hash());
+        let key =
+            xxh3_128(format!("{tenant} {hash} {}.{} {pinned}", mart.layer, mart.name).as_bytes());
+        if let Some(known) = TRACES.get(&key) {
+            return Ok(known);
+        }
+        let planner = self.planner.with_pinned(pack)?.with_empty_marts()?.for_mart(pack, mart)?;
+        let trace =
+            Arc::new(columns::trace_values(&planner, planner.plan(&mart.sql).await?).await?);
+        let origins: usize = trace.columns.iter().map(|(_, origins)| 1 + origins.len()).sum();
+        TRACES.put(key, Arc::clone(&trace), origins * ORIGIN_BYTES);
+        Ok(trace)
+    }
+}
+
+/// Derives the `columns` of a table from the first columns of a query. The result is stored with
+/// the rows, which outlive the definitions of their inputs.
+#[boxed]
+pub(crate) async fn derive_plan(
+    planner: &Planner,
+    planned: &Planned,
+    columns: &[String],
+    uncommitted: BTreeMap<String, Derivation>,
+) -> Result<Derivation, Error> {
+    let mut trace = columns::trace_values(planner, planned.clone()).await?;
+    let origins = std::mem::take(&mut trace.columns).into_iter().map(|(_, origins)| origins);
+    trace.columns = columns.iter().cloned().zip(origins).collect();
+    Deriver::new(&planner.scope)?.of_trace(&trace, None, uncommitted).await
+}
+
+/// Returns the derivation of a table's committed rows.
+#[boxed]
+pub(crate) async fn derivation_of(
+    scope: &Scope,
+    key: &str,
+    build: &GoldBuild,
+) -> Result<Derivation, Error> {
+    Deriver::new(scope)?.of_build(Layer::Gold, key, build).await
+}

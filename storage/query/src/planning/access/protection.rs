@@ -1,0 +1,235 @@
+//! The one place that decides what a restricted user gets when a name resolves to stored rows.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use arrow_schema::Schema;
+use datafusion::catalog::TableProvider;
+use datafusion::datasource::ViewTable;
+use futures::future::BoxFuture;
+use lakewright_catalog::keyspace::{Packs, TableIds, ViewVersions};
+use lakewright_catalog::records::{Privilege, RowPolicy};
+use lakewright_catalog::{written_at, Read as _};
+use lakewright_proto::{quote, Error, ErrorCode, Layer};
+use lakewright_storage::pack::SearchIndex;
+
+use super::deriver::Deriver;
+use super::guarded::Guarded;
+use crate::planning::catalog;
+use crate::planning::planner::Planner;
+use crate::relations::access::derivation::Source;
+use crate::relations::access::masks::{Masks, KEYS};
+use crate::relations::access::privileges::lacking;
+use crate::relations::access::{denied, Address, Derivation, Rights};
+use crate::relations::marts::{days, last_build};
+use crate::relations::scope::Scope;
+use crate::relations::views::{Views, QUERY_SEED};
+
+/// The newest versions of the views, which the catalog keeps without gaps.
+const CONSECUTIVE_VERSIONS: usize = 10;
+
+/// How a table is limited for one user.
+#[derive(Debug)]
+pub(crate) struct Protection {
+    pub(crate) address: Address,
+    /// The columns that read as null, with the causes.
+    pub(crate) masked: BTreeMap<String, String>,
+    /// The columns that the enclosing metric model does not show.
+    pub(crate) withheld: Vec<String>,
+    /// The row policies by name, or `None` if the user reads all rows.
+    pub(crate) policies: Option<Vec<(String, RowPolicy)>>,
+    /// Whether the user may trace its rows.
+    pub(crate) is_traceable: bool,
+}
+
+type Found = Result<Option<Arc<dyn TableProvider>>, Error>;
+
+/// Resolves a table for a restricted user.
+pub(crate) fn guarded<'a>(
+    scope: &'a Scope,
+    rights: &'a Arc<Rights>,
+    layer: Layer,
+    name: &'a str,
+) -> BoxFuture<'a, Found> {
+    Box::pin(async move {
+        let address = scope.address(layer, name)?;
+        scope.require_granted(&address)?;
+        let is_mart = matches!(layer, Layer::Gold | Layer::Platinum);
+        let (free, is_stored) = (scope.unrestricted(), scope.find(layer, name)?.is_some());
+        let (rows, stored): (Arc<dyn TableProvider>, _) = if layer == Layer::Silver && !is_stored {
+            // History is computed from all changes, so that a hidden one still ends a period.
+            let sql = format!("SELECT * FROM silver.{}", quote::identifier(name));
+            let plan = Planner::of(&free)?.logical_plan(&sql).await?;
+            (Arc::new(ViewTable::new(plan, None)), format!("{}__changes", address.1))
+        } else {
+            match catalog::provider(&free, layer, name).await.map_err(Error::from) {
+                Ok(Some(rows)) => (rows, name.to_owned()),
+                // The error of a failed build can quote a value.
+                Err(e) if is_mart && !is_stored => {
+                    return Err(Error::new(
+                        e.code,
+                        format!("mart {layer}.{name} has never been built"),
+                    ))
+                }
+                other => return other,
+            }
+        };
+        let mut derivation = None;
+        if is_mart {
+            let pack = scope.overlay.pack.as_ref();
+            let mut deriver = Deriver::new(scope)?;
+            let builds = deriver.builds(layer, name)?;
+            require_same_definition(scope, layer, name)?;
+            derivation = Some(deriver.of_table(layer, name, builds, pack).await?);
+        }
+        let protection = protect(scope, rights, layer, address, &rows.schema(), derivation)?;
+        let table = Guarded::new(free, Arc::clone(rights), (layer, stored), rows, protection);
+        Ok(Some(Arc::new(table) as Arc<dyn TableProvider>))
+    })
+}
+
+fn protect(
+    scope: &Scope,
+    rights: &Rights,
+    layer: Layer,
+    address: Address,
+    columns: &Schema,
+    derivation: Option<Derivation>,
+) -> Result<Protection, Error> {
+    let (schema, name) = (address.0.as_str(), address.1.as_str());
+    let own = &scope.access.inherited | &rights.on_table(schema, name);
+    let (mut masks, bypasses) =
+        (Masks::new(scope, rights, &own), own.contains(&Privilege::BypassRls));
+    let refuse = |why: &str| denied(&format!("table {schema}.{name}"), why);
+    let mut is_incomplete = name.starts_with(QUERY_SEED)
+        || derivation.as_ref().is_some_and(|found| found.is_incomplete);
+    let mut inputs = BTreeMap::new();
+    for source in derivation.iter().flat_map(|found| &found.tables) {
+        let input = match source {
+            Source::Silver(id) => {
+                scope.catalog.view().get::<TableIds>(id)?.map(|t| (t.layer, t.name))
+            }
+            Source::Other(layer, name) => Some((*layer, name.clone())),
+        };
+        is_incomplete |= input.as_ref().is_none_or(|input| input.1.starts_with(QUERY_SEED));
+        let Some(input) = input else { continue };
+        let read = scope.address(input.0, &input.1)?;
+        let seeded =
+            scope.seeded_table(&read)?.filter(|own| rights.policies(&own.0, &own.1).is_some());
+        let (within, table) = seeded.unwrap_or(read);
+        if !bypasses
+            && rights.security(schema, name).is_none()
+            && rights.policies(&within, &table).is_some()
+        {
+            return Err(refuse(&format!(
+                "it includes rows that the policies of {within}.{table} hide, so it requires \
+                 BYPASSRLS or row policies of its own"
+            )));
+        }
+        inputs.insert(source, input);
+    }
+    if is_incomplete && !masks.reads_untraced() {
+        return Err(refuse("its values cannot be traced, so it requires UNMASK and BYPASSRLS"));
+    }
+    let is_traceable = lacking(&own, Privilege::Trace).is_empty();
+    let mut masked = BTreeMap::new();
+    for column in columns.fields().iter().map(|field| field.name()) {
+        let cause = match derivation.as_ref().map(|found| found.columns.get(column)) {
+            // A trace shows the whole row, including its keys and raw columns.
+            _ if is_traceable => None,
+            None if scope.access.sees_keys && KEYS.contains(&column.as_str()) => None,
+            None => masks.cause(layer, name, column)?,
+            Some(None) if KEYS.contains(&column.as_str()) => masks.raw(),
+            Some(None) => masks.untraced(),
+            Some(Some(origins)) => origins
+                .iter()
+                .find_map(|(source, column)| {
+                    let (layer, table) = inputs.get(source)?;
+                    masks.cause(*layer, table, column).transpose()
+                })
+                .transpose()?,
+        };
+        masked.extend(cause.map(|cause| (column.clone(), cause)));
+    }
+    let policies = rights.policies(schema, name).filter(|_| !bypasses);
+    Ok(Protection {
+        address,
+        masked,
+        withheld: scope.access.withheld.clone(),
+        policies,
+        is_traceable,
+    })
+}
+
+/// Fails if the snapshot's rows of a mart predate its definition, which then cannot explain them.
+fn require_same_definition(scope: &Scope, layer: Layer, name: &str) -> Result<(), Error> {
+    let table = scope.find(layer, days::base(layer, name))?;
+    let Some(table) = table.filter(|table| table.version > scope.version) else { return Ok(()) };
+    let view = scope.catalog.view();
+    let Some(build) = last_build(&view, table.id)? else { return Ok(()) };
+    let defined = view.get::<Packs>(&build.pack)?.map_or(i64::MAX, |pack| pack.created_at);
+    let files = view.table_snapshot(&table, Some(scope.version))?.files;
+    let current = view.table_snapshot(&table, None)?.files;
+    drop(view);
+    let replaced = files.iter().filter(|old| current.iter().all(|f| f.file.id != old.file.id));
+    match replaced.filter_map(|f| written_at(&f.file.path)).max() {
+        Some(written) if written < defined && !is_same_view(scope, &table.name, written)? => {
+            let message =
+                format!("{layer}.{name} was rebuilt after this transaction's snapshot; try again");
+            Err(Error::new(ErrorCode::Conflict, message))
+        }
+        _ => Ok(()),
+    }
+}
+
+/// Returns whether a materialized view and the views that it reads are unchanged since an
+/// instant. A change to any other view also gives it a new pack version.
+fn is_same_view(scope: &Scope, name: &str, since: i64) -> Result<bool, Error> {
+    let now = Views::of(&scope.resources.packs(scope.tenant)?);
+    let sources = now.sources(name);
+    let keys = Vec::from_iter(sources.iter().filter_map(|s| s.strip_prefix("gold.")).chain([name]));
+    let versions = scope.catalog.view().get::<ViewVersions>(&scope.tenant)?.unwrap_or_default();
+    for hash in
+        versions.iter().rev().take(CONSECUTIVE_VERSIONS).filter(|_| now.all.contains_key(name))
+    {
+        let Some(pack) = scope.resources.pack(hash)? else { break };
+        let then = Views::of(&[pack]);
+        if !then.all.contains_key(name) {
+            // The first rows are written before the definition commits.
+            return Ok(true);
+        } else if keys.iter().any(|key| then.all.get(*key) != now.all.get(*key)) {
+            break;
+        } else if scope.catalog.view().get::<Packs>(hash)?.is_some_and(|p| p.created_at <= since) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
+/// Authorizes a search. Returns the session in which it can look up rows by their keys, and
+/// whether policies hide some rows.
+pub(crate) fn for_search(
+    planner: &Planner,
+    index: &SearchIndex,
+    takes_key: bool,
+) -> Result<(Planner, bool), Error> {
+    let Some(rights) = planner.scope.access.rights.as_ref() else {
+        return Ok((planner.clone(), false));
+    };
+    planner.scope.access.require("silver", &index.table)?;
+    let (address, columns) = (
+        ("silver".to_owned(), index.table.clone()),
+        planner.scope.table_schema(Layer::Silver, &index.table)?,
+    );
+    let protection = protect(&planner.scope, rights, Layer::Silver, address, &columns, None)?;
+    let what = format!("index {}", index.name);
+    // Even without passages, the matches would reveal the text.
+    if let Some(cause) = index.text.iter().find_map(|text| protection.masked.get(&text.name)) {
+        return Err(denied(&what, &format!("it includes a masked column ({cause})")));
+    } else if takes_key && !rights.reads_raw() {
+        return Err(denied(&what, "similar() takes a source key, so it requires RAW"));
+    }
+    let mut scope = planner.scope.clone();
+    scope.access.sees_keys = true;
+    Ok((Planner::of(&scope)?, protection.policies.is_some()))
+}

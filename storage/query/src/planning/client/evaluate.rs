@@ -1,0 +1,222 @@
+//! Evaluates system information functions row by row against the session and its catalog.
+
+use std::cell::OnceCell;
+use std::hash::{Hash, Hasher};
+use std::sync::Arc;
+
+use arrow_schema::DataType;
+use datafusion::common::{exec_datafusion_err, plan_err, ScalarValue};
+use datafusion::error::{DataFusionError, Result as DfResult};
+use datafusion::logical_expr::{
+    ColumnarValue, Expr, ScalarFunctionArgs, ScalarUDF, ScalarUDFImpl, Signature, Volatility,
+};
+
+use super::functions::{
+    absent, as_integer, as_string, catalog_functions, connection, oid_functions, privileges,
+    session_functions, values, Function,
+};
+use super::identifiers::parts;
+use super::pg_catalog::keys::{keys, Key, SILVER};
+use super::relations::{find, relations, schema_oid, schemas, Relation};
+use super::table::Metadata;
+use crate::relations::client::session_settings::SessionExtension;
+use crate::relations::scope::Scope;
+
+/// Evaluates a function on the arguments of one row.
+pub(crate) type Evaluate = fn(&CallContext<'_>, &[ScalarValue]) -> DfResult<ScalarValue>;
+
+/// The session of a function call. Caches catalog reads across rows.
+pub(crate) struct CallContext<'a> {
+    pub(crate) scope: &'a Scope,
+    known: OnceCell<Metadata<'a>>,
+    keys: OnceCell<Vec<Key>>,
+    pub(super) inquiries: privileges::Inquiries,
+}
+
+pub(super) fn external_error(e: lakewright_storage::error::StorageError) -> DataFusionError {
+    DataFusionError::External(Box::new(e))
+}
+
+impl<'a> CallContext<'a> {
+    pub(crate) fn known(&self) -> DfResult<&Metadata<'a>> {
+        if self.known.get().is_none() {
+            let known = Metadata {
+                scope: self.scope,
+                relations: relations(self.scope).map_err(external_error)?,
+            };
+            return Ok(self.known.get_or_init(|| known));
+        }
+        self.known.get().ok_or_else(|| exec_datafusion_err!("the catalog is not loaded"))
+    }
+
+    /// Looks up a relation by OID or name.
+    pub(crate) fn relation(&self, value: &ScalarValue) -> DfResult<Option<&Relation>> {
+        let all = &self.known()?.relations;
+        Ok(match (as_integer(value), as_string(value)) {
+            (Some(oid), _) => all.iter().find(|r| r.oid == oid),
+            (None, Some(name)) => find(self.scope, all, &name),
+            (None, None) => None,
+        })
+    }
+
+    /// Looks up a schema by OID or name.
+    pub(crate) fn schema(&self, value: &ScalarValue) -> DfResult<Option<String>> {
+        let (oid, name) = (as_integer(value), as_string(value));
+        let is_it = |s: &String| {
+            Some(schema_oid(s)) == oid || name.iter().any(|n| n == s || parts(n) == [s.as_str()])
+        };
+        Ok(schemas(self.scope).map_err(external_error)?.into_iter().find(is_it))
+    }
+
+    pub(crate) fn keys(&self) -> DfResult<&[Key]> {
+        if let Some(keys) = self.keys.get() {
+            return Ok(keys);
+        }
+        let all = keys(self.known()?).map_err(external_error)?;
+        Ok(self.keys.get_or_init(|| all))
+    }
+
+    /// Looks up a key by the OID or name of its index.
+    pub(crate) fn index(&self, value: &ScalarValue) -> DfResult<Option<&Key>> {
+        let (oid, name) = (as_integer(value), parts(&as_string(value).unwrap_or_default()));
+        let is_named =
+            |key: &Key| name == [key.name.as_str()] || name == [SILVER, key.name.as_str()];
+        Ok(self.keys()?.iter().find(|k| k.index.is_some() && (k.index == oid || is_named(k))))
+    }
+
+    /// Returns the OID of a relation or an index.
+    pub(crate) fn class(&self, value: &ScalarValue) -> DfResult<Option<i64>> {
+        match self.relation(value)? {
+            Some(relation) => Ok(Some(relation.oid)),
+            None => Ok(self.index(value)?.and_then(|key| key.index)),
+        }
+    }
+}
+
+/// Returns the system information functions.
+pub(super) fn functions() -> impl Iterator<Item = ScalarUDF> {
+    let all = [
+        session_functions(),
+        catalog_functions(),
+        oid_functions(),
+        absent::functions(),
+        connection::functions(),
+        values::functions(),
+        privileges::functions(),
+    ];
+    all.into_iter().flatten().map(|function| {
+        // Not immutable, because results depend on the user and the catalog version.
+        let signature = match *function.arguments.end() {
+            _ if connection::VOLATILE.contains(&function.name) => {
+                Signature::variadic_any(Volatility::Volatile)
+            }
+            0 => Signature::nullary(Volatility::Stable),
+            _ => Signature::variadic_any(Volatility::Stable),
+        };
+        InfoFunction { function: Arc::new(function), signature }.into()
+    })
+}
+
+/// The UDF adapter for a system information function.
+pub(crate) struct InfoFunction {
+    function: Arc<Function>,
+    signature: Signature,
+}
+
+impl InfoFunction {
+    /// Selects the return type and implementation by the type of the first argument.
+    fn overload(&self, argument: Option<&DataType>) -> (DataType, Evaluate) {
+        match self.function.names.filter(|_| argument.is_some_and(DataType::is_integer)) {
+            Some(names) => (DataType::Utf8, names),
+            None => (self.function.returns.clone(), self.function.evaluate),
+        }
+    }
+}
+
+impl std::fmt::Debug for InfoFunction {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(self.function.name)
+    }
+}
+
+impl PartialEq for InfoFunction {
+    fn eq(&self, other: &Self) -> bool {
+        self.function.name == other.function.name
+    }
+}
+
+impl Eq for InfoFunction {}
+
+impl Hash for InfoFunction {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        self.function.name.hash(state);
+    }
+}
+
+impl ScalarUDFImpl for InfoFunction {
+    fn name(&self) -> &str {
+        self.function.name
+    }
+
+    /// Names a call without arguments after the function, as PostgreSQL does.
+    fn schema_name(&self, args: &[Expr]) -> DfResult<String> {
+        let args: Vec<String> = args.iter().map(|a| a.schema_name().to_string()).collect();
+        Ok(if args.is_empty() {
+            self.name().to_owned()
+        } else {
+            format!("{}({})", self.name(), args.join(","))
+        })
+    }
+
+    fn signature(&self) -> &Signature {
+        &self.signature
+    }
+
+    fn return_type(&self, types: &[DataType]) -> DfResult<DataType> {
+        let (min_args, max_args) = (self.function.arguments.start(), self.function.arguments.end());
+        if !self.function.arguments.contains(&types.len()) {
+            let wanted = if min_args == max_args {
+                min_args.to_string()
+            } else {
+                format!("{min_args} to {max_args}")
+            };
+            return plan_err!(
+                "{} requires {wanted} arguments, but got {}",
+                self.name(),
+                types.len()
+            );
+        }
+        Ok(self.overload(types.first()).0)
+    }
+
+    fn invoke_with_args(&self, args: ScalarFunctionArgs) -> DfResult<ColumnarValue> {
+        let facts = args.config_options.extensions.get::<SessionExtension>();
+        let SessionExtension(scope) = facts.ok_or_else(|| {
+            exec_datafusion_err!("{} cannot be called outside a session", self.name())
+        })?;
+        let context = CallContext {
+            scope,
+            known: OnceCell::new(),
+            keys: OnceCell::new(),
+            inquiries: Default::default(),
+        };
+        let (returns, evaluate) =
+            self.overload(args.args.first().map(ColumnarValue::data_type).as_ref());
+        let row = |at: usize| {
+            let value = |arg: &ColumnarValue| match arg {
+                ColumnarValue::Scalar(value) => Ok(value.clone()),
+                ColumnarValue::Array(values) => ScalarValue::try_from_array(values, at),
+            };
+            evaluate(&context, &args.args.iter().map(value).collect::<DfResult<Vec<_>>>()?)
+        };
+        let is_stable = self.signature.volatility == Volatility::Stable;
+        if is_stable && args.args.iter().all(|arg| matches!(arg, ColumnarValue::Scalar(_))) {
+            return Ok(ColumnarValue::Scalar(row(0)?));
+        }
+        if args.number_rows == 0 {
+            return Ok(ColumnarValue::Array(arrow_array::new_empty_array(&returns)));
+        }
+        let rows: Vec<ScalarValue> = (0..args.number_rows).map(row).collect::<DfResult<_>>()?;
+        Ok(ColumnarValue::Array(ScalarValue::iter_to_array(rows)?))
+    }
+}

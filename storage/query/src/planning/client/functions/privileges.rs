@@ -1,0 +1,164 @@
+//! The functions that test memberships and privileges.
+
+use std::cell::{OnceCell, RefCell};
+use std::collections::HashMap;
+use std::rc::Rc;
+
+use arrow_schema::DataType::Boolean;
+use datafusion::common::ScalarValue;
+use datafusion::error::Result as DfResult;
+use lakewright_proto::{invalid, Error, ErrorCode};
+
+use super::{as_integer, as_string, first, flag, from_end, one, Function};
+use crate::execution::failure::external;
+use crate::planning::client::evaluate::{external_error, CallContext};
+use crate::planning::client::pg_catalog::{policies, OWNER};
+use crate::planning::client::relations::{find, relations, Relation};
+use crate::relations::access::{Address, Holder};
+
+/// What the rows of one call have looked up.
+#[derive(Default)]
+pub(in crate::planning::client) struct Inquiries {
+    /// By name, or `None` for the session's user.
+    holders: RefCell<HashMap<Option<String>, Option<Rc<Holder>>>>,
+    /// Includes those that a viewer cannot read.
+    relations: OnceCell<Vec<Relation>>,
+}
+
+impl CallContext<'_> {
+    fn holder(&self, name: Option<String>) -> DfResult<Option<Rc<Holder>>> {
+        let mut known = self.inquiries.holders.borrow_mut();
+        if let Some(holder) = known.get(&name) {
+            return Ok(holder.clone());
+        }
+        let found = match &name {
+            Some(name) => self.scope.holder(name),
+            None => self.scope.own_holder().map(Some),
+        };
+        Ok(known.entry(name).or_insert(found.map_err(external)?.map(Rc::new)).clone())
+    }
+
+    /// Returns whether an argument is the session's user, by OID or by a name for logging in.
+    fn is_self(&self, value: &ScalarValue) -> bool {
+        let user = &self.scope.session_settings.user;
+        let logins = [user.clone(), format!("{}/{user}", self.scope.slug)];
+        as_integer(value) == Some(OWNER)
+            || as_string(value).is_some_and(|name| logins.contains(&name))
+    }
+
+    /// Fails for an unknown name, except in a policy, where the error would depend on hidden rows,
+    /// and while a stored definition is planned or built.
+    fn role(&self, value: &ScalarValue) -> DfResult<Option<Rc<Holder>>> {
+        let listed = match as_integer(value) {
+            Some(oid) => policies::roles(self.scope).map_err(external_error)?.remove(&oid),
+            None => None,
+        };
+        let Some(name) = listed.or_else(|| as_string(value)) else { return Ok(None) };
+        let is_stored =
+            self.scope.access.subject.is_some() || self.scope.session_settings.user.is_empty();
+        match self.holder(Some(name.clone()))? {
+            None if name == "token" && !is_stored => self.holder(None),
+            None if !is_stored && as_integer(value).is_none() => {
+                Err(external(invalid(format!("role {name:?} does not exist"))))
+            }
+            found => Ok(found),
+        }
+    }
+
+    /// Returns whom a call asks about. Its full form has `count` arguments.
+    fn asked(&self, args: &[ScalarValue], count: usize) -> DfResult<Option<Rc<Holder>>> {
+        let own = self.holder(None)?;
+        if args.len() < count || self.is_self(first(args)) {
+            return Ok(own);
+        }
+        let other = self.role(first(args))?;
+        let is_foreign = own.zip(other.as_ref()).is_some_and(|(own, other)| !own.belongs_to(other));
+        if is_foreign && self.scope.access.rights.is_some() {
+            let message = "viewers can test only their own privileges and those of their groups";
+            return Err(external(Error::new(ErrorCode::PermissionDenied, message)));
+        }
+        Ok(other)
+    }
+
+    fn address(&self, value: &ScalarValue) -> DfResult<Option<Address>> {
+        let all = match self.inquiries.relations.get() {
+            Some(all) => all,
+            None => {
+                let all = relations(&self.scope.unrestricted()).map_err(external_error)?;
+                self.inquiries.relations.get_or_init(|| all)
+            }
+        };
+        let found = match as_integer(value) {
+            Some(oid) => all.iter().find(|r| r.oid == oid),
+            None => as_string(value).and_then(|name| {
+                // History is not listed, and has the rules of its table.
+                find(self.scope, all, &name)
+                    .or_else(|| find(self.scope, all, name.strip_suffix("__history")?))
+            }),
+        };
+        let address = found.map(|r| self.scope.address_of(r.stored.as_ref(), &r.schema, &r.name));
+        address.transpose().map_err(external)
+    }
+}
+
+/// Returns the privileges that the last argument lists. Any of them suffices.
+fn wanted(args: &[ScalarValue]) -> Vec<String> {
+    let list = as_string(from_end(args, 1)).unwrap_or_default().to_lowercase();
+    list.split(',').map(|keyword| keyword.trim().to_owned()).collect()
+}
+
+fn has_role(context: &CallContext<'_>, args: &[ScalarValue]) -> DfResult<ScalarValue> {
+    let role = from_end(args, 2);
+    let is_undecidable = context.scope.access.is_undecidable(as_string(role).as_deref())
+        && as_integer(role).is_none();
+    let Some(member) = context.asked(args, 3)?.filter(|_| !is_undecidable) else {
+        return flag(None);
+    };
+    let role = if context.is_self(role) { context.holder(None)? } else { context.role(role)? };
+    flag(Some(role.is_some_and(|role| Rc::ptr_eq(&member, &role) || member.belongs_to(&role))))
+}
+
+fn has_on_table(
+    context: &CallContext<'_>,
+    args: &[ScalarValue],
+    count: usize,
+) -> DfResult<ScalarValue> {
+    let (holder, table) =
+        (context.asked(args, count)?, context.address(from_end(args, count - 1))?);
+    let Some((holder, table)) = holder.zip(table) else { return flag(None) };
+    for keyword in wanted(args) {
+        if context.scope.has_on_table(&holder, &table, &keyword).map_err(external)? {
+            return flag(Some(true));
+        }
+    }
+    flag(Some(false))
+}
+
+pub(in crate::planning::client) fn functions() -> Vec<Function> {
+    vec![
+        one("pg_has_role", 2..=3, Boolean, has_role),
+        one("has_table_privilege", 2..=3, Boolean, |a, args| has_on_table(a, args, 3)),
+        one("has_any_column_privilege", 2..=3, Boolean, |a, args| has_on_table(a, args, 3)),
+        one("has_column_privilege", 3..=4, Boolean, |a, args| has_on_table(a, args, 4)),
+        one("has_schema_privilege", 2..=3, Boolean, |a, args| {
+            let both = a.asked(args, 3)?.zip(a.schema(from_end(args, 2))?);
+            flag(
+                both.map(|(who, schema)| {
+                    wanted(args).iter().any(|w| who.has_on_schema(&schema, w))
+                }),
+            )
+        }),
+        one("has_database_privilege", 2..=3, Boolean, |a, args| {
+            flag(a.asked(args, 3)?.map(|who| wanted(args).iter().any(|w| who.has_on_database(w))))
+        }),
+        one("has_function_privilege", 2..=3, Boolean, |a, args| {
+            let executes = wanted(args).iter().any(|keyword| keyword == "execute");
+            flag(a.asked(args, 3)?.map(|who| executes && who.can_query()))
+        }),
+        one("row_security_active", 1..=1, Boolean, |a, args| {
+            flag(Some(
+                a.address(first(args))?.is_some_and(|own| a.scope.is_row_security_active(&own)),
+            ))
+        }),
+    ]
+}

@@ -1,0 +1,246 @@
+//! The `pg_catalog` tables that do not depend on the tenant's relations.
+
+use std::collections::BTreeMap;
+use std::net::SocketAddr;
+
+use chrono::{Days, Offset as _, TimeZone as _, Utc};
+use chrono_tz::{OffsetComponents as _, OffsetName as _, TzOffset, TZ_VARIANTS};
+use datafusion::sql::sqlparser::keywords::ALL_KEYWORDS;
+use lakewright_storage::error::Result;
+
+use super::{policies, type_names, BTREE, DATABASE, HEAP, OWNER, TABLESPACE};
+use crate::planning::client::relations::{schema_oid, schemas};
+use crate::planning::client::table::{Generator, Metadata, SparseRow, KEYWORDS};
+use crate::planning::client::{identifiers, setting_value};
+use crate::relations::activity::QueryState;
+use crate::relations::client::backend::Backend;
+use crate::relations::client::settings::{Setting, SETTINGS};
+use crate::relations::system::cells::{maybe, number, text, Cell};
+
+pub(crate) static TABLES: &[Generator] = &[
+    Generator {
+        name: "pg_namespace",
+        rows: |known| {
+            let row = |name: &String| {
+                vec![
+                    ("oid", number(schema_oid(name))),
+                    ("nspname", text(name)),
+                    ("nspowner", number(OWNER)),
+                ]
+            };
+            Ok(schemas(known.scope)?.iter().map(row).collect())
+        },
+    },
+    Generator { name: "pg_type", rows: |_| Ok(type_names::rows()) },
+    Generator { name: "pg_proc", rows: |_| Ok(type_names::procedures()) },
+    Generator { name: KEYWORDS, rows: |_| Ok(ALL_KEYWORDS.iter().copied().map(keyword).collect()) },
+    Generator {
+        name: "pg_am",
+        rows: |_| {
+            let row = |oid: i64, name: &str, kind: &str| {
+                vec![("oid", number(oid)), ("amname", text(name)), ("amtype", text(kind))]
+            };
+            Ok(vec![row(HEAP, "heap", "t"), row(BTREE, "btree", "i")])
+        },
+    },
+    Generator {
+        name: "pg_tablespace",
+        rows: |_| {
+            Ok(vec![vec![
+                ("oid", number(TABLESPACE)),
+                ("spcname", text("pg_default")),
+                ("spcowner", number(OWNER)),
+            ]])
+        },
+    },
+    Generator { name: "pg_database", rows: databases },
+    Generator {
+        name: "pg_settings",
+        rows: |known| Ok(SETTINGS.values().map(|s| setting(known, s)).collect()),
+    },
+    Generator { name: "pg_stat_activity", rows: activity },
+    Generator { name: "pg_stat_gssapi", rows: |known| connection(known, |_, _| Vec::new()) },
+    Generator {
+        name: "pg_stat_ssl",
+        rows: |known| connection(known, |_, own| vec![("ssl", Cell::Flag(own.is_encrypted))]),
+    },
+    Generator {
+        name: "pg_stat_database",
+        rows: |known| {
+            Ok(vec![vec![("datid", number(DATABASE)), ("datname", text(&known.scope.slug))]])
+        },
+    },
+    Generator { name: "pg_timezone_names", rows: |_| Ok(zones()) },
+    Generator { name: "pg_timezone_abbrevs", rows: |_| Ok(abbreviations()) },
+    Generator { name: "pg_roles", rows: role },
+    Generator {
+        name: "pg_user",
+        rows: |known| {
+            Ok(vec![vec![
+                ("usename", text(&known.scope.session_settings.user)),
+                ("usesysid", number(OWNER)),
+            ]])
+        },
+    },
+];
+
+fn keyword(word: &str) -> SparseRow {
+    let word = word.to_lowercase();
+    let (code, category) =
+        if identifiers::is_reserved(&word) { ("R", "reserved") } else { ("U", "unreserved") };
+    vec![("word", text(word)), ("catcode", text(code)), ("catdesc", text(category))]
+}
+
+fn databases(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+    let row = |(name, oid): (&String, i64)| {
+        vec![
+            ("oid", number(oid)),
+            ("datname", text(name)),
+            ("datdba", number(OWNER)),
+            // UTF-8.
+            ("encoding", number(6)),
+            ("datlocprovider", text("c")),
+            ("datallowconn", Cell::Flag(true)),
+            ("datconnlimit", number(-1)),
+            ("dattablespace", number(TABLESPACE)),
+            ("datcollate", text("C")),
+            ("datctype", text("C")),
+        ]
+    };
+    let backend = known.scope.session_settings.backend.as_ref();
+    let alias = backend.and_then(|backend| backend.database_alias.as_ref());
+    Ok([&known.scope.slug].into_iter().chain(alias).zip(DATABASE..).map(row).collect())
+}
+
+/// Lists only the current user.
+fn role(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+    let rules = known.scope.resources.access_rules(known.scope.tenant)?;
+    let mut all = policies::roles(known.scope)?;
+    all.insert(OWNER, known.scope.session_settings.user.clone());
+    let row = |(oid, name): (i64, String)| {
+        vec![
+            ("oid", number(oid)),
+            ("rolname", text(&name)),
+            ("rolinherit", Cell::Flag(true)),
+            ("rolcanlogin", Cell::Flag(!rules.groups.contains_key(&name))),
+            ("rolconnlimit", number(-1)),
+        ]
+    };
+    Ok(all.into_iter().map(row).collect())
+}
+
+fn setting(known: &Metadata<'_>, s: &Setting) -> SparseRow {
+    let now = setting_value(known.scope, s.name).unwrap_or_default();
+    let mut row = vec![
+        ("name", text(s.shown)),
+        ("source", text(if now == s.default { "default" } else { "session" })),
+        ("setting", text(now)),
+        ("short_desc", text(s.about)),
+        ("context", text(if s.is_fixed() { "internal" } else { "user" })),
+        ("vartype", text(s.standard.map_or("string", |standard| standard.kind))),
+        ("boot_val", text(s.default)),
+        ("reset_val", text(s.default)),
+    ];
+    if let Some(standard) = s.standard {
+        let limits =
+            [("unit", standard.unit), ("min_val", standard.min), ("max_val", standard.max)];
+        row.extend(limits.map(|(column, v)| (column, maybe(Some(v).filter(|v| !v.is_empty())))));
+        if standard.kind == "enum" {
+            row.push((
+                "enumvals",
+                Cell::Texts(standard.choices.split(',').map(str::to_owned).collect()),
+            ));
+        }
+    }
+    row
+}
+
+/// Lists only the current connection.
+fn connection(
+    known: &Metadata<'_>,
+    columns: fn(&Metadata<'_>, &Backend) -> SparseRow,
+) -> Result<Vec<SparseRow>> {
+    let row = |own: &Backend| [vec![("pid", number(own.pid))], columns(known, own)].concat();
+    Ok(known.scope.session_settings.backend.as_deref().map(row).into_iter().collect())
+}
+
+/// Lists the visible connections of all nodes, and the queries of other protocols.
+fn activity(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+    let backend = |pid: i32,
+                   user: &str,
+                   address: Option<SocketAddr>,
+                   since: i64,
+                   application: &str| {
+        let mut row = vec![
+            ("datid", number(DATABASE)),
+            ("datname", text(&known.scope.slug)),
+            ("pid", number(pid)),
+            (
+                "usesysid",
+                if user == known.scope.session_settings.user { number(OWNER) } else { Cell::Null },
+            ),
+            ("usename", text(user)),
+            ("application_name", text(application)),
+            ("client_addr", maybe(address.map(|address| address.ip()))),
+            ("client_port", address.map_or(Cell::Null, |address| number(address.port()))),
+            ("backend_start", number(since)),
+            ("backend_type", text("client backend")),
+        ];
+        row.extend(
+            ["leader_pid", "backend_xid", "backend_xmin", "query_id"].map(|c| (c, Cell::Null)),
+        );
+        row
+    };
+    let (running, mut rows) = (known.scope.running()?, BTreeMap::new());
+    for c in running.connections {
+        let mut row = backend(c.pid, &c.user, c.address, c.connected_at, &c.application);
+        let state = if c.is_in_transaction { "idle in transaction" } else { "idle" };
+        row.extend([("state", text(state)), ("query", text(""))]);
+        rows.insert(c.pid, row);
+    }
+    // Later values replace earlier ones.
+    for q in running.queries {
+        let row = rows
+            .entry(q.pid)
+            .or_insert_with(|| backend(q.pid, &q.user, q.address, q.started_at, &q.protocol));
+        row.extend([("state", text("active")), ("query", text(q.statement))]);
+        row.extend(["query_start", "state_change"].map(|column| (column, number(q.started_at))));
+        if q.state == QueryState::Queued {
+            row.extend([("wait_event_type", text("Lock")), ("wait_event", text("QuerySlot"))]);
+        }
+    }
+    Ok(rows.into_values().collect())
+}
+
+fn offset_row(offset: &TzOffset) -> SparseRow {
+    vec![
+        ("abbrev", text(offset)),
+        ("utc_offset", text(format!("{} seconds", offset.fix().local_minus_utc()))),
+        ("is_dst", Cell::Flag(!offset.dst_offset().is_zero())),
+    ]
+}
+
+fn zones() -> Vec<SparseRow> {
+    let now = Utc::now().naive_utc();
+    let rows = TZ_VARIANTS.iter().map(|zone| {
+        [vec![("name", text(zone.name()))], offset_row(&zone.offset_from_utc_datetime(&now))]
+            .concat()
+    });
+    rows.collect()
+}
+
+/// Lists the abbreviations of both seasons. An ambiguous one has its most common meaning.
+fn abbreviations() -> Vec<SparseRow> {
+    let (now, mut all) = (Utc::now().naive_utc(), BTreeMap::<String, Vec<TzOffset>>::new());
+    for at in [0, 120, 240].map(|days| now + Days::new(days)) {
+        for offset in TZ_VARIANTS.iter().map(|zone| zone.offset_from_utc_datetime(&at)) {
+            if let Some(name) = offset.abbreviation() {
+                all.entry(name.to_owned()).or_default().push(offset);
+            }
+        }
+    }
+    let common = all.values().filter_map(|uses| {
+        uses.iter().max_by_key(|one| uses.iter().filter(|other| other.fix() == one.fix()).count())
+    });
+    common.map(offset_row).collect()
+}

@@ -1,0 +1,9 @@
+//! Plans marts from their definitions: their shapes, their rows when they are not stored, and the
+//! origins of their columns.
+
+pub(crate) mod columns;
+pub(crate) mod day_reads;
+pub(crate) mod replay;
+pub(crate) mod same_day;
+pub(crate) mod shape;
+pub(crate) mod unbuilt;

@@ -1,0 +1,52 @@
+//! The stored columns from which the values of a mart or a SQL table come.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lakewright_proto::{Layer, TableId};
+use serde::{Deserialize, Serialize};
+
+/// A table that a mart reads.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum Source {
+    /// By ID, because it can be renamed.
+    Silver(TableId),
+    Other(Layer, String),
+}
+
+/// Where the values of a derived table come from.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Derivation {
+    /// The stored columns from which each column is computed.
+    pub(crate) columns: BTreeMap<String, BTreeSet<(Source, String)>>,
+    /// All tables that it reads, directly or not.
+    pub(crate) tables: BTreeSet<Source>,
+    /// Whether some rows could not be traced.
+    pub(crate) is_incomplete: bool,
+}
+
+impl Derivation {
+    pub(crate) fn unknown() -> Self {
+        Self { is_incomplete: true, ..Self::default() }
+    }
+
+    /// Keeps exactly these columns. A new one has no origins.
+    pub(crate) fn select(&mut self, names: &[String]) {
+        let kept =
+            names.iter().map(|name| (name.clone(), self.columns.remove(name).unwrap_or_default()));
+        self.columns = kept.collect();
+    }
+
+    /// Adds a Gold table to those that were read.
+    pub(crate) fn add_table(&mut self, name: &str) {
+        self.tables.insert(Source::Other(Layer::Gold, name.to_owned()));
+    }
+
+    pub(crate) fn add(&mut self, other: Self) {
+        for (name, origins) in other.columns {
+            self.columns.entry(name).or_default().extend(origins);
+        }
+        self.tables.extend(other.tables);
+        self.is_incomplete |= other.is_incomplete;
+    }
+}

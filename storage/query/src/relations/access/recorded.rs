@@ -1,0 +1,192 @@
+//! The derivation of a table that SQL created. It is stored with the rows, and follows the Silver
+//! columns by ID.
+
+use lakewright_catalog::keyspace::{TableEvents, TableIds, TenantRules};
+use lakewright_catalog::records::{GoldBuild, Table, TableEvent};
+use lakewright_catalog::Read as _;
+use lakewright_proto::{Error, Feature, Layer, TableId};
+use lakewright_storage::pack::{marks, Path};
+use lakewright_storage::table::evolve::id_of;
+use lakewright_storage::table::stored_schema::decode_schema;
+use serde::{Deserialize, Serialize};
+
+use super::derivation::{Derivation, Source};
+use super::masks::entity;
+use crate::relations::marts::last_build;
+use crate::relations::scope::Scope;
+use crate::relations::views::{Project, Views};
+
+/// A Silver column when a table was built from it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct InputColumn {
+    table: TableId,
+    name: String,
+    id: i32,
+    /// Its source field, which decides about the mask once the column is dropped.
+    path: Option<String>,
+}
+
+impl Derivation {
+    /// Returns whether this has all origins of `other`.
+    fn covers(&self, other: &Self) -> bool {
+        (self.is_incomplete || !other.is_incomplete)
+            && other.tables.is_subset(&self.tables)
+            && other.columns.iter().all(|(name, origins)| {
+                self.columns.get(name).is_some_and(|own| origins.is_subset(own))
+            })
+    }
+
+    fn silver_tables(&self) -> Vec<TableId> {
+        let id = |source: &Source| if let Source::Silver(id) = source { Some(*id) } else { None };
+        self.tables.iter().filter_map(id).collect()
+    }
+
+    fn reads(&self, table: TableId, column: &str) -> bool {
+        let origin = (Source::Silver(table), column.to_owned());
+        self.columns.values().any(|origins| origins.contains(&origin))
+    }
+
+    /// Returns the columns of an encoded schema that are among the origins.
+    fn inputs_in(&self, table: &Table, schema: &[u8]) -> Result<Vec<InputColumn>, Error> {
+        let schema = decode_schema(&table.name, schema)?;
+        let read = schema.fields().iter().filter(|field| self.reads(table.id, field.name()));
+        let inputs = read.filter_map(|field| {
+            Some(InputColumn {
+                table: table.id,
+                name: field.name().clone(),
+                id: id_of(field)?,
+                path: None,
+            })
+        });
+        Ok(inputs.collect())
+    }
+}
+
+impl Scope {
+    fn table_with_id(&self, id: TableId) -> Result<Option<Table>, Error> {
+        let view = self.catalog.view();
+        let Some(name) = view.get::<TableIds>(&id)? else { return Ok(None) };
+        Ok(view.table_by_name(self.tenant, name.layer, &name.name)?)
+    }
+
+    fn newest_build(&self, key: &str) -> Result<Option<GoldBuild>, Error> {
+        let Some(table) = self.find(Layer::Gold, key)? else { return Ok(None) };
+        let view = self.catalog.view();
+        Ok(last_build(&view, table.id)?.filter(GoldBuild::is_frozen))
+    }
+
+    fn project_of(&self, build: &GoldBuild) -> Result<Option<Project>, Error> {
+        Ok(self.resources.pack(&build.pack)?.and_then(|pack| Views::of(&[pack]).project.clone()))
+    }
+
+    /// Returns the time from which the derivation of a build also explains the table's earlier rows.
+    pub(crate) fn covered_since(&self, build: &GoldBuild) -> Result<i64, Error> {
+        Ok(self.project_of(build)?.and_then(|own| own.covers_since).unwrap_or(build.built_at))
+    }
+
+    /// Returns the stored derivation of a build, with the present names of the Silver columns. A
+    /// dropped column becomes the path of its source field, or else a name that nothing has.
+    pub(crate) fn recorded(&self, build: &GoldBuild) -> Result<Option<Derivation>, Error> {
+        let Some(Project { derivation: Some(mut found), inputs, .. }) = self.project_of(build)?
+        else {
+            return Ok(None);
+        };
+        for id in found.silver_tables() {
+            let Some(table) = self.table_with_id(id)? else { continue };
+            let mut own = Vec::from_iter(inputs.iter().filter(|input| input.table == id).cloned());
+            if own.is_empty() {
+                own = found.inputs_in(&table, &self.schema_at(&table, build.snapshot)?)?;
+            }
+            let (schema, mut names) = (decode_schema(&table.name, &table.schema_ipc)?, Vec::new());
+            for input in own {
+                let name = match schema.fields().iter().find(|f| id_of(f) == Some(input.id)) {
+                    Some(field) => field.name().clone(),
+                    None => self.dropped_origin(&input)?,
+                };
+                names.push(((Source::Silver(id), input.name), name));
+            }
+            for origins in found.columns.values_mut() {
+                let renamed = origins.iter().map(|origin| {
+                    let new = names.iter().find(|(old, _)| old == origin);
+                    (origin.0.clone(), new.map_or(&origin.1, |(_, name)| name).clone())
+                });
+                *origins = renamed.collect();
+            }
+        }
+        Ok(Some(found))
+    }
+
+    /// Returns a table's schema at a catalog version, for derivations that were stored without IDs.
+    fn schema_at(&self, table: &Table, snapshot: u64) -> Result<Vec<u8>, Error> {
+        let events = self.catalog.view().scan::<TableEvents>(&table.id)?;
+        let earlier = events.into_iter().find_map(|(_, event)| match event {
+            TableEvent::Altered { version, schema_ipc, .. } if version > snapshot => {
+                Some(schema_ipc)
+            }
+            _ => None,
+        });
+        Ok(earlier.unwrap_or_else(|| table.schema_ipc.clone()))
+    }
+
+    fn dropped_origin(&self, input: &InputColumn) -> Result<String, Error> {
+        let rules = self.catalog.view().get::<TenantRules>(&self.tenant)?.unwrap_or_default();
+        let mut masks =
+            rules.masks.iter().filter(|m| m.is_on(input.table, &input.name, Some(input.id)));
+        let path = input.path.as_deref().and_then(|path| Path::parse(path).ok());
+        let path = path.filter(|path| masks.all(|mask| !mask.is_raw && mask.overlaps(path)));
+        Ok(path.map_or_else(|| format!("dropped column {}", input.name), |path| path.to_string()))
+    }
+
+    /// Stores the derivation of the table `key` in the project that builds it.
+    pub(crate) fn record_derivation(
+        &self,
+        project: &mut Project,
+        key: &str,
+        found: Derivation,
+    ) -> Result<(), Error> {
+        let scope = self;
+        // Below that level, the mark of a dropped column is not kept.
+        let is_kept = scope.catalog.supports(Feature::Succession)?;
+        for id in found.silver_tables().into_iter().filter(|_| is_kept) {
+            let Some(table) = scope.table_with_id(id)? else { continue };
+            let pack = scope.marking_pack(&table.name)?;
+            let entity = pack.as_ref().and_then(|pack| entity(pack, &table.name));
+            for input in found.inputs_in(&table, &table.schema_ipc)? {
+                let field =
+                    entity.and_then(|own| own.fields().iter().find(|f| f.name == input.name));
+                let path = field.filter(|field| !field.payload).and_then(marks::source_path);
+                project.inputs.push(InputColumn { path: path.map(Path::to_string), ..input });
+            }
+        }
+        // Materialized views have the previous rows until their next refresh.
+        if let Some(previous) = scope.newest_build(key)? {
+            if scope.recorded(&previous)?.is_some_and(|earlier| found.covers(&earlier)) {
+                project.covers_since = Some(scope.covered_since(&previous)?);
+            }
+        }
+        project.derivation = Some(found);
+        Ok(())
+    }
+
+    /// Names the SQL tables that were built from a Silver table, and its policies that read a column.
+    pub(crate) fn column_dependents(
+        &self,
+        table: &Table,
+        column: &str,
+    ) -> Result<Vec<String>, Error> {
+        let (views, own) = (self.saved_views()?, format!("silver.{}", table.name));
+        let mut names = self
+            .stored_rules()?
+            .policies_where(|of, names| of == own && names.own.columns.contains_key(column));
+        for (key, view) in views.all.iter().filter(|(_, view)| view.is_table()) {
+            let Some(build) = self.newest_build(key)? else { continue };
+            if build.inputs.iter().any(|input| input.table == table.id)
+                || self.recorded(&build)?.is_some_and(|found| found.reads(table.id, column))
+            {
+                let (schema, name) = view.address(key);
+                names.push(format!("table {schema}.{name}"));
+            }
+        }
+        Ok(names)
+    }
+}

@@ -1,0 +1,28 @@
+//! How queries see marts, and how marts see their inputs.
+//!
+//! - [`packs`] finds the pack that defines a name, and the tables that `reads:` lends to a pack.
+//! - [`overlay`] describes a scope that replaces tables or fixes `now()`.
+//! - [`inputs`] reports the state of a mart's inputs.
+//! - [`days`] and [`rates`] provide `MART__days` and `system.rates`.
+
+mod borrowed;
+pub(crate) mod computed;
+pub(crate) mod days;
+pub(crate) mod inputs;
+pub(crate) mod overlay;
+mod packs;
+mod parts;
+pub(crate) mod rates;
+mod shapes;
+mod superseded;
+
+pub use computed::Replay;
+pub(crate) use inputs::{input_of, pseudo_input};
+pub use inputs::{last_build, stored_table, Input};
+pub(crate) use overlay::Overlay;
+pub use overlay::Substitute;
+pub use packs::{BuiltinPacks, LoadedPack, VIEWS};
+pub use parts::{projection, Part};
+pub use shapes::MartShape;
+pub(crate) use shapes::Shapes;
+pub(crate) use superseded::ADDED_TABLES;

@@ -1,0 +1,33 @@
+//! `system.storage`, the tenant's object store usage, computed on demand.
+
+use std::sync::Arc;
+
+use datafusion::error::Result as DfResult;
+use datafusion::physical_plan::ExecutionPlan;
+use futures::StreamExt as _;
+use lakewright_catalog::usage::{of_tenant, DroppedObjects, Usage};
+
+use super::cells::Kind::{Number, Text};
+use super::cells::{batch, number, text, Kind};
+use super::pages::{plan, ScanRequest};
+use crate::relations::scope::Scope;
+
+pub(crate) const COLUMNS: &[(&str, Kind)] =
+    &[("layer", Text), ("objects", Number), ("bytes", Number), ("replaced_bytes", Number)];
+
+/// Returns the scan plan.
+pub(crate) fn scan(scope: Scope, request: &ScanRequest<'_>) -> DfResult<Arc<dyn ExecutionPlan>> {
+    plan(request, None, move || {
+        let scope = scope.clone();
+        let counted = async move {
+            let dropped = DroppedObjects::read(&scope.catalog).await?;
+            let (store, tenant) = (scope.store.as_ref(), scope.tenant);
+            let all = of_tenant(store, &scope.catalog, &dropped, tenant).await?;
+            let row = |u: Usage| {
+                vec![text(u.layer), number(u.objects), number(u.bytes), number(u.replaced_bytes)]
+            };
+            batch(COLUMNS, &all.into_iter().map(row).collect::<Vec<_>>())
+        };
+        futures::stream::once(counted).boxed()
+    })
+}

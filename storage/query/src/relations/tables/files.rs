@@ -1,0 +1,158 @@
+//! The layout of the data files of a table, and those that a transaction has not committed.
+
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::Arc;
+
+use arrow::compute::{cast_with_options, CastOptions};
+use arrow_array::{new_null_array, ArrayRef, RecordBatch, RecordBatchOptions};
+use arrow_schema::{ArrowError, DataType, Field, Schema, SchemaRef};
+use futures::future::BoxFuture;
+use lakewright_proto::{Error, FileId, Layer, TableId};
+use lakewright_storage::object::Store;
+use lakewright_storage::parquet::{Footer, Span};
+use lakewright_storage::table::evolve::{evolve, id_of};
+use lakewright_storage::table::schemas::gold_columns;
+use lakewright_storage::table::DataFile;
+
+use crate::execution::failure::query_error;
+use crate::execution::log;
+use crate::relations::views::DAY_COLUMN;
+
+/// What the statements of one tenant need from the node.
+pub trait WriteHost: Send + Sync {
+    /// Returns the lake.
+    fn store(&self) -> &Store;
+
+    /// Returns the footer of a new file.
+    fn footer(&self, table: TableId, file: FileId, span: Span) -> Footer;
+
+    /// Marks the rows of erased people. Returns `None` if there are no such people.
+    fn erased(&self, rows: &RecordBatch) -> Result<Option<Vec<bool>>, Error>;
+
+    /// Brings a mart up to date.
+    fn refresh<'a>(&'a self, layer: Layer, mart: &'a str) -> BoxFuture<'a, Result<(), Error>>;
+}
+
+pub(crate) fn failed(e: ArrowError) -> Error {
+    query_error(&e.into())
+}
+
+/// Fails if a value does not fit, instead of making it null.
+pub(crate) fn strict_cast(values: &ArrayRef, to: &DataType) -> Result<ArrayRef, Error> {
+    let options = CastOptions { safe: false, ..CastOptions::default() };
+    cast_with_options(values, to, &options).map_err(failed)
+}
+
+/// Returns the storage for any value of a type that has no declared scale.
+pub(crate) fn widest(of: &DataType) -> DataType {
+    match of {
+        DataType::Null => DataType::Utf8,
+        DataType::Decimal128(_, scale) => DataType::Decimal128(38, (*scale).max(PLAIN_SCALE)),
+        DataType::List(item) => {
+            DataType::List(Arc::new(item.as_ref().clone().with_data_type(widest(item.data_type()))))
+        }
+        other => other.clone(),
+    }
+}
+
+fn batch(schema: SchemaRef, columns: Vec<ArrayRef>, rows: usize) -> Result<RecordBatch, Error> {
+    let options = RecordBatchOptions::new().with_row_count(Some(rows));
+    RecordBatch::try_new_with_options(schema, columns, &options).map_err(failed)
+}
+
+pub(crate) fn batch_of(
+    names: &[String],
+    all: Vec<ArrayRef>,
+    rows: usize,
+) -> Result<RecordBatch, Error> {
+    let fields =
+        names.iter().zip(&all).map(|(name, own)| Field::new(name, own.data_type().clone(), true));
+    batch(Arc::new(Schema::new(fields.collect::<Vec<_>>())), all, rows)
+}
+
+/// Converts rows to a schema by name. `missing` can supply the columns that they lack.
+pub(crate) fn conform(
+    rows: &RecordBatch,
+    schema: &SchemaRef,
+    mut missing: impl FnMut(&str) -> Option<ArrayRef>,
+) -> Result<RecordBatch, Error> {
+    let columns = schema.fields().iter().map(|field| {
+        match rows.column_by_name(field.name()).cloned().or_else(|| missing(field.name())) {
+            Some(values) if !field.data_type().is_null() => strict_cast(&values, field.data_type()),
+            _ => Ok(new_null_array(field.data_type(), rows.num_rows())),
+        }
+    });
+    batch(Arc::clone(schema), columns.collect::<Result<_, _>>()?, rows.num_rows())
+}
+
+/// Returns a table's own columns, after those that every build adds.
+pub(crate) fn with_build_columns(own: &[Field]) -> Schema {
+    let mut fields = gold_columns();
+    if own.iter().all(|field| field.name() != DAY_COLUMN) {
+        let text = ("description".to_owned(), "the UTC day that the row is of".to_owned());
+        fields.push(Field::new(DAY_COLUMN, DataType::Date32, false).with_metadata([text].into()));
+    }
+    fields.extend(own.iter().map(|field| field.clone().with_nullable(true)));
+    Schema::new(fields)
+}
+
+/// The place and the columns of a table's files.
+#[derive(Clone)]
+pub(crate) struct Layout {
+    pub key: String,
+    pub table: TableId,
+    /// In days since 1970. It is that of the last statement that replaced all rows.
+    pub date: u32,
+    /// With column IDs.
+    pub schema: SchemaRef,
+}
+
+impl Layout {
+    /// Sets the table's own columns. Those that do not change keep their IDs.
+    pub fn define(&mut self, own: &[Field]) {
+        self.schema = Arc::new(evolve(&self.schema, 0, &with_build_columns(own), true).schema);
+    }
+
+    /// Returns whether the files of `other` can belong to this layout.
+    pub fn admits(&self, other: &Self) -> bool {
+        let [own, others] = [self, other].map(|layout| {
+            let fields = layout.schema.fields().iter().map(|f| (f.name(), f.data_type(), id_of(f)));
+            (&layout.key, layout.table, layout.date, fields.collect::<Vec<_>>())
+        });
+        own == others
+    }
+}
+
+/// An uncommitted file. It is deleted with its last user or, after a crash, by the sweep.
+pub(crate) struct StagedFile {
+    pub file: DataFile,
+    pub layout: Layout,
+    pub(crate) store: Store,
+    pub(crate) is_kept: AtomicBool,
+}
+
+impl StagedFile {
+    /// Returns the file for a commit, whose outcome may remain unknown.
+    pub fn keep(&self) -> DataFile {
+        self.is_kept.store(true, Ordering::Relaxed);
+        self.file.clone()
+    }
+}
+
+impl Drop for StagedFile {
+    fn drop(&mut self) {
+        if let (false, Ok(runtime)) =
+            (*self.is_kept.get_mut(), tokio::runtime::Handle::try_current())
+        {
+            let (store, path) = (self.store.clone(), self.file.path.clone());
+            runtime.spawn(async move {
+                if let Err(e) = store.delete(&path).await {
+                    tracing::debug!(target: log::VIEWS_WRITE_OUTPUT, path, error = %e, "cannot delete an uncommitted file");
+                }
+            });
+        }
+    }
+}
+
+/// The places of a `numeric` without a declared scale.
+pub(crate) const PLAIN_SCALE: i8 = 20;

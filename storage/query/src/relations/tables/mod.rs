@@ -1,0 +1,19 @@
+//! SQL tables as data: the rows that a transaction sees, their layout and their origin.
+
+pub(crate) mod files;
+pub(crate) mod origins;
+pub(crate) mod rows;
+mod saved;
+pub(crate) mod scan;
+mod sequences;
+
+use arrow_array::RecordBatch;
+use futures::stream::BoxStream;
+use lakewright_proto::{Error, ErrorCode};
+
+pub(crate) fn conflict(key: &str) -> Error {
+    Error::new(ErrorCode::Conflict, format!("another transaction has changed {key}; try again"))
+}
+
+/// The rows of a `COPY`.
+pub type Batches = BoxStream<'static, Result<RecordBatch, Error>>;

@@ -1,0 +1,332 @@
+//! The rows of a table as a transaction sees them: the committed ones that it keeps, and its own.
+
+use std::collections::{BTreeSet, HashMap};
+use std::fmt;
+use std::sync::Arc;
+
+use arrow::compute::filter_record_batch;
+use arrow::row::{RowConverter, SortField};
+use arrow_array::{ArrayRef, BooleanArray, RecordBatch};
+use arrow_schema::{Field, Schema};
+use futures::TryStreamExt as _;
+use lakewright_catalog::keyspace::ErasureCounters;
+use lakewright_catalog::records::{ErasureStep, GoldBuild, Table};
+use lakewright_catalog::{Read as _, SilverFile};
+use lakewright_proto::time::DAY_US;
+use lakewright_proto::{Error, ErrorCode, Layer, TableId};
+use lakewright_storage::clock::cluster_us;
+use lakewright_storage::silver::rows_at;
+use lakewright_storage::table::stored_schema::decode_schema;
+use roaring::RoaringTreemap;
+use xxhash_rust::xxh3::xxh3_128;
+
+use super::conflict;
+use super::files::{conform, failed, Layout, StagedFile, WriteHost};
+use super::origins::Lineage;
+use super::sequences::{shared, Sequences};
+use crate::relations::marts::{last_build, Part};
+use crate::relations::scope::Scope;
+use crate::relations::views::SavedView;
+
+/// The address of a row is the number of its part, followed by this many bits for its position.
+pub(super) const POSITION_BITS: u32 = 40;
+
+#[derive(Clone)]
+pub(crate) struct Rows {
+    pub(crate) host: Arc<dyn WriteHost>,
+    pub(crate) layout: Layout,
+    /// Whether the layout has an ID that no table has had.
+    pub(crate) is_new: bool,
+    pub(crate) base: Option<Base>,
+    /// The transaction's files, with the rows that it has deleted again.
+    pub(crate) files: Vec<(Arc<StagedFile>, RoaringTreemap)>,
+    /// New rows that are too few for a file.
+    pub(crate) buffer: Vec<RecordBatch>,
+    /// The origin of the transaction's changes.
+    pub(crate) lineage: Lineage,
+    /// Whether the new rows belong to a seed, because all come from constants in `INSERT`.
+    pub(crate) is_seed: bool,
+    /// The error of a statement that left the rows invalid. Reading or committing them returns it.
+    pub(crate) failure: Option<Error>,
+    /// The plain `numeric` columns that were given more places than they store.
+    pub(crate) rounded: BTreeSet<String>,
+    /// The tenant's last erasure before the first of these rows was read.
+    floor: u64,
+    /// The files to which the addresses of the running statement refer.
+    pub(crate) addressed: Option<Vec<Part>>,
+}
+
+/// The committed table whose rows a transaction keeps.
+#[derive(Clone)]
+pub(crate) struct Base {
+    pub key: String,
+    /// The catalog versions that the first and the last statement read.
+    pub first_version: u64,
+    pub last_version: u64,
+    /// The rows that this transaction has deleted.
+    pub deleted: Vec<Part>,
+    pub sequences: Arc<Sequences>,
+}
+
+impl PartialEq for Rows {
+    fn eq(&self, other: &Self) -> bool {
+        std::ptr::eq(self, other)
+    }
+}
+
+impl fmt::Debug for Rows {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "uncommitted rows of {}", self.layout.key)
+    }
+}
+
+/// Returns a digest of each row.
+pub(crate) fn digests(columns: &[ArrayRef]) -> Result<Vec<u128>, Error> {
+    let fields = columns.iter().map(|values| SortField::new(values.data_type().clone()));
+    let rows = RowConverter::new(fields.collect()).and_then(|own| own.convert_columns(columns));
+    Ok(rows.map_err(failed)?.iter().map(|row| xxh3_128(row.as_ref())).collect())
+}
+
+pub(crate) fn today() -> u32 {
+    u32::try_from(cluster_us() / DAY_US).unwrap_or_default()
+}
+
+impl Scope {
+    /// Returns the record and the newest build of a table that a transaction depends on.
+    pub(crate) fn committed(&self, key: &str) -> Result<(Table, GoldBuild), Error> {
+        let view = self.catalog.view();
+        let table =
+            view.table_by_name(self.tenant, Layer::Gold, key)?.ok_or_else(|| conflict(key))?;
+        let build = last_build(&view, table.id)?.ok_or_else(|| conflict(key))?;
+        Ok((table, build))
+    }
+
+    /// Returns the files with the current rows of a table at a catalog version.
+    pub(crate) fn files_at(&self, table: &Table, version: u64) -> Result<Vec<SilverFile>, Error> {
+        let mut snapshot = self.catalog.view().table_snapshot(table, Some(version))?;
+        if snapshot.files.is_empty() && table.version > version {
+            return Err(conflict(&table.name));
+        }
+        snapshot.keep_newest_day();
+        Ok(snapshot.files)
+    }
+
+    /// Returns the version of the last erasure. Fails while Gold may still have the person's rows,
+    /// because the erasure would skip their copies.
+    fn settled_floor(&self, key: &str) -> Result<u64, Error> {
+        let erasures =
+            self.catalog.view().get::<ErasureCounters>(&self.tenant)?.unwrap_or_default();
+        if erasures.open.values().any(|step| *step == ErasureStep::Rebuild)
+            || erasures.floor > self.version
+        {
+            let message = format!("cannot write {key} while an erasure rewrites Gold; try again");
+            return Err(Error::new(ErrorCode::Conflict, message));
+        }
+        Ok(erasures.floor)
+    }
+}
+
+impl Rows {
+    /// Returns no rows with these columns.
+    pub(crate) fn empty(
+        scope: &Scope,
+        host: &Arc<dyn WriteHost>,
+        key: &str,
+        columns: &[Field],
+    ) -> Result<Self, Error> {
+        let known = scope.find(Layer::Gold, key)?.map(|table| table.id);
+        let table = known.unwrap_or_else(TableId::generate);
+        let schema = Arc::new(Schema::empty());
+        let mut layout = Layout { key: key.to_owned(), table, date: today(), schema };
+        layout.define(columns);
+        Ok(Self {
+            host: Arc::clone(host),
+            layout,
+            is_new: known.is_none(),
+            base: None,
+            files: Vec::new(),
+            buffer: Vec::new(),
+            lineage: Lineage::default(),
+            is_seed: false,
+            failure: None,
+            rounded: BTreeSet::new(),
+            floor: scope.settled_floor(key)?,
+            addressed: None,
+        })
+    }
+
+    /// Returns the rows of a table, for a statement that changes them.
+    pub(crate) fn of(
+        scope: &Scope,
+        host: &Arc<dyn WriteHost>,
+        key: &str,
+        view: &SavedView,
+    ) -> Result<Self, Error> {
+        if let Some(rows) = view.rows() {
+            let mut rows = Self::clone(rows);
+            if let Some(base) = &mut rows.base {
+                base.last_version = base.last_version.max(scope.version);
+            }
+            return Ok(rows);
+        }
+        let ((table, build), mut rows) =
+            (scope.committed(key)?, Self::empty(scope, host, key, &[])?);
+        rows.layout.schema = decode_schema(key, &table.schema_ipc)?;
+        rows.layout.date = build.date;
+        rows.is_seed = view.seed().is_some();
+        let fields = rows.fields(view)?;
+        rows.layout.define(&fields);
+        let (first_version, last_version) = (scope.version, scope.version);
+        rows.base = Some(Base {
+            key: key.to_owned(),
+            first_version,
+            last_version,
+            deleted: Vec::new(),
+            sequences: shared(scope, table.id, key)?,
+        });
+        Ok(rows)
+    }
+
+    /// Returns the table's own columns.
+    pub(crate) fn fields(&self, view: &SavedView) -> Result<Vec<Field>, Error> {
+        let field =
+            |(name, _): &(String, String)| self.layout.schema.field_with_name(name).cloned();
+        view.columns
+            .iter()
+            .map(|column| field(column).map_err(|_| conflict(&self.layout.key)))
+            .collect()
+    }
+
+    /// Returns whether the rows continue those that are committed under this key.
+    pub(crate) fn continues(&self, key: &str) -> bool {
+        self.base.as_ref().is_some_and(|base| base.key == key)
+    }
+
+    /// Returns whether the transaction has added rows.
+    pub(crate) fn has_added(&self) -> bool {
+        self.files.len() + self.buffer.len() > 0
+    }
+
+    /// Returns only the rows that the transaction has added.
+    pub(crate) fn added(&self) -> Self {
+        Self { base: None, addressed: None, ..self.clone() }
+    }
+
+    /// Returns no rows with the same columns.
+    pub(crate) fn emptied(&self) -> Self {
+        Self { files: Vec::new(), buffer: Vec::new(), lineage: Lineage::default(), ..self.added() }
+    }
+
+    /// Fails if the rows may include those of a person who has been erased since.
+    pub(crate) fn require_no_erasure(&self, scope: &Scope) -> Result<u64, Error> {
+        if scope.catalog.view().erasure_floor(&scope.tenant)? == self.floor {
+            return Ok(self.floor);
+        }
+        let message =
+            format!("a person was erased after {} was written; write it again", self.layout.key);
+        Err(Error::new(ErrorCode::Conflict, message))
+    }
+
+    /// Returns the committed files, followed by the transaction's own.
+    pub(crate) async fn parts(&self, scope: &Scope) -> Result<Vec<Part>, Error> {
+        self.require_no_erasure(scope)?;
+        if let Some(parts) = &self.addressed {
+            return Ok(parts.clone());
+        }
+        let mut files = Vec::new();
+        if let Some(base) = &self.base {
+            let version = scope.version.max(base.last_version);
+            files = scope.files_at(&scope.committed(&base.key)?.0, version)?;
+        }
+        self.parts_over(&files).await
+    }
+
+    /// Applies the changes to a table's files. Fails if another transaction changed the same row.
+    pub(crate) async fn parts_over(&self, files: &[SilverFile]) -> Result<Vec<Part>, Error> {
+        let (mut parts, mut moved) = (Vec::new(), Vec::new());
+        for file in files {
+            parts.push(Part::open(self.host.store(), file).await?);
+        }
+        for own in self.base.iter().flat_map(|base| &base.deleted) {
+            match parts.iter_mut().find(|part| part.file.id == own.file.id) {
+                Some(part) if part.deleted.is_disjoint(&own.deleted) => {
+                    part.deleted |= &own.deleted
+                }
+                Some(_) => return Err(conflict(&self.layout.key)),
+                None => moved.push(own),
+            }
+        }
+        if !moved.is_empty() {
+            self.delete_moved(moved, &mut parts).await?;
+        }
+        for (staged, deleted) in &self.files {
+            parts.push(Part { file: staged.file.clone(), deleted: deleted.clone() });
+        }
+        Ok(parts)
+    }
+
+    /// Finds deleted rows whose files were compacted. An update changes a row's build columns, so
+    /// only an unchanged row is found.
+    async fn delete_moved(&self, moved: Vec<&Part>, parts: &mut [Part]) -> Result<(), Error> {
+        let (store, mut wanted) = (self.host.store(), HashMap::<u128, u64>::new());
+        let identify =
+            |rows: RecordBatch| digests(conform(&rows, &self.layout.schema, |_| None)?.columns());
+        let mut missing = 0;
+        for part in moved {
+            missing += part.deleted.len();
+            let mut batches = rows_at(store, &part.file, &part.deleted, None).await?;
+            while let Some(rows) = batches.try_next().await? {
+                for row in identify(rows)? {
+                    *wanted.entry(row).or_default() += 1;
+                }
+            }
+        }
+        for part in parts.iter_mut().rev() {
+            let (mut batches, mut position) = (Part::whole(&part.file).read(store, None).await?, 0);
+            while let Some(rows) = batches.try_next().await? {
+                for row in identify(rows)? {
+                    let count = wanted.get_mut(&row).filter(|count| **count > 0);
+                    if let Some(count) = count.filter(|_| part.deleted.insert(position)) {
+                        *count -= 1;
+                        missing -= 1;
+                    }
+                    position += 1;
+                }
+                if missing == 0 {
+                    return Ok(());
+                }
+                tokio::task::yield_now().await;
+            }
+        }
+        Err(conflict(&self.layout.key))
+    }
+
+    /// Deletes rows by their addresses. The buffered batches are numbered after the files.
+    pub(crate) fn delete(&mut self, addresses: &RoaringTreemap) -> Result<(), Error> {
+        let parts = self.addressed.take().unwrap_or_default();
+        let mut positions = vec![RoaringTreemap::new(); parts.len() + self.buffer.len()];
+        for address in addresses {
+            let part = positions.get_mut((address >> POSITION_BITS) as usize);
+            part.ok_or_else(|| conflict(&self.layout.key))?.insert(address % (1 << POSITION_BITS));
+        }
+        for (rows, gone) in self.buffer.iter_mut().zip(positions.split_off(parts.len())) {
+            if !gone.is_empty() {
+                let kept: Vec<_> =
+                    (0..rows.num_rows() as u64).map(|at| !gone.contains(at)).collect();
+                *rows = filter_record_batch(rows, &BooleanArray::from(kept)).map_err(failed)?;
+            }
+        }
+        self.buffer.retain(|rows| rows.num_rows() > 0);
+        for (Part { file, .. }, deleted) in parts.into_iter().zip(positions) {
+            if let Some((_, own)) = self.files.iter_mut().find(|(own, _)| own.file.id == file.id) {
+                *own |= deleted;
+            } else if let Some(base) = self.base.as_mut().filter(|_| !deleted.is_empty()) {
+                match base.deleted.iter_mut().find(|own| own.file.id == file.id) {
+                    Some(own) => own.deleted |= deleted,
+                    None => base.deleted.push(Part { file, deleted }),
+                }
+            }
+        }
+        Ok(())
+    }
+}

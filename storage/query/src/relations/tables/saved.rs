@@ -1,0 +1,46 @@
+//! The keys and the seed of a table, as its saved definition states them.
+
+use std::collections::BTreeSet;
+
+use crate::relations::views::saved::Constraint;
+use crate::relations::views::{SavedView, Views};
+
+impl SavedView {
+    pub(crate) fn seed(&self) -> Option<&String> {
+        self.table.as_ref()?.seed.as_ref()
+    }
+
+    pub(crate) fn constraints(&self) -> &[Constraint] {
+        self.table.as_ref().map_or(&[], |table| table.constraints.as_slice())
+    }
+
+    pub(crate) fn unique_keys(&self) -> Vec<Vec<String>> {
+        let key = |own: &Constraint| {
+            if let Constraint::Unique(key) = own {
+                Some(key.clone())
+            } else {
+                None
+            }
+        };
+        let keys: BTreeSet<_> = self.constraints().iter().filter_map(key).collect();
+        keys.into_iter().collect()
+    }
+}
+
+impl Views {
+    /// Returns the Silver tables of all seeds.
+    pub fn seeds(&self) -> BTreeSet<String> {
+        self.all.values().filter_map(|view| view.seed().cloned()).collect()
+    }
+
+    /// Returns the key of the table that has this Silver table as its seed.
+    pub fn key_of_seed(&self, seed: &str) -> Option<&str> {
+        self.all.iter().find_map(|(key, view)| (view.seed()? == seed).then_some(key.as_str()))
+    }
+
+    /// Returns the schema and name of the table whose inserted rows a Silver table holds.
+    pub(crate) fn seeded_by(&self, seed: &str) -> Option<(&str, &str)> {
+        let (key, view) = self.all.get_key_value(self.key_of_seed(seed)?)?;
+        Some(view.address(key))
+    }
+}

@@ -1,0 +1,155 @@
+//! Plans and runs queries, and describes the tables that they can read.
+
+use std::sync::Arc;
+
+use arrow_array::RecordBatch;
+use arrow_schema::SchemaRef;
+use futures::future::BoxFuture;
+use lakewright_proto::{boxed, Behaviour, Error, Layer, Release, TenantId};
+
+use crate::execution::stream::QueryStream;
+use crate::planning::planned::Planned;
+use crate::planning::{catalog, result_types};
+use crate::relations::indexes::OpenIndex;
+use crate::relations::keys::ForeignKey;
+use crate::relations::passport::Passport;
+use crate::session::QuerySession;
+use crate::statements::listing::{self, TableListing};
+use crate::statements::short::{self, ShortPlan, ShortText};
+use crate::statements::{origins, passport};
+
+impl QuerySession {
+    /// Returns the schemas that hold the tenant's data, in alphabetical order.
+    pub fn schema_names(&self) -> Result<Vec<String>, Error> {
+        listing::schema_names(&self.planner.scope)
+    }
+
+    /// Lists the tenant's tables, with the columns of those whose schema and name are selected.
+    pub async fn tables(
+        &self,
+        with_columns: impl Fn(&str, &str) -> bool + Send + Sync + 'static,
+    ) -> Result<Vec<TableListing>, Error> {
+        listing::tables(&self.planner, with_columns).await
+    }
+
+    /// Like [`Self::schema`], but records the [`origin`](origins::origin) of each column that has one.
+    #[boxed]
+    pub async fn schema_with_origins(&self, planned: &Planned) -> Result<SchemaRef, Error> {
+        origins::schema_with_origins(&self.planner, planned).await
+    }
+
+    /// Builds a query's passport from the catalog without running it.
+    #[boxed]
+    pub async fn passport(&self, planned: &Planned) -> Result<Passport, Error> {
+        passport::passport(&self.planner, planned).await
+    }
+
+    /// Returns whether the client gets a behaviour of PostgreSQL, by its tenant or its own option.
+    pub fn follows_postgres(&self, behaviour: Behaviour) -> bool {
+        result_types::follows_postgres(&self.planner.scope, behaviour)
+    }
+
+    /// Opens an index at the session's version.
+    ///
+    /// # Errors
+    /// Returns `NotFound`, listing the available indexes.
+    #[boxed]
+    pub async fn search_index(&self, name: &str) -> Result<OpenIndex, Error> {
+        self.planner.scope.required_index(name).await
+    }
+
+    /// Returns the session's catalog version.
+    pub fn version(&self) -> u64 {
+        self.planner.scope.version
+    }
+
+    /// Returns the session's tenant.
+    pub fn tenant(&self) -> TenantId {
+        self.planner.scope.tenant
+    }
+
+    /// Returns the SQL catalog name, which is the tenant's slug.
+    pub fn catalog_name(&self) -> &str {
+        self.planner.scope.slug.as_str()
+    }
+
+    /// Parses, resolves and validates a query without running it.
+    pub fn plan<'a>(&'a self, sql: &'a str) -> BoxFuture<'a, Result<Planned, Error>> {
+        self.planner.plan(sql)
+    }
+
+    /// Returns the result schema of a query without running it.
+    #[boxed]
+    pub async fn schema(&self, planned: &Planned) -> Result<SchemaRef, Error> {
+        self.planner.schema(planned).await
+    }
+
+    /// Returns the short plan of a statement that this session has planned, if it can have one.
+    pub fn short_plan(&self, text: &ShortText, planned: &Planned) -> Option<Arc<ShortPlan>> {
+        short::short_plan(&self.planner, text, planned)
+    }
+
+    /// Returns the `system` tables that are hidden from the caller.
+    pub fn withheld(&self) -> &[&'static str] {
+        self.planner.scope.withheld()
+    }
+
+    /// Returns a table's primary key columns in order. Empty if it has no key or does not exist.
+    pub fn primary_key(&self, layer: Layer, table: &str) -> Result<Vec<String>, Error> {
+        self.planner.scope.primary_key(layer, table)
+    }
+
+    /// Returns the foreign keys between the tenant's Silver tables.
+    pub fn foreign_keys(&self) -> Result<Vec<ForeignKey>, Error> {
+        self.planner.scope.foreign_keys()
+    }
+
+    /// Returns a table's schema.
+    pub fn table_schema(&self, layer: Layer, name: &str) -> Result<SchemaRef, Error> {
+        self.planner.scope.table_schema(layer, name)
+    }
+
+    /// Returns the columns that hold the source's key. Empty unless they identify a row.
+    pub fn business_key(&self, layer: Layer, table: &str) -> Result<Vec<String>, Error> {
+        self.planner.scope.business_key(layer, table)
+    }
+
+    /// Returns the tenant's `compatibility` setting.
+    pub fn compatibility(&self) -> Release {
+        self.planner.scope.compatibility()
+    }
+
+    /// Returns the first schema on the search path that has a table.
+    pub fn layer_of(&self, name: &str, first: Option<Layer>) -> Result<Option<Layer>, Error> {
+        self.planner.scope.layer_of(name, first)
+    }
+
+    /// Returns a session for queries of so few rows that planning dominates their time. It uses one
+    /// core, and applies each optimizer rule once.
+    pub fn for_few_rows(self) -> Self {
+        Self { planner: self.planner.for_few_rows() }
+    }
+
+    /// Waits briefly until the tenant's memory use is back at `reserved` bytes.
+    pub async fn await_release(&self, reserved: usize) {
+        self.planner.await_release(reserved).await
+    }
+
+    /// Runs a query once, or once per parameter row, subject to the memory and time limits.
+    /// Dropping the stream cancels it.
+    #[boxed]
+    pub async fn run(&self, planned: Planned) -> Result<QueryStream, Error> {
+        self.planner.run(planned).await
+    }
+
+    /// Plans and runs a query and collects its result, which must be small.
+    #[boxed]
+    pub async fn collect(&self, sql: &str) -> Result<Vec<RecordBatch>, Error> {
+        self.planner.collect(sql).await
+    }
+
+    /// Returns the distinct tables that a query reads.
+    pub fn tables_of(&self, planned: &Planned) -> Result<Vec<(Layer, String)>, Error> {
+        catalog::tables_read(planned.plan())
+    }
+}

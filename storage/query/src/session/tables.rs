@@ -1,0 +1,80 @@
+//! The methods of a session that write SQL tables.
+
+use std::sync::Arc;
+
+use futures::future::BoxFuture;
+use lakewright_proto::{boxed, Error};
+
+use crate::relations::tables::files::WriteHost;
+use crate::relations::views::Views;
+use crate::session::QuerySession;
+use crate::statements::tables::{
+    commit, execute, references, seed, store, Draft, Seed, StoredTable, WriteStatement, Written,
+};
+use crate::statements::views::check::ViewChange;
+use crate::statements::views::edit::Author;
+
+impl QuerySession {
+    /// Runs the draft's materialized views that read a changed table, because they are built only
+    /// after the commit.
+    #[boxed]
+    pub async fn try_waiting_views(&self) -> Result<(), Error> {
+        commit::try_waiting_views(&self.planner).await
+    }
+
+    /// Checks a draft against the committed views, and returns its text for the audit log.
+    pub fn check_draft<'a>(
+        &'a self,
+        old: &'a Views,
+        draft: &'a Draft,
+        tables: &'a [StoredTable],
+    ) -> BoxFuture<'a, Result<(ViewChange, String), Error>> {
+        commit::check_draft(&self.planner, old, draft, tables)
+    }
+
+    /// Runs a statement of the user of `reader`. This session must hide no table.
+    pub fn write<'a>(
+        &'a self,
+        reader: &'a Self,
+        by: &'a Author,
+        host: &'a Arc<dyn WriteHost>,
+        draft: &'a Draft,
+        statement: &'a WriteStatement,
+    ) -> BoxFuture<'a, Result<Written, Error>> {
+        execute::write(&self.planner, &reader.planner, by, host, draft, statement)
+    }
+
+    /// Fails if the session's draft violates a foreign key because of a concurrent commit.
+    #[boxed]
+    pub async fn recheck_references(&self, committed: &Views) -> Result<(), Error> {
+        references::recheck_references(&self.planner, committed).await
+    }
+
+    /// Returns the new rows of a table in the session's draft, if it is a seed. `column_name` gives the
+    /// name that a load derives from a field's.
+    #[boxed]
+    pub async fn seed(
+        &self,
+        key: &str,
+        column_name: fn(&str) -> String,
+    ) -> Result<Option<Seed>, Error> {
+        seed::seed(&self.planner, key, column_name).await
+    }
+
+    /// Makes a loaded seed the source of its table.
+    #[boxed]
+    pub async fn adopt_seed(&self, draft: &mut Draft, key: &str, seed: &Seed) -> Result<(), Error> {
+        seed::adopt_seed(&self.planner, draft, key, seed).await
+    }
+
+    /// Writes what a table of the session's draft still lacks. `before` has the committed views.
+    #[boxed]
+    pub async fn store_table(&self, before: &Views, key: &str) -> Result<StoredTable, Error> {
+        store::store_table(&self.planner, before, key).await
+    }
+
+    /// Returns queries in which the statement's parameters have the same types as in it.
+    pub fn probes(&self, statement: &WriteStatement) -> Result<Vec<String>, Error> {
+        statement.probes(&self.planner.scope)
+    }
+}

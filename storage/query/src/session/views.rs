@@ -1,0 +1,90 @@
+//! The methods of a session that check and change views.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use futures::future::BoxFuture;
+use lakewright_catalog::command::TableBuild;
+use lakewright_catalog::records::NameChange;
+use lakewright_proto::{boxed, Error, Layer};
+
+use crate::relations::views::Views;
+use crate::session::QuerySession;
+use crate::statements::views::check::{self, ViewChange};
+use crate::statements::views::edit::{self, Author};
+use crate::statements::views::statement::{CreateView, DropViews};
+use crate::statements::views::succession;
+
+impl QuerySession {
+    /// Checks the views that differ from `old`, and their readers. The session must hide no table.
+    #[boxed]
+    pub async fn check_views(&self, old: &Views, views: Views) -> Result<ViewChange, Error> {
+        check::check_views(&self.planner, old, views).await
+    }
+
+    /// Fails if `views` would break a row policy, unless a statement has dropped a relation that it
+    /// reads. Scripts create such a relation again, and until then the policy admits no row.
+    pub fn check_policies<'a>(
+        &'a self,
+        views: &'a Views,
+        dropped: &'a BTreeSet<String>,
+    ) -> BoxFuture<'a, Result<(), Error>> {
+        check::check_policies(&self.planner, views, dropped)
+    }
+
+    /// Plans views against the session's tables and updates their types. Returns those that fail.
+    #[boxed]
+    pub async fn recheck_views(
+        &self,
+        views: &mut Views,
+        names: BTreeSet<String>,
+    ) -> Vec<(String, Error)> {
+        check::recheck_views(&self.planner, views, names).await
+    }
+
+    /// Returns the relations that a query names, as `schema.name`, with `first` leading the search
+    /// path. A name without a table is assumed to be a view.
+    #[boxed]
+    pub async fn relations_in(
+        &self,
+        sql: &str,
+        first: Option<Layer>,
+    ) -> Result<BTreeSet<String>, Error> {
+        check::relations_in(&self.planner, sql, first).await
+    }
+
+    /// Adds or replaces a view. [`Self::check_views`] completes its definition.
+    #[boxed]
+    pub async fn create_view(
+        &self,
+        views: &mut Views,
+        create: &CreateView,
+        by: &Author,
+    ) -> Result<(), Error> {
+        edit::create_view(&self.planner, views, create, by).await
+    }
+
+    /// Removes views, unless others read them.
+    pub fn drop_views(
+        &self,
+        views: &mut Views,
+        drop: &DropViews,
+        by: &Author,
+    ) -> Result<(), Error> {
+        edit::drop_views(&self.planner.scope, views, drop, by)
+    }
+
+    /// Returns the tenant's views.
+    pub fn views(&self) -> Result<Arc<Views>, Error> {
+        self.planner.scope.saved_views().map_err(Error::from)
+    }
+
+    /// Compares a change, which fills `tables`, with the session's views.
+    pub fn name_changes(
+        &self,
+        change: &ViewChange,
+        tables: &[TableBuild],
+    ) -> Result<Vec<NameChange>, Error> {
+        succession::name_changes(&self.planner.scope, change, tables)
+    }
+}

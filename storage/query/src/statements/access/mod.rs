@@ -1,0 +1,14 @@
+//! Changes and explains the access rules.
+//!
+//! A [`statement`] makes a [`change`] to the rules, and [`report`] explains them. [`presets`] write
+//! statements, [`effects`] reports what they change, and [`duties`] authorizes the calls that are
+//! not queries.
+
+pub(crate) mod attribution;
+pub(crate) mod change;
+pub(crate) mod dependents;
+pub(crate) mod duties;
+pub(crate) mod effects;
+pub(crate) mod presets;
+pub(crate) mod report;
+pub(crate) mod statement;

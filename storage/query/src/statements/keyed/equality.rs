@@ -1,0 +1,197 @@
+//! Carries a key across the equality conditions of joins and subqueries.
+
+use std::sync::Arc;
+
+use datafusion::common::NullEquality;
+use datafusion::functions::core::expr_fn::coalesce;
+use datafusion::logical_expr::utils::{conjunction, split_conjunction};
+use datafusion::logical_expr::{
+    BinaryExpr, Expr, ExprSchemable as _, Filter, Join, JoinType, LogicalPlan, Operator,
+};
+
+use super::columns::{are_interchangeable, below, column, normalize, rename, replace, substitute};
+
+/// Expressions over two relations that are equal in matching rows.
+pub(crate) struct Equality {
+    from: Expr,
+    to: Expr,
+    /// True for `=` and false for `IS NOT DISTINCT FROM`.
+    rejects_null: bool,
+}
+
+impl Equality {
+    /// Returns `None` unless each expression reads its own relation, and their types agree.
+    pub(crate) fn new(
+        from: (&LogicalPlan, &Expr),
+        to: (&LogicalPlan, &Expr),
+        rejects_null: bool,
+    ) -> Option<Self> {
+        let typed = |(plan, expr): (&LogicalPlan, &Expr)| {
+            let expr = normalize(expr, plan.schema()).filter(Expr::any_column_refs)?;
+            Some((expr.get_type(plan.schema()).ok()?, expr))
+        };
+        let ((from_type, from), (to_type, to)) = (typed(from)?, typed(to)?);
+        are_interchangeable(&from_type, &to_type).then_some(Self { from, to, rejects_null })
+    }
+
+    fn reversed(self) -> Self {
+        Self { from: self.to, to: self.from, rejects_null: self.rejects_null }
+    }
+}
+
+/// Returns the operands of a condition's equalities in both orders, and whether nulls are rejected.
+fn operands(condition: &Expr) -> Vec<(&Expr, &Expr, bool)> {
+    let mut found = Vec::new();
+    for part in split_conjunction(condition) {
+        let Expr::BinaryExpr(BinaryExpr { left, op, right }) = part else { continue };
+        if matches!(op, Operator::Eq | Operator::IsNotDistinctFrom) {
+            let (left, right, rejects_null) = (&**left, &**right, *op == Operator::Eq);
+            found.extend([(left, right, rejects_null), (right, left, rejects_null)]);
+        }
+    }
+    found
+}
+
+fn across(join: &Join, (left, right, rejects_null): (&Expr, &Expr, bool)) -> Option<Equality> {
+    Equality::new((join.left.as_ref(), left), (join.right.as_ref(), right), rejects_null)
+}
+
+/// Returns the equalities from a join's left input to its right input.
+fn of_join(join: &Join) -> Vec<Equality> {
+    let rejects_null = join.null_equality == NullEquality::NullEqualsNothing;
+    let on = join.on.iter().map(|(left, right)| (left, right, rejects_null));
+    on.chain(join.filter.iter().flat_map(operands)).filter_map(|pair| across(join, pair)).collect()
+}
+
+/// Returns the equalities from an outer query to the input of a subquery's filter.
+pub(super) fn of_correlation(outer: &LogicalPlan, filter: &Filter) -> Vec<Equality> {
+    let pair = |(from, to, rejects_null): (&Expr, &Expr, bool)| {
+        let from = replace(from, &|part| match part {
+            Expr::OuterReferenceColumn(_, name) => Some(Expr::Column(name.clone())),
+            _ => None,
+        })?;
+        Equality::new((outer, &from), (filter.input.as_ref(), to), rejects_null)
+    };
+    operands(&filter.predicate).into_iter().filter_map(pair).collect()
+}
+
+/// Copies the equalities of a WHERE clause into the inner joins below it.
+pub(super) fn copy_into_joins(condition: &Expr, plan: &mut Arc<LogicalPlan>) {
+    let LogicalPlan::Join(join) = Arc::make_mut(plan) else { return };
+    if join.join_type == JoinType::Inner {
+        let mut parts = split_conjunction(condition);
+        parts.retain(|part| operands(part).into_iter().any(|pair| across(join, pair).is_some()));
+        join.filter = conjunction(join.filter.take().into_iter().chain(parts.into_iter().cloned()));
+        copy_into_joins(condition, &mut join.right);
+    }
+    if matches!(join.join_type, JoinType::Inner | JoinType::Left) {
+        copy_into_joins(condition, &mut join.left);
+    }
+}
+
+fn on_left(join: &Join, expr: &Expr) -> Option<Expr> {
+    rename(expr, &join.schema, join.left.schema())
+}
+
+fn on_right(join: &Join, expr: &Expr) -> Option<Expr> {
+    let skipped = join.left.schema().fields().len();
+    substitute(expr, &join.schema, &|at| column(join.right.schema(), at.checked_sub(skipped)?))
+}
+
+/// Returns whether `b` equals `a` in every row of `plan`. With `or_null`, `b` may be null instead.
+fn equal(plan: &LogicalPlan, a: &Expr, b: &Expr, or_null: bool) -> bool {
+    if a == b {
+        return true;
+    }
+    let LogicalPlan::Join(join) = plan else {
+        return match (plan.inputs().first(), below(plan, a), below(plan, b)) {
+            (Some(input), Some(a), Some(b)) => equal(input, &a, &b, or_null),
+            _ => false,
+        };
+    };
+    let [keeps_left, keeps_right] = unpadded(join);
+    if let (true, Some(a), Some(b)) = (keeps_left, on_left(join, a), on_left(join, b)) {
+        return equal(&join.left, &a, &b, or_null);
+    }
+    let [left, right] = in_inputs(join, a);
+    // Only a plain column is certain to be null in the rows that an outer join adds.
+    let may_be_padded = or_null && b.try_as_col().is_some();
+    [
+        (&join.left, left, on_left(join, b), keeps_left),
+        (&join.right, right, on_right(join, b), keeps_right),
+    ]
+    .into_iter()
+    .any(|(input, a, b, is_unpadded)| {
+        (is_unpadded || may_be_padded)
+            && a.zip(b).is_some_and(|(a, b)| equal(input, &a, &b, or_null))
+    })
+}
+
+/// Rewrites an expression over `plan` as one that has the same value in matching rows.
+pub(super) fn translate(plan: &LogicalPlan, expr: &Expr, equalities: &[Equality]) -> Option<Expr> {
+    replace(expr, &|part| {
+        let found = equalities.iter().find(|e| e.from == *part);
+        let indirect = || equalities.iter().find(|e| equal(plan, part, &e.from, e.rejects_null));
+        found.or_else(indirect).map(|e| e.to.clone())
+    })
+}
+
+/// Returns whether rows of `plan` that agree on `group` have the same key.
+pub(super) fn determines(plan: &LogicalPlan, group: &[Expr], key: &[Expr]) -> bool {
+    let same: Vec<Equality> =
+        group.iter().filter_map(|e| Equality::new((plan, e), (plan, e), false)).collect();
+    key.iter().all(|part| translate(plan, part, &same).is_some())
+}
+
+/// Returns whether every output row has a row of the left input, and of the right input.
+fn unpadded(join: &Join) -> [bool; 2] {
+    use JoinType::{Inner, Left, LeftAnti, LeftSemi, Right};
+    [
+        matches!(join.join_type, Inner | Left | LeftSemi | LeftAnti),
+        matches!(join.join_type, Inner | Right),
+    ]
+}
+
+/// Rewrites an expression over a join's output for each input whose rows determine its value.
+pub(super) fn in_inputs(join: &Join, expr: &Expr) -> [Option<Expr>; 2] {
+    let [keeps_left, keeps_right] = unpadded(join);
+    if let Some(left) = on_left(join, expr).filter(|_| keeps_left) {
+        let right = translate(&join.left, &left, &of_join(join));
+        return [Some(left), right];
+    }
+    if let Some(right) = on_right(join, expr).filter(|_| keeps_right) {
+        let reversed: Vec<Equality> = of_join(join).into_iter().map(Equality::reversed).collect();
+        return [translate(&join.right, &right, &reversed), Some(right)];
+    }
+    coalesced(join, expr).map_or([None, None], |sides| sides.map(Some))
+}
+
+/// Splits `coalesce(a.key, b.key)` over a join on `a.key = b.key`.
+fn coalesced(join: &Join, expr: &Expr) -> Option<[Expr; 2]> {
+    use JoinType::{Full, Inner, Left, Right};
+    let has_both_sides = matches!(join.join_type, Inner | Left | Right | Full);
+    let columns = coalesced_columns(expr).filter(|_| has_both_sides)?;
+    let side = |of: fn(&Join, &Expr) -> Option<Expr>| {
+        let mut own: Vec<Expr> = columns.iter().filter_map(|c| of(join, c)).collect();
+        if own.len() > 1 {
+            Some(coalesce(own))
+        } else {
+            own.pop()
+        }
+    };
+    let (left, right) = (side(on_left)?, side(on_right)?);
+    let is_same = |a: &Expr, b: &Expr| coalesced_columns(a) == coalesced_columns(b);
+    let is_joined = of_join(join).iter().any(|e| is_same(&e.from, &left) && is_same(&e.to, &right));
+    is_joined.then_some([left, right])
+}
+
+/// Flattens nested calls of `coalesce` on plain columns.
+fn coalesced_columns(expr: &Expr) -> Option<Vec<&Expr>> {
+    match expr {
+        Expr::Column(_) => Some(vec![expr]),
+        Expr::ScalarFunction(call) if call.name() == "coalesce" => {
+            Some(call.args.iter().map(coalesced_columns).collect::<Option<Vec<_>>>()?.concat())
+        }
+        _ => None,
+    }
+}

@@ -1,0 +1,290 @@
+//! Defines and changes the columns of a table. Only a new column without a default keeps the files.
+
+use std::collections::BTreeMap;
+
+use arrow_schema::Field;
+use futures::FutureExt as _;
+use lakewright_catalog::records::Exposure;
+use lakewright_proto::{quote, Error};
+
+use super::columns::{no_column, select_list};
+use super::definition::{Alteration, Column, Columns, TableEdit};
+use super::execute::{exists, Execution};
+use super::{constraints, queries};
+use crate::relations::tables::files::widest;
+use crate::relations::tables::origins::Lineage;
+use crate::relations::tables::rows::Rows;
+use crate::relations::views::saved::Constraint;
+use crate::relations::views::{invalid, SavedView, DAY_COLUMN};
+
+fn move_entry<T>(map: &mut BTreeMap<String, T>, old: &str, new: Option<&String>) {
+    let value = map.remove(old);
+    map.extend(new.cloned().zip(value));
+}
+
+impl SavedView {
+    /// Moves everything that refers to a column to a new name, or removes it.
+    fn move_column(&mut self, at: usize, new: Option<&String>) {
+        let (old, table) = (self.columns[at].0.clone(), self.table.get_or_insert_default());
+        for map in [&mut self.comments, &mut self.type_names, &mut table.defaults] {
+            move_entry(map, &old, new);
+        }
+        move_entry(&mut table.sequences, &old, new);
+        table.constraints.retain_mut(|own| !own.rename(&old, new.unwrap_or(&old)) || new.is_some());
+        table
+            .named
+            .retain(|_, own| !own.constraint.rename(&old, new.unwrap_or(&old)) || new.is_some());
+        match new {
+            Some(new) => self.columns[at].0.clone_from(new),
+            None => {
+                table.types.resize(self.columns.len(), String::new());
+                table.types.remove(at);
+                self.columns.remove(at);
+            }
+        }
+    }
+}
+
+impl Execution<'_> {
+    /// Adds columns to a definition and to its `fields`, or replaces the types of existing ones.
+    async fn declare(
+        &mut self,
+        view: &mut SavedView,
+        fields: &mut Vec<Field>,
+        new: &Columns,
+    ) -> Result<(), Error> {
+        for constraint in &new.constraints {
+            if !view.constraints().contains(constraint) {
+                view.table.get_or_insert_default().constraints.push(constraint.clone());
+            }
+        }
+        let item = |own: &Column| {
+            format!("CAST(NULL AS {}) AS {}", own.declared, quote::identifier(&own.name))
+        };
+        let items: Vec<_> = new.all.iter().map(item).collect();
+        if items.is_empty() {
+            return Ok(());
+        }
+        let keeps_zone = std::mem::take(&mut self.keeps_zone);
+        let typed = self.scratch(format!("SELECT {}", items.join(", ")), false).await?;
+        self.keeps_zone = keeps_zone;
+        for (own, mut field) in new.all.iter().zip(self.rows_of("", &typed)?.fields(&typed)?) {
+            let listed = typed.position(&own.name).and_then(|at| typed.columns[at].1.parse().ok());
+            let mut listed = listed.unwrap_or_else(|| field.data_type().clone());
+            if !own.declared.contains('(') {
+                listed = widest(&listed);
+                field.set_data_type(listed.clone());
+            }
+            let at = view.position(&own.name).unwrap_or(view.columns.len());
+            let replaced = at..view.columns.len().min(at + 1);
+            view.columns.splice(replaced.clone(), [(own.name.clone(), listed.to_string())]);
+            fields.splice(replaced, [field]);
+            view.type_names.remove(&own.name);
+            let table = view.table.get_or_insert_default();
+            table.types.resize(view.columns.len(), String::new());
+            table.types[at].clone_from(&own.cast);
+            table.defaults.extend(own.default.clone().map(|sql| (own.name.clone(), sql)));
+            table.sequences.extend(own.is_serial.then(|| (own.name.clone(), 0)));
+        }
+        view.type_names.extend(typed.type_names);
+        self.check_defaults(view).await
+    }
+
+    /// The lineage of a row does not include its defaults.
+    async fn check_defaults(&self, view: &SavedView) -> Result<(), Error> {
+        let values: Vec<_> =
+            view.defaulted(&[]).iter().map(|name| view.assigned(name, "DEFAULT")).collect();
+        let sql = format!("SELECT {}", select_list(&values));
+        match values.is_empty()
+            || queries::writing(&self.reader.scope, true)?.plan(&sql).await?.reads_nothing()?
+        {
+            true => Ok(()),
+            false => Err(invalid("a DEFAULT that reads a table is not supported")),
+        }
+    }
+
+    /// Returns a new table without rows.
+    pub(super) async fn declared(
+        &mut self,
+        (key, mut view): (&str, SavedView),
+        columns: &Columns,
+    ) -> Result<SavedView, Error> {
+        let mut fields = Vec::new();
+        if let Some(like) = &columns.like {
+            let sql = format!("SELECT * FROM {like}");
+            view = self.computed((key, SavedView { sql, ..view }), &[], false).boxed().await?.0;
+            fields = self.rows_of(key, &view)?.fields(&view)?;
+        }
+        if let Some(twice) = columns.all.iter().find(|own| view.position(&own.name).is_some()) {
+            return Err(exists("column", &twice.name));
+        }
+        self.declare(&mut view, &mut fields, columns).boxed().await?;
+        if fields.is_empty() {
+            return Err(invalid("a table must have at least one column"));
+        }
+        let mut rows = Rows::empty(&self.reader.scope, self.host, key, &fields)?;
+        view.table.get_or_insert_default().query =
+            Some(Exposure::digest(&view.select(|_| None, "")));
+        rows.is_seed = columns.like.is_none();
+        let view = view.with_rows(rows);
+        constraints::verify(
+            &queries::writing(&self.reader.scope, true)?,
+            (key, &view),
+            view.constraints(),
+            None,
+        )
+        .boxed()
+        .await?;
+        Ok(view)
+    }
+
+    pub(super) async fn alter(
+        &mut self,
+        key: &str,
+        old: &SavedView,
+        how: &Alteration,
+    ) -> Result<(), Error> {
+        let (mut view, mut rows) = (old.clone(), self.rows_of(key, old)?);
+        let position = |column: &str| old.position(column).ok_or_else(|| no_column(key, column));
+        let mut fields = rows.fields(old)?;
+        // The former name of each column that keeps its values, and the expressions of the others.
+        let mut kept: BTreeMap<_, _> =
+            old.column_names().into_iter().zip(old.column_names()).collect();
+        let (mut computed, mut rewrites) = (BTreeMap::new(), true);
+        let named: &[_] =
+            if let Alteration::Add { columns, .. } = how { columns.named.as_slice() } else { &[] };
+        match how {
+            Alteration::Storage => return Ok(()),
+            Alteration::DropConstraint { name, if_exists, .. } => {
+                return self.unconstrain(key, name, *if_exists)
+            }
+            Alteration::Add { columns, if_not_exists } => {
+                if let Some(own) = columns.all.iter().find(|own| old.position(&own.name).is_some())
+                {
+                    return if *if_not_exists { Ok(()) } else { Err(exists("column", &own.name)) };
+                }
+                self.declare(&mut view, &mut fields, columns).boxed().await?;
+                rewrites = columns
+                    .all
+                    .iter()
+                    .any(|own| own.default.is_some() || own.is_serial || own.name == DAY_COLUMN);
+            }
+            Alteration::Default(column, sql) => {
+                position(column)?;
+                let table = view.table.get_or_insert_default();
+                table.sequences.remove(column);
+                table.defaults.remove(column);
+                table.defaults.extend(sql.clone().map(|sql| (column.clone(), sql)));
+                self.check_defaults(&view).await?;
+                rewrites = false;
+            }
+            Alteration::DropNotNull(column) => {
+                position(column)?;
+                let dropped = Constraint::not_null(&quote::identifier(column));
+                view.table.get_or_insert_default().constraints.retain(|own| *own != dropped);
+                rewrites = false;
+            }
+            Alteration::Retype { column, typed, using } => {
+                position(column)?;
+                view.table
+                    .get_or_insert_default()
+                    .constraints
+                    .retain(|own| !own.is_length_of(column));
+                self.declare(&mut view, &mut fields, typed).boxed().await?;
+                computed.insert(
+                    column.clone(),
+                    using.clone().unwrap_or_else(|| quote::identifier(column)),
+                );
+                kept.retain(|name, _| name != column || using.is_none());
+            }
+            Alteration::Drop { column, if_exists: true, .. } if position(column).is_err() => {
+                return Ok(())
+            }
+            Alteration::Drop { column, cascade, .. } => {
+                view.move_column(position(column)?, None);
+                fields.remove(position(column)?);
+                kept.remove(column);
+                if fields.is_empty() {
+                    return Err(invalid("a table must have at least one column"));
+                }
+                self.draft.reshaped.extend(cascade.then(|| key.to_owned()));
+            }
+            Alteration::RenameColumn(_, new) if position(new).is_ok() => {
+                return Err(exists("column", new))
+            }
+            Alteration::RenameColumn(column, new) => {
+                // This refuses a reserved name.
+                self.scratch(format!("SELECT 1 AS {}", quote::identifier(new)), false).await?;
+                view.move_column(position(column)?, Some(new));
+                fields[position(column)?].set_name(new);
+                move_entry(&mut kept, column, Some(new));
+            }
+            Alteration::Rename(_) => return Err(invalid("RENAME TO must be the only action")),
+        }
+        if !rewrites {
+            rows.layout.define(&fields);
+            let view = view.with_rows(rows);
+            let new = view.constraints().get(old.constraints().len()..).unwrap_or_default();
+            constraints::verify(
+                &queries::writing(&self.reader.scope, true)?,
+                (key, &view),
+                new,
+                None,
+            )
+            .boxed()
+            .await?;
+            self.put(key.to_owned(), view);
+            return self.constrain(key, named).boxed().await;
+        }
+
+        let mut columns = view.column_names();
+        columns.retain(|name| {
+            kept.contains_key(name) || computed.contains_key(name) || !view.is_serial(name)
+        });
+        let value = |name: &String| match (computed.get(name), kept.get(name)) {
+            (Some(sql), _) => view.assigned(name, sql),
+            (None, Some(former)) => quote::identifier(former),
+            (None, None) => view.assigned(name, "DEFAULT"),
+        };
+        let values = select_list(&columns.iter().map(value).collect::<Vec<_>>());
+        let mut new = Rows::empty(&self.reader.scope, self.host, key, &fields)?;
+        let before = old.with_rows(rows);
+        new.lineage = Lineage::of(&self.reader, &before).await?;
+        new.lineage.reshape(&kept);
+        let mut edit = self.edit(key, view, new)?;
+        let sql =
+            format!("SELECT {values} FROM {}", queries::show(&mut edit.planner, key, before)?);
+        let query = edit.plan(&sql, &columns).boxed().await?;
+        edit.fill(query, &columns).boxed().await?;
+        let changed = edit.finish().boxed().await?;
+        drop(edit);
+        self.put(key.to_owned(), changed);
+        self.constrain(key, named).boxed().await
+    }
+}
+
+impl Alteration {
+    /// Returns the same change to a Silver table.
+    pub(super) fn of_silver(&self) -> Result<TableEdit, Error> {
+        Ok(match self {
+            Self::Rename(new) => TableEdit::Rename(new.clone()),
+            Self::RenameColumn(old, new) => TableEdit::RenameColumn(old.clone(), new.clone()),
+            Self::Drop { column, if_exists, .. } => {
+                TableEdit::DropColumn(column.clone(), *if_exists)
+            }
+            Self::Retype { column, typed, using } => {
+                let of = typed.all.first().map(|own| own.declared.clone()).unwrap_or_default();
+                if using.is_some() {
+                    return Err(invalid(format!(
+                        "USING is not supported, except for {column}::{of}"
+                    )));
+                }
+                TableEdit::RetypeColumn(column.clone(), of)
+            }
+            _ => return Err(invalid(
+                "this form of ALTER is not supported for a Silver table, only RENAME, DROP COLUMN \
+                     and ALTER COLUMN TYPE; `lakewright load` adds columns",
+            )),
+        })
+    }
+}

@@ -1,0 +1,220 @@
+//! Evaluates the `VALUES` of an `INSERT`. Each value is planned as a cast to its column's type.
+//! Constants with the same casts share one expression, so a long list plans as fast as one row.
+
+use std::sync::Arc;
+
+use arrow::compute::interleave;
+use arrow_array::{ArrayRef, RecordBatch, StringArray};
+use datafusion::sql::sqlparser::ast::{CastKind, Expr, UnaryOperator, Value as Literal};
+use datafusion::sql::sqlparser::dialect::GenericDialect;
+use datafusion::sql::sqlparser::parser::Parser;
+use datafusion::sql::sqlparser::tokenizer::Token;
+use lakewright_proto::Error;
+
+use super::columns::{is_default, select_list};
+use super::edit::Edit;
+use super::queries;
+use crate::planning::client::pg_type_named;
+use crate::relations::tables::files::{batch_of, failed, strict_cast, widest};
+use crate::relations::views::invalid;
+use crate::relations::views::tokens::{Texts, Tokens};
+
+/// The expressions in one query, which must stay within the limits of a statement.
+pub(super) const EXPRESSIONS: usize = 50;
+/// Longer values are not constants, and could be too deep to parse outside the query pool.
+const MAX_CONSTANT_TOKENS: usize = 32;
+
+pub(crate) struct Value {
+    pub sql: String,
+    constant: Option<Constant>,
+}
+
+#[derive(Clone, Default)]
+struct Constant {
+    text: Option<String>,
+    /// The types through which the text is cast, innermost first.
+    casts: Vec<String>,
+    /// Whether it is a number that `bigint` cannot read.
+    is_fraction: bool,
+}
+
+impl Constant {
+    fn of(expr: Expr) -> Option<Self> {
+        let typed = |text: String, of: &str| Self {
+            text: Some(text),
+            casts: vec![of.to_owned()],
+            is_fraction: false,
+        };
+        let number = |text: String| match text.parse::<i64>() {
+            Ok(_) => typed(text, "bigint"),
+            Err(_) => Self { text: Some(text), casts: Vec::new(), is_fraction: true },
+        };
+        match expr {
+            Expr::Nested(inner) => Self::of(*inner),
+            Expr::Cast {
+                kind: CastKind::Cast | CastKind::DoubleColon, expr, data_type, ..
+            } => {
+                let mut inner = Self::of(*expr)?;
+                inner.casts.push(data_type.to_string());
+                Some(inner)
+            }
+            Expr::UnaryOp { op: UnaryOperator::Minus, expr } => {
+                let Expr::Value(literal) = *expr else { return None };
+                let Literal::Number(digits, _) = literal.value else { return None };
+                Some(number(format!("-{digits}")))
+            }
+            Expr::Value(literal) => match literal.value {
+                Literal::Null => Some(Self::default()),
+                Literal::Number(digits, _) => Some(number(digits)),
+                Literal::Boolean(is_true) => Some(typed(is_true.to_string(), "boolean")),
+                Literal::HexStringLiteral(digits) => Some(typed(format!("\\x{digits}"), "bytea")),
+                Literal::SingleQuotedString(text) | Literal::EscapedStringLiteral(text) => {
+                    Some(Self { text: Some(text), ..Self::default() })
+                }
+                _ => None,
+            },
+            _ => None,
+        }
+    }
+}
+
+fn reads_fractions(of: &str) -> bool {
+    ["numeric", "real", "float8"].map(pg_type_named).contains(&pg_type_named(of))
+}
+
+impl Value {
+    /// Returns the rows of a query that is only a `VALUES` list.
+    pub fn rows(mut query: Tokens<'_>, sql: &str) -> Option<Vec<Vec<Self>>> {
+        if query.words("default values") {
+            return query.0.is_empty().then(|| vec![Vec::new()]);
+        }
+        query.words("values").then_some(())?;
+        let (mut rows, mut texts) = (Vec::new(), Texts::new(sql));
+        while rows.is_empty() || query.symbol(&Token::Comma) {
+            let items = query.group()?.items().into_iter();
+            rows.push(items.map(|item| Self::new(item, texts.of(item))).collect());
+        }
+        query.0.is_empty().then_some(rows)
+    }
+
+    fn new(item: Tokens<'_>, sql: &str) -> Self {
+        let parsed = (item.0.len() <= MAX_CONSTANT_TOKENS).then(|| {
+            let mut parser =
+                Parser::new(&GenericDialect).with_tokens_with_locations(item.0.to_vec());
+            parser.parse_expr().ok().filter(|_| parser.peek_token().token == Token::EOF)
+        });
+        Self { sql: sql.to_owned(), constant: parsed.flatten().and_then(Constant::of) }
+    }
+}
+
+/// The constants of a column that have the same casts.
+struct Group {
+    column: usize,
+    casts: Vec<String>,
+    texts: Vec<Option<String>>,
+    /// The row of each text.
+    rows: Vec<usize>,
+}
+
+impl Edit<'_> {
+    /// Returns the values with the names and types of `columns`. `with` is the statement's clause.
+    pub(super) async fn evaluate(
+        &mut self,
+        columns: &[String],
+        rows: &[Vec<Value>],
+        with: &str,
+    ) -> Result<RecordBatch, Error> {
+        if rows.iter().any(|row| row.len() != columns.len()) {
+            return Err(invalid("VALUES lists must all be the same length"));
+        }
+        let (mut groups, mut others) = (Vec::<Group>::new(), Vec::new());
+        for (column, name) in columns.iter().enumerate() {
+            let takes_fractions = self.table.cast_type(name).is_some_and(|of| reads_fractions(&of));
+            let (first, is_typed) = (groups.len(), self.table.cast_type(name).is_some());
+            for (row, value) in rows.iter().map(|row| &row[column]).enumerate() {
+                let mut constant = value.constant.clone().filter(|own| {
+                    let fits =
+                        || own.casts.first().map_or(takes_fractions, |of| reads_fractions(of));
+                    is_typed && (!own.is_fraction || fits())
+                });
+                if is_default(&value.sql) && self.table.default_of(name).is_none() && is_typed {
+                    let text = self
+                        .table
+                        .next_values(&self.rows, name, 1)
+                        .map(|next| next.start.to_string());
+                    constant = Some(Constant { text, ..Constant::default() });
+                }
+                let Some(Constant { text, casts, .. }) = constant else {
+                    others.push((column, row, self.table.assigned(name, &value.sql)));
+                    continue;
+                };
+                match groups[first..].iter_mut().find(|group| group.casts == casts) {
+                    Some(group) => {
+                        group.texts.push(text);
+                        group.rows.push(row);
+                    }
+                    None => {
+                        groups.push(Group { column, casts, texts: vec![text], rows: vec![row] })
+                    }
+                }
+            }
+        }
+
+        // For each column, the computed arrays and the place of each row in them.
+        let mut arrays: Vec<Vec<ArrayRef>> = vec![Vec::new(); columns.len()];
+        let mut places = vec![vec![(0, 0); rows.len()]; columns.len()];
+        for groups in groups.chunks(EXPRESSIONS) {
+            let typed = self.cast_constants(columns, groups).await?;
+            for (group, values) in groups.iter().zip(typed.columns()) {
+                for (at, row) in group.rows.iter().enumerate() {
+                    places[group.column][*row] = (arrays[group.column].len(), at);
+                }
+                arrays[group.column].push(Arc::clone(values));
+            }
+        }
+        for others in others.chunks(EXPRESSIONS) {
+            let names: Vec<_> =
+                others.iter().map(|(column, ..)| columns[*column].clone()).collect();
+            let values: Vec<_> = others.iter().map(|(.., sql)| sql.clone()).collect();
+            let query =
+                self.plan(&format!("{with} SELECT {}", select_list(&values)), &names).await?;
+            let typed = queries::one_batch(&query.planner, query.planned, 1).await?;
+            for ((column, row, _), value) in others.iter().zip(typed.columns()) {
+                places[*column][*row] = (arrays[*column].len(), 0);
+                arrays[*column].push(Arc::clone(value));
+            }
+        }
+        let mut all = Vec::new();
+        for (mut parts, places) in arrays.into_iter().zip(places) {
+            if parts.iter().any(|part| part.data_type() != parts[0].data_type()) {
+                let typed = parts.iter().map(|part| part.data_type()).find(|of| !of.is_null());
+                let common = widest(typed.unwrap_or(parts[0].data_type()));
+                parts = parts
+                    .iter()
+                    .map(|part| strict_cast(part, &common))
+                    .collect::<Result<_, _>>()?;
+            }
+            let parts: Vec<_> = parts.iter().map(|part| part.as_ref()).collect();
+            all.push(interleave(&parts, &places).map_err(failed)?);
+        }
+        batch_of(columns, all, rows.len())
+    }
+
+    async fn cast_constants(
+        &mut self,
+        columns: &[String],
+        all: &[Group],
+    ) -> Result<RecordBatch, Error> {
+        let count = all.iter().map(|group| group.texts.len()).max().unwrap_or(0);
+        let (mut inputs, mut values) = (Vec::<ArrayRef>::new(), Vec::new());
+        for (at, group) in all.iter().enumerate() {
+            let texts = (0..count).map(|row| group.texts.get(row)?.as_deref());
+            inputs.push(Arc::new(texts.collect::<StringArray>()));
+            self.note_rounding(&columns[group.column], &inputs[at]);
+            let cast = |inner: String, of: &String| format!("CAST({inner} AS {of})");
+            let value = group.casts.iter().fold(format!("c{at}"), cast);
+            values.push(self.table.assigned(&columns[group.column], &value));
+        }
+        queries::compute(&self.planner.scope, &values, inputs, count).await
+    }
+}

@@ -1,0 +1,157 @@
+//! Checks the constraints of a table, and follows its columns through them.
+
+use arrow::util::display::array_value_to_string;
+use datafusion::sql::sqlparser::tokenizer::Token;
+use lakewright_proto::{quote, Error};
+
+use super::columns::{output, select_list};
+use super::queries;
+use crate::planning::planner::Planner;
+use crate::relations::tables::rows::Rows;
+use crate::relations::views::saved::Constraint;
+use crate::relations::views::tokens::{offset, tokenize, Tokens};
+use crate::relations::views::{invalid, SavedView};
+
+/// The reasons of the errors for a violation of `NOT NULL`, `UNIQUE`, `CHECK` and `FOREIGN KEY`,
+/// and for dropping a referenced key.
+pub const CONSTRAINT_REASONS: [&str; 5] = [NOT_NULL, UNIQUE, CHECK, FOREIGN, REFERENCED];
+const NOT_NULL: &str = "not_null_violation";
+pub(super) const UNIQUE: &str = "unique_violation";
+const CHECK: &str = "check_violation";
+pub(super) const FOREIGN: &str = "foreign_key_violation";
+pub(super) const REFERENCED: &str = "dependent_objects_still_exist";
+
+/// Returns an expression's tokens, regardless of how its names are quoted.
+pub(super) fn canonical(sql: &str) -> Vec<String> {
+    let tokens = tokenize(sql).unwrap_or_default();
+    let text = |at: usize| {
+        Tokens(&tokens[at..]).identifier().unwrap_or_else(|_| tokens[at].token.to_string())
+    };
+    (0..tokens.len()).map(text).collect()
+}
+
+pub(super) fn same_key(a: &[String], b: &[String]) -> bool {
+    let [a, b] = [a, b].map(|key| {
+        let mut parts: Vec<_> = key.iter().map(|sql| canonical(sql)).collect();
+        parts.sort();
+        parts
+    });
+    a == b
+}
+
+impl Constraint {
+    pub(super) fn not_null(column: &str) -> Self {
+        Self::Check(format!("{column} IS NOT NULL"))
+    }
+
+    /// Limits the length of a `varchar(n)` column.
+    pub(super) fn length(column: &str, limit: &str) -> Self {
+        Self::Check(format!("length({}) <= {limit}", quote::identifier(column)))
+    }
+
+    pub(super) fn is_length_of(&self, column: &str) -> bool {
+        let Self::Check(sql) = self else { return false };
+        *self == Self::length(column, sql.rsplit(' ').next().unwrap_or_default())
+    }
+
+    /// Gives a column another name. Returns whether the constraint uses it.
+    pub(super) fn rename(&mut self, column: &str, new: &str) -> bool {
+        let (mut is_used, new) = (false, quote::identifier(new));
+        let expressions = match self {
+            Self::Check(sql) => std::slice::from_mut(sql),
+            Self::Unique(key) | Self::Foreign { columns: key, .. } => key.as_mut_slice(),
+        };
+        for sql in expressions {
+            let tokens = tokenize(sql).unwrap_or_default();
+            for (at, token) in tokens.iter().enumerate().rev() {
+                let (mut before, mut rest) =
+                    (Tokens(&tokens[at.saturating_sub(1)..at]), Tokens(&tokens[at..]));
+                // Functions and types can have the same name.
+                let is_column = rest.identifier().is_ok_and(|name| name == column)
+                    && !rest.symbol(&Token::LParen)
+                    && rest.string().is_none()
+                    && !before.symbol(&Token::DoubleColon)
+                    && !before.words("as");
+                if is_column {
+                    let range = offset(sql, token.span.start)..offset(sql, token.span.end);
+                    sql.replace_range(range, &new);
+                    is_used = true;
+                }
+            }
+        }
+        is_used
+    }
+}
+
+/// Fails if a row of a relation violates a constraint. With `added`, only those rows can.
+pub(super) async fn verify(
+    planner: &Planner,
+    (key, view): (&str, &SavedView),
+    constraints: &[Constraint],
+    added: Option<Rows>,
+) -> Result<(), Error> {
+    if constraints.is_empty() {
+        return Ok(());
+    }
+    let (mut planner, mut checks) = (planner.clone(), Vec::new());
+    let all = queries::show(&mut planner, key, view.clone())?;
+    let new = added
+        .map(|rows| queries::show_as(&mut planner, "added", view.with_rows(rows)))
+        .transpose()?;
+    let violated = |what: String, reason: &str| {
+        Err(invalid(format!("a row of {key} violates {what}")).because(reason, &[]))
+    };
+    for constraint in constraints {
+        let columns = match constraint {
+            Constraint::Unique(columns) => columns,
+            // `verify_references` checks both of its tables.
+            Constraint::Foreign { .. } => continue,
+            Constraint::Check(sql) => {
+                checks.push(format!("WHEN NOT ({sql}) THEN {}", quote::literal(sql)));
+                continue;
+            }
+        };
+        let keys = |table: &str| format!("(SELECT {} FROM {table})", select_list(columns));
+        let names: Vec<_> = (0..columns.len()).map(output).collect();
+        let mut filter = format!("{} IS NOT NULL", names.join(" IS NOT NULL AND "));
+        if let Some(new) =
+            new.as_ref().filter(|_| view.rows().is_some_and(|own| own.base.is_some()))
+        {
+            let same: Vec<_> = names.iter().map(|name| format!("n.{name} = t.{name}")).collect();
+            filter =
+                format!("EXISTS (SELECT 1 FROM {} AS n WHERE {})", keys(new), same.join(" AND "));
+        }
+        let (from, names) = (keys(&all), names.join(", "));
+        let sql = format!(
+            "SELECT 1 FROM {from} AS t WHERE {filter} GROUP BY {names} HAVING count(*) > 1"
+        );
+        if first_value(&planner, &sql).await?.is_some() {
+            return violated(format!("UNIQUE ({})", columns.join(", ")), UNIQUE);
+        }
+    }
+    if checks.is_empty() {
+        return Ok(());
+    }
+    let failed = format!("SELECT CASE {} END AS c FROM {}", checks.join(" "), new.unwrap_or(all));
+    let sql = format!("SELECT c FROM ({failed}) AS v WHERE c IS NOT NULL");
+    let Some(condition) = first_value(&planner, &sql).await? else { return Ok(()) };
+    let check = Constraint::Check(condition.clone());
+    if let Some((_, of)) = view.type_names.iter().find(|(name, _)| check.is_length_of(name)) {
+        return Err(invalid(format!(
+            "a row of {key} violates CHECK ({condition}): value too long for type {of}"
+        )));
+    }
+    match condition.strip_suffix(" IS NOT NULL").map(canonical).as_deref() {
+        Some([column]) => {
+            let cause = format!("null value in column {column:?} violates not-null constraint");
+            violated(format!("CHECK ({condition}): {cause}"), NOT_NULL)
+        }
+        _ => violated(format!("CHECK ({condition})"), CHECK),
+    }
+}
+
+pub(super) async fn first_value(planner: &Planner, sql: &str) -> Result<Option<String>, Error> {
+    let all = planner.collect(&format!("{sql} LIMIT 1")).await?;
+    let first = all.iter().find(|rows| rows.num_rows() > 0);
+    Ok(first.map(|rows| array_value_to_string(rows.column(0), 0).unwrap_or_default()))
+}

@@ -1,0 +1,443 @@
+//! Collects the rows that one statement adds to a table and deletes from it.
+
+use std::collections::{BTreeSet, HashSet};
+use std::sync::Arc;
+
+use arrow::compute::{concat_batches, filter_record_batch};
+use arrow_array::cast::AsArray as _;
+use arrow_array::types::Int64Type;
+use arrow_array::{
+    Array as _, ArrayRef, BooleanArray, Date32Array, Int64Array, RecordBatch,
+    TimestampMicrosecondArray,
+};
+use arrow_schema::DataType;
+use futures::{FutureExt as _, TryStreamExt as _};
+use lakewright_proto::{Error, ErrorCode};
+use roaring::RoaringTreemap;
+
+use super::columns::output;
+use super::constraints;
+use super::output::Output;
+use super::queries::{self, Query};
+use super::steps::Step;
+use crate::planning::planner::Planner;
+use crate::relations::tables::files::{
+    batch_of, conform, failed, strict_cast, widest, PLAIN_SCALE,
+};
+use crate::relations::tables::origins::Supply;
+use crate::relations::tables::rows::{digests, Rows};
+use crate::relations::tables::scan::ADDRESS;
+use crate::relations::views::{invalid, SavedView, DAY_COLUMN};
+use crate::statements::access::attribution;
+use crate::statements::views::edit::Author;
+
+/// The memory for a table's uncommitted rows. More are written to a file.
+const BUFFER_BYTES: usize = 2 << 20;
+/// Buffered batches beyond this number are combined.
+const BUFFER_BATCHES: usize = 16;
+
+pub(crate) struct Edit<'a> {
+    /// The user's session, which resolves names.
+    reader: &'a Planner,
+    by: &'a Author,
+    /// Reads all tables as they were before the statement.
+    pub planner: Planner,
+    key: String,
+    pub table: SavedView,
+    pub rows: Rows,
+    /// The rows of this statement.
+    added: Rows,
+    output: Option<Output>,
+    deleted: RoaringTreemap,
+    /// Whether invalid data becomes the failure of the rows, instead of that of the statement.
+    pub defers_errors: bool,
+    /// The rows that the statement has affected.
+    pub count: u64,
+    /// The relations that it has read, for the access log.
+    pub sources: BTreeSet<String>,
+}
+
+fn is_full(buffer: &[RecordBatch]) -> bool {
+    buffer.iter().map(RecordBatch::get_array_memory_size).sum::<usize>() > BUFFER_BYTES
+}
+
+/// Returns the decimal places that a number needs, or `None` if it is zero or invalid.
+fn places(number: &str) -> Option<i64> {
+    let (digits, exponent) = number.split_once(['e', 'E']).unwrap_or((number, "0"));
+    let last = digits.rfind(|c: char| matches!(c, '1'..='9'))? as i64;
+    let point = digits.find('.').unwrap_or(digits.len()) as i64;
+    (last - point + i64::from(last < point)).checked_sub(exponent.parse().ok()?)
+}
+
+impl<'a> Edit<'a> {
+    pub fn new(
+        (reader, by): (&'a Planner, &'a Author),
+        planner: Planner,
+        (key, table): (&str, SavedView),
+        rows: Rows,
+    ) -> Self {
+        let added = rows.emptied();
+        let (key, (deleted, sources)) = (key.to_owned(), Default::default());
+        Self {
+            reader,
+            by,
+            planner,
+            key,
+            table,
+            rows,
+            added,
+            output: None,
+            deleted,
+            defers_errors: false,
+            count: 0,
+            sources,
+        }
+    }
+
+    /// Applies [`Self::defers_errors`] to a result.
+    fn deferring<T: Default>(&mut self, result: Result<T, Error>) -> Result<T, Error> {
+        let defers = self.defers_errors && !self.table.is_temporary();
+        match result {
+            Err(e) if defers && e.code == ErrorCode::InvalidArgument => {
+                self.rows.failure.get_or_insert(e);
+                Ok(T::default())
+            }
+            other => other,
+        }
+    }
+
+    /// Records whether a column without a declared scale will round one of these numbers.
+    pub fn note_rounding(&mut self, column: &str, texts: &ArrayRef) {
+        let is_plain = self.table.cast_type(column).is_some_and(|of| {
+            ["numeric", "decimal"].iter().any(|name| of.eq_ignore_ascii_case(name))
+        });
+        let Some(texts) = texts.as_string_opt::<i32>().filter(|_| is_plain) else { return };
+        if texts.iter().flatten().any(|text| places(text.trim()) > Some(i64::from(PLAIN_SCALE))) {
+            self.rows.rounded.insert(column.to_owned());
+        }
+    }
+
+    /// Gives the table's rows addresses, by which the statement can delete them.
+    pub async fn address_rows(&mut self) -> Result<(), Error> {
+        if self.table.position(ADDRESS).is_some() {
+            return Err(invalid(format!(
+                "{ADDRESS} is a system column; rename that of {}",
+                self.key
+            )));
+        }
+        self.rows.addressed = Some(self.rows.parts(&self.planner.scope).await?);
+        queries::show(&mut self.planner, &self.key, self.table.with_rows(self.rows.clone()))
+            .map(drop)
+    }
+
+    /// Plans a query, and records that its first columns supply values to `columns`.
+    pub async fn plan(&mut self, sql: &str, columns: &[String]) -> Result<Query, Error> {
+        let sql = queries::qualified(self.reader, sql, self.by).boxed().await?;
+        let query =
+            queries::plan_stored(&self.planner, self.rows.host.as_ref(), &sql).boxed().await?;
+        if !query.planned.reads_nothing()? {
+            self.rows.is_seed = false;
+            self.sources
+                .extend(attribution::relations_read(&query.planner, &sql, &query.planned).await?);
+        }
+        self.rows.lineage.trace(&query, columns).boxed().await?;
+        Ok(query)
+    }
+
+    /// Plans and runs a step.
+    pub async fn run(&mut self, step: &Step) -> Result<(), Error> {
+        let columns = step.columns.as_deref().unwrap_or_default();
+        let query = self.plan(&step.sql, columns).await?;
+        if let Some(sql) = &step.origin {
+            let sql = queries::qualified(self.reader, sql, self.by).boxed().await?;
+            let names = columns.iter().cloned().zip((0..columns.len()).map(output)).collect();
+            self.rows.lineage.remember(&self.planner, &self.key, sql, names).boxed().await?;
+        }
+        if step.deletes && step.columns.is_some() {
+            self.rows.lineage.supply = self.rows.lineage.supply.max(Supply::Updated);
+        }
+        self.rows.is_seed = false;
+        let mut keys = vec![HashSet::new(); step.keys.len()];
+        let mut result = query.planner.run(query.planned).await?;
+        while let Some(batch) = self.deferring(result.try_next().await)? {
+            let (values, rest) = batch.columns().split_at(columns.len());
+            let is_new: Vec<bool> = match rest.last().filter(|_| step.deletes) {
+                Some(addresses) => {
+                    let addresses = strict_cast(addresses, &DataType::Int64)?;
+                    let addresses = addresses.as_primitive::<Int64Type>().values();
+                    addresses.iter().map(|address| self.deleted.insert(*address as u64)).collect()
+                }
+                None => first_of_keys(rest, &step.keys, &mut keys, batch.num_rows())?,
+            };
+            if step.is_strict && is_new.contains(&false) {
+                return Err(invalid(format!(
+                    "the statement cannot affect a row of {} a second time; more than one row of its \
+                     source matches",
+                    self.key
+                )));
+            }
+            let rows = batch_of(columns, values.to_vec(), batch.num_rows())?;
+            let rows = filter_record_batch(&rows, &BooleanArray::from(is_new)).map_err(failed)?;
+            match (&step.columns, step.deletes) {
+                (None, _) => self.count += rows.num_rows() as u64,
+                (Some(_), true) => self.update(rows).await?,
+                (Some(_), false) => self.insert(rows).await?,
+            }
+        }
+        Ok(())
+    }
+
+    /// Adds the result of a query.
+    pub async fn fill(&mut self, query: Query, names: &[String]) -> Result<(), Error> {
+        let mut result = query.planner.run(query.planned).await?;
+        while let Some(batch) = self.deferring(result.try_next().await)? {
+            self.write(batch_of(names, batch.columns().to_vec(), batch.num_rows())?).await?;
+        }
+        Ok(())
+    }
+
+    /// Adds rows that a client sent. Omitted columns get their defaults.
+    pub async fn append(
+        &mut self,
+        names: &[String],
+        rows: RecordBatch,
+        casts: bool,
+    ) -> Result<(), Error> {
+        self.rows.lineage.supply = Supply::Mixed;
+        let (mut names, mut all) = (names.to_vec(), rows.columns().to_vec());
+        let (mut positions, mut values) = (Vec::new(), Vec::new());
+        for (at, name) in names.iter().enumerate().filter(|_| casts) {
+            self.note_rounding(name, &all[at]);
+            let stored = self.rows.layout.schema.field_with_name(name).map_err(failed)?.data_type();
+            let is_text =
+                self.table.cast_type(name).is_some_and(|of| of.eq_ignore_ascii_case("text"));
+            if stored != all[at].data_type() || !(is_text || stored.is_numeric()) {
+                positions.push(at);
+                values.push(self.table.assigned(name, &format!("c{at}")));
+            }
+        }
+        for name in self.table.defaulted(&names) {
+            values.push(self.table.assigned(&name, "DEFAULT"));
+            names.push(name);
+        }
+        if !values.is_empty() && rows.num_rows() > 0 {
+            let computed =
+                queries::compute(&self.planner.scope, &values, all.clone(), rows.num_rows())
+                    .boxed()
+                    .await?;
+            let (cast, defaults) = computed.columns().split_at(positions.len());
+            for (at, values) in positions.into_iter().zip(cast) {
+                all[at] = Arc::clone(values);
+            }
+            all.extend_from_slice(defaults);
+        }
+        self.insert(batch_of(&names, all, rows.num_rows())?).await
+    }
+
+    /// Adds new rows, except those of erased people.
+    async fn insert(&mut self, mut rows: RecordBatch) -> Result<(), Error> {
+        self.check_documents(&rows)?;
+        if let Some(erased) = self.rows.host.erased(&rows)? {
+            let others: Vec<bool> = erased.iter().map(|is_erased| !is_erased).collect();
+            rows = filter_record_batch(&rows, &BooleanArray::from(others)).map_err(failed)?;
+        }
+        self.write(rows).await
+    }
+
+    /// Adds the new versions of deleted rows.
+    async fn update(&mut self, rows: RecordBatch) -> Result<(), Error> {
+        self.check_documents(&rows)?;
+        if self.rows.host.erased(&rows)?.is_some_and(|erased| erased.contains(&true)) {
+            return Err(invalid(format!(
+                "an updated row of {} would identify an erased person",
+                self.key
+            )));
+        }
+        self.write(rows).await
+    }
+
+    /// A cast accepts any text as JSON, which would make later queries fail.
+    fn check_documents(&self, rows: &RecordBatch) -> Result<(), Error> {
+        for (name, _) in self.table.type_names.iter().filter(|(_, of)| of.starts_with("json")) {
+            let Some(values) = rows.column_by_name(name).filter(|own| own.data_type().is_string())
+            else {
+                continue;
+            };
+            let texts = strict_cast(values, &DataType::Utf8)?;
+            for text in texts.as_string::<i32>().iter().flatten() {
+                serde_json::from_str::<serde::de::IgnoredAny>(text).map_err(|e| {
+                    invalid(format!("invalid input syntax for type json in {name}: {e}"))
+                })?;
+            }
+        }
+        Ok(())
+    }
+
+    async fn write(&mut self, rows: RecordBatch) -> Result<(), Error> {
+        let count = rows.num_rows();
+        if count == 0 {
+            return Ok(());
+        }
+        self.widen(&rows).boxed().await?;
+        let (scope, layout, table) = (&self.planner.scope, &self.rows.layout, &mut self.table);
+        let rows = conform(&rows, &layout.schema, |name| {
+            let values: ArrayRef = match name {
+                "_built_at" => Arc::new(
+                    TimestampMicrosecondArray::from_value(scope.overlay.now_us, count)
+                        .with_timezone("UTC"),
+                ),
+                "_snapshot" => Arc::new(Int64Array::from_value(scope.version as i64, count)),
+                DAY_COLUMN if !table.has_own_day() => {
+                    Arc::new(Date32Array::from_value(layout.date as i32, count))
+                }
+                _ => Arc::new(Int64Array::from_iter_values(
+                    table.next_values(&self.rows, name, count)?,
+                )),
+            };
+            Some(values)
+        })?;
+        self.count += count as u64;
+        self.added.buffer.push(rows);
+        if self.output.is_some() || is_full(&self.added.buffer) {
+            self.flush().boxed().await?;
+        }
+        Ok(())
+    }
+
+    /// Widens the columns without a declared scale whose storage would change one of these values.
+    async fn widen(&mut self, rows: &RecordBatch) -> Result<(), Error> {
+        let (mut fields, mut is_changed) = (self.rows.fields(&self.table)?, false);
+        for (field, (_, listed)) in fields.iter_mut().zip(&mut self.table.columns) {
+            let (stored, wide) = (field.data_type(), widest(field.data_type()));
+            let values = rows.column_by_name(field.name()).filter(|values| {
+                (wide != *stored || wide.is_decimal())
+                    && values.data_type() != stored
+                    && values.logical_null_count() < values.len()
+            });
+            let Some(values) = values else { continue };
+            let fits = |of: &DataType| {
+                let back =
+                    strict_cast(values, of).and_then(|own| strict_cast(&own, values.data_type()));
+                back.is_ok_and(|back| back.to_data() == values.to_data())
+            };
+            if fits(stored) {
+                continue;
+            }
+            self.rows
+                .rounded
+                .extend((wide.is_decimal() && !fits(&wide)).then(|| field.name().clone()));
+            if wide != *stored {
+                *listed = widest(&listed.parse().unwrap_or_else(|_| wide.clone())).to_string();
+                field.set_data_type(wide);
+                is_changed = true;
+            }
+        }
+        if is_changed {
+            self.close().await?;
+            self.rows.layout.define(&fields);
+        }
+        Ok(())
+    }
+
+    async fn flush(&mut self) -> Result<(), Error> {
+        let mut output = match self.output.take() {
+            Some(output) => output,
+            None => Output::new(&self.planner, self.rows.host.store(), &self.rows.layout)?,
+        };
+        for rows in std::mem::take(&mut self.added.buffer) {
+            output = output.write(&self.planner, rows).await?;
+        }
+        self.output = Some(output);
+        Ok(())
+    }
+
+    async fn close(&mut self) -> Result<(), Error> {
+        if let Some(output) = self.output.take() {
+            let is_whole = self.rows.base.is_none()
+                && self.rows.files.len() + self.rows.buffer.len() + self.added.files.len() == 0
+                && !self.table.is_temporary();
+            let file = output.finish(&self.planner, self.rows.host.as_ref(), is_whole).await?;
+            self.added.files.push((Arc::new(file), RoaringTreemap::new()));
+        }
+        Ok(())
+    }
+
+    async fn take_added(&mut self) -> Result<Rows, Error> {
+        self.close().boxed().await?;
+        let mut rows = self.rows.added();
+        rows.files = std::mem::take(&mut self.added.files);
+        rows.buffer = std::mem::take(&mut self.added.buffer);
+        Ok(rows)
+    }
+
+    /// Moves the new rows to a table of their own, and returns its name.
+    pub async fn propose(&mut self) -> Result<String, Error> {
+        let mut rows = self.take_added().await?;
+        rows.addressed = Some(rows.parts(&self.planner.scope).await?);
+        self.count = 0;
+        // The statement's query returns more rows than it inserts.
+        self.rows.lineage.writes += 1;
+        queries::show_as(&mut self.planner, "proposed", self.table.with_rows(rows))
+    }
+
+    /// Returns the changed table. Fails if a new row violates a constraint.
+    pub async fn finish(&mut self) -> Result<SavedView, Error> {
+        self.rows.delete(&self.deleted)?;
+        self.rows.lineage.writes += 1;
+        let added = self.take_added().await?;
+        self.rows.buffer.extend_from_slice(&added.buffer);
+        self.rows.files.extend_from_slice(&added.files);
+        if self.rows.buffer.len() > BUFFER_BATCHES {
+            let schema = &self.rows.layout.schema;
+            let all = self.rows.buffer.iter().map(|rows| conform(rows, schema, |_| None));
+            let all = all.collect::<Result<Vec<_>, _>>()?;
+            self.rows.buffer = vec![concat_batches(schema, &all).map_err(failed)?];
+        }
+        if is_full(&self.rows.buffer) {
+            self.added.buffer = std::mem::take(&mut self.rows.buffer);
+            self.flush().boxed().await?;
+            self.close().boxed().await?;
+            self.rows.files.append(&mut self.added.files);
+        }
+        if added.files.len() + added.buffer.len() > 0 {
+            let table = self.table.with_rows(self.rows.clone());
+            let checked = constraints::verify(
+                &self.planner,
+                (&self.key, &table),
+                table.constraints(),
+                Some(added),
+            )
+            .boxed()
+            .await;
+            self.deferring(checked)?;
+        }
+        Ok(self.table.with_rows(self.rows.clone()))
+    }
+}
+
+/// Marks the rows that share no key with an earlier marked row. A key with a null is never shared.
+fn first_of_keys(
+    mut columns: &[ArrayRef],
+    widths: &[usize],
+    seen: &mut [HashSet<u128>],
+    count: usize,
+) -> Result<Vec<bool>, Error> {
+    let mut keys: Vec<Vec<Option<u128>>> = Vec::new();
+    for width in widths {
+        let (own, rest) = columns.split_at(*width);
+        let known = |(row, key): (usize, u128)| own.iter().all(|c| c.is_valid(row)).then_some(key);
+        keys.push(digests(own)?.into_iter().enumerate().map(known).collect());
+        columns = rest;
+    }
+    let is_first = |row: usize| {
+        let is_first = keys
+            .iter()
+            .zip(&*seen)
+            .all(|(own, seen)| own[row].is_none_or(|key| !seen.contains(&key)));
+        for (own, seen) in keys.iter().zip(&mut *seen).filter(|_| is_first) {
+            seen.extend(own[row]);
+        }
+        is_first
+    };
+    Ok((0..count).map(is_first).collect())
+}

@@ -1,0 +1,442 @@
+//! Applies a statement to a transaction's draft.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use futures::future::BoxFuture;
+use futures::FutureExt as _;
+use lakewright_proto::{reasons, Error, ErrorCode, Feature, Layer};
+
+use super::definition::{Alteration, CreateTable, TableEdit};
+use super::parse::{Write, WriteStatement};
+use super::{references, Draft};
+use crate::planning::planner::Planner;
+use crate::relations::passport::open_loads;
+use crate::relations::tables::files::WriteHost;
+use crate::relations::views::names::{is_builtin, key, TEMPORARY};
+use crate::relations::views::saved::{Pending, SavedTable};
+use crate::relations::views::{invalid, SavedView, Views};
+use crate::statements::views::check;
+use crate::statements::views::edit::{self, Author};
+use crate::statements::views::statement::{CreateView, DropViews, ViewName, ViewStatement};
+
+/// The suffix of the name that dbt gives to a model while it replaces it.
+const BACKUP: &str = "__dbt_backup";
+
+/// Maximum relations and schemas that one transaction changes.
+const MAX_CHANGES: usize = 2_500;
+
+/// What a name refers to.
+enum Found {
+    Saved(String, Arc<SavedView>),
+    Silver(String),
+}
+
+pub(crate) struct Execution<'a> {
+    /// The user's session, with the draft as it was before the statement.
+    pub reader: Planner,
+    /// Hides no table, so that it can check the views of all users.
+    pub checker: &'a Planner,
+    pub by: &'a Author,
+    pub host: &'a Arc<dyn WriteHost>,
+    /// Whether values are computed in the session's time zone.
+    pub keeps_zone: bool,
+    pub views: Views,
+    pub draft: Draft,
+    pub count: u64,
+    pub sources: BTreeSet<String>,
+}
+
+/// The outcome of a statement.
+pub struct Written {
+    /// The transaction's changes so far.
+    pub draft: Draft,
+    /// The number of rows that it affected.
+    pub rows: u64,
+    /// The relations that it read, as `schema.name`.
+    pub sources: BTreeSet<String>,
+}
+
+/// Runs a statement of the user of `reader`. This session must hide no table.
+pub(crate) fn write<'a>(
+    planner: &'a Planner,
+    reader: &'a Planner,
+    by: &'a Author,
+    host: &'a Arc<dyn WriteHost>,
+    draft: &'a Draft,
+    statement: &'a WriteStatement,
+) -> BoxFuture<'a, Result<Written, Error>> {
+    Box::pin(async move {
+        let before = draft.apply(&*planner.scope.saved_views()?)?;
+        planner.scope.catalog.require(statement.feature())?;
+        let mut reader = reader.clone();
+        // Rows that are copied must not be older than the table's revision.
+        if !matches!(statement.0, Write::Change(_)) {
+            reader.scope.version = planner.scope.resources.version()?;
+        }
+        let reader = reader.with_draft(before.clone())?;
+        let loading = open_loads::tables(
+            &planner.scope.catalog.view(),
+            planner.scope.tenant,
+            reader.scope.version,
+        )?;
+        let mut execution = Execution {
+            reader,
+            checker: planner,
+            by,
+            views: before.clone(),
+            draft: draft.clone(),
+            host,
+            keeps_zone: !statement.stores_query(),
+            count: 0,
+            sources: BTreeSet::new(),
+        };
+        execution.run(&statement.0).boxed().await?;
+        let Execution { reader, views, mut draft, count, sources, .. } = execution;
+        if !statement.0.cascades() {
+            views.require_targets(&before)?;
+        }
+        if !statement.0.renames() {
+            references::verify_references(&reader, &before, &views).boxed().await?;
+        }
+        draft.record(&before, &views);
+        draft.loading.extend(loading.intersection(&sources).cloned());
+        if draft.edits.len() + draft.temporary.len() + draft.schemas.len() + draft.access.len()
+            > MAX_CHANGES
+        {
+            let message = format!("a transaction can change at most {MAX_CHANGES} relations");
+            return Err(Error::new(ErrorCode::ResourceExhausted, message));
+        }
+        if draft.silver.is_some() && !(draft.edits.is_empty() && draft.schemas.is_empty()) {
+            return Err(not_alone());
+        }
+        let has_others = draft.silver.is_some() || draft.edits.len() + draft.schemas.len() > 0;
+        // The rows must not be visible before their masks and policies apply.
+        if has_others
+            && draft.access.iter().any(|own| draft.silver.is_some() || !own.changes_privileges())
+        {
+            return Err(invalid(
+                "a transaction cannot change both access rules and relations; run COMMIT first",
+            ));
+        }
+        Ok(Written { draft, rows: count, sources })
+    })
+}
+
+fn not_alone() -> Error {
+    invalid("a change to a Silver table must be the only change of its transaction")
+}
+
+pub(super) fn exists(what: &str, name: &str) -> Error {
+    Error::new(ErrorCode::AlreadyExists, format!("{what} {name} already exists"))
+}
+
+fn no_schema(name: &str) -> Error {
+    Error::new(ErrorCode::NotFound, format!("schema {name} does not exist"))
+}
+
+pub(super) fn read_only(message: String) -> Error {
+    invalid(message).because(reasons::READ_ONLY, &[])
+}
+
+impl Execution<'_> {
+    async fn run(&mut self, write: &Write) -> Result<(), Error> {
+        match write {
+            Write::View(ViewStatement::Create(create)) => self.create(create, None).boxed().await?,
+            Write::CreateTable(table) => self.create(&table.create, Some(table)).boxed().await?,
+            Write::View(ViewStatement::Drop(drop)) => self.remove(drop, false)?,
+            Write::DropTables(drop) => self.remove(drop, true)?,
+            Write::View(ViewStatement::Refresh(name)) => {
+                let (key, view) = self.saved(name)?;
+                if !view.is_mart() {
+                    return Err(invalid(format!("{key} is not a materialized view")));
+                }
+                self.put(key, SavedView { pending: Some(Pending::Query), ..view });
+            }
+            Write::Alter { name, if_exists, is_view, actions } => {
+                match (self.find(name, *if_exists)?, actions.as_slice()) {
+                    (None, _) => {}
+                    (Some(Found::Silver(table)), [only]) => {
+                        self.change_silver(table, *is_view, &only.of_silver()?)?
+                    }
+                    (Some(Found::Silver(_)), _) => return Err(not_alone()),
+                    (Some(Found::Saved(key, view)), [Alteration::Rename(new)]) => {
+                        self.rename(key, &view, new)?
+                    }
+                    (Some(Found::Saved(key, view)), _) if !view.is_table() => {
+                        return Err(invalid(format!(
+                            "changing the columns of {key} is not supported; create it again"
+                        )))
+                    }
+                    (Some(Found::Saved(key, _)), _) => {
+                        self.reader.scope.catalog.require(Feature::TableEdits)?;
+                        for action in actions {
+                            let table = Arc::clone(&self.views.all[&key]);
+                            self.alter(&key, &table, action).boxed().await?;
+                        }
+                    }
+                }
+            }
+            Write::Change(change) => self.change(change).boxed().await?,
+            Write::Truncate { names, restarts } => {
+                for name in names {
+                    self.truncate(name, *restarts)?;
+                }
+            }
+            Write::Comment { name, column, text } => {
+                let (key, mut view) = self.saved(name)?;
+                match column {
+                    None => view.description.clone_from(text),
+                    Some(column) if view.columns.iter().all(|(name, _)| name != column) => {
+                        return Err(invalid(format!("column {column} of {key} does not exist")));
+                    }
+                    Some(column) if text.is_empty() => _ = view.comments.remove(column),
+                    Some(column) => _ = view.comments.insert(column.clone(), text.clone()),
+                }
+                self.put(key, view);
+            }
+            Write::Index { name, if_not_exists, unique } => {
+                let (key, mut view) = self.saved(name)?;
+                if view.is_mart() {
+                    // dbt creates the indexes that it misses instead of refreshing the view.
+                    view.pending = Some(Pending::Query);
+                }
+                let index = unique.as_ref().and_then(|own| own.name.as_ref());
+                let is_known = view
+                    .table
+                    .as_ref()
+                    .zip(index)
+                    .is_some_and(|(table, index)| table.named.contains_key(index));
+                self.put(key.clone(), view);
+                if !(is_known && *if_not_exists) {
+                    self.constrain(&key, unique.as_slice()).boxed().await?;
+                }
+            }
+            Write::DropIndexes(drop) => {
+                drop.names.iter().try_for_each(|name| self.drop_index(name))?
+            }
+            Write::View(ViewStatement::Access(all)) => {
+                for statement in all {
+                    self.change_access(statement)?;
+                }
+            }
+            // Every commit records statistics and compacts files.
+            Write::Maintenance(_) => {}
+            Write::CreateSchema { name, if_not_exists } => {
+                if !self.has_schema(name) {
+                    self.draft.schemas.insert(name.clone(), true);
+                } else if !if_not_exists {
+                    return Err(exists("schema", name));
+                }
+            }
+            Write::DropSchema { name, if_exists, cascade } => {
+                let own = self.views.all.iter().filter(|(key, view)| view.address(key).0 == name);
+                let own: BTreeSet<String> = own.map(|(key, _)| key.clone()).collect();
+                if is_builtin(name) {
+                    return Err(read_only(format!("schema {name} is built in")));
+                } else if !self.has_schema(name) {
+                    return if *if_exists { Ok(()) } else { Err(no_schema(name)) };
+                } else if !own.is_empty() && !cascade {
+                    return Err(invalid(format!("schema {name} is not empty; use CASCADE")));
+                }
+                self.draft.dropped.extend(self.views.remove(&own, true, self.by)?);
+                self.draft.dropped.extend(own);
+                self.draft.schemas.insert(name.clone(), false);
+            }
+        }
+        Ok(())
+    }
+
+    pub(super) fn put(&mut self, key: String, view: SavedView) {
+        self.views.all.insert(key, Arc::new(view));
+    }
+
+    fn has_schema(&self, name: &str) -> bool {
+        is_builtin(name) || name == "public" || self.views.schemas().any(|known| known == name)
+    }
+
+    fn find(&self, written: &ViewName, is_optional: bool) -> Result<Option<Found>, Error> {
+        let (scope, (schema, name)) = (&self.reader.scope, written.split(&self.reader.scope.slug)?);
+        let schema = schema.or(scope.listed_schema_of(name)?);
+        if let Some((key, view)) = scope.view_named(schema, name)? {
+            return Ok(Some(Found::Saved(key, view)));
+        }
+        let is_dropped = self.draft.edits.contains_key(name);
+        let mut layers = scope.search.to_vec();
+        layers.retain(|layer| schema.is_none_or(|schema| schema == layer.as_str()));
+        match scope.locate(&layers, name)?.filter(|layer| *layer != Layer::Gold || !is_dropped) {
+            Some(Layer::Silver) => Ok(Some(Found::Silver(name.to_owned()))),
+            Some(layer) => Err(read_only(format!("{layer}.{name} is read-only in SQL"))),
+            None if is_optional => Ok(None),
+            None => {
+                let message = format!("relation {} does not exist", written.0.join("."));
+                Err(Error::new(ErrorCode::NotFound, message).because(reasons::UNDEFINED_TABLE, &[]))
+            }
+        }
+    }
+
+    pub(super) fn saved(&self, name: &ViewName) -> Result<(String, SavedView), Error> {
+        match self.find(name, false)? {
+            Some(Found::Saved(key, view)) => Ok((key, SavedView::clone(&view))),
+            _ => Err(read_only(format!(
+                "{} is a Silver table, whose rows are read-only in SQL; use `lakewright load`",
+                name.0.join(".")
+            ))),
+        }
+    }
+
+    /// Returns the key for a new relation, and the relation that is in its way.
+    fn place(&self, schema: &str, name: &str) -> Result<(String, Option<Arc<SavedView>>), Error> {
+        if is_builtin(schema) && schema != "gold" && schema != TEMPORARY {
+            return Err(read_only(format!(
+                "schema {schema} is read-only in SQL; create {name} in gold or in a new schema"
+            )));
+        } else if !self.has_schema(schema) {
+            return Err(no_schema(schema));
+        }
+        let key = key(Some(schema), name);
+        let old = self.views.all.get(&key).cloned();
+        match old.as_ref().map(|old| old.address(&key)) {
+            Some(other) if other != (schema, name) => {
+                let message = format!(
+                    "{schema}.{name} and {}.{} would both be stored as gold.{key}; rename one",
+                    other.0, other.1
+                );
+                return Err(Error::new(ErrorCode::AlreadyExists, message));
+            }
+            None if schema != TEMPORARY && !self.draft.edits.contains_key(&key) => {
+                check::require_free_key(&self.checker.scope, &key)?
+            }
+            _ => {}
+        }
+        let is_free = self.views.project.as_ref().is_some_and(|p| p.replaceable.contains(&key));
+        Ok((key, old.filter(|_| !is_free)))
+    }
+
+    async fn create(
+        &mut self,
+        create: &CreateView,
+        table: Option<&CreateTable>,
+    ) -> Result<(), Error> {
+        let (schema, name) = create.name.split(&self.reader.scope.slug)?;
+        let settings = Arc::clone(&self.reader.scope.session_settings);
+        let first = settings.listed_schemas().find(|schema| self.has_schema(schema));
+        let first = first.filter(|schema| !is_builtin(schema) && *schema != "public");
+        let temporary = table.filter(|table| table.is_temporary).map(|_| TEMPORARY);
+        let schema = temporary.or(schema).or(first).unwrap_or("gold");
+        let (key, old) = self.place(schema, name)?;
+        match &old {
+            Some(_) if create.if_not_exists => return Ok(()),
+            Some(old) if !create.or_replace || old.is_table() => {
+                return Err(exists("relation", name))
+            }
+            _ => {}
+        }
+        let mut view = SavedView::new(create, self.by);
+        view.model = Some((schema.to_owned(), name.to_owned()));
+        view.grantees = old.map(|old| old.grantees.clone()).unwrap_or_default();
+        if let Some(table) = table {
+            view.table = Some(SavedTable { on_commit: table.on_commit, ..SavedTable::default() });
+            (view, self.count) = match &table.columns {
+                Some(columns) => (self.declared((&key, view), columns).boxed().await?, 0),
+                None => {
+                    self.computed((&key, view), &create.columns, table.has_rows).boxed().await?
+                }
+            };
+            self.put(key.clone(), view);
+            if let Some(columns) = &table.columns {
+                self.constrain(&key, &columns.named).boxed().await?;
+            }
+            return Ok(());
+        }
+        view.pending = view.materialized.then_some(Pending::Query);
+        let reads = edit::default_reads(&self.reader, &self.views, &view.sql, self.by).await?;
+        let mut keys = reads.iter().filter_map(|read| read.strip_prefix("gold."));
+        if view.is_temporary() || keys.any(|key| self.draft.temporary.contains_key(key)) {
+            return Err(invalid("temporary views and views of temporary tables are not supported"));
+        }
+        edit::define(self.checker, &mut self.views, (&key, view), &create.columns, self.by)
+            .boxed()
+            .await?;
+        check::check_view(self.checker, &mut self.views, &key).boxed().await
+    }
+
+    fn remove(&mut self, drop: &DropViews, is_table: bool) -> Result<(), Error> {
+        let mut keys = BTreeSet::new();
+        for name in &drop.names {
+            match self.find(name, drop.if_exists)? {
+                Some(Found::Saved(key, view)) => {
+                    view.require_kind(&key, is_table, drop.materialized)?;
+                    keys.insert(key);
+                }
+                Some(Found::Silver(table)) => {
+                    self.change_silver(table, !is_table, &TableEdit::Drop)?
+                }
+                None => {}
+            }
+        }
+        self.draft.cascaded.extend(self.views.remove(&keys, drop.cascade, self.by)?);
+        self.draft.dropped.extend(keys);
+        Ok(())
+    }
+
+    /// Only a unique index has an effect, so any other name is accepted.
+    fn drop_index(&mut self, name: &ViewName) -> Result<(), Error> {
+        let (schema, name) = name.split(&self.reader.scope.slug)?;
+        for (key, view) in &mut self.views.all {
+            if !view.table.as_ref().is_some_and(|own| own.has_index(name)) {
+                continue;
+            }
+            let (scope, table) = (&self.reader.scope, view.address(key).1);
+            let found = scope.view_named(schema.or(scope.listed_schema_of(table)?), table)?;
+            if found.is_some_and(|(found, _)| found == *key) {
+                Arc::make_mut(view).table.get_or_insert_default().drop_constraint(name);
+            }
+        }
+        Ok(())
+    }
+
+    fn rename(&mut self, old: String, view: &SavedView, name: &str) -> Result<(), Error> {
+        let schema = view.address(&old).0.to_owned();
+        let (key, None) = self.place(&schema, name)? else { return Err(exists("relation", name)) };
+        let pending = match &view.pending {
+            None if view.is_table() => view.with_rows(self.rows_of(&old, view)?).pending,
+            None if view.materialized => Some(Pending::Query),
+            pending => pending.clone(),
+        };
+        self.views.all.remove(&old);
+        let first = self.draft.renamed.remove(&old);
+        let first = first.or_else(|| self.draft.is_original(&old).then(|| old.clone()));
+        self.draft.renamed.extend(first.map(|first| (key.clone(), first)));
+        if name.ends_with(BACKUP) {
+            self.draft.backups.insert(old, key.clone());
+        } else if !view.address(&old).1.ends_with(BACKUP) {
+            self.reader.scope.require_renamable(view.address(&old))?;
+        }
+        self.put(
+            key,
+            SavedView { model: Some((schema, name.to_owned())), pending, ..view.clone() },
+        );
+        Ok(())
+    }
+
+    fn change_silver(
+        &mut self,
+        table: String,
+        as_view: bool,
+        edit: &TableEdit,
+    ) -> Result<(), Error> {
+        if as_view {
+            return Err(invalid(format!("{table} is a table, not a view")));
+        } else if self.draft.silver.is_some() {
+            return Err(not_alone());
+        }
+        if let TableEdit::DropColumn(column, true) = edit {
+            if self.reader.scope.table_schema(Layer::Silver, &table)?.index_of(column).is_err() {
+                return Ok(());
+            }
+        }
+        self.draft.silver = Some((table, edit.clone()));
+        Ok(())
+    }
+}

@@ -1,0 +1,207 @@
+//! The statements that write SQL tables, and the transactions in which they and views change.
+//!
+//! Statements change only a [`Draft`]. Each computes its rows once, into memory or uncommitted
+//! files. The commit applies them to the table's current files, and pins everything in one command.
+
+mod alter;
+mod change;
+mod columns;
+pub(crate) mod commit;
+mod constants;
+mod constraints;
+mod definition;
+mod edit;
+pub(crate) mod execute;
+mod grants;
+mod lineage;
+mod modify;
+mod output;
+mod parse;
+mod queries;
+pub(crate) mod references;
+pub(crate) mod seed;
+mod steps;
+pub(crate) mod store;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use lakewright_proto::Error;
+
+use crate::relations::tables::{conflict, files};
+use crate::relations::views::saved::{OnCommit, SavedTable};
+use crate::relations::views::{SavedView, Views};
+use crate::statements::access::statement::AccessStatement;
+
+pub use constraints::CONSTRAINT_REASONS;
+pub use definition::TableEdit;
+pub use execute::Written;
+pub use parse::WriteStatement;
+pub use seed::Seed;
+pub use store::StoredTable;
+
+type Entry = Option<Arc<SavedView>>;
+
+/// Returns whether two states of a table differ only in their rows and comments.
+fn is_same_table(a: &SavedView, b: &SavedView) -> bool {
+    let definition = |view: &SavedView| {
+        let mut table = SavedTable { revision: String::new(), ..view.table.clone()? };
+        table.sequences.values_mut().for_each(|last| *last = 0);
+        Some(table)
+    };
+    a.columns == b.columns && definition(a) == definition(b)
+}
+
+/// The uncommitted changes of a transaction, and the temporary tables of its session.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Draft {
+    /// The definitions before and after the transaction, by key.
+    edits: BTreeMap<String, (Entry, Entry)>,
+    temporary: BTreeMap<String, Arc<SavedView>>,
+    /// The keys of the tables that have lost a column with `CASCADE`.
+    reshaped: BTreeSet<String>,
+    /// Whether each created or dropped schema exists afterwards.
+    schemas: BTreeMap<String, bool>,
+    /// The keys of dbt's backups, by the key that they had before.
+    backups: BTreeMap<String, String>,
+    /// The committed key of each renamed relation, by its present key.
+    renamed: BTreeMap<String, String>,
+    /// The keys of the views that `CASCADE` has dropped.
+    cascaded: BTreeSet<String>,
+    /// The keys of the other relations that statements have dropped.
+    dropped: BTreeSet<String>,
+    /// The tables that statements have read during a load.
+    loading: BTreeSet<String>,
+    /// A change to a Silver table, which is then the only one.
+    pub silver: Option<(String, TableEdit)>,
+    /// Changes to the access rules, which are committed after the others.
+    pub access: Vec<AccessStatement>,
+}
+
+impl Draft {
+    /// Returns whether there is nothing to commit.
+    pub fn is_empty(&self) -> bool {
+        self.edits.is_empty()
+            && self.schemas.is_empty()
+            && self.silver.is_none()
+            && self.access.is_empty()
+    }
+
+    /// Returns whether the session's queries see only committed relations.
+    pub fn is_transparent(&self) -> bool {
+        self.is_empty() && self.temporary.is_empty()
+    }
+
+    /// Returns the error of a `CREATE TABLE AS` or `INSERT` with which the commit will fail.
+    pub fn failure(&self) -> Option<&Error> {
+        self.edits.values().find_map(|(_, after)| after.as_ref()?.rows()?.failure.as_ref())
+    }
+
+    /// Returns the warnings of all statements so far.
+    pub fn warnings(&self) -> BTreeSet<String> {
+        let edited = self.edits.values().filter_map(|(_, after)| after.as_ref());
+        let mut warnings = BTreeSet::new();
+        for view in edited.chain(self.temporary.values()) {
+            for column in view.rows().into_iter().flat_map(|rows| &rows.rounded) {
+                warnings.insert(format!(
+                    "a value of {}.{column} was rounded to {} places; to keep more, declare a type \
+                     such as numeric(38, 30)",
+                    view.address("").1,
+                    files::PLAIN_SCALE
+                ));
+            }
+        }
+        warnings.extend(self.loading.iter().map(|table| {
+            format!("the statement read part of a load into {table} that has not committed")
+        }));
+        warnings.extend(self.failure().map(|e| format!("COMMIT will fail: {}", e.message)));
+        warnings
+    }
+
+    /// Drops the temporary tables.
+    pub fn without_temporary(&self) -> Self {
+        Self { temporary: BTreeMap::new(), ..self.clone() }
+    }
+
+    /// Returns the temporary tables that outlast a commit.
+    pub fn after_commit(&self) -> Self {
+        let lasting = self.temporary.iter().filter_map(|(key, view)| {
+            let view = match view.table.as_ref()?.on_commit {
+                OnCommit::Preserve => Arc::clone(view),
+                OnCommit::DeleteRows => Arc::new(view.with_rows(view.rows()?.emptied())),
+                OnCommit::Drop => return None,
+            };
+            Some((key.clone(), view))
+        });
+        Self { temporary: lasting.collect(), ..Self::default() }
+    }
+
+    /// Applies the changes. Fails if another transaction has changed one of the same relations,
+    /// unless both changed only rows.
+    pub fn apply(&self, committed: &Views) -> Result<Views, Error> {
+        let mut views = committed.clone();
+        for (key, (before, after)) in &self.edits {
+            let mut after = after.clone();
+            let is_unchanged = match (views.all.remove(key), before) {
+                (Some(now), Some(before)) => {
+                    let only_rows = after.as_ref().is_some_and(|after| {
+                        after.rows().is_some_and(|rows| rows.continues(key))
+                            && is_same_table(before, after)
+                    });
+                    if let Some(after) = after.as_mut().filter(|_| only_rows) {
+                        now.advance(
+                            &mut Arc::make_mut(after).table.get_or_insert_default().sequences,
+                        );
+                    }
+                    now.sql == before.sql && now.table == before.table
+                        || only_rows && is_same_table(before, &now)
+                }
+                (Some(_), None) => false,
+                (None, _) => before.is_none() || after.is_none(),
+            };
+            if !is_unchanged {
+                return Err(conflict(key));
+            }
+            views.all.extend(after.map(|view| (key.clone(), view)));
+        }
+        views.all.extend(self.temporary.clone());
+        let project = views.project.get_or_insert_default();
+        project.replaceable.retain(|key| views.all.contains_key(key));
+        project.replaceable.retain(|key| !self.edits.contains_key(key));
+        project.schemas.extend(self.schemas.keys().cloned());
+        project.schemas.retain(|schema| self.schemas.get(schema) != Some(&false));
+        // A schema stays if another transaction has added to it.
+        let used = views.all.iter().map(|(key, view)| view.address(key).0);
+        project.schemas.extend(used.filter(|schema| *schema != "gold").map(str::to_owned));
+        Ok(views)
+    }
+
+    /// Returns whether a key still belongs to the relation that had it before the transaction.
+    fn is_original(&self, key: &String) -> bool {
+        self.edits.get(key).is_none_or(|(before, _)| before.is_some())
+            && !self.dropped.contains(key)
+            && !self.cascaded.contains(key)
+            && self.renamed.values().all(|from| from != key)
+    }
+
+    /// Records the differences between two states.
+    fn record(&mut self, before: &Views, after: &Views) {
+        let address = |views: &Views, key: &String| views.all.get(key).map(Arc::as_ptr);
+        let keys = before.all.keys().chain(after.all.keys());
+        let keys: BTreeSet<String> =
+            keys.filter(|key| address(before, key) != address(after, key)).cloned().collect();
+        for key in &keys {
+            if after.all.get(key).or(before.all.get(key)).is_some_and(|view| view.is_temporary()) {
+                self.temporary.remove(key);
+                self.temporary
+                    .extend(after.all.get(key).map(|view| (key.clone(), Arc::clone(view))));
+                self.renamed.remove(key);
+                continue;
+            }
+            let first = (before.all.get(key).cloned(), None);
+            self.edits.entry(key.clone()).or_insert(first).1 = after.all.get(key).cloned();
+        }
+        self.renamed.retain(|key, from| key != from && after.all.contains_key(key));
+        self.edits.retain(|_, (before, after)| before.is_some() || after.is_some());
+    }
+}

@@ -1,0 +1,60 @@
+//! Writes the data files of a table.
+
+use std::sync::atomic::AtomicBool;
+
+use arrow_array::RecordBatch;
+use lakewright_proto::time::DAY_US;
+use lakewright_proto::{CommitSeq, Error, FileId};
+use lakewright_storage::object::Store;
+use lakewright_storage::parquet::{FileWriter, Profile, Span};
+use lakewright_storage::paths::{Day, Key};
+
+use crate::planning::planner::Planner;
+use crate::relations::tables::files::{conform, Layout, StagedFile, WriteHost};
+
+/// An open data file.
+pub(crate) struct Output {
+    layout: Layout,
+    id: FileId,
+    writer: Box<FileWriter>,
+}
+
+impl Output {
+    pub fn new(planner: &Planner, store: &Store, layout: &Layout) -> Result<Self, Error> {
+        let (id, date) = (FileId::generate(), Day::of_micros(i64::from(layout.date) * DAY_US));
+        let key =
+            Key::Gold { tenant: planner.scope.tenant, mart: layout.key.clone(), date, file: id };
+        let writer = Box::new(FileWriter::start(store, key, &layout.schema, &Profile::Gold)?);
+        Ok(Self { layout: layout.clone(), id, writer })
+    }
+
+    /// Encodes rows on the query pool.
+    pub async fn write(mut self, planner: &Planner, rows: RecordBatch) -> Result<Self, Error> {
+        let encode = async move {
+            let rows = conform(&rows, &self.layout.schema, |_| None)?;
+            self.writer.write(rows).await?;
+            Ok(self)
+        };
+        planner.run_on_query_pool(Box::pin(encode)).await
+    }
+
+    /// Closes the file. A restore can adopt one that `is_whole`, which means that it has all rows.
+    pub async fn finish(
+        self,
+        planner: &Planner,
+        host: &dyn WriteHost,
+        is_whole: bool,
+    ) -> Result<StagedFile, Error> {
+        let (Self { layout, id, writer }, to) = (self, CommitSeq(planner.scope.version));
+        let span = Span::Watermark { from: if is_whole { CommitSeq(0) } else { to }, to };
+        let footer = host.footer(layout.table, id, span);
+        let close = async move { writer.finish(&footer).await.map_err(Error::from) };
+        let file = planner.run_on_query_pool(Box::pin(close)).await?;
+        Ok(StagedFile {
+            file,
+            layout,
+            store: host.store().clone(),
+            is_kept: AtomicBool::new(false),
+        })
+    }
+}

@@ -1,0 +1,169 @@
+//! The session in which a statement computes rows. Its queries have the meaning of a model's.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use arrow::compute::concat_batches;
+use arrow_array::{ArrayRef, NullArray, RecordBatch};
+use datafusion::sql::sqlparser::ast::{Ident, ObjectNamePart};
+use datafusion::sql::sqlparser::dialect::GenericDialect;
+use datafusion::sql::sqlparser::parser::Parser;
+use futures::{FutureExt as _, TryStreamExt as _};
+use lakewright_proto::{quote, Error, Layer};
+
+use super::columns::{numbered, select_list};
+use crate::planning::catalog;
+use crate::planning::client::visit_tables;
+use crate::planning::marts::same_day;
+use crate::planning::planned::Planned;
+use crate::planning::planner::Planner;
+use crate::relations::client::settings::COMPATIBILITY;
+use crate::relations::marts::days;
+use crate::relations::names::normalized;
+use crate::relations::relation::Relation;
+use crate::relations::resources::RESTRICTED;
+use crate::relations::scope::{search, Scope};
+use crate::relations::tables::files::{batch_of, failed, WriteHost};
+use crate::relations::views::names::{key, TEMPORARY};
+use crate::relations::views::{invalid, SavedView, Views, INSERTED};
+use crate::statements::views::check;
+use crate::statements::views::edit::{self, Author};
+
+/// A planned query of a statement.
+pub(crate) struct Query {
+    pub planner: Planner,
+    pub planned: Planned,
+    /// The relations that it names, as `schema.name`.
+    pub reads: BTreeSet<String>,
+}
+
+/// Returns the session for a statement's queries, which use the default search path.
+pub(super) fn writing(scope: &Scope, keeps_zone: bool) -> Result<Planner, Error> {
+    let mut scope = scope.clone();
+    // Every analyst can read the stored rows.
+    scope.hidden = RESTRICTED.into();
+    scope.search = search(None);
+    scope.views.is_writing = true;
+    let own = Arc::make_mut(&mut scope.session_settings);
+    own.is_postgres = false;
+    own.zone.take_if(|_| !keeps_zone);
+    own.settings.retain(|name, _| name != "search_path" && name != COMPATIBILITY);
+    Planner::of(&scope)
+}
+
+/// Makes the session read a relation in this state. Returns its name in SQL.
+pub(super) fn show(planner: &mut Planner, key: &str, view: SavedView) -> Result<String, Error> {
+    let mut views = Views::clone(&*planner.scope.saved_views()?);
+    views.all.insert(key.to_owned(), Arc::new(view));
+    *planner = planner.among(views);
+    Ok(format!("gold.{}", quote::identifier(key)))
+}
+
+/// Like [`show`] for rows that exist only during the statement.
+pub(super) fn show_as(
+    planner: &mut Planner,
+    purpose: &str,
+    view: SavedView,
+) -> Result<String, Error> {
+    let name = format!("lakewright_{purpose}");
+    let key = key(Some(TEMPORARY), &name);
+    show(planner, &key, SavedView { model: Some((TEMPORARY.to_owned(), name)), ..view })
+}
+
+/// Returns a query that means with the default search path what `sql` means with the user's.
+pub(super) async fn qualified(planner: &Planner, sql: &str, by: &Author) -> Result<String, Error> {
+    let is_default =
+        by.first.is_none() && planner.scope.session_settings.listed_schemas().next().is_none();
+    let views = planner.scope.saved_views()?;
+    if is_default || edit::default_reads(planner, &views, sql, by).await.is_ok() {
+        return Ok(sql.to_owned());
+    }
+    // This reports the errors and limits of the text.
+    check::relations_in(planner, sql, by.first).await?;
+    let (scope, sql) = (planner.scope.clone(), sql.to_owned());
+    let rewrite = async move {
+        let parsed = Parser::parse_sql(&GenericDialect, &sql).ok().and_then(|mut all| all.pop());
+        let Some(mut statement) = parsed else { return Ok(sql) };
+        visit_tables(&mut statement, &mut |name| {
+            let [ObjectNamePart::Identifier(only)] = name.0.as_slice() else { return };
+            if let Ok(Some(schema)) = scope.listed_schema_of(&normalized(only)) {
+                name.0.insert(0, ObjectNamePart::Identifier(Ident::with_quote('"', schema)));
+            }
+        });
+        Ok(statement.to_string())
+    };
+    let sql: String = planner.run_on_query_pool(rewrite.boxed()).await?;
+    edit::default_reads(planner, &views, &sql, by).await?;
+    Ok(sql)
+}
+
+/// Plans a query whose rows are stored. Like a mart, it reads the current rows of other marts.
+pub(super) async fn plan_stored(
+    caller: &Planner,
+    host: &dyn WriteHost,
+    sql: &str,
+) -> Result<Query, Error> {
+    let (views, reads) =
+        (caller.scope.saved_views()?, check::relations_in(caller, sql, None).await?);
+    let (mut planner, mut may_read_marts) = (caller.clone(), false);
+    for read in views.with_sources(&reads) {
+        may_read_marts |= match read.split_once('.') {
+            Some(("gold", name)) => caller.scope.definition(Layer::Gold, name)?.is_some(),
+            other => other.is_some_and(|(schema, _)| ["metrics", "platinum"].contains(&schema)),
+        };
+    }
+    if may_read_marts {
+        let empty = caller.with_empty_marts()?;
+        let planned = empty.plan(sql).await?;
+        for (layer, name) in catalog::tables_read(planned.plan())? {
+            let is_table = views.all.get(&name).is_some_and(|view| view.is_table());
+            let found =
+                caller.scope.definition(layer, days::base(layer, &name))?.filter(|_| !is_table);
+            let Some((pack, mart)) = found else { continue };
+            if caller.scope.is_required(&pack, &mart)? {
+                host.refresh(layer, &mart.name).await?;
+            }
+            if mart.name == name
+                && same_day::ignores_days(&empty, sql, &planned, &mart).boxed().await?
+            {
+                planner.scope.overlay.same_day.push(name);
+            }
+        }
+        planner.scope.version = caller.scope.resources.version()?;
+        planner = Planner::of(&planner.scope)?;
+    }
+    let planned = planner.plan(sql).await?;
+    Ok(Query { planner, planned, reads })
+}
+
+/// Evaluates expressions on each of `count` rows, whose columns are `c0`, `c1` and so on.
+pub(super) async fn compute(
+    scope: &Scope,
+    values: &[String],
+    mut inputs: Vec<ArrayRef>,
+    count: usize,
+) -> Result<RecordBatch, Error> {
+    inputs.push(Arc::new(NullArray::new(count)));
+    let (mut scope, rows) = (scope.clone(), batch_of(&numbered(inputs.len()), inputs, count)?);
+    scope.views.inserted = Some(Relation::from_batches(rows.schema(), vec![rows])?);
+    // Several partitions would change the order.
+    scope.overlay.partitions = Some(1);
+    let planner = Planner::of(&scope)?;
+    let planned = planner.plan(&format!("SELECT {} FROM {INSERTED}", select_list(values))).await?;
+    one_batch(&planner, planned, count).await
+}
+
+/// Runs a query that must return `count` rows.
+pub(super) async fn one_batch(
+    planner: &Planner,
+    planned: Planned,
+    count: usize,
+) -> Result<RecordBatch, Error> {
+    let all: Vec<RecordBatch> = planner.run(planned).await?.try_collect().await?;
+    match all.first().filter(|_| all.iter().map(RecordBatch::num_rows).sum::<usize>() == count) {
+        Some(first) => concat_batches(first.schema_ref(), &all).map_err(failed),
+        None => {
+            Err(invalid("a set-returning function is not supported here; use INSERT ... SELECT"))
+        }
+    }
+}

@@ -1,0 +1,251 @@
+//! Applies a user's statement to a copy of the tenant's views, and enforces ownership.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use lakewright_proto::{boxed, Error, ErrorCode, Layer, UserId};
+use lakewright_storage::pack::Days;
+
+use super::check;
+use super::statement::{CreateView, DropViews};
+use crate::planning::planner::Planner;
+use crate::planning::views::require_readable;
+use crate::relations::scope::Scope;
+use crate::relations::views::{invalid, SavedView, Views, DAY_COLUMN};
+
+/// The user who changes a view.
+#[derive(Clone, Debug)]
+pub struct Author {
+    /// The user.
+    pub user: UserId,
+    /// Whether the user may change the views of others.
+    pub may_change_all: bool,
+    /// The `system` tables that are hidden from the user.
+    pub hidden: Vec<&'static str>,
+    /// The first schema on the user's search path.
+    pub first: Option<Layer>,
+    /// The [`SavedView::postgres_division`] of new views.
+    pub postgres_division: bool,
+}
+
+impl Author {
+    /// Fails unless the user may change a view.
+    pub fn require_owner(&self, name: &str, view: &SavedView) -> Result<(), Error> {
+        if self.may_change_all || view.owner == self.user && !view.is_model() {
+            return Ok(());
+        }
+        let message = format!("only its owner or an engineer can change view {name}");
+        Err(Error::new(ErrorCode::PermissionDenied, message))
+    }
+}
+
+/// Adds or replaces a view. `check_views` completes its definition.
+#[boxed]
+pub(crate) async fn create_view(
+    planner: &Planner,
+    views: &mut Views,
+    create: &CreateView,
+    by: &Author,
+) -> Result<(), Error> {
+    let name = create.name.in_gold(&planner.scope.slug)?;
+    let owner = match views.all.get(name) {
+        None => by.user,
+        Some(_) if create.if_not_exists => return Ok(()),
+        Some(old) if create.or_replace => {
+            old.require_kind(name, false, false)?;
+            by.require_owner(name, old).map(|()| old.owner)?
+        }
+        Some(_) => {
+            let message = format!("view {name} already exists; use CREATE OR REPLACE");
+            return Err(Error::new(ErrorCode::AlreadyExists, message));
+        }
+    };
+    if !views.all.contains_key(name) {
+        check::require_free_name(&planner.scope, name)?;
+    }
+    let model = views.all.get(name).and_then(|old| old.model.clone());
+    let view = SavedView { owner, model, ..SavedView::new(create, by) };
+    define(planner, views, (name, view), &create.columns, by).await?;
+    // Only the marts of a project can store such a column.
+    if create.materialized && views.has_own_day(name) {
+        views.project.get_or_insert_default();
+    }
+    Ok(())
+}
+
+/// Returns the relations that a query names. Fails if they depend on the user's search path.
+pub(crate) async fn default_reads(
+    planner: &Planner,
+    views: &Views,
+    sql: &str,
+    by: &Author,
+) -> Result<BTreeSet<String>, Error> {
+    let mut planner = planner.among(views.clone());
+    let meant = check::relations_in(&planner, sql, by.first).await?;
+    planner.scope.session_settings = Arc::default();
+    let reads = check::relations_in(&planner, sql, None).await?;
+    if let Some(other) = meant.difference(&reads).next() {
+        let saved =
+            other.strip_prefix("gold.").and_then(|key| Some(views.all.get(key)?.address(key)));
+        let other =
+            saved.map_or_else(|| other.clone(), |(schema, name)| format!("{schema}.{name}"));
+        return Err(invalid(format!("views use the default search path; write {other} in full")));
+    }
+    Ok(reads)
+}
+
+/// Adds a view and names its columns.
+pub(crate) async fn define(
+    planner: &Planner,
+    views: &mut Views,
+    (name, mut view): (&str, SavedView),
+    listed: &[String],
+    by: &Author,
+) -> Result<(), Error> {
+    view.reads = default_reads(planner, views, &view.sql, by).await?;
+    views.all.insert(name.to_owned(), Arc::new(view.clone()));
+    require_readable(views, name, &by.hidden)?;
+    let mut names = check::output_names(planner, views, name, &view).await?;
+    if view.materialized
+        && listed.len() < names.len()
+        && reads_one_day(&planner.scope, views, name)?
+    {
+        // As in a mart, `*` omits the day of another mart's build.
+        names.retain(|(column, _)| column != DAY_COLUMN);
+    }
+    let (own, shown): (Vec<_>, Vec<_>) = names.into_iter().unzip();
+    let listed: Vec<_> = listed.iter().chain(shown.iter().skip(listed.len())).cloned().collect();
+    views.all.insert(name.to_owned(), Arc::new(with_columns(view, own, listed)?));
+    Ok(())
+}
+
+/// Returns whether `as_of_date` can only be the day of a mart that shows its newest build.
+fn reads_one_day(scope: &Scope, views: &Views, name: &str) -> Result<bool, Error> {
+    let Some(view) = views.all.get(name) else { return Ok(false) };
+    for read in &view.reads {
+        let key = read.strip_prefix("gold.").unwrap_or_default();
+        let mart = scope.definition(Layer::Gold, key)?.filter(|_| !views.has_own_day(key));
+        if mart.is_none_or(|(_, mart)| mart.days != Days::Latest) {
+            return Ok(false);
+        }
+    }
+    Ok(!view.sql.to_ascii_lowercase().contains(DAY_COLUMN) && !view.reads_days())
+}
+
+/// Removes views, unless others read them.
+pub(crate) fn drop_views(
+    scope: &Scope,
+    views: &mut Views,
+    drop: &DropViews,
+    by: &Author,
+) -> Result<(), Error> {
+    let mut names = BTreeSet::new();
+    for name in &drop.names {
+        let name = name.in_gold(&scope.slug)?;
+        match views.all.get(name) {
+            Some(view) => {
+                view.require_kind(name, false, drop.materialized)?;
+                by.require_owner(name, view)?;
+                names.insert(name.to_owned());
+            }
+            None if drop.if_exists && check::require_free_name(scope, name).is_ok() => {}
+            None if scope.layer_of(name, None)?.is_some() => {
+                return Err(invalid(format!("{name} is a table, not a view")));
+            }
+            None if drop.if_exists => {}
+            None => {
+                let message = format!("view {name} does not exist");
+                return Err(Error::new(ErrorCode::NotFound, message));
+            }
+        }
+    }
+    views.remove(&names, drop.cascade, by).map(|_| ())
+}
+
+impl SavedView {
+    pub(crate) fn new(create: &CreateView, by: &Author) -> Self {
+        Self {
+            sql: create.sql.clone(),
+            materialized: create.materialized,
+            owner: by.user,
+            columns: Vec::new(),
+            renamed_from: Vec::new(),
+            reads: BTreeSet::new(),
+            postgres_division: by.postgres_division,
+            model: None,
+            table: None,
+            description: String::new(),
+            comments: BTreeMap::new(),
+            grantees: BTreeSet::new(),
+            type_names: BTreeMap::new(),
+            pending: None,
+        }
+    }
+
+    /// Returns whether the query may read the earlier days of a mart.
+    pub(super) fn reads_days(&self) -> bool {
+        self.sql.to_ascii_lowercase().contains("__days")
+    }
+
+    /// Fails unless the view is of the kind that a statement names.
+    pub(crate) fn require_kind(
+        &self,
+        name: &str,
+        is_table: bool,
+        materialized: bool,
+    ) -> Result<(), Error> {
+        let why = match (self.is_table(), is_table) {
+            (true, false) => "a table, not a view",
+            (false, true) => "a view; use DROP VIEW",
+            _ if materialized && !self.materialized => "not materialized; use DROP VIEW",
+            _ => return Ok(()),
+        };
+        Err(invalid(format!("{name} is {why}")))
+    }
+}
+
+impl Views {
+    /// Removes views, and with `cascade` the views that read them, which it returns.
+    pub(crate) fn remove(
+        &mut self,
+        names: &BTreeSet<String>,
+        cascade: bool,
+        by: &Author,
+    ) -> Result<BTreeSet<String>, Error> {
+        let readers = &self.readers_of(names) - names;
+        if !readers.is_empty() && !cascade {
+            let message = format!(
+                "other views read {}; drop {} first, or use CASCADE",
+                Views::list(names),
+                Views::list(&readers)
+            );
+            return Err(Error::new(ErrorCode::Conflict, message));
+        }
+        for name in names.union(&readers) {
+            self.all.remove(name).map_or(Ok(()), |view| by.require_owner(name, &view))?;
+        }
+        Ok(readers)
+    }
+}
+
+/// Names a view's columns.
+fn with_columns(view: SavedView, own: Vec<String>, names: Vec<String>) -> Result<SavedView, Error> {
+    if own.is_empty() {
+        return Err(invalid("a view must have at least one column"));
+    }
+    if names.len() > own.len() {
+        let (listed, own) = (names.len(), own.len());
+        return Err(invalid(format!(
+            "the view names {listed} columns, but its query returns {own}"
+        )));
+    }
+    let mut seen = BTreeSet::new();
+    if let Some(twice) = names.iter().find(|name| !seen.insert((*name).clone())) {
+        return Err(invalid(format!(
+            "column {twice} is specified more than once; rename it with AS"
+        )));
+    }
+    let renamed_from = if names == own { Vec::new() } else { own };
+    let columns = names.into_iter().map(|name| (name, String::new())).collect();
+    Ok(SavedView { columns, renamed_from, ..view })
+}

@@ -1,0 +1,8 @@
+//! The statements that create, replace and drop views, and the checks of such a change.
+
+pub(crate) mod captures;
+pub(crate) mod check;
+mod deleted;
+pub(crate) mod edit;
+pub(crate) mod statement;
+pub(crate) mod succession;
