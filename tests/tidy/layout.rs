@@ -4,12 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::{assert_none, tracked};
 
-/// Crates whose modules are mutually recursive: tables such as `pg_catalog` and `search()` resolve
-/// other tables, and a segment caches the vectors that are read from it.
-const RECURSIVE: [&str; 2] = ["storage/query", "storage/search"];
+/// Crates whose modules are mutually recursive: a segment caches the vectors that are read from it.
+const RECURSIVE: [&str; 1] = ["storage/search"];
 
 /// Returns the crate, path and code of each module, without comments and tests.
-fn modules() -> Vec<(String, Vec<String>, String)> {
+pub(super) fn modules() -> Vec<(String, Vec<String>, String)> {
     let is_test = |path: &str| {
         path.ends_with("/tests.rs") || path.ends_with("_tests.rs") || path.contains("/tests/")
     };
@@ -111,7 +110,7 @@ fn sources_do_not_import_each_other() {
 }
 
 /// Returns the absolute paths of everything in its own crate that a module refers to.
-fn referenced_paths(module: &[String], code: &str) -> Vec<Vec<String>> {
+pub(super) fn referenced_paths(module: &[String], code: &str) -> Vec<Vec<String>> {
     let is_path = |c: char| c.is_alphanumeric() || matches!(c, '_' | ':');
     let mut paths = Vec::new();
     for (at, _) in code.match_indices("crate::").chain(code.match_indices("super::")) {

@@ -3,6 +3,7 @@
 
 mod crates;
 mod layout;
+mod query;
 
 use std::fs;
 use std::path::{Path, PathBuf};
