@@ -1,5 +1,6 @@
 //! Parses and validates a pack, reporting every error with its file and line.
 
+mod feature;
 pub(crate) mod lines;
 mod nesting;
 pub(crate) mod raw;
@@ -7,7 +8,6 @@ pub(crate) mod raw;
 use std::fmt;
 use std::sync::{Arc, LazyLock};
 
-use lakewright_proto::Feature;
 use serde::de::DeserializeOwned;
 use serde_yaml_ng::Value;
 use sha2::{Digest, Sha256};
@@ -173,69 +173,6 @@ impl Pack {
     /// Returns the settings.
     pub fn settings(&self) -> &Settings {
         &self.settings
-    }
-
-    /// Returns the feature that every node needs to read the pack.
-    pub fn feature(&self) -> Feature {
-        if self.marts.iter().any(|m| m.feature() >= Feature::MartFreshness) {
-            return Feature::MartFreshness;
-        }
-        if self.entities.iter().any(|entity| entity.is_recorded) {
-            return Feature::ColumnOrigins;
-        }
-        if self.is_adapted {
-            return Feature::AdaptedPacks;
-        }
-        if self.settings.is_used
-            || self.entities.iter().any(Entity::is_unique)
-            || self.marts.iter().any(|m| {
-                m.feature() >= Feature::PackSettings
-                    || m.sql.to_ascii_lowercase().contains("system.access_days")
-            })
-        {
-            return Feature::PackSettings;
-        }
-        let has_database_type = |field: &FieldDef| {
-            use FieldType::{Interval, List, LocalTimestamp, Time};
-            matches!(field.kind, LocalTimestamp | Time | Interval | List(_))
-                || field.reads_array_text()
-                || field.sql_type.is_some()
-        };
-        if self.entities.iter().flat_map(Entity::fields).any(has_database_type) {
-            return Feature::SqlTypes;
-        }
-        let converts = |field: &FieldDef| {
-            matches!(&field.source, FieldSource::Path(_, Transform { format: Some(format), .. })
-                if format.is_conversion())
-        };
-        if self.entities.iter().flat_map(Entity::fields).any(converts) {
-            return Feature::Conversions;
-        }
-        if self.entities.iter().any(|entity| entity.key_repair().is_some()) {
-            return Feature::KeyTypes;
-        }
-        if self.entities.is_empty()
-            || !self.reads.is_empty()
-            || self.entities.iter().any(Entity::keeps_versions)
-            || self.marts.iter().any(|mart| mart.feature() >= Feature::IncrementalMarts)
-        {
-            return Feature::Views;
-        }
-        let has_ascii_names = |e: &Entity| {
-            e.name().is_ascii() && e.table.is_ascii() && e.fields.iter().all(|f| f.name.is_ascii())
-        };
-        let is_ascii = self.entities.iter().all(has_ascii_names)
-            && self.marts.iter().all(|mart| mart.name.is_ascii())
-            && self.search.iter().all(|index| index.name.is_ascii());
-        let has_newer_keys = |e: &Entity| {
-            let rounds = e.fields.iter().any(|field| field.on_error == OnError::Round);
-            e.is_per_record || e.is_rekeyed || e.then.is_some() || rounds
-        };
-        if !is_ascii || self.entities.iter().any(has_newer_keys) {
-            return Feature::PackKeyOptions;
-        }
-        let mut fields = self.entities.iter().flat_map(Entity::fields);
-        Feature::Floats.when(fields.any(|field| field.kind == FieldType::Float))
     }
 
     /// Returns the tables defined in SQL.
