@@ -27,6 +27,7 @@ use super::spans::{MAKE_INTERVAL, PARTS};
 use super::time::clock::Unit;
 use super::time::texts::expand_timestamp_literal;
 use crate::rewrite::precedence::take_expr;
+pub(crate) use crate::rewrite::relations::{column, literal};
 use crate::walk::{visit_expressions, Walk as _};
 
 /// Rewrites the function calls in a statement.
@@ -138,17 +139,6 @@ pub fn from_template(template: &str, mut operands: Vec<Expr>) -> Option<Expr> {
 
 pub(crate) fn text(value: &str) -> Expr {
     Expr::Value(Value::SingleQuotedString(value.to_owned()).into())
-}
-
-/// Returns the value of a string literal.
-pub(crate) fn literal(value: &Expr) -> Option<&str> {
-    match value {
-        Expr::Value(value) => match &value.value {
-            Value::SingleQuotedString(text) => Some(text),
-            _ => None,
-        },
-        _ => None,
-    }
 }
 
 /// Normalizes an interval literal for DataFusion and drops a field range, such as `DAY TO SECOND`,
@@ -377,18 +367,5 @@ fn alias_cast_columns(select: &mut Select) {
         if is_alone {
             *item = SelectItem::ExprWithAlias { expr: take_expr(expr), alias: name.clone() };
         }
-    }
-}
-
-/// Returns the column beneath any casts and AT TIME ZONE clauses, and whether there were any.
-pub(crate) fn column(expr: &Expr) -> Option<(Ident, bool)> {
-    match expr {
-        Expr::Identifier(name) => Some((name.clone(), false)),
-        Expr::CompoundIdentifier(parts) => parts.last().map(|name| (name.clone(), false)),
-        Expr::Nested(inner) => column(inner),
-        Expr::Cast { expr: inner, .. } | Expr::AtTimeZone { timestamp: inner, .. } => {
-            column(inner).map(|(name, _)| (name, true))
-        }
-        _ => None,
     }
 }

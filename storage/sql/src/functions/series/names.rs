@@ -16,20 +16,18 @@ use std::collections::HashSet;
 use std::ops::ControlFlow;
 
 use datafusion::sql::sqlparser::ast::{
-    DataType, Expr, Function, FunctionArg, FunctionArgExpr, FunctionArguments, Ident, ObjectName,
-    Query, Select, SelectItem, SetExpr, Statement, TableAliasColumnDef, TableFactor,
-    TableFunctionArgs, Value, VisitorMut,
+    DataType, Expr, Function, FunctionArg, FunctionArgExpr, FunctionArguments, Ident, Query,
+    Select, SelectItem, SetExpr, Statement, TableAliasColumnDef, TableFactor, TableFunctionArgs,
+    VisitorMut,
 };
 use datafusion::sql::sqlparser::dialect::GenericDialect;
 use datafusion::sql::sqlparser::parser::Parser;
 
 use crate::functions::forms::{arguments, column, from_template, literal, text};
 use crate::rewrite::precedence::{call, take_expr};
+use crate::rewrite::relations::series::{classify_args, is_series, value_alias, VALUE};
 use crate::rewrite::relations::{has_natural_join, table_alias, using_columns};
 use crate::walk::{visit_expressions, Walk as _};
-
-/// The column of a series.
-pub(crate) const VALUE: &str = "value";
 
 /// Rewrites series so that DataFusion can plan them. Returns whether an alias stands for the
 /// column [`VALUE`].
@@ -203,59 +201,12 @@ fn normalize_ident(name: &Ident) -> String {
     }
 }
 
-pub(crate) fn is_series(name: &ObjectName) -> bool {
-    ["generate_series", "range"].iter().any(|known| name.to_string().eq_ignore_ascii_case(known))
-}
-
 /// Returns the aliases of the series in FROM that have no column list.
 fn without_column_alias(select: &Select) -> Vec<String> {
     let factors = select.from.iter().flat_map(|from| {
         std::iter::once(&from.relation).chain(from.joins.iter().map(|join| &join.relation))
     });
     factors.filter_map(value_alias).map(normalize_ident).collect()
-}
-
-/// Returns the alias of a series whose column is [`VALUE`].
-pub(crate) fn value_alias(factor: &TableFactor) -> Option<&Ident> {
-    // A lateral series is handled by another rewrite, which names its column after the table.
-    let (alias, has_value) = match factor {
-        TableFactor::Table { name, alias, args: Some(args), .. } if is_series(name) => {
-            let (has_column, is_computed) = classify_args(&args.args);
-            (alias, !has_column || is_computed)
-        }
-        TableFactor::Function { name, alias, args, .. } if is_series(name) => {
-            (alias, !classify_args(args).0)
-        }
-        // A series that was already rewritten to a subquery.
-        TableFactor::Derived { subquery, alias, .. } => (alias, is_generated(subquery)),
-        _ => return None,
-    };
-    alias.as_ref().filter(|alias| has_value && alias.columns.is_empty()).map(|alias| &alias.name)
-}
-
-fn is_generated(query: &Query) -> bool {
-    matches!(query.body.as_ref(), SetExpr::Select(select) if matches!(select.projection.as_slice(),
-        [SelectItem::ExprWithAlias { expr: Expr::Function(call), alias }] if alias.value == VALUE && call.name.to_string() == "unnest"))
-}
-
-/// Returns whether the arguments contain a column, and whether they contain a subquery or
-/// parameter.
-fn classify_args(args: &[FunctionArg]) -> (bool, bool) {
-    let (mut has_column, mut is_computed) = (false, false);
-    for arg in args {
-        let _: ControlFlow<()> = visit_expressions(arg, |part| {
-            has_column |= matches!(part, Expr::Identifier(_) | Expr::CompoundIdentifier(_));
-            is_computed |= match part {
-                Expr::Subquery(_) => true,
-                // A table function's arguments are evaluated with Arrow's casts, which need ISO dates.
-                _ if literal(part).is_some_and(|text| text.contains(['/', ','])) => true,
-                Expr::Value(value) => matches!(value.value, Value::Placeholder(_)),
-                _ => false,
-            };
-            ControlFlow::Continue(())
-        });
-    }
-    (has_column, is_computed)
 }
 
 /// Rewrites a series with non-constant bounds to a subquery.

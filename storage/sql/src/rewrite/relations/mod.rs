@@ -13,6 +13,7 @@ pub(crate) mod using;
 mod widths;
 
 pub(crate) use syntax::{
-    alias_of, derived, folded, has_natural_join, select_from, table_alias, using_columns,
+    alias_of, column, derived, folded, has_natural_join, literal, select_from, table_alias,
+    using_columns,
 };
 pub use tables::Tables;

@@ -7,18 +7,23 @@
 //! After:  FROM generate_series(1, 9) k WHERE k.value > (SELECT min(k) FROM t)
 //! ```
 
+use std::ops::ControlFlow;
+
 use datafusion::error::Result as DfResult;
 use datafusion::sql::sqlparser::ast::{
-    Distinct, Expr, GroupByExpr, Ident, Select, SelectItem, Statement, TableFactor,
+    Distinct, Expr, FunctionArg, GroupByExpr, Ident, ObjectName, Query, Select, SelectItem,
+    SetExpr, Statement, TableFactor, Value,
 };
 
 use super::namespace::{Columns, Namespace};
 use super::outputs::output_columns;
-use super::syntax::folded;
+use super::syntax::{column, folded, literal};
 use super::tables::Tables;
 use super::using::{Pass, Resolver};
-use crate::functions::forms::column;
-use crate::functions::series::names::{is_series, value_alias, VALUE};
+use crate::walk::visit_expressions;
+
+/// The column of a series.
+pub(crate) const VALUE: &str = "value";
 
 /// Rewrites the references to the aliases of a statement's series.
 pub(crate) fn resolve(statement: &mut Statement, tables: &Tables) -> DfResult<()> {
@@ -117,4 +122,51 @@ fn hiding_alias(item: &SelectItem, is_distinct: bool) -> Option<String> {
 fn cast_name(item: &SelectItem) -> Option<String> {
     let SelectItem::UnnamedExpr(expr) = item else { return None };
     column(expr).filter(|(_, is_cast)| *is_cast).map(|(name, _)| folded(&name))
+}
+
+pub(crate) fn is_series(name: &ObjectName) -> bool {
+    ["generate_series", "range"].iter().any(|known| name.to_string().eq_ignore_ascii_case(known))
+}
+
+/// Returns the alias of a series whose column is [`VALUE`].
+pub(crate) fn value_alias(factor: &TableFactor) -> Option<&Ident> {
+    // A lateral series is handled by another rewrite, which names its column after the table.
+    let (alias, has_value) = match factor {
+        TableFactor::Table { name, alias, args: Some(args), .. } if is_series(name) => {
+            let (has_column, is_computed) = classify_args(&args.args);
+            (alias, !has_column || is_computed)
+        }
+        TableFactor::Function { name, alias, args, .. } if is_series(name) => {
+            (alias, !classify_args(args).0)
+        }
+        // A series that was already rewritten to a subquery.
+        TableFactor::Derived { subquery, alias, .. } => (alias, is_generated(subquery)),
+        _ => return None,
+    };
+    alias.as_ref().filter(|alias| has_value && alias.columns.is_empty()).map(|alias| &alias.name)
+}
+
+fn is_generated(query: &Query) -> bool {
+    matches!(query.body.as_ref(), SetExpr::Select(select) if matches!(select.projection.as_slice(),
+        [SelectItem::ExprWithAlias { expr: Expr::Function(call), alias }] if alias.value == VALUE && call.name.to_string() == "unnest"))
+}
+
+/// Returns whether the arguments contain a column, and whether they contain a subquery or
+/// parameter.
+pub(crate) fn classify_args(args: &[FunctionArg]) -> (bool, bool) {
+    let (mut has_column, mut is_computed) = (false, false);
+    for arg in args {
+        let _: ControlFlow<()> = visit_expressions(arg, |part| {
+            has_column |= matches!(part, Expr::Identifier(_) | Expr::CompoundIdentifier(_));
+            is_computed |= match part {
+                Expr::Subquery(_) => true,
+                // A table function's arguments are evaluated with Arrow's casts, which need ISO dates.
+                _ if literal(part).is_some_and(|text| text.contains(['/', ','])) => true,
+                Expr::Value(value) => matches!(value.value, Value::Placeholder(_)),
+                _ => false,
+            };
+            ControlFlow::Continue(())
+        });
+    }
+    (has_column, is_computed)
 }

@@ -4,7 +4,7 @@ use datafusion::common::internal_err;
 use datafusion::error::Result as DfResult;
 use datafusion::sql::sqlparser::ast::{
     Expr, Function, FunctionArg, FunctionArgExpr, FunctionArguments, Ident, JoinConstraint,
-    JoinOperator, Query, SetExpr, TableAlias, TableFactor, TableWithJoins,
+    JoinOperator, Query, SetExpr, TableAlias, TableFactor, TableWithJoins, Value,
 };
 use datafusion::sql::sqlparser::dialect::GenericDialect;
 use datafusion::sql::sqlparser::parser::Parser;
@@ -123,4 +123,28 @@ pub(super) fn row_arguments(expr: &mut Expr) -> Vec<(String, &mut FunctionArgExp
         Some((folded(table.0.last()?.as_ident()?), value))
     });
     rows.collect()
+}
+
+/// Returns the column beneath any casts and AT TIME ZONE clauses, and whether there were any.
+pub(crate) fn column(expr: &Expr) -> Option<(Ident, bool)> {
+    match expr {
+        Expr::Identifier(name) => Some((name.clone(), false)),
+        Expr::CompoundIdentifier(parts) => parts.last().map(|name| (name.clone(), false)),
+        Expr::Nested(inner) => column(inner),
+        Expr::Cast { expr: inner, .. } | Expr::AtTimeZone { timestamp: inner, .. } => {
+            column(inner).map(|(name, _)| (name, true))
+        }
+        _ => None,
+    }
+}
+
+/// Returns the value of a string literal.
+pub(crate) fn literal(value: &Expr) -> Option<&str> {
+    match value {
+        Expr::Value(value) => match &value.value {
+            Value::SingleQuotedString(text) => Some(text),
+            _ => None,
+        },
+        _ => None,
+    }
 }

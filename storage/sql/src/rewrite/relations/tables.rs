@@ -15,10 +15,10 @@ use lakewright_proto::boxed;
 
 use super::grouping::ungrouped;
 use super::namespace::{last_name, Columns, Namespace};
+use super::series::VALUE;
 use super::spelling::unfolded_names;
 use super::syntax::{alias_of, folded, joins_by_name, row_arguments};
 use super::widths::Width;
-use crate::functions::series::names::VALUE;
 use crate::rewrite::names::star::Hidden;
 use crate::walk::columns::declared_type;
 use crate::walk::{visit_relations, Walk as _};
