@@ -71,7 +71,6 @@ pub(crate) fn keep_stored_types(
 
 /// Release 0.1 had no views, so all of them have [`Behaviour::PostgresText`].
 fn keep_earlier_results(scope: &Scope, plan: LogicalPlan) -> DfResult<LogicalPlan> {
-    let scope = scope;
     let is_query = scope.views.enclosing.is_empty() && scope.overlay.chain.is_empty();
     let is_view = !(is_query || scope.is_in_other_pack());
     earlier::keep_results(plan, is_view || scope.compatibility.has(Behaviour::PostgresText))
