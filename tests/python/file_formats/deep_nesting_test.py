@@ -274,8 +274,8 @@ def test_a_setting_is_not_parsed_to_locate_its_error(node: Node) -> None:
 @pytest.mark.parametrize(("file", "section"), [("marts", "marts"), ("platinum", "tables")])
 def test_marts(node: Node, tmp_path: Path, query: str, file: str, section: str) -> None:
     (tmp_path / "entities.yaml").write_text(PACK)
-    (tmp_path / f"{file}.yaml").write_text(section + ": [{name: deep, sql: deep.txt, grain: [a]}]")
-    (tmp_path / "deep.txt").write_text(f"SELECT {query} AS a")
+    (tmp_path / f"{file}.yaml").write_text(section + ": [{name: deep, sql: deep.sql, grain: [a]}]")
+    (tmp_path / "deep.sql").write_text(f"SELECT {query} AS a")
     done = node.cli("pack", "load", str(tmp_path), check=False)
     assert done.returncode > 0 and "the limit is" in done.stderr, done.stderr[-2_000:]
 
