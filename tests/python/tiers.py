@@ -38,6 +38,7 @@ INTERIM_BUILDS = [
     "c77c1c2",
     "ef0b43f",
     "ef5e456",
+    "f826c66",
     "fc43306",
 ]
 OLDER_RELEASES = ["0.1", "0.2", "0.3"]
