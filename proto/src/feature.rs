@@ -315,6 +315,18 @@ features! {
         /// Undoing a jump of the clock also moves the times at which damage was found.
         RewoundDamage,
     }
+    22: {
+        /// Each SQL table has its own record, and its columns can have masks.
+        TableRecords,
+        /// SQL tables have referential actions and the further details of their definitions.
+        TableDefinitions,
+        /// Sequences and identity columns exist.
+        Sequences,
+        /// A commit can require that the tables which it read are unchanged.
+        Isolation,
+        /// The queries that supplied a table's rows record their time zone.
+        QueryZones,
+    }
 }
 
 impl Feature {

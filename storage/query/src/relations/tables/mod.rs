@@ -1,5 +1,6 @@
 //! SQL tables as data: the rows that a transaction sees, their layout and their origin.
 
+pub(crate) mod definition;
 pub(crate) mod files;
 pub(crate) mod origins;
 pub(crate) mod rows;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::relations::views::saved::Constraint;
+use crate::relations::tables::definition::Constraint;
 use crate::relations::views::{SavedView, Views};
 
 impl SavedView {

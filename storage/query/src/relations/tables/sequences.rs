@@ -10,7 +10,7 @@ use parking_lot::Mutex;
 
 use super::rows::Rows;
 use crate::relations::scope::Scope;
-use crate::relations::views::saved::Constraint;
+use crate::relations::tables::definition::Constraint;
 use crate::relations::views::{SavedView, Views};
 
 /// The last value that was taken, by column.

@@ -11,10 +11,10 @@ use super::columns::{no_column, select_list};
 use super::definition::{Alteration, Column, Columns, TableEdit};
 use super::execute::{exists, Execution};
 use super::{constraints, queries};
+use crate::relations::tables::definition::Constraint;
 use crate::relations::tables::files::widest;
 use crate::relations::tables::origins::Lineage;
 use crate::relations::tables::rows::Rows;
-use crate::relations::views::saved::Constraint;
 use crate::relations::views::{invalid, SavedView, DAY_COLUMN};
 
 fn move_entry<T>(map: &mut BTreeMap<String, T>, old: &str, new: Option<&String>) {

@@ -5,7 +5,7 @@ use lakewright_proto::sql_type::SqlType;
 use lakewright_proto::{quote, reasons, Error};
 
 use crate::planning::client::{pg_type, pg_type_name, pg_type_named};
-use crate::relations::views::saved::Constraint;
+use crate::relations::tables::definition::Constraint;
 use crate::relations::views::{invalid, SavedView};
 
 pub(super) fn is_default(value: &str) -> bool {

@@ -7,8 +7,8 @@ use lakewright_proto::{quote, Error};
 use super::columns::{output, select_list};
 use super::queries;
 use crate::planning::planner::Planner;
+use crate::relations::tables::definition::Constraint;
 use crate::relations::tables::rows::Rows;
-use crate::relations::views::saved::Constraint;
 use crate::relations::views::tokens::{offset, tokenize, Tokens};
 use crate::relations::views::{invalid, SavedView};
 

@@ -3,8 +3,8 @@
 use datafusion::sql::sqlparser::tokenizer::Token;
 use lakewright_proto::{quote, reasons, Error};
 
+use crate::relations::tables::definition::{Constraint, OnCommit};
 use crate::relations::views::invalid;
-use crate::relations::views::saved::{Constraint, OnCommit};
 use crate::relations::views::tokens::Tokens;
 use crate::statements::views::statement::{CreateView, ViewName};
 

@@ -14,8 +14,8 @@ use crate::planning::access::deriver;
 use crate::planning::catalog;
 use crate::planning::planner::Planner;
 use crate::relations::marts::Input;
+use crate::relations::tables::definition::SavedTable;
 use crate::relations::tables::origins::{Lineage, SourceQuery, Supply};
-use crate::relations::views::saved::SavedTable;
 use crate::relations::views::{self, invalid, Project, SavedView, Views};
 use crate::statements::views::check;
 

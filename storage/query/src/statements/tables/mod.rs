@@ -28,8 +28,8 @@ use std::sync::Arc;
 
 use lakewright_proto::Error;
 
+use crate::relations::tables::definition::{OnCommit, SavedTable};
 use crate::relations::tables::{conflict, files};
-use crate::relations::views::saved::{OnCommit, SavedTable};
 use crate::relations::views::{SavedView, Views};
 use crate::statements::access::statement::AccessStatement;
 

@@ -16,7 +16,7 @@ use super::execute::{exists, Execution};
 use super::queries;
 use crate::planning::planner::Planner;
 use crate::relations::tables::conflict;
-use crate::relations::views::saved::{Constraint, NamedConstraint, SavedTable};
+use crate::relations::tables::definition::{Constraint, NamedConstraint, SavedTable};
 use crate::relations::views::{invalid, SavedView, Views};
 use crate::statements::views::statement::ViewName;
 

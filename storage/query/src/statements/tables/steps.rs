@@ -6,7 +6,7 @@ use lakewright_proto::{quote, Error};
 use super::change::{Assignments, Change, Clause, Effect, Match, OnConflict};
 use super::columns::{is_default, numbered, select_list};
 use super::constraints::same_key;
-use crate::relations::views::saved::Constraint;
+use crate::relations::tables::definition::Constraint;
 use crate::relations::views::{invalid, SavedView};
 
 /// A query whose result has the new values, then any keys, and then any address.

@@ -24,10 +24,10 @@ use crate::planning::planner::Planner;
 use crate::relations::marts::Part;
 use crate::relations::scope::Scope;
 use crate::relations::tables::conflict;
+use crate::relations::tables::definition::SavedTable;
 use crate::relations::tables::files::{conform, with_build_columns, Layout};
 use crate::relations::tables::origins::Lineage;
 use crate::relations::tables::rows::{today, Rows};
-use crate::relations::views::saved::SavedTable;
 use crate::relations::views::{SavedView, Views, DAY_COLUMN};
 
 /// An insert into a larger table does not copy it to a new day.
