@@ -2,7 +2,7 @@
 # Installs the missing prerequisites of a make target. Requires Python and, except for the demos,
 # Rust. System packages come from apt-get.
 #
-# Usage: tests/tools/setup.sh [build|demo|demo-cluster|python|lint|manual|dist|test|engines|test-long|bench|sql|load|search|sources]
+# Usage: tests/tools/setup.sh [build|demo|demo-cluster|python|lint|manual|dist|test|engines|tools|test-long|bench|sql|load|search|sources]
 #
 # Python environments and npm packages are cached in ~/.cache/lakewright/environments, keyed by
 # their requirements, and linked into the repository. A new clone therefore installs nothing.
@@ -67,10 +67,12 @@ tool_venvs() {
 
 clients() { venv .venv tests/python/requirements.txt; }
 
-# npm_package LINK PACKAGE
+# npm_package LINK PACKAGE...
 npm_package() {
+  local link=$1
+  shift
   has npm || apt_install nodejs npm
-  cached "$1" "$2" npm install --silent --no-audit --no-fund "$2" --prefix
+  cached "$link" "$*" npm install --silent --no-audit --no-fund "$@" --prefix
 }
 
 # A Kinesis server.
@@ -116,6 +118,14 @@ postgresql_clients() {
   cached .pgbouncer pgbouncer unpack_deb pgbouncer
   npm_package .node-postgres pg@8.23.1
   tool_venvs drivers dbt
+}
+
+# Loaders, modelling tools and shells that connect to PostgreSQL.
+postgresql_tools() {
+  postgresql
+  tool_venvs drivers tools
+  npm_package .node-tools drizzle-kit@0.31.11 drizzle-orm@0.45.4 pg@8.23.1 \
+    @malloydata/malloy@0.0.431 @malloydata/db-postgres@0.0.431
 }
 
 # conda_install PREFIX PACKAGE...
@@ -194,12 +204,16 @@ case ${1:-build} in
     has systemd-analyze || apt_install systemd ;;
   test) test_tools ;;
   engines) engines ;;
+  tools)
+    clients
+    postgresql_tools ;;
   test-long)
     vector_stores
     engines
     deployment_tools
     mdbook
     test_tools
+    postgresql_tools
     tool_venvs tap-postgres tap-rest source-faker metricflow superset flightsql-dbapi ;;
   bench)
     clients
