@@ -13,6 +13,7 @@ use lakewright_proto::{async_impl, Error, Layer};
 use lakewright_sql::declared;
 
 use crate::planning::catalog;
+use crate::planning::known_at::spool;
 use crate::planning::marts::columns::Origins;
 use crate::planning::planned::Planned;
 use crate::planning::planner::Planner;
@@ -65,9 +66,8 @@ impl TableProvider for Computed {
         _: &[Expr],
         limit: Option<usize>,
     ) -> DfResult<Arc<dyn ExecutionPlan>> {
-        self.spool
-            .scan(&self.planner, &self.planned, Arc::clone(&self.schema), projection, limit)
-            .await
+        let schema = Arc::clone(&self.schema);
+        spool::scan(&self.spool, &self.planner, &self.planned, schema, projection, limit).await
     }
 }
 

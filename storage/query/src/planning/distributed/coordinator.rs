@@ -21,9 +21,8 @@ use super::errors::Failure;
 use super::operators::StageExec;
 use super::size::{scanned_rows, ROWS_PER_NODE};
 use super::stages::{self, Staged};
-use super::worker::Ticket;
+use super::worker::{join, Ticket};
 use super::{explain, Plan};
-use crate::execution::cluster::Running;
 use crate::execution::failure::external;
 use crate::execution::joins::push_down_keys;
 use crate::execution::log;
@@ -131,7 +130,7 @@ impl Query {
     pub fn launch(&self, staged: Staged) -> DfResult<(Plan, SendableRecordBatchStream)> {
         let (planner, resources) = (&self.planner, &self.planner.scope.resources);
         let ticket = Ticket::new(planner, staged.id, staged.keys);
-        let running = Running::join(resources, &ticket).map_err(external)?;
+        let running = join(resources, &ticket).map_err(external)?;
         let (report, mut failures) = mpsc::channel(1);
         let mut state = SessionState::clone(&planner.state);
         state.config_mut().set_distributed_user_codec(staged.codec);

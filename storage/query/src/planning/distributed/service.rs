@@ -18,7 +18,7 @@ use tonic::codegen::Service;
 use tonic::server::NamedService;
 use tonic::Status;
 
-use super::worker::{Ticket, TICKET_HEADER};
+use super::worker::{join, Ticket, TICKET_HEADER};
 use crate::execution::cluster::Running;
 use crate::relations::resources::Resources;
 
@@ -59,7 +59,7 @@ async fn serve(resources: Resources, request: Request<Body>) -> Result<Response<
     let ticket: Ticket = serde_json::from_slice(header.unwrap_or_default()).map_err(|e| {
         Error::new(ErrorCode::InvalidArgument, format!("invalid query ticket: {e}"))
     })?;
-    let running = Running::join(&resources, &ticket)?;
+    let running = join(&resources, &ticket)?;
     // Workers read from each other, so only the coordinator's calls may keep a query alive.
     let is_coordinator = request.uri().path().ends_with("/CoordinatorChannel");
     let response = running.worker.clone().into_worker_server().call(request);

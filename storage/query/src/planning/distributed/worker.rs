@@ -13,6 +13,7 @@ use lakewright_proto::{async_impl, Error, ErrorCode, TenantId};
 use lakewright_sql::cancel::CancelGuard;
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
+use tokio::time::Instant;
 use uuid::Uuid;
 
 use super::channels::Channels;
@@ -83,31 +84,35 @@ fn build() -> String {
     format!("version {version} with DataFusion {engine} and plan format {PLAN_FORMAT} on {arch}")
 }
 
-impl Running {
-    /// Returns the state of a query, which its first call creates.
-    pub fn join(resources: &Resources, ticket: &Ticket) -> Result<Arc<Self>, Error> {
-        let mut queries = resources.cluster.queries.lock();
-        if let Some(running) = queries.get(&ticket.id).and_then(Weak::upgrade) {
-            return Ok(running);
-        }
-        let running = Self::new(&ticket.open(resources)?, ticket).map_err(|e| query_error(&e))?;
-        let running = Arc::new(running);
-        queries.retain(|_, query| query.strong_count() > 0);
-        queries.insert(ticket.id, Arc::downgrade(&running));
-        Ok(running)
+/// Returns the state of a query, which its first call creates.
+pub(super) fn join(resources: &Resources, ticket: &Ticket) -> Result<Arc<Running>, Error> {
+    let mut queries = resources.cluster.queries.lock();
+    if let Some(running) = queries.get(&ticket.id).and_then(Weak::upgrade) {
+        return Ok(running);
     }
+    let running = start(&ticket.open(resources)?, ticket).map_err(|e| query_error(&e))?;
+    let running = Arc::new(running);
+    queries.retain(|_, query| query.strong_count() > 0);
+    queries.insert(ticket.id, Arc::downgrade(&running));
+    Ok(running)
+}
 
-    fn new(planner: &Planner, ticket: &Ticket) -> DfResult<Self> {
-        let (alive, cancel) = (watch::Sender::new(()), CancelGuard::default());
-        let limits = Limits::new(planner, alive.subscribe());
-        let codec = Codec::new(planner, cancel.watch()).for_worker(limits.clone(), &ticket.keys);
-        let mut state = SessionState::clone(&planner.state);
-        state.config_mut().set_distributed_user_codec(codec);
-        state.config_mut().set_distributed_worker_plan_rewrite_handler(check_plan);
-        Channels::new(&planner.scope.resources, ticket, None)?.install(state.config_mut())?;
-        let worker = Worker::from_session_builder(TaskSessions(Opaque::new(state)));
-        Ok(Self { worker, limits, _alive: alive, _cancel: cancel })
-    }
+fn start(planner: &Planner, ticket: &Ticket) -> DfResult<Running> {
+    let (alive, cancel) = (watch::Sender::new(()), CancelGuard::default());
+    let limits = Limits {
+        share: planner.share(),
+        disk: planner.disk.clone(),
+        started: Instant::now(),
+        timeout: planner.scope.options.timeout,
+        alive: alive.subscribe(),
+    };
+    let codec = Codec::new(planner, cancel.watch()).for_worker(limits.clone(), &ticket.keys);
+    let mut state = SessionState::clone(&planner.state);
+    state.config_mut().set_distributed_user_codec(codec);
+    state.config_mut().set_distributed_worker_plan_rewrite_handler(check_plan);
+    Channels::new(&planner.scope.resources, ticket, None)?.install(state.config_mut())?;
+    let worker = Worker::from_session_builder(TaskSessions(Opaque::new(state)));
+    Ok(Running { worker, limits, _alive: alive, _cancel: cancel })
 }
 
 fn check_plan(task: WorkerPlanRewriteEvent<'_>) -> DfResult<WorkerPlanRewriteEventResponse> {

@@ -6,8 +6,8 @@
 mod appended;
 mod days;
 mod silver;
-mod spool;
-mod state;
+pub(crate) mod spool;
+pub(crate) mod state;
 mod tables;
 
 use std::sync::Arc;

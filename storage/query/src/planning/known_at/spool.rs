@@ -19,20 +19,18 @@ use crate::planning::planned::Planned;
 use crate::planning::planner::Planner;
 use crate::relations::marts::computed::Spool;
 
-impl Spool {
-    /// Returns a scan of the result. Every call must pass the same query and schema.
-    pub(crate) async fn scan(
-        &self,
-        planner: &Planner,
-        planned: &Planned,
-        schema: SchemaRef,
-        projection: Option<&Vec<usize>>,
-        limit: Option<usize>,
-    ) -> DfResult<Arc<dyn ExecutionPlan>> {
-        let rows = self.rows.get_or_try_init(|| write(planner, planned, schema.clone())).await?;
-        let rows = vec![Arc::clone(rows)];
-        Ok(Arc::new(StreamingTableExec::try_new(schema, rows, projection, [], false, limit)?))
-    }
+/// Returns a scan of the result. Every call must pass the same query and schema.
+pub(crate) async fn scan(
+    spool: &Spool,
+    planner: &Planner,
+    planned: &Planned,
+    schema: SchemaRef,
+    projection: Option<&Vec<usize>>,
+    limit: Option<usize>,
+) -> DfResult<Arc<dyn ExecutionPlan>> {
+    let rows = spool.rows.get_or_try_init(|| write(planner, planned, schema.clone())).await?;
+    let rows = vec![Arc::clone(rows)];
+    Ok(Arc::new(StreamingTableExec::try_new(schema, rows, projection, [], false, limit)?))
 }
 
 fn write<'a>(

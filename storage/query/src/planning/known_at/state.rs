@@ -23,36 +23,34 @@ pub(crate) struct SilverState {
     unknown_columns: Vec<String>,
 }
 
-impl SilverStates {
-    /// Returns `None` if the table does not exist or is not known at the instant.
-    pub(crate) async fn at(
-        &self,
-        scope: &Scope,
-        name: &str,
-        at: i64,
-    ) -> Result<Option<SilverState>, Error> {
-        let name = name.trim_end_matches("__all_changes").trim_end_matches("__changes");
-        let table = scope.catalog.view().table_by_name(scope.tenant, Layer::Silver, name)?;
-        let Some(table) = table else { return Ok(None) };
-        let cut = scope.catalog.view().silver_cut(&table, at)?.ok();
-        let Some((cut, changes)) = cut.zip(table.changes) else { return Ok(None) };
-        let version = cut.min(scope.overlay.known_version.unwrap_or(scope.version));
-        let next_change = match self.known(changes, version) {
-            Some(next) => next,
-            None => {
-                let next = next_change(scope, changes, version).await?;
-                self.0.lock().entry(changes).or_default().push(version..next);
-                next
-            }
-        };
-        let unknown = scope.catalog.view().unknown_columns(&table, at)?;
-        Ok(Some(SilverState { next_change, unknown_columns: unknown.into_keys().collect() }))
-    }
+/// Returns `None` if the table does not exist or is not known at the instant.
+pub(crate) async fn silver_state(
+    states: &SilverStates,
+    scope: &Scope,
+    name: &str,
+    at: i64,
+) -> Result<Option<SilverState>, Error> {
+    let name = name.trim_end_matches("__all_changes").trim_end_matches("__changes");
+    let table = scope.catalog.view().table_by_name(scope.tenant, Layer::Silver, name)?;
+    let Some(table) = table else { return Ok(None) };
+    let cut = scope.catalog.view().silver_cut(&table, at)?.ok();
+    let Some((cut, changes)) = cut.zip(table.changes) else { return Ok(None) };
+    let version = cut.min(scope.overlay.known_version.unwrap_or(scope.version));
+    let next_change = match known(states, changes, version) {
+        Some(next) => next,
+        None => {
+            let next = next_change(scope, changes, version).await?;
+            states.0.lock().entry(changes).or_default().push(version..next);
+            next
+        }
+    };
+    let unknown = scope.catalog.view().unknown_columns(&table, at)?;
+    Ok(Some(SilverState { next_change, unknown_columns: unknown.into_keys().collect() }))
+}
 
-    fn known(&self, changes: TableId, version: u64) -> Option<u64> {
-        let tables = self.0.lock();
-        tables.get(&changes)?.iter().find(|same| same.contains(&version)).map(|same| same.end)
-    }
+fn known(states: &SilverStates, changes: TableId, version: u64) -> Option<u64> {
+    let tables = states.0.lock();
+    tables.get(&changes)?.iter().find(|same| same.contains(&version)).map(|same| same.end)
 }
 
 /// Returns the first later version that added a row to a change table, or `u64::MAX`.

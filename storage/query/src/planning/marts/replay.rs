@@ -17,6 +17,7 @@ use lakewright_storage::pack::Mart;
 use super::shape;
 use crate::execution::failure::query_error;
 use crate::planning::catalog;
+use crate::planning::known_at::state::silver_state;
 use crate::planning::planned::Planned;
 use crate::planning::planner::Planner;
 use crate::relations::marts::{days, rates, LoadedPack, Replay};
@@ -42,51 +43,51 @@ impl Slot {
     }
 }
 
-impl Replay {
-    fn state<'a>(
-        &'a self,
-        reader: &'a Scope,
-        pack: &'a Arc<LoadedPack>,
-        mart: &'a Mart,
-    ) -> BoxFuture<'a, Result<u64, Error>> {
-        Box::pin(async move {
-            // Without an instant, the plans are only examined.
-            let Some(at) = reader.overlay.known_at else { return Ok(0) };
-            let key = format!("{} {}.{}", pack.pack.hash(), mart.layer, mart.name);
-            let known = self.states.lock().get(&key).copied();
-            if let Some(state) = known {
-                return Ok(state);
-            }
-            let shape = shape::shape(reader, pack, mart).await?;
-            let (scope, mut digest) = (reader.of_mart(pack, mart), DefaultHasher::new());
-            let now = scope.overlay.now_us;
-            (&key, now.div_euclid(DAY_US), at.div_euclid(DAY_US)).hash(&mut digest);
-            if !shape.is_repeatable {
-                (now, scope.overlay.known_version).hash(&mut digest);
-            }
-            for (layer, name) in &shape.reads {
-                let upstream = scope.definition(*layer, name)?;
-                match (*layer, upstream) {
-                    (Layer::Silver, _) => self.silver.at(&scope, name, at).await?.hash(&mut digest),
-                    (Layer::System, _) if name == rates::NAME => {
-                        rates::known(&scope, &scope.packs()?, Some(at))?.hash(&mut digest)
-                    }
-                    (Layer::System, _) => (at, scope.overlay.known_version).hash(&mut digest),
-                    (_, Some((pack, mart))) if mart.clustering.is_none() => {
-                        self.state(&scope, &pack, &mart).await?.hash(&mut digest)
-                    }
-                    // The stored rows are read, unless they have changed since the instant.
-                    _ => {
-                        let is_known = catalog::replacement(&scope, *layer, name).await.is_ok();
-                        let version = scope.find(*layer, name)?.map(|table| table.version);
-                        (is_known, version).hash(&mut digest)
-                    }
+fn state_of<'a>(
+    replay: &'a Replay,
+    reader: &'a Scope,
+    pack: &'a Arc<LoadedPack>,
+    mart: &'a Mart,
+) -> BoxFuture<'a, Result<u64, Error>> {
+    Box::pin(async move {
+        // Without an instant, the plans are only examined.
+        let Some(at) = reader.overlay.known_at else { return Ok(0) };
+        let key = format!("{} {}.{}", pack.pack.hash(), mart.layer, mart.name);
+        let known = replay.states.lock().get(&key).copied();
+        if let Some(state) = known {
+            return Ok(state);
+        }
+        let shape = shape::shape(reader, pack, mart).await?;
+        let (scope, mut digest) = (reader.of_mart(pack, mart), DefaultHasher::new());
+        let now = scope.overlay.now_us;
+        (&key, now.div_euclid(DAY_US), at.div_euclid(DAY_US)).hash(&mut digest);
+        if !shape.is_repeatable {
+            (now, scope.overlay.known_version).hash(&mut digest);
+        }
+        for (layer, name) in &shape.reads {
+            let upstream = scope.definition(*layer, name)?;
+            match (*layer, upstream) {
+                (Layer::Silver, _) => {
+                    silver_state(&replay.silver, &scope, name, at).await?.hash(&mut digest)
+                }
+                (Layer::System, _) if name == rates::NAME => {
+                    rates::known(&scope, &scope.packs()?, Some(at))?.hash(&mut digest)
+                }
+                (Layer::System, _) => (at, scope.overlay.known_version).hash(&mut digest),
+                (_, Some((pack, mart))) if mart.clustering.is_none() => {
+                    state_of(replay, &scope, &pack, &mart).await?.hash(&mut digest)
+                }
+                // The stored rows are read, unless they have changed since the instant.
+                _ => {
+                    let is_known = catalog::replacement(&scope, *layer, name).await.is_ok();
+                    let version = scope.find(*layer, name)?.map(|table| table.version);
+                    (is_known, version).hash(&mut digest)
                 }
             }
-            self.states.lock().insert(key, digest.finish());
-            Ok(digest.finish())
-        })
-    }
+        }
+        replay.states.lock().insert(key, digest.finish());
+        Ok(digest.finish())
+    })
 }
 
 /// Returns where the session shares a mart, if it has a replay and the state can be determined.
@@ -97,7 +98,7 @@ pub(super) async fn slot(
     key: String,
 ) -> Option<Slot> {
     let replay = scope.overlay.replay.upgrade()?;
-    let state = replay.state(scope, pack, mart).await.ok()?;
+    let state = state_of(&replay, scope, pack, mart).await.ok()?;
     Some(Slot { replay, key: (key, state) })
 }
 

@@ -105,6 +105,13 @@ impl Rights {
         held
     }
 
+    /// Returns whether the user has a privilege on any object.
+    pub fn holds_any(&self, privilege: Privilege) -> bool {
+        let mut grants = self.rules.grants.iter();
+        grants
+            .any(|grant| grant.privileges.contains(&privilege) && self.grantees.contains(&grant.to))
+    }
+
     /// Returns whether the user can read raw data.
     pub fn reads_raw(&self) -> bool {
         self.on(&Securable::Database).contains(&Privilege::Raw)

@@ -16,17 +16,8 @@ use crate::planning::metrics::table;
 use crate::planning::planned::Planned;
 use crate::planning::planner::Planner;
 use crate::relations::access::privileges::lacking;
-use crate::relations::access::{denied, granted_as, Rights};
+use crate::relations::access::{denied, granted_as};
 use crate::relations::scope::Scope;
-
-impl Rights {
-    /// Returns whether the user has a privilege on any object.
-    pub fn holds_any(&self, privilege: Privilege) -> bool {
-        let mut grants = self.rules.grants.iter();
-        grants
-            .any(|grant| grant.privileges.contains(&privilege) && self.grantees.contains(&grant.to))
-    }
-}
 
 fn require_duty(scope: &Scope, duty: Privilege, schema: &str, name: &str) -> Result<(), Error> {
     let Some(rights) = scope.access.rights.as_ref() else { return Ok(()) };

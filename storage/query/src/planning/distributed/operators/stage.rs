@@ -13,8 +13,7 @@ use datafusion::physical_plan::{DisplayAs, DisplayFormatType, ExecutionPlan, Pla
 use futures::{future, stream, FutureExt as _, StreamExt as _, TryFutureExt as _};
 use lakewright_proto::{Error, ErrorCode};
 use parking_lot::Mutex;
-use tokio::sync::watch;
-use tokio::time::{timeout, Instant};
+use tokio::time::timeout;
 
 use super::{only, partitions, properties};
 use crate::execution::cluster::Limits;
@@ -23,30 +22,19 @@ use crate::execution::failure::external;
 use crate::execution::stream::timeout_error;
 use crate::planning::distributed::errors::Failure;
 use crate::planning::distributed::Plan;
-use crate::planning::planner::Planner;
 
-impl Limits {
-    pub fn new(planner: &Planner, alive: watch::Receiver<()>) -> Self {
-        let (share, disk) = (planner.share(), planner.disk.clone());
-        Self { share, disk, started: Instant::now(), timeout: planner.scope.options.timeout, alive }
-    }
-
-    /// Charges CPU time until the query must stop, and returns the reason.
-    async fn enforce(mut self, meter: Arc<Mutex<CpuMeter>>) -> Error {
-        while timeout(CHARGE_INTERVAL, self.alive.changed()).await.is_err() {
-            meter.lock().charge_cpu();
-            if self.started.elapsed() > self.timeout {
-                return timeout_error(self.timeout);
-            }
-            if let Err(e) = self.disk.check() {
-                return e;
-            }
+/// Charges CPU time until the query must stop, and returns the reason.
+async fn enforce(mut limits: Limits, meter: Arc<Mutex<CpuMeter>>) -> Error {
+    while timeout(CHARGE_INTERVAL, limits.alive.changed()).await.is_err() {
+        meter.lock().charge_cpu();
+        if limits.started.elapsed() > limits.timeout {
+            return timeout_error(limits.timeout);
         }
-        Error::new(
-            ErrorCode::Unavailable,
-            "a node lost its connection during the query; run it again",
-        )
+        if let Err(e) = limits.disk.check() {
+            return e;
+        }
     }
+    Error::new(ErrorCode::Unavailable, "a node lost its connection during the query; run it again")
 }
 
 pub(crate) struct StageExec {
@@ -106,7 +94,7 @@ impl ExecutionPlan for StageExec {
         let meter = self
             .meter
             .get_or_init(|| Arc::new(Mutex::new(CpuMeter::new(&input, limits.share.clone()))));
-        let stop = limits.enforce(Arc::clone(meter)).boxed();
+        let stop = enforce(limits, Arc::clone(meter)).boxed();
         let rows = future::lazy(move |_| input.execute(partition, context)).try_flatten_stream();
         // The library would take a panic for the end of the rows.
         let mut running = Some((stop, AssertUnwindSafe(rows.boxed()).catch_unwind()));
