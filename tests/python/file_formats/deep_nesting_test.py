@@ -316,3 +316,15 @@ def test_sitemaps(node: Node) -> None:
         node.cli("connector", "create", "--name=site", "--kind=sitemap", "--config", config)
         assert "1 page" in node.cli("connector", "test", "site").stdout
         site.shutdown()
+
+
+@pytest.mark.parametrize("getter", ["? ->> 'b'", "? -> 'b'", "json_get_int(?, 'b')"])
+def test_a_json_getter_never_misses_a_value_behind_deep_nesting(node: Node, getter: str) -> None:
+    def read(first: str) -> Any:
+        document = f"""CAST('{{"a": {first}, "b": 7}}' AS text)"""
+        return node.sql(f"SELECT CAST({getter.replace('?', document)} AS text)")
+
+    assert read(lists(199)) == [("7",)]
+    assert read(json.dumps("[" * 500)) == [("7",)]
+    with pytest.raises(adbc_driver_manager.Error, match="nested more than 200 levels"):
+        read(lists(300))

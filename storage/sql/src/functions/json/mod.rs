@@ -1,5 +1,6 @@
 //! PostgreSQL's JSON functions and operators. Documents are strings.
 
+mod depth;
 mod document;
 pub(crate) mod encode;
 pub(super) mod forms;
@@ -37,7 +38,7 @@ pub fn register(state: &mut SessionState) -> DfResult<()> {
         udfs::json_length_udf(),
         udfs::json_object_keys_udf(),
     ] {
-        state.register_udf(function)?;
+        state.register_udf(depth::checked(function))?;
     }
     for function in
         operations::FUNCTIONS.into_iter().chain(encode::ENCODERS).chain([encode::OBJECT])
@@ -77,8 +78,8 @@ impl ExprPlanner for Arrows {
         let function: Arc<ScalarUDF> = match e.op {
             Arrow if may_be_negative => ELEMENT.udf().into(),
             LongArrow if may_be_negative => ELEMENT_TEXT.udf().into(),
-            Arrow => udfs::json_get_json_udf(),
-            LongArrow => udfs::json_as_text_udf(),
+            Arrow => depth::checked(udfs::json_get_json_udf()),
+            LongArrow => depth::checked(udfs::json_as_text_udf()),
             AtArrow | ArrowAt if left.is_string() && (right.is_string() || right.is_null()) => {
                 if e.op == ArrowAt {
                     std::mem::swap(&mut e.left, &mut e.right);
