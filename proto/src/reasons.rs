@@ -20,3 +20,9 @@ pub const QUERY_LIMIT: &str = "query_limit";
 pub const QUERY_MEMORY: &str = "query_memory";
 /// A statement or its parameters are too large.
 pub const STATEMENT_LIMIT: &str = "statement_limit";
+/// A sequence has no further value.
+pub const SEQUENCE_EXHAUSTED: &str = "sequence_exhausted";
+/// A statement gives a value to a column that is `GENERATED ALWAYS`.
+pub const GENERATED_ALWAYS: &str = "generated_always";
+/// An option of a statement has a value that it cannot have.
+pub const INVALID_OPTION: &str = "invalid_option";

@@ -41,6 +41,7 @@ mod restore;
 mod rewrite;
 mod rights;
 mod schedules;
+mod sequences;
 mod site;
 mod specs;
 mod suspects;

@@ -28,6 +28,7 @@ mod grants;
 mod identity;
 mod index;
 mod ingest;
+mod isolation;
 mod keys;
 mod lifecycle;
 pub(super) mod limits;
@@ -47,6 +48,7 @@ mod rewrite;
 mod runs;
 mod schedules;
 mod search;
+mod sequences;
 mod silver;
 mod site;
 mod streams;
@@ -236,6 +238,7 @@ fn apply_command(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyError
         Command::Clock(c) => clock::apply(tx, c),
         Command::Site(c) => site::apply(tx, c),
         Command::PinViews(c) => views::pin(tx, c),
+        Command::MoveSequence(c) => sequences::apply(tx, c),
         Command::Archive(c) => archive::apply(tx, c),
         Command::Usage(c) => usage::apply(tx, c),
         Command::Index(c) => index::apply(tx, c),

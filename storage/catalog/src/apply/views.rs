@@ -14,6 +14,7 @@ use crate::Rejection;
 const KEPT_VERSIONS: usize = 10;
 
 pub(super) fn pin(tx: &mut Tx<'_>, c: &PinViews) -> Result<Reply, ApplyError> {
+    super::isolation::check(tx, c.tenant, &c.unchanged)?;
     if tx.get::<PackPins>(&(c.tenant, c.pack.name.clone()))? != c.replaces {
         return refuse(ErrorCode::Conflict, "the views were changed concurrently; try again");
     }

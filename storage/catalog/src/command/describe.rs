@@ -141,6 +141,7 @@ impl fmt::Display for Command {
             Self::NoteStream((_, id, stream), _) => write!(f, "note stream {id}/{stream}"),
             Self::NoteUnreadable(_, id) => write!(f, "note that connector {id} is unreadable"),
             Self::RecordCrash { process, .. } => write!(f, "record the crash of process {process}"),
+            Self::MoveSequence(c) => write!(f, "move sequence counter {}", c.counter),
             Self::TakeQuota(a) => write!(f, "take {} calls of quota {}", a.calls, a.name),
             Self::PutNode(n) => write!(f, "register node {} {}", n.id, n.name),
             Self::SetNodeState { node, state } => write!(f, "set node {node} to {state:?}"),
@@ -243,6 +244,7 @@ impl Command {
                 | Self::RecordCrash { .. }
                 | Self::NoteResolved(..)
                 | Self::TakeQuota(_)
+                | Self::MoveSequence(_)
                 | Self::SwapSecret(_)
                 | Self::CommitGold(_)
                 | Self::CommitLookups(_)

@@ -50,6 +50,7 @@ impl Envelope {
                 Step::Run(..) | Step::Swap(..) | Step::Settle(_) | Step::Follow(..) => Preferred,
                 _ => Deferred,
             },
+            Command::MoveSequence(c) if c.is_durable => Required,
             command if !command.is_audited() => Deferred,
             _ if self.principal == "node" => Preferred,
             _ => Required,

@@ -88,6 +88,7 @@ impl Command {
             Self::PutPack(pack) => Feature::DerivedPacks.when(pack.is_derived),
             Self::ReplacePack(..) => Feature::PackReplacement,
             Self::PinViews(c) => views(c),
+            Self::MoveSequence(_) => Feature::Sequences,
             Self::CommitSilver(c) => index_runs(&c.delta.index_added),
             Self::CommitCompaction(c) => index_runs(&c.delta.index_added),
             Self::CommitLookups(c) => index_runs(&c.delta.index_added),
@@ -171,6 +172,7 @@ fn views(c: &PinViews) -> Feature {
         .max(Feature::Succession.when(!c.names.is_empty()))
         .max(Feature::QueryExposure.when(has_query))
         .max(Feature::Undelete.when(!c.deleted.is_empty()))
+        .max(Feature::Isolation.when(!c.unchanged.is_empty()))
 }
 
 fn index_runs(added: &[IndexRun]) -> Feature {

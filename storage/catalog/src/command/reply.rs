@@ -3,7 +3,7 @@
 use lakewright_proto::{CommitSeq, Error, ShardEpoch, ShardId, TableId};
 use serde::{Deserialize, Serialize};
 
-use crate::records::QuotaGrant;
+use crate::records::{QuotaGrant, SequenceRange};
 
 /// The result of a successful command.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -29,6 +29,8 @@ pub enum Reply {
     Gold(TableId),
     /// A quota grant or denial.
     Quota(QuotaGrant),
+    /// The values that were reserved of a sequence.
+    Sequence(SequenceRange),
 }
 
 /// A command's reply or rejection.

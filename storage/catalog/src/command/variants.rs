@@ -487,4 +487,6 @@ pub enum Command {
         /// The inputs.
         inputs: Vec<SourceInput>,
     },
+    /// Reserves values of a SQL sequence, or sets its position.
+    MoveSequence(MoveSequence),
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use lakewright_proto::TenantId;
 use serde::{Deserialize, Serialize};
 
-use super::CommitGold;
+use super::{CommitGold, UnchangedTable};
 use crate::records::{NameChange, Pack, SqlTable};
 
 /// Stores and pins a version of the pack that holds a tenant's views.
@@ -33,6 +33,9 @@ pub struct PinViews {
     /// Those of `drops` that `DROP TABLE` removes, and that can be undeleted.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub deleted: BTreeMap<String, SqlTable>,
+    /// The tables that must still be as the transaction has read them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unchanged: Vec<UnchangedTable>,
 }
 
 /// The rows of a table that a statement creates.

@@ -2,7 +2,7 @@
 
 use lakewright_proto::{TenantId, TokenId, UserId};
 
-use super::owner::OnDeletion::{ErasedAt, Kept};
+use super::owner::OnDeletion::{Erased, ErasedAt, Kept};
 use crate::records::*;
 
 spaces! {
@@ -130,6 +130,11 @@ spaces! {
     /// The retained versions of a tenant's pack of views, oldest first.
     ViewVersions = 0x22 "view_versions": TenantId => Vec<String> {
         since: Views, wakes: Nobody, owner: tenant(ErasedAt(37)), times: None,
+    }
+
+    /// The counters of SQL sequences by ID.
+    SequenceCounters = 0xd0 "sequence_counters": (TenantId, String) => SequencePosition {
+        since: Sequences, wakes: Nobody, owner: tenant(Erased), times: None,
     }
 
     /// The exchange rates that a pin replaced, by pack name and catalog time. Each has its currency,

@@ -350,6 +350,7 @@ fn today() -> Vec<(String, Vec<u8>)> {
     out.extend(compat_samples::of_usage().into_iter().chain(super::deliveries::samples()));
     out.extend(compat_samples::of_packs_and_notices());
     out.extend([super::rebuilds::samples(), super::suspects::samples()].concat());
+    out.extend(super::sequences::samples());
     for Space { prefix, name, .. } in SPACES.iter() {
         if out.iter().any(|(known, _)| known.strip_prefix("space-") == Some(*name)) {
             continue;

@@ -24,6 +24,7 @@ pub(super) fn version(n: u32, query: Option<&str>) -> Command {
         tables: Vec::new(),
         names: Vec::new(),
         deleted: Default::default(),
+        unchanged: Vec::new(),
         tenant: tenant(),
         pack,
         replaces: n.checked_sub(1).map(|n| format!("v{n}")),

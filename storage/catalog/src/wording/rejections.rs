@@ -104,4 +104,6 @@ rejections! {
         "shard {} has committed more files; compare them again";
     ArchiveChanged: Conflict,
         "the records changed while they were archived; retry";
+    ReadChanged: Conflict,
+        "could not serialize access: another transaction has changed {} since it was read; try again";
 }

@@ -123,6 +123,7 @@ impl AdminService {
             replaces: change.views.hash.clone(),
             action,
             drops: change.drops.clone(),
+            unchanged: Vec::new(),
         })
     }
 
