@@ -93,7 +93,7 @@ pub mod tables {
     pub use crate::relations::tables::origins::Supply;
     pub use crate::relations::views::LOAD_COLUMN;
     pub use crate::statements::tables::{
-        Draft, Seed, StoredTable, TableEdit, WriteStatement, Written, CONSTRAINT_REASONS,
+        Draft, Returned, Seed, StoredTable, TableEdit, WriteStatement, Written, CONSTRAINT_REASONS,
     };
 }
 

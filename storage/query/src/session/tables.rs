@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use arrow_schema::SchemaRef;
 use futures::future::BoxFuture;
 use lakewright_proto::{boxed, Error};
 
@@ -9,7 +10,7 @@ use crate::relations::tables::files::WriteHost;
 use crate::relations::views::Views;
 use crate::session::QuerySession;
 use crate::statements::tables::{
-    commit, execute, references, seed, store, Draft, Seed, StoredTable, WriteStatement, Written,
+    commit, execute, probes, references, returning, seed, store, Draft, Seed, StoredTable, WriteStatement, Written,
 };
 use crate::statements::views::check::ViewChange;
 use crate::statements::views::edit::Author;
@@ -75,6 +76,15 @@ impl QuerySession {
 
     /// Returns queries in which the statement's parameters have the same types as in it.
     pub fn probes(&self, statement: &WriteStatement) -> Result<Vec<String>, Error> {
-        statement.probes(&self.planner.scope)
+        probes::probes(&self.planner.scope, statement)
+    }
+
+    /// Returns the columns of a statement's result, if it has one, without running it.
+    #[boxed]
+    pub async fn describe_write(
+        &self,
+        statement: &WriteStatement,
+    ) -> Result<Option<SchemaRef>, Error> {
+        returning::describe(&self.planner, statement).await
     }
 }

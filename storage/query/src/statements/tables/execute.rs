@@ -9,7 +9,7 @@ use lakewright_proto::{reasons, Error, ErrorCode, Feature, Layer};
 
 use super::definition::{Alteration, CreateTable, TableEdit};
 use super::parse::{Write, WriteStatement};
-use super::{references, Draft};
+use super::{references, Draft, Returned};
 use crate::planning::planner::Planner;
 use crate::relations::passport::open_loads;
 use crate::relations::tables::definition::SavedTable;
@@ -40,11 +40,10 @@ pub(crate) struct Execution<'a> {
     pub checker: &'a Planner,
     pub by: &'a Author,
     pub host: &'a Arc<dyn WriteHost>,
-    /// Whether values are computed in the session's time zone.
-    pub keeps_zone: bool,
     pub views: Views,
     pub draft: Draft,
     pub count: u64,
+    pub returned: Option<Returned>,
     pub sources: BTreeSet<String>,
 }
 
@@ -54,6 +53,8 @@ pub struct Written {
     pub draft: Draft,
     /// The number of rows that it affected.
     pub rows: u64,
+    /// Its result, if it has one.
+    pub returned: Option<Returned>,
     /// The relations that it read, as `schema.name`.
     pub sources: BTreeSet<String>,
 }
@@ -88,12 +89,12 @@ pub(crate) fn write<'a>(
             views: before.clone(),
             draft: draft.clone(),
             host,
-            keeps_zone: !statement.stores_query(),
             count: 0,
+            returned: None,
             sources: BTreeSet::new(),
         };
         execution.run(&statement.0).boxed().await?;
-        let Execution { reader, views, mut draft, count, sources, .. } = execution;
+        let Execution { reader, views, mut draft, count, returned, sources, .. } = execution;
         if !statement.0.cascades() {
             views.require_targets(&before)?;
         }
@@ -120,7 +121,7 @@ pub(crate) fn write<'a>(
                 "a transaction cannot change both access rules and relations; run COMMIT first",
             ));
         }
-        Ok(Written { draft, rows: count, sources })
+        Ok(Written { draft, rows: count, returned, sources })
     })
 }
 

@@ -12,16 +12,20 @@ mod constraints;
 mod definition;
 mod edit;
 pub(crate) mod execute;
+mod grammar;
 mod grants;
 mod lineage;
 mod modify;
 mod output;
 mod parse;
+pub(crate) mod probes;
 mod queries;
 pub(crate) mod references;
+pub(crate) mod returning;
 pub(crate) mod seed;
 mod steps;
 pub(crate) mod store;
+mod with;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -37,6 +41,7 @@ pub use constraints::CONSTRAINT_REASONS;
 pub use definition::TableEdit;
 pub use execute::Written;
 pub use parse::WriteStatement;
+pub use returning::Returned;
 pub use seed::Seed;
 pub use store::StoredTable;
 
