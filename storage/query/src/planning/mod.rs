@@ -9,6 +9,7 @@ pub(crate) mod catalog;
 pub(crate) mod client;
 pub(crate) mod computed;
 pub(crate) mod distributed;
+mod estimates;
 mod history;
 pub(crate) mod known_at;
 pub(crate) mod marts;

@@ -28,10 +28,11 @@ use tracing::Instrument as _;
 use crate::execution::failure::{duplicate_name, planning_error, query_error, with_tables};
 use crate::execution::memory::budget::DiskShare;
 use crate::execution::opaque::Opaque;
+use crate::execution::physical_plan;
 use crate::execution::stream::timeout_error;
 use crate::planning::metrics::guard::refusal;
 use crate::planning::planned::Planned;
-use crate::planning::{client, history, metrics, public, result_types, search, views};
+use crate::planning::{client, estimates, history, metrics, public, result_types, search, views};
 use crate::relations::names::normalized;
 use crate::relations::scope::{Scope, SEARCH};
 
@@ -92,6 +93,10 @@ impl Planner {
             Ok(plan) => plan,
             Err(error) => return Err(refusal::explain_bare_metric(self, sql, error).await),
         };
+        let plan = match estimates::explained(&self.scope, &plan) {
+            Some(query) => self.estimate(query.clone()).boxed().await?,
+            None => plan,
+        };
         let planned = metrics::expand_metrics(self, plan)
             .await?
             .returning(result_types::result_types(&self.scope));
@@ -101,6 +106,15 @@ impl Planner {
             let _ = planned.optimized(&self.state);
         }
         Ok(planned)
+    }
+
+    /// Returns a plan whose rows give the estimates of the operators that would run `query`.
+    async fn estimate(&self, query: LogicalPlan) -> Result<LogicalPlan, Error> {
+        let planned = metrics::expand_metrics(self, query)
+            .await?
+            .returning(result_types::result_types(&self.scope));
+        let physical = physical_plan(planned.optimized(&self.state)?, &self.state).await;
+        physical.and_then(|plan| estimates::report(&plan)).map_err(|e| query_error(&e))
     }
 
     /// Returns the plan of a query as written, in which metrics have not been expanded.

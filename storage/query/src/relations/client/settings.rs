@@ -114,6 +114,12 @@ static SPECIFIC: &[Setting] = &[
     ),
     one("exit_on_error", "off", OnlyDefault, "An error never ends the session."),
     one(
+        "explain_estimates",
+        "auto",
+        Choice(&["auto", "always", "never"]),
+        "Whether `EXPLAIN` lists costs as in PostgreSQL: `auto` for postgres_fdw, `always` or `never`.",
+    ),
+    one(
         "extra_float_digits",
         "1",
         Typed,
