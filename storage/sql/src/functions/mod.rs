@@ -46,7 +46,11 @@ pub fn register(state: &mut SessionState) -> DfResult<()> {
         .chain(spans::functions())
         .chain(extras::functions());
     let own = own
-        .chain([time::zones::at_time_zone(), casts::bytes::OCTET_LENGTH])
+        .chain([
+            time::zones::at_time_zone(),
+            casts::bytes::OCTET_LENGTH,
+            casts::bits::BITS_TO_INTEGER,
+        ])
         .map(crate::scalar::Scalar::udf);
     for function in
         own.chain([time::parts::date_part(), time::bins::date_bin(), to_char::to_char()])

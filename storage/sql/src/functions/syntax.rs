@@ -13,6 +13,7 @@ use datafusion::sql::sqlparser::ast::{
     Values, VisitorMut, WindowType,
 };
 
+use super::casts::bits;
 use super::forms::{arguments, can_repeat, from_template, literal, text};
 use super::sorted::position;
 use crate::rewrite::precedence::{call, take_expr};
@@ -85,7 +86,9 @@ fn replacement(expr: &mut Expr) -> Option<Expr> {
         }
         Expr::AnyOp { left, compare_op, right, .. } => each(left, compare_op, right, " OR "),
         Expr::AllOp { left, compare_op, right } => each(left, compare_op, right, " AND "),
-        Expr::Cast { expr: value, data_type, .. } => time_cast(value, data_type),
+        Expr::Cast { expr: value, data_type, .. } => {
+            time_cast(value, data_type).or_else(|| bits::to_integer(value, data_type))
+        }
         Expr::TypedString(typed) => time_cast(&Expr::Value(typed.value.clone()), &typed.data_type),
         Expr::CompoundFieldAccess { access_chain, .. } => {
             access_chain.iter_mut().for_each(close_slice);

@@ -55,3 +55,6 @@ SELECT id, sum(100 / n) FILTER (WHERE n > 0) OVER (ORDER BY id) FROM item WHERE 
 SELECT kind, array_agg(100 / n ORDER BY id) FILTER (WHERE n > 0) FROM item GROUP BY kind
 -- DuckDB's postgres_query selects a subquery's columns by PostgreSQL's names.
 SELECT "count", "?column?" FROM (SELECT count(*), max(n) + 1 FROM item) t
+-- Malloy and dbt's packages turn a hash into a number through a bit string.
+SELECT id, ('x' || md5(kind))::bit(64)::bigint, ('x' || md5(kind))::bit(32)::int, ('x' || md5(kind))::bit(32)::int8, CAST(CAST('x' || md5(kind) AS bit(30)) AS integer) FROM item
+SELECT 'xff'::bit(16)::int, ('101'::bit(2))::int, 'b1'::bit::int, 'X8'::bit(64)::bigint, NULL::bit(8)::int

@@ -54,3 +54,6 @@ SELECT no_such_function(1)
 SELECT * FROM generate_series(1, 5, 0)
 SELECT justify_days()
 SELECT to_number(kind, '999') FROM item
+SELECT ('x' || kind)::bit(8)::int FROM item
+SELECT ('x' || md5(kind))::bit(64)::int FROM item
+SELECT id::bit(8)::int FROM item

@@ -1,5 +1,6 @@
 //! The casts that Arrow lacks, or performs differently from PostgreSQL.
 
+pub(crate) mod bits;
 pub(crate) mod bytes;
 mod date_order;
 pub(crate) mod text;
