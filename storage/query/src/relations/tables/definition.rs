@@ -26,6 +26,12 @@ pub(crate) struct SavedTable {
     /// The constraints that have a name, including unique indexes.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub named: BTreeMap<String, NamedConstraint>,
+    /// The indexes by name. A unique one also has an entry in `named`, which enforces it.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub indexes: BTreeMap<String, Index>,
+    /// The comments on constraints and indexes, by their names.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub remarks: BTreeMap<String, String>,
     #[serde(skip)]
     pub on_commit: OnCommit,
 }
@@ -63,4 +69,100 @@ pub(crate) struct NamedConstraint {
     pub id: String,
     pub constraint: Constraint,
     pub is_primary: bool,
+    #[serde(default, skip_serializing_if = "ConstraintOptions::is_default")]
+    pub options: ConstraintOptions,
+}
+
+/// The optional clauses of a constraint.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct ConstraintOptions {
+    pub on_delete: ReferentialAction,
+    pub on_update: ReferentialAction,
+    /// Whether a foreign key has `MATCH FULL`.
+    pub is_full: bool,
+    pub timing: Timing,
+}
+
+impl ConstraintOptions {
+    pub fn is_default(&self) -> bool {
+        *self == Self::default()
+    }
+}
+
+/// What happens to a row when the key that it references is deleted or changed.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum ReferentialAction {
+    #[default]
+    NoAction,
+    Restrict,
+    Cascade,
+    SetNull,
+    SetDefault,
+}
+
+impl ReferentialAction {
+    pub const ALL: [Self; 5] =
+        [Self::NoAction, Self::Restrict, Self::Cascade, Self::SetNull, Self::SetDefault];
+
+    pub fn keywords(self) -> &'static str {
+        match self {
+            Self::NoAction => "NO ACTION",
+            Self::Restrict => "RESTRICT",
+            Self::Cascade => "CASCADE",
+            Self::SetNull => "SET NULL",
+            Self::SetDefault => "SET DEFAULT",
+        }
+    }
+}
+
+/// When a constraint is checked.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum Timing {
+    /// After each statement.
+    #[default]
+    Immediate,
+    /// `DEFERRABLE INITIALLY IMMEDIATE`, which is also checked after each statement.
+    Deferrable,
+    /// At the commit. Only a foreign key can be deferred.
+    Deferred,
+}
+
+/// An index as it was defined. None is built.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Index {
+    pub is_unique: bool,
+    /// The access method, such as `btree`.
+    pub method: String,
+    pub parts: Vec<IndexPart>,
+    /// The columns of `INCLUDE`, in SQL.
+    pub included: Vec<String>,
+    /// The condition of a partial index.
+    pub condition: Option<String>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct IndexPart {
+    /// A column or an expression.
+    pub sql: String,
+    /// The collation and the operator class, as they were written.
+    pub class: String,
+    pub is_descending: bool,
+    pub nulls_first: bool,
+}
+
+impl Index {
+    pub const DEFAULT_METHOD: &'static str = "btree";
+
+    /// Returns the expressions that must be unique. Null keys never collide, which exempts the rows
+    /// outside a partial index.
+    pub fn key(&self) -> Vec<String> {
+        let part = |IndexPart { sql, .. }: &IndexPart| match &self.condition {
+            Some(condition) => format!("CASE WHEN {condition} THEN {sql} END"),
+            None => sql.clone(),
+        };
+        self.parts.iter().map(part).collect()
+    }
 }

@@ -1,7 +1,9 @@
 //! SQL tables as data: the rows that a transaction sees, their layout and their origin.
 
+pub(crate) mod constraints;
 pub(crate) mod definition;
 pub(crate) mod files;
+pub(crate) mod listing;
 pub(crate) mod origins;
 pub(crate) mod rows;
 mod saved;

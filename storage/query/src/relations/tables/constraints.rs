@@ -1,0 +1,217 @@
+//! The constraints of tables: the columns that they use, and the tables that they link.
+//!
+//! A foreign key holds the ID of a unique constraint, and ends with that constraint. Renaming or
+//! replacing a table therefore changes no other, so dbt's threads do not conflict.
+
+use std::ops::Range;
+
+use datafusion::sql::sqlparser::tokenizer::{Token, TokenWithSpan};
+use lakewright_proto::quote;
+
+use super::definition::{Constraint, ConstraintOptions, Index, NamedConstraint, SavedTable};
+use crate::relations::views::tokens::{is_keyword, name_of, offset, tokenize};
+use crate::relations::views::Views;
+
+/// Returns an expression's tokens, regardless of how its names are quoted.
+pub(crate) fn canonical(sql: &str) -> Vec<String> {
+    let text = |own: TokenWithSpan| name_of(&own.token).unwrap_or_else(|| own.token.to_string());
+    tokenize(sql).unwrap_or_default().into_iter().map(text).collect()
+}
+
+/// Returns the column, if an expression is nothing else.
+pub(crate) fn column_named(sql: &str) -> Option<String> {
+    match tokenize(sql)?.as_slice() {
+        [only] => name_of(&only.token),
+        _ => None,
+    }
+}
+
+/// Returns the names in an expression that can be columns, with their positions.
+pub(crate) fn column_uses(sql: &str) -> Vec<(String, Range<usize>)> {
+    let tokens = tokenize(sql).unwrap_or_default();
+    let token = |at: Option<usize>| at.and_then(|at| tokens.get(at)).map(|own| &own.token);
+    let column = |(at, own): (usize, &TokenWithSpan)| {
+        // Functions and types can have the same name.
+        let is_other = matches!(
+            token(Some(at + 1)),
+            Some(
+                Token::LParen
+                    | Token::SingleQuotedString(_)
+                    | Token::EscapedStringLiteral(_)
+                    | Token::DollarQuotedString(_)
+            )
+        ) || token(at.checked_sub(1))
+            .is_some_and(|before| *before == Token::DoubleColon || is_keyword(before, "as"));
+        let name = name_of(&own.token).filter(|_| !is_other)?;
+        Some((name, offset(sql, own.span.start)..offset(sql, own.span.end)))
+    };
+    tokens.iter().enumerate().filter_map(column).collect()
+}
+
+/// Gives a column another name in some expressions. Returns whether one of them uses it.
+fn rename<'a>(all: impl IntoIterator<Item = &'a mut String>, column: &str, new: &str) -> bool {
+    let (mut is_used, new) = (false, quote::identifier(new));
+    for sql in all {
+        for (_, range) in column_uses(sql).into_iter().rev().filter(|(name, _)| name == column) {
+            sql.replace_range(range, &new);
+            is_used = true;
+        }
+    }
+    is_used
+}
+
+impl Constraint {
+    /// `column` is in SQL.
+    pub(crate) fn not_null(column: &str) -> Self {
+        Self::Check(format!("{column} IS NOT NULL"))
+    }
+
+    /// Returns the column, if the constraint only forbids its nulls.
+    pub(crate) fn required_column(&self) -> Option<String> {
+        let Self::Check(sql) = self else { return None };
+        column_named(sql.strip_suffix(" IS NOT NULL")?)
+    }
+
+    /// Limits the length of a `varchar(n)` column.
+    pub(crate) fn length(column: &str, limit: &str) -> Self {
+        Self::Check(format!("length({}) <= {limit}", quote::identifier(column)))
+    }
+
+    pub(crate) fn is_length_of(&self, column: &str) -> bool {
+        let Self::Check(sql) = self else { return false };
+        *self == Self::length(column, sql.rsplit(' ').next().unwrap_or_default())
+    }
+
+    /// Gives a column another name. Returns whether the constraint uses it.
+    fn rename(&mut self, column: &str, new: &str) -> bool {
+        match self {
+            Self::Check(sql) => rename([sql], column, new),
+            Self::Unique(key) | Self::Foreign { columns: key, .. } => rename(key, column, new),
+        }
+    }
+}
+
+impl Index {
+    /// Gives a column another name. Returns whether the index uses it.
+    fn rename(&mut self, column: &str, new: &str) -> bool {
+        let parts = self.parts.iter_mut().map(|part| &mut part.sql);
+        rename(parts.chain(&mut self.included).chain(&mut self.condition), column, new)
+    }
+}
+
+impl SavedTable {
+    /// Returns whether a constraint or an index has this name.
+    pub(crate) fn has_name(&self, name: &str) -> bool {
+        self.named.contains_key(name) || self.indexes.contains_key(name)
+    }
+
+    /// Returns whether `DROP INDEX` applies to a name.
+    pub(crate) fn has_index(&self, name: &str) -> bool {
+        let is_unique = |own: &NamedConstraint| matches!(own.constraint, Constraint::Unique(_));
+        self.indexes.contains_key(name)
+            || self.named.get(name).is_some_and(|own| !own.is_primary && is_unique(own))
+    }
+
+    /// Removes a constraint or an index, and returns whether it existed.
+    pub(crate) fn drop_constraint(&mut self, name: &str) -> bool {
+        self.remarks.remove(name);
+        let was_index = self.indexes.remove(name).is_some();
+        let Some(dropped) = self.named.remove(name) else { return was_index };
+        if let Some(at) = self.constraints.iter().position(|own| *own == dropped.constraint) {
+            self.constraints.remove(at);
+        }
+        true
+    }
+
+    /// Renames a column in the constraints and indexes, or removes those that use it.
+    pub(crate) fn move_constraints(&mut self, old: &str, new: Option<&str>) {
+        let (name, mut ended) = (new.unwrap_or(old), Vec::new());
+        for (key, index) in &mut self.indexes {
+            ended.extend((index.rename(old, name) && new.is_none()).then(|| key.clone()));
+        }
+        for key in ended {
+            self.drop_constraint(&key);
+        }
+        self.constraints.retain_mut(|own| !own.rename(old, name) || new.is_some());
+        self.named.retain(|_, own| !own.constraint.rename(old, name) || new.is_some());
+        self.remarks
+            .retain(|key, _| self.named.contains_key(key) || self.indexes.contains_key(key));
+    }
+
+    /// Returns the constraints without a name: `NOT NULL`, lengths, and those of early releases.
+    pub(crate) fn unnamed(&self) -> Vec<&Constraint> {
+        let mut all: Vec<_> = self.constraints.iter().collect();
+        for named in self.named.values() {
+            if let Some(at) = all.iter().position(|own| **own == named.constraint) {
+                all.remove(at);
+            }
+        }
+        all
+    }
+
+    /// Removes the constraints without a name that match.
+    pub(crate) fn drop_unnamed(&mut self, matches: impl Fn(&Constraint) -> bool) {
+        self.constraints.retain(|own| !matches(own));
+        let named = self.named.values().map(|own| &own.constraint);
+        self.constraints.extend(named.filter(|own| matches(own)).cloned());
+    }
+}
+
+/// A foreign key that is in effect. Tables are given by their keys, and columns in SQL.
+#[derive(Clone, Debug)]
+pub(crate) struct Reference {
+    pub name: String,
+    pub id: String,
+    pub child: String,
+    pub columns: Vec<String>,
+    pub parent: String,
+    pub referenced: Vec<String>,
+    pub options: ConstraintOptions,
+}
+
+/// A named constraint and where it is.
+pub(crate) struct Located<'a> {
+    /// The key of its table.
+    pub table: &'a str,
+    pub name: &'a str,
+    pub constraint: &'a Constraint,
+}
+
+impl Views {
+    /// Finds a constraint by its ID.
+    pub(crate) fn constraint(&self, id: &str) -> Option<Located<'_>> {
+        self.all.iter().find_map(|(table, view)| {
+            let (name, own) = view.table.as_ref()?.named.iter().find(|(_, own)| own.id == id)?;
+            Some(Located { table, name, constraint: &own.constraint })
+        })
+    }
+
+    /// Returns all foreign keys that are in effect.
+    pub(crate) fn references(&self) -> Vec<Reference> {
+        let mut all = Vec::new();
+        for (child, view) in &self.all {
+            for (name, own) in view.table.iter().flat_map(|table| &table.named) {
+                let Constraint::Foreign { columns, target } = &own.constraint else { continue };
+                if let Some(Located { table, constraint: Constraint::Unique(key), .. }) =
+                    self.constraint(target)
+                {
+                    all.push(Reference {
+                        name: name.clone(),
+                        id: own.id.clone(),
+                        child: child.clone(),
+                        columns: columns.clone(),
+                        parent: table.to_owned(),
+                        referenced: key.clone(),
+                        options: own.options,
+                    });
+                }
+            }
+        }
+        all
+    }
+
+    /// Returns whether a constraint is a foreign key whose unique constraint no longer exists.
+    pub(crate) fn has_ended(&self, constraint: &Constraint) -> bool {
+        matches!(constraint, Constraint::Foreign { target, .. } if self.constraint(target).is_none())
+    }
+}
