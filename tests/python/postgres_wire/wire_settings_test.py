@@ -1,5 +1,6 @@
 """Settings, the compatibility option, SCRAM and error positions."""
 
+import re
 from typing import Any
 
 import psycopg
@@ -130,6 +131,21 @@ def test_explain_options(ours: Connection) -> None:
     assert "Node Type" in plans[0]["Plan"]
     assert "output_rows" in str(outcome(ours, "EXPLAIN (ANALYZE) SELECT id FROM orders"))
     assert outcome(ours, "EXPLAIN (FORMAT XML) SELECT 1") == "0A000"
+
+
+def test_explain_lists_estimates_only_on_request(ours: Connection) -> None:
+    explain = "EXPLAIN SELECT id FROM orders ORDER BY name"
+    assert outcome(ours, explain)[0][0] == "logical_plan"
+    for setting in ("application_name = postgres_fdw", "explain_estimates = always"):
+        ours.execute(f"RESET ALL; SET {setting}")
+        cursor = ours.execute(explain)
+        assert [column.name for column in cursor.description] == ["QUERY PLAN"]
+        first, *inputs = (line for (line,) in cursor)
+        assert re.fullmatch(r"\w+  \(cost=[\d.]+\.\.[\d.]+ rows=3 width=8\)", first)
+        assert inputs[0].startswith("  ->  ")
+        assert outcome(ours, "EXPLAIN SELECT nothing FROM orders") == "42703"
+    ours.execute("SET application_name = postgres_fdw; SET explain_estimates = never")
+    assert outcome(ours, explain)[0][0] == "logical_plan"
 
 
 def test_tenant_default_and_outdated_snapshots(node: Node) -> None:
