@@ -36,6 +36,7 @@ pub use extensions::disable_extensions;
 pub use literals::BIGINT_DIGITS;
 pub(crate) use quoted::resolve_union;
 pub use tokens::parse;
+pub use tokens::reader::{read, Original};
 
 /// Adds the functions and expression planners to a session.
 pub fn register(state: &mut SessionState) -> DfResult<()> {

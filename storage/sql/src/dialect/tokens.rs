@@ -6,6 +6,7 @@
 //! ```
 
 mod grammar;
+pub(super) mod reader;
 
 use datafusion::common::{not_impl_err, plan_err};
 use datafusion::error::Result as DfResult;

@@ -4,7 +4,7 @@
 use datafusion::sql::sqlparser::ast::Statement;
 use datafusion::sql::sqlparser::dialect::{dialect_from_str, GenericDialect};
 use datafusion::sql::sqlparser::keywords::Keyword;
-use datafusion::sql::sqlparser::tokenizer::{Token, Tokenizer};
+use datafusion::sql::sqlparser::tokenizer::{Token, TokenWithSpan, Tokenizer};
 use lakewright_proto::{reasons, Error, ErrorCode};
 
 use crate::walk::visit_relations;
@@ -38,7 +38,58 @@ pub fn check_text(sql: &str, dialect: &str) -> Result<(), Error> {
     // The parser reports tokenizer errors before it builds an AST.
     let dialect = dialect_from_str(dialect).unwrap_or_else(|| Box::new(GenericDialect {}));
     let Ok(tokens) = Tokenizer::new(dialect.as_ref(), sql).tokenize() else { return Ok(()) };
-    let (depth, operators) = (nesting(&tokens), count_operators(tokens));
+    check_counts(nesting(&tokens), count_operators(tokens))
+}
+
+/// Checks a statement whose lists may have any length, and whose parts are planned separately.
+pub(crate) fn check_depth(tokens: &[TokenWithSpan]) -> Result<(), Error> {
+    let tokens = tokens.iter().map(|own| &own.token);
+    // Planning counts more leniently in places, and applies the exact limit.
+    let operators = Some(longest_chain(tokens.clone())).filter(|count| *count > 2 * MAX_OPERATORS);
+    check_counts(nesting(tokens), operators.unwrap_or(0))
+}
+
+/// Returns the most operators that can lie on one path through the syntax tree.
+fn longest_chain<'a>(tokens: impl Iterator<Item = &'a Token>) -> usize {
+    /// The content of a pair of brackets.
+    #[derive(Default)]
+    struct List {
+        /// The operators that join queries, whose commas they span.
+        unions: usize,
+        /// The longest chain in the earlier items.
+        earlier: usize,
+        /// The operators of the last item, and the longest chain in its brackets.
+        own: usize,
+        inner: usize,
+    }
+    let length = |list: &List| list.unions + list.earlier.max(list.own + list.inner);
+    let enclose =
+        |inner: List, outer: List| List { inner: outer.inner.max(length(&inner)), ..outer };
+    let unions = [Keyword::UNION, Keyword::EXCEPT, Keyword::MINUS, Keyword::INTERSECT];
+    let (mut list, mut outer) = (List::default(), Vec::new());
+    for token in tokens {
+        match token {
+            Token::Word(word) if unions.contains(&word.keyword) => list.unions += 1,
+            // These can be types or queries with commas of their own.
+            Token::Lt | Token::VerticalBarRightAngleBracket => list.unions += 1,
+            Token::Comma => {
+                list.earlier = list.earlier.max(list.own + list.inner);
+                (list.own, list.inner) = (0, 0);
+            }
+            Token::LParen | Token::LBracket | Token::LBrace => {
+                list.own += usize::from(is_operator(token));
+                outer.push(std::mem::take(&mut list));
+            }
+            Token::RParen | Token::RBracket | Token::RBrace => {
+                list = enclose(list, outer.pop().unwrap_or_default());
+            }
+            _ => list.own += usize::from(is_operator(token)),
+        }
+    }
+    length(&outer.into_iter().rev().fold(list, enclose))
+}
+
+fn check_counts(depth: usize, operators: usize) -> Result<(), Error> {
     if operators > MAX_OPERATORS {
         let hint = "for a long list of values, use `IN (...)`, `VALUES` or a join";
         return Err(too_large(format!(
@@ -57,15 +108,18 @@ pub fn check_text(sql: &str, dialect: &str) -> Result<(), Error> {
 }
 
 /// Returns the greatest depth of parentheses, `EXPLAIN` and successive `INTERVAL` keywords.
-fn nesting(tokens: &[Token]) -> usize {
+fn nesting<'a>(tokens: impl IntoIterator<Item = &'a Token>) -> usize {
     // The last argument of `arrow_cast` is a type in a string, which is also parsed recursively.
     let is_cast = |name: &str| {
         ["arrow_cast", "arrow_try_cast"].iter().any(|own| name.eq_ignore_ascii_case(own))
     };
     let (mut open, mut intervals, mut deepest, mut has_cast) = (0_usize, 0, 0, false);
+    let mut explains = 0;
     for token in tokens {
         match token {
             Token::Whitespace(_) => continue,
+            Token::SemiColon => explains = 0,
+            Token::Word(word) if word.keyword == Keyword::EXPLAIN => explains += 1,
             Token::Word(word) if word.keyword == Keyword::INTERVAL => {
                 intervals += 1;
                 deepest = deepest.max(intervals);
@@ -77,12 +131,9 @@ fn nesting(tokens: &[Token]) -> usize {
             other if has_cast => deepest = deepest.max(parentheses(&other.to_string())),
             _ => {}
         }
-        (intervals, deepest) = (0, deepest.max(open));
+        (intervals, deepest) = (0, deepest.max(open).max(explains));
     }
-    let statements = tokens.split(|token| *token == Token::SemiColon);
-    let is_explain =
-        |token: &&Token| matches!(token, Token::Word(word) if word.keyword == Keyword::EXPLAIN);
-    statements.map(|own| own.iter().filter(is_explain).count()).fold(deepest, usize::max)
+    deepest
 }
 
 /// Returns the greatest depth of the parentheses in a text.

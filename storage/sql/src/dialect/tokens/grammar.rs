@@ -80,7 +80,8 @@ impl Dialect for Grammar {
     }
 
     fn is_column_alias(&self, word: &Keyword, parser: &mut Parser<'_>) -> bool {
-        is_name(*word, parser) || GenericDialect.is_column_alias(word, parser)
+        let starts_upsert = *word == Keyword::ON && parser.peek_keyword(Keyword::CONFLICT);
+        is_name(*word, parser) || !starts_upsert && GenericDialect.is_column_alias(word, parser)
     }
 
     fn is_table_alias(&self, word: &Keyword, parser: &mut Parser<'_>) -> bool {

@@ -1,0 +1,83 @@
+//! Lends the parser of queries to statements that enclose queries and expressions.
+//!
+//! A syntax tree does not always print as the text that it came from: `'a''''b'` loses a quote, and
+//! `- -1` becomes a comment. A caller therefore keeps the text that the parser has consumed.
+
+use std::cell::Cell;
+use std::ops::Range;
+
+use datafusion::error::{DataFusionError, Result as DfResult};
+use datafusion::sql::sqlparser::dialect::GenericDialect;
+use datafusion::sql::sqlparser::parser::{Parser, ParserError};
+use datafusion::sql::sqlparser::tokenizer::{Location, Span, Token, Tokenizer};
+
+use super::grammar::Grammar;
+use super::{adapt, is_any};
+use crate::rewrite::limits;
+
+/// The text of the statement that a parser reads.
+pub struct Original<'a> {
+    sql: &'a str,
+    /// The last place that was converted, so that a long statement is traversed only once.
+    last: Cell<(Location, usize)>,
+}
+
+impl<'a> Original<'a> {
+    /// Returns the text that the parser has consumed since its index was `start`.
+    pub fn since(&self, parser: &Parser<'_>, start: usize) -> &'a str {
+        &self.sql[self.range(parser, start..parser.index())]
+    }
+
+    /// Returns the position in the text of the parser's tokens with these indexes.
+    pub fn range(&self, parser: &Parser<'_>, tokens: Range<usize>) -> Range<usize> {
+        let is_significant =
+            |at: &usize| !matches!(parser.token_at(*at).token, Token::Whitespace(_));
+        // The tokens that `adapt` inserts have no place in the text.
+        let span = |at: usize| Some(parser.token_at(at).span).filter(|own| *own != Span::empty());
+        let start = tokens.clone().find(is_significant).and_then(|first| match span(first) {
+            Some(own) => Some(own.start),
+            None => (0..first).rev().find_map(span).map(|before| before.end),
+        });
+        let end = tokens.rev().filter(is_significant).find_map(span).map(|last| last.end);
+        start.zip(end).map_or(0..0, |(start, end)| self.offset(start)..self.offset(end))
+    }
+
+    fn offset(&self, wanted: Location) -> usize {
+        let known = Some(self.last.get()).filter(|(at, _)| *at <= wanted);
+        let (mut at, mut offset) = known.unwrap_or((Location::new(1, 1), 0));
+        for next in self.sql[offset..].chars() {
+            if at >= wanted {
+                break;
+            }
+            offset += next.len_utf8();
+            at = match next {
+                '\n' => Location::new(at.line + 1, 1),
+                _ => Location::new(at.line, at.column + 1),
+            };
+        }
+        self.last.set((at, offset));
+        offset
+    }
+}
+
+/// Calls `parse` with a parser at the start of a statement, which may have any length.
+pub fn read<T>(
+    sql: &str,
+    parse: impl Fn(&mut Parser<'_>, &Original<'_>) -> Result<T, ParserError>,
+) -> DfResult<T> {
+    let attempt = |nests_joins| {
+        let tokens = Tokenizer::new(&GenericDialect, sql).tokenize_with_location();
+        let tokens = tokens.map_err(ParserError::from)?;
+        limits::check_depth(&tokens).map_err(|e| DataFusionError::External(Box::new(e)))?;
+        let has = |word| tokens.iter().any(|own| is_any(&own.token, &[word]));
+        let may_nest = has("JOIN") && !has("NATURAL");
+        let grammar = Grammar { nests_joins };
+        let mut parser = Parser::new(&grammar).with_tokens_with_locations(adapt(tokens));
+        let original = Original { sql, last: Cell::new((Location::new(1, 1), 0)) };
+        DfResult::Ok((parse(&mut parser, &original), may_nest))
+    };
+    match attempt(false)? {
+        (Err(error), true) => Ok(attempt(true)?.0.map_err(|_| error)?),
+        (parsed, _) => Ok(parsed?),
+    }
+}
