@@ -4,7 +4,7 @@
 use std::collections::HashMap;
 use std::future::Future;
 
-use arrow_schema::{DataType, SchemaRef};
+use arrow_schema::{Field, SchemaRef};
 use lakewright_proto::{boxed, Error};
 use lakewright_query::{Planned, QuerySession};
 use parking_lot::Mutex;
@@ -19,7 +19,7 @@ use crate::session::options::Options;
 const MAX_STATEMENTS: usize = 64;
 const MAX_SQL_BYTES: usize = 4 << 10;
 
-type Parameters = Vec<(String, Option<DataType>)>;
+type Parameters = Vec<(String, Option<Field>)>;
 
 /// What a description depends on, apart from the statement.
 #[derive(PartialEq)]

@@ -3,7 +3,6 @@
 use std::collections::HashSet;
 use std::sync::OnceLock;
 
-use arrow::datatypes::DataType;
 use lakewright_flight::SqlSession;
 use pgwire::api::Type;
 use uuid::Uuid;
@@ -12,7 +11,7 @@ use super::settings::current;
 use crate::error::{Result, SqlState};
 use crate::statement::command::{Argument, Command};
 use crate::statement::template::{is_number, Placeholder, Template};
-use crate::values::columns::{check_unchanged, type_of, Column};
+use crate::values::columns::{array_type, check_unchanged, field_type, Column};
 use crate::values::parameters::{
     cast, from_binary, from_text, other_sample, sample, utf8, with_width,
 };
@@ -163,7 +162,14 @@ impl Prepared {
         for placeholder in self.template.placeholders.iter_mut().filter(|p| p.peer.is_some()) {
             let name = format!("${}", placeholder.index + 1);
             let of = found.iter().find_map(|(own, of)| of.as_ref().filter(|_| *own == name));
-            if let Some(of) = of.map(type_of).filter(|of| !matches!(*of, Type::TEXT | Type::DATE)) {
+            let fits = |of: &Type| match &placeholder.expected {
+                // The step of a series of times is an interval.
+                Some(expected) if *expected == Type::INTERVAL => is_number(of),
+                // The functions of timestamps have no form for dates.
+                Some(_) => !matches!(*of, Type::TEXT | Type::DATE),
+                None => *of != Type::TEXT,
+            };
+            if let Some(of) = of.map(field_type).filter(fits) {
                 placeholder.expected = Some(of);
             }
         }
@@ -239,16 +245,22 @@ impl Prepared {
         for (name, of) in found {
             let index = name.trim_start_matches('$').parse::<usize>().unwrap_or(0).wrapping_sub(1);
             if let Some((parameter, of)) = self.parameters.get_mut(index).zip(of) {
-                let of = if arrays.contains(&index) { DataType::new_list(of, true) } else { of };
-                parameter.of = type_of(&of);
+                parameter.was_text = of.data_type().is_string();
+                parameter.of =
+                    if arrays.contains(&index) { array_type(&of) } else { field_type(&of) };
             }
         }
-        // The engine infers the type of the other operand, but timestamps cannot be added.
-        for placeholder in self.template.placeholders.iter().filter(|p| p.is_addend) {
+        // The engine infers the type of the other operand, but times cannot be added, nor intervals
+        // multiplied.
+        for placeholder in &self.template.placeholders {
             let parameter = &mut self.parameters[placeholder.index];
-            if !parameter.is_explicit && matches!(parameter.of, Type::TIMESTAMP | Type::TIMESTAMPTZ)
-            {
-                parameter.of = Type::INTERVAL;
+            match parameter.of {
+                _ if parameter.is_explicit => {}
+                Type::TIME | Type::TIMESTAMP | Type::TIMESTAMPTZ if placeholder.is_addend => {
+                    parameter.of = Type::INTERVAL;
+                }
+                Type::INTERVAL if placeholder.is_factor => parameter.of = Type::FLOAT8,
+                _ => {}
             }
         }
         Ok(())

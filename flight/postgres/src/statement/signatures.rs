@@ -18,17 +18,19 @@ pub(super) fn takes_integer(&(function, position): &(&str, usize)) -> bool {
 pub(super) fn argument_type(&(function, position): &(&str, usize), is_last: bool) -> Option<Type> {
     Some(match (function.to_ascii_lowercase().as_str(), position) {
         ("round" | "trunc" | "log", 0) if !is_last => Type::NUMERIC,
-        ("log", 1) | ("scale" | "min_scale" | "trim_scale", 0) => Type::NUMERIC,
+        ("log", 1) | ("div", _) | ("scale" | "min_scale" | "trim_scale", 0) => Type::NUMERIC,
         ("round" | "trunc" | "log" | "to_timestamp", 0) if is_last => Type::FLOAT8,
         (
             "ceil" | "ceiling" | "floor" | "pow" | "power" | "atan2" | "pg_sleep"
-            | "percentile_disc",
+            | "percentile_cont" | "percentile_disc" | "abs" | "sign",
             _,
         )
+        | ("width_bucket", ..=2)
         | ("make_time", 2)
         | ("make_timestamp" | "make_timestamptz", 5)
         | ("make_interval", 6) => Type::FLOAT8,
-        ("make_time" | "make_interval", _)
+        ("make_date" | "make_time" | "make_interval", _)
+        | ("col_description" | "pg_get_indexdef", 1)
         | ("make_timestamp" | "make_timestamptz", ..=4)
         | ("array_length" | "array_lower" | "array_upper" | "format_type", 1)
         | ("width_bucket", 3) => Type::INT4,
@@ -38,12 +40,42 @@ pub(super) fn argument_type(&(function, position): &(&str, usize), is_last: bool
         ("jsonb_set" | "jsonb_insert", 2) => Type::JSONB,
         (name, 0) if name.strip_prefix("jsonb_").is_some_and(reads_document) => Type::JSONB,
         (name, 0) if name.strip_prefix("json_").is_some_and(reads_document) => Type::JSON,
-        ("format_type", 0) => Type::OID,
+        (
+            "col_description"
+            | "format_type"
+            | "obj_description"
+            | "pg_get_constraintdef"
+            | "pg_get_indexdef",
+            0,
+        ) => Type::OID,
+        ("setval", 1) => Type::INT8,
+        ("current_setting" | "pg_get_constraintdef", 1)
+        | ("pg_get_indexdef" | "set_config" | "setval", 2) => Type::BOOL,
         ("date_bin" | "justify_days" | "justify_hours" | "justify_interval", 0) => Type::INTERVAL,
         ("age" | "date_bin", _) | ("timezone", 1) => Type::TIMESTAMPTZ,
         ("encode" | "convert_from" | "sha224" | "sha256" | "sha384" | "sha512", 0) => Type::BYTEA,
         _ => return None,
     })
+}
+
+/// Returns whether the engine's function also accepts a string where PostgreSQL's does not.
+pub(super) fn accepts_text(&(function, _): &(&str, usize)) -> bool {
+    matches!(
+        function.to_ascii_lowercase().as_str(),
+        "to_timestamp"
+            | "lag"
+            | "lead"
+            | "col_description"
+            | "obj_description"
+            | "pg_get_constraintdef"
+            | "pg_get_indexdef"
+    )
+}
+
+/// Returns the type of a named argument of `make_interval`.
+pub(super) fn named_argument_type(function: &str, name: &str) -> Option<Type> {
+    let of = if name.eq_ignore_ascii_case("secs") { Type::FLOAT8 } else { Type::INT4 };
+    function.eq_ignore_ascii_case("make_interval").then_some(of)
 }
 
 fn reads_document(function: &str) -> bool {
@@ -62,11 +94,25 @@ fn reads_document(function: &str) -> bool {
     starts.iter().any(|start| function.starts_with(*start))
 }
 
-/// Returns the position of the argument whose type this one shares.
-pub(super) fn peer(&(function, position): &(&str, usize)) -> Option<usize> {
+/// The position of another argument.
+pub(super) enum Peer {
+    /// It has the same type.
+    Same(usize),
+    /// It is an array of the same type.
+    Array(usize),
+}
+
+/// Returns the argument from which this one takes its type.
+pub(super) fn peer(&(function, position): &(&str, usize)) -> Option<Peer> {
     match (function.to_ascii_lowercase().as_str(), position) {
-        ("age" | "array_cat" | "generate_series", 0 | 1) => Some(1 - position),
-        ("date_bin", 1 | 2) => Some(3 - position),
+        ("age" | "array_cat" | "generate_series" | "mod", 0 | 1) => Some(Peer::Same(1 - position)),
+        ("date_bin", 1 | 2) => Some(Peer::Same(3 - position)),
+        ("generate_series", 2) | ("lag" | "lead", 2) | ("width_bucket", 1 | 2) => {
+            Some(Peer::Same(0))
+        }
+        ("array_append" | "array_position" | "array_positions" | "array_remove", 1)
+        | ("array_replace", 1 | 2) => Some(Peer::Array(0)),
+        ("array_prepend", 0) => Some(Peer::Array(1)),
         _ => None,
     }
 }

@@ -6,7 +6,9 @@ use lakewright_query::pg_type_named;
 use pgwire::api::Type;
 use sqlparser::tokenizer::Token;
 
-use super::signatures::{argument_type, peer, takes_integer};
+use super::signatures::{
+    accepts_text, argument_type, named_argument_type, peer, takes_integer, Peer,
+};
 use super::tokens::{tokenize, Tokens};
 use crate::error::{Result, SqlState};
 use crate::transport::{MAX_MESSAGE_BYTES, MAX_SCRIPT_BYTES};
@@ -27,8 +29,10 @@ pub(crate) struct Placeholder {
     pub(crate) may_be_text: bool,
     /// The other argument or operand, whose type it takes.
     pub(crate) peer: Option<String>,
-    /// Whether it follows a plus sign.
+    /// Whether it is beside a plus sign.
     pub(crate) is_addend: bool,
+    /// Whether it multiplies or divides another value.
+    pub(crate) is_factor: bool,
     /// Whether it is a whole sort or grouping key, where an integer would mean a column position.
     is_key: bool,
     /// The extent of `ANY($1)` or `ALL($1)`, if it occurs in that form.
@@ -58,32 +62,110 @@ impl Placeholder {
         } else {
             (before(1).eat_any(&["limit", "offset", "first", "next"]).then_some(Type::INT8), None)
         };
+        let next = after.peek();
+        let is_factor = next == "*" || before(1).eat_any(&["*", "/"]);
+        let peer = other_operand(before(4), after);
         let scales_interval =
             after.eat("* interval") || before(1).eat_any(&["*", "/"]) && before(3).eat("interval");
+        let is_condition = before(3).eat("filter ( where") && next == ")"
+            || before(1).eat_any(&["(", ",", "select", "where", "when", "or"]) && { after }
+                .eat_any(&["is true", "is false", "is not true", "is not false"]);
+        let is_subscript = is_subscript(before(2), next);
         let expected = match () {
             () if scales_interval => Some(Type::FLOAT8),
             () if after.eat("at time zone") => Some(Type::TIMESTAMPTZ),
-            () if before(1).eat("rows") || before(2).eat("rows between") => Some(Type::INT8),
+            () if after.eat_any(&["preceding", "following"]) && counts_rows(before(6)) => {
+                Some(Type::INT8)
+            }
+            () if is_subscript || before(1).eat_any(&["<<", ">>"]) => Some(Type::INT4),
+            () if is_condition => Some(Type::BOOL),
             () if before(1).eat_any(&["#>", "#>>"]) => Some(Type::TEXT_ARRAY),
             () => None,
         };
-        let peer = before(1).eat("&&").then(|| {
-            let length = if before(3).eat(".") { 4 } else { 2 };
-            Tokens { rest: &all.rest[at.saturating_sub(length)..at - 1], ..all }.text().to_owned()
-        });
         Self {
             index,
             of,
-            may_be_text: peer.is_some() || expected.as_ref().is_some_and(|of| !is_number(of)),
-            peer: peer.filter(|sql| !sql.contains('$') && !sql.ends_with([')', ']'])),
+            // The key of a map is a subscript too.
+            may_be_text: is_subscript
+                || peer.is_some()
+                || expected.as_ref().is_some_and(|of| !is_number(of)),
+            peer,
             expected,
-            is_addend: before(1).eat("+"),
+            is_addend: next == "+" || before(1).eat("+"),
+            is_factor,
             is_key: false,
             quantifier: if is_quantified { extent(at - 2, at + 1) } else { None },
             plain_cast,
             range: all.rest[at].1.clone(),
         }
     }
+
+    /// Applies the signature of the function whose argument is the token at position `at`.
+    fn follow_call(&mut self, call: &(&str, usize), all: Tokens<'_>, at: usize) {
+        let is_last = matches!(all.rest.get(at + 1), Some((Token::RParen, _)));
+        self.expected = argument_type(call, is_last).or(self.expected.take());
+        let peer = peer(call);
+        if let Some(peer) = &peer {
+            let arguments = arguments(all, at);
+            let text = |position: &usize| arguments.get(*position).map(Tokens::text);
+            let sql = match peer {
+                Peer::Same(position) => text(position).map(str::to_owned),
+                Peer::Array(position) => text(position).map(element),
+            };
+            self.peer = sql.filter(|sql| !sql.contains('$'));
+            if arguments.len() == 3 && call.0.eq_ignore_ascii_case("generate_series") {
+                self.expected.get_or_insert(Type::TIMESTAMPTZ);
+            }
+        }
+        self.may_be_text = accepts_text(call)
+            || matches!(peer, Some(Peer::Array(_)))
+            || self.expected.as_ref().is_some_and(|of| !is_number(of));
+    }
+}
+
+/// Returns an expression with the type of an array's elements.
+fn element(array: &str) -> String {
+    format!("({array})[1]")
+}
+
+/// Reads a column's name, which may have its table's.
+fn column<'a>(tokens: &mut Tokens<'a>) -> Option<&'a str> {
+    let start = *tokens;
+    tokens.name().ok()?;
+    if tokens.eat(".") {
+        tokens.name().ok()?;
+    }
+    Some(Tokens { rest: &start.rest[..start.rest.len() - tokens.rest.len()], ..start }.text())
+}
+
+/// Returns an expression with the type of a parameter that an operator compares with an array.
+fn other_operand(before: Tokens<'_>, mut after: Tokens<'_>) -> Option<String> {
+    const OPERATORS: [&str; 3] = ["&&", "@>", "<@"];
+    if after.eat_any(&["= any (", "<> all (", "!= all ("]) {
+        return column(&mut after).filter(|_| after.peek() == ")").map(element);
+    } else if after.eat_any(&OPERATORS) {
+        let name = column(&mut after).filter(|_| !after.eat_any(&["(", "[", "::"]));
+        return name.map(str::to_owned);
+    }
+    (0..before.rest.len()).find_map(|start| {
+        let mut rest = Tokens { rest: &before.rest[start..], ..before };
+        let name = column(&mut rest)?;
+        (rest.eat_any(&OPERATORS) && rest.rest.is_empty()).then(|| name.to_owned())
+    })
+}
+
+/// Returns whether these tokens begin a window's frame that is not a `RANGE`.
+fn counts_rows(before: Tokens<'_>) -> bool {
+    let from = |start: usize| Tokens { rest: &before.rest[start..], ..before };
+    (0..before.rest.len()).any(|start| from(start).eat_any(&["rows", "groups"]))
+}
+
+/// Returns whether a parameter is an array's subscript or a bound of its slice.
+fn is_subscript(mut before: Tokens<'_>, next: &str) -> bool {
+    let is_constructor = before.eat_any(&["array", "select"]);
+    let follows_value = !is_constructor && (before.name().is_ok() || before.eat(")"));
+    let is_first = follows_value && before.peek() == "[" && matches!(next, "]" | ":");
+    is_first || next == "]" && matches!(before.rest.last(), Some((Token::Colon, _)))
 }
 
 #[derive(Clone)]
@@ -135,17 +217,10 @@ impl Template {
             if is_argument && calls.last().is_some_and(takes_integer) {
                 placeholder.of = Some(Type::INT4);
             } else if let Some(call) = calls.last().filter(|_| is_argument) {
-                placeholder.expected = argument_type(call, next == Some(&Token::RParen));
-                if let Some(position) = peer(call) {
-                    let all = arguments(from(0), at);
-                    let peer = all.get(position).map(|own| own.text().to_owned());
-                    placeholder.peer = peer.filter(|sql| !sql.contains('$'));
-                    if all.len() == 3 {
-                        placeholder.expected = Some(Type::TIMESTAMPTZ);
-                    }
-                }
-                placeholder.may_be_text = call.0.eq_ignore_ascii_case("to_timestamp")
-                    || placeholder.expected.as_ref().is_some_and(|of| !is_number(of));
+                placeholder.follow_call(call, from(0), at);
+            } else if before(1).eat("=>") && from(at + 1).eat_any(&[")", ","]) {
+                let function = calls.last().map_or("", |call| call.0);
+                placeholder.expected = named_argument_type(function, before(2).peek());
             }
             template.placeholders.push(placeholder);
         }

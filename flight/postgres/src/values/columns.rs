@@ -1,7 +1,7 @@
 //! The names, types and formats of result columns.
 
-use arrow::datatypes::{DataType, Schema};
-use lakewright_query::{origin, pg_field_type, pg_type};
+use arrow::datatypes::{DataType, Field, Schema};
+use lakewright_query::{origin, pg_field_type, pg_type, pg_type_named};
 use pgwire::api::Type;
 use pgwire::messages::data::{FieldDescription, RowDescription};
 
@@ -43,7 +43,7 @@ impl Column {
         match self.of {
             Type::BOOL => 1,
             Type::INT2 => 2,
-            Type::INT4 | Type::FLOAT4 | Type::DATE => 4,
+            Type::INT4 | Type::OID | Type::FLOAT4 | Type::DATE => 4,
             Type::INT8 | Type::FLOAT8 | Type::TIME | Type::TIMESTAMP | Type::TIMESTAMPTZ => 8,
             Type::INTERVAL | Type::UUID => 16,
             _ => -1,
@@ -81,6 +81,16 @@ fn correct_type_lookup(columns: &mut [Column]) {
 
 pub(crate) fn type_of(data_type: &DataType) -> Type {
     Type::from_oid(pg_type(data_type).0).unwrap_or(Type::TEXT)
+}
+
+pub(crate) fn field_type(field: &Field) -> Type {
+    Type::from_oid(pg_field_type(field).0).unwrap_or(Type::TEXT)
+}
+
+/// Returns the type of an array of a field's values.
+pub(crate) fn array_type(element: &Field) -> Type {
+    let oid = pg_type_named(&format!("{}[]", field_type(element).name()));
+    oid.and_then(Type::from_oid).unwrap_or(Type::TEXT_ARRAY)
 }
 
 /// Fails unless a new plan's columns can be sent as those that the client already knows.

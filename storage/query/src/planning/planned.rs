@@ -5,7 +5,7 @@ use std::sync::{Arc, OnceLock};
 
 use arrow::compute::can_cast_types;
 use arrow_array::{ArrayRef, RecordBatch};
-use arrow_schema::{DataType, Schema, SchemaRef};
+use arrow_schema::{DataType, Field, Schema, SchemaRef};
 use datafusion::common::tree_node::{TreeNode, TreeNodeRecursion};
 use datafusion::common::{ParamValues, ScalarValue};
 use datafusion::execution::SessionState;
@@ -221,7 +221,7 @@ impl Planned {
 
     /// Returns the parameters that have a type in any of their occurrences, with `None` if these
     /// disagree. In [`Self::parameters`], an untyped occurrence hides the earlier ones.
-    pub fn typed_parameters(&self) -> Result<Vec<(String, Option<DataType>)>, Error> {
+    pub fn typed_parameters(&self) -> Result<Vec<(String, Option<Field>)>, Error> {
         let searched = table::parameters(&self.plan).map_err(|e| query_error(&e))?;
         let mut found: HashMap<String, Option<DataType>> =
             searched.into_iter().filter(|(_, of)| of.is_some()).collect();
@@ -240,14 +240,26 @@ impl Planned {
         walk.map_err(|e| query_error(&e))?;
         let is_postgres = self.result_types == ResultTypes::Postgres;
         // Some queries can be typed only with values.
-        for (name, of) in typing::parameters(&self.plan).unwrap_or_default() {
+        let typed = typing::parameters(&self.plan).unwrap_or_default();
+        for (name, field) in &typed {
+            let of = field.data_type().clone();
             let of = if of.is_integer() && !is_postgres { DataType::Int64 } else { of };
-            let known = found.entry(name).or_insert_with(|| Some(of.clone()));
+            let known = found.entry(name.clone()).or_insert_with(|| Some(of.clone()));
             if known.as_ref().is_some_and(|k| k.is_null() || is_postgres && k.is_numeric()) {
                 *known = Some(of);
             }
         }
-        Ok(found.into_iter().collect())
+        let described = found.into_iter().map(|(name, of)| {
+            let field = of.map(|of| match typed.get(&name) {
+                // Only the typing pass knows which strings are UUIDs or documents.
+                Some(own) if is_postgres && of.is_string() && own.data_type().is_string() => {
+                    own.clone()
+                }
+                _ => Field::new(&name, of, true),
+            });
+            (name, field)
+        });
+        Ok(described.collect())
     }
 
     /// Binds values to the parameters.

@@ -20,7 +20,7 @@ pub use self::padding::padded;
 pub(crate) use self::rule::DeclaredTypes;
 use crate::functions::numeric::notes;
 pub use crate::walk::columns::type_named;
-use crate::walk::columns::{declared_type, locate, sources, Source};
+use crate::walk::columns::{declared_name, declared_type, locate, sources, Source};
 
 /// Aggregate and window functions that return one of the values of their only argument.
 const SELECTORS: [&str; 6] = ["min", "max", "first_value", "last_value", "lag", "lead"];
@@ -30,6 +30,9 @@ const ANY_LENGTH: u32 = 0;
 
 /// The declared type of a `numeric` without a precision, whose values all have the stored scale.
 pub const UNIFORM_NUMERIC: &str = "decimal";
+
+/// The declared type of the catalog's object identifiers, which are held as `bigint`.
+pub const OID: &str = "oid";
 
 /// Returns the default that reports a type.
 pub fn default_of(of: &impl ToString) -> Expr {
@@ -63,6 +66,37 @@ pub fn of_column(plan: &LogicalPlan, at: usize) -> Option<SqlType> {
     });
     let first = types.next()??;
     types.try_fold(first, |all, next| common(all, next?))
+}
+
+/// Returns whether an output column only passes on values that are declared with this type.
+pub(crate) fn is_named(plan: &LogicalPlan, at: usize, name: &str) -> bool {
+    if let LogicalPlan::TableScan(scan) = plan {
+        let default = scan.source.get_column_default(plan.schema().field(at).name());
+        return default.and_then(declared_name) == Some(name);
+    }
+    let (inputs, all) = (plan.inputs(), sources(plan, at));
+    !all.is_empty()
+        && all.into_iter().all(|source| match source {
+            Source::Computed(value) => passes_on(value, &inputs, name),
+            Source::Input(input, at) => {
+                inputs.get(input).is_some_and(|own| is_named(own, at, name))
+            }
+            Source::Unnested(_) => false,
+        })
+}
+
+fn passes_on(value: &Expr, inputs: &[&LogicalPlan], name: &str) -> bool {
+    match value {
+        Expr::Alias(alias) => passes_on(&alias.expr, inputs, name),
+        Expr::Column(column) => {
+            locate(column, inputs).is_some_and(|(plan, at)| is_named(plan, at, name))
+        }
+        Expr::ScalarSubquery(query) => is_named(&query.subquery, 0, name),
+        Expr::AggregateFunction(call) if SELECTORS.contains(&call.func.name()) => {
+            call.params.args.iter().all(|arg| passes_on(arg, inputs, name))
+        }
+        _ => false,
+    }
 }
 
 fn common(a: SqlType, b: SqlType) -> Option<SqlType> {

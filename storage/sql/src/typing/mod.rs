@@ -27,7 +27,7 @@ use std::cell::LazyCell;
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use arrow_schema::{DataType, SchemaRef};
+use arrow_schema::{Field, SchemaRef};
 use datafusion::common::tree_node::{Transformed, TreeNode, TreeNodeRecursion};
 use datafusion::error::Result as DfResult;
 use datafusion::execution::SessionState;
@@ -116,6 +116,14 @@ pub fn assign(plan: &LogicalPlan, state: &SessionState, to: ResultTypes) -> DfRe
         }
         if to == ResultTypes::Postgres && column.of.origin != Origin::View {
             type_names[at] = output::to_postgres(column)?;
+            if column.of.kind == Kind::Int8 && declared::is_named(plan, at, declared::OID) {
+                type_names[at] = Some(declared::OID.to_owned());
+            }
+        } else if to == ResultTypes::Listener
+            && column.is_padded()
+            && declared::is_named(plan, at, declared::UNIFORM_NUMERIC)
+        {
+            type_names[at] = output::without_padding(column)?;
         } else if pass.times.has_changes && column.of.element().is_temporal() {
             times::to_declared(column, schema.field(at).data_type(), to);
         } else if pass.changes > 0 && output::may_differ(&column.of) {
@@ -143,10 +151,17 @@ pub fn assign(plan: &LogicalPlan, state: &SessionState, to: ResultTypes) -> DfRe
 }
 
 /// Returns the types of the parameters whose context implies one.
-pub fn parameters(plan: &LogicalPlan) -> DfResult<HashMap<String, DataType>> {
+pub fn parameters(plan: &LogicalPlan) -> DfResult<HashMap<String, Field>> {
     let mut pass = Pass::default();
     pass.query(plan)?;
-    Ok(pass.parameters.into_iter().map(|(name, of)| (name, of.shown())).collect())
+    let described = pass.parameters.into_iter().map(|(name, of)| {
+        let mut field = Field::new(&name, of.shown(), true);
+        if let Kind::Named(named @ ("json" | "jsonb" | "uuid")) = of.kind {
+            field.metadata_mut().insert(PG_TYPE.to_owned(), named.to_owned());
+        }
+        (name, field)
+    });
+    Ok(described.collect())
 }
 
 /// Makes the columns of a view keep their declared types under [`ResultTypes::Postgres`] when they
