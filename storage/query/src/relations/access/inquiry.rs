@@ -11,6 +11,7 @@ use super::privileges::PRIVILEGES;
 use super::{is_open, is_raw, Address, Rights};
 use crate::relations::resources::RESTRICTED;
 use crate::relations::scope::Scope;
+use crate::relations::views::names::{is_builtin, TEMPORARY};
 
 const ROLES: [(&str, Role); 6] = [
     ("admin", Role::Admin),
@@ -38,6 +39,11 @@ impl Holder {
         self.roles.iter().any(|role| matches!(role, Role::Analyst | Role::Engineer))
     }
 
+    /// Returns whether it can create and change SQL tables.
+    pub(crate) fn can_write(&self) -> bool {
+        self.roles.contains(&Role::Engineer)
+    }
+
     pub(crate) fn can_query(&self) -> bool {
         self.reads_all() || self.roles.contains(&Role::Viewer)
     }
@@ -57,6 +63,7 @@ impl Holder {
     pub(crate) fn has_on_database(&self, keyword: &str) -> bool {
         match privilege(keyword) {
             Some(Privilege::Raw) => self.holds(Privilege::Raw, &Securable::Database),
+            _ if matches!(keyword, "create" | "temp" | "temporary") => self.can_write(),
             _ => keyword == "connect" && self.can_query(),
         }
     }
@@ -70,7 +77,10 @@ impl Holder {
             (Some(own @ (Privilege::Usage | Privilege::Files)), _) => {
                 self.holds(own, &Securable::Schema(schema.to_owned()))
             }
-            _ => false,
+            _ => {
+                let is_writable = !is_builtin(schema) || matches!(schema, "gold" | TEMPORARY);
+                keyword == "create" && is_writable && self.can_write()
+            }
         }
     }
 }
