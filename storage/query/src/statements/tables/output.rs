@@ -12,6 +12,10 @@ use lakewright_storage::paths::{Day, Key};
 use crate::planning::planner::Planner;
 use crate::relations::tables::files::{conform, Layout, StagedFile, WriteHost};
 
+/// The memory at which a row group ends. Closing one copies it, and the upload of the one before
+/// may still hold that, so a statement needs about three times as much.
+const ROW_GROUP_BYTES: usize = 24 << 20;
+
 /// An open data file.
 pub(crate) struct Output {
     layout: Layout,
@@ -33,6 +37,9 @@ impl Output {
         let encode = async move {
             let rows = conform(&rows, &self.layout.schema, |_| None)?;
             self.writer.write(rows).await?;
+            if self.writer.memory() > ROW_GROUP_BYTES {
+                self.writer.end_row_group().await?;
+            }
             Ok(self)
         };
         planner.run_on_query_pool(Box::pin(encode)).await
