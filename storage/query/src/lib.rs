@@ -27,7 +27,6 @@ pub use crate::relations::client::settings::{
     posix_zone, setting, Setting, COMPATIBILITY, POSTGRES_VERSION,
 };
 pub use crate::relations::indexes::OpenIndex;
-pub use crate::relations::keys::ForeignKey;
 pub use crate::relations::marts::{BuiltinPacks, LoadedPack, MartShape, Substitute};
 pub use crate::relations::options::QueryOptions;
 pub use crate::relations::passport::{
@@ -38,6 +37,7 @@ pub use crate::relations::resources::{Budget, SessionRequest};
 pub use crate::relations::scope::{TableOverrides, SEARCH};
 pub use crate::session::engine::QueryEngine;
 pub use crate::session::QuerySession;
+pub use crate::statements::key_listing::{KeyListing, ReferenceListing};
 pub use crate::statements::listing::TableListing;
 pub use crate::statements::origins::origin;
 pub use crate::statements::short::{Pattern, ShortPlan, ShortQuery, ShortText};

@@ -11,9 +11,9 @@ use crate::execution::stream::QueryStream;
 use crate::planning::planned::Planned;
 use crate::planning::{catalog, result_types};
 use crate::relations::indexes::OpenIndex;
-use crate::relations::keys::ForeignKey;
 use crate::relations::passport::Passport;
 use crate::session::QuerySession;
+use crate::statements::key_listing::{self, KeyListing, ReferenceListing};
 use crate::statements::listing::{self, TableListing};
 use crate::statements::short::{self, ShortPlan, ShortText};
 use crate::statements::{origins, passport};
@@ -99,9 +99,14 @@ impl QuerySession {
         self.planner.scope.primary_key(layer, table)
     }
 
-    /// Returns the foreign keys between the tenant's Silver tables.
-    pub fn foreign_keys(&self) -> Result<Vec<ForeignKey>, Error> {
-        self.planner.scope.foreign_keys()
+    /// Returns the primary keys of the tables with this name, in any schema.
+    pub fn primary_keys(&self, table: &str) -> Result<Vec<KeyListing>, Error> {
+        key_listing::primary_keys(&self.planner.scope, table)
+    }
+
+    /// Returns all foreign keys.
+    pub fn references(&self) -> Result<Vec<ReferenceListing>, Error> {
+        key_listing::references(&self.planner.scope)
     }
 
     /// Returns a table's schema.

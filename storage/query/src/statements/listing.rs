@@ -1,5 +1,6 @@
 //! Lists tables, views and metric models for the metadata calls of Flight SQL.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use arrow_schema::{FieldRef, Schema};
@@ -56,9 +57,13 @@ fn listing(scope: &Scope, relation: &Relation, with_columns: bool) -> Result<Tab
     if with_columns {
         let described = relation.columns(scope)?;
         let typed = client_schema(&query_schema(&described));
+        let required = match (&relation.view, &relation.stored) {
+            (Some(_), Some((_, key))) => scope.saved_views()?.constraints_of(key).not_null,
+            _ => BTreeSet::new(),
+        };
         for (field, described) in typed.fields().iter().zip(described.fields()) {
-            fields
-                .push(Arc::new(field.as_ref().clone().with_metadata(described.metadata().clone())));
+            let own = field.as_ref().clone().with_nullable(!required.contains(field.name()));
+            fields.push(Arc::new(own.with_metadata(described.metadata().clone())));
         }
     }
     let kind = match relation.schema.as_str() {

@@ -5,6 +5,7 @@
 
 pub(crate) mod access;
 pub(crate) mod coupling;
+pub(crate) mod key_listing;
 pub(crate) mod keyed;
 pub(crate) mod listing;
 pub(crate) mod origins;
