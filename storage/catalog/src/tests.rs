@@ -44,6 +44,7 @@ mod schedules;
 mod sequences;
 mod site;
 mod specs;
+mod sql_tables;
 mod suspects;
 mod undelete;
 mod usage;

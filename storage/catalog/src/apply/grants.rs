@@ -7,8 +7,8 @@ use lakewright_proto::{Feature, Layer, TenantId};
 use crate::command::{GrantCommand, PinViews, Reply, TableSpec};
 use crate::keyspace::{PackPins, Packs, Tables, TenantRules, Tenants, Users};
 use crate::records::{
-    AccessRules, ColumnMask, Exposure, Grantee, NameChange, Pack, Privilege, RowSecurity,
-    Securable, Table,
+    AccessRules, ColumnMask, Exposure, Grantee, MaskSuccession, NameChange, Pack, Privilege,
+    RowSecurity, Securable, Table,
 };
 use crate::state::transaction::{ApplyError, Tx};
 use crate::state::view::Read as _;
@@ -118,12 +118,33 @@ fn amend(
     Ok(())
 }
 
-pub(super) fn follow_names(
+/// Checks the rules that a command brings, and returns them as they are after its pack is pinned.
+pub(super) fn brought_by(tx: &Tx<'_>, c: &PinViews) -> Result<Option<AccessRules>, ApplyError> {
+    let Some(mut rules) = c.rules.as_deref().cloned() else { return Ok(None) };
+    if tx.get::<TenantRules>(&c.tenant)?.map_or(0, |old| old.revision) != rules.revision {
+        return Rejection::RulesChanged.refuse(&[]);
+    }
+    if let Some(pack) = &c.pack {
+        rules.follow_names(&pack_changes(tx, c.tenant, pack)?);
+    }
+    Ok(Some(rules))
+}
+
+/// Stores the rules that a command has brought, or else follows its names and masks.
+pub(super) fn follow_commit(
     tx: &mut Tx<'_>,
-    tenant: TenantId,
-    changes: &[NameChange],
+    c: &PinViews,
+    brought: Option<AccessRules>,
 ) -> Result<(), ApplyError> {
-    amend(tx, tenant, |rules| rules.follow_names(changes))
+    if let Some(new) = brought {
+        return amend(tx, c.tenant, |own| *own = AccessRules { revision: own.revision, ..new });
+    }
+    let masks = c.records.as_ref().map(|own| &own.masks);
+    if let Some(masks) = masks.filter(|masks| **masks != MaskSuccession::default()) {
+        // The new revision rejects a concurrent `SET MASK`, which would miss the new name.
+        edit(tx, c.tenant, |rules| rules.follow_masks(masks))?;
+    }
+    amend(tx, c.tenant, |rules| rules.follow_names(&c.names))
 }
 
 /// Returns the pack that defines each mart and metric model, and the definition.
@@ -153,10 +174,15 @@ fn has_view(pack: &Pack, relation: &str) -> bool {
 
 /// Follows the marts and metric models that pinning `new` drops, creates or supersedes.
 pub(super) fn follow_pack(tx: &mut Tx<'_>, tenant: TenantId, new: &Pack) -> Result<(), ApplyError> {
+    let changes = pack_changes(tx, tenant, new)?;
+    amend(tx, tenant, |rules| rules.follow_names(&changes))
+}
+
+fn pack_changes(tx: &Tx<'_>, tenant: TenantId, new: &Pack) -> Result<Vec<NameChange>, ApplyError> {
     let mut ruled = tx.get::<TenantRules>(&tenant)?.unwrap_or_default().relations();
     ruled.retain(|name| !name.starts_with("silver."));
     if ruled.is_empty() || !tx.supports(Feature::QueryExposure)? {
-        return Ok(());
+        return Ok(Vec::new());
     }
     let mut pinned = Vec::new();
     for (_, hash) in tx.scan::<PackPins>(&tenant)? {
@@ -171,7 +197,7 @@ pub(super) fn follow_pack(tx: &mut Tx<'_>, tenant: TenantId, new: &Pack) -> Resu
     let old = pinned.iter().find(|pack| pack.name == new.name);
     let changed = &old.map(defined).unwrap_or_default() ^ &defined(new);
     if changed.is_empty() {
-        return Ok(());
+        return Ok(Vec::new());
     }
     let before = holders(pinned.iter().collect());
     let after = holders(pinned.iter().filter(|pack| pack.name != new.name).chain([new]).collect());
@@ -181,13 +207,14 @@ pub(super) fn follow_pack(tx: &mut Tx<'_>, tenant: TenantId, new: &Pack) -> Resu
         for (side, is_new) in [(&before, false), (&after, true)] {
             changes.extend(side.get(relation).map(|(_, exposure)| NameChange {
                 schema: schema.to_owned(),
+                from_schema: None,
                 from: (!is_new).then(|| name.to_owned()),
                 to: is_new.then(|| name.to_owned()),
                 exposure: exposure.clone(),
             }));
         }
     }
-    follow_names(tx, tenant, &changes)
+    Ok(changes)
 }
 
 /// Keeps the masks and policies that the rows of Silver tables would lose by a pin of `new`.

@@ -73,7 +73,7 @@ pub(super) fn admit(tx: &mut Tx<'_>, command: &Command) -> Result<(), ApplyError
         Command::StartRun { tenant, .. } => (*tenant, &RUNS, prefix_key::<Runs>(tenant)),
         Command::PutPack(pack)
         | Command::ReplacePack(_, _, pack, _)
-        | Command::PinViews(PinViews { pack, .. }) => {
+        | Command::PinViews(PinViews { pack: Some(pack), .. }) => {
             match pack.tenants.first() {
                 // Packs that predate the counter are ignored, as counting would read them all.
                 Some(tenant) if !is_of(tx, pack, *tenant)? => (*tenant, &PACKS, Vec::new()),

@@ -51,6 +51,7 @@ mod search;
 mod sequences;
 mod silver;
 mod site;
+mod sql_tables;
 mod streams;
 mod subject;
 mod suspects;

@@ -76,11 +76,13 @@ fn held(rules: &AccessRules, to: &Grantee, on: &Securable) -> BTreeSet<Privilege
 
 fn save_rules(deleted: &mut DeletedTable, mut all: AccessRules) {
     let (name, on) = (deleted.qualified(), deleted.securable());
+    let (schema, relation) = (deleted.address().0.to_owned(), deleted.address().1.to_owned());
     let (table, own) = (&deleted.table, &mut deleted.rules);
     for grant in all.grants.iter().filter_map(|any| all.grant(&any.to, &on)) {
         own.entry(&grant.to, &on).clone_from(&grant.privileges);
     }
     own.row_security.extend(all.row_security.remove_entry(&name));
+    own.table_masks.extend(all.masks_on((&schema, &relation)).into_iter().cloned());
     own.masks.extend(all.masks.into_iter().filter(|mask| mask.concerns(table)));
     all.groups.retain(|_, group| group.preset.as_ref().is_some_and(|own| own.contains(&name)));
     deleted.presets.extend(all.groups.into_keys());
@@ -136,6 +138,7 @@ fn return_rules(deleted: &DeletedTable, all: &mut AccessRules) {
         all.row_security.insert(name, own.clone());
     }
     all.masks.extend(deleted.rules.masks.iter().cloned());
+    all.table_masks.extend(deleted.rules.table_masks.iter().cloned());
     for name in &deleted.presets {
         if let Some(granted) = all.groups.get_mut(name).and_then(|group| group.preset.as_mut()) {
             granted.insert(deleted.qualified());
@@ -223,6 +226,7 @@ pub(super) fn undelete(
         put_back(tx, &Table { updated_at: deleted.table.updated_at, ..changes })?;
     }
     put_back(tx, &deleted.table)?;
+    super::sql_tables::put_back(tx, &deleted)?;
     if let Some(connector) = deleted.connector {
         return_connector(tx, &deleted, connector)?;
     }

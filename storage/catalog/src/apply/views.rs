@@ -1,8 +1,10 @@
-//! Versions of the pack that holds a tenant's views.
+//! Commits a tenant's views and SQL tables, and retains versions of the pack that holds the views.
 
 use lakewright_proto::{ErrorCode, Feature, Layer, TenantId};
 
-use super::{clock, deletions, erasures, gold, limits, lineage, tables, undelete};
+use super::{
+    clock, deletions, erasures, gold, grants, limits, lineage, sql_tables, tables, undelete,
+};
 use crate::command::{Command, CommitGold, PinViews, Reply, TableBuild};
 use crate::keyspace::{DeletedTables, GoldBuilds, PackPins, Packs, Tables, ViewVersions};
 use crate::records::{ClockJump, Pack};
@@ -15,12 +17,20 @@ const KEPT_VERSIONS: usize = 10;
 
 pub(super) fn pin(tx: &mut Tx<'_>, c: &PinViews) -> Result<Reply, ApplyError> {
     super::isolation::check(tx, c.tenant, &c.unchanged)?;
-    if tx.get::<PackPins>(&(c.tenant, c.pack.name.clone()))? != c.replaces {
+    let name = c.pack.as_ref().map_or(PinViews::PACK, |pack| &pack.name);
+    if tx.get::<PackPins>(&(c.tenant, name.to_owned()))? != c.replaces {
         return refuse(ErrorCode::Conflict, "the views were changed concurrently; try again");
     }
-    tables::put_pack(tx, &c.pack)?;
-    tables::pin_pack(tx, c.tenant, &c.pack.hash, &[])?;
-    super::grants::follow_names(tx, c.tenant, &c.names)?;
+    sql_tables::check(tx, c)?;
+    let rules = grants::brought_by(tx, c)?;
+    if let Some(pack) = &c.pack {
+        tables::put_pack(tx, pack)?;
+        tables::pin_pack(tx, c.tenant, &pack.hash, &[])?;
+    }
+    grants::follow_commit(tx, c, rules)?;
+    if let Some(records) = &c.records {
+        sql_tables::store(tx, c.tenant, records)?;
+    }
     for name in &c.drops {
         if let Some(table) = tx.get::<Tables>(&(c.tenant, Layer::Gold, name.clone()))? {
             if let Some(own) = c.deleted.get(name) {
@@ -33,7 +43,13 @@ pub(super) fn pin(tx: &mut Tx<'_>, c: &PinViews) -> Result<Reply, ApplyError> {
             }
         }
     }
-    retain_recent(tx, c.tenant, &c.pack.hash)?;
+    let pinned = c.pack.as_ref().map(|pack| &pack.hash).or(c.replaces.as_ref());
+    let known = tx.get::<ViewVersions>(&c.tenant)?.unwrap_or_default();
+    // This reads all Gold tables, which most changes of rows can skip.
+    let adds = c.pack.is_some() || c.tables.iter().any(|own| !known.contains(&own.pack.hash));
+    if let Some(pinned) = pinned.filter(|_| adds || !c.drops.is_empty()) {
+        retain_recent(tx, c.tenant, pinned)?;
+    }
     for TableBuild { pack, commit } in &c.tables {
         limits::admit(tx, &Command::PutPack(pack.clone()))?;
         tables::put_pack(tx, pack)?;

@@ -166,7 +166,10 @@ fn deliveries(all: &[Delivery]) -> Feature {
 
 fn views(c: &PinViews) -> Feature {
     let has_query = c.names.iter().any(|own| own.exposure.query.is_some());
+    let moves = c.names.iter().any(|own| own.from_schema.is_some());
+    let has_records = c.records.is_some() || c.rules.is_some() || c.pack.is_none();
     Feature::Views
+        .max(Feature::TableRecords.when(has_records || moves))
         .max(Feature::ViewBuilds.when(!c.builds.is_empty()))
         .max(Feature::SqlTables.when(!c.tables.is_empty()))
         .max(Feature::Succession.when(!c.names.is_empty()))

@@ -37,4 +37,4 @@ pub use sequence::{MoveSequence, SequenceStep};
 pub use sinks::SettleSink;
 pub use usage::UsageCommand;
 pub use variants::Command;
-pub use views::{PinViews, TableBuild};
+pub use views::{PinViews, RecordChange, TableBuild};

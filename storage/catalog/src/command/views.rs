@@ -1,20 +1,21 @@
-//! The command that changes a tenant's views.
+//! The command that changes a tenant's views and SQL tables.
 
 use std::collections::BTreeMap;
 
-use lakewright_proto::TenantId;
+use lakewright_proto::{TableId, TenantId};
 use serde::{Deserialize, Serialize};
 
 use super::{CommitGold, UnchangedTable};
-use crate::records::{NameChange, Pack, SqlTable};
+use crate::records::{AccessRules, MaskSuccession, NameChange, Pack, SqlTable, TableRecord};
 
-/// Stores and pins a version of the pack that holds a tenant's views.
+/// Commits a change of a tenant's views and SQL tables.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct PinViews {
     /// The tenant.
     pub tenant: TenantId,
-    /// The new version.
-    pub pack: Pack,
+    /// The new version of the pack that holds the views, unless the pinned one stays.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub pack: Option<Pack>,
     /// The hash that must still be pinned, or `None` if no version may be.
     pub replaces: Option<String>,
     /// The text for the audit log, such as `create view deals`.
@@ -36,6 +37,31 @@ pub struct PinViews {
     /// The tables that must still be as the transaction has read them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unchanged: Vec<UnchangedTable>,
+    /// The changes to the records of SQL tables. Without them, the tables are in the pack.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub records: Option<Box<RecordChange>>,
+    /// The access rules afterwards, with the revision that must still be current. They have
+    /// followed the names and masks of this command already.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub rules: Option<Box<AccessRules>>,
+}
+
+/// A change to the records of SQL tables.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RecordChange {
+    /// The version that the definitions must still have, or `None` if there are no records yet.
+    pub definitions: Option<u64>,
+    /// The version that each changed table must still have, and each that shares a foreign key
+    /// with one.
+    pub expected: Vec<(TableId, u64)>,
+    /// The new and changed records.
+    pub stored: Vec<TableRecord>,
+    /// The dropped tables.
+    pub removed: Vec<TableId>,
+    /// Whether more than rows change.
+    pub redefines: bool,
+    /// How masks follow the change.
+    pub masks: MaskSuccession,
 }
 
 /// The rows of a table that a statement creates.

@@ -1,6 +1,6 @@
 //! The key spaces of tenants, their users and their packs.
 
-use lakewright_proto::{TenantId, TokenId, UserId};
+use lakewright_proto::{TableId, TenantId, TokenId, UserId};
 
 use super::owner::OnDeletion::{Erased, ErasedAt, Kept};
 use crate::records::*;
@@ -130,6 +130,16 @@ spaces! {
     /// The retained versions of a tenant's pack of views, oldest first.
     ViewVersions = 0x22 "view_versions": TenantId => Vec<String> {
         since: Views, wakes: Nobody, owner: tenant(ErasedAt(37)), times: None,
+    }
+
+    /// The SQL tables.
+    TableRecords = 0x23 "table_records": (TenantId, TableId) => TableRecord {
+        since: TableRecords, wakes: Nobody, owner: tenant(Erased), times: None,
+    }
+
+    /// When those last changed. The tables of a tenant without this record are in its pack of views.
+    TableRecordVersions = 0x24 "table_record_versions": TenantId => RecordVersions {
+        since: TableRecords, wakes: Tenant, owner: tenant(Erased), times: None,
     }
 
     /// The counters of SQL sequences by ID.

@@ -36,14 +36,14 @@ pub struct DeletedTable {
     pub quality: Option<QualitySummary>,
 }
 
-/// A table that SQL created, whose Gold table is named after its key in the pack of views.
+/// A table that SQL created, whose Gold table is named after its key.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SqlTable {
     /// Its schema.
     pub schema: String,
     /// Its name in that schema.
     pub name: String,
-    /// Its entry in the pack, as JSON.
+    /// Its definition, as JSON.
     pub definition: String,
 }
 

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use lakewright_proto::{Feature, UserId};
 use serde::{Deserialize, Serialize};
 
-use super::{ColumnMask, FormerHolder};
+use super::{ColumnMask, ColumnName, FormerHolder};
 
 /// The users to whom a grant or policy applies.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -186,6 +186,9 @@ pub struct AccessRules {
     /// The masks that apply besides those of the pinned packs.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub masks: BTreeSet<ColumnMask>,
+    /// The masked columns of SQL tables.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub table_masks: BTreeSet<ColumnName>,
     /// The last holder of each `schema.name` whose rules await a successor.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub vacated: BTreeMap<String, FormerHolder>,
@@ -199,6 +202,9 @@ impl AccessRules {
 
     /// Returns the newest feature that these rules use.
     pub fn feature(&self) -> Feature {
+        if !self.table_masks.is_empty() {
+            return Feature::TableRecords;
+        }
         if self.vacated.values().any(|holder| holder.exposure.query.is_some())
             || self.grants.iter().any(|grant| grant.privileges.contains(&Privilege::Totals))
         {

@@ -88,6 +88,9 @@ pub struct FormerHolder {
 pub struct NameChange {
     /// The schema.
     pub schema: String,
+    /// The schema that it had, if that is another.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub from_schema: Option<String>,
     /// The name that it had, unless it is new.
     pub from: Option<String>,
     /// The name that it gets, unless it is dropped.
@@ -97,8 +100,17 @@ pub struct NameChange {
 }
 
 impl NameChange {
-    fn qualified(&self, name: &Option<String>) -> Option<String> {
-        name.as_ref().map(|name| format!("{}.{name}", self.schema))
+    /// Returns the schema and the name that it had.
+    fn former(&self) -> Option<(&str, &str)> {
+        Some((self.from_schema.as_ref().unwrap_or(&self.schema), self.from.as_ref()?))
+    }
+
+    fn qualified_from(&self) -> Option<String> {
+        self.former().map(|(schema, name)| format!("{schema}.{name}"))
+    }
+
+    fn qualified_to(&self) -> Option<String> {
+        self.to.as_ref().map(|name| format!("{}.{name}", self.schema))
     }
 }
 
@@ -121,8 +133,8 @@ impl AccessRules {
     /// rules wait under its name for a successor that exposes nothing more.
     pub fn follow_names(&mut self, changes: &[NameChange]) {
         let before = self.clone();
-        for NameChange { schema, from, exposure, .. } in changes {
-            let Some(from) = from else { continue };
+        for change @ NameChange { exposure, .. } in changes {
+            let Some((schema, from)) = change.former() else { continue };
             let key = format!("{schema}.{from}");
             if self.row_security.contains_key(&key) || !self.grants_on(schema, from).is_empty() {
                 self.vacated.insert(
@@ -134,17 +146,16 @@ impl AccessRules {
         for holder in self.vacated.values_mut() {
             let own = changes
                 .iter()
-                .filter(|c| c.from.is_some() && c.qualified(&c.from) == holder.renamed_to);
-            if let Some(name) = own.map(|change| change.qualified(&change.to)).max() {
+                .filter(|c| c.from.is_some() && c.qualified_from() == holder.renamed_to);
+            if let Some(name) = own.map(NameChange::qualified_to).max() {
                 holder.renamed_to = name;
             }
         }
-        for NameChange { schema, from, to, exposure } in changes {
+        for change @ NameChange { schema, from, to, exposure, .. } in changes {
             let Some(to) = to else { continue };
             let key = format!("{schema}.{to}");
             let on = Securable::Table(schema.clone(), to.clone());
-            let own =
-                from.as_ref().and_then(|from| before.row_security.get(&format!("{schema}.{from}")));
+            let own = change.qualified_from().and_then(|from| before.row_security.get(&from));
             let fits =
                 |old: &Exposure| exposure.is_within(old) && own.is_none_or(|own| !own.is_enabled);
             match self.vacated.remove(&key) {
@@ -156,8 +167,8 @@ impl AccessRules {
                 Some(old) if !fits(&old.exposure) => self.disinherit(schema, to),
                 _ => {}
             }
-            let Some(from) = from else { continue };
-            for grant in before.grants_on(schema, from) {
+            let Some((from_schema, from)) = change.former() else { continue };
+            for grant in before.grants_on(from_schema, from) {
                 *self.entry(&grant.to, &on) = grant.privileges;
             }
             if let Some(own) =
@@ -206,7 +217,7 @@ mod tests {
     fn change(from: Option<&str>, to: Option<&str>, column: &str) -> NameChange {
         let exposure = Exposure { columns: [column.to_owned()].into(), ..Exposure::default() };
         let [from, to] = [from, to].map(|name| name.map(str::to_owned));
-        NameChange { schema: "gold".into(), from, to, exposure }
+        NameChange { schema: "gold".into(), from_schema: None, from, to, exposure }
     }
 
     fn granted(on: &Securable) -> AccessRules {

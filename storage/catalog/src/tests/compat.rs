@@ -43,6 +43,7 @@ const VERSIONS: &[(&str, u32)] = &[
     ("v018", 19),
     ("v019", 20),
     ("v020", 21),
+    ("v021", 22),
 ];
 
 fn dir(version: &str) -> PathBuf {
@@ -350,7 +351,7 @@ fn today() -> Vec<(String, Vec<u8>)> {
     out.extend(compat_samples::of_usage().into_iter().chain(super::deliveries::samples()));
     out.extend(compat_samples::of_packs_and_notices());
     out.extend([super::rebuilds::samples(), super::suspects::samples()].concat());
-    out.extend(super::sequences::samples());
+    out.extend([super::sequences::samples(), super::sql_tables::samples()].concat());
     for Space { prefix, name, .. } in SPACES.iter() {
         if out.iter().any(|(known, _)| known.strip_prefix("space-") == Some(*name)) {
             continue;

@@ -102,7 +102,13 @@ fn kept_rules() -> AccessRules {
 fn renaming() -> NameChange {
     let exposure =
         Exposure { columns: ["a".into()].into(), reads: ["silver.s".into()].into(), query: None };
-    NameChange { schema: "gold".into(), from: Some("t".into()), to: Some("u".into()), exposure }
+    NameChange {
+        schema: "gold".into(),
+        from_schema: None,
+        from: Some("t".into()),
+        to: Some("u".into()),
+        exposure,
+    }
 }
 
 pub(super) fn samples() -> Vec<(String, Vec<u8>)> {

@@ -72,6 +72,8 @@ rejections! {
         "{} is the tenant's last administrator; give the role admin to another user first";
     RulesChanged: Conflict,
         "the access rules changed concurrently; retry";
+    TablesChanged: Conflict,
+        "the tables were changed concurrently; try again";
     PlanLimit: ResourceExhausted,
         "the tenant has reached its plan's limit of {} {}; see `lakewright tenant usage`";
     PlanMissing: NotFound,
