@@ -32,6 +32,7 @@ pub use crate::relations::options::QueryOptions;
 pub use crate::relations::passport::{
     BuildPassport, Passport, Requirements, SourcePassport, TablePassport,
 };
+pub use crate::relations::reads::{Level, Reads};
 pub use crate::relations::relation::Relation;
 pub use crate::relations::resources::{Budget, SessionRequest};
 pub use crate::relations::scope::{TableOverrides, SEARCH};
@@ -89,8 +90,10 @@ pub mod sample {
 
 /// Transactions that write SQL tables.
 pub mod tables {
+    pub use crate::planning::client::sequences::may_use_sequences;
     pub use crate::relations::tables::files::WriteHost;
     pub use crate::relations::tables::origins::Supply;
+    pub use crate::relations::tables::sequences::session::{SequenceAccess, SequenceValues};
     pub use crate::relations::views::LOAD_COLUMN;
     pub use crate::statements::tables::{
         Draft, Returned, Seed, StoredTable, TableEdit, WriteStatement, Written, CONSTRAINT_REASONS,

@@ -12,6 +12,7 @@ pub(crate) mod distributed;
 mod estimates;
 mod history;
 pub(crate) mod known_at;
+mod locks;
 pub(crate) mod marts;
 pub(crate) mod metrics;
 pub(crate) mod planned;

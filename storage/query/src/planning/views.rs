@@ -26,6 +26,7 @@ use lakewright_storage::table::stored_schema::query_schema;
 use crate::execution::failure::{query_error, SEARCH_PATH};
 use crate::execution::opaque::Opaque;
 use crate::planning::catalog::TenantCatalog;
+use crate::planning::client::sequences::sequence_rows;
 use crate::planning::planner::Planner;
 use crate::planning::result_types;
 use crate::relations::names::normalized;
@@ -52,7 +53,7 @@ pub(crate) async fn with_views(
         let message = format!("views can be nested at most {MAX_VIEW_DEPTH} deep");
         return Err(invalid(message).because(NAMES_VIEW, &[]));
     }
-    if views.all.is_empty() && planner.scope.views.unsaved.is_none() {
+    if views.all.is_empty() && views.project.is_none() && planner.scope.views.unsaved.is_none() {
         return Ok(state);
     }
     let mut providers = Providers::new();
@@ -85,6 +86,9 @@ async fn view_provider(
     }
     let is_gold = schema.is_none_or(|schema| schema == "gold");
     let Some((key, view)) = planner.scope.view_named(schema, name)? else {
+        if let Some(row) = sequence_rows(&planner.scope, views, schema, name)? {
+            return Ok(Some(row));
+        }
         // The table of a dropped view exists until the commit.
         let is_dropped = own.unsaved.as_ref().is_some_and(|new| !new.all.contains_key(name))
             && Views::of(&planner.scope.packs()?).all.contains_key(name)

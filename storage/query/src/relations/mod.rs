@@ -14,6 +14,7 @@ pub(crate) mod marts;
 pub(crate) mod names;
 pub(crate) mod options;
 pub(crate) mod passport;
+pub(crate) mod reads;
 pub(crate) mod relation;
 pub(crate) mod resources;
 pub(crate) mod sample;

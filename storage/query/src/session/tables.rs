@@ -1,21 +1,34 @@
 //! The methods of a session that write SQL tables.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use arrow_schema::SchemaRef;
 use futures::future::BoxFuture;
 use lakewright_proto::{boxed, Error};
 
+use crate::relations::reads::{Level, Reads};
 use crate::relations::tables::files::WriteHost;
 use crate::relations::views::Views;
 use crate::session::QuerySession;
 use crate::statements::tables::{
-    commit, execute, probes, references, returning, seed, store, Draft, Seed, StoredTable, WriteStatement, Written,
+    commit, execute, probes, references, returning, seed, store, Draft, Seed, StoredTable,
+    WriteStatement, Written,
 };
 use crate::statements::views::check::ViewChange;
 use crate::statements::views::edit::Author;
 
 impl QuerySession {
+    /// Adds the relations that this session's statement reads to those of its transaction.
+    pub fn note_reads(
+        &self,
+        reads: &Reads,
+        level: Level,
+        relations: &BTreeSet<String>,
+    ) -> Result<(), Error> {
+        reads.note(&self.planner.scope, level, relations)
+    }
+
     /// Runs the draft's materialized views that read a changed table, because they are built only
     /// after the commit.
     #[boxed]

@@ -32,7 +32,9 @@ use crate::execution::physical_plan;
 use crate::execution::stream::timeout_error;
 use crate::planning::metrics::guard::refusal;
 use crate::planning::planned::Planned;
-use crate::planning::{client, estimates, history, metrics, public, result_types, search, views};
+use crate::planning::{
+    client, estimates, history, locks, metrics, public, result_types, search, views,
+};
 use crate::relations::names::normalized;
 use crate::relations::scope::{Scope, SEARCH};
 
@@ -152,6 +154,8 @@ impl Planner {
         if let Some(s) = written {
             limits::check_relations(s)?;
             refuse_updates(s)?;
+            locks::note_locks(&self.scope, s);
+            client::sequences::remove_casts(s, sql);
             if !result_types::has_postgres_expressions(&self.scope)? {
                 lakewright_sql::typing::earlier::keep_syntax(s);
             }

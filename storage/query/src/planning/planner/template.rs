@@ -103,6 +103,7 @@ fn template(
     functions::register(&mut state).map_err(|e| query_error(&e))?;
     lakewright_sql::dialect::register(&mut state).map_err(|e| query_error(&e))?;
     client::register(&mut state).map_err(|e| query_error(&e))?;
+    client::sequences::register(&mut state).map_err(|e| query_error(&e))?;
     metrics::register(&mut state).map_err(|e| query_error(&e))?;
     let state = Opaque::new(state);
     let (slug, used) = (slug.to_owned(), Instant::now());

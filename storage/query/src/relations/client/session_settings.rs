@@ -11,7 +11,9 @@ use lakewright_proto::Layer;
 
 use super::backend::Backend;
 use super::settings::COMPATIBILITY;
+use crate::relations::reads::Reads;
 use crate::relations::scope::{search, Scope, SEARCH};
+use crate::relations::tables::sequences::session::SequenceAccess;
 
 /// The user and session settings under which a query runs.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -33,6 +35,10 @@ pub struct SessionSettings {
     pub has_implicit_snapshot: bool,
     /// Whether an administrator previews the user's access.
     pub is_preview: bool,
+    /// What the transaction has read, if it has one snapshot.
+    pub snapshot_reads: Option<Reads>,
+    /// The session's use of sequences.
+    pub sequences: SequenceAccess,
 }
 
 impl SessionSettings {

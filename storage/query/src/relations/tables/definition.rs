@@ -4,6 +4,8 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
+use super::sequences::Sequence;
+
 /// A table. Its queries are kept only in the pack that its build names.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct SavedTable {
@@ -20,9 +22,12 @@ pub(crate) struct SavedTable {
     /// The expressions of `DEFAULT`, by column.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub defaults: BTreeMap<String, String>,
-    /// The last value of each `serial` column.
+    /// The last value of each `serial` column that has no sequence yet.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub sequences: BTreeMap<String, i64>,
+    /// The sequences that end with their columns.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub owned: Vec<Sequence>,
     /// The constraints that have a name, including unique indexes.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub named: BTreeMap<String, NamedConstraint>,

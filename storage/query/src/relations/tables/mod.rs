@@ -8,7 +8,7 @@ pub(crate) mod origins;
 pub(crate) mod rows;
 mod saved;
 pub(crate) mod scan;
-mod sequences;
+pub(crate) mod sequences;
 
 use arrow_array::RecordBatch;
 use futures::stream::BoxStream;

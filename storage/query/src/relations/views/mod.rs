@@ -5,6 +5,7 @@ pub(crate) mod names;
 pub(crate) mod saved;
 pub(crate) mod tokens;
 
+use std::sync::atomic::AtomicBool;
 use std::sync::Arc;
 
 use lakewright_catalog::command::PinViews;
@@ -41,6 +42,8 @@ pub(crate) struct ViewScope {
     pub(crate) inserted: Option<Relation>,
     /// The views that enclose the statement being planned.
     pub(crate) enclosing: Vec<String>,
+    /// Whether the statement, or a view that it reads, has `FOR UPDATE` or `FOR SHARE`.
+    pub(crate) has_lock: Arc<AtomicBool>,
 }
 
 impl ViewScope {

@@ -16,6 +16,7 @@ use super::names::TEMPORARY;
 use crate::relations::tables::definition::SavedTable;
 use crate::relations::tables::origins::{SourceQuery, Supply};
 use crate::relations::tables::rows::Rows;
+use crate::relations::tables::sequences::Placed;
 use crate::relations::{access, marts};
 
 /// The pack file that holds the definitions.
@@ -80,6 +81,9 @@ pub struct Project {
     pub(crate) schemas: BTreeSet<String>,
     /// The views that dbt believes to have dropped, and will create again.
     pub(crate) replaceable: BTreeSet<String>,
+    /// The sequences that no table owns, by ID.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(crate) sequences: BTreeMap<String, Placed>,
     /// The table that this version describes, if it is not a version of all views.
     pub builds: Option<String>,
     /// The queries that supplied that table's rows, unless these are exactly the result of one.

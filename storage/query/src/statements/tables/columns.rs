@@ -113,10 +113,12 @@ impl SavedView {
         }
     }
 
-    /// Returns the columns with a default that are not among `given`.
+    /// Returns the columns with a default that are not among `given`. Generated columns are filled
+    /// later, when the rows are in order.
     pub(super) fn defaulted(&self, given: &[String]) -> Vec<String> {
         let mut names = self.column_names();
         names.retain(|name| self.default_of(name).is_some() && !given.contains(name));
+        names.retain(|name| !self.is_generated(name));
         names
     }
 

@@ -130,11 +130,12 @@ fn describe(old: &Views, new: &Views, draft: &Draft) -> String {
     let (replaced, created) = written.into_iter().partition(|key| old.all.contains_key(key));
     let dropped = old.all.keys().filter(|key| !new.all.contains_key(*key)).cloned().collect();
     let (added, removed) = draft.schemas.keys().cloned().partition(|name| draft.schemas[name]);
-    let parts: [(&str, BTreeSet<String>); 6] = [
+    let parts: [(&str, BTreeSet<String>); 7] = [
         ("create schema", added),
         ("create", created),
         ("replace", replaced),
         ("change", changed),
+        ("change sequence", draft.sequences.names()),
         ("drop", dropped),
         ("drop schema", removed),
     ];

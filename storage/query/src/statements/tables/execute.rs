@@ -69,11 +69,18 @@ pub(crate) fn write<'a>(
     statement: &'a WriteStatement,
 ) -> BoxFuture<'a, Result<Written, Error>> {
     Box::pin(async move {
-        let before = draft.apply(&*planner.scope.saved_views()?)?;
+        let mut before = draft.apply(&*planner.scope.saved_views()?)?;
+        if planner.scope.catalog.supports(Feature::Sequences)? {
+            before.convert_serials();
+        }
         planner.scope.catalog.require(statement.feature())?;
         let mut reader = reader.clone();
-        // Rows that are copied must not be older than the table's revision.
-        if !matches!(statement.0, Write::Change(_)) {
+        let changes_rows = matches!(statement.0, Write::Change(_));
+        let reads_snapshot = changes_rows
+            || matches!(statement.0, Write::CreateTable(_))
+                && reader.scope.session_settings.snapshot_reads.is_some();
+        // The rows that a change of a definition copies must not be older than the table's revision.
+        if !reads_snapshot {
             reader.scope.version = planner.scope.resources.version()?;
         }
         let reader = reader.with_draft(before.clone())?;
@@ -94,6 +101,9 @@ pub(crate) fn write<'a>(
             sources: BTreeSet::new(),
         };
         execution.run(&statement.0).boxed().await?;
+        if !changes_rows {
+            execution.settle_sequences(&before, statement.0.cascades())?;
+        }
         let Execution { reader, views, mut draft, count, returned, sources, .. } = execution;
         if !statement.0.cascades() {
             views.require_targets(&before)?;
@@ -103,16 +113,15 @@ pub(crate) fn write<'a>(
         }
         draft.record(&before, &views);
         draft.loading.extend(loading.intersection(&sources).cloned());
-        if draft.edits.len() + draft.temporary.len() + draft.schemas.len() + draft.access.len()
-            > MAX_CHANGES
-        {
+        let changes = draft.edits.len() + draft.schemas.len() + draft.sequences.len();
+        if changes + draft.temporary.len() + draft.access.len() > MAX_CHANGES {
             let message = format!("a transaction can change at most {MAX_CHANGES} relations");
             return Err(Error::new(ErrorCode::ResourceExhausted, message));
         }
-        if draft.silver.is_some() && !(draft.edits.is_empty() && draft.schemas.is_empty()) {
+        if draft.silver.is_some() && changes > 0 {
             return Err(not_alone());
         }
-        let has_others = draft.silver.is_some() || draft.edits.len() + draft.schemas.len() > 0;
+        let has_others = draft.silver.is_some() || changes > 0;
         // The rows must not be visible before their masks and policies apply.
         if has_others
             && draft.access.iter().any(|own| draft.silver.is_some() || !own.changes_privileges())
@@ -253,7 +262,7 @@ impl Execution<'_> {
         self.views.all.insert(key, Arc::new(view));
     }
 
-    fn has_schema(&self, name: &str) -> bool {
+    pub(super) fn has_schema(&self, name: &str) -> bool {
         is_builtin(name) || name == "public" || self.views.schemas().any(|known| known == name)
     }
 
@@ -295,6 +304,9 @@ impl Execution<'_> {
             )));
         } else if !self.has_schema(schema) {
             return Err(no_schema(schema));
+        }
+        if self.views.sequence_at(schema, name).is_some_and(|own| own.table.is_none()) {
+            return Err(exists("relation", name));
         }
         let key = key(Some(schema), name);
         let old = self.views.all.get(&key).cloned();

@@ -23,6 +23,7 @@ mod queries;
 pub(crate) mod references;
 pub(crate) mod returning;
 pub(crate) mod seed;
+mod sequences;
 mod steps;
 pub(crate) mod store;
 mod with;
@@ -30,12 +31,14 @@ mod with;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use lakewright_catalog::command::UnchangedTable;
 use lakewright_proto::Error;
 
 use crate::relations::tables::definition::{OnCommit, SavedTable};
 use crate::relations::tables::{conflict, files};
 use crate::relations::views::{SavedView, Views};
 use crate::statements::access::statement::AccessStatement;
+use sequences::edits::SequenceEdits;
 
 pub use constraints::CONSTRAINT_REASONS;
 pub use definition::TableEdit;
@@ -67,6 +70,7 @@ pub struct Draft {
     reshaped: BTreeSet<String>,
     /// Whether each created or dropped schema exists afterwards.
     schemas: BTreeMap<String, bool>,
+    sequences: SequenceEdits,
     /// The keys of dbt's backups, by the key that they had before.
     backups: BTreeMap<String, String>,
     /// The committed key of each renamed relation, by its present key.
@@ -81,6 +85,8 @@ pub struct Draft {
     pub silver: Option<(String, TableEdit)>,
     /// Changes to the access rules, which are committed after the others.
     pub access: Vec<AccessStatement>,
+    /// The tables that the commit requires to be as the transaction has read them.
+    pub unchanged: Vec<UnchangedTable>,
 }
 
 impl Draft {
@@ -88,6 +94,7 @@ impl Draft {
     pub fn is_empty(&self) -> bool {
         self.edits.is_empty()
             && self.schemas.is_empty()
+            && self.sequences.is_empty()
             && self.silver.is_none()
             && self.access.is_empty()
     }
@@ -148,7 +155,10 @@ impl Draft {
         for (key, (before, after)) in &self.edits {
             let mut after = after.clone();
             let is_unchanged = match (views.all.remove(key), before) {
-                (Some(now), Some(before)) => {
+                (Some(mut now), Some(before)) => {
+                    if !before.has_serials() {
+                        SavedView::convert_serials(&mut now, key);
+                    }
                     let only_rows = after.as_ref().is_some_and(|after| {
                         after.rows().is_some_and(|rows| rows.continues(key))
                             && is_same_table(before, after)
@@ -175,7 +185,10 @@ impl Draft {
         project.replaceable.retain(|key| !self.edits.contains_key(key));
         project.schemas.extend(self.schemas.keys().cloned());
         project.schemas.retain(|schema| self.schemas.get(schema) != Some(&false));
+        self.sequences.apply(project)?;
         // A schema stays if another transaction has added to it.
+        let with_sequences = SequenceEdits::schemas(project);
+        project.schemas.extend(with_sequences);
         let used = views.all.iter().map(|(key, view)| view.address(key).0);
         project.schemas.extend(used.filter(|schema| *schema != "gold").map(str::to_owned));
         Ok(views)
@@ -191,6 +204,7 @@ impl Draft {
 
     /// Records the differences between two states.
     fn record(&mut self, before: &Views, after: &Views) {
+        self.sequences.record(before, after);
         let address = |views: &Views, key: &String| views.all.get(key).map(Arc::as_ptr);
         let keys = before.all.keys().chain(after.all.keys());
         let keys: BTreeSet<String> =

@@ -11,6 +11,7 @@ use lakewright_sql::codec::OtherFunctions;
 use serde::{Deserialize, Serialize};
 
 use super::invalid;
+use crate::planning::client::sequences::SequenceFunction;
 use crate::planning::client::{InfoFunction, LocalTime};
 use crate::planning::metrics::{PeriodStart, SingleMatch};
 
@@ -27,7 +28,7 @@ pub(super) struct Functions;
 impl OtherFunctions for Functions {
     fn encode(&self, function: &ScalarUDF) -> DfResult<Option<String>> {
         let inner: &dyn Any = function.inner().as_ref();
-        let described = if inner.is::<InfoFunction>() {
+        let described = if inner.is::<InfoFunction>() || inner.is::<SequenceFunction>() {
             return not_impl_err!("{} reads the state of the session", function.name());
         } else if inner.is::<LocalTime>() {
             Function::LocalTime

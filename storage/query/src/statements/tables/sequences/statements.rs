@@ -1,0 +1,233 @@
+//! Runs `CREATE`, `ALTER` and `DROP SEQUENCE`, and keeps defaults and their sequences consistent.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use lakewright_proto::{reasons, Error, ErrorCode, Feature};
+
+use super::options;
+use super::parse::{SequenceChange, SequenceOption, SequenceStatement};
+use crate::relations::tables::sequences::{
+    ids_in, no_sequence, same_schema, IntegerType, Placed, Sequence,
+};
+use crate::relations::views::names::{is_builtin, key};
+use crate::relations::views::{invalid, Views};
+use crate::statements::tables::columns::no_column;
+use crate::statements::tables::execute::{exists, read_only, Execution};
+use crate::statements::tables::CONSTRAINT_REASONS;
+use crate::statements::views::statement::ViewName;
+
+fn in_use(message: String) -> Error {
+    invalid(message).because(CONSTRAINT_REASONS[4], &[])
+}
+
+fn of_identity(sequence: &Sequence) -> String {
+    let column = sequence.column.as_deref().unwrap_or_default();
+    format!("sequence {} belongs to the identity column {column}", sequence.name)
+}
+
+impl Execution<'_> {
+    fn find_sequence(&self, name: &ViewName) -> Result<Option<Placed>, Error> {
+        let (schema, name) = name.split(&self.reader.scope.slug)?;
+        Ok(self.views.sequence_named(&self.reader.scope, schema, name))
+    }
+
+    pub(crate) fn is_sequence(&self, name: &ViewName) -> Result<bool, Error> {
+        Ok(self.find_sequence(name)?.is_some())
+    }
+
+    /// Returns whether a sequence or any other relation has a name.
+    pub(super) fn is_taken(&self, schema: &str, name: &str) -> Result<bool, Error> {
+        let is_gold = same_schema(schema, "gold");
+        Ok(self.views.sequence_at(schema, name).is_some()
+            || self.views.all.contains_key(&key(Some(schema), name))
+            || is_gold && self.reader.scope.layer_of(name, None)?.is_some())
+    }
+
+    pub(crate) fn change_sequence(&mut self, statement: &SequenceStatement) -> Result<(), Error> {
+        self.reader.scope.catalog.require(Feature::Sequences)?;
+        match statement {
+            SequenceStatement::Create { name, if_not_exists, options } => {
+                let (schema, name) = name.split(&self.reader.scope.slug)?;
+                let settings = Arc::clone(&self.reader.scope.session_settings);
+                let first = settings.listed_schemas().find(|schema| self.has_schema(schema));
+                let first = first.filter(|schema| !is_builtin(schema));
+                let schema = self.sequence_schema(schema.or(first).unwrap_or("gold"))?;
+                if self.is_taken(&schema, name)? {
+                    return if *if_not_exists { Ok(()) } else { Err(exists("relation", name)) };
+                }
+                let mut sequence = Sequence::new(name.to_owned(), IntegerType::Big);
+                options::create(&self.reader.scope, &mut sequence, options)?;
+                let mut own = Placed { schema, table: None, sequence };
+                self.set_owner(&mut own, options)?;
+                self.put_sequence(own);
+            }
+            SequenceStatement::Alter { name, if_exists, change } => {
+                match self.find_sequence(name)? {
+                    Some(own) => self.alter_sequence(own, change)?,
+                    None if *if_exists => {}
+                    None => return Err(no_sequence(&name.0.join("."))),
+                }
+            }
+            SequenceStatement::Drop { names, if_exists, .. } => {
+                for name in names {
+                    match self.find_sequence(name)? {
+                        Some(own) if own.sequence.identity.is_some() => {
+                            let owner = of_identity(&own.sequence);
+                            return Err(in_use(format!("{owner}; use DROP IDENTITY")));
+                        }
+                        Some(own) => self.remove_sequence(&own),
+                        None if *if_exists => {}
+                        None => return Err(no_sequence(&name.0.join("."))),
+                    }
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn sequence_schema(&self, schema: &str) -> Result<String, Error> {
+        if same_schema(schema, "gold") {
+            Ok("gold".to_owned())
+        } else if is_builtin(schema) {
+            Err(read_only(format!("schema {schema} cannot have sequences")))
+        } else if self.has_schema(schema) {
+            Ok(schema.to_owned())
+        } else {
+            Err(Error::new(ErrorCode::NotFound, format!("schema {schema} does not exist")))
+        }
+    }
+
+    fn alter_sequence(&mut self, old: Placed, change: &SequenceChange) -> Result<(), Error> {
+        let mut new = old.clone();
+        match change {
+            SequenceChange::Owner => return Ok(()),
+            SequenceChange::Options(all) => {
+                options::alter(&self.reader.scope, &mut new.sequence, all)?;
+                self.set_owner(&mut new, all)?;
+            }
+            SequenceChange::Schema(_) if old.table.is_some() => {
+                return Err(invalid("moving a sequence without its table is not supported"))
+            }
+            SequenceChange::Schema(schema) => new.schema = self.sequence_schema(schema)?,
+            SequenceChange::Rename(name) => new.sequence.name.clone_from(name),
+        }
+        let name = &new.sequence.name;
+        let is_moved = *name != old.sequence.name || !same_schema(&new.schema, &old.schema);
+        if is_moved && self.is_taken(&new.schema, name)? {
+            return Err(exists("relation", name));
+        }
+        self.remove_sequence(&old);
+        self.put_sequence(new);
+        Ok(())
+    }
+
+    /// Applies `OWNED BY`.
+    fn set_owner(&self, own: &mut Placed, all: &[SequenceOption]) -> Result<(), Error> {
+        for option in all {
+            match option {
+                SequenceOption::Name(_) => {
+                    let message = "SEQUENCE NAME is an option of identity columns";
+                    return Err(invalid(message).because(reasons::SYNTAX, &[]));
+                }
+                SequenceOption::OwnedBy(_) if own.sequence.identity.is_some() => {
+                    let owner = of_identity(&own.sequence);
+                    return Err(invalid(format!("{owner}; another owner is not supported")));
+                }
+                SequenceOption::OwnedBy(None) => {
+                    own.schema = self.sequence_schema(&own.schema)?;
+                    (own.table, own.sequence.column) = (None, None);
+                }
+                SequenceOption::OwnedBy(Some((table, column))) => {
+                    let (key, view) = self.table(table)?;
+                    view.position(column).ok_or_else(|| no_column(&key, column))?;
+                    if !same_schema(view.address(&key).0, &own.schema) {
+                        let message = "a sequence must be in the schema of the table that owns it";
+                        return Err(Error::new(ErrorCode::Unmet, message));
+                    }
+                    (own.table, own.sequence.column) = (Some(key), Some(column.clone()));
+                }
+                _ => {}
+            }
+        }
+        Ok(())
+    }
+
+    fn owned_by(&mut self, own: &Placed) -> Option<&mut Vec<Sequence>> {
+        let view = self.views.all.get_mut(own.table.as_ref()?)?;
+        Some(&mut Arc::make_mut(view).table.as_mut()?.owned)
+    }
+
+    pub(super) fn put_sequence(&mut self, own: Placed) {
+        if let Some(all) = self.owned_by(&own) {
+            return all.push(own.sequence);
+        }
+        self.views.project.get_or_insert_default().sequences.insert(own.sequence.id.clone(), own);
+    }
+
+    pub(super) fn remove_sequence(&mut self, own: &Placed) {
+        let id = &own.sequence.id;
+        if let Some(all) = self.owned_by(own) {
+            return all.retain(|other| other.id != *id);
+        }
+        self.views.project.get_or_insert_default().sequences.remove(id);
+    }
+
+    /// Completes a statement that changed definitions. `before` has those that it started from.
+    pub(crate) fn settle_sequences(&mut self, before: &Views, cascades: bool) -> Result<(), Error> {
+        let mut dropped = before.sequences();
+        if dropped.is_empty() {
+            return Ok(());
+        }
+        for own in self.views.sequences() {
+            if own.table.is_some() {
+                self.follow_column_type(before, own)?;
+            } else if self.draft.schemas.get(&own.schema) == Some(&false) {
+                if !cascades {
+                    return Err(in_use(format!("schema {} is not empty; use CASCADE", own.schema)));
+                }
+                self.remove_sequence(&own);
+            }
+        }
+        let kept: BTreeSet<_> =
+            self.views.sequences().into_iter().map(|own| own.sequence.id).collect();
+        dropped.retain(|own| !kept.contains(&own.sequence.id));
+        for Placed { sequence, .. } in dropped {
+            let is_user = |sql: &String| ids_in(sql).any(|id| id == sequence.id);
+            for (key, view) in &mut self.views.all {
+                if !view.table.iter().any(|table| table.defaults.values().any(is_user)) {
+                    continue;
+                } else if !cascades {
+                    let name = &sequence.name;
+                    return Err(in_use(format!(
+                        "a default of {key} uses sequence {name}; drop the default, or use CASCADE"
+                    )));
+                }
+                let table = Arc::make_mut(view).table.get_or_insert_default();
+                table.defaults.retain(|_, sql| !is_user(sql));
+            }
+        }
+        Ok(())
+    }
+
+    /// Gives a sequence the new type of its column. That of a `serial` column is only widened.
+    fn follow_column_type(&mut self, before: &Views, mut own: Placed) -> Result<(), Error> {
+        let (Some(key), Some(column)) = (&own.table, &own.sequence.column) else { return Ok(()) };
+        let [old, new] = [before, &self.views]
+            .map(|views| views.all.get(key).and_then(|view| view.integer_type(column)));
+        let is_identity = own.sequence.identity.is_some();
+        match new {
+            None if is_identity => Err(super::columns::not_an_integer()),
+            Some(new) if old.is_some_and(|old| old != new) => {
+                if is_identity || new > own.sequence.kind {
+                    own.sequence.retype(new);
+                    options::validate(&self.reader.scope, &own.sequence)?;
+                    self.remove_sequence(&own);
+                    self.put_sequence(own);
+                }
+                Ok(())
+            }
+            _ => Ok(()),
+        }
+    }
+}
