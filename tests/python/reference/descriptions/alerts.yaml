@@ -82,6 +82,7 @@ sections:
     total_kept: A last row labelled as a total is read as a record because it is not the sum.
     mixed_binary: A binary column of a Parquet or Avro file has text values, and values that are or resemble hexadecimal.
     non_finite_numbers: NaN or infinite values of a Parquet or Avro column, or of a bulk ingestion, are read as null.
+    columns_converted: A [bulk ingestion](flight-sql.md#into-silver) stores columns under other names or types than were sent.
     nanoseconds_truncated: A [bulk ingestion](flight-sql.md#bulk-ingestion) has times that are finer than a microsecond.
     quoted_lines: A valid CSV record is read as one row, although the lines of a quoted cell resemble records.
     zeros_dropped: Workbook numbers are read without the leading zeros of their format, because `leading_zeros` is not set.
