@@ -231,3 +231,15 @@
   reason: "`1.0` is the name of a release."
   tests:
     "compatibility/setting_test.py::test_administrators_choose_the_release": [1.0]
+
+- kind: accepted refusal
+  reason: "Bulk ingestion into the schema `gold` writes a SQL table."
+  tests:
+    "ingest_test.py::test_a_table_is_made_and_grows_and_is_replaced": [0.2, 0.3, 0.4, 1.0]
+    "ingest_test.py::test_plain_flight_puts_rows_at_a_path": [0.2, 0.3, 0.4, 1.0]
+
+- kind: corrected result
+  reason: "Bulk ingestion converted times and durations to text without an alert."
+  tests:
+    "loading/warnings_long_test.py::test_bulk_ingestion_reports_nan_and_nanoseconds[flat]": [1.0]
+    "loading/warnings_long_test.py::test_bulk_ingestion_reports_nan_and_nanoseconds[nested]": [1.0]

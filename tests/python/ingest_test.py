@@ -62,8 +62,8 @@ def test_a_table_is_made_and_grows_and_is_replaced(node):
         assert send(people("Yan"), "create_append") == 1
         with pytest.raises(adbc.Error, match="use my_table instead"):
             send(people("Ann"), "create", "My table")
-        with pytest.raises(adbc.Error, match="schema silver"):
-            send(people("Ann"), "create", "other", db_schema_name="gold")
+        with pytest.raises(adbc.Error, match="schema bronze is read-only"):
+            send(people("Ann"), "create", "other", db_schema_name="bronze")
         assert node.sql("SELECT count(*) FROM bronze.files_people") != [(0,)]
 
 
@@ -161,8 +161,8 @@ def test_plain_flight_puts_rows_at_a_path(node):
     node.start()
     assert node.sql(SORTED) == [row("Ann", 1), row("Bob", 2)]
     client = flight.connect("grpc://" + node.addresses()["flight"])
-    with pytest.raises(pa.ArrowInvalid, match="schema silver"):
-        put(people("Eve"), "gold", "people")
+    with pytest.raises(pa.ArrowInvalid, match="schema bronze is read-only"):
+        put(people("Eve"), "bronze", "people")
     with pytest.raises(flight.FlightUnauthenticatedError):
         put(people("Eve"), "people", token="lw_nothing")
 

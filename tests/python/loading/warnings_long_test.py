@@ -223,7 +223,7 @@ def test_bulk_ingestion_reports_nan_and_nanoseconds(loader: Loader, table: str) 
         assert len(messages) == len(raised)
         return messages
 
-    assert send(0.5, 1_000) == {}
+    assert list(send(0.5, 1_000)) == ["columns_converted"]
     assert send(float("nan"), 2_000)["non_finite_numbers"].endswith("null in ratio")
     assert "in seen, took, but" in send(float("nan"), 3_001)["nanoseconds_truncated"]
 
