@@ -5,6 +5,7 @@ from collections import Counter
 from pathlib import Path
 
 import pytest
+from bulk.client import connect as connect_adbc
 from dbt_projects.project import Database, Tenant
 from lake import wait_until
 from pyiceberg.table import StaticTable
@@ -29,7 +30,7 @@ STATEMENTS = [
     "SAVEPOINT s; DELETE FROM t; ROLLBACK TO s",
     "CREATE TEMP TABLE u AS TABLE t; TRUNCATE t; INSERT INTO t TABLE u; DROP TABLE u",
 ]
-EVENTS = ["commit"] * 8 + ["rollback", "crash", "restore", "next day", "undelete"]
+EVENTS = ["commit"] * 8 + ["rollback", "crash", "restore", "next day", "undelete", "ingest"]
 
 
 def published(node: Server, columns: list[str]) -> Counter[tuple[object, ...]]:
@@ -64,6 +65,11 @@ def test_a_sql_table_equals_its_model(seed: int, tmp_path: Path) -> None:
             elif event == "next day":
                 node.day += 1
                 node.set_clock(node.day)
+            elif event == "ingest":
+                ((first,),) = model.sql("SELECT coalesce(max(id), 0) + 1 FROM t")
+                model.sql(f"INSERT INTO t (id) SELECT generate_series({first}, {first + 9})")
+                with connect_adbc(node, target=None) as client:
+                    client.send("t", {"id": range(first, first + 10)}, "append")
             elif event == "undelete":
                 ours.sql("DROP TABLE t")
                 node.cli("table", "undelete", "gold.t")
