@@ -4,14 +4,18 @@
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
-use lakewright_catalog::keyspace::{Connectors, PackPins, Packs, Shards, SourceShards};
+use lakewright_catalog::keyspace::{
+    Connectors, PackPins, Packs, Shards, SourceShards, TableRecordVersions, TableRecords,
+};
 use lakewright_catalog::{Catalog, Read, ReadCache};
 use lakewright_proto::{Layer, TenantId};
 use lakewright_storage::cache::Cache;
 use lakewright_storage::error::Result;
 use lakewright_storage::pack::{Entity, FieldSource, KeyScope, Pack, SearchIndex, VersionType};
 
-use crate::relations::marts::LoadedPack;
+use crate::relations::marts::{LoadedPack, VIEWS};
+use crate::relations::tables::records::Records;
+use crate::relations::views::Views;
 
 /// A column that references another Silver table.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -82,7 +86,7 @@ impl KeyCache {
         Ok(self.parse(hash, record.files.into_iter().map(|f| (f.path, f.content)).collect()))
     }
 
-    /// Returns a tenant's pinned packs, ordered by name.
+    /// Returns a tenant's pinned packs, ordered by name. That of the views also has the SQL tables.
     pub(crate) fn pinned(
         &self,
         catalog: &Catalog,
@@ -90,12 +94,41 @@ impl KeyCache {
     ) -> Result<Arc<[Arc<LoadedPack>]>> {
         // A session can read a version before it is published, which clears the cache.
         let version = catalog.view().version()?;
-        let read = || -> Result<Option<Arc<[Arc<LoadedPack>]>>> {
-            let pins = catalog.view().scan::<PackPins>(&tenant)?;
-            let packs = pins.iter().filter_map(|(_, hash)| self.pack(catalog, hash).transpose());
-            packs.collect::<Result<_>>().map(Some)
-        };
+        let read = || self.read_pinned(catalog, tenant).map(Some);
         Ok(self.pinned.get(catalog.store(), (tenant, version), read)?.unwrap_or_default())
+    }
+
+    fn read_pinned(&self, catalog: &Catalog, tenant: TenantId) -> Result<Arc<[Arc<LoadedPack>]>> {
+        let slot = format!("views of {tenant}");
+        let mut own = self.packs.get(&slot).flatten();
+        let known = Views::of(own.as_slice());
+        // The pins and the records must be of one catalog version.
+        let view = catalog.view();
+        let pins = view.scan::<PackPins>(&tenant)?;
+        let versions = view.get::<TableRecordVersions>(&tenant)?;
+        let is_known = pins.iter().any(|(_, hash)| known.hash.as_ref() == Some(hash))
+            && known.records.as_ref().map(|records| records.versions) == versions;
+        own.take_if(|_| !is_known);
+        let versions = versions.filter(|_| !is_known);
+        let stored = versions.map(|_| view.scan::<TableRecords>(&tenant)).transpose()?;
+        drop(view);
+        let packs = pins.iter().filter_map(|(_, hash)| self.pack(catalog, hash).transpose());
+        let mut packs = packs.collect::<Result<Vec<_>>>()?;
+        if let Some(pack) = packs.iter_mut().find(|loaded| loaded.pack.name() == VIEWS) {
+            if let Some((versions, stored)) = versions.zip(stored) {
+                let stored = stored.into_iter().map(|(_, record)| record);
+                let records = Records::parse(versions, stored, known.records.as_deref())?;
+                let files: usize = pack.files.iter().map(|(_, content)| content.len()).sum();
+                let bytes = files + records.bytes;
+                let views = Views::of(std::slice::from_ref(pack)).with_records(records);
+                own = Some(views.attached_to(pack));
+                self.packs.force_put(slot, own.clone(), bytes);
+            }
+            if let Some(own) = own {
+                *pack = own;
+            }
+        }
+        Ok(packs.into())
     }
 
     /// Returns a built-in pack.

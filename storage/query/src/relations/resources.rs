@@ -135,7 +135,7 @@ pub(crate) struct Resources {
     pub(crate) cluster: Arc<Cluster>,
     /// Caches each tenant's slug and the oldest readable catalog version.
     known: Arc<ReadCache<TenantId, (String, u64, Release)>>,
-    pub(crate) rules: Arc<ReadCache<TenantId, Arc<AccessRules>>>,
+    pub(crate) rules: Arc<ReadCache<(TenantId, u64), Arc<AccessRules>>>,
     pub(crate) node: Arc<Node>,
     /// The templates of recently active tenants.
     pub(crate) tenants: Arc<Mutex<HashMap<TenantId, SessionTemplate>>>,
@@ -311,6 +311,8 @@ impl Resources {
             );
             return Err(Error::new(ErrorCode::Unmet, message));
         }
+        // A table can commit with its rules, so these must not be older than the version.
+        let rights = rights.map(|own| self.renewed(tenant, own)).transpose()?;
         Ok(Scope {
             catalog: self.catalog.clone(),
             store: self.store.clone(),

@@ -66,7 +66,7 @@ impl QuerySession {
         &'a self,
         statements: &'a [AccessStatement],
     ) -> BoxFuture<'a, Result<RuleChange, Error>> {
-        change::change_access(&self.planner, statements)
+        change::change_access(&self.planner, statements, BTreeSet::new())
     }
 
     /// Qualifies a statement's table names, so that it no longer depends on the search path.

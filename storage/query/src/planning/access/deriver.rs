@@ -16,11 +16,12 @@ use xxhash_rust::xxh3::xxh3_128;
 use crate::planning::marts::columns::{self, Role, Trace};
 use crate::planning::planned::Planned;
 use crate::planning::planner::Planner;
-use crate::relations::access::derivation::Source;
+use crate::relations::access::derivation::{Source, ANY_COLUMN};
 use crate::relations::access::Derivation;
 use crate::relations::marts::{days, last_build, LoadedPack, VIEWS};
 use crate::relations::resources::SessionRequest;
 use crate::relations::scope::Scope;
+use crate::relations::views::Views;
 
 /// The memory for cached traces, and the estimate for one origin.
 const TRACE_CACHE_BYTES: u64 = 16 << 20;
@@ -83,6 +84,9 @@ impl Deriver {
                 all.add(self.of_mart(pack, layer, base).await?);
             }
             all.is_incomplete |= all.columns.is_empty();
+            if layer == Layer::Gold && self.planner.scope.saved_views()?.all.contains_key(base) {
+                all.add_own_columns(base);
+            }
             for name in BUILD_COLUMNS {
                 all.columns.entry(name.to_owned()).or_default();
             }
@@ -179,7 +183,7 @@ impl Deriver {
         mut uncommitted: BTreeMap<String, Derivation>,
     ) -> Result<Derivation, Error> {
         let mut found = Derivation { is_incomplete: trace.has_search, ..Derivation::default() };
-        let mut inputs = BTreeMap::new();
+        let (mut inputs, mut seeded) = (BTreeMap::new(), BTreeMap::new());
         for table in &trace.tables {
             let (layer, name) = (table.0, table.1.as_str());
             let mut source = Source::Other(layer, days::base(layer, name).to_owned());
@@ -197,6 +201,9 @@ impl Deriver {
                     continue;
                 };
                 source = Source::Silver(stored.id);
+                if let Some(key) = scope.saved_views()?.key_of_seed(&stored.name) {
+                    seeded.insert(table, (Source::Table(key.to_owned()), ANY_COLUMN.to_owned()));
+                }
             } else if pack
                 .map_or(Ok(false), |pack| self.planner.scope.lacks_lent_mart(pack, layer, name))?
             {
@@ -216,6 +223,7 @@ impl Deriver {
                 let Some((source, upstream)) = inputs.get(&origin.table) else { continue };
                 let stored = || BTreeSet::from([(source.clone(), origin.column.clone())]);
                 own.extend(upstream.get(&origin.column).cloned().unwrap_or_else(stored));
+                own.extend(seeded.get(&origin.table).cloned());
             }
         }
         Ok(found)
@@ -228,8 +236,9 @@ impl Deriver {
         let pinned = all.iter().filter(|own| !is_builtin || own.pack.name() != VIEWS);
         let pinned: String = pinned.map(|own| own.pack.hash()).collect();
         let (tenant, hash) = (self.planner.scope.tenant, pack.pack.hash());
-        let key =
-            xxh3_128(format!("{tenant} {hash} {}.{} {pinned}", mart.layer, mart.name).as_bytes());
+        let tables = Views::of(&all).definitions_version().filter(|_| !is_builtin);
+        let key = format!("{tenant} {hash} {}.{} {pinned} {tables:?}", mart.layer, mart.name);
+        let key = xxh3_128(key.as_bytes());
         if let Some(known) = TRACES.get(&key) {
             return Ok(known);
         }

@@ -17,12 +17,14 @@ use super::deriver::Deriver;
 use super::guarded::Guarded;
 use crate::planning::catalog;
 use crate::planning::planner::Planner;
-use crate::relations::access::derivation::Source;
+use crate::relations::access::derivation::{Source, ANY_COLUMN};
 use crate::relations::access::masks::{Masks, KEYS};
 use crate::relations::access::privileges::lacking;
+use crate::relations::access::table_masks::TableMasks;
 use crate::relations::access::{denied, Address, Derivation, Rights};
 use crate::relations::marts::{days, last_build};
 use crate::relations::scope::Scope;
+use crate::relations::views::names::key;
 use crate::relations::views::{Views, QUERY_SEED};
 
 /// The newest versions of the views, which the catalog keeps without gaps.
@@ -110,6 +112,7 @@ fn protect(
                 scope.catalog.view().get::<TableIds>(id)?.map(|t| (t.layer, t.name))
             }
             Source::Other(layer, name) => Some((*layer, name.clone())),
+            Source::Table(_) => continue,
         };
         is_incomplete |= input.as_ref().is_none_or(|input| input.1.starts_with(QUERY_SEED));
         let Some(input) = input else { continue };
@@ -132,7 +135,13 @@ fn protect(
         return Err(refuse("its values cannot be traced, so it requires UNMASK and BYPASSRLS"));
     }
     let is_traceable = lacking(&own, Privilege::Trace).is_empty();
-    let mut masked = BTreeMap::new();
+    let (mut masked, table_masks) = (BTreeMap::new(), TableMasks::new(rights, &own));
+    let seeded = scope.seeded_table(&address)?;
+    let own_mask = |column: &str| match &seeded {
+        Some((schema, name)) => table_masks.cause(&key(Some(schema), name), ANY_COLUMN),
+        None if layer == Layer::Gold => table_masks.cause(&key(Some(schema), name), column),
+        None => None,
+    };
     for column in columns.fields().iter().map(|field| field.name()) {
         let cause = match derivation.as_ref().map(|found| found.columns.get(column)) {
             // A trace shows the whole row, including its keys and raw columns.
@@ -144,11 +153,15 @@ fn protect(
             Some(Some(origins)) => origins
                 .iter()
                 .find_map(|(source, column)| {
+                    if let Source::Table(key) = source {
+                        return table_masks.cause(key, column).map(Ok);
+                    }
                     let (layer, table) = inputs.get(source)?;
                     masks.cause(*layer, table, column).transpose()
                 })
                 .transpose()?,
         };
+        let cause = cause.or_else(|| own_mask(column).filter(|_| !is_traceable));
         masked.extend(cause.map(|cause| (column.clone(), cause)));
     }
     let policies = rights.policies(schema, name).filter(|_| !bypasses);
@@ -172,32 +185,58 @@ fn require_same_definition(scope: &Scope, layer: Layer, name: &str) -> Result<()
     let current = view.table_snapshot(&table, None)?.files;
     drop(view);
     let replaced = files.iter().filter(|old| current.iter().all(|f| f.file.id != old.file.id));
-    match replaced.filter_map(|f| written_at(&f.file.path)).max() {
-        Some(written) if written < defined && !is_same_view(scope, &table.name, written)? => {
-            let message =
-                format!("{layer}.{name} was rebuilt after this transaction's snapshot; try again");
-            Err(Error::new(ErrorCode::Conflict, message))
+    let Some(written) = replaced.filter_map(|f| written_at(&f.file.path)).max() else {
+        return Ok(());
+    };
+    let now = Views::of(&scope.resources.packs(scope.tenant)?);
+    let is_same = match now.all.get(&table.name).filter(|_| layer == Layer::Gold) {
+        None => written >= defined,
+        Some(own) if own.is_table() => {
+            written >= defined || scope.covered_since(&build)? <= written
         }
-        _ => Ok(()),
+        Some(_) => {
+            (written >= defined || is_same_view(scope, &now, &table.name, written)?)
+                && are_inputs_covered(scope, &now, &table.name, written)?
+        }
+    };
+    if is_same {
+        return Ok(());
     }
+    let message =
+        format!("{layer}.{name} was rebuilt after this transaction's snapshot; try again");
+    Err(Error::new(ErrorCode::Conflict, message))
+}
+
+/// Returns whether the derivations of the tables that a view reads explain their rows at an instant.
+fn are_inputs_covered(scope: &Scope, views: &Views, name: &str, at: i64) -> Result<bool, Error> {
+    for source in views.sources(name) {
+        let Some(key) = source.strip_prefix("gold.") else { continue };
+        if views.all.get(key).is_some_and(|view| view.is_table())
+            && scope.covered_since(&scope.committed(key)?.1)? > at
+        {
+            return Ok(false);
+        }
+    }
+    Ok(true)
 }
 
 /// Returns whether a materialized view and the views that it reads are unchanged since an
 /// instant. A change to any other view also gives it a new pack version.
-fn is_same_view(scope: &Scope, name: &str, since: i64) -> Result<bool, Error> {
-    let now = Views::of(&scope.resources.packs(scope.tenant)?);
+fn is_same_view(scope: &Scope, now: &Views, name: &str, since: i64) -> Result<bool, Error> {
     let sources = now.sources(name);
     let keys = Vec::from_iter(sources.iter().filter_map(|s| s.strip_prefix("gold.")).chain([name]));
     let versions = scope.catalog.view().get::<ViewVersions>(&scope.tenant)?.unwrap_or_default();
-    for hash in
-        versions.iter().rev().take(CONSECUTIVE_VERSIONS).filter(|_| now.all.contains_key(name))
-    {
+    let is_changed = |then: &Views, key: &str| match (then.all.get(key), now.all.get(key)) {
+        (Some(old), Some(new)) if old.is_table() && new.is_table() => old.columns != new.columns,
+        (old, new) => old != new,
+    };
+    for hash in versions.iter().rev().take(CONSECUTIVE_VERSIONS) {
         let Some(pack) = scope.resources.pack(hash)? else { break };
         let then = Views::of(&[pack]);
         if !then.all.contains_key(name) {
             // The first rows are written before the definition commits.
             return Ok(true);
-        } else if keys.iter().any(|key| then.all.get(*key) != now.all.get(*key)) {
+        } else if keys.iter().any(|key| is_changed(&then, key)) {
             break;
         } else if scope.catalog.view().get::<Packs>(hash)?.is_some_and(|p| p.created_at <= since) {
             return Ok(true);

@@ -50,6 +50,7 @@ pub(super) fn shape<'a>(
         // Views change often, and affect built-in marts only by superseding them.
         let views = Views::of(&caller.packs()?);
         let is_builtin = pack.is_builtin(caller.options.builtin);
+        views.definitions_version().filter(|_| !is_builtin).hash(&mut digest);
         for pinned in caller.packs()?.iter().filter(|p| !is_builtin || p.pack.name() != VIEWS) {
             pinned.pack.hash().hash(&mut digest);
             for other in pinned.pack.marts() {

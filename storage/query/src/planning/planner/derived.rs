@@ -77,8 +77,9 @@ impl Planner {
     /// Returns a session in which `pack` replaces the pinned version of the same name.
     pub(crate) fn with_pinned(&self, pack: &Arc<LoadedPack>) -> Result<Self, Error> {
         let mut packs = self.scope.packs()?.to_vec();
+        let pack = Views::of(&packs).lend_tables(pack);
         packs.retain(|other| other.pack.name() != pack.pack.name());
-        packs.push(Arc::clone(pack));
+        packs.push(pack);
         packs.sort_by(|a, b| a.pack.name().cmp(b.pack.name()));
         let packs: Arc<[Arc<LoadedPack>]> = packs.into();
         self.derive(|overlay| overlay.packs = Arc::new(OnceLock::from(packs)))

@@ -12,7 +12,13 @@ pub(crate) enum Source {
     /// By ID, because it can be renamed.
     Silver(TableId),
     Other(Layer, String),
+    /// A SQL table or materialized view by key, whose own masks pass to what is derived from it. Its
+    /// inputs are origins too.
+    Table(String),
 }
+
+/// The column of a [`Source::Table`] if the values can come from any.
+pub(crate) const ANY_COLUMN: &str = "";
 
 /// Where the values of a derived table come from.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -40,6 +46,23 @@ impl Derivation {
     /// Adds a Gold table to those that were read.
     pub(crate) fn add_table(&mut self, name: &str) {
         self.tables.insert(Source::Other(Layer::Gold, name.to_owned()));
+        self.add_own_columns(name);
+    }
+
+    /// Makes each column of the table `key` one of its own origins.
+    pub(crate) fn add_own_columns(&mut self, key: &str) {
+        self.remove_untraced(key);
+        for (name, origins) in &mut self.columns {
+            origins.insert((Source::Table(key.to_owned()), name.clone()));
+        }
+    }
+
+    /// Keeps a mask on one column of the table `key` from covering its others.
+    pub(crate) fn remove_untraced(&mut self, key: &str) {
+        let any = (Source::Table(key.to_owned()), ANY_COLUMN.to_owned());
+        for origins in self.columns.values_mut() {
+            origins.remove(&any);
+        }
     }
 
     pub(crate) fn add(&mut self, other: Self) {

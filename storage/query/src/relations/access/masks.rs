@@ -98,12 +98,15 @@ impl Scope {
     pub(crate) fn set_mask(
         &self,
         rules: &mut AccessRules,
-        (schema, name): &Address,
+        address @ (schema, name): &Address,
         column: &str,
         is_masked: bool,
     ) -> Result<(), Error> {
         self.catalog.require(Feature::Succession)?;
-        let table = self.find(Layer::Silver, name)?.filter(|_| schema == "silver");
+        if schema != "silver" {
+            return self.set_table_mask(rules, address, column, is_masked);
+        }
+        let table = self.find(Layer::Silver, name)?;
         let Some((table, pack)) = table.zip(self.marking_pack(name)?) else {
             return Err(invalid(format!(
                 "{schema}.{name} has the masks of the Silver tables that it reads"

@@ -8,6 +8,7 @@ pub(crate) mod masks;
 pub(crate) mod privileges;
 mod recorded;
 mod seeds;
+pub(crate) mod table_masks;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -162,6 +163,8 @@ pub(crate) struct Access {
     pub(crate) sees_keys: bool,
     /// While a policy is evaluated, the rows that it filters and the rights of their reader.
     pub(crate) subject: Option<(Arc<dyn TableProvider>, Arc<Rights>)>,
+    /// The rules that replace the stored ones while a transaction's changes are checked.
+    pub(crate) unsaved: Option<Arc<AccessRules>>,
 }
 
 impl Access {
@@ -202,6 +205,14 @@ impl Access {
             ));
         }
         self.inherited.extend(rights.on_table(schema, name));
+        if !self.inherited.contains(&Privilege::Unmask)
+            && !rights.rules.masks_on((schema, name)).is_empty()
+        {
+            return Err(denied(
+                &format!("view {schema}.{name}"),
+                "it has replaced a table with masks",
+            ));
+        }
         Ok(())
     }
 
@@ -271,6 +282,9 @@ impl Scope {
 
     /// Returns the tenant's access rules as they are stored.
     pub(crate) fn stored_rules(&self) -> Result<AccessRules, Error> {
+        if let Some(unsaved) = &self.access.unsaved {
+            return Ok(AccessRules::clone(unsaved));
+        }
         Ok(self.catalog.view().get::<TenantRules>(&self.tenant)?.unwrap_or_default())
     }
 }
@@ -281,7 +295,19 @@ impl Resources {
         tenant: TenantId,
     ) -> lakewright_storage::Result<Arc<AccessRules>> {
         let read = || self.catalog().view().get::<TenantRules>(&tenant).map(|r| r.map(Arc::new));
-        Ok(self.rules.get(self.catalog().store(), tenant, read)?.unwrap_or_default())
+        // A session can read a version before it is published, which clears the cache.
+        let version = self.catalog().view().version()?;
+        Ok(self.rules.get(self.catalog().store(), (tenant, version), read)?.unwrap_or_default())
+    }
+
+    /// Returns a user's rights under the current rules.
+    pub(crate) fn renewed(&self, tenant: TenantId, own: Arc<Rights>) -> Result<Arc<Rights>, Error> {
+        let rules = self.access_rules(tenant)?;
+        let user = own.grantees.iter().find(|grantee| matches!(grantee, Grantee::User(_)));
+        Ok(match user.filter(|_| rules.revision > own.rules.revision) {
+            Some(user) => Arc::new(Rights::of(rules, user)),
+            None => own,
+        })
     }
 
     /// Returns what the tenant's current rules allow a restricted user.

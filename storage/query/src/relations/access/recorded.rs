@@ -10,7 +10,7 @@ use lakewright_storage::table::evolve::id_of;
 use lakewright_storage::table::stored_schema::decode_schema;
 use serde::{Deserialize, Serialize};
 
-use super::derivation::{Derivation, Source};
+use super::derivation::{Derivation, Source, ANY_COLUMN};
 use super::masks::entity;
 use crate::relations::marts::last_build;
 use crate::relations::scope::Scope;
@@ -87,10 +87,14 @@ impl Scope {
     /// Returns the stored derivation of a build, with the present names of the Silver columns. A
     /// dropped column becomes the path of its source field, or else a name that nothing has.
     pub(crate) fn recorded(&self, build: &GoldBuild) -> Result<Option<Derivation>, Error> {
-        let Some(Project { derivation: Some(mut found), inputs, .. }) = self.project_of(build)?
+        let Some(Project { derivation: Some(mut found), inputs, traces_tables, builds, .. }) =
+            self.project_of(build)?
         else {
             return Ok(None);
         };
+        if !traces_tables && self.catalog.supports(Feature::TableRecords)? {
+            self.assume_any_column(&mut found, builds.as_ref())?;
+        }
         for id in found.silver_tables() {
             let Some(table) = self.table_with_id(id)? else { continue };
             let mut own = Vec::from_iter(inputs.iter().filter(|input| input.table == id).cloned());
@@ -114,6 +118,19 @@ impl Scope {
             }
         }
         Ok(Some(found))
+    }
+
+    /// Completes a derivation of the table `own` that names its SQL inputs, but not their columns.
+    fn assume_any_column(&self, found: &mut Derivation, own: Option<&String>) -> Result<(), Error> {
+        for source in &found.tables {
+            let Source::Other(Layer::Gold, key) = source else { continue };
+            if own != Some(key) && self.definition(Layer::Gold, key)?.is_none() {
+                for origins in found.columns.values_mut() {
+                    origins.insert((Source::Table(key.clone()), ANY_COLUMN.to_owned()));
+                }
+            }
+        }
+        Ok(())
     }
 
     /// Returns a table's schema at a catalog version, for derivations that were stored without IDs.
@@ -142,9 +159,14 @@ impl Scope {
         &self,
         project: &mut Project,
         key: &str,
-        found: Derivation,
+        mut found: Derivation,
     ) -> Result<(), Error> {
         let scope = self;
+        found.remove_untraced(key);
+        project.traces_tables = scope.catalog.supports(Feature::TableRecords)?;
+        for origins in found.columns.values_mut().filter(|_| !project.traces_tables) {
+            origins.retain(|(source, _)| !matches!(source, Source::Table(_)));
+        }
         // Below that level, the mark of a dropped column is not kept.
         let is_kept = scope.catalog.supports(Feature::Succession)?;
         for id in found.silver_tables().into_iter().filter(|_| is_kept) {

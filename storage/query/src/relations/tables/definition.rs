@@ -1,7 +1,8 @@
 //! What a SQL table's definition has beyond its columns.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
+use lakewright_catalog::records::ColumnName;
 use serde::{Deserialize, Serialize};
 
 use super::sequences::Sequence;
@@ -37,6 +38,9 @@ pub(crate) struct SavedTable {
     /// The comments on constraints and indexes, by their names.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub remarks: BTreeMap<String, String>,
+    /// The names under which each column may have been copied, before it or the table was renamed.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub former_names: BTreeMap<String, BTreeSet<ColumnName>>,
     #[serde(skip)]
     pub on_commit: OnCommit,
 }

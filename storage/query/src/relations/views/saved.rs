@@ -15,6 +15,7 @@ use super::invalid;
 use super::names::TEMPORARY;
 use crate::relations::tables::definition::SavedTable;
 use crate::relations::tables::origins::{SourceQuery, Supply};
+use crate::relations::tables::records::Records;
 use crate::relations::tables::rows::Rows;
 use crate::relations::tables::sequences::Placed;
 use crate::relations::{access, marts};
@@ -95,6 +96,9 @@ pub struct Project {
     /// Where that table's values come from.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub derivation: Option<access::Derivation>,
+    /// Whether the derivation names the columns of the SQL tables that it reads.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) traces_tables: bool,
     /// The Silver columns that the derivation names.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) inputs: Vec<access::InputColumn>,
@@ -206,6 +210,8 @@ pub struct Views {
     pub is_foreign: bool,
     /// Set from the first write transaction on.
     pub project: Option<Project>,
+    /// The committed tables, unless they are still stored in the pack.
+    pub records: Option<Arc<Records>>,
 }
 
 impl Views {

@@ -48,6 +48,8 @@ struct Editor<'a> {
     rules: AccessRules,
     notices: BTreeSet<String>,
     revoked: Vec<Revocation>,
+    /// The policies that a new table has from its predecessor, as `schema.table` and name.
+    inherited: BTreeSet<(String, String)>,
 }
 
 fn missing(what: &str, name: &str) -> Error {
@@ -102,15 +104,24 @@ pub(super) fn addresses(caller: &Scope) -> Result<BTreeSet<Address>, Error> {
 }
 
 /// Returns the tenant's rules after some statements, whose names this session resolves.
+///
+/// `created` has the `schema.name` of each relation that the same transaction creates. Like a dbt
+/// hook, the statements expect it to have no policies, so they can create its inherited ones again.
 pub(crate) fn change_access<'a>(
     caller: &'a Planner,
     statements: &'a [AccessStatement],
+    created: BTreeSet<String>,
 ) -> BoxFuture<'a, Result<RuleChange, Error>> {
     Box::pin(async move {
         let (catalog, tenant) = (&caller.scope.catalog, caller.scope.tenant);
         let stored = caller.scope.stored_rules()?;
         let users = users::all(&catalog.view(), tenant)?;
+        let inherited = created.iter().flat_map(|table| {
+            let names = stored.row_security.get(table).into_iter().flat_map(|own| &own.policies);
+            names.map(|(name, _)| (table.clone(), name.clone()))
+        });
         let mut editor = Editor {
+            inherited: inherited.collect(),
             planner: caller,
             tables: addresses(&caller.scope)?,
             users,
@@ -288,6 +299,7 @@ impl Editor<'_> {
             (format!("{schema}.{name}"), Securable::Table(schema.into(), name.into()));
         let is_known = self.tables.contains(&address)
             || self.rules.row_security.contains_key(&shown)
+            || !self.rules.masks_on((schema, name)).is_empty()
             || self.rules.grants.iter().any(|grant| grant.on == object);
         let base = views::base(name);
         match is_known {
@@ -435,9 +447,10 @@ impl Editor<'_> {
         edit: &PolicyEdit,
     ) -> Result<(), Error> {
         let table = self.stored_table(table)?;
+        let is_own = !self.inherited.remove(&(format!("{}.{}", table.0, table.1), name.to_owned()));
         let (name, mut policy) = match (edit, self.security(&table).policies.remove(name)) {
-            (PolicyEdit::Create { .. }, Some(_)) => return Err(exists("policy", name)),
-            (PolicyEdit::Create { is_restrictive, to, condition }, None) => {
+            (PolicyEdit::Create { .. }, Some(_)) if is_own => return Err(exists("policy", name)),
+            (PolicyEdit::Create { is_restrictive, to, condition }, _) => {
                 let (to, condition) = (self.grantees(to)?, condition.clone());
                 (name, RowPolicy { to, is_restrictive: *is_restrictive, condition, binding: None })
             }

@@ -53,7 +53,8 @@ type Changes = BTreeMap<(String, String), Vec<String>>;
 type Surroundings = BTreeSet<String>;
 
 fn surroundings(rights: &Rights) -> Surroundings {
-    let mut all = BTreeSet::from([format!("{:?}", rights.rules.masks)]);
+    let mut all =
+        BTreeSet::from([format!("{:?} {:?}", rights.rules.masks, rights.rules.table_masks)]);
     for (table, _) in rights.rules.row_security.iter().filter(|(_, own)| own.is_enabled) {
         let (schema, name) = table.split_once('.').unwrap_or_default();
         let own = rights.policies(schema, name);

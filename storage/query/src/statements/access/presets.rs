@@ -231,7 +231,8 @@ pub(crate) fn apply_preset<'a>(
         if statements.is_empty() && !choice.restores {
             return Ok(None);
         }
-        let mut change = change::change_access(planner, &parse(&statements)?).await?;
+        let mut change =
+            change::change_access(planner, &parse(&statements)?, BTreeSet::new()).await?;
         if granted.is_empty() {
             change.notices.insert(format!(
                 "preset {name} shares nothing until the pack aws-partner is pinned"

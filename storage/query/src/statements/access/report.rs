@@ -86,6 +86,15 @@ pub(crate) fn access_rules(scope: &Scope) -> Result<Vec<String>, Error> {
         all.push(grant_statement(scope, grant)?);
     }
     all.extend(scope.mask_statements(&rules)?);
+    let views = scope.saved_views()?;
+    for mask in &rules.table_masks {
+        let [schema, table, column] =
+            [&mask.schema, &mask.table, &mask.column].map(|own| name(own));
+        all.push(match views.has_column(mask) {
+            true => format!("ALTER TABLE {schema}.{table} ALTER COLUMN {column} SET MASK"),
+            false => format!("-- Copies of the former column {schema}.{table}.{column} are masked"),
+        });
+    }
     for (table, own) in &rules.row_security {
         let table = Vec::from_iter(table.splitn(2, '.').map(name)).join(".");
         all.extend(

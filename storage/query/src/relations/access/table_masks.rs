@@ -1,0 +1,116 @@
+//! The masks that are set on the columns of SQL tables. They belong to names: a mask covers the
+//! column that has its name, and everything that was derived from a column with that name.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lakewright_catalog::records::{AccessRules, ColumnName, Privilege};
+use lakewright_proto::{invalid, Error, Feature, Layer};
+
+use super::derivation::{Source, ANY_COLUMN};
+use super::{Address, Privileges, Rights};
+use crate::relations::marts::last_build;
+use crate::relations::scope::Scope;
+use crate::relations::views::names::key;
+use crate::relations::views::{SavedView, Views};
+
+/// The masks that apply to one user, by the key of their table.
+pub(crate) struct TableMasks<'a>(BTreeMap<String, Vec<&'a ColumnName>>);
+
+impl<'a> TableMasks<'a> {
+    /// `own` are the user's privileges on the relation that is read.
+    pub(crate) fn new(rights: &'a Rights, own: &Privileges) -> Self {
+        let mut all = BTreeMap::<_, Vec<_>>::new();
+        for mask in rights.rules.table_masks.iter().filter(|_| !own.contains(&Privilege::Unmask)) {
+            if !rights.on_table(&mask.schema, &mask.table).contains(&Privilege::Unmask) {
+                all.entry(key(Some(&mask.schema), &mask.table)).or_default().push(mask);
+            }
+        }
+        Self(all)
+    }
+
+    /// Returns why the values of a table's column are masked, if they are.
+    pub(crate) fn cause(&self, key: &str, column: &str) -> Option<String> {
+        let mut masks = self.0.get(key)?.iter();
+        let mask = masks.find(|mask| column == ANY_COLUMN || mask.column == column)?;
+        Some(format!("PII in {}.{}.{}", mask.schema, mask.table, mask.column))
+    }
+}
+
+impl SavedView {
+    /// Returns the names that a column had before it or its table was renamed.
+    pub(crate) fn former_names(&self, column: &str) -> BTreeSet<ColumnName> {
+        let names = self.table.as_ref().and_then(|table| table.former_names.get(column));
+        names.cloned().unwrap_or_default()
+    }
+}
+
+impl Views {
+    /// Returns whether a stored column has this name.
+    pub(crate) fn has_column(&self, name: &ColumnName) -> bool {
+        let view = self.all.get(&key(Some(&name.schema), &name.table));
+        view.is_some_and(|view| {
+            view.materialized && view.columns.iter().any(|(own, _)| *own == name.column)
+        })
+    }
+}
+
+impl Scope {
+    /// Applies `SET MASK` or `DROP MASK` outside Silver.
+    pub(crate) fn set_table_mask(
+        &self,
+        rules: &mut AccessRules,
+        (schema, table): &Address,
+        column: &str,
+        is_masked: bool,
+    ) -> Result<(), Error> {
+        let (views, name) = (self.saved_views()?, ColumnName::new((schema, table), column));
+        let view = views.all.get(&key(Some(schema), table)).filter(|view| view.is_table());
+        let former = view.map(|view| view.former_names(column)).unwrap_or_default();
+        if !is_masked && rules.table_masks.remove(&name) {
+            let needed = rules.table_masks.iter().filter_map(|mask| {
+                let view = views.all.get(&key(Some(&mask.schema), &mask.table))?;
+                Some(view.former_names(&mask.column))
+            });
+            let needed: BTreeSet<_> = needed.flatten().collect();
+            for own in former.difference(&needed).filter(|own| !views.has_column(own)) {
+                rules.table_masks.remove(own);
+            }
+            return Ok(());
+        }
+        let inherited = "has the masks of the Silver tables that it reads";
+        if view.is_none() {
+            return Err(invalid(format!("{schema}.{table} {inherited}")));
+        } else if !views.has_column(&name) {
+            return Err(invalid(format!("column {column} of {table} does not exist")));
+        } else if !is_masked {
+            return Err(invalid(format!(
+                "column {column} has no mask of its own; {schema}.{table} {inherited}"
+            )));
+        }
+        self.catalog.require(Feature::TableRecords)?;
+        rules.table_masks.extend(former.into_iter().chain([name]));
+        Ok(())
+    }
+
+    /// Returns the columns of a committed table that are masked in the Silver table of its seed.
+    pub(crate) fn masked_in_seed(
+        &self,
+        key: &str,
+        table: &SavedView,
+    ) -> Result<Vec<ColumnName>, Error> {
+        let seed = table.seed().map(|seed| self.find(Layer::Silver, seed)).transpose()?.flatten();
+        let Some((seed, stored)) = seed.zip(self.find(Layer::Gold, key)?) else {
+            return Ok(Vec::new());
+        };
+        let build = last_build(&self.catalog.view(), stored.id)?;
+        let found = build.map(|build| self.recorded(&build)).transpose()?.flatten();
+        let masks = self.stored_rules()?.masks;
+        let is_masked = |(source, column): &(Source, String)| {
+            *source == Source::Silver(seed.id)
+                && masks.iter().any(|mask| mask.is_on(seed.id, column, None))
+        };
+        let mut columns = found.unwrap_or_default().columns;
+        columns.retain(|_, origins| origins.iter().any(is_masked));
+        Ok(columns.keys().map(|column| ColumnName::new(table.address(key), column)).collect())
+    }
+}
