@@ -7,14 +7,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use lakewright_catalog::command::{Command, GrantCommand, PinViews, Revocation};
-use lakewright_catalog::keyspace::{PackPins, Packs, Tables, TenantRules, Tenants, Users};
+use lakewright_catalog::keyspace::{
+    PackPins, Packs, TableRecordVersions, TableRecords, Tables, TenantRules, Tenants, Users,
+};
 use lakewright_catalog::records::{
     policy_title, AccessRules, ColumnMask, Grant, Grantee, Pack, PolicyBinding, Privilege,
-    Securable, Table,
+    RecordVersions, Securable, Table,
 };
 use lakewright_catalog::{Catalog, Read as _, View};
 use lakewright_proto::{Error, Layer, TableId, TenantId};
-use lakewright_query::views::{Definition, Views};
+use lakewright_query::views::{Definition, Records, Views};
 
 /// A Silver table when it last existed.
 struct LastTable {
@@ -30,10 +32,15 @@ struct Pinned {
 }
 
 impl Pinned {
-    fn of(pack: Pack) -> Result<Self, Error> {
+    fn of(view: &View<'_>, tenant: TenantId, pack: Pack) -> Result<Self, Error> {
         let mut definitions = BTreeMap::new();
         if pack.name == PinViews::PACK {
-            definitions = Views::parse(&pack.contents())?.unwrap_or_default().definitions();
+            let mut views = Views::parse(&pack.contents())?.unwrap_or_default();
+            if let Some(versions) = view.get::<TableRecordVersions>(&tenant)? {
+                let stored = view.scan::<TableRecords>(&tenant)?.into_iter().map(|(_, own)| own);
+                views = views.with_records(Records::parse(versions, stored, None)?);
+            }
+            definitions = views.definitions();
         }
         if definitions.is_empty() {
             for (name, own) in pack.relations() {
@@ -51,6 +58,8 @@ struct Relations {
     rules: Arc<AccessRules>,
     /// By hash.
     pinned: BTreeMap<String, Pinned>,
+    /// The state of the SQL tables, which count as part of the pack of views.
+    records: Option<RecordVersions>,
     tables: BTreeMap<TableId, LastTable>,
     /// The last Silver table of each name.
     names: BTreeMap<String, TableId>,
@@ -62,13 +71,17 @@ impl Relations {
         let rules = view.get::<TenantRules>(&tenant)?.unwrap_or_default();
         let pins =
             BTreeSet::from_iter(view.scan::<PackPins>(&tenant)?.into_iter().map(|pin| pin.1));
+        let records = view.get::<TableRecordVersions>(&tenant)?;
+        if std::mem::replace(&mut self.records, records) != records {
+            self.pinned.retain(|_, own| own.pack.name != PinViews::PACK);
+        }
         if rules == *self.rules && pins.iter().eq(self.pinned.keys()) {
             return Ok(());
         }
         self.pinned.retain(|hash, _| pins.contains(hash));
         for hash in pins {
             if let (None, Some(pack)) = (self.pinned.get(&hash), view.get::<Packs>(&hash)?) {
-                self.pinned.insert(hash, Pinned::of(pack)?);
+                self.pinned.insert(hash, Pinned::of(view, tenant, pack)?);
             }
         }
         // The rules under a name stay current only if its relation was dropped, not renamed.
@@ -189,6 +202,7 @@ impl<'a> Merger<'a> {
         let (old, new) = (&*restored.rules, &*latest.rules);
         let mut rules = AccessRules { revision: old.revision, ..new.clone() };
         rules.masks.extend(old.masks.iter().cloned());
+        rules.table_masks.extend(old.table_masks.iter().cloned());
         rules.vacated.retain(|name, _| !restored.definitions.contains_key(name));
         let grants = || old.grants.iter().chain(&new.grants);
         let mut grantees = BTreeSet::from_iter(grants().map(|grant| grant.to.clone()));

@@ -102,6 +102,7 @@ pub mod tables {
 
 /// Views that users save with SQL.
 pub mod views {
+    pub use crate::relations::tables::records::Records;
     pub use crate::relations::views::{base, Project, SavedView, Views};
     pub use crate::statements::views::check::ViewChange;
     pub use crate::statements::views::edit::Author;

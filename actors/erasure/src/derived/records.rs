@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use lakewright_actors::services::Services;
-use lakewright_catalog::keyspace::{GoldBuilds, KeySpace as _, Packs};
+use lakewright_catalog::keyspace::{GoldBuilds, KeySpace as _, Packs, TableRecords};
 use lakewright_proto::{Layer, TenantId};
 use lakewright_query::QueryEngine;
 use lakewright_storage::Result;
@@ -51,7 +51,8 @@ pub(crate) async fn search(
         Ok((kinds, packs))
     })
     .await?;
-    if let Some(records) = kinds.get_mut(Packs::NAME) {
+    let kind = if kinds.contains_key(Packs::NAME) { Packs::NAME } else { TableRecords::NAME };
+    if let Some(records) = kinds.get_mut(kind) {
         let mut names = Vec::new();
         let tables = services.catalog.view().tables(tenant)?;
         for table in tables.iter().filter(|table| table.layer == Layer::Gold) {

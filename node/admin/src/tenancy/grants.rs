@@ -2,11 +2,11 @@
 
 use lakewright_api::admin as pb;
 use lakewright_catalog::command::{Command, GrantCommand};
-use lakewright_catalog::records::Status;
+use lakewright_catalog::records::{AccessRules, Status};
 use lakewright_catalog::Rejection;
 use lakewright_proto::{invalid, Error, Feature, Layer};
-use lakewright_query::access::{AccessStatement, PresetChoice};
-use lakewright_query::SessionRequest;
+use lakewright_query::access::{AccessStatement, PresetChoice, RuleChange};
+use lakewright_query::{QuerySession, SessionRequest};
 use lakewright_server::auth::{allowed, Action};
 use tonic::Request;
 
@@ -20,6 +20,18 @@ const MAX_RULE_ATTEMPTS: usize = 50;
 enum Edit {
     Statements(Vec<AccessStatement>),
     Preset(PresetChoice),
+}
+
+/// Reports a change. Call this after its commit, so that it neither delays nor prevents a revocation.
+pub(crate) async fn effects(
+    session: &QuerySession,
+    old: &AccessRules,
+    new: &AccessRules,
+) -> Vec<String> {
+    session.access_effects(old, new).await.unwrap_or_else(|e| {
+        tracing::warn!(error = %e, "cannot report the effects of a change of access");
+        vec!["the effects could not be computed; see `lakewright access show`".to_owned()]
+    })
 }
 
 impl AdminService {
@@ -77,11 +89,7 @@ impl AdminService {
             if change.rules.revision != old.revision {
                 continue;
             } else if !is_dry_run {
-                let deleted = self.services().catalog.view().deleted_tables(by.tenant.id)?;
-                if !change.revoked.is_empty() && !deleted.is_empty() {
-                    let revoke = GrantCommand::RevokeOnDeleted(change.revoked.clone());
-                    self.propose(&by.principal, "", Command::Grants(by.tenant.id, revoke)).await?;
-                }
+                self.revoke_on_deleted(by, &change).await?;
                 let command =
                     GrantCommand::Replace { rules: change.rules.clone(), action: change.action };
                 match self.propose(&by.principal, "", Command::Grants(by.tenant.id, command)).await
@@ -90,17 +98,27 @@ impl AdminService {
                     result => result?,
                 };
             }
-            // The report follows the commit, so that it neither delays nor prevents a revocation.
-            let effects = session.access_effects(&old, &change.rules).await.unwrap_or_else(|e| {
-                tracing::warn!(error = %e, "cannot report the effects of a change of access");
-                vec!["the effects could not be computed; see `lakewright access show`".to_owned()]
-            });
+            let effects = effects(&session, &old, &change.rules).await;
             return Ok(pb::ChangeAccessResponse {
                 notices: Vec::from_iter(change.notices),
                 effects,
             });
         }
         Err(Rejection::RulesChanged.error(&[]))
+    }
+
+    /// Applies a change to the saved rules of deleted tables. Call this before it commits.
+    pub(crate) async fn revoke_on_deleted(
+        &self,
+        by: &Caller,
+        change: &RuleChange,
+    ) -> Result<(), Error> {
+        let deleted = self.services().catalog.view().deleted_tables(by.tenant.id)?;
+        if !change.revoked.is_empty() && !deleted.is_empty() {
+            let revoke = GrantCommand::RevokeOnDeleted(change.revoked.clone());
+            self.propose(&by.principal, "", Command::Grants(by.tenant.id, revoke)).await?;
+        }
+        Ok(())
     }
 
     pub(crate) async fn list_access_rules(

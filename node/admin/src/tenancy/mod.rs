@@ -2,7 +2,7 @@
 
 mod bookmarks;
 pub(crate) mod delete_tenant;
-mod grants;
+pub(crate) mod grants;
 mod plans;
 mod queries;
 pub(crate) mod tenants;

@@ -165,6 +165,16 @@ pub fn allowed_across_tenants(action: Action) -> bool {
 /// Checks that the principal may perform an action on a tenant. Other tenants return `NotFound` to
 /// hide their existence.
 pub fn authorize(principal: &Principal, action: Action, tenant: TenantId) -> Result<(), Error> {
+    authorize_as(principal, action, tenant, describe(action))
+}
+
+/// Like [`authorize`], with the words by which a refusal describes the attempt.
+pub fn authorize_as(
+    principal: &Principal,
+    action: Action,
+    tenant: TenantId,
+    attempt: &str,
+) -> Result<(), Error> {
     let within =
         principal.tenant_id == tenant && principal.roles.iter().any(|r| allowed(*r, action));
     if within || principal.is_system_admin && allowed_across_tenants(action) {
@@ -178,12 +188,7 @@ pub fn authorize(principal: &Principal, action: Action, tenant: TenantId) -> Res
     }
     Err(Error::new(
         ErrorCode::PermissionDenied,
-        format!(
-            "{} is not allowed to {}: {}",
-            principal.email,
-            describe(action),
-            required_roles(action)
-        ),
+        format!("{} is not allowed to {attempt}: {}", principal.email, required_roles(action)),
     ))
 }
 

@@ -5,14 +5,16 @@ use std::sync::Arc;
 
 use arrow_schema::SchemaRef;
 use futures::future::BoxFuture;
+use lakewright_catalog::command::PinViews;
 use lakewright_proto::{boxed, Error};
 
 use crate::relations::reads::{Level, Reads};
 use crate::relations::tables::files::WriteHost;
 use crate::relations::views::Views;
 use crate::session::QuerySession;
+use crate::statements::access::change::RuleChange;
 use crate::statements::tables::{
-    commit, execute, probes, references, returning, seed, store, Draft, Seed, StoredTable,
+    commit, execute, grants, probes, references, returning, seed, store, Draft, Seed, StoredTable,
     WriteStatement, Written,
 };
 use crate::statements::views::check::ViewChange;
@@ -56,6 +58,17 @@ impl QuerySession {
         statement: &'a WriteStatement,
     ) -> BoxFuture<'a, Result<Written, Error>> {
         execute::write(&self.planner, &reader.planner, by, host, draft, statement)
+    }
+
+    /// Returns the rules after the access statements of the session's draft. With the command that
+    /// commits it, the rules first follow its changes of names.
+    #[boxed]
+    pub async fn change_rules(
+        &self,
+        draft: &Draft,
+        command: Option<&PinViews>,
+    ) -> Result<RuleChange, Error> {
+        grants::change_rules(&self.planner, draft, command).await
     }
 
     /// Fails if the session's draft violates a foreign key because of a concurrent commit.

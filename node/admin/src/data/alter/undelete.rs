@@ -124,7 +124,9 @@ impl AdminService {
     ) -> Result<(Pack, PackReturn), Error> {
         let session = self.view_session(table.tenant_id)?;
         let change = session.check_views(views, views.with_deleted(&table.name, own)?).await?;
-        let files = change.views.files()?;
+        // The command gives the table a record if the others have one.
+        let stored = if views.records.is_some() { change.views.outlined() } else { change.views };
+        let files = stored.files()?;
         let record = record_of(table.tenant_id, &alter::parse(&files)?, files);
         let pin =
             PackReturn { old: views.hash.clone(), new: record.hash.clone(), tables: Vec::new() };

@@ -1,4 +1,5 @@
-//! Commits a write transaction: loads its seeds, stores its tables, and pins them with its views.
+//! Commits a write transaction: loads its seeds, stores its tables, and commits them with its
+//! views and access rules.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::Arc;
@@ -8,8 +9,9 @@ use futures::future::BoxFuture;
 use futures::FutureExt as _;
 use lakewright_actors::packs::infer::column_name;
 use lakewright_actors::services::erased;
-use lakewright_catalog::command::TableBuild;
-use lakewright_proto::{Error, ErrorCode, FileId, Layer, ShardEpoch, TableId, TenantId};
+use lakewright_catalog::command::{PinViews, TableBuild};
+use lakewright_proto::{Error, ErrorCode, Feature, FileId, Layer, ShardEpoch, TableId, TenantId};
+use lakewright_query::access::RuleChange;
 use lakewright_query::tables::{Draft, StoredTable, TableEdit, WriteHost};
 use lakewright_query::views::Views;
 use lakewright_query::QuerySession;
@@ -20,28 +22,36 @@ use lakewright_storage::StorageError;
 use tokio::sync::OnceCell;
 
 use super::new_record;
+use super::turns::Claim;
 use super::view_pack::load;
 use super::views::ViewEndpoint;
 use crate::access::Caller;
 use crate::service::AdminService;
+use crate::tenancy::grants::effects;
 
 impl ViewEndpoint {
+    /// Returns the notices and effects of the draft's access statements.
     pub(super) async fn commit_draft(
         &self,
         by: &Caller,
         mut draft: Draft,
         is_final: &AtomicBool,
-    ) -> Result<(), Error> {
+    ) -> Result<Vec<String>, Error> {
         let (admin, tenant) = (&self.admin, by.tenant.id);
         if let Some((table, edit)) = &draft.silver {
             is_final.store(true, Ordering::Relaxed);
-            return admin.edit_table(by, table, edit, false).boxed().await;
+            return admin.edit_table(by, table, edit, false).boxed().await.map(|()| Vec::new());
         }
         if let Some(e) = draft.failure() {
             return Err(e.clone());
         }
         let before = admin.views(tenant)?;
         draft.drop_backups(&before)?;
+        if admin.services().catalog.supports(Feature::TableRecords)? {
+            draft.remember_names();
+        }
+        let rules = (!draft.access.is_empty()).then(|| admin.view_session(tenant)?.stored_rules());
+        let rules = rules.transpose()?;
         let (planned, mut locks) = (draft.apply(&before)?, Vec::new());
         let seeds = planned.seeds_to_load();
         // All commits lock in the order of the names, and before they wait for their turn.
@@ -68,10 +78,10 @@ impl ViewEndpoint {
         drop(locks);
         let views = draft.apply(&before)?;
         let unused = match &result {
-            Ok(()) => &before.seeds() - &views.seeds(),
+            Ok(_) => &before.seeds() - &views.seeds(),
             // The commit may yet take effect, or another transaction may be using the seed.
             Err(e) if matches!(e.code, ErrorCode::Unavailable | ErrorCode::Conflict) => {
-                return result
+                return Err(e.clone())
             }
             Err(_) => &views.seeds() - &admin.views(tenant)?.seeds(),
         };
@@ -80,7 +90,12 @@ impl ViewEndpoint {
                 tracing::warn!(table = seed, error = %e, "cannot drop the table of an unused seed");
             }
         }
-        result
+        let Some((change, old)) = result?.zip(rules) else { return Ok(Vec::new()) };
+        let effects = match admin.engine().session(tenant, None) {
+            Ok(session) => effects(&session, &old, &change.rules).boxed().await,
+            Err(_) => Vec::new(),
+        };
+        Ok(change.notices.into_iter().chain(effects).collect())
     }
 
     async fn store(
@@ -89,7 +104,7 @@ impl ViewEndpoint {
         draft: &mut Draft,
         before: &Views,
         is_final: &AtomicBool,
-    ) -> Result<(), Error> {
+    ) -> Result<Option<RuleChange>, Error> {
         let (admin, tenant, mut replaced) = (&self.admin, by.tenant.id, Vec::new());
         let session = admin.draft_session(tenant, draft, before)?;
         session.try_waiting_views().await?;
@@ -122,10 +137,10 @@ impl ViewEndpoint {
                 let (change, action) = planner.check_draft(&current, draft, &tables).await?;
                 let is_same =
                     change.views.all == current.all && change.views.project == current.project;
-                if is_same && change.builds.is_empty() {
-                    return Ok(());
+                if is_same && change.builds.is_empty() && draft.access.is_empty() {
+                    return Ok(None);
                 }
-                let command =
+                let mut command =
                     admin.prepare_pin(tenant, &change, builds(tables)?, action).boxed().await?;
                 is_final.store(true, Ordering::Relaxed);
                 // Former grantees must never read the new rows.
@@ -136,12 +151,16 @@ impl ViewEndpoint {
                         done => drop(done?),
                     }
                 }
+                let rules = admin.add_rules(by, &session, draft, &mut command).boxed().await?;
                 let by = by.principal.email.as_str().into();
-                admin.commit_pin(&by, &change, command).boxed().await
+                admin.commit_pin(&by, &change, command).boxed().await.map(|()| rules)
             }
             .boxed()
         };
-        self.in_turn(tenant, pin).await
+        // Tables that are still in the pack of views all change that.
+        let is_shared = before.records.is_some() && draft.changes_only_rows();
+        let tables = &draft.related(before) | &draft.related(&*session.views()?);
+        self.in_turn(tenant, &Claim { tables, is_shared }, pin).await
     }
 }
 
@@ -156,6 +175,24 @@ fn builds(mut tables: Vec<StoredTable>) -> Result<Vec<TableBuild>, Error> {
 }
 
 impl AdminService {
+    /// Adds the result of a draft's access statements, if it has any, to the command that commits it.
+    async fn add_rules(
+        &self,
+        by: &Caller,
+        session: &QuerySession,
+        draft: &Draft,
+        command: &mut PinViews,
+    ) -> Result<Option<RuleChange>, Error> {
+        if draft.access.is_empty() {
+            return Ok(None);
+        }
+        let change = session.change_rules(draft, Some(command)).await?;
+        self.revoke_on_deleted(by, &change).await?;
+        command.action = format!("{}; change access rules: {}", command.action, change.action);
+        command.rules = Some(Box::new(change.rules.clone()));
+        Ok(Some(change))
+    }
+
     /// Loads the new rows of a table into Silver, if it is a seed.
     async fn copy_seed(
         &self,

@@ -15,6 +15,7 @@ pub mod seeds;
 mod settings;
 mod sql_limits;
 mod store;
+mod turns;
 mod view_pack;
 pub mod views;
 

@@ -100,14 +100,22 @@ impl AdminService {
                 "views are stored in the pack `views`, but another pack has that name",
             ));
         }
-        let pack = load(&change.views)?;
+        let (pack, records) = match self.services().catalog.supports(Feature::TableRecords)? {
+            true => (change.pack_beside_records(), Some(Box::new(change.records()?))),
+            false => (Some(change.views.clone()), None),
+        };
+        let pack = pack.as_ref().map(load).transpose()?;
         // A view can read a table's new rows only once they have committed.
         let later = change
             .views
             .readers_of(&tables.iter().map(|table| table.commit.spec.name.clone()).collect());
         let changed = change.builds.iter().filter(|name| !later.contains(*name)).cloned().collect();
-        let staging =
-            Staging { tenant, pack: Arc::clone(&pack), changed, dropped: change.drops.clone() };
+        let builds = match pack.clone() {
+            Some(pack) => {
+                self.stage(Staging { tenant, pack, changed, dropped: change.drops.clone() }).await?
+            }
+            None => Vec::new(),
+        };
         let names = self.view_session(tenant)?.name_changes(change, &tables)?;
         let mut deleted = self.views(tenant)?.deleted_by(change);
         if !self.services().catalog.supports(Feature::Undelete)? {
@@ -116,10 +124,12 @@ impl AdminService {
         Ok(PinViews {
             deleted,
             names,
-            builds: self.stage(staging).await?,
+            builds,
+            records,
+            rules: None,
             tables,
             tenant,
-            pack: new_record(&pack, tenant),
+            pack: pack.map(|pack| new_record(&pack, tenant)),
             replaces: change.views.hash.clone(),
             action,
             drops: change.drops.clone(),
@@ -134,11 +144,11 @@ impl AdminService {
         change: &ViewChange,
         command: PinViews,
     ) -> Result<(), Error> {
-        let (tenant, hash) = (command.tenant, command.pack.hash.clone());
+        let (tenant, hash) = (command.tenant, command.pack.as_ref().map(|pack| pack.hash.clone()));
         let staged: Vec<String> = command.builds.iter().map(|b| b.spec.name.clone()).collect();
         self.make(by, Command::PinViews(command)).await?;
         for name in &change.builds {
-            let built_by = staged.contains(name).then_some(hash.as_str());
+            let built_by = hash.as_deref().filter(|_| staged.contains(name));
             if let Err(e) = self.finish_view(tenant, name, built_by).boxed().await {
                 // The change has committed, and the mart job retries and reports this build.
                 tracing::warn!(view = name, error = %e, "cannot build a changed view; will retry");

@@ -1,14 +1,14 @@
-//! Executes view statements by pinning a new version of the tenant's pack of views.
+//! Executes the statements that change views and tables.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Weak};
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
 use futures::FutureExt as _;
 use lakewright_catalog::keyspace::{GoldBuilds, Users};
-use lakewright_catalog::Read as _;
+use lakewright_catalog::{Read as _, Rejection};
 use lakewright_flight::{SqlUser, ViewStore};
 use lakewright_proto::{
     async_impl, reasons, Behaviour, Error, ErrorCode, Feature, Layer, TableId, TenantId, TokenId,
@@ -16,10 +16,10 @@ use lakewright_proto::{
 use lakewright_query::tables::{Draft, WriteStatement, Written};
 use lakewright_query::views::{Author, ViewStatement, Views};
 use lakewright_query::QuerySession;
-use lakewright_server::auth::{authorize, Action, Principal};
-use parking_lot::Mutex;
+use lakewright_server::auth::{authorize, authorize_as, Action, Principal};
 use uuid::Uuid;
 
+use super::turns::{Claim, Turns};
 use crate::access::{not_found, Caller};
 use crate::service::AdminService;
 
@@ -29,8 +29,7 @@ const MAX_ATTEMPTS: u64 = 30;
 /// Changes views and tables on behalf of the SQL listeners.
 pub struct ViewEndpoint {
     pub(super) admin: AdminService,
-    /// Serializes each tenant's changes on this node, which would otherwise conflict.
-    locks: Mutex<HashMap<TenantId, Weak<tokio::sync::Mutex<()>>>>,
+    turns: Turns,
 }
 
 #[async_impl]
@@ -90,7 +89,7 @@ impl ViewStore for ViewEndpoint {
             let committed = self.admin.views(user.tenant_id)?;
             self.admin
                 .draft_session(user.tenant_id, &new.without_temporary(), &committed)?
-                .change_access(&new.access)
+                .change_rules(new, None)
                 .await?;
         }
         Ok(written)
@@ -102,15 +101,21 @@ impl ViewStore for ViewEndpoint {
         mut draft: Draft,
         is_final: &AtomicBool,
     ) -> Result<Vec<String>, Error> {
-        let access = std::mem::take(&mut draft.access);
+        let restricts = draft.restricts_access();
+        let mut access = std::mem::take(&mut draft.access);
         let grantor = (!access.is_empty()).then(|| self.writer(user, true)).transpose()?;
         let mut notices = Vec::new();
         if !draft.is_empty() {
+            // No row may be visible before its masks and policies apply.
+            if restricts && self.admin.services().catalog.supports(Feature::TableRecords)? {
+                draft.access = std::mem::take(&mut access);
+            }
             let history = self.with_history(user.tenant_id)?;
-            self.commit_draft(&self.writer(user, false)?, draft, is_final).boxed().await?;
-            notices = self.lost_history(user.tenant_id, history)?;
+            notices =
+                self.commit_draft(&self.writer(user, false)?, draft, is_final).boxed().await?;
+            notices.extend(self.lost_history(user.tenant_id, history)?);
         }
-        let Some(by) = grantor else { return Ok(notices) };
+        let Some(by) = grantor.filter(|_| !access.is_empty()) else { return Ok(notices) };
         is_final.store(true, Ordering::Relaxed);
         notices.extend(self.admin.commit_access(&by, None, &access).boxed().await?);
         Ok(notices)
@@ -120,7 +125,7 @@ impl ViewStore for ViewEndpoint {
 impl ViewEndpoint {
     /// Creates the endpoint.
     pub fn new(admin: AdminService) -> Self {
-        Self { admin, locks: Mutex::default() }
+        Self { admin, turns: Turns::default() }
     }
 
     fn author(
@@ -147,7 +152,10 @@ impl ViewEndpoint {
             true => (Action::ManageAccess, "change_access"),
             false => (Action::ManagePacks, "write_sql"),
         };
-        let allowed = authorize(&principal, action, principal.tenant_id);
+        let allowed = match changes_access {
+            true => authorize(&principal, action, principal.tenant_id),
+            false => authorize_as(&principal, action, principal.tenant_id, "write tables"),
+        };
         self.admin.denials().audit(&principal, call, allowed)?;
         self.admin.services().catalog.require(Feature::SqlTables)?;
         Ok(Caller { tenant: self.admin.tenant(&principal, "")?, principal })
@@ -187,7 +195,8 @@ impl ViewEndpoint {
             author.require_owner(name, view)?;
             return self.admin.build_view(by.tenant_id, name).await;
         }
-        self.in_turn(by.tenant_id, |before| self.save(by, author, statement, before).boxed()).await
+        let save = |before| self.save(by, author, statement, before).boxed();
+        self.in_turn(by.tenant_id, &Claim::default(), save).await
     }
 
     /// Returns the table of each materialized view that has earlier days.
@@ -217,27 +226,25 @@ impl ViewEndpoint {
         Ok(before.into_keys().map(notice).collect())
     }
 
-    fn lock_of(&self, tenant: TenantId) -> Arc<tokio::sync::Mutex<()>> {
-        let mut locks = self.locks.lock();
-        locks.retain(|_, lock| lock.strong_count() > 0);
-        let lock = locks.get(&tenant).and_then(Weak::upgrade).unwrap_or_default();
-        locks.insert(tenant, Arc::downgrade(&lock));
-        lock
-    }
-
-    /// Runs a change of the current views, and repeats it if another node replaces them meanwhile.
-    pub(super) async fn in_turn<'a>(
+    /// Runs a change of the current views, and repeats it if what it depends on changes meanwhile.
+    pub(super) async fn in_turn<'a, T>(
         &self,
         tenant: TenantId,
-        change: impl Fn(Arc<Views>) -> BoxFuture<'a, Result<(), Error>>,
-    ) -> Result<(), Error> {
-        let _turn = self.lock_of(tenant).lock_owned().await;
+        claim: &Claim,
+        change: impl Fn(Arc<Views>) -> BoxFuture<'a, Result<T, Error>>,
+    ) -> Result<T, Error> {
+        let _turn = self.turns.wait(tenant, claim).await;
         let mut attempt = 0;
         loop {
             let before = self.admin.views(tenant)?;
             let result = change(Arc::clone(&before)).await;
-            let is_outdated = matches!(&result, Err(e) if e.code == ErrorCode::Conflict)
-                && self.admin.views(tenant)?.hash != before.hash;
+            let is_outdated = match &result {
+                Err(e) if e.code == ErrorCode::Conflict => {
+                    Rejection::RulesChanged.caused(e)
+                        || before.is_outdated(&*self.admin.views(tenant)?, &claim.tables)
+                }
+                _ => false,
+            };
             attempt += 1;
             if !is_outdated || attempt == MAX_ATTEMPTS {
                 return result;

@@ -9,7 +9,7 @@ use lakewright_proto::{boxed, quote, Error, ErrorCode};
 use uuid::Uuid;
 
 use super::store::StoredTable;
-use super::{queries, Draft};
+use super::{grants, queries, Draft};
 use crate::planning::planner::Planner;
 use crate::relations::views::Views;
 use crate::statements::views::check::{self, ViewChange};
@@ -99,7 +99,14 @@ pub(crate) fn check_draft<'a>(
         }
         views.project.get_or_insert_default().replaceable.extend(readers.iter().cloned());
         let mut change = check::check_views(planner, old, views).boxed().await?;
-        check::check_policies(planner, &change.views, &dropped).await?;
+        let mut checker = planner.clone();
+        if !draft.access.is_empty() {
+            let after = planner.with_draft(draft.apply(old)?)?;
+            let rules = grants::change_rules(&after, draft, None).await?.rules;
+            checker.scope.access.unsaved = Some(Arc::new(rules));
+        }
+        check::check_policies(&checker, &change.views, &dropped).await?;
+        change.footprint = draft.footprint(&planner.scope, old, &change.views)?;
         for StoredTable { commit, .. } in
             tables.iter().filter(|own| own.commit.build.is_incremental())
         {

@@ -9,7 +9,7 @@ use lakewright_proto::{reasons, Error, ErrorCode, Feature, Layer};
 
 use super::definition::{Alteration, CreateTable, TableEdit};
 use super::parse::{Write, WriteStatement};
-use super::{references, Draft, Returned};
+use super::{grants, references, Draft, Returned};
 use crate::planning::planner::Planner;
 use crate::relations::passport::open_loads;
 use crate::relations::tables::definition::SavedTable;
@@ -121,14 +121,8 @@ pub(crate) fn write<'a>(
         if draft.silver.is_some() && changes > 0 {
             return Err(not_alone());
         }
-        let has_others = draft.silver.is_some() || changes > 0;
-        // The rows must not be visible before their masks and policies apply.
-        if has_others
-            && draft.access.iter().any(|own| draft.silver.is_some() || !own.changes_privileges())
-        {
-            return Err(invalid(
-                "a transaction cannot change both access rules and relations; run COMMIT first",
-            ));
+        if draft.silver.is_some() || changes > 0 {
+            grants::check_beside_changes(&planner.scope, &draft, &before, &views)?;
         }
         Ok(Written { draft, rows: count, returned, sources })
     })

@@ -1,15 +1,21 @@
-//! The grants of a transaction that also writes their relation, as dbt's `grants` makes them. dbt
-//! expects them to end when it replaces the relation, and so does not revoke them.
+//! The access statements of a transaction that also writes relations.
+//!
+//! dbt expects the grants that it makes with a relation to end when it replaces the relation, and so
+//! does not revoke them.
 
 use std::sync::Arc;
 
-use lakewright_proto::{quote, Error, Feature};
+use lakewright_catalog::command::PinViews;
+use lakewright_proto::{boxed, quote, Error, Feature};
 
 use super::execute::Execution;
+use super::Draft;
+use crate::planning::planner::Planner;
+use crate::relations::scope::Scope;
 use crate::relations::views::names::key;
 use crate::relations::views::{invalid, Views};
-use crate::statements::access::change;
-use crate::statements::access::statement::AccessStatement;
+use crate::statements::access::change::{self, RuleChange};
+use crate::statements::access::statement::{AccessStatement, Step};
 use crate::statements::views::check::ViewChange;
 
 impl Execution<'_> {
@@ -33,6 +39,80 @@ impl Execution<'_> {
         self.draft.access.push(statement);
         Ok(())
     }
+}
+
+impl Draft {
+    /// Returns whether an access statement can hide rows or values, so that it must take effect
+    /// with the transaction's other changes. A grant can follow them.
+    pub fn restricts_access(&self) -> bool {
+        self.access.iter().any(|own| !matches!(own.step, Step::Privileges { adds: true, .. }))
+    }
+}
+
+/// Checks the access statements of a draft that has other changes, after a statement has turned
+/// `before` into `after`.
+pub(super) fn check_beside_changes(
+    scope: &Scope,
+    draft: &Draft,
+    before: &Views,
+    after: &Views,
+) -> Result<(), Error> {
+    for statement in &draft.access {
+        if draft.silver.is_some()
+            || !statement.changes_privileges() && !scope.catalog.supports(Feature::TableRecords)?
+        {
+            return Err(invalid(
+                "a transaction cannot change both access rules and relations; run COMMIT first",
+            ));
+        }
+        let (table, column) = match &statement.step {
+            Step::Mask { table, column, .. } => (table, Some(column)),
+            Step::RowSecurity { table, .. } | Step::Policy { table, .. } => (table, None),
+            _ => continue,
+        };
+        let (schema, name) = table.split(&scope.slug)?;
+        let key = key(schema, name);
+        let Some(old) = before.all.get(&key) else { continue };
+        // The statements apply to the names at the commit. dbt gives the name to a successor.
+        let is_renamed = match after.all.get(&key) {
+            None if draft.backups.contains_key(&key) => false,
+            None => after.all.keys().any(|key| !before.all.contains_key(key)),
+            Some(new) => column.is_some_and(|column| {
+                let has = |columns: &[(String, String)]| columns.iter().any(|own| own.0 == *column);
+                has(&old.columns) && !has(&new.columns) && old.columns.len() == new.columns.len()
+            }),
+        };
+        if is_renamed {
+            return Err(invalid(format!(
+                "the transaction has changed the access rules of {name}; rename it or its column \
+                 before that change, or run COMMIT first"
+            )));
+        }
+    }
+    Ok(())
+}
+
+/// Returns the rules after a draft's access statements. The session must read the draft. With the
+/// command that commits it, the rules first follow its changes of names.
+#[boxed]
+pub(crate) async fn change_rules(
+    planner: &Planner,
+    draft: &Draft,
+    command: Option<&PinViews>,
+) -> Result<RuleChange, Error> {
+    let (mut planner, mut rules) = (planner.clone(), planner.scope.stored_rules()?);
+    match command.and_then(|own| Some((own, own.records.as_ref()?))) {
+        Some((command, records)) => {
+            rules.follow_masks(&records.masks);
+            rules.follow_names(&command.names);
+        }
+        None => rules.follow_masks(&draft.mask_succession()),
+    }
+    planner.scope.access.unsaved = Some(Arc::new(rules));
+    let new = draft.edits.iter().filter(|(key, _)| draft.committed_key(key).is_none());
+    let created = new.filter_map(|(key, (_, after))| Some(after.as_ref()?.address(key)));
+    let created = created.map(|(schema, name)| format!("{schema}.{name}")).collect();
+    change::change_access(&planner, &draft.access, created).await
 }
 
 impl ViewChange {

@@ -1,7 +1,7 @@
 //! The statements that write SQL tables, and the transactions in which they and views change.
 //!
 //! Statements change only a [`Draft`]. Each computes its rows once, into memory or uncommitted
-//! files. The commit applies them to the table's current files, and pins everything in one command.
+//! files. The commit applies them to the table's current files, and commits everything in one command.
 
 mod alter;
 mod change;
@@ -12,8 +12,9 @@ mod constraints;
 mod definition;
 mod edit;
 pub(crate) mod execute;
+mod footprint;
 mod grammar;
-mod grants;
+pub(crate) mod grants;
 mod lineage;
 mod modify;
 mod output;
@@ -75,6 +76,8 @@ pub struct Draft {
     backups: BTreeMap<String, String>,
     /// The committed key of each renamed relation, by its present key.
     renamed: BTreeMap<String, String>,
+    /// The committed name of each renamed column, by its table's committed key and its present name.
+    renamed_columns: BTreeMap<String, BTreeMap<String, String>>,
     /// The keys of the views that `CASCADE` has dropped.
     cascaded: BTreeSet<String>,
     /// The keys of the other relations that statements have dropped.
@@ -83,7 +86,7 @@ pub struct Draft {
     loading: BTreeSet<String>,
     /// A change to a Silver table, which is then the only one.
     pub silver: Option<(String, TableEdit)>,
-    /// Changes to the access rules, which are committed after the others.
+    /// Changes to the access rules, which apply to the result of the others.
     pub access: Vec<AccessStatement>,
     /// The tables that the commit requires to be as the transaction has read them.
     pub unchanged: Vec<UnchangedTable>,

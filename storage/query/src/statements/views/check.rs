@@ -16,6 +16,7 @@ use lakewright_storage::paths::validate_table;
 use lakewright_storage::table::evolve::widens;
 use lakewright_storage::table::schemas::gold_columns;
 
+use super::records::Footprint;
 use crate::execution::failure::query_error;
 use crate::planning::catalog;
 use crate::planning::client::ResultColumns;
@@ -47,6 +48,9 @@ pub struct ViewChange {
     pub(crate) renamed: BTreeMap<String, String>,
     /// Whether the relations that disappear only read replaced models, so dbt creates them again.
     pub(crate) only_replaces: bool,
+    /// The committed views from which it was derived.
+    pub(super) old: Views,
+    pub(crate) footprint: Footprint,
 }
 
 /// Checks the views that differ from `old`, and their readers. The session must hide no table.
@@ -89,7 +93,15 @@ pub(crate) async fn check_views(
     }
     let mut builds = affected;
     builds.retain(|name| views.all.get(name).is_some_and(|view| view.is_mart()));
-    Ok(ViewChange { views, drops, builds, renamed: BTreeMap::new(), only_replaces: false })
+    Ok(ViewChange {
+        views,
+        drops,
+        builds,
+        renamed: BTreeMap::new(),
+        only_replaces: false,
+        old: old.clone(),
+        footprint: Footprint::default(),
+    })
 }
 
 /// Fails if `views` would break a row policy, unless a statement has dropped a relation that it

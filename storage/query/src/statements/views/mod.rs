@@ -4,5 +4,6 @@ pub(crate) mod captures;
 pub(crate) mod check;
 mod deleted;
 pub(crate) mod edit;
+pub(crate) mod records;
 pub(crate) mod statement;
 pub(crate) mod succession;

@@ -59,6 +59,7 @@ pub(crate) fn name_changes(
             let ((schema, name), exposure) = (view.address(key), exposure(scope, key, view, &[])?);
             all.push(NameChange {
                 schema: schema.to_owned(),
+                from_schema: None,
                 from: Some(name.to_owned()),
                 to: None,
                 exposure,
@@ -75,6 +76,9 @@ pub(crate) fn name_changes(
                 (view.address(key), exposure(scope, key, view, tables)?);
             all.push(NameChange {
                 schema: schema.to_owned(),
+                from_schema: former
+                    .map(|(key, view)| view.address(key).0.to_owned())
+                    .filter(|former| former != schema),
                 from,
                 to: Some(name.to_owned()),
                 exposure,

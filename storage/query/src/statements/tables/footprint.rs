@@ -1,0 +1,125 @@
+//! Which tables a transaction depends on, and which names their columns had before it.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use lakewright_catalog::records::{ColumnName, ColumnRename, MaskSuccession};
+use lakewright_proto::Error;
+
+use super::{is_same_table, Draft, Entry};
+use crate::relations::scope::Scope;
+use crate::relations::views::{SavedView, Views};
+use crate::statements::views::records::Footprint;
+
+impl Draft {
+    /// Returns whether the transaction only inserts, updates and deletes rows.
+    pub fn changes_only_rows(&self) -> bool {
+        let only_rows = |(key, edit): (&String, &(Entry, Entry))| {
+            let (Some(before), Some(after)) = edit else { return false };
+            after.rows().is_some_and(|rows| rows.continues(key))
+                && is_same_table(before, after)
+                && before.comments == after.comments
+        };
+        self.schemas.is_empty()
+            && self.sequences.is_empty()
+            && self.access.is_empty()
+            && self.edits.iter().all(only_rows)
+    }
+
+    /// Returns the keys of the changed relations, and of the tables that share a foreign key with one.
+    pub fn related(&self, views: &Views) -> BTreeSet<String> {
+        let mut keys: BTreeSet<String> = self.edits.keys().cloned().collect();
+        for own in views.references() {
+            if self.edits.contains_key(&own.child) || self.edits.contains_key(&own.parent) {
+                keys.extend([own.child, own.parent]);
+            }
+        }
+        keys
+    }
+
+    /// Describes the commit that turns `old` into `new`.
+    pub(super) fn footprint(
+        &self,
+        scope: &Scope,
+        old: &Views,
+        new: &Views,
+    ) -> Result<Footprint, Error> {
+        let mut masks = self.mask_succession();
+        for key in self.edits.keys() {
+            let Some(table) = old.all.get(key) else { continue };
+            if table.seed().is_some_and(|seed| new.key_of_seed(seed).is_none()) {
+                masks.adopted.extend(scope.masked_in_seed(key, table)?);
+            }
+        }
+        let tables = &self.related(old) | &self.related(new);
+        Ok(Footprint { tables, changes_only_rows: self.changes_only_rows(), masks })
+    }
+
+    /// Records that a statement renames a column.
+    pub(super) fn rename_column(&mut self, key: &str, old: &str, new: &str) {
+        let Some(committed) = self.committed_key(&key.to_owned()).cloned() else { return };
+        let own = self.renamed_columns.entry(committed).or_default();
+        let first = own.remove(old).unwrap_or_else(|| old.to_owned());
+        own.insert(new.to_owned(), first);
+    }
+
+    /// Returns the key that a relation had before the transaction, unless it is new.
+    pub(super) fn committed_key<'a>(&'a self, key: &'a String) -> Option<&'a String> {
+        self.renamed.get(key).or(self.is_original(key).then_some(key))
+    }
+
+    /// Returns the committed column that a column continues, with its relation. A relation that
+    /// replaces another continues the columns with the same names.
+    fn predecessor(&self, key: &String, column: &String) -> Option<(&SavedView, ColumnName)> {
+        let (key, column) = match self.committed_key(key) {
+            Some(from) => {
+                let renamed = self.renamed_columns.get(from).and_then(|own| own.get(column));
+                (from, renamed.unwrap_or(column))
+            }
+            None if self.renamed.values().any(|from| from == key) => return None,
+            None => (key, column),
+        };
+        let before = self.edits.get(key)?.0.as_deref()?;
+        let exists = before.columns.iter().any(|(name, _)| name == column);
+        exists.then(|| (before, ColumnName::new(before.address(key), column)))
+    }
+
+    /// Returns the columns that get another name, or whose relations do.
+    pub(super) fn mask_succession(&self) -> MaskSuccession {
+        let mut all = MaskSuccession::default();
+        for (key, (_, after)) in &self.edits {
+            let Some(after) = after else { continue };
+            for (column, _) in &after.columns {
+                let to = ColumnName::new(after.address(key), column);
+                let from = self.predecessor(key, column).filter(|(_, from)| *from != to);
+                all.renamed.extend(from.map(|(_, from)| ColumnRename { from, to }));
+            }
+        }
+        all
+    }
+
+    /// Stores the former names of columns, so that a later mask also covers the earlier copies.
+    pub fn remember_names(&mut self) {
+        let mut changed = Vec::new();
+        for (key, (_, after)) in &self.edits {
+            let Some(view) = after else { continue };
+            let Some(table) = &view.table else { continue };
+            let mut all = BTreeMap::new();
+            for (column, _) in &view.columns {
+                let Some((before, last)) = self.predecessor(key, column) else { continue };
+                let mut names = before.former_names(&last.column);
+                names.insert(last);
+                names.remove(&ColumnName::new(view.address(key), column));
+                all.extend((!names.is_empty()).then(|| (column.clone(), names)));
+            }
+            if all != table.former_names {
+                changed.push((key.clone(), all));
+            }
+        }
+        for (key, names) in changed {
+            if let Some((_, Some(view))) = self.edits.get_mut(&key) {
+                Arc::make_mut(view).table.get_or_insert_default().former_names = names;
+            }
+        }
+    }
+}
