@@ -45,7 +45,7 @@ pub(crate) async fn tables(
     let list = async move {
         let listed = scope.clone();
         let mut all = in_catalog(move || relations(&listed)).await?;
-        all.retain(|r| !SCHEMAS.contains(&r.schema.as_str()));
+        all.retain(|r| !SCHEMAS.contains(&r.schema.as_str()) && r.sequence().is_none());
         plan_models(&scope, &mut all, &|model| with_columns(METRICS, &model.name)).await?;
         all.iter().map(|r| listing(&scope, r, with_columns(&r.schema, &r.name))).collect()
     };

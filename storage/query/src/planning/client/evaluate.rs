@@ -4,6 +4,7 @@ use std::cell::OnceCell;
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
+use arrow_array::ListArray;
 use arrow_schema::DataType;
 use datafusion::common::{exec_datafusion_err, plan_err, ScalarValue};
 use datafusion::error::{DataFusionError, Result as DfResult};
@@ -16,11 +17,12 @@ use super::functions::{
     session_functions, values, Function,
 };
 use super::identifiers::parts;
-use super::pg_catalog::keys::{keys, Key, SILVER};
-use super::relations::{find, relations, schema_oid, schemas, Relation};
+use super::pg_catalog::keys::{keys, Key};
+use super::relations::{find, relations, schema_oid, schemas, Relation, SearchPath};
 use super::table::Metadata;
 use crate::relations::client::session_settings::SessionExtension;
 use crate::relations::scope::Scope;
+use crate::relations::tables::sequences::same_schema;
 
 /// Evaluates a function on the arguments of one row.
 pub(crate) type Evaluate = fn(&CallContext<'_>, &[ScalarValue]) -> DfResult<ScalarValue>;
@@ -79,16 +81,26 @@ impl<'a> CallContext<'a> {
     /// Looks up a key by the OID or name of its index.
     pub(crate) fn index(&self, value: &ScalarValue) -> DfResult<Option<&Key>> {
         let (oid, name) = (as_integer(value), parts(&as_string(value).unwrap_or_default()));
-        let is_named =
-            |key: &Key| name == [key.name.as_str()] || name == [SILVER, key.name.as_str()];
-        Ok(self.keys()?.iter().find(|k| k.index.is_some() && (k.index == oid || is_named(k))))
+        let mut all = self.keys()?.iter().filter(|key| key.index.is_some());
+        Ok(match name.as_slice() {
+            _ if oid.is_some() => all.find(|key| key.index_oid() == oid),
+            [.., schema, name] => {
+                all.find(|key| key.name == *name && same_schema(&key.table.schema, schema))
+            }
+            [name] => {
+                let (path, named) = (SearchPath::of(self.scope), all.filter(|k| k.name == *name));
+                let ranked = named.filter_map(|key| Some((path.rank(&key.table.schema)?, key)));
+                ranked.min_by_key(|(rank, _)| *rank).map(|(_, key)| key)
+            }
+            [] => None,
+        })
     }
 
     /// Returns the OID of a relation or an index.
     pub(crate) fn class(&self, value: &ScalarValue) -> DfResult<Option<i64>> {
         match self.relation(value)? {
             Some(relation) => Ok(Some(relation.oid)),
-            None => Ok(self.index(value)?.and_then(|key| key.index)),
+            None => Ok(self.index(value)?.and_then(Key::index_oid)),
         }
     }
 }
@@ -126,11 +138,31 @@ pub(crate) struct InfoFunction {
 impl InfoFunction {
     /// Selects the return type and implementation by the type of the first argument.
     fn overload(&self, argument: Option<&DataType>) -> (DataType, Evaluate) {
-        match self.function.names.filter(|_| argument.is_some_and(DataType::is_integer)) {
-            Some(names) => (DataType::Utf8, names),
-            None => (self.function.returns.clone(), self.function.evaluate),
+        match (self.function.names, argument) {
+            (Some(_), Some(DataType::List(item))) => {
+                let (element, evaluate) = self.overload(Some(item.data_type()));
+                (DataType::new_list(element, true), evaluate)
+            }
+            (Some(names), Some(of)) if of.is_integer() => (DataType::Utf8, names),
+            _ => (self.function.returns.clone(), self.function.evaluate),
         }
     }
+}
+
+/// Applies a cast to an OID type to the elements of an array.
+fn each_element(
+    list: &ListArray,
+    to: &DataType,
+    evaluate: impl Fn(ScalarValue) -> DfResult<ScalarValue>,
+) -> DfResult<ScalarValue> {
+    let Some(items) = list.iter().next().flatten() else {
+        return Ok(ScalarValue::new_null_list(to.clone(), true, 1));
+    };
+    let values = (0..items.len()).map(|at| evaluate(ScalarValue::try_from_array(&items, at)?));
+    Ok(ScalarValue::List(ScalarValue::new_list_nullable(
+        &values.collect::<DfResult<Vec<_>>>()?,
+        to,
+    )))
 }
 
 impl std::fmt::Debug for InfoFunction {
@@ -207,7 +239,15 @@ impl ScalarUDFImpl for InfoFunction {
                 ColumnarValue::Scalar(value) => Ok(value.clone()),
                 ColumnarValue::Array(values) => ScalarValue::try_from_array(values, at),
             };
-            evaluate(&context, &args.args.iter().map(value).collect::<DfResult<Vec<_>>>()?)
+            let values = args.args.iter().map(value).collect::<DfResult<Vec<_>>>()?;
+            match (values.as_slice(), &returns) {
+                ([ScalarValue::List(list)], DataType::List(item))
+                    if self.function.names.is_some() =>
+                {
+                    each_element(list, item.data_type(), |own| evaluate(&context, &[own]))
+                }
+                _ => evaluate(&context, &values),
+            }
         };
         let is_stable = self.signature.volatility == Volatility::Stable;
         if is_stable && args.args.iter().all(|arg| matches!(arg, ColumnarValue::Scalar(_))) {

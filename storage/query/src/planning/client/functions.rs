@@ -14,12 +14,14 @@ use datafusion::error::Result as DfResult;
 use lakewright_proto::{invalid, reasons};
 
 use super::evaluate::{external_error, CallContext, Evaluate};
-use super::pg_catalog::{self, policies, type_names};
+use super::pg_catalog::keys::Key;
+use super::pg_catalog::{self, constraints, indexes, policies, sequences, type_names};
 use super::relations::{is_visible, path, schema_oid, Relation};
 use super::rewrite::{REGCLASS, REGNAMESPACE, REGTYPE};
-use super::{identifiers, names, types};
+use super::{expressions, identifiers, names, types};
 use crate::execution::failure::external;
 use crate::relations::client::settings;
+use crate::relations::views::names::TEMPORARY;
 
 /// The definition of a system information function.
 pub(super) struct Function {
@@ -72,6 +74,17 @@ fn first(args: &[ScalarValue]) -> &ScalarValue {
     args.first().unwrap_or(&ScalarValue::Null)
 }
 
+/// Returns whether the argument at this position is true.
+fn is_true(args: &[ScalarValue], at: usize) -> bool {
+    matches!(args.get(at), Some(ScalarValue::Boolean(Some(true))))
+}
+
+/// Returns whether an index's unqualified name resolves to it.
+fn is_visible_index(context: &CallContext<'_>, key: &Key) -> DfResult<bool> {
+    let found = context.index(&identifiers::quoted(&key.name).into())?;
+    Ok(found.is_some_and(|found| found.oid == key.oid))
+}
+
 fn catalog(context: &CallContext<'_>, _: &[ScalarValue]) -> DfResult<ScalarValue> {
     text(&context.scope.slug)
 }
@@ -96,8 +109,7 @@ pub(super) fn session_functions() -> Vec<Function> {
         one("current_catalog", 0..=0, Utf8, catalog),
         one("current_schema", 0..=0, Utf8, |a, _| maybe(path(a.scope).first())),
         one("current_schemas", 1..=1, DataType::new_list(Utf8, true), |a, args| {
-            let implied =
-                matches!(first(args), ScalarValue::Boolean(Some(true))).then_some("pg_catalog");
+            let implied = is_true(args, 0).then_some("pg_catalog");
             let path = implied.into_iter().chain(path(a.scope));
             Ok(ScalarValue::List(ScalarValue::new_list_nullable(
                 &path.map(ScalarValue::from).collect::<Vec<_>>(),
@@ -137,9 +149,7 @@ pub(super) fn session_functions() -> Vec<Function> {
                     }
                     None => text(value),
                 },
-                None if matches!(args.get(1), Some(ScalarValue::Boolean(Some(true)))) => {
-                    maybe(None::<String>)
-                }
+                None if is_true(args, 1) => maybe(None::<String>),
                 None => {
                     let message =
                         format!("unrecognized configuration parameter {name:?}; see pg_settings");
@@ -163,7 +173,13 @@ pub(super) fn session_functions() -> Vec<Function> {
             }
             None => maybe(None::<String>),
         }),
-        one("pg_get_expr", 1..=3, Utf8, |_, args| maybe(as_string(first(args)))),
+        one("pg_get_expr", 1..=3, Utf8, |_, args| match as_string(first(args)) {
+            Some(sql) if is_true(args, 2) => text(expressions::bare(&sql)),
+            sql => maybe(sql),
+        }),
+        one("pg_my_temp_schema", 0..=0, DataType::Int64, |a, _| {
+            number(Some(a.schema(&TEMPORARY.into())?.as_deref().map_or(0, schema_oid)))
+        }),
         // Equal to `relacl`, so that a dump contains no grants.
         one("acldefault", 2..=2, DataType::new_list(Utf8, true), |a, _| {
             let item = ScalarValue::from(format!("{0}=r/{0}", a.scope.session_settings.user));
@@ -181,7 +197,7 @@ pub(super) fn catalog_functions() -> Vec<Function> {
     vec![
         one("pg_table_is_visible", 1..=1, Boolean, |a, args| match a.relation(first(args))? {
             Some(r) => flag(Some(is_visible(a.scope, &a.known()?.relations, r))),
-            None => flag(a.index(first(args))?.map(|_| true)),
+            None => flag(a.index(first(args))?.map(|key| is_visible_index(a, key)).transpose()?),
         }),
         one("pg_type_is_visible", 1..=1, Boolean, |_, args| {
             flag(as_integer(first(args)).and_then(types::name).map(|_| true))
@@ -202,11 +218,14 @@ pub(super) fn catalog_functions() -> Vec<Function> {
             maybe(column.and_then(|f| f.metadata().get("description")))
         }),
         one("obj_description", 1..=2, Utf8, |a, args| {
-            let is_class = args.get(1).and_then(as_string).is_none_or(|of| of == "pg_class");
-            match a.relation(first(args))?.filter(|_| is_class) {
-                Some(r) => maybe(r.description(a.scope).map_err(external_error)?),
-                None => maybe(None::<String>),
+            let catalog = args.get(1).and_then(as_string);
+            let is_in = |name: &str| catalog.as_ref().is_none_or(|own| own == name);
+            if let Some(r) = a.relation(first(args))?.filter(|_| is_in("pg_class")) {
+                return maybe(r.description(a.scope).map_err(external_error)?);
             }
+            let oid = as_integer(first(args));
+            let is_it = |key: &&Key| is_in(key.address().0) && Some(key.address().1) == oid;
+            maybe(a.keys()?.iter().find(is_it).and_then(|key| key.comment.as_ref()))
         }),
         one("pg_get_viewdef", 1..=2, Utf8, |a, args| {
             let Some(view) = a.relation(first(args))?.and_then(Relation::query) else {
@@ -221,16 +240,35 @@ pub(super) fn catalog_functions() -> Vec<Function> {
         }),
         one("pg_get_constraintdef", 1..=2, Utf8, |a, args| {
             let (known, oid) = (a.known()?, as_integer(first(args)));
-            maybe(a.keys()?.iter().find(|k| Some(k.oid) == oid).map(|k| k.definition(known)))
+            let key = a.keys()?.iter().find(|key| Some(key.oid) == oid);
+            maybe(key.and_then(|key| constraints::definition(known, key, is_true(args, 1))))
         }),
         one("pg_get_indexdef", 1..=3, Utf8, |a, args| {
             let Some(key) = a.index(first(args))? else {
                 return maybe(None::<String>);
             };
-            if let Some(at) = args.get(1).and_then(as_integer).filter(|at| *at > 0) {
-                return maybe(usize::try_from(at - 1).ok().and_then(|at| key.columns.get(at)));
+            maybe(match args.get(1).and_then(as_integer).map(usize::try_from) {
+                Some(Ok(at @ 1..)) => indexes::part_definition(key, at, is_true(args, 2)),
+                _ => indexes::definition(key, is_true(args, 2)),
+            })
+        }),
+        one("pg_get_serial_sequence", 2..=2, Utf8, |a, args| {
+            let table = a.relation(first(args))?.and_then(Relation::sql_table);
+            let Some((table, column)) = table.zip(args.get(1).and_then(as_string)) else {
+                return maybe(None::<String>);
+            };
+            let found = a.known()?.relations.iter().filter_map(Relation::sequence).find(|own| {
+                own.table.as_deref() == Some(table) && own.sequence.column.as_ref() == Some(&column)
+            });
+            maybe(found.map(|own| identifiers::qualified(&own.schema, &own.sequence.name)))
+        }),
+        one("pg_sequence_last_value", 1..=1, Int64, |a, args| {
+            match a.relation(first(args))?.and_then(Relation::sequence) {
+                Some(own) => {
+                    number(sequences::last_value(a.scope, &own.sequence).map_err(external_error)?)
+                }
+                None => number(None),
             }
-            text(key.index_definition())
         }),
         one("pg_relation_size", 1..=2, Int64, size),
         one("pg_table_size", 1..=1, Int64, size),
@@ -266,15 +304,16 @@ pub(super) fn oid_functions() -> Vec<Function> {
             names: Some(|a, args| {
                 let Some(r) = a.relation(first(args))? else {
                     return match a.index(first(args))? {
-                        Some(key) => text(identifiers::quoted(&key.name)),
+                        Some(key) if is_visible_index(a, key)? => {
+                            text(identifiers::quoted(&key.name))
+                        }
+                        Some(key) => text(identifiers::qualified(&key.table.schema, &key.name)),
                         None => maybe(as_integer(first(args))),
                     };
                 };
-                let name = identifiers::quoted(&r.name);
-                text(if is_visible(a.scope, &a.known()?.relations, r) {
-                    name
-                } else {
-                    format!("{}.{name}", r.schema)
+                text(match is_visible(a.scope, &a.known()?.relations, r) {
+                    true => identifiers::quoted(&r.name),
+                    false => identifiers::qualified(&r.schema, &r.name),
                 })
             }),
             ..one(REGCLASS, 1..=1, Int64, |a, args| {

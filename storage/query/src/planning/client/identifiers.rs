@@ -47,6 +47,11 @@ pub(super) fn quoted(name: &str) -> String {
     }
 }
 
+/// Joins a schema and a name, and quotes them if necessary.
+pub(super) fn qualified(schema: &str, name: &str) -> String {
+    format!("{}.{}", quoted(schema), quoted(name))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

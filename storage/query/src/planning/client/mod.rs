@@ -2,6 +2,7 @@
 //! `information_schema`, system information functions and time zones.
 
 mod evaluate;
+mod expressions;
 mod functions;
 mod identifiers;
 mod information;
@@ -9,6 +10,7 @@ mod names;
 mod pg_catalog;
 pub(crate) mod relations;
 mod rewrite;
+pub(crate) mod sequences;
 mod show;
 pub(crate) mod table;
 mod types;

@@ -11,10 +11,11 @@ use datafusion::sql::sqlparser::parser::Parser;
 use lakewright_proto::{Error, ErrorCode};
 use lakewright_sql::walk::Walk as _;
 
-use super::relations::{find, path, relations, Relation};
+use super::relations::{find, path, relations, Relation, PUBLIC};
 use super::table::table;
 use crate::relations::names::normalized;
 use crate::relations::scope::{Scope, SEARCH};
+use crate::relations::views::names::TEMPORARY;
 
 /// Returns the columns that `*` omits, if a name refers to a table of `pg_catalog`.
 pub(crate) fn system_columns(scope: &Scope, name: &[String]) -> Option<Vec<String>> {
@@ -82,7 +83,8 @@ fn full_name(relation: &Relation) -> ObjectName {
 
 /// Returns whether the planner itself looks for unqualified names in a schema.
 fn is_searched(schema: &str) -> bool {
-    schema == "pg_catalog" || SEARCH.iter().any(|layer| layer.as_str() == schema)
+    ["pg_catalog", PUBLIC, TEMPORARY].contains(&schema)
+        || SEARCH.iter().any(|layer| layer.as_str() == schema)
 }
 
 /// Visits the table names that do not refer to WITH queries.

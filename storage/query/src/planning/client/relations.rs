@@ -3,7 +3,7 @@
 use std::collections::{BTreeSet, HashSet};
 use std::sync::Arc;
 
-use arrow_schema::{Field, Fields, Schema, SchemaRef};
+use arrow_schema::{DataType, Field, Fields, Schema, SchemaRef};
 use datafusion::catalog::CatalogProvider as _;
 use lakewright_catalog::records::Table;
 use lakewright_proto::sql_type::SqlType;
@@ -22,12 +22,18 @@ use crate::relations::marts::days;
 use crate::relations::scope::{Scope, SEARCH};
 use crate::relations::system::cells::schema;
 use crate::relations::system::SystemTable;
+use crate::relations::tables::sequences::{same_schema, Placed};
+use crate::relations::views::names::TEMPORARY;
 use crate::relations::views::SavedView;
 
 /// The schema of metric models.
 pub(crate) const METRICS: &str = "metrics";
 /// The first table OID. Lower values are reserved.
 const FIRST: i64 = 1 << 20;
+/// The OIDs of constraints, indexes and defaults follow those of relations, and fit in 31 bits.
+const FIRST_PART: i64 = (1 << 30) + 2 * FIRST;
+/// Another name for Gold, which is listed once a relation has been created in it.
+pub(super) const PUBLIC: &str = "public";
 /// PostgreSQL's fixed OID for `pg_catalog`. `FIRST_SCHEMA` is its first user-assigned OID.
 const PG_CATALOG: i64 = 11;
 const FIRST_SCHEMA: i64 = 16_384;
@@ -37,9 +43,10 @@ enum Source {
     Stored(Box<Table>),
     System(SystemTable),
     Derived(SchemaRef),
+    Sequence(Box<Placed>),
 }
 
-/// A table.
+/// A table, a view or a sequence.
 pub(crate) struct Relation {
     pub(crate) oid: i64,
     pub(crate) schema: String,
@@ -68,6 +75,12 @@ impl Relation {
             Source::Derived(schema) => return Ok(Arc::clone(schema)),
             Source::Stored(table) => decode_schema(&table.name, &table.schema_ipc)?,
             Source::System(table) => schema(table.columns()),
+            Source::Sequence(_) => {
+                let counts = ["last_value", "log_cnt"].map(|name| (name, DataType::Int64));
+                let all = counts.into_iter().chain([("is_called", DataType::Boolean)]);
+                let fields = all.map(|(name, of)| Field::new(name, of, true));
+                return Ok(Arc::new(Schema::new(fields.collect::<Fields>())));
+            }
         };
         match scope.session_settings.is_postgres {
             true => visible(scope, self.stored.as_ref(), &schema),
@@ -81,15 +94,28 @@ impl Relation {
         types::of_column(
             column,
             settings.is_postgres && self.view.is_some(),
-            settings.has_postgres_types(),
+            // A dump is text, and must create the columns as they were declared.
+            settings.has_postgres_types() || self.sql_table().is_some() && is_dump(scope),
         )
     }
 
-    /// Returns the `relkind`: a table, a view or a materialized view.
+    /// Returns the key, if it is a SQL table.
+    pub(crate) fn sql_table(&self) -> Option<&str> {
+        let is_table = self.view.as_ref().is_some_and(|view| view.is_table());
+        self.stored.as_ref().filter(|_| is_table).map(|(_, key)| key.as_str())
+    }
+
+    pub(crate) fn sequence(&self) -> Option<&Placed> {
+        let Source::Sequence(own) = &self.source else { return None };
+        Some(own)
+    }
+
+    /// Returns the `relkind`: a table, a view, a materialized view or a sequence.
     pub(crate) fn kind(&self) -> &'static str {
         match self.query() {
             Some(view) if view.materialized => "m",
             Some(_) => "v",
+            None if self.sequence().is_some() => "S",
             None if self.name.starts_with("sql_") => "r",
             None if (FIRST_VIEW..FIRST_SCHEMA).contains(&self.oid) => "v",
             None => "r",
@@ -133,6 +159,11 @@ impl Relation {
     }
 }
 
+/// Returns whether the client is `pg_dump`.
+pub(super) fn is_dump(scope: &Scope) -> bool {
+    scope.session_settings.settings.get("application_name").is_some_and(|name| name == "pg_dump")
+}
+
 /// Removes the columns that `*` omits on the PostgreSQL listener.
 pub(crate) fn visible(
     scope: &Scope,
@@ -164,7 +195,15 @@ fn builtin_schemas() -> impl Iterator<Item = (&'static str, i64)> {
 /// Returns the names of all schemas.
 pub(crate) fn schemas(scope: &Scope) -> Result<Vec<String>> {
     let mut names: Vec<String> = builtin_schemas().map(|(name, _)| name.to_owned()).collect();
-    names.extend(scope.saved_views()?.schemas().map(str::to_owned));
+    let views = scope.saved_views()?;
+    names.extend(views.schemas().map(str::to_owned));
+    let sequences = views.sequences();
+    for implicit in [PUBLIC, TEMPORARY] {
+        let has_view = views.all.iter().any(|(key, view)| view.address(key).0 == implicit);
+        if has_view || sequences.iter().any(|own| own.schema == implicit) {
+            names.push(implicit.to_owned());
+        }
+    }
     Ok(names)
 }
 
@@ -183,8 +222,10 @@ pub(super) fn path(scope: &Scope) -> Vec<&str> {
         return Vec::new();
     }
     if !path.is_empty() {
-        let known = schemas(scope).unwrap_or_default();
-        path.retain(|name| known.iter().any(|known| known == name));
+        let views = scope.saved_views().unwrap_or_default();
+        path.retain(|name| {
+            builtin_schemas().any(|own| own.0 == *name) || views.schemas().any(|own| own == *name)
+        });
     }
     for layer in scope.search.iter() {
         if !path.contains(&layer.as_str()) {
@@ -192,6 +233,37 @@ pub(super) fn path(scope: &Scope) -> Vec<&str> {
         }
     }
     path
+}
+
+/// The order in which schemas are searched for an unqualified name.
+pub(super) struct SearchPath<'a>(Vec<&'a str>);
+
+impl<'a> SearchPath<'a> {
+    pub(super) fn of(scope: &'a Scope) -> Self {
+        Self([TEMPORARY].into_iter().chain(path(scope)).chain(["pg_catalog"]).collect())
+    }
+
+    /// Returns a schema's place in that order, if it is searched.
+    pub(super) fn rank(&self, schema: &str) -> Option<usize> {
+        self.0.iter().position(|own| same_schema(own, schema))
+    }
+}
+
+/// Assigns the OIDs of a catalog table whose rows are parts of tables. They are even, so that a
+/// constraint's index can have the next.
+#[derive(Default)]
+pub(super) struct Oids(HashSet<i64>);
+
+impl Oids {
+    /// Returns an OID that depends only on the names, unless it collides.
+    pub(super) fn take(&mut self, table: &Relation, name: &str) -> i64 {
+        let hash = oid_of(&table.schema, &format!("{}.{name}", table.name));
+        let mut oid = FIRST_PART + hash % (1 << 28) * 2;
+        while !self.0.insert(oid) {
+            oid += 2;
+        }
+        oid
+    }
 }
 
 /// Hashes a name to an OID that is stable across nodes and restarts.
@@ -277,6 +349,16 @@ pub(super) fn relations_including(
             out.push(new(oid_of(METRICS, &name), METRICS, &name, Source::Derived(columns)));
         }
     }
+    for own in views.sequences() {
+        let is_granted = match &own.table {
+            Some(key) => scope.is_granted(Layer::Gold, key),
+            None => scope.access.rights.is_none(),
+        };
+        let (schema, name) = (own.schema.clone(), own.sequence.name.clone());
+        if is_granted && only.is_none_or(|only| only == name) {
+            out.push(new(oid_of(&schema, &name), &schema, &name, Source::Sequence(Box::new(own))));
+        }
+    }
     let mut taken = HashSet::new();
     for relation in &mut out {
         while !taken.insert(relation.oid) {
@@ -314,11 +396,11 @@ pub(super) fn find<'a>(scope: &Scope, all: &'a [Relation], written: &str) -> Opt
     let mut parts = parts(written);
     let name = parts.pop()?;
     let named: Vec<&Relation> = all.iter().filter(|r| r.name == name).collect();
-    let in_schema = |schema: &str| named.iter().copied().find(|r| r.schema == schema);
+    let in_schema = |schema: &str| named.iter().copied().find(|r| same_schema(&r.schema, schema));
     if let Some(schema) = parts.pop() {
         return in_schema(&schema);
     }
-    let first = path(scope).into_iter().chain(["pg_catalog"]).find_map(in_schema)?;
+    let first = SearchPath::of(scope).0.into_iter().find_map(in_schema)?;
     if named.len() == 1 || first.stored.is_none() || first.view.is_some() {
         return Some(first);
     }

@@ -18,8 +18,8 @@ use datafusion::common::plan_err;
 use datafusion::error::Result as DfResult;
 use datafusion::execution::SessionState;
 use datafusion::sql::sqlparser::ast::{
-    AccessExpr, ArrayElemTypeDef, CastKind, DataType, Expr, FunctionArg, FunctionArgExpr,
-    FunctionArguments, Ident, ObjectName, ObjectNamePart, Select, SelectItem,
+    AccessExpr, ArrayElemTypeDef, BinaryOperator, CastKind, DataType, Expr, FunctionArg,
+    FunctionArgExpr, FunctionArguments, Ident, ObjectName, ObjectNamePart, Select, SelectItem,
     SelectItemQualifiedWildcardKind, Statement, Subscript, TableFactor, Value, VisitorMut,
 };
 use datafusion::sql::sqlparser::dialect::GenericDialect;
@@ -128,6 +128,13 @@ impl VisitorMut for Rewrite<'_> {
                 }
             }
             Expr::Function(call) => without_catalog(&mut call.name),
+            Expr::BinaryOp { left, op: BinaryOperator::StringConcat, right } => {
+                for operand in [left, right] {
+                    if let Some(name) = name_of(operand) {
+                        **operand = name;
+                    }
+                }
+            }
             // Strings are already compared bytewise, as in these collations.
             Expr::Collate { expr: value, collation }
                 if ["default", "c", "posix"].contains(&last(collation).as_str()) =>
@@ -228,6 +235,9 @@ fn without_catalog(name: &mut ObjectName) {
 fn cast(value: &mut Expr, data_type: &mut DataType) -> Option<Expr> {
     replace_type(data_type);
     let name = match &*data_type {
+        DataType::Array(ArrayElemTypeDef::SquareBracket(element, _)) => {
+            return array_cast(value, element)
+        }
         DataType::Regclass => REGCLASS.to_owned(),
         DataType::Custom(name, words) if words.is_empty() => last(name),
         DataType::Text | DataType::Varchar(_) => return name_of(value),
@@ -251,6 +261,27 @@ fn cast(value: &mut Expr, data_type: &mut DataType) -> Option<Expr> {
         _ => return None,
     };
     None
+}
+
+/// Rewrites a cast to or from an array of an OID type, whose function converts each element.
+fn array_cast(value: &mut Expr, element: &DataType) -> Option<Expr> {
+    let name = match element {
+        DataType::Regclass => REGCLASS.to_owned(),
+        DataType::Custom(name, _) => {
+            Some(last(name)).filter(|own| OID_TYPES.contains(&own.as_str()))?
+        }
+        DataType::Text => {
+            // The elements are OIDs if they were given as names.
+            let (name, args) = as_call(value).filter(|own| OID_TYPES.contains(&own.0.as_str()))?;
+            let is_literal = matches!(operands(args)?.as_slice(), [Expr::Cast { expr, .. }] if matches!(**expr, Expr::Value(_)));
+            return is_literal.then(|| call(&name, vec![take_expr(value)]));
+        }
+        _ => return None,
+    };
+    if matches!(value, Expr::Value(_)) {
+        wrap(value, "CAST($1 AS TEXT[])");
+    }
+    Some(call(&name, vec![take_expr(value)]))
 }
 
 /// Replaces a type name that DataFusion does not know with its equivalent.
@@ -278,7 +309,7 @@ fn replace_type(data_type: &mut DataType) {
     };
 }
 
-/// Reduces `'sale'::regclass::text` to the literal, because the inner cast would return an OID.
+/// Returns the text of a cast to an OID type, which would return an OID if it is given a name.
 fn name_of(value: &Expr) -> Option<Expr> {
     let (name, args) = as_call(value)?;
     match args {
@@ -290,6 +321,11 @@ fn name_of(value: &Expr) -> Option<Expr> {
                 && matches!(literal.value, Value::SingleQuotedString(_)) =>
         {
             Some(Expr::Value(literal.clone()))
+        }
+        [FunctionArg::Unnamed(FunctionArgExpr::Expr(inner @ Expr::Function(_)))]
+            if OID_TYPES.contains(&name.as_str()) =>
+        {
+            Some(call(&name, vec![call(&format!("to_{name}"), vec![inner.clone()])]))
         }
         _ => None,
     }

@@ -13,7 +13,7 @@ use datafusion::error::{DataFusionError, Result as DfResult};
 use datafusion::logical_expr::{Expr, Operator, TableProviderFilterPushDown, TableType};
 use datafusion::physical_plan::ExecutionPlan;
 use lakewright_proto::async_impl;
-use lakewright_storage::error::Result;
+use lakewright_storage::error::{Result, StorageError};
 
 use super::functions::{as_integer, as_string};
 use super::pg_catalog::statistics;
@@ -32,6 +32,17 @@ pub(super) type SparseRow = Vec<(&'static str, Cell)>;
 pub(crate) struct Metadata<'a> {
     pub(super) scope: &'a Scope,
     pub(super) relations: Vec<Relation>,
+}
+
+impl Metadata<'_> {
+    /// Returns whether the user can create and change SQL tables.
+    pub(super) fn can_write(&self) -> Result<bool> {
+        Ok(self.scope.own_holder().map_err(|e| StorageError::Query(Box::new(e)))?.can_write())
+    }
+
+    pub(super) fn by_oid(&self, oid: i64) -> Option<&Relation> {
+        self.relations.iter().find(|r| r.oid == oid)
+    }
 }
 
 /// Generates the rows of the metadata table with this name.

@@ -26,7 +26,7 @@ const fn one(
 }
 
 /// The element types used by columns and catalog tables.
-pub(super) static TYPES: [PgType; 33] = [
+pub(super) static TYPES: [PgType; 34] = [
     one(16, "bool", "boolean", 1_000, 1, "B"),
     one(17, "bytea", "bytea", 1_001, -1, "U"),
     one(18, "char", "\"char\"", 1_002, 1, "Z"),
@@ -58,6 +58,7 @@ pub(super) static TYPES: [PgType; 33] = [
     one(2_206, "regtype", "regtype", 2_211, 4, "N"),
     one(2_249, "record", "record", 2_287, -1, "P"),
     one(2_278, "void", "void", 0, 4, "P"),
+    one(2_279, "trigger", "trigger", 0, 4, "P"),
     one(2_950, "uuid", "uuid", 2_951, 16, "U"),
     one(3_802, "jsonb", "jsonb", 3_807, -1, "U"),
 ];
@@ -173,7 +174,8 @@ pub(super) fn by_oid(oid: i64) -> Option<&'static PgType> {
     TYPES.iter().find(|t| t.oid == oid)
 }
 
-fn by_list(oid: i64) -> Option<&'static PgType> {
+/// Looks up the element type of an array.
+pub(super) fn by_list(oid: i64) -> Option<&'static PgType> {
     TYPES.iter().find(|t| t.list == oid && oid != 0)
 }
 

@@ -35,7 +35,7 @@ fn privilege(keyword: &str) -> Option<Privilege> {
 }
 
 impl Holder {
-    fn reads_all(&self) -> bool {
+    pub(crate) fn reads_all(&self) -> bool {
         self.roles.iter().any(|role| matches!(role, Role::Analyst | Role::Engineer))
     }
 

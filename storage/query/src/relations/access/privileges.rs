@@ -18,6 +18,10 @@ pub(crate) const PRIVILEGES: [(&str, Privilege); 10] = [
     ("RAW", Privilege::Raw),
 ];
 
+/// The privileges that engineers have on every SQL table. They cannot be granted.
+pub(crate) const WRITE_PRIVILEGES: [&str; 5] =
+    ["INSERT", "UPDATE", "DELETE", "TRUNCATE", "REFERENCES"];
+
 /// Returns the privileges that a duty needs, apart from those that are held.
 pub(crate) fn lacking(held: &Privileges, duty: Privilege) -> Vec<Privilege> {
     let mut needed = vec![Privilege::Select, duty];

@@ -7,7 +7,7 @@ use datafusion::common::ScalarValue;
 
 use super::{first, flag, maybe, number, one, Function};
 
-const DEFINITIONS: [&str; 12] = [
+const DEFINITIONS: [&str; 11] = [
     "shobj_description",
     "pg_get_function_arguments",
     "pg_get_function_identity_arguments",
@@ -16,7 +16,6 @@ const DEFINITIONS: [&str; 12] = [
     "pg_get_functiondef",
     "pg_get_partkeydef",
     "pg_get_ruledef",
-    "pg_get_serial_sequence",
     "pg_get_statisticsobjdef_columns",
     "pg_get_triggerdef",
     "pg_tablespace_location",
@@ -34,7 +33,6 @@ const VISIBILITY: [&str; 7] = [
 
 pub(in crate::planning::client) fn functions() -> Vec<Function> {
     let mut all = vec![
-        one("pg_my_temp_schema", 0..=0, Int64, |_, _| number(Some(0))),
         one("pg_is_other_temp_schema", 1..=1, Boolean, |_, _| flag(Some(false))),
         one("pg_relation_is_publishable", 1..=1, Boolean, |_, _| flag(Some(false))),
         one("pg_indexes_size", 1..=1, Int64, |a, args| number(a.class(first(args))?.map(|_| 0))),

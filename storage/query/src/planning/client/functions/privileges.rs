@@ -14,6 +14,7 @@ use crate::execution::failure::external;
 use crate::planning::client::evaluate::{external_error, CallContext};
 use crate::planning::client::pg_catalog::{policies, OWNER};
 use crate::planning::client::relations::{find, relations, Relation};
+use crate::relations::access::privileges::WRITE_PRIVILEGES;
 use crate::relations::access::{Address, Holder};
 
 /// What the rows of one call have looked up.
@@ -80,7 +81,8 @@ impl CallContext<'_> {
         Ok(other)
     }
 
-    fn address(&self, value: &ScalarValue) -> DfResult<Option<Address>> {
+    /// Finds a relation, even if the user cannot read it.
+    fn any_relation(&self, value: &ScalarValue) -> DfResult<Option<&Relation>> {
         let all = match self.inquiries.relations.get() {
             Some(all) => all,
             None => {
@@ -88,14 +90,18 @@ impl CallContext<'_> {
                 self.inquiries.relations.get_or_init(|| all)
             }
         };
-        let found = match as_integer(value) {
+        Ok(match as_integer(value) {
             Some(oid) => all.iter().find(|r| r.oid == oid),
             None => as_string(value).and_then(|name| {
                 // History is not listed, and has the rules of its table.
                 find(self.scope, all, &name)
                     .or_else(|| find(self.scope, all, name.strip_suffix("__history")?))
             }),
-        };
+        })
+    }
+
+    fn address(&self, value: &ScalarValue) -> DfResult<Option<Address>> {
+        let found = self.any_relation(value)?;
         let address = found.map(|r| self.scope.address_of(r.stored.as_ref(), &r.schema, &r.name));
         address.transpose().map_err(external)
     }
@@ -123,15 +129,31 @@ fn has_on_table(
     args: &[ScalarValue],
     count: usize,
 ) -> DfResult<ScalarValue> {
-    let (holder, table) =
-        (context.asked(args, count)?, context.address(from_end(args, count - 1))?);
-    let Some((holder, table)) = holder.zip(table) else { return flag(None) };
+    let (holder, named) = (context.asked(args, count)?, from_end(args, count - 1));
+    let Some((holder, table)) = holder.zip(context.address(named)?) else { return flag(None) };
+    let can_write =
+        holder.can_write() && context.any_relation(named)?.is_some_and(|r| r.sql_table().is_some());
     for keyword in wanted(args) {
-        if context.scope.has_on_table(&holder, &table, &keyword).map_err(external)? {
+        let writes = WRITE_PRIVILEGES.iter().any(|own| own.eq_ignore_ascii_case(&keyword));
+        if writes && can_write
+            || context.scope.has_on_table(&holder, &table, &keyword).map_err(external)?
+        {
             return flag(Some(true));
         }
     }
     flag(Some(false))
+}
+
+fn has_on_sequence(context: &CallContext<'_>, args: &[ScalarValue]) -> DfResult<ScalarValue> {
+    let sequence = context.any_relation(from_end(args, 2))?.and_then(Relation::sequence);
+    let Some(holder) = context.asked(args, 3)?.filter(|_| sequence.is_some()) else {
+        return flag(None);
+    };
+    flag(Some(wanted(args).iter().any(|keyword| match keyword.as_str() {
+        "select" => holder.reads_all(),
+        "update" | "usage" => holder.can_write(),
+        _ => false,
+    })))
 }
 
 pub(in crate::planning::client) fn functions() -> Vec<Function> {
@@ -140,6 +162,7 @@ pub(in crate::planning::client) fn functions() -> Vec<Function> {
         one("has_table_privilege", 2..=3, Boolean, |a, args| has_on_table(a, args, 3)),
         one("has_any_column_privilege", 2..=3, Boolean, |a, args| has_on_table(a, args, 3)),
         one("has_column_privilege", 3..=4, Boolean, |a, args| has_on_table(a, args, 4)),
+        one("has_sequence_privilege", 2..=3, Boolean, has_on_sequence),
         one("has_schema_privilege", 2..=3, Boolean, |a, args| {
             let both = a.asked(args, 3)?.zip(a.schema(from_end(args, 2))?);
             flag(

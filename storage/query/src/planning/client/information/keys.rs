@@ -2,92 +2,152 @@
 
 use lakewright_storage::error::Result;
 
-use crate::planning::client::pg_catalog::keys::{keys, KeyKind, SILVER};
+use super::yes_or_no;
+use crate::planning::client::expressions;
+use crate::planning::client::pg_catalog::columns::Columns;
+use crate::planning::client::pg_catalog::keys::{keys, Key, KeyKind, TableName};
+use crate::planning::client::relations::schema_oid;
 use crate::planning::client::table::{Metadata, SparseRow};
 use crate::relations::system::cells::{maybe, maybe_number, text, Cell};
+use crate::relations::tables::definition::Timing;
 
-fn constraint(known: &Metadata<'_>, name: &str) -> SparseRow {
+/// A `NOT NULL` of a SQL table, which the standard treats as a check.
+struct NotNull {
+    name: String,
+    table: TableName,
+    column: String,
+}
+
+fn not_nulls(known: &Metadata<'_>) -> Result<Vec<NotNull>> {
+    let (columns, mut out) = (Columns::new(known)?, Vec::new());
+    for r in known.relations.iter().filter(|r| r.sql_table().is_some()) {
+        for column in columns.of(r)?.iter().filter(|column| column.is_required) {
+            out.push(NotNull {
+                name: format!("{}_{}_{}_not_null", schema_oid(&r.schema), r.oid, column.number),
+                table: r.into(),
+                column: column.field.name().clone(),
+            });
+        }
+    }
+    Ok(out)
+}
+
+fn constraint(known: &Metadata<'_>, table: &TableName, name: &str) -> SparseRow {
     vec![
         ("constraint_catalog", text(&known.scope.slug)),
-        ("constraint_schema", text(SILVER)),
+        ("constraint_schema", text(&table.schema)),
         ("constraint_name", text(name)),
     ]
 }
 
-fn of_table(known: &Metadata<'_>, name: &str) -> SparseRow {
+fn of_table(known: &Metadata<'_>, table: &TableName) -> SparseRow {
     vec![
         ("table_catalog", text(&known.scope.slug)),
-        ("table_schema", text(SILVER)),
-        ("table_name", text(name)),
+        ("table_schema", text(&table.schema)),
+        ("table_name", text(&table.name)),
     ]
 }
 
-pub(crate) fn constraints(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+/// Returns the columns that name a constraint and a table.
+fn named(known: &Metadata<'_>, key: &Key, table: &TableName) -> SparseRow {
+    [constraint(known, &key.table, &key.name), of_table(known, table)].concat()
+}
+
+pub(super) fn constraints(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+    let properties = |kind: &str, timing: Timing, is_enforced: bool| {
+        vec![
+            ("constraint_type", text(kind)),
+            ("is_deferrable", yes_or_no(timing != Timing::Immediate)),
+            ("initially_deferred", yes_or_no(timing == Timing::Deferred)),
+            ("enforced", yes_or_no(is_enforced)),
+            ("nulls_distinct", maybe((kind == "UNIQUE").then_some("YES"))),
+        ]
+    };
     let mut out = Vec::new();
     for key in keys(known)? {
-        let (kind, enforced) = match key.kind {
-            KeyKind::Primary => ("PRIMARY KEY", "YES"),
-            KeyKind::Unique => ("UNIQUE", "NO"),
-            KeyKind::Foreign { .. } => ("FOREIGN KEY", "NO"),
+        let kind = match key.kind {
+            KeyKind::Primary => "PRIMARY KEY",
+            KeyKind::Unique => "UNIQUE",
+            KeyKind::Check(_) => "CHECK",
+            KeyKind::Foreign(_) => "FOREIGN KEY",
+            KeyKind::Index => continue,
         };
-        let mut row = constraint(known, &key.name);
-        row.extend(of_table(known, &key.table_name));
-        row.extend([("constraint_type", text(kind)), ("enforced", text(enforced))]);
-        row.extend([("is_deferrable", text("NO")), ("initially_deferred", text("NO"))]);
-        out.push(row);
+        let properties = properties(kind, key.options.timing, key.is_enforced);
+        out.push([named(known, &key, &key.table), properties].concat());
+    }
+    for NotNull { name, table, .. } in not_nulls(known)? {
+        let properties = properties("CHECK", Timing::Immediate, true);
+        out.push([constraint(known, &table, &name), of_table(known, &table), properties].concat());
     }
     Ok(out)
 }
 
-pub(crate) fn key_columns(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+pub(super) fn checks(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     let mut out = Vec::new();
+    let mut add = |table: &TableName, name: &str, clause: String| {
+        out.push([constraint(known, table, name), vec![("check_clause", text(clause))]].concat());
+    };
     for key in keys(known)? {
-        let is_foreign = matches!(key.kind, KeyKind::Foreign { .. });
+        if let KeyKind::Check(sql) = &key.kind {
+            add(&key.table, &key.name, format!("({})", expressions::shown(sql, false)));
+        }
+    }
+    for NotNull { name, table, column } in not_nulls(known)? {
+        add(&table, &name, format!("{column} IS NOT NULL"));
+    }
+    Ok(out)
+}
+
+pub(super) fn key_columns(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+    let mut out = Vec::new();
+    for key in keys(known)?.iter().filter(|key| !matches!(key.kind, KeyKind::Check(_))) {
         for (column, at) in key.columns.iter().zip(1i64..) {
-            let mut row = constraint(known, &key.name);
-            row.extend(of_table(known, &key.table_name));
+            let mut row = named(known, key, &key.table);
             row.extend([("column_name", text(column)), ("ordinal_position", Cell::Number(at))]);
-            row.push(("position_in_unique_constraint", maybe_number(is_foreign.then_some(at))));
+            // A foreign key has the order of the key that it references.
+            row.push(("position_in_unique_constraint", maybe_number(key.reference().map(|_| at))));
             out.push(row);
         }
     }
     Ok(out)
 }
 
-pub(crate) fn references(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    let all = keys(known)?;
-    let mut out = Vec::new();
-    for key in all.iter().filter(|key| matches!(key.kind, KeyKind::Foreign { .. })) {
-        let to = key.target(&all);
-        let mut row = constraint(known, &key.name);
+pub(super) fn references(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+    let (all, mut out) = (keys(known)?, Vec::new());
+    for key in &all {
+        let Some(target) = key.reference() else { continue };
+        let unique = key.target(&all).filter(|unique| unique.is_constraint());
+        let mut row = constraint(known, &key.table, &key.name);
         row.extend([
             ("unique_constraint_catalog", text(&known.scope.slug)),
-            ("unique_constraint_schema", text(SILVER)),
+            ("unique_constraint_schema", text(&target.table.schema)),
+            ("unique_constraint_name", maybe(unique.map(|unique| &unique.name))),
+            ("match_option", text(if key.options.is_full { "FULL" } else { "NONE" })),
+            ("update_rule", text(key.options.on_update.keywords())),
+            ("delete_rule", text(key.options.on_delete.keywords())),
         ]);
-        row.extend([
-            ("unique_constraint_name", maybe(to.map(|k| &k.name))),
-            ("match_option", text("NONE")),
-        ]);
-        row.extend([("update_rule", text("NO ACTION")), ("delete_rule", text("NO ACTION"))]);
         out.push(row);
     }
     Ok(out)
 }
 
-pub(crate) fn used_columns(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+/// Returns the table and columns that a constraint uses, which a foreign key references.
+fn used(key: &Key) -> (&TableName, &[String]) {
+    key.reference().map_or((&key.table, &key.columns), |target| (&target.table, &target.columns))
+}
+
+pub(super) fn used_columns(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     let mut out = Vec::new();
     for key in keys(known)? {
-        // For a foreign key, list the referenced column.
-        let (table, columns) = match key.kind {
-            KeyKind::Foreign { table, column } => (table, vec![column]),
-            _ => (key.table_name, key.columns),
-        };
+        let (table, columns) = used(&key);
         for column in columns {
-            let mut row = constraint(known, &key.name);
-            row.extend(of_table(known, &table));
-            row.push(("column_name", text(column)));
-            out.push(row);
+            out.push([named(known, &key, table), vec![("column_name", text(column))]].concat());
         }
     }
     Ok(out)
+}
+
+pub(super) fn used_tables(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+    let is_key = |key: &&Key| !matches!(key.kind, KeyKind::Check(_) | KeyKind::Index);
+    Ok(keys(known)?.iter().filter(is_key).map(|key| named(known, key, used(key).0)).collect())
 }

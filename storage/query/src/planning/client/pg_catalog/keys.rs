@@ -1,90 +1,125 @@
-//! Key constraints and their nominal indexes. Only primary keys are enforced; the others are
-//! declared by packs.
+//! The constraints and indexes of all relations. Those of SQL tables are stored with them. Those of
+//! Silver are declared by packs, and only its primary keys are enforced.
 
+use std::collections::{HashMap, HashSet};
 use std::slice::from_ref;
 
-use arrow_schema::Field;
-use lakewright_proto::Behaviour;
+use lakewright_proto::{quote, Behaviour};
 use lakewright_sql::rewrite::names::star::is_hidden;
 use lakewright_storage::error::Result;
 
-use super::views::{self, dependency};
-use crate::planning::client::identifiers::quoted;
-use crate::planning::client::relations::{find, schema_oid, Relation};
-use crate::planning::client::table::{Generator, Metadata, SparseRow};
-use crate::relations::system::cells::{number, text, Cell};
+use crate::planning::client::relations::{Oids, Relation};
+use crate::planning::client::table::Metadata;
+use crate::relations::tables::constraints::column_uses;
+use crate::relations::tables::definition::{ConstraintOptions, Index, IndexPart};
+use crate::relations::tables::listing::{ConstraintKind, ListedConstraint};
 
-/// The first OID for keys and indexes, below the range for tables.
+/// The first OID for the keys and indexes of Silver, below the range for tables.
 const FIRST_KEY: i64 = 100_000;
-/// The only schema whose tables have keys.
-pub(crate) const SILVER: &str = "silver";
+const SILVER: &str = "silver";
 
-/// The type of a key constraint.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum KeyKind {
     Primary,
-    /// A business key beside a generated ID, or a column that a foreign key references.
+    /// In Silver, a business key beside a generated ID, or a column that a foreign key references.
     Unique,
-    /// A reference to the given table and column.
-    Foreign {
-        table: String,
-        column: String,
-    },
+    /// The condition, in SQL.
+    Check(String),
+    Foreign(Target),
+    /// An index that is not a constraint.
+    Index,
 }
 
-/// A key of a Silver table.
+/// The OID and name of a table.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct TableName {
+    pub(crate) oid: i64,
+    pub(crate) schema: String,
+    pub(crate) name: String,
+}
+
+impl From<&Relation> for TableName {
+    fn from(r: &Relation) -> Self {
+        Self { oid: r.oid, schema: r.schema.clone(), name: r.name.clone() }
+    }
+}
+
+/// What a foreign key references.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Target {
+    pub(crate) table: TableName,
+    pub(crate) columns: Vec<String>,
+    /// The name of the unique constraint or index.
+    key: String,
+}
+
+/// A constraint or an index.
 pub(crate) struct Key {
+    /// The constraint's OID. Its index has the next.
     pub(crate) oid: i64,
     pub(crate) name: String,
     pub(crate) kind: KeyKind,
-    /// The table's OID.
-    pub(crate) table: i64,
-    pub(crate) table_name: String,
+    pub(crate) table: TableName,
+    /// The columns that it uses.
     pub(crate) columns: Vec<String>,
-    /// The OID of the key's index, if it has one.
-    pub(crate) index: Option<i64>,
+    pub(crate) index: Option<Index>,
+    pub(crate) options: ConstraintOptions,
+    pub(crate) comment: Option<String>,
+    pub(crate) is_enforced: bool,
 }
 
 impl Key {
-    fn column_list(&self) -> String {
-        self.columns.iter().map(|c| quoted(c)).collect::<Vec<_>>().join(", ")
-    }
-
-    /// Returns the primary or unique key that a foreign key references.
-    pub(crate) fn target<'a>(&self, all: &'a [Key]) -> Option<&'a Key> {
-        let KeyKind::Foreign { table, column } = &self.kind else { return None };
-        all.iter()
-            .find(|k| k.index.is_some() && k.table_name == *table && k.columns == from_ref(column))
-    }
-
-    /// Returns the SQL definition of the key's index.
-    pub(crate) fn index_definition(&self) -> String {
-        let (name, table) = (quoted(&self.name), quoted(&self.table_name));
-        format!(
-            "CREATE UNIQUE INDEX {name} ON {SILVER}.{table} USING btree ({})",
-            self.column_list()
-        )
-    }
-
-    /// Returns the constraint's SQL definition.
-    pub(crate) fn definition(&self, known: &Metadata<'_>) -> String {
-        let columns = self.column_list();
-        match &self.kind {
-            KeyKind::Primary => format!("PRIMARY KEY ({columns})"),
-            KeyKind::Unique => format!("UNIQUE ({columns})"),
-            KeyKind::Foreign { table, column } => {
-                let table = quoted(table);
-                let is_bare = known.scope.session_settings.is_postgres
-                    && find(known.scope, &known.relations, &table)
-                        .is_some_and(|r| r.schema == SILVER);
-                let table = if is_bare { table } else { format!("{SILVER}.{table}") };
-                format!("FOREIGN KEY ({columns}) REFERENCES {table}({})", quoted(column))
-            }
+    fn new(oid: i64, name: String, table: &Relation, kind: KeyKind, columns: Vec<String>) -> Self {
+        let part = |name: &String| IndexPart { sql: quote::identifier(name), ..Default::default() };
+        let index = matches!(kind, KeyKind::Primary | KeyKind::Unique).then(|| Index {
+            is_unique: true,
+            method: Index::DEFAULT_METHOD.to_owned(),
+            parts: columns.iter().map(part).collect(),
+            ..Index::default()
+        });
+        Self {
+            oid,
+            name,
+            is_enforced: table.sql_table().is_some() || kind == KeyKind::Primary,
+            kind,
+            table: table.into(),
+            columns,
+            index,
+            options: ConstraintOptions::default(),
+            comment: None,
         }
+    }
+
+    pub(crate) fn is_constraint(&self) -> bool {
+        self.kind != KeyKind::Index
+    }
+
+    pub(crate) fn index_oid(&self) -> Option<i64> {
+        self.index.as_ref().map(|_| self.oid + 1)
+    }
+
+    /// Returns the catalog table and OID of the constraint, or else of the index.
+    pub(crate) fn address(&self) -> (&'static str, i64) {
+        match self.index_oid().filter(|_| !self.is_constraint()) {
+            Some(index) => ("pg_class", index),
+            None => ("pg_constraint", self.oid),
+        }
+    }
+
+    pub(crate) fn reference(&self) -> Option<&Target> {
+        let KeyKind::Foreign(target) = &self.kind else { return None };
+        Some(target)
+    }
+
+    /// Returns the unique constraint or index that a foreign key references.
+    pub(crate) fn target<'a>(&self, all: &'a [Key]) -> Option<&'a Key> {
+        let target = self.reference()?;
+        all.iter().find(|key| key.table.oid == target.table.oid && key.name == target.key)
     }
 }
 
-/// Returns the primary and business keys. On the PostgreSQL listener, they have only listed columns.
+/// Returns the primary and business keys of Silver. On the PostgreSQL listener, they have only
+/// listed columns.
 pub(crate) fn own_keys(known: &Metadata<'_>) -> Result<Vec<Key>> {
     let (scope, mut out) = (known.scope, Vec::new());
     let is_postgres =
@@ -106,155 +141,86 @@ pub(crate) fn own_keys(known: &Metadata<'_>) -> Result<Vec<Key>> {
     Ok(out)
 }
 
-/// Returns all keys.
+/// Returns all constraints and indexes.
 pub(crate) fn keys(known: &Metadata<'_>) -> Result<Vec<Key>> {
-    let (scope, mut out) = (known.scope, own_keys(known)?);
-    let silver: Vec<&Relation> = known.relations.iter().filter(|r| r.schema == SILVER).collect();
-    let foreign = scope.keys.foreign(&scope.catalog, scope.tenant)?;
-    for key in &foreign {
-        let to = from_ref(&key.to_column);
-        let is_known = out.iter().any(|k| k.table_name == key.to_table && k.columns == to);
-        if let Some(r) = silver.iter().find(|r| r.name == key.to_table && !is_known) {
-            add(&mut out, r, KeyKind::Unique, to.to_vec());
-        }
-    }
-    for key in foreign {
-        if let Some(r) = silver.iter().find(|r| r.name == key.table) {
-            add(
-                &mut out,
-                r,
-                KeyKind::Foreign { table: key.to_table, column: key.to_column },
-                vec![key.column],
-            );
-        }
-    }
+    let mut out = of_silver(known)?;
+    out.extend(of_sql_tables(known)?);
     Ok(out)
 }
 
-/// Returns whether a column cannot be NULL. Files declare even the primary key as nullable.
-pub(crate) fn is_required(all: &[Key], table: i64, field: &Field) -> bool {
-    let is_in = |k: &Key| {
-        k.table == table && k.kind == KeyKind::Primary && k.columns.contains(field.name())
+fn of_silver(known: &Metadata<'_>) -> Result<Vec<Key>> {
+    let (scope, mut out) = (known.scope, own_keys(known)?);
+    let silver: Vec<&Relation> = known.relations.iter().filter(|r| r.schema == SILVER).collect();
+    let named = |name: &str| silver.iter().copied().find(|r| r.name == name);
+    let foreign = scope.keys.foreign(&scope.catalog, scope.tenant)?;
+    let unique = |all: &[Key], table: &str, column: &String| {
+        let is_it = |k: &&Key| k.table.name == table && k.columns == from_ref(column);
+        all.iter().filter(|k| k.index.is_some()).find(is_it).map(|key| key.name.clone())
     };
-    all.iter().any(is_in)
+    for key in &foreign {
+        let is_known = unique(&out, &key.to_table, &key.to_column).is_some();
+        if let Some(r) = named(&key.to_table).filter(|_| !is_known) {
+            add(&mut out, r, KeyKind::Unique, vec![key.to_column.clone()]);
+        }
+    }
+    for key in foreign {
+        let Some(r) = named(&key.table) else { continue };
+        let oid = named(&key.to_table).map_or(0, |to| to.oid);
+        let target = Target {
+            key: unique(&out, &key.to_table, &key.to_column).unwrap_or_default(),
+            table: TableName { oid, schema: SILVER.to_owned(), name: key.to_table },
+            columns: vec![key.to_column],
+        };
+        add(&mut out, r, KeyKind::Foreign(target), vec![key.column]);
+    }
+    Ok(out)
 }
 
 fn add(all: &mut Vec<Key>, table: &Relation, kind: KeyKind, columns: Vec<String>) {
     let name = match &kind {
         KeyKind::Primary => format!("{}_pkey", table.name),
-        KeyKind::Unique => format!("{}_{}_key", table.name, columns.join("_")),
-        KeyKind::Foreign { .. } => format!("{}_{}_fkey", table.name, columns.join("_")),
+        KeyKind::Foreign(_) => format!("{}_{}_fkey", table.name, columns.join("_")),
+        _ => format!("{}_{}_key", table.name, columns.join("_")),
     };
-    let oid = FIRST_KEY + 2 * all.len() as i64;
-    let index = (!matches!(kind, KeyKind::Foreign { .. })).then_some(oid + 1);
-    all.push(Key {
-        oid,
-        name,
-        kind,
-        table: table.oid,
-        table_name: table.name.clone(),
-        columns,
-        index,
-    });
+    all.push(Key::new(FIRST_KEY + 2 * all.len() as i64, name, table, kind, columns));
 }
 
-pub(crate) static TABLES: &[Generator] = &[
-    Generator { name: "pg_constraint", rows: constraints },
-    Generator { name: "pg_index", rows: indexes },
-    Generator { name: "pg_indexes", rows: index_definitions },
-    Generator { name: "pg_depend", rows: dependencies },
-];
-
-fn index_definitions(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    let row = |key: &Key| {
-        vec![
-            ("schemaname", text(SILVER)),
-            ("tablename", text(&key.table_name)),
-            ("indexname", text(&key.name)),
-            ("indexdef", text(key.index_definition())),
-        ]
-    };
-    Ok(keys(known)?.iter().filter(|key| key.index.is_some()).map(row).collect())
-}
-
-/// Links each foreign key to the index that it references, which is how older drivers find it.
-fn dependencies(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    let all = keys(known)?;
-    let row = |key: &Key| {
-        Some(dependency(("pg_constraint", key.oid), ("pg_class", key.target(&all)?.index?), "n"))
-    };
-    Ok(all.iter().filter_map(row).chain(views::dependencies(known)).collect())
-}
-
-fn constraints(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    let (all, mut out) = (keys(known)?, Vec::new());
-    for key in &all {
-        let kind = match key.kind {
-            KeyKind::Primary => "p",
-            KeyKind::Unique => "u",
-            KeyKind::Foreign { .. } => "f",
-        };
-        let mut row = vec![
-            ("oid", number(key.oid)),
-            ("conname", text(&key.name)),
-            ("connamespace", number(schema_oid(SILVER))),
-            ("contype", text(kind)),
-            ("convalidated", Cell::Flag(key.kind == KeyKind::Primary)),
-            ("conrelid", number(key.table)),
-            ("conindid", number(key.target(&all).unwrap_or(key).index.unwrap_or(0))),
-            ("conislocal", Cell::Flag(true)),
-            ("conkey", places(known, key.table, &key.columns)?),
-        ];
-        if let KeyKind::Foreign { table, column } = &key.kind {
-            let to = known
-                .relations
-                .iter()
-                .find(|r| r.schema == SILVER && r.name == *table)
-                .map_or(0, |r| r.oid);
-            // NO ACTION and MATCH SIMPLE.
-            row.extend([
-                ("confrelid", number(to)),
-                ("confupdtype", text("a")),
-                ("confdeltype", text("a")),
-                ("confmatchtype", text("s")),
-            ]);
-            row.push(("confkey", places(known, to, from_ref(column))?));
+/// A foreign key is omitted if the user cannot read the table that it references.
+fn of_sql_tables(known: &Metadata<'_>) -> Result<Vec<Key>> {
+    let (views, mut oids, mut out) = (known.scope.saved_views()?, Oids::default(), Vec::new());
+    let tables = known.relations.iter().filter_map(|r| Some((r.sql_table()?, r)));
+    let by_key: HashMap<&str, &Relation> = tables.clone().collect();
+    for (key, r) in tables {
+        for ListedConstraint { name, kind, options, comment } in views.constraints_of(key).named {
+            let mut index = None;
+            let (kind, columns) = match kind {
+                ConstraintKind::Primary(columns) => (KeyKind::Primary, columns),
+                ConstraintKind::Unique(columns) => (KeyKind::Unique, columns),
+                ConstraintKind::Check(sql) => {
+                    let columns = used_columns(r, &sql);
+                    (KeyKind::Check(sql), columns)
+                }
+                ConstraintKind::Foreign(own) => {
+                    let Some(parent) = by_key.get(own.parent.as_str()) else { continue };
+                    let table = TableName::from(*parent);
+                    let target = Target { table, columns: own.referenced, key: own.target };
+                    (KeyKind::Foreign(target), own.columns)
+                }
+                ConstraintKind::Index(own) => {
+                    index = Some(own);
+                    (KeyKind::Index, Vec::new())
+                }
+            };
+            let new = Key::new(oids.take(r, &name), name, r, kind, columns);
+            out.push(Key { index: index.or(new.index), options, comment, ..new });
         }
-        out.push(row);
     }
     Ok(out)
 }
 
-fn indexes(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    let mut out = Vec::new();
-    for key in keys(known)? {
-        let Some(index) = key.index else { continue };
-        let mut row = vec![
-            ("indexrelid", number(index)),
-            ("indrelid", number(key.table)),
-            ("indnatts", number(key.columns.len())),
-            ("indnkeyatts", number(key.columns.len())),
-            ("indisprimary", Cell::Flag(key.kind == KeyKind::Primary)),
-            ("indkey", places(known, key.table, &key.columns)?),
-        ];
-        row.extend(
-            ["indcollation", "indclass", "indoption"]
-                .map(|column| (column, Cell::Numbers(vec![0; key.columns.len()]))),
-        );
-        row.extend(
-            ["indisunique", "indimmediate", "indisvalid", "indisready", "indislive"]
-                .map(|column| (column, Cell::Flag(true))),
-        );
-        out.push(row);
-    }
-    Ok(out)
-}
-
-/// Returns the `pg_attribute.attnum` of each column.
-fn places(known: &Metadata<'_>, table: i64, columns: &[String]) -> Result<Cell> {
-    let Some(r) = known.relations.iter().find(|r| r.oid == table) else { return Ok(Cell::Null) };
-    let schema = r.columns(known.scope)?;
-    Ok(Cell::Numbers(
-        columns.iter().filter_map(|c| Some(schema.index_of(c).ok()? as i64 + 1)).collect(),
-    ))
+/// Returns the columns of a table that an expression names, each once.
+fn used_columns(table: &Relation, sql: &str) -> Vec<String> {
+    let mut unused: HashSet<&String> =
+        table.view.iter().flat_map(|view| &view.columns).map(|(name, _)| name).collect();
+    column_uses(sql).into_iter().map(|(name, _)| name).filter(|name| unused.remove(name)).collect()
 }

@@ -1,32 +1,40 @@
-//! The `pg_catalog` tables for relations, columns and their descriptions.
+//! The `pg_catalog` tables for relations, their descriptions and their dependencies.
 
+pub(crate) mod columns;
+pub(crate) mod constraints;
+pub(crate) mod indexes;
 pub(crate) mod keys;
 pub(crate) mod policies;
+pub(crate) mod sequences;
 pub(crate) mod server;
 pub(crate) mod statistics;
 pub(crate) mod type_names;
 pub(crate) mod views;
 
-use arrow_schema::Field;
+use std::collections::{HashMap, HashSet};
+
 use lakewright_storage::error::Result;
 
 use super::relations::{schema_oid, Relation};
 use super::table::{table, Generator, Metadata, SparseRow};
-use super::types;
 use crate::relations::system::cells::{number, text, Cell};
+use crate::relations::views::names::TEMPORARY;
+use keys::{Key, KeyKind};
 
 /// The OID of the current user, who is reported as the owner of every object.
 pub(super) const OWNER: i64 = 10;
 /// The OID of the only database, which is the tenant's catalog. Tools hide those below 16,384.
 pub(super) const DATABASE: i64 = 20_000;
-/// PostgreSQL's OIDs for the default tablespace and access methods, which clients join on.
+/// PostgreSQL's OIDs for the default tablespace and table access method, which clients join on.
 const TABLESPACE: i64 = 1_663;
 const HEAP: i64 = 2;
-const BTREE: i64 = 403;
 
 pub(super) static TABLES: &[Generator] = &[
     Generator { name: "pg_class", rows: classes },
-    Generator { name: "pg_attribute", rows: attributes },
+    Generator { name: "pg_attribute", rows: columns::attributes },
+    Generator { name: "pg_attrdef", rows: columns::defaults },
+    Generator { name: "pg_constraint", rows: constraints::rows },
+    Generator { name: "pg_depend", rows: dependencies },
     Generator { name: "pg_description", rows: descriptions },
     Generator { name: "pg_policies", rows: policies::rows },
     Generator { name: "pg_policy", rows: policies::records },
@@ -36,11 +44,13 @@ pub(super) static TABLES: &[Generator] = &[
         rows: |known| {
             let rules = known.scope.resources.access_rules(known.scope.tenant)?;
             let owner = &known.scope.session_settings.user;
+            let indexed = indexed_tables(&keys::keys(known)?);
             let row = |r: &Relation| {
                 vec![
                     ("schemaname", text(&r.schema)),
                     ("tablename", text(&r.name)),
                     ("tableowner", text(owner)),
+                    ("hasindexes", Cell::Flag(indexed.contains(&r.oid))),
                     ("rowsecurity", policies::is_enabled(&rules, r)),
                 ]
             };
@@ -68,107 +78,103 @@ pub(super) fn catalog_oid(name: &str) -> i64 {
     table("pg_catalog", name).map_or(0, |table| table.oid)
 }
 
-/// Lists tables and key indexes.
-fn classes(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    let class = |oid: i64, schema: &str, name: &str, kind: &str, columns: usize, rows: i64| {
-        let method = match kind {
-            "i" => BTREE,
-            "v" => 0,
-            _ => HEAP,
-        };
-        vec![
-            ("oid", number(oid)),
-            ("relname", text(name)),
-            ("relnamespace", number(schema_oid(schema))),
-            ("relowner", number(OWNER)),
-            ("reltuples", Cell::Real(rows as f64)),
-            ("relpersistence", text("p")),
-            ("relkind", text(kind)),
-            ("relnatts", number(columns)),
-            ("relispopulated", Cell::Flag(true)),
-            ("relreplident", text(if method == HEAP { "d" } else { "n" })),
-            ("relam", number(method)),
-        ]
-    };
-    let keys = keys::keys(known)?;
-    let rules = known.scope.resources.access_rules(known.scope.tenant)?;
-    let user = &known.scope.session_settings.user;
-    let mut out = Vec::with_capacity(known.relations.len());
-    for r in &known.relations {
-        let width = r.columns(known.scope)?.fields().len();
-        let mut row = class(r.oid, &r.schema, &r.name, r.kind(), width, r.rows());
-        // Clients would divide a table with pages into ranges of `ctid`, which does not exist.
-        if !known.scope.session_settings.is_postgres {
-            row.push(("relpages", number(r.bytes().unsigned_abs().div_ceil(8_192))));
-        }
-        row.push((
-            "relhasindex",
-            Cell::Flag(keys.iter().any(|k| k.index.is_some() && k.table == r.oid)),
-        ));
-        // PostgreSQL implements foreign keys as triggers, so psql looks for them only if this is set.
-        let is_linked = |k: &keys::Key| match &k.kind {
-            keys::KeyKind::Foreign { table, .. } => {
-                k.table == r.oid || (r.schema == keys::SILVER && *table == r.name)
-            }
-            _ => false,
-        };
-        row.extend([
-            ("relhastriggers", Cell::Flag(keys.iter().any(is_linked))),
-            ("relrowsecurity", policies::is_enabled(&rules, r)),
-            ("relhasrules", Cell::Flag(r.query().is_some())),
-            ("relacl", Cell::Texts(vec![format!("{user}=r/{user}")])),
-        ]);
-        out.push(row);
-    }
-    out.extend(
-        keys.iter()
-            .filter_map(|k| Some(class(k.index?, "silver", &k.name, "i", k.columns.len(), -1))),
-    );
-    Ok(out)
-}
-
-/// Lists the columns of tables and of key indexes.
-fn attributes(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    let (keys, mut out) = (keys::keys(known)?, Vec::new());
-    for r in &known.relations {
-        let schema = r.columns(known.scope)?;
-        for (field, at) in schema.fields().iter().zip(1..) {
-            let mut row = attribute(r.type_of(known.scope, field), r.oid, field, at);
-            row.push(("attnotnull", Cell::Flag(keys::is_required(&keys, r.oid, field))));
-            out.push(row);
-        }
-        for key in keys.iter().filter(|key| key.table == r.oid) {
-            let Some(index) = key.index else { continue };
-            let fields = key.columns.iter().filter_map(|name| schema.field_with_name(name).ok());
-            out.extend(
-                fields
-                    .zip(1..)
-                    .map(|(field, at)| attribute(r.type_of(known.scope, field), index, field, at)),
-            );
-        }
-    }
-    Ok(out)
-}
-
-fn attribute((oid, digits): (i64, i64), relation: i64, field: &Field, position: i64) -> SparseRow {
-    let scalar = types::by_oid(oid);
+/// Returns a row of `pg_depend`, given the catalog and OID of both objects.
+fn dependency(object: (&str, i64), on: (&str, i64), kind: &str) -> SparseRow {
     vec![
-        ("attrelid", number(relation)),
-        ("attname", text(field.name())),
-        ("atttypid", number(oid)),
-        ("attlen", number(scalar.map_or(-1, |t| t.length))),
-        ("attnum", number(position)),
-        ("attndims", number(scalar.is_none())),
-        ("atttypmod", number(digits)),
-        ("attstorage", text(types::storage(oid))),
-        ("attstattarget", number(-1)),
-        ("attislocal", Cell::Flag(true)),
+        ("classid", number(catalog_oid(object.0))),
+        ("objid", number(object.1)),
+        ("refclassid", number(catalog_oid(on.0))),
+        ("refobjid", number(on.1)),
+        ("deptype", text(kind)),
     ]
 }
 
-/// Lists the descriptions of relations and columns.
+fn dependencies(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+    let mut out = constraints::dependencies(known)?;
+    out.extend(columns::dependencies(known)?);
+    out.extend(sequences::dependencies(known)?);
+    out.extend(views::dependencies(known));
+    Ok(out)
+}
+
+fn indexed_tables(keys: &[Key]) -> HashSet<i64> {
+    keys.iter().filter(|key| key.index.is_some()).map(|key| key.table.oid).collect()
+}
+
+/// Returns the columns of `pg_class` that relations and indexes have in common.
+fn class(oid: i64, schema: &str, name: &str, kind: &str) -> SparseRow {
+    vec![
+        ("oid", number(oid)),
+        ("relname", text(name)),
+        ("relnamespace", number(schema_oid(schema))),
+        ("relowner", number(OWNER)),
+        ("relpersistence", text(if schema == TEMPORARY { "t" } else { "p" })),
+        ("relkind", text(kind)),
+        ("relispopulated", Cell::Flag(true)),
+        ("relreplident", text(if matches!(kind, "r" | "m") { "d" } else { "n" })),
+    ]
+}
+
+/// Lists relations and indexes.
+fn classes(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
+    let (scope, keys) = (known.scope, keys::keys(known)?);
+    let (indexed, mut linked, mut checks) = (indexed_tables(&keys), HashSet::new(), HashMap::new());
+    for key in &keys {
+        match &key.kind {
+            KeyKind::Foreign(target) => linked.extend([key.table.oid, target.table.oid]),
+            KeyKind::Check(_) => *checks.entry(key.table.oid).or_insert(0_i64) += 1,
+            _ => {}
+        }
+    }
+    let rules = scope.resources.access_rules(scope.tenant)?;
+    let (user, can_write) = (&scope.session_settings.user, known.can_write()?);
+    let mut out = Vec::with_capacity(known.relations.len());
+    for r in &known.relations {
+        let mut row = class(r.oid, &r.schema, &r.name, r.kind());
+        // Clients would divide a table with pages into ranges of `ctid`.
+        if !scope.session_settings.is_postgres {
+            row.push(("relpages", number(r.bytes().unsigned_abs().div_ceil(8_192))));
+        }
+        // Without a list, the owner has all privileges.
+        if !can_write || r.sql_table().is_none() && r.sequence().is_none() {
+            row.push(("relacl", Cell::Texts(vec![format!("{user}=r/{user}")])));
+        }
+        row.extend([
+            ("relam", number(if matches!(r.kind(), "r" | "m") { HEAP } else { 0 })),
+            ("reltuples", Cell::Real(r.rows() as f64)),
+            ("relnatts", number(r.columns(scope)?.fields().len())),
+            ("relchecks", number(checks.get(&r.oid).copied().unwrap_or(0))),
+            ("relhasindex", Cell::Flag(indexed.contains(&r.oid))),
+            // PostgreSQL implements foreign keys as triggers, so psql looks for them only then.
+            ("relhastriggers", Cell::Flag(linked.contains(&r.oid))),
+            ("relrowsecurity", policies::is_enabled(&rules, r)),
+            ("relhasrules", Cell::Flag(r.query().is_some())),
+        ]);
+        out.push(row);
+    }
+    for key in &keys {
+        let Some((index, oid)) = key.index.as_ref().zip(key.index_oid()) else { continue };
+        let mut row = class(oid, &key.table.schema, &key.name, "i");
+        row.extend([
+            ("relam", number(indexes::method_oid(index))),
+            ("reltuples", Cell::Real(-1.0)),
+            ("relnatts", number(index.parts.len() + index.included.len())),
+        ]);
+        out.push(row);
+    }
+    Ok(out)
+}
+
+/// Lists the descriptions of relations, columns, constraints and indexes.
 fn descriptions(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
-    let class = catalog_oid("pg_class");
+    let row = |(catalog, oid): (&str, i64), at: i64, description: &str| {
+        vec![
+            ("objoid", number(oid)),
+            ("classoid", number(catalog_oid(catalog))),
+            ("objsubid", Cell::Number(at)),
+            ("description", text(description)),
+        ]
+    };
     let mut out = Vec::new();
     for r in &known.relations {
         let columns = r.columns(known.scope)?;
@@ -176,14 +182,11 @@ fn descriptions(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
         for (description, at) in
             [r.description(known.scope)?].into_iter().chain(of_columns).zip(0..)
         {
-            let Some(description) = description else { continue };
-            out.push(vec![
-                ("objoid", number(r.oid)),
-                ("classoid", number(class)),
-                ("objsubid", Cell::Number(at)),
-                ("description", text(description)),
-            ]);
+            out.extend(description.map(|own| row(("pg_class", r.oid), at, &own)));
         }
+    }
+    for key in keys::keys(known)? {
+        out.extend(key.comment.as_ref().map(|own| row(key.address(), 0, own)));
     }
     Ok(out)
 }

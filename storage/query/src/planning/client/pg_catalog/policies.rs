@@ -9,7 +9,7 @@ use lakewright_catalog::Read as _;
 use lakewright_storage::error::Result;
 
 use super::OWNER;
-use crate::planning::client::relations::{oid_of, Relation};
+use crate::planning::client::relations::{is_dump, oid_of, Relation};
 use crate::planning::client::table::{Metadata, SparseRow};
 use crate::relations::scope::Scope;
 use crate::relations::system::cells::{number, text, Cell};
@@ -24,8 +24,7 @@ pub(super) fn is_enabled(rules: &AccessRules, r: &Relation) -> Cell {
 /// Only administrators see policies, because they name users and can quote values. A dump has none,
 /// because it has no roles and must load into PostgreSQL.
 fn visible_rules(scope: &Scope) -> Result<Arc<AccessRules>> {
-    let client = scope.session_settings.settings.get("application_name");
-    match scope.hidden.contains(&"users") || client.is_some_and(|name| name == "pg_dump") {
+    match scope.hidden.contains(&"users") || is_dump(scope) {
         true => Ok(Arc::default()),
         false => scope.resources.access_rules(scope.tenant),
     }

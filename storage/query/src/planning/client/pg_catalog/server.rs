@@ -8,7 +8,7 @@ use chrono_tz::{OffsetComponents as _, OffsetName as _, TzOffset, TZ_VARIANTS};
 use datafusion::sql::sqlparser::keywords::ALL_KEYWORDS;
 use lakewright_storage::error::Result;
 
-use super::{policies, type_names, BTREE, DATABASE, HEAP, OWNER, TABLESPACE};
+use super::{indexes, policies, type_names, DATABASE, HEAP, OWNER, TABLESPACE};
 use crate::planning::client::relations::{schema_oid, schemas};
 use crate::planning::client::table::{Generator, Metadata, SparseRow, KEYWORDS};
 use crate::planning::client::{identifiers, setting_value};
@@ -40,9 +40,11 @@ pub(crate) static TABLES: &[Generator] = &[
             let row = |oid: i64, name: &str, kind: &str| {
                 vec![("oid", number(oid)), ("amname", text(name)), ("amtype", text(kind))]
             };
-            Ok(vec![row(HEAP, "heap", "t"), row(BTREE, "btree", "i")])
+            let of_indexes = indexes::METHODS.map(|(name, oid)| row(oid, name, "i"));
+            Ok([row(HEAP, "heap", "t")].into_iter().chain(of_indexes).collect())
         },
     },
+    Generator { name: "pg_opclass", rows: |_| Ok(indexes::classes()) },
     Generator {
         name: "pg_tablespace",
         rows: |_| {

@@ -6,7 +6,7 @@ use lakewright_catalog::keyspace::Users;
 use lakewright_catalog::Read as _;
 use lakewright_storage::error::Result;
 
-use super::catalog_oid;
+use super::dependency;
 use crate::planning::client::relations::{schema_oid, Relation};
 use crate::planning::client::table::{Generator, Metadata, SparseRow};
 use crate::relations::system::cells::{maybe, number, text, Cell};
@@ -47,17 +47,6 @@ fn rules(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
         ]
     };
     Ok(known.relations.iter().filter(|r| r.query().is_some()).map(row).collect())
-}
-
-/// Returns a row of `pg_depend`, given the catalog and OID of both objects.
-pub(super) fn dependency(object: (&str, i64), on: (&str, i64), kind: &str) -> SparseRow {
-    vec![
-        ("classid", number(catalog_oid(object.0))),
-        ("objid", number(object.1)),
-        ("refclassid", number(catalog_oid(on.0))),
-        ("refobjid", number(on.1)),
-        ("deptype", text(kind)),
-    ]
 }
 
 /// Links relations to their schemas, and rules to their views and to what those read.

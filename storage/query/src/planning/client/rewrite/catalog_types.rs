@@ -134,8 +134,8 @@ impl CatalogTypes {
     fn compare(&self, value: &mut Expr, other: &mut Expr) {
         let literal = if let Expr::Value(literal) = &*other { Some(&literal.value) } else { None };
         let is_string = matches!(literal, Some(Value::SingleQuotedString(_)));
-        let is_number =
-            matches!(literal, Some(Value::Number(..))) || self.declared(other) == Some("int");
+        let is_number = matches!(literal, Some(Value::Number(..)))
+            || matches!(self.declared(other), Some("int" | "oid"));
         match self.declared(value) {
             Some("int[]") if is_string => wrap(other, "CAST($1 AS BIGINT[])"),
             Some("text[]") if is_string => wrap(other, "CAST($1 AS TEXT[])"),

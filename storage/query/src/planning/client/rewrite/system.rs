@@ -29,12 +29,12 @@ fn template(name: &str, count: usize) -> Option<&'static str> {
         ("pg_blocking_pids", 1) => "CAST(ARRAY[] AS INT[])",
         ("pg_trigger_depth", 0) | ("pg_relation_is_updatable", 2) => "CAST(0 AS INT)",
         ("txid_current_if_assigned" | "pg_current_xact_id_if_assigned", 0)
-        | ("pg_relation_filenode" | "pg_partition_root" | "pg_sequence_last_value", 1) => "CAST(NULL AS BIGINT)",
+        | ("pg_relation_filenode" | "pg_partition_root", 1) => "CAST(NULL AS BIGINT)",
         ("pg_last_wal_receive_lsn" | "pg_last_wal_replay_lsn", 0)
         | ("pg_relation_filepath" | "pg_get_partition_constraintdef" | "pg_get_statisticsobjdef", 1)
         | ("pg_get_function_arg_default", 2) => "CAST(NULL AS TEXT)",
         ("pg_ts_dict_is_visible" | "pg_ts_parser_is_visible" | "pg_ts_template_is_visible", 1)
-        | ("has_foreign_data_wrapper_privilege" | "has_language_privilege" | "has_sequence_privilege" | "has_server_privilege", 2 | 3) => "CAST(NULL AS BOOLEAN)",
+        | ("has_foreign_data_wrapper_privilege" | "has_language_privilege" | "has_server_privilege", 2 | 3) => "CAST(NULL AS BOOLEAN)",
         ("has_tablespace_privilege", 2 | 3) => "false",
         ("has_type_privilege", 2 | 3) => "true",
         ("pg_indexam_has_property", 2) => "($2 IN ('can_order', 'can_unique', 'can_multi_col'))",

@@ -8,11 +8,12 @@ use arrow_array::{RecordBatch, RecordBatchOptions};
 use arrow_schema::{DataType, Field, IntervalUnit, Schema, SchemaRef};
 use datafusion::logical_expr::Expr;
 use lakewright_proto::sql_type::SqlType;
+use lakewright_sql::declared::OID;
 use lakewright_storage::error::{Result, StorageError};
 
 use super::{Generator, Metadata, SparseRow};
 use crate::planning::client::information;
-use crate::planning::client::pg_catalog::{self, keys, server, views};
+use crate::planning::client::pg_catalog::{self, indexes, sequences, server, views};
 use crate::relations::scope::Scope;
 use crate::relations::system::cells::{batch, number, schema, Cell, Kind};
 
@@ -66,7 +67,7 @@ impl Layout {
     fn new(columns: &[Column], hidden: usize, count: Kind) -> Self {
         let kind = |declared: &str| match declared {
             "bool" => Kind::Flag,
-            "int" | "int2" | "int4" | "xid" => Kind::Number,
+            "int" | "int2" | "int4" | "oid" | "xid" => Kind::Number,
             "count" => count,
             "real" => Kind::Real,
             "time" => Kind::Time,
@@ -85,11 +86,12 @@ impl Layout {
                 _ => field.as_ref().clone(),
             };
             let narrow = match declared {
-                "int2" => Some(SqlType::SmallInt),
-                "int4" | "count" => Some(SqlType::Integer),
+                "int2" => Some(SqlType::SmallInt.to_string()),
+                "int4" | "count" => Some(SqlType::Integer.to_string()),
+                "oid" => Some(OID.to_owned()),
                 _ => None,
             };
-            let metadata = narrow.map(|narrow| (SqlType::KEY.to_owned(), narrow.to_string()));
+            let metadata = narrow.map(|narrow| (SqlType::KEY.to_owned(), narrow));
             listed.push(field.clone().with_metadata(metadata.into_iter().collect()));
             fields.push(field);
         }
@@ -106,9 +108,9 @@ impl MetaTable {
         let system_columns: &'static [Column] = match oid {
             // Drivers for PostgreSQL 11 and earlier read `relhasoids`.
             _ if name == "pg_class" => {
-                &[("tableoid", "int"), ("xmin", "xid"), ("relhasoids", "bool")]
+                &[("tableoid", "oid"), ("xmin", "xid"), ("relhasoids", "bool")]
             }
-            1..FIRST_VIEW => &[("tableoid", "int"), ("xmin", "xid")],
+            1..FIRST_VIEW => &[("tableoid", "oid"), ("xmin", "xid")],
             _ => &[],
         };
         let hidden = system_columns.len();
@@ -118,8 +120,14 @@ impl MetaTable {
             .map(|word| word.split_once(':').unwrap_or((word, "text")))
             .chain(system_columns.iter().copied())
             .collect();
-        let generators =
-            [information::TABLES, pg_catalog::TABLES, keys::TABLES, server::TABLES, views::TABLES];
+        let generators = [
+            information::TABLES,
+            pg_catalog::TABLES,
+            indexes::TABLES,
+            sequences::TABLES,
+            server::TABLES,
+            views::TABLES,
+        ];
         // An unsigned integer would reach PostgreSQL clients as `numeric`.
         let postgres = Layout::new(&columns, hidden, Kind::Number);
         Some(Self {
@@ -173,7 +181,7 @@ impl MetaTable {
             // Every row appears new, so a client that refreshes by age misses no change.
             ("xmin", _) => number(known.scope.version),
             (_, "bool") => Cell::Flag(false),
-            (_, "int" | "int2" | "int4" | "xid") => Cell::Number(0),
+            (_, "int" | "int2" | "int4" | "oid" | "xid") => Cell::Number(0),
             (_, "char") => Cell::Text(String::new()),
             _ => Cell::Null,
         };
