@@ -22,7 +22,7 @@ pub use interceptor::{principal_of, AuthInterceptor};
 pub use lakewright_console::{LINK_TOKEN_NAME, SESSION_LIFETIME, SESSION_TOKEN_NAME};
 pub use lakewright_proto::Action;
 pub use logins::{client_of, LoginLog};
-pub use permission::{allowed, allowed_across_tenants, authorize};
+pub use permission::{allowed, allowed_across_tenants, authorize, authorize_as};
 pub use principal::Principal;
 pub use token::{TokenSecret, TOKEN_PREFIX};
 pub use token_uses::TokenUses;
