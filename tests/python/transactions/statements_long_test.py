@@ -28,6 +28,10 @@ STATEMENTS = [
     "ALTER TABLE t DROP IF EXISTS note",
     "ALTER TABLE t ALTER n TYPE bigint",
     "SAVEPOINT s; DELETE FROM t; ROLLBACK TO s",
+    "SELECT setval('log_id_seq', {k})",
+    "SELECT nextval('log_id_seq'), (SELECT count(*) FROM (SELECT 1 FROM t FOR UPDATE) l)",
+    "ALTER TABLE log ALTER id SET INCREMENT BY {n} RESTART WITH {k}",
+    "TRUNCATE log RESTART IDENTITY",
     "CREATE TEMP TABLE u AS TABLE t; TRUNCATE t; INSERT INTO t TABLE u; DROP TABLE u",
 ]
 EVENTS = ["commit"] * 8 + ["rollback", "crash", "restore", "next day", "undelete", "ingest"]
@@ -48,14 +52,19 @@ def test_a_sql_table_equals_its_model(seed: int, tmp_path: Path) -> None:
         node.back_up()
         for side in (ours, model):
             side.sql("CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (1, 1)")
+            side.sql("CREATE TABLE log (id int GENERATED ALWAYS AS IDENTITY, rows int8)")
         for event in rng.choices(EVENTS, k=STEPS) or rng.sample(EVENTS * 2, len(EVENTS) * 2):
             chosen = rng.choices(STATEMENTS, k=rng.randint(1, 3))
             script = [sql.format(k=rng.randint(1, 60), n=rng.randint(2, 20)) for sql in chosen]
+            level = rng.choice(["READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE"])
+            script.insert(0, f"SET TRANSACTION ISOLATION LEVEL {level}")
+            script.append("INSERT INTO log (rows) SELECT count(*) FROM t")
             print(event, script)
             if event == "crash":
                 node.kill()
                 node.start(crash_at="sql.tables.built")
                 ours.error("BEGIN", *script, "INSERT INTO t (id) VALUES (0)", "COMMIT")
+                model.sql("BEGIN", *script, "ROLLBACK")
                 wait_until("the crash", lambda: not node.alive())
                 node.start()
             for side in (ours, model):
@@ -75,5 +84,6 @@ def test_a_sql_table_equals_its_model(seed: int, tmp_path: Path) -> None:
                 node.cli("table", "undelete", "gold.t")
             columns, rows = model.content("t")
             assert ours.content("t") == (columns, rows)
+            assert ours.content("log") == model.content("log")
             assert published(node, columns) == rows
         node.cli("backup", "verify", token=node.admin)
