@@ -29,6 +29,7 @@ class Restricted(Lifetime):
         self.node, self.rng, self.name = node, rng, "deal"
         self.numbers = itertools.count(1)
         self.phone, self.payroll = "phone", "payroll"
+        self.cards, self.pin_column = "cards", "pin"
         self.readers: list[str] = []
         self.visible: set[int] = set()
         node.cli(*self.loading("firms", FIRMS))
@@ -43,6 +44,9 @@ class Restricted(Lifetime):
             "CREATE TABLE payroll AS SELECT 'secret pay' AS pay",
             "REVOKE SELECT ON payroll FROM PUBLIC",
             "CREATE SCHEMA private",
+            "CREATE TABLE cards AS SELECT 1 AS id, 'secret pin' AS pin",
+            "CREATE TABLE early_cards AS TABLE cards",
+            "ALTER TABLE cards ALTER pin SET MASK",
         )
 
     def execute(self, *statements: str) -> None:
@@ -155,6 +159,29 @@ class Restricted(Lifetime):
             "DROP TABLE private.notes",
             create.format("note", "fir"),
         )
+
+    def step_rename_masked_sql_table(self) -> None:
+        old, self.cards = self.cards, f"cards{next(self.numbers)}"
+        column, self.pin_column = self.pin_column, f"pin{next(self.numbers)}"
+        self.execute(
+            f"ALTER TABLE {old} RENAME TO {self.cards}",
+            f"ALTER TABLE {self.cards} RENAME {column} TO {self.pin_column}",
+            f"TRUNCATE {self.cards}",
+            f"INSERT INTO {self.cards} VALUES (2, 'secret pin')",
+        )
+
+    def step_recreate_masked_sql_table(self) -> None:
+        self.execute(
+            f"DROP TABLE {self.cards}",
+            f"CREATE TABLE {self.cards} AS SELECT 3 AS id, 'secret pin' AS {self.pin_column}",
+            f"INSERT INTO early_cards TABLE {self.cards}",
+        )
+
+    def step_build_with_policy(self) -> None:
+        self.execute("""BEGIN; DROP TABLE IF EXISTS vault;
+            CREATE TABLE vault AS SELECT 'secret code' AS code;
+            REVOKE BYPASSRLS ON vault FROM PUBLIC; ALTER TABLE vault ENABLE ROW LEVEL SECURITY;
+            CREATE POLICY p ON vault USING (code = 'plain'); COMMIT""")
 
     def step_seed(self) -> None:
         self.execute("""BEGIN; DROP TABLE IF EXISTS private.bonus;
