@@ -1,0 +1,223 @@
+"""The records and rules of SQL tables through upgrades, restores and concurrent commits."""
+
+import threading
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import psycopg
+from cluster import Cluster
+from dbt_projects.project import Database, Tenant
+from lake import wait_until
+from pyiceberg.table import StaticTable
+
+from .server import Server
+from .table_rules_test import MAIL, Office
+
+TABLES = "SELECT tablename FROM pg_tables"
+
+
+def test_tables_move_out_of_the_pack_after_the_upgrade(tmp_path: Path) -> None:
+    node = Server(tmp_path)
+    node.env = {"LAKEWRIGHT_CATALOG_LEVEL": "21"}
+    with node:
+        office = Office(node)
+        for name in ("lead", "gone"):
+            office.copy(name)
+        office.owner.sql(
+            "UPDATE lead SET id = 1",
+            "CREATE TABLE keyed (id serial PRIMARY KEY, n int DEFAULT 7)",
+            "INSERT INTO keyed (n) SELECT 1",
+            "CREATE TABLE copied AS TABLE lead",
+            "CREATE MATERIALIZED VIEW total AS SELECT count(*) AS n FROM lead",
+            "DROP TABLE gone",
+        )
+        mask = "ALTER TABLE lead ALTER mail SET MASK"
+        assert "newer lakewright" in office.owner.error(mask)
+        assert "run COMMIT first" in office.owner.error(
+            "BEGIN", "DELETE FROM lead", "ALTER TABLE lead ENABLE ROW LEVEL SECURITY"
+        )
+        (path,) = (
+            own["path"]
+            for own in node.json("table", "publish", "gold.lead")
+            if own["table"] == "gold.lead"
+        )
+        node.back_up()
+        node.kill()
+        node.env = {}
+        node.start()
+        assert office.stored_views() == {"lead", "keyed", "copied", "total"}
+        earlier = office.pinned_views()["hash"]
+
+        office.owner.sql("INSERT INTO keyed DEFAULT VALUES", mask)
+        assert office.stored_views() == {"lead", "total"}
+        node.cli("table", "undelete", "gold.gone")
+        node.cli("pack", "pin", earlier)
+        assert not node.restore()["gone"]
+        assert office.reads("keyed") == [(1, 1), (2, 7)]
+        assert "23505" in office.owner.error("INSERT INTO keyed VALUES (1, 1)")
+        assert office.reads("gone") == [(1, MAIL)]
+        assert StaticTable.from_metadata(path).scan().to_arrow()["mail"].to_pylist() == [MAIL]
+        # The earlier copy does not record which columns it read.
+        assert (office.reads("lead"), office.reads("copied")) == ([(1, None)], [(None, None)])
+        office.owner.sql("INSERT INTO lead SELECT 2, NULL", "REFRESH MATERIALIZED VIEW total")
+        assert office.reads("total") == [(2,)]
+
+
+def test_definitions_can_exceed_the_size_of_a_pack(tmp_path: Path) -> None:
+    with Server(tmp_path) as node:
+        ours, columns = Tenant(node), [f"c{n}" for n in range(10)]
+        for n in range(8):
+            table = f"CREATE TABLE t{n} ({' text, '.join(columns)} text)"
+            defaults = [f"ALTER TABLE t{n} ALTER {c} SET DEFAULT '{'x' * 50_000}'" for c in columns]
+            ours.sql("BEGIN", table, *defaults, "COMMIT")
+        insert = "INSERT INTO t7 (c0) SELECT 'a'"
+        assert ours.sql(insert, "SELECT length(c9) FROM t7") == [(50_000,)]
+
+
+def test_a_seed_keeps_its_masks(tmp_path: Path) -> None:
+    with Server(tmp_path) as node:
+        office = Office(node)
+
+        def seed(table: str) -> str:
+            rows = f"INSERT INTO {table} VALUES (1, '{MAIL}')"
+            office.owner.sql("BEGIN", f"CREATE TABLE {table} (id int, mail text)", rows, "COMMIT")
+            listed = f"SELECT min(tablename) FROM pg_tables WHERE tablename ~ '^seed_{table}'"
+            return f"silver.{office.owner.sql(listed)[0][0]}"
+
+        office.owner.sql(f"ALTER TABLE {seed('old')} ALTER mail SET MASK")
+        office.owner.sql("TRUNCATE old", f"INSERT INTO old VALUES (1, '{MAIL}')")
+        assert office.reads("old") == [(1, None)]
+
+        copy = seed("new")
+        office.owner.sql(
+            f"CREATE TABLE bypass AS SELECT mail FROM {copy}",
+            "ALTER TABLE new ALTER mail SET MASK",
+            f"INSERT INTO new VALUES (2, '{MAIL}')",
+        )
+        assert office.reads("new") == [(1, None), (2, None)]
+        for name in (copy, f"{copy}__history", "bypass"):
+            assert set(office.viewer.sql(f"SELECT mail FROM {name}")) == {(None,)}
+
+
+def test_no_row_is_visible_before_its_rules(tmp_path: Path) -> None:
+    with Server(tmp_path) as node:
+        office, done = Office(node), threading.Event()
+
+        def model(name: str) -> list[str]:
+            return [
+                "BEGIN",
+                f"CREATE TABLE {name} AS SELECT id FROM orders",
+                f"ALTER TABLE {name} ENABLE ROW LEVEL SECURITY",
+                f"CREATE POLICY p ON {name} USING (id = 1)",
+                "COMMIT",
+            ]
+
+        def watch() -> set[int]:
+            seen, at = set(), 0
+            with office.viewer.connect() as viewer:
+                while at < 10:
+                    was_done = done.is_set()
+                    try:
+                        seen |= {n for (n,) in viewer.execute(f"SELECT id FROM m{at}")}
+                        at += 1
+                    except psycopg.Error:
+                        assert not was_done
+            return seen
+
+        with ThreadPoolExecutor(1) as pool:
+            seen = pool.submit(watch)
+            try:
+                for n in range(10):
+                    office.owner.sql(*model(f"m{n}"))
+            finally:
+                done.set()
+            assert seen.result() == {1}
+
+        node.kill()
+        node.start(crash_at="sql.tables.built")
+        office.owner.error(*model("lost"))
+        wait_until("the crash", lambda: not node.alive())
+        node.start()
+        assert "lost" not in str(node.json("access", "list"))
+
+
+def test_an_earlier_backup_keeps_later_masks(tmp_path: Path) -> None:
+    with Server(tmp_path) as node:
+        office = Office(node)
+        for name in ("renamed", "replaced", "plain"):
+            office.copy(name)
+        backup = node.back_up()
+        office.owner.sql(
+            "ALTER TABLE renamed RENAME mail TO address",
+            "ALTER TABLE renamed ALTER address SET MASK",
+            "BEGIN; DROP TABLE replaced; CREATE TABLE replaced AS SELECT 1 AS id; COMMIT",
+        )
+        node.restore("--from", backup)
+        assert (office.reads("renamed"), office.reads("plain")) == ([(1, None)], [(1, MAIL)])
+        assert "42501" in office.viewer.error("TABLE replaced")
+
+
+def test_a_snapshot_never_shows_rows_under_the_masks_of_their_successors(tmp_path: Path) -> None:
+    with Server(tmp_path) as node:
+        office = Office(node)
+        office.copy("lead")
+        office.owner.sql(
+            "ALTER TABLE lead ALTER mail SET MASK",
+            "CREATE TABLE copied AS SELECT mail FROM lead",
+            "CREATE MATERIALIZED VIEW kept AS TABLE copied",
+        )
+        with office.viewer.connect() as table, office.viewer.connect() as view:
+            for reader in (table, view):
+                reader.execute("BEGIN ISOLATION LEVEL REPEATABLE READ")
+                reader.execute("SELECT id FROM lead")
+            office.owner.sql(
+                "BEGIN; TRUNCATE copied; INSERT INTO copied SELECT 'plain'; COMMIT",
+                "REFRESH MATERIALIZED VIEW kept",
+            )
+            for reader, name in ((table, "copied"), (view, "kept")):
+                try:
+                    found = str(reader.execute(f"TABLE {name}").fetchall())
+                except psycopg.Error as error:
+                    found = str(error)
+                assert "try again" in found or found == "[(None,)]"
+
+
+def test_foreign_keys_hold_between_the_writers_of_different_tables(tmp_path: Path) -> None:
+    cluster = Cluster(tmp_path)
+    try:
+        cluster.start()
+        token = Tenant(cluster.nodes[0]).token
+        sides = [Database(node.postgres(token)) for node in cluster.nodes]
+        sides[0].sql(
+            "CREATE TABLE parent (id int PRIMARY KEY)",
+            "INSERT INTO parent SELECT generate_series(0, 7)",
+            "CREATE TABLE child (id int REFERENCES parent)",
+            "CREATE TABLE log (id int)",
+        )
+        for side in sides:
+            wait_until("the tables", lambda side=side: ("log",) in side.sql(TABLES))
+        barrier = threading.Barrier(3)
+
+        def commits(side: Database, sql: str) -> bool:
+            with side.connect() as connection:
+                connection.execute(f"BEGIN; {sql}")
+                barrier.wait(60)
+                try:
+                    connection.execute("COMMIT")
+                except psycopg.errors.SerializationFailure:
+                    return False
+            return True
+
+        with ThreadPoolExecutor(3) as pool:
+            for n in range(8):
+                statements = [
+                    f"DELETE FROM parent WHERE id = {n}",
+                    f"INSERT INTO child SELECT {n}",
+                    f"INSERT INTO log SELECT {n}",
+                ]
+                # Odd rounds use one node.
+                used = [sides[0]] * 3 if n % 2 else sides
+                deleted, inserted, logged = pool.map(commits, used, statements)
+                assert logged and deleted != inserted
+    finally:
+        cluster.close()
