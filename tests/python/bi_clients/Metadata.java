@@ -45,7 +45,7 @@ public class Metadata {
     public static void main(String[] args) throws Exception {
         Connection db = DriverManager.getConnection(args[0], args[1], System.getenv("PGPASSWORD"));
         DatabaseMetaData m = db.getMetaData();
-        String s = "silver";
+        String s = args[2];
         print("catalogs", m::getCatalogs);
         print("schemas", () -> m.getSchemas(null, "s%r"));
         print("tables", () -> m.getTables(null, s, "sal_", new String[] {"TABLE"}));

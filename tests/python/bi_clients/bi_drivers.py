@@ -90,7 +90,7 @@ def pgbouncer(login: Login) -> Iterator[Login]:
                 pool.kill()
 
 
-def jdbc(login: Login) -> dict[str, list[str]]:
+def jdbc(login: Login, schema: str = "silver") -> dict[str, list[str]]:
     url = "jdbc:postgresql://{host}:{port}/{dbname}".format(**login)
     flags = [
         "-XX:TieredStopAtLevel=1",
@@ -99,7 +99,7 @@ def jdbc(login: Login) -> dict[str, list[str]]:
         "/usr/share/java/postgresql.jar",
     ]
     output = subprocess.check_output(
-        ["java", *flags, Path(__file__).with_name("Metadata.java"), url, login["user"]],
+        ["java", *flags, Path(__file__).with_name("Metadata.java"), url, login["user"], schema],
         env={**os.environ, "PGPASSWORD": login["password"]},
         text=True,
         timeout=280,

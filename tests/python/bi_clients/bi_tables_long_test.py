@@ -1,0 +1,77 @@
+"""Drivers describe SQL tables and parameters as they do on PostgreSQL."""
+
+from collections.abc import Iterator
+from pathlib import Path
+
+import psycopg
+import pytest
+import sqlalchemy
+from bi_drivers import Login, engine, jdbc, output, psql, url
+from bi_tables import Twins, open_twins
+from lake import ROOT
+
+HERE = Path(__file__).parent
+SETUP, *PARAMETERS = (HERE / "parameters.sql").read_text().splitlines()[1:]
+# Numbers and intervals need no option. A function that also accepts a string keeps taking one.
+ASYNCPG = """
+import asyncio, asyncpg, datetime, sys, uuid
+async def main(url):
+    c = await asyncpg.connect(url)
+    print(await c.fetchval("SELECT span * $1 FROM (SELECT interval '1 day' AS span) t", 1.5))
+    print(await c.fetchval("SELECT to_timestamp($1)", "2026-01-31T22:30:00Z"))
+    c = await asyncpg.connect(url, server_settings={"postgres_compatibility": "on"})
+    print(await c.fetchval("SELECT to_timestamp($1)", 1769898600))
+    token = uuid.UUID("00000000-0000-4000-8000-000000000007")
+    print(await c.fetchval('SELECT sale FROM shop."Refund" WHERE token = $1', token))
+asyncio.run(main(sys.argv[1]))
+"""
+
+
+@pytest.fixture(scope="module")
+def twins(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Twins]:
+    with open_twins(tmp_path_factory.mktemp("tables")) as twins:
+        for login in (twins.lake, twins.postgres):
+            assert "ERROR" not in psql(login, SETUP)
+        yield twins
+
+
+def test_jdbc(twins: Twins) -> None:
+    found, expected = (jdbc(login, "shop") for login in (twins.lake, twins.postgres))
+    calls = ["primary keys", "imported keys", "exported keys", "cross reference", "indexes"]
+    for call in [*calls, "columns", "row identifier"]:
+        assert len(expected[call]) > 1, call
+        rows = [own[call] for own in (found, expected)]
+        if call == "indexes":
+            # The number of rows and pages are estimates.
+            rows = [[row.split("|")[:10] + row.split("|")[12:] for row in own] for own in rows]
+        assert rows[0] == rows[1], call
+
+
+@pytest.mark.parametrize("table", ["customer", "sale"])
+def test_sqlalchemy_reflection(twins: Twins, table: str) -> None:
+    found, expected = (sqlalchemy.inspect(engine(own)) for own in (twins.lake, twins.postgres))
+    constraints = ["pk_constraint", "foreign_keys", "unique_constraints", "check_constraints"]
+    for subject in ["columns", "indexes", "table_comment", *constraints]:
+        own, other = (repr(getattr(i, f"get_{subject}")(table, "shop")) for i in (found, expected))
+        assert own == other, subject
+    assert sorted(found.get_sequence_names("shop")) == sorted(expected.get_sequence_names("shop"))
+
+
+def test_parameter_types(twins: Twins) -> None:
+    def types(login: Login) -> dict[str, list[int]]:
+        found = {}
+        with psycopg.connect(**login, autocommit=True) as c:
+            for sql in PARAMETERS:
+                c.pgconn.prepare(b"", sql.encode())
+                described = c.pgconn.describe_prepared(b"")
+                assert described.nparams, (sql, described.error_message)
+                found[sql] = [described.param_type(at) for at in range(described.nparams)]
+        return found
+
+    compatible = {**twins.lake, "options": "-c postgres_compatibility=on"}
+    assert types(compatible) == types(twins.postgres)
+
+
+def test_asyncpg_binds_by_the_described_types(twins: Twins) -> None:
+    lines = output(ROOT / ".venv-drivers/bin/python", "-c", ASYNCPG, url(twins.lake)).splitlines()
+    assert lines == ["1 day, 12:00:00", *["2026-01-31 22:30:00+00:00"] * 2, "10"]
