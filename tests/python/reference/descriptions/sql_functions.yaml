@@ -113,9 +113,12 @@ sections:
     version(): The server version.
     col_description(table_oid, position): A column's description from its pack.
     format_type(type_oid, modifier): The PostgreSQL name of a type.
-    has_database_privilege([user,] database, privilege); has_schema_privilege([user,] schema, privilege): Whether a user, group or role has `CONNECT`, `RAW`, `USAGE` or `FILES`.
-    has_table_privilege([user,] table, privilege); has_any_column_privilege([user,] table, privilege); has_column_privilege([user,] table, column, privilege): Whether a user, group or role has a privilege, such as `SELECT` or `UNMASK`.
-    pg_get_constraintdef(oid); pg_get_indexdef(oid): The definition of a key or its index.
+    has_database_privilege([user,] database, privilege); has_schema_privilege([user,] schema, privilege): Whether a user, group or role has a privilege, such as `CONNECT`, `CREATE` or `USAGE`.
+    has_table_privilege([user,] table, privilege); has_any_column_privilege([user,] table, privilege); has_column_privilege([user,] table, column, privilege); has_sequence_privilege([user,] sequence, privilege): Whether a user, group or role has a privilege, such as `SELECT`, `INSERT` or `UNMASK`.
+    pg_get_constraintdef(oid); pg_get_indexdef(oid): The definition of a constraint or an index.
+    pg_get_serial_sequence(table, column): The name of the sequence that a column owns.
+    pg_sequence_last_value(sequence): The last value that was taken, or null.
+    pg_my_temp_schema(): The OID of `pg_temp`, or 0 while it is empty.
     pg_get_userbyid(oid): A role's name.
     pg_relation_size(table); pg_table_size(table); pg_total_relation_size(table): A table's size in bytes.
     pg_table_is_visible(oid); pg_type_is_visible(oid): Whether the name resolves without a schema.
@@ -129,8 +132,8 @@ sections:
     row_security_active(table): Whether row policies apply to the current user.
     has_function_privilege([user,] function, privilege); pg_function_is_visible(oid): Every function is visible and can be executed.
     getdatabaseencoding(); pg_client_encoding(); pg_char_to_encoding(name): The name or number of `UTF8`.
-    pg_indexes_size(table); pg_my_temp_schema(); pg_is_other_temp_schema(oid); pg_relation_is_publishable(oid); pg_partition_ancestors(oid): Zero, false or no rows. Provided for PostgreSQL clients.
-    pg_get_function_arguments(oid); pg_get_function_identity_arguments(oid); pg_get_function_result(oid); pg_get_function_sqlbody(oid); pg_get_functiondef(oid); pg_get_ruledef(oid); pg_get_statisticsobjdef_columns(oid); pg_get_triggerdef(oid); pg_tablespace_location(oid); pg_collation_is_visible(oid); pg_conversion_is_visible(oid); pg_opclass_is_visible(oid); pg_operator_is_visible(oid); pg_opfamily_is_visible(oid); pg_statistics_obj_is_visible(oid); pg_ts_config_is_visible(oid); pg_get_serial_sequence(table, column): Null, because these objects cannot be created.
+    pg_indexes_size(table); pg_is_other_temp_schema(oid); pg_relation_is_publishable(oid); pg_partition_ancestors(oid): Zero, false or no rows. Provided for PostgreSQL clients.
+    pg_get_function_arguments(oid); pg_get_function_identity_arguments(oid); pg_get_function_result(oid); pg_get_function_sqlbody(oid); pg_get_functiondef(oid); pg_get_ruledef(oid); pg_get_statisticsobjdef_columns(oid); pg_get_triggerdef(oid); pg_tablespace_location(oid); pg_collation_is_visible(oid); pg_conversion_is_visible(oid); pg_opclass_is_visible(oid); pg_operator_is_visible(oid); pg_opfamily_is_visible(oid); pg_statistics_obj_is_visible(oid); pg_ts_config_is_visible(oid): Null, because these objects cannot be created.
     pg_encoding_to_char(encoding): Always `UTF8`.
     pg_is_in_recovery(): True if `default_transaction_read_only` is on and `postgres_compatibility` is off.
     set_config(name, value, is_local): Like `SET [LOCAL]`, from the next statement on. Only on the PostgreSQL listener.
@@ -141,9 +144,9 @@ sections:
     pg_stat_get_snapshot_timestamp(): The time of the statement.
     txid_current(): The catalog version that the query reads.
     acldefault(kind, owner): The privileges that the catalog reports for every table.
-    obj_description(oid [, catalog]): The description of a mart, view or metric model.
+    obj_description(oid [, catalog]): The description of a relation, constraint or index.
     pg_get_viewdef(view): The query that defines a view.
-    pg_get_expr(expression, oid): The text of a condition in `pg_policy`.
+    pg_get_expr(expression, oid): The text of a default or a condition in the catalog.
     shobj_description(oid, catalog); pg_get_partkeydef(oid): Always null. Provided for PostgreSQL clients.
 
 # Arguments of the DataFusion functions for which the node reports no syntax, or a wrong one.
