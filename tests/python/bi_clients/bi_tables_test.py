@@ -10,7 +10,7 @@ from bi_shop import USER, result, statements
 from bi_tables import Twins, open_twins, run_script
 
 QUERIES = statements("constraints")
-OWN_TABLES = ("--table=shop.*", "--table=public.*")
+NO_LAYERS = "--exclude-schema=bronze|silver|gold|platinum|metrics|system"
 COMPATIBLE = {"options": "-c postgres_compatibility=on"}
 
 
@@ -20,8 +20,8 @@ def twins(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Twins]:
         yield twins
 
 
-def transfer(source: Login, target: Login, script: Path, *flags: str) -> Login:
-    output("pg_dump", "--schema=shop", f"--file={script}", *flags, url(source))
+def transfer(source: Login, target: Login, script: Path) -> Login:
+    output("pg_dump", NO_LAYERS, "--no-owner", f"--file={script}", url(source))
     run_script(target, script)
     return target
 
@@ -42,18 +42,15 @@ def test_psql(twins: Twins, line: str) -> None:
 
 
 def test_a_dump_restores_into_postgresql(twins: Twins, tmp_path: Path) -> None:
-    target, script = twins.new_database("restored"), tmp_path / "dump.sql"
-    output("pg_dump", *OWN_TABLES, f"--file={script}", url(twins.lake))
-    psql(target, "CREATE SCHEMA shop")
-    run_script(target, script)
+    target = transfer(twins.lake, twins.new_database("restored"), tmp_path / "dump.sql")
     assert pg_dump(target) == pg_dump(twins.postgres)
 
 
 def test_a_dump_of_postgresql_restores(twins: Twins, tmp_path: Path) -> None:
     script, owner = tmp_path / "dump.sql", "user@globex.example"
     lake = twins.node.postgres(twins.node.tenant("globex"), user=owner, dbname="globex")
-    transfer(twins.postgres, lake, script, "--no-owner")
-    back = transfer(lake, twins.new_database("back"), script, "--no-owner")
+    transfer(twins.postgres, lake, script)
+    back = transfer(lake, twins.new_database("back"), script)
     # PostgreSQL prints some conditions differently once it has restored them.
     direct = transfer(twins.postgres, twins.new_database("direct"), script)
     assert pg_dump(back) == pg_dump(direct)

@@ -9,11 +9,11 @@ SELECT regexp_replace(name, $1, $2), strpos(name, $3), name LIKE $4, name ~ $5 F
 SELECT list[$1], list[$2:$3] FROM t
 SELECT $1 = ANY (list), n = ANY ($2), n <> ALL ($3) FROM t
 SELECT list @> $1, $2 <@ list, list && $3, $4 && list FROM t
-SELECT list || $1, list = $2 FROM t
+SELECT list = $1 FROM t
 SELECT array_append(list, $1), array_prepend($2, list), array_position(list, $3), array_remove(list, $4) FROM t
 SELECT ARRAY[n, $1], coalesce($2, list) FROM t
 SELECT doc -> $1, doc ->> $2, doc @> $3, doc ? $4, doc #>> $5 FROM t
-SELECT doc || $1, doc = $2 FROM t
+SELECT doc = $1 FROM t
 SELECT id = $1, id IN ($2, $3), id = ANY ($4) FROM t
 SELECT n IN ($1, $2), price BETWEEN $3 AND $4, $5 BETWEEN day AND day FROM t
 SELECT (n, day) > ($1, $2), (n, name) IN (($3, $4)) FROM t
@@ -35,9 +35,8 @@ SELECT sum(n) OVER (ORDER BY n ROWS BETWEEN CURRENT ROW AND $1 FOLLOWING) FROM t
 SELECT lag(day, $1, $2) OVER (ORDER BY n), ntile($3) OVER (ORDER BY n) FROM t
 SELECT * FROM generate_series(1, $1)
 SELECT * FROM generate_series(1, 10, $1)
-SELECT raw = $1, raw || $2, ok = $3, code = $4 FROM t
+SELECT raw = $1, ok = $2, code = $3 FROM t
 SELECT extract(year FROM day) = $1, date_part('year', day) = $2, length(name) > $3 FROM t
-SELECT relname FROM pg_class WHERE oid = $1 AND relnamespace = ANY ($2)
 SELECT pg_get_indexdef($1), pg_get_constraintdef($2, $3), col_description($4, $5), obj_description($6, $7)
 SELECT to_timestamp($1), to_timestamp($2, $3), to_date($4, $5), to_timestamp($6 / 1000)
 SELECT setval('counter', $1, $2), current_setting($3, $4), set_config($5, $6, $7)

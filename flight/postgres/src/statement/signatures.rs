@@ -48,6 +48,7 @@ pub(super) fn argument_type(&(function, position): &(&str, usize), is_last: bool
             | "pg_get_indexdef",
             0,
         ) => Type::OID,
+        ("obj_description", 1) => Type::NAME,
         ("setval", 1) => Type::INT8,
         ("current_setting" | "pg_get_constraintdef", 1)
         | ("pg_get_indexdef" | "set_config" | "setval", 2) => Type::BOOL,

@@ -221,6 +221,10 @@ impl Template {
             } else if before(1).eat("=>") && from(at + 1).eat_any(&[")", ","]) {
                 let function = calls.last().map_or("", |call| call.0);
                 placeholder.expected = named_argument_type(function, before(2).peek());
+            } else if calls.last().is_some_and(|call| call.0.eq_ignore_ascii_case("overlay"))
+                && before(1).eat_any(&["from", "for"])
+            {
+                placeholder.expected = Some(Type::INT4);
             }
             template.placeholders.push(placeholder);
         }

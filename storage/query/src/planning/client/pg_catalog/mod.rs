@@ -15,7 +15,7 @@ use std::collections::{HashMap, HashSet};
 
 use lakewright_storage::error::Result;
 
-use super::relations::{schema_oid, Relation};
+use super::relations::{schema_oid, schemas, Relation, PUBLIC};
 use super::table::{table, Generator, Metadata, SparseRow};
 use crate::relations::system::cells::{number, text, Cell};
 use crate::relations::views::names::TEMPORARY;
@@ -184,6 +184,10 @@ fn descriptions(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
         {
             out.extend(description.map(|own| row(("pg_class", r.oid), at, &own)));
         }
+    }
+    // A dump would remove PostgreSQL's comment if it were missing.
+    if schemas(known.scope)?.iter().any(|name| name == PUBLIC) {
+        out.push(row(("pg_namespace", schema_oid(PUBLIC)), 0, "standard public schema"));
     }
     for key in keys::keys(known)? {
         out.extend(key.comment.as_ref().map(|own| row(key.address(), 0, own)));

@@ -6,10 +6,11 @@ use std::net::SocketAddr;
 use chrono::{Days, Offset as _, TimeZone as _, Utc};
 use chrono_tz::{OffsetComponents as _, OffsetName as _, TzOffset, TZ_VARIANTS};
 use datafusion::sql::sqlparser::keywords::ALL_KEYWORDS;
+use lakewright_proto::quote;
 use lakewright_storage::error::Result;
 
 use super::{indexes, policies, type_names, DATABASE, HEAP, OWNER, TABLESPACE};
-use crate::planning::client::relations::{schema_oid, schemas};
+use crate::planning::client::relations::{schema_oid, schemas, PUBLIC};
 use crate::planning::client::table::{Generator, Metadata, SparseRow, KEYWORDS};
 use crate::planning::client::{identifiers, setting_value};
 use crate::relations::activity::QueryState;
@@ -26,6 +27,7 @@ pub(crate) static TABLES: &[Generator] = &[
                     ("oid", number(schema_oid(name))),
                     ("nspname", text(name)),
                     ("nspowner", number(OWNER)),
+                    ("nspacl", if name == PUBLIC { public_privileges(known) } else { Cell::Null }),
                 ]
             };
             Ok(schemas(known.scope)?.iter().map(row).collect())
@@ -85,6 +87,12 @@ pub(crate) static TABLES: &[Generator] = &[
         },
     },
 ];
+
+/// Returns PostgreSQL's initial privileges on `public`. A dump would revoke those that are missing.
+fn public_privileges(known: &Metadata<'_>) -> Cell {
+    let owner = quote::identifier(&known.scope.session_settings.user);
+    Cell::Texts(vec![format!("{owner}=UC/{owner}"), format!("=U/{owner}")])
+}
 
 fn keyword(word: &str) -> SparseRow {
     let word = word.to_lowercase();
