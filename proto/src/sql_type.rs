@@ -24,6 +24,8 @@ pub enum SqlType {
     Varchar,
     /// A UUID, stored as a string.
     Uuid,
+    /// The address of a row, stored as a string.
+    Tid,
     /// `json`, stored as a string.
     Json,
     /// `jsonb`, stored as a string.
@@ -65,6 +67,7 @@ impl SqlType {
             "real" => Some(Self::Real),
             "varchar" => Some(Self::Varchar),
             "uuid" => Some(Self::Uuid),
+            "tid" => Some(Self::Tid),
             "json" => Some(Self::Json),
             "jsonb" => Some(Self::Jsonb),
             _ => {
@@ -87,6 +90,7 @@ impl SqlType {
             Self::Real => "float4",
             Self::Varchar => "varchar",
             Self::Uuid => "uuid",
+            Self::Tid => "tid",
             Self::Json => "json",
             Self::Jsonb => "jsonb",
             Self::Enum(_) => "text",

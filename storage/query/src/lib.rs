@@ -45,6 +45,7 @@ pub use crate::statements::short::{Pattern, ShortPlan, ShortQuery, ShortText};
 pub use crate::statements::trace::found::Traced;
 pub use lakewright_sql::notices::of_setting as setting_notice;
 pub use lakewright_sql::rewrite::limits::check_text as check_statement_text;
+pub use lakewright_sql::text;
 
 /// Grants, row policies and masks.
 pub mod access {
@@ -91,7 +92,8 @@ pub mod sample {
 /// Transactions that write SQL tables.
 pub mod tables {
     pub use crate::planning::client::sequences::may_use_sequences;
-    pub use crate::relations::tables::files::WriteHost;
+    pub use crate::relations::tables::ctid::parse_tid;
+    pub use crate::relations::tables::files::{in_utc, WriteHost};
     pub use crate::relations::tables::origins::Supply;
     pub use crate::relations::tables::sequences::session::{SequenceAccess, SequenceValues};
     pub use crate::relations::views::LOAD_COLUMN;

@@ -121,6 +121,11 @@ impl Store {
         Self::unchecked(inner, label).checked()
     }
 
+    /// Returns a handle for reading through the [`Self::inner`] of another.
+    pub fn sharing(inner: Arc<dyn ObjectStore>) -> Self {
+        Self { inner, label: Arc::from(""), owner: None, uploads: None, local: None }
+    }
+
     /// Adds the checksums of a lake, which the files of a source do not have.
     fn checked(self) -> Self {
         Self { inner: Arc::new(CheckedStore::new(self.inner)), ..self }

@@ -110,6 +110,7 @@ impl Validator<'_> {
             SqlType::Numeric => matches!(kind, FieldType::Decimal { .. }),
             SqlType::Real => kind == FieldType::Float,
             SqlType::Char(_) | SqlType::Varchar | SqlType::Uuid => kind == FieldType::Text,
+            SqlType::Tid => false,
             SqlType::Enum(_) => kind == FieldType::Text && !is_list,
             SqlType::Json | SqlType::Jsonb => kind == FieldType::Json,
         });

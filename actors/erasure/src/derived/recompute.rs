@@ -19,7 +19,7 @@ use lakewright_actors::pipeline::subject::can_identify;
 use lakewright_catalog::records::{GoldBuild, Table};
 use lakewright_proto::{quote, Error, ErrorCode, Layer, TenantId};
 use lakewright_query::marts::{stored_table, Coupling, Replay, Role};
-use lakewright_query::tables::Supply;
+use lakewright_query::tables::{in_utc, Supply};
 use lakewright_query::QueryEngine;
 use lakewright_storage::{Result, StorageError};
 
@@ -163,6 +163,8 @@ pub(super) fn hash_column(
     is_unordered: bool,
     hashes: &mut [DefaultHasher],
 ) -> Result<()> {
+    // A query is repeated in the time zone in which it ran.
+    let column = cast(column, &in_utc(column.data_type()))?;
     let options = FormatOptions::default().with_null("\0");
     let values = ArrayFormatter::try_new(column.as_ref(), &options)?;
     for (row, hash) in hashes.iter_mut().enumerate() {

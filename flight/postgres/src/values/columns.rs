@@ -45,6 +45,7 @@ impl Column {
             Type::INT2 => 2,
             Type::INT4 | Type::OID | Type::FLOAT4 | Type::DATE => 4,
             Type::INT8 | Type::FLOAT8 | Type::TIME | Type::TIMESTAMP | Type::TIMESTAMPTZ => 8,
+            Type::TID => 6,
             Type::INTERVAL | Type::UUID => 16,
             _ => -1,
         }

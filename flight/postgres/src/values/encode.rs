@@ -14,6 +14,7 @@ use arrow::json::writer::{make_encoder, EncoderOptions};
 use bytes::BufMut;
 use lakewright_proto::time::DAY_US;
 use lakewright_query::query_error;
+use lakewright_query::tables::parse_tid;
 use lakewright_sql::functions::format_array;
 use pgwire::api::Type;
 use tokio_postgres::types::Kind;
@@ -138,6 +139,13 @@ fn binary(values: &ArrayRef, of: &Type, style: &Style) -> Result<Cells> {
             // The first byte is the version of the format.
             let texts = text(values, style)?;
             each(&texts, |row, out| out.write_all(&[1]).and(out.write_all(texts.value(row))).ok())
+        }
+        Type::TID => {
+            let texts = text(values, style)?;
+            each(&texts, |row, out| {
+                let (block, offset) = parse_tid(str::from_utf8(texts.value(row)).ok()?)?;
+                out.write_all(&block.to_be_bytes()).and(out.write_all(&offset.to_be_bytes())).ok()
+            })
         }
         Type::UUID => {
             let texts = text(values, style)?;

@@ -220,6 +220,7 @@ pub(super) fn binary_to_text(mut bytes: &[u8], of: &Type) -> Option<String> {
         (Type::FLOAT8, 8) => format!("{:e}", bytes.get_f64()),
         (Type::NUMERIC, _) => numeric::to_text(bytes)?,
         (Type::BYTEA, _) => format!("\\x{}", hex::encode(bytes)),
+        (Type::TID, 6) => format!("({},{})", bytes.get_u32(), bytes.get_u16()),
         (Type::UUID, 16) => Uuid::from_slice(bytes).ok()?.to_string(),
         (Type::DATE, 4) => time(DAY_US.checked_mul(bytes.get_i32().into())?)?.date().to_string(),
         (Type::TIME, 8) => {

@@ -27,6 +27,7 @@ use crate::relations::marts::inputs;
 use crate::relations::relation::{Named, Relation};
 use crate::relations::scope::{Scope, SEARCH};
 use crate::relations::system::SystemProvider;
+use crate::relations::tables::scan::with_ctid;
 
 /// A tenant's catalog.
 #[derive(Debug)]
@@ -113,6 +114,9 @@ pub(crate) async fn provider(
     match found {
         Some(found) if layer == Layer::Silver && name.ends_with("__changes") => {
             Ok(Some(net_changes(name, found).map_err(|e| query_error(&e))?))
+        }
+        Some(found) if layer == Layer::Gold && scope.shows_ctid_of(name)? => {
+            Ok(Some(Box::pin(with_ctid(scope, found)).await?))
         }
         found => Ok(found),
     }

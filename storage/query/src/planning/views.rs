@@ -31,6 +31,7 @@ use crate::planning::planner::Planner;
 use crate::planning::result_types;
 use crate::relations::names::normalized;
 use crate::relations::scope::{search, Scope};
+use crate::relations::tables::scan::{hidden_columns, ADDRESS};
 use crate::relations::views::{invalid, SavedView, Views, DAY_COLUMN, INSERTED};
 
 /// Maximum nesting of views.
@@ -105,9 +106,9 @@ async fn view_provider(
         require_in_snapshot(&planner.scope, &key)?;
     }
     match view.rows() {
-        _ if own.is_checking && view.materialized => stand_in(&view).map(Some),
+        _ if own.is_checking && view.materialized => stand_in(&planner.scope, &view).map(Some),
         Some(rows) => Box::pin(rows.provider(&planner.scope, &key, &view)).await.map(Some),
-        None if view.is_stored() && is_gold && key == name => Ok(None),
+        None if view.is_stored() && is_gold && key == name && !own.shows_ctid => Ok(None),
         None if view.is_stored() => {
             let Some(gold) = TenantCatalog(planner.scope.clone()).schema("gold") else {
                 return Ok(None);
@@ -145,8 +146,10 @@ pub(crate) fn hidden_in_view(
     let found = scope.view_named(qualifiers.last().map(String::as_str), name)?;
     Ok(found.map(|(_, view)| {
         let extra = extra.filter(|extra| view.columns.iter().any(|(name, _)| name == extra));
-        let own = build_columns(&view).into_iter().map(|field| field.name().clone());
-        own.chain(extra.map(str::to_owned)).collect()
+        // The rows that a statement returns store their addresses.
+        let address = view.columns.last().map(|(name, _)| name.as_str()).filter(|n| *n == ADDRESS);
+        let own = build_columns(scope, &view).into_iter().map(|field| field.name().clone());
+        own.chain(extra.into_iter().chain(address).map(str::to_owned)).collect()
     }))
 }
 
@@ -209,18 +212,16 @@ fn state_with(scope: &Scope, state: &SessionState, views: &Arc<Providers>) -> Op
 }
 
 /// Returns the columns that a build has added to a view's own.
-fn build_columns(view: &SavedView) -> Vec<Field> {
+fn build_columns(scope: &Scope, view: &SavedView) -> Vec<Field> {
     let day = (!view.has_own_day()).then(|| Field::new(DAY_COLUMN, DataType::Date32, true));
     let all = gold_columns().into_iter().chain(day);
-    all.filter(|_| view.is_stored())
-        .chain(view.rows().and_then(|rows| rows.address_column()))
-        .collect()
+    all.filter(|_| view.is_stored()).chain(hidden_columns(scope, view)).collect()
 }
 
 /// Returns an empty table that represents a materialized view while a change is checked, because
 /// its stored columns may be outdated.
-fn stand_in(view: &SavedView) -> Result<Provider, Error> {
-    let mut fields = build_columns(view);
+fn stand_in(scope: &Scope, view: &SavedView) -> Result<Provider, Error> {
+    let mut fields = build_columns(scope, view);
     fields.extend(view.schema().fields().iter().map(|field| field.as_ref().clone()));
     let schema = Schema::new(fields);
     let table =

@@ -82,6 +82,7 @@ fn result_kind(name: &str, first: &Type, result: &Type) -> Kind {
         "array_length" | "array_ndims" | "array_position" | "array_positions" | "array_upper"
         | "cardinality" | "json_length" | "ntile" | "regexp_instr" => Kind::Int4,
         "bit_length" | "character_length" | "strpos" => Kind::Int4,
+        "tid_in" => Kind::Named("tid"),
         "uuid" | "uuid_in" => Kind::Named("uuid"),
         _ if selects(name) => declared_kind(ResultType::OfArgument, first, result),
         _ => result.kind,

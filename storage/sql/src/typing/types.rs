@@ -13,7 +13,8 @@ pub const PG_TYPE: &str = "pg_type";
 pub(super) const UNCONSTRAINED: DataType = DataType::Decimal256(76, MAX_SCALE as i8);
 /// Up to this scale, 128 bits leave room for any `bigint`.
 const NARROW_SCALE: i32 = 18;
-const NAMES: [&str; 8] = ["bpchar", "char", "json", "jsonb", "name", "oid", "uuid", "varchar"];
+const NAMES: [&str; 9] =
+    ["bpchar", "char", "json", "jsonb", "name", "oid", "tid", "uuid", "varchar"];
 
 /// A PostgreSQL type, or that of an array's elements. The common type of several is the greatest.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]

@@ -43,12 +43,22 @@ impl Bounds {
 
     /// Returns whether a file may match, based on the footer statistics of an integer column.
     pub(crate) fn meets_footer(&self, footer: &ParquetMetaData, column: &str) -> bool {
-        let range = |group: &RowGroupMetaData| {
+        footer.row_groups().iter().any(|group| self.meets_group(group, column))
+    }
+
+    /// Does the same for one row group.
+    pub(crate) fn meets_group(&self, group: &RowGroupMetaData, column: &str) -> bool {
+        let range = || {
             let chunk = group.columns().iter().find(|c| c.column_path().parts() == [column])?;
-            let Statistics::Int64(values) = chunk.statistics()? else { return None };
-            Some((*values.min_opt()?, *values.max_opt()?))
+            match chunk.statistics()? {
+                Statistics::Int32(own) => {
+                    Some(((*own.min_opt()?).into(), (*own.max_opt()?).into()))
+                }
+                Statistics::Int64(own) => Some((*own.min_opt()?, *own.max_opt()?)),
+                _ => None,
+            }
         };
-        footer.row_groups().iter().any(|group| range(group).is_none_or(|range| self.meets(range)))
+        range().is_none_or(|range| self.meets(range))
     }
 
     fn narrow(&mut self, column: &str, e: &Expr) {

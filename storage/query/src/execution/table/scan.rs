@@ -2,6 +2,7 @@
 
 pub(crate) mod altered;
 pub(crate) mod by_key;
+pub(crate) mod narrow;
 
 use std::collections::{HashMap, HashSet};
 use std::fmt;
@@ -150,6 +151,15 @@ impl SnapshotTable {
     /// Returns whether the table is unchanged since this snapshot.
     pub(crate) fn is_of(&self, table: &Table) -> bool {
         self.snapshot.table == *table
+    }
+
+    pub(crate) fn data_files(&self) -> &[SilverFile] {
+        &self.snapshot.files
+    }
+
+    /// Returns the columns with their IDs.
+    pub(crate) fn stored(&self) -> &SchemaRef {
+        &self.stored
     }
 
     /// Returns the number of files.

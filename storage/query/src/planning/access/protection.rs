@@ -24,6 +24,7 @@ use crate::relations::access::table_masks::TableMasks;
 use crate::relations::access::{denied, Address, Derivation, Rights};
 use crate::relations::marts::{days, last_build};
 use crate::relations::scope::Scope;
+use crate::relations::tables::ctid::CTID;
 use crate::relations::views::names::key;
 use crate::relations::views::{Views, QUERY_SEED};
 
@@ -136,6 +137,7 @@ fn protect(
     }
     let is_traceable = lacking(&own, Privilege::Trace).is_empty();
     let (mut masked, table_masks) = (BTreeMap::new(), TableMasks::new(rights, &own));
+    let has_ctid = layer == Layer::Gold && scope.shows_ctid_of(&key(Some(schema), name))?;
     let seeded = scope.seeded_table(&address)?;
     let own_mask = |column: &str| match &seeded {
         Some((schema, name)) => table_masks.cause(&key(Some(schema), name), ANY_COLUMN),
@@ -145,7 +147,7 @@ fn protect(
     for column in columns.fields().iter().map(|field| field.name()) {
         let cause = match derivation.as_ref().map(|found| found.columns.get(column)) {
             // A trace shows the whole row, including its keys and raw columns.
-            _ if is_traceable => None,
+            _ if is_traceable || column == CTID && has_ctid => None,
             None if scope.access.sees_keys && KEYS.contains(&column.as_str()) => None,
             None => masks.cause(layer, name, column)?,
             Some(None) if KEYS.contains(&column.as_str()) => masks.raw(),

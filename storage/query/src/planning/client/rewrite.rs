@@ -11,6 +11,7 @@ mod catalog_types;
 pub(crate) mod result;
 mod sets;
 mod system;
+pub(super) mod tids;
 
 use std::ops::ControlFlow;
 
@@ -100,6 +101,7 @@ impl VisitorMut for Rewrite<'_> {
         {
             *expr = rewritten;
         }
+        tids::order(expr);
         match expr {
             Expr::Function(f) if self.is_postgres && f.args == FunctionArguments::None => {
                 match last(&f.name).as_str() {
@@ -250,6 +252,7 @@ fn cast(value: &mut Expr, data_type: &mut DataType) -> Option<Expr> {
     };
     *data_type = match name.as_str() {
         REGCLASS | REGTYPE | REGNAMESPACE => return Some(call(&name, vec![take_expr(value)])),
+        "tid" => return Some(call(tids::TID_IN, vec![take_expr(value)])),
         "regproc" | "regprocedure" | "regrole" | "regoper" | "regoperator" | "regcollation" => {
             if let Expr::Value(literal) = value {
                 if let Value::SingleQuotedString(name) = &mut literal.value {

@@ -37,6 +37,7 @@ use crate::planning::{
 };
 use crate::relations::names::normalized;
 use crate::relations::scope::{Scope, SEARCH};
+use crate::relations::tables::ctid;
 
 /// The column that holds unmapped fields.
 const EXTRA: &str = "_extra";
@@ -130,6 +131,19 @@ impl Planner {
 
     /// `is_result` is false for views and models, whose columns must not depend on the session.
     async fn resolve_sql(&self, sql: &str, is_result: bool) -> Result<LogicalPlan, Error> {
+        if self.scope.views.shows_ctid || !ctid::is_named(sql) {
+            return self.resolve_text(sql, is_result).boxed().await;
+        }
+        let mut planner = Box::new(self.clone());
+        planner.scope.views.shows_ctid = true;
+        match planner.resolve_text(sql, is_result).boxed().await {
+            // The name can also mean an ordinary column, which it must not make ambiguous.
+            Err(error) => self.resolve_text(sql, is_result).boxed().await.map_err(|_| error),
+            plan => plan,
+        }
+    }
+
+    async fn resolve_text(&self, sql: &str, is_result: bool) -> Result<LogicalPlan, Error> {
         let sql_dialect = self.state.config().options().sql_parser.dialect;
         limits::check_text(sql, sql_dialect.as_ref())?;
         let mut statement = dialect::parse(sql).map_err(|e| query_error(&e))?;

@@ -14,9 +14,11 @@ use uuid::Uuid;
 
 use super::computed::{Replay, Spool};
 use super::packs::LoadedPack;
+use crate::relations::client::session_settings::SessionSettings;
 use crate::relations::relation::Relation;
 use crate::relations::resources::RESTRICTED;
 use crate::relations::scope::{search, Scope};
+use crate::relations::views::Views;
 
 /// Replaces tables as a query refers to them.
 pub trait Substitute: Send + Sync {
@@ -120,7 +122,11 @@ impl Scope {
         let mut scope = self.unrestricted();
         scope.hidden = RESTRICTED.into();
         scope.search = search(None);
-        scope.session_settings = Arc::default();
+        let views = Views::of(std::slice::from_ref(pack));
+        // The queries that have filled a table ran in their session's zone.
+        let zone = views.project.as_ref().and_then(|project| project.zone.as_deref());
+        scope.session_settings =
+            Arc::new(SessionSettings { zone: zone.map(Arc::from), ..SessionSettings::default() });
         scope.last = None;
         scope.views = Default::default();
         scope.overlay.pack = Some(Arc::clone(pack));

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use arrow::compute::{cast_with_options, CastOptions};
 use arrow_array::{new_null_array, ArrayRef, RecordBatch, RecordBatchOptions};
-use arrow_schema::{ArrowError, DataType, Field, Schema, SchemaRef};
+use arrow_schema::{ArrowError, DataType, Field, FieldRef, Schema, SchemaRef};
 use futures::future::BoxFuture;
 use lakewright_proto::{Error, FileId, Layer, TableId};
 use lakewright_storage::object::Store;
@@ -55,6 +55,18 @@ pub(crate) fn widest(of: &DataType) -> DataType {
     }
 }
 
+/// Returns the type in which a table stores values that were computed in any time zone.
+pub fn in_utc(of: &DataType) -> DataType {
+    let inner =
+        |own: &FieldRef| Arc::new(Field::clone(own).with_data_type(in_utc(own.data_type())));
+    match of {
+        DataType::Timestamp(unit, Some(_)) => DataType::Timestamp(*unit, Some("UTC".into())),
+        DataType::List(item) => DataType::List(inner(item)),
+        DataType::Struct(fields) => DataType::Struct(fields.iter().map(inner).collect()),
+        other => other.clone(),
+    }
+}
+
 fn batch(schema: SchemaRef, columns: Vec<ArrayRef>, rows: usize) -> Result<RecordBatch, Error> {
     let options = RecordBatchOptions::new().with_row_count(Some(rows));
     RecordBatch::try_new_with_options(schema, columns, &options).map_err(failed)
@@ -82,6 +94,16 @@ pub(crate) fn conform(
             _ => Ok(new_null_array(field.data_type(), rows.num_rows())),
         }
     });
+    batch(Arc::clone(schema), columns.collect::<Result<_, _>>()?, rows.num_rows())
+}
+
+/// Converts rows to a schema by position.
+pub(crate) fn conform_in_order(
+    rows: &RecordBatch,
+    schema: &SchemaRef,
+) -> Result<RecordBatch, Error> {
+    let pairs = rows.columns().iter().zip(schema.fields());
+    let columns = pairs.map(|(values, field)| strict_cast(values, field.data_type()));
     batch(Arc::clone(schema), columns.collect::<Result<_, _>>()?, rows.num_rows())
 }
 

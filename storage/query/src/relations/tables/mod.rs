@@ -1,6 +1,7 @@
 //! SQL tables as data: the rows that a transaction sees, their layout and their origin.
 
 pub(crate) mod constraints;
+pub(crate) mod ctid;
 pub(crate) mod definition;
 pub(crate) mod files;
 pub(crate) mod listing;

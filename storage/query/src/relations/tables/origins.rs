@@ -16,6 +16,9 @@ pub(crate) struct SourceQuery {
     pub(crate) columns: BTreeMap<String, String>,
     /// The relations that it names, as `schema.name`.
     pub(crate) reads: BTreeSet<String>,
+    /// The time zone in which it ran, unless that was UTC.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) zone: Option<String>,
 }
 
 /// How a table got its rows, from the most traceable way to the least.

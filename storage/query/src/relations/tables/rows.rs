@@ -8,10 +8,13 @@ use arrow::compute::filter_record_batch;
 use arrow::row::{RowConverter, SortField};
 use arrow_array::{ArrayRef, BooleanArray, RecordBatch};
 use arrow_schema::{Field, Schema};
+use datafusion::common::ScalarValue;
+use datafusion::logical_expr::{ident, lit, Expr};
 use futures::TryStreamExt as _;
 use lakewright_catalog::keyspace::ErasureCounters;
 use lakewright_catalog::records::{ErasureStep, GoldBuild, Table};
 use lakewright_catalog::{Read as _, SilverFile};
+use lakewright_proto::sql_type::SqlType;
 use lakewright_proto::time::DAY_US;
 use lakewright_proto::{Error, ErrorCode, Layer, TableId};
 use lakewright_storage::clock::cluster_us;
@@ -21,15 +24,21 @@ use roaring::RoaringTreemap;
 use xxhash_rust::xxh3::xxh3_128;
 
 use super::conflict;
-use super::files::{conform, failed, Layout, StagedFile, WriteHost};
+use super::constraints::column_named;
+use super::ctid::{self, Counted};
+use super::files::{conform, failed, strict_cast, Layout, StagedFile, WriteHost};
 use super::origins::Lineage;
-use super::sequences::{shared, Sequences};
+use crate::execution::failure::query_error;
 use crate::relations::marts::{last_build, Part};
 use crate::relations::scope::Scope;
 use crate::relations::views::SavedView;
 
 /// The address of a row is the number of its part, followed by this many bits for its position.
 pub(super) const POSITION_BITS: u32 = 40;
+/// The address of a buffered row is this bit and the number in its `ctid`.
+pub(super) const IN_MEMORY: u64 = 1 << 62;
+/// The keys of up to this many new rows are looked up. For more, the table is scanned.
+const MAX_LOOKUPS: usize = 1_024;
 
 #[derive(Clone)]
 pub(crate) struct Rows {
@@ -42,6 +51,7 @@ pub(crate) struct Rows {
     pub(crate) files: Vec<(Arc<StagedFile>, RoaringTreemap)>,
     /// New rows that are too few for a file.
     pub(crate) buffer: Vec<RecordBatch>,
+    pub(crate) counted: Counted,
     /// The origin of the transaction's changes.
     pub(crate) lineage: Lineage,
     /// Whether the new rows belong to a seed, because all come from constants in `INSERT`.
@@ -54,6 +64,8 @@ pub(crate) struct Rows {
     floor: u64,
     /// The files to which the addresses of the running statement refer.
     pub(crate) addressed: Option<Vec<Part>>,
+    /// A scan may skip the rows that fail a filter of each of these lists.
+    pub(super) only_keys: Option<Vec<Vec<Expr>>>,
 }
 
 /// The committed table whose rows a transaction keeps.
@@ -65,7 +77,6 @@ pub(crate) struct Base {
     pub last_version: u64,
     /// The rows that this transaction has deleted.
     pub deleted: Vec<Part>,
-    pub sequences: Arc<Sequences>,
 }
 
 impl PartialEq for Rows {
@@ -146,12 +157,14 @@ impl Rows {
             base: None,
             files: Vec::new(),
             buffer: Vec::new(),
+            counted: Counted::default(),
             lineage: Lineage::default(),
             is_seed: false,
             failure: None,
             rounded: BTreeSet::new(),
             floor: scope.settled_floor(key)?,
             addressed: None,
+            only_keys: None,
         })
     }
 
@@ -177,13 +190,8 @@ impl Rows {
         let fields = rows.fields(view)?;
         rows.layout.define(&fields);
         let (first_version, last_version) = (scope.version, scope.version);
-        rows.base = Some(Base {
-            key: key.to_owned(),
-            first_version,
-            last_version,
-            deleted: Vec::new(),
-            sequences: shared(scope, table.id, key)?,
-        });
+        rows.base =
+            Some(Base { key: key.to_owned(), first_version, last_version, deleted: Vec::new() });
         Ok(rows)
     }
 
@@ -214,7 +222,57 @@ impl Rows {
 
     /// Returns no rows with the same columns.
     pub(crate) fn emptied(&self) -> Self {
-        Self { files: Vec::new(), buffer: Vec::new(), lineage: Lineage::default(), ..self.added() }
+        let (files, buffer, counted, lineage) = Default::default();
+        Self { files, buffer, counted, lineage, ..self.added() }
+    }
+
+    /// Adds rows to the buffer.
+    pub(crate) fn hold(&mut self, rows: &[RecordBatch]) {
+        self.buffer.extend_from_slice(rows);
+        self.counted.extend_to(self.buffer.iter().map(|rows| rows.num_rows() as u64).sum());
+    }
+
+    /// Returns the rows for a query that needs only those that share a key with a row of `new`.
+    pub(crate) fn sharing_keys(&self, new: &Self, keys: &[Vec<String>]) -> Result<Self, Error> {
+        let count: usize = new.buffer.iter().map(RecordBatch::num_rows).sum();
+        if count > MAX_LOOKUPS || !new.files.is_empty() {
+            return Ok(self.clone());
+        }
+        let mut all = Vec::new();
+        'keys: for key in keys {
+            let mut filters = Vec::new();
+            for name in key.iter().filter_map(|sql| column_named(sql)) {
+                match new.values_of(&name)? {
+                    // A key with a null is never shared.
+                    Some(values) if values.is_empty() => continue 'keys,
+                    Some(values) => filters.push(ident(name).in_list(values, false)),
+                    None => {}
+                }
+            }
+            all.push(filters);
+        }
+        Ok(Self { only_keys: Some(all), ..self.clone() })
+    }
+
+    /// Returns a column's buffered values without nulls, unless equal values can be stored unlike.
+    fn values_of(&self, name: &str) -> Result<Option<Vec<Expr>>, Error> {
+        let field = self.layout.schema.field_with_name(name).ok().filter(|field| {
+            let is_loose = matches!(
+                SqlType::of(field.metadata()),
+                Some(SqlType::Char(_) | SqlType::Json | SqlType::Jsonb)
+            );
+            !is_loose && !field.data_type().is_nested()
+        });
+        let (Some(field), mut all) = (field, Vec::new()) else { return Ok(None) };
+        for values in self.buffer.iter().filter_map(|rows| rows.column_by_name(name)) {
+            let values = strict_cast(values, field.data_type())?;
+            for row in 0..values.len() {
+                let value =
+                    ScalarValue::try_from_array(&values, row).map_err(|e| query_error(&e))?;
+                all.extend((!value.is_null()).then(|| lit(value)));
+            }
+        }
+        Ok(Some(all))
     }
 
     /// Fails if the rows may include those of a person who has been erased since.
@@ -301,22 +359,21 @@ impl Rows {
         Err(conflict(&self.layout.key))
     }
 
-    /// Deletes rows by their addresses. The buffered batches are numbered after the files.
+    /// Deletes rows by their addresses.
     pub(crate) fn delete(&mut self, addresses: &RoaringTreemap) -> Result<(), Error> {
         let parts = self.addressed.take().unwrap_or_default();
-        let mut positions = vec![RoaringTreemap::new(); parts.len() + self.buffer.len()];
+        let (mut positions, mut numbers) = (vec![RoaringTreemap::new(); parts.len()], Vec::new());
         for address in addresses {
+            if address & IN_MEMORY != 0 {
+                numbers.push(address ^ IN_MEMORY);
+                continue;
+            }
             let part = positions.get_mut((address >> POSITION_BITS) as usize);
             part.ok_or_else(|| conflict(&self.layout.key))?.insert(address % (1 << POSITION_BITS));
         }
-        for (rows, gone) in self.buffer.iter_mut().zip(positions.split_off(parts.len())) {
-            if !gone.is_empty() {
-                let kept: Vec<_> =
-                    (0..rows.num_rows() as u64).map(|at| !gone.contains(at)).collect();
-                *rows = filter_record_batch(rows, &BooleanArray::from(kept)).map_err(failed)?;
-            }
+        if !numbers.is_empty() {
+            self.delete_counted(&numbers.into_iter().collect())?;
         }
-        self.buffer.retain(|rows| rows.num_rows() > 0);
         for (Part { file, .. }, deleted) in parts.into_iter().zip(positions) {
             if let Some((_, own)) = self.files.iter_mut().find(|(own, _)| own.file.id == file.id) {
                 *own |= deleted;
@@ -326,6 +383,24 @@ impl Rows {
                     None => base.deleted.push(Part { file, deleted }),
                 }
             }
+        }
+        Ok(())
+    }
+
+    /// Deletes rows that were buffered when the statement began.
+    fn delete_counted(&mut self, gone: &RoaringTreemap) -> Result<(), Error> {
+        let mut numbers = self.counted.buffered.iter();
+        for rows in &mut self.buffer {
+            let own = numbers.by_ref().take(rows.num_rows());
+            let kept: Vec<_> = own.map(|number| !gone.contains(number)).collect();
+            *rows = filter_record_batch(rows, &BooleanArray::from(kept)).map_err(failed)?;
+        }
+        self.buffer.retain(|rows| rows.num_rows() > 0);
+        let flushed = gone - &self.counted.buffered;
+        self.counted.buffered -= gone;
+        for (staged, deleted) in &mut self.files {
+            let Some(numbers) = self.counted.of_flushed(staged.file.id) else { continue };
+            deleted.extend(flushed.iter().filter_map(|number| ctid::position(numbers, number)));
         }
         Ok(())
     }

@@ -1,47 +1,103 @@
-//! Reads a table that a transaction has changed, with the address of each row if a statement needs it.
+//! Reads a table that a transaction has changed, or whose rows a statement needs to name.
 
+use std::any::Any;
 use std::collections::HashMap;
+use std::fmt;
 use std::sync::Arc;
 
-use arrow_array::{ArrayRef, Int64Array, RecordBatch};
+use arrow_array::{ArrayRef, Int64Array, RecordBatch, StringArray};
 use arrow_schema::{DataType, Field, Schema, SchemaRef};
 use datafusion::catalog::{Session, TableProvider};
-use datafusion::error::{DataFusionError, Result as DfResult};
+use datafusion::error::Result as DfResult;
 use datafusion::execution::{SendableRecordBatchStream, TaskContext};
-use datafusion::logical_expr::{Expr, TableType};
+use datafusion::logical_expr::{Expr, TableProviderFilterPushDown, TableType};
 use datafusion::physical_plan::stream::RecordBatchStreamAdapter;
 use datafusion::physical_plan::streaming::{PartitionStream, StreamingTableExec};
 use datafusion::physical_plan::{project_schema, ExecutionPlan};
 use futures::{stream, StreamExt as _, TryStreamExt as _};
-use lakewright_proto::{async_impl, Error, Layer};
+use lakewright_proto::sql_type::SqlType;
+use lakewright_proto::{async_impl, Error, ErrorCode, Layer, TenantId};
 use lakewright_sql::declared;
+use lakewright_storage::deletion_vector::DeletedRows;
+use lakewright_storage::object::Store;
+use lakewright_storage::silver::rows_at;
 use lakewright_storage::table::evolve::has_dates;
 use lakewright_storage::table::schemas::MIXED_MIDNIGHTS;
 use lakewright_storage::table::stored_schema::query_schema;
+use roaring::RoaringTreemap;
 
+use super::ctid::{self, Counted, CTID};
 use super::files::conform;
-use super::rows::{Rows, POSITION_BITS};
+use super::rows::{Rows, IN_MEMORY, POSITION_BITS};
 use super::Batches;
-use crate::relations::marts::Part;
+use crate::execution::failure::external;
+use crate::execution::opaque::Opaque;
+use crate::execution::table::columns::lookup::listed_values;
+use crate::execution::table::scan::narrow::Files;
+use crate::execution::table::scan::SnapshotTable;
+use crate::relations::marts::{projection, Part};
 use crate::relations::relation::Named;
 use crate::relations::scope::Scope;
 use crate::relations::views::SavedView;
 
-/// The hidden column with a row's address. PostgreSQL reserves this name for the same purpose.
-pub(crate) const ADDRESS: &str = "ctid";
+/// The hidden column by which a statement names the rows that it deletes.
+pub(crate) const ADDRESS: &str = "lakewright_address";
+/// The prefix of the hidden columns that repeat others without converting their dates.
+pub(crate) const STORED: &str = "lakewright_stored_";
 
-#[derive(Clone, Debug)]
-struct Scan {
-    rows: Arc<Rows>,
-    parts: Arc<[Part]>,
-    schema: SchemaRef,
-    defaults: HashMap<String, Expr>,
+/// Returns the columns that the running statement sees in a relation besides the stored ones.
+pub(crate) fn hidden_columns(scope: &Scope, view: &SavedView) -> Vec<Field> {
+    let mut all = Vec::from_iter(ctid::is_shown(scope, view).then(ctid_field));
+    if let Some(rows) = view.rows().filter(|rows| rows.addressed.is_some()) {
+        all.push(Field::new(ADDRESS, DataType::Int64, true));
+        all.extend(rows.layout.schema.fields().iter().filter(|own| has_dates(own)).map(|own| {
+            Field::new(format!("{STORED}{}", own.name()), own.data_type().clone(), true)
+        }));
+    }
+    all
+}
+
+fn ctid_field() -> Field {
+    Field::new(CTID, DataType::Utf8, true)
+        .with_metadata([(SqlType::KEY.to_owned(), SqlType::Tid.to_string())].into())
+}
+
+/// Adds `ctid` to the committed rows of a table.
+pub(crate) async fn with_ctid(
+    scope: &Scope,
+    plain: Arc<dyn TableProvider>,
+) -> Result<Arc<dyn TableProvider>, Error> {
+    let Some(table) = (plain.as_ref() as &dyn Any).downcast_ref::<SnapshotTable>() else {
+        return Ok(plain);
+    };
+    let (store, mut parts) = (Store::sharing(Arc::clone(&scope.store)), Vec::new());
+    for file in table.data_files() {
+        parts.push(Part::open(&store, file).await?);
+    }
+    let mut fields = plain.schema().fields().to_vec();
+    let default = |name: &String| Some((name.clone(), plain.get_column_default(name)?.clone()));
+    let mut defaults: HashMap<_, _> = fields.iter().filter_map(|own| default(own.name())).collect();
+    defaults.insert(CTID.to_owned(), declared::default_of(&SqlType::Tid));
+    fields.push(Arc::new(Field::new(CTID, DataType::Utf8, true)));
+    let (stored, failure) = (Arc::clone(table.stored()), table.loss.clone());
+    let ((layer, name), source) = (table.name(), Source { store, parts, failure, changed: None });
+    let table = Table {
+        source: Opaque::new(source),
+        tenant: scope.tenant,
+        deletes: Arc::clone(&scope.deletes),
+        stored,
+        schema: Arc::new(Schema::new(fields)),
+        defaults,
+        shows_ctid: true,
+        plain: Some(plain),
+    };
+    Ok(Arc::new(Named::new(layer, &name, Arc::new(table))))
 }
 
 impl Rows {
-    /// Returns the column that `*` omits.
-    pub(crate) fn address_column(&self) -> Option<Field> {
-        self.addressed.as_ref().map(|_| Field::new(ADDRESS, DataType::Int64, true))
+    fn source(self: &Arc<Self>, parts: Vec<Part>) -> Opaque<Source> {
+        let (store, failure) = (self.host.store().clone(), self.failure.clone());
+        Opaque::new(Source { store, parts, failure, changed: Some(Arc::clone(self)) })
     }
 
     pub(crate) async fn provider(
@@ -51,81 +107,133 @@ impl Rows {
         view: &SavedView,
     ) -> Result<Arc<dyn TableProvider>, Error> {
         let mut fields = self.fields(view)?;
-        fields.extend(self.address_column());
-        let stored = Schema::new(fields);
-        let mut defaults = declared::defaults(&stored);
-        // A statement must copy these values as they are stored.
-        let shows_dates = !scope.views.is_writing || scope.session_settings.zone.is_none();
-        for field in stored.fields().iter().filter(|f| has_dates(f) && shows_dates) {
+        fields.extend(hidden_columns(scope, view));
+        let all = Schema::new(fields);
+        let mut defaults = declared::defaults(&all);
+        let shows_dates = !scope.views.is_writing
+            || scope.views.converts_dates
+            || scope.session_settings.zone.is_none();
+        for field in all.fields().iter().filter(|f| has_dates(f) && shows_dates) {
             defaults.insert(
                 field.name().clone(),
                 declared::dates::marker(field.metadata().contains_key(MIXED_MIDNIGHTS)),
             );
         }
-        let (parts, schema) = (self.parts(scope).await?.into(), query_schema(&stored));
-        let scan: Arc<dyn TableProvider> =
-            Arc::new(Scan { rows: Arc::clone(self), parts, schema, defaults });
+        let table: Arc<dyn TableProvider> = Arc::new(Table {
+            source: self.source(self.parts(scope).await?),
+            tenant: scope.tenant,
+            deletes: Arc::clone(&scope.deletes),
+            stored: Arc::clone(&self.layout.schema),
+            schema: query_schema(&all),
+            defaults,
+            shows_ctid: ctid::is_shown(scope, view),
+            plain: None,
+        });
         // Lineage needs every name, but passports know only committed tables.
         let committed = self.base.as_ref().map(|base| base.key.as_str());
         Ok(match if scope.views.is_writing { Some(key) } else { committed } {
-            Some(name) => Arc::new(Named::new(Layer::Gold, name, scan)),
-            None => scan,
+            Some(name) => Arc::new(Named::new(Layer::Gold, name, table)),
+            None => table,
         })
     }
 
     /// Streams the live rows of some parts and of the buffer.
     pub(crate) fn read(self: &Arc<Self>, parts: Vec<Part>, schema: &SchemaRef) -> Batches {
-        let (rows, schema) = (Arc::clone(self), Arc::clone(schema));
-        Scan { rows, parts: parts.into(), schema, defaults: HashMap::new() }.batches()
+        let (wanted, source) = (vec![None; parts.len()].into(), self.source(parts));
+        Scan { source, wanted, schema: Arc::clone(schema), shows_ctid: false }.batches()
     }
 }
 
-impl Scan {
-    fn batches(self) -> Batches {
-        if let Some(e) = &self.rows.failure {
-            return stream::iter([Err(e.clone())]).boxed();
+struct Source {
+    store: Store,
+    parts: Vec<Part>,
+    failure: Option<Error>,
+    /// The transaction's rows. Their files exist as long as they do.
+    changed: Option<Arc<Rows>>,
+}
+
+impl fmt::Debug for Source {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "rows of {} files", self.parts.len())
+    }
+}
+
+impl Source {
+    fn counted(&self) -> Option<&Counted> {
+        self.changed.as_ref().map(|rows| &rows.counted)
+    }
+
+    /// Returns the position in a part of the row that has a `ctid`.
+    fn position(&self, part: &Part, number: u64) -> Option<u64> {
+        if let Some(numbers) = self.counted().and_then(|all| all.of_flushed(part.file.id)) {
+            return ctid::position(numbers, number);
         }
-        let count = self.parts.len() + self.rows.buffer.len();
-        stream::iter(0..count).then(move |number| self.clone().open(number)).try_flatten().boxed()
+        let numbers = ctid::of_file(&part.file);
+        numbers.contains(&number).then(|| number - numbers.start)
     }
 
-    async fn open(self, number: usize) -> Result<Batches, Error> {
-        let mut names: Vec<_> = self.schema.fields().iter().map(|f| f.name().clone()).collect();
-        // A file may have none of the other columns.
-        names.push("_snapshot".to_owned());
-        let batches: Batches = match self.parts.get(number) {
-            Some(part) => part.read(self.rows.host.store(), Some(&names)).await?.err_into().boxed(),
-            None => stream::iter([Ok(self.rows.buffer[number - self.parts.len()].clone())]).boxed(),
-        };
-        let deleted = self.parts.get(number).map(|part| part.deleted.clone()).unwrap_or_default();
-        let mut positions = (0..u64::MAX).filter(move |position| !deleted.contains(*position));
-        let convert = move |rows: Result<RecordBatch, Error>| {
-            let rows = rows?;
-            conform(&rows, &self.schema, |name| {
-                self.rows.addressed.as_ref().filter(|_| name == ADDRESS)?;
-                let own = positions.by_ref().take(rows.num_rows());
-                let addresses: Vec<_> =
-                    own.map(|at| ((number as i64) << POSITION_BITS) + at as i64).collect();
-                Some(Arc::new(Int64Array::from(addresses)) as ArrayRef)
-            })
-        };
-        Ok(batches.map(convert).boxed())
+    /// Fails in the unlikely case that two rows have one `ctid`.
+    fn require_distinct_ctids(&self) -> Result<(), Error> {
+        let mut all: Vec<_> = self.parts.iter().map(|part| ctid::of_file(&part.file)).collect();
+        all.sort_by_key(|numbers| numbers.start);
+        if all.windows(2).all(|pair| pair[0].end <= pair[1].start) {
+            return Ok(());
+        }
+        let message = "two files of the table have the same values of ctid; update all its rows";
+        Err(Error::new(ErrorCode::Unmet, message))
     }
 }
 
-impl PartitionStream for Scan {
-    fn schema(&self) -> &SchemaRef {
-        &self.schema
-    }
+/// The positions to read in each part, or `None` for all.
+type Wanted = Vec<Option<RoaringTreemap>>;
 
-    fn execute(&self, _: Arc<TaskContext>) -> SendableRecordBatchStream {
-        let batches = self.clone().batches().map_err(|e| DataFusionError::External(Box::new(e)));
-        Box::pin(RecordBatchStreamAdapter::new(Arc::clone(&self.schema), batches))
+struct Table {
+    source: Opaque<Source>,
+    tenant: TenantId,
+    deletes: Arc<dyn DeletedRows>,
+    /// The columns of the files, with their IDs.
+    stored: SchemaRef,
+    schema: SchemaRef,
+    defaults: HashMap<String, Expr>,
+    shows_ctid: bool,
+    /// The same rows without `ctid`, which it reads in parallel.
+    plain: Option<Arc<dyn TableProvider>>,
+}
+
+impl fmt::Debug for Table {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.source.fmt(f)
+    }
+}
+
+impl Table {
+    /// Finds the rows that can pass the filters.
+    async fn narrow(&self, state: &dyn Session, filters: &[Expr]) -> DfResult<Wanted> {
+        let source = &*self.source;
+        let mut listed = filters.iter().filter_map(listed_values);
+        if let Some((_, values)) = listed.find(|(name, _)| self.shows_ctid && *name == CTID) {
+            let numbers = values.iter().filter_map(|value| ctid::number(value.try_as_str()??));
+            let own = |part| numbers.clone().filter_map(|at| source.position(part, at)).collect();
+            return Ok(source.parts.iter().map(|part| Some(own(part))).collect());
+        }
+        let all = source.parts.iter().map(|part| &part.file).collect();
+        let files =
+            Files { tenant: self.tenant, stored: &self.stored, all, deletes: &self.deletes };
+        let Some(keys) = source.changed.as_ref().and_then(|rows| rows.only_keys.as_ref()) else {
+            return files.narrow(state, filters).await;
+        };
+        let mut wanted = vec![Some(RoaringTreemap::new()); source.parts.len()];
+        for key in keys {
+            for (all, own) in wanted.iter_mut().zip(files.narrow(state, key).await?) {
+                *all = all.take().zip(own).map(|(all, own)| all | own);
+            }
+        }
+        Ok(wanted)
     }
 }
 
 #[async_impl]
-impl TableProvider for Scan {
+impl TableProvider for Table {
     fn schema(&self) -> SchemaRef {
         Arc::clone(&self.schema)
     }
@@ -138,16 +246,141 @@ impl TableProvider for Scan {
         self.defaults.get(column)
     }
 
+    fn supports_filters_pushdown(
+        &self,
+        filters: &[&Expr],
+    ) -> DfResult<Vec<TableProviderFilterPushDown>> {
+        Ok(vec![TableProviderFilterPushDown::Inexact; filters.len()])
+    }
+
     async fn scan(
         &self,
-        _: &dyn Session,
+        state: &dyn Session,
         projection: Option<&Vec<usize>>,
-        _: &[Expr],
+        filters: &[Expr],
         limit: Option<usize>,
     ) -> DfResult<Arc<dyn ExecutionPlan>> {
         let schema = project_schema(&self.schema, projection)?;
+        let shows_ctid = self.shows_ctid && schema.column_with_name(CTID).is_some();
+        match &self.plain {
+            _ if shows_ctid => self.source.require_distinct_ctids().map_err(external)?,
+            Some(plain) => return plain.scan(state, projection, filters, limit).await,
+            None => {}
+        }
+        let (source, wanted) = (self.source.clone(), self.narrow(state, filters).await?.into());
         let rows: Arc<dyn PartitionStream> =
-            Arc::new(Self { schema: Arc::clone(&schema), ..self.clone() });
+            Arc::new(Scan { source, wanted, schema: Arc::clone(&schema), shows_ctid });
+        let limit = limit.filter(|_| filters.is_empty());
         Ok(Arc::new(StreamingTableExec::try_new(schema, vec![rows], None, [], false, limit)?))
+    }
+}
+
+/// Gives a number to the row at each position.
+enum Numbering {
+    From(u64),
+    Listed(Vec<u64>),
+}
+
+impl Numbering {
+    fn at(&self, position: u64) -> u64 {
+        match self {
+            Self::From(first) => first + position,
+            Self::Listed(all) => all[position as usize],
+        }
+    }
+}
+
+#[derive(Clone, Debug)]
+struct Scan {
+    source: Opaque<Source>,
+    wanted: Arc<[Option<RoaringTreemap>]>,
+    schema: SchemaRef,
+    shows_ctid: bool,
+}
+
+impl Scan {
+    fn batches(self) -> Batches {
+        if let Some(e) = &self.source.failure {
+            return stream::iter([Err(e.clone())]).boxed();
+        }
+        let (buffered, count) = (self.clone().buffered(), self.source.parts.len());
+        let parts = stream::iter(0..count).then(move |number| self.clone().open(number));
+        parts.try_flatten().chain(buffered).boxed()
+    }
+
+    fn buffered(self) -> Batches {
+        let Some(rows) = self.source.changed.clone() else { return stream::empty().boxed() };
+        let is_numbered = self.shows_ctid || rows.addressed.is_some();
+        let numbers = rows.counted.buffered.iter().take_while(|_| is_numbered);
+        let numbers: Vec<_> = numbers.collect();
+        let addresses = Numbering::Listed(numbers.iter().map(|own| own | IN_MEMORY).collect());
+        let batches = stream::iter(rows.buffer.clone()).map(Ok).boxed();
+        self.complete(batches, 0..u64::MAX, addresses, Numbering::Listed(numbers))
+    }
+
+    async fn open(self, number: usize) -> Result<Batches, Error> {
+        let (part, store) = (&self.source.parts[number], &self.source.store);
+        let own = self.schema.fields().iter().map(|field| field.name().as_str());
+        let repeated = own.clone().filter_map(|name| name.strip_prefix(STORED));
+        let mut names: Vec<_> = own.chain(repeated).map(str::to_owned).collect();
+        // A file may have none of the other columns.
+        names.push("_snapshot".to_owned());
+        let addresses = Numbering::From((number as u64) << POSITION_BITS);
+        let flushed = self.source.counted().and_then(|all| all.of_flushed(part.file.id));
+        let ctids = match flushed.filter(|_| self.shows_ctid) {
+            Some(numbers) => Numbering::Listed(numbers.iter().collect()),
+            None => Numbering::From(ctid::of_file(&part.file).start),
+        };
+        let Some(wanted) = &self.wanted[number] else {
+            let batches = part.read(store, Some(&names)).await?.err_into().boxed();
+            let deleted = part.deleted.clone();
+            let live = (0..part.file.rows).filter(move |position| !deleted.contains(*position));
+            return Ok(self.complete(batches, live, addresses, ctids));
+        };
+        let live = wanted - &part.deleted;
+        if live.is_empty() {
+            return Ok(stream::empty().boxed());
+        }
+        let batches = rows_at(store, &part.file, &live, projection(&names).as_deref()).await?;
+        Ok(self.complete(batches.err_into().boxed(), live.into_iter(), addresses, ctids))
+    }
+
+    /// Converts the rows at these positions, and adds their hidden columns.
+    fn complete(
+        self,
+        batches: Batches,
+        mut positions: impl Iterator<Item = u64> + Send + 'static,
+        addresses: Numbering,
+        ctids: Numbering,
+    ) -> Batches {
+        let is_addressed = self.source.changed.as_ref().is_some_and(|own| own.addressed.is_some());
+        let convert = move |rows: Result<RecordBatch, Error>| {
+            let rows = rows?;
+            let count = if is_addressed || self.shows_ctid { rows.num_rows() } else { 0 };
+            let own: Vec<u64> = positions.by_ref().take(count).collect();
+            conform(&rows, &self.schema, |name| match name {
+                ADDRESS if is_addressed => {
+                    let all = own.iter().map(|at| addresses.at(*at) as i64);
+                    Some(Arc::new(Int64Array::from_iter_values(all)) as ArrayRef)
+                }
+                CTID if self.shows_ctid => {
+                    let all = own.iter().map(|at| ctid::text(ctids.at(*at)));
+                    Some(Arc::new(StringArray::from_iter_values(all)) as ArrayRef)
+                }
+                _ => rows.column_by_name(name.strip_prefix(STORED)?).cloned(),
+            })
+        };
+        batches.map(convert).boxed()
+    }
+}
+
+impl PartitionStream for Scan {
+    fn schema(&self) -> &SchemaRef {
+        &self.schema
+    }
+
+    fn execute(&self, _: Arc<TaskContext>) -> SendableRecordBatchStream {
+        let batches = self.clone().batches().map_err(external);
+        Box::pin(RecordBatchStreamAdapter::new(Arc::clone(&self.schema), batches))
     }
 }

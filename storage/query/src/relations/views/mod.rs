@@ -38,6 +38,10 @@ pub(crate) struct ViewScope {
     pub(crate) is_checking: bool,
     /// Whether the queries compute rows for a table.
     pub(crate) is_writing: bool,
+    /// Whether they read the dates in a `timestamptz` column as a client does, not as stored.
+    pub(crate) converts_dates: bool,
+    /// Whether the statement names `ctid`.
+    pub(crate) shows_ctid: bool,
     /// The values that a client has sent for a table.
     pub(crate) inserted: Option<Relation>,
     /// The views that enclose the statement being planned.

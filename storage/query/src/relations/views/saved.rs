@@ -93,6 +93,9 @@ pub struct Project {
     /// How that table got its rows. Earlier releases do not record it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) supply: Option<Supply>,
+    /// The time zone in which those queries are repeated, unless it is UTC.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) zone: Option<String>,
     /// Where that table's values come from.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub derivation: Option<access::Derivation>,

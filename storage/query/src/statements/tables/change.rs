@@ -1,36 +1,63 @@
-//! Splits `INSERT`, `UPDATE`, `DELETE` and `MERGE` into clauses, whose text the query planner parses.
+//! The parts of `INSERT`, `UPDATE`, `DELETE` and `MERGE`. Expressions and queries are kept as they
+//! were written.
 
-use std::cell::Cell;
-
-use datafusion::sql::sqlparser::tokenizer::Token;
 use lakewright_proto::{quote, Error};
 use parking_lot::Mutex;
 
 use super::constants::Value;
+use super::grammar;
 use crate::relations::tables::Batches;
-use crate::relations::views::invalid;
-use crate::relations::views::tokens::Tokens;
+use crate::relations::views::SavedView;
 use crate::statements::views::statement::ViewName;
 
 /// A statement that changes rows.
 pub(crate) struct Change {
+    pub with: With,
+    pub main: Main,
+}
+
+/// What follows the `WITH` clause.
+pub(crate) enum Main {
+    Table(Box<TableChange>),
+    /// A query, in which case the clause has all the changes.
+    Query(String),
+}
+
+#[derive(Default)]
+pub(crate) struct With {
+    pub is_recursive: bool,
+    pub items: Vec<WithItem>,
+}
+
+pub(crate) struct WithItem {
+    pub name: String,
+    /// The name and any column names, as they were written.
+    pub head: String,
+    pub body: Main,
+    /// Whether several parts of a statement with several changes read it.
+    pub is_shared: bool,
+}
+
+/// The change of one table.
+pub(crate) struct TableChange {
     pub name: ViewName,
-    /// The `WITH` clause, or nothing.
-    pub with: String,
     /// The quoted alias of the table.
     pub alias: Option<String>,
     pub action: Action,
+    /// The list after `RETURNING`.
+    pub returning: Option<String>,
 }
 
 pub(crate) enum Action {
     Insert {
         columns: Vec<String>,
+        overriding: Overriding,
         source: Source,
         conflict: Option<OnConflict>,
     },
     /// `UPDATE` or `DELETE`, with the other tables that it reads.
     Modify {
-        from: Option<String>,
+        from: Option<FromList>,
         clause: Clause,
     },
     Merge {
@@ -40,25 +67,51 @@ pub(crate) enum Action {
     },
 }
 
+/// What becomes of the values that an `INSERT` gives to identity columns.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) enum Overriding {
+    /// They are stored, unless the column is `GENERATED ALWAYS`.
+    #[default]
+    Nothing,
+    /// They are stored.
+    System,
+    /// They are discarded.
+    User,
+}
+
 pub(crate) enum Source {
     Values(Vec<Vec<Value>>),
-    Query(String),
+    Query {
+        sql: String,
+        /// The parameter that each of the first columns consists of, if any.
+        parameters: Vec<Option<String>>,
+    },
     Copy(Mutex<Option<Batches>>),
 }
 
 pub(crate) struct OnConflict {
     /// The expressions of a unique constraint. Empty for all constraints.
     pub key: Vec<String>,
+    /// The condition of a partial index that may have this key.
+    pub predicate: Option<String>,
     /// The name after `ON CONSTRAINT`, which replaces `key`.
     pub constraint: Option<String>,
     pub clause: Clause,
+    /// Whether the clause has a subquery, which may read any row of the table.
+    pub has_query: bool,
+}
+
+pub(crate) struct FromList {
+    pub text: String,
+    /// The quoted alias or name of each relation.
+    pub names: Vec<String>,
 }
 
 pub(crate) struct MergeSource {
     /// The item of a `FROM` clause.
     pub text: String,
-    /// Its quoted alias or name.
-    pub alias: String,
+    /// Its quoted alias or name, unless it is a join.
+    pub alias: Option<String>,
     pub is_query: bool,
 }
 
@@ -87,184 +140,102 @@ pub(crate) struct Assignments {
     /// Empty for the first columns of the table.
     pub columns: Vec<String>,
     pub values: Vec<String>,
+    pub overriding: Overriding,
 }
 
-impl Tokens<'_> {
-    /// Parses a statement that changes rows. Consumes nothing if it is of another kind.
-    pub(super) fn change(&mut self, sql: &str) -> Result<Option<Change>, Error> {
-        const VERBS: [&str; 5] = ["insert into", "update", "delete from", "merge into", "select"];
-        let mut rest = *self;
-        let with = if { rest }.words("with") { rest.clause(&VERBS).text(sql) } else { "" };
-        let Some(verb) = VERBS[..4].iter().find(|verb| rest.words(verb)) else { return Ok(None) };
-        let mut after = rest;
-        after.clause(&["returning"]);
-        if !after.0.is_empty() {
-            return Err(invalid("RETURNING is not supported; query the table afterwards"));
-        }
-        rest.words("only");
-        let name = rest.name()?;
-        let is_bare = *verb != "insert into"
-            && !rest.0.is_empty()
-            && !{ rest }.any(&["set", "using", "where"]);
-        let alias = (rest.words("as") || is_bare).then(|| rest.identifier()).transpose()?;
-        let action = match *verb {
-            "insert into" => rest.insert(sql)?,
-            "merge into" => rest.merge(sql)?,
-            _ => {
-                let (effect, keyword) = match *verb {
-                    "update" => (Effect::Update(rest.assignments(sql)?), "from"),
-                    _ => (Effect::Delete, "using"),
-                };
-                let from =
-                    rest.words(keyword).then(|| rest.required(sql, &["where"])).transpose()?;
-                let condition = rest.condition_after("where", sql)?;
-                Action::Modify { from, clause: Clause { condition, effect } }
-            }
+impl Change {
+    /// Parses a statement. Returns `None` if it is of another kind.
+    pub fn parse(sql: &str) -> Result<Option<Self>, Error> {
+        grammar::parse(sql)
+    }
+
+    /// Returns a `COPY FROM`. The batches have the listed columns, or all, in any types.
+    pub fn copy(name: ViewName, columns: Vec<String>, rows: Batches) -> Self {
+        let (source, overriding) = (Source::Copy(Mutex::new(Some(rows))), Overriding::System);
+        let action = Action::Insert { columns, overriding, source, conflict: None };
+        let change = TableChange { name, alias: None, action, returning: None };
+        Self { with: With::default(), main: Main::Table(Box::new(change)) }
+    }
+
+    /// Returns whether the statement only adds rows.
+    pub fn is_plain_insert(&self) -> bool {
+        !self.with.changes_rows()
+            && matches!(&self.main, Main::Table(own)
+                if matches!(own.action, Action::Insert { conflict: None, .. }))
+    }
+
+    /// Returns whether the statement has a result.
+    pub fn returns_rows(&self) -> bool {
+        !matches!(&self.main, Main::Table(own) if own.returning.is_none())
+    }
+
+    /// Returns PostgreSQL's completion tag, given the number of affected rows.
+    pub fn tag(&self, rows: u64) -> String {
+        let Main::Table(own) = &self.main else { return format!("SELECT {rows}") };
+        let verb = match &own.action {
+            Action::Insert { source: Source::Copy(_), .. } => "COPY",
+            Action::Insert { .. } => "INSERT 0",
+            Action::Modify { clause: Clause { effect: Effect::Delete, .. }, .. } => "DELETE",
+            Action::Modify { .. } => "UPDATE",
+            Action::Merge { .. } => "MERGE",
         };
-        *self = rest;
-        let alias = alias.map(|alias| quote::identifier(&alias));
-        Ok(Some(Change { name, with: with.to_owned(), alias, action }))
+        format!("{verb} {rows}")
+    }
+}
+
+impl Overriding {
+    /// Returns whether a column gets its default instead of the given value.
+    pub fn discards(self, table: &SavedView, column: &str) -> bool {
+        self == Self::User && table.identity(column).is_some()
     }
 
-    /// Consumes the tokens before the first of some keywords that is not part of an expression.
-    pub(super) fn clause(&mut self, keywords: &[&str]) -> Self {
-        let (cases, is_continued) = (Cell::new(0), Cell::new(false));
-        self.until(|rest| {
-            let continues = { rest }.any(&["distinct", "as"]) || { rest }.symbol(&Token::Period);
-            if is_continued.replace(continues) && !{ rest }.words("case") {
-                return false;
-            }
-            let opened = i32::from({ rest }.words("case")) - i32::from({ rest }.words("end"));
-            let is_outside = cases.replace((cases.get() + opened).max(0)) == 0;
-            is_outside && ({ rest }.any(keywords) || { rest }.symbol(&Token::RParen))
-        })
-    }
-
-    fn required(&mut self, sql: &str, before: &[&str]) -> Result<String, Error> {
-        match self.clause(before).text(sql) {
-            "" => Err(self.expected("an expression")),
-            text => Ok(text.to_owned()),
+    /// Fails if a column cannot be given a value.
+    pub fn admit(self, table: &SavedView, column: &str) -> Result<(), Error> {
+        match self {
+            Self::System => Ok(()),
+            _ => table.require_assignable(column),
         }
     }
+}
 
-    fn condition_after(&mut self, keyword: &str, sql: &str) -> Result<String, Error> {
-        match self.words(keyword) {
-            true => self.required(sql, &["then"]),
-            false => Ok("true".to_owned()),
-        }
+impl TableChange {
+    /// Returns the table's name as it was written.
+    pub fn quoted_name(&self) -> String {
+        let parts: Vec<_> = self.name.0.iter().map(|part| quote::identifier(part)).collect();
+        parts.join(".")
     }
 
-    fn assignments(&mut self, sql: &str) -> Result<Assignments, Error> {
-        self.require("set")?;
-        let mut all = Assignments::default();
-        for mut item in self.clause(&["from", "where", "when"]).items() {
-            let list = item.group();
-            match list {
-                Some(list) => all.columns.extend(list.identifiers()?),
-                None => all.columns.push(item.identifier()?),
-            }
-            if !item.symbol(&Token::Eq) {
-                return Err(item.expected("="));
-            } else if list.is_none() {
-                all.values.push(item.required(sql, &[])?);
-                continue;
-            }
-            item.words("row");
-            let values = item.group().ok_or_else(|| item.expected("("))?;
-            item.end()?;
-            if { values }.any(&["select", "with"]) {
-                let count = all.columns.len() - all.values.len();
-                let own: Vec<_> = (0..count).map(|at| format!("c{at}")).collect();
-                let from = format!("({}) AS v ({})", values.text(sql), own.join(", "));
-                all.values
-                    .extend(own.iter().map(|column| format!("(SELECT {column} FROM {from})")));
-            } else {
-                all.values.extend(values.texts(sql));
-            }
-            if all.values.len() != all.columns.len() {
-                return Err(invalid("the number of columns does not match the number of values"));
-            }
-        }
-        Ok(all)
+    /// Returns the alias of the table, or the last part of its name.
+    pub fn short_name(&self) -> String {
+        let name = self.name.0.last().map(|name| quote::identifier(name));
+        self.alias.clone().or(name).unwrap_or_default()
     }
 
-    /// Consumes a list of columns, but not a query in parentheses.
-    fn column_list(&mut self) -> Vec<String> {
-        let mut after = *self;
-        let columns = after.group().and_then(|list| list.identifiers().ok());
-        columns.inspect(|_| *self = after).unwrap_or_default()
+    /// Returns the other tables that an `UPDATE` or `DELETE` reads.
+    pub fn others(&self) -> Option<&FromList> {
+        let Action::Modify { from, .. } = &self.action else { return None };
+        from.as_ref()
+    }
+}
+
+impl With {
+    pub fn changes_rows(&self) -> bool {
+        self.items.iter().any(|item| matches!(item.body, Main::Table(_)))
     }
 
-    fn insert(&mut self, sql: &str) -> Result<Action, Error> {
-        let (columns, mut rows) = (self.column_list(), self.clause(&["on conflict"]));
-        let source = match Value::rows(rows, sql) {
-            Some(values) => Source::Values(values),
-            None => Source::Query(rows.rest(sql)?),
-        };
-        let mut conflict = None;
-        if self.words("on conflict") {
-            let constraint = self.words("on constraint").then(|| self.identifier()).transpose()?;
-            let key = self.group().map(|list| list.texts(sql)).unwrap_or_default();
-            let clause = if self.words("do nothing") {
-                Clause { condition: String::new(), effect: Effect::Nothing }
-            } else if key.is_empty() && constraint.is_none() {
-                return Err(self.expected("the columns of a key, or DO NOTHING"));
-            } else {
-                self.require("do update")?;
-                let effect = Effect::Update(self.assignments(sql)?);
-                Clause { effect, condition: self.condition_after("where", sql)? }
-            };
-            conflict = Some(OnConflict { key, constraint, clause });
+    /// Returns a clause that has these definitions, or nothing.
+    pub fn clause(&self, definitions: &[Option<String>]) -> String {
+        match Vec::from_iter(definitions.iter().flatten().map(String::as_str)).as_slice() {
+            [] => String::new(),
+            all if self.is_recursive => format!("WITH RECURSIVE {}", all.join(", ")),
+            all => format!("WITH {}", all.join(", ")),
         }
-        Ok(Action::Insert { columns, source, conflict })
     }
+}
 
-    fn merge(&mut self, sql: &str) -> Result<Action, Error> {
-        self.require("using")?;
-        let mut item = self.clause(&["on"]);
-        let (text, mut is_query) = (item.text(sql).to_owned(), item.group().is_some());
-        let mut alias = "source".to_owned();
-        if !is_query {
-            alias = item.name()?.0.pop().unwrap_or_default();
-            is_query = item.group().is_some();
-        }
-        if item.words("as") || !item.0.is_empty() {
-            alias = item.identifier()?;
-        }
-        let source = MergeSource { text, alias: quote::identifier(&alias), is_query };
-        self.require("on")?;
-        let (on, mut clauses) = (self.required(sql, &["when"])?, Vec::new());
-        while clauses.is_empty() || !self.0.is_empty() {
-            let rows = if self.words("when not matched by source") {
-                Match::OnlyTarget
-            } else if self.any(&["when not matched by target", "when not matched"]) {
-                Match::OnlySource
-            } else {
-                self.require("when matched").map(|()| Match::Both)?
-            };
-            let condition = self.condition_after("and", sql)?;
-            self.require("then")?;
-            clauses.push((rows, Clause { condition, effect: self.effect(sql, rows)? }));
-        }
-        Ok(Action::Merge { source, on, clauses })
-    }
-
-    fn effect(&mut self, sql: &str, rows: Match) -> Result<Effect, Error> {
-        if self.words("do nothing") {
-            Ok(Effect::Nothing)
-        } else if rows != Match::OnlySource && self.words("delete") {
-            Ok(Effect::Delete)
-        } else if rows != Match::OnlySource {
-            self.require("update")?;
-            self.assignments(sql).map(Effect::Update)
-        } else if self.words("insert default values") {
-            Ok(Effect::Insert(Assignments::default()))
-        } else {
-            self.require("insert")?;
-            let columns = self.column_list();
-            self.require("values")?;
-            let values = self.group().ok_or_else(|| self.expected("("))?.texts(sql);
-            Ok(Effect::Insert(Assignments { columns, values }))
-        }
+impl WithItem {
+    /// Returns the item with another query.
+    pub fn defined_as(&self, query: &str) -> String {
+        format!("{} AS ({query})", self.head)
     }
 }

@@ -36,8 +36,7 @@ pub(crate) async fn try_waiting_views(planner: &Planner) -> Result<(), Error> {
     let written = views.written(true).into_iter().chain(views.written(false)).collect();
     for key in views.readers_of(&written) {
         if views.all[&key].is_mart() && views.all[&key].pending.is_some() {
-            let (planner, name) =
-                (queries::writing(&planner.scope, false)?, quote::identifier(&key));
+            let (planner, name) = (queries::in_utc(&planner.scope)?, quote::identifier(&key));
             let planned = planner.plan(&format!("SELECT * FROM gold.{name}")).await?;
             let mut rows = planner.run(planned).await?;
             while rows.try_next().await?.is_some() {}

@@ -6,23 +6,18 @@ use std::sync::Arc;
 use arrow::compute::interleave;
 use arrow_array::{ArrayRef, RecordBatch, StringArray};
 use datafusion::sql::sqlparser::ast::{CastKind, Expr, UnaryOperator, Value as Literal};
-use datafusion::sql::sqlparser::dialect::GenericDialect;
-use datafusion::sql::sqlparser::parser::Parser;
-use datafusion::sql::sqlparser::tokenizer::Token;
 use lakewright_proto::Error;
 
+use super::change::Overriding;
 use super::columns::{is_default, select_list};
 use super::edit::Edit;
-use super::queries;
+use super::{queries, sequences};
 use crate::planning::client::pg_type_named;
 use crate::relations::tables::files::{batch_of, failed, strict_cast, widest};
 use crate::relations::views::invalid;
-use crate::relations::views::tokens::{Texts, Tokens};
 
 /// The expressions in one query, which must stay within the limits of a statement.
 pub(super) const EXPRESSIONS: usize = 50;
-/// Longer values are not constants, and could be too deep to parse outside the query pool.
-const MAX_CONSTANT_TOKENS: usize = 32;
 
 pub(crate) struct Value {
     pub sql: String,
@@ -52,7 +47,11 @@ impl Constant {
         match expr {
             Expr::Nested(inner) => Self::of(*inner),
             Expr::Cast {
-                kind: CastKind::Cast | CastKind::DoubleColon, expr, data_type, ..
+                kind: CastKind::Cast | CastKind::DoubleColon,
+                expr,
+                data_type,
+                array: false,
+                format: None,
             } => {
                 let mut inner = Self::of(*expr)?;
                 inner.casts.push(data_type.to_string());
@@ -68,7 +67,7 @@ impl Constant {
                 Literal::Number(digits, _) => Some(number(digits)),
                 Literal::Boolean(is_true) => Some(typed(is_true.to_string(), "boolean")),
                 Literal::HexStringLiteral(digits) => Some(typed(format!("\\x{digits}"), "bytea")),
-                Literal::SingleQuotedString(text) | Literal::EscapedStringLiteral(text) => {
+                Literal::SingleQuotedString(text) => {
                     Some(Self { text: Some(text), ..Self::default() })
                 }
                 _ => None,
@@ -83,27 +82,8 @@ fn reads_fractions(of: &str) -> bool {
 }
 
 impl Value {
-    /// Returns the rows of a query that is only a `VALUES` list.
-    pub fn rows(mut query: Tokens<'_>, sql: &str) -> Option<Vec<Vec<Self>>> {
-        if query.words("default values") {
-            return query.0.is_empty().then(|| vec![Vec::new()]);
-        }
-        query.words("values").then_some(())?;
-        let (mut rows, mut texts) = (Vec::new(), Texts::new(sql));
-        while rows.is_empty() || query.symbol(&Token::Comma) {
-            let items = query.group()?.items().into_iter();
-            rows.push(items.map(|item| Self::new(item, texts.of(item))).collect());
-        }
-        query.0.is_empty().then_some(rows)
-    }
-
-    fn new(item: Tokens<'_>, sql: &str) -> Self {
-        let parsed = (item.0.len() <= MAX_CONSTANT_TOKENS).then(|| {
-            let mut parser =
-                Parser::new(&GenericDialect).with_tokens_with_locations(item.0.to_vec());
-            parser.parse_expr().ok().filter(|_| parser.peek_token().token == Token::EOF)
-        });
-        Self { sql: sql.to_owned(), constant: parsed.flatten().and_then(Constant::of) }
+    pub fn new(sql: &str, parsed: Expr) -> Self {
+        Self { sql: sql.to_owned(), constant: Constant::of(parsed) }
     }
 }
 
@@ -122,6 +102,7 @@ impl Edit<'_> {
         &mut self,
         columns: &[String],
         rows: &[Vec<Value>],
+        overriding: Overriding,
         with: &str,
     ) -> Result<RecordBatch, Error> {
         if rows.iter().any(|row| row.len() != columns.len()) {
@@ -131,21 +112,33 @@ impl Edit<'_> {
         for (column, name) in columns.iter().enumerate() {
             let takes_fractions = self.table.cast_type(name).is_some_and(|of| reads_fractions(&of));
             let (first, is_typed) = (groups.len(), self.table.cast_type(name).is_some());
-            for (row, value) in rows.iter().map(|row| &row[column]).enumerate() {
+            let values = rows.iter().map(|row| &row[column]);
+            let is_discarded = overriding.discards(&self.table, name);
+            let takes_default = |value: &Value| is_discarded || is_default(&value.sql);
+            let defaults = values.clone().filter(|value| takes_default(value)).count();
+            if defaults < rows.len() {
+                overriding.admit(&self.table, name)?;
+            }
+            let mut generated = Vec::new().into_iter();
+            if defaults > 0 && is_typed && self.table.is_generated(name) {
+                let next = sequences::take(&self.planner.scope, &mut self.table, name, defaults);
+                generated = next.await?.values().to_vec().into_iter();
+            }
+            for (row, value) in values.enumerate() {
+                let sql = if takes_default(value) { "DEFAULT" } else { &value.sql };
                 let mut constant = value.constant.clone().filter(|own| {
                     let fits =
                         || own.casts.first().map_or(takes_fractions, |of| reads_fractions(of));
-                    is_typed && (!own.is_fraction || fits())
+                    is_typed && !is_discarded && (!own.is_fraction || fits())
                 });
-                if is_default(&value.sql) && self.table.default_of(name).is_none() && is_typed {
-                    let text = self
-                        .table
-                        .next_values(&self.rows, name, 1)
-                        .map(|next| next.start.to_string());
-                    constant = Some(Constant { text, ..Constant::default() });
+                if takes_default(value) && is_typed {
+                    let text = generated.next().map(|next| next.to_string());
+                    if text.is_some() || self.table.default_of(name).is_none() {
+                        constant = Some(Constant { text, ..Constant::default() });
+                    }
                 }
                 let Some(Constant { text, casts, .. }) = constant else {
-                    others.push((column, row, self.table.assigned(name, &value.sql)));
+                    others.push((column, row, self.table.assigned(name, sql)));
                     continue;
                 };
                 match groups[first..].iter_mut().find(|group| group.casts == casts) {

@@ -95,7 +95,7 @@ pub(super) async fn verify(
     }
     let (mut planner, mut checks) = (planner.clone(), Vec::new());
     let all = queries::show(&mut planner, key, view.clone())?;
-    let new = added
+    let new = (added.clone())
         .map(|rows| queries::show_as(&mut planner, "added", view.with_rows(rows)))
         .transpose()?;
     let violated = |what: String, reason: &str| {
@@ -111,6 +111,11 @@ pub(super) async fn verify(
                 continue;
             }
         };
+        let mut planner = planner.clone();
+        if let Some((rows, added)) = view.rows().zip(added.as_ref()) {
+            let near = rows.sharing_keys(added, std::slice::from_ref(columns))?;
+            queries::show(&mut planner, key, view.with_rows(near))?;
+        }
         let keys = |table: &str| format!("(SELECT {} FROM {table})", select_list(columns));
         let names: Vec<_> = (0..columns.len()).map(output).collect();
         let mut filter = format!("{} IS NOT NULL", names.join(" IS NOT NULL AND "));

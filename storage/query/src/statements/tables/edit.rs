@@ -15,12 +15,14 @@ use futures::{FutureExt as _, TryStreamExt as _};
 use lakewright_proto::{Error, ErrorCode};
 use roaring::RoaringTreemap;
 
-use super::columns::output;
-use super::constraints;
+use super::columns::{numbered, output};
 use super::output::Output;
 use super::queries::{self, Query};
-use super::steps::Step;
+use super::returning::Holder;
+use super::steps::{Kind, Step};
+use super::{constraints, sequences};
 use crate::planning::planner::Planner;
+use crate::relations::marts::Part;
 use crate::relations::tables::files::{
     batch_of, conform, failed, strict_cast, widest, PLAIN_SCALE,
 };
@@ -48,13 +50,32 @@ pub(crate) struct Edit<'a> {
     /// The rows of this statement.
     added: Rows,
     output: Option<Output>,
-    deleted: RoaringTreemap,
+    /// The addresses of the rows that the statement has deleted.
+    pub deleted: RoaringTreemap,
+    /// Receives the affected rows, for `RETURNING`.
+    pub returned: Option<Holder<'a>>,
     /// Whether invalid data becomes the failure of the rows, instead of that of the statement.
     pub defers_errors: bool,
     /// The rows that the statement has affected.
     pub count: u64,
     /// The relations that it has read, for the access log.
     pub sources: BTreeSet<String>,
+}
+
+/// Rows that a statement affects.
+struct Affected {
+    own: RecordBatch,
+    /// The further values that `RETURNING` needs.
+    carried: RecordBatch,
+}
+
+impl Affected {
+    fn filter(&self, kept: Vec<bool>) -> Result<Self, Error> {
+        let kept = BooleanArray::from(kept);
+        let [own, carried] =
+            [&self.own, &self.carried].map(|rows| filter_record_batch(rows, &kept).map_err(failed));
+        Ok(Self { own: own?, carried: carried? })
+    }
 }
 
 fn is_full(buffer: &[RecordBatch]) -> bool {
@@ -88,6 +109,7 @@ impl<'a> Edit<'a> {
             added,
             output: None,
             deleted,
+            returned: None,
             defers_errors: false,
             count: 0,
             sources,
@@ -117,17 +139,21 @@ impl<'a> Edit<'a> {
         }
     }
 
-    /// Gives the table's rows addresses, by which the statement can delete them.
-    pub async fn address_rows(&mut self) -> Result<(), Error> {
+    /// Gives the table's rows addresses, by which the statement can delete them. Its queries read
+    /// `before`, which lacks the changes of its earlier parts.
+    pub async fn address_rows(&mut self, mut before: Rows) -> Result<(), Error> {
         if self.table.position(ADDRESS).is_some() {
             return Err(invalid(format!(
                 "{ADDRESS} is a system column; rename that of {}",
                 self.key
             )));
         }
-        self.rows.addressed = Some(self.rows.parts(&self.planner.scope).await?);
-        queries::show(&mut self.planner, &self.key, self.table.with_rows(self.rows.clone()))
-            .map(drop)
+        let mut parts = before.parts(&self.planner.scope).await?;
+        before.addressed = Some(parts.clone());
+        let later = self.rows.files.iter().skip(before.files.len());
+        parts.extend(later.map(|(staged, _)| Part::whole(&staged.file)));
+        self.rows.addressed = Some(parts);
+        queries::show(&mut self.planner, &self.key, self.table.with_rows(before)).map(drop)
     }
 
     /// Plans a query, and records that its first columns supply values to `columns`.
@@ -146,14 +172,15 @@ impl<'a> Edit<'a> {
 
     /// Plans and runs a step.
     pub async fn run(&mut self, step: &Step) -> Result<(), Error> {
-        let columns = step.columns.as_deref().unwrap_or_default();
-        let query = self.plan(&step.sql, columns).await?;
+        let columns = step.columns.as_slice();
+        let supplied = if step.kind == Kind::Delete { &[] } else { columns };
+        let query = self.plan(&step.sql, supplied).await?;
         if let Some(sql) = &step.origin {
             let sql = queries::qualified(self.reader, sql, self.by).boxed().await?;
             let names = columns.iter().cloned().zip((0..columns.len()).map(output)).collect();
             self.rows.lineage.remember(&self.planner, &self.key, sql, names).boxed().await?;
         }
-        if step.deletes && step.columns.is_some() {
+        if step.kind == Kind::Update {
             self.rows.lineage.supply = self.rows.lineage.supply.max(Supply::Updated);
         }
         self.rows.is_seed = false;
@@ -161,13 +188,15 @@ impl<'a> Edit<'a> {
         let mut result = query.planner.run(query.planned).await?;
         while let Some(batch) = self.deferring(result.try_next().await)? {
             let (values, rest) = batch.columns().split_at(columns.len());
-            let is_new: Vec<bool> = match rest.last().filter(|_| step.deletes) {
+            let (own_keys, rest) = rest.split_at(step.keys.iter().sum());
+            let (stored, rest) = rest.split_at(step.stored.len());
+            let is_new: Vec<bool> = match rest.last().filter(|_| step.kind != Kind::Insert) {
                 Some(addresses) => {
                     let addresses = strict_cast(addresses, &DataType::Int64)?;
                     let addresses = addresses.as_primitive::<Int64Type>().values();
                     addresses.iter().map(|address| self.deleted.insert(*address as u64)).collect()
                 }
-                None => first_of_keys(rest, &step.keys, &mut keys, batch.num_rows())?,
+                None => first_of_keys(own_keys, &step.keys, &mut keys, batch.num_rows())?,
             };
             if step.is_strict && is_new.contains(&false) {
                 return Err(invalid(format!(
@@ -176,13 +205,16 @@ impl<'a> Edit<'a> {
                     self.key
                 )));
             }
-            let rows = batch_of(columns, values.to_vec(), batch.num_rows())?;
-            let rows = filter_record_batch(&rows, &BooleanArray::from(is_new)).map_err(failed)?;
-            match (&step.columns, step.deletes) {
-                (None, _) => self.count += rows.num_rows() as u64,
-                (Some(_), true) => self.update(rows).await?,
-                (Some(_), false) => self.insert(rows).await?,
+            let mut values = values.to_vec();
+            for (at, stored) in step.stored.iter().zip(stored) {
+                values[*at] = Arc::clone(stored);
             }
+            let (count, carried) = (batch.num_rows(), rest[..step.carried].to_vec());
+            let rows = Affected {
+                own: batch_of(columns, values, count)?,
+                carried: batch_of(&numbered(step.carried), carried, count)?,
+            };
+            self.apply(step.kind, rows.filter(is_new)?).boxed().await?;
         }
         Ok(())
     }
@@ -231,29 +263,31 @@ impl<'a> Edit<'a> {
             }
             all.extend_from_slice(defaults);
         }
-        self.insert(batch_of(&names, all, rows.num_rows())?).await
+        let (own, carried) = (batch_of(&names, all, rows.num_rows())?, rows.project(&[]));
+        self.apply(Kind::Insert, Affected { own, carried: carried.map_err(failed)? }).boxed().await
     }
 
-    /// Adds new rows, except those of erased people.
-    async fn insert(&mut self, mut rows: RecordBatch) -> Result<(), Error> {
-        self.check_documents(&rows)?;
-        if let Some(erased) = self.rows.host.erased(&rows)? {
-            let others: Vec<bool> = erased.iter().map(|is_erased| !is_erased).collect();
-            rows = filter_record_batch(&rows, &BooleanArray::from(others)).map_err(failed)?;
+    /// Counts the rows, and stores them unless they are deleted. An insert skips erased people.
+    async fn apply(&mut self, kind: Kind, mut rows: Affected) -> Result<(), Error> {
+        if kind == Kind::Delete {
+            self.count += rows.own.num_rows() as u64;
+        } else {
+            self.check_documents(&rows.own)?;
+            if let Some(erased) = self.rows.host.erased(&rows.own)? {
+                if kind == Kind::Update && erased.contains(&true) {
+                    return Err(invalid(format!(
+                        "an updated row of {} would identify an erased person",
+                        self.key
+                    )));
+                }
+                rows = rows.filter(erased.iter().map(|is_erased| !is_erased).collect())?;
+            }
+            rows.own = self.write(rows.own).await?;
         }
-        self.write(rows).await
-    }
-
-    /// Adds the new versions of deleted rows.
-    async fn update(&mut self, rows: RecordBatch) -> Result<(), Error> {
-        self.check_documents(&rows)?;
-        if self.rows.host.erased(&rows)?.is_some_and(|erased| erased.contains(&true)) {
-            return Err(invalid(format!(
-                "an updated row of {} would identify an erased person",
-                self.key
-            )));
+        match self.returned.as_mut().filter(|_| rows.own.num_rows() > 0) {
+            Some(holder) => holder.add(&rows.own, rows.carried.columns()).boxed().await,
+            None => Ok(()),
         }
-        self.write(rows).await
     }
 
     /// A cast accepts any text as JSON, which would make later queries fail.
@@ -273,13 +307,15 @@ impl<'a> Edit<'a> {
         Ok(())
     }
 
-    async fn write(&mut self, rows: RecordBatch) -> Result<(), Error> {
+    /// Adds rows, and returns them as they are stored.
+    pub async fn write(&mut self, rows: RecordBatch) -> Result<RecordBatch, Error> {
         let count = rows.num_rows();
         if count == 0 {
-            return Ok(());
+            return Ok(rows);
         }
+        let rows = sequences::fill(&self.planner.scope, &mut self.table, rows).boxed().await?;
         self.widen(&rows).boxed().await?;
-        let (scope, layout, table) = (&self.planner.scope, &self.rows.layout, &mut self.table);
+        let (scope, layout, table) = (&self.planner.scope, &self.rows.layout, &self.table);
         let rows = conform(&rows, &layout.schema, |name| {
             let values: ArrayRef = match name {
                 "_built_at" => Arc::new(
@@ -290,18 +326,16 @@ impl<'a> Edit<'a> {
                 DAY_COLUMN if !table.has_own_day() => {
                     Arc::new(Date32Array::from_value(layout.date as i32, count))
                 }
-                _ => Arc::new(Int64Array::from_iter_values(
-                    table.next_values(&self.rows, name, count)?,
-                )),
+                _ => return None,
             };
             Some(values)
         })?;
         self.count += count as u64;
-        self.added.buffer.push(rows);
+        self.added.buffer.push(rows.clone());
         if self.output.is_some() || is_full(&self.added.buffer) {
             self.flush().boxed().await?;
         }
-        Ok(())
+        Ok(rows)
     }
 
     /// Widens the columns without a declared scale whose storage would change one of these values.
@@ -364,28 +398,32 @@ impl<'a> Edit<'a> {
 
     async fn take_added(&mut self) -> Result<Rows, Error> {
         self.close().boxed().await?;
-        let mut rows = self.rows.added();
+        let mut rows = self.rows.emptied();
+        rows.lineage = self.rows.lineage.clone();
         rows.files = std::mem::take(&mut self.added.files);
-        rows.buffer = std::mem::take(&mut self.added.buffer);
+        rows.hold(&std::mem::take(&mut self.added.buffer));
         Ok(rows)
     }
 
-    /// Moves the new rows to a table of their own, and returns its name.
-    pub async fn propose(&mut self) -> Result<String, Error> {
+    /// Moves the new rows to a table of their own, and returns its name and the rows.
+    pub async fn propose(&mut self) -> Result<(String, Rows), Error> {
         let mut rows = self.take_added().await?;
         rows.addressed = Some(rows.parts(&self.planner.scope).await?);
         self.count = 0;
         // The statement's query returns more rows than it inserts.
         self.rows.lineage.writes += 1;
-        queries::show_as(&mut self.planner, "proposed", self.table.with_rows(rows))
+        let proposed = self.table.with_rows(rows.clone());
+        Ok((queries::show_as(&mut self.planner, "proposed", proposed)?, rows))
     }
 
     /// Returns the changed table. Fails if a new row violates a constraint.
     pub async fn finish(&mut self) -> Result<SavedView, Error> {
+        // Constraints apply to the values as they are stored.
+        self.planner.scope.views.converts_dates = false;
         self.rows.delete(&self.deleted)?;
         self.rows.lineage.writes += 1;
         let added = self.take_added().await?;
-        self.rows.buffer.extend_from_slice(&added.buffer);
+        self.rows.hold(&added.buffer);
         self.rows.files.extend_from_slice(&added.files);
         if self.rows.buffer.len() > BUFFER_BATCHES {
             let schema = &self.rows.layout.schema;
@@ -397,6 +435,9 @@ impl<'a> Edit<'a> {
             self.added.buffer = std::mem::take(&mut self.rows.buffer);
             self.flush().boxed().await?;
             self.close().boxed().await?;
+            if let Some((staged, _)) = self.added.files.last() {
+                self.rows.counted.flush(staged.file.id);
+            }
             self.rows.files.append(&mut self.added.files);
         }
         if added.files.len() + added.buffer.len() > 0 {

@@ -7,13 +7,14 @@ use std::sync::Arc;
 
 use futures::FutureExt as _;
 use lakewright_catalog::records::GoldInput;
-use lakewright_proto::{Error, Layer};
+use lakewright_proto::{Error, Feature, Layer};
 
 use super::queries::Query;
 use crate::planning::access::deriver;
 use crate::planning::catalog;
 use crate::planning::planner::Planner;
 use crate::relations::marts::Input;
+use crate::relations::tables::ctid;
 use crate::relations::tables::definition::SavedTable;
 use crate::relations::tables::origins::{Lineage, SourceQuery, Supply};
 use crate::relations::views::{self, invalid, Project, SavedView, Views};
@@ -61,12 +62,13 @@ impl Lineage {
         let pack = planner.scope.resources.pack(&build.pack)?;
         let mut context = Views::clone(&Views::of(pack.as_slice()));
         let supply = context.supply();
-        let (own, listed) =
-            (context.all.remove(key), context.project.take().and_then(|p| p.queries));
+        let Project { queries: listed, zone, .. } = context.project.take().unwrap_or_default();
+        let own = context.all.remove(key);
         let only = own.as_ref().map(|own| SourceQuery {
             sql: own.mart_query(),
             columns: own.column_names().into_iter().zip(own.column_names()).collect(),
             reads: own.reads.clone(),
+            zone,
         });
         Ok(Self {
             supply,
@@ -96,6 +98,13 @@ impl Lineage {
             self.add_input(input.clone());
         }
         self.uncommitted.extend(other.uncommitted.iter().cloned());
+    }
+
+    /// Notes that the queries are repeated together, in this zone.
+    fn repeat_in(&mut self, zone: Option<&str>) {
+        if self.queries.iter().any(|query| query.zone.as_deref() != zone) {
+            self.supply = Supply::Mixed;
+        }
     }
 
     fn add_query(&mut self, query: SourceQuery) {
@@ -156,10 +165,22 @@ impl Lineage {
     ) -> Result<(), Error> {
         let (views, reads) =
             (planner.scope.saved_views()?, check::relations_in(planner, &sql, None).await?);
+        let zone = planner.scope.session_settings.zone.as_deref().map(str::to_owned);
+        // An older node would repeat the query in UTC.
+        if zone.is_some() && !planner.scope.catalog.supports(Feature::QueryZones)? {
+            self.supply = Supply::Mixed;
+        }
+        // The definitions that stand for its tables later have no such column.
+        let needed = views.needed_by(&reads);
+        if ctid::is_named(&sql) && needed.iter().any(|key| ctid::belongs_to(&views.all[key])) {
+            self.supply = Supply::Mixed;
+            return Ok(());
+        }
         let mut context = Views::default();
-        for name in views.needed_by(&reads) {
+        for name in needed {
             let view = &views.all[&name];
-            let upstream = Self::of(planner, view).await?.without_readers_of(&name);
+            let mut upstream = Self::of(planner, view).await?.without_readers_of(&name);
+            upstream.repeat_in(zone.as_deref());
             // Uncommitted rows are in no snapshot, so their queries represent them.
             let definition = if !upstream.queries.is_empty() {
                 let definition = upstream.definition(view, false);
@@ -181,7 +202,7 @@ impl Lineage {
             self.supply = Supply::Mixed;
         } else {
             self.context.all.extend(context.all);
-            self.add_query(SourceQuery { sql, columns, reads });
+            self.add_query(SourceQuery { sql, columns, reads, zone });
         }
         Ok(())
     }
@@ -236,12 +257,14 @@ impl Lineage {
 
     /// Returns the content of the pack.
     pub fn pack(self, planner: &Planner, key: &str, table: &SavedView) -> Result<Views, Error> {
-        let own = self.without_readers_of(key);
+        let mut own = self.without_readers_of(key);
+        let zone = own.queries.last().and_then(|query| query.zone.clone());
+        own.repeat_in(zone.as_deref());
         let definition = own.definition(table, true);
         let Self { mut context, queries, writes, derivation, supply, .. } = own;
         let queries = (writes > 1 || writes != queries.len()).then_some(queries);
         let (builds, supply) = (Some(key.to_owned()), Some(supply));
-        let mut project = Project { builds, queries, supply, ..Project::default() };
+        let mut project = Project { builds, queries, supply, zone, ..Project::default() };
         planner.scope.record_derivation(&mut project, key, derivation)?;
         context.all.insert(key.to_owned(), Arc::new(definition));
         Ok(Views { all: context.all, project: Some(project), ..Views::default() })
@@ -260,10 +283,10 @@ impl Views {
         self.project.as_ref().and_then(|project| project.supply).unwrap_or(assumed)
     }
 
-    /// Returns the `serial` columns of a table, which no query supplies.
+    /// Returns the columns of a table that a sequence fills, and no query.
     pub fn serial_columns(&self, key: &str) -> Vec<String> {
-        let table = self.all.get(key).and_then(|view| view.table.as_ref());
-        table.into_iter().flat_map(|table| table.sequences.keys().cloned()).collect()
+        let Some(view) = self.all.get(key) else { return Vec::new() };
+        view.column_names().into_iter().filter(|name| view.uses_sequence(name)).collect()
     }
 
     /// Adds everything that the views among some `schema.name` read.

@@ -7,28 +7,36 @@ use futures::{FutureExt as _, TryStreamExt as _};
 use lakewright_catalog::records::Exposure;
 use lakewright_proto::sql_type::SqlType;
 use lakewright_proto::Error;
-use lakewright_storage::table::evolve::with_dates;
+use lakewright_storage::table::evolve::{has_dates, with_dates};
 use lakewright_storage::table::schemas::MIXED_MIDNIGHTS;
 
-use super::change::{Action, Change, Source};
-use super::columns::select_list;
-use super::constants::EXPRESSIONS;
+use super::change::{Action, Assignments, Change, Main, Source, TableChange};
+use super::columns::numbered;
 use super::edit::Edit;
 use super::execute::{self, Execution};
-use super::parse::{Write, WriteStatement};
 use super::queries::{self, Query};
-use super::steps::Steps;
+use super::returning;
+use super::steps::{arbiters, Steps};
+use super::with::{self, Changed, Parts};
 use crate::planning::planner::Planner;
-use crate::relations::scope::Scope;
+use crate::planning::stability::unstable_function;
 use crate::relations::tables::definition::SavedTable;
+use crate::relations::tables::files::in_utc;
 use crate::relations::tables::rows::Rows;
 use crate::relations::tables::scan::ADDRESS;
 use crate::relations::views::names::{key, TEMPORARY};
 use crate::relations::views::saved::Pending;
-use crate::relations::views::tokens::{tokenize, Tokens};
 use crate::relations::views::{invalid, SavedView};
 use crate::statements::views::statement::{CreateView, ViewName};
 use crate::statements::views::{check, edit};
+
+/// The outcome of one part of a statement.
+pub(super) struct Outcome {
+    /// The rows that it has affected.
+    pub count: u64,
+    /// The query of its result, if it has one.
+    pub query: Option<String>,
+}
 
 impl Query {
     /// Returns the stored form of the result's columns.
@@ -38,6 +46,11 @@ impl Query {
             let mut field = own.as_ref().clone().with_name(name);
             let of = self.planned.sql_type(own.name());
             field.metadata_mut().extend(of.map(|of| (SqlType::KEY.to_owned(), of.to_string())));
+            // The query has converted any dates to instants.
+            if self.planner.scope.session_settings.zone.is_some() {
+                field.set_data_type(in_utc(own.data_type()));
+                return field;
+            }
             if self.planned.has_mixed_midnights(own.name()) {
                 field.metadata_mut().insert(MIXED_MIDNIGHTS.to_owned(), true.to_string());
             }
@@ -63,13 +76,38 @@ impl Execution<'_> {
 
     /// Starts a change of `rows`. Its queries see the changes of the statement so far.
     pub(super) fn edit(&self, key: &str, table: SavedView, rows: Rows) -> Result<Edit<'_>, Error> {
-        let planner =
-            queries::writing(&self.reader.among(self.views.clone()).scope, self.keeps_zone)?;
+        let planner = queries::writing(&self.reader.among(self.views.clone()).scope)?;
         Ok(Edit::new((&self.reader, self.by), planner, (key, table), rows))
     }
 
-    /// Returns a new table with the rows of its query, and their number.
+    /// Returns a new table with the rows of its query, and their number. The query's `WITH` clause
+    /// can change other tables.
     pub(super) async fn computed(
+        &mut self,
+        (key, mut view): (&str, SavedView),
+        listed: &[String],
+        has_rows: bool,
+    ) -> Result<(SavedView, u64), Error> {
+        let Some(change) = Change::parse(&view.sql)? else {
+            return self.queried((key, view), listed, has_rows).boxed().await;
+        };
+        let Main::Query(query) = &change.main else {
+            return Err(invalid("a table must be defined by a query"));
+        };
+        let (digest, mut parts) = (Exposure::digest(&view.sql), self.begin_parts());
+        let with = match has_rows {
+            true => self.run_with(&change.with, &mut parts).boxed().await?,
+            false => change.with.clause(&with::described(&change.with)),
+        };
+        view.sql = format!("{with} {query}");
+        let (mut table, count) = self.queried((key, view), listed, has_rows).boxed().await?;
+        table.table.get_or_insert_default().query = Some(digest);
+        self.end_parts(parts);
+        Ok((table, count))
+    }
+
+    /// Like [`Self::computed`], for a query that changes nothing.
+    async fn queried(
         &mut self,
         (key, mut view): (&str, SavedView),
         listed: &[String],
@@ -87,6 +125,7 @@ impl Execution<'_> {
         let (sql, names) = (view.mart_query(), view.column_names());
         let rows = Rows::empty(&self.reader.scope, self.host, key, &[])?;
         let mut edit = self.edit(key, view.with_rows(rows.clone()), rows)?;
+        edit.planner.scope.views.converts_dates = true;
         let query = edit.plan(&sql, &names).boxed().await?;
         let fields = query.fields(&names).await?;
         edit.rows.layout.define(&fields);
@@ -116,7 +155,7 @@ impl Execution<'_> {
         let mut view = SavedView::new(&CreateView::table(ViewName(Vec::new()), sql), self.by);
         view.model = Some((TEMPORARY.to_owned(), name.to_owned()));
         view.table = Some(SavedTable::default());
-        Ok(self.computed((&key(Some(TEMPORARY), name), view), &[], has_rows).boxed().await?.0)
+        Ok(self.queried((&key(Some(TEMPORARY), name), view), &[], has_rows).boxed().await?.0)
     }
 
     pub(super) fn truncate(&mut self, name: &ViewName, restarts: bool) -> Result<(), Error> {
@@ -125,85 +164,179 @@ impl Execution<'_> {
         let mut rows = Rows::empty(&self.reader.scope, self.host, &key, &fields)?;
         let table = view.table.get_or_insert_default();
         (rows.is_seed, table.seed) = (table.is_declared(), None);
-        table.sequences.values_mut().filter(|_| restarts).for_each(|last| *last = 0);
+        if restarts {
+            table.restart_sequences();
+        }
         self.put(key, view.with_rows(rows));
         Ok(())
     }
 
     pub(super) async fn change(&mut self, change: &Change) -> Result<(), Error> {
-        let ((key, table), mut merged) = (self.table(&change.name)?, None);
-        if let Action::Merge { source, clauses, .. } = &change.action {
-            // Each clause reads the source, and all must get the same rows.
-            let sql = format!("{} SELECT * FROM {}", change.with, source.text);
-            let named = check::relations_in(&self.reader, &sql, self.by.first).await?;
-            let is_computed =
-                source.is_query
-                    || !change.with.is_empty()
-                    || self.views.all.iter().any(|(key, view)| {
-                        !view.is_table() && named.contains(&format!("gold.{key}"))
-                    });
-            if clauses.len() > 1 && is_computed {
-                merged = Some(self.scratch(sql, true).await?);
+        let mut parts = self.begin_parts();
+        let with = self.run_with(&change.with, &mut parts).boxed().await?;
+        let outcome = match &change.main {
+            Main::Table(own) => self.change_table(own, &with, &mut parts, false).boxed().await?,
+            Main::Query(sql) => Outcome { count: 0, query: Some(format!("{with} {sql}")) },
+        };
+        self.count = outcome.count;
+        if let Some(sql) = &outcome.query {
+            let mut result = returning::collect(&self.reader, sql, &mut self.sources).await?;
+            // Only the columns of the changed table keep their types when they are copied.
+            let is_exact = change.with.items.is_empty()
+                && matches!(&change.main, Main::Table(own) if own.others().is_none());
+            if let Some(sql) = returning::described_statement(change).filter(|_| !is_exact) {
+                let described = self.reader.schema(&self.reader.plan(&sql).await?).await?;
+                result = returning::as_described(&result, &described)?;
             }
+            if matches!(change.main, Main::Query(_)) {
+                self.count = result.rows();
+            }
+            self.returned = Some(result);
         }
-        let mut edit = self.edit(&key, table.clone(), self.rows_of(&key, &table)?)?;
-        let steps = Steps { change, table: &table, address: ADDRESS };
+        self.end_parts(parts);
+        Ok(())
+    }
+
+    /// Runs one part of a statement. `is_inner` is set for a part of its `WITH` clause.
+    pub(super) async fn change_table(
+        &mut self,
+        change: &TableChange,
+        with: &str,
+        parts: &mut Parts,
+        is_inner: bool,
+    ) -> Result<Outcome, Error> {
+        let (key, before) = self.table(&change.name)?;
+        let old = self.rows_of(&key, &before)?;
+        let merged = self.merge_source(change, with).boxed().await?;
+        let shown = self.shown(change, with, before.with_rows(old.clone())).boxed().await?;
+        let earlier = parts.changed.remove(&key);
+        let mut edit = match &earlier {
+            Some(own) => self.edit(&key, own.table.clone(), self.rows_of(&key, &own.table)?)?,
+            None => self.edit(&key, before.clone(), old.clone())?,
+        };
+        edit.deleted = earlier.as_ref().map(|own| own.deleted.clone()).unwrap_or_default();
+        edit.planner.scope.views.converts_dates = true;
+        let has_zone = self.reader.scope.session_settings.zone.is_some();
+        let dated = old.layout.schema.fields().iter().filter(|own| has_zone && has_dates(own));
+        let (dated, carried) = (dated.map(|own| own.name().clone()), returning::carried(&shown));
+        let mut steps = Steps {
+            change,
+            with,
+            table: &before,
+            dated: dated.collect(),
+            carried,
+            address: ADDRESS,
+        };
+        let (mut holder, mut old) = (self.holder(&shown)?, old);
         let all = match &change.action {
-            Action::Insert { columns, source, conflict } => {
-                edit.defers_errors = conflict.is_none() && !matches!(source, Source::Copy(_));
-                self.insert(&mut edit, &steps, columns, source).boxed().await?;
-                match conflict {
-                    Some(conflict) => steps.upsert(conflict, &edit.propose().await?)?,
-                    None => Vec::new(),
-                }
+            Action::Insert { source, conflict: None, .. } => {
+                // Released programs cannot have sent the other forms.
+                edit.defers_errors = !matches!(source, Source::Copy(_))
+                    && !is_inner
+                    && earlier.is_none()
+                    && parts.changed.is_empty()
+                    && holder.is_none();
+                edit.returned = holder.take();
+                self.insert(&mut edit, &steps).boxed().await?;
+                Vec::new()
             }
-            Action::Modify { from, clause } => vec![steps.modify(from.as_deref(), clause)?],
+            Action::Insert { conflict: Some(conflict), .. } => {
+                let keys = arbiters(&self.views, &key, conflict)?;
+                self.insert(&mut edit, &steps).boxed().await?;
+                let (name, proposed) = edit.propose().await?;
+                if !conflict.has_query {
+                    old = old.sharing_keys(&proposed, &keys)?;
+                }
+                // Keys are unique as they are stored.
+                edit.planner.scope.views.converts_dates = false;
+                steps.dated.clear();
+                steps.upsert(conflict, &keys, &name)?
+            }
+            Action::Modify { clause, .. } => vec![steps.modify(clause)?],
             Action::Merge { source, on, clauses } => {
-                let name = merged
-                    .map(|rows| queries::show_as(&mut edit.planner, "source", rows))
-                    .transpose()?;
-                let text = name.map(|name| format!("{name} AS {}", source.alias));
+                let mut text = source.text.clone();
+                if let Some((rows, alias)) = merged.zip(source.alias.as_ref()) {
+                    let name = queries::show_as(&mut edit.planner, "source", rows)?;
+                    text = format!("{name} AS {alias}");
+                }
                 edit.rows.lineage.writes += 1;
-                steps.merge(text.as_ref().unwrap_or(&source.text), on, clauses)?
+                steps.merge(&text, on, clauses)?
             }
         };
         if !all.is_empty() {
-            edit.address_rows().boxed().await?;
+            edit.returned = holder.take();
+            edit.address_rows(old).boxed().await?;
         }
         for step in &all {
             edit.run(step).boxed().await?;
         }
-        let changed = edit.finish().boxed().await?;
-        let has_failed = edit.rows.failure.is_some();
-        let Edit { count, sources, .. } = edit;
-        self.sources.extend(sources);
-        self.count = count;
-        // A new table also records a query without rows, and a sequence its unused values.
-        if count > 0 || has_failed || changed.table != table.table || table.rows().is_some() {
-            self.put(key, changed);
+        let table = edit.finish().boxed().await?;
+        let mut returned = Vec::new();
+        if let Some(holder) = edit.returned.take() {
+            returned = holder.finish(&shown, is_inner.then_some((&key, &table))).boxed().await?;
         }
-        Ok(())
+        // A new table also records a query without rows, and a sequence its unused values.
+        let is_changed = edit.count > 0
+            || edit.rows.failure.is_some()
+            || table.table != before.table
+            || before.rows().is_some()
+            || earlier.is_some();
+        let (count, sources) = (edit.count, std::mem::take(&mut edit.sources));
+        let deleted = std::mem::take(&mut edit.deleted);
+        drop((edit, holder));
+        self.sources.extend(sources);
+        parts.changed.extend(is_changed.then_some((key, Changed { table, deleted })));
+        let names = returned.into_iter().map(|rows| self.hold(parts, rows));
+        let names = names.collect::<Result<Vec<_>, _>>()?;
+        let query = |list| format!("{with} {}", returning::query(list, &shown, &names, !is_inner));
+        Ok(Outcome { count, query: change.returning.as_deref().map(query) })
     }
 
-    async fn insert(
-        &self,
-        edit: &mut Edit<'_>,
-        steps: &Steps<'_>,
-        listed: &[String],
-        source: &Source,
-    ) -> Result<(), Error> {
-        let with = &steps.change.with;
+    /// Computes the source of a `MERGE` if its clauses could otherwise get different rows.
+    async fn merge_source(
+        &mut self,
+        change: &TableChange,
+        with: &str,
+    ) -> Result<Option<SavedView>, Error> {
+        let Action::Merge { source, clauses, .. } = &change.action else { return Ok(None) };
+        if clauses.len() == 1 {
+            return Ok(None);
+        } else if source.alias.is_none() {
+            let planned =
+                self.reader.plan(&format!("{with} SELECT 1 FROM {}", source.text)).await?;
+            let message = "a join in MERGE cannot call a volatile function; use a subquery";
+            return unstable_function(planned.plan()).map(|_| None).map_err(|_| invalid(message));
+        }
+        let sql = format!("{with} SELECT * FROM {}", source.text);
+        let named = check::relations_in(&self.reader, &sql, self.by.first).await?;
+        let is_view = |(key, view): (&String, &Arc<SavedView>)| {
+            !view.is_table() && named.contains(&format!("gold.{key}"))
+        };
+        match source.is_query || !with.is_empty() || self.views.all.iter().any(is_view) {
+            true => self.scratch(sql, true).await.map(Some),
+            false => Ok(None),
+        }
+    }
+
+    /// Adds the rows that an `INSERT` supplies.
+    async fn insert(&self, edit: &mut Edit<'_>, steps: &Steps<'_>) -> Result<(), Error> {
+        let Action::Insert { columns: listed, overriding, source, .. } = &steps.change.action
+        else {
+            return Ok(());
+        };
+        let (with, overriding) = (steps.with, *overriding);
         match source {
             Source::Values(rows) => {
                 let columns = steps.table.targets(listed, rows.first().map_or(0, Vec::len))?;
-                let rows = edit.evaluate(&columns, rows, with).boxed().await?;
+                let rows = edit.evaluate(&columns, rows, overriding, with).boxed().await?;
                 edit.append(&columns, rows, false).await
             }
-            Source::Query(sql) => {
+            Source::Query { sql, .. } => {
                 let all = format!("{with} ({sql})");
                 let all = queries::qualified(&self.reader, &all, self.by).boxed().await?;
-                let width = width_of(&edit.planner, all).await?;
-                edit.run(&steps.insert(listed, sql, width)?).await
+                let values = numbered(width_of(&edit.planner, all).await?);
+                let given = Assignments { columns: listed.clone(), values, overriding };
+                edit.run(&steps.insert(&given, sql)?).await
             }
             Source::Copy(batches) => {
                 let batches = batches.lock().take();
@@ -223,67 +356,4 @@ async fn width_of(caller: &Planner, sql: String) -> Result<usize, Error> {
     let planner = caller.clone();
     let width = async move { Ok(planner.logical_plan(&sql).await?.schema().fields().len()) };
     caller.run_on_query_pool(width.boxed()).await
-}
-
-/// Returns the items of a plain `SELECT`, up to any that stands for several columns.
-fn select_items(sql: &str) -> Vec<String> {
-    let tokens = tokenize(sql).unwrap_or_default();
-    let mut rest = Tokens(&tokens);
-    let list = rest.words("select").then(|| rest.clause(&["from", "where"]).texts(sql));
-    list.into_iter().flatten().take_while(|item| !item.ends_with('*')).collect()
-}
-
-impl WriteStatement {
-    /// Returns queries in which the statement's parameters have the same types as in it.
-    pub(crate) fn probes(&self, scope: &Scope) -> Result<Vec<String>, Error> {
-        let change = match &self.0 {
-            Write::Change(change) => change,
-            Write::CreateTable(new) if new.columns.is_none() => {
-                return Ok(vec![new.create.sql.clone()])
-            }
-            _ => return Ok(Vec::new()),
-        };
-        let (schema, name) = change.name.split(&scope.slug)?;
-        let found = scope.view_named(schema.or(scope.listed_schema_of(name)?), name)?;
-        let found: Option<Arc<SavedView>> =
-            found.map(|(_, view)| view).filter(|view| view.is_table());
-        // Running the statement reports the error.
-        let Some(table) = found.as_deref() else { return Ok(Vec::new()) };
-        let address = table.columns.first().map_or(ADDRESS, |(name, _)| name.as_str());
-        let (steps, mut queries) = (Steps { change, table, address }, Vec::new());
-        let all = match &change.action {
-            Action::Modify { from, clause } => vec![steps.modify(from.as_deref(), clause)?],
-            Action::Merge { source, on, clauses } => steps.merge(&source.text, on, clauses)?,
-            Action::Insert { columns, source, conflict } => {
-                let mut values = Vec::new();
-                match source {
-                    Source::Query(sql) => {
-                        let names =
-                            if columns.is_empty() { table.column_names() } else { columns.clone() };
-                        let items = select_items(sql).into_iter().zip(names);
-                        let bare = items.filter(|(item, _)| {
-                            item.strip_prefix('$').is_some_and(|n| n.parse::<u16>().is_ok())
-                        });
-                        values.extend(bare.map(|(item, name)| table.assigned(&name, &item)));
-                        queries.push(format!("{} ({sql})", change.with));
-                    }
-                    Source::Copy(_) => {}
-                    Source::Values(rows) => {
-                        let columns = table.targets(columns, rows.first().map_or(0, Vec::len))?;
-                        let cells = rows.iter().flat_map(|row| row.iter().zip(&columns));
-                        let cells = cells.filter(|(value, _)| value.sql.contains('$'));
-                        values.extend(cells.map(|(value, name)| table.assigned(name, &value.sql)));
-                    }
-                }
-                let select =
-                    |some: &[String]| format!("{} SELECT {}", change.with, select_list(some));
-                queries.extend(values.chunks(EXPRESSIONS).map(select));
-                let upsert =
-                    conflict.as_ref().map(|conflict| steps.upsert(conflict, &steps.name()));
-                upsert.transpose()?.unwrap_or_default()
-            }
-        };
-        queries.extend(all.into_iter().map(|step| step.sql));
-        Ok(queries)
-    }
 }

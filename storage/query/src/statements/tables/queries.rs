@@ -1,15 +1,15 @@
 //! The session in which a statement computes rows. Its queries have the meaning of a model's.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use arrow::compute::concat_batches;
 use arrow_array::{ArrayRef, NullArray, RecordBatch};
-use datafusion::sql::sqlparser::ast::{Ident, ObjectNamePart};
-use datafusion::sql::sqlparser::dialect::GenericDialect;
-use datafusion::sql::sqlparser::parser::Parser;
+use datafusion::sql::parser::Statement;
+use datafusion::sql::sqlparser::ast::ObjectNamePart;
 use futures::{FutureExt as _, TryStreamExt as _};
 use lakewright_proto::{quote, Error, Layer};
+use lakewright_sql::dialect;
 
 use super::columns::{numbered, select_list};
 use crate::planning::catalog;
@@ -25,6 +25,7 @@ use crate::relations::resources::RESTRICTED;
 use crate::relations::scope::{search, Scope};
 use crate::relations::tables::files::{batch_of, failed, WriteHost};
 use crate::relations::views::names::{key, TEMPORARY};
+use crate::relations::views::tokens::offset;
 use crate::relations::views::{invalid, SavedView, Views, INSERTED};
 use crate::statements::views::check;
 use crate::statements::views::edit::{self, Author};
@@ -38,7 +39,7 @@ pub(crate) struct Query {
 }
 
 /// Returns the session for a statement's queries, which use the default search path.
-pub(super) fn writing(scope: &Scope, keeps_zone: bool) -> Result<Planner, Error> {
+pub(super) fn writing(scope: &Scope) -> Result<Planner, Error> {
     let mut scope = scope.clone();
     // Every analyst can read the stored rows.
     scope.hidden = RESTRICTED.into();
@@ -46,9 +47,15 @@ pub(super) fn writing(scope: &Scope, keeps_zone: bool) -> Result<Planner, Error>
     scope.views.is_writing = true;
     let own = Arc::make_mut(&mut scope.session_settings);
     own.is_postgres = false;
-    own.zone.take_if(|_| !keeps_zone);
     own.settings.retain(|name, _| name != "search_path" && name != COMPATIBILITY);
     Planner::of(&scope)
+}
+
+/// Like [`writing`], for the work of a commit, which does not depend on the session.
+pub(super) fn in_utc(scope: &Scope) -> Result<Planner, Error> {
+    let mut scope = scope.clone();
+    Arc::make_mut(&mut scope.session_settings).zone = None;
+    writing(&scope)
 }
 
 /// Makes the session read a relation in this state. Returns its name in SQL.
@@ -65,9 +72,14 @@ pub(super) fn show_as(
     purpose: &str,
     view: SavedView,
 ) -> Result<String, Error> {
+    let (key, view) = temporary(purpose, view);
+    show(planner, &key, view)
+}
+
+/// Makes a table temporary, with a name that is reserved for a purpose. Returns its key.
+pub(super) fn temporary(purpose: &str, view: SavedView) -> (String, SavedView) {
     let name = format!("lakewright_{purpose}");
-    let key = key(Some(TEMPORARY), &name);
-    show(planner, &key, SavedView { model: Some((TEMPORARY.to_owned(), name)), ..view })
+    (key(Some(TEMPORARY), &name), SavedView { model: Some((TEMPORARY.to_owned(), name)), ..view })
 }
 
 /// Returns a query that means with the default search path what `sql` means with the user's.
@@ -80,17 +92,21 @@ pub(super) async fn qualified(planner: &Planner, sql: &str, by: &Author) -> Resu
     }
     // This reports the errors and limits of the text.
     check::relations_in(planner, sql, by.first).await?;
-    let (scope, sql) = (planner.scope.clone(), sql.to_owned());
+    let (scope, mut sql) = (planner.scope.clone(), sql.to_owned());
     let rewrite = async move {
-        let parsed = Parser::parse_sql(&GenericDialect, &sql).ok().and_then(|mut all| all.pop());
-        let Some(mut statement) = parsed else { return Ok(sql) };
+        let Ok(Statement::Statement(mut statement)) = dialect::parse(&sql) else { return Ok(sql) };
+        let mut schemas = BTreeMap::new();
         visit_tables(&mut statement, &mut |name| {
             let [ObjectNamePart::Identifier(only)] = name.0.as_slice() else { return };
             if let Ok(Some(schema)) = scope.listed_schema_of(&normalized(only)) {
-                name.0.insert(0, ObjectNamePart::Identifier(Ident::with_quote('"', schema)));
+                schemas.insert(offset(&sql, only.span.start), quote::identifier(schema));
             }
         });
-        Ok(statement.to_string())
+        // A syntax tree would not print every string correctly.
+        for (at, schema) in schemas.into_iter().rev() {
+            sql.insert_str(at, &format!("{schema}."));
+        }
+        Ok(sql)
     };
     let sql: String = planner.run_on_query_pool(rewrite.boxed()).await?;
     edit::default_reads(planner, &views, &sql, by).await?;
@@ -129,7 +145,7 @@ pub(super) async fn plan_stored(
                 planner.scope.overlay.same_day.push(name);
             }
         }
-        planner.scope.version = caller.scope.resources.version()?;
+        planner.scope.version = caller.scope.latest_consistent_version()?;
         planner = Planner::of(&planner.scope)?;
     }
     let planned = planner.plan(sql).await?;

@@ -100,7 +100,7 @@ pub(crate) async fn seed(
         store::check_keys(planner, key, view, changed).boxed().await?;
     }
     let (mut planner, load) =
-        (queries::writing(&planner.scope, false)?, Uuid::new_v4().simple().to_string());
+        (queries::in_utc(&planner.scope)?, Uuid::new_v4().simple().to_string());
     let added = queries::show(&mut planner, key, view.with_rows(changed.added()))?;
     let sql = format!("SELECT {} FROM {added}", select_list(&texts));
     let (mut rows, mut bytes) = (Vec::new(), 0);
@@ -131,7 +131,7 @@ pub(crate) async fn adopt_seed(
 ) -> Result<(), Error> {
     let Some((_, Some(view))) = draft.edits.get_mut(key) else { return Ok(()) };
     let Some(mut rows) = view.rows().map(|rows| Rows::clone(rows)) else { return Ok(()) };
-    let (planner, names) = (queries::writing(&planner.scope, false)?, view.column_names());
+    let (planner, names) = (queries::in_utc(&planner.scope)?, view.column_names());
     let sql =
         view.select(|name| seed.columns.get(name).cloned(), &format!("FROM silver.{}", seed.table));
     let query = queries::plan_stored(&planner, rows.host.as_ref(), &sql).boxed().await?;

@@ -3,21 +3,36 @@
 
 use lakewright_proto::{quote, Error};
 
-use super::change::{Assignments, Change, Clause, Effect, Match, OnConflict};
-use super::columns::{is_default, numbered, select_list};
-use super::constraints::same_key;
+use super::change::{Assignments, Clause, Effect, Match, OnConflict, TableChange};
+use super::columns::{is_default, select_list};
+use crate::relations::tables::constraints::canonical;
 use crate::relations::tables::definition::Constraint;
-use crate::relations::views::{invalid, SavedView};
+use crate::relations::tables::listing::ConstraintKind;
+use crate::relations::tables::scan::STORED;
+use crate::relations::views::{invalid, SavedView, Views};
 
-/// A query whose result has the new values, then any keys, and then any address.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) enum Kind {
+    #[default]
+    Insert,
+    Update,
+    Delete,
+}
+
+/// A query whose result has the columns that the next fields describe, in their order. Unless it
+/// inserts, the last column is the address of the row to delete.
 #[derive(Default)]
 pub(crate) struct Step {
     pub sql: String,
-    /// The columns that get values, or `None` if it only deletes.
-    pub columns: Option<Vec<String>>,
+    /// The columns of the new row, or those of a deleted row that is returned.
+    pub columns: Vec<String>,
     /// The widths of the keys that must not repeat.
     pub keys: Vec<usize>,
-    pub deletes: bool,
+    /// The positions of the `columns` that keep their values, which follow as they are stored.
+    pub stored: Vec<usize>,
+    /// The number of further values that `RETURNING` needs.
+    pub carried: usize,
+    pub kind: Kind,
     /// Whether a repeated key or address is an error. Otherwise its row is skipped.
     pub is_strict: bool,
     /// A query that returns the new rows, and perhaps others, without reading the table.
@@ -25,17 +40,21 @@ pub(crate) struct Step {
 }
 
 pub(crate) struct Steps<'a> {
-    pub change: &'a Change,
+    pub change: &'a TableChange,
+    /// The `WITH` clause, or nothing.
+    pub with: &'a str,
     pub table: &'a SavedView,
+    /// The columns whose dates are converted to the session's time zone.
+    pub dated: Vec<String>,
+    /// The columns of other relations that `RETURNING` reads.
+    pub carried: Vec<String>,
     /// The column that has the address of a row.
     pub address: &'a str,
 }
 
 impl Steps<'_> {
-    /// Returns the table's name as it was written.
-    pub fn name(&self) -> String {
-        let parts: Vec<_> = self.change.name.0.iter().map(|part| quote::identifier(part)).collect();
-        parts.join(".")
+    fn name(&self) -> String {
+        self.change.quoted_name()
     }
 
     fn relation(&self) -> String {
@@ -49,23 +68,43 @@ impl Steps<'_> {
 
     fn query(&self, values: &[String], from: &str) -> String {
         let list = if values.is_empty() { "1".to_owned() } else { select_list(values) };
-        format!("{} SELECT {list} FROM {from}", self.change.with)
+        format!("{} SELECT {list} FROM {from}", self.with)
     }
 
     /// Updates or deletes the rows that `from` returns under the name `own`.
-    fn replace(&self, set: Option<&Assignments>, own: &str, from: &str) -> Result<Step, Error> {
+    fn replace(
+        &self,
+        set: Option<&Assignments>,
+        own: &str,
+        from: &str,
+        carried: &[String],
+    ) -> Result<Step, Error> {
         let column = |name: &str| format!("{own}.{}", quote::identifier(name));
-        let mut values = Vec::new();
-        if let Some(set) = set {
-            let targets = self.table.targets(&set.columns, set.values.len())?;
-            values.extend(self.table.columns.iter().map(|(name, _)| {
-                let at = targets.iter().position(|target| target == name);
-                at.map_or_else(|| column(name), |at| self.table.assigned(name, &set.values[at]))
-            }));
+        let kind = if set.is_some() { Kind::Update } else { Kind::Delete };
+        let mut step = Step { kind, carried: carried.len(), ..Step::default() };
+        if set.is_some() || self.change.returning.is_some() {
+            step.columns = self.table.column_names();
         }
-        values.push(column(self.address));
-        let columns = set.map(|_| self.table.column_names());
-        Ok(Step { sql: self.query(&values, from), columns, deletes: true, ..Step::default() })
+        let targets = set.map(|set| self.table.targets(&set.columns, set.values.len()));
+        let targets = targets.transpose()?.unwrap_or_default();
+        let (mut values, mut stored) = (Vec::new(), Vec::new());
+        for (at, name) in step.columns.iter().enumerate() {
+            let given = targets.iter().position(|target| target == name).zip(set);
+            if let Some(value) = given.map(|(at, set)| &set.values[at]) {
+                if !is_default(value) {
+                    self.table.require_assignable(name)?;
+                }
+                values.push(self.table.assigned(name, value));
+                continue;
+            }
+            values.push(column(name));
+            if self.dated.contains(name) {
+                step.stored.push(at);
+                stored.push(column(&format!("{STORED}{name}")));
+            }
+        }
+        let all = [values, stored, carried.to_vec(), vec![column(self.address)]].concat();
+        Ok(Step { sql: self.query(&all, from), ..step })
     }
 
     /// Inserts a row for each row of `from` that passes `filter`.
@@ -73,7 +112,8 @@ impl Steps<'_> {
         let targets = self.table.targets(&given.columns, given.values.len())?;
         let (mut columns, mut values) = (Vec::new(), Vec::new());
         for (name, value) in targets.into_iter().zip(&given.values) {
-            if !is_default(value) {
+            if !is_default(value) && !given.overriding.discards(self.table, &name) {
+                given.overriding.admit(self.table, &name)?;
                 values.push(self.table.assigned(&name, value));
                 columns.push(name);
             }
@@ -84,20 +124,20 @@ impl Steps<'_> {
         }
         let origin = self.query(&values, from);
         let sql = format!("{origin} {filter}");
-        Ok(Step { sql, columns: Some(columns), origin: Some(origin), ..Step::default() })
+        Ok(Step { sql, columns, origin: Some(origin), ..Step::default() })
     }
 
-    /// Inserts the rows of a query that has `width` columns.
-    pub fn insert(&self, columns: &[String], sql: &str, width: usize) -> Result<Step, Error> {
-        let given = Assignments { columns: columns.to_vec(), values: numbered(width) };
-        self.add(&given, &format!("({sql}) AS v ({})", given.values.join(", ")), "")
+    /// Inserts the rows of a query, whose columns are the values of `given`.
+    pub fn insert(&self, given: &Assignments, sql: &str) -> Result<Step, Error> {
+        self.add(given, &format!("({sql}) AS v ({})", given.values.join(", ")), "")
     }
 
-    pub fn modify(&self, from: Option<&str>, clause: &Clause) -> Result<Step, Error> {
-        let others = from.map(|from| format!(", {from}")).unwrap_or_default();
+    pub fn modify(&self, clause: &Clause) -> Result<Step, Error> {
+        let others =
+            self.change.others().map(|from| format!(", {}", from.text)).unwrap_or_default();
         let from = format!("{}{others} WHERE ({})", self.relation(), clause.condition);
         let set = if let Effect::Update(set) = &clause.effect { Some(set) } else { None };
-        self.replace(set, &self.qualifier(), &from)
+        self.replace(set, &self.qualifier(), &from, &self.carried)
     }
 
     pub fn merge(
@@ -123,8 +163,8 @@ impl Steps<'_> {
             };
             let step = match &clause.effect {
                 Effect::Nothing => continue,
-                Effect::Delete => self.replace(None, &own, &from)?,
-                Effect::Update(set) => self.replace(Some(set), &own, &from)?,
+                Effect::Delete => self.replace(None, &own, &from, &[])?,
+                Effect::Update(set) => self.replace(Some(set), &own, &from, &[])?,
                 Effect::Insert(given) => self.add(given, &from, &absent(&target))?,
             };
             steps.push(Step { is_strict: true, ..step });
@@ -132,19 +172,13 @@ impl Steps<'_> {
         Ok(steps)
     }
 
-    /// Applies `ON CONFLICT` to the rows of the table `proposed`.
-    pub fn upsert(&self, conflict: &OnConflict, proposed: &str) -> Result<Vec<Step>, Error> {
-        let mut keys = self.table.unique_keys();
-        keys.retain(|key| conflict.key.is_empty() || same_key(key, &conflict.key));
-        if let Some(name) = &conflict.constraint {
-            let named = self.table.table.as_ref().and_then(|table| table.named.get(name));
-            keys.retain(|key| {
-                named.is_some_and(|own| own.constraint == Constraint::Unique(key.clone()))
-            });
-        }
-        if keys.is_empty() && (!conflict.key.is_empty() || conflict.constraint.is_some()) {
-            return Err(invalid("no unique constraint matches the ON CONFLICT specification"));
-        }
+    /// Applies `ON CONFLICT` to the rows of the table `proposed`, given its [`arbiters`].
+    pub fn upsert(
+        &self,
+        conflict: &OnConflict,
+        keys: &[Vec<String>],
+        proposed: &str,
+    ) -> Result<Vec<Step>, Error> {
         let names = self.table.column_names();
         let columns: Vec<_> = names.iter().map(|name| quote::identifier(name)).collect();
         // The expressions of a key name no table, so each side computes them on its own.
@@ -165,7 +199,7 @@ impl Steps<'_> {
         let parts = keys.concat();
         let (old, new) = (keyed(&self.name(), &parts), keyed(proposed, &parts));
         let (mut conditions, mut first) = (vec!["true".to_owned()], 0);
-        for key in &keys {
+        for key in keys {
             let on = matched("present", first, key.len());
             conditions.push(format!("NOT EXISTS (SELECT 1 FROM {old} AS present WHERE {on})"));
             first += key.len();
@@ -173,21 +207,73 @@ impl Steps<'_> {
         let mut values = columns.clone();
         values.extend((0..parts.len()).map(|at| format!("lakewright_key_{at}")));
         let (conditions, order) = (conditions.join(" AND "), quote::identifier(self.address));
+        // The rows are returned in the order in which they were proposed.
+        let carried = self.change.returning.iter().map(|_| format!("excluded.{order}"));
+        let carried: Vec<_> = carried.collect();
+        values.extend_from_slice(&carried);
         let mut steps = vec![Step {
             sql: self
                 .query(&values, &format!("{new} AS excluded WHERE {conditions} ORDER BY {order}")),
-            columns: Some(names),
+            columns: names,
+            carried: carried.len(),
             keys: keys.iter().map(Vec::len).collect(),
             is_strict: matches!(conflict.clause.effect, Effect::Update(_)),
             ..Step::default()
         }];
         if let Clause { effect: Effect::Update(set), condition } = &conflict.clause {
-            let name = self.change.name.0.last().map(|name| quote::identifier(name));
-            let own = self.change.alias.clone().or(name).unwrap_or_default();
+            let own = self.change.short_name();
             let on = matched(&own, 0, keys.first().map_or(0, Vec::len));
             let from = format!("{old} AS {own} JOIN {new} AS excluded ON {on} WHERE ({condition})");
-            steps.push(Step { is_strict: true, ..self.replace(Some(set), &own, &from)? });
+            steps.push(Step { is_strict: true, ..self.replace(Some(set), &own, &from, &carried)? });
         }
         Ok(steps)
     }
+}
+
+/// Returns the unique keys of a table to which `ON CONFLICT` applies.
+pub(super) fn arbiters(
+    views: &Views,
+    key: &str,
+    conflict: &OnConflict,
+) -> Result<Vec<Vec<String>>, Error> {
+    let Some(table) = views.all.get(key) else { return Ok(Vec::new()) };
+    let (mut keys, mut wanted) = (table.unique_keys(), vec![conflict.key.clone()]);
+    if let Some(name) = &conflict.constraint {
+        let named = table.table.as_ref().and_then(|table| table.named.get(name));
+        let mut listed = views.constraints_of(key).named.into_iter();
+        match (named.map(|own| &own.constraint), listed.find(|own| own.name == *name)) {
+            (Some(Constraint::Unique(key)), _) => wanted = vec![key.clone()],
+            // The catalog invents the names of the constraints that early releases stored.
+            (None, Some(own)) => {
+                if let ConstraintKind::Unique(columns) = own.kind {
+                    wanted = vec![columns.iter().map(|name| quote::identifier(name)).collect()];
+                }
+            }
+            _ => {}
+        }
+    } else if conflict.key.is_empty() {
+        return Ok(keys);
+    } else if let Some(condition) = &conflict.predicate {
+        let partial = |sql: &String| format!("CASE WHEN {condition} THEN {sql} END");
+        wanted.push(conflict.key.iter().map(partial).collect());
+    }
+    let wanted: Vec<_> = wanted.iter().map(|key| outline(key)).collect();
+    keys.retain(|key| wanted.contains(&outline(key)));
+    // A key of all rows also finds the conflicts of a partial one.
+    keys.sort_by_key(|key| outline(key) != wanted[0]);
+    keys.truncate(1);
+    match keys.is_empty() {
+        true => Err(invalid("no unique constraint matches the ON CONFLICT specification")),
+        false => Ok(keys),
+    }
+}
+
+/// Returns a key regardless of its order, of quotes and of parentheses, which dumps add.
+fn outline(key: &[String]) -> Vec<Vec<String>> {
+    let mut parts: Vec<_> = key.iter().map(|sql| canonical(sql)).collect();
+    for tokens in &mut parts {
+        tokens.retain(|token| token != "(" && token != ")");
+    }
+    parts.sort();
+    parts
 }

@@ -229,7 +229,7 @@ pub(super) async fn check_keys(
     if keys.is_empty() || planner.scope.committed(&base.key)?.0.version <= base.first_version {
         return Ok(());
     }
-    let planner = queries::writing(&planner.scope, false)?;
+    let planner = queries::in_utc(&planner.scope)?;
     let checked =
         constraints::verify(&planner, (key, view), &keys, Some(rows.added())).boxed().await;
     checked.map_err(|e| if e.is(UNIQUE) { conflict(key) } else { e })

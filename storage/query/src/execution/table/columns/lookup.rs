@@ -58,6 +58,7 @@ pub(crate) struct Lookup {
     hashes: Vec<u64>,
     width: usize,
     table_rows: u64,
+    is_eager: bool,
 }
 
 impl Lookup {
@@ -94,7 +95,13 @@ impl Lookup {
             hashes,
             width: estimate.width as usize,
             table_rows: table.rows as u64,
+            is_eager: false,
         })
+    }
+
+    /// Makes the first lookup in a file build its index.
+    pub fn eager(self) -> Self {
+        Self { is_eager: true, ..self }
     }
 
     /// Returns the candidates in each file, or `None` for a file that must be scanned. The second
@@ -122,7 +129,7 @@ impl Lookup {
             let index = cache.chunks.lock().get(owner, ScanKind::Small, &id).pop().flatten();
             if let Some(index) = index {
                 found[at] = self.candidates(&index);
-            } else if cache.admits(request, &id.file, name)
+            } else if (self.is_eager || cache.admits(request, &id.file, name))
                 && file.rows <= MAX_ROWS
                 && !cache.is_large((file.rows * (BYTES_PER_ROW + 1)) as f64)
                 && build_rows < BUILD_ROWS
@@ -226,7 +233,7 @@ pub(super) fn position_in(file: &Schema, stored: &Schema, column: &FieldRef) -> 
 }
 
 /// Matches `column = constant`, `column IN (constants)` and their disjunctions.
-fn listed_values(filter: &Expr) -> Option<(&str, Vec<&ScalarValue>)> {
+pub(crate) fn listed_values(filter: &Expr) -> Option<(&str, Vec<&ScalarValue>)> {
     let mut name = None;
     let mut values = Vec::new();
     for term in split_binary(filter, Operator::Or) {
