@@ -137,6 +137,9 @@ pub fn assign(plan: &LogicalPlan, state: &SessionState, to: ResultTypes) -> DfRe
                 json.filter(|(_, always)| *always || to == ResultTypes::Postgres)
             {
                 type_names[at] = Some(name.to_owned());
+            } else if column.of.kind == Kind::Named("tid") && column.of.held.is_string() {
+                // No released program has read this type as text.
+                type_names[at] = Some("tid".to_owned());
             }
         }
         if to != ResultTypes::Stored && column.of.kind == Kind::Named("bpchar") {

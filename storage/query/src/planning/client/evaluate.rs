@@ -114,7 +114,6 @@ pub(super) fn functions() -> impl Iterator<Item = ScalarUDF> {
         absent::functions(),
         connection::functions(),
         values::functions(),
-        super::rewrite::tids::functions(),
         privileges::functions(),
     ];
     all.into_iter().flatten().map(|function| {

@@ -11,7 +11,7 @@ mod catalog_types;
 pub(crate) mod result;
 mod sets;
 mod system;
-pub(super) mod tids;
+mod tids;
 
 use std::ops::ControlFlow;
 

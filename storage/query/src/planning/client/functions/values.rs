@@ -6,6 +6,7 @@ use datafusion::common::{exec_err, ScalarValue};
 
 use super::{as_integer, as_string, first, maybe, one, text, Function};
 use crate::planning::client::{identifiers, types};
+use crate::relations::tables::ctid::parse_tid;
 
 pub(in crate::planning::client) fn functions() -> Vec<Function> {
     vec![
@@ -22,6 +23,20 @@ pub(in crate::planning::client) fn functions() -> Vec<Function> {
             let parts: Vec<_> =
                 identifiers::parts(&name).into_iter().map(ScalarValue::from).collect();
             Ok(ScalarValue::List(ScalarValue::new_list_nullable(&parts, &Utf8)))
+        }),
+        one("tid_in", 1..=1, Utf8, |_, args| {
+            let Some(written) = as_string(&first(args).cast_to(&Utf8)?) else {
+                return Ok(ScalarValue::Utf8(None));
+            };
+            match parse_tid(&written) {
+                Some((block, offset)) => text(format!("({block},{offset})")),
+                None => exec_err!("invalid input syntax for type tid: {written:?}"),
+            }
+        }),
+        one("tid_key", 1..=1, Utf8, |_, args| {
+            let written = as_string(&first(args).cast_to(&Utf8)?);
+            let parts = written.as_deref().and_then(parse_tid);
+            maybe(parts.map(|(block, offset)| format!("({block:010},{offset:05})")).or(written))
         }),
         one("uuid_in", 1..=1, Utf8, |_, args| {
             let written = as_string(&first(args).cast_to(&Utf8)?);

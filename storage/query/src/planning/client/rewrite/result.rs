@@ -11,8 +11,6 @@ use datafusion::logical_expr::{self, cast, LogicalPlan, Projection};
 use datafusion::sql::sqlparser::ast::{
     self, AccessExpr, Expr, Query, SelectItem, SetExpr, Statement,
 };
-use lakewright_proto::sql_type::SqlType;
-use lakewright_sql::declared;
 use lakewright_sql::declared::OID;
 use lakewright_sql::functions::numeric::notes::noted;
 use lakewright_sql::rewrite::names::duplicates::shown_name;
@@ -85,16 +83,6 @@ impl ResultColumns {
             schema.columns().into_iter().zip(schema.fields()).enumerate()
         {
             let mut value = logical_expr::Expr::Column(input);
-            // Clients ask for its binary form.
-            if !self.0.is_empty()
-                && *field.data_type() == DataType::Utf8
-                && declared::of_column(&plan, position) == Some(SqlType::Tid)
-            {
-                let name = self.name_at(position, width).unwrap_or(shown_name(field.name()));
-                let name = format!("{name}__duplicate:result{position}");
-                exprs.push(noted(value, DataType::Utf8, "tid").alias(name));
-                continue;
-            }
             if let Some(column) = self.at(position, width) {
                 value = column.convert(value, field.data_type(), state)?;
                 if value.try_as_col().is_none() || shown_name(field.name()) != column.name {
@@ -132,7 +120,7 @@ impl Column {
             DataType::Int64 if source == OID && has_postgres_types => {
                 noted(value, DataType::Int64, source)
             }
-            DataType::Utf8 if matches!(source, "tid" | "uuid" | "varchar") => {
+            DataType::Utf8 if matches!(source, "uuid" | "varchar") => {
                 noted(value, DataType::Utf8, source)
             }
             _ => value,

@@ -5,13 +5,10 @@
 //! After:  ctid >= tid_key(tid_in('(0,1)'))
 //! ```
 
-use arrow_schema::DataType::Utf8;
-use datafusion::common::{exec_err, ScalarValue};
 use datafusion::sql::sqlparser::ast::{BinaryOperator, Expr};
 use lakewright_sql::rewrite::precedence::{call, take_expr};
 
 use super::as_call;
-use crate::planning::client::functions::{as_string, first, maybe, one, Function};
 use crate::relations::names::normalized;
 use crate::relations::tables::ctid::{parse_tid, CTID};
 
@@ -19,23 +16,6 @@ use crate::relations::tables::ctid::{parse_tid, CTID};
 pub(super) const TID_IN: &str = "tid_in";
 /// The function that pads both numbers to the widths that they have in every `ctid`.
 const TID_KEY: &str = "tid_key";
-
-pub(in crate::planning::client) fn functions() -> Vec<Function> {
-    vec![
-        one(TID_IN, 1..=1, Utf8, |_, args| match as_string(&first(args).cast_to(&Utf8)?) {
-            None => Ok(ScalarValue::Utf8(None)),
-            Some(text) => match parse_tid(&text) {
-                Some((block, offset)) => maybe(Some(format!("({block},{offset})"))),
-                None => exec_err!("invalid input syntax for type tid: {text:?}"),
-            },
-        }),
-        one(TID_KEY, 1..=1, Utf8, |_, args| {
-            let text = as_string(&first(args).cast_to(&Utf8)?);
-            let parts = text.as_deref().and_then(parse_tid);
-            maybe(parts.map(|(block, offset)| format!("({block:010},{offset:05})")).or(text))
-        }),
-    ]
-}
 
 /// Makes a range of values of the type follow the order of their numbers.
 pub(super) fn order(comparison: &mut Expr) {
