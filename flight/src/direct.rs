@@ -1,9 +1,13 @@
-//! Sessions for other protocols, with the authentication, limits and plan cache of Flight SQL.
+//! The session, which decides what a statement means. The listeners only translate their protocols.
 
 mod activity;
+mod control;
 mod describe;
+mod flight;
+mod immediate;
 mod write;
 
+use std::sync::atomic::AtomicBool;
 use std::sync::Arc;
 
 use arrow_schema::SchemaRef;
@@ -20,18 +24,45 @@ use crate::execution::ticket::Use;
 use crate::session::auth::SqlUser;
 use crate::session::options::Options;
 use crate::session::store::Caller;
-use crate::sql::settings::Setting;
 use crate::state::{FlightState, SqlService};
 
-/// A user's session. The token is checked again for every statement.
+pub use control::Closed;
+pub(crate) use flight::unknown_transaction;
+pub use write::Changed;
+
+/// A message that accompanies the result of a statement.
+pub struct Notice {
+    /// Whether it is a warning.
+    pub is_warning: bool,
+    /// The condition, as in an error.
+    pub reason: Option<&'static str>,
+    /// The text.
+    pub message: String,
+}
+
+impl Notice {
+    fn plain(message: impl Into<String>) -> Self {
+        Self { is_warning: false, reason: None, message: message.into() }
+    }
+
+    fn warning(message: impl Into<String>) -> Self {
+        Self { is_warning: true, ..Self::plain(message) }
+    }
+}
+
+/// A user's session, for one PostgreSQL connection or one Flight SQL call.
 pub struct SqlSession {
     service: Arc<FlightState>,
-    token: String,
+    /// Checked again for every statement. A Flight SQL call has been authenticated, and has none.
+    token: Option<String>,
     caller: Caller,
     /// The statement that is being handled.
     statement: Option<Statement>,
     listing: Option<Connected>,
     descriptions: Box<describe::Descriptions>,
+    notices: Vec<Notice>,
+    closed: Closed,
+    is_final: Arc<AtomicBool>,
 }
 
 /// A query that is planned at one catalog version and meets the session's requirements.
@@ -63,19 +94,25 @@ impl SqlService {
             who => who?,
         };
         who.client = Client { token: who.client.token, ..client };
-        let caller = Caller { who, state: Arc::default() };
-        Ok(SqlSession {
-            service,
-            token: token.to_owned(),
-            caller,
-            statement: None,
-            listing: None,
-            descriptions: Box::default(),
-        })
+        Ok(SqlSession::new(service, Some(token.to_owned()), Caller::new(who, Arc::default())))
     }
 }
 
 impl SqlSession {
+    fn new(service: Arc<FlightState>, token: Option<String>, caller: Caller) -> Self {
+        Self {
+            service,
+            token,
+            caller,
+            statement: None,
+            listing: None,
+            descriptions: Box::default(),
+            notices: Vec::new(),
+            closed: Closed::default(),
+            is_final: Arc::default(),
+        }
+    }
+
     /// Returns the user who logged in.
     pub fn user(&self) -> &SqlUser {
         &self.caller.who
@@ -97,10 +134,10 @@ impl SqlSession {
     }
 
     fn current_caller(&self) -> Result<Caller, Error> {
+        let Some(token) = &self.token else { return Ok(self.caller.clone()) };
         let client = self.caller.client;
-        let who =
-            SqlUser { client, ..self.service.auth.login(client.protocol, None, &self.token)? };
-        Ok(Caller { who, state: Arc::clone(&self.caller.state) })
+        let who = SqlUser { client, ..self.service.auth.login(client.protocol, None, token)? };
+        Ok(Caller::new(who, Arc::clone(&self.caller.state)))
     }
 
     /// Returns the session's options.
@@ -108,20 +145,14 @@ impl SqlSession {
         self.caller.state.options()
     }
 
-    /// Replaces the options without affecting the transaction.
-    pub fn restore(&self, options: Options) {
-        self.caller.state.restore(options);
+    /// Returns the flag that is set once the running statement may have committed.
+    pub fn is_final(&self) -> Arc<AtomicBool> {
+        Arc::clone(&self.is_final)
     }
 
-    /// Executes a session statement.
-    #[boxed]
-    pub async fn apply(&self, setting: &Setting) -> Result<(), Error> {
-        self.service.change_session(&self.current_caller()?, setting).await.map(drop)
-    }
-
-    /// Ends the transaction, if any.
-    pub fn end_transaction(&self) {
-        self.caller.state.transact(None, None);
+    /// Returns the notices since the last call.
+    pub fn take_notices(&mut self) -> Vec<Notice> {
+        std::mem::take(&mut self.notices)
     }
 
     /// Plans a query. The plan is cached under `handle`, which must identify this text in this
@@ -131,7 +162,6 @@ impl SqlSession {
         let caller = self.current_caller()?;
         self.service.pin_snapshot(&caller.state).await?;
         let claims = self.service.new_claims(&caller, Use::Ticket, sql.to_owned(), None, None);
-        let handle = handle.filter(|_| self.draft().is_transparent());
         let ready = Box::pin(self.service.plan_latest(&caller, &claims, handle)).await;
         self.service
             .note_refusal(&caller, self.statement.as_ref(), sql, ready.as_ref().err())

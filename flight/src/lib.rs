@@ -11,14 +11,16 @@ pub mod session;
 pub mod sql;
 mod state;
 
-pub use direct::{BoundQuery, SqlSession};
+pub use direct::{BoundQuery, Changed, Closed, Notice, SqlSession};
 pub use execution::result_stream::MeteredStream;
 pub use execution::running::FlightLimits;
 pub use execution::ticket::{Key, KeyRing};
 pub use server::serve;
 pub use session::auth::{Authenticate, SqlUser};
+pub use session::command::{Command, SessionCommand, WRITES};
+pub use session::control::Status;
 pub use session::options::{Options, SetOptionError};
-pub use sql::settings::{setting, Setting};
+pub use session::settings::Assignment;
 pub use state::{
     BulkIngest, FlightParts, IfExists, ReadBarrier, Rows, SqlService, Target, ViewStore,
 };

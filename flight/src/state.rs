@@ -2,6 +2,7 @@
 
 use std::sync::atomic::AtomicBool;
 use std::sync::Arc;
+use std::time::Duration;
 
 use arrow_array::RecordBatch;
 use async_trait::async_trait;
@@ -15,9 +16,11 @@ use tokio_util::sync::CancellationToken;
 use crate::execution::parameters::Pending;
 use crate::execution::plan_cache::PlanCache;
 use crate::execution::polled::PolledQueries;
+use crate::execution::returned::ReturnedRows;
 use crate::execution::running::{FlightLimits, RunningQueries};
 use crate::execution::ticket::KeyRing;
 use crate::session::auth::{Authenticate, SqlUser};
+use crate::session::drivers::Transactions;
 use crate::session::store::Sessions;
 
 /// A barrier for linearizable reads.
@@ -117,6 +120,9 @@ pub(crate) struct FlightState {
     pub(crate) keys: Arc<dyn KeyRing>,
     pub(crate) running: RunningQueries,
     pub(crate) sessions: Sessions,
+    pub(crate) transactions: Transactions,
+    pub(crate) transaction_timeout: Duration,
+    pub(crate) returned: ReturnedRows,
     pub(crate) plans: PlanCache,
     pub(crate) bindings: Pending,
     pub(crate) polled_queries: PolledQueries,
@@ -142,6 +148,9 @@ impl From<FlightParts> for SqlService {
             keys: parts.keys,
             running: RunningQueries::new(parts.limits),
             sessions: Sessions::default(),
+            transactions: Transactions::default(),
+            transaction_timeout: parts.limits.transaction_timeout,
+            returned: ReturnedRows::default(),
             plans: PlanCache::default(),
             bindings: Pending::default(),
             polled_queries: PolledQueries::default(),

@@ -1,6 +1,7 @@
 //! Errors and their SQLSTATE codes.
 
 use arrow::error::ArrowError;
+use lakewright_flight::session::control;
 use lakewright_flight::SetOptionError;
 use lakewright_proto::{reasons, Error, ErrorCode};
 use lakewright_query::tables::CONSTRAINT_REASONS;
@@ -69,6 +70,19 @@ impl SqlState {
     pub(crate) const SYSTEM_ERROR: Self = Self("58000");
     pub(crate) const INTERNAL: Self = Self("XX000");
     pub(crate) const DATA_CORRUPTED: Self = Self("XX001");
+
+    /// Returns the state for a condition of the session.
+    pub(crate) fn of_session(reason: &str) -> Option<Self> {
+        Some(match reason {
+            control::ACTIVE_TRANSACTION => Self::ACTIVE_TRANSACTION,
+            control::FAILED_TRANSACTION => Self::FAILED_TRANSACTION,
+            control::INVALID_SETTING => Self::INVALID_VALUE,
+            control::NO_TRANSACTION => Self::NO_TRANSACTION,
+            control::NOT_SUPPORTED => Self::NOT_SUPPORTED,
+            control::UNDEFINED_SAVEPOINT => Self::UNDEFINED_SAVEPOINT,
+            _ => return None,
+        })
+    }
 
     pub(crate) fn error(self, message: impl Into<String>) -> SqlError {
         SqlError {
@@ -222,6 +236,9 @@ pub(crate) fn location_in(message: &str) -> Option<(usize, usize)> {
 
 impl From<Error> for SqlError {
     fn from(e: Error) -> Self {
+        if let Some(state) = e.reason.as_ref().and_then(|own| SqlState::of_session(&own.name)) {
+            return state.error(e.message);
+        }
         let text = e.message.to_lowercase();
         let known = PHRASES.iter().find(|(all, _)| all.iter().all(|phrase| text.contains(phrase)));
         let given = REASONS.iter().find(|(reason, _)| e.is(reason)).map(|(_, state)| *state);
@@ -242,6 +259,7 @@ impl From<Error> for SqlError {
         };
         let name = e.arguments(reasons::UNDEFINED_COLUMN).or(e.arguments(reasons::UNDEFINED_TABLE));
         let subject = name
+            .or(e.arguments(reasons::SYNTAX))
             .and_then(|name| name.first().cloned())
             .or_else(|| subject_in(&e.message, state).map(str::to_owned));
         Self { subject, ..state.error(e.message) }

@@ -17,7 +17,7 @@ use pgwire::messages::{PgWireFrontendMessage as Frontend, ProtocolVersion};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
 
-use crate::connection::settings::{set_option, UserControl};
+use crate::connection::settings::UserControl;
 use crate::error::{Result, SqlError, SqlState};
 use crate::registry::{Limits, Registration, Registry};
 use crate::scram;
@@ -152,9 +152,9 @@ impl Listener {
         options.set(slug, COMPATIBILITY, self.sql.is_compatible(who.tenant_id)?.then_some("on"))?;
         let switches = parse_switches(&parameters.remove("options").unwrap_or_default())?;
         for (name, value) in switches.into_iter().chain(parameters) {
-            set_option(&mut options, slug, &name.to_lowercase(), Some(&value))?;
+            options.set(slug, &name.to_lowercase(), Some(&value))?;
         }
-        session.restore(options);
+        session.set_defaults(options);
         Ok(registration)
     }
 

@@ -1,24 +1,51 @@
-//! The write transaction of a session.
+//! Runs the statements that change relations, and commits them.
 
-use std::sync::atomic::AtomicBool;
 use std::sync::Arc;
 
-use lakewright_proto::{boxed, Error};
+use arrow_schema::SchemaRef;
+use lakewright_proto::{boxed, invalid, reasons, Error, ErrorCode};
 use lakewright_query::activity::Statement;
-use lakewright_query::tables::{Draft, WriteStatement};
+use lakewright_query::tables::{Draft, Returned, WriteStatement};
+use lakewright_query::{QuerySession, SessionRequest, COMPATIBILITY};
 
-use super::SqlSession;
+use super::{Notice, SqlSession};
 use crate::execution::ticket::Use;
+use crate::session::control::{is_same, Origin, Status};
+use crate::session::store::Caller;
+use crate::state::{FlightState, ViewStore};
+
+/// What a statement has changed.
+#[derive(Default)]
+pub struct Changed {
+    /// The number of affected rows.
+    pub rows: u64,
+    /// The result of `RETURNING`.
+    pub returned: Option<Returned>,
+}
+
+impl FlightState {
+    /// Opens a query session that sees the caller's uncommitted changes.
+    pub(crate) fn open_with_draft(
+        &self,
+        caller: &Caller,
+        request: SessionRequest<'_>,
+    ) -> Result<QuerySession, Error> {
+        let (session, draft) = (self.engine.open(caller.tenant_id, request)?, caller.draft());
+        match draft.is_transparent() {
+            true => Ok(session),
+            false => session.with_draft(draft.apply(&*session.views()?)?),
+        }
+    }
+
+    pub(super) fn view_store(&self) -> Result<&dyn ViewStore, Error> {
+        self.views.as_deref().ok_or_else(|| invalid("this server is read-only"))
+    }
+}
 
 impl SqlSession {
     /// Returns the uncommitted changes.
     pub fn draft(&self) -> Arc<Draft> {
-        Arc::clone(&self.caller.state.draft.lock())
-    }
-
-    /// Replaces the uncommitted changes.
-    pub fn set_draft(&self, draft: Arc<Draft>) {
-        *self.caller.state.draft.lock() = draft;
+        self.caller.draft()
     }
 
     /// Returns queries from which the types of a statement's parameters follow.
@@ -33,16 +60,50 @@ impl SqlSession {
         }
     }
 
-    /// Adds a statement to the uncommitted changes, and returns the number of affected rows.
+    /// Returns the columns of a statement's result, if it has one, without running it.
     #[boxed]
-    pub async fn write(&self, statement: &WriteStatement) -> Result<u64, Error> {
-        self.statement.iter().for_each(Statement::keep);
+    pub async fn describe_write(
+        &self,
+        statement: &WriteStatement,
+    ) -> Result<Option<SchemaRef>, Error> {
+        if !statement.returns_rows() {
+            return Ok(None);
+        }
         let (service, caller) = (&self.service, self.current_caller()?);
+        // The statement itself sees a table that was just created through another node.
+        service.current.catch_up().await?;
+        let claims = service.new_claims(&caller, Use::Handle, String::new(), None, None);
+        let reader =
+            service.open_session(&caller, &claims, Some(service.engine.version()?), None)?;
+        reader.describe_write(statement).await
+    }
+
+    /// Adds a statement to the uncommitted changes.
+    #[boxed]
+    pub async fn write(&mut self, statement: &WriteStatement) -> Result<Changed, Error> {
+        self.check_usable()?;
+        let done = Box::pin(self.write_one(statement)).await;
+        done.map_err(|e| match e.code {
+            // Released clients expect the error of a read-only server.
+            ErrorCode::PermissionDenied
+                if !statement.changes_access() && !self.options().is_on(COMPATIBILITY) =>
+            {
+                invalid(e.message).because(reasons::READ_ONLY, &[])
+            }
+            _ => e,
+        })
+    }
+
+    async fn write_one(&mut self, statement: &WriteStatement) -> Result<Changed, Error> {
+        self.statement.iter().for_each(Statement::keep);
+        let (service, caller) = (Arc::clone(&self.service), self.current_caller()?);
+        self.check_writer()?;
         // Otherwise the check of roles refuses the statement, and audits that.
         if caller.may_write || self.options().asks_for_read_only() {
             self.options().require_writable()?;
         }
-        let _slot = service.running.admit_write(&caller, self.statement.as_ref(), None).await?;
+        self.hold().await?;
+        let _slot = self.admit_write(&caller).await?;
         // The statement may depend on a model that was just built through another node.
         service.current.catch_up().await?;
         service.pin_snapshot(&caller.state).await?;
@@ -51,31 +112,71 @@ impl SqlSession {
         let version = is_implicit.then(|| service.engine.version()).transpose()?;
         let reader = service.open_session(&caller, &claims, version, None)?;
         let (first, draft) = (claims.options.schema, self.draft());
-        let written =
-            service.view_store()?.write(&caller, (&reader, first), &draft, statement).await?;
+        let work = service.view_store()?.write(&caller, (&reader, first), &draft, statement);
+        let written = self.cancellable(work).await?;
         if let (Some(logged), Some(sql)) = (&self.statement, statement.stored_query()) {
             service.note_sources(&caller, logged, sql).await;
         }
         if let Some(logged) = self.statement.as_ref().filter(|_| !written.sources.is_empty()) {
             logged.reads(&written.sources);
         }
-        self.set_draft(Arc::new(written.draft));
-        Ok(written.rows)
+        if let Some(e) = written.draft.failure().filter(|_| !self.defers_errors(statement)) {
+            return Err(e.clone());
+        }
+        let warnings = &written.draft.warnings() - &draft.warnings();
+        self.notices.extend(warnings.into_iter().map(Notice::warning));
+        if statement.stored_query().is_some() && claims.options.zone.is_some() {
+            let zone = claims.options.get(&caller.slug, "timezone").unwrap_or_default();
+            let message = format!("stored rows are computed in UTC, not in time zone {zone}");
+            self.notices.push(Notice::warning(message));
+        }
+        caller.transaction.state.lock().set_draft(Arc::new(written.draft));
+        Ok(Changed { rows: written.rows, returned: written.returned })
     }
 
-    /// Commits the changes, or discards them if that fails. Sets `is_final` once they may take effect.
-    /// Returns notices for the client.
+    /// Returns whether invalid rows fail `COMMIT`, as released PostgreSQL clients expect in a block.
+    /// A client that sets a savepoint means to recover from the statement.
+    fn defers_errors(&self, statement: &WriteStatement) -> bool {
+        let chosen = self.options().settings.get("defer_write_errors").map(|value| value == "on");
+        let state = self.caller.transaction.state.lock();
+        chosen.unwrap_or(!self.is_flight())
+            && state.status != Status::Idle
+            && !state.has_savepoint()
+            && !statement.returns_rows()
+    }
+
+    /// Commits the changes that were made outside a transaction block, or discards them if that
+    /// fails.
     #[boxed]
-    pub async fn commit(&self, is_final: &AtomicBool) -> Result<Vec<String>, Error> {
-        let draft = self.draft();
-        self.set_draft(Arc::new(draft.after_commit()));
-        if draft.is_empty() {
-            return Ok(Vec::new());
+    pub async fn autocommit(&mut self) -> Result<(), Error> {
+        if self.status() != Status::Idle {
+            return Ok(());
         }
+        let transaction = Arc::clone(&self.caller.transaction);
+        let (draft, start) = (self.draft(), Arc::clone(&transaction.state.lock().start.draft));
+        let temporary = Arc::new(draft.after_commit());
+        // Temporary tables belong to the session, whose own transaction keeps them.
+        let home = Some(Arc::clone(&self.caller.state.transaction))
+            .filter(|_| transaction.origin != Origin::Session && !is_same(&temporary, &start));
+        if home.as_ref().is_some_and(|home| !is_same(&home.state.lock().draft(), &start)) {
+            let message = "another transaction of the session has changed its temporary tables";
+            return Err(Error::new(ErrorCode::Conflict, message));
+        }
+        transaction.state.lock().set_draft(Arc::clone(&temporary));
+        if !draft.is_empty() {
+            let notices = Box::pin(self.commit(&draft)).await?;
+            self.notices.extend(notices.into_iter().map(Notice::plain));
+        }
+        if let Some(home) = home {
+            home.state.lock().start_from(temporary);
+        }
+        Ok(())
+    }
+
+    async fn commit(&self, draft: &Draft) -> Result<Vec<String>, Error> {
         let caller = self.current_caller()?;
-        let _slot =
-            self.service.running.admit_write(&caller, self.statement.as_ref(), None).await?;
+        let _slot = self.admit_write(&caller).await?;
         self.service.current.catch_up().await?;
-        self.service.view_store()?.commit(&caller, draft.without_temporary(), is_final).await
+        self.service.view_store()?.commit(&caller, draft.without_temporary(), &self.is_final).await
     }
 }

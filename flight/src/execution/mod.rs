@@ -4,6 +4,7 @@ pub(crate) mod parameters;
 pub(crate) mod plan_cache;
 pub(crate) mod polled;
 pub(crate) mod result_stream;
+pub(crate) mod returned;
 pub(crate) mod running;
 mod slots;
 pub(crate) mod ticket;

@@ -179,10 +179,15 @@ pub(crate) fn encode(rows: &RecordBatch) -> Result<Bytes, Error> {
 /// Binds the encoded parameters to a plan.
 pub(crate) fn bind_encoded(planned: Planned, parameters: Option<&[u8]>) -> Result<Planned, Error> {
     let Some(bytes) = parameters else { return planned.bind(Vec::new()) };
+    planned.bind_rows(&decode(bytes)?)
+}
+
+/// Reverses [`encode`].
+pub(crate) fn decode(bytes: &[u8]) -> Result<RecordBatch, Error> {
     let fault = |e| invalid(format!("invalid bound parameters: {e}"));
     let mut reader = arrow::ipc::reader::StreamReader::try_new(bytes, None).map_err(fault)?;
     let rows = reader.next().transpose().map_err(fault)?;
-    planned.bind_rows(&rows.unwrap_or_else(|| RecordBatch::new_empty(reader.schema())))
+    Ok(rows.unwrap_or_else(|| RecordBatch::new_empty(reader.schema())))
 }
 
 /// Returns the encoded parameter schema.

@@ -31,7 +31,12 @@ pub(crate) type DataStream = Pin<Box<dyn Stream<Item = Result<FlightData, Status
 
 /// Streams an in-memory result.
 pub(crate) fn batch(batch: RecordBatch) -> Response<DataStream> {
-    encode(batch.schema(), stream::iter([Ok(batch)]), Bytes::new())
+    batches(batch.schema(), vec![batch])
+}
+
+/// Streams an in-memory result of any number of batches.
+pub(crate) fn batches(schema: SchemaRef, all: Vec<RecordBatch>) -> Response<DataStream> {
+    encode(schema, stream::iter(all).map(Ok), Bytes::new())
 }
 
 /// Streams a query's result, attaching its passport to the schema and the first batch.

@@ -27,6 +27,8 @@ pub struct FlightLimits {
     pub queue_timeout: Duration,
     /// Number of idle queries per tenant that do not count towards `queries_per_tenant`.
     pub idle_per_tenant: usize,
+    /// How long a transaction with uncommitted changes can be unused.
+    pub transaction_timeout: Duration,
     /// Maximum message size in either direction.
     pub message_bytes: usize,
 }
@@ -38,6 +40,7 @@ impl Default for FlightLimits {
             queued_per_tenant: 256,
             queue_timeout: Duration::from_secs(60),
             idle_per_tenant: 64,
+            transaction_timeout: Duration::from_secs(3_600),
             message_bytes: 64 << 20,
         }
     }

@@ -9,7 +9,9 @@ use serde::{Deserialize, Serialize};
 use sha2::Sha256;
 use uuid::Uuid;
 
+use super::returned::Location;
 use crate::session::auth::SqlUser;
+use crate::session::control::TransactionId;
 use crate::session::options::Options;
 
 /// A signing key.
@@ -56,6 +58,15 @@ pub(crate) struct Claims {
     pub(crate) options: Options,
     /// The catalog version it reads; a handle has none.
     pub(crate) version: Option<u64>,
+    /// The driver's transaction in which it was planned.
+    #[serde(default)]
+    pub(crate) transaction: Option<TransactionId>,
+    /// Identifies the uncommitted changes and temporary tables that it reads.
+    #[serde(default)]
+    pub(crate) revision: Option<Uuid>,
+    /// The result of a write.
+    #[serde(default)]
+    pub(crate) returned: Option<Location>,
     /// The tenant.
     pub(crate) tenant: TenantId,
     /// The user.

@@ -199,6 +199,10 @@ impl Options {
                 let is_posix = self.backend.is_some() && self.is_on(COMPATIBILITY);
                 self.zone = value.map(|v| values::time_zone(v, is_posix)).transpose()?.flatten();
             }
+            // Drivers use several spellings, and `SQL_ASCII` requests no conversion.
+            "client_encoding" if value.is_some_and(is_utf8) => {
+                self.settings_set(name, Some("UTF8".to_owned()))?
+            }
             "statement_timeout" => {
                 self.timeout = value.map(milliseconds).transpose()?.filter(|ms| *ms > 0)
             }
@@ -285,7 +289,7 @@ impl Options {
             backend: self.backend.clone(),
             has_implicit_snapshot: self.has_implicit_snapshot(),
             settings,
-            is_preview: false,
+            ..SessionSettings::default()
         }
     }
 
@@ -306,6 +310,11 @@ impl Options {
             name => self.settings.get(name).cloned(),
         }
     }
+}
+
+fn is_utf8(encoding: &str) -> bool {
+    let name = encoding.trim_matches('\'').to_uppercase();
+    matches!(name.as_str(), "UTF8" | "UTF-8" | "UNICODE" | "SQL_ASCII")
 }
 
 /// Returns whether a name is an application's own, such as `app.user_id`.

@@ -3,7 +3,7 @@
 
 use std::collections::HashMap;
 use std::ops::Deref;
-use std::sync::{Arc, Once};
+use std::sync::{Arc, Once, Weak};
 use std::time::{Duration, Instant};
 
 use lakewright_proto::{Error, ErrorCode, TenantId, UserId};
@@ -14,6 +14,7 @@ use tonic::metadata::{Ascii, MetadataMap, MetadataValue};
 use uuid::Uuid;
 
 use super::auth::SqlUser;
+use super::control::{State, Transaction};
 use super::dropped::PendingDrops;
 use super::options::Options;
 use super::transaction::Block;
@@ -25,7 +26,7 @@ const MAX_SESSIONS: usize = 1_000;
 /// Maximum number of deferred notices. The oldest is dropped.
 const MAX_NOTICES: usize = 100;
 /// Session idle timeout.
-const IDLE: Duration = Duration::from_secs(24 * 3_600);
+pub(super) const IDLE: Duration = Duration::from_secs(24 * 3_600);
 
 /// A client's options and last passport.
 pub(crate) struct Session {
@@ -37,7 +38,12 @@ pub(crate) struct Session {
     /// Limits the log to one warning about the unit of parameters.
     pub(crate) unit_warning: Once,
     pub(crate) dropped: Mutex<PendingDrops>,
-    pub(crate) draft: Mutex<Arc<Draft>>,
+    /// The transaction of the calls that name none. It also keeps the temporary tables.
+    pub(crate) transaction: Arc<Transaction>,
+    /// The transaction that the client's driver began last.
+    pub(crate) begun: Mutex<Weak<Transaction>>,
+    /// The series of the one that it has just ended, which the next continues.
+    pub(crate) ended_series: Mutex<Option<Uuid>>,
 }
 
 impl Default for Session {
@@ -49,7 +55,9 @@ impl Default for Session {
             notices: Mutex::default(),
             unit_warning: Once::new(),
             dropped: Mutex::default(),
-            draft: Mutex::default(),
+            transaction: Arc::default(),
+            begun: Mutex::default(),
+            ended_series: Mutex::default(),
         }
     }
 }
@@ -131,6 +139,19 @@ impl Session {
 pub(crate) struct Caller {
     pub(crate) who: SqlUser,
     pub(crate) state: Arc<Session>,
+    /// The transaction in which the call runs.
+    pub(crate) transaction: Arc<Transaction>,
+}
+
+impl Caller {
+    pub(crate) fn new(who: SqlUser, state: Arc<Session>) -> Self {
+        Self { who, transaction: Arc::clone(&state.transaction), state }
+    }
+
+    /// Returns the uncommitted changes and the temporary tables.
+    pub(crate) fn draft(&self) -> Arc<Draft> {
+        self.transaction.state.lock().draft()
+    }
 }
 
 impl Deref for Caller {
@@ -209,6 +230,7 @@ impl Sessions {
     pub(crate) fn close(&self, state: &Session) -> Option<MetadataValue<Ascii>> {
         self.0.lock().remove(&state.id);
         *state.options.lock() = Options::default();
+        *state.transaction.state.lock() = State::default();
         *state.last.lock() = None;
         state.notices.lock().clear();
         format!("{COOKIE}=; Path=/; Max-Age=0").parse().ok()
@@ -236,7 +258,7 @@ mod tests {
             may_write: false,
             previewer: None,
         };
-        Caller { who, state: Arc::default() }
+        Caller::new(who, Arc::default())
     }
 
     fn cookie(header: &MetadataValue<Ascii>) -> Uuid {

@@ -129,6 +129,7 @@ impl FlightState {
                 )
             }
             CLOSE_SESSION => {
+                self.transactions.close(caller);
                 let cookie = self.sessions.close(&caller.state);
                 Ok(ActionResponse { body: CloseResult { status: CLOSED }.encode_to_vec(), cookie })
             }

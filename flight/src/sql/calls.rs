@@ -1,15 +1,13 @@
-//! Helpers shared by Flight SQL calls: authentication, polling, updates and metadata.
+//! Helpers shared by Flight SQL calls: authentication, polling and metadata.
 
 use std::sync::Arc;
 
-use arrow_array::RecordBatch;
 use arrow_flight::flight_service_server::FlightService as _;
 use arrow_flight::sql::*;
 use arrow_flight::{FlightDescriptor, FlightInfo, PollInfo};
 use prost::Message;
 use tonic::{Request, Response, Status};
 
-use super::settings::setting;
 use crate::session::connection::Connection;
 use crate::session::store::{session_cookie, Caller};
 use crate::state::FlightState;
@@ -42,7 +40,7 @@ impl FlightSql {
             Some(id) => self.parts.sessions.find(id, &who)?,
             None => connection(r).map(|c| c.state(who.tenant_id, who.user_id)).unwrap_or_default(),
         };
-        Ok(Caller { who, state })
+        Ok(Caller::new(who, state))
     }
 
     /// Polls for a query's first rows. Metadata commands complete immediately.
@@ -74,32 +72,6 @@ impl FlightSql {
             }
         };
         Ok(Response::new(self.parts.poll_query(&caller, info).await?))
-    }
-
-    /// Returns the result schema if the request is a session statement.
-    pub(crate) fn setting_schema(
-        &self,
-        r: &Request<FlightDescriptor>,
-    ) -> Result<Option<bytes::Bytes>, Status> {
-        self.parts.setting_schema(&self.caller(r)?, r.get_ref())
-    }
-
-    /// Executes a session statement, or a query whose rows are discarded. Other updates are
-    /// rejected.
-    pub(super) async fn update(
-        &self,
-        caller: &Caller,
-        sql: String,
-        rows: Option<&RecordBatch>,
-    ) -> Result<i64, Status> {
-        match setting(&sql).inspect_err(|e| self.parts.record_failure(caller, &sql, e))? {
-            Some(setting) => {
-                let applied = self.parts.run_setting(caller, &sql, &setting).await?;
-                applied.notices.iter().for_each(|notice| caller.state.defer_notice(notice));
-                Ok(0)
-            }
-            None => Ok(self.parts.execute_and_count(caller, sql, rows).await?),
-        }
     }
 
     pub(super) fn metadata_info<C: ProstMessageExt>(

@@ -72,7 +72,7 @@ impl FlightService for FlightGate {
         &self,
         r: Request<FlightDescriptor>,
     ) -> Result<Response<SchemaResult>, Status> {
-        if let Some(schema) = self.inner.setting_schema(&r)? {
+        if let Some(schema) = self.inner.schema_without_running(&r).await? {
             return Ok(Response::new(SchemaResult { schema }));
         }
         let info = self.inner.get_flight_info(r).await?.into_inner();

@@ -16,6 +16,8 @@ use crate::state::SqlService;
 
 /// The header with which a client says that it saves the result as a file.
 const EXPORT_HEADER: &str = "lakewright-export";
+/// The header with which a client gives up the right to write tables and sequences.
+const READ_ONLY_HEADER: &str = "lakewright-read-only";
 
 impl FlightSql {
     /// Authenticates a request, records the login, and returns the user and the token.
@@ -41,6 +43,8 @@ impl FlightSql {
             auth.record_refusal(client, claimed.as_ref(), &token, e);
         })?;
         who.client = Client { token: who.client.token, ..client };
+        // The console runs queries that other users wrote.
+        who.may_write &= !is_console && !r.metadata().contains_key(READ_ONLY_HEADER);
         if !is_console {
             self.parts.engine.activity().login_once(&who.actor());
         }

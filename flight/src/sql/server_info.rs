@@ -28,6 +28,11 @@ const TEXT: &[(SqlInfo, &str)] = &[
 
 const YES: &[SqlInfo] = &[
     SqlInfo::FlightSqlServerBulkIngestion,
+    SqlInfo::FlightSqlServerIngestTransactionsSupported,
+    SqlInfo::SqlDdlSchema,
+    SqlInfo::SqlDdlTable,
+    SqlInfo::SqlBatchUpdatesSupported,
+    SqlInfo::SqlSavepointsSupported,
     SqlInfo::FlightSqlServerSql,
     SqlInfo::FlightSqlServerCancel,
     SqlInfo::SqlAllTablesAreSelectable,
@@ -43,13 +48,11 @@ const YES: &[SqlInfo] = &[
     SqlInfo::SqlLocatorsUpdateCopy,
 ];
 
-/// Includes transaction support, so that JDBC drivers treat `commit` as a no-op.
+/// Includes the JDBC flag for transactions, because that driver never begins one: its `rollback`
+/// would do nothing. `FlightSqlServerTransaction` describes the actions.
 const NO: &[SqlInfo] = &[
     SqlInfo::FlightSqlServerSubstrait,
-    SqlInfo::FlightSqlServerIngestTransactionsSupported,
     SqlInfo::SqlDdlCatalog,
-    SqlInfo::SqlDdlSchema,
-    SqlInfo::SqlDdlTable,
     SqlInfo::SqlSupportsDifferentTableCorrelationNames,
     SqlInfo::SqlSupportsIntegrityEnhancementFacility,
     SqlInfo::SqlSelectForUpdateSupported,
@@ -58,15 +61,13 @@ const NO: &[SqlInfo] = &[
     SqlInfo::SqlTransactionsSupported,
     SqlInfo::SqlDataDefinitionCausesTransactionCommit,
     SqlInfo::SqlDataDefinitionsInTransactionsIgnored,
-    SqlInfo::SqlBatchUpdatesSupported,
-    SqlInfo::SqlSavepointsSupported,
     SqlInfo::SqlNamedParametersSupported,
     SqlInfo::SqlStoredFunctionsUsingCallSyntaxSupported,
 ];
 
 /// Bitmasks and enum values, as defined for each code.
 const NUMBERS: &[(SqlInfo, i32)] = &[
-    (SqlInfo::FlightSqlServerTransaction, SqlSupportedTransaction::Transaction as i32),
+    (SqlInfo::FlightSqlServerTransaction, SqlSupportedTransaction::Savepoint as i32),
     (SqlInfo::FlightSqlServerStatementTimeout, 0),
     (SqlInfo::FlightSqlServerTransactionTimeout, 0),
     (SqlInfo::SqlSupportedGroupBy, 0b11),

@@ -24,24 +24,17 @@ use crate::execution::result_stream;
 use crate::session::auth::caller;
 use crate::session::store::Caller;
 
-/// All transactions share one ID because writes are committed immediately.
-const TRANSACTION: &[u8] = b"read";
 /// How long a handshake waits for its caller to end it.
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
 
 type Data = Result<Response<<FlightSql as FlightService>::DoGetStream>, Status>;
 
 pub(super) fn read_only<T>() -> Result<T, Status> {
-    let message = "Flight SQL is read-only; tables are written by connectors and packs (see `lakewright connector` and `lakewright pack`)";
-    Err(Error::new(ErrorCode::InvalidArgument, message).into())
+    Err(Error::new(ErrorCode::InvalidArgument, "this server is read-only").into())
 }
 
 fn no_substrait<T>() -> Result<T, Status> {
     Err(Status::unimplemented("Substrait plans are not supported; use SQL"))
-}
-
-fn no_savepoints<T>() -> Result<T, Status> {
-    Err(Status::unimplemented("savepoints are not supported"))
 }
 
 #[async_impl]
@@ -81,8 +74,8 @@ impl FlightSqlService for FlightSql {
         query: CommandStatementQuery,
         r: Request<FlightDescriptor>,
     ) -> Info {
-        let session = self.caller(&r)?;
-        self.parts.plan_statement(&session, query.query, None, None, r.into_inner()).await
+        let caller = self.caller_in(&r, query.transaction_id.as_deref())?;
+        self.statement_info(&caller, query.query, None, None, r.into_inner()).await
     }
 
     async fn get_flight_info_substrait_plan(
@@ -98,16 +91,9 @@ impl FlightSqlService for FlightSql {
         query: CommandPreparedStatementQuery,
         r: Request<FlightDescriptor>,
     ) -> Info {
-        let session = self.caller(&r)?;
-        let claims = self.parts.verify_handle(&session, &query.prepared_statement_handle)?;
-        self.parts
-            .plan_statement(
-                &session,
-                claims.sql,
-                claims.parameters.or(self.parts.bindings.take(claims.query)),
-                Some(claims.query),
-                r.into_inner(),
-            )
+        let (caller, claims) = self.prepared(&r, &query.prepared_statement_handle)?;
+        let parameters = claims.parameters.or(self.parts.bindings.take(claims.query));
+        self.statement_info(&caller, claims.sql, parameters, Some(claims.query), r.into_inner())
             .await
     }
 
@@ -202,8 +188,8 @@ impl FlightSqlService for FlightSql {
         query: CommandPreparedStatementQuery,
         r: Request<Ticket>,
     ) -> Data {
-        let session = self.caller(&r)?;
-        self.parts.fetch_prepared(&session, &query.prepared_statement_handle).await
+        let (caller, claims) = self.prepared(&r, &query.prepared_statement_handle)?;
+        self.fetch_prepared(&caller, claims).await
     }
 
     async fn do_get_catalogs(&self, query: CommandGetCatalogs, r: Request<Ticket>) -> Data {
@@ -269,9 +255,9 @@ impl FlightSqlService for FlightSql {
         u: CommandStatementUpdate,
         r: Request<PeekableFlightDataStream>,
     ) -> Result<i64, Status> {
-        let caller = self.caller(&r)?;
+        let caller = self.caller_in(&r, u.transaction_id.as_deref())?;
         let rows = parameters::read(&caller, r).await?;
-        self.update(&caller, u.query, rows.as_ref()).await
+        Ok(self.update(&caller, u.query, rows.as_ref()).await?)
     }
 
     async fn do_put_statement_ingest(
@@ -279,7 +265,7 @@ impl FlightSqlService for FlightSql {
         requested: CommandStatementIngest,
         r: Request<PeekableFlightDataStream>,
     ) -> Result<i64, Status> {
-        let caller = self.caller(&r)?;
+        let caller = self.caller_in(&r, requested.transaction_id.as_deref())?;
         self.ingest(&caller, ingest::target(requested, &caller.slug)?, r).await
     }
 
@@ -311,10 +297,9 @@ impl FlightSqlService for FlightSql {
         u: CommandPreparedStatementUpdate,
         r: Request<PeekableFlightDataStream>,
     ) -> Result<i64, Status> {
-        let caller = self.caller(&r)?;
-        let claims = self.parts.verify_handle(&caller, &u.prepared_statement_handle)?;
+        let (caller, claims) = self.prepared(&r, &u.prepared_statement_handle)?;
         let rows = parameters::read(&caller, r).await?;
-        self.update(&caller, claims.sql, rows.as_ref()).await
+        Ok(self.update(&caller, claims.sql, rows.as_ref()).await?)
     }
 
     async fn do_put_substrait_plan(
@@ -344,8 +329,8 @@ impl FlightSqlService for FlightSql {
         query: ActionCreatePreparedStatementRequest,
         r: Request<Action>,
     ) -> Result<ActionCreatePreparedStatementResult, Status> {
-        let session = self.caller(&r)?;
-        let mut prepared = self.parts.prepare(&session, query.query).await?;
+        let caller = self.caller_in(&r, query.transaction_id.as_deref())?;
+        let mut prepared = self.prepare(&caller, query.query).await?;
         prepared.parameter_schema =
             parameters::for_client(prepared.parameter_schema, r.metadata())?;
         Ok(prepared)
@@ -372,15 +357,14 @@ impl FlightSqlService for FlightSql {
         no_substrait()
     }
 
-    /// Clients without autocommit begin a transaction on connect and may keep it for days, so each
-    /// query reads the latest version. Use SQL `BEGIN` for a single snapshot.
     async fn do_action_begin_transaction(
         &self,
         _: ActionBeginTransactionRequest,
         r: Request<Action>,
     ) -> Result<ActionBeginTransactionResult, Status> {
-        self.caller(&r)?.state.dropped.lock().has_transaction = true;
-        Ok(ActionBeginTransactionResult { transaction_id: TRANSACTION.into() })
+        Ok(ActionBeginTransactionResult {
+            transaction_id: self.begin_transaction(&self.caller(&r)?),
+        })
     }
 
     async fn do_action_end_transaction(
@@ -388,31 +372,24 @@ impl FlightSqlService for FlightSql {
         end: ActionEndTransactionRequest,
         r: Request<Action>,
     ) -> Result<(), Status> {
-        let caller = self.caller(&r)?;
-        if end.transaction_id.as_ref() != TRANSACTION {
-            return Err(Error::new(ErrorCode::InvalidArgument, "unknown transaction ID").into());
-        }
-        let ended = std::mem::take(&mut *caller.state.dropped.lock()).end();
-        if end.action() == EndTransaction::Commit {
-            ended?;
-        }
-        Ok(())
+        Ok(self.end_transaction(&self.caller(&r)?, &end).await?)
     }
 
     async fn do_action_begin_savepoint(
         &self,
-        _: ActionBeginSavepointRequest,
-        _: Request<Action>,
+        begin: ActionBeginSavepointRequest,
+        r: Request<Action>,
     ) -> Result<ActionBeginSavepointResult, Status> {
-        no_savepoints()
+        let savepoint_id = self.begin_savepoint(&self.caller(&r)?, &begin.transaction_id).await?;
+        Ok(ActionBeginSavepointResult { savepoint_id })
     }
 
     async fn do_action_end_savepoint(
         &self,
-        _: ActionEndSavepointRequest,
-        _: Request<Action>,
+        end: ActionEndSavepointRequest,
+        r: Request<Action>,
     ) -> Result<(), Status> {
-        no_savepoints()
+        Ok(self.end_savepoint(&self.caller(&r)?, &end).await?)
     }
 
     async fn do_action_cancel_query(
@@ -435,10 +412,7 @@ impl FlightSqlService for FlightSql {
         // Closing an expired session succeeds.
         let expired = r.get_ref().r#type == CLOSE_SESSION && self.caller(&r).is_err();
         let caller = if expired {
-            Caller {
-                who: caller(self.parts.auth.as_ref(), r.metadata())?,
-                state: Default::default(),
-            }
+            Caller::new(caller(self.parts.auth.as_ref(), r.metadata())?, Default::default())
         } else {
             self.caller(&r)?
         };

@@ -37,10 +37,11 @@ impl FlightState {
         Ok(())
     }
 
-    /// Moves the snapshot to the transaction's first query, as PostgreSQL does.
+    /// Moves the snapshot to the transaction's first query, as PostgreSQL does. In Flight SQL, it
+    /// stays at `BEGIN`.
     pub(crate) async fn pin_snapshot(&self, session: &Session) -> Result<(), Error> {
         let options = session.options();
-        if options.snapshot.is_some() && !options.block.has_read {
+        if options.snapshot.is_some() && !options.block.has_read && options.backend.is_some() {
             let version = match options.block.modes.snapshot {
                 Some(imported) => imported,
                 None => self.latest(options.fresh).await?,

@@ -6,7 +6,7 @@ use lakewright_proto::{Error, ErrorCode};
 use lakewright_query::activity::Statement;
 use uuid::Uuid;
 
-use super::settings::{Applied, Setting};
+use super::transactions::as_planned;
 use crate::execution::parameters;
 use crate::execution::plan_cache::PlannedQuery;
 use crate::execution::polled::StartedQuery;
@@ -53,6 +53,7 @@ impl FlightState {
     pub(super) async fn record_unplanned(&self, caller: &Caller, sql: &str, error: Error) -> Error {
         let statement = self.statement(caller, sql);
         statement.finish(Some(&error));
+        caller.transaction.note_error(Some(&error));
         self.note_refusal(caller, Some(&statement), sql, Some(&error)).await;
         error
     }
@@ -60,35 +61,7 @@ impl FlightState {
     /// Records a statement that failed before it could start.
     pub(super) fn record_failure(&self, caller: &Caller, sql: &str, error: &Error) {
         self.statement(caller, sql).finish(Some(error));
-    }
-
-    /// Executes a statement that is not a query, and returns the session's cookie if it needs one.
-    pub(super) async fn run_setting(
-        &self,
-        caller: &Caller,
-        sql: &str,
-        setting: &Setting,
-    ) -> Result<Applied, Error> {
-        let statement = self.statement(caller, sql);
-        if matches!(setting, Setting::View(_) | Setting::Drop(_)) {
-            statement.keep();
-        }
-        let _slot = match setting {
-            Setting::View(_) => {
-                let timeout = caller.state.options().statement_timeout();
-                let permit = self.running.admit_write(caller, Some(&statement), timeout).await;
-                Some(permit.inspect_err(|e| statement.finish(Some(e)))?)
-            }
-            _ => None,
-        };
-        let done = self.apply_setting(caller, setting).await;
-        if let (Setting::View(view), true) = (setting, done.is_ok()) {
-            if let Some(sql) = view.stored_query() {
-                self.note_sources(caller, &statement, sql).await;
-            }
-        }
-        statement.finish(done.as_ref().err());
-        done
+        caller.transaction.note_error(Some(error));
     }
 
     fn admit(&self, caller: &Caller, claims: &Claims) -> Result<Slot, Error> {
@@ -105,7 +78,9 @@ impl FlightState {
         let slot = self.admit(caller, claims)?;
         let ready = match self.plans.take(claims.query).filter(|kept| kept.1.is_for(caller)) {
             Some((_, ready)) => Ok(ready),
-            None => self.plan_and_bind(caller, claims, None).await,
+            None => {
+                async { self.plan_and_bind(&as_planned(caller, claims)?, claims, None).await }.await
+            }
         };
         self.note_refusal(caller, Some(&slot.statement), &claims.sql, ready.as_ref().err()).await;
         Ok((ready.inspect_err(|e| slot.statement.finish(Some(e)))?, slot))
@@ -147,6 +122,7 @@ impl FlightState {
         sql: String,
         rows: Option<&RecordBatch>,
     ) -> Result<i64, Error> {
+        caller.transaction.check_usable()?;
         let parameters = rows.map(parameters::encode).transpose()?;
         let claims = self.new_claims(caller, Use::Ticket, sql, parameters, None);
         self.catch_up_if_fresh(&claims).await?;

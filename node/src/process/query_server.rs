@@ -182,6 +182,7 @@ pub fn service(
         queries_per_tenant: flight.max_queries as usize,
         queued_per_tenant: flight.max_queued_queries as usize,
         queue_timeout: flight.queue_timeout,
+        transaction_timeout: flight.transaction_timeout,
         idle_per_tenant: flight.max_idle_cursors as usize,
         ..FlightLimits::default()
     };

@@ -23,6 +23,7 @@ pub mod rewrite;
 pub mod rules;
 mod scalar;
 pub mod subqueries;
+pub mod text;
 pub mod typing;
 pub mod upstream;
 pub mod walk;

@@ -44,7 +44,14 @@ impl Connection<'_> {
                     Some(prepared) => prepared.fix_columns(columns)?,
                     None => columns,
                 };
-                (Some(columns), Action::Query { cursor, tag })
+                (Some(columns), Action::Query { cursor, tag: tag.into() })
+            }
+            write @ Command::Write(_) => {
+                let columns = match (self.columns_of(&write).await?, prepared) {
+                    (Some(columns), Some(prepared)) => Some(prepared.fix_columns(columns)?),
+                    (columns, _) => columns,
+                };
+                (columns, Action::Other(Some(write)))
             }
             other => (self.columns_of(&other).await?, Action::Other(Some(other))),
         };
@@ -75,7 +82,8 @@ impl Connection<'_> {
             return Ok(Some(known.clone()));
         }
         let written = Command::parse(&prepared.template.sql)?;
-        if !matches!(written, Command::Query { .. }) {
+        let returns_rows = matches!(&written, Command::Write(write) if write.returns_rows());
+        if !returns_rows && !matches!(written, Command::Query { .. }) {
             return self.columns_of(&written).await;
         }
         let sampled = Command::parse(&prepared.template.fill(&prepared.samples(|_| true))?)?;
@@ -101,6 +109,10 @@ impl Connection<'_> {
             Command::Query { sql, .. } => {
                 let sql = Box::pin(self.with_explain_options(sql)).await?;
                 Some(Column::all(&*self.session.describe(&sql).await?)?)
+            }
+            Command::Write(statement) => {
+                let schema = self.session.describe_write(statement).await?;
+                schema.map(|schema| Column::all(&schema)).transpose()?
             }
             Command::Show(column) => Some(vec![Column::text(column)]),
             Command::Fetch { name, is_move: false, .. } => {

@@ -1,7 +1,9 @@
 //! Runs portals and sends their rows.
 
 use bytes::{BufMut as _, BytesMut};
+use lakewright_flight::{Assignment, Changed, SessionCommand};
 use lakewright_query::activity::Statement;
+use lakewright_query::Effects;
 use pgwire::messages::copy::{CopyDone, CopyOutResponse, MESSAGE_TYPE_BYTE_COPY_DATA as COPY_DATA};
 use pgwire::messages::data::MESSAGE_TYPE_BYTE_DATA_ROW as DATA_ROW;
 use pgwire::messages::extendedquery::PortalSuspended;
@@ -20,38 +22,67 @@ use crate::values::encode::{cell, encode, put_row, Cells, Style};
 impl Connection<'_> {
     /// Runs a portal until it ends or has returned `limit` rows.
     pub(super) async fn execute(&mut self, portal: &mut Portal, limit: usize) -> Result<()> {
-        match &mut portal.action {
-            Action::Query { cursor, tag } => {
-                let layout = (portal.columns.as_deref().unwrap_or_default(), &portal.formats);
-                let count = self.send_rows(cursor, layout, limit, DATA_ROW, put_row).await?;
-                cursor.suspend();
-                match count {
-                    count if count == limit => self.out.send(&PortalSuspended::new()),
-                    count if *tag == "SELECT" => self.out.complete(format!("SELECT {count}")),
-                    _ => self.out.complete(*tag),
+        if let Action::Other(command) = &mut portal.action {
+            let statement = match command.take() {
+                Some(Command::Write(statement)) => statement,
+                Some(other) => return Box::pin(self.run_command(other, &portal.formats)).await,
+                None => {
+                    return Err(
+                        SqlState::PREREQUISITE_STATE.error("the portal has already been run")
+                    )
                 }
-            }
-            Action::Other(command) => match command.take() {
-                Some(command) => Box::pin(self.run_command(command, &portal.formats)).await,
-                None => Err(SqlState::PREREQUISITE_STATE.error("the portal has already been run")),
-            },
+            };
+            let Changed { rows, returned } = Box::pin(self.write(&statement)).await?;
+            let Some(returned) = returned else { return self.out.complete(statement.tag(rows)) };
+            let cursor = Cursor::of_rows(returned.batches);
+            portal.action = Action::Query { cursor, tag: statement.tag(rows).into() };
+        }
+        let Action::Query { cursor, tag } = &mut portal.action else { return Ok(()) };
+        let layout = (portal.columns.as_deref().unwrap_or_default(), &portal.formats);
+        let count = self.send_rows(cursor, layout, limit, DATA_ROW, put_row).await?;
+        cursor.suspend();
+        match count {
+            count if count == limit => self.out.send(&PortalSuspended::new()),
+            count if *tag == "SELECT" => self.out.complete(format!("SELECT {count}")),
+            _ => self.out.complete(tag.to_string()),
         }
     }
 
     async fn run_command(&mut self, command: Command, formats: &Formats) -> Result<()> {
         let tag = match command {
             Command::Empty => return self.out.send(&EmptyQueryResponse::new()),
-            Command::Write(statement) => return self.write(&statement).await,
             Command::Copy { sql, format } => return self.copy(&sql, &format).await,
             Command::CopyFrom(copy) => return Box::pin(self.copy_from(copy)).await,
             Command::Fetch { name, direction, is_move } => {
                 return self.fetch(name, direction, (!is_move).then_some(formats)).await
             }
-            Command::Session(command) => self.change_session(command).await?,
+            Command::Session(command) => {
+                let discards = command == SessionCommand::DiscardAll;
+                let tag = self.session.change(command).await?;
+                if discards {
+                    self.statements.clear();
+                    self.portals.clear();
+                }
+                self.follow_session().map(|()| tag)?
+            }
+            Command::Close(Some(name)) => self.take_portal(&name).map(|_| "CLOSE CURSOR")?,
+            Command::Close(None) => {
+                self.portals.clear();
+                "CLOSE CURSOR ALL"
+            }
+            Command::Deallocate(Some(name)) => {
+                self.statement(&name)?;
+                self.statements.remove(&name);
+                "DEALLOCATE"
+            }
+            Command::Deallocate(None) => {
+                self.statements.retain(|name, _| name.is_empty());
+                "DEALLOCATE ALL"
+            }
             Command::Show(name) => self.send_option(&name).map(|()| "SHOW")?,
             Command::Declare { name, sql, is_binary, is_held } => {
                 if !is_held && !self.is_in_script {
-                    self.require_transaction("DECLARE CURSOR")?;
+                    self.session.require_block("DECLARE CURSOR")?;
                 }
                 let portal = self.open_command(Command::Query { sql, tag: "SELECT" }, None).await?;
                 self.add_portal(
@@ -66,11 +97,26 @@ impl Connection<'_> {
                 self.add_statement(name, prepared)?;
                 "PREPARE"
             }
-            Command::Query { .. } | Command::Execute { .. } => {
+            Command::Query { .. } | Command::Write(_) | Command::Execute { .. } => {
                 return Err(SqlState::NOT_SUPPORTED.error("EXECUTE cannot run another EXECUTE"))
             }
         };
         self.out.complete(tag)
+    }
+
+    /// Applies the effects of the functions that the current query has called.
+    async fn apply_effects(&mut self) -> Result<()> {
+        let Effects { assignments, sleep } = self.session.take_effects();
+        for (name, value, is_local) in assignments {
+            self.session.assign(&Assignment { name, value, is_local }).await?;
+            self.follow_session()?;
+        }
+        if !sleep.is_zero() {
+            tokio::time::timeout(self.cursor_lifetime, tokio::time::sleep(sleep)).await.map_err(
+                |_| SqlState::QUERY_CANCELED.error("pg_sleep has exceeded flight.query_timeout"),
+            )?;
+        }
+        Ok(())
     }
 
     fn send_option(&mut self, name: &str) -> Result<()> {

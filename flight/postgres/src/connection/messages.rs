@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use futures::FutureExt as _;
+use lakewright_flight::Status;
 use pgwire::api::Type;
 use pgwire::messages::data::{NoData, ParameterDescription};
 use pgwire::messages::extendedquery::{
@@ -65,8 +66,7 @@ impl Connection<'_> {
                 exchange = Some(self.session.delay_shutdown());
             }
             is_discarding &= !matches!(request.message, Frontend::Sync(_));
-            let commits =
-                self.status == TransactionStatus::Idle && !self.session.draft().is_empty();
+            let commits = self.session.status() == Status::Idle && !self.session.draft().is_empty();
             match request.message {
                 Frontend::Terminate(_) => return Ok(()),
                 Frontend::Sync(_) if !commits => self.ready().await?,
@@ -74,7 +74,7 @@ impl Connection<'_> {
                 Frontend::CopyDone(_) | Frontend::CopyFail(_) => {}
                 _ if is_discarding => {}
                 _ => {
-                    let is_final = Arc::clone(&self.is_final);
+                    let is_final = self.session.is_final();
                     is_final.store(false, Ordering::Relaxed);
                     let cancel = async {
                         while key.cancelled.changed().await.is_ok()
@@ -127,24 +127,27 @@ impl Connection<'_> {
         if error.is_fatal {
             return Err(error);
         }
-        self.take_effects();
-        match self.status {
-            TransactionStatus::Idle => self.finish_transaction(false),
-            _ => self.status = TransactionStatus::Error,
-        }
+        self.session.fail(None);
+        self.follow_session()?;
         self.out.send(&ErrorResponse::new(error.fields("ERROR")))?;
         self.out.flush().await
     }
 
     async fn ready(&mut self) -> Result<()> {
         (self.is_in_script, self.is_last) = (false, false);
-        if self.status == TransactionStatus::Idle {
-            self.finish_transaction(true);
+        let status = match self.session.status() {
+            Status::Idle => TransactionStatus::Idle,
+            Status::Open => TransactionStatus::Transaction,
+            Status::Failed => TransactionStatus::Error,
+        };
+        if status == TransactionStatus::Idle {
+            self.session.finish(true);
+            self.follow_session()?;
         }
         self.report_parameters()?;
         let application = current(&self.session, "application_name");
-        self.session.report(application, self.status != TransactionStatus::Idle);
-        self.out.send(&ReadyForQuery::new(self.status))?;
+        self.session.report(application, status != TransactionStatus::Idle);
+        self.out.send(&ReadyForQuery::new(status))?;
         self.out.flush().await
     }
 
@@ -175,7 +178,7 @@ impl Connection<'_> {
     }
 
     fn time_limit(&self) -> TimeLimit {
-        Some((self.session.options().statement_timeout()?, Arc::clone(&self.is_final)))
+        Some((self.session.options().statement_timeout()?, self.session.is_final()))
     }
 
     async fn on_query(&mut self, script: &str) -> Result<()> {
@@ -193,7 +196,7 @@ impl Connection<'_> {
             self.session.end_statement(None);
             self.session.begin_statement(sql);
             self.is_last = at + 1 == statements.len();
-            self.is_final.store(false, Ordering::Relaxed);
+            self.session.is_final().store(false, Ordering::Relaxed);
             let limit = self.time_limit();
             let done = within(limit, self.run_simple(sql).boxed()).await;
             done.map_err(|e| e.within(sql, start_of(sql, script)))?;
@@ -226,7 +229,7 @@ impl Connection<'_> {
                     .error("cannot insert multiple commands into a prepared statement"))
             }
         };
-        if self.status == TransactionStatus::Error {
+        if self.session.status() == Status::Failed {
             self.check_usable(Some(&Command::parse(sql)?))?;
         }
         let types = message.type_oids.into_iter().map(Type::from_oid).collect();

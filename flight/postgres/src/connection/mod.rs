@@ -9,7 +9,6 @@ mod portal;
 mod prepared;
 pub(crate) mod settings;
 mod state;
-mod transaction;
 mod write;
 
 pub(crate) use state::Connection;

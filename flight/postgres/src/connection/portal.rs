@@ -1,5 +1,6 @@
 //! Portals, which are bound statements and cursors. An open result holds one batch at a time.
 
+use std::borrow::Cow;
 use std::time::{Duration, Instant};
 
 use arrow::array::RecordBatch;
@@ -31,7 +32,7 @@ pub(super) struct Portal {
 pub(super) enum Action {
     Query {
         cursor: Cursor,
-        tag: &'static str,
+        tag: Cow<'static, str>,
     },
     /// `None` once it has run.
     Other(Option<Command>),
@@ -40,6 +41,8 @@ pub(super) enum Action {
 enum Source {
     Planned(Box<BoundQuery>),
     Running(Box<MeteredStream>),
+    /// The result of `RETURNING`.
+    Computed(std::vec::IntoIter<RecordBatch>),
     Finished,
     Expired,
 }
@@ -55,7 +58,14 @@ pub(super) struct Cursor {
 
 impl Cursor {
     pub(super) fn new(query: BoundQuery) -> Self {
-        let source = Source::Planned(Box::new(query));
+        Self::on(Source::Planned(Box::new(query)))
+    }
+
+    pub(super) fn of_rows(batches: Vec<RecordBatch>) -> Self {
+        Self::on(Source::Computed(batches.into_iter()))
+    }
+
+    fn on(source: Source) -> Self {
         Self { source, unread: None, chunk_rows: CHUNK_ROWS, position: 0, opened: Instant::now() }
     }
 
@@ -86,9 +96,11 @@ impl Cursor {
                 Source::Running(mut rows) => {
                     let Some(batch) = rows.try_next().await? else { return Ok(None) };
                     session.check_access()?;
-                    let chunks = batch.get_array_memory_size() / CHUNK_BYTES + 1;
-                    self.chunk_rows = (batch.num_rows() / chunks).clamp(1, CHUNK_ROWS);
-                    (self.unread, self.source) = (Some(batch), Source::Running(rows));
+                    self.refill(batch, Source::Running(rows));
+                }
+                Source::Computed(mut batches) => {
+                    let Some(batch) = batches.next() else { return Ok(None) };
+                    self.refill(batch, Source::Computed(batches));
                 }
                 Source::Finished => return Ok(None),
                 Source::Expired => {
@@ -98,6 +110,12 @@ impl Cursor {
                 }
             }
         }
+    }
+
+    fn refill(&mut self, batch: RecordBatch, rest: Source) {
+        let chunks = batch.get_array_memory_size() / CHUNK_BYTES + 1;
+        self.chunk_rows = (batch.num_rows() / chunks).clamp(1, CHUNK_ROWS);
+        (self.unread, self.source) = (Some(batch), rest);
     }
 
     /// Discards up to `limit` rows and returns their number.

@@ -1,6 +1,6 @@
 //! Session options as PostgreSQL clients write and read them.
 
-use lakewright_flight::{Options, SetOptionError, SqlSession, SqlUser};
+use lakewright_flight::{Options, SqlSession, SqlUser};
 use lakewright_proto::Error;
 use lakewright_query::{posix_zone, setting, Control, POSTGRES_VERSION};
 
@@ -12,28 +12,11 @@ pub(crate) struct UserControl {
 impl Control for UserControl {
     fn check(&self, name: &str, value: Option<&str>) -> Result<String, Error> {
         let mut trial = Options::default();
-        set_option(&mut trial, &self.user.slug, name, value)?;
+        trial.set(&self.user.slug, name, value)?;
         Ok(match (name, value) {
             ("search_path" | "transaction_isolation" | "timezone", Some(value)) => value.to_owned(),
             _ => shown(&trial, &self.user.slug, name),
         })
-    }
-}
-
-/// Sets an option, accepting the spellings that drivers use.
-pub(crate) fn set_option(
-    options: &mut Options,
-    catalog: &str,
-    name: &str,
-    value: Option<&str>,
-) -> Result<(), SetOptionError> {
-    let word = value.unwrap_or_default().trim_matches('\'').to_uppercase();
-    match (name, word.as_str()) {
-        // `SQL_ASCII` requests no conversion.
-        ("client_encoding", "UTF8" | "UTF-8" | "UNICODE" | "SQL_ASCII") => {
-            options.set(catalog, name, Some("UTF8"))
-        }
-        _ => options.set(catalog, name, value),
     }
 }
 

@@ -1,13 +1,10 @@
 //! The state of an authenticated connection, with the limits on what it holds.
 
 use std::collections::HashMap;
-use std::sync::atomic::AtomicBool;
 use std::sync::Arc;
 use std::time::Duration;
 
-use lakewright_flight::{Options, SqlSession};
-use lakewright_query::tables::Draft;
-use pgwire::messages::response::TransactionStatus;
+use lakewright_flight::SqlSession;
 use tokio::sync::mpsc;
 
 use super::portal::Portal;
@@ -23,46 +20,19 @@ const MAX_STATEMENT_BYTES: usize = 32 << 20;
 /// Maximum number of named portals and cursors per connection.
 const MAX_PORTALS: usize = 64;
 
-/// The state to which a transaction or savepoint is rolled back.
-#[derive(Clone, PartialEq)]
-pub(super) struct Checkpoint {
-    pub(super) options: Options,
-    pub(super) on_commit: Options,
-    pub(super) last_portal: u64,
-    pub(super) draft: Arc<Draft>,
-}
-
-pub(super) struct Savepoint {
-    pub(super) name: String,
-    pub(super) state: Checkpoint,
-    /// Identical savepoints share an entry, because drivers set one before every statement.
-    pub(super) repeats: u64,
-}
-
 /// The unnamed statement and portal have the empty name.
 pub(crate) struct Connection<'a> {
     pub(super) session: SqlSession,
     pub(super) out: &'a mut Writer,
     pub(super) statements: HashMap<String, Arc<Prepared>>,
     pub(super) portals: HashMap<String, Portal>,
-    pub(super) last_portal: u64,
     pub(super) cursor_lifetime: Duration,
-    pub(super) status: TransactionStatus,
     /// Whether a simple query with several statements is running. They share a transaction.
     pub(super) is_in_script: bool,
     /// Whether the running statement is the last of a simple query.
     pub(super) is_last: bool,
     /// Requests the data of `COPY FROM` from the message loop, which reads the socket.
     pub(super) copy_requests: mpsc::Sender<CopyReply>,
-    /// Set once the running statement may have committed. It then cannot be cancelled.
-    pub(super) is_final: Arc<AtomicBool>,
-    /// The options after login, which `RESET` restores.
-    pub(super) defaults: Options,
-    /// The options without the effects of `SET LOCAL`.
-    pub(super) on_commit: Options,
-    /// The start of the current transaction, which may be implicit.
-    pub(super) start: Checkpoint,
-    pub(super) savepoints: Vec<Savepoint>,
     /// The parameter values that the client has received.
     pub(super) reported: Vec<(&'static str, String)>,
 }
@@ -72,22 +42,10 @@ impl<'a> Connection<'a> {
         Self {
             statements: HashMap::new(),
             portals: HashMap::new(),
-            last_portal: 0,
             cursor_lifetime,
-            status: TransactionStatus::Idle,
             is_in_script: false,
             is_last: false,
             copy_requests: mpsc::channel(1).0,
-            is_final: Arc::default(),
-            defaults: session.options(),
-            on_commit: session.options(),
-            start: Checkpoint {
-                options: session.options(),
-                on_commit: session.options(),
-                last_portal: 0,
-                draft: Arc::default(),
-            },
-            savepoints: Vec::new(),
             reported: Vec::new(),
             session,
             out,
@@ -96,10 +54,20 @@ impl<'a> Connection<'a> {
 
     /// Fails in a failed transaction, unless `command` ends the failure.
     pub(super) fn check_usable(&self, command: Option<&Command>) -> Result<()> {
-        if self.status == TransactionStatus::Error && !command.is_some_and(Command::recovers) {
-            return Err(SqlState::FAILED_TRANSACTION.error(
-                "current transaction is aborted, commands ignored until end of transaction block",
-            ));
+        match command.is_some_and(Command::recovers) {
+            true => Ok(()),
+            false => Ok(self.session.check_usable()?),
+        }
+    }
+
+    /// Sends the session's notices, and drops the portals that it has closed.
+    pub(super) fn follow_session(&mut self) -> Result<()> {
+        let closed = self.session.take_closed();
+        self.portals.retain(|_, portal| closed.keeps(portal.number, portal.is_held));
+        for notice in self.session.take_notices() {
+            let state = notice.reason.and_then(SqlState::of_session).unwrap_or(SqlState::SUCCESS);
+            let severity = if notice.is_warning { "WARNING" } else { "NOTICE" };
+            self.out.notice(severity, &state.error(notice.message))?;
         }
         Ok(())
     }
@@ -150,9 +118,9 @@ impl<'a> Connection<'a> {
                 return Err(SqlState::LIMIT_EXCEEDED
                     .error(format!("a connection can hold {MAX_PORTALS} cursors; close some")));
             }
-            self.last_portal += 1;
         }
-        self.portals.insert(name, Portal { number: self.last_portal, ..portal });
+        let number = self.session.cursor_number(!name.is_empty());
+        self.portals.insert(name, Portal { number, ..portal });
         Ok(())
     }
 }

@@ -1,41 +1,21 @@
-//! Runs the statements that change views and tables.
-
-use std::collections::BTreeSet;
+//! Passes writes, and the data of `COPY FROM`, to the session.
 
 use arrow::array::RecordBatch;
 use futures::{SinkExt as _, StreamExt as _};
-use lakewright_flight::SqlSession;
+use lakewright_flight::Changed;
 use lakewright_proto::Error;
 use lakewright_query::tables::WriteStatement;
 use lakewright_query::views::ViewName;
-use lakewright_query::COMPATIBILITY;
 use pgwire::messages::copy::CopyInResponse;
-use pgwire::messages::response::TransactionStatus;
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::timeout;
 
-use super::settings::current;
 use super::state::Connection;
 use crate::error::{Result, SqlError, SqlState};
 use crate::statement::command::CopyFrom;
 use crate::statement::copy::input::Decoder;
 use crate::transport::CopyReply;
 use crate::values::columns::Column;
-
-/// Runs a statement and returns the number of rows that it has changed.
-async fn run(session: &mut SqlSession, statement: &WriteStatement) -> Result<u64> {
-    let done = session.write(statement).await;
-    done.map_err(|e| match SqlError::from(e) {
-        // Released clients expect the error of a read-only server.
-        e if e.state == SqlState::INSUFFICIENT_PRIVILEGE
-            && !statement.changes_access()
-            && current(session, COMPATIBILITY) != "on" =>
-        {
-            SqlError { state: SqlState::READ_ONLY, ..e }
-        }
-        e => e,
-    })
-}
 
 async fn next_data(requests: &mpsc::Sender<CopyReply>) -> Result<Option<Vec<u8>>> {
     let (reply, data) = oneshot::channel();
@@ -45,10 +25,10 @@ async fn next_data(requests: &mpsc::Sender<CopyReply>) -> Result<Option<Vec<u8>>
 }
 
 impl Connection<'_> {
-    pub(super) async fn write(&mut self, statement: &WriteStatement) -> Result<()> {
-        let warned = self.session.draft().warnings();
-        let rows = run(&mut self.session, statement).await?;
-        self.complete_write(statement, rows, warned).await
+    /// Runs a statement, and commits it if it ends a simple query.
+    pub(super) async fn write(&mut self, statement: &WriteStatement) -> Result<Changed> {
+        let changed = self.session.write(statement).await?;
+        self.end_write().await.map(|()| changed)
     }
 
     /// Decodes the client's data while the engine writes the previous batch.
@@ -92,45 +72,23 @@ impl Connection<'_> {
             }
             Ok::<(), SqlError>(())
         };
-        let warned = self.session.draft().warnings();
-        let (rows, ()) = tokio::try_join!(run(&mut self.session, &statement), feed)?;
-        self.complete_write(&statement, rows, warned).await
+        let session = &mut self.session;
+        let write = async { session.write(&statement).await.map_err(SqlError::from) };
+        let (changed, ()) = tokio::try_join!(write, feed)?;
+        self.end_write().await?;
+        self.out.complete(statement.tag(changed.rows))
     }
 
-    async fn complete_write(
-        &mut self,
-        statement: &WriteStatement,
-        rows: u64,
-        warned: BTreeSet<String>,
-    ) -> Result<()> {
-        let draft = self.session.draft();
-        // In a transaction block, released clients expect these errors from `COMMIT`.
-        let defers = self.status != TransactionStatus::Idle
-            && current(&self.session, "defer_write_errors") == "on";
-        if let Some(e) = draft.failure().filter(|_| !defers) {
-            return Err(e.clone().into());
+    async fn end_write(&mut self) -> Result<()> {
+        match self.is_last {
+            true => self.autocommit().await,
+            false => self.follow_session(),
         }
-        for warning in &draft.warnings() - &warned {
-            self.out.notice("WARNING", &SqlState::SUCCESS.error(warning))?;
-        }
-        let zone = current(&self.session, "timezone");
-        if statement.stores_query() && zone != "UTC" {
-            let message = format!("stored rows are computed in UTC, not in time zone {zone}");
-            self.out.notice("WARNING", &SqlState::SUCCESS.error(message))?;
-        }
-        if self.is_last {
-            self.autocommit().await?;
-        }
-        self.out.complete(statement.tag(rows))
     }
 
     /// Commits the changes that were made outside a transaction block.
     pub(super) async fn autocommit(&mut self) -> Result<()> {
-        if self.status == TransactionStatus::Idle {
-            for notice in self.session.commit(&self.is_final).await? {
-                self.out.notice("NOTICE", &SqlState::SUCCESS.error(&notice))?;
-            }
-        }
-        Ok(())
+        self.session.autocommit().await?;
+        self.follow_session()
     }
 }

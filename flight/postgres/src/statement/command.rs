@@ -1,7 +1,7 @@
-//! Recognizes a statement by its first keywords. Queries are left to the engine.
+//! Recognizes the statements that belong to this protocol: cursors, prepared statements and `COPY`.
+//! The session classifies the others.
 
-use lakewright_flight::{setting, Setting};
-use lakewright_proto::quote;
+use lakewright_flight::{Command as Shared, SessionCommand, WRITES};
 use lakewright_query::tables::WriteStatement;
 use pgwire::api::Type;
 
@@ -9,11 +9,6 @@ use super::copy::CopyFormat;
 use super::template::type_name;
 use super::tokens::{tokenize, Tokens};
 use crate::error::{Result, SqlError, SqlState};
-
-const WRITES: [&str; 17] = [
-    "alter", "analyze", "cluster", "comment", "create", "delete", "drop", "grant", "import",
-    "insert", "merge", "refresh", "reindex", "revoke", "truncate", "update", "vacuum",
-];
 
 pub(crate) enum Command {
     Empty,
@@ -49,6 +44,9 @@ pub(crate) enum Command {
         name: String,
         arguments: Vec<Argument>,
     },
+    /// A missing name means `ALL`.
+    Close(Option<String>),
+    Deallocate(Option<String>),
     Session(SessionCommand),
     Write(Box<WriteStatement>),
 }
@@ -62,34 +60,6 @@ pub(crate) struct CopyFrom {
     /// The query that returns these columns.
     pub(crate) sql: String,
     pub(crate) format: CopyFormat,
-}
-
-/// A statement that only changes the session. A missing name means `ALL`.
-pub(crate) enum SessionCommand {
-    Set(Vec<Assignment>, &'static str),
-    ResetAll,
-    Begin(Setting, &'static str),
-    SetTransaction(Setting),
-    End {
-        commits: bool,
-        chains: bool,
-    },
-    Savepoint(String),
-    Release(String),
-    RollbackTo(String),
-    Close(Option<String>),
-    Deallocate(Option<String>),
-    DiscardAll,
-    DiscardTemporary,
-    /// Resets state that a session never has. Connection pools send these.
-    NoEffect(&'static str),
-}
-
-pub(crate) struct Assignment {
-    pub(crate) name: String,
-    /// `None` selects the default.
-    pub(crate) value: Option<String>,
-    pub(crate) is_local: bool,
 }
 
 #[derive(Clone, Copy)]
@@ -108,22 +78,12 @@ pub(crate) enum Argument {
 impl Command {
     pub(crate) fn parse(sql: &str) -> Result<Self> {
         let lexemes = tokenize(sql)?;
-        let whole = Tokens { sql, rest: &lexemes };
-        let (mut t, verb) = (whole, whole.peek().to_ascii_lowercase());
+        let mut t = Tokens { sql, rest: &lexemes };
+        let verb = t.peek().to_ascii_lowercase();
         t.eat(&verb);
         let query = |tag| Self::Query { sql: sql.to_owned(), tag };
         Ok(match verb.as_str() {
             "" => Self::Empty,
-            "select" | "with" if may_write(whole) => match WriteStatement::parse(sql)? {
-                Some(statement) => Self::Write(Box::new(statement)),
-                None => query("SELECT"),
-            },
-            "select" => query("SELECT"),
-            "explain" => query("EXPLAIN"),
-            "show" => match setting(sql)? {
-                Some(Setting::Show(name)) => Self::Show(name),
-                _ => query("SHOW"),
-            },
             "copy" => copy(t)?,
             "declare" => declare(t)?,
             "fetch" | "move" => fetch(t, verb == "move")?,
@@ -133,17 +93,29 @@ impl Command {
                 t.end()?;
                 Self::Execute { name, arguments }
             }
-            "set" | "reset" | "begin" | "start" => Self::Session(change_setting(whole)?),
-            "lock" => Self::Session(lock(t)?),
+            "close" => Self::Close(name_or_all(t)?),
+            "deallocate" => {
+                t.eat("prepare");
+                Self::Deallocate(name_or_all(t)?)
+            }
+            "unlisten" if t.eat("*") || t.name().is_ok() => {
+                t.end().map(|()| Self::Session(SessionCommand::NoEffect("UNLISTEN")))?
+            }
             "listen" | "notify" | "do" | "call" => {
                 return Err(SqlState::NOT_SUPPORTED
                     .error(format!("{} is not supported", verb.to_uppercase())))
             }
-            verb if WRITES.contains(&verb) => {
-                let statement = WriteStatement::parse(sql)?;
-                Self::Write(Box::new(statement.ok_or_else(|| read_only(&verb.to_uppercase()))?))
-            }
-            verb => session_command(verb, t)?.map_or_else(|| query("SELECT"), Self::Session),
+            verb => match Shared::parse(sql)? {
+                Shared::Show(name) => Self::Show(name),
+                Shared::Session(command) => Self::Session(command),
+                Shared::Write(statement) => Self::Write(statement),
+                Shared::Query if WRITES.contains(&verb) => {
+                    return Err(read_only(&verb.to_uppercase()))
+                }
+                Shared::Query if verb == "explain" => query("EXPLAIN"),
+                Shared::Query if verb == "show" => query("SHOW"),
+                Shared::Query => query("SELECT"),
+            },
         })
     }
 
@@ -159,15 +131,8 @@ impl Command {
 
     /// Returns whether the command is allowed in a failed transaction.
     pub(crate) fn recovers(&self) -> bool {
-        use SessionCommand::{End, RollbackTo};
-        matches!(self, Self::Empty | Self::Session(End { .. } | RollbackTo(_)))
+        matches!(self, Self::Empty) || matches!(self, Self::Session(own) if own.recovers())
     }
-}
-
-/// Spares ordinary queries the parser of writes.
-fn may_write(t: Tokens<'_>) -> bool {
-    (0..t.rest.len())
-        .any(|at| Tokens { rest: &t.rest[at..], ..t }.eat_any(&["into", "update", "delete"]))
 }
 
 fn read_only(what: &str) -> SqlError {
@@ -175,93 +140,9 @@ fn read_only(what: &str) -> SqlError {
     SqlState::READ_ONLY.error(format!("cannot execute {what}: {hint}"))
 }
 
-fn session_command(verb: &str, mut t: Tokens<'_>) -> Result<Option<SessionCommand>> {
-    let name_or_all = |t: &mut Tokens<'_>| (!t.eat("all")).then(|| t.name()).transpose();
-    let command = match verb {
-        "commit" | "end" | "rollback" | "abort" => {
-            t.eat_any(&["work", "transaction"]);
-            if verb == "rollback" && t.eat_any(&["to savepoint", "to"]) {
-                SessionCommand::RollbackTo(t.name()?)
-            } else {
-                let chains = !t.eat("and no chain") && t.eat("and chain");
-                SessionCommand::End { commits: matches!(verb, "commit" | "end"), chains }
-            }
-        }
-        "savepoint" => SessionCommand::Savepoint(t.name()?),
-        "release" => {
-            t.eat("savepoint");
-            SessionCommand::Release(t.name()?)
-        }
-        "close" => SessionCommand::Close(name_or_all(&mut t)?),
-        "deallocate" => {
-            t.eat("prepare");
-            SessionCommand::Deallocate(name_or_all(&mut t)?)
-        }
-        "discard" if t.eat("all") => SessionCommand::DiscardAll,
-        "discard" if t.eat("plans") => SessionCommand::NoEffect("DISCARD PLANS"),
-        "discard" if t.eat("sequences") => SessionCommand::NoEffect("DISCARD SEQUENCES"),
-        "discard" if t.eat_any(&["temp", "temporary"]) => SessionCommand::DiscardTemporary,
-        "unlisten" if t.eat("*") || t.name().is_ok() => SessionCommand::NoEffect("UNLISTEN"),
-        _ => return Ok(None),
-    };
-    t.end().map(|()| Some(command))
-}
-
-/// Parses the statements that Flight SQL also has.
-fn change_setting(whole: Tokens<'_>) -> Result<SessionCommand> {
-    let starts = |choices: &[&str]| { whole }.eat_any(choices);
-    let tag = if starts(&["reset"]) { "RESET" } else { "SET" };
-    if starts(&[
-        "set session authorization default",
-        "reset session authorization",
-        "set role none",
-        "reset role",
-    ]) {
-        return Ok(SessionCommand::NoEffect(tag));
-    }
-    if starts(&["set session authorization", "set role", "set local role"]) {
-        return Err(SqlState::INSUFFICIENT_PRIVILEGE
-            .error("a session cannot change its user; connect with that user's token"));
-    }
-    // That parser knows neither inner comments nor other forms of strings.
-    let (mut text, mut end) = (String::new(), 0);
-    for (at, (_, range)) in whole.rest.iter().enumerate() {
-        let mut token = Tokens { rest: &whole.rest[at..], ..whole };
-        text.extend((range.start > end).then_some(' '));
-        text += &token
-            .string()
-            .map_or_else(|_| whole.sql[range.clone()].to_owned(), |s| quote::literal(&s));
-        end = range.end;
-    }
-    match setting(&text).map_err(|e| SqlState::SYNTAX_ERROR.error(e.message))? {
-        Some(Setting::Set(name, value)) => Ok(SessionCommand::Set(
-            vec![Assignment { name, value, is_local: starts(&["set local"]) }],
-            tag,
-        )),
-        Some(Setting::Several(all)) => {
-            let all =
-                all.into_iter().map(|(name, value)| Assignment { name, value, is_local: false });
-            Ok(SessionCommand::Set(all.collect(), tag))
-        }
-        Some(Setting::Reset) => Ok(SessionCommand::ResetAll),
-        Some(begin @ Setting::Begin(_)) => Ok(SessionCommand::Begin(
-            begin,
-            if starts(&["start"]) { "START TRANSACTION" } else { "BEGIN" },
-        )),
-        Some(modes @ Setting::Transaction(_)) => Ok(SessionCommand::SetTransaction(modes)),
-        _ => Err(whole.unexpected()),
-    }
-}
-
-/// Accepts the lock that `pg_dump` takes. A snapshot keeps its rows without one.
-fn lock(mut t: Tokens<'_>) -> Result<SessionCommand> {
-    while !t.eat("in access share mode") {
-        if !t.eat_any(&[".", ","]) && t.name().is_err() {
-            return Err(SqlState::NOT_SUPPORTED.error("LOCK supports only ACCESS SHARE MODE"));
-        }
-    }
-    t.eat("nowait");
-    t.end().map(|()| SessionCommand::NoEffect("LOCK TABLE"))
+fn name_or_all(mut t: Tokens<'_>) -> Result<Option<String>> {
+    let name = (!t.eat("all")).then(|| t.name()).transpose()?;
+    t.end().map(|()| name)
 }
 
 fn argument(item: Tokens<'_>) -> Argument {

@@ -1,52 +1,27 @@
 //! Tokens with byte offsets, so that the engine receives queries exactly as they were written.
 
-use std::ops::Range;
-
-use sqlparser::dialect::GenericDialect;
-use sqlparser::tokenizer::{Location, Token, Tokenizer};
+use lakewright_proto::{reasons, Error};
+pub(crate) use lakewright_sql::text::Lexeme;
+use sqlparser::tokenizer::Token;
 
 use crate::error::{Result, SqlError, SqlState};
 
 /// Longer names are truncated, as in PostgreSQL.
 const MAX_NAME_BYTES: usize = 63;
 
-pub(crate) type Lexeme = (Token, Range<usize>);
-
-/// Tokenizes with the engine's dialect, so that both agree on strings and comments.
-pub(crate) fn tokenize(sql: &str) -> Result<Vec<Lexeme>> {
-    let tokens = Tokenizer::new(&GenericDialect, sql).tokenize_with_location();
-    let tokens = tokens.map_err(|e| SqlState::SYNTAX_ERROR.error(e.to_string()))?;
-    let (mut chars, mut at) = (sql.char_indices(), (1, 1));
-    let mut offset = |location: Location| {
-        while at < (location.line, location.column) {
-            match chars.next() {
-                Some((_, '\n')) => at = (at.0 + 1, 1),
-                Some(_) => at.1 += 1,
-                None => break,
-            }
-        }
-        chars.offset()
-    };
-    let (mut lexemes, mut end) = (Vec::new(), 0);
-    for token in tokens {
-        let range = offset(token.span.start)..offset(token.span.end);
-        // The tokenizer reads such a comment as code, which a parameter value could then close.
-        if sql[end..].starts_with("/*!") {
-            return Err(SqlState::NOT_SUPPORTED.error("a comment must not start with /*!"));
-        }
-        end = range.end;
-        if !matches!(token.token, Token::Whitespace(_)) {
-            lexemes.push((token.token, range));
-        }
+fn unreadable(e: Error) -> SqlError {
+    match e.is(reasons::SYNTAX) {
+        true => SqlState::SYNTAX_ERROR.error(e.message),
+        false => SqlState::NOT_SUPPORTED.error(e.message),
     }
-    Ok(lexemes)
 }
 
-/// Returns the statements that are not empty, without surrounding comments.
+pub(crate) fn tokenize(sql: &str) -> Result<Vec<Lexeme>> {
+    lakewright_sql::text::lexemes(sql).map_err(unreadable)
+}
+
 pub(crate) fn split(sql: &str) -> Result<Vec<&str>> {
-    let lexemes = tokenize(sql)?;
-    let statements = lexemes.split(|(token, _)| *token == Token::SemiColon);
-    Ok(statements.filter_map(|all| sql.get(all.first()?.1.start..all.last()?.1.end)).collect())
+    lakewright_sql::text::split(sql).map_err(unreadable)
 }
 
 pub(crate) fn truncate_name(name: &str) -> String {

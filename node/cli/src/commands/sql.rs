@@ -1,4 +1,4 @@
-//! `lakewright sql`: runs a query over Flight SQL.
+//! `lakewright sql`: runs statements over Flight SQL.
 
 use std::io::{IsTerminal as _, Read as _};
 use std::path::{Path, PathBuf};
@@ -7,14 +7,15 @@ use arrow::util::display::array_value_to_string;
 use arrow_array::RecordBatch;
 use arrow_flight::error::FlightError;
 use arrow_flight::sql::client::FlightSqlServiceClient;
-use arrow_flight::FlightInfo;
+use arrow_flight::{Action, FlightInfo};
 use arrow_schema::ArrowError;
 use clap::Args;
 use futures::TryStreamExt as _;
 use lakewright_api::admin::{RevokeTokenRequest, StartPreviewRequest};
-use lakewright_proto::{quote, Error, ErrorCode};
+use lakewright_proto::{invalid, quote, Error, ErrorCode};
 use lakewright_query::access::AccessStatement;
-use lakewright_query::views::ViewStatement;
+use lakewright_query::tables::WriteStatement;
+use lakewright_query::text;
 
 use crate::client::args::Globals;
 use crate::client::explain;
@@ -24,11 +25,11 @@ use crate::Context;
 
 #[derive(Debug, Args)]
 pub(crate) struct SqlArgs {
-    /// SQL query, or - for standard input. If omitted, opens a prompt on a terminal and otherwise
+    /// SQL statements, or - for standard input. If omitted, opens a prompt on a terminal and otherwise
     /// reads standard input.
     #[arg(group = "statement")]
     query: Option<String>,
-    /// Read the query from a file.
+    /// Read the statements from a file.
     #[arg(long, short, value_name = "FILE", group = "statement")]
     file: Option<PathBuf>,
     /// Maximum number of rows in table output. JSON and CSV output is not limited.
@@ -79,6 +80,12 @@ async fn execute(ctx: &Context, args: SqlArgs) -> Result<(), Error> {
     for statement in &args.set {
         print_notices(&Box::pin(begin(&mut client, statement.clone())).await?, ctx.out);
     }
+    // The server reports a text that cannot be split, and changes access rules in one step.
+    let whole = query.as_deref().unwrap_or_default();
+    let script = text::split(whole).unwrap_or_default();
+    if script.len() > 1 && AccessStatement::parse(whole)?.is_none() {
+        return Box::pin(run_script(&mut client, &script, ctx.out, args.max_rows)).await;
+    }
     match query {
         Some(query) => {
             let info = match args.set.is_empty() {
@@ -119,18 +126,92 @@ pub(super) async fn connect_to_tenant(ctx: &Context) -> Result<Client, Error> {
     Err(Error::new(ErrorCode::InvalidArgument, message))
 }
 
-/// Plans a statement, retrying once if the connection was closed. A change to a view takes effect
-/// in this call, so it is not repeated if its outcome is unknown.
-pub(crate) async fn begin(client: &mut Client, query: String) -> Result<FlightInfo, Error> {
-    match client.execute(query.clone(), None).await.map_err(|e| explain_flight(&e)) {
-        Err(e)
-            if e.code == ErrorCode::UnknownOutcome
-                && matches!(ViewStatement::parse(&query), Ok(Some(_))) =>
-        {
-            return Err(e)
+/// Runs statements in order until one fails.
+async fn run_script(
+    client: &mut Client,
+    statements: &[&str],
+    out: Output,
+    max_rows: usize,
+) -> Result<(), Error> {
+    // The statements depend on each other's options, temporary tables and transaction.
+    hold_session(client).await?;
+    let mut is_open = false;
+    for (number, sql) in (1..).zip(statements) {
+        let words = words_of(sql);
+        let has = |word: &str| words.iter().any(|own| own == word);
+        let run = async {
+            let info = begin(client, (*sql).to_owned()).await?;
+            match words.first().map_or("", String::as_str) {
+                "begin" | "start" => is_open = true,
+                "commit" | "end" | "rollback" | "abort" => {
+                    is_open = has("to") || has("chain") && !has("no");
+                }
+                "set" | "reset" | "savepoint" | "release" => {}
+                _ => return show(client, info, out, max_rows).await,
+            }
+            print_notices(&info, out);
+            Ok(())
+        };
+        if let Err(mut e) = Box::pin(run).await {
+            e.message = format!("statement {number}: {}", e.message);
+            close_session(client).await;
+            return Err(e);
         }
-        Err(e) if matches!(e.code, ErrorCode::Unavailable | ErrorCode::UnknownOutcome) => {}
+    }
+    close_session(client).await;
+    match is_open {
+        true => Err(invalid("the script has no COMMIT, so its last transaction was discarded")),
+        false => Ok(()),
+    }
+}
+
+/// Returns the first words of a statement, in lower case.
+fn words_of(sql: &str) -> Vec<String> {
+    let text = text::simplified(sql).unwrap_or_default();
+    text.split([' ', ';']).take(5).map(str::to_ascii_lowercase).collect()
+}
+
+/// Performs a session action without arguments. Returns the session's cookie.
+async fn act(client: &mut Client, name: &str) -> Result<Option<String>, Error> {
+    let mut request = tonic::Request::new(Action::new(name, Vec::new()));
+    if let Some(value) = client.token().and_then(|t| format!("Bearer {t}").parse().ok()) {
+        request.metadata_mut().insert("authorization", value);
+    }
+    let response = client.inner_mut().do_action(request).await.map_err(|s| explain(&s))?;
+    let cookie = response.metadata().get("set-cookie").and_then(|value| value.to_str().ok());
+    Ok(cookie.and_then(|cookie| cookie.split(';').next()).map(str::to_owned))
+}
+
+/// Makes later calls fail if the session is lost, so that they never run outside its transaction.
+async fn hold_session(client: &mut Client) -> Result<(), Error> {
+    if let Some(cookie) = Box::pin(act(client, "SetSessionOptions")).await? {
+        client.set_header("cookie", cookie);
+    }
+    Ok(())
+}
+
+/// Frees uncommitted changes, which would otherwise expire.
+async fn close_session(client: &mut Client) {
+    let _ = Box::pin(act(client, "CloseSession")).await;
+}
+
+/// Plans a statement, retrying once if the connection was closed. A write takes effect in this
+/// call, so it is not repeated if it may have run.
+pub(crate) async fn begin(client: &mut Client, query: String) -> Result<FlightInfo, Error> {
+    let verb = words_of(&query).into_iter().next().unwrap_or_default();
+    if matches!(verb.as_str(), "begin" | "start") {
+        hold_session(client).await?;
+    }
+    let error = match client.execute(query.clone(), None).await.map_err(|e| explain_flight(&e)) {
+        Err(e) if matches!(e.code, ErrorCode::Unavailable | ErrorCode::UnknownOutcome) => e,
         planned => return planned,
+    };
+    let may_repeat = match WriteStatement::parse(&query) {
+        Ok(Some(write)) => write.as_view().is_some() && error.code == ErrorCode::Unavailable,
+        _ => !matches!(verb.as_str(), "commit" | "end"),
+    };
+    if !may_repeat {
+        return Err(error);
     }
     client.execute(query, None).await.map_err(|e| explain_flight(&e))
 }
@@ -170,7 +251,11 @@ pub(crate) async fn show_styled(
     if passport["tables"].is_null()
         && info.clone().try_decode_schema().is_ok_and(|s| s.fields().is_empty())
     {
-        out.remark("OK");
+        match info.total_records {
+            ..0 => out.remark("OK"),
+            1 => out.remark("OK, 1 row"),
+            rows => out.remark(&format!("OK, {rows} rows")),
+        }
         return Ok(());
     }
     let mut printer =

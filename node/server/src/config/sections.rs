@@ -120,6 +120,8 @@ sections! {
         max_queued_queries: u32 = "256",
         /// Maximum time for which a query waits to start. It is then rejected.
         queue_timeout: Duration = "\"1m\"",
+        /// Time after which an unused Flight SQL transaction loses its uncommitted changes.
+        transaction_timeout: Duration = "\"1h\"",
         /// Number of idle cursors and unread results per tenant on this node that do not count
         /// towards flight.max_queries.
         max_idle_cursors: u32 = "64",

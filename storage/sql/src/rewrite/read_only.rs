@@ -15,6 +15,7 @@ pub fn read_only(plan: &LogicalPlan) -> Result<(), Error> {
 pub fn read_only_error(what: &str) -> Error {
     Error::new(
         ErrorCode::InvalidArgument,
-        format!("{what}: Flight SQL is read-only; tables are written by connectors and packs (see `lakewright connector` and `lakewright pack`)"),
-    ).because(reasons::READ_ONLY, &[])
+        format!("{what}: only a read-only query is allowed here"),
+    )
+    .because(reasons::READ_ONLY, &[])
 }

@@ -2,10 +2,11 @@
 
 use arrow::util::display::array_value_to_string;
 use arrow_array::Array as _;
+use arrow_flight::sql::client::FlightSqlServiceClient;
 use futures::TryStreamExt as _;
 use lakewright_api::admin as pb;
 use lakewright_console::{
-    bind_question, compare_question, only_statement, with_amounts, Connections,
+    bind_question, compare_question, only_statement, with_amounts, Connections, Transport,
 };
 use lakewright_metrics::question::{Bound, Comparison, Question, Sort};
 use lakewright_proto::{invalid, quote, Error, ErrorCode};
@@ -115,6 +116,13 @@ impl Assistant {
         Ok((short.to_string(), if self.has_whole_data { answer } else { short }))
     }
 
+    /// Returns a client whose queries cannot change a sequence either.
+    fn reader(&self) -> FlightSqlServiceClient<Transport> {
+        let mut client = self.to.flight.clone().flight();
+        client.set_header("lakewright-read-only", "on");
+        client
+    }
+
     /// Returns a query's passport and its first rows. A limit of 0 only plans it.
     pub(super) async fn rows(
         &self,
@@ -124,7 +132,7 @@ impl Assistant {
     ) -> Result<Rows, Error> {
         // Only a query can start with a parenthesis, so the server accepts no other statement.
         let query = format!("({query}\n)");
-        let mut client = self.to.flight.clone().flight();
+        let mut client = self.reader();
         let info = client.execute(query, None).await.map_err(|e| explain_flight(&e))?;
         let schema = info.clone().try_decode_schema().map_err(|e| explain_flight(&e.into()))?;
         let mut found = Rows {
@@ -225,7 +233,7 @@ impl Assistant {
         } else {
             ask.omissions(|column| found.total(column))
         };
-        let omissions = with_amounts(self.to.flight.clone().flight(), counted).await;
+        let omissions = with_amounts(self.reader(), counted).await;
         notices.extend(omissions.iter().map(ToString::to_string));
         Ok((described(found.view(), &ask, notices), ask.question.address(), Vec::new()))
     }

@@ -1,0 +1,284 @@
+//! Transactions, savepoints and the other statements that only change the session.
+//!
+//! A rollback discards uncommitted changes. On the PostgreSQL listener, it also restores options and
+//! closes cursors. Flight SQL keeps options, because its drivers are always in a transaction.
+
+use std::sync::Arc;
+
+use lakewright_proto::{boxed, invalid, Error, ErrorCode};
+use lakewright_query::{setting_notice, Effects};
+
+use super::{Notice, SqlSession};
+use crate::session::command::SessionCommand;
+use crate::session::control::{
+    Checkpoint, Origin, Status, ACTIVE_TRANSACTION, FAILED_TRANSACTION, INVALID_SETTING,
+    NO_TRANSACTION,
+};
+use crate::session::options::{Options, SetOptionError};
+use crate::session::settings::{modes, Assignment};
+use crate::session::transaction::Modes;
+
+/// The cursors that the end of a transaction or a rollback has closed.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Closed {
+    /// Those with a higher number.
+    after: Option<u64>,
+    /// Those that were not declared `WITH HOLD`.
+    unheld: bool,
+}
+
+impl Closed {
+    /// Returns whether a cursor stays open.
+    pub fn keeps(self, number: u64, is_held: bool) -> bool {
+        self.after.is_none_or(|last| number <= last) && (is_held || !self.unheld)
+    }
+}
+
+impl SqlSession {
+    /// Returns whether the session is in a transaction block.
+    pub fn status(&self) -> Status {
+        self.caller.transaction.state.lock().status
+    }
+
+    /// Fails if the transaction can only be rolled back.
+    pub fn check_usable(&self) -> Result<(), Error> {
+        self.caller.transaction.check_usable()
+    }
+
+    /// Fails outside a transaction block.
+    pub fn require_block(&self, what: &str) -> Result<(), Error> {
+        self.caller.transaction.state.lock().require_block(what)
+    }
+
+    /// Sets the options after login, which `RESET` restores.
+    pub fn set_defaults(&mut self, options: Options) {
+        self.caller.transaction.state.lock().defaults = options;
+        self.reset_options();
+        self.finish(true);
+    }
+
+    /// Returns the number of the last cursor, after counting a new one if `is_new`.
+    pub fn cursor_number(&self, is_new: bool) -> u64 {
+        let mut state = self.caller.transaction.state.lock();
+        state.cursors += u64::from(is_new);
+        state.cursors
+    }
+
+    /// Returns the cursors that have been closed since the last call.
+    pub fn take_closed(&mut self) -> Closed {
+        std::mem::take(&mut self.closed)
+    }
+
+    /// Removes the effects of the functions that the current query has called.
+    pub fn take_effects(&self) -> Effects {
+        let state = self.caller.transaction.state.lock();
+        state
+            .defaults
+            .backend()
+            .map(|own| std::mem::take(&mut *own.effects.lock()))
+            .unwrap_or_default()
+    }
+
+    /// Executes a command and returns its completion tag.
+    #[boxed]
+    pub async fn change(&mut self, command: SessionCommand) -> Result<&'static str, Error> {
+        if !command.recovers() {
+            self.check_usable()?;
+        }
+        Ok(match command {
+            SessionCommand::Set(assignments, tag) => {
+                for assignment in &assignments {
+                    self.assign(assignment).await?;
+                }
+                tag
+            }
+            SessionCommand::ResetAll => {
+                self.reset_options();
+                "RESET"
+            }
+            SessionCommand::Begin(modes, tag) => self.begin(modes).await.map(|()| tag)?,
+            SessionCommand::SetTransaction(modes) => {
+                self.set_transaction(modes).await.map(|()| "SET")?
+            }
+            SessionCommand::End { commits, chains } => self.end(commits, chains).await?,
+            SessionCommand::Savepoint(name) => {
+                self.hold().await?;
+                self.caller.transaction.state.lock().add_savepoint(name, self.options())?;
+                "SAVEPOINT"
+            }
+            SessionCommand::Release(name) => {
+                self.caller.transaction.state.lock().release(&name).map(|()| "RELEASE")?
+            }
+            SessionCommand::RollbackTo(name) => self.roll_back_to(&name).map(|()| "ROLLBACK")?,
+            SessionCommand::DiscardAll => {
+                let holds_changes = self.caller.transaction.state.lock().holds_changes();
+                if self.status() != Status::Idle && (!self.is_flight() || holds_changes) {
+                    let message = "DISCARD ALL cannot run inside a transaction block";
+                    return Err(invalid(message).because(ACTIVE_TRANSACTION, &[]));
+                }
+                self.reset_options();
+                self.drop_temporary().await.map(|()| "DISCARD ALL")?
+            }
+            SessionCommand::DiscardTemporary => {
+                self.drop_temporary().await.map(|()| "DISCARD TEMP")?
+            }
+            SessionCommand::NoEffect(tag) => tag,
+        })
+    }
+
+    /// Sets an option.
+    #[boxed]
+    pub async fn assign(&mut self, assignment: &Assignment) -> Result<(), Error> {
+        let Assignment { name, value, is_local } = assignment;
+        if let Some(modes) = as_modes(assignment).filter(|_| !self.is_flight()) {
+            return self.set_transaction(modes).await;
+        }
+        let catalog = &self.caller.slug;
+        let mut state = self.caller.transaction.state.lock();
+        let value = value.clone().or_else(|| state.defaults.get(catalog, name));
+        let set = |options: &mut Options| {
+            options.set(catalog, name, value.as_deref()).map_err(|e| match e {
+                SetOptionError::Value(why) => invalid(why).because(INVALID_SETTING, &[]),
+                unknown => unknown.into(),
+            })
+        };
+        self.caller.state.change(set)?;
+        if !is_local && !self.is_flight() {
+            set(&mut state.on_commit)?;
+        }
+        self.notices.extend(setting_notice(name, value.as_deref()).map(Notice::plain));
+        Ok(())
+    }
+
+    fn reset_options(&self) {
+        let mut state = self.caller.transaction.state.lock();
+        state.on_commit = state.defaults.clone();
+        self.caller.state.restore(state.defaults.clone());
+    }
+
+    async fn drop_temporary(&mut self) -> Result<(), Error> {
+        let (before, after) = (self.draft(), self.draft().without_temporary());
+        if *before != after {
+            self.hold().await?;
+            self.caller.transaction.state.lock().set_draft(Arc::new(after));
+        }
+        Ok(())
+    }
+
+    async fn begin(&mut self, modes: Modes) -> Result<(), Error> {
+        if self.status() != Status::Idle && !self.is_flight() {
+            self.warn(ACTIVE_TRANSACTION, "there is already a transaction in progress");
+            return Ok(());
+        }
+        self.service.set_modes(&self.caller.state, modes).await?;
+        self.caller.transaction.state.lock().status = Status::Open;
+        Ok(())
+    }
+
+    async fn set_transaction(&mut self, mut modes: Modes) -> Result<(), Error> {
+        if !self.options().transaction && modes.snapshot.is_none() {
+            if self.caller.transaction.id().is_none() {
+                return Ok(());
+            }
+            // Each query in a driver's transaction reads the latest data by default.
+            modes.is_repeatable.get_or_insert(false);
+        }
+        self.service.set_modes(&self.caller.state, modes).await
+    }
+
+    async fn end(&mut self, commits: bool, chains: bool) -> Result<&'static str, Error> {
+        if chains {
+            self.require_block("AND CHAIN")?;
+        } else if self.status() == Status::Idle {
+            self.warn(NO_TRANSACTION, "there is no transaction in progress");
+        }
+        let (modes, has_failed) = (self.options().modes(), self.status() == Status::Failed);
+        let dropped = self.caller.state.dropped.lock().end();
+        let reversible = {
+            let state = self.caller.transaction.state.lock();
+            state.require_reversible(&state.start)
+        };
+        let is_kept = commits && !has_failed && dropped.is_ok();
+        if is_kept {
+            // A commit that fails or is cancelled ends the transaction too.
+            self.caller.transaction.state.lock().status = Status::Idle;
+            self.autocommit().await?;
+        }
+        self.finish(is_kept);
+        dropped?;
+        if commits && has_failed && self.is_flight() {
+            // There is no completion tag that could report it.
+            let message = "the transaction had failed or expired, and was rolled back";
+            return Err(Error::new(ErrorCode::Unmet, message).because(FAILED_TRANSACTION, &[]));
+        } else if !is_kept {
+            reversible?;
+        }
+        if chains {
+            self.begin(modes).await?;
+        }
+        Ok(if is_kept { "COMMIT" } else { "ROLLBACK" })
+    }
+
+    /// Ends an explicit or implicit transaction, after its commit or without one.
+    pub fn finish(&mut self, has_committed: bool) {
+        let transaction = Arc::clone(&self.caller.transaction);
+        if !has_committed {
+            let start = transaction.state.lock().start.clone();
+            self.roll_back(start);
+        }
+        let (session, mut state) = (&self.caller.state, transaction.state.lock());
+        if transaction.origin != Origin::Statement {
+            session.transact(None, None);
+        }
+        if !self.is_flight() {
+            session.restore(state.on_commit.clone());
+        }
+        state.restart(session.options(), transaction.resting_status());
+        self.closed.unheld = true;
+    }
+
+    /// Ends the implicit transaction of a statement that failed, or aborts its block.
+    pub fn fail(&mut self, error: Option<&Error>) {
+        self.take_effects();
+        match self.status() {
+            Status::Idle => self.finish(false),
+            _ if self.is_flight() => self.caller.transaction.note_error(error),
+            _ => self.caller.transaction.state.lock().status = Status::Failed,
+        }
+    }
+
+    fn roll_back_to(&mut self, name: &str) -> Result<(), Error> {
+        let transaction = Arc::clone(&self.caller.transaction);
+        let to = transaction.state.lock().unwind_to(name)?;
+        transaction.state.lock().require_reversible(&to)?;
+        self.roll_back(to);
+        transaction.state.lock().status = Status::Open;
+        Ok(())
+    }
+
+    fn roll_back(&mut self, to: Checkpoint) {
+        self.closed.after = Some(self.closed.after.map_or(to.cursors, |last| last.min(to.cursors)));
+        let mut state = self.caller.transaction.state.lock();
+        if !self.is_flight() {
+            self.caller.state.restore(to.options);
+            state.on_commit = to.on_commit;
+        }
+        state.set_draft(to.draft);
+    }
+
+    fn warn(&mut self, reason: &'static str, message: &str) {
+        self.notices.push(Notice { reason: Some(reason), ..Notice::warning(message) });
+    }
+}
+
+/// Returns the modes for an option that stands for `SET TRANSACTION`.
+fn as_modes(assignment: &Assignment) -> Option<Modes> {
+    let value = assignment.value.as_ref()?.trim().to_lowercase();
+    let list = match (assignment.name.as_str(), value.as_str()) {
+        ("transaction_isolation", level) => format!("ISOLATION LEVEL {level}"),
+        ("transaction_read_only", "t" | "true" | "y" | "yes" | "on" | "1") => "READ ONLY".into(),
+        ("transaction_read_only", "f" | "false" | "n" | "no" | "off" | "0") => "READ WRITE".into(),
+        _ => return None,
+    };
+    modes(&list).ok()
+}

@@ -1,0 +1,114 @@
+//! The open transactions of Flight SQL clients, which can outlive their connections.
+
+use std::collections::HashMap;
+use std::sync::{Arc, Weak};
+use std::time::{Duration, Instant};
+
+use lakewright_proto::{Error, ErrorCode, TenantId, UserId};
+use parking_lot::Mutex;
+use tokio_util::task::AbortOnDropHandle;
+use uuid::Uuid;
+
+use super::control::{Hold, Origin, Transaction, TransactionId};
+use super::store::{Caller, Session, IDLE};
+
+/// Maximum number of transactions per tenant. The least recently used without changes is evicted.
+const MAX_OPEN: usize = 4_096;
+/// Maximum number of transactions per tenant that have changes.
+const MAX_HELD: usize = 256;
+
+struct Entry {
+    transaction: Arc<Transaction>,
+    session: Weak<Session>,
+    used: Instant,
+}
+
+#[derive(Default)]
+struct Tenant {
+    /// By user and series.
+    open: HashMap<(UserId, Uuid), Entry>,
+    /// Each [`Hold`] has a copy.
+    shares: Arc<()>,
+}
+
+#[derive(Default)]
+pub(crate) struct Transactions(Mutex<HashMap<TenantId, Tenant>>);
+
+impl Transactions {
+    /// Begins a driver's transaction.
+    pub(crate) fn begin(&self, caller: &Caller) -> TransactionId {
+        let ended = caller.state.ended_series.lock().take();
+        let mut all = self.0.lock();
+        let open = &mut all.entry(caller.tenant_id).or_default().open;
+        let is_held = |entry: &Entry| entry.transaction.state.lock().hold.is_some();
+        open.retain(|_, entry| entry.used.elapsed() < IDLE || entry.session.strong_count() > 0);
+        if open.len() >= MAX_OPEN {
+            let free = open.iter().filter(|(_, entry)| !is_held(entry));
+            let oldest =
+                free.min_by_key(|(_, entry)| (entry.session.strong_count() > 0, entry.used));
+            if let Some(key) = oldest.map(|(key, _)| *key) {
+                open.remove(&key);
+            }
+        }
+        let series = ended.filter(|series| !open.contains_key(&(caller.user_id, *series)));
+        let id = TransactionId { series: series.unwrap_or_else(Uuid::new_v4), own: Uuid::now_v7() };
+        let transaction = Transaction::beside(&caller.state.transaction, Origin::Driver(id));
+        *caller.state.begun.lock() = Arc::downgrade(&transaction);
+        let session = Arc::downgrade(&caller.state);
+        open.insert(
+            (caller.user_id, id.series),
+            Entry { transaction, session, used: Instant::now() },
+        );
+        id
+    }
+
+    /// Returns the caller's open transaction of a series.
+    pub(crate) fn find(&self, caller: &Caller, series: Uuid) -> Option<Arc<Transaction>> {
+        let mut all = self.0.lock();
+        let entry = all.get_mut(&caller.tenant_id)?.open.get_mut(&(caller.user_id, series))?;
+        (entry.used, entry.session) = (Instant::now(), Arc::downgrade(&caller.state));
+        entry.transaction.follow(&caller.state.transaction);
+        Some(Arc::clone(&entry.transaction))
+    }
+
+    /// Forgets the caller's transaction.
+    pub(crate) fn end(&self, caller: &Caller) {
+        let Some(id) = caller.transaction.id() else { return };
+        *caller.state.ended_series.lock() = Some(id.series);
+        self.remove(caller, |entry| Arc::ptr_eq(&entry.transaction, &caller.transaction));
+    }
+
+    /// Discards the transactions of the caller's session.
+    pub(crate) fn close(&self, caller: &Caller) {
+        self.remove(caller, |entry| entry.session.as_ptr() == Arc::as_ptr(&caller.state));
+    }
+
+    fn remove(&self, caller: &Caller, is_over: impl Fn(&Entry) -> bool) {
+        let mut all = self.0.lock();
+        if let Some(tenant) = all.get_mut(&caller.tenant_id) {
+            tenant.open.retain(|_, entry| !is_over(entry));
+        }
+        all.retain(|_, tenant| !tenant.open.is_empty() || Arc::strong_count(&tenant.shares) > 1);
+    }
+
+    /// Lets the caller's transaction hold changes, until it is unused for `timeout`.
+    pub(crate) fn hold(&self, caller: &Caller, timeout: Duration) -> Result<Hold, Error> {
+        let mut all = self.0.lock();
+        let shares = &all.entry(caller.tenant_id).or_default().shares;
+        if Arc::strong_count(shares) > MAX_HELD {
+            let message = format!(
+                "the tenant has {MAX_HELD} Flight SQL transactions with uncommitted changes; end some"
+            );
+            return Err(Error::new(ErrorCode::ResourceExhausted, message));
+        }
+        let transaction = Arc::downgrade(&caller.transaction);
+        let timer = tokio::spawn(async move {
+            let mut left = Some(timeout);
+            while let Some(time) = left {
+                tokio::time::sleep(time).await;
+                left = transaction.upgrade().and_then(|own| own.expire(timeout));
+            }
+        });
+        Ok(Hold { _share: Arc::clone(shares), _timer: AbortOnDropHandle::new(timer) })
+    }
+}

@@ -1,0 +1,219 @@
+//! Plans queries for both listeners, from the cache where possible.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use lakewright_proto::{Error, ErrorCode};
+use lakewright_query::text::Template;
+use lakewright_query::{Passport, Planned, QuerySession, SessionRequest, ShortText};
+use uuid::Uuid;
+
+use crate::execution::parameters;
+use crate::execution::plan_cache::{is_reusable, PlannedQuery};
+use crate::execution::ticket::{now, Claims, Use, NEVER, TICKET_LIFE};
+use crate::session::store::Caller;
+use crate::state::FlightState;
+
+impl FlightState {
+    /// Plans a query at the latest version. Prepared statements are planned once per version.
+    pub(crate) async fn plan_latest(
+        &self,
+        caller: &Caller,
+        claims: &Claims,
+        handle: Option<Uuid>,
+    ) -> Result<PlannedQuery, Error> {
+        caller.transaction.check_usable()?;
+        self.engine.record_query_start(caller.tenant_id);
+        self.catch_up_if_fresh(claims).await?;
+        // A plan that reads uncommitted changes is not kept.
+        let handle = handle.filter(|_| claims.revision.is_none());
+        let is_plain = claims.parameters.is_none() && claims.revision.is_none();
+        match is_plain.then(|| ShortText::parse(&claims.sql)).flatten() {
+            Some(text) => Box::pin(self.plan_short(caller, claims, handle, text)).await,
+            None => self.plan_general(caller, claims, handle).await,
+        }
+    }
+
+    pub(super) async fn plan_general(
+        &self,
+        caller: &Caller,
+        claims: &Claims,
+        handle: Option<Uuid>,
+    ) -> Result<PlannedQuery, Error> {
+        match self.cached_plan(caller, claims, handle).await? {
+            Some(ready) => Ok(ready),
+            None => self.plan_and_bind(caller, claims, handle).await,
+        }
+    }
+
+    /// In a `fresh` session, waits for all acknowledged commits. Call before choosing a version.
+    pub(crate) async fn catch_up_if_fresh(&self, claims: &Claims) -> Result<(), Error> {
+        if claims.options.fresh {
+            self.current.catch_up().await?;
+        }
+        Ok(())
+    }
+
+    /// Returns a prepared statement's cached plan if it is still valid. Drivers prepare every
+    /// statement.
+    async fn cached_plan(
+        &self,
+        caller: &Caller,
+        claims: &Claims,
+        handle: Option<Uuid>,
+    ) -> Result<Option<PlannedQuery>, Error> {
+        let Some((options, ready)) = handle.and_then(|h| self.plans.of_handle(h)) else {
+            return Ok(None);
+        };
+        let version = claims.options.snapshot.map_or_else(|| self.engine.version(), Ok)?;
+        if options != claims.options
+            || ready.query.version() != version
+            || ready.query.tenant() != caller.tenant_id
+            || !ready.is_for(caller)
+            // The passport must report a snapshot that has become outdated.
+            || options.has_implicit_snapshot() && version != self.engine.version()?
+            // Views can change while a transaction keeps its version.
+            || options.snapshot.is_some() && ready.query.views()?.may_be_read_by(&claims.sql)
+        {
+            return Ok(None);
+        }
+        let Ok(planned) = bind(&ready.query, ready.planned, claims).await else { return Ok(None) };
+        // The tables are unchanged, but freshness depends on the current time.
+        let passport = Arc::new(ready.passport.seen_at(now()));
+        passport.meets(&claims.options.require)?;
+        Ok(Some(PlannedQuery { planned, passport, ..ready }))
+    }
+
+    /// Opens a query session with the caller's options, at `version` or the transaction's snapshot.
+    pub(crate) fn open_session(
+        &self,
+        caller: &Caller,
+        claims: &Claims,
+        version: Option<u64>,
+        last: Option<Arc<Passport>>,
+    ) -> Result<QuerySession, Error> {
+        let options = &claims.options;
+        let (version, mut session_settings) =
+            (version.or(options.snapshot), options.session_settings(&caller.principal));
+        session_settings.is_preview = caller.previewer.is_some();
+        let allowed = caller.plan.query_timeout_ms.map(Duration::from_millis);
+        session_settings.timeout = session_settings.timeout.into_iter().chain(allowed).min();
+        let ask = SessionRequest {
+            version,
+            hidden: &caller.hidden,
+            rights: caller.rights.clone(),
+            first: options.schema,
+            last,
+            session_settings,
+            now_us: options.block.now_us,
+            ..SessionRequest::default()
+        };
+        self.open_with_draft(caller, ask).map_err(|e| match (e.code, options.snapshot) {
+            (ErrorCode::Unmet, Some(_)) => Error::new(
+                e.code,
+                format!(
+                    "{}; run COMMIT to end the transaction and release its snapshot",
+                    e.message
+                ),
+            ),
+            _ => e,
+        })
+    }
+
+    /// Plans and binds a query and checks the session's requirements. Caches the plan under
+    /// `handle`.
+    pub(super) async fn plan_and_bind(
+        &self,
+        caller: &Caller,
+        claims: &Claims,
+        handle: Option<Uuid>,
+    ) -> Result<PlannedQuery, Error> {
+        let query = self.open_session(caller, claims, claims.version, caller.state.last())?;
+        let written = query.plan(&claims.sql).await;
+        let bound = async { bind(&query, written.clone()?, claims).await }.await;
+        let (planned, written) = match bound {
+            Err(e) if claims.parameters.is_some() && may_need_values(&e) => {
+                let again = Box::pin(plan_with_values(&query, claims)).await;
+                (again.map_err(|other| if written.is_ok() { e } else { other })?, None)
+            }
+            bound => (bound?, written.ok()),
+        };
+        let ready = PlannedQuery::new(query, &claims.sql, planned).await?;
+        ready.passport.meets(&claims.options.require)?;
+        if let Some((handle, written)) = handle.zip(written) {
+            self.plans.take(handle);
+            if is_reusable(&claims.sql, &written)? {
+                let unbound = PlannedQuery { planned: written, ..ready.clone() };
+                self.plans.keep(handle, claims.options.clone(), unbound);
+            }
+        }
+        Ok(ready)
+    }
+
+    pub(crate) fn new_claims(
+        &self,
+        session: &Caller,
+        purpose: Use,
+        sql: String,
+        parameters: Option<Bytes>,
+        version: Option<u64>,
+    ) -> Claims {
+        Claims {
+            purpose,
+            query: Uuid::new_v4(),
+            sql,
+            parameters,
+            options: session.state.options(),
+            version,
+            transaction: session.transaction.id(),
+            revision: session.transaction.state.lock().revision,
+            returned: None,
+            tenant: session.tenant_id,
+            user: session.user_id,
+            principal: session.principal.clone(),
+            expires_at: if purpose == Use::Ticket { now() + TICKET_LIFE } else { NEVER },
+        }
+    }
+}
+
+/// Binds a query's parameters, and checks that it can be typed with them.
+async fn bind(query: &QuerySession, written: Planned, claims: &Claims) -> Result<Planned, Error> {
+    let planned = parameters::bind_encoded(written, claims.parameters.as_deref())?;
+    if claims.parameters.is_some() {
+        query.schema(&planned).await?;
+    }
+    Ok(planned)
+}
+
+/// Returns whether the values of the parameters could remove an error.
+pub(super) fn may_need_values(error: &Error) -> bool {
+    use lakewright_proto::reasons::{
+        READ_ONLY, STATEMENT_LIMIT, UNDEFINED_COLUMN, UNDEFINED_TABLE,
+    };
+    error.code == ErrorCode::InvalidArgument
+        && ![READ_ONLY, STATEMENT_LIMIT, UNDEFINED_COLUMN, UNDEFINED_TABLE]
+            .iter()
+            .any(|r| error.is(r))
+}
+
+/// Plans a query, such as `now() - ?`, whose meaning depends on the values or their types.
+async fn plan_with_values(query: &QuerySession, claims: &Claims) -> Result<Planned, Error> {
+    let rows = parameters::decode(claims.parameters.as_deref().unwrap_or_default())?;
+    let template = Template::new(&claims.sql)?;
+    let typed = async {
+        let written = query.plan(&template.with_types(&rows)?).await?;
+        bind(query, written, claims).await
+    };
+    if rows.num_rows() != 1 {
+        return typed.await;
+    }
+    let constant = async {
+        let planned = query.plan(&template.with_values(&rows, &mut 0)?).await?;
+        query.schema(&planned).await.map(|_| planned)
+    };
+    match constant.await {
+        // A null constant has no type.
+        Err(e) => typed.await.map_err(|_: Error| e),
+        planned => planned,
+    }
+}

@@ -1,0 +1,172 @@
+//! The actions on transactions and savepoints, and the transaction in which a call runs.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use arrow_flight::sql::{ActionEndSavepointRequest, ActionEndTransactionRequest, EndTransaction};
+use bytes::Bytes;
+use lakewright_catalog::keyspace::Answers;
+use lakewright_catalog::Read as _;
+use lakewright_proto::{invalid, CommandId, Error};
+use tonic::{Request, Status};
+use uuid::Uuid;
+
+use super::calls::FlightSql;
+use crate::direct::unknown_transaction;
+use crate::execution::ticket::{now, Claims};
+use crate::session::command::SessionCommand;
+use crate::session::control::{Origin, Transaction, TransactionId};
+use crate::session::store::Caller;
+use crate::state::FlightState;
+
+/// The ID that nodes of earlier releases give to every transaction.
+const EARLIER_ID: &[u8] = b"read";
+/// How long the catalog certainly remembers that a transaction has written.
+const MARK_LIFE: Duration = Duration::from_secs(23 * 3_600);
+/// The values of `EndSavepoint`, which arrow-flight does not export.
+const RELEASE: i32 = 1;
+const ROLLBACK: i32 = 2;
+
+fn decode(id: &[u8]) -> Result<TransactionId, Error> {
+    match id.as_chunks() {
+        _ if id == EARLIER_ID => Ok(TransactionId { series: Uuid::nil(), own: Uuid::nil() }),
+        ([series, own], []) => {
+            Ok(TransactionId { series: Uuid::from_bytes(*series), own: Uuid::from_bytes(*own) })
+        }
+        _ => Err(invalid("unknown transaction ID")),
+    }
+}
+
+impl FlightState {
+    /// Returns the caller in the transaction with this ID, or in a stand-in that can only read.
+    fn join(&self, caller: &Caller, id: TransactionId) -> Caller {
+        let open = self.transactions.find(caller, id.series).filter(|own| own.id() == Some(id));
+        let stand_in = || Transaction::beside(&caller.state.transaction, Origin::Unknown(id));
+        Caller { transaction: open.unwrap_or_else(stand_in), ..caller.clone() }
+    }
+
+    /// Returns the caller in the transaction of a ticket or handle, or in its successor.
+    pub(super) fn resume(&self, caller: &Caller, claims: &Claims) -> Caller {
+        let Some(id) = claims.transaction else { return caller.clone() };
+        match self.transactions.find(caller, id.series) {
+            Some(transaction) => Caller { transaction, ..caller.clone() },
+            None => self.join(caller, id),
+        }
+    }
+
+    /// Fails if the caller's transaction had changes that this node does not have.
+    pub(super) fn require_intact(&self, caller: &Caller) -> Result<(), Error> {
+        let Origin::Unknown(id) = caller.transaction.origin else { return Ok(()) };
+        match self.engine.catalog().view().get::<Answers>(&CommandId(id.own))? {
+            Some(_) => Err(unknown_transaction()),
+            None => Ok(()),
+        }
+    }
+
+    /// Returns the caller for an execution of a prepared statement.
+    pub(super) fn resume_prepared(
+        &self,
+        caller: &Caller,
+        claims: &Claims,
+    ) -> Result<Caller, Error> {
+        let (caller, series) =
+            (self.resume(caller, claims), claims.transaction.map(|id| id.series));
+        if *caller.state.ended_series.lock() != series {
+            self.require_intact(&caller)?;
+        }
+        Ok(caller)
+    }
+}
+
+impl FlightSql {
+    /// Authenticates a call that may name a transaction.
+    pub(super) fn caller_in<T>(&self, r: &Request<T>, id: Option<&[u8]>) -> Result<Caller, Status> {
+        let caller = self.caller(r)?;
+        let Some(id) = id.filter(|id| !id.is_empty()) else { return Ok(caller) };
+        let caller = self.parts.join(&caller, decode(id)?);
+        self.parts.require_intact(&caller)?;
+        Ok(caller)
+    }
+
+    /// Authenticates a call that cannot name a transaction. It sees the session's latest one.
+    pub(super) fn caller_of_metadata<T>(&self, r: &Request<T>) -> Result<Caller, Status> {
+        let caller = self.caller(r)?;
+        let id = caller.state.begun.lock().upgrade().and_then(|begun| begun.id());
+        Ok(id.map_or_else(|| caller.clone(), |id| self.parts.join(&caller, id)))
+    }
+
+    /// Clients without autocommit begin a transaction on connect and may keep it for days, so each
+    /// query reads the latest version.
+    pub(super) fn begin_transaction(&self, caller: &Caller) -> Bytes {
+        caller.state.dropped.lock().has_transaction = true;
+        let id = self.parts.transactions.begin(caller);
+        [id.series.into_bytes(), id.own.into_bytes()].concat().into()
+    }
+
+    pub(super) async fn end_transaction(
+        &self,
+        caller: &Caller,
+        request: &ActionEndTransactionRequest,
+    ) -> Result<(), Error> {
+        let id = decode(&request.transaction_id)?;
+        let caller = self.parts.join(caller, id);
+        let commits = match request.action() {
+            EndTransaction::Commit => true,
+            EndTransaction::Rollback => false,
+            EndTransaction::Unspecified => return Err(invalid("specify commit or rollback")),
+        };
+        self.parts.transactions.end(&caller);
+        if commits && caller.may_write && caller.transaction.origin == Origin::Unknown(id) {
+            self.parts.current.catch_up().await?;
+            self.parts.require_intact(&caller)?;
+            let age =
+                |(seconds, _): (u64, u32)| (now() / 1_000_000).unsigned_abs().abs_diff(seconds);
+            if id.own.get_timestamp().is_some_and(|at| age(at.to_unix()) > MARK_LIFE.as_secs()) {
+                return Err(unknown_transaction());
+            }
+        }
+        if !commits {
+            // Unlike the statement, this rollback is not expected to drop a table.
+            drop(caller.state.dropped.lock().end());
+        }
+        let sql = if commits { "COMMIT" } else { "ROLLBACK" };
+        let ended = self.change(&caller, sql, SessionCommand::End { commits, chains: false }).await;
+        caller.state.dropped.lock().has_transaction = false;
+        ended.map(|outcome| _ = outcome.without_response(&caller))
+    }
+
+    /// Returns the savepoint's ID, which starts with that of its transaction.
+    pub(super) async fn begin_savepoint(&self, caller: &Caller, id: &[u8]) -> Result<Bytes, Error> {
+        let (caller, name) = (self.parts.join(caller, decode(id)?), Uuid::new_v4());
+        self.change(&caller, "SAVEPOINT", SessionCommand::Savepoint(name.to_string())).await?;
+        Ok([id, name.as_bytes()].concat().into())
+    }
+
+    pub(super) async fn end_savepoint(
+        &self,
+        caller: &Caller,
+        request: &ActionEndSavepointRequest,
+    ) -> Result<(), Error> {
+        let parts = request.savepoint_id.split_last_chunk();
+        let (id, name) = parts.ok_or_else(|| invalid("unknown savepoint ID"))?;
+        let (caller, name) = (self.parts.join(caller, decode(id)?), Uuid::from_bytes(*name));
+        let (sql, command) = match request.action {
+            RELEASE => ("RELEASE SAVEPOINT", SessionCommand::Release(name.to_string())),
+            ROLLBACK => ("ROLLBACK TO SAVEPOINT", SessionCommand::RollbackTo(name.to_string())),
+            _ => return Err(invalid("specify release or rollback")),
+        };
+        self.change(&caller, sql, command).await.map(drop)
+    }
+}
+
+/// Returns the caller with the uncommitted changes that a ticket was planned on.
+pub(super) fn as_planned(caller: &Caller, claims: &Claims) -> Result<Caller, Error> {
+    let revision = caller.transaction.state.lock().revision;
+    match claims.revision {
+        same if same == revision => Ok(caller.clone()),
+        None => Ok(Caller { transaction: Arc::default(), ..caller.clone() }),
+        Some(_) => Err(invalid(
+            "the ticket depends on uncommitted changes that have since changed; run the query again",
+        )),
+    }
+}
