@@ -118,7 +118,7 @@ pub(crate) async fn read(
     Ok(Some(all))
 }
 
-fn has_agent(headers: &MetadataMap, part: &str) -> bool {
+pub(crate) fn has_agent(headers: &MetadataMap, part: &str) -> bool {
     let agent = headers.get("user-agent").and_then(|agent| agent.to_str().ok());
     agent.is_some_and(|agent| agent.contains(part))
 }

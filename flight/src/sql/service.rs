@@ -265,7 +265,7 @@ impl FlightSqlService for FlightSql {
         requested: CommandStatementIngest,
         r: Request<PeekableFlightDataStream>,
     ) -> Result<i64, Status> {
-        let caller = self.caller_in(&r, requested.transaction_id.as_deref())?;
+        let caller = self.caller_of_ingestion(&r, requested.transaction_id.as_deref())?;
         self.ingest(&caller, ingest::target(requested, &caller.slug)?, r).await
     }
 

@@ -13,6 +13,7 @@ use uuid::Uuid;
 
 use super::calls::FlightSql;
 use crate::direct::unknown_transaction;
+use crate::execution::parameters::has_agent;
 use crate::execution::ticket::{now, Claims};
 use crate::session::command::SessionCommand;
 use crate::session::control::{Origin, Transaction, TransactionId};
@@ -92,7 +93,20 @@ impl FlightSql {
     pub(super) fn caller_of_metadata<T>(&self, r: &Request<T>) -> Result<Caller, Status> {
         let caller = self.caller(r)?;
         let id = caller.state.begun.lock().upgrade().and_then(|begun| begun.id());
-        Ok(id.map_or_else(|| caller.clone(), |id| self.parts.join(&caller, id)))
+        let open = id.and_then(|id| self.parts.transactions.find(&caller, id.series));
+        Ok(Caller { transaction: open.unwrap_or(caller.transaction), ..caller })
+    }
+
+    /// Authenticates a bulk ingestion. ADBC's driver omits the ID of its transaction there.
+    pub(super) fn caller_of_ingestion<T>(
+        &self,
+        r: &Request<T>,
+        id: Option<&[u8]>,
+    ) -> Result<Caller, Status> {
+        match id.is_none() && has_agent(r.metadata(), "ADBC") {
+            true => self.caller_of_metadata(r),
+            false => self.caller_in(r, id),
+        }
     }
 
     /// Clients without autocommit begin a transaction on connect and may keep it for days, so each
