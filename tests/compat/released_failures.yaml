@@ -243,3 +243,8 @@
   tests:
     "loading/warnings_long_test.py::test_bulk_ingestion_reports_nan_and_nanoseconds[flat]": [1.0]
     "loading/warnings_long_test.py::test_bulk_ingestion_reports_nan_and_nanoseconds[nested]": [1.0]
+
+- kind: accepted refusal
+  reason: "`DELETE` accepts `RETURNING`."
+  tests:
+    "dbt_projects/writes_long_test.py::test_a_refused_statement_changes_nothing": [1.0]

@@ -71,7 +71,6 @@ REFUSED = {
     "INSERT INTO t VALUES (2, 1, 1)": "3 values for 2 columns",
     "UPDATE t SET b = 0": "b > 0",
     "UPDATE v SET b = 2": "not a table",
-    "DELETE FROM t RETURNING a": "not supported",
     "ALTER TABLE t DROP b": "break view v",
     "CREATE TEMP TABLE u (a int); CREATE VIEW w AS SELECT * FROM u": "temporary",
     "INSERT INTO t SELECT 2, count(*) FROM system.users": "users",
