@@ -144,3 +144,70 @@ INSERT INTO t (v) VALUES ('abcd')
 UPDATE t SET c = v
 ALTER TABLE t ALTER v TYPE varchar(4)
 INSERT INTO t (v) VALUES ('abcd')
+
+-- grammar
+CREATE TABLE t (a int PRIMARY KEY, b text, live bool DEFAULT true)
+CREATE UNIQUE INDEX one_live ON t (b) WHERE live
+INSERT INTO t SELECT 1, 'it''''s \'' - -' || - -1 ON CONFLICT DO NOTHING
+INSERT INTO t VALUES (2, $$x'$$), (3, E'y\n') ORDER BY 1 LIMIT 1
+INSERT INTO t VALUES (4, 'x''', true), (5, 'x''', false) ON CONFLICT (b) WHERE live DO UPDATE SET a = 20
+INSERT INTO t VALUES (6, 'x''') ON CONFLICT (b) DO NOTHING
+INSERT INTO t VALUES (1, 'z') ON CONFLICT (a) WHERE live DO NOTHING
+INSERT INTO t VALUES (1, 'z') ON CONFLICT ON CONSTRAINT t_pkey DO UPDATE SET live = false
+INSERT INTO t VALUES (1, 'z') ON CONFLICT ON CONSTRAINT missing DO NOTHING
+MERGE INTO t USING silver.orders o JOIN silver.orders p ON p.id = o.customer_id ON t.a = o.id WHEN MATCHED THEN UPDATE SET live = p.id > 1 WHEN NOT MATCHED THEN INSERT VALUES (o.id, p.status || o.id)
+UPDATE ONLY t SET (b, live) = ROW(a || 'é', DEFAULT) /* returning */ WHERE a IN (2, 3) -- from
+UPDATE t SET (a, b) = (1, 2, 3)
+DELETE FROM t WHERE
+SET search_path = public, silver; INSERT INTO t SELECT id + 30, 'a''''b' || id FROM orders
+DROP TABLE t; CREATE TABLE t (id int GENERATED ALWAYS AS IDENTITY, n int DEFAULT 3)
+INSERT INTO t DEFAULT VALUES
+INSERT INTO t VALUES (DEFAULT, 4), (DEFAULT, DEFAULT)
+INSERT INTO t VALUES (9, 9)
+INSERT INTO t OVERRIDING SYSTEM VALUE VALUES (9, 9)
+INSERT INTO t OVERRIDING USER VALUE VALUES (9, 10)
+INSERT INTO t (id, n) OVERRIDING USER VALUE SELECT 9, 11
+INSERT INTO t SELECT 12, 12
+INSERT INTO t (n) SELECT n FROM (VALUES (21, 2), (22, 0), (23, 1)) v (n, place) ORDER BY place RETURNING *
+UPDATE t SET id = 1
+UPDATE t SET id = DEFAULT WHERE n = 9
+MERGE INTO t USING (SELECT 50 AS id) s ON s.id = t.id WHEN NOT MATCHED THEN INSERT OVERRIDING SYSTEM VALUE VALUES (id, 0)
+
+-- returning
+CREATE TABLE t (id serial PRIMARY KEY, name varchar(9) UNIQUE, n numeric(5, 1) DEFAULT 2, tags text[])
+INSERT INTO t (name, n) VALUES ('a', 1.26), ('b', DEFAULT) RETURNING *
+INSERT INTO t AS x (name, tags) SELECT 'c', '{p,q}' RETURNING x.id, id AS again, upper(name), n * 2, tags
+INSERT INTO t (name) VALUES ('a'), ('d') ON CONFLICT DO NOTHING RETURNING name
+INSERT INTO t (name) VALUES ('b'), ('e') ON CONFLICT (name) DO UPDATE SET n = t.n + 1 RETURNING public.t.name, n
+INSERT INTO t (name) VALUES ('a') RETURNING id
+UPDATE t SET n = n + 1 WHERE id < 3 RETURNING id, n, (SELECT sum(n) FROM t)
+UPDATE t SET n = 0 WHERE false RETURNING *
+UPDATE t SET name = o.status || o.id FROM silver.orders o WHERE o.id = t.id AND o.id < 3 RETURNING *
+UPDATE t SET n = v.n FROM (VALUES (1, 7)) v (id, n), silver.orders WHERE v.id = t.id AND orders.id = 2 RETURNING t.n, v.n, customer_id
+UPDATE t SET n = 1 RETURNING 1 / (id - 2)
+UPDATE t SET n = 1 RETURNING count(*)
+UPDATE t SET n = 1 RETURNING missing
+DELETE FROM t USING silver.orders o WHERE o.customer_id = t.id AND t.id = 2 RETURNING t.*, o.customer_id
+DELETE FROM t RETURNING name
+
+-- changes in with
+CREATE TABLE t AS SELECT id, status FROM silver.orders; CREATE TABLE u (LIKE t)
+WITH gone AS (DELETE FROM t WHERE id = 1 RETURNING *) INSERT INTO u SELECT * FROM gone RETURNING id
+WITH changed (k) AS (UPDATE t SET status = 'x' WHERE id = 2 RETURNING id) SELECT k, status FROM changed JOIN t ON id = k
+WITH new AS (SELECT * FROM (VALUES (3, 'p'), (8, 'q')) v (id, status)), old AS (UPDATE t SET status = new.status FROM new WHERE new.id = t.id RETURNING t.id) INSERT INTO t SELECT * FROM new WHERE id NOT IN (SELECT id FROM old)
+WITH a AS (DELETE FROM t WHERE id = 8 RETURNING id), b AS (DELETE FROM t WHERE id >= 4 AND EXISTS (TABLE a) RETURNING id) SELECT (SELECT count(*) FROM a) AS a, count(*) FROM b
+WITH unread AS (INSERT INTO t VALUES (9, 'n')) SELECT count(*) FROM t
+WITH k AS (SELECT gen_random_uuid()::text AS v), one AS (INSERT INTO u SELECT 0, v FROM k RETURNING status) SELECT status = v AS same FROM one, k
+WITH gone AS (DELETE FROM t RETURNING id) SELECT 1 / (id - 2) FROM gone
+CREATE TEMP TABLE w AS WITH s AS (SELECT 2 AS id), c AS (UPDATE t x SET status = 'y' FROM s WHERE s.id = x.id RETURNING x.*) SELECT * FROM c
+CREATE TEMP TABLE e AS WITH c AS (DELETE FROM t RETURNING id) SELECT * FROM c WITH NO DATA
+SELECT * FROM w UNION ALL SELECT * FROM u WHERE id > 0
+
+-- addresses
+CREATE TABLE t AS SELECT customer_id AS k FROM silver.orders; INSERT INTO t TABLE t
+DELETE FROM t WHERE ctid NOT IN (SELECT min(ctid) FROM t GROUP BY k)
+CREATE TEMP TABLE places AS SELECT k * 10 AS k, ctid::text AS place FROM t WHERE k > 1
+UPDATE t SET k = places.k FROM places WHERE t.ctid = place::tid
+CREATE TEMP TABLE typed (place tid); INSERT INTO typed SELECT ctid FROM t WHERE k = 1
+DELETE FROM t USING typed WHERE t.ctid = place
+SELECT *, ctid IS NULL AS missing FROM t

@@ -21,6 +21,9 @@ STATEMENTS = [
     "INSERT INTO t (id, n) SELECT coalesce(max(id), 0) + 1, count(*) FROM t",
     "UPDATE t SET n = coalesce(n, 0) + id WHERE id % {n} = 1",
     "DELETE FROM t WHERE id BETWEEN {k} AND {k} + {n}",
+    "UPDATE t SET n = {n} WHERE ctid IN (SELECT ctid FROM t WHERE id % {n} = 0) RETURNING id",
+    "WITH gone AS (DELETE FROM t WHERE id % {n} = 1 RETURNING id, n)"
+    " INSERT INTO t (id, n) SELECT id, coalesce(n, 0) + 1 FROM gone WHERE id < {k}",
     f"MERGE INTO t USING {SOURCE} s ON s.id = t.id WHEN MATCHED AND t.n % 2 = 0 THEN DELETE"
     " WHEN MATCHED THEN UPDATE SET n = s.n WHEN NOT MATCHED THEN INSERT (id, n) VALUES (id, n)",
 ] * 3 + [
