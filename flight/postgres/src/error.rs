@@ -22,6 +22,7 @@ impl SqlState {
     pub(crate) const DATA_EXCEPTION: Self = Self("22000");
     pub(crate) const TOO_LONG: Self = Self("22001");
     pub(crate) const OUT_OF_RANGE: Self = Self("22003");
+    pub(crate) const SEQUENCE_EXHAUSTED: Self = Self("2200H");
     pub(crate) const INVALID_DATETIME: Self = Self("22007");
     pub(crate) const DIVISION_BY_ZERO: Self = Self("22012");
     pub(crate) const INVALID_REGEX: Self = Self("2201B");
@@ -56,6 +57,7 @@ impl SqlState {
     pub(crate) const GROUPING_ERROR: Self = Self("42803");
     pub(crate) const TYPE_MISMATCH: Self = Self("42804");
     pub(crate) const UNDEFINED_FUNCTION: Self = Self("42883");
+    pub(crate) const GENERATED_ALWAYS: Self = Self("428C9");
     pub(crate) const UNDEFINED_TABLE: Self = Self("42P01");
     pub(crate) const UNDEFINED_PARAMETER: Self = Self("42P02");
     pub(crate) const DUPLICATE_CURSOR: Self = Self("42P03");
@@ -164,6 +166,9 @@ const REASONS: &[(&str, SqlState)] = &[
     (reasons::QUERY_TIMEOUT, SqlState::QUERY_CANCELED),
     (reasons::QUERY_MEMORY, SqlState::OUT_OF_MEMORY),
     (reasons::STATEMENT_LIMIT, SqlState::LIMIT_EXCEEDED),
+    (reasons::SEQUENCE_EXHAUSTED, SqlState::SEQUENCE_EXHAUSTED),
+    (reasons::GENERATED_ALWAYS, SqlState::GENERATED_ALWAYS),
+    (reasons::INVALID_OPTION, SqlState::INVALID_VALUE),
     (CONSTRAINT_REASONS[0], SqlState::NOT_NULL_VIOLATION),
     (CONSTRAINT_REASONS[1], SqlState::UNIQUE_VIOLATION),
     (CONSTRAINT_REASONS[2], SqlState::CHECK_VIOLATION),

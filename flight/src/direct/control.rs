@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use lakewright_proto::{boxed, invalid, Error, ErrorCode};
-use lakewright_query::{setting_notice, Effects};
+use lakewright_query::{setting_notice, Effects, Level};
 
 use super::{Notice, SqlSession};
 use crate::session::command::SessionCommand;
@@ -117,7 +117,12 @@ impl SqlSession {
                     return Err(invalid(message).because(ACTIVE_TRANSACTION, &[]));
                 }
                 self.reset_options();
+                self.caller.state.sequences.clear();
                 self.drop_temporary().await.map(|()| "DISCARD ALL")?
+            }
+            SessionCommand::DiscardSequences => {
+                self.caller.state.sequences.clear();
+                "DISCARD SEQUENCES"
             }
             SessionCommand::DiscardTemporary => {
                 self.drop_temporary().await.map(|()| "DISCARD TEMP")?
@@ -181,7 +186,9 @@ impl SqlSession {
                 return Ok(());
             }
             // Each query in a driver's transaction reads the latest data by default.
-            modes.is_repeatable.get_or_insert(false);
+            if self.options().default_level() != Level::Serializable {
+                modes.level.get_or_insert(Level::ReadCommitted);
+            }
         }
         self.service.set_modes(&self.caller.state, modes).await
     }
@@ -226,6 +233,7 @@ impl SqlSession {
             let start = transaction.state.lock().start.clone();
             self.roll_back(start);
         }
+        transaction.reads.finish();
         let (session, mut state) = (&self.caller.state, transaction.state.lock());
         if transaction.origin != Origin::Statement {
             session.transact(None, None);

@@ -107,13 +107,13 @@ impl SqlSession {
         // The statement may depend on a model that was just built through another node.
         service.current.catch_up().await?;
         service.pin_snapshot(&caller.state).await?;
+        service.renew_snapshot(&caller)?;
         let claims = service.new_claims(&caller, Use::Ticket, String::new(), None, None);
-        let is_implicit = claims.options.has_implicit_snapshot();
-        let version = is_implicit.then(|| service.engine.version()).transpose()?;
-        let reader = service.open_session(&caller, &claims, version, None)?;
+        let reader = service.open_session(&caller, &claims, None, None)?;
         let (first, draft) = (claims.options.schema, self.draft());
         let work = service.view_store()?.write(&caller, (&reader, first), &draft, statement);
         let written = self.cancellable(work).await?;
+        caller.note_write(&reader, &written.sources)?;
         if let (Some(logged), Some(sql)) = (&self.statement, statement.stored_query()) {
             service.note_sources(&caller, logged, sql).await;
         }
@@ -177,6 +177,8 @@ impl SqlSession {
         let caller = self.current_caller()?;
         let _slot = self.admit_write(&caller).await?;
         self.service.current.catch_up().await?;
-        self.service.view_store()?.commit(&caller, draft.without_temporary(), &self.is_final).await
+        let mut draft = draft.without_temporary();
+        draft.unchanged = self.caller.transaction.reads.finish();
+        self.service.view_store()?.commit(&caller, draft, &self.is_final).await
     }
 }

@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 use arrow_schema::SchemaRef;
 use bytes::Bytes;
 use lakewright_proto::{Error, TenantId};
+use lakewright_query::tables::may_use_sequences;
 use lakewright_query::{
     Passport, Pattern, Planned, QuerySession, QueryStream, ShortPlan, ShortQuery,
 };
@@ -95,9 +96,10 @@ impl PlannedQuery {
     }
 }
 
-/// Returns whether a plan is independent of the current time and the session's last query.
+/// Returns whether a plan is independent of the current time and of the state of its session.
 pub(crate) fn is_reusable(sql: &str, planned: &Planned) -> Result<bool, Error> {
-    Ok(!planned.depends_on_now()? && !sql.to_ascii_lowercase().contains("passport"))
+    let needs_session = sql.to_ascii_lowercase().contains("passport") || may_use_sequences(sql);
+    Ok(!needs_session && !planned.depends_on_now()?)
 }
 
 /// A query that reads no table, such as a driver's connection check.

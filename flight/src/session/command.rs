@@ -71,6 +71,8 @@ pub enum SessionCommand {
     RollbackTo(String),
     /// `DISCARD ALL`.
     DiscardAll,
+    /// `DISCARD SEQUENCES`.
+    DiscardSequences,
     /// `DISCARD TEMP`.
     DiscardTemporary,
     /// Resets state that a session never has. Connection pools send these.
@@ -155,7 +157,7 @@ fn control(verb: &str, rest: &str) -> Result<Command, Error> {
         "release" => SessionCommand::Release(savepoint(rest)?),
         "discard" if is(&["all"]) => SessionCommand::DiscardAll,
         "discard" if is(&["plans"]) => SessionCommand::NoEffect("DISCARD PLANS"),
-        "discard" if is(&["sequences"]) => SessionCommand::NoEffect("DISCARD SEQUENCES"),
+        "discard" if is(&["sequences"]) => SessionCommand::DiscardSequences,
         "discard" if is(&["temp", "temporary"]) => SessionCommand::DiscardTemporary,
         "lock" => lock(rest)?,
         _ => return Ok(Command::Query),
@@ -296,19 +298,19 @@ mod tests {
 
     #[test]
     fn transactions_begin_and_end() {
+        use lakewright_query::Level;
         use SessionCommand::{Begin, End, Release, RollbackTo, SetTransaction};
-        let read_only =
-            |is_repeatable| Modes { is_repeatable, is_read_only: Some(true), ..Modes::default() };
+        let read_only = |level| Modes { level, is_read_only: Some(true), ..Modes::default() };
         for (sql, expected) in [
             ("BEGIN", Begin(Modes::default(), "BEGIN")),
             ("begin work;", Begin(Modes::default(), "BEGIN")),
             (
                 "BEGIN TRANSACTION ISOLATION LEVEL REPEATABLE READ, READ ONLY",
-                Begin(read_only(Some(true)), "BEGIN"),
+                Begin(read_only(Some(Level::RepeatableRead)), "BEGIN"),
             ),
             (
                 "START TRANSACTION READ ONLY ISOLATION LEVEL READ COMMITTED",
-                Begin(read_only(Some(false)), "START TRANSACTION"),
+                Begin(read_only(Some(Level::ReadCommitted)), "START TRANSACTION"),
             ),
             ("SET TRANSACTION READ ONLY", SetTransaction(read_only(None))),
             ("COMMIT AND CHAIN", End { commits: true, chains: true }),

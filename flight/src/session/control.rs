@@ -5,6 +5,7 @@ use std::time::{Duration, Instant};
 
 use lakewright_proto::{invalid, reasons, Error, ErrorCode};
 use lakewright_query::tables::{Draft, CONSTRAINT_REASONS};
+use lakewright_query::Reads;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use tokio_util::task::AbortOnDropHandle;
@@ -213,6 +214,7 @@ pub(crate) fn is_same(a: &Arc<Draft>, b: &Arc<Draft>) -> bool {
 pub(crate) struct Transaction {
     pub(crate) origin: Origin,
     pub(crate) state: Mutex<State>,
+    pub(crate) reads: Reads,
     /// Orders the Flight SQL calls that change it, which can arrive at the same time.
     pub(crate) turn: Arc<tokio::sync::Mutex<()>>,
 }

@@ -9,7 +9,7 @@ use std::time::Duration;
 use arrow_array::{RecordBatch, StringArray};
 use arrow_schema::{DataType, Field, Schema, SchemaRef};
 use lakewright_proto::{reasons, Error, ErrorCode, Layer};
-use lakewright_query::{posix_zone, Backend, Requirements, SessionSettings, COMPATIBILITY};
+use lakewright_query::{posix_zone, Backend, Level, Requirements, SessionSettings, COMPATIBILITY};
 use serde::{Deserialize, Serialize};
 
 use super::transaction::{Block, Modes};
@@ -135,7 +135,7 @@ impl Options {
     /// Returns whether the transaction reads one snapshot although the client did not ask for that.
     pub(crate) fn has_implicit_snapshot(&self) -> bool {
         self.snapshot.is_some()
-            && self.block.modes.is_repeatable.is_none()
+            && self.block.modes.level.is_none()
             && !self.settings.contains_key(ISOLATION)
     }
 
@@ -213,7 +213,8 @@ impl Options {
                 self.schema = path.iter().flatten().find_map(layer);
             }
             "transaction_isolation" | ISOLATION => {
-                self.settings_set(ISOLATION, value.map(isolation).transpose()?)?
+                let level = value.map(isolation).transpose()?;
+                self.settings_set(ISOLATION, level.map(|level| level.name().to_owned()))?
             }
             custom if is_custom(custom) => self.settings_set(custom, value.map(str::to_owned))?,
             other => {
@@ -252,24 +253,38 @@ impl Options {
         Ok(())
     }
 
-    /// Returns whether transactions read a single snapshot by default.
-    pub(crate) fn reads_one_snapshot(&self) -> bool {
-        self.settings
-            .get(ISOLATION)
-            .map_or(!self.is_on(COMPATIBILITY), |level| level == "repeatable read")
+    /// Returns the isolation level of a new transaction block.
+    pub(crate) fn default_level(&self) -> Level {
+        let chosen = self.settings.get(ISOLATION).and_then(|name| isolation(name).ok());
+        chosen.unwrap_or(match self.is_on(COMPATIBILITY) {
+            true => Level::ReadCommitted,
+            false => Level::RepeatableRead,
+        })
+    }
+
+    /// Returns the level at which statements run. Outside a block, each has its own snapshot.
+    pub(crate) fn level(&self) -> Level {
+        let is_serializable = match self.transaction {
+            true => self.block.is_serializable,
+            false => self.default_level() == Level::Serializable,
+        };
+        match (is_serializable, self.snapshot) {
+            (true, _) => Level::Serializable,
+            (false, Some(_)) => Level::RepeatableRead,
+            (false, None) => Level::ReadCommitted,
+        }
     }
 
     /// Returns the user and settings visible to SQL session functions.
     pub(crate) fn session_settings(&self, user: &str) -> SessionSettings {
         let mut settings = self.settings.clone();
         settings.extend(self.timeout.map(|ms| ("statement_timeout".to_owned(), ms.to_string())));
-        let by_default = self.reads_one_snapshot();
-        let is_repeatable = if self.transaction { self.snapshot.is_some() } else { by_default };
-        for (name, is_repeatable) in
-            [(ISOLATION, by_default), ("transaction_isolation", is_repeatable)]
+        let current = if self.transaction { self.level() } else { self.default_level() };
+        for (name, level) in [(ISOLATION, self.default_level()), ("transaction_isolation", current)]
         {
-            settings
-                .extend((!is_repeatable).then(|| (name.to_owned(), "read committed".to_owned())));
+            if level != Level::RepeatableRead {
+                settings.insert(name.to_owned(), level.name().to_owned());
+            }
         }
         let is_postgres = self.backend.is_some();
         for (name, is_on) in [
@@ -410,7 +425,7 @@ mod tests {
             o.set("acme", name, Some(value)).unwrap();
             assert_eq!(o.get("acme", name).as_deref(), shown, "{name} {value}");
         }
-        assert!(!o.reads_one_snapshot());
+        assert_eq!(o.default_level(), Level::ReadCommitted);
         for (name, value) in [
             ("timezone", "Mars"),
             ("statement_timeout", "soon"),

@@ -1,6 +1,7 @@
 //! Parses the options and transaction modes in `SET`, `RESET`, `SHOW` and `BEGIN`.
 
 use lakewright_proto::{invalid, Error};
+use lakewright_query::Level;
 
 use super::options::{is_custom, ISOLATION, NAMES, READ_ONLY};
 use super::transaction::Modes;
@@ -45,9 +46,8 @@ pub(super) fn reset(rest: &str) -> Assignment {
 
 pub(super) fn set(rest: &str) -> Result<Vec<Assignment>, Error> {
     if let Some(rest) = strip_word(rest, "session characteristics as transaction") {
-        let Modes { is_repeatable, is_read_only, .. } = modes(rest)?;
-        let level = is_repeatable
-            .map(|one| (ISOLATION, if one { "repeatable read" } else { "read committed" }));
+        let Modes { level, is_read_only, .. } = modes(rest)?;
+        let level = level.map(|level| (ISOLATION, level.name()));
         let access = is_read_only.map(|is_on| (READ_ONLY, if is_on { "on" } else { "off" }));
         let all = level.into_iter().chain(access);
         return Ok(all
@@ -114,13 +114,13 @@ pub(crate) fn modes(text: &str) -> Result<Modes, Error> {
     for mode in text.split(',') {
         let mut rest = mode.trim();
         while !rest.is_empty() {
-            let level = |one| Modes { is_repeatable: Some(one), ..modes };
+            let level = |level| Modes { level: Some(level), ..modes };
             let known = [
-                ("isolation level repeatable read", level(true)),
-                ("isolation level serializable", level(true)),
-                ("isolation level snapshot", level(true)),
-                ("isolation level read committed", level(false)),
-                ("isolation level read uncommitted", level(false)),
+                ("isolation level repeatable read", level(Level::RepeatableRead)),
+                ("isolation level serializable", level(Level::Serializable)),
+                ("isolation level snapshot", level(Level::RepeatableRead)),
+                ("isolation level read committed", level(Level::ReadCommitted)),
+                ("isolation level read uncommitted", level(Level::ReadCommitted)),
                 ("read only", Modes { is_read_only: Some(true), ..modes }),
                 ("read write", Modes { is_read_only: Some(false), ..modes }),
                 ("not deferrable", modes),

@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 
 use lakewright_proto::{Error, ErrorCode, TenantId, UserId};
 use lakewright_query::tables::Draft;
+use lakewright_query::tables::SequenceValues;
 use lakewright_query::Passport;
 use parking_lot::Mutex;
 use tonic::metadata::{Ascii, MetadataMap, MetadataValue};
@@ -38,6 +39,7 @@ pub(crate) struct Session {
     /// Limits the log to one warning about the unit of parameters.
     pub(crate) unit_warning: Once,
     pub(crate) dropped: Mutex<PendingDrops>,
+    pub(crate) sequences: SequenceValues,
     /// The transaction of the calls that name none. It also keeps the temporary tables.
     pub(crate) transaction: Arc<Transaction>,
     /// The transaction that the client's driver began last.
@@ -55,6 +57,7 @@ impl Default for Session {
             notices: Mutex::default(),
             unit_warning: Once::new(),
             dropped: Mutex::default(),
+            sequences: SequenceValues::default(),
             transaction: Arc::default(),
             begun: Mutex::default(),
             ended_series: Mutex::default(),
@@ -231,6 +234,8 @@ impl Sessions {
         self.0.lock().remove(&state.id);
         *state.options.lock() = Options::default();
         *state.transaction.state.lock() = State::default();
+        state.transaction.reads.finish();
+        state.sequences.clear();
         *state.last.lock() = None;
         state.notices.lock().clear();
         format!("{COOKIE}=; Path=/; Max-Age=0").parse().ok()

@@ -1,10 +1,12 @@
 //! The modes and state of a transaction.
 
+use lakewright_query::Level;
+
 /// The modes of `BEGIN` or `SET TRANSACTION`. `None` keeps the default.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Modes {
-    /// Whether all queries read one snapshot.
-    pub is_repeatable: Option<bool>,
+    /// The isolation level.
+    pub level: Option<Level>,
     /// Whether writes are rejected.
     pub is_read_only: Option<bool>,
     /// The catalog version that `SET TRANSACTION SNAPSHOT` names.
@@ -19,4 +21,6 @@ pub(crate) struct Block {
     pub(crate) now_us: Option<i64>,
     /// Whether a query has read the snapshot.
     pub(crate) has_read: bool,
+    /// Whether the level is `SERIALIZABLE`, by its modes or by default.
+    pub(crate) is_serializable: bool,
 }

@@ -1,5 +1,7 @@
 //! Parses the values of session options.
 
+use lakewright_query::Level;
+
 use super::options::SetOptionError;
 
 /// Returns the schemas of a search path, folding unquoted names to lower case.
@@ -30,12 +32,13 @@ pub(super) fn time_zone(text: &str, is_posix: bool) -> Result<Option<String>, Se
     Ok(zone.map(|zone| zone.to_string()))
 }
 
-pub(super) fn isolation(level: &str) -> Result<String, SetOptionError> {
+pub(super) fn isolation(level: &str) -> Result<Level, SetOptionError> {
     match level.to_ascii_lowercase().as_str() {
-        "serializable" | "repeatable read" => Ok("repeatable read".to_owned()),
-        "read committed" | "read uncommitted" => Ok("read committed".to_owned()),
+        "serializable" => Ok(Level::Serializable),
+        "repeatable read" => Ok(Level::RepeatableRead),
+        "read committed" | "read uncommitted" => Ok(Level::ReadCommitted),
         _ => Err(SetOptionError::Value(format!(
-            "invalid isolation level {level:?}; use REPEATABLE READ or READ COMMITTED"
+            "invalid isolation level {level:?}; use SERIALIZABLE, REPEATABLE READ or READ COMMITTED"
         ))),
     }
 }

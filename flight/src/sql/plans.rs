@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use lakewright_proto::{Error, ErrorCode};
+use lakewright_query::tables::SequenceAccess;
 use lakewright_query::text::Template;
 use lakewright_query::{Passport, Planned, QuerySession, SessionRequest, ShortText};
 use uuid::Uuid;
@@ -28,10 +29,11 @@ impl FlightState {
         // A plan that reads uncommitted changes is not kept.
         let handle = handle.filter(|_| claims.revision.is_none());
         let is_plain = claims.parameters.is_none() && claims.revision.is_none();
-        match is_plain.then(|| ShortText::parse(&claims.sql)).flatten() {
-            Some(text) => Box::pin(self.plan_short(caller, claims, handle, text)).await,
-            None => self.plan_general(caller, claims, handle).await,
-        }
+        let ready = match is_plain.then(|| ShortText::parse(&claims.sql)).flatten() {
+            Some(text) => Box::pin(self.plan_short(caller, claims, handle, text)).await?,
+            None => self.plan_general(caller, claims, handle).await?,
+        };
+        caller.note_query(&ready).map(|()| ready)
     }
 
     pub(super) async fn plan_general(
@@ -96,6 +98,15 @@ impl FlightState {
         let (version, mut session_settings) =
             (version.or(options.snapshot), options.session_settings(&caller.principal));
         session_settings.is_preview = caller.previewer.is_some();
+        session_settings.snapshot_reads =
+            options.snapshot.map(|_| caller.transaction.reads.clone());
+        session_settings.sequences = SequenceAccess {
+            values: caller.state.sequences.clone(),
+            may_write: caller.may_write,
+            // A ticket does not carry the modes of its transaction.
+            is_read_only: caller.state.options().require_writable().is_err(),
+            search_path: options.settings.get("search_path").cloned(),
+        };
         let allowed = caller.plan.query_timeout_ms.map(Duration::from_millis);
         session_settings.timeout = session_settings.timeout.into_iter().chain(allowed).min();
         let ask = SessionRequest {

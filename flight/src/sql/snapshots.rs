@@ -1,10 +1,14 @@
-//! Chooses the snapshot that a transaction reads.
+//! Chooses the snapshot that a transaction reads, and records what it has read.
+
+use std::collections::BTreeSet;
 
 use lakewright_proto::{Error, ErrorCode};
-use lakewright_query::COMPATIBILITY;
+use lakewright_query::{Level, QuerySession, COMPATIBILITY};
 
+use crate::execution::plan_cache::PlannedQuery;
 use crate::execution::ticket::now;
-use crate::session::store::Session;
+use crate::session::control::Status;
+use crate::session::store::{Caller, Session};
 use crate::session::transaction::{Block, Modes};
 use crate::state::FlightState;
 
@@ -12,16 +16,18 @@ impl FlightState {
     /// Begins a transaction, or changes the modes of the current one.
     pub(crate) async fn set_modes(&self, session: &Session, new: Modes) -> Result<(), Error> {
         let options = session.options();
-        let Block { modes: old, now_us, has_read } = options.block;
+        let Block { modes: old, now_us, has_read, .. } = options.block;
         let modes = Modes {
-            is_repeatable: new.is_repeatable.or(old.is_repeatable),
+            level: new.level.or(old.level),
             is_read_only: new.is_read_only.or(old.is_read_only),
             snapshot: new.snapshot.or(old.snapshot),
         };
-        let is_repeatable = new.is_repeatable.unwrap_or(match options.transaction {
-            true => options.snapshot.is_some(),
-            false => options.reads_one_snapshot(),
+        let level = new.level.unwrap_or(match options.transaction {
+            true => options.level(),
+            false => options.default_level(),
         });
+        let (is_repeatable, is_serializable) =
+            (level != Level::ReadCommitted, level == Level::Serializable);
         if new.snapshot.is_some() && (has_read || !is_repeatable || !options.transaction) {
             let message = "SET TRANSACTION SNAPSHOT must precede all queries of a REPEATABLE READ transaction";
             return Err(Error::new(ErrorCode::Unmet, message));
@@ -33,7 +39,7 @@ impl FlightState {
         };
         let now_us =
             now_us.or((options.backend.is_some() && options.is_on(COMPATIBILITY)).then(now));
-        session.transact(Some(Block { modes, now_us, has_read }), snapshot);
+        session.transact(Some(Block { modes, now_us, has_read, is_serializable }), snapshot);
         Ok(())
     }
 
@@ -51,10 +57,55 @@ impl FlightState {
         Ok(())
     }
 
+    /// Lets a write see the latest data if the client has not asked for a snapshot, and if that
+    /// contradicts nothing that it has read.
+    pub(crate) fn renew_snapshot(&self, caller: &Caller) -> Result<(), Error> {
+        if caller.state.options().has_implicit_snapshot() {
+            caller.transaction.reads.move_snapshot(self.engine.catalog(), caller.tenant_id)?;
+            caller.follow_snapshot();
+        }
+        Ok(())
+    }
+
     async fn latest(&self, is_fresh: bool) -> Result<u64, Error> {
         if is_fresh {
             self.current.catch_up().await?;
         }
         self.engine.version()
+    }
+}
+
+impl Caller {
+    /// Applies a move of the transaction's snapshot, and returns the snapshot.
+    fn follow_snapshot(&self) -> Option<u64> {
+        let options = self.state.options();
+        let moved = self.transaction.reads.moved(options.snapshot?);
+        self.state.transact(Some(options.block), Some(moved));
+        Some(moved)
+    }
+
+    /// Adds the reads of a query to its transaction.
+    pub(crate) fn note_query(&self, ready: &PlannedQuery) -> Result<(), Error> {
+        let (options, query) = (self.state.options(), &ready.query);
+        // Outside a block, a Flight SQL query is a whole transaction.
+        if options.backend.is_none() && self.transaction.state.lock().status == Status::Idle {
+            return Ok(());
+        }
+        query.note_reads(
+            &self.transaction.reads,
+            options.level(),
+            &ready.relations,
+            query.version(),
+        )
+    }
+
+    /// Adds the reads of a write to its transaction. Refreshing a mart may have moved the snapshot.
+    pub(crate) fn note_write(
+        &self,
+        reader: &QuerySession,
+        sources: &BTreeSet<String>,
+    ) -> Result<(), Error> {
+        let version = self.follow_snapshot().unwrap_or_else(|| reader.version());
+        reader.note_reads(&self.transaction.reads, self.state.options().level(), sources, version)
     }
 }

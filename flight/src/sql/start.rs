@@ -79,7 +79,12 @@ impl FlightState {
         let ready = match self.plans.take(claims.query).filter(|kept| kept.1.is_for(caller)) {
             Some((_, ready)) => Ok(ready),
             None => {
-                async { self.plan_and_bind(&as_planned(caller, claims)?, claims, None).await }.await
+                let plan = async {
+                    let ready =
+                        self.plan_and_bind(&as_planned(caller, claims)?, claims, None).await?;
+                    caller.note_query(&ready).map(|()| ready)
+                };
+                plan.await
             }
         };
         self.note_refusal(caller, Some(&slot.statement), &claims.sql, ready.as_ref().err()).await;

@@ -85,18 +85,31 @@ impl Reads {
         self.0.lock().moved_to.max(snapshot)
     }
 
-    /// Records the relations, as `schema.name`, that a statement of `scope` has read.
+    /// Records the relations, as `schema.name`, that a statement of `scope` has read at a version.
+    /// The caller has applied any move of the snapshot.
     pub(crate) fn note(
         &self,
         scope: &Scope,
         level: Level,
         relations: &BTreeSet<String>,
+        version: u64,
+    ) -> Result<(), Error> {
+        self.0.lock().moved_to = 0;
+        self.record(scope, level, relations, version)
+    }
+
+    fn record(
+        &self,
+        scope: &Scope,
+        level: Level,
+        relations: &BTreeSet<String>,
+        version: u64,
     ) -> Result<(), Error> {
         let has_lock = self.0.lock().has_lock || scope.views.has_lock.load(Ordering::Relaxed);
         if level == Level::ReadCommitted && !has_lock {
             return Ok(());
         }
-        let (views, version) = (scope.saved_views()?, self.moved(scope.version));
+        let views = scope.saved_views()?;
         let (mut state, catalog) = (self.0.lock(), scope.catalog.view());
         state.has_lock = has_lock;
         for (schema, name) in relations.iter().filter_map(|relation| relation.split_once('.')) {
@@ -136,7 +149,7 @@ impl Scope {
             let rows = view.rows().filter(|rows| rows.addressed.is_some())?;
             Some(format!("gold.{}", rows.base.as_ref()?.key))
         });
-        reads.note(self, Level::RepeatableRead, &changed.collect())?;
+        reads.record(self, Level::RepeatableRead, &changed.collect(), self.version)?;
         reads.move_snapshot(&self.catalog, self.tenant)?;
         Ok(reads.moved(self.version))
     }

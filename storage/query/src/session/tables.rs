@@ -27,8 +27,9 @@ impl QuerySession {
         reads: &Reads,
         level: Level,
         relations: &BTreeSet<String>,
+        version: u64,
     ) -> Result<(), Error> {
-        reads.note(&self.planner.scope, level, relations)
+        reads.note(&self.planner.scope, level, relations, version)
     }
 
     /// Runs the draft's materialized views that read a changed table, because they are built only

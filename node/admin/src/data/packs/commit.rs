@@ -124,6 +124,7 @@ impl ViewEndpoint {
         let (draft, replaced, seeded) = (&*draft, &replaced, &seeded);
         let pin = |current: Arc<Views>| {
             async move {
+                admin.require_unchanged(tenant, draft)?;
                 let extend = admin.extend_seeds(by, draft.clone(), &current).boxed();
                 let draft = seeded.get_or_try_init(move || extend).await?;
                 let (session, mut tables) =
@@ -142,6 +143,10 @@ impl ViewEndpoint {
                 }
                 let mut command =
                     admin.prepare_pin(tenant, &change, builds(tables)?, action).boxed().await?;
+                // At earlier levels, every commit replaces the pack, which makes the check above atomic.
+                if admin.services().catalog.supports(Feature::Isolation)? {
+                    command.unchanged.clone_from(&draft.unchanged);
+                }
                 is_final.store(true, Ordering::Relaxed);
                 // Former grantees must never read the new rows.
                 for revoke in change.ended_grants(&current)? {
@@ -191,6 +196,17 @@ impl AdminService {
         command.action = format!("{}; change access rules: {}", command.action, change.action);
         command.rules = Some(Box::new(change.rules.clone()));
         Ok(Some(change))
+    }
+
+    /// Fails if a table has changed since a transaction that depends on it has read it.
+    fn require_unchanged(&self, tenant: TenantId, draft: &Draft) -> Result<(), Error> {
+        let view = self.services().catalog.view();
+        for table in &draft.unchanged {
+            if !table.holds(&view, tenant)? {
+                return Err(table.conflict());
+            }
+        }
+        Ok(())
     }
 
     /// Loads the new rows of a table into Silver, if it is a seed.
