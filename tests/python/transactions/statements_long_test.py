@@ -8,6 +8,7 @@ import pytest
 from bulk.client import connect as connect_adbc
 from dbt_projects.project import Database, Tenant
 from lake import wait_until
+from listeners import clients
 from pyiceberg.table import StaticTable
 from sql_compare.postgres import postgres
 
@@ -70,8 +71,14 @@ def test_a_sql_table_equals_its_model(seed: int, tmp_path: Path) -> None:
                 model.sql("BEGIN", *script, "ROLLBACK")
                 wait_until("the crash", lambda: not node.alive())
                 node.start()
-            for side in (ours, model):
-                side.sql("BEGIN", *script, "ROLLBACK" if event == "rollback" else "COMMIT")
+            block = ["BEGIN", *script, "ROLLBACK" if event == "rollback" else "COMMIT"]
+            model.sql(*block)
+            if rng.random() < 0.5:
+                ours.sql(*block)
+            else:
+                with clients.connect(node, ours.token) as flight:
+                    for sql in clients.statements("; ".join(block)):
+                        clients.rows(flight, sql)
             if event == "restore":
                 assert not node.restore()["gone"]
             elif event == "next day":

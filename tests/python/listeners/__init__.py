@@ -1,0 +1,1 @@
+"""One session serves Flight SQL and the PostgreSQL listener."""

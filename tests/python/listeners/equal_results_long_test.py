@@ -1,0 +1,94 @@
+"""The SQL test files give equal results through both listeners."""
+
+from collections import Counter
+from pathlib import Path
+from typing import Any
+
+import adbc_driver_flightsql.dbapi as flight
+import psycopg
+import pytest
+from dbt_projects.project import ORDERS, Tenant
+from lake import Node
+from sql_compare.postgres import postgres
+
+from listeners.clients import connect, statements
+
+OWN = Path(__file__).with_name("transactions.sql")
+# Their own tests compare the PostgreSQL listener with PostgreSQL.
+OTHERS = sorted(set((OWN.parents[1] / "dbt_projects").glob("*.sql")))
+SCENARIOS = {
+    f"{path.stem}-{name}": lines
+    for path in (OWN, *OTHERS)
+    for name, *lines in map(str.splitlines, path.read_text().split("\n\n-- ")[1:])
+}
+COUNTED = ("INSERT", "UPDATE", "DELETE", "MERGE")
+SESSION = (
+    "BEGIN",
+    "START",
+    "COMMIT",
+    "ROLLBACK",
+    "SAVEPOINT",
+    "RELEASE",
+    "SET",
+    "RESET",
+    "DISCARD",
+)
+
+
+def comparable(value: Any) -> object:
+    if isinstance(value, list):
+        return tuple(map(comparable, value))
+    return f"{value:.6g}" if isinstance(value, float) else value
+
+
+def summary(sql: str, cursor: Any) -> object:
+    if sql.upper().startswith(SESSION):
+        return None
+    if cursor.description:
+        names = [column[0] for column in cursor.description]
+        return names, Counter(tuple(map(comparable, row)) for row in cursor.fetchall())
+    return cursor.rowcount if sql.upper().startswith(COUNTED) else None
+
+
+def run(connection: Any, line: str) -> list[object]:
+    """Returns the outcome of each statement, up to the first error."""
+    outcomes: list[object] = []
+    for sql in (parts := statements(line)):
+        try:
+            with connection.cursor() as cursor:
+                cursor.execute(sql)
+                outcomes.append(summary(sql, cursor))
+        except (psycopg.Error, flight.Error) as error:
+            if parts[0] == "BEGIN" and not line.startswith("BEGIN"):
+                run(connection, "ROLLBACK")
+            return [*outcomes, error]
+    return outcomes
+
+
+@pytest.mark.parametrize("name", SCENARIOS)
+def test_the_listeners_agree(node: Node, name: str) -> None:
+    first, second = Tenant(node), Tenant(node)
+    with first.connect() as wire, connect(node, second.token) as arrow:
+        wire.execute("SET defer_write_errors = off")
+        for line in SCENARIOS[name]:
+            for sql in (line, "SELECT * FROM t"):
+                expected, found = run(wire, sql), run(arrow, sql)
+                if isinstance(expected[-1], psycopg.Error):
+                    message = expected.pop().diag.message_primary.replace(first.slug, second.slug)
+                    assert message in str(found.pop()), line
+                assert found == expected, line
+
+
+@pytest.mark.parametrize("name", [name for name in SCENARIOS if name.startswith(OWN.stem)])
+def test_the_results_are_postgresqls(node: Node, name: str) -> None:
+    def states(outcomes: list[object]) -> list[object]:
+        return [own.sqlstate if isinstance(own, psycopg.Error) else own for own in outcomes]
+
+    with Tenant(node).connect() as ours, postgres() as reference, reference() as theirs:
+        theirs.execute("CREATE SCHEMA silver")
+        theirs.execute("CREATE TABLE silver.orders (id int8, customer_id int8, status text)")
+        with theirs.cursor().copy("COPY silver.orders FROM STDIN CSV HEADER") as copy:
+            copy.write(ORDERS)
+        for line in SCENARIOS[name]:
+            for sql in (line, "SELECT * FROM t"):
+                assert states(run(ours, sql)) == states(run(theirs, sql)), line
