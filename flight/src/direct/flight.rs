@@ -40,15 +40,22 @@ impl SqlSession {
         Err(invalid(message).because(reasons::READ_ONLY, &[]))
     }
 
+    /// Fails in a transaction that is not open on this node.
+    pub(super) fn check_known(&self) -> Result<(), Error> {
+        match self.caller.transaction.origin {
+            Origin::Unknown(_) => Err(unknown_transaction()),
+            _ => Ok(()),
+        }
+    }
+
     /// Prepares a Flight SQL transaction for its first change.
     pub(super) async fn hold(&self) -> Result<(), Error> {
         let (service, transaction) = (&self.service, &self.caller.transaction);
         let is_held = transaction.state.lock().hold.is_some();
         if !self.is_flight() || is_held || self.status() == Status::Idle {
             return Ok(());
-        } else if matches!(transaction.origin, Origin::Unknown(_)) {
-            return Err(unknown_transaction());
         }
+        self.check_known()?;
         let hold = service.transactions.hold(&self.caller, service.transaction_timeout)?;
         // The catalog keeps the answer to a command for a day. Any node can then tell a
         // transaction whose changes are lost from one that has only read.

@@ -25,7 +25,10 @@ impl SqlSession {
         self.statement.iter().for_each(Statement::keep);
         if let Some(view) = statement.as_view().filter(|view| self.is_immediate(view)) {
             Box::pin(self.change_view(view)).await?;
-            self.caller.transaction.mark_lasting(statement.tag(0));
+            // A refresh only anticipates an automatic one.
+            if !matches!(view, ViewStatement::Refresh(_)) {
+                self.caller.transaction.mark_lasting(statement.tag(0));
+            }
             return Ok(Changed::default());
         }
         let dropped = (statement.tag(0) == "DROP TABLE").then(|| dropped_table(sql)).flatten();

@@ -98,11 +98,11 @@ impl SqlSession {
         self.statement.iter().for_each(Statement::keep);
         let (service, caller) = (Arc::clone(&self.service), self.current_caller()?);
         self.check_writer()?;
+        self.check_known()?;
         // Otherwise the check of roles refuses the statement, and audits that.
         if caller.may_write || self.options().asks_for_read_only() {
             self.options().require_writable()?;
         }
-        self.hold().await?;
         let _slot = self.admit_write(&caller).await?;
         // The statement may depend on a model that was just built through another node.
         service.current.catch_up().await?;
@@ -122,6 +122,9 @@ impl SqlSession {
         }
         if let Some(e) = written.draft.failure().filter(|_| !self.defers_errors(statement)) {
             return Err(e.clone());
+        }
+        if written.draft != *draft {
+            self.hold().await?;
         }
         let warnings = &written.draft.warnings() - &draft.warnings();
         self.notices.extend(warnings.into_iter().map(Notice::warning));

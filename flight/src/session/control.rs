@@ -109,6 +109,8 @@ pub(crate) struct State {
     pub(crate) hold: Option<Hold>,
     used: Option<Instant>,
     has_expired: bool,
+    /// Set by `EndTransaction`. A call that has waited for its turn must not start another.
+    pub(crate) is_last: bool,
 }
 
 impl State {
@@ -146,6 +148,7 @@ impl State {
     /// Makes the present state the start of the next transaction.
     pub(crate) fn restart(&mut self, options: Options, status: Status) {
         self.savepoints.clear();
+        let status = if self.is_last { Status::Failed } else { status };
         (self.status, self.lasting, self.hold, self.has_expired) = (status, 0, None, false);
         self.start = self.checkpoint(options);
     }
@@ -290,7 +293,9 @@ impl Transaction {
             return Some(timeout);
         }
         let left = state.used.and_then(|used| timeout.checked_sub(used.elapsed()));
-        if left.is_none() {
+        if left.is_none() && !state.holds_changes() {
+            state.hold = None;
+        } else if left.is_none() {
             let start = Arc::clone(&state.start.draft);
             state.set_draft(start);
             state.savepoints.clear();

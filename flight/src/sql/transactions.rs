@@ -130,6 +130,7 @@ impl FlightSql {
             EndTransaction::Unspecified => return Err(invalid("specify commit or rollback")),
         };
         self.parts.transactions.end(&caller);
+        caller.transaction.state.lock().is_last = true;
         if commits && caller.may_write && caller.transaction.origin == Origin::Unknown(id) {
             self.parts.current.catch_up().await?;
             self.parts.require_intact(&caller)?;
