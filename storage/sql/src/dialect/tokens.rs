@@ -5,6 +5,7 @@
 //! After:  WITH q AS (…) … RANGE '1 day' PRECEDING
 //! ```
 
+mod arrays;
 mod grammar;
 pub(super) mod reader;
 
@@ -52,7 +53,7 @@ fn adapt(tokens: Vec<TokenWithSpan>) -> Vec<TokenWithSpan> {
         if !matches!(token.token, Token::Whitespace(_)) {
             let next = significant(rest.as_slice()).next().map_or(&Token::EOF, |(_, next)| next);
             split_operator(&mut token.token, &mut out, next);
-            if !respell(&mut token.token, &mut out, next) {
+            if !respell(&mut token, &mut out, next) {
                 continue;
             }
         }
@@ -84,6 +85,15 @@ fn adapt(tokens: Vec<TokenWithSpan>) -> Vec<TokenWithSpan> {
                 }
             }
             Token::Comma => enclose_first_item(&mut out, closed),
+            word if is_any(word, &["ARRAY"]) && arrays::ends_with_cast(&out, open.last()) => {
+                out.extend(arrays::brackets(token.span, &mut rest));
+                continue;
+            }
+            // A weaker lock is read as the next stronger one.
+            word if is_any(word, &["UPDATE", "SHARE"]) => {
+                let weaker = suffix(&out, "FOR NO KEY").or_else(|| suffix(&out, "FOR KEY"));
+                out.truncate(weaker.map_or(usize::MAX, |at| at + 1));
+            }
             word if is_any(word, &["PRECEDING", "FOLLOWING"]) => drop_offset_cast(&mut out),
             word if is_any(word, &["ISNULL", "NOTNULL"]) && ends_with_operand(&out) => {
                 let test = if is_any(word, &["ISNULL"]) { "IS NULL" } else { "IS NOT NULL" };
@@ -100,7 +110,8 @@ fn adapt(tokens: Vec<TokenWithSpan>) -> Vec<TokenWithSpan> {
 }
 
 /// Adapts one token, given the tokens around it. Returns whether it is kept.
-fn respell(token: &mut Token, out: &mut Vec<TokenWithSpan>, next: &Token) -> bool {
+fn respell(placed: &mut TokenWithSpan, out: &mut Vec<TokenWithSpan>, next: &Token) -> bool {
+    let (token, span) = (&mut placed.token, placed.span);
     let last = significant(out).next_back().map_or(&Token::EOF, |(_, last)| last);
     let ends_name = is_any(
         next,
@@ -145,7 +156,7 @@ fn respell(token: &mut Token, out: &mut Vec<TokenWithSpan>, next: &Token) -> boo
     let starts_query = matches!(last, Token::EOF | Token::LParen | Token::RParen)
         || is_any(last, &["ALL", "EXCEPT", "INTERSECT", "UNION"]);
     if is_any(token, &["TABLE"]) && starts_query && precedes_name {
-        out.extend(select_all());
+        out.extend(select_all().map(|own| TokenWithSpan { span, ..own }));
         return false;
     }
     // `trim(leading from x)` and `trim(from x)` remove spaces.
