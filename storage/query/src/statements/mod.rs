@@ -11,6 +11,7 @@ pub(crate) mod listing;
 pub(crate) mod origins;
 pub(crate) mod passport;
 pub(crate) mod short;
+pub(crate) mod syntax;
 pub(crate) mod tables;
 pub(crate) mod trace;
 pub(crate) mod typed_uses;

@@ -3,6 +3,7 @@
 //! A foreign key holds the ID of a unique constraint, and ends with that constraint. Renaming or
 //! replacing a table therefore changes no other, so dbt's threads do not conflict.
 
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 use datafusion::sql::sqlparser::tokenizer::{Token, TokenWithSpan};
@@ -58,6 +59,12 @@ fn rename<'a>(all: impl IntoIterator<Item = &'a mut String>, column: &str, new: 
         }
     }
     is_used
+}
+
+/// Gives an entry another key, or removes it.
+pub(crate) fn move_entry<T>(map: &mut BTreeMap<String, T>, old: &str, new: Option<&str>) {
+    let value = map.remove(old);
+    map.extend(new.map(str::to_owned).zip(value));
 }
 
 impl Constraint {
@@ -121,6 +128,21 @@ impl SavedTable {
             self.constraints.remove(at);
         }
         true
+    }
+
+    pub(crate) fn rename_constraint(&mut self, old: &str, new: &str) {
+        move_entry(&mut self.named, old, Some(new));
+        move_entry(&mut self.indexes, old, Some(new));
+        move_entry(&mut self.remarks, old, Some(new));
+    }
+
+    /// Adds constraints without a name, unless the table has them.
+    pub(crate) fn imply(&mut self, implied: &[Constraint]) {
+        for constraint in implied {
+            if !self.unnamed().contains(&constraint) {
+                self.constraints.push(constraint.clone());
+            }
+        }
     }
 
     /// Renames a column in the constraints and indexes, or removes those that use it.

@@ -97,6 +97,15 @@ impl ConstraintOptions {
     pub fn is_default(&self) -> bool {
         *self == Self::default()
     }
+
+    /// Returns the options as release 1.0 stores them, which reads `RESTRICT` as `NO ACTION`.
+    pub fn without_restrict(self) -> Self {
+        let [on_delete, on_update] = [self.on_delete, self.on_update].map(|action| match action {
+            ReferentialAction::Restrict => ReferentialAction::NoAction,
+            other => other,
+        });
+        Self { on_delete, on_update, ..self }
+    }
 }
 
 /// What happens to a row when the key that it references is deleted or changed.

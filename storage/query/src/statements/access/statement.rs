@@ -1,11 +1,12 @@
 //! Parses the statements that change groups, grants and row policies.
 
-use datafusion::sql::sqlparser::tokenizer::{Token, TokenWithSpan};
+use datafusion::sql::sqlparser::tokenizer::Token;
 use lakewright_catalog::records::Privilege;
 use lakewright_proto::{invalid, Error};
 
 use crate::relations::access::privileges::PRIVILEGES;
-use crate::relations::views::tokens::{tokenize, Tokens};
+use crate::relations::views::tokens::is_keyword;
+use crate::statements::syntax::{self, first_word, Syntax};
 use crate::statements::views::statement::ViewName;
 
 /// The objects of `GRANT` or `REVOKE`.
@@ -92,34 +93,45 @@ impl AccessStatement {
 
     /// Parses statements that semicolons separate. Returns `None` if the first is of another kind.
     pub fn parse(sql: &str) -> Result<Option<Vec<Self>>, Error> {
-        tokenize(sql).map_or(Ok(None), |tokens| Self::of(&tokens, sql))
+        match ["alter", "create", "drop", "grant", "revoke"].contains(&&*first_word(sql)) {
+            true => syntax::read(sql, Self::read),
+            false => Ok(None),
+        }
     }
 
-    pub(crate) fn of(tokens: &[TokenWithSpan], sql: &str) -> Result<Option<Vec<Self>>, Error> {
+    /// Consumes only semicolons if the first statement is of another kind.
+    pub(crate) fn read(t: &mut Syntax<'_, '_>) -> Result<Option<Vec<Self>>, Error> {
         let mut all = Vec::new();
-        for own in tokens.split(|t| t.token == Token::SemiColon).filter(|own| !own.is_empty()) {
-            let mut rest = Tokens(own);
-            let (step, tag) = match step(&mut rest, sql)? {
+        loop {
+            while t.symbol(&Token::SemiColon) {}
+            if t.is_at_end() {
+                return Ok((!all.is_empty()).then_some(all));
+            }
+            let start = t.mark();
+            let (step, tag) = match step(t)? {
                 Some(found) => found,
                 None if all.is_empty() => return Ok(None),
-                None => return Err(Tokens(own).expected("a statement that changes access")),
+                None => return Err(t.expected("a statement that changes access")),
             };
-            rest.end()?;
-            let head = Tokens(own).until(|mut rest| rest.words("using")).text(sql);
+            if !t.is_at_end() {
+                return Err(t.expected("the end of the statement"));
+            }
+            let end = t.mark();
+            let using = (start..end).find(|at| is_keyword(&t.parser.token_at(*at).token, "using"));
+            let head = t.text(start..using.unwrap_or(end));
             // Spaces can matter in a policy's condition.
-            let condition = Tokens(own).text(sql).strip_prefix(head).unwrap_or_default();
+            let condition = t.since(start).strip_prefix(head).unwrap_or_default();
             let summary = Vec::from_iter(head.split_whitespace()).join(" ") + condition;
             all.push(Self { step, tag, summary });
         }
-        Ok((!all.is_empty()).then_some(all))
     }
 }
 
-fn names(t: &mut Tokens<'_>) -> Result<Vec<String>, Error> {
-    t.list(&Token::Comma, Tokens::identifier)
+fn names(t: &mut Syntax<'_, '_>) -> Result<Vec<String>, Error> {
+    t.list(Syntax::identifier)
 }
 
-fn grantees(t: &mut Tokens<'_>) -> Result<Vec<String>, Error> {
+fn grantees(t: &mut Syntax<'_, '_>) -> Result<Vec<String>, Error> {
     t.words("group");
     let all = names(t)?;
     if t.symbol(&Token::Period) {
@@ -128,7 +140,7 @@ fn grantees(t: &mut Tokens<'_>) -> Result<Vec<String>, Error> {
     Ok(all)
 }
 
-fn step(t: &mut Tokens<'_>, sql: &str) -> Result<Option<(Step, &'static str)>, Error> {
+fn step(t: &mut Syntax<'_, '_>) -> Result<Option<(Step, &'static str)>, Error> {
     Ok(Some(if t.words("grant") {
         grant(t, true, None)?
     } else if t.words("revoke") {
@@ -160,41 +172,40 @@ fn step(t: &mut Tokens<'_>, sql: &str) -> Result<Option<(Step, &'static str)>, E
     } else if let Some(tag) =
         ["CREATE POLICY", "ALTER POLICY", "DROP POLICY"].into_iter().find(|tag| t.words(tag))
     {
-        (policy(t, tag, sql)?, tag)
-    } else if let Some(step) = mask(t) {
-        (step, "ALTER TABLE")
-    } else if t.any(&["alter table", "alter materialized view"])
-        && t.last_words("row level security")
-    {
-        t.words("only");
-        let (table, is_enabled) = (t.name()?, !t.words("disable"));
-        if t.words("force") {
-            return Err(invalid("FORCE is not supported; policies apply only to viewers"));
-        } else if is_enabled {
-            t.require("enable")?;
-        }
-        (Step::RowSecurity { table, is_enabled }, "ALTER TABLE")
+        (policy(t, tag)?, tag)
     } else {
-        return Ok(None);
+        let start = t.mark();
+        let step = table_rule(t)?;
+        if step.is_none() {
+            t.rewind(start);
+        }
+        return Ok(step.map(|step| (step, "ALTER TABLE")));
     }))
 }
 
-/// Parses `ALTER TABLE t ALTER COLUMN c SET MASK` or `DROP MASK`, and consumes nothing else.
-fn mask(t: &mut Tokens<'_>) -> Option<Step> {
-    let mut rest = Tokens(t.0);
-    rest.words("alter table").then_some(())?;
-    let table = rest.name().ok()?;
-    rest.any(&["alter column", "alter"]).then_some(())?;
-    let (column, is_masked) = (rest.identifier().ok()?, rest.words("set mask"));
-    (is_masked || rest.words("drop mask")).then(|| {
-        *t = rest;
-        Step::Mask { table, column, is_masked }
-    })
+/// Parses an `ALTER TABLE` that changes a mask or row security.
+fn table_rule(t: &mut Syntax<'_, '_>) -> Result<Option<Step>, Error> {
+    if !t.any(&["alter table", "alter materialized view"]) {
+        return Ok(None);
+    }
+    t.words("only");
+    let Ok(table) = t.name() else { return Ok(None) };
+    if t.any(&["force row level security", "no force row level security"]) {
+        return Err(invalid("FORCE is not supported; policies apply only to viewers"));
+    } else if t.words("enable row level security") {
+        return Ok(Some(Step::RowSecurity { table, is_enabled: true }));
+    } else if t.words("disable row level security") {
+        return Ok(Some(Step::RowSecurity { table, is_enabled: false }));
+    } else if !t.any(&["alter column", "alter"]) {
+        return Ok(None);
+    }
+    let (column, is_masked) = (t.identifier()?, t.words("set mask"));
+    Ok((is_masked || t.words("drop mask")).then_some(Step::Mask { table, column, is_masked }))
 }
 
 /// Parses the rest of `GRANT` or `REVOKE`, which may concern the future tables of some schemas.
 fn grant(
-    t: &mut Tokens<'_>,
+    t: &mut Syntax<'_, '_>,
     adds: bool,
     future: Option<Vec<String>>,
 ) -> Result<(Step, &'static str), Error> {
@@ -203,18 +214,16 @@ fn grant(
         false => ("from", ["REVOKE", "REVOKE ROLE"]),
     };
     let listed = if t.any(&["all privileges", "all"]) { Vec::new() } else { names(t)? };
-    if t.group().is_some() {
+    if t.symbol(&Token::LParen) {
         return Err(invalid(
             "column privileges are not supported; mark the other columns as pii, or grant a view",
         ));
-    } else if t.last_words("with grant option") || t.last_words("with admin option") {
-        return Err(invalid("delegation is not supported; only administrators change access"));
-    }
-    if !adds && !t.last_words("cascade") {
-        t.last_words("restrict");
     }
     if future.is_none() && !listed.is_empty() && t.words(preposition) {
-        return Ok((Step::Members { adds, groups: listed, members: grantees(t)? }, tags[1]));
+        return Ok((
+            Step::Members { adds, groups: listed, members: recipients(t, adds)? },
+            tags[1],
+        ));
     }
     t.require("on")?;
     let on = if let Some(schemas) = future {
@@ -228,7 +237,7 @@ fn grant(
         Target::Database(t.identifier()?)
     } else {
         t.words("table");
-        Target::Tables(t.list(&Token::Comma, Tokens::name)?)
+        Target::Tables(t.list(Syntax::name)?)
     };
     t.require(preposition)?;
     let privilege = |name: &String| {
@@ -240,11 +249,23 @@ fn grant(
             ))
         })
     };
+    let to = recipients(t, adds)?;
     let privileges = listed.iter().map(privilege).collect::<Result<_, _>>()?;
-    Ok((Step::Privileges { adds, privileges, on, to: grantees(t)? }, tags[0]))
+    Ok((Step::Privileges { adds, privileges, on, to }, tags[0]))
 }
 
-fn policy(t: &mut Tokens<'_>, tag: &str, sql: &str) -> Result<Step, Error> {
+/// Parses the grantees and the options that end `GRANT` or `REVOKE`.
+fn recipients(t: &mut Syntax<'_, '_>, adds: bool) -> Result<Vec<String>, Error> {
+    let all = grantees(t)?;
+    if t.any(&["with grant option", "with admin option"]) {
+        return Err(invalid("delegation is not supported; only administrators change access"));
+    } else if !adds {
+        t.cascade();
+    }
+    Ok(all)
+}
+
+fn policy(t: &mut Syntax<'_, '_>, tag: &str) -> Result<Step, Error> {
     let (is_new, is_drop) = (tag == "CREATE POLICY", tag == "DROP POLICY");
     let (if_exists, name) = (is_drop && t.words("if exists"), t.identifier()?);
     t.require("on")?;
@@ -261,11 +282,10 @@ fn policy(t: &mut Tokens<'_>, tag: &str, sql: &str) -> Result<Step, Error> {
             return Err(t.expected("SELECT or ALL"));
         }
         let to = t.words("to").then(|| grantees(t)).transpose()?;
-        let condition = t.words("using").then(|| t.group().ok_or_else(|| t.expected("(")));
-        let mut condition = condition.transpose()?.map(|group| group.text(sql).to_owned());
+        let mut condition = t.words("using").then(|| t.enclosed()).transpose()?.map(str::to_owned);
         // Viewers cannot write, so the check never applies. Alone, it neither adds nor hides rows.
         if t.words("with check") {
-            t.group().ok_or_else(|| t.expected("("))?;
+            t.enclosed()?;
             if is_select {
                 return Err(invalid("WITH CHECK cannot be applied to SELECT"));
             }

@@ -1,74 +1,56 @@
-//! Defines and changes the columns of a table. Only a new column without a default keeps the files.
+//! Declares and changes the columns of a table. Only a new column without a default keeps the files.
 
 use std::collections::BTreeMap;
 
 use arrow_schema::Field;
 use futures::FutureExt as _;
-use lakewright_catalog::records::Exposure;
 use lakewright_proto::{quote, Error};
 
 use super::columns::{no_column, select_list};
-use super::definition::{Alteration, Column, Columns, TableEdit};
+use super::definition::{Alteration, Column, TableEdit};
 use super::execute::{exists, Execution};
 use super::{constraints, queries};
-use crate::relations::tables::definition::Constraint;
+use crate::relations::tables::constraints::move_entry;
 use crate::relations::tables::files::widest;
 use crate::relations::tables::origins::Lineage;
 use crate::relations::tables::rows::Rows;
 use crate::relations::views::{invalid, SavedView, DAY_COLUMN};
 
-fn move_entry<T>(map: &mut BTreeMap<String, T>, old: &str, new: Option<&String>) {
-    let value = map.remove(old);
-    map.extend(new.cloned().zip(value));
-}
-
-impl SavedView {
-    /// Moves everything that refers to a column to a new name, or removes it.
-    fn move_column(&mut self, at: usize, new: Option<&String>) {
-        let (old, table) = (self.columns[at].0.clone(), self.table.get_or_insert_default());
-        for map in [&mut self.comments, &mut self.type_names, &mut table.defaults] {
-            move_entry(map, &old, new);
-        }
-        move_entry(&mut table.sequences, &old, new);
-        table.constraints.retain_mut(|own| !own.rename(&old, new.unwrap_or(&old)) || new.is_some());
-        table
-            .named
-            .retain(|_, own| !own.constraint.rename(&old, new.unwrap_or(&old)) || new.is_some());
-        match new {
-            Some(new) => self.columns[at].0.clone_from(new),
-            None => {
-                table.types.resize(self.columns.len(), String::new());
-                table.types.remove(at);
-                self.columns.remove(at);
-            }
+/// Moves everything that refers to a column to a new name, or removes it.
+fn move_column(view: &mut SavedView, at: usize, new: Option<&String>) {
+    let (old, table) = (view.columns[at].0.clone(), view.table.get_or_insert_default());
+    for map in [&mut view.comments, &mut view.type_names, &mut table.defaults] {
+        move_entry(map, &old, new.map(String::as_str));
+    }
+    table.move_sequences(&old, new);
+    table.move_constraints(&old, new.map(String::as_str));
+    match new {
+        Some(new) => view.columns[at].0.clone_from(new),
+        None => {
+            table.types.resize(view.columns.len(), String::new());
+            table.types.remove(at);
+            view.columns.remove(at);
         }
     }
 }
 
 impl Execution<'_> {
     /// Adds columns to a definition and to its `fields`, or replaces the types of existing ones.
-    async fn declare(
+    pub(super) async fn declare(
         &mut self,
         view: &mut SavedView,
         fields: &mut Vec<Field>,
-        new: &Columns,
+        new: &[Column],
     ) -> Result<(), Error> {
-        for constraint in &new.constraints {
-            if !view.constraints().contains(constraint) {
-                view.table.get_or_insert_default().constraints.push(constraint.clone());
-            }
-        }
         let item = |own: &Column| {
             format!("CAST(NULL AS {}) AS {}", own.declared, quote::identifier(&own.name))
         };
-        let items: Vec<_> = new.all.iter().map(item).collect();
+        let items: Vec<_> = new.iter().map(item).collect();
         if items.is_empty() {
             return Ok(());
         }
-        let keeps_zone = std::mem::take(&mut self.keeps_zone);
         let typed = self.scratch(format!("SELECT {}", items.join(", ")), false).await?;
-        self.keeps_zone = keeps_zone;
-        for (own, mut field) in new.all.iter().zip(self.rows_of("", &typed)?.fields(&typed)?) {
+        for (own, mut field) in new.iter().zip(self.rows_of("", &typed)?.fields(&typed)?) {
             let listed = typed.position(&own.name).and_then(|at| typed.columns[at].1.parse().ok());
             let mut listed = listed.unwrap_or_else(|| field.data_type().clone());
             if !own.declared.contains('(') {
@@ -83,10 +65,16 @@ impl Execution<'_> {
             let table = view.table.get_or_insert_default();
             table.types.resize(view.columns.len(), String::new());
             table.types[at].clone_from(&own.cast);
-            table.defaults.extend(own.default.clone().map(|sql| (own.name.clone(), sql)));
-            table.sequences.extend(own.is_serial.then(|| (own.name.clone(), 0)));
+            if let Some(sql) = &own.default {
+                table.defaults.insert(own.name.clone(), self.bind_default(sql)?);
+            }
         }
         view.type_names.extend(typed.type_names);
+        for own in new {
+            if let Some(generation) = &own.generation {
+                self.generate(view, &own.name, generation)?;
+            }
+        }
         self.check_defaults(view).await
     }
 
@@ -96,46 +84,11 @@ impl Execution<'_> {
             view.defaulted(&[]).iter().map(|name| view.assigned(name, "DEFAULT")).collect();
         let sql = format!("SELECT {}", select_list(&values));
         match values.is_empty()
-            || queries::writing(&self.reader.scope, true)?.plan(&sql).await?.reads_nothing()?
+            || queries::writing(&self.reader.scope)?.plan(&sql).await?.reads_nothing()?
         {
             true => Ok(()),
             false => Err(invalid("a DEFAULT that reads a table is not supported")),
         }
-    }
-
-    /// Returns a new table without rows.
-    pub(super) async fn declared(
-        &mut self,
-        (key, mut view): (&str, SavedView),
-        columns: &Columns,
-    ) -> Result<SavedView, Error> {
-        let mut fields = Vec::new();
-        if let Some(like) = &columns.like {
-            let sql = format!("SELECT * FROM {like}");
-            view = self.computed((key, SavedView { sql, ..view }), &[], false).boxed().await?.0;
-            fields = self.rows_of(key, &view)?.fields(&view)?;
-        }
-        if let Some(twice) = columns.all.iter().find(|own| view.position(&own.name).is_some()) {
-            return Err(exists("column", &twice.name));
-        }
-        self.declare(&mut view, &mut fields, columns).boxed().await?;
-        if fields.is_empty() {
-            return Err(invalid("a table must have at least one column"));
-        }
-        let mut rows = Rows::empty(&self.reader.scope, self.host, key, &fields)?;
-        view.table.get_or_insert_default().query =
-            Some(Exposure::digest(&view.select(|_| None, "")));
-        rows.is_seed = columns.like.is_none();
-        let view = view.with_rows(rows);
-        constraints::verify(
-            &queries::writing(&self.reader.scope, true)?,
-            (key, &view),
-            view.constraints(),
-            None,
-        )
-        .boxed()
-        .await?;
-        Ok(view)
     }
 
     pub(super) async fn alter(
@@ -155,42 +108,60 @@ impl Execution<'_> {
             if let Alteration::Add { columns, .. } = how { columns.named.as_slice() } else { &[] };
         match how {
             Alteration::Storage => return Ok(()),
+            Alteration::Owner(owner) => return self.change_owner(key, owner),
+            Alteration::Identity(column, change) => {
+                return self.alter_identity(key, column, change)
+            }
+            Alteration::Validate(name) => return self.require_constraint(key, name),
+            Alteration::RenameConstraint(name, new) => {
+                self.require_constraint(key, name)?;
+                return self.rename_constraint(key, name, new);
+            }
             Alteration::DropConstraint { name, if_exists, .. } => {
-                return self.unconstrain(key, name, *if_exists)
+                match self.require_constraint(key, name) {
+                    Ok(()) => _ = self.definition_mut(key).drop_constraint(name),
+                    Err(e) if !if_exists => return Err(e),
+                    Err(_) => {}
+                }
+                return Ok(());
             }
             Alteration::Add { columns, if_not_exists } => {
                 if let Some(own) = columns.all.iter().find(|own| old.position(&own.name).is_some())
                 {
                     return if *if_not_exists { Ok(()) } else { Err(exists("column", &own.name)) };
                 }
-                self.declare(&mut view, &mut fields, columns).boxed().await?;
-                rewrites = columns
-                    .all
-                    .iter()
-                    .any(|own| own.default.is_some() || own.is_serial || own.name == DAY_COLUMN);
+                view.table.get_or_insert_default().imply(&columns.constraints);
+                self.declare(&mut view, &mut fields, &columns.all).boxed().await?;
+                rewrites = columns.all.iter().any(|own| {
+                    own.default.is_some() || own.generation.is_some() || own.name == DAY_COLUMN
+                });
             }
             Alteration::Default(column, sql) => {
                 position(column)?;
                 let table = view.table.get_or_insert_default();
-                table.sequences.remove(column);
+                table.release_default(column)?;
                 table.defaults.remove(column);
-                table.defaults.extend(sql.clone().map(|sql| (column.clone(), sql)));
+                if let Some(sql) = sql {
+                    table.defaults.insert(column.clone(), self.bind_default(sql)?);
+                }
                 self.check_defaults(&view).await?;
                 rewrites = false;
             }
             Alteration::DropNotNull(column) => {
                 position(column)?;
-                let dropped = Constraint::not_null(&quote::identifier(column));
-                view.table.get_or_insert_default().constraints.retain(|own| *own != dropped);
+                let table = view.table.get_or_insert_default();
+                if table.identity_of(column).is_some() {
+                    return Err(invalid(format!("column {column} is an identity column")));
+                }
+                table.drop_unnamed(|own| own.required_column().as_ref() == Some(column));
                 rewrites = false;
             }
             Alteration::Retype { column, typed, using } => {
                 position(column)?;
-                view.table
-                    .get_or_insert_default()
-                    .constraints
-                    .retain(|own| !own.is_length_of(column));
-                self.declare(&mut view, &mut fields, typed).boxed().await?;
+                let table = view.table.get_or_insert_default();
+                table.drop_unnamed(|own| own.is_length_of(column));
+                table.imply(&typed.constraints);
+                self.declare(&mut view, &mut fields, &typed.all).boxed().await?;
                 computed.insert(
                     column.clone(),
                     using.clone().unwrap_or_else(|| quote::identifier(column)),
@@ -201,7 +172,7 @@ impl Execution<'_> {
                 return Ok(())
             }
             Alteration::Drop { column, cascade, .. } => {
-                view.move_column(position(column)?, None);
+                move_column(&mut view, position(column)?, None);
                 fields.remove(position(column)?);
                 kept.remove(column);
                 if fields.is_empty() {
@@ -215,31 +186,29 @@ impl Execution<'_> {
             Alteration::RenameColumn(column, new) => {
                 // This refuses a reserved name.
                 self.scratch(format!("SELECT 1 AS {}", quote::identifier(new)), false).await?;
-                view.move_column(position(column)?, Some(new));
+                move_column(&mut view, position(column)?, Some(new));
+                self.draft.rename_column(key, column, new);
                 fields[position(column)?].set_name(new);
-                move_entry(&mut kept, column, Some(new));
+                move_entry(&mut kept, column, Some(new.as_str()));
             }
-            Alteration::Rename(_) => return Err(invalid("RENAME TO must be the only action")),
+            Alteration::Rename(_) | Alteration::Schema(_) => {
+                return Err(invalid("RENAME TO or SET SCHEMA must be the only action"))
+            }
         }
         if !rewrites {
             rows.layout.define(&fields);
             let view = view.with_rows(rows);
             let new = view.constraints().get(old.constraints().len()..).unwrap_or_default();
-            constraints::verify(
-                &queries::writing(&self.reader.scope, true)?,
-                (key, &view),
-                new,
-                None,
-            )
-            .boxed()
-            .await?;
+            constraints::verify(&queries::writing(&self.reader.scope)?, (key, &view), new, None)
+                .boxed()
+                .await?;
             self.put(key.to_owned(), view);
-            return self.constrain(key, named).boxed().await;
+            return self.constrain(key, named).boxed().await.map(drop);
         }
 
         let mut columns = view.column_names();
         columns.retain(|name| {
-            kept.contains_key(name) || computed.contains_key(name) || !view.is_serial(name)
+            kept.contains_key(name) || computed.contains_key(name) || !view.is_generated(name)
         });
         let value = |name: &String| match (computed.get(name), kept.get(name)) {
             (Some(sql), _) => view.assigned(name, sql),
@@ -259,7 +228,7 @@ impl Execution<'_> {
         let changed = edit.finish().boxed().await?;
         drop(edit);
         self.put(key.to_owned(), changed);
-        self.constrain(key, named).boxed().await
+        self.constrain(key, named).boxed().await.map(drop)
     }
 }
 

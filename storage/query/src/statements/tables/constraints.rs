@@ -1,15 +1,14 @@
-//! Checks the constraints of a table, and follows its columns through them.
+//! Checks the rows of a table against its constraints.
 
 use arrow::util::display::array_value_to_string;
-use datafusion::sql::sqlparser::tokenizer::Token;
 use lakewright_proto::{quote, Error};
 
 use super::columns::{output, select_list};
 use super::queries;
 use crate::planning::planner::Planner;
+use crate::relations::tables::constraints::canonical;
 use crate::relations::tables::definition::Constraint;
 use crate::relations::tables::rows::Rows;
-use crate::relations::views::tokens::{offset, tokenize, Tokens};
 use crate::relations::views::{invalid, SavedView};
 
 /// The reasons of the errors for a violation of `NOT NULL`, `UNIQUE`, `CHECK` and `FOREIGN KEY`,
@@ -21,15 +20,6 @@ const CHECK: &str = "check_violation";
 pub(super) const FOREIGN: &str = "foreign_key_violation";
 pub(super) const REFERENCED: &str = "dependent_objects_still_exist";
 
-/// Returns an expression's tokens, regardless of how its names are quoted.
-pub(super) fn canonical(sql: &str) -> Vec<String> {
-    let tokens = tokenize(sql).unwrap_or_default();
-    let text = |at: usize| {
-        Tokens(&tokens[at..]).identifier().unwrap_or_else(|_| tokens[at].token.to_string())
-    };
-    (0..tokens.len()).map(text).collect()
-}
-
 pub(super) fn same_key(a: &[String], b: &[String]) -> bool {
     let [a, b] = [a, b].map(|key| {
         let mut parts: Vec<_> = key.iter().map(|sql| canonical(sql)).collect();
@@ -37,50 +27,6 @@ pub(super) fn same_key(a: &[String], b: &[String]) -> bool {
         parts
     });
     a == b
-}
-
-impl Constraint {
-    pub(super) fn not_null(column: &str) -> Self {
-        Self::Check(format!("{column} IS NOT NULL"))
-    }
-
-    /// Limits the length of a `varchar(n)` column.
-    pub(super) fn length(column: &str, limit: &str) -> Self {
-        Self::Check(format!("length({}) <= {limit}", quote::identifier(column)))
-    }
-
-    pub(super) fn is_length_of(&self, column: &str) -> bool {
-        let Self::Check(sql) = self else { return false };
-        *self == Self::length(column, sql.rsplit(' ').next().unwrap_or_default())
-    }
-
-    /// Gives a column another name. Returns whether the constraint uses it.
-    pub(super) fn rename(&mut self, column: &str, new: &str) -> bool {
-        let (mut is_used, new) = (false, quote::identifier(new));
-        let expressions = match self {
-            Self::Check(sql) => std::slice::from_mut(sql),
-            Self::Unique(key) | Self::Foreign { columns: key, .. } => key.as_mut_slice(),
-        };
-        for sql in expressions {
-            let tokens = tokenize(sql).unwrap_or_default();
-            for (at, token) in tokens.iter().enumerate().rev() {
-                let (mut before, mut rest) =
-                    (Tokens(&tokens[at.saturating_sub(1)..at]), Tokens(&tokens[at..]));
-                // Functions and types can have the same name.
-                let is_column = rest.identifier().is_ok_and(|name| name == column)
-                    && !rest.symbol(&Token::LParen)
-                    && rest.string().is_none()
-                    && !before.symbol(&Token::DoubleColon)
-                    && !before.words("as");
-                if is_column {
-                    let range = offset(sql, token.span.start)..offset(sql, token.span.end);
-                    sql.replace_range(range, &new);
-                    is_used = true;
-                }
-            }
-        }
-        is_used
-    }
 }
 
 /// Fails if a row of a relation violates a constraint. With `added`, only those rows can.

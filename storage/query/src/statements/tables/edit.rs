@@ -15,6 +15,7 @@ use futures::{FutureExt as _, TryStreamExt as _};
 use lakewright_proto::{Error, ErrorCode};
 use roaring::RoaringTreemap;
 
+use super::actions::KeyLog;
 use super::columns::{numbered, output};
 use super::output::Output;
 use super::queries::{self, Query};
@@ -54,6 +55,8 @@ pub(crate) struct Edit<'a> {
     pub deleted: RoaringTreemap,
     /// Receives the affected rows, for `RETURNING`.
     pub returned: Option<Holder<'a>>,
+    /// Receives the keys that the statement deletes or changes, for the actions of foreign keys.
+    pub key_log: Option<Box<KeyLog<'a>>>,
     /// Whether invalid data becomes the failure of the rows, instead of that of the statement.
     pub defers_errors: bool,
     /// The rows that the statement has affected.
@@ -110,6 +113,7 @@ impl<'a> Edit<'a> {
             output: None,
             deleted,
             returned: None,
+            key_log: None,
             defers_errors: false,
             count: 0,
             sources,
@@ -214,6 +218,12 @@ impl<'a> Edit<'a> {
                 own: batch_of(columns, values, count)?,
                 carried: batch_of(&numbered(step.carried), carried, count)?,
             };
+            if let Some(log) = self.key_log.as_mut().filter(|_| step.watched > 0) {
+                let old = rest[step.carried..][..step.watched].to_vec();
+                let carried = batch_of(&numbered(step.watched), old, count)?;
+                let keys = Affected { own: rows.own.clone(), carried }.filter(is_new.clone())?;
+                log.add(step.kind, &keys.carried, &keys.own).boxed().await?;
+            }
             self.apply(step.kind, rows.filter(is_new)?).boxed().await?;
         }
         Ok(())

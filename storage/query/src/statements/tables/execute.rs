@@ -1,19 +1,22 @@
 //! Applies a statement to a transaction's draft.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use futures::FutureExt as _;
 use lakewright_proto::{reasons, Error, ErrorCode, Feature, Layer};
 
+use super::actions::ChangedKeys;
 use super::definition::{Alteration, CreateTable, TableEdit};
 use super::parse::{Write, WriteStatement};
-use super::{grants, references, Draft, Returned};
+use super::sequences::parse::SequenceStatement;
+use super::{grants, queries, references, Draft, Returned};
 use crate::planning::planner::Planner;
 use crate::relations::passport::open_loads;
 use crate::relations::tables::definition::SavedTable;
 use crate::relations::tables::files::WriteHost;
+use crate::relations::tables::sequences::same_schema;
 use crate::relations::views::names::{is_builtin, key, TEMPORARY};
 use crate::relations::views::saved::Pending;
 use crate::relations::views::{invalid, SavedView, Views};
@@ -45,6 +48,8 @@ pub(crate) struct Execution<'a> {
     pub count: u64,
     pub returned: Option<Returned>,
     pub sources: BTreeSet<String>,
+    /// The changes for which the actions of foreign keys have yet to run.
+    pub changed_keys: VecDeque<ChangedKeys>,
 }
 
 /// The outcome of a statement.
@@ -99,14 +104,16 @@ pub(crate) fn write<'a>(
             count: 0,
             returned: None,
             sources: BTreeSet::new(),
+            changed_keys: VecDeque::new(),
         };
         execution.run(&statement.0).boxed().await?;
+        execution.run_actions().boxed().await?;
         if !changes_rows {
             execution.settle_sequences(&before, statement.0.cascades())?;
         }
         let Execution { reader, views, mut draft, count, returned, sources, .. } = execution;
         if !statement.0.cascades() {
-            views.require_targets(&before)?;
+            references::require_targets(&before, &views)?;
         }
         if !statement.0.renames() {
             references::verify_references(&reader, &before, &views).boxed().await?;
@@ -147,8 +154,13 @@ pub(super) fn read_only(message: String) -> Error {
 impl Execution<'_> {
     async fn run(&mut self, write: &Write) -> Result<(), Error> {
         match write {
-            Write::View(ViewStatement::Create(create)) => self.create(create, None).boxed().await?,
-            Write::CreateTable(table) => self.create(&table.create, Some(table)).boxed().await?,
+            Write::View(ViewStatement::Create(create)) => {
+                self.create(create, None, false).boxed().await?
+            }
+            Write::TemporaryView(create) => self.create(create, None, true).boxed().await?,
+            Write::CreateTable(table) => {
+                self.create(&table.create, Some(table), table.is_temporary).boxed().await?
+            }
             Write::View(ViewStatement::Drop(drop)) => self.remove(drop, false)?,
             Write::DropTables(drop) => self.remove(drop, true)?,
             Write::View(ViewStatement::Refresh(name)) => {
@@ -159,6 +171,12 @@ impl Execution<'_> {
                 self.put(key, SavedView { pending: Some(Pending::Query), ..view });
             }
             Write::Alter { name, if_exists, is_view, actions } => {
+                if let [Alteration::Owner(owner)] = actions.as_slice() {
+                    if self.is_sequence(name)? {
+                        self.find_owner(owner)?;
+                        return self.change_sequence(&SequenceStatement::owner(name.clone()));
+                    }
+                }
                 match (self.find(name, *if_exists)?, actions.as_slice()) {
                     (None, _) => {}
                     (Some(Found::Silver(table)), [only]) => {
@@ -166,7 +184,13 @@ impl Execution<'_> {
                     }
                     (Some(Found::Silver(_)), _) => return Err(not_alone()),
                     (Some(Found::Saved(key, view)), [Alteration::Rename(new)]) => {
-                        self.rename(key, &view, new)?
+                        self.rename(key.clone(), &view, (view.address(&key).0, new))?
+                    }
+                    (Some(Found::Saved(key, view)), [Alteration::Schema(schema)]) => {
+                        self.move_to(schema, key, &view)?
+                    }
+                    (Some(Found::Saved(key, _)), [Alteration::Owner(owner)]) => {
+                        self.change_owner(&key, owner)?
                     }
                     (Some(Found::Saved(key, view)), _) if !view.is_table() => {
                         return Err(invalid(format!(
@@ -183,39 +207,13 @@ impl Execution<'_> {
                 }
             }
             Write::Change(change) => self.change(change).boxed().await?,
-            Write::Truncate { names, restarts } => {
-                for name in names {
-                    self.truncate(name, *restarts)?;
-                }
+            Write::Truncate { names, restarts, cascade } => {
+                self.truncate_all(names, *restarts, *cascade)?
             }
-            Write::Comment { name, column, text } => {
-                let (key, mut view) = self.saved(name)?;
-                match column {
-                    None => view.description.clone_from(text),
-                    Some(column) if view.columns.iter().all(|(name, _)| name != column) => {
-                        return Err(invalid(format!("column {column} of {key} does not exist")));
-                    }
-                    Some(column) if text.is_empty() => _ = view.comments.remove(column),
-                    Some(column) => _ = view.comments.insert(column.clone(), text.clone()),
-                }
-                self.put(key, view);
-            }
-            Write::Index { name, if_not_exists, unique } => {
-                let (key, mut view) = self.saved(name)?;
-                if view.is_mart() {
-                    // dbt creates the indexes that it misses instead of refreshing the view.
-                    view.pending = Some(Pending::Query);
-                }
-                let index = unique.as_ref().and_then(|own| own.name.as_ref());
-                let is_known = view
-                    .table
-                    .as_ref()
-                    .zip(index)
-                    .is_some_and(|(table, index)| table.named.contains_key(index));
-                self.put(key.clone(), view);
-                if !(is_known && *if_not_exists) {
-                    self.constrain(&key, unique.as_slice()).boxed().await?;
-                }
+            Write::Comment { on, text } => self.comment(on, text)?,
+            Write::Index(index) => self.create_index(index).boxed().await?,
+            Write::RenameIndex { name, if_exists, new } => {
+                self.rename_index(name, *if_exists, new)?
             }
             Write::DropIndexes(drop) => {
                 drop.names.iter().try_for_each(|name| self.drop_index(name))?
@@ -234,6 +232,12 @@ impl Execution<'_> {
                     return Err(exists("schema", name));
                 }
             }
+            Write::Sequence(statement) => self.change_sequence(statement)?,
+            // Every engineer can change every schema, so it records no owner.
+            Write::SchemaOwner { name, owner } => match self.has_schema(name) {
+                true => _ = self.find_owner(owner)?,
+                false => return Err(no_schema(name)),
+            },
             Write::DropSchema { name, if_exists, cascade } => {
                 let own = self.views.all.iter().filter(|(key, view)| view.address(key).0 == name);
                 let own: BTreeSet<String> = own.map(|(key, _)| key.clone()).collect();
@@ -325,13 +329,16 @@ impl Execution<'_> {
         &mut self,
         create: &CreateView,
         table: Option<&CreateTable>,
+        is_temporary: bool,
     ) -> Result<(), Error> {
         let (schema, name) = create.name.split(&self.reader.scope.slug)?;
         let settings = Arc::clone(&self.reader.scope.session_settings);
         let first = settings.listed_schemas().find(|schema| self.has_schema(schema));
         let first = first.filter(|schema| !is_builtin(schema) && *schema != "public");
-        let temporary = table.filter(|table| table.is_temporary).map(|_| TEMPORARY);
-        let schema = temporary.or(schema).or(first).unwrap_or("gold");
+        if is_temporary && table.is_none() && schema.is_some_and(|own| own != TEMPORARY) {
+            return Err(invalid("a temporary view cannot be created in another schema"));
+        }
+        let schema = is_temporary.then_some(TEMPORARY).or(schema).or(first).unwrap_or("gold");
         let (key, old) = self.place(schema, name)?;
         match &old {
             Some(_) if create.if_not_exists => return Ok(()),
@@ -345,23 +352,24 @@ impl Execution<'_> {
         view.grantees = old.map(|old| old.grantees.clone()).unwrap_or_default();
         if let Some(table) = table {
             view.table = Some(SavedTable { on_commit: table.on_commit, ..SavedTable::default() });
-            (view, self.count) = match &table.columns {
-                Some(columns) => (self.declared((&key, view), columns).boxed().await?, 0),
-                None => {
-                    self.computed((&key, view), &create.columns, table.has_rows).boxed().await?
-                }
-            };
-            self.put(key.clone(), view);
             if let Some(columns) = &table.columns {
-                self.constrain(&key, &columns.named).boxed().await?;
+                return self.create_declared((&key, view), columns).boxed().await;
             }
+            (view, self.count) =
+                self.computed((&key, view), &create.columns, table.has_rows).boxed().await?;
+            self.put(key, view);
             return Ok(());
         }
         view.pending = view.materialized.then_some(Pending::Query);
+        if view.is_temporary() && view.materialized {
+            return Err(invalid("a materialized view cannot be temporary"));
+        } else if view.is_temporary() {
+            view.sql = queries::qualified(&self.reader, &view.sql, self.by).boxed().await?;
+        }
         let reads = edit::default_reads(&self.reader, &self.views, &view.sql, self.by).await?;
         let mut keys = reads.iter().filter_map(|read| read.strip_prefix("gold."));
-        if view.is_temporary() || keys.any(|key| self.draft.temporary.contains_key(key)) {
-            return Err(invalid("temporary views and views of temporary tables are not supported"));
+        if !view.is_temporary() && keys.any(|key| self.draft.temporary.contains_key(key)) {
+            return Err(invalid("only a temporary view can read a temporary relation"));
         }
         edit::define(self.checker, &mut self.views, (&key, view), &create.columns, self.by)
             .boxed()
@@ -388,25 +396,24 @@ impl Execution<'_> {
         Ok(())
     }
 
-    /// Only a unique index has an effect, so any other name is accepted.
-    fn drop_index(&mut self, name: &ViewName) -> Result<(), Error> {
-        let (schema, name) = name.split(&self.reader.scope.slug)?;
-        for (key, view) in &mut self.views.all {
-            if !view.table.as_ref().is_some_and(|own| own.has_index(name)) {
-                continue;
-            }
-            let (scope, table) = (&self.reader.scope, view.address(key).1);
-            let found = scope.view_named(schema.or(scope.listed_schema_of(table)?), table)?;
-            if found.is_some_and(|(found, _)| found == *key) {
-                Arc::make_mut(view).table.get_or_insert_default().drop_constraint(name);
-            }
+    fn move_to(&mut self, schema: &str, old: String, view: &SavedView) -> Result<(), Error> {
+        self.reader.scope.catalog.require(Feature::TableDefinitions)?;
+        let (present, name) = view.address(&old);
+        if view.is_temporary() || schema == TEMPORARY {
+            return Err(invalid("a relation cannot be moved into or out of the temporary schema"));
+        } else if same_schema(present, schema) {
+            return Ok(());
         }
-        Ok(())
+        self.rename(old.clone(), view, (schema, name))
     }
 
-    fn rename(&mut self, old: String, view: &SavedView, name: &str) -> Result<(), Error> {
-        let schema = view.address(&old).0.to_owned();
-        let (key, None) = self.place(&schema, name)? else { return Err(exists("relation", name)) };
+    fn rename(
+        &mut self,
+        old: String,
+        view: &SavedView,
+        (schema, name): (&str, &str),
+    ) -> Result<(), Error> {
+        let (key, None) = self.place(schema, name)? else { return Err(exists("relation", name)) };
         let pending = match &view.pending {
             None if view.is_table() => view.with_rows(self.rows_of(&old, view)?).pending,
             None if view.materialized => Some(Pending::Query),
@@ -423,7 +430,11 @@ impl Execution<'_> {
         }
         self.put(
             key,
-            SavedView { model: Some((schema, name.to_owned())), pending, ..view.clone() },
+            SavedView {
+                model: Some((schema.to_owned(), name.to_owned())),
+                pending,
+                ..view.clone()
+            },
         );
         Ok(())
     }

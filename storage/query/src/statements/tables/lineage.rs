@@ -122,7 +122,11 @@ impl Lineage {
         let Query { planner, planned, reads } = query;
         let (views, mut known) = (planner.scope.saved_views()?, BTreeMap::new());
         (self.snapshot, self.now) = (planner.scope.version, planner.scope.overlay.now_us);
-        self.reads.extend(reads.iter().cloned());
+        let is_temporary_view = |read: &String| {
+            let view = read.strip_prefix("gold.").and_then(|key| views.all.get(key));
+            view.is_some_and(|view| view.is_temporary() && !view.is_table())
+        };
+        self.reads.extend(reads.iter().filter(|read| !is_temporary_view(read)).cloned());
         for (layer, name) in catalog::tables_read(planned.plan())? {
             if layer == Layer::Bronze {
                 return Err(invalid(format!("a table cannot store the rows of bronze.{name}")));

@@ -3,18 +3,23 @@
 //! Statements change only a [`Draft`]. Each computes its rows once, into memory or uncommitted
 //! files. The commit applies them to the table's current files, and commits everything in one command.
 
+mod actions;
 mod alter;
+mod attributes;
 mod change;
+mod clauses;
 mod columns;
 pub(crate) mod commit;
 mod constants;
 mod constraints;
+mod create;
 mod definition;
 mod edit;
 pub(crate) mod execute;
 mod footprint;
 mod grammar;
 pub(crate) mod grants;
+mod indexes;
 mod lineage;
 mod modify;
 mod output;
@@ -138,17 +143,21 @@ impl Draft {
         Self { temporary: BTreeMap::new(), ..self.clone() }
     }
 
-    /// Returns the temporary tables that outlast a commit.
+    /// Returns the temporary tables and views that outlast a commit.
     pub fn after_commit(&self) -> Self {
         let lasting = self.temporary.iter().filter_map(|(key, view)| {
-            let view = match view.table.as_ref()?.on_commit {
+            let view = match view.table.as_ref().map(|table| table.on_commit).unwrap_or_default() {
                 OnCommit::Preserve => Arc::clone(view),
                 OnCommit::DeleteRows => Arc::new(view.with_rows(view.rows()?.emptied())),
                 OnCommit::Drop => return None,
             };
             Some((key.clone(), view))
         });
-        Self { temporary: lasting.collect(), ..Self::default() }
+        let mut lasting = Views { all: lasting.collect(), ..Views::default() };
+        let dropped = self.temporary.keys().filter(|key| !lasting.all.contains_key(*key));
+        let readers = lasting.readers_of(&dropped.cloned().collect());
+        lasting.all.retain(|key, _| !readers.contains(key));
+        Self { temporary: lasting.all, ..Self::default() }
     }
 
     /// Applies the changes. Fails if another transaction has changed one of the same relations,

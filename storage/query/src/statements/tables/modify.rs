@@ -10,6 +10,7 @@ use lakewright_proto::Error;
 use lakewright_storage::table::evolve::{has_dates, with_dates};
 use lakewright_storage::table::schemas::MIXED_MIDNIGHTS;
 
+use super::actions::watched_columns;
 use super::change::{Action, Assignments, Change, Main, Source, TableChange};
 use super::columns::numbered;
 use super::edit::Edit;
@@ -225,6 +226,7 @@ impl Execution<'_> {
             table: &before,
             dated: dated.collect(),
             carried,
+            watched: watched_columns(&self.views, &key),
             address: ADDRESS,
         };
         let (mut holder, mut old) = (self.holder(&shown)?, old);
@@ -263,6 +265,10 @@ impl Execution<'_> {
                 steps.merge(&text, on, clauses)?
             }
         };
+        if all.iter().any(|step| step.watched > 0) {
+            let log = self.key_log(&before.with_rows(old.clone()), &steps.watched)?;
+            edit.key_log = Some(Box::new(log));
+        }
         if !all.is_empty() {
             edit.returned = holder.take();
             edit.address_rows(old).boxed().await?;
@@ -275,6 +281,10 @@ impl Execution<'_> {
         if let Some(holder) = edit.returned.take() {
             returned = holder.finish(&shown, is_inner.then_some((&key, &table))).boxed().await?;
         }
+        let mut changed_keys = None;
+        if let Some(log) = edit.key_log.take() {
+            changed_keys = log.finish(&key, &table).boxed().await?;
+        }
         // A new table also records a query without rows, and a sequence its unused values.
         let is_changed = edit.count > 0
             || edit.rows.failure.is_some()
@@ -284,6 +294,7 @@ impl Execution<'_> {
         let (count, sources) = (edit.count, std::mem::take(&mut edit.sources));
         let deleted = std::mem::take(&mut edit.deleted);
         drop((edit, holder));
+        self.changed_keys.extend(changed_keys);
         self.sources.extend(sources);
         parts.changed.extend(is_changed.then_some((key, Changed { table, deleted })));
         let names = returned.into_iter().map(|rows| self.hold(parts, rows));

@@ -48,7 +48,7 @@ fn of_table(scope: &Scope, change: &TableChange, with: &str) -> Result<Vec<Strin
     };
     let address = table.columns.first().map_or(ADDRESS, |(name, _)| name.as_str());
     let (dated, carried, mut queries) = (Vec::new(), Vec::new(), Vec::new());
-    let steps = Steps { change, with, table: &table, dated, carried, address };
+    let steps = Steps { change, with, table: &table, dated, carried, watched: Vec::new(), address };
     let all = match &change.action {
         Action::Modify { clause, .. } => vec![steps.modify(clause)?],
         Action::Merge { source, on, clauses } => steps.merge(&source.text, on, clauses)?,

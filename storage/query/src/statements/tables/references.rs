@@ -1,7 +1,4 @@
-//! Named constraints and foreign keys.
-//!
-//! A foreign key holds the ID of a unique constraint, and ends with that constraint. Renaming or
-//! replacing a table therefore changes no other, so dbt's threads do not conflict.
+//! Adds and drops named constraints, and checks foreign keys.
 
 use std::sync::Arc;
 
@@ -10,81 +7,29 @@ use lakewright_proto::{boxed, quote, Error, ErrorCode, Feature};
 use uuid::Uuid;
 
 use super::columns::{no_column, output, select_list};
-use super::constraints::{self, canonical, same_key, FOREIGN, REFERENCED};
+use super::constraints::{self, same_key, FOREIGN, REFERENCED};
 use super::definition::{NewConstraint, Rule};
 use super::execute::{exists, Execution};
 use super::queries;
 use crate::planning::planner::Planner;
 use crate::relations::tables::conflict;
-use crate::relations::tables::definition::{Constraint, NamedConstraint, SavedTable};
+use crate::relations::tables::constraints::{canonical, column_named, Reference};
+use crate::relations::tables::definition::{
+    Constraint, ConstraintOptions, NamedConstraint, ReferentialAction, SavedTable, Timing,
+};
+use crate::relations::tables::listing::free_name;
 use crate::relations::views::{invalid, SavedView, Views};
 use crate::statements::views::statement::ViewName;
 
-/// A foreign key that is in effect. Tables are given by their keys.
-struct Reference<'a> {
-    name: &'a str,
-    id: &'a str,
-    child: &'a str,
-    columns: &'a [String],
-    parent: &'a str,
-    referenced: &'a [String],
-}
-
-impl SavedTable {
-    pub(super) fn has_index(&self, name: &str) -> bool {
-        self.named
-            .get(name)
-            .is_some_and(|own| !own.is_primary && matches!(own.constraint, Constraint::Unique(_)))
-    }
-
-    /// Removes a constraint, and returns whether it existed.
-    pub(super) fn drop_constraint(&mut self, name: &str) -> bool {
-        let Some(dropped) = self.named.remove(name) else { return false };
-        if let Some(at) = self.constraints.iter().position(|own| *own == dropped.constraint) {
-            self.constraints.remove(at);
+/// Fails if a foreign key has lost the constraint that it referenced before.
+pub(super) fn require_targets(before: &Views, after: &Views) -> Result<(), Error> {
+    for Reference { name, id, child, parent, .. } in before.references() {
+        if after.constraint(&id).is_some_and(|own| after.has_ended(own.constraint)) {
+            let message = format!("foreign key {name} of {child} depends on {parent}; use CASCADE");
+            return Err(invalid(message).because(REFERENCED, &[]));
         }
-        true
     }
-}
-
-impl Views {
-    /// Returns the key of a constraint's table, and the constraint.
-    fn constraint(&self, id: &str) -> Option<(&str, &Constraint)> {
-        self.all.iter().find_map(|(key, view)| {
-            let found = view.table.as_ref()?.named.values().find(|own| own.id == id)?;
-            Some((key.as_str(), &found.constraint))
-        })
-    }
-
-    fn references(&self) -> Vec<Reference<'_>> {
-        let mut all = Vec::new();
-        for (child, view) in &self.all {
-            for (name, own) in view.table.iter().flat_map(|table| &table.named) {
-                let Constraint::Foreign { columns, target } = &own.constraint else { continue };
-                if let Some((parent, Constraint::Unique(referenced))) = self.constraint(target) {
-                    all.push(Reference { name, id: &own.id, child, columns, parent, referenced });
-                }
-            }
-        }
-        all
-    }
-
-    fn has_ended(&self, constraint: &Constraint) -> bool {
-        matches!(constraint, Constraint::Foreign { target, .. } if self.constraint(target).is_none())
-    }
-
-    /// Fails if a foreign key has lost the constraint that it referenced before.
-    pub(super) fn require_targets(&self, before: &Self) -> Result<(), Error> {
-        for Reference { name, id, child, parent, .. } in before.references() {
-            if self.constraint(id).is_some_and(|(_, own)| self.has_ended(own)) {
-                return Err(invalid(format!(
-                    "foreign key {name} of {child} depends on {parent}; use CASCADE"
-                ))
-                .because(REFERENCED, &[]));
-            }
-        }
-        Ok(())
-    }
+    Ok(())
 }
 
 impl NewConstraint {
@@ -93,7 +38,6 @@ impl NewConstraint {
         let suffix = match self.rule {
             Rule::Primary => return format!("{table}_pkey"),
             Rule::Unique => "key",
-            Rule::Index => "idx",
             Rule::Check(_) => "check",
             Rule::Foreign { .. } => "fkey",
         };
@@ -104,39 +48,49 @@ impl NewConstraint {
 }
 
 impl Execution<'_> {
-    /// Checks constraints and adds them to a table. Adding one again has no effect.
+    /// Returns the definition of the table with this key, to change it.
+    pub(super) fn definition_mut(&mut self, key: &str) -> &mut SavedTable {
+        let view = Arc::clone(&self.views.all[key]);
+        let entry = self.views.all.entry(key.to_owned()).or_insert(view);
+        Arc::make_mut(entry).table.get_or_insert_default()
+    }
+
+    /// Checks constraints, adds them to a table and returns their names. Adding one again has no
+    /// effect.
     pub(super) async fn constrain(
         &mut self,
         key: &str,
         all: &[NewConstraint],
-    ) -> Result<(), Error> {
-        let (mut all, mut added) = (Vec::from_iter(all), Vec::new());
+    ) -> Result<Vec<String>, Error> {
+        let (mut all, mut added, mut names) = (Vec::from_iter(all), Vec::new(), Vec::new());
         // A foreign key can reference a key that follows it.
         all.sort_by_key(|new| matches!(new.rule, Rule::Foreign { .. }));
         for new in all {
             let constraint = match &new.rule {
-                Rule::Primary | Rule::Unique | Rule::Index => {
-                    Constraint::Unique(new.columns.clone())
-                }
+                Rule::Primary | Rule::Unique => Constraint::Unique(new.columns.clone()),
                 Rule::Check(sql) => Constraint::Check(sql.clone()),
                 Rule::Foreign { table, referenced } => {
-                    self.foreign_key(key, &new.columns, table, referenced)?
+                    self.foreign_key(key, new, table, referenced)?
                 }
             };
             added.push(constraint.clone());
             let mut view = SavedView::clone(&self.views.all[key]);
+            let options = self.stored_options(&view, new.options)?;
             let stem = new.name.clone().unwrap_or_else(|| new.default_name(view.address(key).1));
             let Some(table) = &mut view.table else { continue };
             table.named.retain(|_, own| !self.views.has_ended(&own.constraint));
             table.constraints.retain(|own| !self.views.has_ended(own));
-            let (mut name, mut number) = (stem.clone(), 0);
-            while table.named.get(&name).is_some_and(|own| own.constraint != constraint) {
-                if new.name.is_some() {
-                    return Err(exists("constraint", &name));
+            let name = free_name(&stem, |name| match table.named.get(name) {
+                Some(own) => {
+                    own.constraint != constraint
+                        || own.options.without_restrict() != options.without_restrict()
                 }
-                number += 1;
-                name = format!("{stem}{number}");
+                None => new.name.is_none() && table.has_name(name),
+            });
+            if new.name.is_some() && name != stem {
+                return Err(exists("constraint", &stem));
             }
+            names.push(name.clone());
             if table.named.contains_key(&name) {
                 continue;
             }
@@ -147,26 +101,45 @@ impl Execution<'_> {
             {
                 return Err(exists("the primary key of", key));
             }
+            table.drop_constraint(&name);
             table.constraints.push(constraint.clone());
-            table.named.insert(name, NamedConstraint { id, constraint, is_primary });
+            table.named.insert(name, NamedConstraint { id, constraint, is_primary, options });
             self.put(key.to_owned(), view);
         }
-        if added.is_empty() {
-            return Ok(());
+        if !added.is_empty() {
+            let (planner, view) =
+                (queries::writing(&self.reader.scope)?, Arc::clone(&self.views.all[key]));
+            constraints::verify(&planner, (key, &*view), &added, None).boxed().await?;
         }
-        let (planner, view) =
-            (queries::writing(&self.reader.scope, true)?, Arc::clone(&self.views.all[key]));
-        constraints::verify(&planner, (key, &*view), &added, None).boxed().await
+        Ok(names)
+    }
+
+    /// Returns the options that all nodes can enforce. Earlier releases accept only `RESTRICT`.
+    fn stored_options(
+        &self,
+        table: &SavedView,
+        options: ConstraintOptions,
+    ) -> Result<ConstraintOptions, Error> {
+        let (catalog, earlier) = (&self.reader.scope.catalog, options.without_restrict());
+        if table.is_temporary() && options.timing == Timing::Deferred {
+            return Err(invalid("INITIALLY DEFERRED is not supported for a temporary table"));
+        } else if earlier.is_default() && !catalog.supports(Feature::TableDefinitions)? {
+            return Ok(earlier);
+        }
+        catalog.require(Feature::TableDefinitions)?;
+        Ok(options)
     }
 
     /// Finds the unique constraint that a new foreign key references.
     fn foreign_key(
         &mut self,
         key: &str,
-        columns: &[String],
+        NewConstraint { columns, options, .. }: &NewConstraint,
         parent: &ViewName,
         referenced: &[String],
     ) -> Result<Constraint, Error> {
+        let ConstraintOptions { on_delete, on_update, .. } = options.without_restrict();
+        let has_action = [on_delete, on_update] != [ReferentialAction::NoAction; 2];
         self.reader.scope.catalog.require(Feature::TableEdits)?;
         // The table can reference itself.
         self.reader = self.reader.with_draft(self.views.clone())?;
@@ -182,6 +155,9 @@ impl Execution<'_> {
             let listed =
                 if referenced.is_empty() && own.is_primary { parts.as_slice() } else { referenced };
             if listed.len() == columns.len() && same_key(parts, listed) {
+                if has_action && parts.iter().any(|sql| column_named(sql).is_none()) {
+                    return Err(invalid("a foreign key with an action must reference columns"));
+                }
                 let ordered = parts.iter().filter_map(|part| {
                     let at = listed.iter().position(|sql| canonical(sql) == canonical(part))?;
                     columns.get(at).cloned()
@@ -195,64 +171,84 @@ impl Execution<'_> {
         Err(invalid(format!("no unique constraint of {parent_key} matches the foreign key")))
     }
 
-    /// Drops a table's constraint.
-    pub(super) fn unconstrain(
-        &mut self,
-        key: &str,
-        name: &str,
-        if_exists: bool,
-    ) -> Result<(), Error> {
-        let mut view = SavedView::clone(&self.views.all[key]);
-        if view.table.get_or_insert_default().drop_constraint(name) {
-            self.put(key.to_owned(), view);
-        } else if !if_exists {
-            let message = format!("constraint {name} of {key} does not exist");
-            return Err(Error::new(ErrorCode::NotFound, message));
+    pub(super) fn require_constraint(&self, key: &str, name: &str) -> Result<(), Error> {
+        match self.views.all[key].table.as_ref().is_some_and(|own| own.named.contains_key(name)) {
+            true => Ok(()),
+            false => {
+                let message = format!("constraint {name} of {key} does not exist");
+                Err(Error::new(ErrorCode::NotFound, message))
+            }
         }
-        Ok(())
     }
 }
 
-/// Checks the foreign keys from and to the tables that differ between two states.
+pub(super) fn violation(Reference { name, child, .. }: &Reference, cause: &str) -> Error {
+    invalid(format!("a row of {child} violates foreign key constraint {name}: {cause}"))
+        .because(FOREIGN, &[])
+}
+
+/// Checks the foreign keys from and to the tables that a statement has changed. A deferred one is
+/// checked only when it is added.
 pub(super) async fn verify_references(
     planner: &Planner,
     before: &Views,
     after: &Views,
 ) -> Result<(), Error> {
-    for Reference { name, child, columns, parent, referenced, .. } in after.references() {
-        let is_unchanged = [child, parent].iter().all(|key| {
-            let (old, new) = (before.all.get(*key), &after.all[*key]);
-            old.is_some_and(|old| old.table == new.table && old.pending == new.pending)
-        });
-        if is_unchanged {
-            continue;
-        }
-        let [from, to] = [(child, columns), (parent, referenced)].map(|(key, values)| {
-            format!("(SELECT {} FROM gold.{})", select_list(values), quote::identifier(key))
-        });
-        let names: Vec<_> = (0..columns.len()).map(output).collect();
-        let same: Vec<_> = names.iter().map(|name| format!("c.{name} = p.{name}")).collect();
-        let sql = format!(
-            "SELECT 1 FROM {from} AS c WHERE {} IS NOT NULL \
-             AND NOT EXISTS (SELECT 1 FROM {to} AS p WHERE {})",
-            names.join(" IS NOT NULL AND "),
-            same.join(" AND ")
-        );
-        let planner = queries::writing(&planner.among(after.clone()).scope, false)?;
-        if constraints::first_value(&planner, &sql).await?.is_some() {
-            let message = format!(
-                "a row of {child} violates foreign key constraint {name}: {parent} lacks its key"
-            );
-            return Err(invalid(message).because(FOREIGN, &[]));
+    for reference in affected(before, after) {
+        if reference.options.timing != Timing::Deferred
+            || before.constraint(&reference.id).is_none()
+        {
+            verify(planner, after, &reference).await?;
         }
     }
     Ok(())
 }
 
-/// Fails if the session's draft violates a foreign key because of a concurrent commit.
+/// Checks the foreign keys of the session's draft at its commit. Only a concurrent commit can have
+/// violated one that is not deferred.
 #[boxed]
 pub(crate) async fn recheck_references(planner: &Planner, committed: &Views) -> Result<(), Error> {
     let views = planner.scope.saved_views()?;
-    let checked = verify_references(planner, committed, &views).await;
-    checked.map_err(|e| if e.is(FOREIGN) { conflict("a table of a foreign key") } else { e })
+    for reference in affected(committed, &views) {
+        match verify(planner, &views, &reference).await {
+            Err(e) if e.is(FOREIGN) && reference.options.timing != Timing::Deferred => {
+                return Err(conflict("a table of a foreign key"))
+            }
+            checked => checked?,
+        }
+    }
+    Ok(())
+}
+
+/// Returns the foreign keys from and to the tables that differ between two states.
+fn affected(before: &Views, after: &Views) -> Vec<Reference> {
+    let is_unchanged = |key: &String| {
+        let (old, new) = (before.all.get(key), &after.all[key]);
+        old.is_some_and(|old| old.table == new.table && old.pending == new.pending)
+    };
+    let mut all = after.references();
+    all.retain(|own| !is_unchanged(&own.child) || !is_unchanged(&own.parent));
+    all
+}
+
+async fn verify(planner: &Planner, views: &Views, reference: &Reference) -> Result<(), Error> {
+    let Reference { child, columns, parent, referenced, options, .. } = reference;
+    let [from, to] = [(child, columns), (parent, referenced)].map(|(key, values)| {
+        format!("(SELECT {} FROM gold.{})", select_list(values), quote::identifier(key))
+    });
+    let names: Vec<_> = (0..columns.len()).map(output).collect();
+    let same: Vec<_> = names.iter().map(|name| format!("c.{name} = p.{name}")).collect();
+    // With `MATCH FULL`, only a key that is entirely null is exempt.
+    let separator = if options.is_full { " IS NOT NULL OR " } else { " IS NOT NULL AND " };
+    let sql = format!(
+        "SELECT 1 FROM {from} AS c WHERE ({} IS NOT NULL) \
+         AND NOT EXISTS (SELECT 1 FROM {to} AS p WHERE {})",
+        names.join(separator),
+        same.join(" AND ")
+    );
+    let planner = queries::in_utc(&planner.among(views.clone()).scope)?;
+    match constraints::first_value(&planner, &sql).await? {
+        Some(_) => Err(violation(reference, &format!("{parent} lacks its key"))),
+        None => Ok(()),
+    }
 }

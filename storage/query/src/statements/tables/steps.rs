@@ -32,6 +32,8 @@ pub(crate) struct Step {
     pub stored: Vec<usize>,
     /// The number of further values that `RETURNING` needs.
     pub carried: usize,
+    /// The number of former values that the actions of foreign keys need.
+    pub watched: usize,
     pub kind: Kind,
     /// Whether a repeated key or address is an error. Otherwise its row is skipped.
     pub is_strict: bool,
@@ -48,6 +50,8 @@ pub(crate) struct Steps<'a> {
     pub dated: Vec<String>,
     /// The columns of other relations that `RETURNING` reads.
     pub carried: Vec<String>,
+    /// The columns whose changes cause the actions of foreign keys.
+    pub watched: Vec<String>,
     /// The column that has the address of a row.
     pub address: &'a str,
 }
@@ -103,7 +107,13 @@ impl Steps<'_> {
                 stored.push(column(&format!("{STORED}{name}")));
             }
         }
-        let all = [values, stored, carried.to_vec(), vec![column(self.address)]].concat();
+        let is_watched = set.is_none() || targets.iter().any(|name| self.watched.contains(name));
+        let watched = self.watched.iter().filter(|_| is_watched).map(|name| {
+            column(&format!("{}{name}", if self.dated.contains(name) { STORED } else { "" }))
+        });
+        let watched: Vec<_> = watched.collect();
+        step.watched = watched.len();
+        let all = [values, stored, carried.to_vec(), watched, vec![column(self.address)]].concat();
         Ok(Step { sql: self.query(&all, from), ..step })
     }
 

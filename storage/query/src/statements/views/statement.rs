@@ -1,11 +1,10 @@
 //! Parses `CREATE VIEW`, `DROP VIEW` and `REFRESH MATERIALIZED VIEW`. The query is kept as text.
 
-use datafusion::sql::sqlparser::tokenizer::Token;
 use lakewright_proto::Error;
 
 use crate::relations::views::invalid;
-use crate::relations::views::tokens::{tokenize, Tokens};
 use crate::statements::access::statement::AccessStatement;
+use crate::statements::syntax::{self, first_word, Syntax};
 
 /// Maximum length of a statement in bytes.
 const MAX_VIEW_SQL: usize = 60 << 10;
@@ -95,28 +94,49 @@ impl ViewStatement {
         create.materialized.then_some(create.sql.as_str())
     }
 
+    /// Returns the views that the statement creates, drops or refreshes.
+    pub fn names(&self) -> Vec<&ViewName> {
+        match self {
+            Self::Create(CreateView { name, .. }) | Self::Refresh(name) => vec![name],
+            Self::Drop(drop) => drop.names.iter().collect(),
+            Self::Access(_) => Vec::new(),
+        }
+    }
+
     /// Parses a statement. Returns `None` if it is of another kind.
     pub fn parse(sql: &str) -> Result<Option<Self>, Error> {
-        check_length(sql)?;
-        let Some(tokens) = tokenize(sql) else { return Ok(None) };
-        if let Some(all) = AccessStatement::of(&tokens, sql)? {
-            return Ok(Some(Self::Access(all)));
+        if !["alter", "create", "drop", "grant", "refresh", "revoke"].contains(&&*first_word(sql)) {
+            return Ok(None);
         }
-        let mut rest = Tokens(&tokens);
-        let statement = if rest.words("create") {
-            rest.create(sql)?.map(Self::Create)
-        } else if rest.words("drop") {
-            rest.drop_views()?.map(Self::Drop)
-        } else if rest.words("refresh materialized view") {
-            rest.words("concurrently");
-            rest.last_words("with data");
-            Some(Self::Refresh(rest.name()?))
-        } else if rest.words("alter view") || rest.words("alter materialized view") {
-            return Err(invalid("ALTER VIEW is not supported; use CREATE OR REPLACE VIEW"));
-        } else {
-            None
-        };
-        statement.map(|statement| rest.end().map(|()| statement)).transpose()
+        check_length(sql)?;
+        syntax::read(sql, |s| {
+            if let Some(all) = AccessStatement::read(s)? {
+                return Ok(Some(Self::Access(all)));
+            }
+            Self::read(s)?.map(|statement| s.end().map(|()| statement)).transpose()
+        })
+    }
+
+    /// Parses a statement for views. Consumes nothing if it is of another kind.
+    pub(crate) fn read(s: &mut Syntax<'_, '_>) -> Result<Option<Self>, Error> {
+        let start = s.mark();
+        if s.words("create") {
+            let (or_replace, materialized) = (s.words("or replace"), s.words("materialized"));
+            if s.words("view") {
+                return Ok(Some(Self::Create(CreateView { materialized, ..view(s, or_replace)? })));
+            }
+        } else if s.words("drop view") {
+            return Ok(Some(Self::Drop(dropped(s)?)));
+        } else if s.words("drop materialized view") {
+            return Ok(Some(Self::Drop(DropViews { materialized: true, ..dropped(s)? })));
+        } else if s.words("refresh materialized view") {
+            s.words("concurrently");
+            let name = s.name()?;
+            s.words("with data");
+            return Ok(Some(Self::Refresh(name)));
+        }
+        s.rewind(start);
+        Ok(None)
     }
 }
 
@@ -130,74 +150,23 @@ pub(crate) fn check_length(sql: &str) -> Result<(), Error> {
     Ok(())
 }
 
-impl Tokens<'_> {
-    fn create(&mut self, sql: &str) -> Result<Option<CreateView>, Error> {
-        let or_replace = self.words("or replace");
-        if self.words("temp view") || self.words("temporary view") {
-            return Err(invalid("temporary views are not supported; use WITH or CREATE VIEW"));
-        }
-        let materialized = self.words("materialized");
-        if !self.words("view") {
-            return Ok(None);
-        }
-        let if_not_exists = self.words("if not exists");
-        if or_replace && if_not_exists {
-            return Err(invalid("OR REPLACE cannot be combined with IF NOT EXISTS"));
-        }
-        let name = self.name()?;
-        let mut columns = Vec::new();
-        if self.symbol(&Token::LParen) {
-            columns = self.list(&Token::Comma, Self::identifier)?;
-            if !self.symbol(&Token::RParen) {
-                return Err(self.expected(")"));
-            }
-        }
-        let sql = self.query(sql)?;
-        Ok(Some(CreateView { name, materialized, or_replace, if_not_exists, columns, sql }))
+/// Parses what follows `CREATE VIEW`.
+pub(crate) fn view(s: &mut Syntax<'_, '_>, or_replace: bool) -> Result<CreateView, Error> {
+    let if_not_exists = s.words("if not exists");
+    if or_replace && if_not_exists {
+        return Err(invalid("OR REPLACE cannot be combined with IF NOT EXISTS"));
     }
+    let (name, columns) = (s.name()?, s.enclosed_list(Syntax::identifier)?);
+    s.require("as")?;
+    let query = s.query()?;
+    if !query.has_data {
+        return Err(invalid("WITH NO DATA is not supported; views are refreshed automatically"));
+    }
+    Ok(CreateView { name, materialized: false, or_replace, if_not_exists, columns, sql: query.sql })
+}
 
-    /// Parses `AS query`.
-    pub(crate) fn query(&mut self, sql: &str) -> Result<String, Error> {
-        self.require("as")?;
-        if self.last_words("with no data") {
-            return Err(invalid(
-                "WITH NO DATA is not supported; views are refreshed automatically",
-            ));
-        }
-        self.last_words("with data");
-        self.rest(sql)
-    }
-
-    /// Consumes the remaining tokens as a query, without the parentheses around it.
-    pub(crate) fn rest(&mut self, sql: &str) -> Result<String, Error> {
-        let all = *self;
-        let query = self.group().filter(|_| self.0.is_empty()).unwrap_or(all);
-        self.0 = &[];
-        match query.text(sql) {
-            "" => Err(self.expected("a query")),
-            text => Ok(text.to_owned()),
-        }
-    }
-
-    fn drop_views(&mut self) -> Result<Option<DropViews>, Error> {
-        let materialized = self.words("materialized");
-        if !self.words("view") {
-            return Ok(None);
-        }
-        self.dropped(materialized).map(Some)
-    }
-
-    pub(crate) fn dropped(&mut self, materialized: bool) -> Result<DropViews, Error> {
-        let if_exists = self.words("if exists");
-        let names = self.list(&Token::Comma, Self::name)?;
-        Ok(DropViews { names, materialized, if_exists, cascade: self.cascade() })
-    }
-
-    pub(crate) fn cascade(&mut self) -> bool {
-        !self.words("restrict") && self.words("cascade")
-    }
-
-    pub(crate) fn name(&mut self) -> Result<ViewName, Error> {
-        self.list(&Token::Period, Self::identifier).map(ViewName)
-    }
+/// Parses what follows `DROP` and the kind of relation.
+pub(crate) fn dropped(s: &mut Syntax<'_, '_>) -> Result<DropViews, Error> {
+    let (if_exists, names) = (s.words("if exists"), s.list(Syntax::name)?);
+    Ok(DropViews { names, materialized: false, if_exists, cascade: s.cascade() })
 }

@@ -1,14 +1,21 @@
 //! Finds the groups that a policy's condition names and that do not exist.
 
 use std::collections::BTreeSet;
+use std::ops::ControlFlow;
 
-use datafusion::sql::sqlparser::ast::{BinaryOperator, Expr, Query, Statement, Value};
-use datafusion::sql::sqlparser::tokenizer::{Span, Token};
+use datafusion::sql::sqlparser::ast::{
+    BinaryOperator, Expr, FunctionArg, FunctionArgExpr, FunctionArguments, Query, Statement, Value,
+};
+use datafusion::sql::sqlparser::tokenizer::Span;
 use lakewright_catalog::records::AccessRules;
+use lakewright_sql::rewrite::limits;
+use lakewright_sql::walk::visit_expressions;
 
 use super::names::{parse, parts, select_of, PREFIX};
 use crate::relations::access::privileges::is_role;
-use crate::relations::views::tokens::{tokenize, Tokens};
+use crate::relations::names::normalized;
+
+const HAS_ROLE: &str = "pg_has_role";
 
 /// A constant argument of `pg_has_role` that names no group.
 pub(crate) struct UnknownGroup {
@@ -22,21 +29,32 @@ pub(crate) fn unknown_groups(rules: &AccessRules, condition: &str) -> Vec<Unknow
 }
 
 pub(crate) fn unknown_roles(condition: &str, is_known: &dyn Fn(&str) -> bool) -> Vec<UnknownGroup> {
-    let sql = format!("{PREFIX}{condition})");
-    let (tokens, mut admitting) = (tokenize(&sql).unwrap_or_default(), None);
-    let group = |at: usize| {
-        let mut call = Tokens(&tokens[at..]);
-        call.identifier().ok().filter(|name| name == "pg_has_role")?;
-        let mut argument = call.group()?.items().into_iter().nth_back(1)?;
-        let name = argument.string().filter(|name| !is_known(name))?;
-        if argument.symbol(&Token::DoubleColon) {
-            argument.identifier().ok()?;
+    let (sql, mut unknown) = (format!("{PREFIX}{condition})"), Vec::new());
+    let has_call = condition.to_ascii_lowercase().contains(HAS_ROLE);
+    let is_parsed = has_call && limits::check_text(&sql, "generic").is_ok();
+    let Some(Ok(statement)) = is_parsed.then(|| parse(&sql)) else { return unknown };
+    let admitting = admitting_calls(&statement);
+    let _: ControlFlow<()> = visit_expressions(statement.as_ref(), |expr| {
+        if let Some((name, span)) = role_of(expr).filter(|(name, _)| !is_known(name)) {
+            unknown.push(UnknownGroup { name, may_restrict: !admitting.contains(&span) });
         }
-        let calls: &BTreeSet<Span> = admitting.get_or_insert_with(|| admitting_calls(&sql));
-        let may_restrict = !calls.contains(&tokens[at].span);
-        argument.0.is_empty().then_some(UnknownGroup { name, may_restrict })
+        ControlFlow::Continue(())
+    });
+    unknown
+}
+
+/// Returns the constant role of a call of `pg_has_role`, and the position of the call.
+fn role_of(expr: &Expr) -> Option<(String, Span)> {
+    let Expr::Function(call) = expr else { return None };
+    let function = parts(&call.name).pop().filter(|name| normalized(name) == HAS_ROLE)?;
+    let FunctionArguments::List(list) = &call.args else { return None };
+    let FunctionArg::Unnamed(FunctionArgExpr::Expr(role)) = list.args.iter().nth_back(1)? else {
+        return None;
     };
-    (0..tokens.len()).filter_map(group).collect()
+    let role = if let Expr::Cast { expr, .. } = role { expr.as_ref() } else { role };
+    let Expr::Value(constant) = role else { return None };
+    let Value::SingleQuotedString(name) = &constant.value else { return None };
+    Some((name.clone(), function.span))
 }
 
 fn filter_of(query: &Query) -> Option<&Expr> {
@@ -48,9 +66,9 @@ fn is_true(expr: &Expr) -> bool {
 }
 
 /// Returns the positions of the calls whose truth adds rows.
-fn admitting_calls(sql: &str) -> BTreeSet<Span> {
-    let (statement, mut calls) = (parse(sql), BTreeSet::new());
-    let Ok(Statement::Query(query)) = statement.as_deref() else { return calls };
+fn admitting_calls(statement: &Statement) -> BTreeSet<Span> {
+    let mut calls = BTreeSet::new();
+    let Statement::Query(query) = statement else { return calls };
     let mut open: Vec<&Expr> = Vec::from_iter(filter_of(query));
     while let Some(expr) = open.pop() {
         match expr {

@@ -19,7 +19,7 @@ use crate::planning::client::visit_tables;
 use crate::relations::names::normalized;
 use crate::relations::scope::{Scope, SEARCH};
 use crate::relations::views::base;
-use crate::relations::views::tokens::{offset, tokenize, Tokens};
+use crate::relations::views::tokens::{is_keyword, name_of, offset, tokenize};
 
 /// With a closing parenthesis, it makes a statement of a condition.
 pub(super) const PREFIX: &str = "SELECT 1 WHERE (";
@@ -188,17 +188,20 @@ impl Names {
         let _ = statement.as_ref().walk(&mut search);
         let (mut names, tokens) = (search.names, tokenize(condition).unwrap_or_default());
         // The visitor reaches neither join keys nor `table.*` as an argument.
-        for at in 0..tokens.len() {
-            let mut rest = Tokens(&tokens[at..]);
-            if rest.words("natural") {
+        let tokens: Vec<&Token> = tokens.iter().map(|own| &own.token).collect();
+        for (at, token) in tokens.iter().enumerate() {
+            let rest = &tokens[at + 1..];
+            if is_keyword(token, "natural") {
                 (names.lists_columns, names.has_natural_join) = (true, true);
-            } else if rest.words("using") {
-                for column in rest.group().and_then(|g| g.identifiers().ok()).unwrap_or_default() {
+            } else if is_keyword(token, "using") {
+                let list = rest.strip_prefix(&[&Token::LParen]).unwrap_or_default();
+                let list = list.iter().take_while(|own| ***own != Token::RParen);
+                for column in list.filter_map(|own| name_of(own)) {
                     let levels = vec![Level::unknown()];
                     names.references.push(Reference { column, levels, ..Reference::default() });
                 }
-            } else if let Ok(column) = rest.identifier() {
-                if rest.symbol(&Token::Period) && rest.symbol(&Token::Mul) {
+            } else if let Some(column) = name_of(token) {
+                if rest.starts_with(&[&Token::Period, &Token::Mul]) {
                     names.lists_columns = true;
                     names.references.push(Reference { column, ..Reference::default() });
                 }

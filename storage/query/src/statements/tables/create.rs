@@ -1,0 +1,147 @@
+//! Creates a table from the definitions of its columns, and from those that `LIKE` copies.
+
+use arrow_schema::Field;
+use futures::FutureExt as _;
+use lakewright_catalog::records::Exposure;
+use lakewright_proto::{quote, Error};
+
+use super::definition::{Column, Columns, Included, Like, NewConstraint, Rule};
+use super::execute::{exists, Execution};
+use super::{constraints, queries};
+use crate::relations::tables::definition::Constraint;
+use crate::relations::tables::listing::ConstraintKind;
+use crate::relations::tables::rows::Rows;
+use crate::relations::views::{invalid, SavedView};
+
+fn require_new<'a>(
+    view: &SavedView,
+    mut names: impl Iterator<Item = &'a String>,
+) -> Result<(), Error> {
+    names
+        .find(|name| view.position(name).is_some())
+        .map_or(Ok(()), |own| Err(exists("column", own)))
+}
+
+impl Execution<'_> {
+    /// Adds a table without rows.
+    pub(super) async fn create_declared(
+        &mut self,
+        (key, mut view): (&str, SavedView),
+        columns: &Columns,
+    ) -> Result<(), Error> {
+        let (mut fields, mut declared) = (Vec::new(), 0);
+        for like in &columns.likes {
+            self.append(&mut view, &mut fields, &columns.all[declared..like.position]).await?;
+            self.copy_columns(&mut view, &mut fields, like).boxed().await?;
+            declared = like.position;
+        }
+        self.append(&mut view, &mut fields, &columns.all[declared..]).await?;
+        if fields.is_empty() {
+            return Err(invalid("a table must have at least one column"));
+        }
+        let mut rows = Rows::empty(&self.reader.scope, self.host, key, &fields)?;
+        rows.is_seed = columns.likes.is_empty();
+        let query = Exposure::digest(&view.select(|_| None, ""));
+        let table = view.table.get_or_insert_default();
+        table.query = Some(query);
+        table.imply(&columns.constraints);
+        let view = view.with_rows(rows);
+        let planner = queries::writing(&self.reader.scope)?;
+        constraints::verify(&planner, (key, &view), view.constraints(), None).boxed().await?;
+        self.put(key.to_owned(), view);
+        for like in &columns.likes {
+            self.copy_constraints(key, like).boxed().await?;
+        }
+        self.constrain(key, &columns.named).boxed().await.map(drop)
+    }
+
+    async fn append(
+        &mut self,
+        view: &mut SavedView,
+        fields: &mut Vec<Field>,
+        new: &[Column],
+    ) -> Result<(), Error> {
+        require_new(view, new.iter().map(|own| &own.name))?;
+        self.declare(view, fields, new).boxed().await
+    }
+
+    /// Returns the source of `LIKE` with its key, if it is a SQL table or a view.
+    fn source_of(&self, like: &Like) -> Result<Option<(String, SavedView)>, Error> {
+        let (scope, (schema, name)) =
+            (&self.reader.scope, like.source.split(&self.reader.scope.slug)?);
+        let found = scope.view_named(schema.or(scope.listed_schema_of(name)?), name)?;
+        Ok(found.map(|(key, view)| (key, SavedView::clone(&view))))
+    }
+
+    async fn copy_columns(
+        &mut self,
+        view: &mut SavedView,
+        fields: &mut Vec<Field>,
+        like: &Like,
+    ) -> Result<(), Error> {
+        let parts: Vec<_> = like.source.0.iter().map(|part| quote::identifier(part)).collect();
+        let copy = self.scratch(format!("SELECT * FROM {}", parts.join(".")), false).await?;
+        require_new(view, copy.columns.iter().map(|(name, _)| name))?;
+        fields.extend(self.rows_of("", &copy)?.fields(&copy)?);
+        let (table, typed) = (view.table.get_or_insert_default(), copy.table.unwrap_or_default());
+        table.types.resize(view.columns.len(), String::new());
+        table.types.extend(typed.types);
+        table.imply(&typed.constraints);
+        view.columns.extend(copy.columns);
+        table.types.resize(view.columns.len(), String::new());
+        view.type_names.extend(copy.type_names);
+
+        let Some((key, source)) = self.source_of(like)? else { return Ok(()) };
+        let includes = |option| like.included.contains(&option);
+        if includes(Included::Comments) {
+            view.comments.extend(source.comments.clone());
+        }
+        if includes(Included::NotNull) {
+            let required = self.views.constraints_of(&key).not_null;
+            let not_null = |name: &String| Constraint::not_null(&quote::identifier(name));
+            table.imply(&required.iter().map(not_null).collect::<Vec<_>>());
+        }
+        if let Some(own) = source.table.as_ref().filter(|_| includes(Included::Defaults)) {
+            table.defaults.extend(own.defaults.clone());
+        }
+        let (defaults, identity) = (includes(Included::Defaults), includes(Included::Identity));
+        self.copy_generators(&source, view, defaults, identity)
+    }
+
+    /// As in PostgreSQL, checks keep their names, keys and indexes get new ones, and foreign keys
+    /// are not copied.
+    async fn copy_constraints(&mut self, key: &str, like: &Like) -> Result<(), Error> {
+        let Some((source, _)) = self.source_of(like)? else { return Ok(()) };
+        let includes = |option| like.included.contains(&option);
+        for own in self.views.constraints_of(&source).named {
+            let new = |name, rule, columns: &[String]| NewConstraint {
+                name,
+                columns: columns.iter().map(|name| quote::identifier(name)).collect(),
+                rule,
+                options: own.options,
+            };
+            let name = match &own.kind {
+                ConstraintKind::Check(sql) if includes(Included::Checks) => {
+                    let check = new(Some(own.name.clone()), Rule::Check(sql.clone()), &[]);
+                    self.constrain(key, &[check]).boxed().await?.pop()
+                }
+                ConstraintKind::Primary(columns) if includes(Included::Indexes) => {
+                    self.constrain(key, &[new(None, Rule::Primary, columns)]).boxed().await?.pop()
+                }
+                ConstraintKind::Unique(columns) if includes(Included::Indexes) => {
+                    self.constrain(key, &[new(None, Rule::Unique, columns)]).boxed().await?.pop()
+                }
+                ConstraintKind::Index(index) if includes(Included::Indexes) => {
+                    Some(self.add_index(key, None, index).boxed().await?)
+                }
+                _ => None,
+            };
+            if let Some((name, text)) =
+                name.zip(own.comment).filter(|_| includes(Included::Comments))
+            {
+                self.definition_mut(key).remarks.insert(name, text);
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,143 @@
+//! The statements for indexes. A table only records them, and enforces the unique ones.
+
+use futures::FutureExt as _;
+use lakewright_proto::{Error, ErrorCode, Feature};
+
+use super::definition::{CreateIndex, NewConstraint, Rule};
+use super::execute::{exists, Execution};
+use crate::relations::tables::constraints::{column_named, column_uses};
+use crate::relations::tables::definition::{Constraint, Index, IndexPart};
+use crate::relations::tables::listing::free_name;
+use crate::relations::views::saved::Pending;
+use crate::relations::views::SavedView;
+use crate::statements::views::statement::ViewName;
+
+/// Returns the name that PostgreSQL would choose, or that of the same index.
+fn default_name(view: &SavedView, key: &str, index: &Index) -> String {
+    let word = |part: &IndexPart| {
+        let function = part.sql.split_once('(').and_then(|(name, _)| column_named(name));
+        let mut columns = column_uses(&part.sql).into_iter().map(|(name, _)| name);
+        let cast = columns.next().filter(|_| !part.sql.contains(' '));
+        column_named(&part.sql).or(function).or(cast).unwrap_or_else(|| "expr".to_owned())
+    };
+    let included = index.included.iter().filter_map(|sql| column_named(sql));
+    let words: Vec<_> = index.parts.iter().map(word).chain(included).collect();
+    let unique = Constraint::Unique(index.key());
+    free_name(&format!("{}_{}_idx", view.address(key).1, words.join("_")), |name| {
+        view.table.as_ref().is_some_and(|table| match table.indexes.get(name) {
+            Some(other) => other != index,
+            None => table
+                .named
+                .get(name)
+                .is_some_and(|own| !index.is_unique || own.constraint != unique),
+        })
+    })
+}
+
+impl Execution<'_> {
+    pub(super) async fn create_index(&mut self, new: &CreateIndex) -> Result<(), Error> {
+        let (key, mut view) = self.saved(&new.table)?;
+        if view.is_mart() {
+            // dbt creates the indexes that it misses instead of refreshing the view.
+            view.pending = Some(Pending::Query);
+        }
+        let named = view.table.as_ref().zip(new.name.as_ref());
+        let is_known = named.is_some_and(|(table, name)| table.has_name(name));
+        self.put(key.clone(), view);
+        if !(is_known && new.if_not_exists) {
+            self.add_index(&key, new.name.as_ref(), &new.index).boxed().await?;
+        }
+        Ok(())
+    }
+
+    /// Returns the index's name. Release 1.0 accepts any index that is not unique, so one with the
+    /// name of another replaces it, and one that cannot exist is not recorded.
+    pub(super) async fn add_index(
+        &mut self,
+        key: &str,
+        name: Option<&String>,
+        index: &Index,
+    ) -> Result<String, Error> {
+        let view = &self.views.all[key];
+        let name = name.cloned().unwrap_or_else(|| default_name(view, key, index));
+        let mut columns = index.parts.iter().filter_map(|part| column_named(&part.sql));
+        let is_recorded = view.table.as_ref().is_some_and(|table| !table.named.contains_key(&name))
+            && columns.all(|column| view.position(&column).is_some())
+            && self.reader.scope.catalog.supports(Feature::TableDefinitions)?;
+        if index.is_unique {
+            let unique = NewConstraint {
+                name: Some(name.clone()),
+                columns: index.key(),
+                rule: Rule::Unique,
+                options: Default::default(),
+            };
+            self.constrain(key, &[unique]).boxed().await?;
+        }
+        if is_recorded {
+            self.definition_mut(key).indexes.insert(name.clone(), index.clone());
+        }
+        Ok(name)
+    }
+
+    /// Returns the keys of the tables that have an index or a key with this name, and that name
+    /// without its schema.
+    pub(super) fn tables_with_index<'n>(
+        &self,
+        name: &'n ViewName,
+    ) -> Result<(Vec<String>, &'n str), Error> {
+        let (scope, mut keys) = (&self.reader.scope, Vec::new());
+        let (schema, name) = name.split(&scope.slug)?;
+        for (key, view) in &self.views.all {
+            let Some(table) = &view.table else { continue };
+            if table.has_index(name) || table.named.get(name).is_some_and(|own| own.is_primary) {
+                let own = view.address(key).1;
+                let found = scope.view_named(schema.or(scope.listed_schema_of(own)?), own)?;
+                keys.extend(found.map(|(found, _)| found).filter(|found| found == key));
+            }
+        }
+        Ok((keys, name))
+    }
+
+    /// Any name is accepted, because the indexes of materialized views are not recorded.
+    pub(super) fn drop_index(&mut self, name: &ViewName) -> Result<(), Error> {
+        let (keys, name) = self.tables_with_index(name)?;
+        for key in keys {
+            if self.views.all[&key].table.as_ref().is_some_and(|table| table.has_index(name)) {
+                self.definition_mut(&key).drop_constraint(name);
+            }
+        }
+        Ok(())
+    }
+
+    pub(super) fn rename_index(
+        &mut self,
+        name: &ViewName,
+        if_exists: bool,
+        new: &str,
+    ) -> Result<(), Error> {
+        let (keys, name) = self.tables_with_index(name)?;
+        if keys.is_empty() && !if_exists {
+            return Err(no_index(name));
+        }
+        keys.iter().try_for_each(|key| self.rename_constraint(key, name, new))
+    }
+
+    /// Renames a constraint or an index. Foreign keys refer to it by its ID.
+    pub(super) fn rename_constraint(
+        &mut self,
+        key: &str,
+        old: &str,
+        new: &str,
+    ) -> Result<(), Error> {
+        let table = self.definition_mut(key);
+        if table.has_name(new) {
+            return Err(exists("constraint", new));
+        }
+        table.rename_constraint(old, new);
+        Ok(())
+    }
+}
+
+pub(super) fn no_index(name: &str) -> Error {
+    Error::new(ErrorCode::NotFound, format!("index {name} does not exist"))
+}
