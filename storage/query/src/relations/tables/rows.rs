@@ -361,7 +361,7 @@ impl Rows {
 
     /// Deletes rows by their addresses.
     pub(crate) fn delete(&mut self, addresses: &RoaringTreemap) -> Result<(), Error> {
-        let parts = self.addressed.take().unwrap_or_default();
+        let Some(parts) = self.addressed.take() else { return Ok(()) };
         let (mut positions, mut numbers) = (vec![RoaringTreemap::new(); parts.len()], Vec::new());
         for address in addresses {
             if address & IN_MEMORY != 0 {
