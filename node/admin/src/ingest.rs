@@ -1,16 +1,19 @@
-//! Flight SQL bulk ingestion. Rows are staged as uploaded files and then loaded in a transaction.
+//! Bulk ingestion into Silver. Rows are staged as uploaded files and then loaded in a transaction.
 
+mod conversions;
 mod load;
 mod losses;
 mod staging;
 
+use arrow_schema::Fields;
 use futures::TryStreamExt as _;
 use lakewright_actors::packs::infer::table_name;
-use lakewright_catalog::records::{Connector, Role};
-use lakewright_flight::{BulkIngest, IfExists, Rows, Target};
+use lakewright_catalog::command::Command;
+use lakewright_catalog::records::{Alert, Connector, Role};
+use lakewright_flight::{BulkIngest, Ingested, Rows};
 use lakewright_load::{delete_upload, Bulk, Lake};
 use lakewright_proto::{async_impl, invalid, Error, ErrorCode, Feature, Layer, TenantId};
-use lakewright_query::tables::Seed;
+use lakewright_query::tables::{IfExists, Seed, Target};
 use lakewright_server::auth::{authorize, Action, Authenticator, Principal};
 use lakewright_storage::paths;
 use serde_json::Value;
@@ -19,6 +22,7 @@ use uuid::Uuid;
 use super::access::Caller;
 use super::data::packs::seeds::SEED_LOAD;
 use super::service::AdminService;
+use conversions::Conversions;
 use losses::Losses;
 use staging::{unfit, Upload};
 
@@ -68,7 +72,7 @@ impl AdminService {
 }
 
 impl Loader {
-    async fn load(&self, by: Principal, to: Target, rows: Rows) -> Result<u64, Error> {
+    async fn load(&self, by: Principal, to: Target, rows: Rows) -> Result<Ingested, Error> {
         if by.tenant_slug == SYSTEM {
             return Err(invalid(
                 "cannot load data into the system tenant; use a token for another tenant",
@@ -133,9 +137,10 @@ impl Loader {
         name: &str,
         mut upload: Upload,
         mut rows: Rows,
-    ) -> Result<u64, Error> {
-        let mut losses = Losses::default();
+    ) -> Result<Ingested, Error> {
+        let (mut losses, mut fields) = (Losses::default(), Fields::empty());
         while let Some(batch) = rows.try_next().await? {
+            fields = batch.schema_ref().fields().clone();
             upload.take(&batch).await?;
             losses.observe(&batch).map_err(unfit)?;
         }
@@ -153,12 +158,35 @@ impl Loader {
         let replaces = to.existing == IfExists::Replace;
         let bulk =
             Bulk { table: &table, upload: name, rows: sent, replaces, summary: self.summary };
-        bulk.load(lake, &check).await?;
+        let columns = bulk.load(lake, &check).await?;
+        // The rows of a seed are only a copy of those of its table.
+        if self.summary.is_some() {
+            return Ok(Ingested { rows: sent, notices: Vec::new() });
+        }
+        let conversions = Conversions::of(&fields, &columns);
+        let mut alerts = losses.alerts(by.tenant_id, &to.table);
+        let mut notices: Vec<_> = alerts.iter().map(|alert| alert.message.clone()).collect();
+        notices.extend(conversions.notice(&to.table));
+        alerts.extend(conversions.alert(by.tenant_id, &to.table));
         // The rows have committed, so an error would make the client send them twice.
-        if let Err(e) = losses.report(&self.admin, by.tenant_id, &to.table).await {
+        if let Err(e) = self.raise(by.tenant_id, alerts).await {
             tracing::warn!(table = %to.table, error = %e, "cannot report changed values");
         }
-        Ok(sent)
+        Ok(Ingested { rows: sent, notices })
+    }
+
+    /// Raises each alert that is not already open.
+    async fn raise(&self, tenant: TenantId, alerts: Vec<Alert>) -> Result<(), Error> {
+        for alert in alerts {
+            let is_same = |open: &Alert| {
+                (&open.kind, &open.subject, &open.message)
+                    == (&alert.kind, &alert.subject, &alert.message)
+            };
+            if !self.admin.unresolved(tenant, i64::MIN)?.iter().any(is_same) {
+                self.admin.services().catalog.propose("node", Command::RaiseAlert(alert)).await?;
+            }
+        }
+        Ok(())
     }
 }
 
@@ -170,7 +198,7 @@ impl BulkIngest for BulkIngestEndpoint {
         Ok(is_there && self.loader.upload_connector(tenant, table)?.is_some())
     }
 
-    async fn take(&self, token: &str, to: Target, rows: Rows) -> Result<u64, Error> {
+    async fn take(&self, token: &str, to: Target, rows: Rows) -> Result<Ingested, Error> {
         let by = self.authenticator.bearer(token)?;
         self.loader.admin.denials().audit(&by, "bulk_ingest", Self::admit(&by))?;
         self.loader.load(by, to, rows).await

@@ -18,7 +18,7 @@ mod upload;
 use lakewright_proto::{invalid, Error, ErrorCode};
 
 pub use client::{Client, Events};
-pub use commit::bulk::Bulk;
+pub use commit::bulk::{Bulk, LoadedColumn};
 pub use decide::infer;
 pub use find::arguments::{find, Found};
 pub use find::LocalFile;

@@ -1,4 +1,4 @@
-//! Reports the values that a bulk ingestion cannot store. Its response has no field for a notice.
+//! Finds the values of a bulk ingestion that Silver cannot store.
 
 use std::collections::BTreeSet;
 
@@ -8,11 +8,8 @@ use arrow_array::types::{Float64Type, Int64Type, IntervalMonthDayNanoType};
 use arrow_array::{make_array, Array as _, ArrayRef, RecordBatch};
 use arrow_schema::TimeUnit::Nanosecond;
 use arrow_schema::{ArrowError, DataType, IntervalUnit};
-use lakewright_catalog::command::Command;
 use lakewright_catalog::records::Alert;
-use lakewright_proto::{Error, TenantId};
-
-use crate::service::AdminService;
+use lakewright_proto::TenantId;
 
 /// The names of the affected columns.
 #[derive(Default)]
@@ -58,13 +55,7 @@ impl Losses {
         Ok(())
     }
 
-    /// Raises each alert that is not already open for the table.
-    pub async fn report(
-        self,
-        admin: &AdminService,
-        tenant: TenantId,
-        table: &str,
-    ) -> Result<(), Error> {
+    pub fn alerts(self, tenant: TenantId, table: &str) -> Vec<Alert> {
         let list = |names: BTreeSet<String>| Vec::from_iter(names).join(", ");
         let mut alerts = Vec::new();
         if !self.non_finite.is_empty() {
@@ -82,12 +73,6 @@ impl Losses {
             );
             alerts.push(Alert::new(tenant, "nanoseconds_truncated", table, text));
         }
-        for alert in alerts {
-            let open = admin.unresolved(tenant, i64::MIN)?;
-            if !open.iter().any(|other| other.kind == alert.kind && other.subject == table) {
-                admin.services().catalog.propose("node", Command::RaiseAlert(alert)).await?;
-            }
-        }
-        Ok(())
+        alerts
     }
 }

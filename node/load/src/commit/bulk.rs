@@ -1,11 +1,12 @@
 //! Loads rows that bulk ingestion has staged as an upload.
 
 use lakewright_actors::packs::infer::keys::Identity;
-use lakewright_actors::packs::infer::stored::extend_pack;
-use lakewright_actors::packs::infer::Table;
-use lakewright_actors::transaction::Transaction;
+use lakewright_actors::packs::infer::stored::{extend_pack, Stored};
+use lakewright_actors::packs::infer::{Kind, Table};
+use lakewright_actors::transaction::{self, Transaction};
 use lakewright_catalog::records::OperationKind;
 use lakewright_proto::{boxed, Error, ErrorCode};
+use lakewright_storage::pack::{FieldDef, FieldType};
 use serde_json::json;
 
 use super::{abandon, wait};
@@ -27,6 +28,25 @@ pub struct Bulk<'a> {
     pub summary: Option<&'a str>,
 }
 
+/// A column that has received values.
+pub struct LoadedColumn {
+    /// The name under which they were sent.
+    pub sent: String,
+    /// Its name in the table.
+    pub name: String,
+    /// Its type.
+    pub kind: FieldType,
+    /// The type that its earlier rows had, if the table keeps them.
+    pub earlier: Option<FieldType>,
+}
+
+struct Written {
+    /// The hash of any new pack version.
+    pinned: Option<String>,
+    rejected: u64,
+    columns: Vec<LoadedColumn>,
+}
+
 impl Bulk<'_> {
     /// Loads the rows in a transaction. `check` runs once the table is locked.
     ///
@@ -37,7 +57,7 @@ impl Bulk<'_> {
         &self,
         lake: &Lake,
         check: &(dyn Fn() -> Result<(), Error> + Sync),
-    ) -> Result<(), Error> {
+    ) -> Result<Vec<LoadedColumn>, Error> {
         let (name, sent) = (&self.table.name, self.rows);
         let summary =
             self.summary.map_or_else(|| format!("bulk ingestion of {sent} rows"), str::to_owned);
@@ -52,13 +72,13 @@ impl Bulk<'_> {
         lake: &Lake,
         mut transaction: Transaction,
         check: &(dyn Fn() -> Result<(), Error> + Sync),
-    ) -> Result<(), Error> {
+    ) -> Result<Vec<LoadedColumn>, Error> {
         let (name, sent) = (&self.table.name, self.rows);
         let written = match check() {
             Ok(()) => Box::pin(self.write(lake, &mut transaction)).await,
             Err(e) => Err(e),
         };
-        let (pinned, rejected) = match written {
+        let Written { pinned, rejected, columns } = match written {
             Ok(written) => written,
             Err(e) => return Err(abandon(transaction, e).await),
         };
@@ -79,35 +99,68 @@ impl Bulk<'_> {
                  `lakewright deadletter list`"
             )));
         }
-        Ok(())
+        Ok(columns)
     }
 
-    /// Returns the hash of any new pack version, and the number of rejected rows.
-    async fn write(
-        &self,
-        lake: &Lake,
-        transaction: &mut Transaction,
-    ) -> Result<(Option<String>, u64), Error> {
-        let to = Destination::find(lake, &self.table.name, false)?;
-        let known = to.stored.as_ref().map(|stored| stored.files.clone()).unwrap_or_default();
-        let mut files = extend_pack(self.table, known, true)?.files;
-        let (target, row_keys) = match &to.stored {
-            Some(stored) => {
-                let is_declared = stored.identity == Identity::Declared;
-                (stored.clone(), !is_declared && to.row_keys().unwrap_or(true))
-            }
-            None => {
-                let target = to.bind(lake, files.unwrap_or_default())?;
-                files = Some(target.files.clone());
-                (target, true)
-            }
+    /// Gives the columns the types that were sent, unless a user has chosen theirs.
+    fn retype(&self, lake: &Lake, to: &mut Destination, target: &mut Stored) -> Result<(), Error> {
+        let differs = |def: &&FieldDef| {
+            target.field_of(def, self.table).is_some_and(|(_, field)| {
+                // pandas sends a column without values as text or as floats.
+                let has_type = self.rows == 0 || field.nulls < self.table.records;
+                has_type && field.kind != Kind::from(def.kind)
+            })
         };
-        let pinned = match files {
-            Some(files) => Some(lake.host.store_pack(files, None, false).await?),
-            None => None,
+        let names: Vec<String> =
+            target.entity.fields().iter().filter(differs).map(|def| def.name.clone()).collect();
+        if names.is_empty() {
+            return Ok(());
+        }
+        to.loads = transaction::loads(&lake.services.catalog.view(), lake.tenant, &to.name)?;
+        target.declare_types(&to.retyped_columns(lake)?)?;
+        target.infer_types(self.table, |name| names.contains(name))
+    }
+
+    fn columns(&self, old: Option<&Stored>, new: &Stored) -> Vec<LoadedColumn> {
+        let old = old.filter(|_| !self.replaces).map_or(&[][..], |old| old.entity.fields());
+        let loaded = |def: &FieldDef| {
+            Some(LoadedColumn {
+                sent: new.field_of(def, self.table)?.1.from.clone(),
+                name: def.name.clone(),
+                kind: def.kind,
+                earlier: old.iter().find(|was| was.name == def.name).map(|was| was.kind),
+            })
         };
+        new.entity.fields().iter().filter_map(loaded).collect()
+    }
+
+    async fn write(&self, lake: &Lake, transaction: &mut Transaction) -> Result<Written, Error> {
+        let mut to = Destination::find(lake, &self.table.name, false)?;
         // Until all nodes are upgraded, the run itself deletes the old rows.
         let is_atomic = lake.is_upgraded()?;
+        let revises = self.replaces && is_atomic && to.stored.is_some();
+        let (target, row_keys) = match to.stored.clone() {
+            Some(mut target) => {
+                if revises {
+                    self.retype(lake, &mut to, &mut target)?;
+                }
+                if let Some(files) = extend_pack(self.table, target.files.clone(), true)?.files {
+                    target.update(files)?;
+                }
+                let is_declared = target.identity == Identity::Declared;
+                (target, !is_declared && to.row_keys().unwrap_or(true))
+            }
+            None => {
+                let files = extend_pack(self.table, Vec::new(), true)?.files;
+                (to.bind(lake, files.unwrap_or_default())?, true)
+            }
+        };
+        let columns = self.columns(to.stored.as_ref(), &target);
+        let mut pinned = None;
+        if to.stored.as_ref().is_none_or(|stored| stored.files != target.files) {
+            let revised = revises.then_some(to.name.as_str());
+            pinned = Some(lake.host.store_pack(target.files.clone(), revised, false).await?);
+        }
         let mode = if self.replaces && !is_atomic { "replacement" } else { "changes" };
         let stream = stream(&target.entity, None);
         let config = json!({
@@ -115,7 +168,7 @@ impl Bulk<'_> {
             "mode": mode, "row_keys": row_keys, "settle_ms": 0, "poll_ms": 10,
         });
         let connector = to.connect(lake, &config).await?;
-        let current = to.table.and_then(|table| table.pack).filter(|_| self.replaces && is_atomic);
+        let current = to.table.and_then(|table| table.pack).filter(|_| revises);
         if let Some(current) = &current {
             Box::pin(transaction.replace(pinned.as_ref().unwrap_or(current), &connector)).await?;
         } else if let Some(hash) = &pinned {
@@ -128,6 +181,6 @@ impl Bulk<'_> {
                 format!("only {} of {} staged rows could be read", counts.read, self.rows);
             return Err(Error::new(ErrorCode::Unavailable, message));
         }
-        Ok((pinned, counts.rejected))
+        Ok(Written { pinned, rejected: counts.rejected, columns })
     }
 }
