@@ -21,9 +21,7 @@ pub use session::command::{Command, SessionCommand, WRITES};
 pub use session::control::Status;
 pub use session::options::{Options, SetOptionError};
 pub use session::settings::Assignment;
-pub use state::{
-    BulkIngest, FlightParts, IfExists, ReadBarrier, Rows, SqlService, Target, ViewStore,
-};
+pub use state::{BulkIngest, FlightParts, Ingested, ReadBarrier, Rows, SqlService, ViewStore};
 
 #[cfg(test)]
 mod tests;

@@ -8,7 +8,7 @@ use arrow_array::RecordBatch;
 use async_trait::async_trait;
 use futures::stream::BoxStream;
 use lakewright_proto::{Error, Layer, TenantId};
-use lakewright_query::tables::{Draft, WriteStatement, Written};
+use lakewright_query::tables::{Draft, Target, WriteStatement, Written};
 use lakewright_query::views::ViewStatement;
 use lakewright_query::{QueryEngine, QuerySession};
 use tokio_util::sync::CancellationToken;
@@ -30,36 +30,22 @@ pub trait ReadBarrier: Send + Sync + 'static {
     async fn catch_up(&self) -> Result<(), Error>;
 }
 
-/// The ingestion mode for a table that already exists.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum IfExists {
-    /// Fail without writing.
-    Refuse,
-    /// Append to the existing rows.
-    Append,
-    /// Replace the existing rows.
-    Replace,
-}
-
-/// The target of a bulk ingestion.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Target {
-    /// The table.
-    pub table: String,
-    /// Whether to create the table if it is missing.
-    pub create_if_missing: bool,
-    /// The mode if the table exists.
-    pub existing: IfExists,
+/// The outcome of a bulk ingestion into Silver.
+pub struct Ingested {
+    /// The number of rows.
+    pub rows: u64,
+    /// How the table differs from what was sent.
+    pub notices: Vec<String>,
 }
 
 /// The batches sent by a client.
 pub type Rows = BoxStream<'static, Result<RecordBatch, Error>>;
 
-/// Handles bulk ingestion.
+/// Handles bulk ingestion into Silver.
 #[async_trait]
 pub trait BulkIngest: Send + Sync + 'static {
-    /// Ingests rows as the token's user and returns their count once they are queryable.
-    async fn take(&self, token: &str, to: Target, rows: Rows) -> Result<u64, Error>;
+    /// Ingests rows as the token's user and returns once they are queryable.
+    async fn take(&self, token: &str, to: Target, rows: Rows) -> Result<Ingested, Error>;
 
     /// Returns whether the table exists and was created by bulk ingestion.
     fn was_sent(&self, tenant: TenantId, table: &str) -> Result<bool, Error>;

@@ -1,5 +1,5 @@
-//! Deferred table drops. pandas replaces a table with `DROP TABLE` followed by ingestion. The
-//! session combines the two into an atomic replacement.
+//! pandas replaces a table with `DROP TABLE` followed by ingestion. For a Silver table, the session
+//! defers the drop and combines the two into an atomic replacement.
 
 use std::collections::BTreeMap;
 
@@ -12,6 +12,8 @@ pub(crate) struct PendingDrops {
     pub(crate) has_transaction: bool,
     /// Whether ingestion was attempted for each table. If so, the client has seen it fail.
     tables: BTreeMap<String, bool>,
+    /// The SQL table that was dropped last, whose replacement is a SQL table too.
+    sql_table: Option<String>,
 }
 
 impl PendingDrops {
@@ -24,6 +26,19 @@ impl PendingDrops {
         }
         self.tables.insert(table.to_owned(), false);
         Ok(())
+    }
+
+    pub(crate) fn is_pending(&self, table: &str) -> bool {
+        self.tables.contains_key(table)
+    }
+
+    /// Records that a statement has dropped a SQL table.
+    pub(crate) fn note_sql_drop(&mut self, table: &str) {
+        self.sql_table = Some(table.to_owned());
+    }
+
+    pub(crate) fn was_sql_table(&self, table: &str) -> bool {
+        self.sql_table.as_deref() == Some(table)
     }
 
     /// Records an ingestion attempt and returns whether the table has a pending drop.

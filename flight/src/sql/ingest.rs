@@ -1,19 +1,42 @@
-//! Bulk ingestion through `adbc_ingest` and plain Flight DoPut.
+//! Bulk ingestion through `adbc_ingest` and plain Flight DoPut, into Silver or into a SQL table.
 
 use arrow_array::RecordBatch;
 use arrow_flight::decode::{DecodedPayload, FlightDataDecoder};
 use arrow_flight::error::FlightError;
 use arrow_flight::sql::server::{DoPutError, PeekableFlightDataStream};
 use arrow_flight::sql::CommandStatementIngest;
-use futures::{StreamExt as _, TryStreamExt as _};
-use lakewright_proto::{invalid, Error, Layer};
+use futures::{stream, StreamExt as _, TryStreamExt as _};
+use lakewright_proto::{invalid, quote, reasons, Error, ErrorCode, Layer};
+use lakewright_query::tables::{IfExists, Target, WriteStatement};
+use lakewright_query::QuerySession;
 use tonic::{Request, Status};
 
 use super::calls::FlightSql;
-use super::service::read_only;
+use crate::execution::ticket::Use;
 use crate::session::auth::{credentials, Credentials};
 use crate::session::store::Caller;
-use crate::state::{FlightState, IfExists, Rows, Target};
+use crate::state::{FlightState, Rows};
+
+/// The option, of a session or of one call, that selects the kind of a new table.
+const TARGET_OPTION: &str = "ingest_target";
+const SILVER: &str = "silver";
+const SQL: &str = "sql";
+const TEMPORARY: &str = "pg_temp";
+
+/// What a client asks for.
+pub(crate) struct Ingestion {
+    schema: Option<String>,
+    /// The call's own [`TARGET_OPTION`].
+    prefers_sql: Option<bool>,
+    to: Target,
+}
+
+/// Where the rows go.
+enum Route {
+    Silver,
+    /// A SQL table, in this schema or on the search path.
+    Sql(Option<String>),
+}
 
 /// Explains a DoPut request that names no target. Reporting success for an empty request would
 /// hide that a table was not created or replaced.
@@ -28,18 +51,21 @@ pub(super) fn incomplete(error: &DoPutError) -> Error {
     })
 }
 
-/// Validates an ingest command and returns its target.
-pub(crate) fn target(requested: CommandStatementIngest, catalog: &str) -> Result<Target, Error> {
-    const SILVER: &str = "silver";
-    if requested.temporary {
-        return Err(invalid("temporary tables are not supported"));
-    }
+/// Validates an ingest command.
+pub(crate) fn target(requested: CommandStatementIngest, catalog: &str) -> Result<Ingestion, Error> {
     if requested.catalog.as_deref().is_some_and(|c| !c.is_empty() && c != catalog) {
         return Err(invalid(format!("tables can be created only in catalog {catalog}")));
     }
-    if requested.schema.as_deref().is_some_and(|s| !s.is_empty() && s != SILVER) {
-        return Err(invalid(format!("tables can be created only in schema {SILVER}")));
+    let mut schema = requested.schema.filter(|schema| !schema.is_empty());
+    if requested.temporary && schema.get_or_insert_with(|| TEMPORARY.to_owned()) != TEMPORARY {
+        return Err(invalid(format!("a temporary table belongs to schema {TEMPORARY}")));
     }
+    let prefers_sql = match requested.options.get(TARGET_OPTION) {
+        None => None,
+        Some(kind) if kind.eq_ignore_ascii_case(SQL) => Some(true),
+        Some(kind) if kind.eq_ignore_ascii_case(SILVER) => Some(false),
+        Some(_) => return Err(invalid(format!("{TARGET_OPTION} must be {SILVER} or {SQL}"))),
+    };
     // These are Flight SQL's enum values. Unspecified means fail.
     let (missing, existing) =
         requested.table_definition_options.map_or((0, 0), |o| (o.if_not_exist, o.if_exists));
@@ -48,65 +74,192 @@ pub(crate) fn target(requested: CommandStatementIngest, catalog: &str) -> Result
         3 => IfExists::Replace,
         _ => IfExists::Refuse,
     };
-    Ok(Target { table: requested.table, create_if_missing: missing == 1, existing })
+    let to = Target { table: requested.table, create_if_missing: missing == 1, existing };
+    Ok(Ingestion { schema, prefers_sql, to })
 }
 
 /// Parses a suffix of `[catalog, schema, table]` as a create-or-append target.
-pub(crate) fn target_at(mut path: Vec<String>, catalog: &str) -> Result<Target, Error> {
+pub(crate) fn target_at(mut path: Vec<String>, catalog: &str) -> Result<Ingestion, Error> {
     let (Some(table), schema, named, None) = (path.pop(), path.pop(), path.pop(), path.pop())
     else {
         return Err(invalid("DoPut requires a Flight SQL command or a table path"));
     };
     let requested = CommandStatementIngest { table, schema, catalog: named, ..Default::default() };
-    Ok(Target {
-        create_if_missing: true,
-        existing: IfExists::Append,
-        ..target(requested, catalog)?
-    })
+    let mut ingestion = target(requested, catalog)?;
+    (ingestion.to.create_if_missing, ingestion.to.existing) = (true, IfExists::Append);
+    Ok(ingestion)
+}
+
+fn prefers_sql(caller: &Caller) -> bool {
+    caller.state.options().settings.get(TARGET_OPTION).is_some_and(|kind| kind == SQL)
+}
+
+fn has_silver(session: &QuerySession, table: &str) -> bool {
+    session.table_schema(Layer::Silver, table).is_ok()
 }
 
 impl FlightState {
-    /// Marks a table for replacement.
-    pub(super) fn drop_table(&self, caller: &Caller, table: &str) -> Result<(), Error> {
+    fn current_session(&self, caller: &Caller) -> Result<QuerySession, Error> {
+        let claims = self.new_claims(caller, Use::Handle, String::new(), None, None);
+        self.open_session(caller, &claims, None, None)
+    }
+
+    /// Returns whether a Silver table takes bulk ingestion. Released programs then mean it by its
+    /// bare name, even if a SQL table, such as a model of it, has the same.
+    fn takes_ingestion(&self, caller: &Caller, table: &str) -> bool {
+        let tables = self.tables.as_ref();
+        tables.is_some_and(|all| all.was_sent(caller.tenant_id, table).is_ok_and(|was| was))
+    }
+
+    fn route(&self, caller: &Caller, ingestion: &Ingestion) -> Result<Route, Error> {
+        let Ingestion { schema, to, .. } = ingestion;
+        let prefers_sql = ingestion.prefers_sql.unwrap_or_else(|| prefers_sql(caller));
+        match schema.as_deref() {
+            Some(SILVER) => return Ok(Route::Silver),
+            Some(_) => return Ok(Route::Sql(schema.clone())),
+            None if caller.state.dropped.lock().is_pending(&to.table) => return Ok(Route::Silver),
+            // Either kind is refused, and the error must not depend on which tables exist.
+            None if !caller.may_write => {
+                return Ok(if prefers_sql { Route::Sql(None) } else { Route::Silver })
+            }
+            None if !prefers_sql && self.takes_ingestion(caller, &to.table) => {
+                return Ok(Route::Silver)
+            }
+            None => {}
+        }
+        let session = self.current_session(caller)?;
+        let found = session.find_target(to)?;
+        if found.is_some() || caller.state.dropped.lock().was_sql_table(&to.table) {
+            return Ok(Route::Sql(found));
+        }
+        match prefers_sql {
+            // A new table would hide the rows of that one.
+            true if has_silver(&session, &to.table) => Err(invalid(format!(
+                "{} is a Silver table; name the schema silver to load it, or gold to write a SQL table",
+                to.table
+            ))),
+            true => Ok(Route::Sql(None)),
+            false => Ok(Route::Silver),
+        }
+    }
+
+    /// Returns whether a `DROP TABLE` is for Silver, and so for [`Self::drop_table`]. pandas sends
+    /// that statement before it replaces a table, so it must never delete one that has a source.
+    pub(crate) fn is_sent_table(
+        &self,
+        caller: &Caller,
+        schema: Option<&str>,
+        table: &str,
+    ) -> Result<bool, Error> {
+        let session = self.current_session(caller)?;
+        if schema.is_some_and(|schema| schema != SILVER) || !has_silver(&session, table) {
+            return Ok(false);
+        } else if schema.is_some() {
+            return Ok(true);
+        }
+        let to = Target {
+            table: table.to_owned(),
+            create_if_missing: false,
+            existing: IfExists::Append,
+        };
+        Ok(session.find_target(&to)?.is_none_or(|found| {
+            found != TEMPORARY && !prefers_sql(caller) && self.takes_ingestion(caller, table)
+        }))
+    }
+
+    /// Marks a Silver table for replacement.
+    pub(crate) fn drop_table(&self, caller: &Caller, table: &str) -> Result<(), Error> {
         caller.state.options().require_writable()?;
         let may =
             caller.may_send && caller.state.options().schema.is_none_or(|s| s == Layer::Silver);
         let tables = self.tables.as_ref().filter(|_| may);
         if tables.map(|all| all.was_sent(caller.tenant_id, table)).transpose()? != Some(true) {
             return Err(invalid(
-                "Flight SQL is read-only and allows DROP TABLE only to replace a \
+                "Silver is read-only in Flight SQL, which allows DROP TABLE only to replace a \
                  bulk-ingested table; use `lakewright table delete`",
             ));
         }
         caller.state.dropped.lock().add(table)
     }
+
+    /// Fails the rows if their client pauses for too long, because it holds a slot of its tenant.
+    fn with_patience(&self, rows: Rows) -> Rows {
+        let (patience, stopping) = (self.engine.options().timeout, self.stopping.clone());
+        let next = move |mut rows: Rows| {
+            let stopping = stopping.clone();
+            async move {
+                let received = tokio::select! {
+                    received = tokio::time::timeout(patience, rows.try_next()) => received,
+                    () = stopping.cancelled() => {
+                        return Err(Error::new(ErrorCode::Unavailable, "the node is shutting down"));
+                    }
+                };
+                let batch = received.map_err(|_| {
+                    let message = "bulk ingestion received no data within flight.query_timeout";
+                    Error::new(ErrorCode::ResourceExhausted, message)
+                        .because(reasons::QUERY_TIMEOUT, &[])
+                })??;
+                Ok(batch.map(|batch| (batch, rows)))
+            }
+        };
+        stream::try_unfold(rows, next).boxed()
+    }
 }
 
 impl FlightSql {
-    /// Ingests a request's rows and returns their count once they are queryable.
+    /// Ingests a request's rows and returns their count.
     pub(super) async fn ingest(
         &self,
         caller: &Caller,
-        to: Target,
+        ingestion: Ingestion,
         r: Request<PeekableFlightDataStream>,
     ) -> Result<i64, Status> {
-        let Some(tables) = &self.parts.tables else { return read_only() };
-        caller.state.options().require_writable()?;
-        let token = match credentials(r.metadata())? {
-            Credentials::Basic(_, token) | Credentials::Bearer(token) => token,
-        };
         // Include commits that other nodes have just acknowledged.
         self.parts.current.catch_up().await?;
+        let count = match self.parts.route(caller, &ingestion)? {
+            Route::Silver => {
+                let (Credentials::Basic(_, token) | Credentials::Bearer(token)) =
+                    credentials(r.metadata())?;
+                self.load_silver(caller, &token, ingestion.to, rows(r.into_inner())).await?
+            }
+            Route::Sql(schema) => {
+                let name =
+                    schema.iter().chain([&ingestion.to.table]).map(|part| quote::identifier(part));
+                let logged = format!("COPY {} FROM STDIN", name.collect::<Vec<_>>().join("."));
+                let rows = self.parts.with_patience(rows(r.into_inner()));
+                let statement = WriteStatement::ingest(schema, ingestion.to, rows);
+                self.write_all(caller, &logged, vec![statement]).await?
+            }
+        };
+        Ok(i64::try_from(count).unwrap_or(i64::MAX))
+    }
+
+    /// The rows commit at once, even in a transaction, because released programs never commit.
+    async fn load_silver(
+        &self,
+        caller: &Caller,
+        token: &str,
+        to: Target,
+        rows: Rows,
+    ) -> Result<u64, Error> {
+        let tables =
+            self.parts.tables.as_ref().ok_or_else(|| invalid("this server is read-only"))?;
+        caller.state.options().require_writable()?;
+        caller.transaction.check_usable()?;
         let was_dropped = caller.state.dropped.lock().mark_ingesting(&to.table);
         if was_dropped && !to.create_if_missing {
-            let why =
-                format!("table {} was dropped in this transaction; roll back first", to.table);
-            return Err(invalid(why).into());
+            let table = to.table;
+            return Err(invalid(format!(
+                "table {table} was dropped in this transaction; roll back first"
+            )));
         }
         let to = if was_dropped { Target { existing: IfExists::Replace, ..to } } else { to };
-        let taken = tables.take(&token, to.clone(), rows(r.into_inner())).await?;
+        let taken = tables.take(token, to.clone(), rows).await?;
+        caller.transaction.mark_lasting(format!("the ingestion into silver.{}", to.table));
         caller.state.dropped.lock().mark_replaced(&to.table);
-        Ok(i64::try_from(taken).unwrap_or(i64::MAX))
+        // The response has no field for a notice.
+        taken.notices.iter().for_each(|notice| caller.state.defer_notice(notice));
+        Ok(taken.rows)
     }
 }
 

@@ -193,16 +193,16 @@ impl FlightSqlService for FlightSql {
     }
 
     async fn do_get_catalogs(&self, query: CommandGetCatalogs, r: Request<Ticket>) -> Data {
-        self.parts.catalogs(&self.caller(&r)?.who, query)
+        self.parts.catalogs(&self.caller_of_metadata(&r)?, query)
     }
 
     async fn do_get_schemas(&self, query: CommandGetDbSchemas, r: Request<Ticket>) -> Data {
-        self.parts.schemas(&self.caller(&r)?.who, query)
+        self.parts.schemas(&self.caller_of_metadata(&r)?, query)
     }
 
     async fn do_get_tables(&self, query: CommandGetTables, r: Request<Ticket>) -> Data {
-        let caller = self.caller(&r)?;
-        self.parts.tables(&caller.who, query).await
+        let caller = self.caller_of_metadata(&r)?;
+        self.parts.tables(&caller, query).await
     }
 
     async fn do_get_table_types(&self, query: CommandGetTableTypes, r: Request<Ticket>) -> Data {
@@ -217,17 +217,17 @@ impl FlightSqlService for FlightSql {
     }
 
     async fn do_get_primary_keys(&self, query: CommandGetPrimaryKeys, r: Request<Ticket>) -> Data {
-        table_keys::primary_key_rows(&self.parts, &self.caller(&r)?.who, &query)
+        table_keys::primary_key_rows(&self.parts, &self.caller_of_metadata(&r)?, &query)
     }
 
     async fn do_get_exported_keys(&self, q: CommandGetExportedKeys, r: Request<Ticket>) -> Data {
         let side = TableFilter { catalog: q.catalog, schema: q.db_schema, table: q.table };
-        table_keys::foreign_key_rows(&self.parts, &self.caller(&r)?.who, Some(side), None)
+        table_keys::foreign_key_rows(&self.parts, &self.caller_of_metadata(&r)?, Some(side), None)
     }
 
     async fn do_get_imported_keys(&self, q: CommandGetImportedKeys, r: Request<Ticket>) -> Data {
         let side = TableFilter { catalog: q.catalog, schema: q.db_schema, table: q.table };
-        table_keys::foreign_key_rows(&self.parts, &self.caller(&r)?.who, None, Some(side))
+        table_keys::foreign_key_rows(&self.parts, &self.caller_of_metadata(&r)?, None, Some(side))
     }
 
     async fn do_get_cross_reference(
@@ -237,7 +237,12 @@ impl FlightSqlService for FlightSql {
     ) -> Data {
         let to = TableFilter { catalog: q.pk_catalog, schema: q.pk_db_schema, table: q.pk_table };
         let from = TableFilter { catalog: q.fk_catalog, schema: q.fk_db_schema, table: q.fk_table };
-        table_keys::foreign_key_rows(&self.parts, &self.caller(&r)?.who, Some(to), Some(from))
+        table_keys::foreign_key_rows(
+            &self.parts,
+            &self.caller_of_metadata(&r)?,
+            Some(to),
+            Some(from),
+        )
     }
 
     async fn do_get_xdbc_type_info(

@@ -98,7 +98,8 @@ pub mod tables {
     pub use crate::relations::tables::sequences::session::{SequenceAccess, SequenceValues};
     pub use crate::relations::views::LOAD_COLUMN;
     pub use crate::statements::tables::{
-        Draft, Returned, Seed, StoredTable, TableEdit, WriteStatement, Written, CONSTRAINT_REASONS,
+        Draft, IfExists, Returned, Seed, StoredTable, TableEdit, Target, WriteStatement, Written,
+        CONSTRAINT_REASONS,
     };
 }
 

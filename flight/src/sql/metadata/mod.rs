@@ -18,7 +18,7 @@ use tonic::{Response, Status};
 
 use self::columns::with_column_metadata;
 use crate::execution::result_stream::{self, DataStream};
-use crate::session::auth::SqlUser;
+use crate::session::store::Caller;
 use crate::state::FlightState;
 
 pub(crate) type MetadataResponse = Result<Response<DataStream>, Status>;
@@ -48,40 +48,33 @@ fn is_like(name: &str, pattern: Option<&str>) -> bool {
 }
 
 impl FlightState {
-    pub(crate) fn session(&self, session: &SqlUser) -> Result<QuerySession, Status> {
+    /// Opens a session that also sees the caller's temporary and uncommitted tables.
+    pub(crate) fn session(&self, caller: &Caller) -> Result<QuerySession, Status> {
         let request = SessionRequest {
-            hidden: &session.hidden,
-            rights: session.rights.clone(),
+            hidden: &caller.hidden,
+            rights: caller.rights.clone(),
             ..SessionRequest::default()
         };
-        Ok(self.engine.open(session.tenant_id, request)?)
+        Ok(self.open_with_draft(caller, request)?)
     }
 
-    pub(crate) fn catalogs(
-        &self,
-        session: &SqlUser,
-        query: CommandGetCatalogs,
-    ) -> MetadataResponse {
+    pub(crate) fn catalogs(&self, caller: &Caller, query: CommandGetCatalogs) -> MetadataResponse {
         let mut builder = query.into_builder();
-        builder.append(&session.slug);
+        builder.append(&caller.slug);
         builder.build().map(result_stream::batch).map_err(encoding_error)
     }
 
-    pub(crate) fn schemas(
-        &self,
-        session: &SqlUser,
-        query: CommandGetDbSchemas,
-    ) -> MetadataResponse {
+    pub(crate) fn schemas(&self, caller: &Caller, query: CommandGetDbSchemas) -> MetadataResponse {
         let mut builder = query.into_builder();
-        for name in self.session(session)?.schema_names()? {
-            builder.append(&session.slug, name);
+        for name in self.session(caller)?.schema_names()? {
+            builder.append(&caller.slug, name);
         }
         builder.build().map(result_stream::batch).map_err(encoding_error)
     }
 
     pub(crate) async fn tables(
         &self,
-        session: &SqlUser,
+        caller: &Caller,
         query: CommandGetTables,
     ) -> MetadataResponse {
         let include = query.include_schema;
@@ -94,14 +87,14 @@ impl FlightState {
         let with_columns = move |schema: &str, name: &str| {
             include && is_like(schema, schemas.as_deref()) && is_like(name, names.as_deref())
         };
-        let tables = self.session(session)?.tables(with_columns).await?;
+        let tables = self.session(caller)?.tables(with_columns).await?;
         let mut builder = query.into_builder();
         for t in tables {
-            let place = (session.slug.as_str(), t.schema.as_str(), t.name.as_str());
+            let place = (caller.slug.as_str(), t.schema.as_str(), t.name.as_str());
             let schema = with_column_metadata(&t.columns, Some(place));
             let kind = if is_base && t.kind == "TABLE" { BASE } else { t.kind };
             builder
-                .append(&session.slug, &t.schema, &t.name, kind, &schema)
+                .append(&caller.slug, &t.schema, &t.name, kind, &schema)
                 .map_err(encoding_error)?;
         }
         builder.build().map(result_stream::batch).map_err(encoding_error)

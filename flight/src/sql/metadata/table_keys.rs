@@ -1,20 +1,16 @@
-//! Primary and foreign keys declared in the tenant's packs. Foreign keys are not enforced.
+//! The results of the commands for primary and foreign keys.
 
 use std::sync::Arc;
 
 use arrow_array::{ArrayRef, Int32Array, RecordBatch, StringArray, UInt8Array};
 use arrow_flight::sql::CommandGetPrimaryKeys;
 use arrow_schema::{DataType, Field, Schema, SchemaRef};
-use lakewright_proto::Layer;
-use lakewright_query::ForeignKey;
+use lakewright_query::KeyListing;
 
 use super::{encoding_error, MetadataResponse};
 use crate::execution::result_stream;
-use crate::session::auth::SqlUser;
+use crate::session::store::Caller;
 use crate::state::FlightState;
-
-/// JDBC's `importedKeyNoAction`.
-const NO_ACTION: u8 = 3;
 
 /// Returns the result schema of GetPrimaryKeys.
 pub(crate) fn primary_keys() -> SchemaRef {
@@ -26,40 +22,6 @@ pub(crate) fn primary_keys() -> SchemaRef {
         Field::new("key_name", DataType::Utf8, true),
         Field::new("key_sequence", DataType::Int32, false),
     ]))
-}
-
-fn texts<S: AsRef<str>>(values: impl IntoIterator<Item = S>) -> ArrayRef {
-    Arc::new(StringArray::from_iter_values(values))
-}
-
-/// Returns a table's primary key. Only Silver tables have one.
-pub(crate) fn primary_key_rows(
-    parts: &FlightState,
-    session: &SqlUser,
-    query: &CommandGetPrimaryKeys,
-) -> MetadataResponse {
-    let side = TableFilter {
-        catalog: query.catalog.clone(),
-        schema: query.db_schema.clone(),
-        table: query.table.clone(),
-    };
-    let columns = if side.is(session, &query.table) {
-        parts.session(session)?.primary_key(Layer::Silver, &query.table)?
-    } else {
-        Vec::new()
-    };
-    let all = |text: &str| texts(columns.iter().map(|_| text.to_owned()));
-    let key = format!("{}_pkey", query.table);
-    let numbers = Int32Array::from_iter_values(1..=columns.len() as i32);
-    let arrays = vec![
-        all(&session.slug),
-        all("silver"),
-        all(&query.table),
-        texts(&columns),
-        all(&key),
-        Arc::new(numbers),
-    ];
-    RecordBatch::try_new(primary_keys(), arrays).map(result_stream::batch).map_err(encoding_error)
 }
 
 /// Returns the result schema of the three foreign key commands.
@@ -90,41 +52,84 @@ pub(crate) struct TableFilter {
 }
 
 impl TableFilter {
-    fn is(&self, session: &SqlUser, table: &str) -> bool {
-        let own = self.catalog.as_deref().is_none_or(|c| c == session.slug);
-        own && self.schema.as_deref().is_none_or(|s| s == "silver") && self.table == table
+    fn admits(&self, catalog: &str, key: &KeyListing) -> bool {
+        self.catalog.as_deref().is_none_or(|own| own == catalog)
+            && self.schema.as_deref().is_none_or(|own| own == key.schema)
+            && self.table == key.table
     }
+}
+
+/// Returns a value for each column of each key.
+fn per_column<'a, T>(
+    keys: &[&'a KeyListing],
+    value: impl Fn(&'a KeyListing, usize) -> T,
+) -> Vec<T> {
+    let positions = keys.iter().flat_map(|key| (0..key.columns.len()).map(move |at| (*key, at)));
+    positions.map(|(key, at)| value(key, at)).collect()
+}
+
+/// Returns the catalog, schema, table and name of each column.
+fn places(catalog: &str, keys: &[&KeyListing]) -> Vec<ArrayRef> {
+    let all = [
+        per_column(keys, |_, _| catalog),
+        per_column(keys, |key, _| key.schema.as_str()),
+        per_column(keys, |key, _| key.table.as_str()),
+        per_column(keys, |key, at| key.columns[at].as_str()),
+    ];
+    all.into_iter().map(|texts| Arc::new(StringArray::from(texts)) as ArrayRef).collect()
+}
+
+fn names(keys: &[&KeyListing]) -> ArrayRef {
+    Arc::new(StringArray::from(per_column(keys, |key, _| key.name.as_str())))
+}
+
+fn numbers(keys: &[&KeyListing]) -> ArrayRef {
+    Arc::new(Int32Array::from(per_column(keys, |_, at| at as i32 + 1)))
+}
+
+/// Returns a table's primary key.
+pub(crate) fn primary_key_rows(
+    parts: &FlightState,
+    caller: &Caller,
+    query: &CommandGetPrimaryKeys,
+) -> MetadataResponse {
+    let side = TableFilter {
+        catalog: query.catalog.clone(),
+        schema: query.db_schema.clone(),
+        table: query.table.clone(),
+    };
+    let all = parts.session(caller)?.primary_keys(&side.table)?;
+    let keys: Vec<_> = all.iter().filter(|key| side.admits(&caller.slug, key)).collect();
+    let mut arrays = places(&caller.slug, &keys);
+    arrays.extend([names(&keys), numbers(&keys)]);
+    RecordBatch::try_new(primary_keys(), arrays).map(result_stream::batch).map_err(encoding_error)
 }
 
 /// Returns the foreign keys that match the referenced and referencing tables.
 pub(crate) fn foreign_key_rows(
     parts: &FlightState,
-    session: &SqlUser,
+    caller: &Caller,
     to: Option<TableFilter>,
     from: Option<TableFilter>,
 ) -> MetadataResponse {
-    let fits = |k: &ForeignKey| {
-        to.as_ref().is_none_or(|s| s.is(session, &k.to_table))
-            && from.as_ref().is_none_or(|s| s.is(session, &k.table))
-    };
-    let keys: Vec<ForeignKey> =
-        parts.session(session)?.foreign_keys()?.into_iter().filter(fits).collect();
-    let all = |text: &str| texts(keys.iter().map(|_| text.to_owned()));
-    let rule = || Arc::new(UInt8Array::from_iter_values(keys.iter().map(|_| NO_ACTION)));
-    let arrays: Vec<ArrayRef> = vec![
-        all(&session.slug),
-        all("silver"),
-        texts(keys.iter().map(|k| &k.to_table)),
-        texts(keys.iter().map(|k| &k.to_column)),
-        all(&session.slug),
-        all("silver"),
-        texts(keys.iter().map(|k| &k.table)),
-        texts(keys.iter().map(|k| &k.column)),
-        Arc::new(Int32Array::from_iter_values(keys.iter().map(|_| 1))),
-        texts(keys.iter().map(|k| format!("{}_{}_fkey", k.table, k.column))),
-        texts(keys.iter().map(|k| format!("{}_pkey", k.to_table))),
-        rule(),
-        rule(),
-    ];
+    let mut all = parts.session(caller)?.references()?;
+    all.retain(|own| {
+        to.as_ref().is_none_or(|side| side.admits(&caller.slug, &own.to))
+            && from.as_ref().is_none_or(|side| side.admits(&caller.slug, &own.from))
+    });
+    // Flight SQL orders exported keys by the referencing table, and the others by the referenced one.
+    match from {
+        None => all.sort_by(|a, b| a.from.cmp(&b.from)),
+        Some(_) => all.sort_by(|a, b| a.to.cmp(&b.to)),
+    }
+    let (parents, children): (Vec<_>, Vec<_>) = all.iter().map(|own| (&own.to, &own.from)).unzip();
+    let rules = all
+        .iter()
+        .flat_map(|own| own.from.columns.iter().map(|_| (own.update_rule, own.delete_rule)));
+    let (updates, deletes): (Vec<u8>, Vec<u8>) = rules.unzip();
+    let mut arrays = places(&caller.slug, &parents);
+    arrays.extend(places(&caller.slug, &children));
+    arrays.extend([numbers(&children), names(&children), names(&parents)]);
+    arrays.extend([updates, deletes].map(|rules| Arc::new(UInt8Array::from(rules)) as ArrayRef));
     RecordBatch::try_new(foreign_keys(), arrays).map(result_stream::batch).map_err(encoding_error)
 }

@@ -14,8 +14,8 @@ use crate::relations::views::Views;
 use crate::session::QuerySession;
 use crate::statements::access::change::RuleChange;
 use crate::statements::tables::{
-    commit, execute, grants, probes, references, returning, seed, store, Draft, Seed, StoredTable,
-    WriteStatement, Written,
+    commit, execute, grants, ingest, probes, references, returning, seed, store, Draft, Seed,
+    StoredTable, Target, WriteStatement, Written,
 };
 use crate::statements::views::check::ViewChange;
 use crate::statements::views::edit::Author;
@@ -104,6 +104,11 @@ impl QuerySession {
     /// Returns queries in which the statement's parameters have the same types as in it.
     pub fn probes(&self, statement: &WriteStatement) -> Result<Vec<String>, Error> {
         probes::probes(&self.planner.scope, statement)
+    }
+
+    /// Returns the schema of the SQL table that an ingestion without a schema would write.
+    pub fn find_target(&self, to: &Target) -> Result<Option<String>, Error> {
+        ingest::find_target(&self.planner.scope, to)
     }
 
     /// Returns the columns of a statement's result, if it has one, without running it.

@@ -82,6 +82,7 @@ pub(crate) fn write<'a>(
         let mut reader = reader.clone();
         let changes_rows = matches!(statement.0, Write::Change(_));
         let reads_snapshot = changes_rows
+            || matches!(&statement.0, Write::Ingest(ingest) if ingest.appends())
             || matches!(statement.0, Write::CreateTable(_))
                 && reader.scope.session_settings.snapshot_reads.is_some();
         // The rows that a change of a definition copies must not be older than the table's revision.
@@ -152,7 +153,7 @@ pub(super) fn read_only(message: String) -> Error {
 }
 
 impl Execution<'_> {
-    async fn run(&mut self, write: &Write) -> Result<(), Error> {
+    pub(super) async fn run(&mut self, write: &Write) -> Result<(), Error> {
         match write {
             Write::View(ViewStatement::Create(create)) => {
                 self.create(create, None, false).boxed().await?
@@ -207,6 +208,7 @@ impl Execution<'_> {
                 }
             }
             Write::Change(change) => self.change(change).boxed().await?,
+            Write::Ingest(ingest) => self.ingest(ingest).await?,
             Write::Truncate { names, restarts, cascade } => {
                 self.truncate_all(names, *restarts, *cascade)?
             }

@@ -5,6 +5,7 @@
 
 mod actions;
 mod alter;
+mod arrow_types;
 mod attributes;
 mod change;
 mod clauses;
@@ -20,6 +21,7 @@ mod footprint;
 mod grammar;
 pub(crate) mod grants;
 mod indexes;
+pub(crate) mod ingest;
 mod lineage;
 mod modify;
 mod output;
@@ -49,6 +51,7 @@ use sequences::edits::SequenceEdits;
 pub use constraints::CONSTRAINT_REASONS;
 pub use definition::TableEdit;
 pub use execute::Written;
+pub use ingest::{IfExists, Target};
 pub use parse::WriteStatement;
 pub use returning::Returned;
 pub use seed::Seed;

@@ -7,6 +7,7 @@ use lakewright_proto::{Error, Feature};
 use super::change::Change;
 use super::clauses::{alter, index, table};
 use super::definition::{Alteration, Commented, CreateIndex, CreateTable, Owner};
+use super::ingest::Ingest;
 use super::sequences::parse::{self as sequences, SequenceStatement};
 use crate::relations::tables::Batches;
 use crate::statements::access::statement::AccessStatement;
@@ -27,6 +28,7 @@ pub(crate) enum Write {
     DropTables(DropViews),
     Alter { name: ViewName, if_exists: bool, is_view: bool, actions: Vec<Alteration> },
     Change(Change),
+    Ingest(Ingest),
     Truncate { names: Vec<ViewName>, restarts: bool, cascade: bool },
     Comment { on: Commented, text: String },
     Index(CreateIndex),
@@ -141,6 +143,7 @@ impl WriteStatement {
             Write::CreateTable(table) if !table.has_rows => "CREATE TABLE AS",
             Write::CreateTable(_) => return format!("SELECT {rows}"),
             Write::Change(change) => return change.tag(rows),
+            Write::Ingest(_) => return format!("COPY {rows}"),
             Write::DropTables(_) => "DROP TABLE",
             Write::Alter { is_view: true, .. } => "ALTER VIEW",
             Write::Alter { .. } => "ALTER TABLE",
