@@ -1,16 +1,20 @@
 #!/usr/bin/env python3
-"""Compares the time of COPY FROM STDIN with PostgreSQL's, and checks that its memory is level."""
+"""Compares COPY FROM STDIN and ADBC ingestion with PostgreSQL's COPY, and checks their memory."""
 
 import argparse
 import select
 import statistics
 import tempfile
 import time
+from collections.abc import Callable
+from functools import partial
 from pathlib import Path
 
 import psycopg
+import pyarrow as pa
+from adbc_driver_flightsql.dbapi import Connection
 from lakewright import BINARY, lake
-from measure import at_most, check, hold_to, memory_mib, reset_peak, spread, table
+from measure import Target, at_most, check, hold_to, memory_mib, reset_peak, spread, table
 from sql_compare.postgres import postgres
 
 COLUMNS = "id bigint, name text, amount numeric(12, 2), share float8, ok boolean, at timestamptz"
@@ -34,36 +38,74 @@ def load(connection: psycopg.Connection, kind: str, data: bytes, repeats: int = 
     return time.monotonic() - begun
 
 
+def ingest(connection: Connection, rows: pa.Table, repeats: int = 1) -> float:
+    with connection.cursor() as cursor:
+        cursor.execute("DROP TABLE IF EXISTS copied")
+        connection.commit()
+        batches = pa.RecordBatchReader.from_batches(rows.schema, rows.to_batches() * repeats)
+        begun = time.monotonic()
+        cursor.adbc_ingest("copied", batches, db_schema_name="gold")
+        connection.commit()
+    return time.monotonic() - begun
+
+
+def memory_target(name: str, node: lake.Node, write: Callable[[int], float]) -> Target:
+    peaks = []
+    for repeats in REPEATS:
+        # A new process has no cached columns, whose release would hide growth.
+        node.stop()
+        node.start()
+        reset_peak(node.process.pid)
+        write(repeats)
+        peaks.append(memory_mib(node.process.pid, "VmHWM"))
+    name = f"{name}: peak memory for four times the rows, relative to {peaks[0]:.0f} MiB"
+    return at_most(name, peaks[1] / peaks[0], 1.15)
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--rows", type=int, default=1_000_000)
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--binary", type=Path, default=BINARY)
     args = parser.parse_args()
-    lines, targets, peaks = [], [], []
+    lines, targets = [], []
     with (
         tempfile.TemporaryDirectory(prefix="bench-copy-") as directory,
         lake.Node(directory, binary=args.binary) as node,
-        psycopg.connect(**node.postgres(node.tenant("acme")), autocommit=True) as ours,
         postgres(fsync="on") as connect,
         connect() as theirs,
     ):
-        for kind in ("binary", "text", "csv"):
+        node.token = node.tenant("acme")
+
+        def by_copy(kind: str, data: bytes, repeats: int = 1) -> float:
+            with psycopg.connect(**node.postgres(), autocommit=True) as ours:
+                return load(ours, kind, data, repeats)
+
+        def by_adbc(rows: pa.Table, repeats: int = 1) -> float:
+            with node.connect() as ours:
+                return ingest(ours, rows, repeats)
+
+        def compare(name: str, write: Callable[[], float], other: list[float]) -> None:
+            own = [write() for _ in range(args.rounds)]
+            check(name, node.sql(SUMMARY), theirs.execute(SUMMARY).fetchall())
+            lines.append([name, spread(own), spread(other)])
+            ratio = statistics.median(own) / statistics.median(other)
+            targets.append(at_most(f"{name}: time relative to PostgreSQL", ratio, 1))
+
+        for kind in ("text", "csv", "binary"):
             export = f"COPY ({ROWS.format(args.rows)}) TO STDOUT (FORMAT {kind})"
             with theirs.cursor().copy(export) as copy:
                 data = b"".join(map(bytes, copy))
-            own, other = ([load(c, kind, data) for _ in range(args.rounds)] for c in (ours, theirs))
-            check(kind, ours.execute(SUMMARY).fetchall(), theirs.execute(SUMMARY).fetchall())
-            lines.append([kind, spread(own), spread(other)])
-            ratio = statistics.median(own) / statistics.median(other)
-            targets.append(at_most(f"{kind}: time relative to PostgreSQL", ratio, 2))
-        for repeats in REPEATS:
-            reset_peak(node.process.pid)
-            load(ours, kind, data, repeats)
-            peaks.append(memory_mib(node.process.pid, "VmHWM"))
+            other = [load(theirs, kind, data) for _ in range(args.rounds)]
+            compare(kind, partial(by_copy, kind, data), other)
+        with node.connect() as ours, ours.cursor() as cursor:
+            cursor.execute("SELECT * FROM copied")
+            rows = cursor.fetch_arrow_table()
+        compare("ADBC, against binary", partial(by_adbc, rows), other)
+        targets.append(memory_target("COPY", node, partial(by_copy, kind, data)))
+        targets.append(memory_target("ADBC", node, partial(by_adbc, rows)))
     table(["Format", "Lakewright (s)", "PostgreSQL (s)"], lines)
-    name = f"peak memory for four times the rows, relative to {peaks[0]:.0f} MiB"
-    hold_to([*targets, at_most(name, peaks[1] / peaks[0], 1.25)])
+    hold_to(targets)
 
 
 if __name__ == "__main__":
