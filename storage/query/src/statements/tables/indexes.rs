@@ -1,10 +1,13 @@
 //! The statements for indexes. A table only records them, and enforces the unique ones.
 
+use std::sync::Arc;
+
 use futures::FutureExt as _;
 use lakewright_proto::{Error, ErrorCode, Feature};
 
 use super::definition::{CreateIndex, NewConstraint, Rule};
 use super::execute::{exists, Execution};
+use super::is_same_table;
 use crate::relations::tables::constraints::{column_named, column_uses};
 use crate::relations::tables::definition::{Constraint, Index, IndexPart};
 use crate::relations::tables::listing::free_name;
@@ -32,6 +35,40 @@ fn default_name(view: &SavedView, key: &str, index: &Index) -> String {
                 .is_some_and(|own| !index.is_unique || own.constraint != unique),
         })
     })
+}
+
+/// Returns a table with the recorded indexes of another.
+fn with_indexes(view: &SavedView, of: &SavedView) -> Arc<SavedView> {
+    let mut view = view.clone();
+    if let Some((own, other)) = view.table.as_mut().zip(of.table.as_ref()) {
+        (own.indexes, own.remarks) = (other.indexes.clone(), other.remarks.clone());
+    }
+    Arc::new(view)
+}
+
+/// Lets a change of plain indexes and a change of rows both commit. Adapts a transaction's `after`
+/// to the committed table `now`, and returns the state that it now derives from.
+pub(super) fn rebase(
+    before: &Arc<SavedView>,
+    after: &mut Option<Arc<SavedView>>,
+    now: &Arc<SavedView>,
+) -> Arc<SavedView> {
+    let has_others = |view: &SavedView| {
+        let pair = view.table.as_ref().zip(before.table.as_ref());
+        pair.is_some_and(|(a, b)| a.indexes != b.indexes || a.remarks != b.remarks)
+    };
+    let Some(own) = after else { return Arc::clone(before) };
+    match (has_others(own), has_others(now)) {
+        (true, false) if with_indexes(own, before) == *before && is_same_table(before, now) => {
+            *own = with_indexes(now, own);
+            Arc::clone(now)
+        }
+        (false, true) if is_same_table(before, own) => {
+            *own = with_indexes(own, now);
+            with_indexes(before, now)
+        }
+        _ => Arc::clone(before),
+    }
 }
 
 impl Execution<'_> {
