@@ -11,7 +11,8 @@ from transactions.server import Server
 
 from dbt_projects.project import Database, Tenant
 
-BLOCKS = Path(__file__).with_name("changes.sql").read_text().split("\n\n-- ")[1:]
+FILES = [Path(__file__).with_name(name) for name in ("changes.sql", "definitions.sql")]
+BLOCKS = [block for path in FILES for block in path.read_text().split("\n\n-- ")[1:]]
 SCENARIOS = {name: lines for name, *lines in map(str.splitlines, BLOCKS)}
 
 

@@ -31,13 +31,21 @@ STATEMENTS = [
     "ALTER TABLE t ADD IF NOT EXISTS note text; UPDATE t SET note = n WHERE id < {k}",
     "ALTER TABLE t DROP IF EXISTS note",
     "ALTER TABLE t ALTER n TYPE bigint",
+    "UPDATE t SET id = (SELECT max(id) FROM t) + id WHERE id % {n} = 0",
+    "CREATE INDEX IF NOT EXISTS by_n ON t (n)",
+    "DROP INDEX IF EXISTS by_n",
+    "CREATE SCHEMA aside; ALTER TABLE log SET SCHEMA aside; ALTER TABLE aside.log SET SCHEMA public;"
+    " DROP SCHEMA aside",
+    "CREATE TEMP VIEW v AS SELECT id FROM t WHERE id > {k}; DELETE FROM t WHERE id - 1 IN (TABLE v);"
+    " DROP VIEW v",
     "SAVEPOINT s; DELETE FROM t; ROLLBACK TO s",
     "SELECT setval('log_id_seq', {k})",
     "SELECT nextval('log_id_seq'), (SELECT count(*) FROM (SELECT 1 FROM t FOR UPDATE) l)",
     "ALTER TABLE log ALTER id SET INCREMENT BY {n} RESTART WITH {k}",
     "TRUNCATE log RESTART IDENTITY",
-    "CREATE TEMP TABLE u AS TABLE t; TRUNCATE t; INSERT INTO t TABLE u; DROP TABLE u",
+    "CREATE TEMP TABLE u AS TABLE t; TRUNCATE t CASCADE; INSERT INTO t TABLE u; DROP TABLE u",
 ]
+LINK = "ALTER TABLE child ADD FOREIGN KEY (id) REFERENCES t ON DELETE CASCADE ON UPDATE CASCADE"
 EVENTS = ["commit"] * 8 + ["rollback", "crash", "restore", "next day", "undelete", "ingest"]
 
 
@@ -57,11 +65,14 @@ def test_a_sql_table_equals_its_model(seed: int, tmp_path: Path) -> None:
         for side in (ours, model):
             side.sql("CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (1, 1)")
             side.sql("CREATE TABLE log (id int GENERATED ALWAYS AS IDENTITY, rows int8)")
+            side.sql("CREATE TABLE child (id int)")
+            side.sql(LINK)
         for event in rng.choices(EVENTS, k=STEPS) or rng.sample(EVENTS * 2, len(EVENTS) * 2):
             chosen = rng.choices(STATEMENTS, k=rng.randint(1, 3))
             script = [sql.format(k=rng.randint(1, 60), n=rng.randint(2, 20)) for sql in chosen]
             level = rng.choice(["READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE"])
             script.insert(0, f"SET TRANSACTION ISOLATION LEVEL {level}")
+            script.append("INSERT INTO child SELECT id FROM t WHERE id % 3 = 0")
             script.append("INSERT INTO log (rows) SELECT count(*) FROM t")
             print(event, script)
             if event == "crash":
@@ -90,10 +101,12 @@ def test_a_sql_table_equals_its_model(seed: int, tmp_path: Path) -> None:
                 with connect_adbc(node, target=None) as client:
                     client.send("t", {"id": range(first, first + 10)}, "append")
             elif event == "undelete":
-                ours.sql("DROP TABLE t")
+                ours.sql("DROP TABLE t CASCADE")
                 node.cli("table", "undelete", "gold.t")
+                ours.sql(LINK)
             columns, rows = model.content("t")
             assert ours.content("t") == (columns, rows)
-            assert ours.content("log") == model.content("log")
+            for other in ("log", "child"):
+                assert ours.content(other) == model.content(other)
             assert published(node, columns) == rows
         node.cli("backup", "verify", token=node.admin)
