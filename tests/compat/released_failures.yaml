@@ -245,6 +245,11 @@
     "loading/warnings_long_test.py::test_bulk_ingestion_reports_nan_and_nanoseconds[nested]": [1.0]
 
 - kind: accepted refusal
-  reason: "`DELETE` accepts `RETURNING`."
+  reason: "`DELETE` accepts `RETURNING`, and a foreign key `ON DELETE CASCADE`."
   tests:
     "dbt_projects/writes_long_test.py::test_a_refused_statement_changes_nothing": [1.0]
+
+- kind: accepted refusal
+  reason: "A view can be temporary."
+  tests:
+    "views/views_test.py::test_invalid_statements[CREATE TEMP VIEW v AS SELECT 1-not supported]": [0.3, 0.4, 1.0]

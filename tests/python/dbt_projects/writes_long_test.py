@@ -88,7 +88,6 @@ REFUSED = {
     "CREATE SCHEMA s; SET search_path = s; CREATE VIEW orders AS SELECT 1;"
     " CREATE VIEW u AS SELECT * FROM orders": "in full",
     "CREATE TABLE nowhere.u (a int)": "does not exist",
-    "CREATE TABLE u (a int REFERENCES t ON DELETE CASCADE)": "not supported",
 }
 
 
