@@ -34,10 +34,10 @@ STATEMENTS = [
     "UPDATE t SET id = (SELECT max(id) FROM t) + id WHERE id % {n} = 0",
     "CREATE INDEX IF NOT EXISTS by_n ON t (n)",
     "DROP INDEX IF EXISTS by_n",
-    "CREATE SCHEMA aside; ALTER TABLE log SET SCHEMA aside; ALTER TABLE aside.log SET SCHEMA public;"
-    " DROP SCHEMA aside",
-    "CREATE TEMP VIEW v AS SELECT id FROM t WHERE id > {k}; DELETE FROM t WHERE id - 1 IN (TABLE v);"
-    " DROP VIEW v",
+    "CREATE SCHEMA aside; ALTER TABLE log SET SCHEMA aside;"
+    " ALTER TABLE aside.log SET SCHEMA public; DROP SCHEMA aside",
+    "CREATE TEMP VIEW v AS SELECT id FROM t WHERE id > {k};"
+    " DELETE FROM t WHERE id - 1 IN (TABLE v); DROP VIEW v",
     "SAVEPOINT s; DELETE FROM t; ROLLBACK TO s",
     "SELECT setval('log_id_seq', {k})",
     "SELECT nextval('log_id_seq'), (SELECT count(*) FROM (SELECT 1 FROM t FOR UPDATE) l)",

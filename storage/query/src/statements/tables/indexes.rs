@@ -46,29 +46,33 @@ fn with_indexes(view: &SavedView, of: &SavedView) -> Arc<SavedView> {
     Arc::new(view)
 }
 
-/// Lets a change of plain indexes and a change of rows both commit. Adapts a transaction's `after`
-/// to the committed table `now`, and returns the state that it now derives from.
+/// Lets a change of plain indexes and a change of rows both commit. Gives the changed indexes to a
+/// transaction's `after` and to the committed table `now`, and returns `before` with them.
 pub(super) fn rebase(
     before: &Arc<SavedView>,
     after: &mut Option<Arc<SavedView>>,
-    now: &Arc<SavedView>,
+    now: &mut Arc<SavedView>,
 ) -> Arc<SavedView> {
     let has_others = |view: &SavedView| {
         let pair = view.table.as_ref().zip(before.table.as_ref());
         pair.is_some_and(|(a, b)| a.indexes != b.indexes || a.remarks != b.remarks)
     };
     let Some(own) = after else { return Arc::clone(before) };
-    match (has_others(own), has_others(now)) {
-        (true, false) if with_indexes(own, before) == *before && is_same_table(before, now) => {
-            *own = with_indexes(now, own);
-            Arc::clone(now)
-        }
-        (false, true) if is_same_table(before, own) => {
-            *own = with_indexes(own, now);
-            with_indexes(before, now)
-        }
-        _ => Arc::clone(before),
+    let newest = match (has_others(own), has_others(now)) {
+        (true, false) => Arc::clone(own),
+        (false, true) => Arc::clone(now),
+        _ => return Arc::clone(before),
+    };
+    let [first, last, committed] = [before, &*own, &*now].map(|view| with_indexes(view, &newest));
+    if !is_same_table(&first, &last) || !is_same_table(&first, &committed) {
+        return Arc::clone(before);
     }
+    *now = committed;
+    // A transaction that has changed nothing else keeps the committed rows.
+    let (first, last) =
+        if last == first { (Arc::clone(now), Arc::clone(now)) } else { (first, last) };
+    *own = last;
+    first
 }
 
 impl Execution<'_> {

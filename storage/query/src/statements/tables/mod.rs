@@ -174,7 +174,7 @@ impl Draft {
                     if !before.has_serials() {
                         SavedView::convert_serials(&mut now, key);
                     }
-                    let before = &indexes::rebase(before, &mut after, &now);
+                    let before = &indexes::rebase(before, &mut after, &mut now);
                     let only_rows = after.as_ref().is_some_and(|after| {
                         after.rows().is_some_and(|rows| rows.continues(key))
                             && is_same_table(before, after)
