@@ -253,3 +253,13 @@
   reason: "A view can be temporary."
   tests:
     "views/views_test.py::test_invalid_statements[CREATE TEMP VIEW v AS SELECT 1-not supported]": [0.3, 0.4, 1.0]
+
+- kind: accepted refusal
+  reason: "Flight SQL prepares and runs table statements, and has savepoints."
+  tests:
+    "flight_clients_test.py::test_what_cannot_be_written_is_refused_in_words_that_lead_on": [0.3, 0.4, 1.0]
+    "flight_session_test.py::test_updates_are_refused_prepared_or_not[INSERT INTO partner_central_opportunity VALUES (?)]": [0.1, 0.2, 0.3, 0.4, 1.0]
+    "flight_session_test.py::test_updates_are_refused_prepared_or_not[DELETE FROM partner_central_opportunity]": [0.1, 0.2, 0.3, 0.4, 1.0]
+    "flight_session_test.py::test_updates_are_refused_prepared_or_not[UPDATE partner_central_opportunity SET id = ?]": [0.1, 0.2, 0.3, 0.4, 1.0]
+    "flight_session_test.py::test_updates_are_refused_prepared_or_not[INSERT INTO nowhere VALUES (1)]": [0.1, 0.2, 0.3, 0.4, 1.0]
+    "jdbc_calls_test.py::test_what_cannot_be_done_is_refused_when_it_is_prepared": [0.3, 0.4, 1.0]

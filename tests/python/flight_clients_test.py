@@ -181,10 +181,10 @@ def test_what_packs_say_of_fields_is_their_comment(connection):
     assert said == [("customer_no", "The number on the card.", "The number on the card.")]
 
 
-def test_what_cannot_be_written_is_refused_in_words_that_lead_on(connection):
-    with pytest.raises(manager.Error, match="WITH.*read-only"):
-        rows(connection, "CREATE TEMPORARY TABLE x AS SELECT 1 AS col")
-    with pytest.raises(manager.Error, match="savepoints and chained transactions are not supported"):
+def test_a_temporary_table_is_created_and_a_savepoint_needs_a_block(connection):
+    rows(connection, "CREATE TEMPORARY TABLE x AS SELECT 1 AS col")
+    assert rows(connection, "SELECT col FROM x") == [(1,)]
+    with pytest.raises(manager.Error, match="can only be used in transaction blocks"):
         rows(connection, "ROLLBACK TO SAVEPOINT a")
 
 

@@ -128,10 +128,11 @@ def test_a_query_runs_for_each_row_of_parameters(connection):
 
 
 @pytest.mark.parametrize("sql", [f"INSERT INTO {TABLE} VALUES (?)", f"DELETE FROM {TABLE}", f"UPDATE {TABLE} SET id = ?", "INSERT INTO nowhere VALUES (1)"])
-def test_updates_are_refused_prepared_or_not(connection, sql):
+def test_updates_of_silver_are_refused_prepared_or_not(connection, sql):
     with connection.cursor() as cursor:
-        for do in (lambda: cursor.adbc_prepare(sql), lambda: cursor.adbc_statement.set_sql_query(sql) or cursor.adbc_statement.execute_update()):
-            with pytest.raises(manager.Error, match="Flight SQL is read-only; tables are written by connectors and packs"):
+        values = (1,) * sql.count("?")
+        for do in (lambda: cursor.execute(sql, values), lambda: cursor.adbc_statement.set_sql_query(sql.replace("?", "1")) or cursor.adbc_statement.execute_update()):
+            with pytest.raises(manager.Error, match="nowhere does not exist" if "nowhere" in sql else "rows are read-only in SQL; use `lakewright load`"):
                 do()
 
 

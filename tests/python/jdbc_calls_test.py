@@ -236,8 +236,10 @@ def test_values_of_each_kind_that_drivers_take(driver):
     }]
 
 
-def test_what_cannot_be_done_is_refused_when_it_is_prepared(driver):
-    with pytest.raises(Exception, match="Flight SQL is read-only"):
-        driver.prepared(f"DELETE FROM {TABLE}")
-    with pytest.raises(Exception, match="savepoints are not supported"):
+def test_an_update_has_no_columns_and_a_savepoint_needs_a_transaction(driver):
+    handle, columns, _ = driver.prepared(f"DELETE FROM {TABLE}")
+    assert columns.names == []
+    with pytest.raises(Exception, match="read-only"):
+        driver.run(handle)
+    with pytest.raises(Exception, match="unknown transaction ID"):
         driver.action("BeginSavepoint", message(f1=f"{SQL}ActionBeginSavepointRequest", f2=b""))
