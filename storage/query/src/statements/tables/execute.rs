@@ -10,7 +10,6 @@ use lakewright_proto::{reasons, Error, ErrorCode, Feature, Layer};
 use super::actions::ChangedKeys;
 use super::definition::{Alteration, CreateTable, TableEdit};
 use super::parse::{Write, WriteStatement};
-use super::sequences::parse::SequenceStatement;
 use super::{grants, queries, references, Draft, Returned};
 use crate::planning::planner::Planner;
 use crate::relations::passport::open_loads;
@@ -172,11 +171,8 @@ impl Execution<'_> {
                 self.put(key, SavedView { pending: Some(Pending::Query), ..view });
             }
             Write::Alter { name, if_exists, is_view, actions } => {
-                if let [Alteration::Owner(owner)] = actions.as_slice() {
-                    if self.is_sequence(name)? {
-                        self.find_owner(owner)?;
-                        return self.change_sequence(&SequenceStatement::owner(name.clone()));
-                    }
+                if !is_view && self.alter_as_table(name, actions)? {
+                    return Ok(());
                 }
                 match (self.find(name, *if_exists)?, actions.as_slice()) {
                     (None, _) => {}

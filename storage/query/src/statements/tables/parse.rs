@@ -173,7 +173,7 @@ fn definition(s: &mut Syntax<'_, '_>) -> Result<Option<Write>, Error> {
         Write::View(ViewStatement::Access(all))
     } else if let Some(statement) = ViewStatement::read(s)? {
         Write::View(statement)
-    } else if let Some(statement) = sequences::statement(s.parser)? {
+    } else if let Some(statement) = sequences::statement(s)? {
         Write::Sequence(statement)
     } else if s.words("create") {
         let Some(write) = create(s)? else { return Ok(None) };

@@ -73,7 +73,7 @@ fn action(s: &mut Syntax<'_, '_>) -> Result<Alteration, Error> {
 
 fn column_action(s: &mut Syntax<'_, '_>) -> Result<Alteration, Error> {
     let (column, mut columns) = (s.identifier()?, Columns::default());
-    if let Some(change) = identity_change(s.parser)? {
+    if let Some(change) = identity_change(s)? {
         return Ok(Alteration::Identity(column, change));
     } else if s.words("set default") {
         return Ok(Alteration::Default(column, Some(s.expression()?)));

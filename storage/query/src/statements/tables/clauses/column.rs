@@ -94,7 +94,7 @@ fn option(
         implied.push(not_null());
     } else if s.follows("default") {
         column.default = default(s)?;
-    } else if let Some(generation) = identity(s.parser)? {
+    } else if let Some(generation) = identity(s)? {
         implied.push(not_null());
         if column.generation.replace(generation).is_some() {
             return Err(invalid(format!("column {} has more than one sequence", column.name)));

@@ -3,15 +3,14 @@
 
 use std::mem::discriminant;
 
-use datafusion::error::DataFusionError;
-use datafusion::sql::sqlparser::parser::{Parser, ParserError};
 use datafusion::sql::sqlparser::tokenizer::Token;
 use lakewright_proto::{reasons, Error};
 
-use crate::execution::failure::query_error;
-use crate::relations::names::normalized;
 use crate::relations::tables::sequences::{Identity, IntegerType};
 use crate::relations::views::invalid;
+use crate::statements::syntax::Syntax;
+use crate::statements::tables::clauses::alter::owner;
+use crate::statements::tables::definition::Owner;
 use crate::statements::views::statement::ViewName;
 
 #[derive(Clone, Debug)]
@@ -43,7 +42,7 @@ pub(crate) enum SequenceChange {
     Rename(String),
     Schema(String),
     /// Every engineer can change every sequence, so it records no owner.
-    Owner,
+    Owner(Owner),
 }
 
 /// How a column gets its values. The default is that of a `serial` column.
@@ -62,11 +61,6 @@ pub(crate) enum IdentityChange {
 }
 
 impl SequenceStatement {
-    /// Returns the statement for `ALTER TABLE name OWNER TO`, as `pg_dump` writes it for a sequence.
-    pub fn owner(name: ViewName) -> Self {
-        Self::Alter { name, if_exists: false, change: SequenceChange::Owner }
-    }
-
     pub fn tag(&self) -> &'static str {
         match self {
             Self::Create { .. } => "CREATE SEQUENCE",
@@ -80,55 +74,18 @@ impl SequenceStatement {
     }
 }
 
-fn syntax(e: ParserError) -> Error {
-    query_error(&DataFusionError::from(e))
-}
-
-fn expected<T>(parser: &Parser<'_>, what: &str) -> Result<T, Error> {
-    parser.expected(what, parser.peek_token()).map_err(syntax)
-}
-
-/// Returns whether these words come next. Not all of them are keywords of the parser.
-fn follows(parser: &Parser<'_>, words: &str) -> bool {
-    words.split(' ').enumerate().all(|(at, word)| {
-        matches!(&parser.peek_nth_token_ref(at).token,
-            Token::Word(own) if own.quote_style.is_none() && own.value.eq_ignore_ascii_case(word))
-    })
-}
-
-/// Consumes the words if they all come next.
-fn words(parser: &mut Parser<'_>, words: &str) -> bool {
-    let are_next = follows(parser, words);
-    for _ in words.split(' ').filter(|_| are_next) {
-        parser.advance_token();
-    }
-    are_next
-}
-
-fn identifier(parser: &mut Parser<'_>) -> Result<String, Error> {
-    Ok(normalized(&parser.parse_identifier().map_err(syntax)?))
-}
-
-fn name(parser: &mut Parser<'_>) -> Result<ViewName, Error> {
-    let mut parts = vec![identifier(parser)?];
-    while parser.consume_token(&Token::Period) {
-        parts.push(identifier(parser)?);
-    }
-    Ok(ViewName(parts))
-}
-
-fn number(parser: &mut Parser<'_>) -> Result<i64, Error> {
-    let is_negative = !parser.consume_token(&Token::Plus) && parser.consume_token(&Token::Minus);
-    let Token::Number(digits, _) = parser.peek_token().token else {
-        return expected(parser, "a number");
+fn number(s: &mut Syntax<'_, '_>) -> Result<i64, Error> {
+    let is_negative = !s.symbol(&Token::Plus) && s.symbol(&Token::Minus);
+    let Token::Number(digits, _) = s.peek(0).clone() else {
+        return Err(s.expected("a number"));
     };
-    parser.advance_token();
+    s.parser.advance_token();
     let text = if is_negative { format!("-{digits}") } else { digits };
     text.parse().map_err(|_| invalid(format!("value {text} is out of range for type bigint")))
 }
 
-fn integer_type(parser: &mut Parser<'_>) -> Result<IntegerType, Error> {
-    match name(parser)?.0.last().map_or("", String::as_str) {
+fn integer_type(s: &mut Syntax<'_, '_>) -> Result<IntegerType, Error> {
+    match s.name()?.0.last().map_or("", String::as_str) {
         "smallint" | "int2" => Ok(IntegerType::Small),
         "integer" | "int" | "int4" => Ok(IntegerType::Integer),
         "bigint" | "int8" => Ok(IntegerType::Big),
@@ -137,40 +94,40 @@ fn integer_type(parser: &mut Parser<'_>) -> Result<IntegerType, Error> {
     }
 }
 
-fn option(parser: &mut Parser<'_>) -> Result<Option<SequenceOption>, Error> {
-    Ok(Some(if words(parser, "as") {
-        SequenceOption::Type(integer_type(parser)?)
-    } else if words(parser, "increment by") || words(parser, "increment") {
-        SequenceOption::Increment(number(parser)?)
-    } else if words(parser, "minvalue") {
-        SequenceOption::Min(Some(number(parser)?))
-    } else if words(parser, "no minvalue") {
+fn option(s: &mut Syntax<'_, '_>) -> Result<Option<SequenceOption>, Error> {
+    Ok(Some(if s.words("as") {
+        SequenceOption::Type(integer_type(s)?)
+    } else if s.words("increment by") || s.words("increment") {
+        SequenceOption::Increment(number(s)?)
+    } else if s.words("minvalue") {
+        SequenceOption::Min(Some(number(s)?))
+    } else if s.words("no minvalue") {
         SequenceOption::Min(None)
-    } else if words(parser, "maxvalue") {
-        SequenceOption::Max(Some(number(parser)?))
-    } else if words(parser, "no maxvalue") {
+    } else if s.words("maxvalue") {
+        SequenceOption::Max(Some(number(s)?))
+    } else if s.words("no maxvalue") {
         SequenceOption::Max(None)
-    } else if words(parser, "start with") || words(parser, "start") {
-        SequenceOption::Start(number(parser)?)
-    } else if words(parser, "restart") {
-        let has_value = words(parser, "with")
-            || matches!(parser.peek_token().token, Token::Number(..) | Token::Plus | Token::Minus);
-        SequenceOption::Restart(has_value.then(|| number(parser)).transpose()?)
-    } else if words(parser, "cache") {
-        SequenceOption::Cache(number(parser)?)
-    } else if words(parser, "cycle") {
+    } else if s.words("start with") || s.words("start") {
+        SequenceOption::Start(number(s)?)
+    } else if s.words("restart") {
+        let has_value =
+            s.words("with") || matches!(s.peek(0), Token::Number(..) | Token::Plus | Token::Minus);
+        SequenceOption::Restart(has_value.then(|| number(s)).transpose()?)
+    } else if s.words("cache") {
+        SequenceOption::Cache(number(s)?)
+    } else if s.words("cycle") {
         SequenceOption::Cycle(true)
-    } else if words(parser, "no cycle") {
+    } else if s.words("no cycle") {
         SequenceOption::Cycle(false)
-    } else if words(parser, "owned by") {
-        let mut table = name(parser)?;
+    } else if s.words("owned by") {
+        let mut table = s.name()?;
         match table.0.pop() {
             Some(column) if !table.0.is_empty() => SequenceOption::OwnedBy(Some((table, column))),
             Some(word) if word == "none" => SequenceOption::OwnedBy(None),
-            _ => return expected(parser, "table.column or NONE"),
+            _ => return Err(s.expected("table.column or NONE")),
         }
-    } else if words(parser, "sequence name") {
-        SequenceOption::Name(name(parser)?)
+    } else if s.words("sequence name") {
+        SequenceOption::Name(s.name()?)
     } else {
         return Ok(None);
     }))
@@ -185,90 +142,87 @@ fn add(all: &mut Vec<SequenceOption>, new: SequenceOption) -> Result<(), Error> 
     Ok(())
 }
 
-fn options(parser: &mut Parser<'_>) -> Result<Vec<SequenceOption>, Error> {
+fn options(s: &mut Syntax<'_, '_>) -> Result<Vec<SequenceOption>, Error> {
     let mut all = Vec::new();
-    while let Some(new) = option(parser)? {
+    while let Some(new) = option(s)? {
         add(&mut all, new)?;
     }
     Ok(all)
 }
 
 /// Parses `CREATE`, `ALTER` or `DROP SEQUENCE`. Consumes nothing if the statement is another.
-pub(crate) fn statement(parser: &mut Parser<'_>) -> Result<Option<SequenceStatement>, Error> {
-    if follows(parser, "create temp sequence") || follows(parser, "create temporary sequence") {
+pub(crate) fn statement(s: &mut Syntax<'_, '_>) -> Result<Option<SequenceStatement>, Error> {
+    if s.follows("create temp sequence") || s.follows("create temporary sequence") {
         return Err(invalid(
             "a temporary sequence is not supported; use a serial column of a temporary table",
         ));
     }
-    Ok(Some(if words(parser, "create sequence") || words(parser, "create unlogged sequence") {
-        let (if_not_exists, name) = (words(parser, "if not exists"), name(parser)?);
-        SequenceStatement::Create { name, if_not_exists, options: options(parser)? }
-    } else if words(parser, "alter sequence") {
-        let (if_exists, name) = (words(parser, "if exists"), name(parser)?);
-        SequenceStatement::Alter { name, if_exists, change: change(parser)? }
-    } else if words(parser, "drop sequence") {
-        let (if_exists, mut names) = (words(parser, "if exists"), vec![name(parser)?]);
-        while parser.consume_token(&Token::Comma) {
-            names.push(name(parser)?);
-        }
-        let cascade = !words(parser, "restrict") && words(parser, "cascade");
+    Ok(Some(if s.words("create sequence") || s.words("create unlogged sequence") {
+        let (if_not_exists, name) = (s.words("if not exists"), s.name()?);
+        SequenceStatement::Create { name, if_not_exists, options: options(s)? }
+    } else if s.words("alter sequence") {
+        let (if_exists, name) = (s.words("if exists"), s.name()?);
+        SequenceStatement::Alter { name, if_exists, change: change(s)? }
+    } else if s.words("drop sequence") {
+        let (if_exists, names) = (s.words("if exists"), s.list(Syntax::name)?);
+        let cascade = !s.words("restrict") && s.words("cascade");
         SequenceStatement::Drop { names, if_exists, cascade }
     } else {
         return Ok(None);
     }))
 }
 
-fn change(parser: &mut Parser<'_>) -> Result<SequenceChange, Error> {
-    if words(parser, "rename to") {
-        return identifier(parser).map(SequenceChange::Rename);
-    } else if words(parser, "set schema") {
-        return identifier(parser).map(SequenceChange::Schema);
-    } else if words(parser, "owner to") {
-        return identifier(parser).map(|_| SequenceChange::Owner);
+fn change(s: &mut Syntax<'_, '_>) -> Result<SequenceChange, Error> {
+    if s.words("rename to") {
+        return s.identifier().map(SequenceChange::Rename);
+    } else if s.words("set schema") {
+        return s.identifier().map(SequenceChange::Schema);
+    } else if s.words("owner to") {
+        return owner(s).map(SequenceChange::Owner);
     }
-    match options(parser)? {
-        all if all.is_empty() => expected(parser, "an option of the sequence"),
+    match options(s)? {
+        all if all.is_empty() => Err(s.expected("an option of the sequence")),
         all => Ok(SequenceChange::Options(all)),
     }
 }
 
 /// Parses `GENERATED ... AS IDENTITY`. Consumes nothing if another clause follows.
-pub(crate) fn identity(parser: &mut Parser<'_>) -> Result<Option<Generation>, Error> {
-    let identity = if words(parser, "generated always as identity") {
+pub(crate) fn identity(s: &mut Syntax<'_, '_>) -> Result<Option<Generation>, Error> {
+    let identity = if s.words("generated always as identity") {
         Identity::Always
-    } else if words(parser, "generated by default as identity") {
+    } else if s.words("generated by default as identity") {
         Identity::ByDefault
     } else {
         return Ok(None);
     };
     let mut generation = Generation { identity: Some(identity), options: Vec::new() };
-    if parser.consume_token(&Token::LParen) {
-        generation.options = options(parser)?;
-        parser.expect_token(&Token::RParen).map_err(syntax)?;
+    if s.symbol(&Token::LParen) {
+        generation.options = options(s)?;
+        s.require_symbol(&Token::RParen)?;
     }
     Ok(Some(generation))
 }
 
 /// Parses what follows `ALTER COLUMN name`. Consumes nothing unless it concerns an identity.
-pub(crate) fn identity_change(parser: &mut Parser<'_>) -> Result<Option<IdentityChange>, Error> {
-    if words(parser, "drop identity") {
-        return Ok(Some(IdentityChange::Drop { if_exists: words(parser, "if exists") }));
-    } else if words(parser, "add") {
-        return match identity(parser)? {
+pub(crate) fn identity_change(s: &mut Syntax<'_, '_>) -> Result<Option<IdentityChange>, Error> {
+    if s.words("drop identity") {
+        return Ok(Some(IdentityChange::Drop { if_exists: s.words("if exists") }));
+    } else if s.words("add") {
+        return match identity(s)? {
             Some(generation) => Ok(Some(IdentityChange::Add(generation))),
-            None => expected(parser, "GENERATED ALWAYS or BY DEFAULT AS IDENTITY"),
+            None => Err(s.expected("GENERATED ALWAYS or BY DEFAULT AS IDENTITY")),
         };
     }
     let mut new = Generation::default();
     loop {
-        if words(parser, "set generated always") {
+        if s.words("set generated always") {
             new.identity = Some(Identity::Always);
-        } else if words(parser, "set generated by default") {
+        } else if s.words("set generated by default") {
             new.identity = Some(Identity::ByDefault);
-        } else if follows(parser, "restart") || words(parser, "set") {
-            let Some(option) = option(parser)? else {
+        } else if s.follows("restart") || s.words("set") {
+            let Some(option) = option(s)? else {
                 // This is `SET DEFAULT` or the like.
-                parser.prev_token();
+                s.parser.prev_token();
                 break;
             };
             add(&mut new.options, option)?;

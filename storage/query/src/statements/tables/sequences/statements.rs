@@ -1,6 +1,6 @@
 //! Runs `CREATE`, `ALTER` and `DROP SEQUENCE`, and keeps defaults and their sequences consistent.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use lakewright_proto::{reasons, Error, ErrorCode, Feature};
@@ -13,6 +13,7 @@ use crate::relations::tables::sequences::{
 use crate::relations::views::names::{is_builtin, key};
 use crate::relations::views::{invalid, Views};
 use crate::statements::tables::columns::no_column;
+use crate::statements::tables::definition::Alteration;
 use crate::statements::tables::execute::{exists, read_only, Execution};
 use crate::statements::tables::CONSTRAINT_REASONS;
 use crate::statements::views::statement::ViewName;
@@ -32,16 +33,38 @@ impl Execution<'_> {
         Ok(self.views.sequence_named(&self.reader.scope, schema, name))
     }
 
-    pub(crate) fn is_sequence(&self, name: &ViewName) -> Result<bool, Error> {
-        Ok(self.find_sequence(name)?.is_some())
+    /// Runs `ALTER TABLE` if it names a sequence, as `pg_dump` and migration tools write it.
+    pub(crate) fn alter_as_table(
+        &mut self,
+        name: &ViewName,
+        actions: &[Alteration],
+    ) -> Result<bool, Error> {
+        let Some(own) = self.find_sequence(name)? else { return Ok(false) };
+        if self.is_relation(&own.schema, &own.sequence.name)? {
+            return Ok(false);
+        }
+        self.reader.scope.catalog.require(Feature::Sequences)?;
+        match actions {
+            [Alteration::Owner(owner)] => self.find_owner(owner).map(drop)?,
+            [Alteration::Rename(new)] => {
+                self.alter_sequence(own, &SequenceChange::Rename(new.clone()))?
+            }
+            [Alteration::Schema(new)] => {
+                self.alter_sequence(own, &SequenceChange::Schema(new.clone()))?
+            }
+            _ => return Err(invalid(format!("{} is a sequence, not a table", own.sequence.name))),
+        }
+        Ok(true)
+    }
+
+    fn is_relation(&self, schema: &str, name: &str) -> Result<bool, Error> {
+        Ok(self.views.all.contains_key(&key(Some(schema), name))
+            || same_schema(schema, "gold") && self.reader.scope.layer_of(name, None)?.is_some())
     }
 
     /// Returns whether a sequence or any other relation has a name.
     pub(super) fn is_taken(&self, schema: &str, name: &str) -> Result<bool, Error> {
-        let is_gold = same_schema(schema, "gold");
-        Ok(self.views.sequence_at(schema, name).is_some()
-            || self.views.all.contains_key(&key(Some(schema), name))
-            || is_gold && self.reader.scope.layer_of(name, None)?.is_some())
+        Ok(self.views.sequence_at(schema, name).is_some() || self.is_relation(schema, name)?)
     }
 
     pub(crate) fn change_sequence(&mut self, statement: &SequenceStatement) -> Result<(), Error> {
@@ -101,7 +124,7 @@ impl Execution<'_> {
     fn alter_sequence(&mut self, old: Placed, change: &SequenceChange) -> Result<(), Error> {
         let mut new = old.clone();
         match change {
-            SequenceChange::Owner => return Ok(()),
+            SequenceChange::Owner(owner) => return self.find_owner(owner).map(drop),
             SequenceChange::Options(all) => {
                 options::alter(&self.reader.scope, &mut new.sequence, all)?;
                 self.set_owner(&mut new, all)?;
@@ -179,7 +202,18 @@ impl Execution<'_> {
         if dropped.is_empty() {
             return Ok(());
         }
+        let schemas: BTreeMap<_, _> =
+            dropped.iter().map(|own| (own.sequence.id.clone(), own.schema.clone())).collect();
         for own in self.views.sequences() {
+            // A table takes its sequences to another schema.
+            let name = &own.sequence.name;
+            if schemas.get(&own.sequence.id).is_some_and(|old| !same_schema(old, &own.schema)) {
+                let named = self.views.sequences_where(|other| other.name == *name);
+                if named.iter().filter(|other| same_schema(&other.schema, &own.schema)).count() > 1
+                {
+                    return Err(exists("relation", name));
+                }
+            }
             if own.table.is_some() {
                 self.follow_column_type(before, own)?;
             } else if self.draft.schemas.get(&own.schema) == Some(&false) {
