@@ -16,6 +16,7 @@ def test_a_change_by_key_reads_little_of_the_table(ours: Tenant) -> None:
             md5(n || 'a') || md5(n || 'b') || md5(n || 'c') || md5(n || 'd') AS text
             FROM generate_series(1, 400000) n""",
         "ALTER TABLE t ADD PRIMARY KEY (id), ADD UNIQUE (code)",
+        "CREATE TABLE child (code text REFERENCES t (code)); INSERT INTO child VALUES (md5('1'))",
     )
     [(place,)] = ours.sql("SELECT ctid FROM t WHERE id = 77")
 
@@ -31,9 +32,13 @@ def test_a_change_by_key_reads_little_of_the_table(ours: Tenant) -> None:
             assert c.execute(sql).rowcount == rows, sql
         return total() - before
 
+    # The first lookup reads the column to index it.
+    assert ours.error("INSERT INTO child VALUES ('none')").startswith("23503")
     scan = bytes_read("UPDATE t SET hits = 1 WHERE id + 0 = 5", 1)
     for sql, rows in {
         "UPDATE t SET hits = 1 WHERE id = 200000": 1,
+        "INSERT INTO child VALUES (md5('99999'))": 1,
+        "DROP TABLE child": -1,
         "DELETE FROM t WHERE id IN (9, 10) RETURNING *": 2,
         "DELETE FROM t WHERE code = md5('300000')": 1,
         f"UPDATE t SET hits = 2 WHERE ctid = '{place}'": 1,

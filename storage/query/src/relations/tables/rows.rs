@@ -7,7 +7,7 @@ use std::sync::Arc;
 use arrow::compute::filter_record_batch;
 use arrow::row::{RowConverter, SortField};
 use arrow_array::{ArrayRef, BooleanArray, RecordBatch};
-use arrow_schema::{Field, Schema};
+use arrow_schema::{DataType, Field, Schema};
 use datafusion::common::ScalarValue;
 use datafusion::logical_expr::{ident, lit, Expr};
 use futures::TryStreamExt as _;
@@ -77,6 +77,8 @@ pub(crate) struct Base {
     pub last_version: u64,
     /// The rows that this transaction has deleted.
     pub deleted: Vec<Part>,
+    /// Whether it may have deleted or changed a unique key, which other tables can reference.
+    pub loses_keys: bool,
 }
 
 impl PartialEq for Rows {
@@ -190,8 +192,13 @@ impl Rows {
         let fields = rows.fields(view)?;
         rows.layout.define(&fields);
         let (first_version, last_version) = (scope.version, scope.version);
-        rows.base =
-            Some(Base { key: key.to_owned(), first_version, last_version, deleted: Vec::new() });
+        rows.base = Some(Base {
+            key: key.to_owned(),
+            first_version,
+            last_version,
+            deleted: Vec::new(),
+            loses_keys: false,
+        });
         Ok(rows)
     }
 
@@ -234,15 +241,27 @@ impl Rows {
 
     /// Returns the rows for a query that needs only those that share a key with a row of `new`.
     pub(crate) fn sharing_keys(&self, new: &Self, keys: &[Vec<String>]) -> Result<Self, Error> {
+        self.referenced_by(new, &Vec::from_iter(keys.iter().map(|key| (key, key))))
+    }
+
+    /// Does the same for pairs of a key and the expressions that it has in `new`.
+    pub(crate) fn referenced_by(
+        &self,
+        new: &Self,
+        keys: &[(&Vec<String>, &Vec<String>)],
+    ) -> Result<Self, Error> {
         let count: usize = new.buffer.iter().map(RecordBatch::num_rows).sum();
         if count > MAX_LOOKUPS || !new.files.is_empty() {
             return Ok(self.clone());
         }
         let mut all = Vec::new();
-        'keys: for key in keys {
+        'keys: for (key, values) in keys {
             let mut filters = Vec::new();
-            for name in key.iter().filter_map(|sql| column_named(sql)) {
-                match new.values_of(&name)? {
+            for (own, other) in key.iter().zip(*values) {
+                let Some((name, other)) = column_named(own).zip(column_named(other)) else {
+                    continue;
+                };
+                match self.as_values_of(&name, new, &other)? {
                     // A key with a null is never shared.
                     Some(values) if values.is_empty() => continue 'keys,
                     Some(values) => filters.push(ident(name).in_list(values, false)),
@@ -254,18 +273,28 @@ impl Rows {
         Ok(Self { only_keys: Some(all), ..self.clone() })
     }
 
-    /// Returns a column's buffered values without nulls, unless equal values can be stored unlike.
-    fn values_of(&self, name: &str) -> Result<Option<Vec<Expr>>, Error> {
-        let field = self.layout.schema.field_with_name(name).ok().filter(|field| {
+    /// Returns the buffered values of `other` in `new`, without nulls, as the column `name` would
+    /// store them. Returns `None` if it can store an equal value in another way.
+    fn as_values_of(
+        &self,
+        name: &str,
+        new: &Self,
+        other: &str,
+    ) -> Result<Option<Vec<Expr>>, Error> {
+        let [own, given] = [(self, name), (new, other)].map(|(rows, name)| {
+            let field = rows.layout.schema.field_with_name(name).ok()?;
             let is_loose = matches!(
                 SqlType::of(field.metadata()),
                 Some(SqlType::Char(_) | SqlType::Json | SqlType::Jsonb)
             );
-            !is_loose && !field.data_type().is_nested()
+            (!is_loose && !field.data_type().is_nested()).then(|| field.data_type().clone())
         });
-        let (Some(field), mut all) = (field, Vec::new()) else { return Ok(None) };
-        for values in self.buffer.iter().filter_map(|rows| rows.column_by_name(name)) {
-            let values = strict_cast(values, field.data_type())?;
+        let is_alike = |(a, b): &(DataType, DataType)| a == b || a.is_integer() && b.is_integer();
+        let Some((of, _)) = own.zip(given).filter(is_alike) else { return Ok(None) };
+        let mut all = Vec::new();
+        for rows in &new.buffer {
+            let values = rows.column_by_name(other).map(|values| strict_cast(values, &of));
+            let Some(Ok(values)) = values else { return Ok(None) };
             for row in 0..values.len() {
                 let value =
                     ScalarValue::try_from_array(&values, row).map_err(|e| query_error(&e))?;

@@ -273,6 +273,9 @@ impl Execution<'_> {
             edit.returned = holder.take();
             edit.address_rows(old).boxed().await?;
         }
+        if let Some(base) = &mut edit.rows.base {
+            base.loses_keys |= all.iter().any(|step| step.loses_keys);
+        }
         for step in &all {
             edit.run(step).boxed().await?;
         }

@@ -18,6 +18,7 @@ use crate::relations::tables::definition::{
     Constraint, ConstraintOptions, NamedConstraint, ReferentialAction, SavedTable, Timing,
 };
 use crate::relations::tables::listing::free_name;
+use crate::relations::tables::rows::Rows;
 use crate::relations::views::{invalid, SavedView, Views};
 use crate::statements::views::statement::ViewName;
 
@@ -198,7 +199,7 @@ pub(super) async fn verify_references(
         if reference.options.timing != Timing::Deferred
             || before.constraint(&reference.id).is_none()
         {
-            verify(planner, after, &reference).await?;
+            verify(planner, before, after, &reference).await?;
         }
     }
     Ok(())
@@ -210,7 +211,7 @@ pub(super) async fn verify_references(
 pub(crate) async fn recheck_references(planner: &Planner, committed: &Views) -> Result<(), Error> {
     let views = planner.scope.saved_views()?;
     for reference in affected(committed, &views) {
-        match verify(planner, &views, &reference).await {
+        match verify(planner, committed, &views, &reference).await {
             Err(e) if e.is(FOREIGN) && reference.options.timing != Timing::Deferred => {
                 return Err(conflict("a table of a foreign key"))
             }
@@ -231,11 +232,33 @@ fn affected(before: &Views, after: &Views) -> Vec<Reference> {
     all
 }
 
-async fn verify(planner: &Planner, views: &Views, reference: &Reference) -> Result<(), Error> {
+/// Checks a foreign key. If it held in `before` and its parent has lost no key, only the child's new
+/// rows can violate it.
+async fn verify(
+    planner: &Planner,
+    before: &Views,
+    views: &Views,
+    reference: &Reference,
+) -> Result<(), Error> {
     let Reference { child, columns, parent, referenced, options, .. } = reference;
-    let [from, to] = [(child, columns), (parent, referenced)].map(|(key, values)| {
-        format!("(SELECT {} FROM gold.{})", select_list(values), quote::identifier(key))
-    });
+    let mut planner = queries::in_utc(&planner.among(views.clone()).scope)?;
+    let [mut from, to] = [child, parent].map(|key| format!("gold.{}", quote::identifier(key)));
+    let (own, target) = (&views.all[child], &views.all[parent]);
+    let keeps_keys = target
+        .rows()
+        .is_none_or(|rows| rows.continues(parent) && rows.base.iter().all(|base| !base.loses_keys));
+    let is_same = |old: &Reference| old.id == reference.id && old.parent == *parent;
+    if keeps_keys && before.references().iter().any(is_same) {
+        let Some(rows) = own.rows() else { return Ok(()) };
+        if rows.continues(child) {
+            let (all, new) = (Rows::of(&planner.scope, &rows.host, parent, target)?, rows.added());
+            let near = all.referenced_by(&new, &[(referenced, columns)])?;
+            queries::show(&mut planner, parent, target.with_rows(near))?;
+            from = queries::show_as(&mut planner, "added", own.with_rows(new))?;
+        }
+    }
+    let [from, to] = [(from, columns), (to, referenced)]
+        .map(|(table, values)| format!("(SELECT {} FROM {table})", select_list(values)));
     let names: Vec<_> = (0..columns.len()).map(output).collect();
     let same: Vec<_> = names.iter().map(|name| format!("c.{name} = p.{name}")).collect();
     // With `MATCH FULL`, only a key that is entirely null is exempt.
@@ -246,7 +269,6 @@ async fn verify(planner: &Planner, views: &Views, reference: &Reference) -> Resu
         names.join(separator),
         same.join(" AND ")
     );
-    let planner = queries::in_utc(&planner.among(views.clone()).scope)?;
     match constraints::first_value(&planner, &sql).await? {
         Some(_) => Err(violation(reference, &format!("{parent} lacks its key"))),
         None => Ok(()),

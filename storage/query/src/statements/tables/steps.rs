@@ -5,7 +5,7 @@ use lakewright_proto::{quote, Error};
 
 use super::change::{Assignments, Clause, Effect, Match, OnConflict, TableChange};
 use super::columns::{is_default, select_list};
-use crate::relations::tables::constraints::canonical;
+use crate::relations::tables::constraints::{canonical, column_uses};
 use crate::relations::tables::definition::Constraint;
 use crate::relations::tables::listing::ConstraintKind;
 use crate::relations::tables::scan::STORED;
@@ -35,6 +35,8 @@ pub(crate) struct Step {
     /// The number of former values that the actions of foreign keys need.
     pub watched: usize,
     pub kind: Kind,
+    /// Whether it deletes rows or assigns a column of a unique key.
+    pub loses_keys: bool,
     /// Whether a repeated key or address is an error. Otherwise its row is skipped.
     pub is_strict: bool,
     /// A query that returns the new rows, and perhaps others, without reading the table.
@@ -91,6 +93,9 @@ impl Steps<'_> {
         }
         let targets = set.map(|set| self.table.targets(&set.columns, set.values.len()));
         let targets = targets.transpose()?.unwrap_or_default();
+        let keys = self.table.unique_keys().concat();
+        let mut in_keys = keys.iter().flat_map(|sql| column_uses(sql));
+        step.loses_keys = set.is_none() || in_keys.any(|(name, _)| targets.contains(&name));
         let (mut values, mut stored) = (Vec::new(), Vec::new());
         for (at, name) in step.columns.iter().enumerate() {
             let given = targets.iter().position(|target| target == name).zip(set);
