@@ -68,7 +68,10 @@ impl Node {
         self.is_loading = loading(view, tenant, self.tables.iter().map(|i| i.state.table))?;
         if let Some(embedded) = embedded_inputs(view, tenant, &self.mart)? {
             let changed_at = self.tables.iter().filter_map(|input| input.changed_at).max();
-            self.tables = embedded.into_iter().map(|state| Input { state, changed_at }).collect();
+            self.tables = embedded
+                .into_iter()
+                .map(|state| Input { state, changed_at, layer: Layer::Silver })
+                .collect();
         }
         Ok(())
     }

@@ -1,7 +1,10 @@
 //! Decides which marts of a round to build. Does no I/O.
 
+use std::time::Duration;
+
 use lakewright_catalog::records::GoldBuild;
 use lakewright_proto::Layer;
+use lakewright_query::marts::VIEWS;
 
 use super::Round;
 use crate::plan::{day, due_at, Pace, State, LOADING, SHARE};
@@ -92,6 +95,10 @@ fn on_its_own(round: &Round, at: usize, pace: &Pace, follows: bool) -> Action {
         .tables
         .iter()
         .filter(|i| node.last.as_ref().is_none_or(|last| !last.inputs.contains(&i.state)));
+    // A materialized view follows a SQL table at once, because a transaction is complete.
+    let is_written =
+        node.pack.pack.name() == VIEWS && changed.clone().any(|input| input.layer == Layer::Gold);
+    let debounce = if is_written { Duration::ZERO } else { node.mart.debounce };
     let changed_at = changed.map(|input| input.changed_at.unwrap_or(waiting_since)).max();
     // The time of the next build if the last one counts as having taken `took_us`.
     let due = |took_us: i64| {
@@ -116,7 +123,7 @@ fn on_its_own(round: &Round, at: usize, pace: &Pace, follows: bool) -> Action {
             loading: node.is_loading,
             waiting_since,
         };
-        due_at(&state, node.mart.debounce, now)
+        due_at(&state, debounce, now)
     };
     let took = node.last.as_ref().filter(|_| pace.must_pause()).map_or(0, |last| last.took_us);
     let excess = (took - SHORT).max(0);

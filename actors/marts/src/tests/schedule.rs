@@ -50,7 +50,7 @@ fn round(marts: &[(u64, &[usize])]) -> Round {
             },
             shape: Ok(Arc::new(shape)),
             upstream: upstream.to_vec(),
-            tables: vec![Input { state: state(100), changed_at: Some(T) }],
+            tables: vec![Input { state: state(100), changed_at: Some(T), layer: Layer::Silver }],
             is_loading: false,
             last: None,
             output: Some(state(at)),

@@ -26,6 +26,8 @@ pub struct Input {
     pub state: GoldInput,
     /// The time of the last change in microseconds since 1970, if it is known.
     pub changed_at: Option<i64>,
+    /// The table's schema.
+    pub layer: Layer,
 }
 
 impl Input {
@@ -38,13 +40,14 @@ impl Input {
     ) -> Result<Option<Self>, Error> {
         if let Some(id) = counts_input(name).filter(|_| layer == Layer::System) {
             let state = pseudo_input(view, tenant, id)?;
-            return Ok((state.looked_up > 0).then_some(Self { state, changed_at: None }));
+            return Ok((state.looked_up > 0).then_some(Self { state, changed_at: None, layer }));
         }
         let is_mart = matches!(layer, Layer::Gold | Layer::Platinum);
         match view.table_by_name(tenant, layer, stored_table(layer, name))? {
             Some(table) if is_mart || table.updated_at > table.created_at => Ok(Some(Self {
                 state: input_of(view, &table)?,
                 changed_at: Some(table.updated_at),
+                layer,
             })),
             _ => Ok(None),
         }
@@ -73,6 +76,7 @@ impl MartShape {
             inputs.push(Input {
                 state: pseudo_input(view, tenant, GoldInput::DEFINITIONS)?,
                 changed_at: None,
+                layer: Layer::System,
             });
         }
         Ok(inputs)
