@@ -65,7 +65,7 @@ pub fn read<T>(
     sql: &str,
     parse: impl Fn(&mut Parser<'_>, &Original<'_>) -> Result<T, ParserError>,
 ) -> DfResult<T> {
-    let attempt = |nests_joins| {
+    let attempt = |nests_joins| -> DfResult<_> {
         let tokens = Tokenizer::new(&GenericDialect, sql).tokenize_with_location();
         let tokens = tokens.map_err(ParserError::from)?;
         limits::check_depth(&tokens).map_err(|e| DataFusionError::External(Box::new(e)))?;
@@ -74,7 +74,7 @@ pub fn read<T>(
         let grammar = Grammar { nests_joins };
         let mut parser = Parser::new(&grammar).with_tokens_with_locations(adapt(tokens));
         let original = Original { sql, last: Cell::new((Location::new(1, 1), 0)) };
-        DfResult::Ok((parse(&mut parser, &original), may_nest))
+        Ok((parse(&mut parser, &original), may_nest))
     };
     match attempt(false)? {
         (Err(error), true) => Ok(attempt(true)?.0.map_err(|_| error)?),
