@@ -14,7 +14,7 @@ use crate::relations::tables::sequences::{Identity, Sequence};
 pub(super) fn columns(known: &Metadata<'_>) -> Result<Vec<SparseRow>> {
     let (columns, mut out) = (Columns::new(known)?, Vec::new());
     for r in listed(known).filter(|r| r.schema != NAME) {
-        let queried = query_schema(&r.columns(known.scope)?);
+        let queried = query_schema(&*r.columns(known.scope)?);
         for (field, column) in queried.fields().iter().zip(columns.of(r)?) {
             let (oid, modifier) = column.of;
             let name = types::name(oid);
