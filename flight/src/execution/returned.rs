@@ -49,7 +49,7 @@ fn failed(e: ArrowError) -> Error {
 
 impl ReturnedRows {
     pub(crate) fn keep(&self, tenant: TenantId, rows: Returned) -> Result<Location, Error> {
-        let bytes = rows.batches.iter().map(row_bytes).sum();
+        let bytes: usize = rows.batches.iter().map(row_bytes).sum();
         if bytes <= TICKET_BYTES {
             let mut writer = StreamWriter::try_new(Vec::new(), &rows.schema).map_err(failed)?;
             rows.batches.iter().try_for_each(|batch| writer.write(batch)).map_err(failed)?;

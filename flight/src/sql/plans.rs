@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use bytes::Bytes;
 use lakewright_proto::{Error, ErrorCode};
 use lakewright_query::tables::SequenceAccess;
 use lakewright_query::text::Template;
