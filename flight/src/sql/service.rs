@@ -29,10 +29,6 @@ const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
 
 type Data = Result<Response<<FlightSql as FlightService>::DoGetStream>, Status>;
 
-pub(super) fn read_only<T>() -> Result<T, Status> {
-    Err(Error::new(ErrorCode::InvalidArgument, "this server is read-only").into())
-}
-
 fn no_substrait<T>() -> Result<T, Status> {
     Err(Status::unimplemented("Substrait plans are not supported; use SQL"))
 }
