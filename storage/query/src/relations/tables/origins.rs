@@ -8,6 +8,9 @@ use serde::{Deserialize, Serialize};
 use crate::relations::access::Derivation;
 use crate::relations::views::Views;
 
+/// The queries that a table remembers: its first, and its latest others.
+const MAX_QUERIES: usize = 8;
+
 /// A query that has supplied rows.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct SourceQuery {
@@ -51,4 +54,108 @@ pub(crate) struct Lineage {
     /// The catalog version that the last query read, and its `now()`.
     pub snapshot: u64,
     pub now: i64,
+}
+
+impl Lineage {
+    pub fn add_input(&mut self, input: GoldInput) {
+        match self.inputs.iter_mut().find(|known| known.table == input.table) {
+            Some(known)
+                if (known.watermark, known.looked_up) > (input.watermark, input.looked_up) => {}
+            Some(known) => *known = input,
+            None => self.inputs.push(input),
+        }
+    }
+
+    pub fn add_inputs(&mut self, other: &Self) {
+        for input in &other.inputs {
+            self.add_input(input.clone());
+        }
+        self.uncommitted.extend(other.uncommitted.iter().cloned());
+    }
+
+    /// Notes that the queries are repeated together, in this zone.
+    pub fn repeat_in(&mut self, zone: Option<&str>) {
+        if self.queries.iter().any(|query| query.zone.as_deref() != zone) {
+            self.supply = Supply::Mixed;
+        }
+    }
+
+    pub fn add_query(&mut self, query: SourceQuery) {
+        if !self.queries.contains(&query) {
+            self.queries.push(query);
+        }
+        if self.queries.len() > MAX_QUERIES {
+            self.queries.remove(1);
+            self.supply = Supply::Mixed;
+        }
+    }
+
+    /// Removes the queries that read the table itself, and the definitions that no query needs.
+    pub fn without_readers_of(mut self, key: &str) -> Self {
+        let own = format!("gold.{key}");
+        self.reads.remove(&own);
+        let before = self.queries.len();
+        self.queries.retain(|query| !self.context.with_sources(&query.reads).contains(&own));
+        if self.queries.len() < before {
+            self.supply = Supply::Mixed;
+        }
+        let needed = self.context.needed_by(&self.named());
+        self.context.all.retain(|name, _| needed.contains(name));
+        self
+    }
+
+    pub fn named(&self) -> BTreeSet<String> {
+        self.queries.iter().flat_map(|query| query.reads.iter().cloned()).collect()
+    }
+
+    /// Prepares a rewrite, which derives the columns again. They are given with their former names.
+    pub fn reshape(&mut self, columns: &BTreeMap<String, String>) {
+        for query in &mut self.queries {
+            let kept = columns
+                .iter()
+                .filter_map(|(new, old)| Some((new.clone(), query.columns.get(old)?.clone())));
+            query.columns = kept.collect();
+        }
+        self.derivation.select(&[]);
+    }
+}
+
+impl Views {
+    /// Returns whether this version describes a table whose rows are not the result of one query.
+    pub fn describes_edited_table(&self) -> bool {
+        self.project.as_ref().is_some_and(|project| project.queries.is_some())
+    }
+
+    /// Returns how the table that this version describes got its rows.
+    pub fn supply(&self) -> Supply {
+        let assumed = if self.describes_edited_table() { Supply::Mixed } else { Supply::Queried };
+        self.project.as_ref().and_then(|project| project.supply).unwrap_or(assumed)
+    }
+
+    /// Returns the columns of a table that a sequence fills, and no query.
+    pub fn serial_columns(&self, key: &str) -> Vec<String> {
+        let Some(view) = self.all.get(key) else { return Vec::new() };
+        view.columns
+            .iter()
+            .map(|(name, _)| name.clone())
+            .filter(|name| view.uses_sequence(name))
+            .collect()
+    }
+
+    /// Adds everything that the views among some `schema.name` read.
+    pub(crate) fn with_sources(&self, reads: &BTreeSet<String>) -> BTreeSet<String> {
+        let views = reads.iter().filter_map(|read| read.strip_prefix("gold."));
+        views.flat_map(|key| self.sources(key)).chain(reads.iter().cloned()).collect()
+    }
+
+    /// Returns the keys of the definitions without which a query could not be planned.
+    pub(crate) fn needed_by(&self, reads: &BTreeSet<String>) -> Vec<String> {
+        let all = self.with_sources(reads);
+        // A metric can read any model.
+        let has_metrics = all.iter().any(|read| read.starts_with("metrics."));
+        let needed = self.all.iter().filter(|(key, view)| {
+            all.contains(&format!("gold.{key}")) || has_metrics && !view.is_temporary()
+        });
+        needed.map(|(key, _)| key.clone()).collect()
+    }
 }

@@ -3,6 +3,8 @@
 use std::collections::BTreeSet;
 
 use crate::relations::tables::definition::Constraint;
+use crate::relations::tables::rows::Rows;
+use crate::relations::views::names::hashed;
 use crate::relations::views::{SavedView, Views};
 
 impl SavedView {
@@ -27,7 +29,31 @@ impl SavedView {
     }
 }
 
+impl Rows {
+    pub(crate) fn extends_seed(&self) -> bool {
+        self.is_seed && self.has_added()
+    }
+}
+
 impl Views {
+    /// Returns the Silver tables into which a commit of these views may load rows.
+    pub fn seeds_to_load(&self) -> BTreeSet<String> {
+        let seeds =
+            self.all.iter().filter(|(_, view)| view.rows().is_some_and(|rows| rows.extends_seed()));
+        seeds.map(|(key, view)| self.seed_table(key, view)).collect()
+    }
+
+    pub(crate) fn seed_table(&self, key: &str, view: &SavedView) -> String {
+        view.seed().cloned().unwrap_or_else(|| {
+            // A renamed table keeps its seed, whose name is then not free.
+            let (mut table, taken) = (hashed("seed", key), self.seeds());
+            while taken.contains(&table) {
+                table = hashed("seed", &table);
+            }
+            table
+        })
+    }
+
     /// Returns the Silver tables of all seeds.
     pub fn seeds(&self) -> BTreeSet<String> {
         self.all.values().filter_map(|view| view.seed().cloned()).collect()

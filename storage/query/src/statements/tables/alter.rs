@@ -12,7 +12,6 @@ use super::execute::{exists, Execution};
 use super::{constraints, queries};
 use crate::relations::tables::constraints::move_entry;
 use crate::relations::tables::files::widest;
-use crate::relations::tables::origins::Lineage;
 use crate::relations::tables::rows::Rows;
 use crate::relations::views::{invalid, SavedView, DAY_COLUMN};
 
@@ -218,7 +217,7 @@ impl Execution<'_> {
         let values = select_list(&columns.iter().map(value).collect::<Vec<_>>());
         let mut new = Rows::empty(&self.reader.scope, self.host, key, &fields)?;
         let before = old.with_rows(rows);
-        new.lineage = Lineage::of(&self.reader, &before).await?;
+        new.lineage = super::lineage::of(&self.reader, &before).await?;
         new.lineage.reshape(&kept);
         let mut edit = self.edit(key, view, new)?;
         let sql =

@@ -21,7 +21,7 @@ use super::output::Output;
 use super::queries::{self, Query};
 use super::returning::Holder;
 use super::steps::{Kind, Step};
-use super::{constraints, sequences};
+use super::{constraints, lineage, sequences};
 use crate::planning::planner::Planner;
 use crate::relations::marts::Part;
 use crate::relations::tables::files::{
@@ -170,7 +170,7 @@ impl<'a> Edit<'a> {
             self.sources
                 .extend(attribution::relations_read(&query.planner, &sql, &query.planned).await?);
         }
-        self.rows.lineage.trace(&query, columns).boxed().await?;
+        lineage::trace(&mut self.rows.lineage, &query, columns).boxed().await?;
         Ok(query)
     }
 
@@ -182,7 +182,9 @@ impl<'a> Edit<'a> {
         if let Some(sql) = &step.origin {
             let sql = queries::qualified(self.reader, sql, self.by).boxed().await?;
             let names = columns.iter().cloned().zip((0..columns.len()).map(output)).collect();
-            self.rows.lineage.remember(&self.planner, &self.key, sql, names).boxed().await?;
+            lineage::remember(&mut self.rows.lineage, &self.planner, &self.key, sql, names)
+                .boxed()
+                .await?;
         }
         if step.kind == Kind::Update {
             self.rows.lineage.supply = self.rows.lineage.supply.max(Supply::Updated);

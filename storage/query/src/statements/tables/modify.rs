@@ -16,9 +16,9 @@ use super::columns::numbered;
 use super::edit::Edit;
 use super::execute::{self, Execution};
 use super::queries::{self, Query};
-use super::returning;
 use super::steps::{arbiters, Steps};
 use super::with::{self, Changed, Parts};
+use super::{lineage, returning};
 use crate::planning::planner::Planner;
 use crate::planning::stability::unstable_function;
 use crate::relations::tables::definition::SavedTable;
@@ -137,7 +137,7 @@ impl Execution<'_> {
             return Ok((edit.table.with_rows(edit.rows), 0));
         }
         let columns = names.iter().cloned().zip(names.clone()).collect();
-        edit.rows.lineage.remember(&edit.planner, key, sql, columns).boxed().await?;
+        lineage::remember(&mut edit.rows.lineage, &edit.planner, key, sql, columns).boxed().await?;
         edit.fill(query, &names).boxed().await?;
         let mut table = edit.finish().boxed().await?;
         table.declare_modifiers();

@@ -2,7 +2,7 @@
 //! rows are also loaded into Silver, where they have a source, a history and masks. Constants
 //! that later transactions insert are appended there.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use arrow_array::{ArrayRef, RecordBatch, StringArray};
@@ -12,13 +12,13 @@ use lakewright_proto::{boxed, quote, Error, Layer};
 use uuid::Uuid;
 
 use super::columns::select_list;
-use super::{queries, store, Draft};
+use super::{lineage, queries, store, Draft};
 use crate::planning::planner::Planner;
 use crate::relations::tables::files::{batch_of, strict_cast};
 use crate::relations::tables::origins::Lineage;
 use crate::relations::tables::rows::Rows;
 use crate::relations::views::names::hashed;
-use crate::relations::views::{SavedView, Views, LOAD_COLUMN};
+use crate::relations::views::LOAD_COLUMN;
 
 /// A table with more text than this is not copied to Silver.
 const MAX_SEED_BYTES: usize = 64 << 20;
@@ -34,32 +34,6 @@ pub struct Seed {
     pub appends: bool,
     /// The name in Silver of each column.
     columns: BTreeMap<String, String>,
-}
-
-impl Rows {
-    fn extends_seed(&self) -> bool {
-        self.is_seed && self.has_added()
-    }
-}
-
-impl Views {
-    /// Returns the Silver tables into which a commit of these views may load rows.
-    pub fn seeds_to_load(&self) -> BTreeSet<String> {
-        let seeds =
-            self.all.iter().filter(|(_, view)| view.rows().is_some_and(|rows| rows.extends_seed()));
-        seeds.map(|(key, view)| self.seed_table(key, view)).collect()
-    }
-
-    fn seed_table(&self, key: &str, view: &SavedView) -> String {
-        view.seed().cloned().unwrap_or_else(|| {
-            // A renamed table keeps its seed, whose name is then not free.
-            let (mut table, taken) = (hashed("seed", key), self.seeds());
-            while taken.contains(&table) {
-                table = hashed("seed", &table);
-            }
-            table
-        })
-    }
 }
 
 /// Returns the new rows of a table in the session's draft, if it is a seed. `column_name` gives the
@@ -137,9 +111,9 @@ pub(crate) async fn adopt_seed(
     let query = queries::plan_stored(&planner, rows.host.as_ref(), &sql).boxed().await?;
     rows.lineage = Lineage::default();
     rows.lineage.writes = 1;
-    rows.lineage.trace(&query, &names).boxed().await?;
+    lineage::trace(&mut rows.lineage, &query, &names).boxed().await?;
     let columns = names.iter().cloned().zip(names.clone()).collect();
-    rows.lineage.remember(&planner, key, sql, columns).boxed().await?;
+    lineage::remember(&mut rows.lineage, &planner, key, sql, columns).boxed().await?;
     let mut seeded = view.with_rows(rows);
     seeded.table.get_or_insert_default().seed = Some(seed.table.clone());
     *view = Arc::new(seeded);

@@ -19,14 +19,13 @@ use lakewright_storage::table::DataFile;
 
 use super::constraints::{self, UNIQUE};
 use super::output::Output;
-use super::queries;
+use super::{lineage, queries};
 use crate::planning::planner::Planner;
 use crate::relations::marts::Part;
 use crate::relations::scope::Scope;
 use crate::relations::tables::conflict;
 use crate::relations::tables::definition::SavedTable;
 use crate::relations::tables::files::{conform, with_build_columns, Layout};
-use crate::relations::tables::origins::Lineage;
 use crate::relations::tables::rows::{today, Rows};
 use crate::relations::views::{SavedView, Views, DAY_COLUMN};
 
@@ -179,7 +178,7 @@ pub(crate) async fn store_table(
         files.push(file);
     }
 
-    let mut lineage = Lineage::of(planner, view).await?;
+    let mut lineage = lineage::of(planner, view).await?;
     // The catalog refuses a snapshot from before an erasure or before the replaced rows.
     let earliest = existing.as_ref().map_or(0, |(_, last)| last.snapshot);
     let earliest = earliest.max(rows.require_no_erasure(&planner.scope)?);
@@ -214,7 +213,7 @@ pub(crate) async fn store_table(
             vectors,
         },
         uncommitted: lineage.uncommitted.iter().cloned().collect(),
-        lineage: lineage.pack(planner, key, view)?,
+        lineage: lineage::pack(lineage, planner, key, view)?,
     })
 }
 
