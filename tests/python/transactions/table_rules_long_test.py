@@ -70,7 +70,7 @@ def test_definitions_can_exceed_the_size_of_a_pack(tmp_path: Path) -> None:
             table = f"CREATE TABLE t{n} ({' text, '.join(columns)} text)"
             defaults = [f"ALTER TABLE t{n} ALTER {c} SET DEFAULT '{'x' * 50_000}'" for c in columns]
             ours.sql("BEGIN", table, *defaults, "COMMIT")
-        insert = "INSERT INTO t7 (c0) SELECT 'a'"
+        insert = f"INSERT INTO t7 SELECT {', '.join(['NULL'] * 9)}"
         assert ours.sql(insert, "SELECT length(c9) FROM t7") == [(50_000,)]
 
 

@@ -97,7 +97,7 @@ def test_a_mask_outlasts_its_rows_and_its_table(office: Office) -> None:
         office.owner.sql(*change)
         assert office.reads("staff") == [(1, None)]
     office.owner.sql("DROP TABLE staff", f"CREATE VIEW staff AS SELECT '{MAIL}' AS m")
-    assert "replaced a table with masks" in office.viewer.error("TABLE staff")
+    assert "whose column m is masked" in office.viewer.error("TABLE staff")
     office.owner.sql("ALTER TABLE staff ALTER m DROP MASK")
     assert office.reads("staff") == [(MAIL,)]
 

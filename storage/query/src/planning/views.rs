@@ -187,6 +187,7 @@ pub(crate) fn inside_view(caller: &Scope, name: &str) -> Result<Planner, Error> 
     if let Some(view) = caller.saved_views()?.all.get(name) {
         let (schema, name) = view.address(name);
         scope.access.enter(schema, name)?;
+        scope.access.require_no_mask((schema, name), view)?;
     }
     scope.views.enclosing.push(name.to_owned());
     // A view has the same columns for every protocol.

@@ -205,14 +205,6 @@ impl Access {
             ));
         }
         self.inherited.extend(rights.on_table(schema, name));
-        if !self.inherited.contains(&Privilege::Unmask)
-            && !rights.rules.masks_on((schema, name)).is_empty()
-        {
-            return Err(denied(
-                &format!("view {schema}.{name}"),
-                "it has replaced a table with masks",
-            ));
-        }
         Ok(())
     }
 

@@ -7,7 +7,7 @@ use lakewright_catalog::records::{AccessRules, ColumnName, Privilege};
 use lakewright_proto::{invalid, Error, Feature, Layer};
 
 use super::derivation::{Source, ANY_COLUMN};
-use super::{Address, Privileges, Rights};
+use super::{denied, Access, Address, Privileges, Rights};
 use crate::relations::marts::last_build;
 use crate::relations::scope::Scope;
 use crate::relations::views::names::key;
@@ -33,6 +33,24 @@ impl<'a> TableMasks<'a> {
         let mut masks = self.0.get(key)?.iter();
         let mask = masks.find(|mask| column == ANY_COLUMN || mask.column == column)?;
         Some(format!("PII in {}.{}.{}", mask.schema, mask.table, mask.column))
+    }
+}
+
+impl Access {
+    /// Fails if a plain view, which the session has entered, has the name of a masked column.
+    pub(crate) fn require_no_mask(
+        &self,
+        address: (&str, &str),
+        view: &SavedView,
+    ) -> Result<(), Error> {
+        let rights = self.rights.as_ref().filter(|_| !self.inherited.contains(&Privilege::Unmask));
+        for mask in rights.iter().flat_map(|rights| rights.rules.masks_on(address)) {
+            if view.columns.iter().any(|(name, _)| *name == mask.column) {
+                let why = format!("it has replaced a table whose column {} is masked", mask.column);
+                return Err(denied(&format!("view {}.{}", mask.schema, mask.table), &why));
+            }
+        }
+        Ok(())
     }
 }
 

@@ -65,7 +65,9 @@ impl Draft {
 
     /// Returns the key that a relation had before the transaction, unless it is new.
     pub(super) fn committed_key<'a>(&'a self, key: &'a String) -> Option<&'a String> {
-        self.renamed.get(key).or(self.is_original(key).then_some(key))
+        // The commit drops dbt's backups, after which only `backups` shows the replacement.
+        let is_kept = self.is_original(key) && !self.backups.contains_key(key);
+        self.renamed.get(key).or(is_kept.then_some(key))
     }
 
     /// Returns the committed column that a column continues, with its relation. A relation that
