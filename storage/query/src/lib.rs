@@ -40,7 +40,7 @@ pub use crate::session::engine::QueryEngine;
 pub use crate::session::QuerySession;
 pub use crate::statements::key_listing::{KeyListing, ReferenceListing};
 pub use crate::statements::listing::TableListing;
-pub use crate::statements::origins::origin;
+pub use crate::statements::origins::{is_padded, origin};
 pub use crate::statements::short::{Pattern, ShortPlan, ShortQuery, ShortText};
 pub use crate::statements::trace::found::Traced;
 pub use lakewright_sql::notices::of_setting as setting_notice;

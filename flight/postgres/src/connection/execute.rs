@@ -142,7 +142,7 @@ impl Connection<'_> {
             self.apply_effects().await?;
             let mut cells = Vec::with_capacity(columns.len());
             for (at, (values, column)) in batch.columns().iter().zip(columns).enumerate() {
-                cells.push(encode(values, &column.of, formats.is_binary(at), &style)?);
+                cells.push(encode(values, column, formats.is_binary(at), &style)?);
             }
             for row in 0..batch.num_rows() {
                 self.out.send_with(kind, |out| put(out, &cells, row))?;

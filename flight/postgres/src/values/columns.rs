@@ -1,7 +1,7 @@
 //! The names, types and formats of result columns.
 
 use arrow::datatypes::{DataType, Field, Schema};
-use lakewright_query::{origin, pg_field_type, pg_type, pg_type_named};
+use lakewright_query::{is_padded, origin, pg_field_type, pg_type, pg_type_named};
 use pgwire::api::Type;
 use pgwire::messages::data::{FieldDescription, RowDescription};
 
@@ -14,11 +14,19 @@ pub(crate) struct Column {
     modifier: i32,
     /// The table's OID and the column's number, or zeros for a computed value.
     origin: (i32, i16),
+    /// Whether its numbers are stored with more places than they were written with.
+    pub(super) is_padded: bool,
 }
 
 impl Column {
     pub(crate) fn text(name: &str) -> Self {
-        Self { name: name.to_owned(), of: Type::TEXT, modifier: -1, origin: (0, 0) }
+        Self {
+            name: name.to_owned(),
+            of: Type::TEXT,
+            modifier: -1,
+            origin: (0, 0),
+            is_padded: false,
+        }
     }
 
     pub(crate) fn all(schema: &Schema) -> Result<Vec<Self>> {
@@ -32,6 +40,7 @@ impl Column {
                 of: Type::from_oid(oid).unwrap_or(Type::TEXT),
                 modifier,
                 origin: origin(field).unwrap_or_default(),
+                is_padded: is_padded(field),
             }
         });
         let mut columns: Vec<Self> = columns.collect();

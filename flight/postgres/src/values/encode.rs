@@ -3,7 +3,9 @@
 use std::io::Write as _;
 use std::sync::Arc;
 
-use arrow::array::{Array, ArrayRef, AsArray as _, LargeBinaryArray, LargeBinaryBuilder};
+use arrow::array::{
+    Array, ArrayRef, AsArray as _, LargeBinaryArray, LargeBinaryBuilder, LargeStringArray,
+};
 use arrow::compute::{cast_with_options, CastOptions};
 use arrow::datatypes::{
     ArrowPrimitiveType, DataType, Date32Type, DurationMicrosecondType, Field, FieldRef,
@@ -20,7 +22,7 @@ use pgwire::api::Type;
 use tokio_postgres::types::Kind;
 use uuid::Uuid;
 
-use super::columns::type_of;
+use super::columns::{type_of, Column};
 use super::{numeric, EPOCH_DAYS, EPOCH_MICROS};
 use crate::error::{Result, SqlState};
 
@@ -48,13 +50,24 @@ pub(crate) struct Style {
     pub(crate) extra_float_digits: i32,
 }
 
-/// Encodes a column as type `of`.
+/// Encodes the values of a result column.
 pub(crate) fn encode(
     values: &ArrayRef,
-    of: &Type,
+    column: &Column,
     is_binary: bool,
     style: &Style,
 ) -> Result<Cells> {
+    if !(column.is_padded && matches!(values.data_type(), DataType::Decimal128(_, 1..))) {
+        return encode_as(values, &column.of, is_binary, style);
+    }
+    let padded = cast(values, &DataType::LargeUtf8)?;
+    let texts = padded.as_string::<i64>().iter();
+    let trimmed = texts.map(|text| Some(text?.trim_end_matches('0').trim_end_matches('.')));
+    let trimmed: ArrayRef = Arc::new(trimmed.collect::<LargeStringArray>());
+    encode_as(&trimmed, &column.of, is_binary, style)
+}
+
+fn encode_as(values: &ArrayRef, of: &Type, is_binary: bool, style: &Style) -> Result<Cells> {
     let is_binary = is_binary && *of != Type::TEXT;
     match values.data_type() {
         DataType::Null => Ok(Cells::new_null(values.len())),
@@ -263,8 +276,12 @@ fn array(
         (_, Kind::Array(element)) => element.clone(),
         _ => type_of(item.data_type()),
     };
-    let items =
-        encode(&lists.values().slice(first, offset(lists.len()) - first), &of, is_binary, style)?;
+    let items = encode_as(
+        &lists.values().slice(first, offset(lists.len()) - first),
+        &of,
+        is_binary,
+        style,
+    )?;
     let is_vector = matches!(type_of(values.data_type()), Type::INT2_VECTOR | Type::OID_VECTOR);
     each(lists, |row, out| {
         let elements = (offset(row)..offset(row + 1)).map(|at| cell(&items, at - first));

@@ -4,24 +4,33 @@
 use std::collections::hash_map::{Entry, HashMap};
 use std::sync::Arc;
 
-use arrow_schema::{Field, Schema, SchemaRef};
+use arrow_schema::{DataType, Field, Schema, SchemaRef};
 use datafusion::logical_expr::{Expr, LogicalPlan};
 use lakewright_proto::{boxed, Error, Layer};
 use lakewright_sql::walk::columns::{locate, sources, Source};
 
 use crate::planning::catalog::table_of;
+use crate::planning::client::pg_type_named;
 use crate::planning::client::relations::{oid_of, visible};
 use crate::planning::planned::Planned;
 use crate::planning::planner::Planner;
+use crate::relations::tables::files::PLAIN_SCALE;
 use crate::relations::views::Views;
 
 /// The key in a field's metadata.
 const ORIGIN: &str = "pg_origin";
+/// The key that marks a plain `numeric` column of a SQL table.
+const PADDED: &str = "pg_padded";
 
 /// Returns the table OID and column number of a field of [`schema_with_origins`].
 pub fn origin(field: &Field) -> Option<(i32, i16)> {
     let (table, column) = field.metadata().get(ORIGIN)?.split_once(' ')?;
     table.parse().ok().zip(column.parse().ok())
+}
+
+/// Returns whether a field of [`schema_with_origins`] has trailing zeros that only its storage adds.
+pub fn is_padded(field: &Field) -> bool {
+    field.metadata().contains_key(PADDED)
 }
 
 /// A column of a table or view.
@@ -49,6 +58,13 @@ pub(crate) async fn schema_with_origins(
         let view = views.all.get(key).filter(|_| layer == Layer::Gold);
         let (within, table) = view.map_or((layer.as_str(), key), |view| view.address(key));
         let oid = oid_of(within, table);
+        let declared =
+            view.filter(|view| view.is_table()).and_then(|view| view.type_names.get(name));
+        if declared.is_some_and(|of| pg_type_named(of) == pg_type_named("numeric"))
+            && *field.data_type() == DataType::Decimal128(38, PLAIN_SCALE)
+        {
+            field.metadata_mut().insert(PADDED.to_owned(), String::new());
+        }
         let columns = match (listed.entry(oid), view) {
             (Entry::Occupied(known), _) => known.into_mut(),
             (Entry::Vacant(new), Some(view)) => {

@@ -119,11 +119,6 @@ pub fn assign(plan: &LogicalPlan, state: &SessionState, to: ResultTypes) -> DfRe
             if column.of.kind == Kind::Int8 && declared::is_named(plan, at, declared::OID) {
                 type_names[at] = Some(declared::OID.to_owned());
             }
-        } else if to == ResultTypes::Listener
-            && column.is_padded()
-            && declared::is_named(plan, at, declared::UNIFORM_NUMERIC)
-        {
-            type_names[at] = output::without_padding(column)?;
         } else if pass.times.has_changes && column.of.element().is_temporal() {
             times::to_declared(column, schema.field(at).data_type(), to);
         } else if pass.changes > 0 && output::may_differ(&column.of) {

@@ -70,14 +70,6 @@ pub(super) fn to_declared(value: &mut Value, declared: &DataType, to: ResultType
     value.hold_as(&wanted)
 }
 
-/// Removes the zeros with which a table stores a plain `numeric`. Returns the name of its storage,
-/// because drivers size their buffers by it.
-pub(super) fn without_padding(value: &mut Value) -> DfResult<Option<String>> {
-    let Some((precision, scale)) = dimensions(&value.of.held) else { return Ok(None) };
-    value.trim()?;
-    Ok(Some(format!("numeric({precision},{scale})")))
-}
-
 /// Returns PostgreSQL's type, limited to the 38 digits that Iceberg has.
 pub(super) fn storable(of: &Type) -> DataType {
     match of.element() {

@@ -113,15 +113,8 @@ pub fn pg_type(data_type: &DataType) -> (u32, i32) {
 
 /// Like [`pg_type`], but prefers the type that the field's metadata names.
 pub fn pg_field_type(field: &Field) -> (u32, i32) {
-    let Some(name) = field.metadata().get("pg_type") else { return pg_type(field.data_type()) };
-    let named = decimal_named(name).map(|of| pg_type(&of));
-    named.or_else(|| Some((pg_type_named(name)?, -1))).unwrap_or_else(|| pg_type(field.data_type()))
-}
-
-/// Parses a name such as `numeric(38,20)`.
-fn decimal_named(name: &str) -> Option<DataType> {
-    let (precision, scale) = name.strip_prefix("numeric(")?.strip_suffix(')')?.split_once(',')?;
-    Some(DataType::Decimal256(precision.parse().ok()?, scale.parse().ok()?))
+    let named = field.metadata().get("pg_type").and_then(|name| pg_type_named(name));
+    named.map_or_else(|| pg_type(field.data_type()), |oid| (oid, -1))
 }
 
 /// Returns the OID and modifier of a column as it was declared. Without `has_postgres_types`,
