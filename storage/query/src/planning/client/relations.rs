@@ -200,7 +200,8 @@ pub(crate) fn schemas(scope: &Scope) -> Result<Vec<String>> {
     let sequences = views.sequences();
     for implicit in [PUBLIC, TEMPORARY] {
         let has_view = views.all.iter().any(|(key, view)| view.address(key).0 == implicit);
-        if has_view || sequences.iter().any(|own| own.schema == implicit) {
+        let is_used = has_view || sequences.iter().any(|own| own.schema == implicit);
+        if is_used && !names.iter().any(|name| name == implicit) {
             names.push(implicit.to_owned());
         }
     }
