@@ -16,6 +16,10 @@ use crate::values::parameters::{
     cast, from_binary, from_text, other_sample, sample, utf8, with_width,
 };
 
+/// The most parameters whose types are found by trial. Each doubles the number of attempts.
+const MAX_GUESSES: usize = 3;
+
+#[derive(Clone)]
 pub(super) struct Parameter {
     pub(super) of: Type,
     /// Whether the client or a cast gave the type.
@@ -38,6 +42,8 @@ impl Parameter {
     fn accepts(&self, text: &str) -> bool {
         match self.of {
             Type::FLOAT8 => text.trim().parse::<f64>().is_ok(),
+            // Beside a date, a number counts days.
+            Type::INTERVAL => text.trim().parse::<i64>().is_err(),
             _ => from_text(text, &self.of).is_ok(),
         }
     }
@@ -126,14 +132,48 @@ impl Prepared {
         let cache = is_named.then(Uuid::new_v4);
         let mut prepared = Self { template, parameters, columns: OnceLock::new(), cache };
         if prepared.parameters.iter().any(|p| !p.is_explicit) {
-            prepared.infer_types(session).await?;
+            let mut is_planned = prepared.infer_types(session, false).await?;
             prepared.follow_peers(session).await?;
             // A statement that could not be planned may now yield the types of its other parameters.
             if prepared.apply_signatures() && prepared.parameters.iter().any(|p| !p.is_explicit) {
-                prepared.infer_types(session).await?;
+                is_planned = prepared.infer_types(session, false).await?;
+            }
+            if !is_planned {
+                prepared.guess_operands(session).await?;
             }
         }
         Ok(prepared)
+    }
+
+    /// Types the parameters that are added to a time or that multiply an interval, which the engine
+    /// cannot plan without a type. The fewest with which it plans the statement are taken.
+    async fn guess_operands(&mut self, session: &SqlSession) -> Result<()> {
+        let mut open: Vec<(usize, Type)> = Vec::new();
+        let all = self.template.placeholders.iter();
+        for own in all.filter(|p| p.is_addend || p.is_augend || p.is_factor) {
+            let parameter = &self.parameters[own.index];
+            let is_open = !parameter.is_explicit && parameter.of == Type::TEXT;
+            if is_open && open.len() < MAX_GUESSES && open.iter().all(|o| o.0 != own.index) {
+                open.push((own.index, if own.is_factor { Type::FLOAT8 } else { Type::INTERVAL }));
+            }
+        }
+        let mut subsets: Vec<u32> = (1..1 << open.len()).collect();
+        subsets.sort_by_key(|subset| subset.count_ones());
+        let untyped = self.parameters.clone();
+        for subset in subsets {
+            for (_, (index, of)) in
+                open.iter().enumerate().filter(|(at, _)| (subset >> at) & 1 == 1)
+            {
+                let parameter = &mut self.parameters[*index];
+                (parameter.of, parameter.is_explicit, parameter.was_text) =
+                    (of.clone(), true, true);
+            }
+            if self.infer_types(session, true).await? {
+                break;
+            }
+            self.parameters.clone_from(&untyped);
+        }
+        Ok(())
     }
 
     /// Finds the types of the parameters that have a peer, by comparing the two.
@@ -211,7 +251,9 @@ impl Prepared {
         }
     }
 
-    async fn infer_types(&mut self, session: &SqlSession) -> Result<()> {
+    /// Returns whether the engine could plan its queries. Unless `plans_all`, it skips those of a
+    /// write whose parameters all have types.
+    async fn infer_types(&mut self, session: &SqlSession, plans_all: bool) -> Result<bool> {
         // The engine infers nothing for `x = ANY($1)`, so `x = $1` provides the element type.
         let (mut template, mut arrays) = (self.template.clone(), HashSet::new());
         for p in template.placeholders.iter_mut().filter(|p| !self.parameters[p.index].is_explicit)
@@ -228,19 +270,22 @@ impl Prepared {
             for probe in session.probes(statement).await.unwrap_or_default() {
                 let probe = Template::new(&probe)?;
                 self.apply_targets(&probe);
-                if probe
-                    .placeholders
-                    .iter()
-                    .filter_map(|p| self.parameters.get(p.index))
-                    .any(|p| !p.is_explicit)
+                if plans_all
+                    || probe
+                        .placeholders
+                        .iter()
+                        .filter_map(|p| self.parameters.get(p.index))
+                        .any(|p| !p.is_explicit)
                 {
                     queries.push(probe.fill(&self.samples(|p| p.is_explicit))?);
                 }
             }
         }
-        let mut found = Vec::new();
+        let (mut found, mut is_planned) = (Vec::new(), true);
         for sql in &queries {
-            found.extend(session.parameters(sql).await.unwrap_or_default());
+            let parameters = session.parameters(sql).await;
+            is_planned &= parameters.is_ok();
+            found.extend(parameters.unwrap_or_default());
         }
         for (name, of) in found {
             let index = name.trim_start_matches('$').parse::<usize>().unwrap_or(0).wrapping_sub(1);
@@ -250,20 +295,15 @@ impl Prepared {
                     if arrays.contains(&index) { array_type(&of) } else { field_type(&of) };
             }
         }
-        // The engine infers the type of the other operand, but times cannot be added, nor intervals
-        // multiplied.
-        for placeholder in &self.template.placeholders {
+        // The engine infers the type of the other operand, but times cannot be added.
+        for placeholder in self.template.placeholders.iter().filter(|p| p.is_addend) {
             let parameter = &mut self.parameters[placeholder.index];
-            match parameter.of {
-                _ if parameter.is_explicit => {}
-                Type::TIME | Type::TIMESTAMP | Type::TIMESTAMPTZ if placeholder.is_addend => {
-                    parameter.of = Type::INTERVAL;
-                }
-                Type::INTERVAL if placeholder.is_factor => parameter.of = Type::FLOAT8,
-                _ => {}
+            let is_time = matches!(parameter.of, Type::TIME | Type::TIMESTAMP | Type::TIMESTAMPTZ);
+            if is_time && !parameter.is_explicit {
+                parameter.of = Type::INTERVAL;
             }
         }
-        Ok(())
+        Ok(is_planned)
     }
 
     /// Returns sample values for the chosen parameters and placeholders for the others.

@@ -64,6 +64,13 @@ pub(super) fn accepts_text(&(function, _): &(&str, usize)) -> bool {
     matches!(
         function.to_ascii_lowercase().as_str(),
         "to_timestamp"
+            | "div"
+            | "gcd"
+            | "lcm"
+            | "mod"
+            | "make_date"
+            | "percentile_cont"
+            | "width_bucket"
             | "lag"
             | "lead"
             | "col_description"
@@ -106,7 +113,9 @@ pub(super) enum Peer {
 /// Returns the argument from which this one takes its type.
 pub(super) fn peer(&(function, position): &(&str, usize)) -> Option<Peer> {
     match (function.to_ascii_lowercase().as_str(), position) {
-        ("age" | "array_cat" | "generate_series" | "mod", 0 | 1) => Some(Peer::Same(1 - position)),
+        ("age" | "array_cat" | "generate_series" | "gcd" | "lcm" | "mod", 0 | 1) => {
+            Some(Peer::Same(1 - position))
+        }
         ("date_bin", 1 | 2) => Some(Peer::Same(3 - position)),
         ("generate_series", 2) | ("lag" | "lead", 2) | ("width_bucket", 1 | 2) => {
             Some(Peer::Same(0))

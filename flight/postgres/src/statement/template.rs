@@ -29,8 +29,10 @@ pub(crate) struct Placeholder {
     pub(crate) may_be_text: bool,
     /// The other argument or operand, whose type it takes.
     pub(crate) peer: Option<String>,
-    /// Whether it is beside a plus sign.
+    /// Whether it follows a plus sign.
     pub(crate) is_addend: bool,
+    /// Whether it precedes one.
+    pub(crate) is_augend: bool,
     /// Whether it multiplies or divides another value.
     pub(crate) is_factor: bool,
     /// Whether it is a whole sort or grouping key, where an integer would mean a column position.
@@ -91,7 +93,8 @@ impl Placeholder {
                 || expected.as_ref().is_some_and(|of| !is_number(of)),
             peer,
             expected,
-            is_addend: next == "+" || before(1).eat("+"),
+            is_addend: before(1).eat("+"),
+            is_augend: next == "+",
             is_factor,
             is_key: false,
             quantifier: if is_quantified { extent(at - 2, at + 1) } else { None },
@@ -221,6 +224,7 @@ impl Template {
             } else if before(1).eat("=>") && from(at + 1).eat_any(&[")", ","]) {
                 let function = calls.last().map_or("", |call| call.0);
                 placeholder.expected = named_argument_type(function, before(2).peek());
+                placeholder.may_be_text = placeholder.expected == Some(Type::FLOAT8);
             } else if calls.last().is_some_and(|call| call.0.eq_ignore_ascii_case("overlay"))
                 && before(1).eat_any(&["from", "for"])
             {
