@@ -15,6 +15,10 @@ SELECT currval('s')
 SELECT setval('s', 9, false)
 SELECT currval('s'), last_value, is_called FROM s
 SELECT nextval('s')
+SELECT count(*) FROM (SELECT setval('s', 30)) q
+SELECT nextval('s')
+WITH q AS (SELECT 1 AS a, setval('s', max(id) + 40) FROM silver.orders) SELECT a FROM q
+SELECT nextval('s')
 SELECT setval('s', 0)
 SELECT nextval(NULL)
 SELECT nextval('missing')
@@ -25,6 +29,9 @@ SELECT CASE WHEN n > 1 THEN nextval('s') END AS v FROM generate_series(1, 2) n
 SELECT coalesce(nextval('s'), 0) AS v
 SELECT nextval('s') / 2 AS half
 SELECT nextval('s') WHERE false
+SELECT nextval('s') AS n FROM generate_series(1, 5) ORDER BY 1 DESC LIMIT 2
+SELECT count(DISTINCT n), max(n) - min(n) AS span FROM (SELECT nextval('s') AS n FROM silver.orders) v
+SELECT nextval('s') <> nextval('s') AS differ
 BEGIN; SELECT nextval('s'); ROLLBACK
 SELECT nextval('s')
 BEGIN READ ONLY; SELECT nextval('s')

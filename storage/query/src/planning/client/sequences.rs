@@ -7,11 +7,15 @@ use std::sync::Arc;
 use arrow_array::{ArrayRef, BooleanArray, Int64Array, RecordBatch};
 use arrow_schema::DataType;
 use datafusion::catalog::TableProvider;
+use datafusion::common::tree_node::{Transformed, TreeNode as _};
 use datafusion::common::{exec_datafusion_err, plan_err, ScalarValue};
 use datafusion::error::Result as DfResult;
 use datafusion::execution::{FunctionRegistry as _, SessionState};
+use datafusion::functions::math::expr_fn::random;
+use datafusion::logical_expr::simplify::{ExprSimplifyResult, SimplifyContext};
 use datafusion::logical_expr::{
-    ColumnarValue, ScalarFunctionArgs, ScalarUDFImpl, Signature, Volatility,
+    lit, ColumnarValue, Expr as LogicalExpr, Filter, LogicalPlan, ScalarFunctionArgs, ScalarUDF,
+    ScalarUDFImpl, Signature, Volatility,
 };
 use datafusion::sql::sqlparser::ast::{
     DataType as SqlType, Expr, Function, FunctionArg, FunctionArgExpr, FunctionArguments, Statement,
@@ -49,11 +53,13 @@ const FUNCTIONS: [(&str, Kind); 4] = [
     ("setval", Kind::Set),
 ];
 
-#[derive(Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct SequenceFunction {
     name: &'static str,
     kind: Kind,
     signature: Signature,
+    /// Whether the last argument is the `random()` that [`ScalarUDFImpl::simplify`] adds.
+    has_marker: bool,
 }
 
 pub(crate) fn register(state: &mut SessionState) -> DfResult<()> {
@@ -62,7 +68,8 @@ pub(crate) fn register(state: &mut SessionState) -> DfResult<()> {
             Kind::Last => Signature::nullary(Volatility::Volatile),
             _ => Signature::variadic_any(Volatility::Volatile),
         };
-        state.register_udf(Arc::new(SequenceFunction { name, kind, signature }.into()))?;
+        let function = SequenceFunction { name, kind, signature, has_marker: false };
+        state.register_udf(Arc::new(function.into()))?;
     }
     Ok(())
 }
@@ -84,6 +91,32 @@ pub(crate) fn remove_casts(statement: &mut Statement, sql: &str) {
             ControlFlow::Continue(())
         });
     }
+}
+
+/// Makes a subquery call `setval` even if no outer query uses the result.
+pub(crate) fn keep_assignments(plan: LogicalPlan, sql: &str) -> DfResult<LogicalPlan> {
+    if !may_use_sequences(sql) {
+        return Ok(plan);
+    }
+    let is_assignment = |expr: &LogicalExpr| {
+        Ok(matches!(expr, LogicalExpr::ScalarFunction(call) if call.name() == "setval"))
+    };
+    let mut keep = |node: LogicalPlan| -> DfResult<Transformed<LogicalPlan>> {
+        let LogicalPlan::Projection(select) = &node else { return Ok(Transformed::no(node)) };
+        let mut conditions = Vec::new();
+        for (expr, column) in select.expr.iter().zip(select.schema.columns()) {
+            if expr.exists(is_assignment)? {
+                conditions.push(LogicalExpr::Column(column).is_null());
+            }
+        }
+        let Some(used) = conditions.into_iter().reduce(LogicalExpr::or) else {
+            return Ok(Transformed::no(node));
+        };
+        // The optimizer cannot tell that this is always true.
+        let filter = Filter::try_new(used.or(random().lt(lit(2.0))), Arc::new(node))?;
+        Ok(Transformed::yes(LogicalPlan::Filter(filter)))
+    };
+    Ok(plan.map_children(|input| input.transform_up(&mut keep))?.data)
 }
 
 /// Returns the argument that names the sequence of a call, after removing its cast to `regclass`.
@@ -176,8 +209,8 @@ impl SequenceFunction {
         let (views, access) = (scope.saved_views()?, &scope.session_settings.sequences);
         // Lineage runs a table's query again, and recognizes generated columns by their new values.
         if views.project.as_ref().is_some_and(|project| project.builds.is_some()) {
-            let random = |_| Some((Uuid::new_v4().as_u128() % 32_767) as i64);
-            return Ok((0..count).map(random).collect());
+            let invented = |_| Some((Uuid::new_v4().as_u128() % 32_767) as i64);
+            return Ok((0..count).map(invented).collect());
         } else if scope.session_settings.user.is_empty() {
             return Err(invalid(format!("a stored query cannot call {}()", self.name)));
         }
@@ -213,7 +246,7 @@ impl ScalarUDFImpl for SequenceFunction {
     }
 
     fn return_type(&self, types: &[DataType]) -> DfResult<DataType> {
-        match (self.kind, types.len()) {
+        match (self.kind, types.len().saturating_sub(self.has_marker.into())) {
             (Kind::Last, 0) | (Kind::Next | Kind::Current, 1) | (Kind::Set, 2 | 3) => {
                 Ok(DataType::Int64)
             }
@@ -221,7 +254,25 @@ impl ScalarUDFImpl for SequenceFunction {
         }
     }
 
-    fn invoke_with_args(&self, args: ScalarFunctionArgs) -> DfResult<ColumnarValue> {
+    /// The physical optimizer takes any function of constants for a constant, even a volatile one,
+    /// and would then omit sorts by it. A call without arguments is never constant.
+    fn simplify(
+        &self,
+        mut args: Vec<LogicalExpr>,
+        _: &SimplifyContext,
+    ) -> DfResult<ExprSimplifyResult> {
+        if self.kind != Kind::Next || self.has_marker {
+            return Ok(ExprSimplifyResult::Original(args));
+        }
+        args.push(random());
+        let marked = ScalarUDF::from(Self { has_marker: true, ..self.clone() });
+        Ok(ExprSimplifyResult::Simplified(marked.call(args)))
+    }
+
+    fn invoke_with_args(&self, mut args: ScalarFunctionArgs) -> DfResult<ColumnarValue> {
+        if self.has_marker {
+            args.args.pop();
+        }
         let session = args.config_options.extensions.get::<SessionExtension>();
         let SessionExtension(scope) = session.ok_or_else(|| {
             exec_datafusion_err!("{} cannot be called outside a session", self.name)
