@@ -42,7 +42,9 @@ fn schemas(
             .iter()
             .filter(|(own, _)| *own == name)
             .filter_map(|(_, of)| Some(of.as_ref()?.data_type().clone()));
-        let of = types.find(|of| !of.is_null()).unwrap_or(DataType::Utf8);
+        // Drivers cannot bind every kind of string.
+        let of = types.find(|of| !of.is_null()).filter(|of| !of.is_string());
+        let of = of.unwrap_or(DataType::Utf8);
         Field::new(name, of, true)
     });
     let parameters = Schema::new(fields.collect::<Vec<_>>());
@@ -95,8 +97,13 @@ impl FlightSql {
         if count > 0 {
             // Some statements can be planned only with values, so errors are left to the execution.
             let numbered = parse_write(&template.numbered())?;
+            let claims = self.parts.new_claims(caller, Use::Handle, String::new(), None, None);
+            let query = self.parts.open_session(caller, &claims, None, None)?;
             for probe in session.probes(&numbered).await.unwrap_or_default() {
-                known.extend(session.parameters(&probe).await.unwrap_or_default());
+                let Ok(planned) = query.plan(&probe).await else { continue };
+                // A probe casts each assigned value to the type of its column.
+                known.extend(planned.cast_parameters()?);
+                known.extend(planned.typed_parameters().unwrap_or_default());
             }
         }
         schemas(&*self.columns_of_write(caller, sql, statement).await?, count, &known)

@@ -130,7 +130,7 @@ def test_readers_cannot_write(node: Node) -> None:
         for sql in "WITH d AS (DELETE FROM t RETURNING id) TABLE d", "SELECT 1 AS n INTO u":
             with pytest.raises(pa.ArrowInvalid, match="read-only"):
                 calls.query(sql)
-        with pytest.raises(pa.ArrowException, match="read-only|engineer|denied"):
+        with pytest.raises(pa.ArrowException, match="changes a sequence"):
             calls.query("SELECT setval('t_id_seq', 9)")
     assert tenant.sql("INSERT INTO t DEFAULT VALUES", "SELECT id FROM t ORDER BY 1") == [(1,), (2,)]
 

@@ -20,7 +20,7 @@ def test_rows_of_parameters_succeed_or_fail_together(node: Node, tenant: Tenant)
         cursor.execute("CREATE TABLE quota (region text PRIMARY KEY, seats bigint)")
         cursor.executemany("INSERT INTO quota VALUES (?, ?)", [("it's ?", -1), ("south", None)])
         assert cursor.rowcount == 2
-        with pytest.raises(flight.Error, match="quota_pkey"):
+        with pytest.raises(flight.Error, match="violates UNIQUE"):
             cursor.executemany("INSERT INTO quota SELECT ?, 1", [("east",), ("south",)])
         cursor.execute("UPDATE quota SET seats = seats-? WHERE region = ?", (-5, "it's ?"))
         assert cursor.rowcount == 1
@@ -60,7 +60,7 @@ def test_transactions_and_savepoints_have_ids(node: Node, tenant: Tenant) -> Non
     assert calls.update("INSERT INTO log VALUES (1), (2)", kept) == 2
     assert calls.update("INSERT INTO log VALUES (3)", lost) == 1
     savepoint = calls.act("BeginSavepoint", f1=kept, f2="a")[1][0]
-    with pytest.raises(pa.ArrowException, match="log_pkey"):
+    with pytest.raises(pa.ArrowException, match="violates UNIQUE"):
         calls.update("INSERT INTO log VALUES (2)", kept)
     with pytest.raises(pa.ArrowException, match="transaction is aborted"):
         calls.query(ids, kept)

@@ -262,6 +262,25 @@ impl Planned {
         Ok(described.collect())
     }
 
+    /// Returns the parameters that are cast directly, with the types that they are cast to.
+    pub fn cast_parameters(&self) -> Result<Vec<(String, Option<Field>)>, Error> {
+        let mut found = Vec::new();
+        let walk = self.plan().apply_with_subqueries(|node| {
+            node.apply_expressions(|expr| {
+                expr.apply(|part| {
+                    if let Expr::Cast(cast) = part {
+                        if let Expr::Placeholder(Placeholder { id, .. }) = &*cast.expr {
+                            let field = Field::new(id, cast.field.data_type().clone(), true);
+                            found.push((id.clone(), Some(field)));
+                        }
+                    }
+                    Ok(TreeNodeRecursion::Continue)
+                })
+            })
+        });
+        walk.map(|_| found).map_err(|e| query_error(&e))
+    }
+
     /// Binds values to the parameters.
     pub fn bind(self, values: Vec<ScalarValue>) -> Result<Self, Error> {
         let wanted = self.parameters()?.len();
