@@ -123,7 +123,9 @@ def test_masks_follow_returned_values(ours: Tenant, change: str) -> None:
     assert ours.sql("TABLE kept") == [(1, "ann@x.example")]
     viewer = Database(ours.node.postgres(ours.user("viewer"), dbname=ours.slug))
     Database(ours.node.postgres(dbname=ours.slug)).sql(
-        "ALTER TABLE people ALTER email SET MASK", "GRANT SELECT ON kept, t TO PUBLIC"
+        "ALTER TABLE people ALTER email SET MASK",
+        "GRANT USAGE ON SCHEMA gold TO PUBLIC",
+        "GRANT SELECT ON kept, t TO PUBLIC",
     )
     assert viewer.sql("SELECT id, v, ctid IS NULL FROM kept") == [(1, None, False)]
     assert viewer.error("DELETE FROM t RETURNING v")[:5] in ("25006", "42501")

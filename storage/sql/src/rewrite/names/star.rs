@@ -195,7 +195,7 @@ fn rewrite(item: SelectItem, relations: &[Relation]) -> Vec<SelectItem> {
             expand_wildcard(options, relations)
         }
         SelectItem::QualifiedWildcard(
-            SelectItemQualifiedWildcardKind::ObjectName(name),
+            SelectItemQualifiedWildcardKind::ObjectName(mut name),
             mut options,
         ) => {
             let parts = |name: &ObjectName| {
@@ -206,6 +206,8 @@ fn rewrite(item: SelectItem, relations: &[Relation]) -> Vec<SelectItem> {
             };
             if let Some(r) = relations.iter().find(same) {
                 exclude(&mut options, &r.hidden);
+                // DataFusion does not find `silver.sale` by `sale.*`.
+                name = r.qualifier.clone().unwrap_or(name);
             }
             vec![SelectItem::QualifiedWildcard(
                 SelectItemQualifiedWildcardKind::ObjectName(name),
