@@ -215,6 +215,7 @@ impl Search {
             "json_in" | "json_object" | "json_strip_nulls" => Shape::Json,
             _ if ENCODERS.iter().any(|f| f.name == name) => {
                 self.row(args.iter(), inputs);
+                self.is_always_typed |= args.iter().any(describes_sequence);
                 Shape::Json
             }
             _ => return Shape::Plain,
@@ -255,6 +256,13 @@ impl Search {
         self.known.insert(key, shape.clone());
         shape
     }
+}
+
+/// Returns whether a value is a column of `pg_sequence`, from which SQLAlchemy builds a document.
+/// That table was empty in the releases that sent such documents as text.
+fn describes_sequence(value: &Expr) -> bool {
+    let table = value.try_as_col().and_then(|column| column.relation.as_ref());
+    table.is_some_and(|name| name.table() == "pg_sequence")
 }
 
 fn use_sort_key(value: &mut Expr) {
