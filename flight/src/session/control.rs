@@ -286,6 +286,14 @@ impl Transaction {
         }
     }
 
+    /// Makes an open block accept only a rollback.
+    pub(crate) fn abort(&self) {
+        let mut state = self.state.lock();
+        if state.status == Status::Open {
+            state.status = Status::Failed;
+        }
+    }
+
     /// Discards the changes after `timeout` without a statement, or returns the time that is left.
     pub(crate) fn expire(&self, timeout: Duration) -> Option<Duration> {
         let mut state = self.state.lock();

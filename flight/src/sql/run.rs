@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use arrow_array::RecordBatch;
-use lakewright_proto::{invalid, Error};
+use lakewright_proto::{invalid, reasons, Error};
 use lakewright_query::tables::{Returned, WriteStatement};
 use lakewright_query::text::Template;
 use tokio::sync::OwnedMutexGuard;
@@ -158,6 +158,10 @@ impl FlightSql {
                 _ => Box::pin(call.session.write_for_flight(sql, statement)).await,
             },
         };
+        // No released program can have relied on continuing after these.
+        if counts_rows(statement) && done.as_ref().is_err_and(|e| !e.is(reasons::READ_ONLY)) {
+            call.transaction.abort();
+        }
         call.end(done).await
     }
 

@@ -1,11 +1,16 @@
 """The SQL test files give equal results through both listeners."""
 
+import json
 from collections import Counter
+from datetime import timedelta
 from pathlib import Path
 from typing import Any
+from unittest.mock import ANY
+from uuid import UUID
 
 import adbc_driver_flightsql.dbapi as flight
 import psycopg
+import pyarrow as pa
 import pytest
 from dbt_projects.project import ORDERS, Tenant
 from lake import Node
@@ -36,6 +41,13 @@ SESSION = (
 
 
 def comparable(value: Any) -> object:
+    """Removes the differences in how the two drivers decode a value."""
+    if isinstance(value, pa.MonthDayNano):
+        return timedelta(days=30 * value.months + value.days, microseconds=value.nanoseconds / 1e3)
+    if isinstance(value, dict):
+        return json.dumps(value)
+    if isinstance(value, UUID):
+        return str(value)
     if isinstance(value, list):
         return tuple(map(comparable, value))
     return f"{value:.6g}" if isinstance(value, float) else value
@@ -45,7 +57,8 @@ def summary(sql: str, cursor: Any) -> object:
     if sql.upper().startswith(SESSION):
         return None
     if cursor.description:
-        names = [column[0] for column in cursor.description]
+        # Flight SQL names a column without an alias by its whole expression.
+        names = [ANY if "(" in name else name for name, *_ in cursor.description]
         return names, Counter(tuple(map(comparable, row)) for row in cursor.fetchall())
     return cursor.rowcount if sql.upper().startswith(COUNTED) else None
 
