@@ -68,6 +68,16 @@ DELETE FROM t WHERE b = 2
 UPDATE t SET a = NULL WHERE b = 1
 DELETE FROM t WHERE b = 1
 
+-- actions on other types
+CREATE SCHEMA s; SET search_path = s; CREATE TABLE "P" (u uuid, n numeric, c char(3), at timestamptz, PRIMARY KEY (u, n, c, at), id int8 UNIQUE)
+CREATE TABLE t (u uuid, n numeric(5, 2), c char(4), at timestamptz, FOREIGN KEY (u, n, c, at) REFERENCES "P" ON UPDATE CASCADE ON DELETE CASCADE)
+SET TIME ZONE 'Asia/Tokyo'; INSERT INTO "P" SELECT md5(g::text)::uuid, g / 2.0, 'a', '2026-01-01', g FROM generate_series(1, 3) g
+INSERT INTO t SELECT u, n, c, at FROM "P"; ALTER TABLE t ADD "Id" int2 REFERENCES "P" (id) ON UPDATE CASCADE; UPDATE t SET "Id" = n * 2
+UPDATE "P" SET n = n + 0.25, c = 'bc', at = at + interval '1 hour', id = -id WHERE id < 3
+UPDATE "P" SET id = 100000 WHERE id = 3
+UPDATE "P" SET n = 0.001 WHERE id = 3
+DELETE FROM "P" WHERE id = -1
+
 -- restrict
 CREATE TEMP TABLE t (id int PRIMARY KEY); CREATE TEMP TABLE c (a int REFERENCES t ON UPDATE RESTRICT ON DELETE CASCADE, b int NOT NULL REFERENCES t ON DELETE SET NULL)
 INSERT INTO t VALUES (1), (2), (3), (4); INSERT INTO c VALUES (2, 4), (1, 4)

@@ -37,16 +37,13 @@ def test_a_mask_follows_a_cascade(ours: Tenant, source: str) -> None:
     admin = Database(ours.node.postgres(ours.node.token, dbname=ours.slug))
     ours.sql(FAMILY, "INSERT INTO p VALUES ('a'); INSERT INTO c VALUES ('a')")
     ours.sql("CREATE TABLE secret AS SELECT 'hidden' AS pin")
-    admin.sql("ALTER TABLE secret ALTER pin SET MASK", "GRANT USAGE ON SCHEMA gold TO PUBLIC")
-    admin.sql(
-        "GRANT SELECT ON c TO PUBLIC", "REVOKE UNMASK ON DATABASE " + ours.slug + " FROM PUBLIC"
-    )
+    admin.sql("GRANT USAGE ON SCHEMA gold TO PUBLIC", "GRANT SELECT ON c TO PUBLIC")
+    admin.sql("ALTER TABLE secret ALTER pin SET MASK")
     viewer = Database(ours.node.postgres(ours.user("viewer"), dbname=ours.slug))
     assert viewer.sql("TABLE c") == [("a",)]
     ours.sql("CREATE TEMP VIEW passing AS TABLE secret", f"UPDATE p SET id = pin FROM {source}")
     assert ours.sql("TABLE c") == [("hidden",)]
-    [(shown,)] = viewer.sql("TABLE c")
-    assert shown != "hidden"
+    assert viewer.sql("TABLE c") == [(None,)]
 
 
 @pytest.mark.parametrize("is_swapped", [False, True])
