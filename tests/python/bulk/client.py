@@ -36,11 +36,9 @@ EXACT: dict[str, pa.Array] = {
     "decimal": values(pa.decimal128(12, 2), Decimal("-9999999999.99"), Decimal("0.10")),
     "decimal_whole": values(pa.decimal128(38, 0), Decimal(10**38 - 1), Decimal(0)),
     "decimal_fraction": values(pa.decimal128(5, 5), Decimal("0.99999"), Decimal("-0.00001")),
-    "decimal_wide": values(pa.decimal256(50, 4), Decimal(10**45), Decimal("-0.0001")),
     "string": values(pa.string(), "", " 007 é\n'\"\\ 世界"),
     "binary": values(pa.binary(), b"", b"\x00\xff"),
     "date": values(pa.date32(), dt.date.min, dt.date.max),
-    "date64": values(pa.date64(), NOON.date(), dt.date(1969, 12, 31)),
     **{
         f"time_{unit}": values((pa.time32 if per < 10**6 else pa.time64)(unit), 0, 86_400 * per - 1)
         for unit, per in UNITS.items()
@@ -53,10 +51,13 @@ EXACT: dict[str, pa.Array] = {
     **{f"duration_{unit}": values(pa.duration(unit), -1, 90_061 * n) for unit, n in UNITS.items()},
     "interval": values(pa.month_day_nano_interval(), (14, -3, 1_001), (0, 0, 0)),
     "texts": values(pa.list_(pa.string()), ["a", None, "NULL"], []),
+    "hashes": values(pa.list_(pa.uint64()), [2**64 - 1, None], []),
     "times": values(pa.list_(pa.timestamp("ns")), [1, None], []),
     "ragged": values(pa.list_(pa.list_(pa.int8())), [[1], [], None], [[2, 3]]),
     "vector": values(pa.list_(pa.float32(), 2), [0.5, 1.0], [0.0, None]),
-    "struct": values(pa.struct({"Id": pa.int32(), "a b": pa.list_(pa.string())}), (1, ["x"]), {}),
+    "struct": values(
+        pa.struct({"Id": pa.int32(), "a b": pa.list_(pa.string())}), (1, ["x"]), (0, None)
+    ),
     "structs": values(pa.list_(pa.struct({"at": pa.date32()})), [(NOON.date(),), None], []),
     "map": values(pa.map_(pa.string(), pa.int64()), [("k", 1), ("l", None)], []),
     "null": pa.nulls(3),
@@ -71,6 +72,8 @@ LAYOUTS: dict[str, tuple[pa.Array, pa.DataType]] = {
     "fixed_size_binary": (values(pa.binary(2), b"\x00\xff", b"ab"), pa.binary()),
     "large_list": (values(pa.large_list(pa.large_string()), ["a"], []), pa.list_(pa.string())),
     "decimal64": (values(pa.decimal64(9, 1), Decimal("1.5"), Decimal(0)), pa.decimal128(9, 1)),
+    "decimal256": (values(pa.decimal256(38, 4), Decimal(10**33), 0), pa.decimal128(38, 4)),
+    "date64": (values(pa.date64(), NOON.date(), dt.date(1969, 12, 31)), pa.date32()),
     "berlin": (values(pa.timestamp("ms", "Europe/Berlin"), 0, 1), pa.timestamp("ms", "UTC")),
 }
 UUID = uuid.UUID("0e37df36-f698-11e6-8dd4-cb9ced3df976")

@@ -1,6 +1,12 @@
 """What ADBC expects of a database, checked with the Flight SQL driver.
 
-The areas are those of the suite adbc-drivers-validation, which no package registry has.
+The areas are those of the suite adbc-drivers-validation, which neither PyPI nor conda-forge has.
+The known differences from its defaults are:
+
+- The driver lists no constraints and no statistics. sql_tables_test.py checks the keys without it.
+- The current schema is unset until the client sets it, because several are searched.
+- A column that SQL declares as `time` has nanoseconds, as in all releases.
+- Ingestion refuses a decimal with a negative scale, which Parquet cannot store.
 """
 
 import datetime as dt
@@ -27,7 +33,7 @@ TYPES: list[tuple[str, pa.DataType, str, object]] = [
     ("varchar(20)", pa.string(), "'it''s 世界 🚀'", "it's 世界 🚀"),
     ("bytea", pa.binary(), r"'\x00ff'", b"\x00\xff"),
     ("date", pa.date32(), "'0001-01-01'", dt.date.min),
-    ("time", pa.time64("us"), "'23:59:59.999999'", dt.time.max),
+    ("time", pa.time64("ns"), "'23:59:59.999999'", dt.time.max),
     ("timestamp", MICROS, "'9999-12-31 23:59:59.999999'", dt.datetime.max),
     ("timestamp(0)", pa.timestamp("s"), f"'{NOON}'", NOON),
     ("timestamp(3)", pa.timestamp("ms"), f"'{NOON}'", NOON),
@@ -66,6 +72,7 @@ def test_each_type_survives_each_mode_and_statement(client: Client, name: str) -
     assert client.send("t", rows(9), "create_append") == 3
     check(4)
     assert client.update("UPDATE t SET n = n + 100 WHERE n >= 6") == 6
+    client.update("ALTER TABLE t ALTER n TYPE integer")
     client.update("ALTER TABLE t RENAME TO u")
     check(4, "u")
     assert client.send("u", rows(0, 4_000).combine_chunks(), "replace") == 12_000
@@ -86,7 +93,7 @@ def test_literals_and_parameters_of_each_sql_type(
     with client.connection.cursor() as cursor:
         assert cursor.adbc_execute_schema(query).types == [of]
     assert client.connection.adbc_get_table_schema("t").types == [pa.int32(), of]
-    assert client.rows(f"SELECT CAST(({literal}) AS {sql})") == [(expected[0].as_py(),)]
+    assert client.rows(f"SELECT CAST({literal} AS {sql})") == [(expected[0].as_py(),)]
 
 
 @pytest.mark.parametrize("name", BOUND)

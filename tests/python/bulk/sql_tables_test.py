@@ -112,6 +112,7 @@ def test_a_failed_ingestion_leaves_nothing(client: Client) -> None:
         period,
         pa.UnionArray.from_sparse(pa.array([0], pa.int8()), [pa.array([1])]),
         pa.array([Decimal(100)], pa.decimal128(2, -2)),
+        pa.array([Decimal(100)], pa.decimal256(39, 0)),
         pa.array([Decimal("123456.78")]).view(pa.decimal128(4, 2)),
         pa.array([{"span": (1, 0, 0)}], pa.struct({"span": pa.month_day_nano_interval()})),
     ]:

@@ -3,7 +3,7 @@
 
 use std::collections::HashMap;
 
-use arrow_schema::{DataType, Field, Schema, TimeUnit};
+use arrow_schema::{DataType, Field, FieldRef, Schema, TimeUnit};
 
 /// A table's catalog, schema and name.
 pub(crate) type QualifiedName<'a> = (&'a str, &'a str, &'a str);
@@ -12,6 +12,23 @@ pub(crate) type QualifiedName<'a> = (&'a str, &'a str, &'a str);
 pub(crate) fn with_column_metadata(schema: &Schema, table: Option<QualifiedName<'_>>) -> Schema {
     let fields = schema.fields().iter().map(|f| column(f, table));
     Schema::new(fields.collect::<Vec<_>>())
+}
+
+/// Marks the columns of a SQL table as writable. ADBC's driver takes their nullability only from
+/// these keys.
+pub(crate) fn as_writable(schema: &Schema) -> Schema {
+    let writable = |field: &FieldRef| {
+        let (number, word) = if field.is_nullable() { ("1", "YES") } else { ("0", "NO") };
+        let entries = [
+            ("ARROW:FLIGHT:SQL:IS_READ_ONLY", "0"),
+            ("XDBC_NULLABLE", number),
+            ("XDBC_IS_NULLABLE", word),
+        ];
+        let mut field = field.as_ref().clone();
+        field.metadata_mut().extend(entries.map(|(key, value)| (key.to_owned(), value.to_owned())));
+        field
+    };
+    Schema::new(schema.fields().iter().map(writable).collect::<Vec<_>>())
 }
 
 fn column(field: &Field, table: Option<QualifiedName<'_>>) -> Field {

@@ -16,7 +16,7 @@ use lakewright_query::{QuerySession, SessionRequest};
 use prost::Message;
 use tonic::{Response, Status};
 
-use self::columns::with_column_metadata;
+use self::columns::{as_writable, with_column_metadata};
 use crate::execution::result_stream::{self, DataStream};
 use crate::session::store::Caller;
 use crate::state::FlightState;
@@ -92,6 +92,7 @@ impl FlightState {
         for t in tables {
             let place = (caller.slug.as_str(), t.schema.as_str(), t.name.as_str());
             let schema = with_column_metadata(&t.columns, Some(place));
+            let schema = if t.is_sql_table { as_writable(&schema) } else { schema };
             let kind = if is_base && t.kind == "TABLE" { BASE } else { t.kind };
             builder
                 .append(&caller.slug, &t.schema, &t.name, kind, &schema)

@@ -24,6 +24,8 @@ pub struct TableListing {
     pub name: String,
     /// `TABLE`, `VIEW` or `SYSTEM TABLE`.
     pub kind: &'static str,
+    /// Whether SQL statements write it.
+    pub is_sql_table: bool,
     /// The columns with their descriptions, if they were requested.
     pub columns: Schema,
 }
@@ -72,5 +74,6 @@ fn listing(scope: &Scope, relation: &Relation, with_columns: bool) -> Result<Tab
         _ => "TABLE",
     };
     let (schema, name) = (relation.schema.clone(), relation.name.clone());
-    Ok(TableListing { schema, name, kind, columns: Schema::new(fields) })
+    let is_sql_table = relation.view.as_ref().is_some_and(|view| view.is_table());
+    Ok(TableListing { schema, name, kind, is_sql_table, columns: Schema::new(fields) })
 }

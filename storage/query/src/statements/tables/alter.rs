@@ -211,7 +211,7 @@ impl Execution<'_> {
         });
         let value = |name: &String| match (computed.get(name), kept.get(name)) {
             (Some(sql), _) => view.assigned(name, sql),
-            (None, Some(former)) => quote::identifier(former),
+            (None, Some(former)) => view.copied(name, quote::identifier(former)),
             (None, None) => view.assigned(name, "DEFAULT"),
         };
         let values = select_list(&columns.iter().map(value).collect::<Vec<_>>());

@@ -66,6 +66,7 @@ impl SentColumn {
                 let text = |bytes: Option<&[u8]>| Some(Uuid::from_slice(bytes?).ok()?.to_string());
                 Ok(Arc::new(all.iter().map(text).collect::<StringArray>()))
             }
+            None if *values.data_type() == DataType::Date64 => exactly(values, &self.stored),
             None => strict_cast(values, &self.stored),
         }
     }
@@ -98,6 +99,8 @@ fn plain(of: &DataType, has_intervals: bool) -> Result<DataType, String> {
         T::Decimal32(digits, scale)
         | T::Decimal64(digits, scale)
         | T::Decimal256(digits @ ..=38, scale) => T::Decimal128(*digits, *scale),
+        T::Decimal256(..) => return Err("a decimal with more than 38 digits".to_owned()),
+        T::Date64 => T::Date32,
         // The session's zone determines the day of an instant, and how it is shown.
         T::Timestamp(unit, Some(_)) => T::Timestamp(*unit, Some("UTC".into())),
         T::Interval(_) if has_intervals => T::Interval(IntervalUnit::MonthDayNano),
@@ -122,7 +125,7 @@ fn plain(of: &DataType, has_intervals: bool) -> Result<DataType, String> {
     })
 }
 
-/// Returns the SQL type that has the same values.
+/// Returns the SQL type to which statements cast the values of a column.
 fn sql_type(of: &DataType) -> Option<String> {
     let timed = |name: &str, unit: &TimeUnit| match unit {
         TimeUnit::Second => Some(format!("{name}(0)")),
@@ -135,6 +138,7 @@ fn sql_type(of: &DataType) -> Option<String> {
         DataType::Int16 => "smallint",
         DataType::Int32 => "integer",
         DataType::Int64 => "bigint",
+        DataType::UInt64 => "numeric(20, 0)",
         DataType::Float32 => "real",
         DataType::Float64 => "double precision",
         DataType::Utf8 => "text",
@@ -237,8 +241,8 @@ fn is_related(from: &DataType, to: &DataType) -> bool {
     match (from, to) {
         (T::Timestamp(_, own), T::Timestamp(_, zone)) => own.is_some() == zone.is_some(),
         (T::Null, _)
-        | (T::Date32 | T::Date64 | T::Timestamp(_, None), T::Date32 | T::Date64)
-        | (T::Date32 | T::Date64, T::Timestamp(_, None))
+        | (T::Timestamp(_, None), T::Date32)
+        | (T::Date32, T::Timestamp(_, None))
         | (T::Time32(_) | T::Time64(_), T::Time32(_) | T::Time64(_))
         | (T::Duration(_) | T::Interval(_), T::Duration(_) | T::Interval(_)) => true,
         _ => from == to || from.is_numeric() && to.is_numeric(),

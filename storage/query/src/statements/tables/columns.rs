@@ -113,6 +113,16 @@ impl SavedView {
         }
     }
 
+    /// Returns the expression that copies a column's stored `value`. The query of a statement would
+    /// return an unsigned 64-bit integer, which only bulk ingestion stores, as a `bigint`.
+    pub(super) fn copied(&self, column: &str, value: String) -> String {
+        let stored = self.position(column).map(|at| self.columns[at].1.as_str());
+        match stored {
+            Some("UInt64" | "List(UInt64)") => self.assigned(column, &value),
+            _ => value,
+        }
+    }
+
     /// Returns the columns with a default that are not among `given`. Generated columns are filled
     /// later, when the rows are in order.
     pub(super) fn defaulted(&self, given: &[String]) -> Vec<String> {

@@ -106,7 +106,7 @@ impl Steps<'_> {
                 values.push(self.table.assigned(name, value));
                 continue;
             }
-            values.push(column(name));
+            values.push(self.table.copied(name, column(name)));
             if self.dated.contains(name) {
                 step.stored.push(at);
                 stored.push(column(&format!("{STORED}{name}")));
