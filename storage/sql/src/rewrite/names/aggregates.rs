@@ -1,5 +1,6 @@
 //! Disambiguates aggregates such as `sum(v), sum(v::int)`. DataFusion omits casts from aggregate
-//! names and rejects duplicates, so conflicting arguments are wrapped in a no-op `coalesce`.
+//! names and rejects duplicates, so conflicting arguments are wrapped in a no-op `coalesce`. It names
+//! a subquery after its column, and takes calls of `unnest` with one name for the same call.
 //!
 //! ```text
 //! Before: sum(v), sum(v::int)
@@ -153,11 +154,12 @@ impl VisitorMut for Calls {
 
     fn pre_visit_expr(&mut self, expr: &mut Expr) -> ControlFlow<()> {
         if self.depth > 0
-            || !matches!(&*expr, Expr::Function(f) if f.over.is_some() || is_aggregate(f))
+            || !matches!(&*expr, Expr::Function(f) if f.over.is_some() || is_aggregate(f) || is_unnest(f))
         {
             return ControlFlow::Continue(());
         }
-        let (name, written) = (default_name(expr, self.has_single_table).0, expr.to_string());
+        let name = default_name(&without_subqueries(expr), self.has_single_table).0;
+        let written = expr.to_string();
         let others = self.known.entry(name).or_default();
         let place = others.iter().position(|other| *other == written);
         if !self.is_known {
@@ -173,16 +175,37 @@ impl VisitorMut for Calls {
     }
 }
 
-/// Wraps arguments that contain casts in `calls` levels of `coalesce`.
+fn is_unnest(function: &Function) -> bool {
+    function.name.to_string().eq_ignore_ascii_case("unnest")
+}
+
+/// Replaces each scalar subquery with what names its column.
+fn without_subqueries(expr: &Expr) -> Expr {
+    let mut named = expr.clone();
+    let _: ControlFlow<()> = visit_expressions_mut(&mut named, |part| {
+        if let Expr::Subquery(query) = part {
+            *part = match query.body.as_select().and_then(|select| select.projection.first()) {
+                Some(SelectItem::UnnamedExpr(column)) => column.clone(),
+                Some(SelectItem::ExprWithAlias { alias, .. }) => Expr::Identifier(alias.clone()),
+                _ => Expr::Identifier(Ident::new("subquery")),
+            };
+        }
+        ControlFlow::Continue(())
+    });
+    named
+}
+
+/// Wraps arguments that contain casts or subqueries in `calls` levels of `coalesce`.
 fn wrap(function: &mut Function, calls: usize) {
     if let Some(WindowType::WindowSpec(over)) = &mut function.over {
         for value in
             over.partition_by.iter_mut().chain(over.order_by.iter_mut().map(|key| &mut key.expr))
         {
-            wrap_value(value, calls);
+            wrap_value(value, calls, false);
         }
     }
-    values(function).into_iter().for_each(|value| wrap_value(value, calls));
+    let wraps_constants = is_unnest(function);
+    values(function).into_iter().for_each(|value| wrap_value(value, calls, wraps_constants));
 }
 
 fn values(function: &mut Function) -> Vec<&mut Expr> {
@@ -194,20 +217,21 @@ fn values(function: &mut Function) -> Vec<&mut Expr> {
     values.collect()
 }
 
-fn wrap_value(value: &mut Expr, calls: usize) {
-    if is_cast_column(value) {
+fn wrap_value(value: &mut Expr, calls: usize, wraps_constants: bool) {
+    if hides_difference(value, wraps_constants) {
         for _ in 0..calls {
             *value = call("coalesce", vec![take_expr(value)]);
         }
     }
 }
 
-/// Returns whether a value contains a cast and a column. Constants are excluded, because some
-/// functions require literals.
-fn is_cast_column(value: &Expr) -> bool {
+/// Returns whether a value contains a subquery or a cast. Constants count only on request, because
+/// some functions require literals.
+fn hides_difference(value: &Expr, with_constants: bool) -> bool {
     let has = |wanted: fn(&Expr) -> bool| value.walk(&mut Any(wanted)).is_break();
-    has(|e| matches!(e, Expr::Cast { .. }))
-        && has(|e| matches!(e, Expr::Identifier(_) | Expr::CompoundIdentifier(_)))
+    let has_column = || has(|e| matches!(e, Expr::Identifier(_) | Expr::CompoundIdentifier(_)));
+    has(|e| matches!(e, Expr::Subquery(_)))
+        || has(|e| matches!(e, Expr::Cast { .. })) && (with_constants || has_column())
 }
 
 struct Any(fn(&Expr) -> bool);
