@@ -17,6 +17,7 @@ mod quoted;
 mod row_count;
 mod table_functions;
 mod tokens;
+mod widths;
 pub(crate) mod windows;
 
 use std::ops::ControlFlow;

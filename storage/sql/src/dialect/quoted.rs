@@ -22,6 +22,7 @@ use datafusion::sql::sqlparser::ast::{self, BinaryOperator};
 
 use super::expressions::string_literal;
 use super::extensions::FLATTENED;
+use super::widths::match_widths;
 use crate::functions::casts::convert;
 use crate::functions::forms::{arguments, literal};
 use crate::functions::numeric::notes::noted;
@@ -159,8 +160,11 @@ impl ExprPlanner for QuotedOperands {
                     _ => e.left,
                 }));
             }
-            Eq | NotEq | Lt | LtEq | Gt | GtEq | And | Or | Plus | Minus | Multiply | Divide
-            | Modulo => {
+            Plus | Minus | Multiply | Divide | Modulo => {
+                unify(vec![&mut e.left, &mut e.right], schema);
+                match_widths(&mut e.left, &mut e.right, schema);
+            }
+            Eq | NotEq | Lt | LtEq | Gt | GtEq | And | Or => {
                 unify(vec![&mut e.left, &mut e.right], schema);
             }
             _ => {}

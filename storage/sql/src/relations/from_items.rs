@@ -8,12 +8,14 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::Arc;
 
+use datafusion::common::tree_node::TreeNodeRecursion;
 use datafusion::common::{plan_err, TableReference};
 use datafusion::error::Result as DfResult;
 use datafusion::functions::math::expr_fn::random;
 use datafusion::logical_expr::planner::{
     PlannedRelation, RelationPlanner, RelationPlannerContext, RelationPlanning,
 };
+use datafusion::logical_expr::utils::find_out_reference_exprs;
 use datafusion::logical_expr::{lit, Expr, Filter, LogicalPlan, Projection, SubqueryAlias};
 use datafusion::sql::sqlparser::ast::{
     TableAlias, TableFactor, TableSample, TableSampleKind, TableSampleModifier,
@@ -42,6 +44,7 @@ impl RelationPlanner for FromItems {
             }
         }
         let is_subquery = matches!(relation, TableFactor::Derived { .. });
+        let is_lateral = matches!(relation, TableFactor::Derived { lateral: true, .. });
         let is_function = matches!(relation, TableFactor::Table { args: Some(_), .. });
         let (TableFactor::Table { sample, alias, .. } | TableFactor::Derived { sample, alias, .. }) =
             &mut relation
@@ -61,6 +64,9 @@ impl RelationPlanner for FromItems {
             let name = scan.table_name.clone();
             plan = aliased(aliased(plan, TableReference::bare(call))?, name)?;
         }
+        if is_lateral {
+            plan = expose_reference(plan)?;
+        }
         if let Some(share) = share {
             plan = LogicalPlan::Filter(Filter::try_new(random().lt(lit(share)), Arc::new(plan))?);
         }
@@ -74,6 +80,28 @@ impl RelationPlanner for FromItems {
 fn planned(plan: LogicalPlan, alias: Option<TableAlias>) -> DfResult<RelationPlanning> {
     let relation = PlannedRelation::new(dependencies::corrected(plan)?, alias);
     Ok(RelationPlanning::Planned(Box::new(relation)))
+}
+
+/// DataFusion ignores LATERAL if only nested subqueries reference the preceding tables. A condition
+/// that is always true shows it one of those references.
+fn expose_reference(plan: LogicalPlan) -> DfResult<LogicalPlan> {
+    if !plan.all_out_ref_exprs().is_empty() {
+        return Ok(plan);
+    }
+    let (mut references, mut schemas) = (Vec::new(), Vec::new());
+    plan.apply_with_subqueries(|node| {
+        schemas.push(Arc::clone(node.schema()));
+        node.apply_expressions(|expr| {
+            references.extend(find_out_reference_exprs(expr));
+            Ok(TreeNodeRecursion::Continue)
+        })
+    })?;
+    let is_outside = |reference: &Expr| match reference {
+        Expr::OuterReferenceColumn(_, column) => !schemas.iter().any(|own| own.has_column(column)),
+        _ => false,
+    };
+    let Some(reference) = references.into_iter().find(is_outside) else { return Ok(plan) };
+    Filter::try_new(lit(true).or(reference.is_null()), Arc::new(plan)).map(LogicalPlan::Filter)
 }
 
 /// Removes `TABLESAMPLE method (percentage)`, and returns the share of the rows that it keeps.

@@ -58,3 +58,11 @@ SELECT "count", "?column?" FROM (SELECT count(*), max(n) + 1 FROM item) t
 -- Malloy and dbt's packages turn a hash into a number through a bit string.
 SELECT id, ('x' || md5(kind))::bit(64)::bigint, ('x' || md5(kind))::bit(32)::int, ('x' || md5(kind))::bit(32)::int8, CAST(CAST('x' || md5(kind) AS bit(30)) AS integer) FROM item
 SELECT 'xff'::bit(16)::int, ('101'::bit(2))::int, 'b1'::bit::int, 'X8'::bit(64)::bigint, NULL::bit(8)::int
+SELECT id, round(price, 9) + n::numeric(65, 0) * 18446744073709551616, n::numeric(76, 0) - price FROM item
+-- Calls that differ only in a cast or inside a subquery are different calls.
+SELECT unnest((SELECT array_agg(id) FROM item WHERE id = 1)) a, unnest((SELECT array_agg(id) FROM item WHERE id = 2)) b
+SELECT unnest(ARRAY[price::int]) a, unnest(ARRAY[price]) b, unnest(ARRAY[1.5::int]) c, unnest(ARRAY[1.5]) d FROM item
+SELECT sum((SELECT max(id) FROM item WHERE id = 1)) a, sum((SELECT max(id) FROM item WHERE id = 2)) b FROM item
+-- A lateral subquery whose only outer reference is in a nested one.
+SELECT i.id, t FROM item i LEFT JOIN unnest(ARRAY(SELECT o.id FROM item o WHERE o.n > i.n)) t ON true
+SELECT i.id, t.m FROM item i, LATERAL (SELECT (SELECT max(o.id) FROM item o WHERE o.kind = i.kind) AS m) t
