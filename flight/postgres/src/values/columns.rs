@@ -45,6 +45,7 @@ impl Column {
         });
         let mut columns: Vec<Self> = columns.collect();
         correct_type_lookup(&mut columns);
+        correct_malloy_lookup(&mut columns);
         Ok(columns)
     }
 
@@ -86,6 +87,15 @@ fn correct_type_lookup(columns: &mut [Column]) {
             "kind" | "elemdelim" if column.of == Type::TEXT => column.of = Type::CHAR,
             _ => {}
         }
+    }
+}
+
+/// Malloy finds types by their OIDs as numbers, and its driver returns a `bigint` as a string.
+fn correct_malloy_lookup(columns: &mut [Column]) {
+    let lookup =
+        ["oid", "typname", "typtype", "typcategory", "typelem", "typbasetype", "formatted"];
+    if columns.iter().map(|column| column.name.as_str()).eq(lookup) {
+        columns.iter_mut().filter(|c| c.of == Type::INT8).for_each(|c| c.of = Type::OID);
     }
 }
 

@@ -9,7 +9,7 @@
 use std::collections::HashMap;
 
 use arrow_schema::DataType;
-use datafusion::common::tree_node::Transformed;
+use datafusion::common::tree_node::{Transformed, TreeNode as _};
 use datafusion::common::ScalarValue;
 use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::expr::ScalarFunction;
@@ -169,6 +169,15 @@ impl Search {
                 let known = std::mem::take(&mut self.known);
                 let shape = self.output(&query.subquery, 0);
                 self.known = known;
+                // SQLAlchemy reads an identity column's options in this way, and needs a document.
+                // The table was empty in the releases that sent text.
+                let is_sequences = |plan: &LogicalPlan| {
+                    Ok(
+                        matches!(plan, LogicalPlan::TableScan(scan) if scan.table_name.table() == "pg_sequence"),
+                    )
+                };
+                self.is_always_typed |=
+                    shape != Shape::Plain && query.subquery.exists(is_sequences).unwrap_or(false);
                 shape
             }
             Expr::Alias(e) => self.expression(&e.expr, inputs),
