@@ -57,7 +57,9 @@ impl Scope {
 
 /// Returns the block and the offset in a value of type `tid`.
 pub fn parse_tid(text: &str) -> Option<(u32, u16)> {
-    let (block, offset) = text.trim().strip_prefix('(')?.strip_suffix(')')?.split_once(',')?;
+    // PostgreSQL ignores what surrounds the parentheses, and DuckDB sends quotes there.
+    let (block, offset) =
+        text.trim().trim_matches('\'').strip_prefix('(')?.strip_suffix(')')?.split_once(',')?;
     block.trim().parse().ok().zip(offset.trim().parse().ok())
 }
 
