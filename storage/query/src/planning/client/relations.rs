@@ -24,7 +24,7 @@ use crate::relations::system::cells::schema;
 use crate::relations::system::SystemTable;
 use crate::relations::tables::sequences::{same_schema, Placed};
 use crate::relations::views::names::TEMPORARY;
-use crate::relations::views::SavedView;
+use crate::relations::views::{SavedView, Views};
 
 /// The schema of metric models.
 pub(crate) const METRICS: &str = "metrics";
@@ -309,10 +309,16 @@ pub(super) fn relations_including(
         statistics: Vec::new(),
         source,
     };
+    let committed = Views::of(&scope.packs()?);
     let mut out = Vec::new();
     for layer in SEARCH {
         let mut names: BTreeSet<String> = scope.names_matching(layer, only)?.into_iter().collect();
         if layer == Layer::Gold {
+            // What a transaction has dropped or renamed is stored until it commits.
+            names.retain(|name| {
+                let key = days::base(layer, name);
+                views.all.contains_key(key) || !committed.all.contains_key(key)
+            });
             for (key, view) in &views.all {
                 if only.is_none_or(|only| only == view.address(key).1)
                     && scope.is_granted(layer, key)
