@@ -3,6 +3,7 @@
 import contextlib
 import json
 import os
+import re
 import socket
 import subprocess
 from collections.abc import Callable, Iterator
@@ -17,6 +18,7 @@ from lake import ROOT
 HERE = Path(__file__).parent
 MODULES = ROOT / ".node-tools/node_modules"
 QUIET = {"SLING_DISABLE_TELEMETRY": "true", "AWS_EC2_METADATA_DISABLED": "true"}
+OTHER_SCHEMA = re.compile(r'pgSchema\("(?!gold")')
 FOREIGN_STATEMENTS = [
     "SELECT * FROM customer ORDER BY id",
     "SELECT tier, count(*), sum(amount) FROM customer c JOIN purchase ON c.id = customer_id"
@@ -97,7 +99,9 @@ def drizzle_kit(shop: Shop) -> list[str]:
     (shop.directory / "drizzle.config.json").write_text(json.dumps(config))
     shop.run(MODULES / ".bin/drizzle-kit", "pull")
     files = (shop.directory / "drizzle" / name for name in ("schema.ts", "relations.ts"))
-    return sorted(line for file in files for line in file.read_text().splitlines())
+    lines = (line for file in files for line in file.read_text().splitlines())
+    # It declares all schemas, not only the chosen one.
+    return sorted(line for line in lines if line and not OTHER_SCHEMA.search(line))
 
 
 def sling(shop: Shop) -> list[str]:
