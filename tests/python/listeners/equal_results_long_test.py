@@ -82,7 +82,9 @@ def run(connection: Any, line: str) -> list[object]:
 def test_the_listeners_agree(node: Node, name: str) -> None:
     first, second = Tenant(node), Tenant(node)
     with first.connect() as wire, connect(node, second.token) as arrow:
-        wire.execute("SET defer_write_errors = off")
+        # The listeners have different defaults for these.
+        for connection in wire, arrow:
+            assert not any(run(connection, "SET defer_write_errors = off; SET select_extra = off"))
         for line in SCENARIOS[name]:
             for sql in (line, "SELECT * FROM t"):
                 expected, found = run(wire, sql), run(arrow, sql)
