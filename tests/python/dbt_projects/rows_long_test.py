@@ -83,6 +83,31 @@ def test_a_ctid_outlasts_the_writes_of_its_transaction(ours: Tenant) -> None:
     assert ours.sql("SELECT min(n), count(*) FROM t") == [(1, 31)]
 
 
+def test_later_rows_have_higher_ctids(ours: Tenant) -> None:
+    ours.sql("CREATE TABLE t AS SELECT 0 AS n, '' AS s")
+    large = "INSERT INTO t SELECT {}, repeat('x', 999) FROM generate_series(1, 3000)".format
+    seen = ours.sql("SELECT ctid FROM t")
+    for n, script in enumerate(
+        [
+            "INSERT INTO t SELECT 1",
+            large(2),
+            # The next file must not take the place of one that has gone.
+            "DELETE FROM t WHERE n = 2; COMMIT; INSERT INTO t SELECT 3",
+            f"{large(4)}; {large(4)}; INSERT INTO t SELECT 4",
+            f"TRUNCATE t; {large(5)}",
+            "TRUNCATE t; INSERT INTO t SELECT 6",
+        ],
+        start=1,
+    ):
+        ours.sql(script)
+        new = ours.sql(f"SELECT ctid FROM t WHERE n = {n} ORDER BY ctid")
+        assert new[0] > seen[-1] and len(set(new)) == len(new), script
+        seen = new
+    ours.sql("INSERT INTO t SELECT 6, 'new'")
+    ours.sql("DELETE FROM t a USING t b WHERE a.n = b.n AND a.ctid < b.ctid")
+    assert ours.sql("TABLE t") == [(6, "new")]
+
+
 def test_a_ctid_has_postgresqls_type_and_order(ours: Tenant) -> None:
     ours.sql("CREATE TABLE t AS SELECT n FROM generate_series(1, 50000) n")
     with ours.connect() as c:

@@ -1,5 +1,6 @@
 //! The layout of the data files of a table, and those that a transaction has not committed.
 
+use std::ops::Range;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::Arc;
 
@@ -149,6 +150,8 @@ impl Layout {
 pub(crate) struct StagedFile {
     pub file: DataFile,
     pub layout: Layout,
+    /// The numbers in the `ctid` of its rows, until it is committed.
+    pub numbers: Range<u64>,
     pub(crate) store: Store,
     pub(crate) is_kept: AtomicBool,
 }

@@ -5,6 +5,7 @@ pub(crate) mod ctid;
 pub(crate) mod definition;
 pub(crate) mod files;
 pub(crate) mod listing;
+pub(crate) mod numbering;
 pub(crate) mod origins;
 pub(crate) mod records;
 pub(crate) mod rows;

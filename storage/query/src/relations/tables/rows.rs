@@ -25,8 +25,8 @@ use xxhash_rust::xxh3::xxh3_128;
 
 use super::conflict;
 use super::constraints::column_named;
-use super::ctid::{self, Counted};
 use super::files::{conform, failed, strict_cast, Layout, StagedFile, WriteHost};
+use super::numbering::{self, Counted};
 use super::origins::Lineage;
 use crate::execution::failure::query_error;
 use crate::relations::marts::{last_build, Part};
@@ -429,7 +429,8 @@ impl Rows {
         self.counted.buffered -= gone;
         for (staged, deleted) in &mut self.files {
             let Some(numbers) = self.counted.of_flushed(staged.file.id) else { continue };
-            deleted.extend(flushed.iter().filter_map(|number| ctid::position(numbers, number)));
+            deleted
+                .extend(flushed.iter().filter_map(|number| numbering::position(numbers, number)));
         }
         Ok(())
     }

@@ -3,6 +3,7 @@
 use std::any::Any;
 use std::collections::HashMap;
 use std::fmt;
+use std::ops::Range;
 use std::sync::Arc;
 
 use arrow_array::{ArrayRef, Int64Array, RecordBatch, StringArray};
@@ -26,8 +27,9 @@ use lakewright_storage::table::schemas::MIXED_MIDNIGHTS;
 use lakewright_storage::table::stored_schema::query_schema;
 use roaring::RoaringTreemap;
 
-use super::ctid::{self, Counted, CTID};
+use super::ctid::{self, CTID};
 use super::files::conform;
+use super::numbering::{self, Counted};
 use super::rows::{Rows, IN_MEMORY, POSITION_BITS};
 use super::Batches;
 use crate::execution::failure::external;
@@ -41,9 +43,9 @@ use crate::relations::scope::Scope;
 use crate::relations::views::SavedView;
 
 /// The hidden column by which a statement names the rows that it deletes.
-pub(crate) const ADDRESS: &str = "lakewright_address";
+pub(crate) const ADDRESS: &str = "_lakewright_address";
 /// The prefix of the hidden columns that repeat others without converting their dates.
-pub(crate) const STORED: &str = "lakewright_stored_";
+pub(crate) const STORED: &str = "_lakewright_stored_";
 
 /// Returns the columns that the running statement sees in a relation besides the stored ones.
 pub(crate) fn hidden_columns(scope: &Scope, view: &SavedView) -> Vec<Field> {
@@ -163,19 +165,25 @@ impl Source {
         self.changed.as_ref().map(|rows| &rows.counted)
     }
 
+    fn numbers(&self, part: &Part) -> Range<u64> {
+        let mut staged = self.changed.iter().flat_map(|rows| &rows.files).map(|(own, _)| own);
+        let own = staged.find(|own| own.file.id == part.file.id);
+        own.map_or_else(|| numbering::of_file(&part.file), |own| own.numbers.clone())
+    }
+
     /// Returns the position in a part of the row that has a `ctid`.
     fn position(&self, part: &Part, number: u64) -> Option<u64> {
         if let Some(numbers) = self.counted().and_then(|all| all.of_flushed(part.file.id)) {
-            return ctid::position(numbers, number);
+            return numbering::position(numbers, number);
         }
-        let numbers = ctid::of_file(&part.file);
+        let numbers = self.numbers(part);
         numbers.contains(&number).then(|| number - numbers.start)
     }
 
     /// Fails in the unlikely case that two rows have one `ctid`.
     fn require_distinct_ctids(&self) -> Result<(), Error> {
-        let mut all: Vec<_> = self.parts.iter().map(|part| ctid::of_file(&part.file)).collect();
-        all.sort_by_key(|numbers| numbers.start);
+        let mut all: Vec<_> = self.parts.iter().map(|part| self.numbers(part)).collect();
+        all.sort_by_key(|numbers| (numbers.start, numbers.end));
         if all.windows(2).all(|pair| pair[0].end <= pair[1].start) {
             return Ok(());
         }
@@ -329,7 +337,7 @@ impl Scan {
         let flushed = self.source.counted().and_then(|all| all.of_flushed(part.file.id));
         let ctids = match flushed.filter(|_| self.shows_ctid) {
             Some(numbers) => Numbering::Listed(numbers.iter().collect()),
-            None => Numbering::From(ctid::of_file(&part.file).start),
+            None => Numbering::From(self.source.numbers(part).start),
         };
         let Some(wanted) = &self.wanted[number] else {
             let batches = part.read(store, Some(&names)).await?.err_into().boxed();

@@ -388,7 +388,7 @@ impl<'a> Edit<'a> {
     async fn flush(&mut self) -> Result<(), Error> {
         let mut output = match self.output.take() {
             Some(output) => output,
-            None => Output::new(&self.planner, self.rows.host.store(), &self.rows.layout)?,
+            None => Output::after(&self.planner, &self.rows, &self.added)?,
         };
         for rows in std::mem::take(&mut self.added.buffer) {
             output = output.write(&self.planner, rows).await?;

@@ -11,6 +11,8 @@ use lakewright_storage::paths::{Day, Key};
 
 use crate::planning::planner::Planner;
 use crate::relations::tables::files::{conform, Layout, StagedFile, WriteHost};
+use crate::relations::tables::numbering;
+use crate::relations::tables::rows::Rows;
 
 /// The memory at which a row group ends. Closing one copies it, and the upload of the one before
 /// may still hold that, so a statement needs about three times as much.
@@ -24,8 +26,26 @@ pub(crate) struct Output {
 }
 
 impl Output {
-    pub fn new(planner: &Planner, store: &Store, layout: &Layout) -> Result<Self, Error> {
-        let (id, date) = (FileId::generate(), Day::of_micros(i64::from(layout.date) * DAY_US));
+    /// Opens a file for a statement that has already written the files of `added`.
+    pub fn after(planner: &Planner, rows: &Rows, added: &Rows) -> Result<Self, Error> {
+        let earlier =
+            numbering::end(rows.files.iter().chain(&added.files).map(|(own, _)| &own.file));
+        let id = numbering::new_file(
+            &planner.scope,
+            &rows.layout.key,
+            earlier,
+            numbering::STATEMENT_GAP,
+        );
+        Self::new(planner, rows.host.store(), &rows.layout, id)
+    }
+
+    pub fn new(
+        planner: &Planner,
+        store: &Store,
+        layout: &Layout,
+        id: FileId,
+    ) -> Result<Self, Error> {
+        let date = Day::of_micros(i64::from(layout.date) * DAY_US);
         let key =
             Key::Gold { tenant: planner.scope.tenant, mart: layout.key.clone(), date, file: id };
         let writer = Box::new(FileWriter::start(store, key, &layout.schema, &Profile::Gold)?);
@@ -58,6 +78,7 @@ impl Output {
         let close = async move { writer.finish(&footer).await.map_err(Error::from) };
         let file = planner.run_on_query_pool(Box::pin(close)).await?;
         Ok(StagedFile {
+            numbers: numbering::reserve(file.rows),
             file,
             layout,
             store: host.store().clone(),

@@ -23,10 +23,10 @@ use super::{lineage, queries};
 use crate::planning::planner::Planner;
 use crate::relations::marts::Part;
 use crate::relations::scope::Scope;
-use crate::relations::tables::conflict;
 use crate::relations::tables::definition::SavedTable;
 use crate::relations::tables::files::{conform, with_build_columns, Layout};
 use crate::relations::tables::rows::{today, Rows};
+use crate::relations::tables::{conflict, numbering};
 use crate::relations::views::{SavedView, Views, DAY_COLUMN};
 
 /// An insert into a larger table does not copy it to a new day.
@@ -161,19 +161,24 @@ pub(crate) async fn store_table(
                 layout.admits(&own.layout)
                     && part.deleted.is_empty()
                     && (is_incremental || is_alone)
+                    && !committed.iter().any(|other| numbering::overlap(&other.file, &part.file))
             }
             None => is_incremental && part.rows() > 0,
         });
     let (mut kept, merged) = Part::compaction(fitting);
     copied.extend(merged);
     copied.retain(|part| part.rows() > 0);
+    copied.sort_by_key(|part| (staged(part).is_some(), numbering::of_file(&part.file).start));
     let vectors =
         Part::write_vectors(rows.host.store(), (planner.scope.tenant, key), &committed, &kept)
             .await?;
     let mut files: Vec<DataFile> = kept.iter().filter_map(staged).map(|own| own.keep()).collect();
-    // Readers find the latest day by its files, so that day needs one even without rows.
-    if kept.is_empty() || copied.len() + rows.buffer.len() > 0 {
-        let file = copy(planner, view, rows, copied, &layout, kept.is_empty()).boxed().await?;
+    // Readers find the latest day by its files, so that day needs one even without rows. The same
+    // holds for the highest `ctid`, above which the next file starts.
+    let last = numbering::end(kept.iter().map(|part| &part.file));
+    let loses_last = last < numbering::end(committed.iter().map(|own| &own.file));
+    if kept.is_empty() || loses_last || copied.len() + rows.buffer.len() > 0 {
+        let file = copy(planner, view, rows, copied, &layout, last).boxed().await?;
         kept.push(Part::whole(&file));
         files.push(file);
     }
@@ -245,16 +250,17 @@ fn require_no_hold(scope: &Scope, table: &Table) -> Result<(), Error> {
     Err(Error::new(ErrorCode::Unmet, message))
 }
 
-/// Writes some parts and the buffered rows to one file.
+/// Writes some parts and the buffered rows to one file. `last_kept` ends the numbers of any others.
 async fn copy(
     planner: &Planner,
     view: &SavedView,
     rows: &Arc<Rows>,
     parts: Vec<Part>,
     layout: &Layout,
-    is_whole: bool,
+    last_kept: Option<u64>,
 ) -> Result<DataFile, Error> {
-    let mut output = Output::new(planner, rows.host.store(), layout)?;
+    let id = numbering::new_file(&planner.scope, &layout.key, last_kept, numbering::COMMIT_GAP);
+    let mut output = Output::new(planner, rows.host.store(), layout, id)?;
     // The rows may come from another day.
     let mut fields = layout.schema.fields().to_vec();
     fields.retain(|field| field.name() != DAY_COLUMN || view.has_own_day());
@@ -264,7 +270,7 @@ async fn copy(
         let batch = conform(&batch, &layout.schema, |_| Some(Arc::clone(&day)))?;
         output = output.write(planner, batch).await?;
     }
-    Ok(output.finish(planner, rows.host.as_ref(), is_whole).await?.keep())
+    Ok(output.finish(planner, rows.host.as_ref(), last_kept.is_none()).await?.keep())
 }
 
 /// Omits the table itself, and all dropped inputs but one, which erasures need to see.
