@@ -47,6 +47,12 @@ def test_the_forms_of_release_1_keep_their_meaning(shared: Tenant) -> None:
     ) == [(None, 0, None)]
 
 
+def test_a_silver_column_takes_the_type_of_a_pack(shared: Tenant) -> None:
+    shared.load("tagged", 'id,tags\n1,"{4,5}"\n')
+    shared.sql("ALTER TABLE silver.tagged ALTER tags TYPE list<int64> USING tags::list<int64>")
+    assert shared.sql("SELECT tags FROM tagged") == [([4, 5],)]
+
+
 def test_actions_follow_a_chain_of_foreign_keys(shared: Tenant) -> None:
     shared.sql(
         """CREATE TABLE part (id int PRIMARY KEY, sizes int8 ARRAY,

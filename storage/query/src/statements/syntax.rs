@@ -163,6 +163,11 @@ impl<'a> Syntax<'a, '_> {
     pub fn data_type(&mut self) -> Result<(Option<DataType>, String), Error> {
         let start = self.mark();
         let parsed = self.parser.parse_data_type().map_err(unparsable)?;
+        // A column of a Silver table can have a pack's type.
+        if self.since(start).eq_ignore_ascii_case("list") && self.symbol(&Token::Lt) {
+            self.parser.parse_data_type().map_err(unparsable)?;
+            self.require_symbol(&Token::Gt)?;
+        }
         let written = self.since(start);
         if !self.words("array") {
             return Ok((Some(parsed), written.to_owned()));

@@ -1,5 +1,6 @@
 //! Parses `ALTER TABLE` and `ALTER VIEW`.
 
+use datafusion::sql::sqlparser::tokenizer::Token;
 use lakewright_proto::{quote, Error};
 
 use super::column;
@@ -8,7 +9,7 @@ use crate::relations::tables::constraints::canonical;
 use crate::relations::tables::definition::Constraint;
 use crate::relations::views::invalid;
 use crate::statements::syntax::Syntax;
-use crate::statements::tables::definition::{Alteration, Columns, Owner};
+use crate::statements::tables::definition::{Alteration, Column, Columns, Owner};
 use crate::statements::tables::parse::Write;
 use crate::statements::tables::sequences::parse::identity_change;
 
@@ -95,9 +96,21 @@ fn column_action(s: &mut Syntax<'_, '_>) -> Result<Alteration, Error> {
     s.require("type")?;
     let typed = column::typed(s, column.clone(), &mut columns.constraints)?;
     column::collation(s)?;
-    let cast = canonical(&format!("{}::{}", quote::identifier(&column), typed.declared));
-    let using = s.words("using").then(|| s.expression()).transpose()?;
+    let has_value = s.words("using") && !skip_cast(s, &typed);
+    let using = has_value.then(|| s.expression()).transpose()?;
     columns.all.push(typed);
-    let using = using.filter(|sql| canonical(sql) != cast);
     Ok(Alteration::Retype { column, typed: columns, using })
+}
+
+/// Consumes `column::type` if it is the whole value of `USING`, because that is the default.
+fn skip_cast(s: &mut Syntax<'_, '_>, column: &Column) -> bool {
+    let start = s.mark();
+    let is_cast = s.identifier().is_ok_and(|name| name == column.name)
+        && s.symbol(&Token::DoubleColon)
+        && s.data_type().is_ok_and(|(_, of)| canonical(&of) == canonical(&column.declared))
+        && (s.is_at_end() || *s.peek(0) == Token::Comma);
+    if !is_cast {
+        s.rewind(start);
+    }
+    is_cast
 }
