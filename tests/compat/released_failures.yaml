@@ -263,3 +263,8 @@
     "flight_session_test.py::test_updates_are_refused_prepared_or_not[UPDATE partner_central_opportunity SET id = ?]": [0.1, 0.2, 0.3, 0.4, 1.0]
     "flight_session_test.py::test_updates_are_refused_prepared_or_not[INSERT INTO nowhere VALUES (1)]": [0.1, 0.2, 0.3, 0.4, 1.0]
     "jdbc_calls_test.py::test_what_cannot_be_done_is_refused_when_it_is_prepared": [0.3, 0.4, 1.0]
+
+- kind: corrected result
+  reason: "`pg_class` omitted the indexes of SQL tables."
+  tests:
+    "dbt_projects/dbt_test.py::test_a_project_is_built_twice_and_documented": [0.4, 1.0]

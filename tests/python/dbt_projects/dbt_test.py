@@ -19,7 +19,9 @@ def test_a_project_is_built_twice_and_documented(ours: Tenant, tmp_path: Path) -
     assert list(kinds[0]["columns"]) == ["order_id", "customer_id", "status", "amount"]
     assert kinds[0]["metadata"]["comment"] == "One row for each order"
     assert kinds[0]["columns"]["order_id"]["comment"] == "The order's number"
-    assert ours.sql("SELECT relname FROM pg_class WHERE relname ~ '__dbt_'") == []
+    # As in PostgreSQL, a key keeps its name when its table is renamed.
+    left = ours.sql("SELECT relname, relkind FROM pg_class WHERE relname ~ '__dbt_'")
+    assert left == [("customers__dbt_tmp_pkey", "i")]
 
 
 def test_changes_are_private_until_they_commit(ours: Tenant) -> None:
