@@ -92,16 +92,18 @@ def main() -> None:
             ratio = statistics.median(own) / statistics.median(other)
             targets.append(at_most(f"{name}: time relative to PostgreSQL", ratio, 1))
 
-        for kind in ("text", "csv", "binary"):
+        times = {}
+        # The last format is repeated below, which the trailer of the binary one would prevent.
+        for kind in ("binary", "text", "csv"):
             export = f"COPY ({ROWS.format(args.rows)}) TO STDOUT (FORMAT {kind})"
             with theirs.cursor().copy(export) as copy:
                 data = b"".join(map(bytes, copy))
-            other = [load(theirs, kind, data) for _ in range(args.rounds)]
-            compare(kind, partial(by_copy, kind, data), other)
+            times[kind] = [load(theirs, kind, data) for _ in range(args.rounds)]
+            compare(kind, partial(by_copy, kind, data), times[kind])
         with node.connect() as ours, ours.cursor() as cursor:
             cursor.execute("SELECT * FROM copied")
             rows = cursor.fetch_arrow_table()
-        compare("ADBC, against binary", partial(by_adbc, rows), other)
+        compare("ADBC, against binary", partial(by_adbc, rows), times["binary"])
         targets.append(memory_target("COPY", node, partial(by_copy, kind, data)))
         targets.append(memory_target("ADBC", node, partial(by_adbc, rows)))
     table(["Format", "Lakewright (s)", "PostgreSQL (s)"], lines)
