@@ -87,6 +87,19 @@ def test_a_mask_covers_earlier_and_later_copies(office: Office) -> None:
     assert [office.reads(name)[0][1].lower() for name in copies] == [MAIL] * 4
 
 
+def test_a_mask_covers_a_copy_from_names_that_were_never_committed(office: Office) -> None:
+    office.owner.sql(
+        "BEGIN",
+        f"CREATE TABLE arrival AS SELECT 1 AS id, '{MAIL}' AS m",
+        "CREATE TABLE extract_ AS TABLE arrival",
+        "ALTER TABLE arrival RENAME m TO mail",
+        "ALTER TABLE arrival RENAME TO guest",
+        "COMMIT",
+        "ALTER TABLE guest ALTER mail SET MASK",
+    )
+    assert office.reads("extract_") == [(1, None)]
+
+
 def test_a_mask_outlasts_its_rows_and_its_table(office: Office) -> None:
     office.copy("staff")
     office.owner.sql("ALTER TABLE staff ALTER mail SET MASK", "ALTER TABLE staff RENAME mail TO m")

@@ -65,6 +65,23 @@ impl Derivation {
         }
     }
 
+    /// Returns the origins that result from new names for the columns of the table `key`, if there
+    /// are any. `rename` returns a column's new table and name.
+    pub(crate) fn renamed_origins(
+        &self,
+        key: &str,
+        rename: impl Fn(&str) -> Option<(String, String)>,
+    ) -> Option<Self> {
+        let (mut new, table) = (Self::default(), Source::Table(key.to_owned()));
+        for (name, origins) in &self.columns {
+            let own = origins.iter().filter(|(source, _)| *source == table);
+            for (key, column) in own.filter_map(|(_, column)| rename(column)) {
+                new.columns.entry(name.clone()).or_default().insert((Source::Table(key), column));
+            }
+        }
+        (!new.columns.is_empty()).then_some(new)
+    }
+
     pub(crate) fn add(&mut self, other: Self) {
         for (name, origins) in other.columns {
             self.columns.entry(name).or_default().extend(origins);

@@ -187,6 +187,9 @@ impl Execution<'_> {
                 self.scratch(format!("SELECT 1 AS {}", quote::identifier(new)), false).await?;
                 move_column(&mut view, position(column)?, Some(new));
                 self.draft.rename_column(key, column, new);
+                self.rename_origins(key, |own| {
+                    (own == column.as_str()).then(|| (key.to_owned(), new.clone()))
+                });
                 fields[position(column)?].set_name(new);
                 move_entry(&mut kept, column, Some(new.as_str()));
             }

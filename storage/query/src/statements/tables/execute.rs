@@ -422,18 +422,13 @@ impl Execution<'_> {
         let first = first.or_else(|| self.draft.is_original(&old).then(|| old.clone()));
         self.draft.renamed.extend(first.map(|first| (key.clone(), first)));
         if name.ends_with(BACKUP) {
-            self.draft.backups.insert(old, key.clone());
+            self.draft.backups.insert(old.clone(), key.clone());
         } else if !view.address(&old).1.ends_with(BACKUP) {
             self.reader.scope.require_renamable(view.address(&old))?;
         }
-        self.put(
-            key,
-            SavedView {
-                model: Some((schema.to_owned(), name.to_owned())),
-                pending,
-                ..view.clone()
-            },
-        );
+        let model = Some((schema.to_owned(), name.to_owned()));
+        self.put(key.clone(), SavedView { model, pending, ..view.clone() });
+        self.rename_origins(&old, |column| Some((key.clone(), column.to_owned())));
         Ok(())
     }
 

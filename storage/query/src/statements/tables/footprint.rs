@@ -6,10 +6,30 @@ use std::sync::Arc;
 use lakewright_catalog::records::{ColumnName, ColumnRename, MaskSuccession};
 use lakewright_proto::Error;
 
+use super::execute::Execution;
 use super::{is_same_table, Draft, Entry};
 use crate::relations::scope::Scope;
+use crate::relations::tables::rows::Rows;
 use crate::relations::views::{SavedView, Views};
 use crate::statements::views::records::Footprint;
+
+impl Execution<'_> {
+    /// Adds the new names of a table's columns to the origins of their uncommitted copies. A table
+    /// remembers only names that were committed, so a later mask would miss these copies.
+    pub(super) fn rename_origins(
+        &mut self,
+        key: &str,
+        rename: impl Fn(&str) -> Option<(String, String)>,
+    ) {
+        for view in self.views.all.values_mut() {
+            let Some(rows) = view.rows() else { continue };
+            let Some(new) = rows.lineage.derivation.renamed_origins(key, &rename) else { continue };
+            let mut rows = Rows::clone(rows);
+            rows.lineage.derivation.add(new);
+            *view = Arc::new(view.with_rows(rows));
+        }
+    }
+}
 
 impl Draft {
     /// Returns whether the transaction only inserts, updates and deletes rows.
