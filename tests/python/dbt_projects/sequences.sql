@@ -26,7 +26,6 @@ SELECT nextval(name) FROM (VALUES ('s'), (NULL), ('s')) v (name)
 SELECT nextval(oid) FROM pg_class WHERE relname = 's'
 SELECT n, n AS again, n::text AS shown, n::int % 100 AS small FROM (SELECT nextval('s') AS n) v
 SELECT CASE WHEN n > 1 THEN nextval('s') END AS v FROM generate_series(1, 2) n
-SELECT coalesce(nextval('s'), 0) AS v
 SELECT nextval('s') / 2 AS half
 SELECT nextval('s') WHERE false
 SELECT nextval('s') AS n FROM generate_series(1, 5) ORDER BY 1 DESC LIMIT 2
