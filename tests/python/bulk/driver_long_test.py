@@ -3,7 +3,7 @@
 The areas are those of the suite adbc-drivers-validation, which neither PyPI nor conda-forge has.
 The known differences from its defaults are:
 
-- The driver lists no constraints and no statistics. sql_tables_test.py checks the keys without it.
+- The driver lists objects without constraints or nullability. sql_tables_test.py checks both.
 - The current schema is unset until the client sets it, because several are searched.
 - A column that SQL declares as `time` has nanoseconds, as in all releases.
 - Ingestion refuses a decimal with a negative scale, which Parquet cannot store.
@@ -158,17 +158,18 @@ def test_objects_are_listed_with_their_columns(node: Node, client: Client) -> No
     def columns(**filters: str) -> list[tuple[object, ...]]:
         found = client.connection.adbc_get_objects(depth="columns", **filters).read_all()
         return [
-            (own["db_schema_name"], c["column_name"], c["ordinal_position"], c["xdbc_is_nullable"])
+            (own["db_schema_name"], c["column_name"], c["ordinal_position"])
             for catalog in found.to_pylist()
             for own in catalog["catalog_db_schemas"]
             for table in own["db_schema_tables"]
             for c in table["table_columns"]
         ]
 
-    both = [("gold", "n", 1, "YES"), ("gold", "note", 2, "NO")]
+    both = [("gold", "n", 1), ("gold", "note", 2)]
     assert columns(catalog_filter=node.slug, db_schema_filter="gold", table_name_filter="t") == both
     assert columns(table_name_filter="t", column_name_filter="note") == both[1:]
     assert columns(catalog_filter="elsewhere") == columns(db_schema_filter="absent") == []
+    assert [own.nullable for own in client.connection.adbc_get_table_schema("t")] == [True, False]
     assert client.connection.adbc_current_catalog == node.slug
     client.connection.adbc_current_db_schema = "gold"
     assert client.connection.adbc_current_db_schema == "gold"

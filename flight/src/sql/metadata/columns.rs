@@ -14,18 +14,11 @@ pub(crate) fn with_column_metadata(schema: &Schema, table: Option<QualifiedName<
     Schema::new(fields.collect::<Vec<_>>())
 }
 
-/// Marks the columns of a SQL table as writable. ADBC's driver takes their nullability only from
-/// these keys.
+/// Marks the columns of a SQL table as writable.
 pub(crate) fn as_writable(schema: &Schema) -> Schema {
     let writable = |field: &FieldRef| {
-        let (number, word) = if field.is_nullable() { ("1", "YES") } else { ("0", "NO") };
-        let entries = [
-            ("ARROW:FLIGHT:SQL:IS_READ_ONLY", "0"),
-            ("XDBC_NULLABLE", number),
-            ("XDBC_IS_NULLABLE", word),
-        ];
         let mut field = field.as_ref().clone();
-        field.metadata_mut().extend(entries.map(|(key, value)| (key.to_owned(), value.to_owned())));
+        field.metadata_mut().insert("ARROW:FLIGHT:SQL:IS_READ_ONLY".to_owned(), "0".to_owned());
         field
     };
     Schema::new(schema.fields().iter().map(writable).collect::<Vec<_>>())
