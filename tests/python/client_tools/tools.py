@@ -127,7 +127,9 @@ def sling(shop: Shop) -> list[str]:
     target = ["--tgt-conn", url, "--tgt-object", "gold.copied", "--primary-key", "id"]
     for _ in range(2):
         shop.run(program, "run", *source, *target, "--mode", "incremental")
-    return found + shop.rows("copied")
+    # A plain `numeric` does not keep trailing zeros.
+    columns = "id, customer_id, amount::numeric(10, 2), paid, bought_at"
+    return found + shop.rows(f"(SELECT {columns} FROM copied) c")
 
 
 @contextlib.contextmanager

@@ -70,4 +70,4 @@ reflected.reflect(engine, only=["author", "book"])
 for table in reflected.sorted_tables:
     print([(c.name, c.primary_key, c.nullable, list(c.foreign_keys)) for c in table.columns])
 Base.metadata.drop_all(engine)
-print(sorted(sa.inspect(engine).get_table_names()))
+print(sorted(sa.inspect(engine).get_table_names("gold")))
