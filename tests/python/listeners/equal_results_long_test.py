@@ -86,7 +86,9 @@ def test_the_listeners_agree(node: Node, name: str) -> None:
         for connection in wire, arrow:
             assert not any(run(connection, "SET defer_write_errors = off; SET select_extra = off"))
         for line in SCENARIOS[name]:
-            for sql in (line, "SELECT * FROM t"):
+            # In Flight SQL, an error does not abort a transaction that has only read.
+            checks = [] if line.startswith("BEGIN READ ONLY") else ["SELECT * FROM t"]
+            for sql in (line, *checks):
                 expected, found = run(wire, sql), run(arrow, sql)
                 if isinstance(expected[-1], psycopg.Error):
                     message = expected.pop().diag.message_primary.replace(first.slug, second.slug)
