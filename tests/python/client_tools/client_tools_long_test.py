@@ -20,15 +20,11 @@ AS_WRITTEN = {
     "SELECT purchase.customer_id, max(purchase.amount)": "SELECT customer_id, max(amount)",
     "GROUP BY purchase.customer_id": "GROUP BY customer_id",
 }
-# Without postgres_compatibility, JSON is listed as text and a plain `numeric` has 20 places.
+# Without postgres_compatibility, JSON is listed as text.
 JSON_AS_TEXT = {f"{{'seats': {n}}}": repr(f'{{"seats": {n}}}') for n in (1, 3)}
 BY_DEFAULT = {
     "drizzle_kit": {"jsonb()": "text()", " jsonb,": ""},
     "pgcli": {"'jsonb'": "'text'"},
-    "polars": {
-        "'1.5'": f"'{1.5:.20f}'",
-        "None, '-0.05', None, None, []": "None, '-0.05000000000000000000', None, None, []",
-    },
     "postgres_fdw": JSON_AS_TEXT,
     "postgres_fdw_estimates": JSON_AS_TEXT,
 }
