@@ -53,7 +53,7 @@ impl Transactions {
         let series = ended.filter(|series| !open.contains_key(&(caller.user_id, *series)));
         let id = TransactionId { series: series.unwrap_or_else(Uuid::new_v4), own: Uuid::now_v7() };
         let transaction = Transaction::beside(&caller.state.transaction, Origin::Driver(id));
-        *caller.state.begun.lock() = Arc::downgrade(&transaction);
+        *caller.state.begun.lock() = Some(id);
         let session = Arc::downgrade(&caller.state);
         open.insert(
             (caller.user_id, id.series),

@@ -3,7 +3,8 @@
 
 use std::collections::HashMap;
 use std::ops::Deref;
-use std::sync::{Arc, Once, Weak};
+use std::sync::atomic::AtomicBool;
+use std::sync::{Arc, Once};
 use std::time::{Duration, Instant};
 
 use lakewright_proto::{Error, ErrorCode, TenantId, UserId};
@@ -15,7 +16,7 @@ use tonic::metadata::{Ascii, MetadataMap, MetadataValue};
 use uuid::Uuid;
 
 use super::auth::SqlUser;
-use super::control::{State, Transaction};
+use super::control::{State, Transaction, TransactionId};
 use super::dropped::PendingDrops;
 use super::options::Options;
 use super::transaction::Block;
@@ -42,9 +43,12 @@ pub(crate) struct Session {
     pub(crate) sequences: SequenceValues,
     /// The transaction of the calls that name none. It also keeps the temporary tables.
     pub(crate) transaction: Arc<Transaction>,
-    /// The transaction that the client's driver began last.
-    pub(crate) begun: Mutex<Weak<Transaction>>,
-    /// The series of the one that it has just ended, which the next continues.
+    /// The transaction that the client's driver is in. A failed commit or rollback does not end that.
+    pub(crate) begun: Mutex<Option<TransactionId>>,
+    /// Whether ADBC has ingested outside any open transaction since it began one. After a reconnect,
+    /// it may have meant one that the session did not know.
+    pub(crate) has_loose_ingestion: AtomicBool,
+    /// The series of the transaction that the driver has just ended, which the next continues.
     pub(crate) ended_series: Mutex<Option<Uuid>>,
 }
 
@@ -60,6 +64,7 @@ impl Default for Session {
             sequences: SequenceValues::default(),
             transaction: Arc::default(),
             begun: Mutex::default(),
+            has_loose_ingestion: AtomicBool::new(false),
             ended_series: Mutex::default(),
         }
     }

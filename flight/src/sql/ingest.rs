@@ -1,5 +1,7 @@
 //! Bulk ingestion through `adbc_ingest` and plain Flight DoPut, into Silver or into a SQL table.
 
+use std::sync::atomic::Ordering;
+
 use arrow_array::RecordBatch;
 use arrow_flight::decode::{DecodedPayload, FlightDataDecoder};
 use arrow_flight::error::FlightError;
@@ -12,8 +14,10 @@ use lakewright_query::QuerySession;
 use tonic::{Request, Status};
 
 use super::calls::FlightSql;
+use super::transactions::is_adbc;
 use crate::execution::ticket::Use;
 use crate::session::auth::{credentials, Credentials};
+use crate::session::control::Origin;
 use crate::session::store::Caller;
 use crate::state::{FlightState, Rows};
 
@@ -216,6 +220,7 @@ impl FlightSql {
     ) -> Result<i64, Status> {
         // Include commits that other nodes have just acknowledged.
         self.parts.current.catch_up().await?;
+        let is_loose = is_adbc(&r) && !matches!(caller.transaction.origin, Origin::Driver(_));
         let count = match self.parts.route(caller, &ingestion)? {
             Route::Silver => {
                 let (Credentials::Basic(_, token) | Credentials::Bearer(token)) =
@@ -231,6 +236,7 @@ impl FlightSql {
                 self.write_all(caller, &logged, vec![statement]).await?
             }
         };
+        caller.state.has_loose_ingestion.fetch_or(is_loose, Ordering::Relaxed);
         Ok(i64::try_from(count).unwrap_or(i64::MAX))
     }
 

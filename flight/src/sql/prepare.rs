@@ -20,6 +20,7 @@ use super::calls::FlightSql;
 use super::metadata::columns::with_column_metadata;
 use super::plans::may_need_values;
 use super::run::{counts_rows, parse_write};
+use super::transactions::is_adbc;
 use crate::direct::SqlSession;
 use crate::execution::parameters::{self, message};
 use crate::execution::plan_cache::{is_reusable, Constant, PlannedQuery};
@@ -158,6 +159,10 @@ impl FlightSql {
     ) -> Result<(Caller, Claims), Status> {
         let caller = self.caller(r)?;
         let claims = self.parts.verify_handle(&caller, handle)?;
+        if claims.transaction.is_none() && is_adbc(r) {
+            // The driver keeps its statements when it turns autocommit off.
+            return Ok((self.parts.join_begun(caller), claims));
+        }
         Ok((self.parts.resume_prepared(&caller, &claims)?, claims))
     }
 }

@@ -1,5 +1,6 @@
 //! The actions on transactions and savepoints, and the transaction in which a call runs.
 
+use std::sync::atomic::Ordering;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -7,7 +8,7 @@ use arrow_flight::sql::{ActionEndSavepointRequest, ActionEndTransactionRequest, 
 use bytes::Bytes;
 use lakewright_catalog::keyspace::Answers;
 use lakewright_catalog::Read as _;
-use lakewright_proto::{invalid, CommandId, Error};
+use lakewright_proto::{invalid, CommandId, Error, ErrorCode};
 use tonic::{Request, Status};
 use uuid::Uuid;
 
@@ -38,12 +39,23 @@ fn decode(id: &[u8]) -> Result<TransactionId, Error> {
     }
 }
 
+/// Returns whether the client is ADBC's driver, whose connection has one transaction at a time.
+pub(super) fn is_adbc<T>(r: &Request<T>) -> bool {
+    has_agent(r.metadata(), "ADBC")
+}
+
 impl FlightState {
     /// Returns the caller in the transaction with this ID, or in a stand-in that can only read.
     fn join(&self, caller: &Caller, id: TransactionId) -> Caller {
         let open = self.transactions.find(caller, id.series).filter(|own| own.id() == Some(id));
         let stand_in = || Transaction::beside(&caller.state.transaction, Origin::Unknown(id));
         Caller { transaction: open.unwrap_or_else(stand_in), ..caller.clone() }
+    }
+
+    /// Returns the caller in the transaction that its driver is in, if there is one.
+    pub(super) fn join_begun(&self, caller: Caller) -> Caller {
+        let begun = *caller.state.begun.lock();
+        begun.map(|id| self.join(&caller, id)).unwrap_or(caller)
     }
 
     /// Returns the caller in the transaction of a ticket or handle, or in its successor.
@@ -85,6 +97,10 @@ impl FlightSql {
         let caller = self.caller(r)?;
         let Some(id) = id.filter(|id| !id.is_empty()) else { return Ok(caller) };
         let caller = self.parts.join(&caller, decode(id)?);
+        if is_adbc(r) {
+            // The session is new after a reconnect.
+            *caller.state.begun.lock() = caller.transaction.id();
+        }
         self.parts.require_intact(&caller)?;
         Ok(caller)
     }
@@ -92,7 +108,7 @@ impl FlightSql {
     /// Authenticates a call that cannot name a transaction. It sees the session's latest one.
     pub(super) fn caller_of_metadata<T>(&self, r: &Request<T>) -> Result<Caller, Status> {
         let caller = self.caller(r)?;
-        let id = caller.state.begun.lock().upgrade().and_then(|begun| begun.id());
+        let id = *caller.state.begun.lock();
         let open = id.and_then(|id| self.parts.transactions.find(&caller, id.series));
         Ok(Caller { transaction: open.unwrap_or(caller.transaction), ..caller })
     }
@@ -103,8 +119,8 @@ impl FlightSql {
         r: &Request<T>,
         id: Option<&[u8]>,
     ) -> Result<Caller, Status> {
-        match id.is_none() && has_agent(r.metadata(), "ADBC") {
-            true => self.caller_of_metadata(r),
+        match id.is_none() && is_adbc(r) {
+            true => Ok(self.parts.join_begun(self.caller(r)?)),
             false => self.caller_in(r, id),
         }
     }
@@ -113,6 +129,7 @@ impl FlightSql {
     /// query reads the latest version.
     pub(super) fn begin_transaction(&self, caller: &Caller) -> Bytes {
         caller.state.dropped.lock().has_transaction = true;
+        caller.state.has_loose_ingestion.store(false, Ordering::Relaxed);
         let id = self.parts.transactions.begin(caller);
         [id.series.into_bytes(), id.own.into_bytes()].concat().into()
     }
@@ -130,6 +147,7 @@ impl FlightSql {
             EndTransaction::Unspecified => return Err(invalid("specify commit or rollback")),
         };
         self.parts.transactions.end(&caller);
+        caller.state.begun.lock().get_or_insert(id);
         caller.transaction.state.lock().is_last = true;
         if commits && caller.may_write && caller.transaction.origin == Origin::Unknown(id) {
             self.parts.current.catch_up().await?;
@@ -147,7 +165,14 @@ impl FlightSql {
         let sql = if commits { "COMMIT" } else { "ROLLBACK" };
         let ended = self.change(&caller, sql, SessionCommand::End { commits, chains: false }).await;
         caller.state.dropped.lock().has_transaction = false;
-        ended.map(|outcome| _ = outcome.without_response(&caller))
+        ended?.without_response(&caller);
+        if caller.state.has_loose_ingestion.swap(false, Ordering::Relaxed) && !commits {
+            let message = "the rollback cannot undo a bulk ingestion, which took effect at once \
+                because the client had reconnected";
+            return Err(Error::new(ErrorCode::Unmet, message));
+        }
+        caller.state.begun.lock().take_if(|begun| *begun == id);
+        Ok(())
     }
 
     /// Returns the savepoint's ID, which starts with that of its transaction.

@@ -163,3 +163,46 @@ def test_lost_changes_are_reported(tmp_path: Path) -> None:
         # A program that only reads does not notice the restart.
         assert calls.query("TABLE t", reader) == []
         calls.end(reader, COMMIT)
+
+
+def append(connection: flight.Connection, table: str, key: int) -> None:
+    with connection.cursor() as cursor:
+        cursor.adbc_ingest(table, pa.table({"id": [key]}), mode="append")
+
+
+def test_an_ingestion_is_refused_after_a_failed_commit(node: Node, tenant: Tenant) -> None:
+    tenant.sql("CREATE TABLE raced (id bigint PRIMARY KEY)")
+    with connect(node, tenant.token, autocommit=False) as connection:
+        append(connection, "raced", 1)
+        tenant.sql("INSERT INTO raced VALUES (1)")
+        with pytest.raises(flight.Error, match="another transaction"):
+            connection.commit()
+        with pytest.raises(flight.Error, match="not open on this node"):
+            append(connection, "raced", 2)
+    assert tenant.sql("TABLE raced") == [(1,)]
+
+
+def test_a_statement_follows_the_autocommit_mode(node: Node, tenant: Tenant) -> None:
+    tenant.sql("CREATE TABLE switched (id bigint)")
+    with connect(node, tenant.token) as connection, connection.cursor() as cursor:
+        cursor.execute("INSERT INTO switched VALUES (?)", (1,))
+        connection.adbc_connection.set_autocommit(False)
+        cursor.execute("INSERT INTO switched VALUES (?)", (2,))
+        connection.adbc_connection.rollback()
+        connection.adbc_connection.set_autocommit(True)
+        cursor.execute("INSERT INTO switched VALUES (?)", (3,))
+        append(connection, "switched", 4)
+    assert tenant.sql("TABLE switched ORDER BY 1") == [(1,), (3,), (4,)]
+
+
+def test_a_rollback_reports_an_ingestion_after_a_reconnect(tmp_path: Path) -> None:
+    with Node(tmp_path) as node:
+        tenant = Tenant(node)
+        tenant.sql("CREATE TABLE loose (id bigint)")
+        with connect(node, tenant.token, autocommit=False) as connection:
+            node.settings.append("flight.listen=" + node.addresses()["flight"])
+            node.kill()
+            node.start()
+            append(connection, "loose", 1)
+            with pytest.raises(flight.Error, match="cannot undo a bulk ingestion"):
+                connection.rollback()
