@@ -27,6 +27,7 @@ use crate::execution::plan_cache::{is_reusable, Constant, PlannedQuery};
 use crate::execution::ticket::{now, open, sign, Claims, Use};
 use crate::session::auth::SqlUser;
 use crate::session::command::Command;
+use crate::session::control::Origin;
 use crate::session::options;
 use crate::session::store::Caller;
 use crate::state::FlightState;
@@ -161,9 +162,15 @@ impl FlightSql {
         let claims = self.parts.verify_handle(&caller, handle)?;
         if claims.transaction.is_none() && is_adbc(r) {
             // The driver keeps its statements when it turns autocommit off.
-            return Ok((self.parts.join_begun(caller), claims));
+            let caller = self.parts.join_begun(caller);
+            self.parts.require_intact(&caller)?;
+            return Ok((caller, claims));
         }
-        Ok((self.parts.resume_prepared(&caller, &claims)?, claims))
+        let caller = self.parts.resume_prepared(&caller, &claims)?;
+        if let (Origin::Driver(id), true) = (caller.transaction.origin, is_adbc(r)) {
+            *caller.state.begun.lock() = Some(id);
+        }
+        Ok((caller, claims))
     }
 }
 
