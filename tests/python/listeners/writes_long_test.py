@@ -206,3 +206,18 @@ def test_a_rollback_reports_an_ingestion_after_a_reconnect(tmp_path: Path) -> No
             append(connection, "loose", 1)
             with pytest.raises(flight.Error, match="cannot undo a bulk ingestion"):
                 connection.rollback()
+
+
+def test_a_script_can_start_with_an_access_statement(node: Node) -> None:
+    tenant = Tenant(node)
+    mistake = node.cli("sql", "CREATE ROLE clerk; GRNT SELECT ON orders TO clerk", check=False)
+    assert mistake.returncode
+    node.cli("sql", "CREATE ROLE clerk; CREATE TABLE ledger (n int)")
+    assert tenant.sql("TABLE ledger") == []
+
+
+def test_a_failed_script_names_what_remains(node: Node) -> None:
+    tenant = Tenant(node)
+    script = "BEGIN; CREATE VIEW early AS SELECT 1 AS n; SELECT 1 / 0; COMMIT"
+    assert "cannot undo CREATE VIEW" in node.cli("sql", script, check=False).stderr
+    assert tenant.sql("TABLE early") == [(1,)]

@@ -83,7 +83,7 @@ async fn execute(ctx: &Context, args: SqlArgs) -> Result<(), Error> {
     // The server reports a text that cannot be split, and changes access rules in one step.
     let whole = query.as_deref().unwrap_or_default();
     let script = text::split(whole).unwrap_or_default();
-    if script.len() > 1 && AccessStatement::parse(whole)?.is_none() {
+    if script.len() > 1 && !changes_only_access(whole, &script)? {
         return Box::pin(run_script(&mut client, &script, ctx.out, args.max_rows)).await;
     }
     match query {
@@ -126,6 +126,17 @@ pub(super) async fn connect_to_tenant(ctx: &Context) -> Result<Client, Error> {
     Err(Error::new(ErrorCode::InvalidArgument, message))
 }
 
+/// Returns whether a script consists of access statements. If one of those has a mistake, the
+/// earlier ones must not run either.
+fn changes_only_access(whole: &str, statements: &[&str]) -> Result<bool, Error> {
+    let is_other_write =
+        |sql: &&str| matches!(WriteStatement::parse(sql), Ok(Some(own)) if !own.changes_access());
+    match AccessStatement::parse(whole) {
+        Err(_) if statements.iter().any(is_other_write) => Ok(false),
+        parsed => Ok(parsed?.is_some()),
+    }
+}
+
 /// Runs statements in order until one fails.
 async fn run_script(
     client: &mut Client,
@@ -154,15 +165,26 @@ async fn run_script(
         };
         if let Err(mut e) = Box::pin(run).await {
             e.message = format!("statement {number}: {}", e.message);
-            close_session(client).await;
-            return Err(e);
+            return Err(abandon(client, is_open, e).await);
+        }
+    }
+    if is_open {
+        let e = invalid("the script has no COMMIT, so its last transaction was discarded");
+        return Err(abandon(client, true, e).await);
+    }
+    close_session(client).await;
+    Ok(())
+}
+
+/// Closes the session of a failed script, and adds to its error what the rollback cannot undo.
+async fn abandon(client: &mut Client, is_open: bool, mut error: Error) -> Error {
+    if is_open {
+        if let Err(e) = Box::pin(begin(client, "ROLLBACK".to_owned())).await {
+            error.message = format!("{}; {}", error.message, e.message);
         }
     }
     close_session(client).await;
-    match is_open {
-        true => Err(invalid("the script has no COMMIT, so its last transaction was discarded")),
-        false => Ok(()),
-    }
+    error
 }
 
 /// Returns the first words of a statement, in lower case.
