@@ -109,7 +109,7 @@ PostgreSQL protocol:
   flight/postgres/src/connection/state.rs:
     Prepared statements per connection: <MAX_STATEMENTS>, with <MAX_STATEMENT_BYTES|bytes> in total
     Cursors and named portals per connection: <MAX_PORTALS>
-  flight/postgres/src/connection/transaction.rs:
+  flight/src/session/control.rs:
     Distinct savepoints per transaction: <MAX_SAVEPOINTS>
   flight/src/session/options.rs:
     Names and values of a session's settings: <MAX_SETTING_BYTES|bytes>

@@ -1,5 +1,5 @@
 # Functions that only the planner's rewrites call.
-internal: [bits_to_integer, bpchar, is_among, json_at, json_element, json_element_list, json_element_text, json_from_items, json_from_pairs, json_in, json_key_list, json_text_at, json_value_list, jsonb_concat, jsonb_contains, jsonb_delete, jsonb_delete_at, jsonb_delete_path, jsonb_in, jsonb_sort_key, percentile_position, regexp_match_list, regexp_substitute, similar_to_escape, like_any, like_escape, longest_run, parse_time, regclass, regnamespace, regtype, uuid_in, whole_seconds, "||"]
+internal: [bits_to_integer, bpchar, is_among, json_at, json_element, json_element_list, json_element_text, json_from_items, json_from_pairs, json_in, json_key_list, json_text_at, json_value_list, jsonb_concat, jsonb_contains, jsonb_delete, jsonb_delete_at, jsonb_delete_path, jsonb_in, jsonb_sort_key, percentile_position, regexp_match_list, regexp_substitute, similar_to_escape, like_any, like_escape, longest_run, parse_time, regclass, regnamespace, regtype, uuid_in, whole_seconds, "||", tid_in, tid_key]
 
 # Lakewright's own functions. A key lists one or more calls, separated by semicolons.
 sections:
@@ -116,6 +116,9 @@ sections:
     has_database_privilege([user,] database, privilege); has_schema_privilege([user,] schema, privilege): Whether a user, group or role has a privilege, such as `CONNECT`, `CREATE` or `USAGE`.
     has_table_privilege([user,] table, privilege); has_any_column_privilege([user,] table, privilege); has_column_privilege([user,] table, column, privilege); has_sequence_privilege([user,] sequence, privilege): Whether a user, group or role has a privilege, such as `SELECT`, `INSERT` or `UNMASK`.
     pg_get_constraintdef(oid); pg_get_indexdef(oid): The definition of a constraint or an index.
+    nextval(sequence): Advances the sequence and returns its new value.
+    currval(sequence); lastval(): The value that `nextval` last returned in this session, for that sequence or for any.
+    setval(sequence, value [, is_called]): Sets the position of the sequence.
     pg_get_serial_sequence(table, column): The name of the sequence that a column owns.
     pg_sequence_last_value(sequence): The last value that was taken, or null.
     pg_my_temp_schema(): The OID of `pg_temp`, or 0 while it is empty.
