@@ -71,19 +71,18 @@ async fn execute(ctx: &Context, args: SqlArgs) -> Result<(), Error> {
         (None, None) if terminal => None,
         _ => Some(read_stdin()?),
     };
-    if let Some(sql) = query.as_deref().filter(|_| args.set.is_empty()) {
-        if AccessStatement::parse(sql)?.is_some() {
-            return Box::pin(super::access::change(ctx, sql)).await;
-        }
+    // The server reports a text that cannot be split, and changes access rules in one step.
+    let whole = query.as_deref().unwrap_or_default();
+    let script = text::split(whole).unwrap_or_default();
+    let is_access = changes_only_access(whole, &script)?;
+    if is_access && args.set.is_empty() {
+        return Box::pin(super::access::change(ctx, whole)).await;
     }
     let mut client = connect_to_tenant(ctx).await?;
     for statement in &args.set {
         print_notices(&Box::pin(begin(&mut client, statement.clone())).await?, ctx.out);
     }
-    // The server reports a text that cannot be split, and changes access rules in one step.
-    let whole = query.as_deref().unwrap_or_default();
-    let script = text::split(whole).unwrap_or_default();
-    if script.len() > 1 && !changes_only_access(whole, &script)? {
+    if script.len() > 1 && !is_access {
         return Box::pin(run_script(&mut client, &script, ctx.out, args.max_rows)).await;
     }
     match query {
