@@ -212,6 +212,10 @@ def written(node):
         connection.execute("INSERT INTO rota (shift) SELECT id FROM staging.shifts, generate_series(1, 4)")
         connection.execute("ALTER TABLE rota ADD note text; UPDATE rota SET note = 'swapped' WHERE id = 2")
         connection.execute("ALTER TABLE rota ADD FOREIGN KEY (shift) REFERENCES rota")
+        connection.execute("CREATE SEQUENCE badge_numbers START 100")
+        connection.execute("CREATE TABLE badges (id int GENERATED ALWAYS AS IDENTITY, number bigint DEFAULT nextval('badge_numbers'), "
+                           "rota int REFERENCES rota ON DELETE CASCADE, holder text)")
+        connection.execute("INSERT INTO badges (rota, holder) SELECT id, state FROM rota ORDER BY id")
 
 
 def lifecycle(node, tokens, admin):
@@ -260,6 +264,7 @@ def grants(node, admin):
         CREATE POLICY rated ON partner_central_opportunity AS RESTRICTIVE USING (EXISTS (SELECT valid_from FROM rates));
         ALTER TABLE partner_central_opportunity ALTER COLUMN city SET MASK"""
     node.cli("sql", "--tenant", "acme", rules, token=admin)
+    node.cli("sql", "--tenant", "initech", "ALTER TABLE badges ALTER COLUMN holder SET MASK", token=admin)
     for preset in ("finance", "observer"):
         node.cli("access", "preset", preset, "--tenant", "acme", token=admin)
 
