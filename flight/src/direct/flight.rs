@@ -57,7 +57,7 @@ impl SqlSession {
         }
         self.check_known()?;
         let hold = service.transactions.hold(&self.caller, service.transaction_timeout)?;
-        // The catalog keeps the answer to a command for a day. Any node can then tell a
+        // The catalog retains command results for a day. Any node can then distinguish a
         // transaction whose changes are lost from one that has only read.
         if let Some(id) = transaction.id().filter(|_| self.caller.may_write) {
             let mark = Envelope { id: CommandId(id.own), ..Envelope::new("node", Command::Tick) };

@@ -38,7 +38,7 @@ pub(super) fn bare(sql: &str) -> &str {
         .unwrap_or(sql)
 }
 
-/// Returns an expression that can stand beside any keyword. The pretty form has no parentheses.
+/// Returns an expression that is valid next to any keyword. The pretty form has no parentheses.
 pub(super) fn shown(sql: &str, is_pretty: bool) -> String {
     let sql = bare(sql);
     let is_operand = || {

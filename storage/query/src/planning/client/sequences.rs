@@ -112,7 +112,7 @@ pub(crate) fn keep_assignments(plan: LogicalPlan, sql: &str) -> DfResult<Logical
         let Some(used) = conditions.into_iter().reduce(LogicalExpr::or) else {
             return Ok(Transformed::no(node));
         };
-        // The optimizer cannot tell that this is always true.
+        // The optimizer cannot prove that this is always true.
         let filter = Filter::try_new(used.or(random().lt(lit(2.0))), Arc::new(node))?;
         Ok(Transformed::yes(LogicalPlan::Filter(filter)))
     };
