@@ -327,6 +327,10 @@ features! {
         /// The queries that supplied a table's rows record their time zone.
         QueryZones,
     }
+    23: {
+        /// A node's own commands expire, and so their responses are kept only for minutes.
+        ExpiringCommands,
+    }
 }
 
 impl Feature {
