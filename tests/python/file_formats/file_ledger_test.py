@@ -252,6 +252,17 @@ def test_a_copy_that_outlives_its_original_can_grow(node: Node) -> None:
     assert rows.split() == [f"{k}{n}" for k in "abc" for n in range(4)]
 
 
+def test_a_copy_that_outlives_a_grown_original_can_be_rewritten(node: Node) -> None:
+    folder = Folder(node, KEYLESS)
+    for name, words in [("live.csv", "a1"), ("live.csv", "a1 b1"), ("copy.csv", "a1 b1")]:
+        folder.write(name, words)
+        folder.run()
+    (folder / "live.csv").unlink()
+    assert folder.run() == "a1 b1"
+    folder.write("copy.csv", "c2")
+    assert folder.run() == "c2"
+
+
 def test_files_are_followed_between_shards(node: Node) -> None:
     folder = Folder(node, KEYLESS, shards=3)
     # So many files fill a segment of each ledger.

@@ -73,6 +73,10 @@ impl Tracker {
                     |r: &Record| r.state == State::Gone && r.content.size <= own.content.size;
                 if !self.shares_labels() && self.ledger.get(original).is_some_and(is_heir) {
                     self.rename(original, &now.name);
+                    // With the original's inode, an edit of the copy would look like a rotation.
+                    self.ledger.update(original, |r| {
+                        (r.entry.id, r.content.created) = (own.entry.id, own.content.created);
+                    });
                 }
                 self.identify(file, now)
             }
