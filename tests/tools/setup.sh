@@ -110,6 +110,16 @@ unpack_deb() (
   rm "$1"_*.deb
 )
 
+# The names of HAProxy's libraries vary between distributions, so its package lists them.
+load_balancer() {
+  cached .haproxy haproxy unpack_deb haproxy
+  if .haproxy/usr/sbin/haproxy -v >/dev/null 2>&1; then return; fi
+  as_root apt-get update -q >/dev/null
+  local libraries
+  mapfile -t libraries < <(apt-cache depends haproxy | awk '/Depends: lib/ { print $2 }')
+  apt_require "${libraries[@]}"
+}
+
 postgresql_clients() {
   apt_require libpostgresql-jdbc-java odbc-postgresql unixodbc
   has javac || apt_install default-jdk-headless
@@ -176,6 +186,7 @@ test_tools() {
   cached .prometheus prometheus unpack_deb prometheus
   postgresql
   postgresql_clients
+  load_balancer
   kinesalite
   npm_package .node-oidc oidc-provider@8.8.1
   tool_venvs taps ministack harlequin cfn-lint
