@@ -11,7 +11,7 @@ use std::sync::atomic::AtomicBool;
 use std::sync::Arc;
 
 use arrow_schema::SchemaRef;
-use lakewright_proto::{boxed, Error, ErrorCode};
+use lakewright_proto::{boxed, Error};
 use lakewright_query::activity::{Client, Connected, Statement};
 use lakewright_query::Passport;
 use tokio_util::task::task_tracker::TaskTrackerToken;
@@ -85,14 +85,7 @@ impl SqlService {
         token: &str,
     ) -> Result<SqlSession, Error> {
         let (service, protocol) = (Arc::clone(&self.state), client.protocol);
-        let mut who = match service.auth.login(protocol, user, token) {
-            // The token may have just been created through another node.
-            Err(e) if e.code == ErrorCode::Unauthenticated => {
-                service.current.catch_up().await.map_err(|_| e)?;
-                service.auth.login(protocol, user, token)?
-            }
-            who => who?,
-        };
+        let mut who = service.auth.login(protocol, user, token)?;
         who.client = Client { token: who.client.token, ..client };
         Ok(SqlSession::new(service, Some(token.to_owned()), Caller::new(who, Arc::default())))
     }
@@ -118,6 +111,12 @@ impl SqlSession {
         &self.caller.who
     }
 
+    /// Waits at the read barrier before a statement.
+    #[boxed]
+    pub async fn pass_barrier(&mut self) {
+        self.caller.who.is_stale = !self.service.current.try_catch_up().await;
+    }
+
     /// Fails if the token is no longer valid or its user may no longer query.
     pub fn check_access(&self) -> Result<(), Error> {
         self.current_caller().map(drop)
@@ -135,8 +134,9 @@ impl SqlSession {
 
     fn current_caller(&self) -> Result<Caller, Error> {
         let Some(token) = &self.token else { return Ok(self.caller.clone()) };
-        let client = self.caller.client;
-        let who = SqlUser { client, ..self.service.auth.login(client.protocol, None, token)? };
+        let SqlUser { client, is_stale, .. } = self.caller.who;
+        let who =
+            SqlUser { client, is_stale, ..self.service.auth.login(client.protocol, None, token)? };
         Ok(Caller::new(who, Arc::clone(&self.caller.state)))
     }
 
@@ -160,7 +160,7 @@ impl SqlSession {
     #[boxed]
     pub async fn bind(&self, sql: &str, handle: Option<Uuid>) -> Result<BoundQuery, Error> {
         let caller = self.current_caller()?;
-        self.service.pin_snapshot(&caller.state).await?;
+        self.service.pin_snapshot(&caller).await?;
         let claims = self.service.new_claims(&caller, Use::Ticket, sql.to_owned(), None, None);
         let ready = Box::pin(self.service.plan_latest(&caller, &claims, handle)).await;
         self.service

@@ -1,6 +1,7 @@
 //! The gRPC server: message limits, flow control and graceful shutdown.
 
 use std::future::Future;
+use std::sync::Arc;
 
 use arrow_flight::flight_service_server::FlightServiceServer;
 use futures::future::BoxFuture;
@@ -16,19 +17,20 @@ use tonic::transport::Server;
 use tonic::{Request, Status};
 
 use crate::session::connection::{Conn, Connection};
+use crate::sql::barrier::Current;
 use crate::sql::calls::FlightSql;
 use crate::sql::gate::FlightGate;
 use crate::state::SqlService;
 
 type Connections = BoxStream<'static, std::io::Result<Conn>>;
-type FlightServer = BoxedServer<FlightServiceServer<FlightGate>>;
+type FlightServer = BoxedServer<Current<FlightServiceServer<FlightGate>>>;
 
 #[inline(never)]
 fn service(sql: SqlService) -> FlightServer {
-    let server = FlightServiceServer::new(FlightGate::new(FlightSql::new(sql.state)))
+    let server = FlightServiceServer::new(FlightGate::new(FlightSql::new(Arc::clone(&sql.state))))
         .max_decoding_message_size(sql.message_bytes)
         .max_encoding_message_size(sql.message_bytes);
-    BoxedServer::new(server)
+    BoxedServer::new(Current::new(server, sql.state))
 }
 
 impl SqlService {

@@ -11,6 +11,7 @@ use lakewright_proto::{Error, Layer, TenantId};
 use lakewright_query::tables::{Draft, Target, WriteStatement, Written};
 use lakewright_query::views::ViewStatement;
 use lakewright_query::{QueryEngine, QuerySession};
+use lakewright_storage::network::TrustedProxies;
 use tokio_util::sync::CancellationToken;
 
 use crate::execution::parameters::Pending;
@@ -28,6 +29,9 @@ use crate::session::store::Sessions;
 pub trait ReadBarrier: Send + Sync + 'static {
     /// Waits until this node has every commit that any node acknowledged before.
     async fn catch_up(&self) -> Result<(), Error>;
+
+    /// Like [`Self::catch_up`], but gives up sooner, and at once if the node is known to be cut off.
+    async fn try_catch_up(&self) -> bool;
 }
 
 /// The outcome of a bulk ingestion into Silver.
@@ -84,7 +88,7 @@ pub trait ViewStore: Send + Sync + 'static {
 pub struct FlightParts {
     /// The query engine.
     pub engine: QueryEngine,
-    /// The read barrier for `fresh` sessions.
+    /// The read barrier.
     pub current: Arc<dyn ReadBarrier>,
     /// The authenticator.
     pub auth: Arc<dyn Authenticate>,
@@ -94,6 +98,8 @@ pub struct FlightParts {
     pub tables: Option<Arc<dyn BulkIngest>>,
     /// The handler of view statements. `None` rejects them.
     pub views: Option<Arc<dyn ViewStore>>,
+    /// The proxies that may name a call's client.
+    pub proxies: TrustedProxies,
     /// Limits.
     pub limits: FlightLimits,
 }
@@ -102,6 +108,7 @@ pub struct FlightParts {
 pub(crate) struct FlightState {
     pub(crate) engine: QueryEngine,
     pub(crate) current: Arc<dyn ReadBarrier>,
+    pub(crate) proxies: TrustedProxies,
     pub(crate) auth: Arc<dyn Authenticate>,
     pub(crate) keys: Arc<dyn KeyRing>,
     pub(crate) running: RunningQueries,
@@ -130,6 +137,7 @@ impl From<FlightParts> for SqlService {
         let state = FlightState {
             engine: parts.engine,
             current: parts.current,
+            proxies: parts.proxies,
             auth: parts.auth,
             keys: parts.keys,
             running: RunningQueries::new(parts.limits),

@@ -62,6 +62,10 @@ impl ReadBarrier for Alone {
     async fn catch_up(&self) -> Result<(), Error> {
         Ok(())
     }
+
+    async fn try_catch_up(&self) -> bool {
+        true
+    }
 }
 
 fn schema() -> SchemaRef {
@@ -113,6 +117,7 @@ impl World {
         let parts = FlightParts {
             engine: lake.engine.clone(),
             current: Arc::new(Alone),
+            proxies: Default::default(),
             views: None,
             auth,
             keys: Arc::new(Ring),
@@ -411,6 +416,7 @@ fn session() -> SqlUser {
         plan: Default::default(),
         rights: None,
         may_send: false,
+        is_stale: false,
         may_write: false,
         previewer: None,
     }

@@ -111,6 +111,7 @@ impl Listener {
         }
         let user = parameters.remove("user").unwrap_or_default();
         let database = parameters.remove("database").unwrap_or_default();
+        self.sql.pass_barrier().await;
         let mut session = self.authenticate(reader, writer, channel, &user, &database).await?;
         let admitted = self.admit(&mut session, channel, &user, database, parameters);
         session.record_login(admitted.as_ref().err().map(|e| invalid(e.message.as_str())).as_ref());

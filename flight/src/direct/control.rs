@@ -175,7 +175,7 @@ impl SqlSession {
             self.warn(ACTIVE_TRANSACTION, "there is already a transaction in progress");
             return Ok(());
         }
-        self.service.set_modes(&self.caller.state, modes).await?;
+        self.service.set_modes(&self.caller, modes).await?;
         self.caller.transaction.state.lock().status = Status::Open;
         Ok(())
     }
@@ -190,7 +190,7 @@ impl SqlSession {
                 modes.level.get_or_insert(Level::ReadCommitted);
             }
         }
-        self.service.set_modes(&self.caller.state, modes).await
+        self.service.set_modes(&self.caller, modes).await
     }
 
     async fn end(&mut self, commits: bool, chains: bool) -> Result<&'static str, Error> {

@@ -79,7 +79,6 @@ impl SqlSession {
     ) -> Result<T, Error> {
         let caller = self.current_caller()?;
         let claims = self.service.new_claims(&caller, Use::Handle, sql.to_owned(), None, None);
-        self.service.catch_up_if_fresh(&claims).await?;
         let mut options = claims.options.clone();
         // A statement that reads the clock is not kept, so the others serve later transactions.
         options.block.now_us = None;

@@ -67,8 +67,9 @@ impl SqlSession {
         Ok(())
     }
 
-    /// Waits for a slot. The PostgreSQL listener enforces `statement_timeout` itself.
+    /// Waits for a leader and a slot. The PostgreSQL listener enforces `statement_timeout` itself.
     pub(super) async fn admit_write(&self, caller: &Caller) -> Result<QueryPermit, Error> {
+        self.service.require_current(caller).await?;
         let timeout = self.options().statement_timeout().filter(|_| self.is_flight());
         self.service.running.admit_write(caller, self.statement.as_ref(), timeout).await
     }

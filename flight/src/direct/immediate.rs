@@ -74,8 +74,6 @@ impl SqlSession {
         if let Some(why) = self.obstacle(view) {
             return Err(invalid(format!("{why}; run COMMIT first")));
         }
-        // The statement may depend on a view that was just created through another node.
-        service.current.catch_up().await?;
         let notices = views.change(&caller.who, options.schema, view).await?;
         if let (Some(logged), Some(sql)) = (&self.statement, view.stored_query()) {
             service.note_sources(caller, logged, sql).await;

@@ -53,7 +53,6 @@ impl SqlSession {
     pub async fn probes(&self, statement: &WriteStatement) -> Result<Vec<String>, Error> {
         let (service, caller) = (&self.service, self.current_caller()?);
         let claims = service.new_claims(&caller, Use::Handle, String::new(), None, None);
-        service.catch_up_if_fresh(&claims).await?;
         match caller.may_write {
             true => service.open_session(&caller, &claims, None, None)?.probes(statement),
             false => Ok(Vec::new()),
@@ -70,8 +69,6 @@ impl SqlSession {
             return Ok(None);
         }
         let (service, caller) = (&self.service, self.current_caller()?);
-        // The statement itself sees a table that was just created through another node.
-        service.current.catch_up().await?;
         let claims = service.new_claims(&caller, Use::Handle, String::new(), None, None);
         let reader =
             service.open_session(&caller, &claims, Some(service.engine.version()?), None)?;
@@ -104,9 +101,7 @@ impl SqlSession {
             self.options().require_writable()?;
         }
         let _slot = self.admit_write(&caller).await?;
-        // The statement may depend on a model that was just built through another node.
-        service.current.catch_up().await?;
-        service.pin_snapshot(&caller.state).await?;
+        service.pin_snapshot(&caller).await?;
         service.renew_snapshot(&caller)?;
         let claims = service.new_claims(&caller, Use::Ticket, String::new(), None, None);
         let reader = service.open_session(&caller, &claims, None, None)?;
@@ -179,7 +174,6 @@ impl SqlSession {
     async fn commit(&self, draft: &Draft) -> Result<Vec<String>, Error> {
         let caller = self.current_caller()?;
         let _slot = self.admit_write(&caller).await?;
-        self.service.current.catch_up().await?;
         let mut draft = draft.without_temporary();
         draft.unchanged = self.caller.transaction.reads.finish();
         self.service.view_store()?.commit(&caller, draft, &self.is_final).await

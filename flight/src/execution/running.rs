@@ -338,6 +338,7 @@ mod tests {
             plan: Default::default(),
             rights: None,
             may_send: false,
+            is_stale: false,
             may_write: false,
             previewer: None,
         };

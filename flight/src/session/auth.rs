@@ -57,6 +57,8 @@ pub struct SqlUser {
     pub may_send: bool,
     /// Whether the user may change tables or access rules on the PostgreSQL listener.
     pub may_write: bool,
+    /// Whether the node could not catch up with its leader before it authenticated the user.
+    pub is_stale: bool,
     /// How the user is connected.
     pub client: Client,
     /// The limits of the tenant's plan.

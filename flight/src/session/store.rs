@@ -265,6 +265,7 @@ mod tests {
             plan: Default::default(),
             rights: None,
             may_send: false,
+            is_stale: false,
             may_write: false,
             previewer: None,
         };

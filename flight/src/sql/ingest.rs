@@ -218,8 +218,7 @@ impl FlightSql {
         ingestion: Ingestion,
         r: Request<PeekableFlightDataStream>,
     ) -> Result<i64, Status> {
-        // Include commits that other nodes have just acknowledged.
-        self.parts.current.catch_up().await?;
+        self.parts.require_current(caller).await?;
         let is_loose = is_adbc(&r) && !matches!(caller.transaction.origin, Origin::Driver(_));
         let count = match self.parts.route(caller, &ingestion)? {
             Route::Silver => {

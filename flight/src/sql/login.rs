@@ -8,6 +8,7 @@ use lakewright_proto::{boxed, Error, ErrorCode, TenantId};
 use lakewright_query::activity::Client;
 use tonic::{Request, Status};
 
+use super::barrier::Stale;
 use super::calls::{connection, FlightSql};
 use crate::session::auth::{
     credentials, Account, Authenticate, Credentials, Proven, SqlUser, PROTOCOL,
@@ -43,6 +44,7 @@ impl FlightSql {
             auth.record_refusal(client, claimed.as_ref(), &token, e);
         })?;
         who.client = Client { token: who.client.token, ..client };
+        who.is_stale = r.extensions().get::<Stale>().is_some();
         // The console runs queries that other users wrote.
         who.may_write &= !is_console && !r.metadata().contains_key(READ_ONLY_HEADER);
         if !is_console {
@@ -53,6 +55,12 @@ impl FlightSql {
 }
 
 impl SqlService {
+    /// Waits at the read barrier before a login.
+    #[boxed]
+    pub async fn pass_barrier(&self) {
+        self.state.current.try_catch_up().await;
+    }
+
     /// Records a refused login under the token's owner or, without one, the claimed account.
     pub fn record_refusal(
         &self,
@@ -85,12 +93,7 @@ impl SqlService {
         proof: [u8; 32],
     ) -> Result<Option<Proven>, Error> {
         let verify = move |auth: &dyn Authenticate| auth.verify_scram(&account, &message, &proof);
-        let proven = self.authenticating(verify.clone()).await?;
-        // The token may have just been created through another node.
-        if proven.is_none() && self.state.current.catch_up().await.is_ok() {
-            return self.authenticating(verify).await;
-        }
-        Ok(proven)
+        self.authenticating(verify).await
     }
 
     async fn authenticating<T: Send + 'static>(

@@ -1,6 +1,7 @@
 //! The Flight SQL service: requests, statements, metadata.
 
 pub(crate) mod actions;
+pub(crate) mod barrier;
 pub(crate) mod calls;
 pub(crate) mod gate;
 pub(crate) mod ingest;

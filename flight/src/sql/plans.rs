@@ -10,6 +10,7 @@ use lakewright_query::text::Template;
 use lakewright_query::{Passport, Planned, QuerySession, SessionRequest, ShortText};
 use uuid::Uuid;
 
+use super::barrier::STALE_NOTICE;
 use crate::execution::parameters;
 use crate::execution::plan_cache::{is_reusable, PlannedQuery};
 use crate::execution::ticket::{now, Claims, Use, NEVER, TICKET_LIFE};
@@ -26,14 +27,17 @@ impl FlightState {
     ) -> Result<PlannedQuery, Error> {
         caller.transaction.check_usable()?;
         self.engine.record_query_start(caller.tenant_id);
-        self.catch_up_if_fresh(claims).await?;
+        self.require_fresh(caller, claims.options.fresh).await?;
         // A plan that reads uncommitted changes is not kept.
         let handle = handle.filter(|_| claims.revision.is_none());
         let is_plain = claims.parameters.is_none() && claims.revision.is_none();
-        let ready = match is_plain.then(|| ShortText::parse(&claims.sql)).flatten() {
+        let mut ready = match is_plain.then(|| ShortText::parse(&claims.sql)).flatten() {
             Some(text) => Box::pin(self.plan_short(caller, claims, handle, text)).await?,
             None => self.plan_general(caller, claims, handle).await?,
         };
+        if caller.is_stale && !claims.options.fresh {
+            Arc::make_mut(&mut ready.passport).notices.push(STALE_NOTICE.to_owned());
+        }
         caller.note_query(&ready).map(|()| ready)
     }
 
@@ -47,14 +51,6 @@ impl FlightState {
             Some(ready) => Ok(ready),
             None => self.plan_and_bind(caller, claims, handle).await,
         }
-    }
-
-    /// In a `fresh` session, waits for all acknowledged commits. Call before choosing a version.
-    pub(crate) async fn catch_up_if_fresh(&self, claims: &Claims) -> Result<(), Error> {
-        if claims.options.fresh {
-            self.current.catch_up().await?;
-        }
-        Ok(())
     }
 
     /// Returns a prepared statement's cached plan if it is still valid. Drivers prepare every

@@ -191,7 +191,6 @@ impl FlightState {
             self.plans.keep(claims.query, claims.options.clone(), constant.ready);
             return Ok(constant.schemas);
         }
-        self.catch_up_if_fresh(claims).await?;
         let query = self.open_session(caller, claims, None, None)?;
         let (planned, schema) = match describe(&query, &claims.sql).await {
             Ok(described) => described,

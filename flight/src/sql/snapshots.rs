@@ -8,13 +8,14 @@ use lakewright_query::{Level, QuerySession, COMPATIBILITY};
 use crate::execution::plan_cache::PlannedQuery;
 use crate::execution::ticket::now;
 use crate::session::control::Status;
-use crate::session::store::{Caller, Session};
+use crate::session::store::Caller;
 use crate::session::transaction::{Block, Modes};
 use crate::state::FlightState;
 
 impl FlightState {
     /// Begins a transaction, or changes the modes of the current one.
-    pub(crate) async fn set_modes(&self, session: &Session, new: Modes) -> Result<(), Error> {
+    pub(crate) async fn set_modes(&self, caller: &Caller, new: Modes) -> Result<(), Error> {
+        let session = &caller.state;
         let options = session.options();
         let Block { modes: old, now_us, has_read, .. } = options.block;
         let modes = Modes {
@@ -34,7 +35,7 @@ impl FlightState {
         }
         let snapshot = match new.snapshot.or(options.snapshot) {
             _ if !is_repeatable => None,
-            None => Some(self.latest(options.fresh).await?),
+            None => Some(self.latest(caller, options.fresh).await?),
             known => known,
         };
         let now_us =
@@ -45,12 +46,13 @@ impl FlightState {
 
     /// Moves the snapshot to the transaction's first query, as PostgreSQL does. In Flight SQL, it
     /// stays at `BEGIN`.
-    pub(crate) async fn pin_snapshot(&self, session: &Session) -> Result<(), Error> {
+    pub(crate) async fn pin_snapshot(&self, caller: &Caller) -> Result<(), Error> {
+        let session = &caller.state;
         let options = session.options();
         if options.snapshot.is_some() && !options.block.has_read && options.backend.is_some() {
             let version = match options.block.modes.snapshot {
                 Some(imported) => imported,
-                None => self.latest(options.fresh).await?,
+                None => self.latest(caller, options.fresh).await?,
             };
             session.transact(Some(Block { has_read: true, ..options.block }), Some(version));
         }
@@ -67,10 +69,8 @@ impl FlightState {
         Ok(())
     }
 
-    async fn latest(&self, is_fresh: bool) -> Result<u64, Error> {
-        if is_fresh {
-            self.current.catch_up().await?;
-        }
+    async fn latest(&self, caller: &Caller, is_fresh: bool) -> Result<u64, Error> {
+        self.require_fresh(caller, is_fresh).await?;
         self.engine.version()
     }
 }

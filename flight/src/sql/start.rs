@@ -130,7 +130,7 @@ impl FlightState {
         caller.transaction.check_usable()?;
         let parameters = rows.map(parameters::encode).transpose()?;
         let claims = self.new_claims(caller, Use::Ticket, sql, parameters, None);
-        self.catch_up_if_fresh(&claims).await?;
+        self.require_fresh(caller, claims.options.fresh).await?;
         let mut batches = with_metrics(self.start_query(caller, &claims).await?, &caller.slug);
         let mut count = 0;
         while let Some(batch) = batches.try_next().await? {

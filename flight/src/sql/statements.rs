@@ -108,7 +108,7 @@ impl FlightSql {
             }
             self.write(caller, &claims.sql, &statement, None).await?;
         }
-        self.parts.catch_up_if_fresh(&claims).await?;
+        self.parts.require_fresh(caller, claims.options.fresh).await?;
         self.parts.execute(caller, claims).await
     }
 }

@@ -150,7 +150,7 @@ impl FlightSql {
         caller.state.begun.lock().get_or_insert(id);
         caller.transaction.state.lock().is_last = true;
         if commits && caller.may_write && caller.transaction.origin == Origin::Unknown(id) {
-            self.parts.current.catch_up().await?;
+            self.parts.require_current(&caller).await?;
             self.parts.require_intact(&caller)?;
             let age =
                 |(seconds, _): (u64, u32)| (now() / 1_000_000).unsigned_abs().abs_diff(seconds);

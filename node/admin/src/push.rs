@@ -20,11 +20,11 @@ use lakewright_catalog::Read as _;
 use lakewright_connector::aws::secrets;
 use lakewright_connector::config_error;
 use lakewright_connector::inbox::{Arrivals, Inbox, Request as StoredRequest};
+use lakewright_flight::ReadBarrier as _;
 use lakewright_proto::{invalid, ConnectorId, Error, ErrorCode, Feature};
 use lakewright_query::activity::Client;
-use lakewright_raft::MetaLog as _;
 use lakewright_server::auth::{authorize, client_of, Action, Authenticator, LoginLog};
-use lakewright_server::cluster::log::ClusterLog;
+use lakewright_server::cluster::barrier::Barrier;
 use lakewright_sources::push::body::{decompress, BadBody, MAX_BODY_BYTES};
 use lakewright_sources::push::headers::metadata;
 use lakewright_sources::push::{Config, KIND};
@@ -71,7 +71,7 @@ const UNREADABLE_SECRET: &str = "the signature cannot be checked now; try again"
 pub struct PushEndpoint {
     admin: AdminService,
     authenticator: Authenticator,
-    log: ClusterLog,
+    barrier: Barrier,
     /// Separate buffer permits for requests with and without a token, so that unauthenticated
     /// requests cannot block authenticated ones.
     turns: Arc<[Semaphore; 2]>,
@@ -149,9 +149,9 @@ async fn read(mut body: Body) -> Result<Vec<u8>, BadBody> {
 
 impl PushEndpoint {
     /// Creates the endpoint.
-    pub fn new(admin: AdminService, authenticator: Authenticator, log: ClusterLog) -> Self {
+    pub fn new(admin: AdminService, authenticator: Authenticator, barrier: Barrier) -> Self {
         let turns = Arc::new([Semaphore::new(MAX_BUFFERED), Semaphore::new(MAX_BUFFERED)]);
-        Self { admin, authenticator, log, turns, counts: Arc::default() }
+        Self { admin, authenticator, barrier, turns, counts: Arc::default() }
     }
 
     /// Authorizes a token and returns the target connector.
@@ -232,10 +232,7 @@ impl PushEndpoint {
         }
         let to = parts.uri.path().strip_prefix("/push/").and_then(|rest| rest.split_once('/'));
         let to = to.ok_or_else(|| invalid("the request path must be /push/TENANT/CONNECTOR"))?;
-        // Catch up with the leader so that recently revoked tokens are rejected.
-        if !self.log.is_alone() {
-            self.log.read_index().await?;
-        }
+        self.barrier.catch_up().await?;
         let token = text(&parts.headers, header::AUTHORIZATION.as_str());
         let client = client_of("push", &parts.extensions);
         let connector = token.map(|token| self.authorize_token(client, token, to)).transpose()?;

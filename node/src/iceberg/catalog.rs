@@ -9,12 +9,12 @@ use std::time::Duration;
 use futures::future::BoxFuture;
 use lakewright_admin::AdminService;
 use lakewright_catalog::records::TableName;
+use lakewright_flight::ReadBarrier as _;
 use lakewright_proto::{Error, ErrorCode, Layer};
 use lakewright_publish::tables::{names, Publisher};
 use lakewright_query::activity::Client;
-use lakewright_raft::MetaLog as _;
 use lakewright_server::auth::{authorize, client_of, Action, Authenticator, LoginLog, Principal};
-use lakewright_server::cluster::log::ClusterLog;
+use lakewright_server::cluster::barrier::Barrier;
 use lakewright_server::startup::RunningNode;
 use serde_json::{json, Value};
 use tonic::body::Body;
@@ -34,7 +34,7 @@ const TIMEOUT: Duration = Duration::from_secs(60);
 pub struct RestCatalog {
     admin: AdminService,
     authenticator: Authenticator,
-    log: ClusterLog,
+    barrier: Barrier,
     publisher: Arc<Publisher>,
     store: Arc<StoreAccess>,
 }
@@ -48,14 +48,11 @@ impl RestCatalog {
         publisher: Arc<Publisher>,
     ) -> Result<Self, Error> {
         let store = Arc::new(StoreAccess::new(&parts.config)?);
-        Ok(Self { admin, authenticator, log: parts.links.log.clone(), publisher, store })
+        Ok(Self { admin, authenticator, barrier: parts.links.barrier.clone(), publisher, store })
     }
 
     async fn caller(&self, headers: &HeaderMap, client: Client) -> Result<Principal, Error> {
-        // Catch up with the leader so that recently revoked tokens are rejected.
-        if !self.log.is_alone() {
-            self.log.read_index().await?;
-        }
+        self.barrier.catch_up().await?;
         let token = headers.get(header::AUTHORIZATION).and_then(|value| value.to_str().ok());
         let token = token.unwrap_or_default();
         let caller = self.authenticator.header(token).and_then(|caller| {

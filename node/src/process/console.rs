@@ -41,7 +41,9 @@ pub(super) fn start(
     let staging = parts.config.node.data_dir.join("console-uploads");
     // An earlier process may have left files. The directory exists only after the first upload.
     let _ = std::fs::remove_dir_all(&staging);
+    let proxies = parts.config.trusted_proxies()?;
     let backend = Backend {
+        find_client: Box::new(move |peer, headers| proxies.client(peer, headers)),
         admin,
         login,
         flight: Arc::new(flight),

@@ -9,19 +9,15 @@ use lakewright_admin::data::packs::views::ViewEndpoint;
 use lakewright_admin::{AdminService, BulkIngestEndpoint};
 use lakewright_catalog::Catalog;
 use lakewright_flight::session::auth::{Account, Proven};
-use lakewright_flight::{
-    Authenticate, FlightLimits, FlightParts, ReadBarrier, SqlService, SqlUser,
-};
+use lakewright_flight::{Authenticate, FlightLimits, FlightParts, SqlService, SqlUser};
 use lakewright_postgres::{Limits, Socket, Tls};
 use lakewright_proto::{async_impl, Behaviour, Error, NodeId};
 use lakewright_query::activity::{Activity, Client};
 use lakewright_query::{QueryEngine, QueryOptions};
-use lakewright_raft::MetaLog as _;
 use lakewright_search::embed::Embeddings;
 use lakewright_search::service::Service;
 use lakewright_server::auth::ticket_ring::TicketRing;
 use lakewright_server::auth::{authorize, scram, Action, Authenticator, LoginLog, Principal};
-use lakewright_server::cluster::log::ClusterLog;
 use lakewright_server::config::Config;
 use lakewright_server::platform::startup_error;
 use lakewright_server::startup::RunningNode;
@@ -174,7 +170,7 @@ pub fn service(
     authenticator: Authenticator,
     ring: TicketRing,
     admin: AdminService,
-) -> SqlService {
+) -> Result<SqlService, Error> {
     let views = ViewEndpoint::new(admin.clone());
     let tables = BulkIngestEndpoint::new(admin.clone(), authenticator.clone());
     let flight = &parts.config.flight;
@@ -186,10 +182,10 @@ pub fn service(
         idle_per_tenant: flight.max_idle_cursors as usize,
         ..FlightLimits::default()
     };
-    let current = Arc::new(ClusterReadBarrier(parts.links.log.clone()));
+    let current = Arc::new(parts.links.barrier.clone());
     let catalog = engine.catalog().clone();
     let (logins, activity) = (LoginLog::new(&engine), Arc::clone(engine.activity()));
-    SqlService::from(FlightParts {
+    Ok(SqlService::from(FlightParts {
         engine,
         current,
         auth: Arc::new(QueryAuthenticator {
@@ -202,21 +198,9 @@ pub fn service(
         keys: Arc::new(ring),
         tables: Some(Arc::new(tables)),
         views: Some(Arc::new(views)),
+        proxies: parts.config.trusted_proxies()?,
         limits,
-    })
-}
-
-/// A read barrier backed by the cluster log.
-struct ClusterReadBarrier(ClusterLog);
-
-#[async_impl]
-impl ReadBarrier for ClusterReadBarrier {
-    async fn catch_up(&self) -> Result<(), Error> {
-        if self.0.is_alone() {
-            return Ok(());
-        }
-        self.0.read_index().await
-    }
+    }))
 }
 
 /// System tables that require the same permission as their admin API calls.
@@ -280,6 +264,7 @@ impl Authenticate for QueryAuthenticator {
             previewer,
             may_send,
             may_write,
+            is_stale: false,
             client,
             plan,
         })

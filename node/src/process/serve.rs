@@ -11,7 +11,7 @@ use lakewright_flight::SqlService;
 use lakewright_oidc::OidcClient;
 use lakewright_proto::Error;
 use lakewright_server::auth::directory::CatalogDirectory;
-use lakewright_server::auth::{recovery_socket, recovery_token, ticket_ring};
+use lakewright_server::auth::{attribute_to_client, recovery_socket, recovery_token, ticket_ring};
 use lakewright_server::auth::{AuthInterceptor, Authenticator, LoginLog};
 use lakewright_server::backup::Backups;
 use lakewright_server::cluster;
@@ -95,7 +95,8 @@ async fn serve(config: Config, threads: Threads) -> Result<(), Error> {
     tasks.spawn_loop("token_uses", state, |(uses, catalog), stop| uses.run(catalog, stop));
     let service =
         AdminService::new(&parts, Arc::clone(&engine), Arc::clone(&backups), facts, logins)?;
-    let push = PushEndpoint::new(service.clone(), authenticator.clone(), parts.links.log.clone());
+    let push =
+        PushEndpoint::new(service.clone(), authenticator.clone(), parts.links.barrier.clone());
     let publisher = Arc::clone(service.publisher());
     let iceberg = RestCatalog::new(&parts, service.clone(), authenticator.clone(), publisher)?;
     let admin_server = admin_server(
@@ -123,7 +124,7 @@ async fn serve(config: Config, threads: Threads) -> Result<(), Error> {
         authenticator.clone(),
         ring.clone(),
         service.clone(),
-    );
+    )?;
     if let Some(listener) = listeners.console {
         let tls = tls.as_ref().map(ClientTls::for_browsers);
         super::console::start(&parts, service, authenticator, sql.clone(), tls, listener, &tasks)?;
@@ -294,7 +295,6 @@ async fn admin_server(
     let login = service.login_server();
     let authenticate =
         LoginLog::new(service.engine()).intercept("admin", AuthInterceptor::new(authenticator));
-    // Catch up before authenticating so that tokens just created on other nodes work.
     let admin =
         Fresh::new(InterceptedService::new(service.admin_server(), authenticate), &parts.links);
     let routes = Routes::new(push)
@@ -309,6 +309,11 @@ async fn admin_server(
     let routes = routes.into_axum_router().fallback(move |uri: Uri| {
         std::future::ready(probes(uri.path()).unwrap_or((StatusCode::NOT_FOUND, String::new())))
     });
+    let proxies = parts.config.trusted_proxies()?;
+    let routes = routes.layer(tower::util::MapRequestLayer::new(move |mut request| {
+        attribute_to_client(&proxies, &mut request);
+        request
+    }));
     // Push and Iceberg clients use HTTP/1.
     let router = server(CALL_WITHIN).accept_http1(true).add_routes(routes.into());
     let stop = tasks.stop.clone();

@@ -66,7 +66,7 @@ impl HostRule {
         }
     }
 
-    fn contains(&self, ip: IpAddr) -> bool {
+    pub(super) fn contains(&self, ip: IpAddr) -> bool {
         let Self::Network(network, prefix) = *self else { return false };
         let ((network, width), (ip, ip_width)) = (bits(network), bits(ip));
         width == ip_width && (network ^ ip).checked_shr(width - prefix).unwrap_or(0) == 0

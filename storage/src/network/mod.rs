@@ -4,6 +4,7 @@
 
 mod hosts;
 mod outbound;
+mod proxies;
 mod sdk;
 
 use std::io;
@@ -17,6 +18,7 @@ use reqwest::{redirect, ClientBuilder, Proxy, Url};
 pub use hosts::{is_local_name, is_loopback, HostRule};
 use hosts::{is_public, literal};
 pub use outbound::{parse_proxy, read_ca, Outbound};
+pub use proxies::TrustedProxies;
 
 /// Ends the proxy's alias, `TARGET.SCHEME.RANDOM.invalid`. The resolver is reqwest's only
 /// asynchronous hook and sees only the proxy's name, so that name carries the target to check.

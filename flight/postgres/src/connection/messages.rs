@@ -48,6 +48,8 @@ impl Connection<'_> {
         let mut is_discarding = false;
         // Held from the first message of an exchange until its response has been sent.
         let mut exchange = None;
+        // The messages of one statement share the read barrier if they arrive together.
+        let mut is_current = false;
         let mut copy_requests;
         (self.copy_requests, copy_requests) = tokio::sync::mpsc::channel(1);
         loop {
@@ -66,6 +68,18 @@ impl Connection<'_> {
                 exchange = Some(self.session.delay_shutdown());
             }
             is_discarding &= !matches!(request.message, Frontend::Sync(_));
+            let waits = match request.message {
+                Frontend::Query(_) => true,
+                Frontend::Parse(_)
+                | Frontend::Bind(_)
+                | Frontend::Describe(_)
+                | Frontend::Execute(_) => was_idle || !is_current,
+                _ => false,
+            };
+            is_current = matches!(
+                request.message,
+                Frontend::Parse(_) | Frontend::Bind(_) | Frontend::Describe(_)
+            );
             let commits = self.session.status() == Status::Idle && !self.session.draft().is_empty();
             match request.message {
                 Frontend::Terminate(_) => return Ok(()),
@@ -84,7 +98,7 @@ impl Connection<'_> {
                     let handled = tokio::select! {
                         biased;
                         () = cancel => Err(cancelled("user request")),
-                        handled = self.handle(request).boxed() => handled,
+                        handled = self.handle(request, waits).boxed() => handled,
                         error = reader.attend(&mut copy_requests) => Err(error),
                     };
                     let failure = handled.as_ref().err().map(SqlError::category);
@@ -160,7 +174,10 @@ impl Connection<'_> {
         Ok(())
     }
 
-    async fn handle(&mut self, request: Request) -> Result<()> {
+    async fn handle(&mut self, request: Request, waits: bool) -> Result<()> {
+        if waits {
+            self.session.pass_barrier().await;
+        }
         if !request.is_utf8 {
             return Err(SqlState::INVALID_CHARACTER.error("the statement is not valid UTF-8"));
         }
@@ -194,6 +211,9 @@ impl Connection<'_> {
         self.is_in_script = statements.len() > 1;
         for (at, sql) in statements.iter().enumerate() {
             self.session.end_statement(None);
+            if at > 0 {
+                self.session.pass_barrier().await;
+            }
             self.session.begin_statement(sql);
             self.is_last = at + 1 == statements.len();
             self.session.is_final().store(false, Ordering::Relaxed);

@@ -11,7 +11,7 @@ use axum::middleware::Next;
 use axum::response::IntoResponse as _;
 
 use super::assets::{accepts_gzip, compress_page};
-use crate::web::backend::Backend;
+use crate::web::backend::{Backend, BROWSER};
 use crate::web::cookies::header;
 use crate::web::{Error, Response, Result};
 
@@ -35,9 +35,14 @@ pub(super) async fn protect(
 ) -> Response {
     let (checked, compress) = (check(&backend, &request), accepts_gzip(request.headers()));
     let has_body = !request.method().is_safe();
+    // A proxy sends the requests of many clients over one connection.
+    let mut browser = BROWSER.get();
+    browser.remote_addr =
+        browser.remote_addr.map(|peer| (backend.find_client)(peer, request.headers()));
+    let page = BROWSER.scope(browser, next.run(request));
     let mut response = match checked {
-        Ok(()) if compress => compress_page(next.run(request).await).await.into_response(),
-        Ok(()) => next.run(request).await,
+        Ok(()) if compress => compress_page(page.await).await.into_response(),
+        Ok(()) => page.await,
         Err(e) => e.into_response(),
     };
     // A refusal can leave the body unread, which ends the connection. The client must not reuse it.

@@ -94,15 +94,11 @@ async fn open(
     }))
 }
 
-/// Reads this node's copy of the catalog first, so that the cluster page works without a leader.
+/// Accepts this node's copy of the catalog if there is no leader, so that the cluster page works.
 /// The calls that a page then makes are authenticated again.
 async fn identify(mut admin: Admin, tenant: &str) -> Result<pb::GetCallerResponse> {
-    let request = pb::GetCallerRequest { tenant: tenant.to_owned() };
-    let mut stale = tonic::Request::new(request.clone());
-    stale.metadata_mut().insert("lakewright-stale", MetadataValue::from_static("1"));
-    if let Ok(caller) = admin.get_caller(stale).await {
-        return Ok(caller.into_inner());
-    }
+    let mut request = tonic::Request::new(pb::GetCallerRequest { tenant: tenant.to_owned() });
+    request.metadata_mut().insert("lakewright-stale", MetadataValue::from_static("1"));
     Ok(admin.get_caller(request).await?.into_inner())
 }
 

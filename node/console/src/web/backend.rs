@@ -1,6 +1,7 @@
 //! In-process gRPC clients. The services are type-erased, so that this crate compiles without them.
 
 use std::convert::Infallible;
+use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::task::{Context, Poll};
@@ -9,7 +10,7 @@ use arrow_flight::flight_service_client::FlightServiceClient;
 use arrow_flight::sql::client::FlightSqlServiceClient;
 use axum::body::HttpBody;
 use axum::http::header::AUTHORIZATION;
-use axum::http::{HeaderValue, Request, Response};
+use axum::http::{HeaderMap, HeaderValue, Request, Response};
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use futures::FutureExt as _;
@@ -48,8 +49,13 @@ pub struct Connections {
 pub type ServeAssistant =
     fn(Connections, axum::extract::Request) -> BoxFuture<'static, axum::response::Response>;
 
+/// Returns the client of a request, given its peer and its headers.
+pub type FindClient = Box<dyn Fn(SocketAddr, &HeaderMap) -> SocketAddr + Send + Sync>;
+
 /// What the node provides to the console.
 pub struct Backend {
+    /// Looks behind trusted proxies.
+    pub find_client: FindClient,
     /// The admin API, including its authentication.
     pub admin: Grpc,
     /// The service that exchanges credentials for tokens.

@@ -1,6 +1,5 @@
 //! Records token authentication in the access log.
 
-use std::net::SocketAddr;
 use std::sync::Arc;
 
 use base64::prelude::{Engine as _, BASE64_STANDARD_NO_PAD};
@@ -10,6 +9,8 @@ use lakewright_flight::session::auth::Account;
 use lakewright_proto::{invalid, Error};
 use lakewright_query::activity::{Activity, Actor, Client};
 use lakewright_query::QueryEngine;
+use lakewright_storage::network::TrustedProxies;
+use tonic::codegen::http;
 use tonic::service::Interceptor;
 use tonic::transport::server::{TcpConnectInfo, TlsConnectInfo};
 use tonic::{Extensions, Request, Status};
@@ -18,10 +19,22 @@ use super::{AuthInterceptor, Principal, TokenSecret};
 
 /// Returns the client of an HTTP or gRPC request.
 pub fn client_of(protocol: &'static str, extensions: &Extensions) -> Client {
-    let tls = extensions.get::<TlsConnectInfo<TcpConnectInfo>>().map(TlsConnectInfo::get_ref);
-    let address: Option<SocketAddr> =
-        tls.or(extensions.get()).and_then(TcpConnectInfo::remote_addr);
+    let address = connection(extensions).and_then(TcpConnectInfo::remote_addr);
     Client { protocol, address, ..Client::default() }
+}
+
+/// Attributes a request to the client that a trusted proxy names.
+pub fn attribute_to_client<B>(proxies: &TrustedProxies, request: &mut http::Request<B>) {
+    if let Some(mut info) = connection(request.extensions()).cloned() {
+        info.remote_addr = info.remote_addr.map(|peer| proxies.client(peer, request.headers()));
+        request.extensions_mut().insert(info);
+    }
+}
+
+/// Prefers the plain connection, as tonic does, which is where a forwarded address is kept.
+fn connection(extensions: &Extensions) -> Option<&TcpConnectInfo> {
+    let tls = extensions.get::<TlsConnectInfo<TcpConnectInfo>>().map(TlsConnectInfo::get_ref);
+    extensions.get().or(tls)
 }
 
 impl Principal {

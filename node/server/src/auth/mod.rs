@@ -21,7 +21,7 @@ pub use denials::DenialLog;
 pub use interceptor::{principal_of, AuthInterceptor};
 pub use lakewright_console::{LINK_TOKEN_NAME, SESSION_LIFETIME, SESSION_TOKEN_NAME};
 pub use lakewright_proto::Action;
-pub use logins::{client_of, LoginLog};
+pub use logins::{attribute_to_client, client_of, LoginLog};
 pub use permission::{allowed, allowed_across_tenants, authorize, authorize_as};
 pub use principal::Principal;
 pub use token::{TokenSecret, TOKEN_PREFIX};

@@ -1,24 +1,26 @@
-//! Makes admin API reads linearizable by waiting until this node has applied all acknowledged
-//! commits.
+//! Applies the read barrier to the calls of the admin API.
 
 use std::sync::Arc;
 use std::task::{Context, Poll};
+use std::time::Duration;
 
 use futures::future::BoxFuture;
-use lakewright_raft::MetaLog as _;
+use lakewright_flight::ReadBarrier as _;
 use tonic::body::Body;
 use tonic::codegen::http::{Request, Response};
 use tonic::codegen::{Body as HttpBody, Bytes, StdError};
 use tonic::server::NamedService;
 use tonic::Status;
 
+use super::barrier::Barrier;
 use super::health::Health;
 use super::links::Links;
-use super::log::ClusterLog;
 
 /// A header that allows stale reads, which work for a limited time without a leader.
 pub const STALE: &str = "lakewright-stale";
-/// Status calls, which never wait.
+/// How long a status call waits, since it is most needed on a node that is behind.
+const STATUS_WITHIN: Duration = Duration::from_secs(1);
+/// Status calls, which the barrier never fails.
 const ALWAYS: [&str; 2] =
     ["/lakewright.admin.v1.Admin/GetNode", "/lakewright.admin.v1.Admin/GetCluster"];
 
@@ -26,14 +28,14 @@ const ALWAYS: [&str; 2] =
 #[derive(Clone)]
 pub struct Fresh<S> {
     inner: S,
-    log: ClusterLog,
+    barrier: Barrier,
     health: Arc<Health>,
 }
 
 impl<S> Fresh<S> {
     /// Wraps a service that reads the catalog.
     pub fn new(inner: S, links: &Links) -> Self {
-        Self { inner, log: links.log.clone(), health: Arc::clone(&links.health) }
+        Self { inner, barrier: links.barrier.clone(), health: Arc::clone(&links.health) }
     }
 }
 
@@ -61,17 +63,22 @@ where
         // Call the instance that was polled ready, and keep the clone for the next call.
         let clone = self.inner.clone();
         let mut inner = std::mem::replace(&mut self.inner, clone);
-        let is_exempt = self.log.is_alone() || ALWAYS.contains(&request.uri().path());
+        let is_status = ALWAYS.contains(&request.uri().path());
         let allows_stale = request.headers().contains_key(STALE);
-        let log = self.log.clone();
+        let barrier = self.barrier.clone();
         let health = Arc::clone(&self.health);
         Box::pin(async move {
-            if !is_exempt {
-                let checked =
-                    if allows_stale { health.check_serving() } else { log.read_index().await };
-                if let Err(e) = checked {
-                    return Ok(Status::from(e).into_http());
-                }
+            let checked = if is_status {
+                let _ = tokio::time::timeout(STATUS_WITHIN, barrier.try_catch_up()).await;
+                Ok(())
+            } else if allows_stale {
+                barrier.try_catch_up().await;
+                health.check_serving()
+            } else {
+                barrier.catch_up().await
+            };
+            if let Err(e) = checked {
+                return Ok(Status::from(e).into_http());
             }
             Ok(inner.call(request).await?.map(Body::new))
         })

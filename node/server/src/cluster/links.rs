@@ -17,6 +17,7 @@ use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
 
+use super::barrier::Barrier;
 use super::catalog_state::{CatalogState, RaftProposer};
 use super::health::Health;
 use super::heartbeat::HeartbeatTracker;
@@ -43,6 +44,8 @@ const RETRY_INTERVAL: Duration = Duration::from_millis(500);
 pub struct Links {
     /// Commands and linearizable reads, routed to the leader.
     pub log: ClusterLog,
+    /// The barrier that precedes the authentication of each call.
+    pub barrier: Barrier,
     /// The local Raft instance.
     pub here: RaftMetaLog,
     /// This node's health.
@@ -278,6 +281,7 @@ pub async fn open(
         Links {
             voting: Voting::of(config),
             health: Arc::new(Health::new(here.clone(), config)),
+            barrier: Barrier::new(log.clone(), here.clone()),
             log,
             here,
             members,

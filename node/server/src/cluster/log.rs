@@ -1,5 +1,6 @@
 //! Routes catalog commands to the leader and waits until they are applied locally.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use lakewright_proto::{async_impl, Error, ErrorCode};
@@ -7,11 +8,12 @@ use lakewright_raft::{Member, MetaLog, Outcome, Proposed, RaftMetaLog};
 use tokio::time::Instant;
 
 use super::peers::SharedPeers;
+use super::rounds::Rounds;
 
 /// Timeout for finding a leader. An election takes up to three seconds, or six after a split vote.
 const LEADER_WITHIN: Duration = Duration::from_secs(15);
 /// After this long without a leader, quorum is assumed lost.
-const ELECTED_WITHIN: Duration = Duration::from_secs(5);
+pub(super) const ELECTED_WITHIN: Duration = Duration::from_secs(5);
 /// Retry interval while a new leader is being discovered.
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// Timeout for applying committed entries locally.
@@ -23,12 +25,13 @@ pub struct ClusterLog {
     id: u64,
     here: RaftMetaLog,
     peers: SharedPeers,
+    reads: Arc<Rounds<Result<u64, Error>>>,
 }
 
 impl ClusterLog {
     /// Creates a handle from the local log and peer connections.
     pub fn new(id: u64, here: RaftMetaLog, peers: SharedPeers) -> Self {
-        Self { id, here, peers }
+        Self { id, here, peers, reads: Arc::default() }
     }
 
     /// Returns the leader's ID and address, if known.
@@ -43,6 +46,41 @@ impl ClusterLog {
     /// Whether the cluster has no other member.
     pub fn is_alone(&self) -> bool {
         self.here.is_alone()
+    }
+
+    /// Returns a position that includes every acknowledged command.
+    pub(super) async fn read_position(&self) -> Result<u64, Error> {
+        // Fail fast if quorum is lost.
+        let is_lost = self.here.without_leader() > ELECTED_WITHIN;
+        let until = Instant::now() + if is_lost { Duration::ZERO } else { LEADER_WITHIN };
+        loop {
+            let leader = self.here.leader_id();
+            let position = match leader {
+                None => Err(self.here.no_leader_error()),
+                Some(_) => self.reads.join(|| self.ask_leader()).await,
+            };
+            match position {
+                Err(e) if e.code != ErrorCode::Conflict && Instant::now() < until => {
+                    self.wait_for_leader_change(leader).await
+                }
+                position => return position,
+            }
+        }
+    }
+
+    /// Asks once. A leader that has been replaced must not delay the calls that wait for this one.
+    async fn ask_leader(&self) -> Result<u64, Error> {
+        let (id, address) = self.leader().ok_or_else(|| self.here.no_leader_error())?;
+        if id == self.id {
+            return self.here.read_position().await;
+        }
+        tokio::select! {
+            biased;
+            position = self.peers.read_index(&address, self.id) => position,
+            _ = self.here.wait_for_new_leader(Some(id), LEADER_WITHIN) => {
+                Err(Error::new(ErrorCode::Unavailable, "the leader has changed; retry"))
+            }
+        }
     }
 
     async fn wait_for_leader_change(&self, before: Option<u64>) {
@@ -106,30 +144,11 @@ impl MetaLog for ClusterLog {
     }
 
     async fn read_index(&self) -> Result<(), Error> {
-        // Fail fast if quorum is lost.
-        let is_lost = self.here.without_leader() > ELECTED_WITHIN;
-        let until = Instant::now() + if is_lost { Duration::ZERO } else { LEADER_WITHIN };
-        loop {
-            let leader = self.leader();
-            let position = match &leader {
-                None => Err(self.here.no_leader_error()),
-                Some((id, _)) if *id == self.id => self.here.read_position().await,
-                Some((_, address)) => self.peers.read_index(address, self.id).await,
-            };
-            match position {
-                Ok(index) if self.here.applied(index, APPLY_WITHIN).await => return Ok(()),
-                Ok(_) => {
-                    return Err(Error::new(
-                        ErrorCode::Unavailable,
-                        "this node is behind the leader; retry or use another node",
-                    ))
-                }
-                Err(e) if e.code == ErrorCode::Conflict || Instant::now() >= until => {
-                    return Err(e)
-                }
-                Err(_) => self.wait_for_leader_change(leader.map(|(id, _)| id)).await,
-            }
+        if self.here.applied(self.read_position().await?, APPLY_WITHIN).await {
+            return Ok(());
         }
+        let message = "this node is behind the leader; retry or use another node";
+        Err(Error::new(ErrorCode::Unavailable, message))
     }
 
     fn members(&self) -> Vec<Member> {

@@ -1,7 +1,8 @@
 //! Clustering: peer connections, leader routing, membership and leader duties.
 //!
 //! - [`peers`] and [`server`] make and serve calls authenticated by the cluster key.
-//! - [`log`] routes commands to the leader, and [`fresh`] makes admin reads linearizable.
+//! - [`log`] routes commands to the leader, and concurrent reads share its [`rounds`].
+//! - [`barrier`] makes reads linearizable, and [`fresh`] applies it to the admin API.
 //! - [`heartbeat`] reports liveness and load, and [`peer_status`] caches peer status.
 //! - [`health`] decides whether this node is ready and whether it may serve.
 //! - [`membership`] handles joins, rolled-back disks, cloned machines and diverged catalogs.
@@ -11,6 +12,7 @@
 //! - [`query_workers`] sends and receives the stages of distributed queries.
 //! - [`links`] connects these at startup, and [`startup_retry`] waits for dependencies.
 
+pub mod barrier;
 pub mod catalog_state;
 pub mod clock;
 pub mod fresh;
@@ -24,6 +26,7 @@ pub mod peer_status;
 pub mod peers;
 pub mod query_workers;
 pub mod quorum;
+pub mod rounds;
 pub mod server;
 pub mod startup_retry;
 

@@ -1,11 +1,11 @@
-//! Parses and checks the settings of outgoing connections.
+//! Parses and checks the settings of proxies and outgoing connections.
 
 use std::collections::BTreeMap;
 
 use figment::value::Value;
 use lakewright_proto::ids::validate_slug;
 use lakewright_proto::{invalid, Error};
-use lakewright_storage::network::{parse_proxy, read_ca, HostRule, Outbound};
+use lakewright_storage::network::{parse_proxy, read_ca, HostRule, Outbound, TrustedProxies};
 
 use super::sections::Config;
 use super::value::Setting;
@@ -48,6 +48,9 @@ pub(super) fn validate(c: &Config, fault: &mut dyn FnMut(&str, String)) {
             fault("network.no_proxy", why);
         }
     }
+    if let Err(e) = c.trusted_proxies() {
+        fault("network.trusted_proxies", e.message);
+    }
     if let Some(Err(why)) = c.network.ca.as_deref().map(read_ca) {
         fault("network.ca", why);
     }
@@ -57,6 +60,11 @@ pub(super) fn validate(c: &Config, fault: &mut dyn FnMut(&str, String)) {
 }
 
 impl Config {
+    /// Returns the proxies that may name a request's client.
+    pub fn trusted_proxies(&self) -> Result<TrustedProxies, Error> {
+        TrustedProxies::parse(&self.network.trusted_proxies).map_err(invalid)
+    }
+
     /// Combines the `network` section with the environment's proxy variables.
     pub fn outbound(&self) -> Result<Outbound, Error> {
         let (own, environment) = (&self.network, Outbound::from_env());

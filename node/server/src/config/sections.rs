@@ -257,13 +257,15 @@ sections! {
         /// Average bytes per second that a pass may read. 0 removes the limit.
         bytes_per_second: ByteSize = "\"16MiB\"",
     }
-    /// Outgoing connections (see docs/operations/network.md). Use the same settings on all nodes.
+    /// Proxies and outgoing connections (see docs/operations/network.md). Use the same settings on all nodes.
     network: NetworkSection {
         /// Proxy for HTTP and HTTPS requests, such as http://proxy.internal:3128. If empty,
         /// HTTP_PROXY, HTTPS_PROXY and ALL_PROXY apply.
         proxy: SecretText = "\"\"",
         /// Domains, addresses and networks that bypass the proxy, in addition to NO_PROXY.
         no_proxy: Vec<String> = "[]",
+        /// Addresses and networks of the load balancers whose X-Forwarded-For header names the client.
+        trusted_proxies: Vec<String> = "[]",
         /// CA certificates (PEM file) to trust in addition to the system's.
         ca: Option<PathBuf> = "\"\"",
         /// Private hosts and networks that each tenant's sources, sinks, webhooks and identity
