@@ -14,7 +14,6 @@ use arrow_schema::SchemaRef;
 use lakewright_proto::{boxed, Error};
 use lakewright_query::activity::{Client, Connected, Statement};
 use lakewright_query::Passport;
-use tokio_util::task::task_tracker::TaskTrackerToken;
 use uuid::Uuid;
 
 use crate::execution::plan_cache::PlannedQuery;
@@ -123,13 +122,13 @@ impl SqlSession {
     }
 
     /// Makes a stopping node wait until the result is dropped.
-    pub fn delay_shutdown(&self) -> TaskTrackerToken {
-        self.service.running.active.token()
+    pub fn delay_shutdown(&self, work: crate::Work) -> crate::Busy {
+        self.service.running.in_progress.begin(work)
     }
 
-    /// Returns whether the node is stopping and starts no more queries.
+    /// Returns whether the node is stopping and starts no more queries in this session.
     pub fn is_closed(&self) -> bool {
-        self.service.running.is_closed()
+        self.service.running.is_closed() && !self.caller.transaction.is_in_progress()
     }
 
     fn current_caller(&self) -> Result<Caller, Error> {

@@ -15,6 +15,7 @@ pub use direct::{BoundQuery, Changed, Closed, Notice, SqlSession};
 pub use execution::result_stream::MeteredStream;
 pub use execution::running::FlightLimits;
 pub use execution::ticket::{Key, KeyRing};
+pub use lakewright_actors::services::in_progress::{Busy, InProgress, Work};
 pub use server::serve;
 pub use session::auth::{Authenticate, SqlUser};
 pub use session::command::{Command, SessionCommand, WRITES};

@@ -34,13 +34,8 @@ fn service(sql: SqlService) -> FlightServer {
 }
 
 impl SqlService {
-    /// Returns whether a query or its response is in progress.
-    pub fn is_busy(&self) -> bool {
-        !self.state.running.active.is_empty()
-    }
-
-    /// Stops admitting queries on all listeners, and waits for those in progress.
-    pub async fn finish_queries(&self) {
+    /// Stops admitting statements on all listeners, except in open transactions.
+    pub async fn close(&self) {
         self.state.running.close().await;
     }
 

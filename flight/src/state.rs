@@ -100,6 +100,8 @@ pub struct FlightParts {
     pub views: Option<Arc<dyn ViewStore>>,
     /// The proxies that may name a call's client.
     pub proxies: TrustedProxies,
+    /// The node's work in progress.
+    pub in_progress: crate::InProgress,
     /// Limits.
     pub limits: FlightLimits,
 }
@@ -140,7 +142,7 @@ impl From<FlightParts> for SqlService {
             proxies: parts.proxies,
             auth: parts.auth,
             keys: parts.keys,
-            running: RunningQueries::new(parts.limits),
+            running: RunningQueries::new(parts.limits, parts.in_progress),
             sessions: Sessions::default(),
             transactions: Transactions::default(),
             transaction_timeout: parts.limits.transaction_timeout,

@@ -115,6 +115,7 @@ impl World {
         let address = listener.local_addr().unwrap();
         let (stop, stopped) = tokio::sync::oneshot::channel();
         let parts = FlightParts {
+            in_progress: Default::default(),
             engine: lake.engine.clone(),
             current: Arc::new(Alone),
             proxies: Default::default(),

@@ -1,6 +1,7 @@
 //! State shared by a node's actors: the catalog, store, budgets, sources and shutdown signals.
 
 pub mod erased;
+pub mod in_progress;
 pub mod jobs;
 pub mod metrics;
 pub mod outages;
@@ -152,6 +153,8 @@ pub struct Services {
     pub index_merges: Semaphore,
     /// Shard and bucket load meters.
     pub loads: Loads,
+    /// The work that draining and shutdown wait for.
+    pub in_progress: in_progress::InProgress,
     /// Lake availability.
     pub outages: Outages,
     /// Connectors that this node cannot run.
@@ -204,6 +207,7 @@ impl Services {
             key_buckets: KeyBucketBudget::default(),
             index_merges: Semaphore::new(2),
             loads: Loads::default(),
+            in_progress: Default::default(),
             outages: Outages::default(),
             refusals: Refusals::default(),
             packs: PackCache::default(),

@@ -44,6 +44,7 @@ pub use self::undo::Undo;
 use crate::packs::tables::pinned_tables;
 use crate::runs::resolve_bronze_table;
 use crate::runs::source::build_source;
+use crate::services::in_progress::{Busy, Work};
 use crate::services::Services;
 
 /// The transactions that may wait for one table on a node.
@@ -65,6 +66,8 @@ pub struct Transaction {
     /// The earlier records that a replacement leaves in effect.
     pub kept: RecordSet,
     turn: Option<OwnedMutexGuard<()>>,
+    /// A load counts as a whole instead.
+    _busy: Option<Busy>,
 }
 
 impl Drop for Transaction {
@@ -92,6 +95,8 @@ impl Transaction {
             return Err(Error::new(ErrorCode::ResourceExhausted, message));
         }
         let tx = Self {
+            _busy: (kind != OperationKind::Load)
+                .then(|| services.in_progress.begin(Work::TableChange)),
             turn: Some(queue.lock_owned().await),
             services: Arc::clone(services),
             principal: principal.to_owned(),
@@ -127,7 +132,10 @@ impl Transaction {
                 }
                 None => Ok(Some(None)),
             };
-            if let Some(other) = services.wait_for(is_free).await? {
+            // A dead node's grace ends without a change of the catalog.
+            let free = tokio::time::timeout(recovery::INTERVAL, services.wait_for(is_free));
+            let Ok(abandoned) = free.await else { continue };
+            if let Some(other) = abandoned? {
                 take_over(services, (*tenant, table, other)).await?;
             }
             match self.step(Step::Begin(services.node, Box::new(operation.clone()))).await {

@@ -10,6 +10,7 @@ use lakewright_catalog::records::{
 };
 use lakewright_catalog::{ProposeError, Read as _, View};
 use lakewright_proto::{boxed, CommitSeq, Error, ErrorCode, Layer, NodeId, RunId, TenantId};
+use lakewright_storage::clock::cluster_us;
 
 use super::revision;
 use crate::reprocess::rebuild::failure;
@@ -17,7 +18,10 @@ use crate::reprocess::repair::require_index;
 use crate::services::Services;
 
 /// The interval between searches for the transactions of failed nodes.
-const INTERVAL: Duration = Duration::from_secs(3);
+pub(super) const INTERVAL: Duration = Duration::from_secs(3);
+/// How long a dead node keeps its transactions. It may only have stalled, and unlike its shards,
+/// they cannot continue elsewhere.
+const DEAD_GRACE: Duration = Duration::from_secs(15);
 const INTERRUPTED: &str = "the operation failed or was interrupted";
 
 /// A transaction's tenant, table and ID.
@@ -29,8 +33,12 @@ pub(super) fn is_abandoned(
     me: NodeId,
     open: &OpenOperation,
 ) -> Result<bool, Error> {
-    let state = view.get::<Nodes>(&open.node)?.map(|node| node.state);
-    Ok(open.node == me || !matches!(state, Some(NodeState::Active | NodeState::Draining)))
+    let is_gone = view.get::<Nodes>(&open.node)?.is_none_or(|node| match node.state {
+        NodeState::Active | NodeState::Draining => false,
+        NodeState::Dead => Duration::from_micros(cluster_us().abs_diff(node.since)) > DEAD_GRACE,
+        NodeState::Left => true,
+    });
+    Ok(open.node == me || is_gone)
 }
 
 /// Returns `Some` unless a table has a pending rebuild, and an error if that has failed.

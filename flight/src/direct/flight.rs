@@ -56,7 +56,8 @@ impl SqlSession {
             return Ok(());
         }
         self.check_known()?;
-        let hold = service.transactions.hold(&self.caller, service.transaction_timeout)?;
+        let busy = self.delay_shutdown(crate::Work::Transaction);
+        let hold = service.transactions.hold(&self.caller, service.transaction_timeout, busy)?;
         // The catalog retains command results for a day. Any node can then distinguish a
         // transaction whose changes are lost from one that has only read.
         if let Some(id) = transaction.id().filter(|_| self.caller.may_write) {

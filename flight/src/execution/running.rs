@@ -10,11 +10,12 @@ use lakewright_proto::{reasons, Error, ErrorCode, TenantId};
 use lakewright_query::activity::{QueryState, Statement};
 use parking_lot::Mutex;
 use tokio::sync::watch;
-use tokio_util::task::task_tracker::{TaskTracker, TaskTrackerToken};
 use uuid::Uuid;
 
 use super::slots::Slots;
 use crate::session::auth::SqlUser;
+use crate::session::store::Caller;
+use crate::{Busy, InProgress, Work};
 
 /// Flight SQL limits on this node.
 #[derive(Clone, Copy, Debug)]
@@ -66,8 +67,7 @@ struct State {
 pub(crate) struct RunningQueries {
     limits: FlightLimits,
     state: Arc<Mutex<State>>,
-    /// The queries and responses that shutdown waits for.
-    pub(crate) active: TaskTracker,
+    pub(crate) in_progress: InProgress,
 }
 
 /// Registers a query until dropped. The query may run only while it has acquired a slot.
@@ -84,7 +84,9 @@ pub(crate) struct QueryPermit {
     listed: Option<Statement>,
     cancel: watch::Sender<bool>,
     pub(crate) cancelled: watch::Receiver<bool>,
-    pub(crate) active: TaskTrackerToken,
+    pub(crate) active: Busy,
+    /// Whether it belongs to a transaction that a stopping node lets finish.
+    is_in_transaction: bool,
 }
 
 /// A query that has a permit and is listed.
@@ -116,29 +118,35 @@ fn refused(limit: usize, slots: Option<&Slots>, detail: &str) -> Error {
 }
 
 impl RunningQueries {
-    pub(crate) fn new(limits: FlightLimits) -> Self {
-        Self { limits, state: Arc::default(), active: TaskTracker::new() }
+    pub(crate) fn new(limits: FlightLimits, in_progress: InProgress) -> Self {
+        Self { limits, state: Arc::default(), in_progress }
     }
 
-    /// Stops admitting queries, fails those that have not started, and waits for the others.
+    /// Stops admitting queries outside transactions, and fails those that have not started.
     pub(crate) async fn close(&self) {
-        self.active.close();
-        let _ = tokio::time::timeout(PLANNING_GRACE, self.active.wait()).await;
+        let _ = tokio::time::timeout(PLANNING_GRACE, self.in_progress.finished()).await;
         self.state.lock().is_closed = true;
         self.state.lock().tenants.values_mut().for_each(Slots::wake_all);
-        self.active.wait().await;
     }
 
     pub(crate) fn is_closed(&self) -> bool {
         self.state.lock().is_closed
     }
 
+    /// Like [`Self::begin`], unless the node is stopping.
+    fn begin_for(&self, caller: &Caller, query: Uuid) -> Result<QueryPermit, Error> {
+        let is_in_transaction = caller.transaction.is_in_progress();
+        if self.is_closed() && !is_in_transaction {
+            return Err(shutting_down());
+        }
+        let mut permit = self.begin(caller, query)?;
+        permit.is_in_transaction = is_in_transaction;
+        Ok(permit)
+    }
+
     /// Registers a query, failing if it was cancelled or the tenant's queue is full.
     fn begin(&self, user: &SqlUser, query: Uuid) -> Result<QueryPermit, Error> {
         let mut state = self.state.lock();
-        if state.is_closed {
-            return Err(shutting_down());
-        }
         if state.cancelled.contains(&query) {
             return Err(cancelled());
         }
@@ -162,7 +170,7 @@ impl RunningQueries {
         }
         let (cancel, cancelled) = watch::channel(false);
         state.queries.entry(query).or_default().push((number, cancel.clone()));
-        let active = self.active.token();
+        let active = self.in_progress.begin(Work::Statement);
         Ok(QueryPermit {
             tenant,
             labels,
@@ -175,19 +183,21 @@ impl RunningQueries {
             cancel,
             cancelled,
             active,
+            is_in_transaction: false,
         })
     }
 
-    /// Like [`Self::begin`], for a statement that can be cancelled from the list of running queries.
+    /// Registers a statement that can be cancelled from the list of running queries.
     pub(crate) fn admit(
         &self,
-        user: &SqlUser,
+        caller: &Caller,
         query: Uuid,
         statement: Statement,
         timeout: Option<Duration>,
     ) -> Result<Slot, Error> {
         statement.keep();
-        let mut permit = self.begin(user, query).inspect_err(|e| statement.finish(Some(e)))?;
+        let mut permit =
+            self.begin_for(caller, query).inspect_err(|e| statement.finish(Some(e)))?;
         statement.on_cancel(Some(permit.cancel.clone()));
         permit.listed = Some(statement.clone());
         Ok(Slot { permit, statement, timeout })
@@ -196,11 +206,11 @@ impl RunningQueries {
     /// Waits for a slot for a write. The permit cancels only the wait.
     pub(crate) async fn admit_write(
         &self,
-        user: &SqlUser,
+        caller: &Caller,
         statement: Option<&Statement>,
         timeout: Option<Duration>,
     ) -> Result<QueryPermit, Error> {
-        let mut permit = self.begin(user, Uuid::new_v4())?;
+        let mut permit = self.begin_for(caller, Uuid::new_v4())?;
         statement.into_iter().for_each(Statement::writes);
         permit.listed = statement.cloned();
         if let Some(statement) = statement {
@@ -240,7 +250,9 @@ impl QueryPermit {
         let timeout = timeout.filter(|timeout| *timeout < queue_timeout);
         let stop = until_cancelled(self.cancelled.clone());
         let turn = poll_fn(|cx| match self.poll_acquire(cx) {
-            Poll::Pending if self.running.is_closed() => Poll::Ready(Err(shutting_down())),
+            Poll::Pending if !self.is_in_transaction && self.running.is_closed() => {
+                Poll::Ready(Err(shutting_down()))
+            }
             other => other.map(Ok),
         });
         tokio::select! {
@@ -342,7 +354,11 @@ mod tests {
             may_write: false,
             previewer: None,
         };
-        (RunningQueries::new(FlightLimits::default()), user, Uuid::from_u128(2))
+        (
+            RunningQueries::new(FlightLimits::default(), InProgress::default()),
+            user,
+            Uuid::from_u128(2),
+        )
     }
 
     #[test]

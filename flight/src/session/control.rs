@@ -87,6 +87,7 @@ struct Savepoint {
 /// Counts a Flight SQL transaction towards its tenant's limit, and makes it expire.
 pub(crate) struct Hold {
     pub(crate) _share: Arc<()>,
+    pub(crate) _busy: crate::Busy,
     pub(crate) _timer: AbortOnDropHandle<()>,
 }
 
@@ -250,6 +251,13 @@ impl Transaction {
     /// Returns the status after `COMMIT`. Only `EndTransaction` ends a driver's transaction.
     pub(crate) fn resting_status(&self) -> Status {
         self.id().map_or(Status::Idle, |_| Status::Open)
+    }
+
+    /// Returns whether the client has begun work here. A driver is always in a transaction, so that
+    /// counts only from its first change.
+    pub(crate) fn is_in_progress(&self) -> bool {
+        let state = self.state.lock();
+        state.hold.is_some() || self.origin == Origin::Session && state.status != Status::Idle
     }
 
     /// Fails if the transaction can only be rolled back.

@@ -92,7 +92,12 @@ impl Transactions {
     }
 
     /// Lets the caller's transaction hold changes, until it is unused for `timeout`.
-    pub(crate) fn hold(&self, caller: &Caller, timeout: Duration) -> Result<Hold, Error> {
+    pub(crate) fn hold(
+        &self,
+        caller: &Caller,
+        timeout: Duration,
+        busy: crate::Busy,
+    ) -> Result<Hold, Error> {
         let mut all = self.0.lock();
         let shares = &all.entry(caller.tenant_id).or_default().shares;
         if Arc::strong_count(shares) > MAX_HELD {
@@ -109,6 +114,6 @@ impl Transactions {
                 left = transaction.upgrade().and_then(|own| own.expire(timeout));
             }
         });
-        Ok(Hold { _share: Arc::clone(shares), _timer: AbortOnDropHandle::new(timer) })
+        Ok(Hold { _share: Arc::clone(shares), _busy: busy, _timer: AbortOnDropHandle::new(timer) })
     }
 }

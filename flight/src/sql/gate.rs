@@ -24,6 +24,11 @@ impl FlightGate {
     pub(crate) fn new(inner: Inner) -> Self {
         Self { inner }
     }
+
+    /// Makes a stopping node wait for a call that may plan, write or commit.
+    fn begin(&self) -> crate::Busy {
+        self.inner.parts.running.in_progress.begin(crate::Work::Request)
+    }
 }
 
 #[async_impl]
@@ -55,6 +60,7 @@ impl FlightService for FlightGate {
         &self,
         r: Request<FlightDescriptor>,
     ) -> Result<Response<FlightInfo>, Status> {
+        let _busy = self.begin();
         self.inner.get_flight_info(r).await
     }
 
@@ -81,6 +87,7 @@ impl FlightService for FlightGate {
     }
 
     async fn do_get(&self, r: Request<Ticket>) -> Result<Response<Self::DoGetStream>, Status> {
+        let _busy = self.begin();
         self.inner.do_get(r).await
     }
 
@@ -90,6 +97,7 @@ impl FlightService for FlightGate {
     ) -> Result<Response<Self::DoPutStream>, Status> {
         let caller = self.inner.caller(&r)?;
         r.extensions_mut().insert(caller);
+        let _busy = self.begin();
         self.inner.do_put(r).await
     }
 
@@ -102,6 +110,7 @@ impl FlightService for FlightGate {
             let caller = self.inner.caller(&r)?;
             r.extensions_mut().insert(caller);
         }
+        let _busy = self.begin();
         self.inner.do_action(r).await
     }
 

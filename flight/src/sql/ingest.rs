@@ -259,6 +259,7 @@ impl FlightSql {
             )));
         }
         let to = if was_dropped { Target { existing: IfExists::Replace, ..to } } else { to };
+        let _busy = self.parts.running.in_progress.begin(crate::Work::Ingestion);
         let taken = tables.take(token, to.clone(), rows).await?;
         caller.transaction.mark_lasting(format!("the ingestion into silver.{}", to.table));
         caller.state.dropped.lock().mark_replaced(&to.table);

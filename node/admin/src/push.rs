@@ -13,6 +13,7 @@ use bytes::Bytes;
 use futures::future::{poll_fn, BoxFuture};
 use hmac::{Hmac, Mac as _};
 use lakewright_actors::runs::source::configuration;
+use lakewright_actors::services::in_progress::Work;
 use lakewright_api::cluster::PushedRequest;
 use lakewright_catalog::keyspace::OpenRuns;
 use lakewright_catalog::records::{Connector, Status};
@@ -236,6 +237,7 @@ impl PushEndpoint {
         let token = text(&parts.headers, header::AUTHORIZATION.as_str());
         let client = client_of("push", &parts.extensions);
         let connector = token.map(|token| self.authorize_token(client, token, to)).transpose()?;
+        let _busy = self.admin.services().in_progress.begin(Work::Ingestion);
         let _turn = self.turns[usize::from(token.is_none())].acquire().await;
         let body = read(body).await?;
         let (config, connector) = match connector {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use lakewright_actors::alerts::webhooks::NetworkPolicy;
 use lakewright_actors::runtime::turns::Turns;
-use lakewright_actors::services::Services;
+use lakewright_actors::services::{in_progress::Work, Services};
 use lakewright_api::admin as pb;
 use lakewright_catalog::records::SealedSecret;
 use lakewright_proto::{async_impl, boxed, ConnectorId, Error, TenantId};
@@ -292,6 +292,7 @@ macro_rules! calls {
             $(async fn $call(&self, request: Request<pb::$ask>) -> Result<Response<pb::$answer>, Status> {
                 let by = origin(&request);
                 self.admit_call(by.as_ref(), stringify!($call), &[$($call_mark)?])?;
+                let _busy = self.services().in_progress.begin(Work::Request);
                 let result = self.$call(request).await;
                 if let (Some(by), Access::Query | Access::Export) = (&by, Access::$call_access) {
                     self.record(by, stringify!($call), Access::$call_access, result.as_ref().err().cloned()).await;
@@ -304,6 +305,7 @@ macro_rules! calls {
             ) -> Result<Response<pb::$taken>, Status> {
                 let by = origin(&request);
                 self.admit_call(by.as_ref(), stringify!($take), &[])?;
+                let _busy = self.services().in_progress.begin(Work::Upload);
                 let result = self.$take(request).await;
                 if let (Some(by), Access::Query | Access::Export) = (&by, Access::$take_access) {
                     self.record(by, stringify!($take), Access::$take_access, result.as_ref().err().cloned()).await;

@@ -6,6 +6,7 @@ use std::sync::{Arc, Weak};
 use lakewright_actors::packs::infer::distinct;
 use lakewright_actors::packs::infer::keys::{Choice, Identity};
 use lakewright_actors::repair::Retry;
+use lakewright_actors::services::in_progress::Work;
 use lakewright_actors::supervision::shard::intake;
 use lakewright_actors::transaction::Transaction;
 use lakewright_api::admin::load_files_response::Event;
@@ -64,7 +65,9 @@ impl Loads {
         let (loads, services) = (Arc::clone(self), Arc::clone(&lake.services));
         let share = services.work.shares().of(lake.tenant);
         let (client, events) = Client::remote(rest, share, services.stop_fetching.child_token());
+        let busy = services.in_progress.begin(Work::Load);
         services.work.spawn(async move {
+            let _busy = busy;
             let result = loads.run(lake, client.clone(), first).await;
             client.respond(result.map(Event::Result)).await;
         });

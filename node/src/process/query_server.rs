@@ -186,6 +186,7 @@ pub fn service(
     let catalog = engine.catalog().clone();
     let (logins, activity) = (LoginLog::new(&engine), Arc::clone(engine.activity()));
     Ok(SqlService::from(FlightParts {
+        in_progress: parts.services.in_progress.clone(),
         engine,
         current,
         auth: Arc::new(QueryAuthenticator {

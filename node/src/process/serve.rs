@@ -7,7 +7,7 @@ use lakewright_actors::services::outages::watch_lake;
 use lakewright_admin::{AdminService, Logins, NodeInfo, PushEndpoint};
 use lakewright_api::admin;
 use lakewright_api::admin::admin_server::AdminServer;
-use lakewright_flight::SqlService;
+use lakewright_flight::{SqlService, Work};
 use lakewright_oidc::OidcClient;
 use lakewright_proto::Error;
 use lakewright_server::auth::directory::CatalogDirectory;
@@ -16,7 +16,7 @@ use lakewright_server::auth::{AuthInterceptor, Authenticator, LoginLog};
 use lakewright_server::backup::Backups;
 use lakewright_server::cluster;
 use lakewright_server::cluster::fresh::Fresh;
-use lakewright_server::cluster::membership::witness::Witness;
+use lakewright_server::cluster::membership::witness::{Claim, Witness};
 use lakewright_server::cluster::startup_retry::wait_for;
 use lakewright_server::config::Config;
 use lakewright_server::options::reach;
@@ -201,8 +201,8 @@ async fn serve(config: Config, threads: Threads) -> Result<(), Error> {
     let mut flush_within = Duration::from_secs(1);
     if is_requested {
         tokio::select! {
-            left = finish_queries(&parts.config, &sql) => flush_within = flush_within.max(left),
-            _ = signal() => tracing::warn!("received a second signal; cancelling running queries"),
+            left = finish_work(&parts, &sql) => flush_within = flush_within.max(left),
+            _ = signal() => tracing::warn!("received a second signal; cancelling the work in progress"),
         }
     }
     let ended = parts.root.drain(STOP_WITHIN).await;
@@ -235,14 +235,24 @@ async fn serve(config: Config, threads: Threads) -> Result<(), Error> {
     why.and(closed)
 }
 
-/// Waits for running queries. Returns the time left for clients to receive their last rows.
-async fn finish_queries(config: &Config, sql: &SqlService) -> Duration {
+/// Waits for the work in progress. Returns the time left for clients to receive their last rows.
+async fn finish_work(parts: &RunningNode, sql: &SqlService) -> Duration {
+    let (config, work) = (&parts.config, &parts.services.in_progress);
     tokio::time::sleep(config.node.shutdown_delay).await;
     let started = Instant::now();
-    let was_busy = sql.is_busy();
+    let was_busy = work.has(Work::Statement);
     let limit = config.node.shutdown_timeout;
-    if tokio::time::timeout(limit, sql.finish_queries()).await.is_err() {
-        tracing::warn!("cancelling the queries that exceeded node.shutdown_timeout");
+    let counts = work.counts();
+    if !counts.is_empty() {
+        tracing::info!(work = ?counts, "waiting for the work in progress");
+    }
+    let finish = async {
+        sql.close().await;
+        work.finished().await;
+    };
+    if tokio::time::timeout(limit, finish).await.is_err() {
+        let counts = work.counts();
+        tracing::warn!(work = ?counts, "cancelling the work that exceeded node.shutdown_timeout");
     }
     if was_busy {
         limit.saturating_sub(started.elapsed())
@@ -255,13 +265,9 @@ async fn finish_queries(config: &Config, sql: &SqlService) -> Duration {
 async fn witness(parts: &RunningNode) -> Result<Witness, Error> {
     let (services, links) = (&parts.services, &parts.links);
     let begin = || {
-        Witness::begin(
-            services.store.clone(),
-            services.node,
-            &links.instance,
-            &links.process,
-            parts.raft.hard_state_reader(),
-        )
+        let claim =
+            Claim { instance: &links.instance, process: &links.process, address: &links.address };
+        Witness::begin(services.store.clone(), services.node, claim, parts.raft.hard_state_reader())
     };
     wait_for(&parts.raft, "its store", begin).await
 }

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use futures::FutureExt as _;
-use lakewright_flight::Status;
+use lakewright_flight::{Busy, Status, Work};
 use pgwire::api::Type;
 use pgwire::messages::data::{NoData, ParameterDescription};
 use pgwire::messages::extendedquery::{
@@ -34,6 +34,9 @@ use crate::values::columns::Formats;
 
 /// How often an idle connection checks its token and the age of its cursors.
 const IDLE_CHECK_INTERVAL: Duration = Duration::from_secs(10);
+/// How long an idle transaction without changes delays shutdown. Without autocommit, drivers leave
+/// every idle connection in one.
+const IDLE_READER_GRACE: Duration = Duration::from_secs(5);
 
 /// A statement's timeout, and whether it is too late to cancel the statement.
 type TimeLimit = Option<(Duration, Arc<AtomicBool>)>;
@@ -48,13 +51,14 @@ impl Connection<'_> {
         let mut is_discarding = false;
         // Held from the first message of an exchange until its response has been sent.
         let mut exchange = None;
+        let mut transaction = None;
         // The messages of one statement share the read barrier if they arrive together.
         let mut is_current = false;
         let mut copy_requests;
         (self.copy_requests, copy_requests) = tokio::sync::mpsc::channel(1);
         loop {
             let was_idle = reader.is_empty();
-            let request = self.receive(reader).await?;
+            let request = self.receive(reader, &mut transaction).await?;
             if was_idle {
                 key.cancelled.mark_unchanged();
             }
@@ -65,7 +69,7 @@ impl Connection<'_> {
                 if self.session.is_closed() && self.portals.is_empty() {
                     return Err(SqlState::SHUTDOWN.fatal("the node is shutting down"));
                 }
-                exchange = Some(self.session.delay_shutdown());
+                exchange = Some(self.session.delay_shutdown(Work::Request));
             }
             is_discarding &= !matches!(request.message, Frontend::Sync(_));
             let waits = match request.message {
@@ -114,17 +118,24 @@ impl Connection<'_> {
                 }
             }
             if ends_exchange {
+                let is_open = self.session.status() != Status::Idle;
+                transaction = is_open.then(|| self.session.delay_shutdown(Work::Transaction));
                 exchange = None;
             }
         }
     }
 
-    async fn receive(&mut self, reader: &mut Reader) -> Result<Request> {
+    async fn receive(
+        &mut self,
+        reader: &mut Reader,
+        transaction: &mut Option<Busy>,
+    ) -> Result<Request> {
         loop {
             // Pipelined messages must not occupy the thread.
             tokio::task::consume_budget().await;
-            let request =
-                timeout(IDLE_CHECK_INTERVAL.min(self.cursor_lifetime), reader.next()).await;
+            let is_reader = transaction.is_some() && self.session.draft().is_empty();
+            let interval = if is_reader { IDLE_READER_GRACE } else { IDLE_CHECK_INTERVAL };
+            let request = timeout(interval.min(self.cursor_lifetime), reader.next()).await;
             for portal in self.portals.values_mut() {
                 if let Action::Query { cursor, .. } = &mut portal.action {
                     cursor.expire(self.cursor_lifetime);
@@ -134,6 +145,7 @@ impl Connection<'_> {
                 Ok(request) => return request,
                 Err(_) => self.session.check_access()?,
             }
+            transaction.take_if(|_| is_reader);
         }
     }
 

@@ -174,7 +174,10 @@ fn member(node: &NodeRecord, links: &Links, work: &[(TenantId, Work)], alone: bo
         NodeState::Dead => pb::MemberState::Dead,
         NodeState::Left => pb::MemberState::Left,
     };
+    let in_progress = links.news.in_progress(node).filter(|_| state != pb::MemberState::Dead);
     pb::Member {
+        report_pending: state == pb::MemberState::Draining && in_progress.is_none(),
+        in_progress: in_progress.into_iter().flatten().collect(),
         id: node.id.0,
         name: node.name.clone(),
         state: state as i32,

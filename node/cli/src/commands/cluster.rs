@@ -1,14 +1,16 @@
 //! `lakewright cluster`.
 
+mod drain;
+
 use std::collections::BTreeMap;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use clap::{Args, Subcommand};
 use lakewright_api::admin::{
     self as api, CreateJoinTokenRequest, GetClusterRequest, Member, MemberState,
     SetMemberStateRequest,
 };
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::Error;
 use lakewright_server::auth::recovery_socket::serve_without_leader;
 use lakewright_server::config::parse_duration;
 use serde_json::{json, Value};
@@ -20,11 +22,6 @@ use crate::client::explain;
 use crate::local::explain_for_admin;
 use crate::output::views::{time, word};
 use crate::Context;
-
-/// Poll interval while a node drains.
-const POLL_INTERVAL: Duration = Duration::from_millis(500);
-/// Time for the vote of a node to move after its work has, which allows for an election.
-const VOTE_TIMEOUT: Duration = Duration::from_secs(30);
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum Cmd {
@@ -71,6 +68,10 @@ pub(crate) enum Cmd {
         /// Return without waiting for the drain to finish.
         #[arg(long)]
         no_wait: bool,
+        /// Fail if clients' statements, transactions, loads or uploads are still in progress after
+        /// this time. Without it, drain waits for them for 5m, then lists them and succeeds.
+        #[arg(long, value_parser = parse_duration, conflicts_with = "no_wait")]
+        timeout: Option<Duration>,
     },
     /// Allow a drained node to accept work again.
     Resume {
@@ -161,21 +162,10 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
         Cmd::Join(_) => Ok(()),
         Cmd::Ca(cmd) => ca::run(&ctx.out, cmd),
         Cmd::Keys(cmd) => keys::run(ctx, cmd).await,
-        Cmd::Drain { node, no_wait } => {
+        Cmd::Drain { node, no_wait, timeout } => {
             set(ctx, node, MemberState::Draining).await?;
             if !no_wait {
-                let is_needed = wait_until_drained(ctx, node).await?;
-                let verdict = match is_needed {
-                    true => {
-                        ", but writes will pause while it is stopped, because the leader's older \
-                             version cannot move its vote"
-                    }
-                    false => " and can be stopped",
-                };
-                return ctx.out.summary(
-                    &format!("node {node} has no work left{verdict}"),
-                    &json!({ "node": node, "drained": true, "needed_for_quorum": is_needed }),
-                );
+                return drain::wait(ctx, node, timeout).await;
             }
             ctx.out.summary(
                 &format!(
@@ -262,6 +252,11 @@ async fn status(ctx: &Context) -> Result<(), Error> {
     for m in found.members.iter().filter(|m| m.needed_for_quorum) {
         ctx.out.remark(&format!("Do not stop node {} yet: the quorum needs its vote.", m.id));
     }
+    for m in found.members.iter().filter(|m| m.state() == MemberState::Draining) {
+        if let Some(work) = drain::in_progress(m) {
+            ctx.out.remark(&format!("Node {} is draining and has {work} in progress.", m.id));
+        }
+    }
     for why in &found.unplaced {
         ctx.out.remark(&format!("Unassigned work: {why}."));
     }
@@ -311,37 +306,6 @@ async fn token(ctx: &Context, ttl: Duration) -> Result<(), Error> {
     Ok(())
 }
 
-/// Waits until a node has no work and the quorum does not need it. Returns true if an older leader
-/// leaves it needed, which must not prevent that leader's upgrade.
-async fn wait_until_drained(ctx: &Context, node: u64) -> Result<bool, Error> {
-    let (mut reported, mut idle_since) = (None, None);
-    loop {
-        let found = cluster(ctx).await?;
-        let Some(member) = found.members.iter().find(|m| m.id == node) else { return Ok(false) };
-        if member.state() == MemberState::Active {
-            let message = format!("node {node} was resumed or restarted; drain it again");
-            return Err(Error::new(ErrorCode::Conflict, message));
-        }
-        let left = member.shards + member.buckets;
-        if left == 0 {
-            if !member.needed_for_quorum || found.leader_keeps_votes {
-                return Ok(member.needed_for_quorum);
-            }
-            if idle_since.get_or_insert_with(Instant::now).elapsed() > VOTE_TIMEOUT {
-                let message = format!(
-                    "do not stop node {node}: the quorum needs its vote, and no other node can \
-                     take it; check `lakewright cluster status`, then drain it again"
-                );
-                return Err(Error::new(ErrorCode::Unavailable, message));
-            }
-        } else if reported != Some(left) {
-            ctx.out.remark(&format!("node {node} has {left} shards and buckets left"));
-            reported = Some(left);
-        }
-        tokio::time::sleep(POLL_INTERVAL).await;
-    }
-}
-
 fn member(m: &Member) -> Value {
     let labels: serde_json::Map<_, _> =
         m.labels.iter().map(|(k, v)| (k.clone(), Value::from(v.as_str()))).collect();
@@ -349,6 +313,6 @@ fn member(m: &Member) -> Value {
         "id": m.id, "name": m.name, "state": word(m.state().as_str_name(), "MEMBER_STATE_"), "since": time(&m.since), "version": m.version,
         "zone": m.zone, "labels": labels, "cluster_address": m.cluster_address, "admin_address": m.admin_address,
         "flight_address": m.flight_address, "voter": m.voter, "behind": m.behind, "clock_ahead": m.clock_ahead, "shards": m.shards, "buckets": m.buckets,
-        "needed_for_quorum": m.needed_for_quorum,
+        "needed_for_quorum": m.needed_for_quorum, "in_progress": drain::counts(m),
     })
 }

@@ -7,7 +7,9 @@ use std::time::{Duration, Instant};
 
 use lakewright_actors::placement::UnitId;
 use lakewright_actors::services::Services;
-use lakewright_api::cluster::{BeatAnswer, BeatRequest, Known, Refusal, UnitLoad};
+use lakewright_api::cluster::{BeatAnswer, BeatRequest, InProgress, Known, Refusal, UnitLoad};
+use lakewright_catalog::keyspace::Nodes;
+use lakewright_catalog::Read as _;
 use lakewright_proto::{boxed, ConnectorId, ShardId};
 use lakewright_raft::members::MembershipView;
 use lakewright_storage::clock::{self, now_us};
@@ -109,6 +111,8 @@ pub struct Beat {
     pub clock_ahead: i64,
     /// Whether its catalog matches the leader's, if known.
     pub agrees: Option<bool>,
+    /// Its clients' work, unless its release does not report that.
+    pub in_progress: Option<InProgress>,
 }
 
 impl Beat {
@@ -127,6 +131,7 @@ impl Beat {
             refusals: Vec::new(),
             clock_ahead: 0,
             agrees: None,
+            in_progress: None,
         }
     }
 }
@@ -170,6 +175,7 @@ impl HeartbeatTracker {
             clock_ahead: beat.clock_ahead,
             agrees,
             address: beat.cluster_address,
+            in_progress: beat.in_progress,
         };
         self.heard.lock().take(node, heard, &roll.voters);
         identity
@@ -218,6 +224,7 @@ impl HeartbeatTracker {
         let known = |(node, beat): (&u64, &Beat)| Known {
             node: *node,
             lacks_store: beat.lacks_store,
+            in_progress: beat.in_progress.clone(),
             behind: behind.get(node).copied().unwrap_or(0),
             clock_ahead: beat.clock_ahead,
             refusals: beat.refusals.iter().map(refusal).collect(),
@@ -243,7 +250,13 @@ fn beat_request(services: &Services, links: &Links, leaving: bool) -> BeatReques
         version,
     };
     let digest = services.catalog.store().digest();
+    let record = services.catalog.view().get::<Nodes>(&services.node).ok().flatten();
+    let in_progress = InProgress {
+        state_since: record.map_or(0, |node| node.since),
+        counts: services.in_progress.counts().into_iter().collect(),
+    };
     BeatRequest {
+        in_progress: Some(in_progress),
         node: services.node.0,
         cluster_address: links.address.clone(),
         loads: loads.collect(),

@@ -6,6 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::Arc;
 use std::time::Duration;
 
+use lakewright_actors::runtime::supervise::supervise;
 use lakewright_api::cluster::JoinRequest;
 use lakewright_catalog::{levels, Catalog, CatalogStore};
 use lakewright_flight::exchange::ExchangeService;
@@ -23,6 +24,7 @@ use super::health::Health;
 use super::heartbeat::HeartbeatTracker;
 use super::log::ClusterLog;
 use super::membership::incarnation::Incarnation;
+use super::membership::moved::Locator;
 use super::membership::one_store::OwnStore;
 use super::membership::{join, resync, witness};
 use super::peer_status::PeerStatus;
@@ -121,9 +123,13 @@ pub fn certificates(config: &Config) -> Result<Option<PeerTls>, Error> {
 
 /// Returns the addresses of the members other than `id`. The leader is first, as others may be down.
 pub(crate) fn others(here: &RaftMetaLog, id: u64) -> Vec<String> {
+    other_members(here, id).into_iter().map(|m| m.node.rpc_addr).collect()
+}
+
+fn other_members(here: &RaftMetaLog, id: u64) -> Vec<lakewright_raft::Member> {
     let mut others: Vec<_> = here.members().into_iter().filter(|m| m.id != id).collect();
     others.sort_by_key(|m| !m.leader);
-    others.into_iter().map(|m| m.node.rpc_addr).collect()
+    others
 }
 
 /// Refuses a new node whose store is a copy of the lake, before it creates a catalog.
@@ -143,13 +149,30 @@ async fn announce(
     request: &JoinRequest,
 ) -> Result<(), Error> {
     let mut last_logged = None;
+    let located = || -> Vec<String> {
+        other_members(here, id).iter().map(|m| peers.locate(m.id, &m.node.rpc_addr)).collect()
+    };
     loop {
-        let others = others(here, id);
-        if here.leader_id() == Some(id) || others.is_empty() {
+        let others = located();
+        if others.is_empty() {
             return Ok(());
-        }
-        {
-            match join::request_admission(&others, peers, request).await {
+        } else if here.leader_id() == Some(id) {
+            // A restarted leader may have been replaced, and its successor must find it.
+            let has_moved = here.address_of(id).is_some_and(|a| a != request.cluster_address);
+            if !has_moved || here.read_position().await.is_ok() {
+                return Ok(());
+            }
+        } else {
+            let outdated = async {
+                while located() == others && here.leader_id() != Some(id) {
+                    tokio::time::sleep(RETRY_INTERVAL).await;
+                }
+            };
+            let admitted = tokio::select! {
+                admitted = join::request_admission(&others, peers, request) => admitted,
+                () = outdated => continue,
+            };
+            match admitted {
                 Ok(()) => return Ok(()),
                 Err(e) if e.code == ErrorCode::Conflict => return Err(e),
                 // This can be transient, for example during key rotation.
@@ -264,13 +287,29 @@ pub async fn open(
         // The local log may lack entries acknowledged elsewhere.
         log.read_index().await
     };
+    let locator = Locator {
+        node: NodeId(id),
+        address: address.clone(),
+        here: here.clone(),
+        members: members.clone(),
+        peers: Arc::clone(&peers),
+        store: Arc::clone(&store),
+        incarnation: incarnation.clone(),
+        is_entitled: CancellationToken::new(),
+    };
+    let watched = locator.clone();
+    let watch = supervise("addresses", move || watched.clone().watch());
+    tokio::spawn(stop.clone().run_until_cancelled_owned(watch));
+    let claim = witness::Claim { instance: &instance, process: &process, address: &address };
     tokio::select! {
+        twin = locator.publish(claim) => return Err(twin),
         ready = async { tokio::try_join!(wait_for(&raft, "its cluster", catch_up), announce(id, &here, &peers, &request)) } => drop(ready?),
         old = witness::verify_disk(config, &instance, &raft) => return Err(old),
         over = incarnation.wait_until_restored(&store) => return Err(over),
     };
     // The node has caught up with a leader elected by others, so it can safely vote.
     raft.vote_guard().end();
+    locator.is_entitled.cancel();
     crash::point("cluster.caught_up");
     join::mark_joined(data);
     resync::done(data);

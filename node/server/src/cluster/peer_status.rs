@@ -1,11 +1,12 @@
 //! Peer status that is not in the catalog. It comes from the leader, or from probes if there is
 //! none.
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use futures::future::join_all;
 use lakewright_actors::services::Services;
 use lakewright_api::cluster::{BeatRequest, Known};
+use lakewright_catalog::records::NodeRecord;
 use lakewright_proto::ConnectorId;
 use parking_lot::Mutex;
 
@@ -31,6 +32,16 @@ impl PeerStatus {
     /// Returns a node's clock offset from the leader in microseconds.
     pub fn clock_ahead(&self, node: u64) -> i64 {
         self.known.lock().iter().find(|k| k.node == node).map_or(0, |k| k.clock_ahead)
+    }
+
+    /// Returns a node's work in progress, or `None` until it has counted that in its present state.
+    pub fn in_progress(&self, node: &NodeRecord) -> Option<BTreeMap<String, u64>> {
+        let known = self.known.lock();
+        // The node or the leader may be of a release that does not count.
+        let Some(report) = &known.iter().find(|k| k.node == node.id.0)?.in_progress else {
+            return Some(BTreeMap::new());
+        };
+        (report.state_since == node.since).then(|| report.counts.clone().into_iter().collect())
     }
 
     /// Returns whether a node cannot use the object store.

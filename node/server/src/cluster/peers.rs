@@ -70,11 +70,19 @@ enum TrafficClass {
     Query,
 }
 
+/// A member that is not at the address that the membership lists.
+struct Move {
+    listed: String,
+    found: String,
+}
+
 /// Lazily created peer connections.
 pub struct Peers {
     proof: Proof,
     /// Maps advertised addresses to the addresses to connect to.
     routes: BTreeMap<String, String>,
+    /// By node ID, because nodes can take each other's addresses.
+    moves: Mutex<HashMap<u64, Move>>,
     tls: Option<PeerTls>,
     lines: Mutex<HashMap<(TrafficClass, String), Channel>>,
 }
@@ -94,7 +102,20 @@ impl Peers {
             Error::new(ErrorCode::Internal, "the cluster key proof is not a valid header value")
         })?;
         proof.set_sensitive(true);
-        Ok(Self { proof: Proof(proof, incarnation), routes, tls, lines: Mutex::default() })
+        let (moves, lines) = (Mutex::default(), Mutex::default());
+        Ok(Self { proof: Proof(proof, incarnation), routes, moves, tls, lines })
+    }
+
+    /// Sends a member's Raft calls to `found`, until it is unreachable there or listed elsewhere.
+    pub(super) fn relocate(&self, node: u64, listed: &str, found: String) {
+        self.moves.lock().insert(node, Move { listed: listed.to_owned(), found });
+    }
+
+    /// Returns the address of a member that is listed at `listed`.
+    pub(super) fn locate(&self, node: u64, listed: &str) -> String {
+        let moves = self.moves.lock();
+        let moved = moves.get(&node).filter(|moved| moved.listed == listed);
+        moved.map_or(listed, |moved| &moved.found).to_owned()
     }
 
     /// Returns the peer TLS configuration, if any.
@@ -283,8 +304,11 @@ impl RaftTransport for Peers {
         call: Call,
         body: Bytes,
     ) -> Result<Bytes, TransportError> {
-        let unreachable =
-            |why: String| TransportError::Unreachable { node, address: address.to_owned(), why };
+        let address = &self.locate(node, address);
+        let unreachable = |why: String| {
+            self.moves.lock().retain(|id, moved| *id != node || moved.found != *address);
+            TransportError::Unreachable { node, address: address.to_owned(), why }
+        };
         let kind = match call {
             Call::Append => raft_call::Kind::Append,
             Call::Vote => raft_call::Kind::Vote,

@@ -101,7 +101,8 @@ sections! {
         /// Time for which a stopping node reports that it is not ready but still accepts queries,
         /// so that a load balancer can remove it first.
         shutdown_delay: Duration = "\"0s\"",
-        /// Maximum time for which a stopping node waits for running queries and open cursors.
+        /// Maximum time for which a stopping node waits for statements, cursors, transactions,
+        /// loads, ingestions and uploads.
         shutdown_timeout: Duration = "\"20s\"",
     }
     /// The gRPC admin API, used by the CLI and other management clients.

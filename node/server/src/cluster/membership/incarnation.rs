@@ -63,6 +63,11 @@ impl Incarnation {
         Ok(())
     }
 
+    /// Returns this node's incarnation.
+    pub(super) fn get(&self) -> u32 {
+        *self.mine.borrow()
+    }
+
     /// Adds the incarnation header.
     pub fn stamp(&self, metadata: &mut MetadataMap) {
         metadata.insert(HEADER, (*self.mine.borrow()).into());

@@ -1,6 +1,7 @@
 //! Stores this node's vote and last log position in the lake to detect a disk that was rolled back.
 //! Such a node does not vote until it has caught up, since its vote could lose acknowledged
-//! entries. The record also detects duplicate processes, of which the newer one stops.
+//! entries. The record also detects duplicate processes, of which the newer one stops, and
+//! publishes the node's address.
 
 use std::path::Path;
 use std::time::Duration;
@@ -22,6 +23,8 @@ const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 const EVERY: Duration = Duration::from_secs(10);
 /// Minimum interval between writes to a remote store while the vote is unchanged.
 const LOG_POSITION_EVERY: Duration = Duration::from_secs(60);
+/// A running process replaces a newer one's record within this time, even if one check fails.
+const DEFENDED_WITHIN: Duration = Duration::from_secs(25);
 const RETRY_INTERVAL: Duration = Duration::from_secs(1);
 /// Interval between warnings that the lake is unreadable.
 const LOG_INTERVAL: Duration = Duration::from_secs(60);
@@ -37,6 +40,25 @@ struct WitnessRecord {
     process: String,
     /// The durable vote and log position.
     promised: HardState,
+    /// The process's cluster address, once it has the node ID. Releases up to 1.0 omit it.
+    #[serde(default)]
+    address: Option<String>,
+}
+
+/// A process that runs as a node.
+pub struct Claim<'a> {
+    /// The data directory's ID.
+    pub instance: &'a str,
+    /// The process's unique ID.
+    pub process: &'a str,
+    /// Its cluster address.
+    pub address: &'a str,
+}
+
+async fn write(store: &Store, node: NodeId, record: &WitnessRecord) -> Result<(), Error> {
+    let text =
+        serde_json::to_vec(record).map_err(|e| Error::new(ErrorCode::Internal, e.to_string()))?;
+    store.put(&paths::node_witness(node), text.into()).await.map_err(Error::from)
 }
 
 async fn read(store: &Store, node: NodeId) -> Result<Option<WitnessRecord>, Error> {
@@ -57,6 +79,38 @@ async fn find_record(settings: &StoreConfig, node: NodeId) -> Result<Option<Witn
         ));
     }
     read(&Store::open_source(settings).map_err(Error::from)?, node).await
+}
+
+/// Returns the address that a node has published.
+pub(super) async fn address(settings: &StoreConfig, node: NodeId) -> Result<Option<String>, Error> {
+    Ok(find_record(settings, node).await?.and_then(|record| record.address))
+}
+
+/// Publishes an address without a leader's consent. Returns false if the node still runs elsewhere.
+/// The record keeps its Raft state, so a disk that was rolled back still cannot vote.
+pub(super) async fn claim(
+    settings: &StoreConfig,
+    node: NodeId,
+    claim: &Claim<'_>,
+) -> Result<bool, Error> {
+    let stored = find_record(settings, node).await?.filter(|r| r.instance == claim.instance);
+    let stored = stored.ok_or_else(|| {
+        let message = "the lake has no record of this disk; check storage.url, or map the \
+                       members' old addresses to their new ones in cluster.routes";
+        Error::new(ErrorCode::Unavailable, message)
+    })?;
+    let (start, process) = (stored.start + 1, claim.process.to_owned());
+    let mut record = WitnessRecord { start, process, address: None, ..stored };
+    let store = Store::open(settings).await?;
+    write(&store, node, &record).await?;
+    let seconds = DEFENDED_WITHIN.as_secs();
+    tracing::info!(seconds, "this node has moved; checking that it no longer runs elsewhere");
+    tokio::time::sleep(DEFENDED_WITHIN).await;
+    if read(&store, node).await?.is_some_and(|found| found.process != record.process) {
+        return Ok(false);
+    }
+    record.address = Some(claim.address.to_owned());
+    write(&store, node, &record).await.map(|()| true)
 }
 
 /// Returns whether the store's record of a node precedes the log position `index`.
@@ -160,8 +214,7 @@ impl Witness {
     pub async fn begin(
         store: Store,
         node: NodeId,
-        instance: &str,
-        process: &str,
+        claim: Claim<'_>,
         promises: HardStateReader,
     ) -> Result<Self, Error> {
         let before = read(&store, node).await?.map_or(0, |w| w.start);
@@ -170,9 +223,10 @@ impl Witness {
             .await
             .map_err(|e| crate::platform::startup_error("syncing Raft's log", e))?;
         let record = WitnessRecord {
-            instance: instance.to_owned(),
+            instance: claim.instance.to_owned(),
             start: before + 1,
-            process: process.to_owned(),
+            process: claim.process.to_owned(),
+            address: Some(claim.address.to_owned()),
             promised,
         };
         let mut me = Self { store, node, promises, record, written: Instant::now(), older: false };
@@ -181,9 +235,7 @@ impl Witness {
     }
 
     async fn write(&mut self) -> Result<(), Error> {
-        let text = serde_json::to_vec(&self.record)
-            .map_err(|e| Error::new(ErrorCode::Internal, e.to_string()))?;
-        self.store.put(&paths::node_witness(self.node), text.into()).await.map_err(Error::from)?;
+        write(&self.store, self.node, &self.record).await?;
         self.written = Instant::now();
         Ok(())
     }
@@ -271,6 +323,7 @@ mod tests {
             start,
             process: process.into(),
             promised: HardState::default(),
+            address: None,
         }
     }
 

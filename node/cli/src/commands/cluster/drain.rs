@@ -1,0 +1,104 @@
+//! Waits until a draining node can be stopped.
+
+use std::collections::BTreeMap;
+use std::time::{Duration, Instant};
+
+use lakewright_api::admin::{Member, MemberState};
+use lakewright_proto::{Error, ErrorCode};
+use serde_json::json;
+
+use crate::Context;
+
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
+/// Time for the vote of a node to move after its work has, which allows for an election.
+const VOTE_TIMEOUT: Duration = Duration::from_secs(30);
+/// Time for clients to finish. Released scripts expect success, so its end is not an error.
+const DEFAULT_TIMEOUT: Duration = Duration::from_secs(300);
+/// The least time between reports of the clients' work, which can change at every poll.
+const REPORT_INTERVAL: Duration = Duration::from_secs(5);
+
+/// Returns the clients' work on a node by kind.
+pub(super) fn counts(member: &Member) -> BTreeMap<&str, u64> {
+    member.in_progress.iter().map(|(kind, count)| (kind.as_str(), *count)).collect()
+}
+
+/// Describes the clients' work on a node, if there is any.
+pub(super) fn in_progress(member: &Member) -> Option<String> {
+    let describe = |(kind, count)| format!("{count} {kind}{}", if count == 1 { "" } else { "s" });
+    let parts: Vec<String> = counts(member).into_iter().map(describe).collect();
+    (!parts.is_empty()).then(|| parts.join(", "))
+}
+
+/// Waits until a node has no work and the quorum does not need it, and reports the outcome.
+pub(super) async fn wait(ctx: &Context, node: u64, timeout: Option<Duration>) -> Result<(), Error> {
+    let member = poll(ctx, node, timeout.unwrap_or(DEFAULT_TIMEOUT)).await?;
+    let mut text = match in_progress(&member) {
+        Some(work) => format!("node {node} still has {work} in progress"),
+        None if member.report_pending => format!("node {node} has not reported its work"),
+        None => format!("node {node} has no work left"),
+    };
+    let is_busy = member.report_pending || !member.in_progress.is_empty();
+    if is_busy && timeout.is_some() {
+        let message = format!("{text}; it remains draining, so drain it again to keep waiting");
+        return Err(Error::new(ErrorCode::Unavailable, message));
+    }
+    // An older leader leaves the node needed, which must not prevent that leader's upgrade.
+    text += match (member.needed_for_quorum, is_busy) {
+        (true, _) => {
+            ", but writes will pause while it is stopped, because the leader's older version \
+             cannot move its vote"
+        }
+        (false, true) => "; stopping it cancels what outlasts node.shutdown_timeout",
+        (false, false) => " and can be stopped",
+    };
+    let outcome = json!({
+        "node": node,
+        "drained": true,
+        "needed_for_quorum": member.needed_for_quorum,
+        "in_progress": counts(&member),
+    });
+    ctx.out.summary(&text, &outcome)
+}
+
+/// Returns the member's last state. `limit` applies only to the work of its clients.
+async fn poll(ctx: &Context, node: u64, limit: Duration) -> Result<Member, Error> {
+    let (began, mut reported, mut needed_since) = (Instant::now(), None, None);
+    let mut told: Option<(String, Instant)> = None;
+    loop {
+        let found = super::cluster(ctx).await?;
+        let Some(member) = found.members.into_iter().find(|m| m.id == node) else {
+            return Ok(Member::default());
+        };
+        if member.state() == MemberState::Active {
+            let message = format!("node {node} was resumed or restarted; drain it again");
+            return Err(Error::new(ErrorCode::Conflict, message));
+        }
+        let (left, work) = (member.shards + member.buckets, in_progress(&member));
+        if left > 0 {
+            if reported.replace(left) != Some(left) {
+                ctx.out.remark(&format!("node {node} has {left} shards and buckets left"));
+            }
+        } else if member.needed_for_quorum && !found.leader_keeps_votes {
+            if needed_since.get_or_insert_with(Instant::now).elapsed() > VOTE_TIMEOUT {
+                let message = format!(
+                    "do not stop node {node}: the quorum needs its vote, and no other node can \
+                     take it; check `lakewright cluster status`, then drain it again"
+                );
+                return Err(Error::new(ErrorCode::Unavailable, message));
+            }
+        } else if began.elapsed() >= limit || work.is_none() && !member.report_pending {
+            return Ok(member);
+        } else {
+            needed_since = None;
+        }
+        let is_news = |work: &String| {
+            told.as_ref().is_none_or(|(last, at)| last != work && at.elapsed() >= REPORT_INTERVAL)
+        };
+        if let Some(work) = work.filter(is_news) {
+            let seconds = limit.saturating_sub(began.elapsed()).as_secs();
+            ctx.out.remark(&format!("waiting up to {seconds} s for {work} on node {node}"));
+            told = Some((work, Instant::now()));
+        }
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
+}
