@@ -28,7 +28,7 @@ use repack_bronze::repack_once;
 const INTERVAL: Duration = Duration::from_secs(60);
 /// The interval between passes when nothing has changed.
 const IDLE_INTERVAL: Duration = Duration::from_secs(3_600);
-/// The maximum number of repack rounds before folding.
+/// The maximum number of rounds of repacking, and then of folding, in a pass.
 const ROUNDS: usize = 8;
 
 /// Repacks and folds until shutdown.
@@ -79,7 +79,14 @@ pub async fn repack_and_fold(services: &Arc<Services>) -> Result<(u64, u64), Wor
         }
     }
     repacked += repack_appended(services).await?;
-    Ok((repacked, fold_once(services).await?))
+    let mut folded = 0;
+    for _ in 0..ROUNDS {
+        match fold_once(services).await? {
+            0 => break,
+            n => folded += n,
+        }
+    }
+    Ok((repacked, folded))
 }
 
 #[cfg(test)]

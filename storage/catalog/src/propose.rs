@@ -7,6 +7,7 @@ use async_trait::async_trait;
 use lakewright_proto::{boxed, CommandId, Error, ErrorCode, Feature};
 use lakewright_storage::retry::Backoff;
 use parking_lot::Mutex;
+use tokio::time::Instant;
 
 use super::command::durability::Durability;
 use super::command::{Command, Envelope, Reply, Requester};
@@ -15,7 +16,7 @@ use super::levels::check_command;
 use super::records::CreatedObject;
 use super::state::journal::Journal;
 use super::wording::display_rejection;
-use super::{decode_response, encode_command, CatalogStore, Read as _, View};
+use super::{decode_response, encode_command, CatalogStore, Read as _, Rejection, View};
 
 /// The outcome of a proposal.
 #[derive(Debug)]
@@ -71,6 +72,8 @@ impl From<ProposeError> for Error {
 
 /// Retries with the same command ID before an unknown outcome is reported.
 const MAX_RETRIES: u32 = 3;
+/// How long a response proves that this node's state is recent enough to stamp commands.
+const CURRENT_FOR: Duration = Duration::from_secs(60);
 
 /// The wait for the lake by a command that fails without it.
 const REQUIRED_WITHIN: Duration = Duration::from_secs(30);
@@ -83,12 +86,14 @@ pub struct Catalog {
     store: Arc<CatalogStore>,
     proposer: Arc<dyn Proposer>,
     journal: Arc<OnceLock<Weak<dyn Journal>>>,
+    /// When the last answered command was sent. The state has everything that was committed by then.
+    current_at: Arc<Mutex<Option<Instant>>>,
 }
 
 impl Catalog {
     /// Creates a handle from the state and a proposer.
     pub fn new(store: Arc<CatalogStore>, proposer: Arc<dyn Proposer>) -> Self {
-        Self { store, proposer, journal: Arc::default() }
+        Self { store, proposer, journal: Arc::default(), current_at: Arc::default() }
     }
 
     /// Makes this handle and its clones wait for a journal.
@@ -140,10 +145,24 @@ impl Catalog {
         mut command: Command,
     ) -> Result<Reply, ProposeError> {
         command.limit_statistics(|| self.supports(Feature::ColumnStatistics).unwrap_or(false));
-        self.propose_envelope(&Envelope::new(principal, command)).await
+        let stamp = self.stamp().map_err(ProposeError::NotDone)?;
+        self.propose_envelope(&Envelope { stamp, ..Envelope::new(principal, command) }).await
     }
 
-    /// Proposes a command that already has an ID.
+    /// Returns the stamp for a command that only this node retries. A node that may be far behind,
+    /// as after a restart, gives none, because it could have expired already.
+    fn stamp(&self) -> Result<Option<u64>, Error> {
+        if self.current_at.lock().is_none_or(|at| at.elapsed() > CURRENT_FOR) {
+            return Ok(None);
+        }
+        let view = self.view();
+        // The cluster's level is unknown until a node has registered.
+        let level = view.members()?.iter().map(|node| node.level).min();
+        let is_supported = level.is_some_and(|level| level >= Feature::ExpiringCommands.level());
+        Ok(is_supported.then_some(view.version()?))
+    }
+
+    /// Proposes a command that already has an ID. Unless it has a stamp, it can be repeated for a day.
     #[boxed]
     pub async fn propose_envelope(&self, envelope: &Envelope) -> Result<Reply, ProposeError> {
         let durability = envelope.durability();
@@ -190,6 +209,8 @@ impl Catalog {
                 .supports(Feature::RequestFingerprints)
                 .map_err(ProposeError::NotDone)?
                 .then_some(mark);
+        } else {
+            envelope.stamp = self.stamp().map_err(ProposeError::NotDone)?;
         }
         self.propose_envelope(&envelope).await?;
         let first = self
@@ -236,11 +257,17 @@ impl Catalog {
                 let backoff = Backoff::new(Duration::from_millis(100), Duration::from_secs(30));
                 tokio::time::sleep(backoff.delay(attempt)).await;
             }
+            let sent_at = Instant::now();
             match self.proposer.propose(bytes.clone()).await {
                 Outcome::Done(answer) => {
+                    *self.current_at.lock() = Some(sent_at);
                     let result =
                         decode_response(&answer).map_err(|e| ProposeError::Unknown(e.into()))?;
-                    return result.map_err(|e| ProposeError::NotDone(display_rejection(e)));
+                    return result.map_err(|e| match Rejection::CommandExpired.caused(&e) {
+                        // An earlier attempt may have been applied, and its response forgotten.
+                        true => ProposeError::Unknown(display_rejection(e)),
+                        false => ProposeError::NotDone(display_rejection(e)),
+                    });
                 }
                 Outcome::NotDone(e) => {
                     return Err(match lost {

@@ -37,6 +37,7 @@ mod quiet;
 mod random;
 mod rebuilds;
 mod repack;
+mod responses;
 mod restore;
 mod rewrite;
 mod rights;

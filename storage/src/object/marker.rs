@@ -183,13 +183,6 @@ async fn last_claim(store: &Store) -> Result<u64> {
     Ok(last)
 }
 
-/// The incarnation on whose behalf a handle deletes objects.
-pub(super) struct Owner {
-    /// The whole lake.
-    pub lake: Store,
-    pub marker: ClusterMarker,
-}
-
 #[cfg(test)]
 mod tests {
     //! Tests of fencing.

@@ -17,6 +17,7 @@ pub mod local;
 pub mod marker;
 pub mod metered;
 pub mod overlay;
+mod owner;
 pub mod parts;
 mod store;
 

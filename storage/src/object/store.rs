@@ -20,9 +20,10 @@ use super::checked::CheckedStore;
 use super::config::{StoreConfig, StoreUrl};
 use super::exact;
 use super::local::DurableLocal;
-use super::marker::{ClusterMarker, Owner};
+use super::marker::ClusterMarker;
 use super::metered::MeteredStore;
 use super::overlay::OverlayStore;
+use super::owner::Owner;
 use crate::error::{Result, StorageError};
 
 /// Retry timeout for source buckets, in seconds.
@@ -156,14 +157,14 @@ impl Store {
     /// was restored elsewhere may use objects that its old nodes no longer need.
     #[must_use]
     pub fn owned_by(self, marker: ClusterMarker) -> Self {
-        Self { owner: Some(Arc::new(Owner { lake: self.clone(), marker })), ..self }
+        Self { owner: Some(Arc::new(Owner::new(self.clone(), marker))), ..self }
     }
 
     /// Checks the marker of [`Self::owned_by`], if any. Returns `Fenced` after a restore elsewhere.
     #[boxed]
     pub async fn check_owner(&self) -> Result<()> {
         match &self.owner {
-            Some(owner) => ClusterMarker::check(&owner.lake, &owner.marker).await,
+            Some(owner) => owner.check().await,
             None => Ok(()),
         }
     }

@@ -5,8 +5,13 @@
 //! and fails unless size, memory and restart time are level over the second half. The audit log
 //! grows for 50,000 runs or 400 days, so a pass needs twice as long. A second thread reads
 //! throughout, also while the state is compacted.
+//!
+//! `catalog-growth busy [TABLES [MINUTES [SECONDS]]]` measures it while many tables commit every
+//! `SECONDS`. See [`busy`].
 #![expect(clippy::print_stdout, reason = "a benchmark")]
 
+mod busy;
+mod maintenance;
 mod reader;
 mod stream;
 
@@ -21,6 +26,7 @@ use lakewright_catalog::{Catalog, CatalogStore, Outcome, Proposer, Read as _, CA
 use lakewright_proto::{RecordAddress, ShardId};
 use lakewright_storage::object::Store;
 use stream::Stream;
+use tempfile::TempDir;
 
 type Fallible<T> = Result<T, Box<dyn std::error::Error>>;
 
@@ -47,10 +53,35 @@ impl Proposer for Simulated {
     }
 }
 
+/// A catalog and its lake on a simulated clock.
+struct Simulation {
+    catalog: Catalog,
+    log: Arc<Simulated>,
+    dir: TempDir,
+    lake: TempDir,
+}
+
+impl Simulation {
+    /// Begins early enough to end before today, so that no new file looks like an orphan.
+    fn begin(duration_us: i64) -> Fallible<Self> {
+        let (dir, lake) = (tempfile::tempdir()?, tempfile::tempdir()?);
+        let store = Arc::new(CatalogStore::open(&dir.path().join("state"), CACHE_BYTES)?.0);
+        store.attach_lake(Store::local(lake.path())?);
+        let now = AtomicI64::new(lakewright_storage::clock::now_us() - DAY_US - duration_us);
+        let log = Arc::new(Simulated { store: Arc::clone(&store), now });
+        let catalog = Catalog::new(store, Arc::clone(&log) as Arc<dyn Proposer>);
+        Ok(Self { catalog, log, dir, lake })
+    }
+}
+
 /// Returns a numbered field of `/proc/self/stat`.
 fn stat(field: usize) -> Fallible<f64> {
     let line = std::fs::read_to_string("/proc/self/stat")?;
     Ok(line.split_whitespace().nth(field - 1).ok_or("a field is missing")?.parse()?)
+}
+
+fn cpu_seconds() -> Fallible<f64> {
+    Ok((stat(14)? + stat(15)?) / 100.0)
 }
 
 fn mib(bytes: u64) -> f64 {
@@ -62,37 +93,35 @@ fn restart(snapshot: &str) -> Fallible<()> {
     let dir = tempfile::tempdir()?;
     let (store, _) = CatalogStore::open(dir.path(), CACHE_BYTES)?;
     store.import(&mut BufReader::new(File::open(snapshot)?))?;
-    println!("{}", (stat(14)? + stat(15)?) / 100.0);
+    println!("{}", cpu_seconds()?);
     Ok(())
 }
 
-fn measure(store: &CatalogStore, dir: &Path) -> Fallible<[f64; 3]> {
+/// Writes a snapshot, and returns its size and the resident memory in MiB.
+fn sizes(store: &CatalogStore, dir: &Path) -> Fallible<[f64; 2]> {
     let snapshot = dir.join("snapshot");
     store.export(&mut File::create(&snapshot)?)?;
+    let status = std::fs::read_to_string("/proc/self/status")?;
+    let resident = status.split_whitespace().skip_while(|word| *word != "VmRSS:").nth(1);
+    let resident = resident.ok_or("VmRSS is missing")?.parse::<u64>()? << 10;
+    Ok([snapshot.metadata()?.len(), resident].map(mib))
+}
+
+fn measure(store: &CatalogStore, dir: &Path) -> Fallible<[f64; 3]> {
+    let [snapshot, memory] = sizes(store, dir)?;
     // Other load on the machine only ever adds time.
     let mut fastest = f64::INFINITY;
     for _ in 0..5 {
         let mut child = std::process::Command::new(std::env::current_exe()?);
-        let output = child.arg("restart").arg(&snapshot).output()?;
+        let output = child.arg("restart").arg(dir.join("snapshot")).output()?;
         fastest = fastest.min(String::from_utf8(output.stdout)?.trim().parse::<f64>()?);
     }
-    let status = std::fs::read_to_string("/proc/self/status")?;
-    let resident = status.split_whitespace().skip_while(|word| *word != "VmRSS:").nth(1);
-    Ok([
-        mib(snapshot.metadata()?.len()),
-        mib(resident.ok_or("VmRSS is missing")?.parse::<u64>()? << 10),
-        fastest,
-    ])
+    Ok([snapshot, memory, fastest])
 }
 
 async fn grow(runs: u64, interval: i64, keep: usize) -> Fallible<()> {
-    let (dir, lake) = (tempfile::tempdir()?, tempfile::tempdir()?);
-    let store = Arc::new(CatalogStore::open(&dir.path().join("state"), CACHE_BYTES)?.0);
-    store.attach_lake(Store::local(lake.path())?);
-    // The simulation ends before today, so that no new file looks like an orphan.
-    let start = lakewright_storage::clock::now_us() - DAY_US - runs as i64 * interval;
-    let log = Arc::new(Simulated { store: Arc::clone(&store), now: AtomicI64::new(start) });
-    let catalog = Catalog::new(Arc::clone(&store), Arc::clone(&log) as Arc<dyn Proposer>);
+    let Simulation { catalog, log, dir, lake } = Simulation::begin(runs as i64 * interval)?;
+    let store = Arc::clone(catalog.store());
     let mut stream = Stream::create(catalog.clone()).await?;
     let (mut archiver, mut samples) = (Archiver::new(keep), Vec::new());
     let (stop, stopped) = std::sync::mpsc::channel();
@@ -107,7 +136,8 @@ async fn grow(runs: u64, interval: i64, keep: usize) -> Fallible<()> {
         let now = log.now.fetch_add(interval, Ordering::Relaxed);
         stream.run(done - 1, now).await?;
         if done.is_multiple_of(100) {
-            stream.maintain(now).await?;
+            stream.repack(now).await?;
+            stream.sweep(now).await?;
             archiver.pass(&catalog).await?;
             archive::sweep(&catalog, u64::MAX).await?;
         }
@@ -156,6 +186,10 @@ async fn main() -> Fallible<()> {
         |n: usize, default: &str| std::env::args().nth(n).unwrap_or_else(|| default.into());
     match argument(1, "1000000").as_str() {
         "restart" => restart(&argument(2, "")),
+        "busy" => {
+            let (tables, minutes) = (argument(2, "2000").parse()?, argument(3, "1920").parse()?);
+            Box::pin(busy::run(tables, minutes, argument(4, "1").parse()?)).await
+        }
         runs => {
             let interval = argument(2, "1").parse::<i64>()? * MINUTE_US;
             Box::pin(grow(runs.parse()?, interval, argument(3, "500").parse()?)).await

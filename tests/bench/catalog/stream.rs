@@ -2,9 +2,8 @@
 
 use lakewright_catalog::command::*;
 use lakewright_catalog::keyspace::Buckets;
-use lakewright_catalog::reads::manifests;
 use lakewright_catalog::records::*;
-use lakewright_catalog::{fold_due, repack_due, Catalog, Read as _};
+use lakewright_catalog::{levels, Catalog, Read as _};
 use lakewright_proto::*;
 use lakewright_storage::table::stored_schema::encode_schema;
 use lakewright_storage::table::{
@@ -13,22 +12,25 @@ use lakewright_storage::table::{
 
 use crate::{Fallible, DAY_US};
 
+/// The directory of all tables, which is as long as a real table's.
+pub const ROOT: &str = "silver/tenant_id=00000000-0000-0000-0000-000000000000/orders/bucket=0";
+
 pub struct Stream {
-    catalog: Catalog,
+    pub catalog: Catalog,
     pub tenant: TenantId,
-    connector: ConnectorId,
+    pub connector: ConnectorId,
     bronze: TableSpec,
     silver: TableId,
     row: Option<FileId>,
 }
 
-fn table(layer: Layer, name: &str, changes: Option<&str>) -> Fallible<TableSpec> {
+pub fn table(layer: Layer, name: &str, changes: Option<&str>) -> Fallible<TableSpec> {
     Ok(TableSpec {
         id: TableId::generate(),
         layer,
         name: name.into(),
         subject: name.into(),
-        root: "data".into(),
+        root: ROOT.into(),
         schema_ipc: encode_schema(&schemas::search_chunks())?,
         streams: vec!["orders".into()],
         changes: changes.map(str::to_owned),
@@ -38,11 +40,11 @@ fn table(layer: Layer, name: &str, changes: Option<&str>) -> Fallible<TableSpec>
     })
 }
 
-fn file(rows: u64, now: i64) -> DataFile {
+pub fn file(rows: u64, now: i64) -> DataFile {
     let id = FileId::generate();
     DataFile {
         id,
-        path: format!("data/{id}.parquet"),
+        path: format!("{ROOT}/{id}.parquet"),
         size: 2_000 + 100 * rows,
         rows,
         partition: (now / DAY_US).to_string(),
@@ -102,6 +104,25 @@ fn init(tenant_id: TenantId) -> Command {
     }
 }
 
+fn node() -> NodeRecord {
+    NodeRecord {
+        id: NodeId(1),
+        instance: "disk".into(),
+        name: "node".into(),
+        cluster_address: String::new(),
+        admin_address: String::new(),
+        flight_address: String::new(),
+        zone: String::new(),
+        labels: Default::default(),
+        version: String::new(),
+        level: levels::level(),
+        state: NodeState::Active,
+        since: 0,
+        joined_at: 0,
+        was_draining: false,
+    }
+}
+
 impl Stream {
     pub async fn create(catalog: Catalog) -> Fallible<Self> {
         let (tenant, id) = (TenantId::generate(), ConnectorId::generate());
@@ -131,13 +152,14 @@ impl Stream {
         let stream =
             Self { catalog, tenant, connector: id, bronze, silver: tables[0].id, row: None };
         stream.propose(init(tenant)).await?;
+        stream.propose(Command::PutNode(node())).await?;
         stream.propose(Command::CreateConnector { connector, secrets: Vec::new() }).await?;
         stream.propose(Command::PutPack(pack)).await?;
         stream.propose(Command::PinPack { tenant, hash: pack_hash(), tables }).await?;
         Ok(stream)
     }
 
-    async fn propose(&self, command: Command) -> Fallible<Reply> {
+    pub async fn propose(&self, command: Command) -> Fallible<Reply> {
         Ok(Box::pin(self.catalog.propose("node", command)).await?)
     }
 
@@ -196,32 +218,5 @@ impl Stream {
         })
         .await
         .map(drop)
-    }
-
-    /// Repacks, folds and forgets the files that are due.
-    pub async fn maintain(&self, now: i64) -> Fallible<()> {
-        let repacks = repack_due(&self.catalog.view(), &|_| true, now, usize::MAX)?;
-        for plan in repacks {
-            let mut output = file(plan.inputs.iter().map(|entry| entry.file.rows).sum(), now);
-            output.partition.clone_from(&plan.inputs[0].file.partition);
-            let inputs = plan.inputs.iter().map(|entry| entry.file.id).collect();
-            self.propose(Command::ReplaceBronze(ReplaceBronze {
-                table: plan.table,
-                inputs,
-                output,
-            }))
-            .await?;
-        }
-        let folds = fold_due(&self.catalog.view(), &|_| true, usize::MAX)?;
-        for plan in folds {
-            let (id, table, bucket) = (FileId::generate(), plan.table, plan.bucket);
-            let path = format!("tenant_id={}/{id}.manifest", self.tenant);
-            let (manifest, _) = manifests::encode(id, path, table, bucket, &plan.entries)?;
-            let files = plan.entries.iter().map(|entry| entry.file.id).collect();
-            self.propose(Command::FoldFiles { table, bucket, manifest, files }).await?;
-        }
-        let due = self.catalog.view().sweep_due(now, DAY_US)?;
-        let files = due.into_iter().map(|(at, id, _)| (at, id)).collect();
-        self.propose(Command::ForgetFiles { files }).await.map(drop)
     }
 }

@@ -74,6 +74,7 @@ fn node(dir: &std::path::Path, budget: usize, share: usize) -> Arc<Services> {
         held_until: None,
         clock_jump: None,
         exported_key: None,
+        expired_stamp: None,
         revised_from: None,
     };
     let catalog = Catalog::new(Arc::clone(&store), Arc::new(LocalProposer::new(store)));

@@ -314,7 +314,7 @@ async fn open(
 }
 
 /// Returns the objects referenced by the current version and the IDs of all known data files. Files
-/// in manifests are included only if written after `since`.
+/// in manifests and replaced files are included only if written after `since`.
 async fn names(
     catalog: &Catalog,
     store: &Store,
@@ -329,7 +329,6 @@ async fn names(
                 named.push(Missing::of_file(table, entry));
             }
         }
-        known.extend(view.all::<EndedFiles>()?.into_iter().map(|((.., id), _)| id));
         for ((table, ..), entry) in view.all::<DeletionVectors>()? {
             if entry.removed.is_none() {
                 named.push(Missing::new(table, entry.vector.path, entry.vector.size));
@@ -344,6 +343,16 @@ async fn names(
         folded.retain(|(_, manifest)| manifest.ended.is_none());
         (tables, folded)
     };
+    if since < i64::MAX {
+        let mut note = |(.., id): (TableId, u64, u32, FileId), entry: FileEntry| {
+            known.extend(written_at(&entry.file.path).is_some_and(|at| at >= since).then_some(id));
+        };
+        match catalog.each::<EndedFiles>(&(), &mut note) {
+            // The lost file of the archive is reported by itself.
+            Err(e) if e.is_lost() => catalog.each_resident::<EndedFiles>(&(), &mut note)?,
+            read => read?,
+        }
+    }
     for (_, manifest) in folded {
         let mut own = Missing::new(manifest.table, manifest.path.clone(), manifest.size);
         match manifests::load(store.inner().as_ref(), &manifest).await {

@@ -7,6 +7,7 @@ use lakewright_proto::{async_impl, Error, ErrorCode};
 use lakewright_raft::{Member, MetaLog, Outcome, Proposed, RaftMetaLog};
 use tokio::time::Instant;
 
+use super::forward::Forwarder;
 use super::peers::SharedPeers;
 use super::rounds::Rounds;
 
@@ -25,13 +26,15 @@ pub struct ClusterLog {
     id: u64,
     here: RaftMetaLog,
     peers: SharedPeers,
+    forwarder: Arc<Forwarder>,
     reads: Arc<Rounds<Result<u64, Error>>>,
 }
 
 impl ClusterLog {
     /// Creates a handle from the local log and peer connections.
     pub fn new(id: u64, here: RaftMetaLog, peers: SharedPeers) -> Self {
-        Self { id, here, peers, reads: Arc::default() }
+        let forwarder = Forwarder::new(Arc::clone(&peers));
+        Self { id, here, peers, forwarder, reads: Arc::default() }
     }
 
     /// Returns the leader's ID and address, if known.
@@ -102,7 +105,7 @@ impl MetaLog for ClusterLog {
                 Some((id, _)) if *id == self.id => {
                     Some(self.here.propose_local(command.clone()).await)
                 }
-                Some((_, address)) => Some(self.peers.propose(address, command.clone()).await),
+                Some((_, address)) => Some(self.forwarder.propose(address, command.clone()).await),
             };
             match proposed {
                 Some(Proposed::Done { reply, index }) => {

@@ -15,6 +15,7 @@
 pub mod barrier;
 pub mod catalog_state;
 pub mod clock;
+mod forward;
 pub mod fresh;
 pub mod health;
 pub mod heartbeat;

@@ -8,10 +8,10 @@ use std::time::Duration;
 use bytes::Bytes;
 use hyper_util::rt::TokioIo;
 use lakewright_api::cluster::peer_client::PeerClient;
-use lakewright_api::cluster::{self as pb, propose_answer, raft_call};
+use lakewright_api::cluster::{self as pb, raft_call};
 use lakewright_flight::exchange::PeerChannels;
 use lakewright_proto::{async_impl, Error, ErrorCode, NodeId};
-use lakewright_raft::{Call, Proposed, RaftMetaLog, RaftTransport, TransportError};
+use lakewright_raft::{Call, RaftMetaLog, RaftTransport, TransportError};
 use parking_lot::Mutex;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::TcpStream;
@@ -33,8 +33,6 @@ const CONNECT_WITHIN: Duration = Duration::from_secs(2);
 /// Keepalive interval and timeout. TCP alone recovers slowly from a partition, and half-open
 /// connections would hold resources meanwhile.
 pub const KEEP_ALIVE: Duration = Duration::from_secs(2);
-/// Timeout for a forwarded command, after which its outcome is unknown.
-const RESPONSE_TIMEOUT: Duration = Duration::from_secs(35);
 /// Timeout for small requests.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 
@@ -160,40 +158,6 @@ impl Peers {
         self.proof.stamp(metadata);
     }
 
-    /// Proposes a command to the node at `address`.
-    pub async fn propose(&self, address: &str, command: Vec<u8>) -> Proposed {
-        let lost = |why: String| {
-            let message = format!(
-                "the response to a catalog command sent to the leader at {address} was lost: {why}"
-            );
-            Proposed::Unknown(Error::new(ErrorCode::UnknownOutcome, message))
-        };
-        let mut client = match self.to(address) {
-            Ok(client) => client,
-            Err(e) => return Proposed::NotDone(e),
-        };
-        let pending = client.propose(pb::ProposeRequest { command: command.into() });
-        let answer = match tokio::time::timeout(RESPONSE_TIMEOUT, pending).await {
-            Ok(Ok(answer)) => answer.into_inner(),
-            Ok(Err(status)) => return lost(error_chain(&status)),
-            Err(_) => return lost(format!("timed out after {} s", RESPONSE_TIMEOUT.as_secs())),
-        };
-        let error = || {
-            rmp_serde::from_slice(&answer.error).unwrap_or_else(|_| {
-                Error::new(ErrorCode::Internal, "cannot decode the leader's error")
-            })
-        };
-        match answer.outcome() {
-            propose_answer::Outcome::Done => {
-                Proposed::Done { reply: answer.reply.to_vec(), index: answer.index }
-            }
-            propose_answer::Outcome::NotDone => Proposed::NotDone(error()),
-            propose_answer::Outcome::NotLeader => Proposed::NotLeader,
-            propose_answer::Outcome::Unknown => Proposed::Unknown(error()),
-            propose_answer::Outcome::Unspecified => lost("no outcome was specified".to_owned()),
-        }
-    }
-
     /// Requests the log position for a linearizable read from the leader at `address`.
     ///
     /// # Errors
@@ -232,7 +196,7 @@ pub async fn within<T>(
     }
 }
 
-fn error_chain(status: &Status) -> String {
+pub(super) fn error_chain(status: &Status) -> String {
     let mut text = status.message().to_owned();
     let mut cause = std::error::Error::source(status);
     while let Some(e) = cause {

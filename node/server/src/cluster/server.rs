@@ -4,11 +4,11 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::Arc;
 
 use lakewright_api::cluster::peer_server::{Peer, PeerServer};
-use lakewright_api::cluster::{self as pb, propose_answer, raft_call};
-use lakewright_catalog::{decode_command, Catalog};
+use lakewright_api::cluster::{self as pb, raft_call};
+use lakewright_catalog::Catalog;
 use lakewright_flight::exchange::ExchangeService;
 use lakewright_proto::{async_impl, Error, ErrorCode, NodeId};
-use lakewright_raft::{Call, Members, Proposed, RaftMetaLog, RaftNode, RaftPort};
+use lakewright_raft::{Call, Members, RaftMetaLog, RaftNode, RaftPort};
 use lakewright_storage::clock::now_us;
 use subtle::ConstantTimeEq as _;
 use tokio::net::TcpListener;
@@ -181,34 +181,7 @@ impl Peer for PeerService {
         request: Request<pb::ProposeRequest>,
     ) -> Result<Response<pb::ProposeAnswer>, Status> {
         self.check(&request)?;
-        let command = request.into_inner().command.to_vec();
-        let proposed = match decode_command(&command) {
-            Ok(_) => self.log.propose_local(command).await,
-            Err(e) => Proposed::NotDone(e.into()),
-        };
-        let (outcome, error) = match proposed {
-            Proposed::Done { reply, index } => {
-                let outcome = propose_answer::Outcome::Done as i32;
-                return Ok(Response::new(pb::ProposeAnswer {
-                    outcome,
-                    reply: reply.into(),
-                    index,
-                    ..Default::default()
-                }));
-            }
-            Proposed::NotLeader => (propose_answer::Outcome::NotLeader, None),
-            Proposed::NotDone(e) => (propose_answer::Outcome::NotDone, Some(e)),
-            Proposed::Unknown(e) => (propose_answer::Outcome::Unknown, Some(e)),
-        };
-        let error = error
-            .map(|e| rmp_serde::to_vec_named(&e))
-            .transpose()
-            .map_err(|e| Status::internal(e.to_string()))?;
-        Ok(Response::new(pb::ProposeAnswer {
-            outcome: outcome as i32,
-            error: error.unwrap_or_default().into(),
-            ..Default::default()
-        }))
+        Ok(Response::new(super::forward::serve(&self.log, request.into_inner()).await))
     }
 
     async fn read_index(

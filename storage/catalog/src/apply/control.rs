@@ -43,6 +43,7 @@ pub(super) fn cluster(tx: &mut Tx<'_>, command: &Command) -> Done {
                 held_until: None,
                 clock_jump: None,
                 exported_key: None,
+                expired_stamp: None,
                 revised_from: None,
             };
             tx.put_cluster(&record)?;

@@ -41,6 +41,7 @@ pub(super) mod quiet;
 mod quotas;
 mod rebuilds;
 mod repack;
+pub(super) mod responses;
 mod restore;
 mod revisions;
 mod rewind;
@@ -65,20 +66,12 @@ mod webhooks;
 
 pub use deletions::run_deletion_blocker;
 use lakewright_proto::ErrorCode;
-use lakewright_storage::error::{Result, StorageError};
-use sha2::{Digest, Sha256};
+use lakewright_storage::error::Result;
 
 use super::command::{Command, CommandResult, Envelope, Reply};
-use super::keyspace::{AnswerExpiry, Answers};
-use super::records::{Answer, CreatedObject};
 use super::state::store::{CatalogStore, Change, APPLIED_KEY, MEMBERSHIP_KEY};
 use super::state::transaction::{refuse, ApplyError, Tx};
 use super::state::view::Read;
-
-/// How long a retried command returns its original response, in microseconds.
-const RESPONSE_TTL_US: i64 = 24 * 3_600 * 1_000_000;
-/// Maximum expired responses deleted per log entry.
-const FORGET_PER_ENTRY: usize = 1_024;
 
 /// Encodes a command for the log.
 pub fn encode_command(envelope: &Envelope) -> Result<Vec<u8>> {
@@ -130,7 +123,7 @@ impl CatalogStore {
             clock::advance(&mut tx, proposed_at)?;
             answers.push(apply_one(&mut tx, bytes)?);
         }
-        expire_responses(&mut tx)?;
+        responses::expire(&mut tx)?;
         let mut bookkeeping: Vec<Change> = vec![(APPLIED_KEY.to_vec(), Some(applied.to_vec()))];
         if let Some(m) = membership {
             bookkeeping.push((MEMBERSHIP_KEY.to_vec(), Some(m.to_vec())));
@@ -150,17 +143,9 @@ impl CatalogStore {
 fn apply_one(tx: &mut Tx<'_>, bytes: &[u8]) -> Result<Vec<u8>> {
     // An unknown command is fatal, because other nodes may have applied it.
     let envelope = decode_command(bytes)?;
-    let content_hash = match envelope.request {
-        Some(mark) => mark,
-        None => Sha256::digest(super::codec::encode_value(&envelope.command)?).into(),
-    };
-    if let Some(first) = tx.get::<Answers>(&envelope.id)? {
-        if first.content_hash == content_hash {
-            return Ok(first.reply);
-        }
-        return super::codec::encode_value(&CommandResult::Err(super::propose::reused_id_error(
-            envelope.id,
-        )));
+    let slot = responses::Slot::of(&envelope)?;
+    if let Some(response) = slot.earlier(tx, envelope.id)? {
+        return Ok(response);
     }
     let mut changed = String::new();
     let applied = users::keep_administrator(tx, &envelope)
@@ -177,12 +162,7 @@ fn apply_one(tx: &mut Tx<'_>, bytes: &[u8]) -> Result<Vec<u8>> {
         }
         Err(ApplyError::Failed(e)) => return Err(e),
     };
-    let reply = super::codec::encode_value(&result)?;
-    // Store rejections too, so that a delayed duplicate cannot succeed later.
-    let made = (envelope.request.is_some() && result.is_ok())
-        .then(|| CreatedObject { id: envelope.command.created_id(), at: tx.now });
-    tx.put::<Answers>(&envelope.id, &Answer { content_hash, reply: reply.clone(), made })?;
-    tx.put::<AnswerExpiry>(&((tx.now + RESPONSE_TTL_US) as u64, envelope.id), &())?;
+    let reply = slot.store(tx, &envelope, &result)?;
     if envelope.command.is_audited() {
         audit::record(tx, &envelope, result.err(), changed)?;
     }
@@ -340,13 +320,4 @@ fn apply_command(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyError
             erasures::record_cleanup(tx, *tenant, *found, *objects, *bytes)
         }
     }
-}
-
-fn expire_responses(tx: &mut Tx<'_>) -> Result<(), StorageError> {
-    for (key, ()) in tx.expired_answers(FORGET_PER_ENTRY)? {
-        tx.remove::<Answers>(&key.1);
-        tx.remove::<AnswerExpiry>(&key);
-    }
-    tx.accept();
-    Ok(())
 }

@@ -412,12 +412,20 @@ pub(super) fn forget_files(tx: &mut Tx<'_>, files: &[(u64, FileId)]) -> Result<R
     Ok(Reply::Done)
 }
 
+/// An archived entry needs no removal, because only versions before the oldest readable one see it.
+fn remove_resident<S: KeySpace>(tx: &mut Tx<'_>, key: &S::Key) -> Result<(), ApplyError> {
+    if tx.has::<S>(key)? {
+        tx.remove::<S>(key);
+    }
+    Ok(())
+}
+
 /// Removes a dropped object's records and returns the first version that excludes it.
 fn forget(tx: &mut Tx<'_>, id: FileId, dropped: &DroppedFile) -> Result<u64, ApplyError> {
     let (table, bucket) = (dropped.table, dropped.bucket);
     if let Some((file, version)) = dropped.vector {
         if dropped.ended > 0 {
-            tx.remove::<EndedVectors>(&(table, dropped.ended, file, version));
+            remove_resident::<EndedVectors>(tx, &(table, dropped.ended, file, version))?;
             return Ok(dropped.ended);
         }
         // This vector was retired before `EndedVectors` existed.
@@ -427,7 +435,7 @@ fn forget(tx: &mut Tx<'_>, id: FileId, dropped: &DroppedFile) -> Result<u64, App
         return Ok(ended);
     }
     if dropped.ended > 0 {
-        tx.remove::<EndedFiles>(&(table, dropped.ended, bucket, id));
+        remove_resident::<EndedFiles>(tx, &(table, dropped.ended, bucket, id))?;
         return Ok(dropped.ended);
     }
     let key = (table, bucket, id);

@@ -1,4 +1,4 @@
-//! The archive: old runs and commit records in Parquet files in the lake.
+//! The archive: old runs, commit records and entries of replaced files, in Parquet files in the lake.
 //!
 //! Each file holds a key range of one group, such as a tenant's runs, and ranges never overlap. A
 //! view reads the *resident* records, which are in the catalog itself, and then the files. A record
@@ -6,6 +6,7 @@
 
 mod plan;
 mod recall;
+mod replaced;
 mod runs;
 mod write;
 

@@ -9,7 +9,7 @@ use bytes::Bytes;
 use lakewright_storage::error::Result;
 use xxhash_rust::xxh3::xxh3_64;
 
-use super::{ArchiveStep, RawKey};
+use super::{replaced, ArchiveStep, RawKey};
 use crate::codec::{below, end_of};
 use crate::keyspace::*;
 use crate::reads::lake::operations::transaction_of;
@@ -47,6 +47,9 @@ pub(super) fn due(store: &CatalogStore, group: &[u8], keep: usize) -> Result<Vec
             return Ok(Vec::new());
         };
         to = below(key);
+    }
+    if group[0] == Dropped::PREFIX {
+        to = to.min(replaced::last_settled(&store.view())?);
     }
     let (mut from, mut due) = (group.to_vec(), Vec::new());
     let mut newest = HashMap::new();
@@ -134,6 +137,8 @@ pub(super) fn build(
     for key in &step.purged {
         records.remove(&key[..]);
     }
+    let oldest = replaced::oldest_readable(&store.view())?;
+    records.retain(|key, _| !replaced::has_expired(key, oldest));
     // A deleted record can lie in a file's range without ever having been archived.
     if moved.is_empty() && records.len() == before {
         step.added.clone_from(&step.replaced);
@@ -176,6 +181,8 @@ fn is_in_use(view: &View<'_>, key: &[u8], value: &[u8]) -> Result<bool> {
             }
             false
         }
+        // These runs are deleted as soon as nothing needs them, in any order.
+        Dropped::PREFIX => view.get::<ReplacedRuns>(&Dropped::decode_key(key)?)?.is_some(),
         Replays::PREFIX => view.get::<BronzeCommits>(&Replays::decode_key(key)?.1)?.is_some(),
         Operations::PREFIX => {
             let table = view.get::<TableIds>(&Operations::decode_key(key)?.0)?;

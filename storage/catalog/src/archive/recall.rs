@@ -9,9 +9,9 @@ use super::{RawKey, Recalled};
 use crate::command::{
     Command, Deletion, Envelope, Expired, LifecycleCommand, QuotedValue, SubjectCommand,
 };
-use crate::keyspace::{Files, KeySpace as _, Offsets, OperationRuns, PastRuns, Runs};
+use crate::keyspace::{Dropped, Files, KeySpace as _, Offsets, OperationRuns, PastRuns, Runs};
 use crate::reads::erasable::{remaining_keys, remaining_table_keys};
-use crate::records::FileRange;
+use crate::records::{DroppedFile, FileRange};
 use crate::{CatalogStore, Read as _, View};
 
 impl Recalled {
@@ -39,6 +39,10 @@ impl CatalogStore {
                 let mut run = Runs::decode(&value)?;
                 run.error.iter_mut().chain(&mut run.gaps).for_each(String::clear);
                 value = Runs::encode(&run)?;
+            } else if key[0] == Dropped::PREFIX {
+                // The paths of a whole sweep could exceed the size of a command.
+                let dropped = DroppedFile { path: String::new(), ..Dropped::decode(&value)? };
+                value = Dropped::encode(&dropped)?;
             }
             records.push((key.into(), value.into()));
         }
@@ -73,6 +77,16 @@ fn keys_read(view: &View<'_>, command: &Command) -> Result<Vec<Vec<u8>>> {
                 _ => None,
             });
             runs.flat_map(either).collect()
+        }
+        Command::ForgetFiles { files } => {
+            // A resident record that is archived meanwhile stays for the next sweep.
+            let mut archived = Vec::new();
+            for key in files.iter().map(Dropped::key) {
+                if view.resident().raw(&key)?.is_none() {
+                    archived.push(key);
+                }
+            }
+            archived
         }
         Command::ReplaceBronze(repack) => boundaries(view, repack.table, &repack.inputs)?,
         Command::Lifecycle(LifecycleCommand::Expire(step)) => match &step.what {

@@ -9,12 +9,13 @@ use lakewright_proto::{boxed, Error, ErrorCode, Feature, FileId, TenantId};
 use lakewright_storage::error::Result;
 
 use super::plan::{self, Built};
-use super::{path, ArchiveCommand, RawKey, ROOT};
+use super::{path, replaced, ArchiveCommand, ArchiveStep, RawKey, ROOT};
 use crate::codec::end_of;
 use crate::command::Command;
 use crate::keyspace::{prefix_key, ArchiveFiles, PastRuns, ReplacedArchiveFiles, Runs};
 use crate::records::ArchiveReplacement;
 use crate::state::archive::files::{weight, MAX_WEIGHT};
+use crate::state::archive::spaces;
 use crate::{is_orphan, Catalog, CatalogStore, ProposeError, Read as _, LATE_US};
 
 /// The conflicts after which a purge gives up.
@@ -31,7 +32,7 @@ pub struct Archiver {
 
 impl Archiver {
     /// Creates an archiver that leaves `keep` records of each group resident. Its first pass
-    /// examines every group, and later passes only those that have grown.
+    /// examines every group and discards expired files. Later ones examine the groups that have grown.
     pub fn new(keep: usize) -> Self {
         Self { keep: keep.max(1), pending: None }
     }
@@ -44,7 +45,10 @@ impl Archiver {
         }
         let mut groups = match self.pending.take() {
             Some(groups) => groups,
-            None => blocking(catalog, plan::groups).await?.into_iter().collect(),
+            None => {
+                discard_expired(catalog).await?;
+                blocking(catalog, plan::groups).await?.into_iter().collect()
+            }
         };
         let batch = self.keep.div_ceil(2).min(1_024);
         catalog.store().archive.writes.lock().retain(|group, writes| {
@@ -69,6 +73,9 @@ impl Archiver {
     }
 
     async fn archive(&self, catalog: &Catalog, group: &[u8], batch: usize) -> Result<usize, Error> {
+        if !catalog.supports(spaces::feature(group[0]))? {
+            return Ok(0);
+        }
         let mut moved = 0;
         loop {
             let (group, keep) = (group.to_vec(), self.keep);
@@ -85,6 +92,14 @@ impl Archiver {
             }
         }
     }
+}
+
+async fn discard_expired(catalog: &Catalog) -> Result<(), Error> {
+    for files in blocking(catalog, replaced::expired_files).await?.chunks(FORGET_BATCH) {
+        let step = ArchiveStep { replaced: files.to_vec(), ..ArchiveStep::default() };
+        commit(catalog, (step, Vec::new())).await?;
+    }
+    Ok(())
 }
 
 async fn blocking<T: Send + 'static>(

@@ -11,6 +11,7 @@ use crate::records::{
     AccountDetail, Alert, Delivery, ProviderOptions, Role, TokenKind, User, WebhookFormat,
     CONDITIONS, KEY_EXPORTED, KEY_NOT_EXPORTED, POLICY_BROKEN, POLICY_RESTORED,
 };
+use crate::state::archive::spaces;
 
 impl Command {
     /// Returns the newest feature that the command uses, which every node must support. A field
@@ -121,9 +122,11 @@ impl Command {
             Self::Subject(c) => subject(c),
             Self::Rewrite(c) => rewrite(c),
             Self::Damage(c) => damage(c),
-            Self::Archive(ArchiveCommand::Step(..) | ArchiveCommand::Forget(..)) => {
-                Feature::Archive
+            Self::Archive(ArchiveCommand::Step(step)) => {
+                let spaces = step.added.iter().filter_map(|file| file.first.first().copied());
+                spaces.map(spaces::feature).fold(Feature::Archive, Feature::max)
             }
+            Self::Archive(ArchiveCommand::Forget(..)) => Feature::Archive,
 
             Self::Reseal(c) => Feature::Resealing.max(Feature::DiscardedSecrets.when(c.discards)),
             Self::NoteKeyExport(_) => Feature::KeyExports,

@@ -24,6 +24,10 @@ pub struct Envelope {
     /// The old records that the command needs, from level 14 on. They are added when it is proposed.
     #[serde(default, skip_serializing_if = "Recalled::is_empty")]
     pub recalled: Recalled,
+    /// The catalog version that a node had reached before it first proposed its own command. Such
+    /// a command can be retried only for minutes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stamp: Option<u64>,
 }
 
 impl Envelope {
@@ -35,12 +39,16 @@ impl Envelope {
             request: None,
             command,
             recalled: Recalled::default(),
+            stamp: None,
         }
     }
 
     /// The feature that every node must support before this may be proposed.
     pub fn feature(&self) -> Feature {
-        self.command.feature().max(Feature::RequestFingerprints.when(self.request.is_some()))
+        self.command
+            .feature()
+            .max(Feature::RequestFingerprints.when(self.request.is_some()))
+            .max(Feature::ExpiringCommands.when(self.stamp.is_some()))
     }
 }
 

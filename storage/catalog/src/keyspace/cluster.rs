@@ -78,6 +78,12 @@ spaces! {
         since: Base, wakes: Nobody, owner: cluster(), times: None,
     }
 
+    /// Responses to nodes' own commands, by stamp and command ID.
+    RecentAnswers = 0x7f "recent_answers": (u64, CommandId) => RecentAnswer {
+        since: ExpiringCommands, wakes: Nobody, owner: cluster(),
+        times: Some(|t, _, v| t.past([&mut v.at])),
+    }
+
     /// Responses by expiry time.
     AnswerExpiry = 0x71 "answer_expiry": (u64, CommandId) => () {
         since: Base, wakes: Nobody, owner: cluster(),

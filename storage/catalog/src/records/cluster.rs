@@ -43,6 +43,9 @@ pub struct ClusterRecord {
     /// Fingerprint of the last key of which an operator has shown a copy.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub exported_key: Option<String>,
+    /// The highest stamp of a command whose response has been forgotten.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub expired_stamp: Option<u64>,
 }
 
 impl ClusterRecord {
@@ -91,6 +94,16 @@ pub struct Answer {
     /// The created object, for a successful request with a fingerprint.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub made: Option<CreatedObject>,
+}
+
+/// The response to a stamped command.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RecentAnswer {
+    /// Catalog time in microseconds since 1970.
+    pub at: i64,
+    /// The encoded reply.
+    #[serde(with = "serde_bytes_vec")]
+    pub reply: Vec<u8>,
 }
 
 /// The object that a request created.

@@ -44,9 +44,9 @@ pub use bookmark::{Bookmark, BookmarkKey, Watch, WatchState};
 pub use clock::{ClockJump, CLOCK_JUMPED, CLOCK_SETTLED};
 pub(crate) use cluster::serde_bytes_vec as bytes;
 pub use cluster::{
-    Alert, Answer, AuditEntry, ClusterRecord, CreatedObject, RingKey, SealedSecret, BACKUP_NEW,
-    BACKUP_OLD, CLOCK_AGREES, CLOCK_DIFFERS, CONDITIONS, KEY_EXPORTED, KEY_NOT_EXPORTED, LAKE,
-    LAKE_AVAILABLE, LAKE_UNAVAILABLE, SOURCE_GAP,
+    Alert, Answer, AuditEntry, ClusterRecord, CreatedObject, RecentAnswer, RingKey, SealedSecret,
+    BACKUP_NEW, BACKUP_OLD, CLOCK_AGREES, CLOCK_DIFFERS, CONDITIONS, KEY_EXPORTED,
+    KEY_NOT_EXPORTED, LAKE, LAKE_AVAILABLE, LAKE_UNAVAILABLE, SOURCE_GAP,
 };
 pub use control::{
     Connector, ConnectorStatus, Erasure, Pack, PackFile, Role, ScramKeys, Status, Tenant, Token,

@@ -120,6 +120,39 @@ impl Twins {
         }
     }
 
+    /// Replaces a deletion vector and a file 40 times, and returns the version after each time.
+    fn replace_files(&mut self) -> Vec<u64> {
+        let w = &mut self.plain;
+        let (run, shard) = w.start_run();
+        let commit = w.bronze(shard, ShardEpoch(0), run, 0, 100, 0);
+        w.done(Command::CommitBronze(commit));
+        let merge = w.merge(ShardEpoch(0)).unwrap();
+        let first = merge.delta.added[0].id;
+        w.done(Command::CommitSilver(merge));
+        let versions = (1..=40).map(|n| {
+            let (lookups, build) = (w.lookups(ShardEpoch(0), first), w.gold(100, n, n));
+            w.done(Command::CommitLookups(lookups));
+            w.done(Command::CommitGold(build));
+            w.store.clock().unwrap().1
+        });
+        let versions = versions.collect();
+        self.wait(crate::LATE_US);
+        versions
+    }
+
+    fn wait(&mut self, us: i64) {
+        self.plain.now += us;
+        self.plain.done(Command::Tick);
+        self.archive(1);
+    }
+
+    /// Returns the number of archive files that hold the entries of replaced files.
+    fn files_of_replaced(&self) -> usize {
+        let spaces = [Dropped::PREFIX, EndedFiles::PREFIX, EndedVectors::PREFIX];
+        let files = self.catalog.view().all::<ArchiveFiles>().unwrap();
+        files.iter().filter(|(last, _)| spaces.contains(&last[0])).count()
+    }
+
     fn objects(&self) -> Vec<std::path::PathBuf> {
         let found = std::fs::read_dir(self.lake.path().join(archive::ROOT));
         found.into_iter().flatten().map(|entry| entry.unwrap().path()).collect()
@@ -198,6 +231,62 @@ fn a_deleted_tenant_leaves_the_archive_with_the_last_backup() {
     assert!(stored > 0 && t.objects().len() == stored);
     t.runtime.block_on(archive::sweep(&t.catalog, u64::MAX)).unwrap();
     assert!(t.objects().is_empty());
+}
+
+#[test]
+fn replaced_entries_leave_the_catalog_and_then_the_archive() {
+    let mut t = Twins::new(0);
+    let versions = t.replace_files();
+    t.compare();
+    for space in [Dropped::PREFIX, EndedFiles::PREFIX, EndedVectors::PREFIX] {
+        assert_eq!(t.catalog.view().resident().raw_scan(&[space]).unwrap().len(), 1);
+    }
+    let read = |view: crate::View<'_>| {
+        let oldest = view.cluster().unwrap().unwrap().oldest_readable;
+        let mut seen = Vec::new();
+        for (table, _) in view.all::<TableIds>().unwrap() {
+            for &version in versions.iter().filter(|version| **version >= oldest) {
+                let vectors = view.vectors_at(table, version).unwrap();
+                seen.push((view.files_seen_at(table, version).unwrap(), vectors));
+            }
+        }
+        (oldest, seen, view.all::<Dropped>().unwrap())
+    };
+    let due = t.catalog.view().sweep_due(i64::MAX, 0).unwrap();
+    for part in due.chunks(25) {
+        assert!(t.files_of_replaced() > 0);
+        let files = part.iter().map(|(at, id, _)| (*at, *id)).collect();
+        t.plain.done(Command::ForgetFiles { files });
+        t.follow();
+        assert_eq!(read(t.catalog.view()), read(t.plain.store.view()));
+        t.archive(1);
+        assert_eq!(read(t.catalog.view()), read(t.plain.store.view()));
+    }
+    assert_eq!(t.files_of_replaced(), 0);
+    assert!(t.catalog.view().all::<StaleRecords>().unwrap().is_empty());
+}
+
+#[test]
+fn replaced_entries_stay_until_every_node_is_upgraded() {
+    let mut t = Twins::new(0);
+    let level = Feature::ExpiringCommands.level();
+    t.plain.done(Command::PutNode(NodeRecord { level: level - 1, ..a_node(1) }));
+    t.replace_files();
+    assert_eq!(t.files_of_replaced(), 0);
+    t.plain.done(Command::PutNode(NodeRecord { level, ..a_node(1) }));
+    t.archive(1);
+    assert!(t.files_of_replaced() > 0);
+}
+
+#[test]
+fn a_lost_file_stops_the_sweep_only_until_it_is_overdue() {
+    let mut t = Twins::new(0);
+    t.replace_files();
+    t.objects().iter().for_each(|path| std::fs::remove_file(path).unwrap());
+    t.wait(time::DAY_US);
+    assert_eq!(t.catalog.view().sweep_due(i64::MAX, 0).unwrap_err().code(), ErrorCode::DataLoss);
+    t.wait(time::DAY_US);
+    assert_eq!(t.catalog.view().sweep_due(i64::MAX, 0).unwrap().len(), 1);
 }
 
 #[test]

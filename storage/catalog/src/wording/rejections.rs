@@ -37,7 +37,8 @@ impl Rejection {
         error.is(ALL[self as usize].0)
     }
 
-    fn stored(self, arguments: &[&dyn Display]) -> Error {
+    /// Returns the error as it is stored.
+    pub(crate) fn stored(self, arguments: &[&dyn Display]) -> Error {
         let (name, code, text) = ALL[self as usize];
         debug_assert_eq!(text.matches("{}").count(), arguments.len(), "{name}");
         Error::new(code, "").because(name, arguments)
@@ -104,6 +105,8 @@ rejections! {
         "this is the cluster's own lake; to make a clone, copy it to another path or bucket";
     ShardAdvanced: Conflict,
         "shard {} has committed more files; compare them again";
+    CommandExpired: UnknownOutcome,
+        "the command reached the catalog too late";
     ArchiveChanged: Conflict,
         "the records changed while they were archived; retry";
     ReadChanged: Conflict,

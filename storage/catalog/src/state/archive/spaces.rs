@@ -14,16 +14,25 @@ use crate::state::store::Pair;
 /// Returns the length of the key prefix that identifies a group, if the space is archived.
 pub(crate) fn group_length(space: u8) -> Option<usize> {
     match space {
-        BronzeCommits::PREFIX => Some(1),
+        BronzeCommits::PREFIX | Dropped::PREFIX => Some(1),
         // By shard.
         Offsets::PREFIX | Packed::PREFIX | Replays::PREFIX => Some(9),
         // By tenant.
         Runs::PREFIX | PastRuns::PREFIX | OperationRuns::PREFIX => Some(17),
         // By table.
         Operations::PREFIX | TableEvents::PREFIX => Some(17),
+        EndedFiles::PREFIX | EndedVectors::PREFIX => Some(17),
         // By table and bucket.
         SilverCommits::PREFIX | LookupCommits::PREFIX => Some(21),
         _ => None,
+    }
+}
+
+/// Returns the feature from which a space is archived.
+pub(crate) fn feature(space: u8) -> Feature {
+    match space {
+        Dropped::PREFIX | EndedFiles::PREFIX | EndedVectors::PREFIX => Feature::ExpiringCommands,
+        _ => Feature::Archive,
     }
 }
 
