@@ -14,7 +14,7 @@ use lakewright_actors::supervision::root::{work_of, Work};
 use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::Nodes;
 use lakewright_catalog::records::{NodeRecord, NodeState};
-use lakewright_catalog::Read as _;
+use lakewright_catalog::{Read as _, View};
 use lakewright_proto::{boxed, ConnectorId, Error, NodeId, TenantId};
 use lakewright_raft::RaftNode;
 use tokio_util::sync::CancellationToken;
@@ -24,7 +24,7 @@ use super::damping::Damping;
 use super::plan::voters::Selection;
 use super::{health, key_export, plan};
 use crate::cluster::health::avoided;
-use crate::cluster::heartbeat::Beat;
+use crate::cluster::heartbeat::{Beat, HeartbeatHistory};
 use crate::cluster::links::Links;
 use crate::platform::metric_names::CLUSTER_UNPLACED;
 
@@ -58,12 +58,8 @@ pub async fn watch(services: Arc<Services>, links: Links, stop: CancellationToke
         changed.borrow_and_update();
         if !members.leads() {
             beats.clear();
-            duties.ended.clear();
             let leader = links.here.leader_id().map(NodeId).filter(|id| *id != services.node);
-            duties.seen.follow(leader.zip(Instant::now().checked_sub(links.here.without_leader())));
-            duties.unplaced.clear();
-            duties.agreement = Agreement::default();
-            duties.damping = Damping::default();
+            duties.follow(leader.zip(Instant::now().checked_sub(links.here.without_leader())));
             metrics::gauge!(CLUSTER_UNPLACED).set(0);
             continue;
         }
@@ -98,7 +94,7 @@ async fn step_down(links: &Links, successors: &BTreeSet<u64>, reason: &str) {
 
 /// State kept between reconciliation passes.
 #[derive(Default)]
-struct Duties {
+pub(in crate::cluster) struct Duties {
     work: ByTenant<Vec<Work>>,
     seen: plan::NodeChanges,
     /// Dead or removed nodes whose replays have been ended.
@@ -110,6 +106,56 @@ struct Duties {
 }
 
 impl Duties {
+    /// Resets the state while this node is not the leader. `contact` is `None` in an election.
+    pub fn follow(&mut self, contact: Option<(NodeId, Instant)>) {
+        self.ended.clear();
+        self.seen.follow(contact);
+        self.unplaced.clear();
+        self.agreement = Agreement::default();
+        self.damping = Damping::default();
+    }
+
+    /// Returns the commands that declare nodes dead or alive.
+    pub fn state_changes(
+        &mut self,
+        nodes: &[NodeRecord],
+        heard: &HeartbeatHistory,
+        voters: &BTreeSet<u64>,
+        now: Instant,
+    ) -> Vec<Command> {
+        self.seen.observe(nodes, now);
+        let change = |(node, state): (NodeId, NodeState)| {
+            tracing::warn!(%node, ?state, "changing node state");
+            Command::SetNodeState { node, state }
+        };
+        plan::states(nodes, &self.seen, heard, voters, now).into_iter().map(change).collect()
+    }
+
+    /// Returns the commands that move work.
+    pub fn assignments(
+        &mut self,
+        view: &View<'_>,
+        nodes: &[NodeRecord],
+        heard: &HashMap<u64, Beat>,
+        now: Instant,
+    ) -> Result<Vec<Command>, Error> {
+        self.work.refresh(view, |view, id, _| work_of(view, id))?;
+        let solution = self.place(nodes, heard, now);
+        self.publish_unplaced(&solution);
+        let assign = |moves: &[(UnitId, NodeId)]| {
+            let (mut shards, mut buckets) = (Vec::new(), Vec::new());
+            for (unit, node) in moves {
+                match unit {
+                    UnitId::Shard(shard) => shards.push((*shard, *node)),
+                    UnitId::Bucket(table, bucket) => buckets.push((*table, *bucket, *node)),
+                }
+            }
+            tracing::info!(shards = shards.len(), buckets = buckets.len(), "reassigning work");
+            Command::Assign { shards, buckets }
+        };
+        Ok(solution.moves.chunks(BATCH).map(assign).collect())
+    }
+
     /// Computes one round of moves.
     fn place(
         &mut self,
@@ -170,14 +216,9 @@ async fn oversee_once(
         (all, nodes)
     };
     let now = Instant::now();
-    duties.seen.observe(&nodes, now);
-    let states = plan::states(&nodes, &duties.seen, &heard, &members.voters(), now);
-    for (node, state) in &states {
-        tracing::warn!(%node, ?state, "changing node state");
-        services
-            .catalog
-            .propose("leader", Command::SetNodeState { node: *node, state: *state })
-            .await?;
+    let states = duties.state_changes(&nodes, &heard, &members.voters(), now);
+    for change in &states {
+        services.catalog.propose("leader", change.clone()).await?;
     }
     let gone = |n: &&NodeRecord| matches!(n.state, NodeState::Dead | NodeState::Left);
     duties.ended.retain(|id| all.iter().filter(gone).any(|n| n.id == *id));
@@ -202,22 +243,9 @@ async fn oversee_once(
         // The next pass sees the new states and reassigns the work.
         return Ok(());
     }
-    duties
-        .work
-        .refresh(&services.catalog.view(), |view, id, _| work_of(view, id))
-        .map_err(Error::from)?;
-    let solution = duties.place(&nodes, &heard.beats, now);
-    duties.publish_unplaced(&solution);
-    for moves in solution.moves.chunks(BATCH) {
-        let (mut shards, mut buckets) = (Vec::new(), Vec::new());
-        for (unit, node) in moves {
-            match unit {
-                UnitId::Shard(shard) => shards.push((*shard, *node)),
-                UnitId::Bucket(table, bucket) => buckets.push((*table, *bucket, *node)),
-            }
-        }
-        tracing::info!(shards = shards.len(), buckets = buckets.len(), "reassigning work");
-        services.catalog.propose("leader", Command::Assign { shards, buckets }).await?;
+    let assignments = duties.assignments(&services.catalog.view(), &nodes, &heard.beats, now)?;
+    for assignment in assignments {
+        services.catalog.propose("leader", assignment).await?;
     }
     key_export::report(services, &links.health).await
 }
