@@ -16,7 +16,6 @@ MANUAL = ROOT / "docs" / "operations" / "cluster.md"
 PORTS = {"console": "7400", "admin": "7401", "flight": "7402", "postgres": "8432"}
 # The delay in each direction. It exceeds the time between two calls of a test.
 LAG_MS = 60
-LAGGING_NODE = 3
 
 Addresses = dict[str, str]
 
@@ -123,7 +122,7 @@ class BalancedCluster(Cluster):
         own, *listeners = free_addresses(1 + len(self.nodes))
         for node, addresses in zip(self.nodes, listeners, strict=True):
             node.settings += [f"{name}.listen={address}" for name, address in addresses.items()]
-        self.lag_ms = lag_ms
+        self.lag_ms, self.lagging = lag_ms, self.nodes[-1]
         self.balancer = Balancer(self.dir, own, listeners, certificates)
         self.front = Front(self, own)
 
@@ -138,19 +137,45 @@ class BalancedCluster(Cluster):
         self.close()
 
     def start(self) -> Self:
-        super().start()
+        """Forms the cluster, or starts all nodes again after `kill`."""
+        first, *others = self.nodes
+        if first.starts:
+            self.lag(0)
+            starting = self.nodes
+        else:
+            first.start()
+            starting = others
+            for node in others:
+                token = first.json("cluster", "token")["token"]
+                join = f"cluster.join={self.addresses[first.id]}"
+                node.settings += [join, f"cluster.join_token={token}"]
+        for node in starting:
+            node.start(wait=False)
+        for node in starting:
+            assert node.is_up(120), self.tails()
+        for node in others:
+            (node.data / "admin.token").write_text(self.admin())
+        self.ready(len(self.nodes), seconds=120)
+        leader = wait_until("there is a leader", self.leader)
+        self.lagging = next(node for node in reversed(self.nodes) if node is not leader)
         self.lag(self.lag_ms)
         self.balancer.start()
         self.balancer.wait_for(len(self.nodes))
         return self
 
     def lag(self, milliseconds: int) -> None:
-        """Delays the calls of the other nodes to the last one, which include replication."""
+        """Delays the calls of the other nodes to `lagging`, which include replication."""
         for node in self.nodes:
-            if node.id != LAGGING_NODE:
-                self.proxy.tell(f"delay {node.id}-{LAGGING_NODE} {milliseconds}")
+            if node is not self.lagging:
+                self.proxy.tell(f"delay {node.id}-{self.lagging.id} {milliseconds}")
 
-    def close(self) -> None:
+    def kill(self) -> None:
         self.front.disconnect()
         self.balancer.stop()
+        for node in self.nodes:
+            if node.starts:
+                node.kill()
+
+    def close(self) -> None:
+        self.kill()
         super().close()

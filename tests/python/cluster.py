@@ -9,6 +9,8 @@ class Cluster:
     """`nodes[0]` founds it, the others join. With `faulty` every way from one node to another is a link of a proxy, named "1-2".
     `hosts`: addresses of the nodes where each has one."""
 
+    node_type = Node
+
     def __init__(self, directory, size=3, settings=(), faulty=False, binary=None, storage=None, hosts=None):
         self.dir = pathlib.Path(directory)
         self.source = self.dir / "source"
@@ -26,7 +28,7 @@ class Cluster:
 
     def _node(self, i, extra=()):
         routes = ",".join(f"{self.addresses[b]}={self.proxy.addresses[f'{i}-{b}']}" for b in self.addresses if b != i) if self.proxy else ""
-        node = Node(self.dir / f"n{i}", binary=self.binary, settings=[
+        node = self.node_type(self.dir / f"n{i}", binary=self.binary, settings=[
             f"node.id={i}", f"cluster.listen={self.addresses[i]}", *([f"cluster.routes={routes}"] if routes else []),
             f"sources.directories={self.dir}", *self.storage, *self.settings, *extra])
         node.id, node.lake, node.source, node.token = i, self.lake, self.source, self.token

@@ -4,6 +4,7 @@ from collections.abc import Iterator
 
 import pytest
 
+import cluster_mode
 import lake
 import servers
 from embeddings import Meanings
@@ -28,10 +29,17 @@ def shared_node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
         yield node
 
 
+@pytest.fixture(scope="session")
+def session_node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
+    with Node(tmp_path_factory.mktemp("session"), SETTINGS) as node:
+        yield node
+
+
 @pytest.fixture
-def own_tenant(shared_node: Node) -> Node:
-    """The module's node, with a new tenant and source directory."""
-    node = shared_node
+def own_tenant(request: pytest.FixtureRequest) -> Node:
+    """The module's node, with a new tenant and source directory. Modules share a cluster, which starts slowly."""
+    is_shared = cluster_mode.is_enabled(request.config.option) and not hasattr(request.module, "shared_node")
+    node = request.getfixturevalue("session_node" if is_shared else "shared_node")
     node.slug = f"tenant{next(TENANTS)}"
     node.token = node.tenant(node.slug)
     node.source = node.dir / node.slug / "source"

@@ -1,5 +1,5 @@
 """A real node for tests: start, kill, restart, drive with the CLI, query through ADBC."""
-import json, os, pathlib, random, shutil, signal, socket, subprocess, time
+import collections, fcntl, functools, json, os, pathlib, random, shutil, signal, socket, subprocess, tempfile, time
 from typing import Self
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
@@ -14,13 +14,33 @@ PYTHON = ROOT / ".venv" / "bin" / "python"
 POLL_PRECISION = 1 / 8
 
 
+_reserved_ports: collections.deque[int] = collections.deque()
+
+
+@functools.cache
+def _port_locks() -> int:
+    return os.open(pathlib.Path(tempfile.gettempdir(), f"lakewright-ports-{os.getuid()}"), os.O_CREAT | os.O_RDWR, 0o600)
+
+
+def _reserve(port: int) -> None:
+    """Keeps other tests from choosing a port before its server listens, or raises OSError. Each port is one byte of a lock file."""
+    if port in _reserved_ports:
+        raise OSError(f"port {port} is reserved")
+    fcntl.lockf(_port_locks(), fcntl.LOCK_EX | fcntl.LOCK_NB, 1, port)
+    _reserved_ports.append(port)
+    if len(_reserved_ports) > 200:
+        fcntl.lockf(_port_locks(), fcntl.LOCK_UN, 1, _reserved_ports.popleft())
+
+
 def free_ports(n):
     """Ports that nobody listens on now, below those that the system gives to connections: one of these would take them meanwhile."""
     sockets = []
     while len(sockets) < n:
         s = socket.socket()
         try:
-            s.bind(("127.0.0.1", random.randrange(12_000, 32_000)))
+            port = random.randrange(12_000, 32_000)
+            _reserve(port)
+            s.bind(("127.0.0.1", port))
             sockets.append(s)
         except OSError:
             s.close()
@@ -72,6 +92,7 @@ class Node:
         self.source = self.dir / "source"
         self.source.mkdir(parents=True, exist_ok=True)
         self.settings = list(settings)
+        self.overrides = []  # settings that take precedence
         if lake:  # tables outlive the data directory
             self.lake = pathlib.Path(lake)
             self.settings.append(f"storage.url=file://{self.lake}")
@@ -110,7 +131,7 @@ class Node:
     def configured(self):
         """The node's settings as flags."""
         listens = [f"{name}.listen={self.host}:0" for name in ("admin", "flight", "metrics", "cluster")]
-        settings = [f"node.data_dir={self.data}", *listens, f"sources.directories={self.dir}", "sources.private_endpoints=true", *self.settings]
+        settings = [f"node.data_dir={self.data}", *listens, f"sources.directories={self.dir}", "sources.private_endpoints=true", *self.settings, *self.overrides]
         return [flag for s in settings for flag in ("--set", s)]
 
     def is_up(self, seconds=60):

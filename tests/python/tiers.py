@@ -286,7 +286,7 @@ def matching(patterns: Iterable[str], tests: set[str], is_complete: bool) -> set
         matches = {test for test in tests if re.match(start, test)}
         if is_complete and not matches:
             raise pytest.UsageError(
-                f"the pattern {pattern!r} in tiers.py matches no collected test; "
+                f"the pattern {pattern!r} of tiers.py or single_node.py matches no test; "
                 "update it, or add --some-files to run only some files"
             )
         found |= matches

@@ -1,0 +1,27 @@
+"""The tests that need a single node, and why. `pytest --cluster` skips and reports them."""
+
+# A test needs a single node if it uses one of these members of `Node`.
+MEMBERS = {
+    "lake": "reads or changes the lake's files",
+    "data": "reads or changes a data directory",
+    "configured": "reads or changes a data directory",
+    "process": "signals or measures a process",
+    "is_up": "watches a process start",
+    "crash_at": "kills a process at a crash point",
+    "wrap": "runs a process under another program",
+    "binary": "runs another binary",
+    "metrics": "reads one node's metrics",
+    "cluster": "forms its own cluster",
+}
+
+# The same for settings and environment variables whose names match one of these expressions.
+SETTINGS = {
+    r"node\.id|cluster\..*": "forms its own cluster",
+    r".*\.listen|tls\..*|(console|postgres)\.enabled": "configures the listeners",
+    r"storage\.(url|endpoint)": "chooses its own object store",
+    r"FAKETIME": "sets the clock",
+    r"LD_PRELOAD": "injects faults into a process",
+}
+
+# The remaining tests, as patterns of tiers.py. A pattern that matches no test is an error.
+TESTS: dict[str, list[str]] = {}
