@@ -14,13 +14,15 @@ PYTEST := env -u PYTHONDONTWRITEBYTECODE $(VENV)/bin/python -m pytest -q -ra --d
 # in parallel. A failure in the first pass does not prevent the second.
 pytest = $(PYTEST) --tier=$(1) -m serial; serial=$$?; \
 	$(PYTEST) --tier=$(1) -m 'not serial' -n $(TEST_JOBS) --no-loadscope-reorder && exit $$serial
+# Each worker runs three nodes.
+PYTEST_CLUSTER = $(PYTEST) -rfE --tier=short --cluster -n $$((($(TEST_JOBS) + 1) / 2)) --no-loadscope-reorder
 PAUSED_TIME := -p lakewright-paused-time --features paused --tests
 DEMO_ENV = $(if $(LAKEWRIGHT),LAKEWRIGHT_BINARY="$(LAKEWRIGHT)")
 # Runs a command that compiles, then keeps the target directory within its budget.
 pruned = $(1); status=$$?; tests/tools/prune_target.py; exit $$status
 
 .NOTPARALLEL:
-.PHONY: help setup demo demo-cluster demo-binary check test test-build test-rust test-python test-long test-released dist test-dist test-install manual reference sql-compare lint lint-types bench bench-stream bench-lineage bench-gold bench-sql bench-dashboard bench-publish bench-copy bench-catalog bench-cluster bench-tenants bench-noisy bench-load bench-scale bench-search bench-sources soak-sources soak-catalog soak-crash soak-tables chaos container
+.PHONY: help setup demo demo-cluster demo-binary check test test-build test-rust test-python test-long test-cluster test-released dist test-dist test-install manual reference sql-compare lint lint-types bench bench-stream bench-lineage bench-gold bench-sql bench-dashboard bench-publish bench-copy bench-catalog bench-cluster bench-tenants bench-noisy bench-load bench-scale bench-search bench-sources soak-sources soak-catalog soak-crash soak-tables chaos container
 
 help: ## List the targets
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /  \1\t/' | expand -t 16
@@ -62,12 +64,16 @@ test-rust: test-build ## Run only the Rust part of `make test`
 
 test-python: test-build ## Run only the Python part of `make test`
 	@$(call pytest,short)
+	@$(PYTEST) -rfE --tier=short --cluster-sample
 
 test-long: ## Run all other tests: kill matrices, chaos, source conformance, vector stores (needs micromamba and sudo)
 	@tests/tools/setup.sh test-long
 	@$(call pruned,time cargo build --workspace --bins --tests)
 	@tests/tools/check_container.sh
-	@$(call pytest,long)
+	@($(call pytest,long)); long=$$?; $(PYTEST_CLUSTER) && exit $$long
+
+test-cluster: test-build ## Run the short tier on three nodes behind a load balancer, as `make test-long` does
+	@$(PYTEST_CLUSTER)
 
 test-released: test-build ## Run the short tier of each release against this build (RELEASES="0.3" TESTS="gold_test.py" selects a part)
 	@$(VENV)/bin/python tests/compat/released.py --jobs $(TEST_JOBS) $(addprefix --release=,$(RELEASES)) $(TESTS)
