@@ -35,6 +35,7 @@ sections:
     run_failed: One stream cannot be read. The connector's other streams continue.
     schedule_failed: A schedule cannot start a run.
     source_refused: A node is not allowed to read a source. Another node takes over if it has access.
+    folder_differs: A [local directory](../guides/sources/files.md#in-a-cluster) has files on a node that does not read it, or is empty and could not be checked on every node.
     stream_unknown: No pack maps a stream, so it has no Silver table, or a tap emits a stream that is not in its catalog.
     absence_refused: Deletes are skipped because a listing or export lacks too many records or cannot be compared with the table.
     record_refused: Partner Central refuses to return a record.

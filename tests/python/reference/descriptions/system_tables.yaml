@@ -25,7 +25,7 @@ access_log:
     rows, took_ms: Rows produced and elapsed milliseconds, for SQL.
     error: The name of the error, or why a login was refused.
     protocol: "`admin`, `console`, `flight_sql`, `iceberg`, `postgres` or `push`."
-    address: The IP address of the client or its proxy.
+    address: The IP address of the client, or of its proxy if that is not [trusted](../operations/network.md#trusted-proxies).
     token_id: The token that was used.
     node: The node that served it.
     id: Unique ID.
