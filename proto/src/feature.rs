@@ -330,6 +330,8 @@ features! {
     23: {
         /// A node's own commands expire, and so their responses are kept only for minutes.
         ExpiringCommands,
+        /// The catalog records the highest `ctid` of each table name.
+        RowNumbers,
     }
 }
 
