@@ -290,6 +290,10 @@ pub trait Connector: Send + Sync + 'static {
         streams: &[(String, Option<SourcePosition>)],
         scope: RunScope,
     ) -> Result<RunPlan, SourceError>;
+    /// Returns a digest of the names of the source's files, if it has any, for nodes to compare.
+    async fn file_names_digest(&self) -> Result<Option<u64>, SourceError> {
+        Ok(None)
+    }
     /// Releases resources at the source when the connector is deleted.
     async fn release(&self) -> Result<(), SourceError> {
         Ok(())

@@ -1,4 +1,4 @@
-//! Tracks connectors whose sources this node's settings forbid. Other nodes may allow them.
+//! Tracks connectors whose sources this node's settings forbid, or whose files are on other nodes.
 
 use std::collections::HashMap;
 

@@ -1,6 +1,7 @@
 //! Starts runs by listing the source's shards, and raises alerts for failed runs.
 
 mod current;
+pub mod folder;
 pub mod host;
 pub(crate) mod live_keys;
 mod offloaded;

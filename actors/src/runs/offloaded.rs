@@ -108,6 +108,10 @@ impl Connector for OffloadedSource {
         self.call(move |source| async move { source.plan(&streams, scope).await }).await
     }
 
+    async fn file_names_digest(&self) -> Result<Option<u64>, SourceError> {
+        self.call(|source| async move { source.file_names_digest().await }).await
+    }
+
     async fn release(&self) -> Result<(), SourceError> {
         self.call(|source| async move { source.release().await }).await
     }

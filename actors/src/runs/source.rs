@@ -48,6 +48,14 @@ pub fn configuration(services: &Services, record: &Record) -> Result<serde_json:
 
 /// Builds a connector's source, after checking the access policy.
 pub fn build_source(services: &Services, record: &Record) -> Result<Arc<dyn Connector>, Error> {
+    super::folder::across_nodes(services, record, build_here(services, record)?)
+}
+
+/// Builds a source that consults no other node.
+pub(super) fn build_here(
+    services: &Services,
+    record: &Record,
+) -> Result<Arc<dyn Connector>, Error> {
     // Even a check can rotate a refresh token, and a deletion drops the replication slot.
     if services.catalog.view().site()?.pauses(&Integration::Connector(record.tenant_id, record.id))
     {

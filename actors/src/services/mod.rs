@@ -44,6 +44,13 @@ use crate::runtime::workers::Workers;
 use crate::services::rebuilds::Rebuilds;
 use outages::Outages;
 
+/// Carries questions about local folders to other nodes.
+#[async_trait::async_trait]
+pub trait FolderPeers: Send + Sync + 'static {
+    /// Returns a node's answer.
+    async fn ask(&self, node: NodeId, question: Vec<u8>) -> Result<Vec<u8>, Error>;
+}
+
 /// Encrypts and decrypts secrets with the cluster key.
 pub trait SecretOpener: Send + Sync + 'static {
     /// Decrypts a connector's secret field.
@@ -147,6 +154,8 @@ pub struct Services {
     pub exchange: HandoverBuffer,
     /// Handover to merges on other nodes.
     pub remote_handover: Arc<dyn RemoteHandover>,
+    /// The other nodes, with which local folders are compared.
+    pub folder_peers: Option<Arc<dyn FolderPeers>>,
     /// The budget for the sessions of key buckets.
     pub key_buckets: KeyBucketBudget,
     /// Limits the background merges of key indexes.
@@ -204,6 +213,7 @@ impl Services {
             remote_credit: Credit::new(SMALL, SMALL),
             exchange: HandoverBuffer::default(),
             remote_handover: Arc::new(NoRemoteHandover),
+            folder_peers: None,
             key_buckets: KeyBucketBudget::default(),
             index_merges: Semaphore::new(2),
             loads: Loads::default(),

@@ -16,6 +16,7 @@ use lakewright_connector::{
 use lakewright_proto::{Behaviour, Error, Feature, SourceKind, SourcePosition, TenantId};
 use lakewright_storage::object::StoreConfig;
 use serde_json::Value;
+use xxhash_rust::xxh3::xxh3_64;
 
 use super::access::check_readable;
 use super::commit::engine::Engine;
@@ -30,7 +31,8 @@ use super::find::listing::{Extent, Listing};
 use super::find::source::SourceFile;
 
 /// The settings that nodes without a feature reject.
-const SETTING_FEATURES: [(&str, Feature); 10] = [
+const SETTING_FEATURES: [(&str, Feature); 11] = [
+    ("/nodes", Feature::FolderReaders),
     ("/csv/quotes", Feature::FileOptions),
     ("/leading_zeros", Feature::FileOptions),
     ("/read_copies", Feature::FileOptions),
@@ -223,10 +225,11 @@ impl FilesConnector {
                 None => Ok(sums),
             }
         });
-        summed.await.map_err(|e| SourceError::Retry {
-            message: format!("internal error while listing {}: {e}", self.config.url),
-            after: None,
-        })?
+        summed.await.map_err(|e| self.listing_failure(&e))?
+    }
+
+    fn listing_failure(&self, e: &tokio::task::JoinError) -> SourceError {
+        SourceError::retry(format!("internal error while listing {}: {e}", self.config.url), false)
     }
 }
 
@@ -274,6 +277,17 @@ impl Connector for FilesConnector {
             name,
         };
         Ok(streams.into_iter().map(info).collect())
+    }
+
+    async fn file_names_digest(&self) -> Result<Option<u64>, SourceError> {
+        let listing = self.listing()?;
+        let listed = tokio::task::spawn_blocking(move || {
+            let mut digest = None;
+            let mut add = |name: &str| *digest.get_or_insert(0) ^= xxh3_64(name.as_bytes());
+            listing.each(&Extent::Whole, &mut |file| add(&file.name))?;
+            Ok(digest)
+        });
+        listed.await.map_err(|e| self.listing_failure(&e))?
     }
 
     async fn shards(

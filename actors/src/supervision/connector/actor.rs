@@ -11,11 +11,13 @@ use lakewright_catalog::{Catalog, Read as _};
 use lakewright_connector::Connector;
 use lakewright_proto::{Behaviour, RunId, ShardId};
 use ractor::{Actor, ActorCell, ActorProcessingErr, ActorRef, SupervisionEvent};
+use tokio_util::task::AbortOnDropHandle;
 
 use super::message::ConnectorMsg;
 use super::state::{OpenRun, RunWork};
 use crate::alerts::sources::report_failure;
 use crate::error::WorkError;
+use crate::runs::folder;
 use crate::runs::source::build_source;
 use crate::runtime::background::{spawn_background, Work};
 use crate::runtime::children::Children;
@@ -49,6 +51,7 @@ pub struct ConnectorState {
     runs: HashMap<RunId, OpenRun>,
     shards: Children<(RunId, ShardId), ShardMsg>,
     finishing: HashMap<RunId, Work>,
+    _folder_watch: Option<AbortOnDropHandle<()>>,
 }
 
 impl Actor for ConnectorActor {
@@ -64,6 +67,7 @@ impl Actor for ConnectorActor {
         myself.cast(ConnectorMsg::Desired(args.desired))?;
         crate::services::metrics::announce(&args.services, args.record.tenant_id, args.record.id);
         Ok(ConnectorState {
+            _folder_watch: folder::watch(&args.services, &args.record),
             services: args.services,
             record: args.record,
             source: args.source,

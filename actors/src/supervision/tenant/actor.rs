@@ -201,10 +201,13 @@ impl TenantState {
         desired: Vec<RunWork>,
     ) {
         let id = record.id;
+        if let Some(why) = crate::runs::folder::elsewhere(&self.services, &record) {
+            return self.refuse(myself, &record, &desired, &why, false);
+        }
         let source = match build_source(&self.services, &record) {
             Ok(source) => source,
             Err(e) if e.code == ErrorCode::PermissionDenied && self.has_others() => {
-                return self.refuse(myself, &record, &desired, &e.message)
+                return self.refuse(myself, &record, &desired, &e.message, true)
             }
             Err(e) => return self.connector_failed(myself, id, &e.message, false),
         };
@@ -225,19 +228,21 @@ impl TenantState {
             .is_ok_and(|mine| !mine.is_alone())
     }
 
-    /// Records that this node's settings forbid a source, so that the leader can reassign it.
+    /// Records that this node cannot read a source, so that the leader can reassign it.
     fn refuse(
         &mut self,
         myself: &ActorRef<TenantMsg>,
         record: &Record,
         desired: &[RunWork],
         why: &str,
+        is_fault: bool,
     ) {
         let id = record.id;
         self.connectors.defer_restart(&id);
         myself.send_after(REFUSED_RETRY_DELAY, move || TenantMsg::RestartConnector(id));
         let is_new = self.services.refusals.note(id, record.version);
-        if is_new {
+        let alerts = is_new && is_fault;
+        if alerts {
             tracing::warn!(
                 connector = record.name,
                 why,
@@ -246,10 +251,10 @@ impl TenantState {
         }
         let silent = |work: &&RunWork| is_new || work.run.waits.is_none();
         let work: Vec<RunWork> = desired.iter().filter(silent).cloned().collect();
-        if is_new || !work.is_empty() {
+        if alerts || !work.is_empty() {
             let services = Arc::clone(&self.services);
             let report =
-                report_source_refused(services, record.clone(), work, why.to_owned(), is_new);
+                report_source_refused(services, record.clone(), work, why.to_owned(), alerts);
             self.services.work.spawn(report);
         }
     }

@@ -10,11 +10,13 @@
 //! - [`quorum`] decides whether a voter can be stopped.
 //! - [`clock`] checks the clock against the other nodes, the catalog and the store.
 //! - [`query_workers`] sends and receives the stages of distributed queries.
+//! - `folders` lets the nodes compare a connector's local folder.
 //! - [`links`] connects these at startup, and [`startup_retry`] waits for dependencies.
 
 pub mod barrier;
 pub mod catalog_state;
 pub mod clock;
+pub(crate) mod folders;
 mod forward;
 pub mod fresh;
 pub mod health;
@@ -30,6 +32,8 @@ pub mod quorum;
 pub mod rounds;
 pub mod server;
 pub mod startup_retry;
+#[cfg(test)]
+mod tests;
 
 use std::time::Duration;
 

@@ -256,6 +256,14 @@ impl Peer for PeerService {
         Ok(Response::new(pb::CompactAnswer {}))
     }
 
+    async fn folder(
+        &self,
+        request: Request<pb::FolderMessage>,
+    ) -> Result<Response<pb::FolderMessage>, Status> {
+        self.check(&request)?;
+        Ok(Response::new(super::folders::answer(&self.exchange, request.into_inner()).await?))
+    }
+
     async fn activity(
         &self,
         request: Request<pb::ActivityMessage>,
@@ -429,6 +437,7 @@ mod tests {
                 "activity",
                 code(peer.activity(call(pb::ActivityMessage::default(), proof)).await.err()),
             ),
+            ("folder", code(peer.folder(call(pb::FolderMessage::default(), proof)).await.err())),
             ("join", code(peer.join(call(pb::JoinRequest::default(), proof)).await.err())),
         ]
     }

@@ -21,6 +21,7 @@ use lakewright_raft::{RaftOptions, RaftRuntime};
 use lakewright_storage::shares::Shares;
 
 use crate::backup::unfinished::refuse_half_restored;
+use crate::cluster::folders::ClusterFolders;
 use crate::cluster::links::{self, Links};
 use crate::cluster::membership::{automatic, join, resync};
 use crate::cluster::peers::ExchangeChannels;
@@ -114,8 +115,13 @@ pub async fn start(
     let channels =
         Arc::new(ExchangeChannels { peers: Arc::clone(&links.peers), log: links.here.clone() });
     let remote_handover = Arc::new(FlightHandover::new(channels, work.clone()));
-    let services =
-        Services { remote_handover, work, ..services(&config, &keys, cluster, catalog, store) };
+    let folders = ClusterFolders { peers: Arc::clone(&links.peers), here: links.here.clone() };
+    let services = Services {
+        folder_peers: Some(Arc::new(folders)),
+        remote_handover,
+        work,
+        ..services(&config, &keys, cluster, catalog, store)
+    };
     let services = Arc::new(services);
     links.exchange.open(Arc::clone(&services));
     wait_for(&raft, "its cluster", || {

@@ -170,6 +170,8 @@ pub struct FilesConfig {
     pub keep_rewritten: bool,
     /// The partition folders of files that are no longer in them, such as uploads, by file name.
     pub folders: BTreeMap<String, String>,
+    /// The nodes that have the files of a local directory, unless all do. The cluster maintains it.
+    pub nodes: Vec<u64>,
 }
 
 impl Default for FilesConfig {
@@ -211,6 +213,7 @@ impl Default for FilesConfig {
             read_copies: false,
             keep_rewritten: false,
             folders: BTreeMap::new(),
+            nodes: Vec::new(),
         }
     }
 }
@@ -265,6 +268,7 @@ const KEYS: &[&str] = &[
     "read_copies",
     "keep_rewritten",
     "folders",
+    "nodes",
 ];
 
 impl FilesConfig {
@@ -320,6 +324,9 @@ impl FilesConfig {
             None => self.store().check(),
         };
         self.temporary_access(&mut errors);
+        if !self.nodes.is_empty() && (self.upload().is_some() || !self.is_local()) {
+            errors.push("nodes: needs a local directory in url".to_owned());
+        }
         if let Some(Err(why)) = self.pattern.as_deref().map(glob::compile) {
             errors.push(format!("pattern: {why}"));
         }
