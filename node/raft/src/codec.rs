@@ -4,9 +4,8 @@
 use std::io;
 
 use bytes::{Buf, BufMut, Bytes, BytesMut};
-use openraft::CommittedLeaderId;
 
-use super::types::{EntryPayload, LogId, Proposal, StoredMembership};
+use super::types::{log_id, EntryPayload, LogId, Proposal, StoredMembership};
 
 /// The current format version.
 const VERSION: u8 = 1;
@@ -111,7 +110,7 @@ pub fn decode_log_id(mut bytes: &[u8]) -> io::Result<LogId> {
     bytes.advance(1);
     let term = bytes.get_u64();
     let node = bytes.get_u64();
-    Ok(LogId::new(CommittedLeaderId::new(term, node), bytes.get_u64()))
+    Ok(log_id(term, node, bytes.get_u64()))
 }
 
 /// Encodes a stored membership: version, MessagePack.
@@ -168,7 +167,6 @@ mod tests {
 
     use std::collections::{BTreeMap, BTreeSet};
 
-    use openraft::CommittedLeaderId;
     use proptest::prelude::*;
 
     use super::*;
@@ -176,7 +174,7 @@ mod tests {
 
     fn membership() -> Membership {
         let node = RaftNode { rpc_addr: "h:1".into(), flight_addr: "h:2".into(), zone: "z".into() };
-        Membership::new(vec![BTreeSet::from([1])], BTreeMap::from([(1, node)]))
+        Membership::new(vec![BTreeSet::from([1])], BTreeMap::from([(1, node)])).unwrap()
     }
 
     #[test]
@@ -188,7 +186,7 @@ mod tests {
             hex::encode(encode_payload(&EntryPayload::Normal(proposal)).unwrap()),
             "0101000000000102030400000002000000026162".to_owned() + "00000000"
         );
-        let id = LogId::new(CommittedLeaderId::new(3, 4), 5);
+        let id = log_id(3, 4, 5);
         assert_eq!(
             hex::encode(encode_log_id(&id)),
             "01000000000000000300000000000000040000000000000005"
@@ -207,7 +205,7 @@ mod tests {
 
     #[test]
     fn memberships_and_positions_round_trip() {
-        let id = LogId::new(CommittedLeaderId::new(7, 1), 9);
+        let id = log_id(7, 1, 9);
         assert_eq!(decode_log_id(&encode_log_id(&id)).unwrap(), id);
         let stored = StoredMembership::new(Some(id), membership());
         assert_eq!(decode_membership(&encode_membership(&stored).unwrap()).unwrap(), stored);

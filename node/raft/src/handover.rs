@@ -1,27 +1,22 @@
 //! Transfers leadership without an election timeout.
 //!
-//! openraft 0.9 has no transfer call, and followers reject candidates until the leader's lease
-//! expires. The leader therefore stops accepting commands, waits for a voter to catch up, and sends
-//! the voters a newer vote for that node, which ends the lease. It then asks the node to start an
-//! election. Normal election rules apply, so lost messages only cause delay.
+//! The leader lets its commands finish, so that none has an unknown outcome, and chooses a voter
+//! that has its entire log. openraft then ends the voters' lease, and that node starts an election.
 
 use std::time::Duration;
 
-use bytes::Bytes;
-use futures::future::join_all;
 use lakewright_proto::boxed;
-use openraft::raft::AppendEntriesRequest;
-use openraft::{CommittedLeaderId, RaftMetrics};
+use openraft::async_runtime::WatchReceiver as _;
 use tokio::time::timeout;
 
+use crate::election::lead::holds;
 use crate::proposer::RaftMetaLog;
-use crate::rpc::codec::{self, Call};
 use crate::rpc::network::RaftTransport;
-use crate::types::{LogId, RaftNode, TypeConfig, Vote};
+use crate::rpc::older::Voters;
+use crate::types::Metrics;
 
 /// Timeout for in-flight commands to finish, and for a follower to catch up.
 const QUIET_WITHIN: Duration = Duration::from_secs(1);
-const CALL_WITHIN: Duration = Duration::from_millis(500);
 /// Election timeout. An uncontested election takes milliseconds.
 const ELECTED_WITHIN: Duration = Duration::from_secs(2);
 
@@ -40,64 +35,39 @@ impl RaftMetaLog {
         transport: &dyn RaftTransport,
         may_lead: &(dyn Fn(u64) -> bool + Send + Sync),
     ) -> bool {
-        if !next_exists(&self.raft.metrics().borrow(), may_lead) {
+        let before = self.raft.metrics().borrow_watched().clone();
+        if !next_exists(&before, may_lead) {
             return false;
         }
+        let is_mixed = Voters { transport, leader: &before }.include_older().await;
         let Ok(mut handed_over) = timeout(QUIET_WITHIN, self.handed_over.write()).await else {
             return false;
         };
-        let mut metrics = self.raft.metrics();
-        let caught_up =
-            timeout(QUIET_WITHIN, metrics.wait_for(|m| !leads(m) || next(m, may_lead).is_some()))
-                .await;
-        let Ok(Ok(now)) = caught_up.map(|m| m.map(|m| m.clone())) else { return false };
+        holds(self.raft.metrics(), QUIET_WITHIN, |m| !leads(m) || next(m, may_lead).is_some())
+            .await;
+        let now = self.raft.metrics().borrow_watched().clone();
         let Some(chosen) = next(&now, may_lead).filter(|_| leads(&now)) else { return false };
-
-        let term = now.current_term + 1;
-        // No log matches this position, so the request only updates the vote.
-        let nowhere = LogId::new(CommittedLeaderId::new(term, chosen), u64::MAX);
-        let vote = || AppendEntriesRequest::<TypeConfig> {
-            vote: Vote::new(term, chosen),
-            prev_log_id: Some(nowhere),
-            entries: Vec::new(),
-            leader_commit: None,
-        };
-        let Ok(request) = codec::encode_append(&vote()) else { return false };
-        let membership = now.membership_config.membership();
-        let call = |id: u64, call: Call, body: Bytes| async move {
-            let node: RaftNode = membership.get_node(&id).cloned().unwrap_or_default();
-            matches!(
-                timeout(CALL_WITHIN, transport.call(id, &node.rpc_addr, call, body)).await,
-                Ok(Ok(_))
-            )
-        };
-        let others = membership.voter_ids().filter(|id| *id != now.id && *id != chosen);
-        join_all(others.map(|id| call(id, Call::Append, request.clone()))).await;
-        let stepped_down = self.raft.append_entries(vote()).await.is_ok();
         *handed_over = true;
+        let begun = if is_mixed {
+            Voters { transport, leader: &now }.transfer(&self.raft, chosen).await
+        } else {
+            self.raft.trigger().transfer_leader(chosen).await.is_ok()
+        };
         drop(handed_over);
-        stepped_down
-            && call(chosen, Call::Elect, Bytes::new()).await
-            && self.wait_for_new_leader(Some(now.id), ELECTED_WITHIN).await
+        begun && self.wait_for_new_leader(Some(now.id), ELECTED_WITHIN).await
     }
 }
 
-fn leads(m: &RaftMetrics<u64, RaftNode>) -> bool {
+fn leads(m: &Metrics) -> bool {
     m.current_leader == Some(m.id)
 }
 
-fn next_exists(
-    m: &RaftMetrics<u64, RaftNode>,
-    may_lead: &(dyn Fn(u64) -> bool + Send + Sync),
-) -> bool {
+fn next_exists(m: &Metrics, may_lead: &(dyn Fn(u64) -> bool + Send + Sync)) -> bool {
     leads(m) && m.membership_config.membership().voter_ids().any(|id| id != m.id && may_lead(id))
 }
 
 /// Returns another voter that has the leader's entire log.
-fn next(
-    m: &RaftMetrics<u64, RaftNode>,
-    may_lead: &(dyn Fn(u64) -> bool + Send + Sync),
-) -> Option<u64> {
+fn next(m: &Metrics, may_lead: &(dyn Fn(u64) -> bool + Send + Sync)) -> Option<u64> {
     let has_all = |id: &u64| {
         m.replication.as_ref().and_then(|r| r.get(id).copied().flatten()).map(|at| at.index)
             >= m.last_log_index
@@ -120,16 +90,17 @@ mod tests {
 
     #[tokio::test(flavor = "multi_thread")]
     async fn leadership_transfers_without_an_election_timeout() {
-        for count in [2, 3, 5] {
+        for (count, older) in [(2, None), (3, None), (5, None), (3, Some(2)), (5, Some(3))] {
             let (dir, wires) = (tempfile::tempdir().unwrap(), Arc::new(TestNetwork::default()));
             let nodes = voters(dir.path(), &wires, count).await;
+            older.into_iter().for_each(|node| wires.act_as_older(node));
             let first = nodes[0].meta_log();
             assert!(matches!(first.propose_local(b"before".to_vec()).await, Proposed::Done { .. }));
             assert!(!first.hand_over(wires.as_ref(), &|_| false).await, "no voter is eligible");
             assert!(matches!(first.propose_local(b"still".to_vec()).await, Proposed::Done { .. }));
 
             // The transfer gives up before an election timeout could produce a leader.
-            assert!(first.hand_over(wires.as_ref(), &|id| id == 2).await, "{count} voters");
+            assert!(first.hand_over(wires.as_ref(), &|id| id == 2).await, "{count}, {older:?}");
             assert_eq!(first.leader_id(), Some(2));
             assert_eq!(first.propose_local(b"late".to_vec()).await, Proposed::NotLeader);
             let next = nodes[1].meta_log();

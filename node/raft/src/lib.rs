@@ -1,6 +1,6 @@
 //! Raft: the catalog's replicated write-ahead log.
 //!
-//! openraft 0.9 and `raft-log` are confined to this crate. The rest of the node uses [`MetaLog`]
+//! openraft and `raft-log` are confined to this crate. The rest of the node uses [`MetaLog`]
 //! and [`RaftRuntime`]. Networking is external: a [`RaftTransport`] sends calls and a [`RaftPort`]
 //! handles them.
 //!
@@ -13,6 +13,10 @@
 //! `log/` holds the log, bound to the node ID. `snapshots/` holds the last two verified snapshots;
 //! corrupt ones are renamed to `*.damaged`. The log is purged only up to the older snapshot, so
 //! losing one loses no data.
+//!
+//! # Releases
+//! Nodes of different releases form one cluster during an upgrade, so [`rpc::codec`] and [`codec`]
+//! fix the bytes of calls and files. `rpc/older.rs` has what only nodes up to release 1.0 need.
 //!
 //! # Invariants
 //! - Entries and votes are fsynced before they are acknowledged. A failed flush stops the node.
@@ -48,7 +52,8 @@ pub use members::Members;
 pub use meta_log::{Member, MetaLog, Outcome, Proposed};
 pub use proposer::RaftMetaLog;
 pub use rpc::codec::Call;
-pub use rpc::network::{RaftPort, RaftTransport, TransportError};
+pub use rpc::network::{RaftTransport, TransportError};
+pub use rpc::port::RaftPort;
 pub use runtime::{RaftOptions, RaftRuntime};
 pub use startup::Recovery;
 pub use state::{Applied, ApplyMark, ReplicatedState};

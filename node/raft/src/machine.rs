@@ -5,18 +5,22 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use futures::{Stream, TryStreamExt as _};
 use lakewright_storage::retry::Backoff;
-use openraft::storage::RaftStateMachine;
-use openraft::{EntryPayload, OptionalSend, RaftSnapshotBuilder, Snapshot, StorageIOError};
+use openraft::storage::{EntryResponder, RaftStateMachine};
+use openraft::{EntryPayload, OptionalSend, RaftSnapshotBuilder};
 use parking_lot::Mutex;
 use tokio::fs::File;
 
 use crate::codec;
-use crate::snapshot::SnapshotDir;
+use crate::snapshot::{self, SnapshotDir};
 use crate::state::{ApplyMark, ReplicatedState};
 use crate::types::{
-    Entry, LogId, ProposalReply, RaftStorageError, SnapshotMeta, StoredMembership, TypeConfig,
+    Entry, LogId, ProposalReply, Snapshot, SnapshotMeta, StoredMembership, TypeConfig,
 };
+
+/// The handle of the running protocol.
+pub type Raft = openraft::Raft<TypeConfig, StateMachine>;
 
 /// Initial snapshot retry delay, which doubles with each failure.
 const SNAPSHOT_RETRY_DELAY: Duration = Duration::from_secs(1);
@@ -60,7 +64,8 @@ impl StateMachine {
         *self.closed.lock() = true;
     }
 
-    fn apply_one(&self, entry: &Entry) -> io::Result<ProposalReply> {
+    /// Applies one entry and returns its replies.
+    pub(crate) fn apply_one(&self, entry: &Entry) -> io::Result<ProposalReply> {
         let log_id = codec::encode_log_id(&entry.log_id);
         let (membership, proposal) = match &entry.payload {
             EntryPayload::Blank => (None, None),
@@ -94,7 +99,7 @@ impl StateMachine {
     }
 
     /// Blocks on disk.
-    fn write_snapshot(&self) -> io::Result<Snapshot<TypeConfig>> {
+    fn write_snapshot(&self) -> io::Result<Snapshot> {
         let begun = Instant::now();
         let meta = self.snapshots.create(self.state.as_ref())?;
         let (path, _) = self
@@ -104,7 +109,7 @@ impl StateMachine {
         let file = std::fs::File::open(path)?;
         metrics::histogram!("lakewright_catalog_snapshot_seconds")
             .record(begun.elapsed().as_secs_f64());
-        Ok(Snapshot { meta, snapshot: Box::new(File::from_std(file)) })
+        Ok(Snapshot { meta, snapshot: File::from_std(file) })
     }
 
     /// Runs blocking disk work off the runtime's threads.
@@ -118,9 +123,11 @@ impl StateMachine {
 }
 
 impl RaftSnapshotBuilder<TypeConfig> for StateMachine {
+    type SnapshotData = File;
+
     /// Retries failures because returning an error stops Raft permanently. They can be transient,
     /// as when the disk is full or an installed snapshot has just replaced the state.
-    async fn build_snapshot(&mut self) -> Result<Snapshot<TypeConfig>, RaftStorageError> {
+    async fn build_snapshot(&mut self) -> io::Result<Snapshot> {
         let backoff = Backoff::new(self.retry_delay, MAX_SNAPSHOT_RETRY_DELAY);
         let mut attempts = 0;
         loop {
@@ -131,7 +138,7 @@ impl RaftSnapshotBuilder<TypeConfig> for StateMachine {
             let pause = backoff.delay(attempts);
             attempts += 1;
             if attempts >= ATTEMPTS_AT_START && !self.started.load(Ordering::Acquire) {
-                return Err(StorageIOError::write_snapshot(None, &e).into());
+                return Err(e);
             }
             tracing::warn!(
                 error = %e,
@@ -145,74 +152,52 @@ impl RaftSnapshotBuilder<TypeConfig> for StateMachine {
 }
 
 impl RaftStateMachine<TypeConfig> for StateMachine {
+    type SnapshotData = File;
     type SnapshotBuilder = Self;
 
-    async fn applied_state(
-        &mut self,
-    ) -> Result<(Option<LogId>, StoredMembership), RaftStorageError> {
-        let read = || {
-            let applied = self.state.applied()?;
-            let log_id = applied.log_id.as_deref().map(codec::decode_log_id).transpose()?;
-            Ok((log_id, codec::decode_membership(&applied.membership)?))
-        };
-        read().map_err(|e: io::Error| StorageIOError::read_state_machine(&e).into())
+    async fn applied_state(&mut self) -> io::Result<(Option<LogId>, StoredMembership)> {
+        let applied = self.state.applied()?;
+        let log_id = applied.log_id.as_deref().map(codec::decode_log_id).transpose()?;
+        Ok((log_id, codec::decode_membership(&applied.membership)?))
     }
 
-    async fn apply<I>(&mut self, entries: I) -> Result<Vec<ProposalReply>, RaftStorageError>
+    async fn apply<S>(&mut self, mut entries: S) -> io::Result<()>
     where
-        I: IntoIterator<Item = Entry> + OptionalSend,
-        I::IntoIter: OptionalSend,
+        S: Stream<Item = io::Result<EntryResponder<TypeConfig>>> + Unpin + OptionalSend,
     {
-        // Blocking is safe because the Raft runtime has other threads.
-        let mut replies = Vec::new();
-        for entry in entries {
-            replies
-                .push(self.apply_one(&entry).map_err(|e| StorageIOError::apply(entry.log_id, &e))?);
+        while let Some((entry, responder)) = entries.try_next().await? {
+            // Blocking is safe because the Raft runtime has other threads.
+            let reply = self.apply_one(&entry)?;
+            if let Some(responder) = responder {
+                responder.send(reply);
+            }
         }
-        Ok(replies)
+        Ok(())
     }
 
     async fn get_snapshot_builder(&mut self) -> Self {
         self.clone()
     }
 
-    async fn begin_receiving_snapshot(&mut self) -> Result<Box<File>, RaftStorageError> {
-        let file = self
-            .blocking(|me| me.snapshots.receive())
-            .await
-            .map_err(|e| StorageIOError::write_snapshot(None, &e))?;
-        Ok(Box::new(File::from_std(file)))
-    }
-
-    async fn install_snapshot(
-        &mut self,
-        meta: &SnapshotMeta,
-        snapshot: Box<File>,
-    ) -> Result<(), RaftStorageError> {
+    async fn install_snapshot(&mut self, meta: &SnapshotMeta, snapshot: File) -> io::Result<()> {
         let mut file = snapshot.into_std().await;
         let wanted = meta.clone();
-        let installed = self
-            .blocking(move |me| me.snapshots.install(&mut file, &wanted, me.state.as_ref()))
-            .await;
-        installed.map_err(|e| StorageIOError::write_snapshot(Some(meta.signature()), &e))?;
+        self.blocking(move |me| me.snapshots.install(&mut file, &wanted, me.state.as_ref()))
+            .await?;
         metrics::counter!("lakewright_catalog_snapshots_received_total").increment(1);
         tracing::info!(
-            snapshot = meta.snapshot_id,
+            snapshot = snapshot::name(meta),
             "this node was behind and installed a catalog snapshot from the leader"
         );
         Ok(())
     }
 
-    async fn get_current_snapshot(
-        &mut self,
-    ) -> Result<Option<Snapshot<TypeConfig>>, RaftStorageError> {
-        let open = |me: &Self| {
+    async fn get_current_snapshot(&mut self) -> io::Result<Option<Snapshot>> {
+        self.blocking(|me| {
             let Some((path, meta)) = me.snapshots.newest() else { return Ok(None) };
-            Ok(Some((meta, std::fs::File::open(path)?)))
-        };
-        let found =
-            self.blocking(open).await.map_err(|e| StorageIOError::read_snapshot(None, &e))?;
-        Ok(found.map(|(meta, file)| Snapshot { meta, snapshot: Box::new(File::from_std(file)) }))
+            Ok(Some(Snapshot { meta, snapshot: File::from_std(std::fs::File::open(path)?) }))
+        })
+        .await
     }
 }
 
@@ -221,16 +206,14 @@ mod tests {
     //! Tests of applying entries, closing and snapshot retries.
     #![expect(clippy::unwrap_used, reason = "tests")]
 
-    use openraft::CommittedLeaderId;
-
     use super::*;
     use crate::testing::memory_state::MemoryState;
-    use crate::types::Proposal;
+    use crate::types::{log_id, Proposal};
 
     fn entry(index: u64, commands: &[&[u8]]) -> Entry {
         let commands = commands.iter().map(|c| c.to_vec()).collect();
         Entry {
-            log_id: LogId::new(CommittedLeaderId::new(1, 1), index),
+            log_id: log_id(1, 1, index),
             payload: EntryPayload::Normal(Proposal { commands, proposed_at_us: 1 }),
         }
     }
@@ -245,9 +228,8 @@ mod tests {
     async fn each_command_has_its_reply_and_raft_entries_have_none() {
         let dir = tempfile::tempdir().unwrap();
         let (state, mut machine) = machine(dir.path());
-        let blank =
-            Entry { log_id: LogId::new(CommittedLeaderId::new(1, 1), 1), ..Entry::default() };
-        let replies = machine.apply([blank, entry(2, &[b"a", b"b"])]).await.unwrap();
+        let blank = Entry { log_id: log_id(1, 1, 1), payload: EntryPayload::Blank };
+        let replies = [blank, entry(2, &[b"a", b"b"])].map(|e| machine.apply_one(&e).unwrap());
         assert_eq!(replies[0].replies, Vec::<Vec<u8>>::new());
         assert_eq!(replies[1].replies, [b"a@1".to_vec(), b"b@2".to_vec()]);
         assert_eq!(machine.applied_state().await.unwrap().0.unwrap().index, 2);
@@ -258,9 +240,9 @@ mod tests {
     async fn after_close_nothing_is_applied() {
         let dir = tempfile::tempdir().unwrap();
         let (state, mut machine) = machine(dir.path());
-        machine.apply([entry(1, &[b"a"])]).await.unwrap();
+        machine.apply_one(&entry(1, &[b"a"])).unwrap();
         machine.clone().close();
-        assert!(machine.apply([entry(2, &[b"b"])]).await.is_err());
+        assert!(machine.apply_one(&entry(2, &[b"b"])).is_err());
         assert_eq!(state.commands(), [b"a".to_vec()]);
         assert_eq!(machine.applied_state().await.unwrap().0.unwrap().index, 1);
     }
@@ -270,13 +252,13 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let (state, mut machine) = machine(dir.path());
         machine.retry_delay = Duration::ZERO;
-        machine.apply([entry(1, &[b"a"])]).await.unwrap();
+        machine.apply_one(&entry(1, &[b"a"])).unwrap();
         state.failing_exports.store(ATTEMPTS_AT_START, Ordering::Relaxed);
         machine.build_snapshot().await.err().unwrap();
         assert_eq!(state.failing_exports.load(Ordering::Relaxed), 0);
         machine.build_snapshot().await.unwrap();
 
-        machine.apply([entry(2, &[b"b"])]).await.unwrap();
+        machine.apply_one(&entry(2, &[b"b"])).unwrap();
         machine.clone().started();
         state.failing_exports.store(10 * ATTEMPTS_AT_START, Ordering::Relaxed);
         assert_eq!(machine.build_snapshot().await.unwrap().meta.last_log_id.unwrap().index, 2);

@@ -3,11 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lakewright_proto::{boxed, Error, ErrorCode};
-use openraft::error::{ClientWriteError, RaftError};
+use openraft::async_runtime::WatchReceiver as _;
+use openraft::errors::{ClientWriteError, RaftError};
 use openraft::ChangeMembers;
 
 use super::election::lead::LeaderTracker;
-use super::types::{Raft, RaftNode};
+use super::machine::Raft;
+use super::types::RaftNode;
 
 /// A membership handle. Reads are local, and changes require leadership.
 #[derive(Clone)]
@@ -41,14 +43,20 @@ impl Members {
 
     /// Returns the voter IDs.
     pub fn voters(&self) -> BTreeSet<u64> {
-        self.raft.server_metrics().borrow().membership_config.membership().voter_ids().collect()
+        self.raft
+            .server_metrics()
+            .borrow_watched()
+            .membership_config
+            .membership()
+            .voter_ids()
+            .collect()
     }
 
     /// Returns whether a node is a voter.
     pub fn votes(&self, id: u64) -> bool {
         self.raft
             .server_metrics()
-            .borrow()
+            .borrow_watched()
             .membership_config
             .membership()
             .voter_ids()
@@ -58,7 +66,7 @@ impl Members {
     /// Returns whether there are members other than `id`, or `None` if the membership is empty.
     pub fn has_others(&self, id: u64) -> Option<bool> {
         let metrics = self.raft.server_metrics();
-        let metrics = metrics.borrow();
+        let metrics = metrics.borrow_watched();
         let mut nodes =
             metrics.membership_config.membership().nodes().map(|(node, _)| *node).peekable();
         nodes.peek().is_some().then(|| nodes.any(|node| node != id))
@@ -67,7 +75,7 @@ impl Members {
     /// Returns the current membership.
     pub fn roll(&self) -> MembershipView {
         let metrics = self.raft.metrics();
-        let m = metrics.borrow();
+        let m = metrics.borrow_watched();
         let membership = m.membership_config.membership();
         let last = m.last_log_index.unwrap_or(0);
         let behind = m
@@ -86,7 +94,7 @@ impl Members {
     /// Returns the voters, or `None` until a change of the membership has been committed.
     pub fn settled_voters(&self) -> Option<BTreeSet<u64>> {
         let metrics = self.raft.metrics();
-        let m = metrics.borrow();
+        let m = metrics.borrow_watched();
         match m.membership_config.membership().get_joint_config().as_slice() {
             [voters] if *m.membership_config.log_id() <= m.last_applied => Some(voters.clone()),
             _ => None,
@@ -130,6 +138,7 @@ impl Members {
     }
 
     async fn change(&self, change: ChangeMembers<u64, RaftNode>) -> Result<(), Error> {
+        self.lead.established().await;
         match self.raft.change_membership(change, true).await {
             Ok(_) => Ok(()),
             Err(RaftError::APIError(ClientWriteError::ForwardToLeader(to))) => Err(Error::new(

@@ -7,13 +7,17 @@ use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
 use lakewright_proto::{boxed, Error, ErrorCode};
-use openraft::error::{CheckIsLeaderError, ClientWriteError, RaftError};
+use openraft::async_runtime::WatchReceiver as _;
+use openraft::errors::{ClientWriteError, LinearizableReadError, RaftError};
+use openraft::impls::ProgressResponder;
+use openraft::{LinearizerOption, ReadPolicy};
 use parking_lot::Mutex;
 use tokio::sync::{mpsc, oneshot, RwLock, Semaphore};
 
-use super::election::lead::LeaderTracker;
+use super::election::lead::{holds, LeaderTracker};
+use super::machine::Raft;
 use super::meta_log::{Member, MetaLog, Outcome, Proposed};
-use super::types::{Proposal, Raft};
+use super::types::{Proposal, TypeConfig};
 
 /// The queue capacity.
 pub const QUEUE_COMMANDS: usize = 4096;
@@ -25,6 +29,10 @@ pub const BATCH_BYTES: usize = 256 << 10;
 const IN_FLIGHT: usize = 2;
 /// Maximum command size. Larger data belongs in the object store.
 pub const MAX_COMMAND_BYTES: usize = 4 << 20;
+
+/// How long a quorum's acknowledgement proves leadership to a read. Voters refuse other candidates
+/// for twice as long, so clocks may run at different rates, but a leader's clock must not stop.
+const READ_LEASE: Duration = Duration::from_secs(1);
 
 struct QueuedCommand {
     command: Vec<u8>,
@@ -83,6 +91,7 @@ impl RaftMetaLog {
                 format!("a catalog command of {} bytes is over the limit of {MAX_COMMAND_BYTES}; split it", command.len()),
             ));
         }
+        self.lead.established().await;
         let handed_over = self.handed_over.read().await;
         if *handed_over {
             return Proposed::NotLeader;
@@ -103,14 +112,15 @@ impl RaftMetaLog {
         answer.await.unwrap_or_else(|_| unknown("the proposer stopped before responding"))
     }
 
-    /// Returns the log position required for a linearizable read.
+    /// Returns the log position required for a linearizable read. It contacts the other voters only
+    /// if they have not answered recently.
     ///
     /// # Errors
     /// Returns `Unavailable` if this node is not the leader or has no quorum.
     #[boxed]
     pub async fn read_position(&self) -> Result<u64, Error> {
-        match self.raft.get_read_log_id().await {
-            Ok((position, _)) => Ok(position.map_or(0, |p| p.index)),
+        match self.raft.get_read_log_id(LinearizerOption::new(Some(READ_LEASE), true)).await {
+            Ok((position, _)) => Ok(position.index()),
             // The error describes Raft internals, so only log it.
             Err(e) => {
                 tracing::debug!(error = %e, "linearizable read failed");
@@ -122,10 +132,8 @@ impl RaftMetaLog {
     /// Waits until `index` is applied locally. Returns `false` on timeout.
     #[boxed]
     pub async fn applied(&self, index: u64, within: Duration) -> bool {
-        let mut metrics = self.raft.data_metrics();
-        let applied = metrics.wait_for(|m| m.last_applied.is_some_and(|at| at.index >= index));
-        let outcome = tokio::time::timeout(within, applied).await;
-        matches!(outcome, Ok(Ok(_)))
+        let metrics = self.raft.data_metrics();
+        holds(metrics, within, |m| m.last_applied.is_some_and(|at| at.index >= index)).await
     }
 
     /// Returns the leader's ID, if known.
@@ -153,13 +161,20 @@ impl RaftMetaLog {
 
     /// Returns whether this is the only known member.
     pub fn is_alone(&self) -> bool {
-        self.raft.server_metrics().borrow().membership_config.membership().nodes().nth(1).is_none()
+        self.raft
+            .server_metrics()
+            .borrow_watched()
+            .membership_config
+            .membership()
+            .nodes()
+            .nth(1)
+            .is_none()
     }
 
     /// Returns a member's cluster address.
     pub fn address_of(&self, id: u64) -> Option<String> {
         let metrics = self.raft.server_metrics();
-        let metrics = metrics.borrow();
+        let metrics = metrics.borrow_watched();
         metrics.membership_config.membership().get_node(&id).map(|n| n.rpc_addr.clone())
     }
 
@@ -185,17 +200,21 @@ impl MetaLog for RaftMetaLog {
     }
 
     async fn read_index(&self) -> Result<(), Error> {
-        match self.raft.ensure_linearizable().await {
+        match self.raft.ensure_linearizable(ReadPolicy::ReadIndex).await {
             Ok(_) => Ok(()),
-            Err(RaftError::APIError(CheckIsLeaderError::ForwardToLeader(to))) => Err(Error::new(
-                ErrorCode::Unavailable,
-                match to.leader_id {
-                    Some(leader) => {
-                        format!("this node is not the leader; retry or connect to node {leader}")
-                    }
-                    None => return Err(self.no_leader_error()),
-                },
-            )),
+            Err(RaftError::APIError(LinearizableReadError::ForwardToLeader(to))) => {
+                Err(Error::new(
+                    ErrorCode::Unavailable,
+                    match to.leader_id {
+                        Some(leader) => {
+                            format!(
+                                "this node is not the leader; retry or connect to node {leader}"
+                            )
+                        }
+                        None => return Err(self.no_leader_error()),
+                    },
+                ))
+            }
             Err(_) => Err(self.no_leader_error()),
         }
     }
@@ -203,7 +222,7 @@ impl MetaLog for RaftMetaLog {
     fn members(&self) -> Vec<Member> {
         let leader = self.lead.leader();
         let metrics = self.raft.metrics();
-        let metrics = metrics.borrow();
+        let metrics = metrics.borrow_watched();
         let membership = metrics.membership_config.membership();
         let voters: std::collections::BTreeSet<u64> = membership.voter_ids().collect();
         membership
@@ -237,7 +256,8 @@ async fn run(
             batch.into_iter().map(|w| (w.command, w.reply)).unzip();
         let proposal = Proposal { commands, proposed_at_us: now_us() };
         // Submit here to preserve the queue order, and await the result in a task.
-        match raft.client_write_ff(proposal).await {
+        let (responder, answer) = ProgressResponder::complete_only();
+        match raft.client_write_ff(proposal, Some(responder)).await {
             Err(e) => reply_all(
                 replies,
                 &Proposed::NotDone(Error::new(
@@ -245,7 +265,7 @@ async fn run(
                     format!("Raft has stopped: {e}; restart this node"),
                 )),
             ),
-            Ok(answer) => {
+            Ok(()) => {
                 tokio::spawn(async move {
                     let answer = tokio::time::timeout(commit_timeout, answer).await;
                     metrics::histogram!("lakewright_catalog_commit_seconds")
@@ -302,13 +322,17 @@ async fn next_batch(
     Some(batch)
 }
 
-fn rejection_outcome(e: &ClientWriteError<u64, super::types::RaftNode>) -> Proposed {
+fn rejection_outcome(e: &ClientWriteError<TypeConfig>) -> Proposed {
     match e {
-        ClientWriteError::ForwardToLeader(_) => Proposed::NotLeader,
-        ClientWriteError::ChangeMembershipError(e) => Proposed::NotDone(Error::new(
-            ErrorCode::Internal,
-            format!("unexpected membership error for a catalog command: {e}"),
-        )),
+        ClientWriteError::ForwardToLeader(_) | ClientWriteError::LogEntryDiscarded(_) => {
+            Proposed::NotLeader
+        }
+        ClientWriteError::ChangeMembershipError(_) | ClientWriteError::PreconditionFailed(_) => {
+            Proposed::NotDone(Error::new(
+                ErrorCode::Internal,
+                format!("unexpected error for a catalog command: {e}"),
+            ))
+        }
     }
 }
 

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use lakewright_proto::{boxed, Error, ErrorCode};
+use openraft::async_runtime::WatchReceiver as _;
 use openraft::metrics::WaitError;
 use openraft::{ServerState, SnapshotPolicy};
 use tokio::runtime::Runtime;
@@ -15,23 +16,21 @@ use super::election::lead::LeaderTracker;
 use super::election::leadership::{self, ElectionSignals};
 use super::election::vote_guard::{HardStateReader, VoteGuard};
 use super::log_store::{LogGrowth, LogOptions, LogStore};
-use super::machine::StateMachine;
+use super::machine::{Raft, StateMachine};
 use super::members::Members;
 use super::proposer::RaftMetaLog;
-use super::rpc::network::{Network, NoPeers, RaftPort, RaftTransport};
+use super::rpc::network::{Network, NoPeers, RaftTransport};
+use super::rpc::port::RaftPort;
 use super::snapshot::SnapshotDir;
 use super::startup::{self, Recovery};
 use super::state::ReplicatedState;
 use super::status::RaftStatus;
-use super::types::{HardState, Raft, RaftNode};
+use super::types::{HardState, RaftNode};
 
 /// Time allowed for queued commands at shutdown.
 const DRAIN_WITHIN: Duration = Duration::from_secs(5);
 /// Time allowed for an in-progress snapshot at shutdown before it is abandoned.
 const THREADS_END_WITHIN: Duration = Duration::from_secs(2);
-/// RPC timeout, which tolerates 200 ms of latency and a lost packet. openraft calls this the
-/// heartbeat interval, but [`leadership`] sends heartbeats more often.
-const RPC_TIMEOUT_MS: u64 = 700;
 /// Timeout for the last snapshot chunk, which includes loading the catalog. Connection keepalives
 /// detect a dead receiver sooner.
 const INSTALLED_MS: u64 = 120_000;
@@ -81,12 +80,12 @@ pub struct RaftRuntime {
     log: LogStore,
     machine: StateMachine,
     recovery: Recovery,
-    heard: ElectionSignals,
+    port: RaftPort,
     lead: LeaderTracker,
     restraint: VoteGuard,
     found: HardState,
     proposer: Option<JoinHandle<()>>,
-    watchers: [JoinHandle<()>; 3],
+    watchers: [JoinHandle<()>; 2],
     runtime: Option<Runtime>,
 }
 
@@ -166,8 +165,8 @@ impl RaftRuntime {
         transport: Arc<dyn RaftTransport>,
     ) -> Result<Self, Error> {
         let (log_dir, snapshot_dir) = (dir.join("log"), dir.join("snapshots"));
-        let (log_options, trusted, abstains, ready_state) =
-            (options.log, options.state_is_trusted, options.abstains, Arc::clone(&state));
+        let (log_options, trusted, ready_state) =
+            (options.log, options.state_is_trusted, Arc::clone(&state));
         let opened = tokio::task::spawn_blocking(move || {
             // Open the log first to take the lock before temporary snapshots are removed.
             let log = LogStore::open(&log_dir, node_id, log_options)
@@ -176,9 +175,6 @@ impl RaftRuntime {
                 .map_err(|e| open_error("snapshots", &snapshot_dir, &e))?;
             let log = log.purging_below(snapshots.durable());
             let found = log.hard_state();
-            if abstains {
-                log.give_up_lead(node_id).map_err(|e| open_error("log", &log_dir, &e))?;
-            }
             let recovery = startup::recover(ready_state.as_ref(), trusted, &snapshots, &log)?;
             Ok::<_, Error>((snapshots, log, recovery, found))
         })
@@ -188,7 +184,8 @@ impl RaftRuntime {
         })??;
         tracing::info!(?recovery, "the catalog's state is ready for Raft");
 
-        let machine = StateMachine::new(state, Arc::new(snapshots));
+        let snapshots = Arc::new(snapshots);
+        let machine = StateMachine::new(state, Arc::clone(&snapshots));
         let config = Arc::new(raft_config(options)?);
         let heard = ElectionSignals::default();
         let network = Network(transport, heard.clone());
@@ -202,8 +199,7 @@ impl RaftRuntime {
             RaftMetaLog::start(raft.clone(), lead.clone(), &handle, options.commit_timeout);
         let watchers = [
             handle.spawn(snapshot_by_bytes(raft.clone(), log.growth())),
-            handle.spawn(leadership::heartbeats(raft.clone())),
-            handle.spawn(leadership::elections(
+            handle.spawn(leadership::supervise(
                 raft.clone(),
                 lead.clone(),
                 heard.clone(),
@@ -211,6 +207,7 @@ impl RaftRuntime {
                 Arc::clone(&meta.handed_over),
             )),
         ];
+        let port = RaftPort::new(raft.clone(), heard, restraint.clone(), snapshots);
         Ok(Self {
             id: node_id,
             raft,
@@ -218,7 +215,7 @@ impl RaftRuntime {
             log,
             machine,
             recovery,
-            heard,
+            port,
             lead,
             restraint,
             found,
@@ -267,7 +264,7 @@ impl RaftRuntime {
 
     /// Returns the handler for incoming RPCs.
     pub fn port(&self) -> RaftPort {
-        RaftPort(self.raft.clone(), self.heard.clone(), self.restraint.clone())
+        self.port.clone()
     }
 
     /// Returns the guard that controls voting.
@@ -321,7 +318,7 @@ impl RaftRuntime {
         };
         let why = tokio::select! {
             biased;
-            ended = metrics.wait_for(|m| m.running_state.is_err()) => match ended {
+            ended = metrics.wait_until(|m| m.running_state.is_err()) => match ended {
                 Ok(m) => m.running_state.as_ref().err().map(ToString::to_string).unwrap_or_default(),
                 Err(_) => "its core task exited".to_owned(),
             },
@@ -397,11 +394,17 @@ impl Drop for RaftRuntime {
 fn raft_config(options: &RaftOptions) -> Result<openraft::Config, Error> {
     let config = openraft::Config {
         cluster_name: "lakewright".to_owned(),
-        heartbeat_interval: RPC_TIMEOUT_MS,
-        // The maximum sets the leader lease. `leadership` decides when elections start.
+        heartbeat_interval: leadership::HEARTBEAT.as_millis() as u64,
+        // The maximum is also the leader's lease, which precedes the timeout.
         election_timeout_min: 1_000,
         election_timeout_max: 2_000,
+        // A node that abstains must not campaign, so only `leadership` enables elections.
         enable_elect: false,
+        enable_leader_restore: Some(false),
+        enable_pre_vote: Some(true),
+        // A follower's log shrinks when it resyncs or its disk is rolled back.
+        allow_log_reversion: Some(true),
+        backoff: Some("200ms ...500ms".to_owned()),
         install_snapshot_timeout: INSTALLED_MS,
         snapshot_policy: SnapshotPolicy::LogsSinceLast(options.snapshot_after_entries),
         max_in_snapshot_log_to_keep: options.keep_entries,
@@ -423,12 +426,12 @@ async fn wait_until_ready(
 ) -> Result<bool, Error> {
     let sole_voter = {
         let metrics = raft.metrics();
-        let metrics = metrics.borrow();
+        let metrics = metrics.borrow_watched();
         metrics.membership_config.membership().voter_ids().eq([node_id])
             && metrics.state != ServerState::Leader
     };
     if sole_voter && !restraint.holds() {
-        raft.trigger().elect().await.map_err(|e| stopped_error(&e))?;
+        raft.trigger().elect(false).await.map_err(|e| stopped_error(&e))?;
     }
     let led = raft
         .wait(Some(within))

@@ -103,13 +103,12 @@ mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
 
     use openraft::storage::{RaftLogStorage, RaftLogStorageExt};
-    use openraft::CommittedLeaderId;
 
     use super::*;
     use crate::log_store::LogOptions;
     use crate::state::ApplyMark;
     use crate::testing::memory_state::MemoryState;
-    use crate::types::Entry;
+    use crate::types::{log_id, Entry, EntryPayload};
 
     struct Disk {
         dir: tempfile::TempDir,
@@ -119,7 +118,7 @@ mod tests {
     }
 
     fn id(index: u64) -> LogId {
-        LogId::new(CommittedLeaderId::new(1, 1), index)
+        log_id(1, 1, index)
     }
 
     /// A log of 0..=20 purged up to `purged`, a state applied up to 20, snapshots at
@@ -130,7 +129,9 @@ mod tests {
         let mut log = LogStore::open(&dir.path().join("log"), 1, LogOptions::default()).unwrap();
         let state = MemoryState::default();
         for index in 0..=20 {
-            log.blocking_append([Entry { log_id: id(index), ..Entry::default() }]).await.unwrap();
+            log.blocking_append([Entry { log_id: id(index), payload: EntryPayload::Blank }])
+                .await
+                .unwrap();
             state
                 .apply(
                     &ApplyMark {

@@ -1,10 +1,11 @@
 //! Raft status for the admin API.
 
 use lakewright_api::admin as pb;
+use openraft::async_runtime::WatchReceiver as _;
 use openraft::ServerState;
 
 use super::election::lead::LeaderTracker;
-use super::types::Raft;
+use super::machine::Raft;
 
 /// A read-only Raft handle.
 #[derive(Clone)]
@@ -26,7 +27,7 @@ impl RaftStatus {
 
     /// Returns the current role, term and log positions.
     pub fn state(&self) -> pb::RaftState {
-        let m = self.0.metrics().borrow().clone();
+        let m = self.0.metrics().borrow_watched().clone();
         let role = match m.state {
             ServerState::Leader => pb::RaftRole::Leader,
             ServerState::Follower => pb::RaftRole::Follower,

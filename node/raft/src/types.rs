@@ -1,5 +1,8 @@
 //! The openraft type configuration and payload types.
 
+use std::fmt;
+
+use openraft::type_config::alias;
 use serde::{Deserialize, Serialize};
 
 openraft::declare_raft_types!(
@@ -9,7 +12,6 @@ openraft::declare_raft_types!(
         R = ProposalReply,
         NodeId = u64,
         Node = RaftNode,
-        SnapshotData = tokio::fs::File,
 );
 
 /// One Raft entry's commands: the unit of replication, fsync and apply (group commit).
@@ -19,6 +21,12 @@ pub struct Proposal {
     pub commands: Vec<Vec<u8>>,
     /// The proposer's time in microseconds since the Unix epoch, which drives catalog time.
     pub proposed_at_us: i64,
+}
+
+impl fmt::Display for Proposal {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} commands", self.commands.len())
+    }
 }
 
 /// One reply per command of an entry. Empty for Raft's internal entries.
@@ -39,24 +47,52 @@ pub struct RaftNode {
     pub zone: String,
 }
 
-/// The handle of the running protocol.
-pub type Raft = openraft::Raft<TypeConfig>;
+/// A term and a node.
+pub type LeaderId = alias::LeaderIdOf<TypeConfig>;
 /// A log position: leader and index.
-pub type LogId = openraft::LogId<u64>;
+pub type LogId = alias::LogIdOf<TypeConfig>;
 /// A vote.
-pub type Vote = openraft::Vote<u64>;
+pub type Vote = alias::VoteOf<TypeConfig>;
 /// A log entry.
-pub type Entry = openraft::Entry<TypeConfig>;
+pub type Entry = alias::EntryOf<TypeConfig>;
 /// An entry's payload.
-pub type EntryPayload = openraft::EntryPayload<TypeConfig>;
+pub type EntryPayload = alias::EntryPayloadOf<TypeConfig>;
 /// Voters and learners.
 pub type Membership = openraft::Membership<u64, RaftNode>;
 /// A membership and the entry that set it.
-pub type StoredMembership = openraft::StoredMembership<u64, RaftNode>;
+pub type StoredMembership = alias::StoredMembershipOf<TypeConfig>;
 /// A snapshot's position and membership.
-pub type SnapshotMeta = openraft::SnapshotMeta<u64, RaftNode>;
-/// A storage error returned to openraft.
-pub type RaftStorageError = openraft::StorageError<u64>;
+pub type SnapshotMeta = alias::SnapshotMetaOf<TypeConfig>;
+/// A snapshot's metadata and open file.
+pub type Snapshot = alias::SnapshotOf<TypeConfig, tokio::fs::File>;
+/// The published state of the running protocol.
+pub type Metrics = openraft::RaftMetrics<TypeConfig>;
+
+/// Returns the position `index` in the log of the leader `node` of `term`.
+pub fn log_id(term: u64, node: u64, index: u64) -> LogId {
+    LogId::new(LeaderId { term, node_id: node }, index)
+}
+
+/// [`SnapshotMeta`] as it is stored and sent. openraft would write an empty name, but nodes up to
+/// release 1.0 check the name in a file and identify a transfer by the name in its chunks.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct NamedSnapshot {
+    last_log_id: Option<LogId>,
+    last_membership: StoredMembership,
+    pub snapshot_id: String,
+}
+
+impl NamedSnapshot {
+    pub(crate) fn new(meta: SnapshotMeta, snapshot_id: String) -> Self {
+        Self { last_log_id: meta.last_log_id, last_membership: meta.last_membership, snapshot_id }
+    }
+}
+
+impl From<NamedSnapshot> for SnapshotMeta {
+    fn from(named: NamedSnapshot) -> Self {
+        Self { last_log_id: named.last_log_id, last_membership: named.last_membership }
+    }
+}
 
 /// The Raft state that a node must not lose: its vote and last log position.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

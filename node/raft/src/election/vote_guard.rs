@@ -79,7 +79,7 @@ pub fn forget_all_but_vote(raft: &std::path::Path, node_id: u64) -> io::Result<(
         }
         let mut store = LogStore::open(&fresh, node_id, options)?;
         let vote = crate::types::Vote::new(promised.term, promised.voted_for);
-        futures::executor::block_on(store.save_vote(&vote)).map_err(io::Error::other)?;
+        futures::executor::block_on(store.save_vote(&vote))?;
         drop(store);
         std::fs::remove_dir_all(&log)?;
     }

@@ -1,16 +1,11 @@
 //! On-disk types for the `raft-log` crate, which frames each record with a type and a CRC32.
 
 use std::io::{self, Read, Write};
-use std::sync::Arc;
 
 use bytes::Bytes;
-use lakewright_storage::crash;
-use openraft::storage::LogFlushed;
-use openraft::{CommittedLeaderId, LeaderId};
-use parking_lot::Mutex;
 use raft_log::codeq::{Decode, Encode};
 
-use crate::types::{LogId, TypeConfig, Vote};
+use crate::types::{log_id, LeaderId, LogId, Vote};
 
 /// The types that `raft-log` is instantiated with.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -48,7 +43,7 @@ impl From<&LogId> for DiskLogId {
 
 impl From<&DiskLogId> for LogId {
     fn from(id: &DiskLogId) -> Self {
-        Self::new(CommittedLeaderId::new(id.term, id.node), id.index)
+        log_id(id.term, id.node, id.index)
     }
 }
 
@@ -84,7 +79,10 @@ impl From<&Vote> for DiskVote {
 
 impl From<&DiskVote> for Vote {
     fn from(vote: &DiskVote) -> Self {
-        Self { leader_id: LeaderId::new(vote.term, vote.node), committed: vote.committed }
+        Self {
+            leader_id: LeaderId { term: vote.term, node_id: vote.node },
+            committed: vote.committed,
+        }
     }
 }
 
@@ -127,15 +125,8 @@ impl Decode for DiskPayload {
 
 /// A callback run on the log's flush thread after the fsync.
 pub(super) enum FlushCallback {
-    /// Raft waits for entries.
-    Entries {
-        /// Notified when the flush succeeds or fails.
-        done: LogFlushed<TypeConfig>,
-        /// Stores a failure for all later calls.
-        failed: Arc<Mutex<Option<String>>>,
-    },
-    /// A vote, truncation, purge or the opening of the log waits.
-    Other(tokio::sync::oneshot::Sender<io::Result<()>>),
+    /// An asynchronous caller waits.
+    Task(tokio::sync::oneshot::Sender<io::Result<()>>),
     /// A blocking caller waits.
     Blocking(std::sync::mpsc::SyncSender<io::Result<()>>),
 }
@@ -144,16 +135,8 @@ impl raft_log::Callback for FlushCallback {
     fn send(self, result: io::Result<()>) {
         metrics::counter!("lakewright_catalog_log_fsyncs_total").increment(1);
         match self {
-            Self::Entries { done, failed } => {
-                crash::point("raft.append.after_sync");
-                if let Err(e) = &result {
-                    tracing::error!(error = %e, "cannot flush the Raft log; stopping this node");
-                    *failed.lock() = Some(e.to_string());
-                }
-                done.log_io_completed(result);
-            }
             // The receiver may have stopped waiting.
-            Self::Other(done) => drop(done.send(result)),
+            Self::Task(done) => drop(done.send(result)),
             Self::Blocking(done) => done.send(result),
         }
     }

@@ -24,8 +24,8 @@ use raft_log::chunked_wal::ChunkedWal;
 use raft_log::{RaftLog, RaftWalTypes};
 use tokio::sync::{watch, Notify};
 
-use self::disk::{DiskLogId, DiskVote, FlushCallback, LogTypes};
-use super::types::{Durable, HardState, LogId, Vote};
+use self::disk::{DiskLogId, FlushCallback, LogTypes};
+use super::types::{log_id, Durable, HardState, LogId, Vote};
 
 /// How long a purge beyond the log waits for the snapshot that replaces it.
 const INSTALL_WAIT: Duration = Duration::from_secs(120);
@@ -151,31 +151,14 @@ impl LogStore {
     pub fn hard_state(&self) -> HardState {
         let log = self.log.lock();
         let state = log.log_state();
-        let vote = state.vote().map(Vote::from).unwrap_or_default().leader_id;
-        let last = state.last().or(state.purged()).map(LogId::from).unwrap_or_default();
+        let vote = state.vote().map_or(Vote::new(0, 0), Vote::from).leader_id;
+        let last = state.last().or(state.purged()).map_or(log_id(0, 0, 0), LogId::from);
         HardState {
             term: vote.term,
             voted_for: vote.node_id,
             last_term: last.leader_id.term,
             last_index: last.index,
         }
-    }
-
-    /// Clears leadership held before a restart. openraft would otherwise resume it even if another
-    /// leader was elected. Blocks on disk.
-    ///
-    /// # Errors
-    /// Fails on an I/O error.
-    pub fn give_up_lead(&self, node_id: u64) -> io::Result<()> {
-        {
-            let mut log = self.log.lock();
-            let vote = log.log_state().vote().map(Vote::from).unwrap_or_default();
-            if !vote.committed || vote.leader_id.node_id != node_id {
-                return Ok(());
-            }
-            log.save_vote(DiskVote::from(&Vote::new(vote.leader_id.term + 1, node_id)))?;
-        }
-        self.sync()
     }
 
     /// Returns the byte counter that triggers snapshots.
@@ -203,9 +186,14 @@ impl LogStore {
         {
             let mut log = self.log.lock();
             write(&mut log)?;
-            log.flush(true, Some(FlushCallback::Other(tx)))?;
+            log.flush(true, Some(FlushCallback::Task(tx)))?;
         }
-        rx.await.map_err(|_| io::Error::other("the Raft log's flush thread has stopped"))?
+        let synced =
+            rx.await.map_err(|_| io::Error::other("the Raft log's flush thread has stopped"))?;
+        synced.inspect_err(|e| {
+            tracing::error!(error = %e, "cannot flush the Raft log; stopping this node");
+            *self.failed.lock() = Some(e.to_string());
+        })
     }
 
     /// Rejects writes after a failed flush, since the disk's contents are unknown.

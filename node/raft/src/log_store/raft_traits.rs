@@ -5,25 +5,17 @@ use std::io;
 use std::ops::{Bound, RangeBounds};
 
 use lakewright_storage::crash;
-use openraft::storage::{LogFlushed, RaftLogStorage};
-use openraft::{LogState, OptionalSend, RaftLogReader, StorageIOError};
+use openraft::storage::{IOFlushed, RaftLogStorage};
+use openraft::{LogState, OptionalSend, RaftLogReader};
 use raft_log::api::raft_log_writer::RaftLogWriter;
 
-use super::disk::{DiskLogId, DiskPayload, DiskVote, FlushCallback};
+use super::disk::{DiskLogId, DiskPayload, DiskVote};
 use super::LogStore;
 use crate::codec;
-use crate::types::{Entry, LogId, RaftStorageError, TypeConfig, Vote};
+use crate::types::{Entry, LogId, TypeConfig, Vote};
 
 /// Approximate read size for replication.
 const READ_BYTES: usize = 4 << 20;
-
-fn read_error(e: &io::Error) -> RaftStorageError {
-    StorageIOError::read_logs(e).into()
-}
-
-fn write_error(e: &io::Error) -> RaftStorageError {
-    StorageIOError::write_logs(e).into()
-}
 
 impl LogStore {
     /// Reads `from..to`, stopping after the entry that reaches `max_bytes`.
@@ -50,7 +42,7 @@ impl RaftLogReader<TypeConfig> for LogStore {
     async fn try_get_log_entries<RB: RangeBounds<u64> + Clone + Debug + OptionalSend>(
         &mut self,
         range: RB,
-    ) -> Result<Vec<Entry>, RaftStorageError> {
+    ) -> io::Result<Vec<Entry>> {
         let from = match range.start_bound() {
             Bound::Included(&i) => i,
             Bound::Excluded(&i) => i + 1,
@@ -61,22 +53,22 @@ impl RaftLogReader<TypeConfig> for LogStore {
             Bound::Excluded(&i) => i,
             Bound::Unbounded => u64::MAX,
         };
-        self.read(from, to, usize::MAX).map_err(|e| read_error(&e))
+        self.read(from, to, usize::MAX)
     }
 
-    async fn limited_get_log_entries(
-        &mut self,
-        start: u64,
-        end: u64,
-    ) -> Result<Vec<Entry>, RaftStorageError> {
-        self.read(start, end, READ_BYTES).map_err(|e| read_error(&e))
+    async fn read_vote(&mut self) -> io::Result<Option<Vote>> {
+        Ok(self.log.lock().log_state().vote().map(Vote::from))
+    }
+
+    async fn limited_get_log_entries(&mut self, start: u64, end: u64) -> io::Result<Vec<Entry>> {
+        self.read(start, end, READ_BYTES)
     }
 }
 
 impl RaftLogStorage<TypeConfig> for LogStore {
     type LogReader = Self;
 
-    async fn get_log_state(&mut self) -> Result<LogState<TypeConfig>, RaftStorageError> {
+    async fn get_log_state(&mut self) -> io::Result<LogState<TypeConfig>> {
         let log = self.log.lock();
         let state = log.log_state();
         let last_purged_log_id = state.purged().map(LogId::from);
@@ -90,42 +82,32 @@ impl RaftLogStorage<TypeConfig> for LogStore {
         self.clone()
     }
 
-    async fn save_vote(&mut self, vote: &Vote) -> Result<(), RaftStorageError> {
+    async fn save_vote(&mut self, vote: &Vote) -> io::Result<()> {
         let vote = DiskVote::from(vote);
-        self.write_synced(|log| log.save_vote(vote).map(drop))
-            .await
-            .map_err(|e| StorageIOError::write_vote(&e).into())
+        self.write_synced(|log| log.save_vote(vote).map(drop)).await
     }
 
-    async fn read_vote(&mut self) -> Result<Option<Vote>, RaftStorageError> {
-        Ok(self.log.lock().log_state().vote().map(Vote::from))
-    }
-
-    async fn save_committed(&mut self, committed: Option<LogId>) -> Result<(), RaftStorageError> {
+    async fn save_committed(&mut self, committed: Option<LogId>) -> io::Result<()> {
         let Some(committed) = committed else { return Ok(()) };
         let id = DiskLogId::from(&committed);
-        let save = || {
-            self.check()?;
-            let mut log = self.log.lock();
-            // Replay cannot use a position outside the log.
-            if log.log_state().last() < Some(&id) || log.log_state().committed() >= Some(&id) {
-                return Ok(());
-            }
-            log.commit(id)?;
-            log.flush(false, None)
-        };
-        save().map_err(|e: io::Error| write_error(&e))
+        self.check()?;
+        let mut log = self.log.lock();
+        // Replay cannot use a position outside the log.
+        if log.log_state().last() < Some(&id) || log.log_state().committed() >= Some(&id) {
+            return Ok(());
+        }
+        log.commit(id)?;
+        log.flush(false, None)
     }
 
-    async fn read_committed(&mut self) -> Result<Option<LogId>, RaftStorageError> {
+    async fn read_committed(&mut self) -> io::Result<Option<LogId>> {
         Ok(self.log.lock().log_state().committed().map(LogId::from))
     }
 
-    async fn append<I>(
-        &mut self,
-        entries: I,
-        callback: LogFlushed<TypeConfig>,
-    ) -> Result<(), RaftStorageError>
+    /// Returns only after the fsync, although openraft would not wait. A commit record therefore
+    /// never reaches the disk before its entry, which `tail` relies on, and a leader whose disk
+    /// hangs sends no more heartbeats, so it is replaced.
+    async fn append<I>(&mut self, entries: I, callback: IOFlushed<TypeConfig>) -> io::Result<()>
     where
         I: IntoIterator<Item = Entry> + OptionalSend,
         I::IntoIter: OptionalSend,
@@ -138,42 +120,36 @@ impl RaftLogStorage<TypeConfig> for LogStore {
                     DiskPayload(codec::encode_payload(&entry.payload)?),
                 ))
             })
-            .collect::<io::Result<Vec<_>>>()
-            .map_err(|e| write_error(&e))?;
+            .collect::<io::Result<Vec<_>>>()?;
         let bytes: u64 = encoded.iter().map(|(_, payload)| payload.0.len() as u64).sum();
-        let append = || {
-            self.check()?;
-            let mut log = self.log.lock();
+        self.write_synced(|log| {
             // Entries up to the purge point are already in a snapshot.
             let purged = log.log_state().purged().map(|id| id.index);
             log.append(encoded.into_iter().filter(|(id, _)| Some(id.index) > purged))?;
             crash::point("raft.append.before_sync");
-            log.flush(
-                true,
-                Some(FlushCallback::Entries { done: callback, failed: self.failed.clone() }),
-            )
-        };
-        append().map_err(|e: io::Error| write_error(&e))?;
+            Ok(())
+        })
+        .await?;
+        crash::point("raft.append.after_sync");
         self.growth.add(bytes);
+        callback.io_completed(Ok(()));
         Ok(())
     }
 
-    async fn truncate(&mut self, log_id: LogId) -> Result<(), RaftStorageError> {
+    async fn truncate_after(&mut self, kept: Option<LogId>) -> io::Result<()> {
+        let first = kept.map_or(0, |kept| kept.index + 1);
         self.write_synced(|log| {
-            if log.log_state().last().is_none_or(|last| last.index < log_id.index) {
+            if log.log_state().last().is_none_or(|last| last.index < first) {
                 return Ok(());
             }
-            log.truncate(log_id.index).map(drop)
+            log.truncate(first).map(drop)
         })
         .await
-        .map_err(|e| write_error(&e))
     }
 
-    async fn purge(&mut self, log_id: LogId) -> Result<(), RaftStorageError> {
-        let upto = self.purgeable(log_id).await.map_err(|e| write_error(&e))?;
+    async fn purge(&mut self, log_id: LogId) -> io::Result<()> {
+        let upto = self.purgeable(log_id).await?;
         let Some(upto) = upto else { return Ok(()) };
-        self.write_synced(|log| log.purge(DiskLogId::from(&upto)).map(drop))
-            .await
-            .map_err(|e| write_error(&e))
+        self.write_synced(|log| log.purge(DiskLogId::from(&upto)).map(drop)).await
     }
 }

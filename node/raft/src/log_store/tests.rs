@@ -7,14 +7,14 @@ use std::path::Path;
 
 use futures::FutureExt;
 use openraft::storage::{RaftLogStorage, RaftLogStorageExt};
-use openraft::{CommittedLeaderId, EntryPayload, RaftLogReader};
+use openraft::{EntryPayload, RaftLogReader};
 use proptest::prelude::*;
 
 use super::*;
 use crate::types::{Entry, Proposal, Vote};
 
 fn id(index: u64) -> LogId {
-    LogId::new(CommittedLeaderId::new(1, 1), index)
+    log_id(1, 1, index)
 }
 
 fn entry(index: u64) -> Entry {
@@ -74,7 +74,7 @@ async fn acknowledged_entries_survive_a_kill() {
     assert_eq!(entries(&mut again).await, (0..=99).map(entry).collect::<Vec<_>>());
     assert_eq!(again.read_vote().await.unwrap(), Some(Vote::new(3, 1)));
     assert_eq!(again.read_committed().await.unwrap(), Some(id(99)));
-    again.truncate(id(100)).await.unwrap();
+    again.truncate_after(Some(id(99))).await.unwrap();
     acknowledge(&mut again, 100..=101).await;
     assert_eq!(entries(&mut again).await.len(), 102);
 }
@@ -85,7 +85,7 @@ async fn truncation_and_purge_survive_a_kill() {
     let mut log = open(dir.path(), small()).unwrap();
     acknowledge(&mut log, 0..=40).await;
     log.blocking_append((41..=50).map(entry)).await.unwrap();
-    log.truncate(id(45)).await.unwrap();
+    log.truncate_after(Some(id(44))).await.unwrap();
     log.purge(id(20)).await.unwrap();
     let mut again = open(copy(dir.path()).path(), small()).unwrap();
     assert_eq!(entries(&mut again).await, (21..=44).map(entry).collect::<Vec<_>>());
@@ -167,7 +167,7 @@ fn the_bytes_of_the_log_are_frozen() {
             .await
             .unwrap();
         log.save_committed(Some(id(0))).await.unwrap();
-        log.truncate(id(1)).await.unwrap();
+        log.truncate_after(Some(id(0))).await.unwrap();
         log.purge(id(0)).await.unwrap();
         log.sync().unwrap();
     });

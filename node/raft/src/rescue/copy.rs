@@ -7,6 +7,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use lakewright_proto::{boxed, Error, ErrorCode};
+use openraft::async_runtime::WatchReceiver as _;
 use openraft::storage::RaftLogStorage as _;
 use tokio::time::Instant;
 
@@ -40,9 +41,9 @@ impl RaftStatus {
         let stopped = |e: &dyn std::fmt::Display| {
             Error::new(ErrorCode::Unavailable, format!("the catalog cannot be copied: {e}"))
         };
-        let applied = raft.metrics().borrow().last_applied;
+        let applied = raft.metrics().borrow_watched().last_applied;
         let until = Instant::now() + within;
-        while raft.metrics().borrow().snapshot < applied {
+        while raft.metrics().borrow_watched().snapshot < applied {
             if Instant::now() >= until {
                 return Err(stopped(&format!(
                     "the snapshot did not finish within {} s",
@@ -123,8 +124,8 @@ pub async fn bootstrap(
 
     // Startup requires a log that begins after the snapshot.
     let mut log = LogStore::open(&dir.join("log"), node_id, LogOptions::default())?;
-    log.save_vote(&Vote::new(next.leader_id.term + 1, node_id)).await.map_err(io::Error::other)?;
-    log.purge(next).await.map_err(io::Error::other)?;
+    log.save_vote(&Vote::new(next.leader_id.term + 1, node_id)).await?;
+    log.purge(next).await?;
     log.sync()
 }
 

@@ -15,7 +15,7 @@ use crate::machine::StateMachine;
 use crate::snapshot::{self, SnapshotDir};
 use crate::startup;
 use crate::state::ReplicatedState;
-use crate::types::{LogId, RaftStorageError};
+use crate::types::LogId;
 
 /// The result of an offline copy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -49,22 +49,21 @@ pub async fn copy_survivor(
         };
         Error::new(code, format!("cannot read the Raft state in {}: {e}", dir.display()))
     };
-    let failed = |e: RaftStorageError| unread(io::Error::other(e));
     let mut log =
         LogStore::open(&dir.join("log"), node_id, LogOptions::default()).map_err(unread)?;
     let snapshots = SnapshotDir::open(&dir.join("snapshots")).map_err(unread)?;
     startup::recover(state.as_ref(), false, &snapshots, &log)?;
     let mut machine = StateMachine::new(Arc::clone(&state), Arc::new(snapshots));
 
-    let committed = log.read_committed().await.map_err(failed)?;
-    replay(&mut log, &mut machine, committed).await.map_err(failed)?;
-    let last = log.get_log_state().await.map_err(failed)?.last_log_id;
-    let (_, members) = machine.applied_state().await.map_err(failed)?;
+    let committed = log.read_committed().await.map_err(unread)?;
+    replay(&mut log, &mut machine, committed).await.map_err(unread)?;
+    let last = log.get_log_state().await.map_err(unread)?.last_log_id;
+    let (_, members) = machine.applied_state().await.map_err(unread)?;
     if members.membership().voter_ids().eq([node_id]) {
         // A sole voter's entries need no confirmation.
-        replay(&mut log, &mut machine, last).await.map_err(failed)?;
+        replay(&mut log, &mut machine, last).await.map_err(unread)?;
     }
-    let (at, _) = machine.applied_state().await.map_err(failed)?;
+    let (at, _) = machine.applied_state().await.map_err(unread)?;
     let Some(at) = at else {
         return Err(Error::new(
             ErrorCode::NotFound,
@@ -86,20 +85,19 @@ async fn replay(
     log: &mut LogStore,
     machine: &mut StateMachine,
     upto: Option<LogId>,
-) -> Result<(), RaftStorageError> {
+) -> io::Result<()> {
     let (applied, _) = machine.applied_state().await?;
     let (mut next, end) = (after(applied), after(upto));
     while next < end {
         let entries = log.limited_get_log_entries(next, end).await?;
         if entries.first().map(|e| e.log_id.index) != Some(next) {
-            let missing = io::Error::new(
+            return Err(io::Error::new(
                 io::ErrorKind::InvalidData,
                 format!("entry {next} is missing from the log"),
-            );
-            return Err(openraft::StorageIOError::read_logs(&missing).into());
+            ));
         }
         next += entries.len() as u64;
-        machine.apply(entries).await?;
+        entries.iter().try_for_each(|entry| machine.apply_one(entry).map(drop))?;
     }
     Ok(())
 }
@@ -117,16 +115,16 @@ mod tests {
     use std::collections::{BTreeMap, BTreeSet};
 
     use openraft::storage::RaftLogStorageExt as _;
-    use openraft::{CommittedLeaderId, Membership};
+    use openraft::Membership;
 
     use super::*;
     use crate::rescue::copy::{bootstrap, read_copy};
     use crate::testing::memory_state::MemoryState;
-    use crate::types::{Entry, EntryPayload, Proposal, RaftNode, Vote};
+    use crate::types::{log_id, Entry, EntryPayload, Proposal, RaftNode, Vote};
     use crate::{MetaLog as _, Outcome, RaftOptions, RaftRuntime};
 
     fn id(index: u64) -> LogId {
-        LogId::new(CommittedLeaderId::new(1, 1), index)
+        log_id(1, 1, index)
     }
 
     async fn loaded(dir: &Path, copy: &Path) -> Vec<Vec<u8>> {
@@ -143,7 +141,8 @@ mod tests {
         let members = Membership::new(
             vec![BTreeSet::from([1, 2, 3])],
             (1..=3).map(|n| (n, RaftNode::default())).collect::<BTreeMap<_, _>>(),
-        );
+        )
+        .unwrap();
         let command = |i: u64| {
             EntryPayload::Normal(Proposal {
                 commands: vec![i.to_be_bytes().to_vec()],

@@ -3,12 +3,12 @@
 use std::io;
 
 use bytes::{Buf, BufMut, Bytes, BytesMut};
-use openraft::raft::{AppendEntriesRequest, InstallSnapshotRequest};
-use serde::de::DeserializeOwned;
+use openraft::raft::{AppendEntriesRequest, AppendError, AppendResult};
+use serde::de::{DeserializeOwned, IgnoredAny};
 use serde::{Deserialize, Serialize};
 
 use crate::codec;
-use crate::types::{Entry, LogId, SnapshotMeta, TypeConfig, Vote};
+use crate::types::{Entry, LogId, NamedSnapshot, TypeConfig, Vote};
 
 /// The kind of a Raft RPC.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -19,8 +19,12 @@ pub enum Call {
     Vote,
     /// A snapshot chunk.
     Snapshot,
-    /// A request to start an election, for leadership transfer.
+    /// A request to start an election, with which releases up to 1.0 transfer leadership.
     Elect,
+    /// Asks whether a vote would be granted. Added after release 1.0.
+    PreVote,
+    /// Announces the leader's successor. Added after release 1.0.
+    Transfer,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -31,12 +35,54 @@ struct AppendHead {
     entries: u32,
 }
 
-#[derive(Serialize, Deserialize)]
-struct SnapshotHead {
-    vote: Vote,
-    meta: SnapshotMeta,
-    offset: u64,
-    done: bool,
+/// The answer to [`Call::Append`].
+#[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum AppendAnswer {
+    /// The follower has stored all entries.
+    Success,
+    /// It has stored the entries up to a position.
+    PartialSuccess(Option<LogId>),
+    /// Its log lacks the preceding entry.
+    Conflict,
+    /// It has a later vote.
+    HigherVote(Vote),
+}
+
+impl AppendAnswer {
+    /// Returns what this answer means for `request`.
+    pub(crate) fn into_result(
+        self,
+        request: &AppendEntriesRequest<TypeConfig>,
+    ) -> io::Result<AppendResult<TypeConfig>> {
+        Ok(match (self, request.prev_log_id) {
+            (Self::Success, _) => Ok(request.last_log_id()),
+            (Self::PartialSuccess(stored), _) => Ok(stored),
+            (Self::HigherVote(vote), _) => Err(AppendError::HigherVote(vote)),
+            (Self::Conflict, Some(log_id)) => Err(AppendError::Conflict { log_id, hint: None }),
+            (Self::Conflict, None) => {
+                return Err(io::Error::other("a conflict was reported before the first entry"))
+            }
+        })
+    }
+}
+
+/// A part of a snapshot file.
+#[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct SnapshotChunk {
+    pub vote: Vote,
+    pub meta: NamedSnapshot,
+    pub offset: u64,
+    /// Whether this is the last chunk.
+    pub done: bool,
+    /// Follows the header.
+    #[serde(skip)]
+    pub data: Bytes,
+}
+
+/// The answer to [`Call::Snapshot`].
+#[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct SnapshotAnswer {
+    pub vote: Vote,
 }
 
 /// Encodes entries for a follower.
@@ -76,24 +122,29 @@ pub(crate) fn decode_append(mut bytes: Bytes) -> io::Result<AppendEntriesRequest
 }
 
 /// Encodes a snapshot chunk.
-pub(crate) fn encode_snapshot(rpc: &InstallSnapshotRequest<TypeConfig>) -> io::Result<Bytes> {
-    let head =
-        SnapshotHead { vote: rpc.vote, meta: rpc.meta.clone(), offset: rpc.offset, done: rpc.done };
-    let mut out = framed(&head)?;
-    out.put_slice(&rpc.data);
+pub(crate) fn encode_snapshot(chunk: &SnapshotChunk) -> io::Result<Bytes> {
+    let mut out = framed(chunk)?;
+    out.put_slice(&chunk.data);
     Ok(out.freeze())
 }
 
 /// Decodes the output of [`encode_snapshot`].
-pub(crate) fn decode_snapshot(mut bytes: Bytes) -> io::Result<InstallSnapshotRequest<TypeConfig>> {
-    let head: SnapshotHead = take_head(&mut bytes)?;
-    Ok(InstallSnapshotRequest {
-        vote: head.vote,
-        meta: head.meta,
-        offset: head.offset,
-        data: bytes.to_vec(),
-        done: head.done,
-    })
+pub(crate) fn decode_snapshot(mut bytes: Bytes) -> io::Result<SnapshotChunk> {
+    let head = take_head(&mut bytes)?;
+    Ok(SnapshotChunk { data: bytes, ..head })
+}
+
+/// Encodes a successful answer. An error fails the call, since its encoding varies with the release.
+pub(crate) fn encode_answer<E>(answer: Result<impl Serialize, E>) -> io::Result<Bytes>
+where
+    E: std::error::Error + Send + Sync + 'static,
+{
+    encode(&Ok::<_, ()>(answer.map_err(io::Error::other)?))
+}
+
+/// Decodes the output of [`encode_answer`], or an error that an older release has encoded.
+pub(crate) fn decode_answer<T: DeserializeOwned>(bytes: &[u8]) -> io::Result<T> {
+    decode::<Result<T, IgnoredAny>>(bytes)?.map_err(|_| io::Error::other("Raft rejected it"))
 }
 
 /// Encodes a small message.
@@ -135,70 +186,4 @@ fn length(n: usize) -> io::Result<u32> {
 }
 
 #[cfg(test)]
-mod tests {
-    //! Tests of RPC encoding.
-    #![expect(clippy::unwrap_used, reason = "tests")]
-
-    use openraft::CommittedLeaderId;
-
-    use super::*;
-    use crate::types::{EntryPayload, Proposal, StoredMembership};
-
-    fn at(index: u64) -> LogId {
-        LogId::new(CommittedLeaderId::new(7, 2), index)
-    }
-
-    fn append() -> AppendEntriesRequest<TypeConfig> {
-        let proposal = Proposal { commands: vec![vec![1, 2, 3], vec![]], proposed_at_us: 5 };
-        let entries = vec![
-            Entry { log_id: at(4), payload: EntryPayload::Blank },
-            Entry { log_id: at(5), payload: EntryPayload::Normal(proposal) },
-        ];
-        AppendEntriesRequest {
-            vote: Vote::new_committed(7, 2),
-            prev_log_id: Some(at(3)),
-            leader_commit: None,
-            entries,
-        }
-    }
-
-    #[test]
-    fn entries_round_trip() {
-        let sent = append();
-        let got = decode_append(encode_append(&sent).unwrap()).unwrap();
-        assert_eq!(
-            (got.vote, got.prev_log_id, got.leader_commit),
-            (sent.vote, sent.prev_log_id, sent.leader_commit)
-        );
-        assert_eq!(got.entries, sent.entries);
-    }
-
-    #[test]
-    fn snapshot_chunk_round_trips() {
-        let meta = SnapshotMeta {
-            last_log_id: Some(at(9)),
-            last_membership: StoredMembership::default(),
-            snapshot_id: "s".into(),
-        };
-        let sent = InstallSnapshotRequest {
-            vote: Vote::new(7, 2),
-            meta,
-            offset: 1 << 40,
-            data: vec![0, 255, 7],
-            done: true,
-        };
-        let got = decode_snapshot(encode_snapshot(&sent).unwrap()).unwrap();
-        assert_eq!(
-            (got.vote, got.meta, got.offset, got.data, got.done),
-            (sent.vote, sent.meta, sent.offset, sent.data, sent.done)
-        );
-    }
-
-    #[test]
-    fn truncated_message_is_rejected() {
-        let whole = encode_append(&append()).unwrap();
-        for end in 0..whole.len() {
-            assert!(decode_append(whole.slice(..end)).is_err(), "{end}");
-        }
-    }
-}
+mod tests;

@@ -2,3 +2,6 @@
 
 pub mod codec;
 pub mod network;
+pub(crate) mod older;
+pub mod port;
+mod snapshot;

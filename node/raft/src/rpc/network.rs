@@ -1,25 +1,29 @@
 //! Implements openraft's network traits on a [`RaftTransport`], which transports opaque bytes.
 
+use std::future::Future;
 use std::io;
 use std::sync::Arc;
+use std::time::Duration;
 
 use async_trait::async_trait;
 use bytes::Bytes;
-use lakewright_proto::boxed;
-use openraft::error::{
-    InstallSnapshotError, NetworkError, RPCError, RaftError, RemoteError, Unreachable,
-};
-use openraft::network::{RPCOption, RaftNetwork, RaftNetworkFactory};
+use openraft::errors::{NetworkError, RPCError, ReplicationClosed, StreamingError, Unreachable};
+use openraft::network::{RPCOption, RaftNetworkFactory, RaftNetworkV2};
 use openraft::raft::{
-    AppendEntriesRequest, AppendEntriesResponse, InstallSnapshotRequest, InstallSnapshotResponse,
-    VoteRequest, VoteResponse,
+    AppendEntriesRequest, AppendResult, SnapshotResponse, TransferLeaderRequest,
+    TransferLeaderResponse, VoteRequest, VoteResponse,
 };
+use openraft::OptionalSend;
 use serde::de::DeserializeOwned;
+use tokio::fs::File;
 
-use super::codec::{self, Call};
+use super::codec::{self, AppendAnswer, Call};
+use super::{older, snapshot};
 use crate::election::leadership::ElectionSignals;
-use crate::election::vote_guard::VoteGuard;
-use crate::types::{Raft, RaftNode, TypeConfig, Vote};
+use crate::types::{RaftNode, Snapshot, TypeConfig, Vote};
+
+/// Timeout for every call but a snapshot chunk. A later answer could not renew the leader's lease.
+const CALL_WITHIN: Duration = Duration::from_secs(2);
 
 /// A transport error.
 #[derive(Debug, thiserror::Error)]
@@ -34,6 +38,12 @@ pub enum TransportError {
         /// The connection error.
         why: String,
     },
+    /// The peer runs a release that does not have this kind of call.
+    #[error("node {node} does not support the call")]
+    Unsupported {
+        /// The peer.
+        node: u64,
+    },
     /// The request or response failed.
     #[error("the call to node {node} failed: {why}")]
     Failed {
@@ -44,10 +54,19 @@ pub enum TransportError {
     },
 }
 
+impl From<TransportError> for RPCError<TypeConfig> {
+    fn from(e: TransportError) -> Self {
+        match e {
+            TransportError::Unreachable { .. } => Self::Unreachable(Unreachable::new(&e)),
+            _ => Self::Network(NetworkError::new(&e)),
+        }
+    }
+}
+
 /// The transport for Raft RPCs.
 #[async_trait]
 pub trait RaftTransport: Send + Sync + 'static {
-    /// Sends a call to `node` and returns the result of its [`RaftPort::handle`].
+    /// Sends a call to `node` and returns the result of its [`crate::RaftPort::handle`].
     async fn call(
         &self,
         node: u64,
@@ -84,29 +103,25 @@ pub(crate) struct Network(pub Arc<dyn RaftTransport>, pub ElectionSignals);
 /// The connection to one peer.
 pub(crate) struct Peer {
     transport: Arc<dyn RaftTransport>,
-    heard: ElectionSignals,
+    signals: ElectionSignals,
     id: u64,
     address: String,
 }
 
-type RpcResult<T, E = openraft::error::Infallible> =
-    Result<T, RPCError<u64, RaftNode, RaftError<u64, E>>>;
-
 impl Peer {
-    async fn call<T, E>(&self, call: Call, body: io::Result<Bytes>) -> RpcResult<T, E>
-    where
-        T: DeserializeOwned,
-        E: std::error::Error + DeserializeOwned,
-    {
-        let body = body.map_err(|e| RPCError::Network(NetworkError::new(&e)))?;
-        let answer =
-            self.transport.call(self.id, &self.address, call, body).await.map_err(|e| match e {
-                TransportError::Unreachable { .. } => RPCError::Unreachable(Unreachable::new(&e)),
-                TransportError::Failed { .. } => RPCError::Network(NetworkError::new(&e)),
-            })?;
-        let answer: Result<T, RaftError<u64, E>> =
-            codec::decode(&answer).map_err(|e| RPCError::Network(NetworkError::new(&e)))?;
-        answer.map_err(|e| RPCError::RemoteError(RemoteError::new(self.id, e)))
+    /// Sends a call and decodes its answer. openraft leaves timeouts to the network.
+    pub(super) async fn call<T: DeserializeOwned>(
+        &self,
+        call: Call,
+        body: io::Result<Bytes>,
+        within: Duration,
+    ) -> Result<T, TransportError> {
+        let failed = |why: String| TransportError::Failed { node: self.id, why };
+        let body = body.map_err(|e| failed(e.to_string()))?;
+        let answer = self.transport.call(self.id, &self.address, call, body);
+        let answer = tokio::time::timeout(within, answer).await;
+        let answer = answer.map_err(|_| failed(format!("no answer within {within:?}")))??;
+        codec::decode_answer(&answer).map_err(|e| failed(e.to_string()))
     }
 }
 
@@ -116,86 +131,70 @@ impl RaftNetworkFactory<TypeConfig> for Network {
     async fn new_client(&mut self, target: u64, node: &RaftNode) -> Peer {
         Peer {
             transport: Arc::clone(&self.0),
-            heard: self.1.clone(),
+            signals: self.1.clone(),
             id: target,
             address: node.rpc_addr.clone(),
         }
     }
 }
 
-impl RaftNetwork<TypeConfig> for Peer {
+impl RaftNetworkV2<TypeConfig> for Peer {
+    type SnapshotData = File;
+
     async fn append_entries(
         &mut self,
         rpc: AppendEntriesRequest<TypeConfig>,
         _: RPCOption,
-    ) -> RpcResult<AppendEntriesResponse<u64>> {
-        self.call(Call::Append, codec::encode_append(&rpc)).await
+    ) -> Result<AppendResult<TypeConfig>, RPCError<TypeConfig>> {
+        let answer: AppendAnswer =
+            self.call(Call::Append, codec::encode_append(&rpc), CALL_WITHIN).await?;
+        answer.into_result(&rpc).map_err(|e| RPCError::Network(NetworkError::new(&e)))
     }
 
-    async fn install_snapshot(
+    async fn vote(
         &mut self,
-        rpc: InstallSnapshotRequest<TypeConfig>,
+        rpc: VoteRequest<TypeConfig>,
         _: RPCOption,
-    ) -> RpcResult<InstallSnapshotResponse<u64>, InstallSnapshotError> {
-        self.call(Call::Snapshot, codec::encode_snapshot(&rpc)).await
+    ) -> Result<VoteResponse<TypeConfig>, RPCError<TypeConfig>> {
+        if self.signals.campaign(rpc.vote.leader_id.term) && rpc.leadership_transfer_from.is_none()
+        {
+            tracing::info!("no leader made contact; starting an election");
+        }
+        Ok(self.call(Call::Vote, codec::encode(&rpc), CALL_WITHIN).await?)
     }
 
-    async fn vote(&mut self, rpc: VoteRequest<u64>, _: RPCOption) -> RpcResult<VoteResponse<u64>> {
-        let answer: RpcResult<VoteResponse<u64>> = self.call(Call::Vote, codec::encode(&rpc)).await;
-        if answer.as_ref().is_ok_and(|a| !a.vote_granted && a.last_log_id > rpc.last_log_id) {
-            self.heard.longer_log();
+    async fn pre_vote(
+        &mut self,
+        rpc: VoteRequest<TypeConfig>,
+        _: RPCOption,
+    ) -> Result<VoteResponse<TypeConfig>, RPCError<TypeConfig>> {
+        match self.call(Call::PreVote, codec::encode(&rpc), CALL_WITHIN).await {
+            Err(TransportError::Unsupported { .. }) => Ok(older::presume_pre_vote(&rpc).await),
+            answer => Ok(answer?),
         }
-        answer
-    }
-}
-
-/// Handles incoming Raft RPCs.
-#[derive(Clone)]
-pub struct RaftPort(pub(crate) Raft, pub(crate) ElectionSignals, pub(crate) VoteGuard);
-
-impl RaftPort {
-    fn follows(&self, leader: &Vote) -> io::Result<()> {
-        if self.2.follows(leader.leader_id.term) {
-            return Ok(());
-        }
-        Err(io::Error::other("this node has already acknowledged a later term"))
     }
 
-    /// Handles a peer's call. Rejections by Raft itself are encoded in the response.
-    ///
-    /// # Errors
-    /// Fails if the call is malformed or this node abstains.
-    #[boxed]
-    pub async fn handle(&self, call: Call, body: Bytes) -> io::Result<Bytes> {
-        if matches!(call, Call::Vote | Call::Elect) && self.2.holds() {
-            return Err(io::Error::other(
-                "this node cannot vote until it has verified that its disk is up to date",
-            ));
-        }
-        match call {
-            Call::Append => {
-                let rpc = codec::decode_append(body)?;
-                self.follows(&rpc.vote)?;
-                self.heard(&rpc.vote);
-                codec::encode(&self.0.append_entries(rpc).await)
+    async fn transfer_leader(
+        &mut self,
+        rpc: TransferLeaderRequest<TypeConfig>,
+        _: RPCOption,
+    ) -> Result<TransferLeaderResponse<TypeConfig>, RPCError<TypeConfig>> {
+        Ok(self.call(Call::Transfer, codec::encode(&rpc), CALL_WITHIN).await?)
+    }
+
+    async fn full_snapshot(
+        &mut self,
+        vote: Vote,
+        snapshot: Snapshot,
+        cancel: impl Future<Output = ReplicationClosed> + OptionalSend + 'static,
+        option: RPCOption,
+    ) -> Result<SnapshotResponse<TypeConfig>, StreamingError<TypeConfig>> {
+        tokio::select! {
+            closed = cancel => Err(closed.into()),
+            sent = snapshot::send(self, vote, snapshot, option.hard_ttl()) => {
+                // `Unreachable` makes openraft pause before it sends the snapshot again.
+                sent.map(SnapshotResponse::new).map_err(|e| Unreachable::new(&e).into())
             }
-            Call::Vote => codec::encode(&self.0.vote(codec::decode(&body)?).await),
-            Call::Snapshot => {
-                let rpc = codec::decode_snapshot(body)?;
-                self.follows(&rpc.vote)?;
-                self.heard(&rpc.vote);
-                codec::encode(&self.0.install_snapshot(rpc).await)
-            }
-            Call::Elect => {
-                self.0.trigger().elect().await.map(|()| Bytes::new()).map_err(io::Error::other)
-            }
-        }
-    }
-
-    /// Records contact from a leader unless its term is stale.
-    fn heard(&self, vote: &Vote) {
-        if *vote >= self.0.server_metrics().borrow().vote {
-            self.1.leader();
         }
     }
 }

@@ -3,7 +3,7 @@
 //! ```text
 //! "LKWSNAP1" | zstd(export) | meta | u64 zstd bytes | u32 meta bytes | sha256 of all before | "LKWSNAPE"
 //! ```
-//! Integers are big endian, and `meta` is openraft's `SnapshotMeta` in MessagePack. It comes last
+//! Integers are big endian, and `meta` is a [`NamedSnapshot`] in MessagePack. It comes last
 //! because the position is known only after the export.
 
 use std::fs::File;
@@ -14,7 +14,7 @@ use sha2::{Digest, Sha256};
 
 use crate::codec;
 use crate::state::{Applied, ReplicatedState};
-use crate::types::SnapshotMeta;
+use crate::types::{NamedSnapshot, SnapshotMeta};
 
 const MAGIC: &[u8; 8] = b"LKWSNAP1";
 const END: &[u8; 8] = b"LKWSNAPE";
@@ -39,7 +39,8 @@ pub(crate) fn write(path: &Path, state: &dyn ReplicatedState) -> io::Result<Snap
     let body = out.bytes - MAGIC.len() as u64;
 
     let meta = meta_of(&applied)?;
-    let meta_bytes = rmp_serde::to_vec_named(&meta).map_err(io::Error::other)?;
+    let named = NamedSnapshot::new(meta.clone(), name(&meta));
+    let meta_bytes = rmp_serde::to_vec_named(&named).map_err(io::Error::other)?;
     out.write_all(&meta_bytes)?;
     out.write_all(&body.to_be_bytes())?;
     out.write_all(&u32::try_from(meta_bytes.len()).map_err(io::Error::other)?.to_be_bytes())?;
@@ -50,18 +51,20 @@ pub(crate) fn write(path: &Path, state: &dyn ReplicatedState) -> io::Result<Snap
     Ok(meta)
 }
 
-/// Builds the snapshot metadata. The ID is derived from the position, so equal states share an ID.
+/// Builds the snapshot metadata.
 pub(super) fn meta_of(applied: &Applied) -> io::Result<SnapshotMeta> {
-    let last_log_id = applied.log_id.as_deref().map(codec::decode_log_id).transpose()?;
-    let snapshot_id = last_log_id.map_or_else(
+    Ok(SnapshotMeta {
+        last_log_id: applied.log_id.as_deref().map(codec::decode_log_id).transpose()?,
+        last_membership: codec::decode_membership(&applied.membership)?,
+    })
+}
+
+/// Returns a snapshot's name. It is derived from the position, so equal states share a name.
+pub(crate) fn name(meta: &SnapshotMeta) -> String {
+    meta.last_log_id.map_or_else(
         || "empty".to_owned(),
         |id| format!("{}-{}-{}", id.leader_id.term, id.leader_id.node_id, id.index),
-    );
-    Ok(SnapshotMeta {
-        last_log_id,
-        last_membership: codec::decode_membership(&applied.membership)?,
-        snapshot_id,
-    })
+    )
 }
 
 /// Verifies the file's checksum and returns its metadata.
@@ -114,8 +117,8 @@ pub(super) fn load(path: &Path, state: &dyn ReplicatedState) -> io::Result<Snaps
         return Err(io::Error::other(format!(
             "after importing {}, the state is at {} instead of {}",
             path.display(),
-            now.snapshot_id,
-            meta.snapshot_id
+            name(&now),
+            name(&meta)
         )));
     }
     Ok(meta)

@@ -15,7 +15,7 @@ use super::log_store::create_dir;
 use super::state::ReplicatedState;
 use super::types::{Durable, SnapshotMeta};
 
-pub(super) use file::{body, verify, write};
+pub(super) use file::{body, name, verify, write};
 
 /// How many snapshots are kept.
 const KEEP: usize = 2;

@@ -1,18 +1,17 @@
 //! Tests of snapshot verification, retention, installation and quarantine.
 #![expect(clippy::unwrap_used, reason = "tests")]
 
-use openraft::CommittedLeaderId;
 use proptest::prelude::*;
 
 use super::*;
 use crate::codec;
 use crate::state::ApplyMark;
 use crate::testing::memory_state::MemoryState;
-use crate::types::LogId;
 use crate::types::Proposal;
+use crate::types::{log_id, LogId};
 
 fn id(index: u64) -> LogId {
-    LogId::new(CommittedLeaderId::new(1, 1), index)
+    log_id(1, 1, index)
 }
 
 fn apply(state: &MemoryState, index: u64) {
@@ -54,6 +53,21 @@ fn two_are_kept_and_the_newest_is_loaded() {
     let again = SnapshotDir::open(dir.path()).unwrap();
     assert_eq!(again.load_newest(&loaded).unwrap().unwrap().last_log_id, Some(id(12)));
     assert_eq!(*loaded.content.lock(), *state.content.lock());
+}
+
+/// Release 1.0 refuses a snapshot whose name is not derived from its position.
+#[test]
+fn the_metadata_of_a_snapshot_is_frozen() {
+    let dir = tempfile::tempdir().unwrap();
+    let state = MemoryState::default();
+    apply(&state, 3);
+    SnapshotDir::open(dir.path()).unwrap().create(&state).unwrap();
+    let file = hex::encode(std::fs::read(dir.path().join("snap-1-3.snap")).unwrap());
+    let metadata =
+        "83ab6c6173745f6c6f675f696482a96c65616465725f696482a47465726d01a76e6f64655f696401a5696e64\
+     657803af6c6173745f6d656d6265727368697082a66c6f675f6964c0aa6d656d6265727368697082a7636f6e\
+     6669677390a56e6f64657380ab736e617073686f745f6964a5312d312d33";
+    assert!(file.contains(metadata), "{file}");
 }
 
 #[test]

@@ -14,8 +14,9 @@ use tokio::sync::Notify;
 
 use super::memory_state::MemoryState;
 use crate::rpc::codec::{self, Call};
-use crate::rpc::network::{RaftPort, RaftTransport, TransportError};
-use crate::{RaftNode, RaftOptions, RaftRuntime};
+use crate::rpc::network::{RaftTransport, TransportError};
+use crate::types::TypeConfig;
+use crate::{RaftNode, RaftOptions, RaftPort, RaftRuntime};
 
 /// Routes calls to nodes and injects faults.
 #[derive(Default)]
@@ -27,10 +28,12 @@ pub(crate) struct TestNetwork {
     pub(crate) cut: Notify,
     /// Unreachable nodes.
     disconnected: Mutex<HashSet<u64>>,
-    /// Whether vote requests are dropped.
+    /// Nodes that lack the calls added after release 1.0.
+    older: Mutex<HashSet<u64>>,
+    /// Whether pre-vote requests are dropped.
     no_votes: Mutex<bool>,
-    /// The candidate, term and time of each election attempt.
-    tries: Mutex<Vec<(u64, u64, Instant)>>,
+    /// The candidate and time of each election attempt.
+    tries: Mutex<Vec<(u64, Instant)>>,
     /// Notified on each election attempt.
     pub(crate) tried: Notify,
 }
@@ -50,7 +53,12 @@ impl TestNetwork {
         self.disconnected.lock().extend(is_disconnected.then_some(node));
     }
 
-    /// Drops all further vote requests.
+    /// Makes a node reject the calls added after release 1.0.
+    pub(crate) fn act_as_older(&self, node: u64) {
+        self.older.lock().insert(node);
+    }
+
+    /// Drops all further pre-vote requests, so that no election starts.
     pub(crate) fn lose_votes(&self) {
         *self.no_votes.lock() = true;
     }
@@ -63,10 +71,12 @@ impl TestNetwork {
     }
 
     fn record_vote_request(&self, body: &Bytes) -> bool {
-        let vote = codec::decode::<VoteRequest<u64>>(body).unwrap().vote.leader_id;
+        let vote = codec::decode::<VoteRequest<TypeConfig>>(body).unwrap().vote.leader_id;
         let mut tries = self.tries.lock();
-        if !tries.iter().any(|(id, term, _)| (*id, *term) == (vote.node_id, vote.term)) {
-            tries.push((vote.node_id, vote.term, Instant::now()));
+        // Attempts repeat the term, but they are at least a second apart.
+        let is_recent = |at: &Instant| at.elapsed() < Duration::from_millis(500);
+        if !tries.iter().any(|(id, at)| *id == vote.node_id && is_recent(at)) {
+            tries.push((vote.node_id, Instant::now()));
             self.tried.notify_one();
         }
         !*self.no_votes.lock()
@@ -74,7 +84,7 @@ impl TestNetwork {
 
     fn passes(&self, node: u64, call: Call, body: &Bytes) -> bool {
         if self.disconnected.lock().contains(&node)
-            || (call == Call::Vote && !self.record_vote_request(body))
+            || (call == Call::PreVote && !self.record_vote_request(body))
         {
             return false;
         }
@@ -103,6 +113,9 @@ impl RaftTransport for TestNetwork {
         let failed = |why: String| TransportError::Failed { node, why };
         let port = self.ports.lock().get(&node).cloned().filter(|_| self.passes(node, call, &body));
         let port = port.ok_or_else(|| failed("it is not there".into()))?;
+        if matches!(call, Call::PreVote | Call::Transfer) && self.older.lock().contains(&node) {
+            return Err(TransportError::Unsupported { node });
+        }
         port.handle(call, body).await.map_err(|e| failed(e.to_string()))
     }
 }

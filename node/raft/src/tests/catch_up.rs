@@ -5,6 +5,8 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
+use openraft::async_runtime::WatchReceiver as _;
+
 use crate::testing::in_process_network::TestNetwork;
 use crate::testing::memory_state::MemoryState;
 use crate::{MetaLog as _, Outcome, RaftNode, RaftOptions, RaftRuntime, Recovery};
@@ -42,7 +44,7 @@ async fn snapshot_transfer_restarts_after_the_receiver_stops() {
     // Only commands trigger snapshots. Continue until one covers the data and the log is purged.
     let metrics = leader.status().raft().metrics();
     let is_cut = || {
-        let m = metrics.borrow();
+        let m = metrics.borrow_watched();
         m.purged.is_some() && m.snapshot.is_some_and(|at| at.index > 60)
     };
     while !is_cut() {

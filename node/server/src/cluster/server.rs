@@ -164,6 +164,8 @@ impl Peer for PeerService {
             raft_call::Kind::Vote => Call::Vote,
             raft_call::Kind::Snapshot => Call::Snapshot,
             raft_call::Kind::Elect => Call::Elect,
+            raft_call::Kind::PreVote => Call::PreVote,
+            raft_call::Kind::Transfer => Call::Transfer,
             raft_call::Kind::Unspecified => {
                 return Err(Status::invalid_argument("the Raft call has no kind"))
             }
@@ -172,7 +174,7 @@ impl Peer for PeerService {
             .port
             .handle(call, request.body)
             .await
-            .map_err(|e| Status::invalid_argument(e.to_string()))?;
+            .map_err(|e| Status::failed_precondition(e.to_string()))?;
         Ok(Response::new(pb::RaftAnswer { body }))
     }
 

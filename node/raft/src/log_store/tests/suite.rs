@@ -3,20 +3,23 @@
 
 use std::sync::Arc;
 
-use openraft::testing::{StoreBuilder, Suite};
+use openraft::testing::log::{StoreBuilder, Suite};
+use openraft::StorageError;
 
 use crate::log_store::{LogOptions, LogStore};
 use crate::machine::StateMachine;
 use crate::snapshot::SnapshotDir;
 use crate::testing::memory_state::MemoryState;
-use crate::types::{RaftStorageError, TypeConfig};
+use crate::types::TypeConfig;
 
 struct Builder {
     options: LogOptions,
 }
 
 impl StoreBuilder<TypeConfig, LogStore, StateMachine, tempfile::TempDir> for Builder {
-    async fn build(&self) -> Result<(tempfile::TempDir, LogStore, StateMachine), RaftStorageError> {
+    async fn build(
+        &self,
+    ) -> Result<(tempfile::TempDir, LogStore, StateMachine), StorageError<TypeConfig>> {
         let dir = tempfile::tempdir().unwrap();
         // The suite purges without snapshots, so nothing holds the purge back here.
         let log = LogStore::open(&dir.path().join("log"), 0, self.options).unwrap();
@@ -25,15 +28,16 @@ impl StoreBuilder<TypeConfig, LogStore, StateMachine, tempfile::TempDir> for Bui
     }
 }
 
-#[test]
-fn openraft_suite_passes() {
-    Suite::test_all(Builder { options: LogOptions::default() }).unwrap();
+#[tokio::test(flavor = "multi_thread")]
+async fn openraft_suite_passes() {
+    Suite::test_all(Builder { options: LogOptions::default() }).await.unwrap();
 }
 
-#[test]
-fn openraft_suite_passes_with_tiny_files_and_cache() {
+#[tokio::test(flavor = "multi_thread")]
+async fn openraft_suite_passes_with_tiny_files_and_cache() {
     Suite::test_all(Builder {
         options: LogOptions { cache_bytes: 1, file_bytes: 256, snapshot_after_bytes: 1 << 20 },
     })
+    .await
     .unwrap();
 }
