@@ -125,13 +125,24 @@ pub(super) async fn connect_to_tenant(ctx: &Context) -> Result<Client, Error> {
     Err(Error::new(ErrorCode::InvalidArgument, message))
 }
 
+/// The first words of queries and of the statements of a session. A parenthesis leaves none.
+const OTHER_STATEMENTS: [&str; 13] = [
+    "", "begin", "commit", "describe", "explain", "reset", "rollback", "select", "set", "show",
+    "table", "values", "with",
+];
+
 /// Returns whether a script consists of access statements. If one of those has a mistake, the
 /// earlier ones must not run either.
 fn changes_only_access(whole: &str, statements: &[&str]) -> Result<bool, Error> {
-    let is_other_write =
-        |sql: &&str| matches!(WriteStatement::parse(sql), Ok(Some(own)) if !own.changes_access());
+    let is_other = |sql: &&str| {
+        matches!(WriteStatement::parse(sql), Ok(Some(own)) if !own.changes_access())
+            || words_of(sql).first().is_some_and(|word| {
+                let word = word.split(|c: char| !c.is_ascii_alphabetic()).next();
+                word.is_some_and(|word| OTHER_STATEMENTS.contains(&word))
+            })
+    };
     match AccessStatement::parse(whole) {
-        Err(_) if statements.iter().any(is_other_write) => Ok(false),
+        Err(_) if statements.iter().any(is_other) => Ok(false),
         parsed => Ok(parsed?.is_some()),
     }
 }
