@@ -40,6 +40,7 @@ class Balancer:
         if certificates:
             text = text.replace("/etc/haproxy", str(certificates))
         else:
+            text = re.sub(r" ssl ca-file .* alpn h2", " proto h2", text)
             text = re.sub(r" ssl .*", "", text)
         self.statistics = f"127.0.0.1:{free_ports(1)[0]}"
         text += f"\nlisten statistics\n    bind {self.statistics}\n    stats uri /\n"
@@ -125,6 +126,8 @@ class BalancedCluster(Cluster):
         self.lag_ms, self.lagging = lag_ms, self.nodes[-1]
         self.balancer = Balancer(self.dir, own, listeners, certificates)
         self.front = Front(self, own)
+        for node in (self.front, *self.nodes):
+            node.ca = certificates and certificates / "ca.pem"
 
     def __enter__(self) -> Self:
         try:

@@ -98,6 +98,7 @@ class Node:
             self.settings.append(f"storage.url=file://{self.lake}")
         self.process = None
         self.token = None
+        self.ca = None  # the certificate with which `cli` uses TLS
         self.slug = "acme"  # the tenant of the current test
         self.starts = 0
         self.idle = {}  # connections that `sql` can reuse
@@ -172,7 +173,8 @@ class Node:
 
     def cli(self, *args, token=None, check=True, as_json=True, timeout=120):
         a = self.addresses()
-        env = dict(os.environ, LAKEWRIGHT_SERVER="http://" + a["admin"], LAKEWRIGHT_FLIGHT="http://" + a["flight"],
+        scheme, ca = ("https://", {"LAKEWRIGHT_CA": str(self.ca)}) if self.ca else ("http://", {})
+        env = dict(os.environ, LAKEWRIGHT_SERVER=scheme + a["admin"], LAKEWRIGHT_FLIGHT=scheme + a["flight"], **ca,
                    LAKEWRIGHT_TOKEN=token or self.token or (self.data / "admin.token").read_text().strip())
         command = [self.binary, *(["--output", "json"] if as_json else []), *args]
         done = subprocess.run(command, env=env, capture_output=True, text=True, timeout=timeout)

@@ -24,4 +24,10 @@ SETTINGS = {
 }
 
 # The remaining tests, as patterns of tiers.py. A pattern that matches no test is an error.
-TESTS: dict[str, list[str]] = {}
+TESTS = {
+    "fills a limit that each node has for itself": [
+        "activity/query_queue",
+        "postgres_wire/wire_sessions::cursors_share_the_query_limit",
+        "postgres_wire/wire_sessions::tenants_have_their_own_tables",
+    ],
+}
