@@ -187,3 +187,11 @@ def test_metadata_lists_keys_and_required_columns(node: Node, client: Client) ->
     assert listed("CommandGetCrossReference", f3="visit", f6="site") == []
     columns = client.connection.adbc_get_table_schema("site", db_schema_filter="crm")
     assert [field.nullable for field in columns] == [False, False, False, True]
+
+
+def test_a_coarse_timestamp_takes_the_fraction_of_an_interval(client: Client) -> None:
+    client.send("coarse", {"at": pa.array([NOON], pa.timestamp("s"))})
+    client.update("CREATE TABLE moved AS SELECT at + interval '0.5 s' AS at FROM coarse")
+    assert client.rows("TABLE moved") == [(NOON.replace(microsecond=500_000),)]
+    whole = client.arrow("SELECT at + interval '1 day' AS a, at - '1 s'::interval AS b FROM coarse")
+    assert whole.schema.types == [pa.timestamp("s")] * 2

@@ -1,5 +1,6 @@
 //! Combines timestamps of different precisions in the finest one. DataFusion truncates them to
-//! the coarsest unit, so that `at = at::timestamp(0)` ignores the fraction.
+//! the coarsest unit, so that `at = at::timestamp(0)` ignores the fraction, and it truncates the sum
+//! of a timestamp and an interval to the timestamp's unit.
 //!
 //! ```text
 //! Before: at = at::timestamp(0)
@@ -10,11 +11,13 @@ use std::sync::Arc;
 
 use arrow_schema::{DataType, TimeUnit};
 use datafusion::common::tree_node::Transformed;
-use datafusion::common::DFSchema;
+use datafusion::common::{DFSchema, ScalarValue};
 use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::{cast, Expr, ExprSchemable as _, LogicalPlan, Projection, Union};
 
 use super::quoted::UNIFORM;
+use crate::functions::casts::convert;
+use crate::functions::spans::INTERVAL;
 
 /// Widens the coarse timestamps among the direct operands of an expression.
 pub(super) fn widen(mut expr: Expr, schema: &DFSchema) -> Transformed<Expr> {
@@ -37,6 +40,36 @@ pub(super) fn widen(mut expr: Expr, schema: &DFSchema) -> Transformed<Expr> {
         _ => false,
     };
     Transformed::new_transformed(expr, changed)
+}
+
+/// Widens a coarse timestamp that is moved by an interval, unless that is a constant of whole units.
+pub(super) fn keep_fraction(left: &mut Expr, right: &mut Expr, schema: &DFSchema) {
+    let is_span = |own: &DataType| matches!(own, DataType::Interval(_) | DataType::Duration(_));
+    // The right operand is typed first, because the left one can be a long chain.
+    let Some(second) = right.get_type(schema).ok().filter(DataType::is_temporal) else { return };
+    let Ok(first) = left.get_type(schema) else { return };
+    let (time, own, span) = match (is_span(&first), is_span(&second)) {
+        (false, true) => (left, first, right),
+        (true, false) => (right, second, left),
+        _ => return,
+    };
+    let Some(wide) = wider(&own, Some(TimeUnit::Microsecond)) else { return };
+    let step = if unit(&own) == Some(TimeUnit::Second) { 1_000_000_000 } else { 1_000_000 };
+    if constant_nanoseconds(span).is_none_or(|length| length % step != 0) {
+        *time = cast(std::mem::take(time), wide);
+    }
+}
+
+/// Returns the part of a constant interval that is not months or days.
+fn constant_nanoseconds(span: &Expr) -> Option<i64> {
+    let value = match span {
+        Expr::Cast(cast) => cast.expr.as_literal()?,
+        other => other.as_literal()?,
+    };
+    match ScalarValue::try_from_array(&convert(&value.to_array().ok()?, &INTERVAL).ok()?, 0).ok()? {
+        ScalarValue::IntervalMonthDayNano(span) => Some(span.unwrap_or_default().nanoseconds),
+        _ => None,
+    }
 }
 
 fn align(values: Vec<&mut Expr>, schema: &DFSchema) -> bool {

@@ -22,7 +22,9 @@ use datafusion::sql::sqlparser::ast::{self, BinaryOperator};
 
 use super::expressions::string_literal;
 use super::extensions::FLATTENED;
+use super::precision::keep_fraction;
 use super::widths::match_widths;
+use crate::functions::casts::bytes::parse_bytea;
 use crate::functions::casts::convert;
 use crate::functions::forms::{arguments, literal};
 use crate::functions::numeric::notes::noted;
@@ -40,10 +42,38 @@ const MAX_SIBLING_BYTES: usize = 200;
 
 /// Reads `'\x00ff'::bytea` as two bytes.
 pub(super) fn decode_bytes(expr: &mut ast::Expr) {
-    let ast::Expr::Cast { expr: value, data_type: ast::DataType::Bytea, .. } = expr else { return };
-    let digits = literal(value).and_then(|text| text.strip_prefix("\\x")).map(str::to_owned);
-    if let Some(digits) = digits {
-        **value = ast::Expr::value(ast::Value::HexStringLiteral(digits));
+    let bytes = |text: &str| {
+        let digits = match parse_bytea(text).filter(|_| text.contains('\\')) {
+            Some(bytes) => bytes.iter().map(|byte| format!("{byte:02x}")).collect::<Vec<_>>(),
+            // The planner reports the invalid digits.
+            None => vec![text.strip_prefix("\\x")?.to_owned()],
+        };
+        Some(ast::Expr::value(ast::Value::HexStringLiteral(digits.concat())))
+    };
+    match expr {
+        ast::Expr::Cast { expr: value, data_type: ast::DataType::Bytea, .. } => {
+            if let Some(bytes) = constant_text(value).and_then(|text| bytes(&text)) {
+                **value = bytes;
+            }
+        }
+        ast::Expr::TypedString(typed) if typed.data_type == ast::DataType::Bytea => {
+            if let Some(bytes) = typed.value.clone().into_string().and_then(|text| bytes(&text)) {
+                *expr = bytes;
+            }
+        }
+        _ => {}
+    }
+}
+
+/// Returns a string constant, in any of its notations.
+fn constant_text(expr: &ast::Expr) -> Option<String> {
+    match expr {
+        ast::Expr::Nested(inner)
+        | ast::Expr::Cast { expr: inner, data_type: ast::DataType::Text, .. } => {
+            constant_text(inner)
+        }
+        ast::Expr::Value(value) => value.clone().into_string(),
+        _ => None,
     }
 }
 
@@ -173,7 +203,14 @@ impl ExprPlanner for QuotedOperands {
             Some(_) => (&mut e.right, &e.left),
             None => (&mut e.left, &e.right),
         };
-        if string_literal(quoted).is_some() {
+        if let Some(text) = string_literal(quoted) {
+            if e.op == BinaryOperator::StringConcat
+                && other.get_type(schema).is_ok_and(|own| own == DataType::Binary)
+            {
+                if let Some(bytes) = parse_bytea(text) {
+                    *quoted = lit(bytes);
+                }
+            }
             let wanted = match (&e.op, other.get_type(schema)) {
                 (Plus, Ok(DataType::Timestamp(..))) => Some(INTERVAL),
                 (
@@ -185,6 +222,9 @@ impl ExprPlanner for QuotedOperands {
             if let Some(wanted) = wanted {
                 *quoted = cast(std::mem::take(quoted), wanted);
             }
+        }
+        if matches!(e.op, Plus | Minus) {
+            keep_fraction(&mut e.left, &mut e.right, schema);
         }
         Ok(PlannerResult::Original(e))
     }
@@ -260,7 +300,11 @@ fn unify(values: Vec<&mut Expr>, schema: &DFSchema) -> bool {
 }
 
 fn typed(value: &Expr, wanted: &DataType) -> Option<Expr> {
-    let text = string_literal(value)?.trim();
+    let text = string_literal(value)?;
+    if wanted.is_binary() && text.contains('\\') {
+        return parse_bytea(text).map(lit);
+    }
+    let text = text.trim();
     let places = i8::try_from(text.split_once('.').map_or(0, |(_, part)| part.len())).ok()?;
     let wanted = match wanted {
         DataType::Decimal128(_, scale) if places > *scale || !converts(text, wanted) => {

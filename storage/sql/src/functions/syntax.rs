@@ -239,7 +239,8 @@ fn rewrite_call(function: &mut Function) -> Option<Expr> {
         }
         ("trim_array", 2) => "array_slice($1, 1, CAST(cardinality($1) AS BIGINT) - ($2))",
         ("convert_from", 2) if is_utf8 => "CAST($1 AS TEXT)",
-        ("convert_to", 2) if is_utf8 => "CAST($1 AS BYTEA)",
+        // A plain cast would read the escapes of `bytea`.
+        ("convert_to", 2) if is_utf8 => "TRY_CAST($1 AS BYTEA)",
         ("isfinite", 1) => "CASE WHEN $1 IS NOT NULL THEN true END",
         ("localtime", 0) => "CAST(now() AS TIME)",
         ("timeofday", 0) => "to_char(now(), 'Dy Mon DD HH24:MI:SS.US YYYY TZ')",
