@@ -55,10 +55,11 @@ pub fn prepare(plan: LogicalPlan) -> DfResult<LogicalPlan> {
     let plan = sharing.references(plan)?;
     let plan = relations::limits::expand(subqueries::expose_sort_references(plan)?)?;
     let plan = rewrite_multiset_operations(relations::order::propagate(plan)?)?;
-    dialect::json::resolve(match subqueries::has_subqueries(&plan)? {
+    let plan = dialect::json::resolve(match subqueries::has_subqueries(&plan)? {
         true => sharing.across(subqueries::conditions::lower(plan)?, subqueries::unnest)?,
         false => plan,
-    })
+    })?;
+    relations::effects::keep(plan)
 }
 
 /// Rewrites a statement so that DataFusion plans it with PostgreSQL's semantics.
@@ -85,9 +86,10 @@ pub fn normalize(statement: &mut Statement, tables: &Tables, is_strict: bool) ->
     }
     unions::dedupe_names(statement);
     columns::dedupe_names(statement);
+    // This moves calls of `unnest` into select lists, where their names can collide.
+    from_clause::normalize(statement);
     aggregates::dedupe_names(statement);
 
-    from_clause::normalize(statement);
     constant_keys::remove(statement);
     precedence::normalize(statement);
     star::strip_passport_call(statement);

@@ -19,6 +19,10 @@ SELECT count(*) FROM (SELECT setval('s', 30)) q
 SELECT nextval('s')
 WITH q AS (SELECT 1 AS a, setval('s', max(id) + 40) FROM silver.orders) SELECT a FROM q
 SELECT nextval('s')
+SELECT a FROM (SELECT 1 AS a, setval('s', 60) AS b) q WHERE a > 0
+SELECT currval('s')
+SELECT setval('s', n) FROM (SELECT n FROM generate_series(70, 79) n ORDER BY n DESC) q LIMIT 1
+SELECT currval('s')
 SELECT setval('s', 0)
 SELECT nextval(NULL)
 SELECT nextval('missing')
@@ -26,6 +30,10 @@ SELECT nextval(name) FROM (VALUES ('s'), (NULL), ('s')) v (name)
 SELECT nextval(oid) FROM pg_class WHERE relname = 's'
 SELECT n, n AS again, n::text AS shown, n::int % 100 AS small FROM (SELECT nextval('s') AS n) v
 SELECT CASE WHEN n > 1 THEN nextval('s') END AS v FROM generate_series(1, 2) n
+SELECT coalesce(nextval('s'), 0) AS v
+SELECT coalesce(nextval('s'), nextval('s')) AS v
+SELECT coalesce(nullif(n, 2), nextval('s')::int, 0) AS v FROM generate_series(1, 3) n
+SELECT coalesce(nullif(nextval('s') % 2, 0), -1) AS v FROM generate_series(1, 4)
 SELECT nextval('s') / 2 AS half
 SELECT nextval('s') WHERE false
 SELECT nextval('s') AS n FROM generate_series(1, 5) ORDER BY 1 DESC LIMIT 2

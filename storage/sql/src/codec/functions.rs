@@ -29,6 +29,7 @@ pub(super) static UNREGISTERED: LazyLock<Vec<Arc<ScalarUDF>>> = LazyLock::new(||
         .chain(functions::unregistered())
         .chain(rules::unregistered())
         .chain([subqueries::only_row::only_row(), Arc::new(upstream::logical::opaque::exactly())])
+        .chain([Arc::new(upstream::logical::coalesce::first_known())])
         .collect()
 });
 

@@ -2,6 +2,7 @@
 
 pub(crate) mod deferred;
 pub(crate) mod dependencies;
+pub(crate) mod effects;
 mod from_items;
 mod input_order;
 pub(crate) mod limits;

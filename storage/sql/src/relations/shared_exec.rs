@@ -25,7 +25,9 @@ use futures::{stream, FutureExt as _, StreamExt as _, TryStreamExt as _};
 use lakewright_proto::async_impl;
 use parking_lot::Mutex;
 
+use super::effects::Effects;
 use super::shared::Shared;
+use crate::upstream::physical::barrier::{self, Blocks};
 
 type Plan = Arc<dyn ExecutionPlan>;
 /// The file of a finished execution, or `None` if it returned no rows.
@@ -33,7 +35,7 @@ type Written = Result<Option<RefCountedTempFile>, Arc<DataFusionError>>;
 /// The execution that the first reader starts. Any reader can drive it to completion.
 type Execution = Arc<Mutex<Option<future::Shared<BoxFuture<'static, Written>>>>>;
 
-/// DataFusion's physical planner, extended with shared subplans.
+/// DataFusion's physical planner, extended with shared subplans and those that have effects.
 #[derive(Debug)]
 pub struct Planner;
 
@@ -96,6 +98,9 @@ impl ExtensionPlanner for Executions {
         inputs: &[Plan],
         _: &SessionState,
     ) -> DfResult<Option<Plan>> {
+        if let (true, [input]) = (node.as_any().is::<Effects>(), inputs) {
+            return Ok(Some(barrier::above(Arc::clone(input), Blocks::Projections)));
+        }
         let Some(shared) = node.as_any().downcast_ref::<Shared>() else { return Ok(None) };
         let execution = Arc::clone(self.0.lock().entry(shared.id).or_default());
         SharedExec::plan(inputs, execution).map(Some)

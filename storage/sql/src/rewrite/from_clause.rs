@@ -6,6 +6,7 @@
 //! After:  FROM sale, LATERAL (SELECT unnest(tags) AS tag) AS tag
 //! ```
 
+use std::collections::HashSet;
 use std::ops::ControlFlow;
 
 use datafusion::sql::sqlparser::ast::{
@@ -15,6 +16,7 @@ use datafusion::sql::sqlparser::ast::{
 use datafusion::sql::sqlparser::dialect::PostgreSqlDialect;
 use datafusion::sql::sqlparser::parser::Parser;
 
+use super::names::columns::default_name;
 use super::precedence::call;
 use super::relations::table_alias;
 use crate::walk::Walk as _;
@@ -44,7 +46,7 @@ impl VisitorMut for Tables {
 fn rewrite_set_function(factor: &mut TableFactor, has_tables_before: bool) {
     let (lists, alias, is_numbered, name) = match factor {
         TableFactor::UNNEST { alias, array_exprs, with_ordinality, with_offset: false, .. }
-            if has_tables_before || *with_ordinality =>
+            if has_tables_before || *with_ordinality || share_name(array_exprs) =>
         {
             (std::mem::take(array_exprs), alias.take(), *with_ordinality, "unnest")
         }
@@ -71,6 +73,12 @@ fn rewrite_set_function(factor: &mut TableFactor, has_tables_before: bool) {
     if let Some(derived) = subquery(lists, alias, is_numbered, name, has_tables_before) {
         *factor = derived;
     }
+}
+
+/// Returns whether DataFusion would give two of the arrays the same column name.
+fn share_name(lists: &[Expr]) -> bool {
+    let mut names = HashSet::new();
+    lists.len() > 1 && !lists.iter().all(|list| names.insert(default_name(list, true).0))
 }
 
 fn is_series(name: &str) -> bool {

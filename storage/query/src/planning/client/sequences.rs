@@ -7,15 +7,14 @@ use std::sync::Arc;
 use arrow_array::{ArrayRef, BooleanArray, Int64Array, RecordBatch};
 use arrow_schema::DataType;
 use datafusion::catalog::TableProvider;
-use datafusion::common::tree_node::{Transformed, TreeNode as _};
 use datafusion::common::{exec_datafusion_err, plan_err, ScalarValue};
 use datafusion::error::Result as DfResult;
 use datafusion::execution::{FunctionRegistry as _, SessionState};
 use datafusion::functions::math::expr_fn::random;
 use datafusion::logical_expr::simplify::{ExprSimplifyResult, SimplifyContext};
 use datafusion::logical_expr::{
-    lit, ColumnarValue, Expr as LogicalExpr, Filter, LogicalPlan, ScalarFunctionArgs, ScalarUDF,
-    ScalarUDFImpl, Signature, Volatility,
+    ColumnarValue, Expr as LogicalExpr, ScalarFunctionArgs, ScalarUDF, ScalarUDFImpl, Signature,
+    Volatility,
 };
 use datafusion::sql::sqlparser::ast::{
     DataType as SqlType, Expr, Function, FunctionArg, FunctionArgExpr, FunctionArguments, Statement,
@@ -91,32 +90,6 @@ pub(crate) fn remove_casts(statement: &mut Statement, sql: &str) {
             ControlFlow::Continue(())
         });
     }
-}
-
-/// Makes a subquery call `setval` even if no outer query uses the result.
-pub(crate) fn keep_assignments(plan: LogicalPlan, sql: &str) -> DfResult<LogicalPlan> {
-    if !may_use_sequences(sql) {
-        return Ok(plan);
-    }
-    let is_assignment = |expr: &LogicalExpr| {
-        Ok(matches!(expr, LogicalExpr::ScalarFunction(call) if call.name() == "setval"))
-    };
-    let mut keep = |node: LogicalPlan| -> DfResult<Transformed<LogicalPlan>> {
-        let LogicalPlan::Projection(select) = &node else { return Ok(Transformed::no(node)) };
-        let mut conditions = Vec::new();
-        for (expr, column) in select.expr.iter().zip(select.schema.columns()) {
-            if expr.exists(is_assignment)? {
-                conditions.push(LogicalExpr::Column(column).is_null());
-            }
-        }
-        let Some(used) = conditions.into_iter().reduce(LogicalExpr::or) else {
-            return Ok(Transformed::no(node));
-        };
-        // The optimizer cannot prove that this is always true.
-        let filter = Filter::try_new(used.or(random().lt(lit(2.0))), Arc::new(node))?;
-        Ok(Transformed::yes(LogicalPlan::Filter(filter)))
-    };
-    Ok(plan.map_children(|input| input.transform_up(&mut keep))?.data)
 }
 
 /// Returns the argument that names the sequence of a call, after removing its cast to `regclass`.

@@ -205,7 +205,6 @@ impl Planner {
         // Dropping them earlier would double the planning at each mart of a computed chain.
         drop(tables);
         read_only(&plan)?;
-        let plan = client::sequences::keep_assignments(plan, sql).map_err(|e| query_error(&e))?;
         let plan = result_types::keep_stored_types(self, plan)?;
         columns.apply(plan, &self.state).map_err(|e| query_error(&e))
     }

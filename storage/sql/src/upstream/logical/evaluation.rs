@@ -19,6 +19,7 @@ use datafusion::logical_expr::{
 };
 use datafusion::optimizer::AnalyzerRule;
 
+use super::coalesce::evaluate_once;
 use super::maps::Broadcast;
 use super::opaque::{exactly, rewrite_expressions};
 use crate::walk::failures::{can_fail, is_variable, Input};
@@ -67,6 +68,9 @@ fn rewrite(expr: Expr, type_of: &dyn Fn(&Expr) -> DataType) -> DfResult<Transfor
         Expr::InList(list) if list.list.iter().any(is_computed) => compare_each(list),
         Expr::ScalarFunction(call) if call.name() == "map" => {
             ScalarUDF::from(Broadcast(call.func)).call(call.args)
+        }
+        Expr::ScalarFunction(call) if matches!(call.name(), "coalesce" | "nvl") => {
+            return Ok(evaluate_once(call))
         }
         Expr::AggregateFunction(call) => return aggregate(call),
         Expr::WindowFunction(mut call) if call.params.filter.is_some() => {

@@ -1,5 +1,6 @@
 //! Guards for DataFusion's analyzer and logical optimizer rules.
 
+pub(crate) mod coalesce;
 mod coercion;
 mod evaluation;
 mod filters;

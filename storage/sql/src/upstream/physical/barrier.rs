@@ -20,6 +20,8 @@ pub(crate) enum Blocks {
     Filters,
     /// Also sorts, and knowledge of the input's order and constant columns.
     Everything,
+    /// Filters, and the projections that would remove a column whose computation has an effect.
+    Projections,
 }
 
 /// Passes its rows on unchanged, and guards them against DataFusion's rules.
@@ -56,7 +58,7 @@ impl ExecutionPlan for Barrier {
     }
 
     fn maintains_input_order(&self) -> Vec<bool> {
-        vec![self.blocks == Blocks::Filters]
+        vec![self.blocks != Blocks::Everything]
     }
 
     fn benefits_from_input_partitioning(&self) -> Vec<bool> {
