@@ -72,6 +72,47 @@ def test_parameter_types(twins: Twins) -> None:
     assert types(compatible) == types(twins.postgres)
 
 
+@pytest.mark.parametrize(
+    ("sql", "values"),
+    [
+        ("SELECT 1 UNION SELECT $1 ORDER BY 1", ["2"]),
+        ("SELECT * FROM (VALUES (1, date '2026-01-01'), ($1, $2)) v", ["2", "2026-02-01"]),
+        ("SELECT 1 FROM (SELECT 1) a JOIN (SELECT 2) b ON $1", ["t"]),
+        (
+            "SELECT round(power(1.5, $1), 2), width_bucket($2, $3, $4, $5)",
+            ["2", "2.5", "0", "9", "3"],
+        ),
+        ("SELECT d @> $1, d ? $2, d || $1 FROM (SELECT '{\"a\": 1}'::jsonb AS d) s", ["{}", "a"]),
+        ("SELECT typname FROM pg_type WHERE oid = $1 OR oid = ANY ($2) ORDER BY 1", ["16", "{25}"]),
+    ],
+)
+def test_inferred_parameters_take_values(twins: Twins, sql: str, values: list[str]) -> None:
+    def result(login: Login) -> list[list[bytes | None]]:
+        with psycopg.connect(**login, autocommit=True) as c:
+            rows = c.pgconn.exec_params(sql.encode(), [value.encode() for value in values])
+            assert rows.ntuples, rows.error_message
+            columns = range(rows.nfields)
+            return [[rows.get_value(row, at) for at in columns] for row in range(rows.ntuples)]
+
+    compatible = {**twins.lake, "options": "-c postgres_compatibility=on"}
+    assert result(compatible) == result(twins.postgres)
+
+
+def test_released_descriptions_stay_by_default(twins: Twins) -> None:
+    released = {
+        "SELECT n FROM t UNION SELECT $1": "text",
+        "SELECT * FROM (VALUES (1), ($1)) v": "text",
+        "SELECT 1 FROM t a JOIN t b ON $1": "text",
+        "SELECT doc @> $1 FROM t": "text",
+        "SELECT power(price, $1) FROM t": "float8",
+        "SELECT 1 FROM pg_class WHERE oid = $1": "int8",
+    }
+    with psycopg.connect(**twins.lake, autocommit=True) as c:
+        for sql, name in released.items():
+            c.pgconn.prepare(b"", sql.encode())
+            assert c.pgconn.describe_prepared(b"").param_type(0) == c.adapters.types[name].oid, sql
+
+
 def test_asyncpg_binds_by_the_described_types(twins: Twins) -> None:
     lines = output(ROOT / ".venv-drivers/bin/python", "-c", ASYNCPG, url(twins.lake)).splitlines()
     assert lines == ["1 day, 12:00:00", *["2026-01-31 22:30:00+00:00"] * 2, "10"]

@@ -117,9 +117,7 @@ pub(super) fn peer(&(function, position): &(&str, usize)) -> Option<Peer> {
             Some(Peer::Same(1 - position))
         }
         ("date_bin", 1 | 2) => Some(Peer::Same(3 - position)),
-        ("generate_series", 2) | ("lag" | "lead", 2) | ("width_bucket", 1 | 2) => {
-            Some(Peer::Same(0))
-        }
+        ("generate_series" | "lag" | "lead", 2) => Some(Peer::Same(0)),
         ("array_append" | "array_position" | "array_positions" | "array_remove", 1)
         | ("array_replace", 1 | 2) => Some(Peer::Array(0)),
         ("array_prepend", 0) => Some(Peer::Array(1)),

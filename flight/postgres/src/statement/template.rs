@@ -81,7 +81,9 @@ impl Placeholder {
             }
             () if is_subscript || before(1).eat_any(&["<<", ">>"]) => Some(Type::INT4),
             () if is_condition => Some(Type::BOOL),
-            () if before(1).eat_any(&["#>", "#>>"]) => Some(Type::TEXT_ARRAY),
+            () if before(1).eat_any(&["#>", "#>>", "?|", "?&"]) => Some(Type::TEXT_ARRAY),
+            // The engine cannot plan this operator without a type.
+            () if before(1).eat("?") => Some(Type::TEXT),
             () => None,
         };
         Self {

@@ -65,6 +65,7 @@ impl Pass {
         let (scope, mut rows) = (merged(&[]), Vec::new());
         for row in values {
             let row = row.into_iter().zip(schema.fields()).map(|(mut expr, field)| {
+                self.expose_parameter(&mut expr);
                 mark_implicit(&mut expr, &scope.schema);
                 let mut value = self.whole_expression(&expr, &scope)?;
                 if value.expr.as_literal().is_some_and(|literal| literal.is_null())
@@ -113,6 +114,9 @@ impl Pass {
     fn aligned(&mut self, branches: Vec<Relation>) -> DfResult<(Vec<Arc<LogicalPlan>>, Vec<Type>)> {
         let mut rows: Vec<Vec<Value>> = branches.iter().map(Relation::columns).collect();
         let types = self.align(&mut rows)?;
+        for branch in &branches {
+            self.infer_selected(&branch.plan, &types);
+        }
         let plans = branches.into_iter().zip(rows).map(|(branch, columns)| match branch.plan {
             // INTERSECT and EXCEPT are told from their ALL forms by this node.
             LogicalPlan::Distinct(Distinct::All(input)) => {

@@ -16,6 +16,7 @@ mod expressions;
 mod math;
 mod operators;
 mod output;
+mod parameters;
 mod plans;
 mod stored;
 mod times;
@@ -27,7 +28,7 @@ use std::cell::LazyCell;
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use arrow_schema::{Field, SchemaRef};
+use arrow_schema::SchemaRef;
 use datafusion::common::tree_node::{Transformed, TreeNode, TreeNodeRecursion};
 use datafusion::error::Result as DfResult;
 use datafusion::execution::SessionState;
@@ -38,6 +39,7 @@ use crate::declared;
 use crate::dialect::json;
 use crate::functions::numeric::notes::{self, noted};
 use expressions::Scope;
+pub use parameters::parameters;
 use plans::Relation;
 pub use stored::{keep_fractions, keep_integers};
 pub use types::PG_TYPE;
@@ -80,6 +82,8 @@ struct Pass {
     recursions: Vec<(String, Relation)>,
     work_tables: HashMap<(String, SchemaRef), Arc<dyn TableSource>>,
     parameters: HashMap<String, Type>,
+    /// Whether the rules of [`mod@parameters`] apply.
+    infers_all: bool,
     times: times::Times,
     /// Grows whenever a schema may have changed.
     changes: usize,
@@ -146,20 +150,6 @@ pub fn assign(plan: &LogicalPlan, state: &SessionState, to: ResultTypes) -> DfRe
     let truncates_aggregate =
         pass.has_integer_division && truncation::truncates_aggregate(&typed.plan)?;
     Ok(Typed { plan: typed.with_columns(columns)?.plan, type_names, truncates_aggregate })
-}
-
-/// Returns the types of the parameters whose context implies one.
-pub fn parameters(plan: &LogicalPlan) -> DfResult<HashMap<String, Field>> {
-    let mut pass = Pass::default();
-    pass.query(plan)?;
-    let described = pass.parameters.into_iter().map(|(name, of)| {
-        let mut field = Field::new(&name, of.shown(), true);
-        if let Kind::Named(named @ ("json" | "jsonb" | "uuid")) = of.kind {
-            field.metadata_mut().insert(PG_TYPE.to_owned(), named.to_owned());
-        }
-        (name, field)
-    });
-    Ok(described.collect())
 }
 
 /// Makes the columns of a view keep their declared types under [`ResultTypes::Postgres`] when they

@@ -114,7 +114,9 @@ impl Pass {
                 LogicalPlan::TableScan(scan) => match self.work_table(&scan) {
                     Some(rows) => Ok(rows),
                     None => {
-                        Ok(Relation { types: scanned(&scan), plan: LogicalPlan::TableScan(scan) })
+                        let mut types = scanned(&scan);
+                        self.mark_oids(&scan, &mut types);
+                        Ok(Relation { types, plan: LogicalPlan::TableScan(scan) })
                     }
                 },
                 LogicalPlan::Values(rows) => self.values(rows),
@@ -242,7 +244,11 @@ impl Pass {
             (*left, *right) = (a.expr, b.expr);
         }
         if let Some(filter) = &mut join.filter {
-            *filter = self.whole_expression(filter, both)?.expr;
+            let condition = self.whole_expression(filter, both)?;
+            if self.infers_all {
+                self.infer(&condition, &Type::of(DataType::Boolean));
+            }
+            *filter = condition.expr;
         }
         Ok(())
     }
