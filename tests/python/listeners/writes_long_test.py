@@ -216,6 +216,13 @@ def test_a_script_can_start_with_an_access_statement(node: Node) -> None:
     assert tenant.sql("TABLE ledger") == []
 
 
+def test_queries_can_follow_an_access_statement(node: Node) -> None:
+    Tenant(node)
+    done = node.cli("sql", "CREATE ROLE clerk; SELECT 6 * 7 AS answer; (SELECT 5 * 11 AS next)")
+    assert "42" in done.stdout and "55" in done.stdout
+    node.cli("sql", "DROP ROLE clerk")
+
+
 def test_a_failed_script_names_what_remains(node: Node) -> None:
     tenant = Tenant(node)
     script = "BEGIN; CREATE VIEW early AS SELECT 1 AS n; SELECT 1 / 0; COMMIT"

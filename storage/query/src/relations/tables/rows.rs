@@ -38,7 +38,7 @@ pub(super) const POSITION_BITS: u32 = 40;
 /// The address of a buffered row is this bit and the number in its `ctid`.
 pub(super) const IN_MEMORY: u64 = 1 << 62;
 /// The keys of up to this many new rows are looked up. For more, the table is scanned.
-const MAX_LOOKUPS: usize = 1_024;
+pub(super) const MAX_LOOKUPS: usize = 1_024;
 
 #[derive(Clone)]
 pub(crate) struct Rows {
@@ -215,6 +215,21 @@ impl Rows {
     /// Returns whether the rows continue those that are committed under this key.
     pub(crate) fn continues(&self, key: &str) -> bool {
         self.base.as_ref().is_some_and(|base| base.key == key)
+    }
+
+    /// Makes the transaction read the committed rows at its snapshot again, after a change of the
+    /// definition has read later ones. A table that is newer than the snapshot has only those.
+    pub(crate) fn return_to(&mut self, scope: &Scope, snapshot: u64) -> Result<(), Error> {
+        let Some(base) = &mut self.base else { return Ok(()) };
+        match scope.files_at(&scope.committed(&base.key)?.0, snapshot) {
+            Ok(_) => {
+                base.first_version = base.first_version.min(snapshot);
+                base.last_version = base.last_version.min(snapshot);
+            }
+            Err(e) if e.code == ErrorCode::Conflict => {}
+            Err(e) => return Err(e),
+        }
+        Ok(())
     }
 
     /// Returns whether the transaction has added rows.

@@ -30,7 +30,7 @@ use roaring::RoaringTreemap;
 use super::ctid::{self, CTID};
 use super::files::conform;
 use super::numbering::{self, Counted};
-use super::rows::{Rows, IN_MEMORY, POSITION_BITS};
+use super::rows::{Rows, IN_MEMORY, MAX_LOOKUPS, POSITION_BITS};
 use super::Batches;
 use crate::execution::failure::external;
 use crate::execution::opaque::Opaque;
@@ -137,6 +137,27 @@ impl Rows {
             Some(name) => Arc::new(Named::new(Layer::Gold, name, table)),
             None => table,
         })
+    }
+
+    /// Returns some columns of the committed rows that the transaction has deleted or replaced,
+    /// unless they are too many to look up.
+    pub(crate) async fn deleted(&self, columns: &[String]) -> Result<Option<Self>, Error> {
+        let parts = self.base.as_ref().map_or(&[][..], |base| &base.deleted);
+        if parts.iter().map(|part| part.deleted.len()).sum::<u64>() > MAX_LOOKUPS as u64 {
+            return Ok(None);
+        }
+        let mut fields = self.layout.schema.fields().to_vec();
+        fields.retain(|field| columns.contains(field.name()));
+        let mut rows = self.emptied();
+        let scan = Scan {
+            source: Arc::new(rows.clone())
+                .source(parts.iter().map(|part| Part::whole(&part.file)).collect()),
+            wanted: parts.iter().map(|part| Some(part.deleted.clone())).collect(),
+            schema: Arc::new(Schema::new(fields)),
+            shows_ctid: false,
+        };
+        rows.hold(&scan.batches().try_collect::<Vec<_>>().await?);
+        Ok(Some(rows))
     }
 
     /// Streams the live rows of some parts and of the buffer.

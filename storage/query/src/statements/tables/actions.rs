@@ -191,9 +191,17 @@ impl Execution<'_> {
             _ => format!("{column} = k.new_{at}"),
         });
         let (mut parts, child) = (self.begin_parts(), quote::identifier(&reference.child));
-        let from = format!("{} AS k WHERE {condition}", self.hold(&mut parts, keys.rows.clone())?);
+        let held = self.hold(&mut parts, keys.rows.clone(), "")?;
+        let from = format!("{held} AS k WHERE {condition}");
+        let table = Arc::clone(&self.views.all[&reference.child]);
+        let mut near = self.rows_of(&reference.child, &table)?;
+        if let Some(changed) = keys.rows.rows() {
+            let old = Vec::from_iter(positions.iter().map(|at| format!("old_{at}")));
+            near = near.referenced_by(changed, &[(&reference.columns, &old)])?;
+        }
         if action == ReferentialAction::Restrict {
-            let planner = queries::writing(&self.reader.scope)?;
+            let mut planner = queries::writing(&self.reader.scope)?;
+            queries::show(&mut planner, &reference.child, table.with_rows(near))?;
             let sql = format!("SELECT 1 FROM gold.{child} AS c, {from}");
             if first_value(&planner, &sql).boxed().await?.is_some() {
                 let cause = format!("its key in {} is still referenced", reference.parent);
@@ -208,6 +216,7 @@ impl Execution<'_> {
             };
             let change =
                 Change::parse(&sql)?.ok_or_else(|| invalid(format!("cannot run {sql}")))?;
+            self.candidates = Some(near);
             self.change(&change).boxed().await?;
         }
         self.end_parts(parts);

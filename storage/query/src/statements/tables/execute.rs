@@ -13,8 +13,10 @@ use super::parse::{Write, WriteStatement};
 use super::{grants, queries, references, Draft, Returned};
 use crate::planning::planner::Planner;
 use crate::relations::passport::open_loads;
+use crate::relations::scope::Scope;
 use crate::relations::tables::definition::SavedTable;
 use crate::relations::tables::files::WriteHost;
+use crate::relations::tables::rows::Rows;
 use crate::relations::tables::sequences::same_schema;
 use crate::relations::views::names::{is_builtin, key, TEMPORARY};
 use crate::relations::views::saved::Pending;
@@ -49,6 +51,8 @@ pub(crate) struct Execution<'a> {
     pub sources: BTreeSet<String>,
     /// The changes for which the actions of foreign keys have yet to run.
     pub changed_keys: VecDeque<ChangedKeys>,
+    /// The only rows that the next change needs to read from its table.
+    pub candidates: Option<Rows>,
 }
 
 /// The outcome of a statement.
@@ -73,7 +77,8 @@ pub(crate) fn write<'a>(
     statement: &'a WriteStatement,
 ) -> BoxFuture<'a, Result<Written, Error>> {
     Box::pin(async move {
-        let mut before = draft.apply(&*planner.scope.saved_views()?)?;
+        let committed = planner.scope.saved_views()?;
+        let mut before = draft.apply(&committed)?;
         if planner.scope.catalog.supports(Feature::Sequences)? {
             before.convert_serials();
         }
@@ -84,6 +89,8 @@ pub(crate) fn write<'a>(
             || matches!(&statement.0, Write::Ingest(ingest) if ingest.appends())
             || matches!(statement.0, Write::CreateTable(_))
                 && reader.scope.session_settings.snapshot_reads.is_some();
+        let has_snapshot = reader.scope.session_settings.snapshot_reads.is_some();
+        let snapshot = (has_snapshot && !reads_snapshot).then_some(reader.scope.version);
         // The rows that a change of a definition copies must not be older than the table's revision.
         if !reads_snapshot {
             reader.scope.version = planner.scope.resources.version()?;
@@ -105,18 +112,22 @@ pub(crate) fn write<'a>(
             returned: None,
             sources: BTreeSet::new(),
             changed_keys: VecDeque::new(),
+            candidates: None,
         };
         execution.run(&statement.0).boxed().await?;
         execution.run_actions().boxed().await?;
         if !changes_rows {
             execution.settle_sequences(&before, statement.0.cascades())?;
         }
-        let Execution { reader, views, mut draft, count, returned, sources, .. } = execution;
+        let Execution { reader, mut views, mut draft, count, returned, sources, .. } = execution;
         if !statement.0.cascades() {
             references::require_targets(&before, &views)?;
         }
         if !statement.0.renames() {
-            references::verify_references(&reader, &before, &views).boxed().await?;
+            references::verify_references(&reader, &committed, &before, &views).boxed().await?;
+        }
+        if let Some(snapshot) = snapshot {
+            return_to_snapshot(&reader.scope, snapshot, &before, &mut views)?;
         }
         draft.record(&before, &views);
         draft.loading.extend(loading.intersection(&sources).cloned());
@@ -133,6 +144,24 @@ pub(crate) fn write<'a>(
         }
         Ok(Written { draft, rows: count, returned, sources })
     })
+}
+
+/// Makes later statements read the tables that this one has changed at the transaction's snapshot.
+fn return_to_snapshot(
+    scope: &Scope,
+    snapshot: u64,
+    before: &Views,
+    after: &mut Views,
+) -> Result<(), Error> {
+    for (key, view) in &mut after.all {
+        let is_changed = before.all.get(key).is_none_or(|old| !Arc::ptr_eq(old, view));
+        if let Some(rows) = view.rows().filter(|rows| is_changed && rows.base.is_some()) {
+            let mut rows = Rows::clone(rows);
+            rows.return_to(scope, snapshot)?;
+            *view = Arc::new(view.with_rows(rows));
+        }
+    }
+    Ok(())
 }
 
 fn not_alone() -> Error {

@@ -206,7 +206,7 @@ impl Execution<'_> {
         parts: &mut Parts,
         is_inner: bool,
     ) -> Result<Outcome, Error> {
-        let (key, before) = self.table(&change.name)?;
+        let (candidates, (key, before)) = (self.candidates.take(), self.table(&change.name)?);
         let old = self.rows_of(&key, &before)?;
         let merged = self.merge_source(change, with).boxed().await?;
         let shown = self.shown(change, with, before.with_rows(old.clone())).boxed().await?;
@@ -229,7 +229,7 @@ impl Execution<'_> {
             watched: watched_columns(&self.views, &key),
             address: ADDRESS,
         };
-        let (mut holder, mut old) = (self.holder(&shown)?, old);
+        let (mut holder, mut old) = (self.holder(&shown)?, candidates.unwrap_or(old));
         let all = match &change.action {
             Action::Insert { source, conflict: None, .. } => {
                 // Released programs cannot have sent the other forms.
@@ -300,7 +300,7 @@ impl Execution<'_> {
         self.changed_keys.extend(changed_keys);
         self.sources.extend(sources);
         parts.changed.extend(is_changed.then_some((key, Changed { table, deleted })));
-        let names = returned.into_iter().map(|rows| self.hold(parts, rows));
+        let names = returned.into_iter().map(|rows| self.hold(parts, rows, ""));
         let names = names.collect::<Result<Vec<_>, _>>()?;
         let query = |list| format!("{with} {}", returning::query(list, &shown, &names, !is_inner));
         Ok(Outcome { count, query: change.returning.as_deref().map(query) })

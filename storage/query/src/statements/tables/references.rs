@@ -13,7 +13,7 @@ use super::execute::{exists, Execution};
 use super::queries;
 use crate::planning::planner::Planner;
 use crate::relations::tables::conflict;
-use crate::relations::tables::constraints::{canonical, column_named, Reference};
+use crate::relations::tables::constraints::{canonical, column_named, column_uses, Reference};
 use crate::relations::tables::definition::{
     Constraint, ConstraintOptions, NamedConstraint, ReferentialAction, SavedTable, Timing,
 };
@@ -192,6 +192,7 @@ pub(super) fn violation(Reference { name, child, .. }: &Reference, cause: &str) 
 /// checked only when it is added.
 pub(super) async fn verify_references(
     planner: &Planner,
+    committed: &Views,
     before: &Views,
     after: &Views,
 ) -> Result<(), Error> {
@@ -199,7 +200,7 @@ pub(super) async fn verify_references(
         if reference.options.timing != Timing::Deferred
             || before.constraint(&reference.id).is_none()
         {
-            verify(planner, before, after, &reference).await?;
+            verify(planner, committed, before, after, &reference).await?;
         }
     }
     Ok(())
@@ -211,7 +212,7 @@ pub(super) async fn verify_references(
 pub(crate) async fn recheck_references(planner: &Planner, committed: &Views) -> Result<(), Error> {
     let views = planner.scope.saved_views()?;
     for reference in affected(committed, &views) {
-        match verify(planner, committed, &views, &reference).await {
+        match verify(planner, committed, committed, &views, &reference).await {
             Err(e) if e.is(FOREIGN) && reference.options.timing != Timing::Deferred => {
                 return Err(conflict("a table of a foreign key"))
             }
@@ -232,44 +233,82 @@ fn affected(before: &Views, after: &Views) -> Vec<Reference> {
     all
 }
 
-/// Checks a foreign key. If it held in `before` and its parent has lost no key, only the child's new
-/// rows can violate it.
+/// Checks a foreign key. If it held before, only the child's new rows and the keys
+/// that the parent has lost can violate it, and these are looked up.
 async fn verify(
     planner: &Planner,
+    committed: &Views,
     before: &Views,
     views: &Views,
     reference: &Reference,
 ) -> Result<(), Error> {
-    let Reference { child, columns, parent, referenced, options, .. } = reference;
-    let mut planner = queries::in_utc(&planner.among(views.clone()).scope)?;
-    let [mut from, to] = [child, parent].map(|key| format!("gold.{}", quote::identifier(key)));
+    let Reference { child, columns, parent, referenced, .. } = reference;
+    let planner = queries::in_utc(&planner.among(views.clone()).scope)?;
     let (own, target) = (&views.all[child], &views.all[parent]);
-    let keeps_keys = target
-        .rows()
-        .is_none_or(|rows| rows.continues(parent) && rows.base.iter().all(|base| !base.loses_keys));
     let is_same = |old: &Reference| old.id == reference.id && old.parent == *parent;
-    if keeps_keys && before.references().iter().any(is_same) {
-        let Some(rows) = own.rows() else { return Ok(()) };
-        if rows.continues(child) {
-            let (all, new) = (Rows::of(&planner.scope, &rows.host, parent, target)?, rows.added());
+    let loses_keys = target.rows().is_some_and(|rows| rows.base.iter().any(|own| own.loses_keys));
+    // A foreign key that the transaction has added can rely on uncommitted keys, whose loss leaves
+    // no trace.
+    let is_valid = (if loses_keys { committed } else { before }).references().iter().any(is_same)
+        && [(child, own), (parent, target)]
+            .iter()
+            .all(|(key, view)| view.rows().is_none_or(|rows| rows.continues(key)));
+    let whole = format!("gold.{}", quote::identifier(child));
+    if let Some(rows) = target.rows().filter(|_| is_valid && loses_keys) {
+        let used = referenced.iter().flat_map(|sql| column_uses(sql)).map(|(name, _)| name);
+        let Some(lost) = rows.deleted(&Vec::from_iter(used)).boxed().await? else {
+            return require_parents(&planner, reference, &whole, None).await;
+        };
+        let (mut planner, all) =
+            (planner.clone(), Rows::of(&planner.scope, &rows.host, child, own)?);
+        let near = all.referenced_by(&lost, &[(columns, referenced)])?;
+        let from = queries::show_as(&mut planner, "referencing", own.with_rows(near))?;
+        let kept = rows.sharing_keys(&lost, std::slice::from_ref(referenced))?;
+        queries::show(&mut planner, parent, target.with_rows(kept))?;
+        let lost = queries::show_as(&mut planner, "lost", target.with_rows(lost))?;
+        require_parents(&planner, reference, &from, Some(&lost)).await?;
+    }
+    match own.rows() {
+        // All rows of a new or replaced table are added ones.
+        Some(rows) if is_valid || rows.base.is_none() => {
+            if !rows.has_added() {
+                return Ok(());
+            }
+            let (mut planner, new) = (planner, rows.added());
+            let all = Rows::of(&planner.scope, &rows.host, parent, target)?;
             let near = all.referenced_by(&new, &[(referenced, columns)])?;
             queries::show(&mut planner, parent, target.with_rows(near))?;
-            from = queries::show_as(&mut planner, "added", own.with_rows(new))?;
+            let from = queries::show_as(&mut planner, "added", own.with_rows(new))?;
+            require_parents(&planner, reference, &from, None).await
         }
+        None if is_valid => Ok(()),
+        _ => require_parents(&planner, reference, &whole, None).await,
     }
-    let [from, to] = [(from, columns), (to, referenced)]
-        .map(|(table, values)| format!("(SELECT {} FROM {table})", select_list(values)));
+}
+
+/// Fails if the parent lacks the key of a row of `from`. With `lost`, only its keys are checked.
+async fn require_parents(
+    planner: &Planner,
+    reference: &Reference,
+    from: &str,
+    lost: Option<&str>,
+) -> Result<(), Error> {
+    let Reference { columns, parent, referenced, options, .. } = reference;
     let names: Vec<_> = (0..columns.len()).map(output).collect();
     let same: Vec<_> = names.iter().map(|name| format!("c.{name} = p.{name}")).collect();
+    let has_key = |table: &str| {
+        let (keys, same) = (select_list(referenced), same.join(" AND "));
+        format!("EXISTS (SELECT 1 FROM (SELECT {keys} FROM {table}) AS p WHERE {same})")
+    };
     // With `MATCH FULL`, only a key that is entirely null is exempt.
     let separator = if options.is_full { " IS NOT NULL OR " } else { " IS NOT NULL AND " };
     let sql = format!(
-        "SELECT 1 FROM {from} AS c WHERE ({} IS NOT NULL) \
-         AND NOT EXISTS (SELECT 1 FROM {to} AS p WHERE {})",
-        names.join(separator),
-        same.join(" AND ")
+        "SELECT 1 FROM (SELECT {} FROM {from}) AS c WHERE {} AND NOT {}",
+        select_list(columns),
+        lost.map_or_else(|| format!("({} IS NOT NULL)", names.join(separator)), has_key),
+        has_key(&format!("gold.{}", quote::identifier(parent)))
     );
-    match constraints::first_value(&planner, &sql).await? {
+    match constraints::first_value(planner, &sql).await? {
         Some(_) => Err(violation(reference, &format!("{parent} lacks its key"))),
         None => Ok(()),
     }
