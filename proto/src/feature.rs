@@ -328,6 +328,8 @@ features! {
         QueryZones,
     }
     23: {
+        /// Nodes forward Flight SQL calls and cancel requests, and restore sessions from cookies.
+        SessionRouting,
         /// A local folder is compared on all nodes, and its connector names those that read it.
         FolderReaders,
         /// A node's own commands expire, and so their responses are kept only for minutes.
