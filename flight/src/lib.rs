@@ -22,7 +22,10 @@ pub use session::command::{Command, SessionCommand, WRITES};
 pub use session::control::Status;
 pub use session::options::{Options, SetOptionError};
 pub use session::settings::Assignment;
-pub use state::{BulkIngest, FlightParts, Ingested, ReadBarrier, Rows, SqlService, ViewStore};
+pub use sql::routing::Forwarded;
+pub use state::{
+    BulkIngest, FlightParts, Ingested, Nodes, ReadBarrier, Rows, SqlService, ViewStore,
+};
 
 #[cfg(test)]
 mod tests;

@@ -1,6 +1,7 @@
 //! The gRPC server: message limits, flow control and graceful shutdown.
 
 use std::future::Future;
+use std::sync::atomic::Ordering;
 use std::sync::Arc;
 
 use arrow_flight::flight_service_server::FlightServiceServer;
@@ -20,17 +21,18 @@ use crate::session::connection::{Conn, Connection};
 use crate::sql::barrier::Current;
 use crate::sql::calls::FlightSql;
 use crate::sql::gate::FlightGate;
+use crate::sql::routing::{Forwarded, RoutedServer, Router};
 use crate::state::SqlService;
 
 type Connections = BoxStream<'static, std::io::Result<Conn>>;
-type FlightServer = BoxedServer<Current<FlightServiceServer<FlightGate>>>;
 
 #[inline(never)]
-fn service(sql: SqlService) -> FlightServer {
-    let server = FlightServiceServer::new(FlightGate::new(FlightSql::new(Arc::clone(&sql.state))))
+fn service(sql: SqlService) -> RoutedServer {
+    let calls = FlightSql::new(Arc::clone(&sql.state));
+    let handlers = FlightServiceServer::new(FlightGate::new(calls.clone()))
         .max_decoding_message_size(sql.message_bytes)
         .max_encoding_message_size(sql.message_bytes);
-    BoxedServer::new(Current::new(server, sql.state))
+    BoxedServer::new(Current::new(Router::new(handlers, calls, sql.message_bytes), sql.state))
 }
 
 impl SqlService {
@@ -39,10 +41,20 @@ impl SqlService {
         self.state.running.close().await;
     }
 
+    /// Lets other nodes take the sessions that they can restore, because this one is about to stop.
+    pub fn release_sessions(&self) {
+        self.state.is_leaving.store(true, Ordering::Relaxed);
+    }
+
+    /// Returns the service for the calls that other nodes forward.
+    pub fn forwarded(&self) -> Forwarded {
+        Forwarded::new(service(self.clone()), Arc::clone(&self.state))
+    }
+
     /// Returns a new Flight SQL connection for the console.
     pub fn in_process(
         &self,
-    ) -> InterceptedService<FlightServer, impl Interceptor + Clone + Send + Sync + 'static> {
+    ) -> InterceptedService<RoutedServer, impl Interceptor + Clone + Send + Sync + 'static> {
         let connection = Connection::of_console();
         InterceptedService::new(service(self.clone()), move |mut request: Request<()>| {
             request.extensions_mut().insert(connection.clone());

@@ -7,12 +7,15 @@ use std::time::Duration;
 use arrow_array::RecordBatch;
 use async_trait::async_trait;
 use futures::stream::BoxStream;
-use lakewright_proto::{Error, Layer, TenantId};
+use lakewright_catalog::ReadCache;
+use lakewright_proto::{Error, Feature, Layer, NodeId, TenantId};
 use lakewright_query::tables::{Draft, Target, WriteStatement, Written};
 use lakewright_query::views::ViewStatement;
 use lakewright_query::{QueryEngine, QuerySession};
 use lakewright_storage::network::TrustedProxies;
 use tokio_util::sync::CancellationToken;
+use tonic::metadata::MetadataMap;
+use tonic::transport::Channel;
 
 use crate::execution::parameters::Pending;
 use crate::execution::plan_cache::PlanCache;
@@ -21,8 +24,8 @@ use crate::execution::returned::ReturnedRows;
 use crate::execution::running::{FlightLimits, RunningQueries};
 use crate::execution::ticket::KeyRing;
 use crate::session::auth::{Authenticate, SqlUser};
+use crate::session::cache::Sessions;
 use crate::session::drivers::Transactions;
-use crate::session::store::Sessions;
 
 /// A barrier for linearizable reads.
 #[async_trait]
@@ -32,6 +35,22 @@ pub trait ReadBarrier: Send + Sync + 'static {
 
     /// Like [`Self::catch_up`], but gives up sooner, and at once if the node is known to be cut off.
     async fn try_catch_up(&self) -> bool;
+}
+
+/// The members of the cluster, to which calls are forwarded.
+pub trait Nodes: Send + Sync + 'static {
+    /// Returns whether this node is the only one.
+    fn is_alone(&self) -> bool;
+
+    /// Returns the other members.
+    fn others(&self) -> Vec<NodeId>;
+
+    /// Returns a connection to a member's peer listener. A call that sends a table needs a dedicated
+    /// one, because it would use up the others' window while it waits for its turn.
+    fn channel(&self, node: NodeId, is_dedicated: bool) -> Option<Channel>;
+
+    /// Adds the headers that authenticate this node.
+    fn stamp(&self, metadata: &mut MetadataMap);
 }
 
 /// The outcome of a bulk ingestion into Silver.
@@ -86,6 +105,10 @@ pub trait ViewStore: Send + Sync + 'static {
 
 /// The service's dependencies.
 pub struct FlightParts {
+    /// This node.
+    pub node: NodeId,
+    /// The cluster. Without one, every call runs here.
+    pub nodes: Option<Arc<dyn Nodes>>,
     /// The query engine.
     pub engine: QueryEngine,
     /// The read barrier.
@@ -108,6 +131,11 @@ pub struct FlightParts {
 
 /// The service's dependencies and runtime state.
 pub(crate) struct FlightState {
+    pub(crate) node: NodeId,
+    nodes: Option<Arc<dyn Nodes>>,
+    is_routed: ReadCache<(), bool>,
+    /// Whether the node is about to stop, and lets others take its sessions.
+    pub(crate) is_leaving: AtomicBool,
     pub(crate) engine: QueryEngine,
     pub(crate) current: Arc<dyn ReadBarrier>,
     pub(crate) proxies: TrustedProxies,
@@ -127,6 +155,20 @@ pub(crate) struct FlightState {
     pub(crate) stopping: CancellationToken,
 }
 
+impl FlightState {
+    /// Returns whether all nodes accept forwarded calls and restore sessions.
+    pub(crate) fn is_routed(&self) -> bool {
+        let catalog = self.engine.catalog();
+        let read = || catalog.supports(Feature::SessionRouting).map(Some);
+        matches!(self.is_routed.get(catalog.store(), (), read), Ok(Some(true)))
+    }
+
+    /// Returns the cluster if it has other members.
+    pub(crate) fn other_nodes(&self) -> Option<&dyn Nodes> {
+        self.nodes.as_deref().filter(|nodes| !nodes.is_alone())
+    }
+}
+
 /// The state that all SQL listeners of a node share.
 #[derive(Clone)]
 pub struct SqlService {
@@ -137,6 +179,10 @@ pub struct SqlService {
 impl From<FlightParts> for SqlService {
     fn from(parts: FlightParts) -> Self {
         let state = FlightState {
+            node: parts.node,
+            nodes: parts.nodes,
+            is_routed: ReadCache::default(),
+            is_leaving: AtomicBool::new(false),
             engine: parts.engine,
             current: parts.current,
             proxies: parts.proxies,

@@ -115,6 +115,8 @@ impl World {
         let address = listener.local_addr().unwrap();
         let (stop, stopped) = tokio::sync::oneshot::channel();
         let parts = FlightParts {
+            node: Default::default(),
+            nodes: None,
             in_progress: Default::default(),
             engine: lake.engine.clone(),
             current: Arc::new(Alone),

@@ -1,4 +1,4 @@
-//! The open connections, for connection limits and cancel requests.
+//! The open connections, for connection limits and their keys.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -22,14 +22,9 @@ pub struct Limits {
     pub query_timeout: Duration,
 }
 
-struct Entry {
-    tenant: TenantId,
-    secret: i32,
-    cancel: watch::Sender<()>,
-}
-
+/// The tenant of each process ID.
 #[derive(Clone, Default)]
-pub(crate) struct Registry(Arc<Mutex<HashMap<i32, Entry>>>);
+pub(crate) struct Registry(Arc<Mutex<HashMap<i32, TenantId>>>);
 
 /// Registers a connection until dropped.
 pub(crate) struct Registration {
@@ -45,7 +40,7 @@ impl Registry {
         let (tenant, plan) = (session.user().tenant_id, session.user().plan);
         let of_plan = plan.max_connections.map_or(usize::MAX, |limit| limit as usize);
         let mut all = self.0.lock();
-        let own = all.values().filter(|entry| entry.tenant == tenant).count();
+        let own = all.values().filter(|of| **of == tenant).count();
         for (open, limit, setting) in [
             (own, of_plan, "the plan's max_connections"),
             (own, limits.tenant_connections, "postgres.max_tenant_connections"),
@@ -65,15 +60,9 @@ impl Registry {
             }
         };
         let (secret, (cancel, cancelled)) = (rand::random(), watch::channel(()));
-        session.list(pid, cancel.clone());
-        all.insert(pid, Entry { tenant, secret, cancel });
+        session.list(pid, secret, cancel);
+        all.insert(pid, tenant);
         Ok(Registration { pid, secret, cancelled, registry: self.clone() })
-    }
-
-    pub(crate) fn cancel(&self, pid: i32, secret: Option<i32>) {
-        if let Some(entry) = self.0.lock().get(&pid).filter(|e| Some(e.secret) == secret) {
-            entry.cancel.send_replace(());
-        }
     }
 }
 

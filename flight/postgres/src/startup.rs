@@ -91,7 +91,9 @@ impl Listener {
             Frontend::Startup(startup) => startup,
             // Most drivers send this without TLS.
             Frontend::CancelRequest(request) => {
-                self.registry.cancel(request.pid, request.secret_key.as_i32());
+                if let Some(secret) = request.secret_key.as_i32() {
+                    self.sql.cancel_backend(request.pid, secret).await;
+                }
                 return Ok(None);
             }
             _ => return Err(SqlState::PROTOCOL_VIOLATION.fatal("expected a startup message")),

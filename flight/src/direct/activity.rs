@@ -12,11 +12,11 @@ impl SqlSession {
         self.service.engine.activity().login(&self.caller.actor(), "token", refusal);
     }
 
-    /// Lists the session under a process ID. `cancel` ends its current statement.
-    pub fn list(&mut self, pid: i32, cancel: watch::Sender<()>) {
+    /// Lists the session under a process ID and a secret key. `cancel` ends its current statement.
+    pub fn list(&mut self, pid: i32, secret: i32, cancel: watch::Sender<()>) {
         self.caller.who.client.pid = Some(pid);
         self.listing =
-            Some(self.service.engine.activity().connect(self.caller.actor(), pid, cancel));
+            Some(self.service.engine.activity().connect(self.caller.actor(), pid, secret, cancel));
     }
 
     /// Updates the session's listing.

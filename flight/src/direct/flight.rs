@@ -15,8 +15,8 @@ use crate::state::FlightState;
 
 /// Returns the error for a transaction that is not open on this node.
 pub(crate) fn unknown_transaction() -> Error {
-    let message = "the transaction is not open on this node (it has ended, it began on another \
-        node, or the node restarted), and any uncommitted changes are lost; roll back and repeat it";
+    let message = "the transaction is not open on this node (it has ended, or its node has \
+        restarted or cannot be reached), and any uncommitted changes are lost; roll back and repeat it";
     Error::new(ErrorCode::Unmet, message)
 }
 

@@ -22,6 +22,7 @@ impl SqlSession {
         statement: &WriteStatement,
     ) -> Result<Changed, Error> {
         self.check_usable()?;
+        self.caller.check_read_only()?;
         self.statement.iter().for_each(Statement::keep);
         if let Some(view) = statement.as_view().filter(|view| self.is_immediate(view)) {
             Box::pin(self.change_view(view)).await?;

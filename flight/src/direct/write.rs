@@ -11,7 +11,7 @@ use lakewright_query::{QuerySession, SessionRequest, COMPATIBILITY};
 use super::{Notice, SqlSession};
 use crate::execution::ticket::Use;
 use crate::session::control::{is_same, Origin, Status};
-use crate::session::store::Caller;
+use crate::session::store::{needs_session, Caller};
 use crate::state::{FlightState, ViewStore};
 
 /// What a statement has changed.
@@ -156,6 +156,9 @@ impl SqlSession {
         // Temporary tables belong to the session, whose own transaction keeps them.
         let home = Some(Arc::clone(&self.caller.state.transaction))
             .filter(|_| transaction.origin != Origin::Session && !is_same(&temporary, &start));
+        if home.is_some() && self.caller.state.is_detached {
+            return Err(needs_session("a temporary table"));
+        }
         if home.as_ref().is_some_and(|home| !is_same(&home.state.lock().draft(), &start)) {
             let message = "another transaction of the session has changed its temporary tables";
             return Err(Error::new(ErrorCode::Conflict, message));

@@ -89,7 +89,7 @@ impl ReturnedRows {
                 let all = self.0.lock();
                 let Entry { rows, .. } = all.iter().find(|own| own.id == *id).ok_or_else(|| {
                     let message = "the statement has run, but its rows are no longer available; \
-                        fetch a large result at once, from the same node";
+                        fetch a large result at once";
                     Error::new(ErrorCode::Unmet, message)
                 })?;
                 Ok(Returned { schema: Arc::clone(&rows.schema), batches: rows.batches.clone() })

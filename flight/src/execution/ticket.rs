@@ -5,6 +5,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use bytes::Bytes;
 use hmac::{Hmac, Mac};
 use lakewright_proto::{Error, ErrorCode, TenantId, UserId};
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use sha2::Sha256;
 use uuid::Uuid;
@@ -67,6 +68,9 @@ pub(crate) struct Claims {
     /// The result of a write.
     #[serde(default)]
     pub(crate) returned: Option<Location>,
+    /// Whether the node that planned it may already be running it.
+    #[serde(default)]
+    pub(crate) is_polled: bool,
     /// The tenant.
     pub(crate) tenant: TenantId,
     /// The user.
@@ -87,10 +91,10 @@ pub(crate) fn system_time(at: i64) -> SystemTime {
     UNIX_EPOCH + Duration::from_micros(at.unsigned_abs())
 }
 
-fn mac(key: &Key, id: [u8; 4], body: &[u8]) -> Result<Hmac<Sha256>, Error> {
+fn mac(key: &Key, magic: [u8; 4], id: [u8; 4], body: &[u8]) -> Result<Hmac<Sha256>, Error> {
     let mut mac = <Hmac<Sha256> as Mac>::new_from_slice(key)
         .map_err(|e| Error::new(ErrorCode::Internal, e.to_string()))?;
-    mac.update(&MAGIC);
+    mac.update(&magic);
     mac.update(&id);
     mac.update(body);
     Ok(mac)
@@ -98,16 +102,47 @@ fn mac(key: &Key, id: [u8; 4], body: &[u8]) -> Result<Hmac<Sha256>, Error> {
 
 /// Serializes and signs the claims.
 pub(crate) fn sign(ring: &dyn KeyRing, claims: &Claims) -> Result<Vec<u8>, Error> {
-    let body = rmp_serde::to_vec_named(claims)
+    seal(ring, MAGIC, claims)
+}
+
+/// Serializes and signs a value of the kind that `magic` names.
+pub(crate) fn seal(
+    ring: &dyn KeyRing,
+    magic: [u8; 4],
+    value: &impl Serialize,
+) -> Result<Vec<u8>, Error> {
+    let body = rmp_serde::to_vec_named(value)
         .map_err(|e| Error::new(ErrorCode::Internal, format!("cannot encode ticket: {e}")))?;
     let (id, key) = ring.current();
     let id = id.to_be_bytes();
     let mut out = Vec::with_capacity(HEAD + body.len());
-    out.extend_from_slice(&MAGIC);
+    out.extend_from_slice(&magic);
     out.extend_from_slice(&id);
-    out.extend_from_slice(&mac(&key, id, &body)?.finalize().into_bytes());
+    out.extend_from_slice(&mac(&key, magic, id, &body)?.finalize().into_bytes());
     out.extend_from_slice(&body);
     Ok(out)
+}
+
+/// A value that [`seal`] has written.
+pub(crate) struct Sealed<T> {
+    pub(crate) value: T,
+    /// False if its key is no longer known.
+    pub(crate) is_verified: bool,
+}
+
+/// Decodes a value, unless it is malformed or has a wrong signature.
+pub(crate) fn unseal<T: DeserializeOwned>(
+    ring: &dyn KeyRing,
+    magic: [u8; 4],
+    bytes: &[u8],
+) -> Option<Sealed<T>> {
+    let (head, body) = bytes.split_at_checked(HEAD)?;
+    let (id, signature) = head.strip_prefix(&magic)?.split_first_chunk::<4>()?;
+    let key = ring.get(u32::from_be_bytes(*id));
+    if let Some(key) = &key {
+        mac(key, magic, *id, body).ok()?.verify_slice(signature).ok()?;
+    }
+    Some(Sealed { value: rmp_serde::from_slice(body).ok()?, is_verified: key.is_some() })
 }
 
 /// Verifies the signature, purpose, expiry and owner.
@@ -129,25 +164,17 @@ pub(crate) fn open(
             format!("the {what} is not valid; run the query again"),
         )
     };
-    let (head, body) = bytes.split_at_checked(HEAD).ok_or_else(bad)?;
-    let (magic, rest) = head.split_first_chunk::<4>().ok_or_else(bad)?;
-    let (id, signature) = rest.split_first_chunk::<4>().ok_or_else(bad)?;
-    if *magic != MAGIC {
-        return Err(bad());
-    }
     let expired = || {
         Error::new(
             ErrorCode::InvalidArgument,
             format!("the {what} has expired; run the query again"),
         )
     };
-    let key = ring.get(u32::from_be_bytes(*id));
-    match &key {
-        Some(key) => mac(key, *id, body)?.verify_slice(signature).map_err(|_| bad())?,
-        None if purpose == Use::Ticket => return Err(expired()),
-        None => {}
+    let Sealed::<Claims> { value: mut claims, is_verified } =
+        unseal(ring, MAGIC, bytes).ok_or_else(bad)?;
+    if !is_verified && purpose == Use::Ticket {
+        return Err(expired());
     }
-    let mut claims: Claims = rmp_serde::from_slice(body).map_err(|_| bad())?;
     if claims.purpose != purpose {
         return Err(bad());
     }
@@ -163,7 +190,7 @@ pub(crate) fn open(
             format!("the {what} belongs to another user"),
         ));
     }
-    if key.is_none() {
+    if !is_verified {
         claims.query = Uuid::new_v4();
     }
     Ok(claims)

@@ -14,6 +14,9 @@ use tonic::Status;
 /// The name of this listener in the audit log.
 pub(crate) const PROTOCOL: &str = "flight_sql";
 
+/// Separates a bearer token from the copy of a session. No token contains it.
+pub(crate) const SUFFIX: char = '~';
+
 /// The salt and iteration count of every SCRAM verifier. Stored tokens depend on them.
 pub const SCRAM_SALT: &[u8] = b"lakewright-token";
 /// See [`SCRAM_SALT`].
@@ -133,7 +136,8 @@ pub(crate) fn credentials(metadata: &MetadataMap) -> Result<Credentials, Status>
     let (scheme, value) =
         header.split_once(' ').ok_or_else(|| refuse("the authorization header has no scheme"))?;
     if scheme.eq_ignore_ascii_case("bearer") {
-        return Ok(Credentials::Bearer(value.trim().to_owned()));
+        let token = value.split_once(SUFFIX).map_or(value, |(token, _)| token);
+        return Ok(Credentials::Bearer(token.trim().to_owned()));
     }
     if !scheme.eq_ignore_ascii_case("basic") {
         return Err(refuse("only basic and bearer authorization are supported"));

@@ -7,11 +7,14 @@ use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll};
 
-use lakewright_proto::{TenantId, UserId};
+use lakewright_proto::{NodeId, TenantId, UserId};
 use parking_lot::Mutex;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tonic::transport::server::Connected;
 
+use super::auth::SqlUser;
+use super::located::id_on;
+use super::options::Options;
 use super::store::Session;
 
 /// Maximum number of sessions on one connection, such as a proxy's. Further users get a new session
@@ -33,22 +36,23 @@ impl Connection {
         Self { is_console: true, ..Self::default() }
     }
 
-    /// Returns or creates a user's session.
-    pub(crate) fn state(&self, tenant: TenantId, user: UserId) -> Arc<Session> {
-        let mut users = self.users.lock();
-        if let Some(known) = users.get(&(tenant, user)) {
-            return Arc::clone(known);
-        }
-        let new = Arc::<Session>::default();
-        if users.len() < MAX_USERS {
-            users.insert((tenant, user), Arc::clone(&new));
-        }
-        new
+    /// Returns the connection of a call that another node has forwarded.
+    pub(crate) fn from_address(address: Option<SocketAddr>) -> Self {
+        Self { address, ..Self::default() }
     }
 
-    /// Ends the session of a user on this connection.
-    pub(crate) fn forget(&self, tenant: TenantId, user: UserId) {
-        self.users.lock().remove(&(tenant, user));
+    /// Returns or creates a user's session.
+    pub(crate) fn session(&self, who: &SqlUser, node: NodeId) -> Arc<Session> {
+        let (mut users, key) = (self.users.lock(), (who.tenant_id, who.user_id));
+        users.retain(|_, session| !session.is_closed());
+        if let Some(known) = users.get(&key) {
+            return Arc::clone(known);
+        }
+        let new = Arc::new(Session::new(id_on(node), Options::default()));
+        if users.len() < MAX_USERS {
+            users.insert(key, Arc::clone(&new));
+        }
+        new
     }
 }
 

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use lakewright_proto::{invalid, reasons, Error, ErrorCode};
+use lakewright_proto::{invalid, reasons, Error, ErrorCode, NodeId};
 use lakewright_query::tables::{Draft, CONSTRAINT_REASONS};
 use lakewright_query::Reads;
 use parking_lot::Mutex;
@@ -48,6 +48,8 @@ pub(crate) struct TransactionId {
     pub(crate) series: Uuid,
     /// Contains the time at which it began.
     pub(crate) own: Uuid,
+    /// The node on which it began.
+    pub(crate) node: NodeId,
 }
 
 /// How a transaction came about.
@@ -274,6 +276,13 @@ impl Transaction {
             _ => return Ok(()),
         };
         Err(Error::new(ErrorCode::Unmet, message).because(FAILED_TRANSACTION, &[]))
+    }
+
+    /// Returns whether a new transaction could take its place unnoticed.
+    pub(crate) fn is_empty(&self) -> bool {
+        let state = self.state.lock();
+        let is_unchanged = !state.holds_changes() && state.hold.is_none() && state.lasting == 0;
+        state.status == Status::Open && is_unchanged && self.reads.is_empty()
     }
 
     /// Notes a change that a rollback cannot undo.

@@ -4,13 +4,14 @@ use std::collections::HashMap;
 use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
-use lakewright_proto::{Error, ErrorCode, TenantId, UserId};
+use lakewright_proto::{Error, ErrorCode, NodeId, TenantId, UserId};
 use parking_lot::Mutex;
 use tokio_util::task::AbortOnDropHandle;
 use uuid::Uuid;
 
+use super::cache::IDLE;
 use super::control::{Hold, Origin, Transaction, TransactionId};
-use super::store::{Caller, Session, IDLE};
+use super::store::{Caller, Session};
 
 /// Maximum number of transactions per tenant. The least recently used without changes is evicted.
 const MAX_OPEN: usize = 4_096;
@@ -36,8 +37,17 @@ pub(crate) struct Transactions(Mutex<HashMap<TenantId, Tenant>>);
 
 impl Transactions {
     /// Begins a driver's transaction.
-    pub(crate) fn begin(&self, caller: &Caller) -> TransactionId {
+    pub(crate) fn begin(&self, caller: &Caller, node: NodeId) -> TransactionId {
         let ended = caller.state.ended_series.lock().take();
+        let is_free = |series: &Uuid| self.get(caller.tenant_id, caller.user_id, *series).is_none();
+        let series = ended.filter(is_free).unwrap_or_else(Uuid::new_v4);
+        let id = TransactionId { series, own: Uuid::now_v7(), node };
+        self.open(caller, id);
+        id
+    }
+
+    /// Makes the transaction with this ID the one that the caller's driver is in.
+    pub(crate) fn open(&self, caller: &Caller, id: TransactionId) {
         let mut all = self.0.lock();
         let open = &mut all.entry(caller.tenant_id).or_default().open;
         let is_held = |entry: &Entry| entry.transaction.state.lock().hold.is_some();
@@ -50,16 +60,21 @@ impl Transactions {
                 open.remove(&key);
             }
         }
-        let series = ended.filter(|series| !open.contains_key(&(caller.user_id, *series)));
-        let id = TransactionId { series: series.unwrap_or_else(Uuid::new_v4), own: Uuid::now_v7() };
         let transaction = Transaction::beside(&caller.state.transaction, Origin::Driver(id));
         *caller.state.begun.lock() = Some(id);
         let session = Arc::downgrade(&caller.state);
-        open.insert(
-            (caller.user_id, id.series),
-            Entry { transaction, session, used: Instant::now() },
-        );
-        id
+        let entry = Entry { transaction, session, used: Instant::now() };
+        open.entry((caller.user_id, id.series)).or_insert(entry);
+    }
+
+    /// Returns a user's open transaction of a series, without using it.
+    pub(crate) fn get(
+        &self,
+        tenant: TenantId,
+        user: UserId,
+        series: Uuid,
+    ) -> Option<Arc<Transaction>> {
+        Some(Arc::clone(&self.0.lock().get(&tenant)?.open.get(&(user, series))?.transaction))
     }
 
     /// Returns the caller's open transaction of a series.

@@ -13,7 +13,7 @@ pub(crate) struct PendingDrops {
     /// Whether ingestion was attempted for each table. If so, the client has seen it fail.
     tables: BTreeMap<String, bool>,
     /// The SQL table that was dropped last, whose replacement is a SQL table too.
-    sql_table: Option<String>,
+    pub(crate) sql_table: Option<String>,
 }
 
 impl PendingDrops {
@@ -26,6 +26,10 @@ impl PendingDrops {
         }
         self.tables.insert(table.to_owned(), false);
         Ok(())
+    }
+
+    pub(crate) fn has_pending(&self) -> bool {
+        !self.tables.is_empty()
     }
 
     pub(crate) fn is_pending(&self, table: &str) -> bool {

@@ -1,11 +1,13 @@
 //! Client authentication and session state.
 
 pub mod auth;
+pub(crate) mod cache;
 pub(crate) mod command;
 pub(crate) mod connection;
 pub mod control;
 pub(crate) mod drivers;
 pub(crate) mod dropped;
+pub(crate) mod located;
 pub(crate) mod options;
 pub(crate) mod settings;
 pub(crate) mod store;

@@ -1,34 +1,24 @@
-//! Client sessions: options, and the passport of the last query. A session belongs to its
-//! connection, and to its cookie once it has set something; it is never shared between users.
+//! A client's session: its options, temporary tables and the passport of its last query.
 
-use std::collections::HashMap;
 use std::ops::Deref;
-use std::sync::atomic::AtomicBool;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Once};
-use std::time::{Duration, Instant};
 
-use lakewright_proto::{Error, ErrorCode, TenantId, UserId};
+use lakewright_proto::{invalid, reasons, Error};
 use lakewright_query::tables::Draft;
 use lakewright_query::tables::SequenceValues;
 use lakewright_query::Passport;
 use parking_lot::Mutex;
-use tonic::metadata::{Ascii, MetadataMap, MetadataValue};
 use uuid::Uuid;
 
 use super::auth::SqlUser;
-use super::control::{State, Transaction, TransactionId};
+use super::control::{State, Status, Transaction, TransactionId};
 use super::dropped::PendingDrops;
 use super::options::Options;
 use super::transaction::Block;
 
-/// The cookie name used by Flight SQL drivers.
-const COOKIE: &str = "arrow_flight_session_id";
-/// Maximum number of cookie sessions per tenant. The least recently used is evicted.
-const MAX_SESSIONS: usize = 1_000;
 /// Maximum number of deferred notices. The oldest is dropped.
 const MAX_NOTICES: usize = 100;
-/// Session idle timeout.
-pub(super) const IDLE: Duration = Duration::from_secs(24 * 3_600);
 
 /// A client's options and last passport.
 pub(crate) struct Session {
@@ -50,13 +40,33 @@ pub(crate) struct Session {
     pub(crate) has_loose_ingestion: AtomicBool,
     /// The series of the transaction that the driver has just ended, which the next continues.
     pub(crate) ended_series: Mutex<Option<Uuid>>,
+    /// Whether it lasts for one call, because its client may never name it.
+    pub(crate) is_detached: bool,
+    /// Whether its client has changed it, and so is offered a cookie.
+    pub(crate) has_cookie: AtomicBool,
+    is_closed: AtomicBool,
 }
 
 impl Default for Session {
     fn default() -> Self {
+        Self::new(Uuid::new_v4(), Options::default())
+    }
+}
+
+/// Returns the error for a change of a session that ends with its call.
+pub(crate) fn needs_session(what: &str) -> Error {
+    invalid(format!(
+        "{what} needs a session, and a call that arrives through a proxy or another node has none \
+         unless its client returns cookies; enable them (in ADBC, \
+         adbc.flight.sql.rpc.with_cookie_middleware) or, if they are enabled, repeat the call"
+    ))
+}
+
+impl Session {
+    pub(crate) fn new(id: Uuid, options: Options) -> Self {
         Self {
-            id: Uuid::new_v4(),
-            options: Mutex::default(),
+            id,
+            options: Mutex::new(options),
             last: Mutex::default(),
             notices: Mutex::default(),
             unit_warning: Once::new(),
@@ -66,11 +76,51 @@ impl Default for Session {
             begun: Mutex::default(),
             has_loose_ingestion: AtomicBool::new(false),
             ended_series: Mutex::default(),
+            is_detached: false,
+            has_cookie: AtomicBool::new(false),
+            is_closed: AtomicBool::new(false),
         }
     }
-}
 
-impl Session {
+    pub(crate) fn detached(self) -> Self {
+        Self { is_detached: true, ..self }
+    }
+
+    /// Returns whether it has a block, temporary tables or a deferred drop, which cannot leave the node.
+    pub(crate) fn is_bound(&self) -> bool {
+        let is_in_use = |state: &State| state.status != Status::Idle || state.revision.is_some();
+        let has_block = self.options.lock().transaction;
+        let has_drop = self.dropped.lock().has_pending();
+        has_block || has_drop || is_in_use(&self.transaction.state.lock())
+    }
+
+    /// Follows a statement that may have changed the options from `before`. If the session ends with
+    /// the call, the change is refused, so that it is never dropped silently.
+    pub(crate) fn require_lasting(&self, before: &Options) -> Result<(), Error> {
+        self.has_cookie.store(true, Ordering::Relaxed);
+        if !self.is_detached || self.options() == *before {
+            return Ok(());
+        }
+        self.reset(before.clone());
+        Err(needs_session("setting an option or beginning a transaction block"))
+    }
+
+    /// Replaces its options, and discards its block and temporary tables.
+    fn reset(&self, options: Options) {
+        *self.options.lock() = options;
+        *self.transaction.state.lock() = State::default();
+        self.transaction.reads.finish();
+    }
+
+    pub(crate) fn close(&self) {
+        self.is_closed.store(true, Ordering::Relaxed);
+        self.reset(Options::default());
+    }
+
+    pub(crate) fn is_closed(&self) -> bool {
+        self.is_closed.load(Ordering::Relaxed)
+    }
+
     pub(crate) fn options(&self) -> Options {
         self.options.lock().clone()
     }
@@ -149,11 +199,22 @@ pub(crate) struct Caller {
     pub(crate) state: Arc<Session>,
     /// The transaction in which the call runs.
     pub(crate) transaction: Arc<Transaction>,
+    /// Whether the call has given up the right to change anything.
+    pub(crate) is_read_only: bool,
 }
 
 impl Caller {
     pub(crate) fn new(who: SqlUser, state: Arc<Session>) -> Self {
-        Self { who, transaction: Arc::clone(&state.transaction), state }
+        Self { who, transaction: Arc::clone(&state.transaction), state, is_read_only: false }
+    }
+
+    /// Fails if the call has given up the right to change anything.
+    pub(crate) fn check_read_only(&self) -> Result<(), Error> {
+        if !self.is_read_only {
+            return Ok(());
+        }
+        let message = "the call is read-only, because it has the header lakewright-read-only";
+        Err(invalid(message).because(reasons::READ_ONLY, &[]))
     }
 
     /// Returns the uncommitted changes and the temporary tables.
@@ -166,142 +227,5 @@ impl Deref for Caller {
     type Target = SqlUser;
     fn deref(&self) -> &SqlUser {
         &self.who
-    }
-}
-
-struct StoredSession {
-    tenant: TenantId,
-    user: UserId,
-    state: Arc<Session>,
-    used: Instant,
-}
-
-/// The sessions that have a cookie.
-#[derive(Default)]
-pub(crate) struct Sessions(Mutex<HashMap<Uuid, StoredSession>>);
-
-/// Returns the session ID from a request's cookies.
-pub(crate) fn session_cookie(metadata: &MetadataMap) -> Option<Uuid> {
-    let headers = metadata
-        .get_all("cookie")
-        .iter()
-        .filter_map(|v| v.to_str().ok())
-        .flat_map(|v| v.split(';'));
-    let mut pairs = headers.filter_map(|p| p.trim().split_once('='));
-    pairs.find(|(name, _)| *name == COOKIE).and_then(|(_, id)| id.trim_matches('"').parse().ok())
-}
-
-impl Sessions {
-    /// Looks up a session. A missing session is an error so that its options are never lost
-    /// silently.
-    pub(crate) fn find(&self, id: Uuid, who: &SqlUser) -> Result<Arc<Session>, Error> {
-        let mut all = self.0.lock();
-        let own = all.get_mut(&id).filter(|k| {
-            k.tenant == who.tenant_id && k.user == who.user_id && k.used.elapsed() < IDLE
-        });
-        let kept = own.ok_or_else(|| {
-            let message =
-                "the session has expired and its options are lost (it was closed, was idle for a \
-                 day, or the node restarted); open a new connection";
-            Error::new(ErrorCode::Unmet, message)
-        })?;
-        kept.used = Instant::now();
-        Ok(Arc::clone(&kept.state))
-    }
-
-    /// Keeps a session beyond its connection and returns the `set-cookie` value.
-    pub(crate) fn keep(&self, caller: &Caller) -> Option<MetadataValue<Ascii>> {
-        let mut all = self.0.lock();
-        all.retain(|_, k| k.used.elapsed() < IDLE);
-        let tenant = caller.tenant_id;
-        if !all.contains_key(&caller.state.id)
-            && all.values().filter(|k| k.tenant == tenant).count() >= MAX_SESSIONS
-        {
-            let oldest = all
-                .iter()
-                .filter(|(_, k)| k.tenant == tenant)
-                .min_by_key(|(_, k)| k.used)
-                .map(|(id, _)| *id);
-            oldest.map(|id| all.remove(&id));
-        }
-        let kept = StoredSession {
-            tenant,
-            user: caller.user_id,
-            state: Arc::clone(&caller.state),
-            used: Instant::now(),
-        };
-        all.insert(caller.state.id, kept);
-        format!("{COOKIE}={}; Path=/; HttpOnly", caller.state.id).parse().ok()
-    }
-
-    /// Closes a session and returns a `set-cookie` value that clears its cookie.
-    pub(crate) fn close(&self, state: &Session) -> Option<MetadataValue<Ascii>> {
-        self.0.lock().remove(&state.id);
-        *state.options.lock() = Options::default();
-        *state.transaction.state.lock() = State::default();
-        state.transaction.reads.finish();
-        state.sequences.clear();
-        *state.last.lock() = None;
-        state.notices.lock().clear();
-        format!("{COOKIE}=; Path=/; Max-Age=0").parse().ok()
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    //! Tests of cookie session isolation, limits and expiry.
-    #![expect(clippy::unwrap_used, reason = "tests")]
-
-    use super::*;
-
-    fn caller(user: u128) -> Caller {
-        let who = SqlUser {
-            tenant_id: TenantId(Uuid::from_u128(1)),
-            slug: "acme".into(),
-            principal: "ann@acme.com".into(),
-            user_id: UserId(Uuid::from_u128(user)),
-            hidden: Vec::new(),
-            client: Default::default(),
-            plan: Default::default(),
-            rights: None,
-            may_send: false,
-            is_stale: false,
-            may_write: false,
-            previewer: None,
-        };
-        Caller::new(who, Arc::default())
-    }
-
-    fn cookie(header: &MetadataValue<Ascii>) -> Uuid {
-        let mut request = MetadataMap::new();
-        let pair = header.to_str().unwrap().split(';').next().unwrap().to_owned();
-        request.insert("cookie", format!("other=1; {pair}").parse().unwrap());
-        session_cookie(&request).unwrap()
-    }
-
-    #[test]
-    fn cookie_restores_the_session_only_for_its_user() {
-        let (all, ann) = (Sessions::default(), caller(1));
-        ann.state.change(|o| o.set("acme", "schema", Some("gold"))).unwrap();
-        let id = cookie(&all.keep(&ann).unwrap());
-        assert_eq!(
-            all.find(id, &ann.who).unwrap().options().get("acme", "schema").unwrap(),
-            "gold"
-        );
-        assert_eq!(all.find(id, &caller(2).who).err().unwrap().code, ErrorCode::Unmet);
-        all.close(&ann.state);
-        assert!(all.find(id, &ann.who).err().unwrap().message.contains("the session has expired"));
-    }
-
-    #[test]
-    fn sessions_per_tenant_are_limited() {
-        let all = Sessions::default();
-        let first = caller(1);
-        let id = cookie(&all.keep(&first).unwrap());
-        for _ in 0..MAX_SESSIONS {
-            all.keep(&caller(1)).unwrap();
-        }
-        assert_eq!(all.0.lock().len(), MAX_SESSIONS);
-        assert!(all.find(id, &first.who).is_err(), "the oldest session must be evicted");
     }
 }

@@ -9,7 +9,6 @@ use arrow_flight::{
 };
 use lakewright_proto::{Error, ErrorCode};
 use prost::Message;
-use tonic::metadata::{Ascii, MetadataValue};
 
 use crate::session::options::{SetOptionError, NAMES};
 use crate::session::store::Caller;
@@ -78,24 +77,13 @@ const INVALID_NAME: i32 = 1;
 const INVALID_VALUE: i32 = 2;
 const CLOSED: i32 = 1;
 
-/// An action's response body and session cookie.
-pub(crate) struct ActionResponse {
-    pub(crate) body: Vec<u8>,
-    pub(crate) cookie: Option<MetadataValue<Ascii>>,
-}
-
 fn decode_error(e: prost::DecodeError) -> Error {
     Error::new(ErrorCode::InvalidArgument, format!("invalid action body: {e}"))
 }
 
 impl FlightState {
-    /// Executes an action.
-    pub(crate) fn execute_action(
-        &self,
-        caller: &Caller,
-        action: Action,
-    ) -> Result<ActionResponse, Error> {
-        let plain = |body| Ok(ActionResponse { body, cookie: None });
+    /// Executes an action and returns the body of its response.
+    pub(crate) fn execute_action(&self, caller: &Caller, action: Action) -> Result<Vec<u8>, Error> {
         match action.r#type.as_str() {
             CANCEL_FLIGHT_INFO => {
                 let request = CancelFlightInfoRequest::decode(action.body).map_err(decode_error)?;
@@ -103,7 +91,7 @@ impl FlightState {
                     Error::new(ErrorCode::InvalidArgument, "no FlightInfo to cancel")
                 })?;
                 self.cancel_query(caller, &info)?;
-                plain(CancelFlightInfoResult::new(CancelStatus::Cancelled).encode_to_vec())
+                Ok(CancelFlightInfoResult::new(CancelStatus::Cancelled).encode_to_vec())
             }
             RENEW_FLIGHT_ENDPOINT => {
                 let request =
@@ -111,10 +99,11 @@ impl FlightState {
                 let endpoint: FlightEndpoint = request.endpoint.ok_or_else(|| {
                     Error::new(ErrorCode::InvalidArgument, "no endpoint to renew")
                 })?;
-                plain(self.renew_ticket(caller, endpoint)?.encode_to_vec())
+                Ok(self.renew_ticket(caller, endpoint)?.encode_to_vec())
             }
-            SET_SESSION_OPTIONS => Ok(self
-                .set_options(caller, SessionOptions::decode(action.body).map_err(decode_error)?)),
+            SET_SESSION_OPTIONS => {
+                self.set_options(caller, SessionOptions::decode(action.body).map_err(decode_error)?)
+            }
             GET_SESSION_OPTIONS => {
                 let options = caller.state.options();
                 let value = |name: &str| {
@@ -123,15 +112,14 @@ impl FlightState {
                         OptionValue { value: Some(Value::Text(options.get(&caller.slug, name)?)) },
                     ))
                 };
-                plain(
-                    SessionOptions { options: NAMES.into_iter().filter_map(value).collect() }
-                        .encode_to_vec(),
-                )
+                Ok(SessionOptions { options: NAMES.into_iter().filter_map(value).collect() }
+                    .encode_to_vec())
             }
             CLOSE_SESSION => {
                 self.transactions.close(caller);
-                let cookie = self.sessions.close(&caller.state);
-                Ok(ActionResponse { body: CloseResult { status: CLOSED }.encode_to_vec(), cookie })
+                self.sessions.remove(caller);
+                caller.state.close();
+                Ok(CloseResult { status: CLOSED }.encode_to_vec())
             }
             other => {
                 let message =
@@ -142,8 +130,8 @@ impl FlightState {
     }
 
     /// Sets the valid options and returns an error for each invalid one.
-    fn set_options(&self, caller: &Caller, request: SessionOptions) -> ActionResponse {
-        let mut errors = HashMap::new();
+    fn set_options(&self, caller: &Caller, request: SessionOptions) -> Result<Vec<u8>, Error> {
+        let (mut errors, before) = (HashMap::new(), caller.state.options());
         for (name, option) in request.options {
             let value = match option.value {
                 None => None,
@@ -165,10 +153,8 @@ impl FlightState {
                 caller.state.defer_notice(notice);
             }
         }
-        ActionResponse {
-            body: SetResult { errors }.encode_to_vec(),
-            cookie: self.sessions.keep(caller),
-        }
+        caller.state.require_lasting(&before)?;
+        Ok(SetResult { errors }.encode_to_vec())
     }
 }
 

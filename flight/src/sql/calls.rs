@@ -8,8 +8,10 @@ use arrow_flight::{FlightDescriptor, FlightInfo, PollInfo};
 use prost::Message;
 use tonic::{Request, Response, Status};
 
+use super::login::READ_ONLY_HEADER;
+use super::visit::Visit;
 use crate::session::connection::Connection;
-use crate::session::store::{session_cookie, Caller};
+use crate::session::store::Caller;
 use crate::state::FlightState;
 
 /// The Flight SQL service.
@@ -30,17 +32,17 @@ impl FlightSql {
         Self { parts }
     }
 
-    /// Authenticates the caller and finds the session by cookie or, without one, by connection.
+    /// Authenticates the caller and finds the session.
     pub(crate) fn caller<T>(&self, r: &Request<T>) -> Result<Caller, Status> {
         if let Some(known) = r.extensions().get::<Caller>() {
             return Ok(known.clone());
         }
-        let who = self.authenticate(r)?.0;
-        let state = match session_cookie(r.metadata()) {
-            Some(id) => self.parts.sessions.find(id, &who)?,
-            None => connection(r).map(|c| c.state(who.tenant_id, who.user_id)).unwrap_or_default(),
-        };
-        Ok(Caller::new(who, state))
+        let visit = r.extensions().get::<Arc<Visit>>();
+        let visit = visit.ok_or_else(|| Status::internal("the call was not routed"))?;
+        let login = visit.login.lock().take();
+        let who = login.unwrap_or_else(|| Ok(self.authenticate(r)?.0))?;
+        let is_read_only = r.metadata().contains_key(READ_ONLY_HEADER);
+        Ok(Caller { is_read_only, ..visit.caller(&self.parts, who)? })
     }
 
     /// Polls for a query's first rows. Metadata commands complete immediately.

@@ -11,6 +11,7 @@ use tonic::{Request, Response, Status, Streaming};
 use super::actions::{CLOSE_PREPARED_STATEMENT, CLOSE_SESSION};
 use super::calls::FlightSql;
 use super::repeated;
+use super::statements::SchemaOnly;
 use crate::execution::parameters::message;
 
 type Inner = FlightSql;
@@ -76,11 +77,12 @@ impl FlightService for FlightGate {
     /// Returns the schema that GetFlightInfo would return.
     async fn get_schema(
         &self,
-        r: Request<FlightDescriptor>,
+        mut r: Request<FlightDescriptor>,
     ) -> Result<Response<SchemaResult>, Status> {
         if let Some(schema) = self.inner.schema_without_running(&r).await? {
             return Ok(Response::new(SchemaResult { schema }));
         }
+        r.extensions_mut().insert(SchemaOnly);
         let info = self.inner.get_flight_info(r).await?.into_inner();
         let schema = info.try_decode_schema().map_err(|e| Status::internal(e.to_string()))?;
         Ok(Response::new(SchemaResult { schema: message(&schema)? }))

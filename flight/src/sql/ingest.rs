@@ -1,6 +1,7 @@
 //! Bulk ingestion through `adbc_ingest` and plain Flight DoPut, into Silver or into a SQL table.
 
 use std::sync::atomic::Ordering;
+use std::sync::Arc;
 
 use arrow_array::RecordBatch;
 use arrow_flight::decode::{DecodedPayload, FlightDataDecoder};
@@ -15,10 +16,11 @@ use tonic::{Request, Status};
 
 use super::calls::FlightSql;
 use super::transactions::is_adbc;
+use super::visit::Visit;
 use crate::execution::ticket::Use;
 use crate::session::auth::{credentials, Credentials};
 use crate::session::control::Origin;
-use crate::session::store::Caller;
+use crate::session::store::{needs_session, Caller};
 use crate::state::{FlightState, Rows};
 
 /// The option, of a session or of one call, that selects the kind of a new table.
@@ -219,12 +221,20 @@ impl FlightSql {
         r: Request<PeekableFlightDataStream>,
     ) -> Result<i64, Status> {
         self.parts.require_current(caller).await?;
+        caller.check_read_only()?;
+        let visit = r.extensions().get::<Arc<Visit>>();
+        let is_anonymous =
+            caller.state.is_detached && visit.is_some_and(|own| own.presented.id.is_none());
         let is_loose = is_adbc(&r) && !matches!(caller.transaction.origin, Origin::Driver(_));
         let count = match self.parts.route(caller, &ingestion)? {
             Route::Silver => {
                 let (Credentials::Basic(_, token) | Credentials::Bearer(token)) =
                     credentials(r.metadata())?;
                 self.load_silver(caller, &token, ingestion.to, rows(r.into_inner())).await?
+            }
+            // The driver may be in a transaction, which it does not name here.
+            Route::Sql(_) if is_loose && is_anonymous => {
+                return Err(needs_session("ADBC's ingestion into a SQL table").into());
             }
             Route::Sql(schema) => {
                 let name =

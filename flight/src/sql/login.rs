@@ -5,8 +5,9 @@ use std::sync::Arc;
 use lakewright_catalog::keyspace::Tenants;
 use lakewright_catalog::Read as _;
 use lakewright_proto::{boxed, Error, ErrorCode, TenantId};
-use lakewright_query::activity::Client;
+use lakewright_query::activity::{self, Client};
 use tonic::{Request, Status};
+use uuid::Uuid;
 
 use super::barrier::Stale;
 use super::calls::{connection, FlightSql};
@@ -17,8 +18,8 @@ use crate::state::SqlService;
 
 /// The header with which a client says that it saves the result as a file.
 const EXPORT_HEADER: &str = "lakewright-export";
-/// The header with which a client gives up the right to write tables and sequences.
-const READ_ONLY_HEADER: &str = "lakewright-read-only";
+/// The header with which a client gives up the right to change anything.
+pub(super) const READ_ONLY_HEADER: &str = "lakewright-read-only";
 
 impl FlightSql {
     /// Authenticates a request, records the login, and returns the user and the token.
@@ -70,6 +71,18 @@ impl SqlService {
         why: &Error,
     ) {
         self.state.auth.record_refusal(client, claimed, token, why);
+    }
+
+    /// Cancels the statement of the PostgreSQL connection with this key, on whichever node has it.
+    #[boxed]
+    pub async fn cancel_backend(&self, pid: i32, secret: i32) {
+        let activity = self.state.engine.activity();
+        if !activity.cancel_by_key(pid, secret) && self.state.is_routed() {
+            // The protocol has no response to a cancel request.
+            let _ = activity
+                .ask(TenantId(Uuid::nil()), activity::Request::CancelByKey { pid, secret })
+                .await;
+        }
     }
 
     /// Returns a tenant's default for `postgres_compatibility`.

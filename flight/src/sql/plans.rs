@@ -14,6 +14,7 @@ use super::barrier::STALE_NOTICE;
 use crate::execution::parameters;
 use crate::execution::plan_cache::{is_reusable, PlannedQuery};
 use crate::execution::ticket::{now, Claims, Use, NEVER, TICKET_LIFE};
+use crate::session::located::id_on;
 use crate::session::store::Caller;
 use crate::state::FlightState;
 
@@ -168,7 +169,7 @@ impl FlightState {
     ) -> Claims {
         Claims {
             purpose,
-            query: Uuid::new_v4(),
+            query: id_on(self.node),
             sql,
             parameters,
             options: session.state.options(),
@@ -176,6 +177,7 @@ impl FlightState {
             transaction: session.transaction.id(),
             revision: session.transaction.state.lock().revision,
             returned: None,
+            is_polled: false,
             tenant: session.tenant_id,
             user: session.user_id,
             principal: session.principal.clone(),

@@ -15,7 +15,7 @@ use crate::session::control::{Origin, Status, Transaction};
 use crate::session::store::Caller;
 
 /// Maximum size of the rows that one call returns for all rows of its parameters.
-const MAX_RETURNED_BYTES: usize = 64 << 20;
+pub(super) const MAX_RETURNED_BYTES: usize = 64 << 20;
 
 /// The outcome of a statement that is not a query.
 pub(super) struct Outcome {
@@ -136,8 +136,10 @@ impl FlightSql {
         command: SessionCommand,
     ) -> Result<Outcome, Error> {
         let mut call = self.call(caller, sql, Some(&command)).await;
+        let before = caller.state.options();
         let done = call.session.change(command).await;
-        call.end(done.map(|_| Changed::default())).await
+        let done = done.and_then(|_| caller.state.require_lasting(&before));
+        call.end(done.map(|()| Changed::default())).await
     }
 
     /// Executes a write. All rows of its parameters succeed or fail together.
@@ -202,11 +204,7 @@ impl FlightSql {
                 return counted.inspect_err(|e| caller.transaction.note_error(Some(e)));
             }
             Command::Show(_) => return caller.transaction.check_usable().map(|()| 0),
-            Command::Session(command) => {
-                let outcome = self.change(caller, &sql, command).await?;
-                self.parts.sessions.keep(caller);
-                outcome
-            }
+            Command::Session(command) => self.change(caller, &sql, command).await?,
             Command::Write(statement) => self.write(caller, &sql, &statement, rows).await?,
         };
         Ok(i64::try_from(outcome.without_response(caller)).unwrap_or(i64::MAX))

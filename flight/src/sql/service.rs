@@ -16,9 +16,9 @@ use prost::Message;
 use tonic::{Request, Response, Status, Streaming};
 
 use super::actions::{self, CLOSE_SESSION};
-use super::calls::{connection, FlightSql, Info};
+use super::calls::{FlightSql, Info};
 use super::metadata::table_keys::{self, TableFilter};
-use super::{ingest, server_info};
+use super::{cookie, ingest, server_info};
 use crate::execution::parameters;
 use crate::execution::result_stream;
 use crate::session::auth::caller;
@@ -46,6 +46,8 @@ impl FlightSqlService for FlightSql {
     > {
         // The password is an API token. Validate it and return it as the bearer token.
         let (_, token) = self.authenticate(&request)?;
+        // Behind a proxy, the response then has a cookie for the client's first option.
+        drop(self.caller(&request));
         let header = format!("Bearer {token}").parse();
         let header = header.map_err(|_| {
             Status::from(Error::new(
@@ -71,7 +73,7 @@ impl FlightSqlService for FlightSql {
         r: Request<FlightDescriptor>,
     ) -> Info {
         let caller = self.caller_in(&r, query.transaction_id.as_deref())?;
-        self.statement_info(&caller, query.query, None, None, r.into_inner()).await
+        self.statement_info(&caller, query.query, None, None, r).await
     }
 
     async fn get_flight_info_substrait_plan(
@@ -89,8 +91,7 @@ impl FlightSqlService for FlightSql {
     ) -> Info {
         let (caller, claims) = self.prepared(&r, &query.prepared_statement_handle)?;
         let parameters = claims.parameters.or(self.parts.bindings.take(claims.query));
-        self.statement_info(&caller, claims.sql, parameters, Some(claims.query), r.into_inner())
-            .await
+        self.statement_info(&caller, claims.sql, parameters, Some(claims.query), r).await
     }
 
     async fn get_flight_info_catalogs(
@@ -410,21 +411,20 @@ impl FlightSqlService for FlightSql {
         &self,
         r: Request<Action>,
     ) -> Result<Response<<Self as FlightService>::DoActionStream>, Status> {
-        // Closing an expired session succeeds.
-        let expired = r.get_ref().r#type == CLOSE_SESSION && self.caller(&r).is_err();
-        let caller = if expired {
-            Caller::new(caller(self.parts.auth.as_ref(), r.metadata())?, Default::default())
-        } else {
-            self.caller(&r)?
+        let closes = r.get_ref().r#type == CLOSE_SESSION;
+        let caller = match self.caller(&r) {
+            // Closing an expired session succeeds.
+            Err(_) if closes => {
+                Caller::new(caller(self.parts.auth.as_ref(), r.metadata())?, Default::default())
+            }
+            found => found?,
         };
-        if r.get_ref().r#type == CLOSE_SESSION {
-            connection(&r).inspect(|c| c.forget(caller.tenant_id, caller.user_id));
-        }
-        let done = self.parts.execute_action(&caller, r.into_inner())?;
-        let body = arrow_flight::Result::new(done.body);
+        let body = arrow_flight::Result::new(self.parts.execute_action(&caller, r.into_inner())?);
         let mut answer: Response<<Self as FlightService>::DoActionStream> =
             Response::new(Box::pin(futures::stream::iter([Ok(body)])));
-        done.cookie.map(|c| answer.metadata_mut().insert("set-cookie", c));
+        if closes {
+            *answer.metadata_mut() = cookie::cleared();
+        }
         Ok(answer)
     }
 

@@ -11,21 +11,26 @@ use lakewright_proto::{invalid, Error, ErrorCode};
 use lakewright_query::tables::Returned;
 use lakewright_query::Passport;
 use prost::Message;
-use tonic::{Response, Status};
+use tonic::{Request, Response, Status};
 use uuid::Uuid;
 
 use super::calls::{FlightSql, Info};
 use super::metadata::columns::with_column_metadata;
-use super::run::counts_rows;
+use super::run::{counts_rows, MAX_RETURNED_BYTES};
 use super::transactions::as_planned;
+use crate::exchange::row_bytes;
 use crate::execution::parameters;
-use crate::execution::result_stream::{self, DataStream};
+use crate::execution::result_stream::{self, with_metrics, DataStream};
 use crate::execution::ticket::{now, open, sign, system_time, Claims, Use, TICKET_LIFE};
 use crate::session::auth::SqlUser;
 use crate::session::command::{Command, SessionCommand};
 use crate::session::options;
 use crate::session::store::Caller;
 use crate::state::FlightState;
+
+/// Marks a call that only asks for the schema of a result.
+#[derive(Clone)]
+pub(super) struct SchemaOnly;
 
 fn internal(what: &str, e: impl std::fmt::Display) -> Error {
     Error::new(ErrorCode::Internal, format!("{what}: {e}"))
@@ -39,23 +44,22 @@ impl FlightSql {
         sql: String,
         parameters: Option<Bytes>,
         handle: Option<Uuid>,
-        descriptor: FlightDescriptor,
+        request: Request<FlightDescriptor>,
     ) -> Info {
-        let parts = &self.parts;
-        let (mut notices, mut cookie, mut count) = (Vec::new(), None, None);
+        let (parts, may_run) = (&self.parts, request.extensions().get::<SchemaOnly>().is_none());
+        let (descriptor, mut notices, mut count) = (request.into_inner(), Vec::new(), None);
         let command = self.classify(caller, &sql)?;
         let mut claims = parts.new_claims(caller, Use::Ticket, sql, None, None);
         let schema = match command {
             Command::Query => {
                 let claims = Claims { parameters, ..claims };
                 return Ok(Response::new(
-                    parts.query_info(caller, claims, handle, descriptor).await?,
+                    parts.query_info(caller, claims, handle, descriptor, may_run).await?,
                 ));
             }
             Command::Show(_) => caller.transaction.check_usable().map(|()| options::schema())?,
             Command::Session(command) => {
                 notices = self.change(caller, &claims.sql, command).await?.notices;
-                cookie = parts.sessions.keep(caller);
                 options::schema()
             }
             Command::Write(statement) => {
@@ -85,9 +89,7 @@ impl FlightSql {
         if !notices.is_empty() {
             info = info.with_app_metadata(Passport::notices_json(&notices));
         }
-        let mut answer = Response::new(info);
-        cookie.map(|c| answer.metadata_mut().insert("set-cookie", c));
-        Ok(answer)
+        Ok(Response::new(info))
     }
 
     /// Runs a prepared statement whose command is sent as a ticket, at the current version.
@@ -120,6 +122,7 @@ impl FlightState {
         mut claims: Claims,
         handle: Option<Uuid>,
         descriptor: FlightDescriptor,
+        may_run: bool,
     ) -> Result<FlightInfo, Error> {
         let failed = |e: &Error| self.record_failure(caller, &claims.sql, e);
         let ready = match self.plan_latest(caller, &claims, handle).await {
@@ -128,10 +131,35 @@ impl FlightState {
         };
         let schema = ready.query.schema(&ready.planned).await.inspect_err(failed)?;
         claims.version = Some(ready.query.version());
-        let info = self.build_flight_info(&claims, &schema, descriptor)?;
         let passport = caller.state.with_notices(Arc::clone(&ready.passport));
-        self.plans.keep(claims.query, claims.options, ready);
+        let is_write = may_run && caller.may_write && ready.planned.changes_sequence()?;
+        self.plans.keep(claims.query, claims.options.clone(), ready);
+        if is_write {
+            let rows = Box::pin(self.run_once(caller, &claims)).await;
+            let rows = rows.inspect_err(|e| caller.transaction.note_error(Some(e)))?;
+            claims.returned = Some(self.returned.keep(caller.tenant_id, rows)?);
+        }
+        let info = self.build_flight_info(&claims, &schema, descriptor)?;
         Ok(info.with_app_metadata(passport.to_json()))
+    }
+
+    /// Runs a query that changes a sequence. As with a write, fetching its rows must not repeat it.
+    async fn run_once(&self, caller: &Caller, claims: &Claims) -> Result<Returned, Error> {
+        let mut started = self.start_query(caller, claims).await?;
+        caller.state.record_passport(&started.ready.passport);
+        caller.state.deliver_notices(&mut started.ready.passport);
+        let (schema, mut batches, mut bytes) = (started.stream.schema(), Vec::new(), 0);
+        let mut running = with_metrics(started, &caller.slug);
+        while let Some(batch) = running.try_next().await? {
+            bytes += row_bytes(&batch);
+            if bytes > MAX_RETURNED_BYTES {
+                return Err(invalid(format!(
+                    "the rows of a query that changes a sequence exceed {MAX_RETURNED_BYTES} bytes"
+                )));
+            }
+            batches.push(batch);
+        }
+        Ok(Returned { schema, batches })
     }
 
     fn build_flight_info(
@@ -217,15 +245,19 @@ impl FlightState {
     pub(crate) async fn poll_query(
         &self,
         caller: &Caller,
-        info: FlightInfo,
+        mut info: FlightInfo,
     ) -> Result<PollInfo, Status> {
         let ticket = handle_of(&info).ok_or_else(|| {
             Error::new(ErrorCode::InvalidArgument, "the descriptor does not contain a query")
         })?;
-        let claims = open(self.keys.as_ref(), Use::Ticket, caller, &ticket, now())?;
+        let mut claims = open(self.keys.as_ref(), Use::Ticket, caller, &ticket, now())?;
         let fault = |e| Status::from(internal("cannot encode the poll response", e));
         let caller = &self.resume(caller, &claims);
         if self.finished(caller, &claims)?.is_none() {
+            claims.is_polled = true;
+            for endpoint in &mut info.endpoint {
+                endpoint.ticket = Some(self.signed_ticket(&claims)?);
+            }
             if !self.polled_queries.has(claims.query) {
                 let (ready, slot) = self.admit_ticket(caller, &claims).await?;
                 self.polled_queries.begin(claims.query, ready, slot);

@@ -8,7 +8,7 @@ use arrow_flight::sql::{ActionEndSavepointRequest, ActionEndTransactionRequest, 
 use bytes::Bytes;
 use lakewright_catalog::keyspace::Answers;
 use lakewright_catalog::Read as _;
-use lakewright_proto::{invalid, CommandId, Error, ErrorCode};
+use lakewright_proto::{invalid, CommandId, Error, ErrorCode, NodeId};
 use tonic::{Request, Status};
 use uuid::Uuid;
 
@@ -16,6 +16,7 @@ use super::calls::FlightSql;
 use crate::direct::unknown_transaction;
 use crate::execution::parameters::has_agent;
 use crate::execution::ticket::{now, Claims};
+use crate::session::auth::SUFFIX;
 use crate::session::command::SessionCommand;
 use crate::session::control::{Origin, Transaction, TransactionId};
 use crate::session::store::Caller;
@@ -24,24 +25,28 @@ use crate::state::FlightState;
 /// The ID that nodes of earlier releases give to every transaction.
 const EARLIER_ID: &[u8] = b"read";
 /// How long the catalog certainly remembers that a transaction has written.
-const MARK_LIFE: Duration = Duration::from_secs(23 * 3_600);
+pub(super) const MARK_LIFE: Duration = Duration::from_secs(23 * 3_600);
 /// The values of `EndSavepoint`, which arrow-flight does not export.
 const RELEASE: i32 = 1;
 const ROLLBACK: i32 = 2;
 
-fn decode(id: &[u8]) -> Result<TransactionId, Error> {
-    match id.as_chunks() {
-        _ if id == EARLIER_ID => Ok(TransactionId { series: Uuid::nil(), own: Uuid::nil() }),
-        ([series, own], []) => {
-            Ok(TransactionId { series: Uuid::from_bytes(*series), own: Uuid::from_bytes(*own) })
+pub(super) fn decode(id: &[u8]) -> Result<TransactionId, Error> {
+    let (ids, node) = id.as_chunks();
+    let (series, own, node) = match (ids, node.try_into()) {
+        _ if id == EARLIER_ID => (Uuid::nil(), Uuid::nil(), 0),
+        ([series, own], Ok(node)) => {
+            (Uuid::from_bytes(*series), Uuid::from_bytes(*own), u64::from_be_bytes(node))
         }
-        _ => Err(invalid("unknown transaction ID")),
-    }
+        _ => return Err(invalid("unknown transaction ID")),
+    };
+    Ok(TransactionId { series, own, node: NodeId(node) })
 }
 
-/// Returns whether the client is ADBC's driver, whose connection has one transaction at a time.
+/// Returns whether the client is ADBC's driver, whose connection has one transaction at a time. If a
+/// proxy replaces its name, it is recognized by the suffix of its token.
 pub(super) fn is_adbc<T>(r: &Request<T>) -> bool {
-    has_agent(r.metadata(), "ADBC")
+    let header = r.metadata().get("authorization").and_then(|line| line.to_str().ok());
+    has_agent(r.metadata(), "ADBC") || header.is_some_and(|line| line.contains(SUFFIX))
 }
 
 impl FlightState {
@@ -130,8 +135,8 @@ impl FlightSql {
     pub(super) fn begin_transaction(&self, caller: &Caller) -> Bytes {
         caller.state.dropped.lock().has_transaction = true;
         caller.state.has_loose_ingestion.store(false, Ordering::Relaxed);
-        let id = self.parts.transactions.begin(caller);
-        [id.series.into_bytes(), id.own.into_bytes()].concat().into()
+        let id = self.parts.transactions.begin(caller, self.parts.node);
+        [&id.series.as_bytes()[..], id.own.as_bytes(), &id.node.0.to_be_bytes()].concat().into()
     }
 
     pub(super) async fn end_transaction(

@@ -14,6 +14,7 @@ fn claims() -> Claims {
         transaction: None,
         revision: None,
         returned: None,
+        is_polled: false,
         tenant: s.tenant_id,
         user: s.user_id,
         principal: s.principal,

@@ -18,6 +18,7 @@ use lakewright_search::embed::Embeddings;
 use lakewright_search::service::Service;
 use lakewright_server::auth::ticket_ring::TicketRing;
 use lakewright_server::auth::{authorize, scram, Action, Authenticator, LoginLog, Principal};
+use lakewright_server::cluster::forwarding::ClusterNodes;
 use lakewright_server::config::Config;
 use lakewright_server::platform::startup_error;
 use lakewright_server::startup::RunningNode;
@@ -185,7 +186,11 @@ pub fn service(
     let current = Arc::new(parts.links.barrier.clone());
     let catalog = engine.catalog().clone();
     let (logins, activity) = (LoginLog::new(&engine), Arc::clone(engine.activity()));
-    Ok(SqlService::from(FlightParts {
+    let (node, links) = (parts.services.node, &parts.links);
+    let nodes = ClusterNodes { node, peers: Arc::clone(&links.peers), log: links.here.clone() };
+    let service = SqlService::from(FlightParts {
+        node,
+        nodes: Some(Arc::new(nodes)),
         in_progress: parts.services.in_progress.clone(),
         engine,
         current,
@@ -201,7 +206,9 @@ pub fn service(
         views: Some(Arc::new(views)),
         proxies: parts.config.trusted_proxies()?,
         limits,
-    }))
+    });
+    links.forwarded.open(service.forwarded());
+    Ok(service)
 }
 
 /// System tables that require the same permission as their admin API calls.

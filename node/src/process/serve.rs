@@ -198,6 +198,7 @@ async fn serve(config: Config, threads: Threads) -> Result<(), Error> {
         Err(e) => tracing::error!(error = %e, cause = e.causes(), "stopping after a failure"),
     }
     links.health.record_stopping();
+    sql.release_sessions();
     let mut flush_within = Duration::from_secs(1);
     if is_requested {
         tokio::select! {

@@ -2,6 +2,7 @@
 
 pub(crate) mod args;
 pub(crate) mod confirm;
+pub(crate) mod cookies;
 pub(crate) mod lists;
 pub(crate) mod session;
 pub(crate) mod suggestions;

@@ -18,6 +18,7 @@ use lakewright_query::tables::WriteStatement;
 use lakewright_query::text;
 
 use crate::client::args::Globals;
+use crate::client::cookies::WithCookies;
 use crate::client::explain;
 use crate::output::sql::Printer;
 use crate::output::{Format, Output};
@@ -48,7 +49,7 @@ fn set_statement(option: &str) -> Result<String, &'static str> {
     Ok(format!("SET {name} = {}", quote::literal(value)))
 }
 
-pub(crate) type Client = FlightSqlServiceClient<tonic::transport::Channel>;
+pub(crate) type Client = FlightSqlServiceClient<WithCookies>;
 
 pub(crate) async fn run(ctx: &Context, args: SqlArgs) -> Result<(), Error> {
     let Some(user) = args.as_user.clone() else { return Box::pin(execute(ctx, args)).await };
@@ -87,11 +88,7 @@ async fn execute(ctx: &Context, args: SqlArgs) -> Result<(), Error> {
     }
     match query {
         Some(query) => {
-            let info = match args.set.is_empty() {
-                true => begin(&mut client, query).await?,
-                // A retry could use a new connection, which lacks the options.
-                false => client.execute(query, None).await.map_err(|e| explain_flight(&e))?,
-            };
+            let info = begin(&mut client, query).await?;
             show(&mut client, info, ctx.out, args.max_rows).await
         }
         None => Box::pin(super::prompt::run(client, ctx.out, args.max_rows)).await,
@@ -100,7 +97,7 @@ async fn execute(ctx: &Context, args: SqlArgs) -> Result<(), Error> {
 
 async fn connect(ctx: &Context) -> Result<Client, Error> {
     let (channel, token) = Box::pin(ctx.flight()).await?;
-    let mut client = FlightSqlServiceClient::new(channel);
+    let mut client = FlightSqlServiceClient::new(WithCookies::new(channel));
     client.set_token(token.trim().to_owned());
     Ok(client)
 }
@@ -154,8 +151,6 @@ async fn run_script(
     out: Output,
     max_rows: usize,
 ) -> Result<(), Error> {
-    // The statements depend on each other's options, temporary tables and transaction.
-    hold_session(client).await?;
     let mut is_open = false;
     for (number, sql) in (1..).zip(statements) {
         let words = words_of(sql);
@@ -203,37 +198,15 @@ fn words_of(sql: &str) -> Vec<String> {
     text.split([' ', ';']).take(5).map(str::to_ascii_lowercase).collect()
 }
 
-/// Performs a session action without arguments. Returns the session's cookie.
-async fn act(client: &mut Client, name: &str) -> Result<Option<String>, Error> {
-    let mut request = tonic::Request::new(Action::new(name, Vec::new()));
-    if let Some(value) = client.token().and_then(|t| format!("Bearer {t}").parse().ok()) {
-        request.metadata_mut().insert("authorization", value);
-    }
-    let response = client.inner_mut().do_action(request).await.map_err(|s| explain(&s))?;
-    let cookie = response.metadata().get("set-cookie").and_then(|value| value.to_str().ok());
-    Ok(cookie.and_then(|cookie| cookie.split(';').next()).map(str::to_owned))
-}
-
-/// Makes later calls fail if the session is lost, so that they never run outside its transaction.
-async fn hold_session(client: &mut Client) -> Result<(), Error> {
-    if let Some(cookie) = Box::pin(act(client, "SetSessionOptions")).await? {
-        client.set_header("cookie", cookie);
-    }
-    Ok(())
-}
-
 /// Frees uncommitted changes, which would otherwise expire.
 async fn close_session(client: &mut Client) {
-    let _ = Box::pin(act(client, "CloseSession")).await;
+    let _ = Box::pin(client.do_action(Action::new("CloseSession", Vec::new()))).await;
 }
 
 /// Plans a statement, retrying once if the connection was closed. A write takes effect in this
 /// call, so it is not repeated if it may have run.
 pub(crate) async fn begin(client: &mut Client, query: String) -> Result<FlightInfo, Error> {
     let verb = words_of(&query).into_iter().next().unwrap_or_default();
-    if matches!(verb.as_str(), "begin" | "start") {
-        hold_session(client).await?;
-    }
     let error = match client.execute(query.clone(), None).await.map_err(|e| explain_flight(&e)) {
         Err(e) if matches!(e.code, ErrorCode::Unavailable | ErrorCode::UnknownOutcome) => e,
         planned => return planned,

@@ -20,6 +20,7 @@ use uuid::Uuid;
 
 use super::barrier::Barrier;
 use super::catalog_state::{CatalogState, RaftProposer};
+use super::forwarding::ForwardedEndpoint;
 use super::health::Health;
 use super::heartbeat::HeartbeatTracker;
 use super::log::ClusterLog;
@@ -64,6 +65,8 @@ pub struct Links {
     pub exchange: ExchangeService,
     /// Runs query stages for peers after startup.
     pub worker: WorkerEndpoint,
+    /// Receives the Flight SQL calls that other nodes forward.
+    pub forwarded: ForwardedEndpoint,
     /// The advertised cluster address.
     pub address: String,
     /// The data directory's unique ID.
@@ -224,7 +227,7 @@ pub async fn open(
     let log = ClusterLog::new(id, here.clone(), Arc::clone(&peers));
     let catalog = Catalog::new(Arc::clone(state), Arc::new(RaftProposer(Arc::new(log.clone()))));
     let (stop, exchange) = (CancellationToken::new(), ExchangeService::default());
-    let worker = WorkerEndpoint::default();
+    let (worker, forwarded) = (WorkerEndpoint::default(), ForwardedEndpoint::default());
     // A resyncing node is already a member and receives the catalog from the leader.
     let admitted = Arc::new(AtomicBool::new(renews));
     let store = Arc::new(OwnStore::new(store_config(config)));
@@ -242,6 +245,7 @@ pub async fn open(
         beats: Arc::clone(&beats),
         exchange: exchange.clone(),
         worker: worker.clone(),
+        forwarded: forwarded.clone(),
     };
     service.serve(listener, tls, stop.clone());
 
@@ -328,6 +332,7 @@ pub async fn open(
             beats,
             exchange,
             worker,
+            forwarded,
             address,
             instance,
             process,

@@ -11,6 +11,7 @@
 //! - [`clock`] checks the clock against the other nodes, the catalog and the store.
 //! - [`query_workers`] sends and receives the stages of distributed queries.
 //! - `folders` lets the nodes compare a connector's local folder.
+//! - [`forwarding`] carries Flight SQL calls to the node that has their session.
 //! - [`links`] connects these at startup, and [`startup_retry`] waits for dependencies.
 
 pub mod barrier;
@@ -18,6 +19,7 @@ pub mod catalog_state;
 pub mod clock;
 pub(crate) mod folders;
 mod forward;
+pub mod forwarding;
 pub mod fresh;
 pub mod health;
 pub mod heartbeat;

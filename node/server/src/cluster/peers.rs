@@ -66,6 +66,8 @@ enum TrafficClass {
     HandoverBuffer,
     /// Query stages, whose streams stall until their operator needs them.
     Query,
+    /// Clients' calls, whose results stall until the client reads them.
+    Forwarded,
 }
 
 /// A member that is not at the address that the membership lists.
@@ -153,6 +155,15 @@ impl Peers {
         self.line(TrafficClass::Query, address)
     }
 
+    /// Returns a connection for clients' calls. Each call needs [`Self::stamp`].
+    pub(super) fn for_clients(&self, address: &str, is_dedicated: bool) -> Result<Channel, Error> {
+        if !is_dedicated {
+            return self.line(TrafficClass::Forwarded, address);
+        }
+        let route = self.routes.get(address).map_or(address, String::as_str);
+        connect_for(TrafficClass::Forwarded, route, self.tls.clone())
+    }
+
     /// Adds the headers that authenticate this node.
     pub(super) fn stamp(&self, metadata: &mut MetadataMap) {
         self.proof.stamp(metadata);
@@ -221,7 +232,7 @@ pub fn connect(address: &str, tls: Option<PeerTls>) -> Result<Channel, Error> {
 fn connect_for(class: TrafficClass, address: &str, tls: Option<PeerTls>) -> Result<Channel, Error> {
     let (stream_window, connection_window): (u32, u32) = match class {
         // Stalled streams must not use up the window that the others need.
-        TrafficClass::Query => (1 << 20, u32::MAX >> 1),
+        TrafficClass::Query | TrafficClass::Forwarded => (1 << 20, u32::MAX >> 1),
         _ => (8 << 20, 32 << 20),
     };
     let wrong = |e: tonic::transport::Error| {

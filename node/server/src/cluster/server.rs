@@ -18,6 +18,7 @@ use tonic::transport::server::TcpIncoming;
 use tonic::transport::Server;
 use tonic::{Request, Response, Status};
 
+use super::forwarding::ForwardedEndpoint;
 use super::heartbeat::HeartbeatTracker;
 use super::membership::duplicates::NodeIdentity;
 use super::membership::incarnation::Incarnation;
@@ -62,6 +63,8 @@ pub struct PeerService {
     pub exchange: ExchangeService,
     /// Runs the stages of distributed queries.
     pub worker: WorkerEndpoint,
+    /// Serves the Flight SQL calls that other nodes forward.
+    pub forwarded: ForwardedEndpoint,
 }
 
 /// Rejects callers without the cluster key or from another incarnation.
@@ -99,6 +102,7 @@ impl PeerService {
         let checked =
             move |request: Request<()>| check(&keys, &incarnation, &request).map(|()| request);
         let worker = InterceptedService::new(self.worker.clone(), checked.clone());
+        let forwarded = InterceptedService::new(self.forwarded.clone(), checked.clone());
         let exchange = InterceptedService::new(self.exchange.clone().server(), checked);
         let service = PeerServer::new(self)
             .max_decoding_message_size(MAX_MESSAGE)
@@ -113,6 +117,7 @@ impl PeerService {
             .http2_keepalive_timeout(Some(KEEP_ALIVE))
             .add_service(service)
             .add_service(exchange)
+            .add_service(forwarded)
             .add_service(worker);
         tokio::spawn(async move {
             // The node stops if this task fails.
@@ -389,6 +394,7 @@ mod tests {
                 .unwrap();
         let service = PeerService {
             worker: WorkerEndpoint::default(),
+            forwarded: ForwardedEndpoint::default(),
             node: 1,
             admitted: Arc::default(),
             shared_token: None,

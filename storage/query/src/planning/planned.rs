@@ -153,6 +153,20 @@ impl Planned {
         }
     }
 
+    /// Returns whether the query calls `nextval` or `setval`.
+    pub fn changes_sequence(&self) -> Result<bool, Error> {
+        let changes = |e: &Expr| matches!(e, Expr::ScalarFunction(f) if ["nextval", "setval"].contains(&f.name()));
+        let mut found = false;
+        let walk = self.plan.apply_with_subqueries(|node| {
+            node.apply_expressions(|e| {
+                found |= e.exists(|e| Ok(changes(e)))?;
+                Ok(TreeNodeRecursion::Continue)
+            })
+        });
+        walk.map_err(|e| query_error(&e))?;
+        Ok(found)
+    }
+
     /// Returns whether the query may depend on the current time, as with `now()`. A search filter
     /// always counts, because it is planned during execution.
     pub fn depends_on_now(&self) -> Result<bool, Error> {
@@ -240,7 +254,7 @@ impl Planned {
         walk.map_err(|e| query_error(&e))?;
         let is_postgres = self.result_types == ResultTypes::Postgres;
         // Some queries can be typed only with values.
-        let typed = typing::parameters(&self.plan).unwrap_or_default();
+        let typed = typing::parameters(&self.plan, self.result_types).unwrap_or_default();
         for (name, field) in &typed {
             let of = field.data_type().clone();
             let of = if of.is_integer() && !is_postgres { DataType::Int64 } else { of };
@@ -251,8 +265,11 @@ impl Planned {
         }
         let described = found.into_iter().map(|(name, of)| {
             let field = of.map(|of| match typed.get(&name) {
-                // Only the typing pass knows which strings are UUIDs or documents.
+                // Only the typing pass knows the types that Arrow lacks, such as `uuid` and `oid`.
                 Some(own) if is_postgres && of.is_string() && own.data_type().is_string() => {
+                    own.clone()
+                }
+                Some(own) if is_postgres && of.is_integer() && *own.data_type() == of => {
                     own.clone()
                 }
                 _ => Field::new(&name, of, true),

@@ -62,6 +62,12 @@ struct State {
 }
 
 impl Reads {
+    /// Returns whether nothing that was read restricts the transaction.
+    pub fn is_empty(&self) -> bool {
+        let state = self.0.lock();
+        state.seen.is_empty() && state.guarded.is_empty() && !state.has_lock
+    }
+
     /// Forgets the reads, and returns the tables that a commit requires to be unchanged.
     pub fn finish(&self) -> Vec<UnchangedTable> {
         std::mem::take(&mut *self.0.lock()).guarded.into_values().collect()

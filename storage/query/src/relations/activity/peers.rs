@@ -40,6 +40,13 @@ pub enum Request {
     List(Option<String>),
     /// Cancels a statement.
     Cancel(Option<String>, Target),
+    /// Cancels the statement of a PostgreSQL connection of any tenant.
+    CancelByKey {
+        /// The connection's process ID.
+        pid: i32,
+        /// Its secret key.
+        secret: i32,
+    },
     /// Copies the access log to the lake.
     Upload,
     /// Also adds its totals to the catalog.
@@ -135,6 +142,9 @@ impl Activity {
             Request::List(user) => response = self.list(tenant, user.as_deref()),
             Request::Cancel(user, target) => {
                 response.is_cancelled = self.cancel(tenant, user.as_deref(), *target)
+            }
+            Request::CancelByKey { pid, secret } => {
+                response.is_cancelled = self.cancel_by_key(*pid, *secret)
             }
             Request::Upload | Request::Count => {
                 let after =

@@ -86,7 +86,14 @@ pub struct ConnectionInfo {
 pub(super) struct Running {
     /// In the order of their start.
     statements: BTreeMap<Uuid, Arc<State>>,
-    connections: HashMap<(TenantId, i32), (ConnectionInfo, watch::Sender<()>)>,
+    connections: HashMap<(TenantId, i32), Backend>,
+}
+
+struct Backend {
+    info: ConnectionInfo,
+    /// The key of its cancel requests.
+    secret: i32,
+    cancel: watch::Sender<()>,
 }
 
 struct State {
@@ -256,7 +263,7 @@ pub struct Connected(Arc<Activity>, (TenantId, i32));
 impl Connected {
     /// Updates what `pg_stat_activity` shows.
     pub fn update(&self, application: String, is_in_transaction: bool) {
-        if let Some((info, _)) = self.0.running.lock().connections.get_mut(&self.1) {
+        if let Some(Backend { info, .. }) = self.0.running.lock().connections.get_mut(&self.1) {
             (info.application, info.is_in_transaction) = (application, is_in_transaction);
         }
     }
@@ -292,6 +299,7 @@ impl Activity {
         self: &Arc<Self>,
         actor: Actor,
         pid: i32,
+        secret: i32,
         cancel: watch::Sender<()>,
     ) -> Connected {
         let info = ConnectionInfo {
@@ -302,7 +310,10 @@ impl Activity {
             application: String::new(),
             is_in_transaction: false,
         };
-        self.running.lock().connections.insert((actor.tenant, pid), (info, cancel));
+        self.running
+            .lock()
+            .connections
+            .insert((actor.tenant, pid), Backend { info, secret, cancel });
         Connected(Arc::clone(self), (actor.tenant, pid))
     }
 
@@ -332,7 +343,7 @@ impl Activity {
         };
         let queries = self.statements(tenant, user).into_iter().map(describe).collect();
         let mut found = Response { queries, ..Response::default() };
-        for ((of, _), (info, _)) in &self.running.lock().connections {
+        for ((of, _), Backend { info, .. }) in &self.running.lock().connections {
             if *of == tenant && user.is_none_or(|user| user == info.user) {
                 found.connections.push(info.clone());
             }
@@ -340,13 +351,21 @@ impl Activity {
         found
     }
 
+    /// Returns whether the PostgreSQL connection with this key is on this node and was signalled.
+    pub fn cancel_by_key(&self, pid: i32, secret: i32) -> bool {
+        let running = self.running.lock();
+        let mut all = running.connections.values();
+        let found = all.find(|own| (own.info.pid, own.secret) == (pid, secret));
+        found.inspect(|own| own.cancel.send_replace(())).is_some()
+    }
+
     /// Returns whether the target is on this node and was signalled.
     pub(crate) fn cancel(&self, tenant: TenantId, user: Option<&str>, target: Target) -> bool {
         let signal_connection = |pid: i32| {
             let running = self.running.lock();
             let found = running.connections.get(&(tenant, pid));
-            let own = found.filter(|(info, _)| user.is_none_or(|user| user == info.user));
-            own.inspect(|(_, cancel)| cancel.send_replace(())).is_some()
+            let own = found.filter(|own| user.is_none_or(|user| user == own.info.user));
+            own.inspect(|own| own.cancel.send_replace(())).is_some()
         };
         let all = self.statements(tenant, user);
         let newest = |pid: i32| all.iter().rfind(|state| state.pid == pid);
