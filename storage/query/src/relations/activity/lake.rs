@@ -87,8 +87,10 @@ impl Activity {
             (is_due, periods.clone())
         };
         if exists {
+            // Lost files are replaced before a query reads them, and before the spool is deleted.
+            let checks = is_due || count_after == Duration::MAX;
             for period in &periods {
-                self.upload(tenant, &spool, period).await?;
+                self.upload(tenant, &spool, period, checks).await?;
             }
         }
         if !is_due {
@@ -107,13 +109,21 @@ impl Activity {
         self.expire(tenant).await
     }
 
-    async fn upload(&self, tenant: TenantId, spool: &Spool, period: &Period) -> Result<()> {
+    async fn upload(
+        &self,
+        tenant: TenantId,
+        spool: &Spool,
+        period: &Period,
+        checks: bool,
+    ) -> Result<()> {
         for (&number, &part) in &period.parts {
-            if part.uploaded == part.bytes {
+            let path = Path::from(access_log_part(tenant, period.day(), period.id, number));
+            if part.uploaded == part.bytes
+                && !(checks && is_missing(self.store.as_ref(), &path).await?)
+            {
                 continue;
             }
             let file = period.file(number);
-            let path = Path::from(access_log_part(tenant, period.day(), period.id, number));
             let (bytes, counts) = blocking(move || encode(file, part.bytes)).await?;
             // After a power failure, the lake can have more than the disk.
             let stored =
@@ -197,6 +207,14 @@ async fn list_days(
     let mut found = store.list_with_delimiter(Some(&root)).await?.common_prefixes;
     found.retain(|path| day_of(path).is_some_and(|day| days.contains(&day)));
     Ok(found)
+}
+
+async fn is_missing(store: &dyn ObjectStore, path: &Path) -> Result<bool> {
+    match store.head(path).await {
+        Ok(_) => Ok(false),
+        Err(object_store::Error::NotFound { .. }) => Ok(true),
+        Err(e) => Err(e.into()),
+    }
 }
 
 /// Fetches a file in one request, because it can be replaced at any time.
