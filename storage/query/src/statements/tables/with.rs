@@ -5,13 +5,17 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use futures::FutureExt as _;
+use lakewright_catalog::records::GoldInput;
 use lakewright_proto::{quote, Error, Feature};
 use roaring::RoaringTreemap;
+use xxhash_rust::xxh3::xxh3_64;
 
-use super::change::{Main, With};
+use super::change::{Action, Effect, Main, TableChange, With};
 use super::execute::Execution;
-use super::{queries, returning};
+use super::{lineage, queries, returning};
 use crate::planning::planner::Planner;
+use crate::relations::tables::origins::Supply;
+use crate::relations::tables::rows::Rows;
 use crate::relations::views::SavedView;
 
 /// What the finished parts of a statement have done.
@@ -55,9 +59,16 @@ impl Execution<'_> {
         }
     }
 
-    /// Lets the rest of the statement read some rows. Returns their name in SQL.
-    pub(super) fn hold(&mut self, parts: &mut Parts, rows: SavedView) -> Result<String, Error> {
-        let (key, view) = queries::temporary(&format!("held_{}", parts.held.len()), rows);
+    /// Lets the rest of the statement read some rows. Returns their name in SQL. It depends on their
+    /// `origin`, because a table that stores them remembers its definition under that name.
+    pub(super) fn hold(
+        &mut self,
+        parts: &mut Parts,
+        rows: SavedView,
+        origin: &str,
+    ) -> Result<String, Error> {
+        let purpose = format!("held_{}_{:08x}", parts.held.len(), xxh3_64(origin.as_bytes()) >> 32);
+        let (key, view) = queries::temporary(&purpose, rows);
         self.views.all.insert(key.clone(), Arc::new(view.clone()));
         let name = queries::show(&mut self.reader, &key, view)?;
         parts.held.push(key);
@@ -91,9 +102,64 @@ impl Execution<'_> {
                     query
                 }
             };
-            let rows = self.scratch(query, true).await?;
-            all.push(Some(item.defined_as(&format!("SELECT * FROM {}", self.hold(parts, rows)?))));
+            let (mut rows, mut origin) = (self.scratch(query.clone(), true).await?, query);
+            if let Main::Table(change) = &item.body {
+                let clause = with.clause(&all);
+                (rows, origin) = self.traced(rows, change, &clause, parts).boxed().await?;
+            }
+            let name = self.hold(parts, rows, &origin)?;
+            all.push(Some(item.defined_as(&format!("SELECT * FROM {name}"))));
         }
         Ok(with.clause(&all))
+    }
+
+    /// Gives the result of `RETURNING` a query of the changed table, which an erasure can repeat.
+    /// Also returns that query, or nothing if no query accounts for the rows.
+    async fn traced(
+        &self,
+        result: SavedView,
+        change: &TableChange,
+        with: &str,
+        parts: &Parts,
+    ) -> Result<(SavedView, String), Error> {
+        let described = returning::described(change);
+        let Some((mut rows, mut sql)) = result.rows().map(|own| Rows::clone(own)).zip(described)
+        else {
+            return Ok((result, String::new()));
+        };
+        let (key, before) = self.table(&change.name)?;
+        let table = parts.changed.get(&key).map_or(before, |own| own.table.clone());
+        let table = table.with_rows(self.rows_of(&key, &table)?);
+        let source = lineage::of(&self.reader, &table).await?.without_readers_of(&key);
+        let clause = match &change.action {
+            Action::Modify { clause, .. } => Some(clause),
+            _ => None,
+        };
+        let may_be_gone = change.others().is_some()
+            || clause.is_some_and(|own| matches!(own.effect, Effect::Delete));
+        if may_be_gone {
+            // An erasure lists the tables that have read one which no longer exists.
+            let version = self.reader.scope.version;
+            rows.lineage.add_input(GoldInput::at_version(rows.layout.table, version));
+        }
+        // An erasure repeats the table's own queries if it has any. Unless those return each of
+        // these rows, the person's could be taken for an equal row of someone else.
+        let has_all = source.queries.is_empty() || source.supply == Supply::Queried;
+        match clause {
+            _ if has_all && !may_be_gone => {}
+            Some(clause) => sql = format!("{sql} WHERE ({})", clause.condition),
+            None => return Ok((result.with_rows(rows), String::new())),
+        }
+        let names = result.column_names();
+        let list: Vec<_> = names.iter().map(|name| quote::identifier(name)).collect();
+        let sql = format!("{with} SELECT * FROM ({sql}) AS returned ({})", list.join(", "));
+        let sql = queries::qualified(&self.reader, &sql, self.by).boxed().await?;
+        let mut planner = queries::writing(&self.reader.scope)?;
+        queries::show(&mut planner, &key, table)?;
+        let (own, columns) = (rows.layout.key.clone(), names.iter().cloned().zip(names.clone()));
+        lineage::remember(&mut rows.lineage, &planner, &own, sql.clone(), columns.collect())
+            .boxed()
+            .await?;
+        Ok((result.with_rows(rows), sql))
     }
 }
