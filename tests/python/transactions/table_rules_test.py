@@ -4,6 +4,7 @@ import json
 from typing import Any
 
 import psycopg
+import pyarrow as pa
 import pytest
 from dbt_projects.project import Database, Tenant
 
@@ -98,6 +99,50 @@ def test_a_mask_covers_a_copy_from_names_that_were_never_committed(office: Offic
         "ALTER TABLE guest ALTER mail SET MASK",
     )
     assert office.reads("extract_") == [(1, None)]
+
+
+def test_a_mask_covers_a_copy_within_a_new_table(office: Office) -> None:
+    office.owner.sql(
+        "BEGIN",
+        f"CREATE TABLE twin AS SELECT 1 AS id, '{MAIL}' AS m, '' AS spare",
+        "UPDATE twin SET spare = m",
+        "ALTER TABLE twin RENAME m TO mail",
+        "COMMIT",
+        "ALTER TABLE twin ALTER mail SET MASK",
+    )
+    assert office.reads("twin") == [(1, None, None)]
+
+
+def test_a_replacement_that_omits_a_masked_column_has_its_new_ones_masked(office: Office) -> None:
+    def replace(**columns: object) -> list[tuple[Any, ...]]:
+        with office.node.connect() as own, own.cursor() as cursor:
+            own.adbc_connection.set_autocommit(True)
+            cursor.adbc_ingest("sent", pa.Table.from_pylist([columns]), "replace")
+        return office.reads("sent")
+
+    office.copy("sent")
+    office.owner.sql("ALTER TABLE sent ALTER mail SET MASK")
+    assert replace(id=1, mail=MAIL, n=5) == [(1, None, 5)]
+    assert replace(id=1, address=MAIL, n=5, town="Oslo") == [(1, None, 5, None)]
+    office.owner.sql("ALTER TABLE sent ALTER town DROP MASK")
+    assert replace(id=1, address=MAIL, town="Oslo") == [(1, None, "Oslo")]
+
+
+def test_rules_follow_a_table_to_another_schema(office: Office) -> None:
+    office.copy("moved")
+    office.owner.sql(
+        f"INSERT INTO moved VALUES (2, '{MAIL}')",
+        "ALTER TABLE moved ALTER mail SET MASK",
+        "ALTER TABLE moved ENABLE ROW LEVEL SECURITY",
+        "CREATE POLICY own ON moved USING (id = 2)",
+        "CREATE SCHEMA aside",
+        "GRANT USAGE ON SCHEMA aside TO PUBLIC",
+        "ALTER TABLE moved SET SCHEMA aside",
+    )
+    assert office.reads("aside.moved") == [(2, None)]
+    office.owner.sql("ALTER TABLE aside.moved ALTER mail DROP MASK")
+    office.owner.sql("ALTER TABLE aside.moved SET SCHEMA gold")
+    assert office.reads("moved") == [(2, MAIL)]
 
 
 def test_a_mask_outlasts_its_rows_and_its_table(office: Office) -> None:

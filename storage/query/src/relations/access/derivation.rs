@@ -19,6 +19,8 @@ pub(crate) enum Source {
 
 /// The column of a [`Source::Table`] if the values can come from any.
 pub(crate) const ANY_COLUMN: &str = "";
+/// The key of a [`Source::Table`] that can now have any name.
+pub(crate) const ANY_TABLE: &str = "";
 
 /// Where the values of a derived table come from.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -10,7 +10,7 @@ use lakewright_storage::table::evolve::id_of;
 use lakewright_storage::table::stored_schema::decode_schema;
 use serde::{Deserialize, Serialize};
 
-use super::derivation::{Derivation, Source, ANY_COLUMN};
+use super::derivation::{Derivation, Source, ANY_COLUMN, ANY_TABLE};
 use super::masks::entity;
 use crate::relations::marts::last_build;
 use crate::relations::scope::Scope;
@@ -122,12 +122,34 @@ impl Scope {
 
     /// Completes a derivation of the table `own` that names its SQL inputs, but not their columns.
     fn assume_any_column(&self, found: &mut Derivation, own: Option<&String>) -> Result<(), Error> {
+        let views = self.saved_views()?;
+        let any_column = |key: &str| (Source::Table(key.to_owned()), ANY_COLUMN.to_owned());
         for source in &found.tables {
-            let Source::Other(Layer::Gold, key) = source else { continue };
-            if own != Some(key) && self.definition(Layer::Gold, key)?.is_none() {
-                for origins in found.columns.values_mut() {
-                    origins.insert((Source::Table(key.clone()), ANY_COLUMN.to_owned()));
+            match source {
+                Source::Other(Layer::Gold, key) if own != Some(key) => {
+                    if self.definition(Layer::Gold, key)?.is_some() {
+                        continue;
+                    }
+                    // The release that made the copy did not record new names either.
+                    let is_lost = !views.knows_key(key);
+                    for origins in found.columns.values_mut() {
+                        origins.insert(any_column(key));
+                        origins.extend(is_lost.then(|| any_column(ANY_TABLE)));
+                    }
                 }
+                Source::Silver(id) => {
+                    let table = self.table_with_id(*id)?;
+                    let seeded = table.and_then(|table| views.key_of_seed(&table.name));
+                    let Some(key) = seeded.filter(|key| own.is_none_or(|own| own != key)) else {
+                        continue;
+                    };
+                    for origins in found.columns.values_mut() {
+                        if origins.iter().any(|(from, _)| from == source) {
+                            origins.insert(any_column(key));
+                        }
+                    }
+                }
+                _ => {}
             }
         }
         Ok(())

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use lakewright_catalog::records::{AccessRules, ColumnName, Privilege};
 use lakewright_proto::{invalid, Error, Feature, Layer};
 
-use super::derivation::{Source, ANY_COLUMN};
+use super::derivation::{Source, ANY_COLUMN, ANY_TABLE};
 use super::{denied, Access, Address, Privileges, Rights};
 use crate::relations::marts::last_build;
 use crate::relations::scope::Scope;
@@ -30,6 +30,10 @@ impl<'a> TableMasks<'a> {
 
     /// Returns why the values of a table's column are masked, if they are.
     pub(crate) fn cause(&self, key: &str, column: &str) -> Option<String> {
+        if key == ANY_TABLE {
+            let cause = "an earlier release copied it from a table that was renamed or dropped";
+            return (!self.0.is_empty()).then(|| cause.to_owned());
+        }
         let mut masks = self.0.get(key)?.iter();
         let mask = masks.find(|mask| column == ANY_COLUMN || mask.column == column)?;
         Some(format!("PII in {}.{}.{}", mask.schema, mask.table, mask.column))
@@ -63,6 +67,14 @@ impl SavedView {
 }
 
 impl Views {
+    /// Returns whether a relation has this key, or a table remembers that it had it.
+    pub(crate) fn knows_key(&self, wanted: &str) -> bool {
+        let tables = self.all.values().filter_map(|view| view.table.as_ref());
+        let mut former = tables.flat_map(|table| table.former_names.values().flatten());
+        self.all.contains_key(wanted)
+            || former.any(|name| key(Some(&name.schema), &name.table) == wanted)
+    }
+
     /// Returns whether a stored column has this name.
     pub(crate) fn has_column(&self, name: &ColumnName) -> bool {
         let view = self.all.get(&key(Some(&name.schema), &name.table));

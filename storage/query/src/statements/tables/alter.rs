@@ -187,9 +187,6 @@ impl Execution<'_> {
                 self.scratch(format!("SELECT 1 AS {}", quote::identifier(new)), false).await?;
                 move_column(&mut view, position(column)?, Some(new));
                 self.draft.rename_column(key, column, new);
-                self.rename_origins(key, |own| {
-                    (own == column.as_str()).then(|| (key.to_owned(), new.clone()))
-                });
                 fields[position(column)?].set_name(new);
                 move_entry(&mut kept, column, Some(new.as_str()));
             }
@@ -230,6 +227,12 @@ impl Execution<'_> {
         let changed = edit.finish().boxed().await?;
         drop(edit);
         self.put(key.to_owned(), changed);
+        if let Alteration::RenameColumn(column, new) = how {
+            // The table's other columns can be among the copies.
+            self.rename_origins(key, |own| {
+                (own == column.as_str()).then(|| (key.to_owned(), new.clone()))
+            });
+        }
         self.constrain(key, named).boxed().await.map(drop)
     }
 }

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use lakewright_catalog::records::{ColumnName, ColumnRename, MaskSuccession};
+use lakewright_catalog::records::{AccessRules, ColumnName, ColumnRename, MaskSuccession};
 use lakewright_proto::Error;
 
 use super::execute::Execution;
@@ -64,7 +64,7 @@ impl Draft {
         old: &Views,
         new: &Views,
     ) -> Result<Footprint, Error> {
-        let mut masks = self.mask_succession();
+        let mut masks = self.mask_succession(&scope.stored_rules()?);
         for key in self.edits.keys() {
             let Some(table) = old.all.get(key) else { continue };
             if table.seed().is_some_and(|seed| new.key_of_seed(seed).is_none()) {
@@ -106,11 +106,30 @@ impl Draft {
         exists.then(|| (before, ColumnName::new(before.address(key), column)))
     }
 
+    /// Returns the new columns of a declared table that replaces another, if it omits a masked one.
+    /// Its rows come from a client, who may have renamed that column.
+    fn possibly_renamed(&self, key: &String, rules: &AccessRules) -> Vec<ColumnName> {
+        let Some((Some(before), Some(after))) = self.edits.get(key) else { return Vec::new() };
+        let is_declared = after.table.as_ref().is_some_and(|table| table.query.is_none());
+        let is_omitted = |mask: &&ColumnName| {
+            before.position(&mask.column).is_some() && after.position(&mask.column).is_none()
+        };
+        if !is_declared
+            || self.committed_key(key) == Some(key)
+            || !rules.masks_on(before.address(key)).iter().any(is_omitted)
+        {
+            return Vec::new();
+        }
+        let added = after.columns.iter().filter(|(name, _)| before.position(name).is_none());
+        added.map(|(name, _)| ColumnName::new(after.address(key), name)).collect()
+    }
+
     /// Returns the columns that get another name, or whose relations do.
-    pub(super) fn mask_succession(&self) -> MaskSuccession {
+    pub(super) fn mask_succession(&self, rules: &AccessRules) -> MaskSuccession {
         let mut all = MaskSuccession::default();
         for (key, (_, after)) in &self.edits {
             let Some(after) = after else { continue };
+            all.adopted.extend(self.possibly_renamed(key, rules));
             for (column, _) in &after.columns {
                 let to = ColumnName::new(after.address(key), column);
                 let from = self.predecessor(key, column).filter(|(_, from)| *from != to);

@@ -106,7 +106,7 @@ pub(crate) async fn change_rules(
             rules.follow_masks(&records.masks);
             rules.follow_names(&command.names);
         }
-        None => rules.follow_masks(&draft.mask_succession()),
+        None => rules.follow_masks(&draft.mask_succession(&rules)),
     }
     planner.scope.access.unsaved = Some(Arc::new(rules));
     let new = draft.edits.iter().filter(|(key, _)| draft.committed_key(key).is_none());
