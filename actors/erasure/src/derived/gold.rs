@@ -11,6 +11,7 @@ use arrow::compute::{filter_record_batch, not};
 use futures::{FutureExt as _, TryStreamExt as _};
 use lakewright_actors::services::Services;
 use lakewright_catalog::command::{ReplaceDay, SubjectCommand};
+use lakewright_catalog::reads::row_numbers;
 use lakewright_catalog::records::Table;
 use lakewright_proto::{CommitSeq, FileId, Layer, ShardEpoch, TenantId};
 use lakewright_query::marts::stored_table;
@@ -310,7 +311,7 @@ impl Marts<'_> {
         }
 
         // The day becomes a full build, which a restore can adopt.
-        let id = FileId::generate();
+        let id = self.new_file(day)?;
         let schema = decode_schema(&table.name, &table.schema_ipc)?;
         let key = day.files[0].file.path.parse::<Key>()?.with_file(id);
         let mut writer = FileWriter::start(store, key, &schema, &Profile::Gold)?;
@@ -338,6 +339,17 @@ impl Marts<'_> {
         self.commit(request, day, Some(file), counts).await?;
         lakewright_storage::crash::point("erasure.day.replaced");
         Ok(is_traced)
+    }
+
+    /// Returns the ID of a day's new file. The rows of a SQL table get a `ctid` that none has had.
+    fn new_file(&self, day: &Day) -> Result<FileId> {
+        if !day.build.is_frozen() {
+            return Ok(FileId::generate());
+        }
+        let end = row_numbers::end(day.files.iter().map(|stored| &stored.file));
+        let view = self.services.catalog.view();
+        let unused = view.unused_row_number(self.tenant, &day.table.name, end)?;
+        Ok(row_numbers::file_from(unused.or(end)))
     }
 
     async fn commit(

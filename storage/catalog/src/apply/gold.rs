@@ -2,7 +2,7 @@
 
 use lakewright_proto::{CommitSeq, ErrorCode, Feature, FileId, Layer, TableId, TenantId};
 use lakewright_storage::paths::Month;
-use lakewright_storage::table::SilverDelta;
+use lakewright_storage::table::{DataFile, SilverDelta};
 
 use super::silver::apply_delta;
 use super::tables::{add_file, end_vector, ensure_table, remove_file, table_by_id, touch};
@@ -10,6 +10,7 @@ use crate::command::{CommitGold, Reply};
 use crate::keyspace::*;
 use crate::reads::lake::lifecycle::hold_on;
 use crate::reads::lake::publish::DAYS_SUFFIX;
+use crate::reads::row_numbers;
 use crate::records::*;
 use crate::state::transaction::{refuse, ApplyError, Tx};
 use crate::state::view::Read;
@@ -73,6 +74,7 @@ pub(super) fn commit(tx: &mut Tx<'_>, c: &CommitGold) -> Result<Reply, ApplyErro
     }
     let id = ensure_table(tx, c.tenant, &c.spec, Some(&c.build.pack))?;
     let mut table = table_by_id(tx, id)?;
+    use_row_numbers(tx, &table, &c.build, &c.files)?;
     if let Some((later, _)) =
         tx.between::<GoldBuilds>(&(id, c.build.date + 1), &(id, u32::MAX), 1)?.pop()
     {
@@ -139,6 +141,25 @@ pub(super) fn commit(tx: &mut Tx<'_>, c: &CommitGold) -> Result<Reply, ApplyErro
         table.rows = c.build.rows;
     }
     record(tx, table, &c.build)
+}
+
+/// Records the numbers of the rows that these files add to a SQL table.
+pub(super) fn use_row_numbers(
+    tx: &mut Tx<'_>,
+    table: &Table,
+    build: &GoldBuild,
+    files: &[DataFile],
+) -> Result<(), ApplyError> {
+    let Some(end) = row_numbers::end(files.iter()) else { return Ok(()) };
+    if !build.is_frozen() || !tx.supports(Feature::RowNumbers)? {
+        return Ok(());
+    }
+    let end = end.saturating_sub(row_numbers::skipped(tx.cluster()?.incarnation));
+    let key = row_numbers::slot(table.tenant_id, &table.name);
+    if tx.get::<RowNumbers>(&key)?.is_none_or(|recorded| recorded < end) {
+        tx.put::<RowNumbers>(&key, &end)?;
+    }
+    Ok(())
 }
 
 pub(super) fn watermark(build: &GoldBuild) -> CommitSeq {

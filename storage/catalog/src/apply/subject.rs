@@ -167,6 +167,7 @@ fn replace_day(tx: &mut Tx<'_>, tenant: TenantId, c: &ReplaceDay) -> Done {
     }
     super::gold::retire(tx, &mut table, &c.build, &[])?;
     let mut build = GoldBuild { files: Vec::new(), rows: 0, ..c.build.clone() };
+    super::gold::use_row_numbers(tx, &table, &c.build, c.file.as_slice())?;
     if let Some(file) = &c.file {
         add_file(tx, &mut table, 0, file, FileRange::Watermark(super::gold::watermark(&build)))?;
         (build.files, build.rows) = (vec![file.id], file.rows);

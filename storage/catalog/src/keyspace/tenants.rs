@@ -142,6 +142,11 @@ spaces! {
         since: TableRecords, wakes: Tenant, owner: tenant(Erased), times: None,
     }
 
+    /// The number after the highest row of the SQL tables whose names have a hash.
+    RowNumbers = 0x2b "row_numbers": (TenantId, u32) => u64 {
+        since: RowNumbers, wakes: Nobody, owner: tenant(Erased), times: None,
+    }
+
     /// The counters of SQL sequences by ID.
     SequenceCounters = 0xd0 "sequence_counters": (TenantId, String) => SequencePosition {
         since: Sequences, wakes: Nobody, owner: tenant(Erased), times: None,

@@ -12,6 +12,7 @@ pub(crate) mod lookups;
 pub mod manifests;
 pub(crate) mod ownership;
 pub(crate) mod repack_due;
+pub mod row_numbers;
 pub mod sealed;
 mod site;
 pub(crate) mod slices;

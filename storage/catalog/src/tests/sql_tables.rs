@@ -5,7 +5,7 @@ use lakewright_proto::{ErrorCode, TableId};
 use super::compat_samples::{command, space};
 use super::world::*;
 use crate::command::{Command, GrantCommand, PinViews, RecordChange};
-use crate::keyspace::{PackPins, TableRecordVersions, TableRecords, TenantRules};
+use crate::keyspace::{PackPins, RowNumbers, TableRecordVersions, TableRecords, TenantRules};
 use crate::records::*;
 use crate::Read as _;
 
@@ -59,6 +59,7 @@ pub(super) fn samples() -> Vec<(String, Vec<u8>)> {
     vec![
         space::<TableRecords>(&record(1)),
         space::<TableRecordVersions>(&RecordVersions { any: 2, definitions: 1 }),
+        space::<RowNumbers>(&7),
         command("PinViews-records", Command::PinViews(pin)),
         command("Grants-masked", Command::Grants(tenant(), masks)),
     ]

@@ -1,15 +1,15 @@
 //! Numbers the rows of a table, for `ctid`.
 //!
-//! The rows of a committed file have consecutive numbers, which start at the last bits of the file's
-//! ID. They thus mean the same on every node and in every snapshot. A new file starts above the
-//! table's others, so later rows sort later and no number is used again. Uncommitted rows take their
-//! numbers from a counter.
+//! The rows of a committed file have the [`row_numbers`] that its ID gives them, which mean the
+//! same on every node and in every snapshot. A new file starts above all that its table's name has
+//! had, so later rows sort later. Uncommitted rows take their numbers from a counter.
 
 use std::ops::Range;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::LazyLock;
 
-use lakewright_proto::FileId;
+use lakewright_catalog::reads::row_numbers;
+use lakewright_proto::{Error, FileId};
 use lakewright_storage::table::DataFile;
 use roaring::RoaringTreemap;
 use uuid::Uuid;
@@ -17,14 +17,12 @@ use xxhash_rust::xxh3::xxh3_64;
 
 use crate::relations::scope::Scope;
 
-/// The bits of a file's ID that are the number of its first row.
-const FIRST_ROW: u64 = (1 << 44) - 1;
+pub(crate) use row_numbers::{end, of_file};
+
 /// The counter starts above the rows of all files, and well below the highest `ctid`.
 const COUNTED: u64 = 5 << 42;
-/// The largest gap before a file that a commit writes. A restore does not repeat the random gaps.
-pub(crate) const COMMIT_GAP: u64 = 1 << 20;
-/// The same for a file that a statement writes, perhaps at the same time as another.
-pub(crate) const STATEMENT_GAP: u64 = 1 << 28;
+/// The largest gap before a file that a statement writes, perhaps at the same time as another.
+const STATEMENT_GAP: u64 = 1 << 25;
 
 /// A rollback must not release numbers, so no transaction holds the counter. It starts at random,
 /// so that other nodes and later runs give other numbers.
@@ -40,32 +38,41 @@ pub(crate) fn reserve(count: u64) -> Range<u64> {
     first..first + count
 }
 
-/// Returns the numbers that a file's rows have once it is committed.
-pub(crate) fn of_file(file: &DataFile) -> Range<u64> {
-    let first = file.id.0.as_u64_pair().1 & FIRST_ROW;
-    first..first + file.rows
-}
-
-/// Returns the number after those of all these files.
-pub(crate) fn end<'a>(files: impl Iterator<Item = &'a DataFile>) -> Option<u64> {
-    files.map(|file| of_file(file).end).max()
-}
-
 pub(crate) fn overlap(a: &DataFile, b: &DataFile) -> bool {
     let (a, b) = (of_file(a), of_file(b));
     a.start < b.end && b.start < a.end
 }
 
-/// Returns the ID of a file that follows a table's committed files and the number `after`. It starts
-/// at random if the table has no file, or has used all numbers.
-pub(crate) fn new_file(scope: &Scope, key: &str, after: Option<u64>, gap: u64) -> FileId {
+/// Returns the first unused number of a table if the catalog knows it, and the end of its files.
+fn limits(scope: &Scope, key: &str) -> Result<(Option<u64>, Option<u64>), Error> {
     let table = scope.committed(key).map(|(table, _)| table);
     let files = table.and_then(|table| scope.files_at(&table, table.version.max(scope.version)));
-    let last = end(files.iter().flatten().map(|own| &own.file)).max(after);
-    let next = last.map(|last| last + random(gap)).filter(|next| *next <= FIRST_ROW);
-    let (time, rest) = FileId::generate().0.as_u64_pair();
-    let first = next.unwrap_or_else(|| random(FIRST_ROW / 2));
-    FileId(Uuid::from_u64_pair(time, (rest & !FIRST_ROW) | first))
+    let last = end(files.iter().flatten().map(|own| &own.file));
+    Ok((scope.catalog.view().unused_row_number(scope.tenant, key, last)?, last))
+}
+
+/// Returns the lowest number that the rows of a new table may have.
+pub(crate) fn first_unused(scope: &Scope, key: &str) -> Result<u64, Error> {
+    Ok(limits(scope, key)?.0.unwrap_or(0))
+}
+
+/// The writer of a file.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Writer {
+    Statement,
+    Commit,
+}
+
+/// Returns the ID of a file that follows a table's committed rows and the number `after`.
+pub(crate) fn new_file(
+    scope: &Scope,
+    key: &str,
+    after: Option<u64>,
+    writer: Writer,
+) -> Result<FileId, Error> {
+    let (unused, last) = limits(scope, key)?;
+    let gap = if writer == Writer::Statement { random(STATEMENT_GAP) } else { 0 };
+    Ok(row_numbers::file_from(unused.or(last).max(after).map(|first| first + gap)))
 }
 
 /// The numbers of the rows that a transaction has held in memory, in the order of those rows.

@@ -11,7 +11,7 @@ use lakewright_storage::paths::{Day, Key};
 
 use crate::planning::planner::Planner;
 use crate::relations::tables::files::{conform, Layout, StagedFile, WriteHost};
-use crate::relations::tables::numbering;
+use crate::relations::tables::numbering::{self, Writer};
 use crate::relations::tables::rows::Rows;
 
 /// The memory at which a row group ends. Closing one copies it, and the upload of the one before
@@ -30,12 +30,7 @@ impl Output {
     pub fn after(planner: &Planner, rows: &Rows, added: &Rows) -> Result<Self, Error> {
         let earlier =
             numbering::end(rows.files.iter().chain(&added.files).map(|(own, _)| &own.file));
-        let id = numbering::new_file(
-            &planner.scope,
-            &rows.layout.key,
-            earlier,
-            numbering::STATEMENT_GAP,
-        );
+        let id = numbering::new_file(&planner.scope, &rows.layout.key, earlier, Writer::Statement)?;
         Self::new(planner, rows.host.store(), &rows.layout, id)
     }
 

@@ -153,6 +153,11 @@ pub(crate) async fn store_table(
     rows.require_no_erasure(&planner.scope)?;
     let parts = rows.parts_over(&committed).boxed().await?;
     let is_alone = parts.len() == 1 && rows.buffer.is_empty();
+    // Another table may have had the name since a statement wrote its file.
+    let lowest = match &existing {
+        Some(_) => 0,
+        None => numbering::first_unused(&planner.scope, key)?,
+    };
     let staged =
         |part: &Part| rows.files.iter().map(|own| &own.0).find(|own| own.file.id == part.file.id);
     let (fitting, mut copied): (Vec<Part>, Vec<Part>) =
@@ -161,6 +166,7 @@ pub(crate) async fn store_table(
                 layout.admits(&own.layout)
                     && part.deleted.is_empty()
                     && (is_incremental || is_alone)
+                    && numbering::of_file(&part.file).start >= lowest
                     && !committed.iter().any(|other| numbering::overlap(&other.file, &part.file))
             }
             None => is_incremental && part.rows() > 0,
@@ -259,7 +265,8 @@ async fn copy(
     layout: &Layout,
     last_kept: Option<u64>,
 ) -> Result<DataFile, Error> {
-    let id = numbering::new_file(&planner.scope, &layout.key, last_kept, numbering::COMMIT_GAP);
+    let id =
+        numbering::new_file(&planner.scope, &layout.key, last_kept, numbering::Writer::Commit)?;
     let mut output = Output::new(planner, rows.host.store(), layout, id)?;
     // The rows may come from another day.
     let mut fields = layout.schema.fields().to_vec();
