@@ -6,6 +6,7 @@
 //! - [`table`]: table schemas and file metadata.
 //! - [`keyindex`], [`deletion_vector`], [`silver`]: upserts and deletes by key.
 //! - [`pack`]: declarative entities and rules.
+//! - [`waiting`]: the console's uploads, until they are loaded.
 //! - [`network`]: restrictions on outbound connections.
 //! - [`retry`]: delays between attempts.
 //! - [`nearest`]: suggestions for misspelled names.
@@ -29,6 +30,7 @@ pub mod retry;
 pub mod shares;
 pub mod silver;
 pub mod table;
+pub mod waiting;
 
 pub use error::{Result, StorageError};
 pub use jobs::supervise;

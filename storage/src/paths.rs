@@ -205,6 +205,14 @@ pub fn uploads(tenant: TenantId, name: &str) -> String {
     format!("{UPLOAD_ROOT}/tenant_id={tenant}/upload={name}")
 }
 
+/// The folder of the console's uploads, among a tenant's others. No connector can name it.
+pub const WAITING_FOLDER: &str = "console";
+
+/// Returns the prefix of the console's uploads, which has a folder for each user.
+pub fn waiting_uploads(tenant: TenantId) -> String {
+    format!("{UPLOAD_ROOT}/tenant_id={tenant}/{WAITING_FOLDER}")
+}
+
 /// Returns the prefix of a connector's pending push requests.
 pub fn inbox(tenant: TenantId, connector: ConnectorId) -> String {
     format!("{INBOX_ROOT}/tenant_id={tenant}/connector={connector}")

@@ -14,6 +14,7 @@ use lakewright_catalog::command::{Command, PublishCommand, PublishStep};
 use lakewright_catalog::records::{DroppedFile, Publication, MAX_PIN_US};
 use lakewright_proto::{boxed, FileId, TableId};
 use lakewright_storage::paths::UPLOAD_ROOT;
+use lakewright_storage::waiting;
 
 use crate::error::WorkError;
 use crate::services::Services;
@@ -46,21 +47,26 @@ async fn sweep_old(services: &Services) {
     }
 }
 
-/// Deletes user uploads that are more than a day old and therefore abandoned.
+/// Deletes the console's expired uploads, and others that are more than a day old.
 async fn sweep_uploads(services: &Services) -> Result<(), WorkError> {
     if !services.is_home(services.cluster.system_tenant) {
         return Ok(());
     }
-    let old = {
+    let now = {
         let view = services.catalog.view();
         if view.cluster()?.is_some_and(|cluster| cluster.doubts_clock()) {
             return Ok(());
         }
-        view.store().clock()?.0.min(lakewright_storage::clock::now_us()) - KEEP_US
+        view.store().clock()?.0.min(lakewright_storage::clock::now_us())
     };
+    for upload in waiting::list_all(&services.store).await? {
+        if upload.is_expired(now) {
+            waiting::delete(&services.store, &upload.folder, |_| true).await?;
+        }
+    }
     let mut found = services.store.list(UPLOAD_ROOT);
     while let Some(object) = found.try_next().await? {
-        if object.last_modified.timestamp_micros() < old {
+        if object.last_modified.timestamp_micros() < now - KEEP_US {
             services.store.delete(object.location.as_ref()).await?;
         }
     }

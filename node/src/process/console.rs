@@ -38,9 +38,8 @@ pub(super) fn start(
     let admin = InterceptedService::new(service.admin_server(), authenticate);
     let admin = Grpc::new(Fresh::new(admin, &parts.links));
     let flight = move || Grpc::new(sql.in_process());
-    let staging = parts.config.node.data_dir.join("console-uploads");
-    // An earlier process may have left files. The directory exists only after the first upload.
-    let _ = std::fs::remove_dir_all(&staging);
+    // Release 1.0 kept uploads here, where no erasure would find them.
+    let _ = std::fs::remove_dir_all(parts.config.node.data_dir.join("console-uploads"));
     let proxies = parts.config.trusted_proxies()?;
     let backend = Backend {
         find_client: Box::new(move |peer, headers| proxies.client(peer, headers)),
@@ -55,7 +54,8 @@ pub(super) fn start(
                 request,
             )
         },
-        staging,
+        lake: parts.services.store.clone(),
+        node: parts.services.node.to_string(),
         tls: tls.is_some(),
         hosts: parts.config.console.hosts.clone(),
     };

@@ -43,7 +43,7 @@ pub async fn check_inboxes(
     Ok(())
 }
 
-/// Deletes the earlier uploads that were ingested. Returns the number of other earlier uploads.
+/// Deletes the earlier uploads of connectors that were ingested. Returns the number of the others.
 pub async fn delete_uploads(services: &Services, request: &SubjectErasure) -> Result<u64, Error> {
     let (tenant, mut ingested) = (request.tenant, Vec::new());
     let connectors = services.catalog.view().scan::<Connectors>(&tenant)?;
@@ -65,9 +65,12 @@ pub async fn delete_uploads(services: &Services, request: &SubjectErasure) -> Re
         ingested.extend((!is_running).then(|| (paths::uploads(tenant, name) + "/", until)));
     }
     let mut objects = services.store.list(&format!("{UPLOAD_ROOT}/tenant_id={tenant}"));
-    let mut kept = 0;
+    let (mut kept, waiting) = (0, paths::waiting_uploads(tenant));
     while let Some(object) = objects.try_next().await? {
         let (path, at) = (object.location.to_string(), object.last_modified.timestamp_micros());
+        if path.starts_with(&waiting) {
+            continue;
+        }
         // Inboxes keep hashed idempotency keys among the uploads.
         if at > request.requested_at || path.contains("-keys/") || is_sidecar(&path) {
             continue;

@@ -2,6 +2,7 @@
 
 mod report;
 mod rescan;
+mod waiting;
 
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
@@ -226,7 +227,9 @@ impl Eraser {
         }
         let mentions = person.mentions();
         staged::check_inboxes(services, request, &mentions).await?;
-        let kept_uploads = staged::delete_uploads(services, request).await?;
+        let detector = Arc::new(Detector::new(&person.key, &request.terms));
+        let kept_uploads = staged::delete_uploads(services, request).await?
+            + waiting::discard(&services.store, tenant, &detector).boxed().await?;
 
         let subject = person.subject();
         let found = rewrite::find(services, tenant, &subject).await?;
@@ -238,7 +241,6 @@ impl Eraser {
                 format!("the rescan found rows in {layer}.{name}, so the erasure is repeated");
             return Err(Error::new(ErrorCode::Conflict, why));
         }
-        let detector = Arc::new(Detector::new(&person.key, &request.terms));
         let records = records::search(services, &self.engine, tenant, &detector, BTreeSet::new())
             .boxed()
             .await?;

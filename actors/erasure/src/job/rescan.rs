@@ -101,7 +101,13 @@ async fn parquet(store: &Store, detector: &Arc<Detector>, path: &str, size: u64)
     Ok(false)
 }
 
-async fn raw(store: &Store, detector: &Arc<Detector>, path: &str, size: u64) -> Result<bool> {
+/// Searches the bytes of an object.
+pub(super) async fn raw(
+    store: &Store,
+    detector: &Arc<Detector>,
+    path: &str,
+    size: u64,
+) -> Result<bool> {
     for at in (0..size).step_by(CHUNK_BYTES as usize) {
         let bytes = store.get_range(path, at..size.min(at + CHUNK_BYTES + OVERLAP)).await?;
         let detector = Arc::clone(detector);

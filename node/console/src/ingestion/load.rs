@@ -1,19 +1,18 @@
 //! Loading files: choose, preview and confirm.
 
 use std::path::Path;
-use std::sync::Arc;
 use std::time::Duration;
 
 use askama::Template;
 use axum::body::Body;
 use axum::http::HeaderMap;
-use axum::Extension;
 use lakewright_api::admin as pb;
 
 use super::correction::Correction;
 use super::loader::LoadOptions;
 use super::multipart::Multipart;
-use super::uploads::{State, Step, Upload, Uploads, MAX_UPLOAD_BYTES};
+use super::upload_state::{State, Step};
+use super::uploads::{Upload, MAX_UPLOAD_BYTES};
 use super::{dead_letters, view};
 use crate::web::{self, fmt, Context, Error, Form, Response, Result};
 
@@ -31,7 +30,7 @@ struct Choose {
 #[template(path = "ingestion/load/upload.html")]
 struct Show<'a> {
     cx: &'a Context,
-    state: State,
+    state: &'a State,
     files: String,
     is_loading: bool,
     is_loaded: bool,
@@ -67,22 +66,14 @@ fn can_replace(state: &State, table: &pb::LoadedTable) -> bool {
         && state.options.replaces.is_empty()
 }
 
-pub(super) async fn choose(cx: Context, uploads: Extension<Uploads>) -> Result<Response> {
+pub(super) async fn choose(cx: Context) -> Result<Response> {
     authorize(&cx).await?;
-    let describe = |upload: Arc<Upload>| {
-        let state = upload.state.borrow();
-        (state.step != Step::Loaded).then(|| (upload.id.clone(), file_list(&state)))
-    };
-    let pending = uploads.of(&cx).into_iter().filter_map(describe).collect();
+    let describe = |upload: &Upload| (upload.id.clone(), file_list(upload.state()));
+    let pending = Upload::pending(&cx).await?.iter().map(describe).collect();
     cx.render(view::page("load", "Load files"), &Choose { pending })
 }
 
-pub(super) async fn receive(
-    cx: Context,
-    uploads: Extension<Uploads>,
-    headers: HeaderMap,
-    body: Body,
-) -> Result<Response> {
+pub(super) async fn receive(cx: Context, headers: HeaderMap, body: Body) -> Result<Response> {
     let header = |name: &str| headers.get(name).and_then(|v| v.to_str().ok()).unwrap_or_default();
     let mut form = Multipart::new(header("content-type"), body)?;
     // The HTTP server enforces the declared length unless the body is chunked.
@@ -92,17 +83,17 @@ pub(super) async fn receive(
         .filter(|_| header("transfer-encoding").is_empty());
     let length =
         length.ok_or_else(|| Error::invalid("the upload needs a Content-Length header"))?;
-    let stored = store(&cx, &uploads, length, &mut form).await;
-    form.drain().await;
-    proceed(&cx, &stored?, Step::Previewing, LoadOptions::default()).await
+    // A task of its own deletes the stored part if the browser disconnects.
+    let receiver = cx.clone();
+    let stored = tokio::spawn(async move {
+        let stored = store(&receiver, length, &mut form).await;
+        form.drain().await;
+        stored
+    });
+    proceed(&cx, stored.await.map_err(stopped)??, Step::Previewing, LoadOptions::default()).await
 }
 
-async fn store(
-    cx: &Context,
-    uploads: &Uploads,
-    length: u64,
-    form: &mut Multipart,
-) -> Result<Arc<Upload>> {
+async fn store(cx: &Context, length: u64, form: &mut Multipart) -> Result<Upload> {
     authorize(cx).await?;
     if length > MAX_UPLOAD_BYTES {
         let limit = fmt::bytes(MAX_UPLOAD_BYTES);
@@ -110,17 +101,11 @@ async fn store(
             "the files exceed {limit}; put them in a folder or bucket and connect that"
         )));
     }
-    let upload = uploads.create(cx, &cx.session.backend.staging, length)?;
-    upload.receive(form).await?;
-    Ok(upload)
+    Upload::receive(cx, length, form).await
 }
 
 /// Previews the load of a corrected dead letter.
-pub(super) async fn correct(
-    cx: Context,
-    uploads: Extension<Uploads>,
-    form: Form,
-) -> Result<Response> {
+pub(super) async fn correct(cx: Context, form: Form) -> Result<Response> {
     authorize(&cx).await?;
     let letter = dead_letters::selected(&cx).await?;
     let correction = Correction::of(&cx, &letter).await?.ok_or_else(|| {
@@ -128,8 +113,7 @@ pub(super) async fn correct(
     })?;
     let (extension, text) = correction.file(&form.all("value"))?;
     let name = format!("correction-{}.{extension}", letter.address.replace('/', "-"));
-    let upload = uploads.create(&cx, &cx.session.backend.staging, text.len() as u64)?;
-    upload.write_correction(name, &text, letter.address).await?;
+    let upload = Upload::correct(&cx, name, text, letter.address).await?;
     let options = LoadOptions {
         name: correction.table,
         // Two corrections can have the same contents.
@@ -138,32 +122,37 @@ pub(super) async fn correct(
         rejects_invalid: true,
         ..LoadOptions::default()
     };
-    proceed(&cx, &upload, Step::Previewing, options).await
+    proceed(&cx, upload, Step::Previewing, options).await
+}
+
+fn stopped(e: tokio::task::JoinError) -> Error {
+    Error::internal(format!("the upload failed: {e}"))
 }
 
 async fn proceed(
     cx: &Context,
-    upload: &Arc<Upload>,
+    upload: Upload,
     step: Step,
     options: LoadOptions,
 ) -> Result<Response> {
-    upload.start(cx, step, options);
-    let mut changes = upload.state.subscribe();
-    let done = async { changes.wait_for(|state| !state.is_busy()).await.is_ok() };
-    let _ = tokio::time::timeout(PATIENCE, done).await;
-    Ok(cx.redirect(&format!("/load/{}", upload.id), ""))
+    let page = format!("/load/{}", upload.id);
+    if let Some(work) = upload.start(cx, step, options).await.map_err(stopped)?? {
+        let _ = tokio::time::timeout(PATIENCE, work).await;
+    }
+    Ok(cx.redirect(&page, ""))
 }
 
-pub(super) async fn show(cx: Context, uploads: Extension<Uploads>) -> Result<Response> {
-    let state = uploads.get(&cx)?.state.borrow().clone();
-    let (is_loading, is_loaded) = (state.step == Step::Loading, state.step == Step::Loaded);
-    let files = file_list(&state);
+pub(super) async fn show(cx: Context) -> Result<Response> {
+    let upload = Upload::get(&cx).await?;
+    let state = upload.state();
+    let (is_loading, is_loaded) = (state.step() == Step::Loading, state.step() == Step::Loaded);
+    let files = file_list(state);
     let page = view::page("load", &files).parent("Load files", "/load");
     cx.render(page, &Show { cx: &cx, state, files, is_loading, is_loaded })
 }
 
-pub(super) async fn act(cx: Context, uploads: Extension<Uploads>, form: Form) -> Result<Response> {
-    let upload = uploads.get(&cx)?;
+pub(super) async fn act(cx: Context, form: Form) -> Result<Response> {
+    let upload = Upload::get(&cx).await?;
     let mode = form.get("mode");
     if !["", "append", "replace", "reload"].contains(&mode) {
         return Err(Error::invalid(format!(
@@ -183,13 +172,16 @@ pub(super) async fn act(cx: Context, uploads: Extension<Uploads>, form: Form) ->
         rejects_invalid: form.get("invalid") == "reject" || form.get("do") == "reject",
     };
     // A load must do what its preview showed.
-    let is_previewed = upload.state.borrow().options == options;
+    let is_previewed = upload.state().options == options;
     let step = match form.get("do") {
-        "discard" if upload.advance(Step::Discarded) => {
-            return Ok(cx.redirect("/load", "Discarded the upload."))
+        "discard" => {
+            return Ok(match upload.discard().await? {
+                true => cx.redirect("/load", "Discarded the upload."),
+                false => cx.redirect(&format!("/load/{}", cx.path("id")), ""),
+            })
         }
         "load" if is_previewed => Step::Loading,
         _ => Step::Previewing,
     };
-    proceed(&cx, &upload, step, options).await
+    proceed(&cx, upload, step, options).await
 }

@@ -1,34 +1,45 @@
 //! Sends uploaded files to the admin API's `LoadFiles`.
 
-use std::path::Path;
-
 use futures::channel::mpsc;
 use futures::SinkExt as _;
 use lakewright_api::admin as pb;
 use lakewright_api::admin::load_files_response::Event;
-use tokio::io::AsyncReadExt as _;
+use lakewright_storage::object::Store;
+use lakewright_storage::waiting::Part;
 
 use crate::web::backend::Admin;
 
 /// Bytes per message.
-const CHUNK_BYTES: u64 = 1 << 20;
+const CHUNK_BYTES: usize = 1 << 20;
+/// Bytes per read of the lake.
+const READ_BYTES: u64 = 8 << 20;
 
 /// The options of `lakewright load`, as typed into a form. An empty value selects the default.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq, prost::Message)]
 pub(super) struct LoadOptions {
+    #[prost(string, tag = "1")]
     pub name: String,
     /// Comma-separated key columns, or `none`.
+    #[prost(string, tag = "2")]
     pub key: String,
     /// `append`, `replace` or `reload`.
+    #[prost(string, tag = "3")]
     pub mode: String,
     /// The name of an earlier file, under which the upload is loaded so that it replaces its rows.
+    #[prost(string, tag = "4")]
     pub replaces: String,
+    #[prost(string, tag = "5")]
     pub header: String,
+    #[prost(string, tag = "6")]
     pub dates: String,
+    #[prost(string, tag = "7")]
     pub decimals: String,
+    #[prost(string, tag = "8")]
     pub encoding: String,
     /// Comma-separated columns to index for search.
+    #[prost(string, tag = "9")]
     pub search: String,
+    #[prost(bool, tag = "10")]
     pub rejects_invalid: bool,
 }
 
@@ -60,31 +71,46 @@ impl LoadOptions {
     }
 }
 
+/// The stored files of an upload.
+pub(super) struct Files {
+    pub store: Store,
+    pub folder: String,
+    /// The name of each [`Part::File`].
+    pub names: Vec<String>,
+    /// The address of the rejected record that they correct.
+    pub corrects: Option<String>,
+    /// See [`LoadOptions::replaces`].
+    pub replaces: String,
+}
+
 /// Sends the files. Stops early if the call has ended, whose response then says why.
 async fn send(
     mut requests: mpsc::Sender<pb::LoadFilesRequest>,
     options: pb::LoadOptions,
-    directory: &Path,
-    mut names: Vec<String>,
-    corrects: Option<String>,
-    replaces: &str,
-) -> std::io::Result<()> {
+    files: Files,
+) -> lakewright_storage::Result<()> {
+    let Files { store, folder, names, corrects, replaces } = files;
     // A browser's order is arbitrary, and the first file names its table.
+    let mut names: Vec<(String, usize)> = names.into_iter().zip(0..).collect();
     names.sort();
     let mut next = pb::LoadFilesRequest { options: Some(options), ..Default::default() };
-    for name in names {
-        let mut file = tokio::fs::File::open(directory.join(&name)).await?;
+    for (name, at) in names {
+        let key = Part::File(at).key(&folder);
+        let size = store.head(&key).await?.size;
         let real_path = corrects.as_ref().map(|at| format!("deadletter:{at}")).unwrap_or_default();
-        let name = if replaces.is_empty() { name } else { replaces.to_owned() };
+        let name = if replaces.is_empty() { name } else { replaces.clone() };
         next.file =
             Some(pb::LoadFile { path: name.clone(), real_path, name, ..Default::default() });
-        loop {
-            let read = (&mut file).take(CHUNK_BYTES).read_to_end(&mut next.data).await?;
-            if requests.send(std::mem::take(&mut next)).await.is_err() {
-                return Ok(());
-            }
-            if (read as u64) < CHUNK_BYTES {
-                break;
+        if size == 0 && requests.send(std::mem::take(&mut next)).await.is_err() {
+            return Ok(());
+        }
+        for start in (0..size).step_by(READ_BYTES as usize) {
+            let bytes = store.get_range(&key, start..size.min(start + READ_BYTES)).await?;
+            for chunk in bytes.chunks(CHUNK_BYTES) {
+                next.data = chunk.to_vec();
+                if requests.send(std::mem::take(&mut next)).await.is_err() {
+                    return Ok(());
+                }
             }
         }
     }
@@ -93,10 +119,13 @@ async fn send(
 }
 
 /// The result of a preview or a load.
-#[derive(Clone, Default)]
+#[derive(Clone, prost::Message)]
 pub(super) struct Report {
+    #[prost(message, repeated, tag = "1")]
     pub tables: Vec<pb::LoadedTable>,
+    #[prost(string, repeated, tag = "2")]
     pub skipped: Vec<String>,
+    #[prost(string, repeated, tag = "3")]
     pub notices: Vec<String>,
 }
 
@@ -123,20 +152,14 @@ async fn receive(
     Err(tonic::Status::unknown("the load ended without a result; check the table's runs"))
 }
 
-/// Previews or loads these files of a directory. `corrects` is the address of a rejected record.
+/// Previews or loads the files.
 pub(super) async fn load(
     admin: Admin,
     options: pb::LoadOptions,
-    directory: &Path,
-    names: Vec<String>,
-    corrects: Option<String>,
-    replaces: &str,
+    files: Files,
 ) -> Result<Report, String> {
     let (sender, requests) = mpsc::channel(1);
-    let (sent, report) = tokio::join!(
-        send(sender, options, directory, names, corrects, replaces),
-        receive(admin, requests)
-    );
+    let (sent, report) = tokio::join!(send(sender, options, files), receive(admin, requests));
     sent.map_err(|e| format!("cannot read the upload: {e}"))?;
     report.map_err(|status| status.message().to_owned())
 }

@@ -5,7 +5,7 @@ mod correction;
 mod dead_letters;
 mod deleted_tables;
 mod load;
-pub(crate) mod loader;
+mod loader;
 mod multipart;
 mod new_connector;
 mod packs;
@@ -13,11 +13,12 @@ mod rates;
 mod runs;
 mod schedule;
 mod table_changes;
+mod upload_state;
 mod uploads;
 mod view;
 
 use axum::routing::{get, post};
-use axum::{Extension, Router};
+use axum::Router;
 
 use crate::web::Asset;
 
@@ -51,5 +52,4 @@ pub(crate) fn routes() -> Router {
         .route("/tables/{name}/changes", get(table_changes::show).post(table_changes::act))
         .route("/load", get(load::choose).post(load::receive))
         .route("/load/{id}", get(load::show).post(load::act))
-        .layer(Extension(uploads::Uploads::default()))
 }

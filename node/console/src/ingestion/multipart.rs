@@ -20,7 +20,7 @@ pub(super) struct Multipart {
 }
 
 pub(super) fn write_error(e: &std::io::Error) -> Error {
-    Error::internal(format!("cannot store the file in the node's data directory: {e}"))
+    Error::internal(format!("cannot store the file in the lake: {e}"))
 }
 
 impl Multipart {

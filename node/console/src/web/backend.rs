@@ -2,7 +2,6 @@
 
 use std::convert::Infallible;
 use std::net::SocketAddr;
-use std::path::PathBuf;
 use std::sync::Arc;
 use std::task::{Context, Poll};
 
@@ -16,6 +15,7 @@ use futures::future::BoxFuture;
 use futures::FutureExt as _;
 use lakewright_api::admin::admin_client::AdminClient;
 use lakewright_api::admin::login_client::LoginClient;
+use lakewright_storage::object::Store;
 use tonic::body::Body;
 use tonic::transport::server::TcpConnectInfo;
 use tower::util::BoxCloneSyncService;
@@ -66,8 +66,10 @@ pub struct Backend {
     pub write_sheet: crate::sheet::WriteSheet,
     /// The server of the Model Context Protocol.
     pub serve_assistant: ServeAssistant,
-    /// The directory for uploaded files that await loading.
-    pub staging: PathBuf,
+    /// The lake, which the console uses only for uploaded files that await loading.
+    pub lake: Store,
+    /// The node's ID, under which the uploads that it receives are counted.
+    pub node: String,
     /// Whether the listener uses TLS.
     pub tls: bool,
     /// Host names accepted without TLS, in addition to `localhost` and IP addresses.

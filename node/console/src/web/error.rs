@@ -84,6 +84,12 @@ impl From<lakewright_proto::Error> for Error {
     }
 }
 
+impl From<lakewright_storage::StorageError> for Error {
+    fn from(e: lakewright_storage::StorageError) -> Self {
+        lakewright_proto::Error::from(e).into()
+    }
+}
+
 impl From<FlightError> for Error {
     fn from(e: FlightError) -> Self {
         match e {
