@@ -268,3 +268,8 @@
   reason: "`pg_class` omitted the indexes of SQL tables."
   tests:
     "dbt_projects/dbt_test.py::test_a_project_is_built_twice_and_documented": [0.4, 1.0]
+
+- kind: security fix
+  reason: "The console kept uploaded files in the node's data directory, where no erasure found them."
+  tests:
+    "console/ingestion/console_upload_test.py::test_an_upload_is_private_and_needs_the_roles_of_load": [0.3, 0.4, 1.0]

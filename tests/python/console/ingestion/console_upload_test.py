@@ -3,9 +3,10 @@
 import io
 import json
 import zipfile
+from pathlib import Path
 
 import pytest
-from console_site import Client, Site
+from console_site import Client, Reply, Site
 from ingestion_pages import directory, links, rows, settled, submit, upload, words
 from lake import wait_until
 
@@ -18,6 +19,10 @@ def token(site: Site) -> str:
 @pytest.fixture(scope="module")
 def client(site: Site, token: str) -> Client:
     return site.http(token)
+
+
+def stored_files(site: Site, page: Reply) -> list[Path]:
+    return list(site.node.lake.glob(f"uploads/*/console/*/{page.path.split('/')[-1]}/file-*"))
 
 
 def test_preview_changes_nothing_and_load_matches_the_cli(
@@ -36,7 +41,7 @@ def test_preview_changes_nothing_and_load_matches_the_cli(
     for _ in range(2):
         assert "Read 2 Inserted 2" in words(submit(client, page, "load", dates="day-first"))
     assert len(links(client.get("/runs?connector=orders"), "/runs/")) == 1
-    assert not list(site.node.data.glob("*uploads/*/*/orders.csv"))
+    assert not stored_files(site, page)
     site.cli(token, "load", directory(site, files), "--name=cli", "--dates=day-first")
     loaded, expected = (
         rows(site, token, f"SELECT * FROM {t} ORDER BY 1") for t in ("orders", "cli")
@@ -136,7 +141,7 @@ def test_an_upload_is_private_and_needs_the_roles_of_load(site: Site, client: Cl
     assert "not allowed to load and pin packs" in words(submit(operator, page, "load"))
     assert client.get(page.path).status == submit(client, page, "load").status == 404
     assert links(operator.get("/load"), "/load/") == [page.path]
-    (copy,) = site.node.data.glob("*uploads/*/*/private.csv")
+    (copy,) = stored_files(site, page)
     submit(operator, page, "discard")
     assert operator.get(page.path).status == 404
     wait_until("the copy is deleted", lambda: not copy.exists())
