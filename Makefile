@@ -140,7 +140,7 @@ bench-gold: ## Measure incremental refresh, metric queries and revenue_mart (BEN
 	@$(call pruned,cargo build --release -p lakewright-node --bin lakewright)
 	@$(VENV)/bin/python tests/bench/gold.py $(BENCH_ARGS)
 
-bench-catalog: ## Measure the catalog's size and load time as commits accumulate (BENCH_ARGS=500000 sets the runs)
+bench-catalog: ## Measure the catalog's size and load time as commits accumulate (BENCH_ARGS=500000 sets the runs, BENCH_ARGS="busy 20" streams into 20 tables)
 	@tests/tools/setup.sh
 	@$(call pruned,cargo run --release -p lakewright-tests --bin catalog-growth -- $(BENCH_ARGS))
 
