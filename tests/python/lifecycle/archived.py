@@ -7,6 +7,7 @@ from lake import wait_until
 AT_ONCE = "catalog.keep_records=1"
 # The first byte of a key identifies its kind.
 RUNS, BRONZE_COMMITS, SILVER_COMMITS, OPERATIONS = 0x32, 0x50, 0x53, 0xB0
+DROPPED, ENDED_FILES, ENDED_VECTORS = 0x46, 0x48, 0x49
 
 
 def archived(node: AgingNode, kind: int) -> int:
