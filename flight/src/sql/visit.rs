@@ -173,8 +173,10 @@ impl Visit {
                 tracing::warn!(%error, "cannot record that a session's cookie is outdated");
             }
         }
-        let is_current = old.is_some_and(|old| {
-            !is_older(&old, RENEW_AFTER) && Saved { issued_at: new.issued_at, ..old } == new
+        let is_current = old.is_some_and(|mut old| {
+            let is_recent = !is_older(&old, RENEW_AFTER);
+            old.issued_at = new.issued_at;
+            is_recent && old == new
         });
         if !is_stream && !is_current {
             self.send(state, &new, headers);

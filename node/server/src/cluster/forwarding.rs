@@ -7,7 +7,7 @@ use std::task::{Context, Poll};
 use futures::future::BoxFuture;
 use lakewright_flight::{Forwarded, Nodes};
 use lakewright_proto::NodeId;
-use lakewright_raft::RaftMetaLog;
+use lakewright_raft::{MetaLog as _, RaftMetaLog};
 use tonic::body::Body;
 use tonic::codegen::http::{Request, Response};
 use tonic::metadata::MetadataMap;
