@@ -132,9 +132,11 @@ Flight SQL:
     One `DoExchange` result: <MAX_RESULT_BYTES|bytes>
   flight/src/execution/ticket.rs:
     Ticket lifetime: <TICKET_LIFE|micros>
-  flight/src/session/store.rs:
-    Cookie sessions per tenant and node: <MAX_SESSIONS>; the least recently used is evicted
+  flight/src/session/cache.rs:
+    Sessions per tenant and node that a cookie cannot restore: <MAX_SESSIONS>; the least recently used is evicted
     Idle time of a cookie session: <IDLE|seconds>
+  flight/src/sql/cookie.rs:
+    Options that a cookie restores: <MAX_OPTION_BYTES|bytes>
   flight/src/session/connection.rs:
     Sessions per connection: <MAX_USERS>; further users get a new session on each call
   node/admin/src/ingest/staging.rs:
