@@ -1,6 +1,6 @@
 //! Finds the session of a call, and tells the client what became of it.
 
-use std::sync::atomic::Ordering;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -54,6 +54,8 @@ pub(super) struct Visit {
     /// Whether the connection says nothing about the client.
     pub(super) is_proxied: bool,
     is_adbc: bool,
+    /// Whether routing has found that the call sends a table.
+    pub(super) is_bulk: AtomicBool,
     connection: Option<Connection>,
     /// The outcome of the authentication that routing needed, for the handler.
     pub(super) login: Mutex<Option<Result<SqlUser, Status>>>,
@@ -82,6 +84,7 @@ impl Visit {
             is_routed,
             is_proxied: is_routed && PROXY_HEADERS.iter().any(|name| headers.contains_key(*name)),
             is_adbc: agent.is_some_and(|agent| agent.contains("ADBC")),
+            is_bulk: AtomicBool::new(false),
             connection: head.extensions.get().cloned(),
             login: Mutex::default(),
             caller: Mutex::default(),
@@ -97,9 +100,9 @@ impl Visit {
         matches!(self.method.as_str(), "DoGet" | "DoExchange")
     }
 
-    /// ADBC ignores the headers of an update's response.
+    /// ADBC ignores the headers of an update's response, though not those of an ingestion's.
     fn is_put(&self) -> bool {
-        self.method == "DoPut"
+        self.method == "DoPut" && !self.is_bulk.load(Ordering::Relaxed)
     }
 
     /// Returns the user with the call's session. A missing session is an error, so that its options

@@ -8,6 +8,7 @@ mod forward;
 mod target;
 
 use std::convert::Infallible;
+use std::sync::atomic::Ordering;
 use std::sync::Arc;
 use std::task::{Context, Poll};
 
@@ -103,6 +104,7 @@ impl Router {
         };
         let command = first.as_ref().and_then(|first| target::read(&visit.method, first));
         let is_bulk = command.as_ref().is_some_and(target::Call::is_bulk);
+        visit.is_bulk.store(is_bulk, Ordering::Relaxed);
         let probe = |interest| Probe { tenant: who.tenant_id, user: who.user_id, interest };
         let link = |node| Link { state, nodes, node };
         if let Some(id) = away {
