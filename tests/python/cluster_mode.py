@@ -24,6 +24,7 @@ import single_node
 import tiers
 from balanced import BalancedCluster
 from cluster import Cluster
+from flightwire import Raw
 from lake import Node
 from stores import Seaweed
 
@@ -189,6 +190,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 def pytest_load_initial_conftests(early_config: pytest.Config) -> None:
     if is_enabled(early_config.known_args_namespace):
         lake.Node = Cluster.node_type = ClusterNode
+        Raw.keeps_cookies = True
         early_config.add_cleanup(_running.close)
 
 

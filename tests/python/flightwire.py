@@ -59,8 +59,13 @@ def command(name, **fields):
 class Raw:
     """A client with a bearer token."""
 
+    # Behind a load balancer, a client needs cookies to have a session.
+    keeps_cookies = False
+
     def __init__(self, address, token):
-        self.client = flight.FlightClient("grpc://" + address)
+        cookies = Cookies()
+        cookies.kept["lakewright_session"] = "new"
+        self.client = flight.FlightClient("grpc://" + address, middleware=[cookies] if self.keeps_cookies else None)
         self.options = flight.FlightCallOptions(headers=[(b"authorization", b"Bearer " + token.encode())])
 
     def info(self, name, **fields):

@@ -26,8 +26,16 @@ SETTINGS = {
 # The remaining tests, as patterns of tiers.py. A pattern that matches no test is an error.
 TESTS = {
     "fills a limit that each node has for itself": [
+        "activity/plans::limits_apply_to_open_connections",
         "activity/query_queue",
         "postgres_wire/wire_sessions::cursors_share_the_query_limit",
         "postgres_wire/wire_sessions::tenants_have_their_own_tables",
+    ],
+    "needs a direct connection, on which a session belongs to the connection": [
+        "jdbc_calls::a_connection_with_a_catalog",
+        "routing/proxy",
+    ],
+    "counts logins, which each node records once an hour": [
+        "activity/access_log::each_read_is_recorded_once",
     ],
 }
