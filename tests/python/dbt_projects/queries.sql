@@ -25,7 +25,7 @@ SELECT CAST(('\x00ff') AS bytea), '\x00ff'::text::bytea, bytea '\x00ff', '\x00 f
 SELECT '\x00ff'::bytea = '\x00ff', '\x00'::bytea IN ('\x00', '\x01'), '\x00'::bytea || '\x01', 'a' || '\x00'::bytea, convert_to('\x00', 'utf8')
 SELECT id, t + interval '0.5 s', '0.25 s'::interval + t, t + '0.5 s', t - id * interval '1 ms', t + interval '1 day' FROM item, (SELECT '2026-01-31 10:00'::timestamp(0) AS t) s
 SELECT at::timestamptz(3) - interval '0.0005 s', at::timestamptz(0) + (timestamp '2026-01-01 00:00:00.5' - timestamp '2026-01-01') FROM item
-SELECT * FROM (VALUES ('2026-01-31'::timestamp(0) + interval '0.5 s'), ('2026-01-31'::timestamp(0))) v
+SELECT * FROM (VALUES ('2026-01-31'::timestamp(0) + interval '0.5 s'), ('2026-01-31'::timestamp)) v
 SELECT u.* FROM (SELECT ARRAY[id, n] AS a FROM item) s, unnest(a, a::text[]) u (x, y)
 SELECT * FROM unnest(ARRAY[1, 2], ARRAY[1, 2]::text[]) u (x, y)
 SELECT * FROM unnest(ARRAY[1, 2], ARRAY[1, 2]::text[]) WITH ORDINALITY u (x, y, n)
