@@ -81,9 +81,11 @@ impl Placeholder {
             }
             () if is_subscript || before(1).eat_any(&["<<", ">>"]) => Some(Type::INT4),
             () if is_condition => Some(Type::BOOL),
-            () if before(1).eat_any(&["#>", "#>>", "?|", "?&"]) => Some(Type::TEXT_ARRAY),
-            // The engine cannot plan this operator without a type.
-            () if before(1).eat("?") => Some(Type::TEXT),
+            () if before(1).eat_any(&["#>", "#>>"]) => Some(Type::TEXT_ARRAY),
+            // Each of these operators is two tokens.
+            () if before(2).eat_any(&["? |", "? &"]) => Some(Type::TEXT_ARRAY),
+            // The engine cannot plan these without a type, and would then infer no other.
+            () if before(1).eat_any(&["?", "->", "->>"]) => Some(Type::TEXT),
             () => None,
         };
         Self {
