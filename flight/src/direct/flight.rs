@@ -8,7 +8,7 @@ use lakewright_proto::{invalid, reasons, CommandId, Error, ErrorCode};
 use tokio::sync::watch;
 
 use super::SqlSession;
-use crate::execution::running::{cancelled, until_cancelled, QueryPermit};
+use crate::execution::running::{cancelled, until_cancelled, QueryPermit, Step};
 use crate::session::control::{Origin, Status};
 use crate::session::store::Caller;
 use crate::state::FlightState;
@@ -69,10 +69,14 @@ impl SqlSession {
     }
 
     /// Waits for a leader and a slot. The PostgreSQL listener enforces `statement_timeout` itself.
-    pub(super) async fn admit_write(&self, caller: &Caller) -> Result<QueryPermit, Error> {
+    pub(super) async fn admit_write(
+        &self,
+        caller: &Caller,
+        step: Step,
+    ) -> Result<QueryPermit, Error> {
         self.service.require_current(caller).await?;
         let timeout = self.options().statement_timeout().filter(|_| self.is_flight());
-        self.service.running.admit_write(caller, self.statement.as_ref(), timeout).await
+        self.service.running.admit_write(caller, step, self.statement.as_ref(), timeout).await
     }
 
     /// Lets `lakewright queries cancel` end the work. A PostgreSQL connection has its own signal.

@@ -8,6 +8,7 @@ use lakewright_query::text::simplified;
 use lakewright_query::views::{ViewName, ViewStatement};
 
 use super::{Changed, Notice, SqlSession};
+use crate::execution::running::Step;
 use crate::session::command::identifier;
 use crate::session::settings::strip_word;
 
@@ -69,7 +70,7 @@ impl SqlSession {
 
     async fn change_view(&mut self, view: &ViewStatement) -> Result<(), Error> {
         let (service, caller, options) = (&self.service, &self.caller, self.options());
-        let _slot = self.admit_write(caller).await?;
+        let _slot = self.admit_write(caller, Step::Statement).await?;
         let views = service.view_store()?;
         options.require_writable()?;
         if let Some(why) = self.obstacle(view) {

@@ -9,6 +9,7 @@ use lakewright_query::tables::{Draft, Returned, WriteStatement};
 use lakewright_query::{QuerySession, SessionRequest, COMPATIBILITY};
 
 use super::{Notice, SqlSession};
+use crate::execution::running::Step;
 use crate::execution::ticket::Use;
 use crate::session::control::{is_same, Origin, Status};
 use crate::session::store::{needs_session, Caller};
@@ -100,7 +101,7 @@ impl SqlSession {
         if caller.may_write || self.options().asks_for_read_only() {
             self.options().require_writable()?;
         }
-        let _slot = self.admit_write(&caller).await?;
+        let _slot = self.admit_write(&caller, Step::Statement).await?;
         service.pin_snapshot(&caller).await?;
         service.renew_snapshot(&caller)?;
         let claims = service.new_claims(&caller, Use::Ticket, String::new(), None, None);
@@ -176,7 +177,7 @@ impl SqlSession {
 
     async fn commit(&self, draft: &Draft) -> Result<Vec<String>, Error> {
         let caller = self.current_caller()?;
-        let _slot = self.admit_write(&caller).await?;
+        let _slot = self.admit_write(&caller, Step::Commit).await?;
         let mut draft = draft.without_temporary();
         draft.unchanged = self.caller.transaction.reads.finish();
         self.service.view_store()?.commit(&caller, draft, &self.is_final).await

@@ -89,6 +89,14 @@ pub(crate) struct QueryPermit {
     is_in_transaction: bool,
 }
 
+/// What a slot is for.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Step {
+    Statement,
+    /// Its transaction block has already ended, but a stopping node still admits it.
+    Commit,
+}
+
 /// A query that has a permit and is listed.
 pub(crate) struct Slot {
     pub(crate) permit: QueryPermit,
@@ -134,8 +142,8 @@ impl RunningQueries {
     }
 
     /// Like [`Self::begin`], unless the node is stopping.
-    fn begin_for(&self, caller: &Caller, query: Uuid) -> Result<QueryPermit, Error> {
-        let is_in_transaction = caller.transaction.is_in_progress();
+    fn begin_for(&self, caller: &Caller, query: Uuid, step: Step) -> Result<QueryPermit, Error> {
+        let is_in_transaction = step == Step::Commit || caller.transaction.is_in_progress();
         if self.is_closed() && !is_in_transaction {
             return Err(shutting_down());
         }
@@ -196,8 +204,9 @@ impl RunningQueries {
         timeout: Option<Duration>,
     ) -> Result<Slot, Error> {
         statement.keep();
-        let mut permit =
-            self.begin_for(caller, query).inspect_err(|e| statement.finish(Some(e)))?;
+        let mut permit = self
+            .begin_for(caller, query, Step::Statement)
+            .inspect_err(|e| statement.finish(Some(e)))?;
         statement.on_cancel(Some(permit.cancel.clone()));
         permit.listed = Some(statement.clone());
         Ok(Slot { permit, statement, timeout })
@@ -207,10 +216,11 @@ impl RunningQueries {
     pub(crate) async fn admit_write(
         &self,
         caller: &Caller,
+        step: Step,
         statement: Option<&Statement>,
         timeout: Option<Duration>,
     ) -> Result<QueryPermit, Error> {
-        let mut permit = self.begin_for(caller, Uuid::new_v4())?;
+        let mut permit = self.begin_for(caller, Uuid::new_v4(), step)?;
         statement.into_iter().for_each(Statement::writes);
         permit.listed = statement.cloned();
         if let Some(statement) = statement {

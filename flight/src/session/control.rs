@@ -259,9 +259,7 @@ impl Transaction {
     /// counts only from its first change.
     pub(crate) fn is_in_progress(&self) -> bool {
         let state = self.state.lock();
-        let is_block = self.origin == Origin::Session && state.status != Status::Idle;
-        // A block has ended by the time that its changes are committed.
-        is_block || state.hold.is_some() || state.holds_changes()
+        state.hold.is_some() || self.origin == Origin::Session && state.status != Status::Idle
     }
 
     /// Fails if the transaction can only be rolled back.
