@@ -18,7 +18,7 @@ use crate::types::TypeConfig;
 const LEADER_LOST_TICKS: u32 = 70;
 
 /// How long a change waits for a new leader's first commit.
-const ESTABLISHED_WITHIN: Duration = Duration::from_secs(1);
+const ESTABLISHED_WITHIN: Duration = Duration::from_secs(2);
 
 /// Waits until Raft's `metrics` meet `condition`. Returns `false` on timeout or if Raft stops.
 pub(crate) async fn holds<T: Send + Sync>(
@@ -83,9 +83,18 @@ impl LeaderTracker {
     /// Waits briefly if this node has just been elected. openraft rejects changes until a quorum has
     /// acknowledged the new leader, and a caller would have to treat that as an unknown outcome.
     pub(crate) async fn established(&self) {
-        holds(self.raft.metrics(), ESTABLISHED_WITHIN, |m| {
-            m.state != ServerState::Leader
-                || m.cluster_committed.is_some_and(|at| at.leader_id.term == m.current_term)
+        // openraft publishes the data metrics first, then those in which callers find the leader.
+        let term = {
+            let metrics = self.raft.server_metrics();
+            let metrics = metrics.borrow_watched();
+            if metrics.state != ServerState::Leader {
+                return;
+            }
+            metrics.vote.leader_id.term
+        };
+        holds(self.raft.data_metrics(), ESTABLISHED_WITHIN, |m| {
+            let has_stepped_down = m.replication.is_none();
+            has_stepped_down || m.cluster_committed.is_some_and(|at| at.leader_id.term >= term)
         })
         .await;
     }
