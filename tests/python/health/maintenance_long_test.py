@@ -1,0 +1,191 @@
+"""Loads and mixed traffic while nodes stall, drain and restart."""
+
+import itertools
+import json
+import signal
+import threading
+import time
+import urllib.request
+from collections.abc import Callable
+from concurrent.futures import Future, ThreadPoolExecutor
+from contextlib import closing
+from pathlib import Path
+
+import psycopg
+import pyarrow as pa
+import pytest
+from balanced import BalancedCluster
+from cluster import Cluster
+from lake import Node, wait_until
+
+ROWS = 30_000
+
+
+def start_load(pool: ThreadPoolExecutor, node: Node, table: str) -> Future:
+    """Returns once the load holds its table, with many commits still to make."""
+    path = node.dir / f"{table}.csv"
+    path.write_text("id,n\n" + "".join(f"{n},1\n" for n in range(ROWS)))
+    runs = "SELECT count(*) FROM system.runs"
+    before = node.sql(runs)
+    load = pool.submit(node.cli, "load", str(path), "--key", "id", timeout=600)
+    wait_until("the load runs", lambda: node.sql(runs) != before, 120)
+    return load
+
+
+def test_a_load_outlasts_a_stall_a_drain_and_sigterm(tmp_path: Path) -> None:
+    cluster = Cluster(tmp_path, 2, ["ingest.batch_rows=100", "node.shutdown_timeout=10m"])
+    with ThreadPoolExecutor() as pool, closing(cluster):
+        other, node = cluster.start().nodes
+        node.token = token = other.tenant("acme")
+
+        load = start_load(pool, node, "stalled")
+        node.process.send_signal(signal.SIGSTOP)
+        (next_file := other.dir / "stalled.csv").write_text("id,n\n-1,1\n")
+        # It takes over the table as soon as the first load counts as abandoned.
+        waiting = pool.submit(other.cli, "load", str(next_file), token=token, timeout=600)
+        wait_until("the node is dead", lambda: cluster.status()[1]["state"] == "dead")
+        time.sleep(4)
+        assert not load.done() and not waiting.done()
+        node.process.send_signal(signal.SIGCONT)
+        load.result(), waiting.result()
+        assert other.sql("SELECT count(*) FROM stalled", token) == [(ROWS + 1,)]
+
+        load = start_load(pool, node, "drained")
+        told = other.cli("cluster", "drain", "2", as_json=False, timeout=600)
+        assert "for 1 load on node 2" in told.stderr and "can be stopped" in told.stdout
+        assert other.sql("SELECT count(*) FROM drained", token) == [(ROWS,)]
+        load.result()
+        other.cli("cluster", "resume", "2")
+
+        load = start_load(pool, node, "stopped")
+        node.stop(600)
+        load.result()
+        assert other.sql("SELECT count(*) FROM stopped", token) == [(ROWS,)]
+        assert node.process.returncode == 0 and '"load": 1' in node.logged()
+
+
+def test_the_limit_rolls_back_a_transaction_and_a_reader_does_not_reach_it(tmp_path: Path) -> None:
+    with Node(tmp_path, ["node.shutdown_timeout=1h"]) as node:
+        node.token = node.tenant("acme")
+        with closing(psycopg.connect(**node.postgres())) as reader:
+            reader.execute("CREATE TABLE t (n int)")
+            reader.commit()
+            reader.execute("SELECT * FROM t")
+            node.stop(30)
+        node.settings.append("node.shutdown_timeout=8s")
+        node.start()
+        with closing(psycopg.connect(**node.postgres())) as writer:
+            writer.execute("INSERT INTO t VALUES (1)")
+            assert node.stop(60) >= 8 and node.process.returncode == 0
+            with pytest.raises(psycopg.OperationalError):
+                writer.commit()
+        node.start()
+        assert node.sql("SELECT * FROM t") == []
+
+
+class Traffic:
+    """Each call uses a new connection. Call n of a writer stores n in a table of its name."""
+
+    def __init__(self, front: Node) -> None:
+        self.front, self.stop = front, threading.Event()
+        self.writers = [self.inserted, self.committed, self.driven, self.sent, self.loaded]
+        self.clients = [*self.writers, self.pushed, self.query, self.administer]
+        self.calls = {client.__name__: 0 for client in self.clients}
+        self.failures: list[str] = []
+        with psycopg.connect(**front.postgres(), autocommit=True) as connection:
+            for table in ("inserted", "committed", "driven"):
+                connection.execute(f"CREATE TABLE {table} (id bigint)")
+        config = json.dumps({"stream": "events"})
+        front.cli("connector", "create", "--name", "hook", "--kind", "push", "--config", config)
+        front.cli("run", "start", "hook", "--mode", "streaming")
+
+    def repeat(self, client: Callable[[int], None]) -> None:
+        for n in itertools.count(1):
+            if self.stop.wait(0.2):
+                return
+            try:
+                client(n)
+            except Exception as error:
+                self.failures.append(f"{time.strftime('%X')} {client.__name__}: {error!s:.400}")
+            self.calls[client.__name__] = n
+
+    def await_calls(self) -> None:
+        before = dict(self.calls)
+        wait_until(
+            "every client calls", lambda: all(self.calls[c] > before[c] for c in before), 180
+        )
+
+    def inserted(self, n: int) -> None:
+        with psycopg.connect(**self.front.postgres(), autocommit=True) as connection:
+            connection.execute("INSERT INTO inserted VALUES (%s)", [n])
+
+    def committed(self, n: int) -> None:
+        with psycopg.connect(**self.front.postgres()) as connection:
+            connection.execute("INSERT INTO committed VALUES (0)")
+            time.sleep(3)
+            connection.execute("UPDATE committed SET id = %s WHERE id = 0", [n])
+
+    def driven(self, n: int) -> None:
+        with self.front.connect() as connection, connection.cursor() as cursor:
+            cursor.execute(f"INSERT INTO driven VALUES ({n})")
+            time.sleep(3)
+            connection.commit()
+
+    def sent(self, n: int) -> None:
+        with self.front.connect() as connection, connection.cursor() as cursor:
+            cursor.adbc_ingest("sent", pa.table({"id": [n]}), "create_append")
+            connection.commit()
+
+    def loaded(self, n: int) -> None:
+        (path := self.front.dir / f"{n}.csv").write_text(f"id,note\n{n},x\n")
+        self.front.cli("load", str(path), "--name", "loaded", "--key", "id")
+
+    def pushed(self, n: int) -> None:
+        url = f"http://{self.front.addresses()['admin']}/push/acme/hook"
+        headers = {"Authorization": f"Bearer {self.front.token}"}
+        request = urllib.request.Request(url, json.dumps({"id": n}).encode(), headers)
+        urllib.request.urlopen(request, timeout=120).close()
+
+    def query(self, _: int) -> None:
+        with self.front.connect() as connection, connection.cursor() as cursor:
+            cursor.execute("SELECT count(*), count(DISTINCT id) FROM inserted")
+            rows, distinct = cursor.fetchone()
+            assert rows == distinct
+
+    def administer(self, _: int) -> None:
+        self.front.cli("token", "revoke", self.front.json("token", "create")["id"])
+
+
+@pytest.mark.parametrize("drains", [True, False], ids=["drained", "only_sigterm"])
+def test_a_rolling_restart_fails_no_call(tmp_path: Path, drains: bool) -> None:
+    settings = ["node.shutdown_delay=3s", "node.shutdown_timeout=2m"]
+    with BalancedCluster(tmp_path, settings) as cluster, ThreadPoolExecutor(8) as pool:
+        front = cluster.front
+        front.token = front.tenant("acme")
+        traffic = Traffic(front)
+        running = [pool.submit(traffic.repeat, client) for client in traffic.clients]
+        try:
+            for node in cluster.nodes:
+                traffic.await_calls()
+                if drains:
+                    drain = ["cluster", "drain", str(node.id), "--timeout", "2m"]
+                    front.cli(*drain, token=cluster.admin(), timeout=300)
+                node.stop(180)
+                assert node.process.returncode == 0 and "cancelling" not in node.logged()
+                traffic.await_calls()
+                node.start(wait=False)
+                assert node.is_up(300), node.tail()
+                cluster.ready(3, seconds=120)
+                cluster.balancer.wait_for(3)
+            traffic.await_calls()
+        finally:
+            traffic.stop.set()
+            print(*traffic.failures, sep="\n")
+        for client in running:
+            client.result()
+        assert not traffic.failures, "\n".join(traffic.failures)
+        for table in (writer.__name__ for writer in traffic.writers):
+            expected = [(n + 1,) for n in range(traffic.calls[table])]
+            assert front.sql(f"SELECT id FROM {table} ORDER BY id") == expected, table
+        pushed = "SELECT count(*) FROM bronze.push_events"
+        wait_until("pushes arrive", lambda: front.sql(pushed) == [(traffic.calls["pushed"],)], 60)
