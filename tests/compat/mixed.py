@@ -24,15 +24,12 @@ SNAPSHOT_ENTRIES = 100
 
 
 class Mixed:
-    """Three nodes, of which those in `current` run the current build."""
+    """Three nodes that start with the earlier build, which could not join a newer cluster."""
 
-    def __init__(self, directory: str, earlier: str, current: set[int]) -> None:
+    def __init__(self, directory: str, earlier: pathlib.Path) -> None:
         settings = [f"catalog.snapshot_entries={SNAPSHOT_ENTRIES}"]
         self.cluster = Cluster(directory, settings=settings, faulty=True, binary=earlier)
         self.nodes: list[Node] = self.cluster.nodes
-        for node in self.nodes:
-            if node.id in current:
-                node.binary = str(BINARY)
         self.slugs = (f"t{n}" for n in itertools.count())
         self.tenants: set[str] = set()
 
@@ -112,40 +109,42 @@ class Mixed:
         self.write(self.cluster.any())
         leader.start()
 
-    def upgrade(self) -> None:
-        self.settle()
-        for node in self.nodes:
-            if node.binary != str(BINARY):
-                self.restart(node, str(BINARY))
+    def take_turns(self) -> None:
+        """Node 1 and node 2, which run different builds, each lead once."""
+        while self.settle().id == 3:
+            self.transfer()
+        leaders = set()
+        for _ in range(2):
+            for step in (self.send_snapshots, self.isolate_current_followers, self.transfer):
+                leader = self.settle()
+                leaders.add(leader.id)
+                print(f"node {leader.id} leads: {step.__name__}", flush=True)
+                step()
+        assert leaders >= {1, 2}
+        for _ in range(2):
+            print(f"node {self.settle().id} leads: fail_over", flush=True)
+            self.fail_over()
 
 
-def main(earlier: str) -> None:
-    # Node 1 leads first. Its two transfers go to node 2 and back.
-    for current in ({1}, {2, 3}, {1, 3}):
-        with tempfile.TemporaryDirectory() as directory:
-            mixed = Mixed(directory, earlier, current)
-            try:
-                mixed.cluster.start()
-                for step in (
-                    mixed.send_snapshots,
-                    mixed.isolate_current_followers,
-                    mixed.transfer,
-                    mixed.transfer,
-                    mixed.fail_over,
-                    mixed.fail_over,
-                    mixed.upgrade,
-                    mixed.transfer,
-                ):
-                    leader = mixed.settle()
-                    print(f"current {current}, leader {leader.id}: {step.__name__}", flush=True)
-                    step()
+def main(earlier: pathlib.Path) -> None:
+    with tempfile.TemporaryDirectory() as directory:
+        mixed = Mixed(directory, earlier)
+        try:
+            mixed.cluster.start()
+            for node in (*mixed.nodes[1:], mixed.nodes[0]):
+                print(f"upgrading node {node.id}", flush=True)
                 mixed.settle()
-            except BaseException:
-                print(mixed.cluster.tails())
-                raise
-            finally:
-                mixed.cluster.close()
+                mixed.restart(node, str(BINARY))
+                if node.id != 1:
+                    mixed.take_turns()
+            mixed.transfer()
+            print("passed")
+        except BaseException:
+            print(mixed.cluster.tails())
+            raise
+        finally:
+            mixed.cluster.close()
 
 
 if __name__ == "__main__":
-    main(str(pathlib.Path(sys.argv[1]).absolute()))
+    main(pathlib.Path(sys.argv[1]).absolute())
