@@ -44,6 +44,7 @@ const VERSIONS: &[(&str, u32)] = &[
     ("v019", 20),
     ("v020", 21),
     ("v021", 22),
+    ("v022", 23),
 ];
 
 fn dir(version: &str) -> PathBuf {
