@@ -83,17 +83,21 @@ pub(super) async fn receive(cx: Context, headers: HeaderMap, body: Body) -> Resu
         .filter(|_| header("transfer-encoding").is_empty());
     let length =
         length.ok_or_else(|| Error::invalid("the upload needs a Content-Length header"))?;
+    if let Err(refusal) = admit(&cx, length).await {
+        form.drain().await;
+        return Err(refusal);
+    }
     // A task of its own deletes the stored part if the browser disconnects.
     let receiver = cx.clone();
     let stored = tokio::spawn(async move {
-        let stored = store(&receiver, length, &mut form).await;
+        let stored = Upload::receive(&receiver, length, &mut form).await;
         form.drain().await;
         stored
     });
     proceed(&cx, stored.await.map_err(stopped)??, Step::Previewing, LoadOptions::default()).await
 }
 
-async fn store(cx: &Context, length: u64, form: &mut Multipart) -> Result<Upload> {
+async fn admit(cx: &Context, length: u64) -> Result<()> {
     authorize(cx).await?;
     if length > MAX_UPLOAD_BYTES {
         let limit = fmt::bytes(MAX_UPLOAD_BYTES);
@@ -101,7 +105,7 @@ async fn store(cx: &Context, length: u64, form: &mut Multipart) -> Result<Upload
             "the files exceed {limit}; put them in a folder or bucket and connect that"
         )));
     }
-    Upload::receive(cx, length, form).await
+    Ok(())
 }
 
 /// Previews the load of a corrected dead letter.

@@ -34,7 +34,6 @@ pub(super) enum Step {
     Discarded = 5,
 }
 
-/// Its encoding leaves texts unchanged, so that an erasure can search them.
 #[derive(Clone, prost::Message)]
 pub(super) struct State {
     #[prost(enumeration = "Step", tag = "1")]
@@ -57,6 +56,10 @@ pub(super) struct State {
     /// Tells a retried write from another node's equal change.
     #[prost(fixed64, tag = "8")]
     nonce: u64,
+    /// The other fields' texts in quotes. An erasure searches for whole words, and in the encoding
+    /// the next tag can look like a letter or a digit.
+    #[prost(string, tag = "9")]
+    searchable: String,
 }
 
 impl State {
@@ -115,6 +118,8 @@ impl SavedState {
     /// Stores the state. Returns false if the upload was changed or deleted in the meantime.
     pub async fn save(&mut self) -> Result<bool, Error> {
         (self.state.saved_at, self.state.nonce) = (cluster_us(), rand::random());
+        let State { files, options, report, error, searchable, .. } = &mut self.state;
+        *searchable = format!("{files:?} {options:?} {report:?} {error:?}");
         let (store, bytes) = (&self.store, Bytes::from(self.state.encode_to_vec()));
         let key = |version| Part::State(version).key(&self.folder);
         let own = key(self.next);

@@ -98,7 +98,7 @@ def test_files_that_are_being_received_count_until_the_browser_leaves(node: Serv
             sending.enter_context(closing(own)).request(
                 "POST", "/load", b"--edge\r\n", {**headers, "Content-Length": str(1 << 30)}
             )
-        wait_until("both have their space", lambda: len(stored(node, "reserved-*")) == 2)
+        wait_until("both are admitted and renewed", lambda: len(stored(node, "state-1")) == 2)
         assert "too many uploads" in words(upload(client, DEALS))
         other = browser(node, node.tenant("other", ("operator", "engineer")))
         assert "2 records" in words(upload(other, DEALS))
