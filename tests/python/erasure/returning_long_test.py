@@ -39,7 +39,7 @@ def club(node: Node) -> Club:
 @pytest.mark.parametrize(
     ("source", "change"),
     [
-        (ENTERED, UPDATE),
+        (ENTERED, "UPDATE users SET seen = 1 WHERE id < 3 RETURNING *"),
         (QUERIED, UPDATE),
         (QUERIED, DELETE),
         (QUERIED, "DELETE FROM users u USING staff s WHERE s.id = u.id RETURNING s.email"),
@@ -68,9 +68,10 @@ def test_each_statement_of_an_archive_is_repeated(club: Club, node: Node) -> Non
     assert column(node, "h", "x") == [md5("kai@x.io")]
 
 
-def test_an_archive_of_rows_that_exist_nowhere_else_is_reported(node: Node) -> None:
+@pytest.mark.parametrize("change", [DELETE, UPDATE], ids=["deleted", "no_longer_selected"])
+def test_rows_that_no_query_returns_are_reported(node: Node, change: str) -> None:
     club = Club(node)
-    archive = f"WITH d AS ({DELETE}) INSERT INTO x SELECT md5(email) FROM d"
+    archive = f"WITH d AS ({change}) INSERT INTO x SELECT md5(email) FROM d"
     run(node, ENTERED.format(email=club.email), "CREATE TABLE x (h text)", archive)
     assert node.json("erase", "plan", "--subject", club.email)["untraced_tables"] == ["gold.x"]
     assert exceptions(club.erase())["derived"] == ["gold.x"]

@@ -142,12 +142,11 @@ impl Execution<'_> {
             let version = self.reader.scope.version;
             rows.lineage.add_input(GoldInput::at_version(rows.layout.table, version));
         }
-        // An erasure repeats the table's own queries if it has any. Unless those return each of
-        // these rows, the person's could be taken for an equal row of someone else.
-        let has_all = source.queries.is_empty() || source.supply == Supply::Queried;
+        // A query that returns the person's row instead of an equal one that was stored would make
+        // an erasure remove the latter. Only the table's own queries always return both.
         match clause {
-            _ if has_all && !may_be_gone => {}
             Some(clause) => sql = format!("{sql} WHERE ({})", clause.condition),
+            None if source.supply == Supply::Queried && !source.queries.is_empty() => {}
             None => return Ok((result.with_rows(rows), String::new())),
         }
         let names = result.column_names();
