@@ -131,18 +131,18 @@ def test_a_replacement_that_omits_a_masked_column_has_its_new_ones_masked(office
 def test_rules_follow_a_table_to_another_schema(office: Office) -> None:
     office.copy("moved")
     office.owner.sql(
-        f"INSERT INTO moved VALUES (2, '{MAIL}')",
         "ALTER TABLE moved ALTER mail SET MASK",
         "ALTER TABLE moved ENABLE ROW LEVEL SECURITY",
-        "CREATE POLICY own ON moved USING (id = 2)",
         "CREATE SCHEMA aside",
         "GRANT USAGE ON SCHEMA aside TO PUBLIC",
-        "ALTER TABLE moved SET SCHEMA aside",
     )
-    assert office.reads("aside.moved") == [(2, None)]
+    move = "ALTER TABLE moved SET SCHEMA aside"
+    assert "while it has row security" in office.owner.error(move)
+    office.owner.sql("ALTER TABLE moved DISABLE ROW LEVEL SECURITY", move)
+    assert office.reads("aside.moved") == [(1, None)]
     office.owner.sql("ALTER TABLE aside.moved ALTER mail DROP MASK")
     office.owner.sql("ALTER TABLE aside.moved SET SCHEMA gold")
-    assert office.reads("moved") == [(2, MAIL)]
+    assert office.reads("moved") == [(1, MAIL)]
 
 
 def test_a_mask_outlasts_its_rows_and_its_table(office: Office) -> None:

@@ -9,6 +9,7 @@ use lakewright_proto::Error;
 use super::execute::Execution;
 use super::{is_same_table, Draft, Entry};
 use crate::relations::scope::Scope;
+use crate::relations::tables::origins::Supply;
 use crate::relations::tables::rows::Rows;
 use crate::relations::views::{SavedView, Views};
 use crate::statements::views::records::Footprint;
@@ -106,15 +107,17 @@ impl Draft {
         exists.then(|| (before, ColumnName::new(before.address(key), column)))
     }
 
-    /// Returns the new columns of a declared table that replaces another, if it omits a masked one.
-    /// Its rows come from a client, who may have renamed that column.
+    /// Returns the new columns of a table that replaces another and omits a masked one, unless
+    /// its queries show where they come from. A client may have renamed that column.
     fn possibly_renamed(&self, key: &String, rules: &AccessRules) -> Vec<ColumnName> {
         let Some((Some(before), Some(after))) = self.edits.get(key) else { return Vec::new() };
-        let is_declared = after.table.as_ref().is_some_and(|table| table.query.is_none());
+        let is_entered = after.rows().is_some_and(|rows| {
+            rows.lineage.reads.is_empty() || rows.lineage.supply == Supply::Mixed
+        });
         let is_omitted = |mask: &&ColumnName| {
             before.position(&mask.column).is_some() && after.position(&mask.column).is_none()
         };
-        if !is_declared
+        if !is_entered
             || self.committed_key(key) == Some(key)
             || !rules.masks_on(before.address(key)).iter().any(is_omitted)
         {
