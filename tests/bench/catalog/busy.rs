@@ -26,8 +26,9 @@ const ROWS: u64 = 1 << 24;
 /// The small files of a table that are compacted together.
 const COMPACTED: usize = 8;
 const SAMPLES: u64 = 32;
-/// The duration from which the last quarter lies beyond every retention period.
-const LEVEL_AFTER_S: u64 = 32 * 3_600;
+/// The duration from which the sweep, which begins after a day, has filled the archive's cache
+/// before the last quarter.
+const LEVEL_AFTER_S: u64 = 36 * 3_600;
 
 struct BusyTable {
     id: TableId,

@@ -187,7 +187,7 @@ async fn main() -> Fallible<()> {
     match argument(1, "1000000").as_str() {
         "restart" => restart(&argument(2, "")),
         "busy" => {
-            let (tables, minutes) = (argument(2, "2000").parse()?, argument(3, "1920").parse()?);
+            let (tables, minutes) = (argument(2, "2000").parse()?, argument(3, "2160").parse()?);
             Box::pin(busy::run(tables, minutes, argument(4, "1").parse()?)).await
         }
         runs => {
