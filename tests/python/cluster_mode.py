@@ -28,9 +28,10 @@ from flightwire import Raw
 from lake import Node
 from stores import Seaweed
 
-# The sample has one file of each group. They are quick, and assert no timings.
+# The sample has one file of each group. Add only files that are quick and assert no timings.
 SAMPLE = [
-    ["flight_sql"],
+    ["admin"],
+    [f"postgres_wire/wire_{part}" for part in ("protocol", "sessions", "settings", "types")],
 ]
 SKIPPED = "needs a single node: "
 
