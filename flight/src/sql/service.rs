@@ -55,14 +55,17 @@ impl FlightSqlService for FlightSql {
                 "the token is not a valid header value",
             ))
         })?;
-        let answer = HandshakeResponse { protocol_version: 0, payload: token.into() };
+        // ADBC's driver reads only once. A message would leave the call open, and its later end would
+        // put this header back in place of the one that names the client's session.
+        let answer = (!parameters::has_agent(request.metadata(), "ADBC Flight SQL Driver"))
+            .then(|| HandshakeResponse { protocol_version: 0, payload: token.into() });
         // Some clients hang until their deadline if the response ends before their request does.
         let mut requests = request.into_inner();
         let listen = async move { while matches!(requests.message().await, Ok(Some(_))) {} };
         let end = stream::once(tokio::time::timeout(HANDSHAKE_TIMEOUT, listen))
             .filter_map(|_| async { None });
         let mut response: Response<Pin<Box<dyn Stream<Item = _> + Send>>> =
-            Response::new(Box::pin(stream::iter([Ok(answer)]).chain(end)));
+            Response::new(Box::pin(stream::iter(answer.map(Ok)).chain(end)));
         response.metadata_mut().insert("authorization", header);
         Ok(response)
     }

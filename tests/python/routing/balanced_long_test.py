@@ -49,6 +49,14 @@ def test_options_stay_with_their_client(front: Node, cookies: bool) -> None:
         assert [(value(first, DAY), value(second, DAY)) for _ in range(4)] == [(1, 31)] * 4
 
 
+def test_a_password_login_keeps_its_session(front: Node) -> None:
+    address = "grpc://" + front.addresses()["flight"]
+    login = {"username": "user@acme.example", "password": front.token}
+    with flight.connect(address, db_kwargs=login, autocommit=True) as connection:
+        update(connection, TOKYO)
+        assert [value(connection, DAY) for _ in range(3)] == [1] * 3
+
+
 def test_the_command_line_keeps_its_session(front: Node) -> None:
     script = f"CREATE TEMP TABLE days (day int); BEGIN; INSERT INTO days {DAY}; COMMIT; TABLE days"
     for sql in DAY, script:
