@@ -195,7 +195,7 @@ def test_a_statement_follows_the_autocommit_mode(node: Node, tenant: Tenant) -> 
     assert tenant.sql("TABLE switched ORDER BY 1") == [(1,), (3,), (4,)]
 
 
-def test_a_rollback_reports_an_ingestion_after_a_reconnect(tmp_path: Path) -> None:
+def test_a_rollback_undoes_an_ingestion_after_a_reconnect(tmp_path: Path) -> None:
     with Node(tmp_path) as node:
         tenant = Tenant(node)
         tenant.sql("CREATE TABLE loose (id bigint)")
@@ -204,8 +204,8 @@ def test_a_rollback_reports_an_ingestion_after_a_reconnect(tmp_path: Path) -> No
             node.kill()
             node.start()
             append(connection, "loose", 1)
-            with pytest.raises(flight.Error, match="cannot undo a bulk ingestion"):
-                connection.rollback()
+            connection.rollback()
+            assert rows(connection, "TABLE loose") == []
 
 
 def test_a_script_can_start_with_an_access_statement(node: Node) -> None:
