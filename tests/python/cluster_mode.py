@@ -30,7 +30,6 @@ from stores import Seaweed
 
 # The sample has one file of each group. Add only files that are quick and assert no timings.
 SAMPLE = [
-    ["admin"],
     [f"postgres_wire/wire_{part}" for part in ("protocol", "sessions", "settings", "types")],
 ]
 SKIPPED = "needs a single node: "
