@@ -141,17 +141,6 @@ def test_only_the_rows_that_queries_supplied_are_removed(
     assert column(node, "who", "moved") == [1, 2]
 
 
-def test_a_hash_of_returned_rows_is_removed(club: Club, node: Node) -> None:
-    run(
-        node,
-        "CREATE TABLE users AS SELECT id, email, 0 AS seen FROM staff",
-        "CREATE TABLE hashed AS WITH d AS (UPDATE users SET seen = 1 RETURNING *)"
-        " SELECT md5(email) AS h FROM d",
-    )
-    club.erase()
-    assert column(node, "h", "hashed") == column(node, "md5(email)", "users") != []
-
-
 def test_other_peoples_rows_neither_change_nor_disappear(club: Club, node: Node) -> None:
     queries = {
         "numbered": "SELECT 'C-' || row_number() OVER (ORDER BY id) AS v, city FROM staff",

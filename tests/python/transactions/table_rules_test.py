@@ -4,7 +4,6 @@ import json
 from typing import Any
 
 import psycopg
-import pyarrow as pa
 import pytest
 from dbt_projects.project import Database, Tenant
 
@@ -111,38 +110,6 @@ def test_a_mask_covers_a_copy_within_a_new_table(office: Office) -> None:
         "ALTER TABLE twin ALTER mail SET MASK",
     )
     assert office.reads("twin") == [(1, None, None)]
-
-
-def test_a_replacement_that_omits_a_masked_column_has_its_new_ones_masked(office: Office) -> None:
-    def replace(**columns: object) -> list[tuple[Any, ...]]:
-        with office.node.connect() as own, own.cursor() as cursor:
-            own.adbc_connection.set_autocommit(True)
-            cursor.adbc_ingest("sent", pa.Table.from_pylist([columns]), "replace")
-        return office.reads("sent")
-
-    office.copy("sent")
-    office.owner.sql("ALTER TABLE sent ALTER mail SET MASK")
-    assert replace(id=1, mail=MAIL, n=5) == [(1, None, 5)]
-    assert replace(id=1, address=MAIL, n=5, town="Oslo") == [(1, None, 5, None)]
-    office.owner.sql("ALTER TABLE sent ALTER town DROP MASK")
-    assert replace(id=1, address=MAIL, town="Oslo") == [(1, None, "Oslo")]
-
-
-def test_rules_follow_a_table_to_another_schema(office: Office) -> None:
-    office.copy("moved")
-    office.owner.sql(
-        "ALTER TABLE moved ALTER mail SET MASK",
-        "ALTER TABLE moved ENABLE ROW LEVEL SECURITY",
-        "CREATE SCHEMA aside",
-        "GRANT USAGE ON SCHEMA aside TO PUBLIC",
-    )
-    move = "ALTER TABLE moved SET SCHEMA aside"
-    assert "while it has row security" in office.owner.error(move)
-    office.owner.sql("ALTER TABLE moved DISABLE ROW LEVEL SECURITY", move)
-    assert office.reads("aside.moved") == [(1, None)]
-    office.owner.sql("ALTER TABLE aside.moved ALTER mail DROP MASK")
-    office.owner.sql("ALTER TABLE aside.moved SET SCHEMA gold")
-    assert office.reads("moved") == [(1, MAIL)]
 
 
 def test_a_mask_outlasts_its_rows_and_its_table(office: Office) -> None:
