@@ -29,6 +29,7 @@ use lakewright_proto::{CommitSeq, NodeId, RecordOperation, ShardId, TableId, Ten
 use lakewright_raft::Proposed;
 use lakewright_server::cluster::membership::incarnation::Incarnation;
 use lakewright_server::cluster::peers::{connect, Peers, PROOF};
+use lakewright_server::cluster::proposals::Forwarder;
 use lakewright_server::secrets::ClusterKey;
 use lakewright_storage::parquet::Pages;
 use lakewright_storage::silver::{MergeBatch, PackedPayload};
@@ -173,9 +174,10 @@ async fn commits(
     // Use the unknown incarnation, as a joining node does.
     let incarnation = Incarnation::open(std::path::Path::new(""))?;
     let peers = Arc::new(Peers::new(&key.proof(), incarnation, BTreeMap::new(), None)?);
+    let forwarder = Forwarder::new(peers);
     let started = Instant::now();
     let callers = (0..at_once).map(|caller| {
-        let (peers, address) = (Arc::clone(&peers), address.to_owned());
+        let (forwarder, address) = (Arc::clone(&forwarder), address.to_owned());
         tokio::spawn(async move {
             let mut took = Vec::new();
             while started.elapsed() < within {
@@ -183,7 +185,7 @@ async fn commits(
                 let command = Command::UpdateTenant { tenant, name, plan: None, status: None };
                 let command = encode_command(&Envelope::new("bench", command))?;
                 let sent_at = Instant::now();
-                let answer = peers.propose(&address, command).await;
+                let answer = forwarder.propose(&address, command).await;
                 took.push(sent_at.elapsed().as_secs_f64() * 1e3);
                 let Proposed::Done { reply, .. } = answer else {
                     return Err("the leader rejected a command".into());

@@ -7,8 +7,8 @@ use lakewright_proto::{async_impl, Error, ErrorCode};
 use lakewright_raft::{Member, MetaLog, Outcome, Proposed, RaftMetaLog};
 use tokio::time::Instant;
 
-use super::forward::Forwarder;
 use super::peers::SharedPeers;
+use super::proposals::Forwarder;
 use super::rounds::Rounds;
 
 /// Timeout for finding a leader. An election takes up to three seconds, or six after a split vote.

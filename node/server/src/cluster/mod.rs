@@ -1,7 +1,7 @@
 //! Clustering: peer connections, leader routing, membership and leader duties.
 //!
 //! - [`peers`] and [`server`] make and serve calls authenticated by the cluster key.
-//! - [`log`] routes commands to the leader, and concurrent reads share its [`rounds`].
+//! - [`log`] routes commands to the leader. Followers share [`proposals`], and reads [`rounds`].
 //! - [`barrier`] makes reads linearizable, and [`fresh`] applies it to the admin API.
 //! - [`heartbeat`] reports liveness and load, and [`peer_status`] caches peer status.
 //! - [`health`] decides whether this node is ready and whether it may serve.
@@ -18,7 +18,6 @@ pub mod barrier;
 pub mod catalog_state;
 pub mod clock;
 pub(crate) mod folders;
-mod forward;
 pub mod forwarding;
 pub mod fresh;
 pub mod health;
@@ -29,6 +28,7 @@ pub mod log;
 pub mod membership;
 pub mod peer_status;
 pub mod peers;
+pub mod proposals;
 pub mod query_workers;
 pub mod quorum;
 pub mod rounds;

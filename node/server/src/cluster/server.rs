@@ -188,7 +188,7 @@ impl Peer for PeerService {
         request: Request<pb::ProposeRequest>,
     ) -> Result<Response<pb::ProposeAnswer>, Status> {
         self.check(&request)?;
-        Ok(Response::new(super::forward::serve(&self.log, request.into_inner()).await))
+        Ok(Response::new(super::proposals::serve(&self.log, request.into_inner()).await))
     }
 
     async fn read_index(

@@ -36,7 +36,7 @@ struct Waiting {
 }
 
 /// The commands that this node forwards.
-pub(super) struct Forwarder {
+pub struct Forwarder {
     peers: SharedPeers,
     waiting: Mutex<VecDeque<Waiting>>,
     calls: Semaphore,
@@ -46,13 +46,13 @@ pub(super) struct Forwarder {
 
 impl Forwarder {
     /// Creates a forwarder that makes its calls on the current runtime.
-    pub(super) fn new(peers: SharedPeers) -> Arc<Self> {
+    pub fn new(peers: SharedPeers) -> Arc<Self> {
         let (calls, runtime) = (Semaphore::new(MAX_CALLS), Handle::current());
         Arc::new(Self { peers, waiting: Mutex::default(), calls, runtime })
     }
 
     /// Proposes a command to the node at `address`.
-    pub(super) async fn propose(self: &Arc<Self>, address: &str, command: Vec<u8>) -> Proposed {
+    pub async fn propose(self: &Arc<Self>, address: &str, command: Vec<u8>) -> Proposed {
         let (reply, outcome) = oneshot::channel();
         let own = Waiting { address: address.to_owned(), command: command.into(), reply };
         self.waiting.lock().push_back(own);
