@@ -18,7 +18,7 @@ use serde::{Deserialize, Serialize};
 
 use super::input::Input;
 use super::{read, unsupported, write, Plan, SqlCodec};
-use crate::upstream::physical::barrier::{self, Barrier, Blocks};
+use crate::relations::barrier::{self, Barrier, Blocks};
 
 /// DataFusion's operators that share no state with other operators.
 const SUPPORTED: [&str; 22] = [

@@ -1,5 +1,6 @@
 //! PostgreSQL semantics for FROM items and WITH queries, applied to logical plans.
 
+pub(crate) mod barrier;
 pub(crate) mod deferred;
 pub(crate) mod dependencies;
 pub(crate) mod effects;

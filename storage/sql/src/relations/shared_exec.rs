@@ -25,9 +25,9 @@ use futures::{stream, FutureExt as _, StreamExt as _, TryStreamExt as _};
 use lakewright_proto::async_impl;
 use parking_lot::Mutex;
 
+use super::barrier::{self, Blocks};
 use super::effects::Effects;
 use super::shared::Shared;
-use crate::upstream::physical::barrier::{self, Blocks};
 
 type Plan = Arc<dyn ExecutionPlan>;
 /// The file of a finished execution, or `None` if it returned no rows.

@@ -9,8 +9,8 @@ pub(crate) mod physical;
 
 use datafusion::common::config::ConfigOptions;
 
+pub use crate::relations::barrier::Barrier;
 pub use optional::disable_optional;
-pub use physical::barrier::Barrier;
 
 /// Switches off the faulty optimisations that have a setting.
 pub(crate) fn disable_faulty(options: &mut ConfigOptions) {

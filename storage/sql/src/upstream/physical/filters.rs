@@ -17,7 +17,7 @@ use datafusion::physical_plan::aggregates::AggregateExec;
 use datafusion::physical_plan::joins::HashJoinExec;
 use datafusion::physical_plan::with_new_children_if_necessary;
 
-use super::barrier::{self, Barrier, Blocks, Plan};
+use crate::relations::barrier::{self, Barrier, Blocks, Plan};
 
 /// Pushes down the query's own conditions.
 pub(super) fn push_static(

@@ -16,7 +16,7 @@ use datafusion::physical_optimizer::output_requirements::OutputRequirementExec;
 use datafusion::physical_optimizer::PhysicalOptimizerRule;
 use datafusion::physical_plan::sorts::sort::SortExec;
 
-use super::barrier::Plan;
+use crate::relations::barrier::Plan;
 use crate::walk::Rewrite as _;
 
 /// Guards the rule that discards the requirement.

@@ -19,7 +19,7 @@ use datafusion::physical_plan::filter::{FilterExec, FilterExecBuilder};
 use datafusion::physical_plan::joins::HashJoinExec;
 use datafusion::physical_plan::ExecutionPlan as _;
 
-use super::barrier::{self, Barrier, Blocks, Plan};
+use crate::relations::barrier::{self, Barrier, Blocks, Plan};
 use crate::walk::Rewrite as _;
 
 /// Guards the first rule that relies on orders. Filters and joins are in their final places by then.

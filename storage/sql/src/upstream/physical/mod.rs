@@ -1,6 +1,5 @@
 //! Guards for DataFusion's physical optimizer rules.
 
-pub(crate) mod barrier;
 mod filters;
 mod final_order;
 mod inferences;
@@ -15,7 +14,7 @@ use datafusion::error::Result as DfResult;
 use datafusion::physical_optimizer::optimizer::PhysicalOptimizer;
 use datafusion::physical_optimizer::PhysicalOptimizerRule;
 
-use barrier::Plan;
+use crate::relations::barrier::Plan;
 
 type Rule = Arc<dyn PhysicalOptimizerRule + Send + Sync>;
 /// Runs a rule in place of the optimizer.

@@ -21,7 +21,7 @@ use datafusion::physical_plan::sorts::sort::SortExec;
 use datafusion::physical_plan::windows::{BoundedWindowAggExec, WindowAggExec};
 use datafusion::physical_plan::with_new_children_if_necessary;
 
-use super::barrier::{self, Blocks, Plan};
+use crate::relations::barrier::{self, Blocks, Plan};
 
 /// Inserts barriers before any other rule runs.
 #[derive(Debug)]

@@ -13,7 +13,7 @@ use datafusion::physical_optimizer::PhysicalOptimizerRule;
 use datafusion::physical_plan::aggregates::AggregateExec;
 use datafusion::physical_plan::projection::ProjectionExec;
 
-use super::barrier::Plan;
+use crate::relations::barrier::Plan;
 use crate::upstream::optional;
 
 /// #22942: a Parquet scan with a filter and a limit discards its row selection, and so returns

@@ -12,7 +12,7 @@ use datafusion::physical_plan::{
 };
 use serde::{Deserialize, Serialize};
 
-pub(super) type Plan = Arc<dyn ExecutionPlan>;
+pub(crate) type Plan = Arc<dyn ExecutionPlan>;
 
 /// What a barrier blocks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -27,7 +27,7 @@ pub(crate) enum Blocks {
 /// Passes its rows on unchanged, and guards them against DataFusion's rules.
 #[derive(Debug)]
 pub struct Barrier {
-    pub(super) input: Plan,
+    pub(crate) input: Plan,
     pub(crate) blocks: Blocks,
     properties: Arc<PlanProperties>,
 }
