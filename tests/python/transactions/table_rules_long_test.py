@@ -56,6 +56,14 @@ def test_rules_follow_a_table_to_another_schema(office: Office) -> None:
     assert office.reads("moved") == [(1, MAIL)]
 
 
+def test_a_moved_table_gains_no_default_privileges(office: Office) -> None:
+    office.owner.sql("CREATE SCHEMA private", "CREATE TABLE private.wages (amount int)")
+    office.owner.sql("ALTER TABLE private.wages SET SCHEMA gold")
+    assert "permission denied" in office.viewer.error("SELECT * FROM gold.wages")
+    office.owner.sql("GRANT SELECT ON gold.wages TO PUBLIC")
+    assert office.reads("gold.wages") == []
+
+
 def test_tables_move_out_of_the_pack_after_the_upgrade(tmp_path: Path) -> None:
     node = Server(tmp_path)
     node.env = {"LAKEWRIGHT_CATALOG_LEVEL": "21"}

@@ -168,6 +168,16 @@ impl AccessRules {
                 _ => {}
             }
             let Some((from_schema, from)) = change.former() else { continue };
+            if from_schema != schema {
+                // It keeps the default privileges of its former schema, and gains no others.
+                let former = Securable::Table(from_schema.to_owned(), from.to_owned());
+                let defaults =
+                    [from_schema, schema].map(|own| Securable::NewTables(own.to_owned()));
+                for default in before.grants.iter().filter(|grant| defaults.contains(&grant.on)) {
+                    let held = before.grant(&default.to, &former).map(|own| own.privileges.clone());
+                    *self.entry(&default.to, &on) = held.unwrap_or_default();
+                }
+            }
             for grant in before.grants_on(from_schema, from) {
                 *self.entry(&grant.to, &on) = grant.privileges;
             }
