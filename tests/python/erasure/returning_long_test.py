@@ -68,13 +68,20 @@ def test_each_statement_of_an_archive_is_repeated(club: Club, node: Node) -> Non
     assert column(node, "h", "x") == [md5("kai@x.io")]
 
 
-@pytest.mark.parametrize("change", [DELETE, UPDATE], ids=["deleted", "no_longer_selected"])
-def test_rows_that_no_query_returns_are_reported(node: Node, change: str) -> None:
+@pytest.mark.parametrize(
+    ("change", "reported"),
+    # An update reads its own table, which may therefore keep computed values too.
+    [(DELETE, ["gold.x"]), (UPDATE, ["gold.users", "gold.x"])],
+    ids=["deleted", "no_longer_selected"],
+)
+def test_rows_that_no_query_returns_are_reported(
+    node: Node, change: str, reported: list[str]
+) -> None:
     club = Club(node)
     archive = f"WITH d AS ({change}) INSERT INTO x SELECT md5(email) FROM d"
     run(node, ENTERED.format(email=club.email), "CREATE TABLE x (h text)", archive)
-    assert node.json("erase", "plan", "--subject", club.email)["untraced_tables"] == ["gold.x"]
-    assert exceptions(club.erase())["derived"] == ["gold.x"]
+    assert node.json("erase", "plan", "--subject", club.email)["untraced_tables"] == reported
+    assert exceptions(club.erase())["derived"] == reported
     assert md5("kai@x.io") in column(node, "h", "x")
 
 
