@@ -123,6 +123,14 @@ impl Peer {
         let answer = answer.map_err(|_| failed(format!("no answer within {within:?}")))??;
         codec::decode_answer(&answer).map_err(|e| failed(e.to_string()))
     }
+
+    /// Logs an election timeout once for each term.
+    fn note_campaign(&self, rpc: &VoteRequest<TypeConfig>) {
+        if self.signals.campaign(rpc.vote.leader_id.term) && rpc.leadership_transfer_from.is_none()
+        {
+            tracing::info!("no leader made contact; starting an election");
+        }
+    }
 }
 
 impl RaftNetworkFactory<TypeConfig> for Network {
@@ -156,10 +164,7 @@ impl RaftNetworkV2<TypeConfig> for Peer {
         rpc: VoteRequest<TypeConfig>,
         _: RPCOption,
     ) -> Result<VoteResponse<TypeConfig>, RPCError<TypeConfig>> {
-        if self.signals.campaign(rpc.vote.leader_id.term) && rpc.leadership_transfer_from.is_none()
-        {
-            tracing::info!("no leader made contact; starting an election");
-        }
+        self.note_campaign(&rpc);
         Ok(self.call(Call::Vote, codec::encode(&rpc), CALL_WITHIN).await?)
     }
 
@@ -170,7 +175,8 @@ impl RaftNetworkV2<TypeConfig> for Peer {
     ) -> Result<VoteResponse<TypeConfig>, RPCError<TypeConfig>> {
         match self.call(Call::PreVote, codec::encode(&rpc), CALL_WITHIN).await {
             Err(TransportError::Unsupported { .. }) => Ok(older::presume_pre_vote(&rpc).await),
-            answer => Ok(answer?),
+            // Without a majority no vote follows, and the log would not show the timeout.
+            answer => Ok(answer.inspect_err(|_| self.note_campaign(&rpc))?),
         }
     }
 
