@@ -102,7 +102,15 @@ pub(crate) fn watch(services: &Arc<Services>, record: &Record) -> Option<AbortOn
             pause = if matches!(compared, Ok(false)) { COMPARE_EMPTY_EVERY } else { COMPARE_EVERY };
         }
     };
-    Some(AbortOnDropHandle::new(services.work.spawn(compare)))
+    // A stopping node waits for its background tasks.
+    let stop = services.stop_fetching.clone();
+    let watched = async move {
+        tokio::select! {
+            () = compare => {}
+            () = stop.cancelled() => {}
+        }
+    };
+    Some(AbortOnDropHandle::new(services.work.spawn(watched)))
 }
 
 fn retry(e: Error) -> SourceError {
