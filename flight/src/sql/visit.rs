@@ -1,4 +1,4 @@
-//! Finds the session of a call, and tells the client what became of it.
+//! Finds the session of a call, and adds its cookies to the response.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::Arc;

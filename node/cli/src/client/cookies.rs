@@ -11,7 +11,7 @@ use tonic::codegen::http::{Request, Response};
 use tonic::codegen::Service;
 use tonic::transport::{Channel, Error};
 
-/// Tells the server that this client keeps cookies, so that even its first call has a session.
+/// Declares that this client keeps cookies, so that even its first call has a session.
 const FIRST: (&str, &str) = ("lakewright_session", "new");
 
 type Jar = BTreeMap<String, String>;

@@ -53,7 +53,7 @@ pub(super) struct State {
     /// In microseconds since 1970, by the cluster's clock.
     #[prost(int64, tag = "7")]
     saved_at: i64,
-    /// Tells a retried write from another node's equal change.
+    /// Distinguishes a retried write from another node's equal change.
     #[prost(fixed64, tag = "8")]
     nonce: u64,
     /// The other fields' texts in quotes. An erasure searches for whole words, and in the encoding

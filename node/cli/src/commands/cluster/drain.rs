@@ -63,7 +63,7 @@ pub(super) async fn wait(ctx: &Context, node: u64, timeout: Option<Duration>) ->
 /// Returns the member's last state. `limit` applies only to the work of its clients.
 async fn poll(ctx: &Context, node: u64, limit: Duration) -> Result<Member, Error> {
     let (began, mut reported, mut needed_since) = (Instant::now(), None, None);
-    let mut told: Option<(String, Instant)> = None;
+    let mut last_report: Option<(String, Instant)> = None;
     loop {
         let found = super::cluster(ctx).await?;
         let Some(member) = found.members.into_iter().find(|m| m.id == node) else {
@@ -92,12 +92,14 @@ async fn poll(ctx: &Context, node: u64, limit: Duration) -> Result<Member, Error
             needed_since = None;
         }
         let is_news = |work: &String| {
-            told.as_ref().is_none_or(|(last, at)| last != work && at.elapsed() >= REPORT_INTERVAL)
+            last_report
+                .as_ref()
+                .is_none_or(|(last, at)| last != work && at.elapsed() >= REPORT_INTERVAL)
         };
         if let Some(work) = work.filter(is_news) {
             let seconds = limit.saturating_sub(began.elapsed()).as_secs();
             ctx.out.remark(&format!("waiting up to {seconds} s for {work} on node {node}"));
-            told = Some((work, Instant::now()));
+            last_report = Some((work, Instant::now()));
         }
         tokio::time::sleep(POLL_INTERVAL).await;
     }

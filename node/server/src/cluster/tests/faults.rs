@@ -11,7 +11,7 @@ pub enum Fault {
     /// It reaches no other node for this long.
     Partition(u64),
     Drain,
-    /// It stops for this long, and may tell the leader first.
+    /// It stops for this long, and may notify the leader first.
     Restart {
         after: u64,
         is_graceful: bool,
