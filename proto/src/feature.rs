@@ -337,6 +337,12 @@ features! {
         /// The catalog records the highest `ctid` of each table name.
         RowNumbers,
     }
+    24: {
+        /// One command commits the builds of several marts.
+        MartChains,
+        /// The build of a day can keep the files of an earlier day.
+        SharedDays,
+    }
 }
 
 impl Feature {
