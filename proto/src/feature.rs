@@ -342,6 +342,8 @@ features! {
         MartChains,
         /// The build of a day can keep the files of an earlier day.
         SharedDays,
+        /// A tenant's configuration can be locked.
+        ConfigurationLocks,
     }
 }
 

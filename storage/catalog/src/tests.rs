@@ -13,6 +13,7 @@ mod commits;
 mod compat;
 mod compat_samples;
 mod compatibility;
+mod configuration;
 mod control;
 mod damage;
 mod deleted;

@@ -9,9 +9,6 @@ use crate::state::transaction::{ApplyError, Tx};
 use crate::state::view::Read as _;
 use crate::wording::rejections::Rejection;
 
-const MAX_BOOKMARKS: usize = 100;
-const MAX_PINNED: usize = 8;
-
 pub(super) fn set(
     tx: &mut Tx<'_>,
     key: &BookmarkKey,
@@ -29,11 +26,13 @@ pub(super) fn set(
     if others.iter().any(|(_, other)| other.name == new.name) {
         return Rejection::BookmarkExists.refuse(&[]);
     }
-    if others.len() >= MAX_BOOKMARKS {
-        return Rejection::TooManyBookmarks.refuse(&[&MAX_BOOKMARKS]);
+    if others.len() >= Bookmark::MAX_PER_USER {
+        return Rejection::TooManyBookmarks.refuse(&[&Bookmark::MAX_PER_USER]);
     }
-    if new.is_pinned && others.iter().filter(|(_, other)| other.is_pinned).count() >= MAX_PINNED {
-        return Rejection::TooManyPinned.refuse(&[&MAX_PINNED]);
+    if new.is_pinned
+        && others.iter().filter(|(_, other)| other.is_pinned).count() >= Bookmark::MAX_PINNED
+    {
+        return Rejection::TooManyPinned.refuse(&[&Bookmark::MAX_PINNED]);
     }
     tx.put::<Bookmarks>(key, new)?;
     Ok(Reply::Done)

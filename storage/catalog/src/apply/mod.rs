@@ -15,6 +15,7 @@ mod bookmarks;
 mod changes;
 mod clock;
 mod closings;
+mod configuration;
 mod control;
 mod damage;
 mod deleted;
@@ -219,6 +220,8 @@ fn apply_command(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyError
         Command::Clock(c) => clock::apply(tx, c),
         Command::Site(c) => site::apply(tx, c),
         Command::PinViews(c) => views::pin(tx, c),
+        Command::LockConfiguration(tenant, holder) => configuration::lock(tx, *tenant, *holder),
+        Command::UnlockConfiguration(tenant, holder) => configuration::unlock(tx, *tenant, *holder),
         Command::MoveSequence(c) => sequences::apply(tx, c),
         Command::Archive(c) => archive::apply(tx, c),
         Command::Usage(c) => usage::apply(tx, c),

@@ -141,6 +141,8 @@ impl fmt::Display for Command {
             Self::NoteStream((_, id, stream), _) => write!(f, "note stream {id}/{stream}"),
             Self::NoteUnreadable(_, id) => write!(f, "note that connector {id} is unreadable"),
             Self::RecordCrash { process, .. } => write!(f, "record the crash of process {process}"),
+            Self::LockConfiguration(..) => f.write_str("lock the configuration"),
+            Self::UnlockConfiguration(..) => f.write_str("unlock the configuration"),
             Self::MoveSequence(c) => write!(f, "move sequence counter {}", c.counter),
             Self::TakeQuota(a) => write!(f, "take {} calls of quota {}", a.calls, a.name),
             Self::PutNode(n) => write!(f, "register node {} {}", n.id, n.name),
@@ -245,6 +247,8 @@ impl Command {
                 | Self::NoteResolved(..)
                 | Self::TakeQuota(_)
                 | Self::MoveSequence(_)
+                | Self::LockConfiguration(..)
+                | Self::UnlockConfiguration(..)
                 | Self::SwapSecret(_)
                 | Self::CommitGold(_)
                 | Self::CommitLookups(_)

@@ -89,6 +89,9 @@ impl Command {
             Self::PutPack(pack) => Feature::DerivedPacks.when(pack.is_derived),
             Self::ReplacePack(..) => Feature::PackReplacement,
             Self::PinViews(c) => views(c),
+            Self::LockConfiguration(..) | Self::UnlockConfiguration(..) => {
+                Feature::ConfigurationLocks
+            }
             Self::MoveSequence(_) => Feature::Sequences,
             Self::CommitSilver(c) => index_runs(&c.delta.index_added),
             Self::CommitCompaction(c) => index_runs(&c.delta.index_added),

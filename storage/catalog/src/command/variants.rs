@@ -489,4 +489,8 @@ pub enum Command {
     },
     /// Reserves values of a SQL sequence, or sets its position.
     MoveSequence(MoveSequence),
+    /// Takes or renews the lock on a tenant's configuration.
+    LockConfiguration(TenantId, uuid::Uuid),
+    /// Releases that lock, if this is its holder.
+    UnlockConfiguration(TenantId, uuid::Uuid),
 }

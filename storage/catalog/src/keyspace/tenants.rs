@@ -95,6 +95,12 @@ spaces! {
         since: AccessRules, wakes: Nobody, owner: tenant(ErasedAt(15)), times: None,
     }
 
+    /// Held while configuration files are applied.
+    ConfigurationLocks = 0xd9 "configuration_locks": TenantId => ConfigurationLock {
+        since: ConfigurationLocks, wakes: Nobody, owner: tenant(Erased),
+        times: Some(|t, _, v| t.past([&mut v.renewed_at])),
+    }
+
     /// Counts of limited objects per tenant. The nil ID holds installation-wide counts.
     Counts = 0x1b "counts": (TenantId, String) => u64 {
         since: ObjectLimits, wakes: Nobody, owner: tenant(ErasedAt(32)), times: None,

@@ -17,6 +17,13 @@ pub struct Bookmark {
     pub is_pinned: bool,
 }
 
+impl Bookmark {
+    /// The most that one user can have.
+    pub const MAX_PER_USER: usize = 100;
+    /// The most that one user can pin.
+    pub const MAX_PINNED: usize = 8;
+}
+
 /// When and where a bookmark's figures are sent. It stores none of them, because only its owner may
 /// read them.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

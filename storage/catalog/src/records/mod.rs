@@ -5,6 +5,7 @@ mod audit_days;
 mod bookmark;
 mod clock;
 mod cluster;
+mod configuration;
 mod control;
 mod damage;
 mod deleted_table;
@@ -48,6 +49,7 @@ pub use cluster::{
     BACKUP_NEW, BACKUP_OLD, CLOCK_AGREES, CLOCK_DIFFERS, CONDITIONS, KEY_EXPORTED,
     KEY_NOT_EXPORTED, LAKE, LAKE_AVAILABLE, LAKE_UNAVAILABLE, SOURCE_GAP,
 };
+pub use configuration::ConfigurationLock;
 pub use control::{
     Connector, ConnectorStatus, Erasure, Pack, PackFile, Role, ScramKeys, Status, Tenant, Token,
     User,
