@@ -52,7 +52,11 @@ pub mod access {
     pub use crate::planning::access::applied::TableAccess;
     pub use crate::relations::access::{Derivation, Rights};
     pub use crate::statements::access::change::RuleChange;
+    pub use crate::statements::access::declared::Transition;
     pub use crate::statements::access::dependents::{BrokenPolicy, PolicyReview};
+    pub use crate::statements::access::document::{
+        AccessDocument, GrantsDocument, GroupDocument, PolicyDocument, SecurityDocument,
+    };
     pub use crate::statements::access::presets::PresetChoice;
     pub use crate::statements::access::statement::AccessStatement;
 }

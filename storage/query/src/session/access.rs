@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
-use lakewright_catalog::records::{AccessRules, Privilege, Table};
+use lakewright_catalog::records::{AccessRules, Privilege, Table, User};
 use lakewright_proto::{boxed, Error, Layer};
 use lakewright_storage::pack::Pack;
 
@@ -14,7 +14,9 @@ use crate::planning::planned::Planned;
 use crate::relations::access::Rights;
 use crate::session::QuerySession;
 use crate::statements::access::change::{self, RuleChange};
+use crate::statements::access::declared::{self, Transition};
 use crate::statements::access::dependents::{self, BrokenPolicy, PolicyReview};
+use crate::statements::access::document::{self, AccessDocument};
 use crate::statements::access::presets::{self, PresetChoice};
 use crate::statements::access::statement::AccessStatement;
 use crate::statements::access::{attribution, duties, effects, report};
@@ -140,6 +142,29 @@ impl QuerySession {
     /// Names the SQL tables that were built from a Silver table, and its policies that read a column.
     pub fn column_dependents(&self, table: &Table, column: &str) -> Result<Vec<String>, Error> {
         self.planner.scope.column_dependents(table, column)
+    }
+
+    /// Describes rules whose grantees are among `users`.
+    pub fn access_document(
+        &self,
+        rules: &AccessRules,
+        users: &[User],
+    ) -> Result<AccessDocument, Error> {
+        document::describe(&self.planner.scope, rules, users)
+    }
+
+    /// Returns the rules that a document describes, whose names this session resolves.
+    pub fn declare_access<'a>(
+        &'a self,
+        document: &'a AccessDocument,
+        users: &'a [User],
+    ) -> BoxFuture<'a, Result<RuleChange, Error>> {
+        declared::declare(&self.planner, document, users)
+    }
+
+    /// Returns rules under which nobody reads more than before or after a transition.
+    pub fn interim_rules(&self, transition: &Transition<'_>) -> Result<AccessRules, Error> {
+        declared::interim(&self.planner.scope, transition)
     }
 
     /// Returns the tenant's rules as statements.

@@ -41,13 +41,13 @@ pub struct RuleChange {
     pub revoked: Vec<Revocation>,
 }
 
-struct Editor<'a> {
+pub(super) struct Editor<'a> {
     planner: &'a Planner,
-    tables: BTreeSet<Address>,
-    users: Vec<User>,
-    rules: AccessRules,
-    notices: BTreeSet<String>,
-    revoked: Vec<Revocation>,
+    pub(super) tables: BTreeSet<Address>,
+    pub(super) users: Vec<User>,
+    pub(super) rules: AccessRules,
+    pub(super) notices: BTreeSet<String>,
+    pub(super) revoked: Vec<Revocation>,
     /// The policies that a new table has from its predecessor, as `schema.table` and name.
     inherited: BTreeSet<(String, String)>,
 }
@@ -120,33 +120,13 @@ pub(crate) fn change_access<'a>(
             let names = stored.row_security.get(table).into_iter().flat_map(|own| &own.policies);
             names.map(|(name, _)| (table.clone(), name.clone()))
         });
-        let mut editor = Editor {
-            inherited: inherited.collect(),
-            planner: caller,
-            tables: addresses(&caller.scope)?,
-            users,
-            rules: stored.clone(),
-            notices: BTreeSet::new(),
-            revoked: Vec::new(),
-        };
+        let mut editor = Editor::new(caller, &stored, users)?;
+        editor.inherited.extend(inherited);
         for statement in statements {
             editor.run(&statement.step).await?;
         }
-        let Editor { mut rules, mut notices, users, revoked, .. } = editor;
-        remove_empty(&mut rules);
-        notices.extend(void_policies(&stored, &rules));
-        notices.extend(check_groups(&stored, &rules, &users)?);
-        if TenantRules::encode(&rules)?.len() > MAX_RULES_BYTES {
-            let message = format!(
-                "a tenant's access rules are limited to {MAX_RULES_BYTES} bytes; grant to groups"
-            );
-            return Err(Error::new(ErrorCode::ResourceExhausted, message));
-        }
-        for (table, _) in rules.row_security.iter().filter(|(_, own)| !own.is_enabled) {
-            notices.insert(format!("the policies of {table} have no effect until ALTER TABLE {table} ENABLE ROW LEVEL SECURITY"));
-        }
         let action = Vec::from_iter(statements.iter().map(|s| s.summary.as_str())).join("; ");
-        Ok(RuleChange { rules, action, notices, revoked })
+        editor.finish(&stored, action)
     })
 }
 
@@ -196,8 +176,35 @@ fn remove_empty(rules: &mut AccessRules) {
     rules.vacated.retain(|table, _| ruled.contains(table));
 }
 
-impl Editor<'_> {
-    async fn run(&mut self, step: &Step) -> Result<(), Error> {
+impl<'a> Editor<'a> {
+    pub(super) fn new(
+        planner: &'a Planner,
+        old: &AccessRules,
+        users: Vec<User>,
+    ) -> Result<Self, Error> {
+        let (tables, rules) = (addresses(&planner.scope)?, old.clone());
+        let (notices, revoked, inherited) = Default::default();
+        Ok(Self { planner, tables, users, rules, notices, revoked, inherited })
+    }
+
+    pub(super) fn finish(self, stored: &AccessRules, action: String) -> Result<RuleChange, Error> {
+        let Editor { mut rules, mut notices, users, revoked, .. } = self;
+        remove_empty(&mut rules);
+        notices.extend(void_policies(stored, &rules));
+        notices.extend(check_groups(stored, &rules, &users)?);
+        if TenantRules::encode(&rules)?.len() > MAX_RULES_BYTES {
+            let message = format!(
+                "a tenant's access rules are limited to {MAX_RULES_BYTES} bytes; grant to groups"
+            );
+            return Err(Error::new(ErrorCode::ResourceExhausted, message));
+        }
+        for (table, _) in rules.row_security.iter().filter(|(_, own)| !own.is_enabled) {
+            notices.insert(format!("the policies of {table} have no effect until ALTER TABLE {table} ENABLE ROW LEVEL SECURITY"));
+        }
+        Ok(RuleChange { rules, action, notices, revoked })
+    }
+
+    pub(super) async fn run(&mut self, step: &Step) -> Result<(), Error> {
         match step {
             Step::CreateGroup { name, members } => {
                 // Its policies must apply to the provider's members before they sign in again.
@@ -254,7 +261,7 @@ impl Editor<'_> {
         Ok(())
     }
 
-    fn grantees(&mut self, names: &[String]) -> Result<BTreeSet<Grantee>, Error> {
+    pub(super) fn grantees(&mut self, names: &[String]) -> Result<BTreeSet<Grantee>, Error> {
         let mut all = BTreeSet::new();
         for name in names {
             all.insert(if EVERYONE.contains(&name.as_str()) {
@@ -276,7 +283,12 @@ impl Editor<'_> {
         Ok(all)
     }
 
-    fn set_members(&mut self, adds: bool, name: &str, members: &[String]) -> Result<(), Error> {
+    pub(super) fn set_members(
+        &mut self,
+        adds: bool,
+        name: &str,
+        members: &[String],
+    ) -> Result<(), Error> {
         let members = self.grantees(members)?;
         if adds && !self.rules.memberships(&Grantee::Group(name.to_owned())).is_disjoint(&members) {
             return Err(invalid(format!("group {name} cannot contain PUBLIC or itself")));
@@ -292,7 +304,7 @@ impl Editor<'_> {
     }
 
     /// Resolves a name, which may also be that of a dropped view whose rules remain.
-    fn table(&self, written: &ViewName) -> Result<Address, Error> {
+    pub(super) fn table(&self, written: &ViewName) -> Result<Address, Error> {
         let address = resolve_address(&self.planner.scope, written)?;
         let (schema, name) = (address.0.as_str(), address.1.as_str());
         let (shown, object) =
@@ -323,7 +335,7 @@ impl Editor<'_> {
         ))
     }
 
-    fn stored_table(&self, written: &ViewName) -> Result<Address, Error> {
+    pub(super) fn stored_table(&self, written: &ViewName) -> Result<Address, Error> {
         let (schema, name) = self.table(written)?;
         let view = self.planner.scope.view_named(Some(schema.as_str()), &name)?;
         let is_view = schema == METRICS || view.is_some_and(|(_, view)| !view.materialized);

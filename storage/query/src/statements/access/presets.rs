@@ -110,12 +110,28 @@ fn parse(statements: &[String]) -> Result<Vec<AccessStatement>, Error> {
     Ok(AccessStatement::parse(&statements.join("; "))?.unwrap_or_default())
 }
 
+fn require_preset(name: &str) -> Result<(), Error> {
+    match SHARES.iter().any(|share| share.presets.contains(&name)) {
+        true => Ok(()),
+        false => Err(invalid(format!("unknown preset {name:?}; use sales, finance or observer"))),
+    }
+}
+
+/// Returns the existing relations that a preset shares.
+pub(super) fn available(scope: &Scope, name: &str) -> Result<BTreeSet<String>, Error> {
+    require_preset(name)?;
+    let shares = SHARES.iter().filter(|share| share.presets.contains(&name));
+    let shared = shares.flat_map(|share| {
+        share.relations.split_whitespace().map(move |own| format!("{}.{own}", share.schema))
+    });
+    Ok(&builtin_relations(scope)? & &shared.collect())
+}
+
 /// Returns the statements that create the groups and add the members.
 fn memberships(rules: &AccessRules, choice: &PresetChoice) -> Result<Vec<String>, Error> {
     let name = &choice.name;
-    if !SHARES.iter().any(|share| share.presets.contains(&name.as_str())) {
-        return Err(invalid(format!("unknown preset {name:?}; use sales, finance or observer")));
-    } else if !choice.restores && rules.groups.get(name).is_some_and(|own| own.preset.is_none()) {
+    require_preset(name)?;
+    if !choice.restores && rules.groups.get(name).is_some_and(|own| own.preset.is_none()) {
         let message = format!(
             "group {name} already exists without the preset; to give the preset to all its \
              members, run `lakewright access preset {name} --restore`"

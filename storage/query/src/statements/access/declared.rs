@@ -1,0 +1,304 @@
+//! Turns a [document](super::document) into access rules, with the checks of the statements.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use futures::future::BoxFuture;
+use lakewright_catalog::command::Revocation;
+use lakewright_catalog::records::{
+    policy_title, AccessRules, ColumnName, Grantee, PolicyBinding, Privilege, RowPolicy,
+    RowSecurity, Securable, User,
+};
+use lakewright_proto::{invalid, Error};
+
+use super::change::{addresses, Editor, RuleChange};
+use super::document::{self, name_of, AccessDocument, GrantsDocument, PolicyDocument};
+use super::presets;
+use super::statement::{Step, Target};
+use crate::planning::access::binding::{bind_policy, fault};
+use crate::planning::planner::Planner;
+use crate::relations::access::{is_open, is_raw, Address};
+use crate::relations::scope::Scope;
+use crate::statements::views::statement::ViewName;
+
+fn about<T>(what: &str, name: &str, result: Result<T, Error>) -> Result<T, Error> {
+    result.map_err(|e| Error { message: format!("{what} {name}: {}", e.message), ..e })
+}
+
+fn address(table: &str) -> Result<Address, Error> {
+    let parts = table.split_once('.').filter(|(schema, _)| *schema != "public");
+    let why = || invalid(format!("write {table:?} with its schema, such as gold or silver"));
+    parts.map(|(schema, name)| (schema.to_owned(), name.to_owned())).ok_or_else(why)
+}
+
+fn written((schema, name): &Address) -> ViewName {
+    ViewName(vec![schema.clone(), name.clone()])
+}
+
+struct Builder<'a> {
+    editor: Editor<'a>,
+    stored: &'a AccessRules,
+    document: &'a AccessDocument,
+    planner: &'a Planner,
+}
+
+/// Returns the rules that a document describes. Their grantees are among `users`.
+pub(crate) fn declare<'a>(
+    planner: &'a Planner,
+    document: &'a AccessDocument,
+    users: &'a [User],
+) -> BoxFuture<'a, Result<RuleChange, Error>> {
+    Box::pin(async move {
+        let stored = planner.scope.stored_rules()?;
+        let editor = Editor::new(planner, &stored, users.to_vec())?;
+        let mut builder = Builder { editor, stored: &stored, document, planner };
+        builder.groups().await?;
+        builder.grants().await?;
+        builder.policies().await?;
+        builder.masks()?;
+        builder.editor.finish(&stored, "apply configuration files".to_owned())
+    })
+}
+
+impl Builder<'_> {
+    async fn groups(&mut self) -> Result<(), Error> {
+        let (editor, declared) = (&mut self.editor, &self.document.groups);
+        let dropped = self.stored.groups.keys().filter(|name| !declared.contains_key(*name));
+        editor.revoked.extend(dropped.map(|name| Revocation::Group(Grantee::Group(name.clone()))));
+        editor.rules.groups.retain(|name, _| declared.contains_key(name));
+        for (name, own) in declared {
+            if !editor.rules.groups.contains_key(name) {
+                let create = Step::CreateGroup { name: name.clone(), members: Vec::new() };
+                Box::pin(editor.run(&create)).await?;
+            }
+            let group = editor.rules.groups.entry(name.clone()).or_default();
+            group.members.clear();
+            if own.preset != group.preset.is_some() {
+                // The document has the grants on the relations that exist now.
+                let granted = own.preset.then(|| presets::available(&self.planner.scope, name));
+                group.preset = about("group", name, granted.transpose())?;
+            }
+        }
+        for (name, own) in declared {
+            let members = Vec::from_iter(own.members.iter().cloned());
+            about("group", name, editor.set_members(true, name, &members))?;
+        }
+        Ok(())
+    }
+
+    /// Returns whether a relation is missing, and the document allows that.
+    fn is_awaited(&self, table: &str) -> Result<bool, Error> {
+        Ok(self.document.external.contains(table) && !self.editor.tables.contains(&address(table)?))
+    }
+
+    async fn grants(&mut self) -> Result<(), Error> {
+        let (mut exact, document) = (AccessRules::default(), self.document);
+        for (name, own) in &document.grants {
+            about("the grants of", name, self.grants_of(name, own, &mut exact).await)?;
+        }
+        // The statements also add entries, to keep default privileges from existing tables.
+        self.editor.rules.grants = exact.grants;
+        Ok(())
+    }
+
+    async fn grants_of(
+        &mut self,
+        name: &str,
+        own: &GrantsDocument,
+        exact: &mut AccessRules,
+    ) -> Result<(), Error> {
+        let to = vec![name.to_owned()];
+        let grantee = self.editor.grantees(&to)?.pop_first().unwrap_or(Grantee::Public);
+        // Two spellings would let one entry keep what the other revokes.
+        if let Some(known) = name_of(&grantee, &self.editor.users).filter(|known| known != name) {
+            return Err(invalid(format!("write this grantee as {known}")));
+        }
+        let mut entries: Vec<(Securable, Target, &BTreeSet<Privilege>)> = Vec::new();
+        let database = Target::Database(self.planner.scope.slug.to_string());
+        entries.push((Securable::Database, database, &own.database));
+        for (schema, held) in &own.schemas {
+            let target = Target::Schemas(vec![schema.clone()]);
+            entries.push((Securable::Schema(schema.clone()), target, held));
+        }
+        for (schema, held) in &own.other_tables {
+            let target = Target::NewTables(vec![schema.clone()]);
+            entries.push((Securable::NewTables(schema.clone()), target, held));
+        }
+        for (table, held) in &own.tables {
+            let table = address(table)?;
+            let target = Target::Tables(vec![written(&table)]);
+            entries.push((Securable::Table(table.0, table.1), target, held));
+        }
+        for (on, target, held) in entries {
+            let object = match &on {
+                Securable::Database => String::new(),
+                Securable::Schema(schema) | Securable::NewTables(schema) => schema.clone(),
+                Securable::Table(schema, table) => format!("{schema}.{table}"),
+            };
+            if self.document.external.contains(&object) {
+                // The editor accepts the objects that already have an entry.
+                self.editor.rules.entry(&grantee, &on);
+            }
+            let stored = self.stored.grant(&grantee, &on).filter(|grant| grant.on == on);
+            if stored.is_some_and(|grant| grant.privileges == *held) {
+                // It was checked when it was granted.
+            } else if !held.is_empty() {
+                let privileges = held.iter().copied().collect();
+                let step = Step::Privileges { adds: true, privileges, on: target, to: to.clone() };
+                Box::pin(self.editor.run(&step)).await?;
+            } else if let Target::Tables(names) = &target {
+                names.iter().try_for_each(|name| self.editor.table(name).map(drop))?;
+            }
+            exact.entry(&grantee, &on).clone_from(held);
+        }
+        Ok(())
+    }
+
+    async fn policies(&mut self) -> Result<(), Error> {
+        let (mut all, document) = (BTreeMap::new(), self.document);
+        for (table, own) in &document.policies {
+            if !self.is_awaited(table)? {
+                about(
+                    "the policies of",
+                    table,
+                    self.editor.stored_table(&written(&address(table)?)),
+                )?;
+            }
+            let mut policies = BTreeMap::new();
+            for (name, policy) in &own.policies {
+                let built = Box::pin(self.policy(table, name, policy)).await;
+                policies.insert(name.clone(), about("in", &policy_title(table, name), built)?);
+            }
+            all.insert(table.clone(), RowSecurity { is_enabled: own.enabled, policies });
+        }
+        self.editor.rules.row_security = all;
+        Ok(())
+    }
+
+    async fn policy(
+        &mut self,
+        table: &str,
+        name: &str,
+        own: &PolicyDocument,
+    ) -> Result<RowPolicy, Error> {
+        let to = self.editor.grantees(&Vec::from_iter(own.to.iter().cloned()))?;
+        if to.is_empty() {
+            return Err(invalid("`to` needs a group, a user or public"));
+        }
+        let condition = own.using.trim().to_owned();
+        let new = RowPolicy { to, is_restrictive: own.restrictive, condition, binding: None };
+        let stored = self.stored.row_security.get(table).and_then(|all| all.policies.get(name));
+        // An unchanged condition keeps the meaning that its names had.
+        let kept = |new: &RowPolicy| {
+            let same = stored.filter(|old| old.condition == new.condition);
+            same.map(|old| RowPolicy { binding: old.binding.clone(), ..new.clone() })
+        };
+        let works = |policy: &RowPolicy| !matches!(policy.binding, Some(PolicyBinding::Failed(_)));
+        if self.is_awaited(table)? {
+            return Ok(kept(&new).unwrap_or(new));
+        } else if let Some(kept) = kept(&new).filter(works) {
+            return Ok(kept);
+        }
+        let bound = bind_policy(self.planner, &address(table)?, new.clone()).await;
+        let Some(broken) = kept(&new) else {
+            let bound = bound?;
+            return Ok(kept(&bound).filter(works).unwrap_or(bound));
+        };
+        Ok(fault(bound)?.unwrap_or_else(|why| {
+            let title = policy_title(table, name);
+            self.editor.notices.insert(format!("{title} admits no row: {why}"));
+            broken
+        }))
+    }
+
+    fn masks(&mut self) -> Result<(), Error> {
+        let (scope, document) = (&self.planner.scope, self.document);
+        let is_declared = |name: &ColumnName| {
+            let columns = document.masks.get(&format!("{}.{}", name.schema, name.table));
+            columns.is_some_and(|all| all.contains(&name.column))
+        };
+        let mut present = BTreeSet::new();
+        for (name, mask) in document::silver_masks(scope, self.stored)? {
+            if !is_declared(&name) {
+                self.editor.rules.masks.remove(mask);
+            }
+            present.insert(name);
+        }
+        for name in document::table_masks(scope, self.stored)? {
+            if !is_declared(&name) {
+                let table = (name.schema.clone(), name.table.clone());
+                scope.set_mask(&mut self.editor.rules, &table, &name.column, false)?;
+            }
+            present.insert(name);
+        }
+        for (table, columns) in &document.masks {
+            let (own, is_awaited) = (address(table)?, self.is_awaited(table)?);
+            for column in columns {
+                let name = ColumnName::new((&own.0, &own.1), column);
+                if present.contains(&name) {
+                    continue;
+                } else if is_awaited && own.0 != "silver" {
+                    self.editor.rules.table_masks.insert(name);
+                    continue;
+                }
+                about("the masks of", table, self.editor.table(&written(&own)))?;
+                let set = scope.set_mask(&mut self.editor.rules, &own, column, true);
+                about("the masks of", table, set)?;
+            }
+        }
+        Ok(())
+    }
+}
+
+/// What may be withheld while definitions change, and before the new rules apply to them.
+pub struct Transition<'a> {
+    /// The rules that will follow.
+    pub new: &'a AccessRules,
+    /// The users of the new rules.
+    pub users: &'a [User],
+    /// The grantees whose grants the files restore, or `None` for all.
+    pub restored: Option<BTreeSet<String>>,
+    /// Whether an existing relation may expose other rows or columns.
+    pub redefines: bool,
+}
+
+/// Returns rules under which nobody reads more than before or after a transition.
+pub(crate) fn interim(scope: &Scope, transition: &Transition<'_>) -> Result<AccessRules, Error> {
+    let (old, new) = (scope.stored_rules()?, transition.new);
+    let mut rules = old.clone();
+    // Without policies a table has no rows. It also has none that the definitions could break.
+    for table in old.row_security.keys().chain(new.row_security.keys()) {
+        let [was, will_be] = [&old, new].map(|of| of.row_security.get(table));
+        if was != will_be {
+            let is_enabled = was.into_iter().chain(will_be).any(|own| own.is_enabled);
+            let closed = RowSecurity { is_enabled, policies: BTreeMap::new() };
+            rules.row_security.insert(table.clone(), closed);
+        }
+    }
+    let is_restored = |to: &Grantee| match &transition.restored {
+        Some(names) => name_of(to, transition.users).is_some_and(|name| names.contains(&name)),
+        None => true,
+    };
+    // Default privileges would reach new relations before their masks do.
+    let mut tables = addresses(scope)?;
+    tables.retain(|(schema, name)| !is_raw(schema, name) && !is_open(schema, name));
+    for grant in old.grants.iter().filter(|grant| is_restored(&grant.to)) {
+        let Securable::NewTables(schema) = &grant.on else { continue };
+        for (_, name) in tables.iter().filter(|(own, _)| own == schema) {
+            rules.entry(&grant.to, &Securable::Table(schema.clone(), name.clone()));
+        }
+    }
+    rules.grants.retain(|own| !(matches!(own.on, Securable::NewTables(_)) && is_restored(&own.to)));
+    let keeps_members = old.groups.iter().all(|(name, group)| {
+        new.groups.get(name).is_some_and(|now| now.members.is_superset(&group.members))
+    });
+    let keeps_masks =
+        new.masks.is_subset(&old.masks) && new.table_masks.is_subset(&old.table_masks);
+    for grant in rules.grants.iter_mut().filter(|own| transition.redefines && is_restored(&own.to))
+    {
+        if matches!(grant.on, Securable::Table(..)) {
+            let kept = new.grant(&grant.to, &grant.on).filter(|_| keeps_members && keeps_masks);
+            grant.privileges.retain(|own| kept.is_some_and(|kept| kept.privileges.contains(own)));
+        }
+    }
+    Ok(rules)
+}
