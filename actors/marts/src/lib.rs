@@ -18,6 +18,7 @@ pub mod check;
 pub mod closing;
 mod clusters;
 pub mod compare;
+pub mod dependents;
 pub mod diff;
 pub mod drift;
 pub mod erase;
@@ -51,7 +52,7 @@ use lakewright_search::vectors_of;
 use lakewright_storage::pack::{Mart, SearchIndex};
 
 pub use build::Built;
-pub use chain::{build, catch_up, status, Staging, Status};
+pub use chain::{build, catch_up, make_current, status, Staging, Status};
 pub use plan::{when, State, When};
 pub use policies::PolicyJob;
 pub use watch::{Builder, JobKind};

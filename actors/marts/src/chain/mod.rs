@@ -2,6 +2,7 @@
 //! mart is built only if its upstream marts are current at that snapshot, so it never combines an
 //! older mart with newer Silver rows.
 
+mod current;
 pub(crate) mod failure;
 pub(crate) mod schedule;
 mod stage;
@@ -27,6 +28,7 @@ use crate::build::Built;
 use crate::plan::day;
 use crate::task::{Mode, Task};
 use crate::{embedded_inputs, last, loading};
+pub use current::make_current;
 pub use stage::{catch_up, Staging};
 pub use status::{status, Status};
 

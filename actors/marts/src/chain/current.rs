@@ -1,0 +1,80 @@
+//! Builds marts for a caller who cannot wait for their schedule.
+
+use std::collections::BTreeMap;
+
+use lakewright_actors::services::Services;
+use lakewright_proto::{boxed, Error, ErrorCode, Layer, TenantId};
+use lakewright_query::QueryEngine;
+use lakewright_storage::clock::cluster_us;
+
+use super::{Round, ATTEMPTS};
+use crate::task::Mode;
+
+/// Returns once each of these marts has everything that was committed before the call. The result
+/// has the error of each that cannot be built, by qualified name. Marts that have nothing to be
+/// built from are left as they are.
+#[boxed]
+pub async fn make_current(
+    services: &Services,
+    engine: &QueryEngine,
+    tenant: TenantId,
+    marts: &[(Layer, String)],
+) -> Result<BTreeMap<String, Error>, Error> {
+    let (mut pending, mut failures) = (marts.to_vec(), BTreeMap::new());
+    for _ in 0..ATTEMPTS {
+        let session = engine.session(tenant, None)?;
+        let mut round = Round::open(services, &session, None, cluster_us()).await?;
+        let position = |(layer, name): &(Layer, String)| {
+            round.nodes.iter().position(|node| node.mart.is(*layer, name))
+        };
+        let wanted: Vec<usize> = pending.iter().filter_map(position).collect();
+        let mut errors: BTreeMap<usize, Error> = BTreeMap::new();
+        let mut needed: Vec<usize> = wanted.iter().flat_map(|at| round.ancestors(*at)).collect();
+        needed.extend(&wanted);
+        for at in (0..round.nodes.len()).filter(|at| needed.contains(at)) {
+            if round.current()[at] || !wanted.iter().any(|w| is_due(&round, *w, at)) {
+                continue;
+            }
+            match round.build(services, engine, at, Mode::Auto).await {
+                // Another build came first.
+                Err(e) if e.code == ErrorCode::Conflict => {}
+                Err(e) => drop(errors.insert(at, e)),
+                Ok(_) => {}
+            }
+        }
+        pending.clear();
+        for at in wanted {
+            let node = &round.nodes[at];
+            let upstream = round.ancestors(at).into_iter().find_map(|i| {
+                let (name, e) = (round.nodes[i].name(), errors.get(&i)?);
+                Some(Error::new(e.code, format!("it reads {name}, which cannot be built: {e}")))
+            });
+            // Under continuous changes, a later build can replace this round's.
+            let is_ahead = node.last.as_ref().is_some_and(|last| {
+                last.snapshot >= round.snapshot && last.pack == node.pack.pack.hash()
+            });
+            if let Some(error) = upstream.or_else(|| errors.get(&at).cloned()) {
+                failures.insert(node.name(), error);
+            } else if !round.current()[at] && !is_ahead && is_due(&round, at, at) {
+                pending.push((node.mart.layer, node.mart.name.clone()));
+            }
+        }
+        if pending.is_empty() {
+            break;
+        }
+    }
+    for (layer, name) in pending {
+        let message = "other builds keep replacing the marts that it reads; try again";
+        failures.insert(format!("{layer}.{name}"), Error::new(ErrorCode::Unavailable, message));
+    }
+    Ok(failures)
+}
+
+/// Returns whether the mart `wanted` needs a build of the mart `at`, which is itself or an ancestor.
+/// An idle ancestor is built only for a mart that has other inputs.
+fn is_due(round: &Round, wanted: usize, at: usize) -> bool {
+    let mut chain = round.ancestors(wanted);
+    chain.push(wanted);
+    chain.contains(&at)
+        && chain.iter().any(|i| round.nodes[*i].shape.is_err() || !round.is_idle(*i))
+}
