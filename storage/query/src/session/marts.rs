@@ -149,6 +149,12 @@ impl QuerySession {
     pub async fn typed_uses(&self, sql: &str) -> Result<ColumnLineage, Error> {
         typed_uses::typed_uses(&self.planner, sql).await
     }
+    /// Returns the marts that a query reads directly or through views and metrics, built or not.
+    #[boxed]
+    pub async fn marts_read(&self, sql: &str) -> Result<Vec<(Layer, String)>, Error> {
+        crate::statements::marts_read::of_query(&self.planner, sql).await
+    }
+
     /// Returns why a mart has never been built.
     #[boxed]
     pub async fn why_unbuilt(&self, pack: &Arc<LoadedPack>, mart: &Mart) -> Result<String, Error> {

@@ -8,6 +8,7 @@ pub(crate) mod coupling;
 pub(crate) mod key_listing;
 pub(crate) mod keyed;
 pub(crate) mod listing;
+pub(crate) mod marts_read;
 pub(crate) mod origins;
 pub(crate) mod passport;
 pub(crate) mod short;

@@ -27,6 +27,7 @@ use crate::relations::tables::files::{batch_of, failed, WriteHost};
 use crate::relations::views::names::{key, TEMPORARY};
 use crate::relations::views::tokens::offset;
 use crate::relations::views::{invalid, SavedView, Views, INSERTED};
+use crate::statements::marts_read;
 use crate::statements::views::check;
 use crate::statements::views::edit::{self, Author};
 
@@ -121,14 +122,8 @@ pub(super) async fn plan_stored(
 ) -> Result<Query, Error> {
     let (views, reads) =
         (caller.scope.saved_views()?, check::relations_in(caller, sql, None).await?);
-    let (mut planner, mut may_read_marts) = (caller.clone(), false);
-    for read in views.with_sources(&reads) {
-        may_read_marts |= match read.split_once('.') {
-            Some(("gold", name)) => caller.scope.definition(Layer::Gold, name)?.is_some(),
-            other => other.is_some_and(|(schema, _)| ["metrics", "platinum"].contains(&schema)),
-        };
-    }
-    if may_read_marts {
+    let mut planner = caller.clone();
+    if marts_read::may_be_among(&caller.scope, &reads)? {
         let empty = caller.with_empty_marts()?;
         let planned = empty.plan(sql).await?;
         for (layer, name) in catalog::tables_read(planned.plan())? {

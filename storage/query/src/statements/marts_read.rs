@@ -1,0 +1,46 @@
+//! Finds the marts that a query reads, whether or not they have been built.
+
+use std::collections::BTreeSet;
+
+use lakewright_proto::{boxed, Error, Layer};
+
+use crate::planning::catalog;
+use crate::planning::planner::Planner;
+use crate::relations::marts::days;
+use crate::relations::scope::Scope;
+use crate::statements::views::check;
+
+/// Returns whether a query that names these relations can read a mart.
+pub(crate) fn may_be_among(scope: &Scope, named: &BTreeSet<String>) -> Result<bool, Error> {
+    for read in scope.saved_views()?.with_sources(named) {
+        let is_mart = match read.split_once('.') {
+            Some(("gold", name)) => scope.definition(Layer::Gold, name)?.is_some(),
+            other => other.is_some_and(|(schema, _)| ["metrics", "platinum"].contains(&schema)),
+        };
+        if is_mart {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
+/// Returns the marts that a query reads directly or through views and metrics.
+#[boxed]
+pub(crate) async fn of_query(caller: &Planner, sql: &str) -> Result<Vec<(Layer, String)>, Error> {
+    let scope = &caller.scope;
+    if scope.packs()?.iter().all(|loaded| loaded.pack.marts().is_empty()) {
+        return Ok(Vec::new());
+    }
+    let named = check::relations_in(caller, sql, scope.search.first().copied()).await?;
+    if !may_be_among(scope, &named)? {
+        return Ok(Vec::new());
+    }
+    let planned = caller.with_empty_marts()?.plan(sql).await?;
+    let (views, mut found) = (scope.saved_views()?, BTreeSet::new());
+    for (layer, name) in catalog::tables_read(planned.plan())? {
+        let is_table = views.all.get(&name).is_some_and(|view| view.is_table());
+        let mart = scope.definition(layer, days::base(layer, &name))?.filter(|_| !is_table);
+        found.extend(mart.map(|(_, mart)| (layer, mart.name.clone())));
+    }
+    Ok(Vec::from_iter(found))
+}
