@@ -1,6 +1,7 @@
 //! Compiles the protobuf definitions with protox, so `protoc` is not required.
 
 use std::env;
+use std::fmt::Write as _;
 use std::fs;
 use std::path::PathBuf;
 
@@ -11,7 +12,26 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     let admin = protox::compile(["../v1/admin.proto"], ["../v1"])?;
     let out = PathBuf::from(env::var("OUT_DIR")?);
     fs::write(out.join("admin.bin"), admin.encode_to_vec())?;
-    tonic_prost_build::configure().compile_fds(admin)?;
+    // Implement `CallRequest` for the request of every call.
+    let mut implementations = String::new();
+    for file in &admin.file {
+        let methods = Vec::from_iter(file.service.iter().flat_map(|service| &service.method));
+        for message in &file.message_type {
+            let (name, suffix) = (message.name(), format!(".{}", message.name()));
+            if !methods.iter().any(|method| method.input_type().ends_with(&suffix)) {
+                continue;
+            }
+            let id = match message.field.iter().any(|field| field.name() == "request_id") {
+                true => "std::mem::take(&mut self.request_id)",
+                false => "String::new()",
+            };
+            let method = format!("fn take_request_id(&mut self) -> String {{ {id} }}");
+            writeln!(implementations, "impl crate::CallRequest for {name} {{ {method} }}")?;
+        }
+    }
+    fs::write(out.join("requests.rs"), implementations)?;
+    // Ordered maps give equal requests equal bytes, by which a retry is recognized.
+    tonic_prost_build::configure().btree_map(".").compile_fds(admin)?;
     // Use `Bytes` fields so that forwarded payloads are not copied.
     let cluster = protox::compile(["../v1/cluster.proto"], ["../v1"])?;
     tonic_prost_build::configure().bytes(".").compile_fds(cluster)?;

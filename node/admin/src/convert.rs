@@ -24,6 +24,7 @@ pub(super) fn tenant(t: &Tenant, pack: String, compatibility: Release) -> pb::Te
         pack,
         postgres_compatibility: t.postgres_compatibility,
         compatibility: compatibility.to_string(),
+        ..Default::default()
     }
 }
 
@@ -75,6 +76,7 @@ pub(super) fn user(u: &User) -> pb::User {
         } as i32,
         roles: u.roles.iter().map(|r| role(*r) as i32).collect(),
         created_at: Some(time(u.created_at)),
+        ..Default::default()
     }
 }
 
@@ -129,6 +131,7 @@ pub(super) fn connector(c: &Connector, secrets: &[&str], shards: Vec<Shard>) -> 
         version: c.version,
         shards: shards.into_iter().map(shard).collect(),
         recent_runs: Vec::new(),
+        ..Default::default()
     }
 }
 

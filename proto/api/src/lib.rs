@@ -8,6 +8,7 @@
 )]
 pub mod admin {
     tonic::include_proto!("lakewright.admin.v1");
+    include!(concat!(env!("OUT_DIR"), "/requests.rs"));
 
     /// The encoded file descriptor set, for server reflection.
     pub const FILE_DESCRIPTOR_SET: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/admin.bin"));
@@ -21,6 +22,12 @@ pub mod admin {
 )]
 pub mod cluster {
     tonic::include_proto!("lakewright.cluster.v1");
+}
+
+/// The request of an admin call.
+pub trait CallRequest: prost::Message {
+    /// Removes and returns `request_id`. It is empty if the message has no such field.
+    fn take_request_id(&mut self) -> String;
 }
 
 /// Converts microseconds since the Unix epoch to a timestamp.

@@ -54,6 +54,7 @@ impl AdminService {
             backups: listing.backups.iter().map(message).collect(),
             unreadable: listing.unreadable.iter().map(|(id, e)| format!("{id}: {e}")).collect(),
             held_until: held.map(time),
+            ..Default::default()
         })
     }
 

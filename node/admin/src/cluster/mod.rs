@@ -194,5 +194,6 @@ fn member(node: &NodeRecord, links: &Links, work: &[(TenantId, Work)], alone: bo
         shards: has(false),
         buckets: has(true),
         clock_ahead: links.news.clock_ahead(node.id.0) as f64 / 1e6,
+        ..Default::default()
     }
 }

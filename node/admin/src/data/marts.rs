@@ -31,7 +31,7 @@ impl AdminService {
             caller.withhold(&mut mart.waiting);
         }
         marts.sort_by(|a, b| a.name.cmp(&b.name));
-        Ok(pb::ListMartsResponse { marts })
+        Ok(pb::ListMartsResponse { marts, ..Default::default() })
     }
 
     pub(crate) async fn rebuild_mart(

@@ -50,6 +50,7 @@ impl AdminService {
         let all = self.services().catalog.view().scan::<Sinks>(&caller.tenant.id)?;
         Ok(pb::ListSinksResponse {
             sinks: all.into_iter().map(|(_, sink)| message(sink)).collect(),
+            ..Default::default()
         })
     }
 

@@ -82,7 +82,12 @@ impl AdminService {
         let truncated = operations.len() > end;
         operations.truncate(end);
         let has_deliveries = view.supports(Feature::Deliveries)?;
-        Ok(pb::ListOperationsResponse { operations, has_deliveries, truncated })
+        Ok(pb::ListOperationsResponse {
+            operations,
+            has_deliveries,
+            truncated,
+            ..Default::default()
+        })
     }
 
     pub(crate) async fn undo_operation(

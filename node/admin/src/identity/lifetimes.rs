@@ -162,6 +162,7 @@ impl AdminService {
             seconds: view.get::<TokenLimits>(&tenant)?.unwrap_or(0),
             own_seconds: own.map_or(0, |allowed| allowed.seconds),
             exceeding: self.describe_with_users(view, exceeding)?,
+            ..Default::default()
         })
     }
 }

@@ -180,5 +180,6 @@ fn describe(provider: IdentityProvider) -> pb::IdentityProvider {
         email_claim: provider.options.email_claim.unwrap_or_else(|| "email".to_owned()),
         keep_roles: provider.options.keeps_roles,
         console_url: provider.options.console_url.unwrap_or_default(),
+        ..Default::default()
     }
 }

@@ -101,5 +101,6 @@ fn message(s: &Schedule, connector: &str) -> pb::Schedule {
         last_at: s.last_at.map(time),
         missed: s.missed,
         last_error: s.last_error.clone().unwrap_or_default(),
+        ..Default::default()
     }
 }

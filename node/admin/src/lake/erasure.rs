@@ -104,7 +104,7 @@ impl AdminService {
             false => certificate::public_key(self.services(), tenant)?,
         };
         let erasures = page.into_iter().map(|(_, erasure)| message(erasure)).collect();
-        Ok(pb::ListSubjectErasuresResponse { erasures, public_key })
+        Ok(pb::ListSubjectErasuresResponse { erasures, public_key, ..Default::default() })
     }
 
     pub(crate) async fn get_erasure_certificate(

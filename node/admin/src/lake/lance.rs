@@ -47,6 +47,6 @@ impl AdminService {
                 is_current: p.is_current,
                 published_at: Some(time(p.at)),
             });
-        Ok(pb::ListLanceDatasetsResponse { datasets: datasets.collect() })
+        Ok(pb::ListLanceDatasetsResponse { datasets: datasets.collect(), ..Default::default() })
     }
 }

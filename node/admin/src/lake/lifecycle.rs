@@ -158,7 +158,10 @@ impl AdminService {
     ) -> Result<pb::ListHoldsResponse, Error> {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageRetention)?;
         let holds = self.services().catalog.view().holds(caller.tenant.id)?;
-        Ok(pb::ListHoldsResponse { holds: holds.into_iter().map(hold_message).collect() })
+        Ok(pb::ListHoldsResponse {
+            holds: holds.into_iter().map(hold_message).collect(),
+            ..Default::default()
+        })
     }
 
     pub(crate) async fn release_hold(
@@ -224,6 +227,7 @@ fn policy_message(policy: LifecyclePolicy) -> pb::LifecyclePolicy {
         platinum_days: Some(policy.platinum_days),
         ia_days: Some(policy.ia_days),
         glacier_days: Some(policy.glacier_days),
+        ..Default::default()
     }
 }
 

@@ -69,7 +69,7 @@ impl AdminService {
         all.sort_by_cached_key(|(_, bookmark)| bookmark.name.to_lowercase());
         let all =
             all.into_iter().map(|(key, found)| describe(&key, found, &caller.principal.email));
-        Ok(pb::ListBookmarksResponse { bookmarks: all.collect() })
+        Ok(pb::ListBookmarksResponse { bookmarks: all.collect(), ..Default::default() })
     }
 
     pub(crate) async fn delete_bookmark(
@@ -117,5 +117,6 @@ fn describe(key: &BookmarkKey, bookmark: Bookmark, owner: &str) -> pb::Bookmark 
         address,
         pinned,
         owner: owner.to_owned(),
+        ..Default::default()
     }
 }

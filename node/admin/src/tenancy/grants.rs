@@ -102,6 +102,7 @@ impl AdminService {
             return Ok(pb::ChangeAccessResponse {
                 notices: Vec::from_iter(change.notices),
                 effects,
+                ..Default::default()
             });
         }
         Err(Rejection::RulesChanged.error(&[]))
@@ -127,7 +128,7 @@ impl AdminService {
     ) -> Result<pb::ListAccessRulesResponse, Error> {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageAccess)?;
         let statements = self.engine().session(caller.tenant.id, None)?.access_rules()?;
-        Ok(pb::ListAccessRulesResponse { statements })
+        Ok(pb::ListAccessRulesResponse { statements, ..Default::default() })
     }
 
     pub(crate) async fn get_user_access(

@@ -30,6 +30,7 @@ fn message(name: String, limits: PlanLimits) -> pb::Plan {
         max_queries: limits.max_queries,
         max_connections: limits.max_connections,
         query_timeout_ms: limits.query_timeout_ms,
+        ..Default::default()
     }
 }
 

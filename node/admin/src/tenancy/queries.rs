@@ -37,6 +37,7 @@ impl AdminService {
         Ok(pb::ListQueriesResponse {
             queries: found.queries.into_iter().map(message).collect(),
             unreachable_nodes: found.unreachable,
+            ..Default::default()
         })
     }
 

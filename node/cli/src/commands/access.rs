@@ -83,7 +83,8 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
 
 async fn list(ctx: &Context) -> Result<(), Error> {
     let (mut admin, tenant) = (ctx.admin().await?, ctx.tenant());
-    let found = admin.list_access_rules(ListAccessRulesRequest { tenant }).await;
+    let found =
+        admin.list_access_rules(ListAccessRulesRequest { tenant, ..Default::default() }).await;
     let all = found.map_err(|s| explain(&s))?.into_inner().statements;
     match ctx.out.format() {
         Format::Json => ctx.out.json(&json!({ "statements": all })),

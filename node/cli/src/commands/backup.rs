@@ -109,7 +109,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             let created = ctx
                 .admin()
                 .await?
-                .create_backup(CreateBackupRequest {})
+                .create_backup(CreateBackupRequest::default())
                 .await
                 .map_err(|s| explain(&s))?
                 .into_inner();
@@ -139,7 +139,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             let found = ctx
                 .admin()
                 .await?
-                .list_backups(ListBackupsRequest {})
+                .list_backups(ListBackupsRequest::default())
                 .await
                 .map_err(|s| explain(&s))?
                 .into_inner();
@@ -155,7 +155,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             let response = ctx
                 .admin()
                 .await?
-                .release_backup(ReleaseBackupRequest {})
+                .release_backup(ReleaseBackupRequest::default())
                 .await
                 .map_err(|s| explain(&s))?
                 .into_inner();

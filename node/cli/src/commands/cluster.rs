@@ -118,7 +118,11 @@ impl JoinArgs {
 
 async fn clock(ctx: &Context, accept: bool, yes: bool) -> Result<(), Error> {
     let check = |accept| async move {
-        let status = ctx.admin().await?.check_clock(api::CheckClockRequest { accept }).await;
+        let status = ctx
+            .admin()
+            .await?
+            .check_clock(api::CheckClockRequest { accept, ..Default::default() })
+            .await;
         Ok::<_, Error>(status.map_err(|s| explain_for_admin(ctx, &s))?.into_inner())
     };
     if accept && !yes {
@@ -155,7 +159,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
         Cmd::Status => status(ctx).await,
         Cmd::Clock { accept, yes } => clock(ctx, accept, yes).await,
         Cmd::Place { moved, cloned, resume } => {
-            place(ctx, api::CheckPlaceRequest { moved, cloned, resume }).await
+            place(ctx, api::CheckPlaceRequest { moved, cloned, resume, ..Default::default() }).await
         }
         Cmd::Token { ttl } => token(ctx, ttl).await,
         // Handled by the caller, because it runs a node.

@@ -348,6 +348,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 if_version,
                 request_id,
                 drop_secrets,
+                ..Default::default()
             };
             (name, admin.update_connector(request).await)
         }

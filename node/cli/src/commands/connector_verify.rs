@@ -20,6 +20,7 @@ pub(crate) async fn run(
         connector: name.to_owned(),
         stream,
         check_only,
+        ..Default::default()
     };
     let mut results = match admin.verify_connector(request).await {
         Ok(results) => results.into_inner(),

@@ -164,6 +164,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 cause: None,
                 connector,
                 all,
+                ..Default::default()
             };
             let (mut dismissed, mut has_more) = (0, true);
             while has_more {

@@ -98,7 +98,13 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             }
             let (Person { subjects, mentions }, reference) =
                 (person, reference.unwrap_or_default());
-            let request = api::StartSubjectErasureRequest { tenant, subjects, mentions, reference };
+            let request = api::StartSubjectErasureRequest {
+                tenant,
+                subjects,
+                mentions,
+                reference,
+                ..Default::default()
+            };
             let started = ctx.admin().await?.start_subject_erasure(request).await;
             let erasure = started.map_err(|s| explain(&s))?.into_inner();
             if no_wait {
@@ -141,7 +147,11 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             let lifted = ctx
                 .admin()
                 .await?
-                .lift_subject_erasure(api::SubjectErasureRequest { tenant, number })
+                .lift_subject_erasure(api::SubjectErasureRequest {
+                    tenant,
+                    number,
+                    ..Default::default()
+                })
                 .await;
             let erasure = lifted.map_err(|s| explain(&s))?.into_inner();
             ctx.out
@@ -263,7 +273,8 @@ async fn follow(ctx: &Context, mut erasure: api::SubjectErasure) -> Result<(), E
             ctx.out.remark(&format!("waiting: {shown}"));
         }
         tokio::time::sleep(POLL).await;
-        let request = api::SubjectErasureRequest { tenant: ctx.tenant(), number };
+        let request =
+            api::SubjectErasureRequest { tenant: ctx.tenant(), number, ..Default::default() };
         erasure = admin.get_subject_erasure(request).await.map_err(|s| explain(&s))?.into_inner();
     }
     let signed: Value =
@@ -291,7 +302,8 @@ async fn certificate(ctx: &Context, number: u32, latest: bool) -> Result<String,
 }
 
 async fn page(ctx: &Context, after: u32) -> Result<api::ListSubjectErasuresResponse, Error> {
-    let request = api::ListSubjectErasuresRequest { tenant: ctx.tenant(), after };
+    let request =
+        api::ListSubjectErasuresRequest { tenant: ctx.tenant(), after, ..Default::default() };
     Ok(ctx
         .admin()
         .await?

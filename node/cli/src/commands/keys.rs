@@ -38,7 +38,7 @@ async fn verify(ctx: &Context, file: &Path) -> Result<(), Error> {
     let text = std::fs::read_to_string(file).map(Zeroizing::new);
     let text = text.map_err(|e| invalid(format!("cannot read {shown}: {e}")))?;
     let key = ClusterKey::parse(&text).map_err(|why| invalid(format!("{shown} {why}")))?;
-    let request = VerifyKeyCopyRequest { key_fingerprint: key.fingerprint() };
+    let request = VerifyKeyCopyRequest { key_fingerprint: key.fingerprint(), ..Default::default() };
     ctx.admin().await?.verify_key_copy(request).await.map_err(|s| explain_for_admin(ctx, &s))?;
     let value = json!({ "file": file, "key_fingerprint": key.fingerprint() });
     ctx.out.summary(&format!("{shown} holds the cluster's key; keep it for a restore"), &value)
@@ -62,7 +62,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             let done = ctx
                 .admin()
                 .await?
-                .reseal_secrets(ResealSecretsRequest {})
+                .reseal_secrets(ResealSecretsRequest::default())
                 .await
                 .map_err(|s| explain_for_admin(ctx, &s))?
                 .into_inner();

@@ -19,8 +19,19 @@ pub(crate) enum Cmd {
 pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
     let (mut admin, tenant) = (ctx.admin().await?, ctx.tenant());
     let response = match cmd {
-        Cmd::List => admin.list_lance_datasets(ListLanceDatasetsRequest { tenant }).await,
-        Cmd::Publish => admin.publish_lance_datasets(PublishLanceDatasetsRequest { tenant }).await,
+        Cmd::List => {
+            admin
+                .list_lance_datasets(ListLanceDatasetsRequest { tenant, ..Default::default() })
+                .await
+        }
+        Cmd::Publish => {
+            admin
+                .publish_lance_datasets(PublishLanceDatasetsRequest {
+                    tenant,
+                    ..Default::default()
+                })
+                .await
+        }
     };
     let datasets = response.map_err(|s| explain(&s))?.into_inner().datasets;
     let rows: Vec<_> = datasets.iter().map(views::lance_dataset).collect();

@@ -24,7 +24,10 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
     let mut admin = ctx.admin().await?;
     let tenant = ctx.tenant();
     match cmd {
-        Cmd::List => match admin.list_marts(ListMartsRequest { tenant: tenant.clone() }).await {
+        Cmd::List => match admin
+            .list_marts(ListMartsRequest { tenant: tenant.clone(), ..Default::default() })
+            .await
+        {
             Ok(found) => {
                 let marts = found.into_inner().marts;
                 let rows: Vec<_> = marts.iter().map(views::mart).collect();
@@ -53,7 +56,11 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             }
         },
         Cmd::Rebuild { mart } => match admin
-            .rebuild_mart(RebuildMartRequest { tenant: tenant.clone(), mart: mart.clone() })
+            .rebuild_mart(RebuildMartRequest {
+                tenant: tenant.clone(),
+                mart: mart.clone(),
+                ..Default::default()
+            })
             .await
         {
             Ok(built) => ctx.out.one(&views::mart(&built.into_inner())),

@@ -85,6 +85,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 max_queries: args.max_queries,
                 max_connections: args.max_connections,
                 query_timeout_ms: args.query_timeout.map(|time| time.as_millis() as u64),
+                ..Default::default()
             });
             let stored = admin.set_plan(SetPlanRequest { plan, ..Default::default() }).await;
             ctx.out.one(&view(stored.map_err(refused)?.get_ref()))

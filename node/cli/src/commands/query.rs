@@ -31,12 +31,12 @@ fn view(q: &RunningQuery) -> Value {
 pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
     let (mut admin, tenant) = (ctx.admin().await?, ctx.tenant());
     if let Cmd::Cancel { id } = cmd {
-        let request = CancelQueryRequest { tenant, id: id.clone() };
+        let request = CancelQueryRequest { tenant, id: id.clone(), ..Default::default() };
         admin.cancel_query(request).await.map_err(|s| explain(&s))?;
         return ctx.out.summary(&format!("cancelled query {id}"), &json!({ "id": id }));
     }
     let found = admin
-        .list_queries(ListQueriesRequest { tenant })
+        .list_queries(ListQueriesRequest { tenant, ..Default::default() })
         .await
         .map_err(|s| explain(&s))?
         .into_inner();

@@ -87,8 +87,10 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             ctx.out.summary(&text, &views::sink(&sink))
         }
         Cmd::List => {
-            let found =
-                admin.list_sinks(ListSinksRequest { tenant }).await.map_err(|s| explain(&s))?;
+            let found = admin
+                .list_sinks(ListSinksRequest { tenant, ..Default::default() })
+                .await
+                .map_err(|s| explain(&s))?;
             let rows: Vec<_> = found.get_ref().sinks.iter().map(views::sink).collect();
             let columns = [
                 ("NAME", "name"),

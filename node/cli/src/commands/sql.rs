@@ -54,7 +54,7 @@ pub(crate) type Client = FlightSqlServiceClient<WithCookies>;
 pub(crate) async fn run(ctx: &Context, args: SqlArgs) -> Result<(), Error> {
     let Some(user) = args.as_user.clone() else { return Box::pin(execute(ctx, args)).await };
     let mut admin = ctx.admin().await?;
-    let request = StartPreviewRequest { tenant: ctx.tenant(), user };
+    let request = StartPreviewRequest { tenant: ctx.tenant(), user, ..Default::default() };
     let preview = admin.start_preview(request).await.map_err(|s| explain(&s))?.into_inner();
     let globals =
         Globals { token: Some(preview.secret), tenant: String::new(), ..ctx.globals.clone() };

@@ -113,6 +113,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 console_url: args.console_url.unwrap_or_default(),
                 email_claim: args.email_claim,
                 max_ttl_seconds: args.max_ttl.as_secs().max(1),
+                ..Default::default()
             });
             let request = pb::SetIdentityProviderRequest {
                 tenant,

@@ -117,7 +117,9 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
     let tenant = ctx.tenant();
     let (table, status) = match cmd {
         Cmd::List { deleted: true, .. } => {
-            let found = admin.list_deleted_tables(api::ListDeletedTablesRequest { tenant }).await;
+            let found = admin
+                .list_deleted_tables(api::ListDeletedTablesRequest { tenant, ..Default::default() })
+                .await;
             let found = found.map_err(|status| explain(&status))?.into_inner().tables;
             let rows: Vec<_> = found.iter().map(deleted_json).collect();
             let columns = [
@@ -130,7 +132,9 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             return ctx.out.list(&rows, &columns, "no deleted table can be brought back");
         }
         Cmd::Undelete { table } => {
-            let done = admin.undelete_table(api::UndeleteTableRequest { tenant, table }).await;
+            let done = admin
+                .undelete_table(api::UndeleteTableRequest { tenant, table, ..Default::default() })
+                .await;
             let done = done.map_err(|status| explain(&status))?.into_inner();
             let api::DeletedTable { id, table, rows, .. } = done.table.unwrap_or_default();
             let summary = format!("undeleted table {table}. {}", done.notes.join(" "));
@@ -173,6 +177,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 tenant: tenant.clone(),
                 table: table.clone(),
                 status_only,
+                ..Default::default()
             };
             match admin.publish_tables(request).await {
                 Ok(found) => return published(ctx, &found.into_inner().tables),

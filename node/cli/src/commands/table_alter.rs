@@ -95,6 +95,7 @@ pub(super) async fn run(ctx: &Context, admin: &Admin, cmd: Cmd) -> Result<(), Er
         table,
         change: Some(change),
         plan: dry_run || !yes,
+        ..Default::default()
     };
     let mut response = call(ctx, admin, &request).await?;
     if !dry_run && !yes {

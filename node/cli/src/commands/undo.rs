@@ -84,6 +84,7 @@ pub(crate) async fn run(ctx: &Context, args: UndoArgs) -> Result<(), Error> {
                 table,
                 files,
                 limit: limit.unwrap_or(0),
+                ..Default::default()
             })
             .await
             .map_err(|s| explain(&s))?;
@@ -104,7 +105,16 @@ pub(crate) async fn run(ctx: &Context, args: UndoArgs) -> Result<(), Error> {
         return Ok(());
     }
     let (id, file, choice) = (run.unwrap_or_default(), file.unwrap_or_default(), String::new());
-    let request = UndoOperationRequest { tenant, table, id, redo, dry_run, file, choice };
+    let request = UndoOperationRequest {
+        tenant,
+        table,
+        id,
+        redo,
+        dry_run,
+        file,
+        choice,
+        ..Default::default()
+    };
     apply(ctx, admin, request, yes).await
 }
 
@@ -126,7 +136,16 @@ pub(crate) async fn resolve(ctx: &Context, args: ResolveArgs) -> Result<(), Erro
         return ctx.out.list(&rows, &columns, "no held deliveries");
     };
     let (id, file) = (delivery.unwrap_or_default(), file.unwrap_or_default());
-    let request = UndoOperationRequest { tenant, table, id, redo: false, dry_run, file, choice };
+    let request = UndoOperationRequest {
+        tenant,
+        table,
+        id,
+        redo: false,
+        dry_run,
+        file,
+        choice,
+        ..Default::default()
+    };
     apply(ctx, admin, request, yes).await
 }
 

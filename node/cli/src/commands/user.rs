@@ -168,7 +168,8 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 )
                 .await?;
             }
-            let request = api::InviteUserRequest { tenant, user: email, reset };
+            let request =
+                api::InviteUserRequest { tenant, user: email, reset, ..Default::default() };
             let created = admin.invite_user(request).await.map_err(|s| explain(&s))?.into_inner();
             let link = format!("{base}/login?invitation={}", created.secret);
             let mut shown = views::token(&created.token.unwrap_or_default());

@@ -30,6 +30,7 @@ pub(crate) async fn run(
             tenant: tenant.to_owned(),
             table: table.to_owned(),
             merge_scope: merge_scope.unwrap_or_default(),
+            ..Default::default()
         };
         let mut stream = admin.repair_table(request).await?.into_inner();
         let done = ctx.with_status(&format!("repairing {table}"), stream.message()).await?;

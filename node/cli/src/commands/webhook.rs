@@ -137,7 +137,11 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
         }
         Cmd::Test { name } => {
             admin
-                .test_webhook(TestWebhookRequest { tenant, name: name.clone() })
+                .test_webhook(TestWebhookRequest {
+                    tenant,
+                    name: name.clone(),
+                    ..Default::default()
+                })
                 .await
                 .map_err(|s| explain(&s))?;
             let text = "queued a test message; check its delivery with `lakewright webhook list`";

@@ -18,11 +18,18 @@ pub async fn bind_question(
     question: Question,
 ) -> Result<Bound, Status> {
     let mut admin = admin;
-    let named =
-        |metric: &str| pb::GetMetricRequest { tenant: tenant.clone(), metric: metric.to_owned() };
+    let named = |metric: &str| pb::GetMetricRequest {
+        tenant: tenant.clone(),
+        metric: metric.to_owned(),
+        ..Default::default()
+    };
     let first = admin.get_metric(named(question.first_metric().map_err(invalid)?)).await?;
     let model = first.into_inner().model.unwrap_or_default();
-    let request = pb::ListMetricsRequest { tenant: tenant.clone(), model: model.name.clone() };
+    let request = pb::ListMetricsRequest {
+        tenant: tenant.clone(),
+        model: model.name.clone(),
+        ..Default::default()
+    };
     let outline = outline(model, admin.list_metrics(request).await?.into_inner().metrics);
     let unknown = question.metrics.iter().find(|name| outline.metric(name).is_none());
     if let Some(name) = unknown {

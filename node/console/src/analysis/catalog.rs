@@ -13,12 +13,13 @@ pub(crate) async fn tables(cx: &Context, layer: pb::Layer) -> Result<Vec<pb::Tab
 }
 
 pub(super) async fn marts(cx: &Context) -> Result<Vec<pb::Mart>> {
-    let request = pb::ListMartsRequest { tenant: cx.tenant() };
+    let request = pb::ListMartsRequest { tenant: cx.tenant(), ..Default::default() };
     Ok(cx.admin().list_marts(request).await?.into_inner().marts)
 }
 
 pub(super) async fn metrics(cx: &Context) -> Result<pb::ListMetricsResponse> {
-    let request = pb::ListMetricsRequest { tenant: cx.tenant(), model: String::new() };
+    let request =
+        pb::ListMetricsRequest { tenant: cx.tenant(), model: String::new(), ..Default::default() };
     Ok(cx.admin().list_metrics(request).await?.into_inner())
 }
 

@@ -96,7 +96,11 @@ async fn headline(
 ) -> Result<Option<Bound>> {
     let table = tables.iter().find(|table| table.name == mart);
     if table.is_none() && cx.can(Action::ReadAlerts) {
-        let request = pb::ListOpenAlertsRequest { tenant: cx.tenant(), include_older: false };
+        let request = pb::ListOpenAlertsRequest {
+            tenant: cx.tenant(),
+            include_older: false,
+            ..Default::default()
+        };
         let alerts = cx.admin().list_open_alerts(request).await?.into_inner().alerts;
         if alerts.iter().any(|alert| alert.kind == "mart_failed" && alert.subject == mart) {
             return Err(Error::invalid(format!("the build of {mart} failed, as described above")));

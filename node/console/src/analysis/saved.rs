@@ -42,12 +42,12 @@ struct Naming<'a> {
 }
 
 async fn own(cx: &Context) -> Result<Vec<pb::Bookmark>> {
-    let request = pb::ListBookmarksRequest { tenant: cx.tenant() };
+    let request = pb::ListBookmarksRequest { tenant: cx.tenant(), ..Default::default() };
     Ok(cx.admin().list_bookmarks(request).await?.into_inner().bookmarks)
 }
 
 fn named(cx: &Context) -> pb::BookmarkRequest {
-    pb::BookmarkRequest { tenant: cx.tenant(), id: cx.path("id").to_owned() }
+    pb::BookmarkRequest { tenant: cx.tenant(), id: cx.path("id").to_owned(), ..Default::default() }
 }
 
 pub(super) async fn list(cx: Context) -> Result<Response> {
@@ -87,6 +87,7 @@ pub(super) async fn save(cx: Context, form: Form) -> Result<Response> {
             address: address.clone(),
             pinned: pins || (was_pinned && form.get("pinned") != "off"),
             replace: !form.get("replace").is_empty(),
+            ..Default::default()
         };
         let error = match cx.admin().save_bookmark(request).await {
             Ok(saved) => {
@@ -133,7 +134,12 @@ pub(super) async fn watch(cx: Context, form: Form) -> Result<Response> {
     let (id, notice) =
         (cx.path("id"), if watch.is_some() { "Saved the watch." } else { "Stopped watching." });
     cx.admin()
-        .set_watch(pb::SetWatchRequest { tenant: cx.tenant(), id: id.to_owned(), watch })
+        .set_watch(pb::SetWatchRequest {
+            tenant: cx.tenant(),
+            id: id.to_owned(),
+            watch,
+            ..Default::default()
+        })
         .await?;
     Ok(cx.redirect(&format!("/saved/{id}"), notice))
 }

@@ -221,7 +221,8 @@ async fn scores(cx: &Context, entity: String) -> Result<Vec<Score>> {
 
 pub(super) async fn rebuild(cx: Context) -> Result<Response> {
     let name = cx.path("name");
-    let request = pb::RebuildMartRequest { tenant: cx.tenant(), mart: name.to_owned() };
+    let request =
+        pb::RebuildMartRequest { tenant: cx.tenant(), mart: name.to_owned(), ..Default::default() };
     let mart = cx.admin().rebuild_mart(request).await?.into_inner();
     Ok(cx.redirect(
         &link(name).href,

@@ -264,6 +264,7 @@ async fn change(cx: &Context, form: &Params) -> Result<Response> {
                 cron: form.get("cron").trim().to_owned(),
                 zone: form.get("zone").trim().to_owned(),
                 jitter_seconds: number(form, "jitter")?,
+                ..Default::default()
             };
             admin.set_schedule(request).await?;
             "Saved the schedule."

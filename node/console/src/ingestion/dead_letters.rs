@@ -249,6 +249,7 @@ pub(super) async fn dismiss(cx: Context) -> Result<Response> {
         cause: cause(&cx),
         addresses: cx.params().all("address").into_iter().map(str::to_owned).collect(),
         all: true,
+        ..Default::default()
     };
     let done = cx.admin().dismiss_dead_letters(request).await?.into_inner();
     let rest = if done.truncated { " Repeat this to dismiss the rest." } else { "" };

@@ -13,15 +13,18 @@ struct Deleted {
 }
 
 pub(super) async fn list(cx: Context) -> Result<Response> {
-    let request = pb::ListDeletedTablesRequest { tenant: cx.tenant() };
+    let request = pb::ListDeletedTablesRequest { tenant: cx.tenant(), ..Default::default() };
     let tables = cx.admin().list_deleted_tables(request).await?.into_inner().tables;
     let page = view::page("tables", "Deleted tables").parent("Tables", "/tables");
     cx.render(page, &Deleted { tables })
 }
 
 pub(super) async fn undelete(cx: Context, form: Form) -> Result<Response> {
-    let request =
-        pb::UndeleteTableRequest { tenant: cx.tenant(), table: form.get("id").to_owned() };
+    let request = pb::UndeleteTableRequest {
+        tenant: cx.tenant(),
+        table: form.get("id").to_owned(),
+        ..Default::default()
+    };
     let done = cx.admin().undelete_table(request).await?.into_inner();
     let name = done.table.unwrap_or_default().table;
     let notice = format!("Undeleted {name}. {}", done.notes.join(" "));

@@ -103,7 +103,7 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
 async fn finish(cx: &Context) -> Result<Response> {
     let marts = cx
         .admin()
-        .list_marts(pb::ListMartsRequest { tenant: cx.tenant() })
+        .list_marts(pb::ListMartsRequest { tenant: cx.tenant(), ..Default::default() })
         .await?
         .into_inner()
         .marts;
@@ -112,7 +112,11 @@ async fn finish(cx: &Context) -> Result<Response> {
     for mart in marts.into_iter().filter(|mart| HOME_MARTS.contains(&mart.name.as_str())) {
         to = "/";
         if mart.stale || mart.built_at.is_none() {
-            let request = pb::RebuildMartRequest { tenant: cx.tenant(), mart: mart.name };
+            let request = pb::RebuildMartRequest {
+                tenant: cx.tenant(),
+                mart: mart.name,
+                ..Default::default()
+            };
             problems.extend(
                 cx.admin().rebuild_mart(request).await.err().map(|s| s.message().to_owned()),
             );
@@ -176,6 +180,7 @@ async fn act(cx: &Context, guide: &mut Guide<'_>, action: &str) -> Result<Option
         cron: Some(form.get("cron").trim_start_matches("none").to_owned()),
         create_only: action != "connect",
         offer_tables: true,
+        ..Default::default()
     };
     guide.outcome = cx.admin().connect_source(request).await?.into_inner();
     let pb::ConnectSourceResponse { checks, tables, notices, .. } = &guide.outcome;

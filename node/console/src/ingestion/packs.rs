@@ -116,6 +116,7 @@ pub(super) async fn pin(cx: Context) -> Result<Response> {
         tenant: cx.tenant(),
         pack: cx.path("hash").to_owned(),
         request_id: String::new(),
+        ..Default::default()
     };
     let pinned = cx.admin().pin_pack(request).await?.into_inner();
     let pack = pinned.pack.unwrap_or_default();

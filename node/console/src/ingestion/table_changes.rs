@@ -138,7 +138,16 @@ async fn undo(cx: &Context, form: &Params, dry_run: bool) -> Result<Effect> {
     let (choice, file) = (choice.to_owned(), String::new());
     let id = form.get(if dry_run { "operation" } else { "confirmed" }).to_owned();
     let (tenant, table) = (cx.tenant(), cx.path("name").to_owned());
-    let request = pb::UndoOperationRequest { tenant, table, id, redo, dry_run, file, choice };
+    let request = pb::UndoOperationRequest {
+        tenant,
+        table,
+        id,
+        redo,
+        dry_run,
+        file,
+        choice,
+        ..Default::default()
+    };
     let done = outcome(cx.admin().undo_operation(request).await?).await?;
     let operation = done.operation.unwrap_or_default();
     let counts = [
@@ -165,7 +174,8 @@ async fn retype(cx: &Context, form: &Params, plan: bool) -> Result<Effect> {
         round: false,
     }));
     let table = if plan { cx.path("name") } else { form.get("confirmed") }.to_owned();
-    let request = pb::AlterTableRequest { tenant: cx.tenant(), table, change, plan };
+    let request =
+        pb::AlterTableRequest { tenant: cx.tenant(), table, change, plan, ..Default::default() };
     let mut done = outcome(cx.admin().alter_table(request).await?).await?;
     if !done.dependents.is_empty() {
         done.notes.push(format!("These keep working: {}.", done.dependents.join(", ")));

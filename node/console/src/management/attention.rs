@@ -175,7 +175,11 @@ pub(super) async fn of_alerts(cx: &Context) -> Result<Vec<Problem>> {
     if !cx.can(Action::ReadAlerts) {
         return Ok(Vec::new());
     }
-    let request = pb::ListOpenAlertsRequest { tenant: cx.tenant(), include_older: true };
+    let request = pb::ListOpenAlertsRequest {
+        tenant: cx.tenant(),
+        include_older: true,
+        ..Default::default()
+    };
     let pb::ListAlertsResponse { alerts, dismissible_kinds, .. } =
         cx.admin().list_open_alerts(request).await?.into_inner();
     let mut groups: BTreeMap<(String, String), Vec<pb::Alert>> = BTreeMap::new();
@@ -192,6 +196,7 @@ pub(super) async fn dismiss(cx: Context, form: Form) -> Result<Response> {
         tenant: cx.tenant(),
         kind: form.get("kind").to_owned(),
         connector_id: form.get("connector").to_owned(),
+        ..Default::default()
     };
     cx.admin().dismiss_alerts(request).await?;
     Ok(cx.redirect("/", "The problem is dismissed, and remains in the alert history."))

@@ -55,12 +55,12 @@ struct Backups {
 
 /// Backups have a separate page because listing them needs a leader and the object store.
 pub(super) async fn backups(cx: Context) -> Result<Response> {
-    let mut list = cx.admin().list_backups(pb::ListBackupsRequest {}).await?.into_inner();
+    let mut list = cx.admin().list_backups(pb::ListBackupsRequest::default()).await?.into_inner();
     list.backups.sort_by_key(|b| Reverse(b.created_at.map(|at| (at.seconds, at.nanos))));
     cx.render(Page::new("cluster", "Backups").parent("Cluster", "/cluster"), &Backups { list })
 }
 
 pub(super) async fn back_up(cx: Context) -> Result<Response> {
-    let backup = cx.admin().create_backup(pb::CreateBackupRequest {}).await?.into_inner();
+    let backup = cx.admin().create_backup(pb::CreateBackupRequest::default()).await?.into_inner();
     Ok(cx.redirect("/cluster/backups", &format!("Created backup {}.", backup.id)))
 }

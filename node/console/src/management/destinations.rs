@@ -84,6 +84,6 @@ pub(super) async fn act(cx: Context, form: Form) -> Result<Response> {
         _ => {}
     }
     let notice = format!("A test message is on its way to {name}.");
-    admin.test_webhook(pb::TestWebhookRequest { tenant, name }).await?;
+    admin.test_webhook(pb::TestWebhookRequest { tenant, name, ..Default::default() }).await?;
     Ok(cx.redirect(PATH, &notice))
 }

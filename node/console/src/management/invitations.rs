@@ -73,7 +73,12 @@ async fn invite(
     let (link, token) = if optional(cx.admin().get_identity_provider(request).await)?.is_some() {
         (url(&login, &[("method", "sso"), ("tenant", tenant.as_str()), ("next", next)]), None)
     } else {
-        let request = pb::InviteUserRequest { tenant, user: user.id.clone(), reset: false };
+        let request = pb::InviteUserRequest {
+            tenant,
+            user: user.id.clone(),
+            reset: false,
+            ..Default::default()
+        };
         let created = cx.admin().invite_user(request).await?.into_inner();
         (url(&login, &[("invitation", created.secret.as_str()), ("next", next)]), created.token)
     };

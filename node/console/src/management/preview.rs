@@ -7,7 +7,11 @@ use crate::web::cookies::{PREVIEW, SESSION};
 use crate::web::{Context, Response, Result};
 
 pub(super) async fn start(cx: Context) -> Result<Response> {
-    let request = pb::StartPreviewRequest { tenant: cx.tenant(), user: cx.path("id").to_owned() };
+    let request = pb::StartPreviewRequest {
+        tenant: cx.tenant(),
+        user: cx.path("id").to_owned(),
+        ..Default::default()
+    };
     let preview = cx.admin().start_preview(request).await?.into_inner();
     let mut response = cx.redirect("/", "");
     // The cookie outlives its token, so that a form of the preview never runs as the administrator.

@@ -7,8 +7,11 @@ use crate::web::{fmt, Context, Error, Form, Response, Result};
 
 pub(super) async fn submit(cx: Context, form: Form) -> Result<Response> {
     if form.get("connector").is_empty() {
-        let request =
-            pb::RebuildMartRequest { tenant: cx.tenant(), mart: form.get("mart").to_owned() };
+        let request = pb::RebuildMartRequest {
+            tenant: cx.tenant(),
+            mart: form.get("mart").to_owned(),
+            ..Default::default()
+        };
         let built = cx.admin().rebuild_mart(request).await?.into_inner();
         return Ok(cx.redirect("/", &format!("Built {}.", built.name)));
     }

@@ -205,6 +205,8 @@ pub(super) async fn ask_approval(cx: Context) -> Result<Response> {
 
 pub(super) async fn approve(cx: Context, form: Form) -> Result<Response> {
     let (code, ttl_seconds) = (form.get("code").to_owned(), requested_ttl(form.get("ttl"))?);
-    cx.admin().approve_sign_in(pb::ApproveSignInRequest { code, ttl_seconds }).await?;
+    cx.admin()
+        .approve_sign_in(pb::ApproveSignInRequest { code, ttl_seconds, ..Default::default() })
+        .await?;
     approval_page(&cx, ttl_seconds, true)
 }

@@ -17,10 +17,14 @@ grpcurl -plaintext -H "authorization: Bearer $LAKEWRIGHT_TOKEN" \\
   127.0.0.1:7401 lakewright.admin.v1.Admin/GetNode
 ```
 """
+CALL = (
+    r"rpc (\w+)\((.+)\) returns \((.+)\)(?:;|( \{ option idempotency_level = NO_SIDE_EFFECTS; \}))"
+)
 # The introduction describes these fields, so a message only names them.
 COMMON = {
     "tenant": "string",
     "request_id": "string",
+    "etag": "string",
     "page_size": "uint32",
     "page_token": "string",
     "next_page_token": "string",
@@ -60,8 +64,9 @@ def parse(text: str) -> list[Definition]:
             continue
         if found := re.fullmatch(r"(service|message|enum) (\w+) \{\}?", line):
             definitions.append(Definition(found[1], found[2], comment))
-        elif found := re.fullmatch(r"rpc (\w+)\((.+)\) returns \((.+)\);", line):
-            name, *types = found.groups()
+        elif found := re.fullmatch(CALL, line):
+            name, *types, is_read = found.groups()
+            comment += " Read-only." if is_read else ""
             definitions[-1].members.append(Member(name, list(map(link_types, types)), comment))
         elif found := re.fullmatch(r"(.+) (\w+) = \d+;", line):
             definitions[-1].members.append(

@@ -38,7 +38,10 @@ impl AdminService {
     ) -> Result<pb::ListDeletedTablesResponse, Error> {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::MaintainTables)?;
         let all = self.services().catalog.view().deleted_tables(caller.tenant.id)?;
-        Ok(pb::ListDeletedTablesResponse { tables: all.iter().map(message).collect() })
+        Ok(pb::ListDeletedTablesResponse {
+            tables: all.iter().map(message).collect(),
+            ..Default::default()
+        })
     }
 
     pub(crate) async fn undelete_table(

@@ -82,7 +82,7 @@ impl AdminService {
                 .into_iter()
                 .map(|(_, closing)| message(granted(&reader, closing), false))
                 .collect();
-            return Ok(pb::ListClosingsResponse { closings });
+            return Ok(pb::ListClosingsResponse { closings, ..Default::default() });
         }
         let revisions = self.closings(tenant, &month)?;
         if revisions.is_empty() {
@@ -90,7 +90,7 @@ impl AdminService {
         }
         let closings =
             revisions.into_iter().map(|closing| message(granted(&reader, closing), true)).collect();
-        Ok(pb::ListClosingsResponse { closings })
+        Ok(pb::ListClosingsResponse { closings, ..Default::default() })
     }
 
     pub(crate) async fn reopen_month(

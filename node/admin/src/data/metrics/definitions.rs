@@ -36,7 +36,7 @@ impl AdminService {
         }
         metrics.sort_by_key(|metric: &pb::Metric| (metric.model.clone(), metric.name.clone()));
         let errors = definitions.faults.iter().map(ToString::to_string).collect();
-        Ok(pb::ListMetricsResponse { metrics, models, errors })
+        Ok(pb::ListMetricsResponse { metrics, models, errors, ..Default::default() })
     }
 
     pub(crate) async fn get_metric(

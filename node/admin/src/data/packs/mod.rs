@@ -257,6 +257,7 @@ impl AdminService {
             pack: Some(self.pack_message(&record, &caller.principal)?),
             plan,
             notices: [freed, notices, added].concat(),
+            ..Default::default()
         })
     }
 

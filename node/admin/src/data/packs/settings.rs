@@ -52,7 +52,11 @@ impl AdminService {
             .list()
             .map(|[name, value, default_value]| pb::PackSetting { name, value, default_value });
         let settings = settings.collect();
-        Ok(pb::ConfigurePackResponse { pack: loaded.pack.hash().to_owned(), settings })
+        Ok(pb::ConfigurePackResponse {
+            pack: loaded.pack.hash().to_owned(),
+            settings,
+            ..Default::default()
+        })
     }
 
     /// Pins the files that `edit` derives from a pinned pack, if it changes any.

@@ -159,6 +159,7 @@ impl AdminService {
             crossed: watch.state.crossed.is_some(),
             problem,
             webhooks,
+            ..Default::default()
         })
     }
 }

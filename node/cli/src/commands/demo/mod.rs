@@ -183,10 +183,17 @@ pub(crate) async fn run(ctx: &Context, args: DemoArgs) -> Result<(), Error> {
 /// outdate ours, so a mart may need a second one.
 async fn build_marts(admin: &Admin, tenant: &str) -> Result<(), Error> {
     for name in MARTS.repeat(2) {
-        let listed = admin.clone().list_marts(ListMartsRequest { tenant: tenant.to_owned() }).await;
+        let listed = admin
+            .clone()
+            .list_marts(ListMartsRequest { tenant: tenant.to_owned(), ..Default::default() })
+            .await;
         let marts = listed.map_err(|s| explain(&s))?.into_inner().marts;
         if marts.iter().any(|mart| mart.name == name && mart.stale) {
-            let request = RebuildMartRequest { tenant: tenant.to_owned(), mart: name.to_owned() };
+            let request = RebuildMartRequest {
+                tenant: tenant.to_owned(),
+                mart: name.to_owned(),
+                ..Default::default()
+            };
             admin.clone().rebuild_mart(request).await.map_err(|s| explain(&s))?;
         }
     }

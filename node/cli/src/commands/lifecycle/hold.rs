@@ -49,8 +49,10 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             ctx.out.summary(&format!("placed legal hold {}", hold.name), &view(&hold))
         }
         Cmd::List => {
-            let found =
-                admin.list_holds(ListHoldsRequest { tenant }).await.map_err(|s| explain(&s))?;
+            let found = admin
+                .list_holds(ListHoldsRequest { tenant, ..Default::default() })
+                .await
+                .map_err(|s| explain(&s))?;
             let rows: Vec<_> = found.get_ref().holds.iter().map(view).collect();
             let columns = [
                 ("NAME", "name"),

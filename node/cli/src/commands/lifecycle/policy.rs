@@ -69,7 +69,11 @@ pub(super) async fn update(ctx: &Context, change: LifecyclePolicy) -> Result<(),
             return Err(Error::new(ErrorCode::Unmet, "--current-rows needs a newer server"));
         }
     }
-    let request = UpdateLifecyclePolicyRequest { tenant: ctx.tenant(), change: Some(change) };
+    let request = UpdateLifecyclePolicyRequest {
+        tenant: ctx.tenant(),
+        change: Some(change),
+        ..Default::default()
+    };
     let updated = ctx.admin().await?.update_lifecycle_policy(request).await;
     let policy = updated.map_err(|s| explain(&s))?.into_inner();
     let is_implied = change.expire_current_rows.is_none()

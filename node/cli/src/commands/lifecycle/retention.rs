@@ -58,11 +58,11 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
         Cmd::Disable => return policy::update(ctx, Periods::default().change(Some(false))).await,
         Cmd::Plan { periods, after } => {
             let (change, after_days) = (Some(periods.change(Some(true))), after.unwrap_or(0));
-            ExpireDataRequest { tenant, dry_run: true, change, after_days }
+            ExpireDataRequest { tenant, dry_run: true, change, after_days, ..Default::default() }
         }
         Cmd::Run { dry_run } => {
             let change = dry_run.then(|| Periods::default().change(Some(true)));
-            ExpireDataRequest { tenant, dry_run, change, after_days: 0 }
+            ExpireDataRequest { tenant, dry_run, change, after_days: 0, ..Default::default() }
         }
     };
     let row = |t: &ExpiredData| {
@@ -89,7 +89,13 @@ async fn expire(ctx: &Context, request: ExpireDataRequest) -> Result<Vec<Expired
 async fn set(ctx: &Context, args: Change, retention: Option<bool>) -> Result<(), Error> {
     let (tenant, change) = (ctx.tenant(), args.periods.change(retention));
     if !args.yes {
-        let plan = ExpireDataRequest { tenant, dry_run: true, change: Some(change), after_days: 0 };
+        let plan = ExpireDataRequest {
+            tenant,
+            dry_run: true,
+            change: Some(change),
+            after_days: 0,
+            ..Default::default()
+        };
         let rows: u64 = expire(ctx, plan).await?.iter().map(|table| table.rows).sum();
         if rows > 0 {
             let what = format!(

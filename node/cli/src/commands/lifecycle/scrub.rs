@@ -26,7 +26,11 @@ pub(super) async fn run(ctx: &Context, args: ScrubArgs) -> Result<(), Error> {
     if args.status {
         return status(ctx).await;
     }
-    let request = RunScrubRequest { unlimited: args.unlimited, accept_losses: args.accept_losses };
+    let request = RunScrubRequest {
+        unlimited: args.unlimited,
+        accept_losses: args.accept_losses,
+        ..Default::default()
+    };
     let stream = ctx.admin().await?.run_scrub(request).await;
     let pass = stream.map_err(|s| explain(&s))?.into_inner().message().await;
     let stopped = || Error::new(ErrorCode::Unavailable, "the node stopped during the scrub");

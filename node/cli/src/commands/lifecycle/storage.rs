@@ -66,7 +66,11 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
         Cmd::Set(ages) => policy::update(ctx, ages.add_to(LifecyclePolicy::default())).await,
         Cmd::Scrub(args) => scrub::run(ctx, args).await,
         Cmd::Tier => {
-            let moved = ctx.admin().await?.tier_files(TierFilesRequest { tenant }).await;
+            let moved = ctx
+                .admin()
+                .await?
+                .tier_files(TierFilesRequest { tenant, ..Default::default() })
+                .await;
             let moved = moved.map_err(|s| explain(&s))?.into_inner();
             let text = format!("moved {} files ({})", moved.files, bytes(moved.bytes));
             ctx.out.summary(&text, &json!({ "files": moved.files, "bytes": moved.bytes }))

@@ -183,7 +183,11 @@ impl Assistant {
     }
 
     async fn list_metrics(&self, args: &Arguments<'_>) -> Result<Linked, Error> {
-        let request = pb::ListMetricsRequest { tenant: String::new(), model: args.text("model") };
+        let request = pb::ListMetricsRequest {
+            tenant: String::new(),
+            model: args.text("model"),
+            ..Default::default()
+        };
         let found = self.to.admin.clone().admin().list_metrics(request).await;
         let mut found = found.map_err(|s| explain(&s))?.into_inner();
         let freshness = self.freshness("SELECT 1").await?;

@@ -48,7 +48,11 @@ pub(super) async fn run(ctx: &Context, args: Args) -> Result<(), Error> {
 
 pub(super) async fn list(ctx: &Context, args: ListArgs) -> Result<(), Error> {
     let month = args.month.unwrap_or_default();
-    let request = pb::ListClosingsRequest { tenant: ctx.tenant(), month: month.clone() };
+    let request = pb::ListClosingsRequest {
+        tenant: ctx.tenant(),
+        month: month.clone(),
+        ..Default::default()
+    };
     let found = ctx.admin().await?.list_closings(request).await.map_err(|s| explain(&s))?;
     let closings = found.into_inner().closings;
     if month.is_empty() {

@@ -11,7 +11,7 @@ use crate::client::{explain, Admin};
 use crate::Context;
 
 pub(super) async fn list(ctx: &Context, model: String) -> Result<(), Error> {
-    let request = ListMetricsRequest { tenant: ctx.tenant(), model };
+    let request = ListMetricsRequest { tenant: ctx.tenant(), model, ..Default::default() };
     let found =
         ctx.admin().await?.list_metrics(request).await.map_err(|e| explain(&e))?.into_inner();
     let rows: Vec<Value> = found.metrics.iter().map(view).collect();
@@ -58,7 +58,8 @@ pub(super) async fn get(
     admin: &mut Admin,
     name: &str,
 ) -> Result<GetMetricResponse, Error> {
-    let request = GetMetricRequest { tenant: ctx.tenant(), metric: name.to_owned() };
+    let request =
+        GetMetricRequest { tenant: ctx.tenant(), metric: name.to_owned(), ..Default::default() };
     Ok(admin.get_metric(request).await.map_err(|e| explain(&e))?.into_inner())
 }
 

@@ -82,7 +82,11 @@ fn name_of(month: &str) -> Result<String> {
 
 /// Returns the revisions of a month, or of all months without their figures, oldest first.
 async fn closings(cx: &Context, month: &str) -> Result<Vec<pb::Closing>> {
-    let request = pb::ListClosingsRequest { tenant: cx.tenant(), month: month.to_owned() };
+    let request = pb::ListClosingsRequest {
+        tenant: cx.tenant(),
+        month: month.to_owned(),
+        ..Default::default()
+    };
     Ok(cx.admin().list_closings(request).await?.into_inner().closings)
 }
 

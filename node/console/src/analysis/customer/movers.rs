@@ -45,8 +45,11 @@ impl Stories {
         if customers.is_empty() || !CONTRACTS.is_among(&readable(cx).await?) {
             return Ok(None);
         }
-        let request =
-            pb::GetMetricRequest { tenant: cx.tenant(), metric: ask.question.metrics[0].clone() };
+        let request = pb::GetMetricRequest {
+            tenant: cx.tenant(),
+            metric: ask.question.metrics[0].clone(),
+            ..Default::default()
+        };
         let timing =
             cx.admin().get_metric(request).await?.into_inner().metric.unwrap_or_default().timing;
         let during = |from: NaiveDate, to: NaiveDate| format!("day >= '{from}' AND day < '{to}'");

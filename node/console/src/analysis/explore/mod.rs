@@ -55,8 +55,11 @@ struct Metric {
 }
 
 pub(super) async fn show(cx: &Context) -> Result<Response> {
-    let request =
-        pb::GetMetricRequest { tenant: cx.tenant(), metric: cx.param("metric").to_owned() };
+    let request = pb::GetMetricRequest {
+        tenant: cx.tenant(),
+        metric: cx.param("metric").to_owned(),
+        ..Default::default()
+    };
     let found = cx.admin().get_metric(request).await?.into_inner();
     let (metric, model) = (found.metric.unwrap_or_default(), found.model.unwrap_or_default());
     let ask = bind(cx, of_page(cx)?).await?;

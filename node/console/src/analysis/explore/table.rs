@@ -43,15 +43,19 @@ pub(super) async fn other_times(
 
 pub(crate) async fn save(cx: Context, form: Form) -> Result<Response> {
     let (address, label) = (form.get("address").to_owned(), form.get("label").to_owned());
-    let request = pb::SaveMetricRequest { tenant: cx.tenant(), address, label };
+    let request =
+        pb::SaveMetricRequest { tenant: cx.tenant(), address, label, ..Default::default() };
     let metrics = vec![cx.admin().save_metric(request).await?.into_inner().metric];
     let question = Question { metrics, filters: Vec::new(), ..parse(form.get("address"))? };
     Ok(cx.redirect(&question.address(), "Saved the metric."))
 }
 
 pub(crate) async fn delete(cx: Context, form: Form) -> Result<Response> {
-    let request =
-        pb::GetMetricRequest { tenant: cx.tenant(), metric: form.get("metric").to_owned() };
+    let request = pb::GetMetricRequest {
+        tenant: cx.tenant(),
+        metric: form.get("metric").to_owned(),
+        ..Default::default()
+    };
     cx.admin().delete_metric(request).await?;
     Ok(cx.redirect("/metrics", "Deleted the metric."))
 }

@@ -113,7 +113,7 @@ impl AdminService {
             }));
         }
         let followed = Vec::from_iter(sheet.followed);
-        Ok(pb::ConfigureRatesResponse { pack, packs, base, rates, followed })
+        Ok(pb::ConfigureRatesResponse { pack, packs, base, rates, followed, ..Default::default() })
     }
 }
 
