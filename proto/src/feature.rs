@@ -344,6 +344,8 @@ features! {
         SharedDays,
         /// A tenant's configuration can be locked.
         ConfigurationLocks,
+        /// The checks of closed months are recorded, and a restatement can be explained later.
+        ClosingChecks,
     }
 }
 

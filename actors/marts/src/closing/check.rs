@@ -102,7 +102,10 @@ async fn report(
             "{name} changed{} from {old} to {new}{cause}",
             amount.unwrap_or_default()
         ));
-        restated.insert(name.clone(), Restatement { value: current.map(trimmed).map(short), why });
+        restated.insert(
+            name.clone(),
+            Restatement { value: current.map(trimmed).map(short), why, is_pending: false },
+        );
     }
     if listed.len() > MAX_EXPLAINED {
         let rest = listed.split_off(MAX_EXPLAINED).len();

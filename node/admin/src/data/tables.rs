@@ -70,6 +70,7 @@ impl AdminService {
         let mut all =
             self.services().catalog.view().tables(caller.tenant.id).map_err(Error::from)?;
         all.retain(|t| layer.is_none_or(|l| t.layer == l));
+        let latest_version = all.iter().map(|t| t.version).max().unwrap_or_default();
         if let Some(session) = self.listing(&caller)? {
             all.retain(|t| session.is_granted(t.layer, &t.name));
         }
@@ -81,6 +82,7 @@ impl AdminService {
                 .map(|t| self.table_message(&caller, t))
                 .collect::<Result<_, _>>()?,
             next_page_token,
+            latest_version,
         })
     }
 

@@ -6,8 +6,8 @@ use lakewright_proto::{ErrorCode, TenantId};
 
 use super::alerts::raise;
 use crate::command::Reply;
-use crate::keyspace::{Closings, Tenants};
-use crate::records::{Alert, Closing, ClosingCheck, Restatement};
+use crate::keyspace::{CheckedMonths, Closings, Tenants};
+use crate::records::{Alert, CheckedMonth, Closing, ClosingCheck, Restatement};
 use crate::state::transaction::{refuse, ApplyError, Tx};
 use crate::state::view::Read as _;
 
@@ -42,6 +42,10 @@ pub(super) fn reopen(tx: &mut Tx<'_>, tenant: TenantId, month: &str) -> Done {
     for (key, _) in revisions {
         tx.remove::<Closings>(&key);
     }
+    let checked = (tenant, month.to_owned());
+    if tx.get::<CheckedMonths>(&checked)?.is_some() {
+        tx.remove::<CheckedMonths>(&checked);
+    }
     Ok(Reply::Done)
 }
 
@@ -58,4 +62,35 @@ pub(super) fn note_check(tx: &mut Tx<'_>, check: &ClosingCheck) -> Done {
     tx.put::<Closings>(&key, &Closing { restated: restated.clone(), ..closing })?;
     let kind = if restated.is_empty() { "metric_restored" } else { "metric_restated" };
     raise(tx, &Alert::new(*tenant, kind, month, message))
+}
+
+pub(super) fn note_checked(
+    tx: &mut Tx<'_>,
+    tenant: TenantId,
+    months: &[(String, CheckedMonth)],
+) -> Done {
+    tx.need::<Tenants>(&tenant, || format!("tenant {tenant}"))?;
+    for (month, checked) in months {
+        let key = (tenant, month.clone());
+        let last = tx.scan::<Closings>(&key)?.pop();
+        if last.is_some_and(|(_, closing)| closing.known_at == checked.known_at) {
+            tx.put::<CheckedMonths>(&key, checked)?;
+        }
+    }
+    Ok(Reply::Done)
+}
+
+pub(super) fn explain(tx: &mut Tx<'_>, check: &ClosingCheck) -> Done {
+    let ClosingCheck { tenant, month, known_at, restated, .. } = check;
+    tx.need::<Tenants>(tenant, || format!("tenant {tenant}"))?;
+    let revisions = tx.scan::<Closings>(&(*tenant, month.clone()))?;
+    let found = revisions.into_iter().rfind(|(_, closing)| closing.known_at == *known_at);
+    let Some((key, mut closing)) = found else { return Ok(Reply::Done) };
+    for (name, figure) in &mut closing.restated {
+        if let Some(explained) = restated.get(name).filter(|new| new.value == figure.value) {
+            figure.clone_from(explained);
+        }
+    }
+    tx.put::<Closings>(&key, &closing)?;
+    Ok(Reply::Done)
 }

@@ -316,6 +316,8 @@ fn apply_command(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyError
         Command::CloseMonth(closing) => closings::close(tx, closing),
         Command::ReopenMonth(tenant, month) => closings::reopen(tx, *tenant, month),
         Command::NoteClosingCheck(check) => closings::note_check(tx, check),
+        Command::NoteCheckedMonths(tenant, months) => closings::note_checked(tx, *tenant, months),
+        Command::ExplainRestatements(check) => closings::explain(tx, check),
         Command::Delete { tenant, what } => deletions::delete(tx, *tenant, what),
         Command::Erase(tenant) => erasures::erase(tx, *tenant),
         Command::EraseTable { table, is_gone } => erasures::erase_table(tx, *table, *is_gone),

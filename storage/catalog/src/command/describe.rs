@@ -119,6 +119,8 @@ impl fmt::Display for Command {
             Self::CloseMonth(c) => write!(f, "close month {} (revision {})", c.month, c.revision),
             Self::ReopenMonth(_, month) => write!(f, "reopen month {month}"),
             Self::NoteClosingCheck(c) => write!(f, "check month {}", c.month),
+            Self::NoteCheckedMonths(..) => write!(f, "note the checks of closed months"),
+            Self::ExplainRestatements(c) => write!(f, "explain the restatement of {}", c.month),
             Self::SettleSink(s) => write!(f, "settle sink {}", s.name),
             Self::NoteProbe(table, _) => write!(f, "note a probe of index {table}"),
             Self::Dismiss(_, all) => f.write_str(&crate::records::Dismissal::describe(all)),
@@ -240,6 +242,8 @@ impl Command {
                 | Self::Archive(_)
                 | Self::Rebuild(_)
                 | Self::NoteClosingCheck(_)
+                | Self::NoteCheckedMonths(..)
+                | Self::ExplainRestatements(_)
                 | Self::NoteProbe(..)
                 | Self::NoteStream(..)
                 | Self::NoteUnreadable(..)

@@ -108,9 +108,12 @@ impl Command {
             Self::AlterTable(c) => table_change(&c.change),
             Self::NoteProbe(..) => Feature::IndexProbes,
             Self::Tick => Feature::TableHistory,
-            Self::CloseMonth(_) | Self::ReopenMonth(..) | Self::NoteClosingCheck(_) => {
-                Feature::Closings
+            Self::CloseMonth(_) | Self::ReopenMonth(..) => Feature::Closings,
+            Self::NoteClosingCheck(c) => {
+                let is_pending = c.restated.values().any(|figure| figure.is_pending);
+                Feature::Closings.max(Feature::ClosingChecks.when(is_pending))
             }
+            Self::NoteCheckedMonths(..) | Self::ExplainRestatements(_) => Feature::ClosingChecks,
 
             Self::RaiseAlert(raised) => alert(raised),
             Self::CreateWebhook(w) if w.format == WebhookFormat::Slack => Feature::SlackWebhooks,

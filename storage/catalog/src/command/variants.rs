@@ -489,6 +489,10 @@ pub enum Command {
     },
     /// Reserves values of a SQL sequence, or sets its position.
     MoveSequence(MoveSequence),
+    /// Records what the checks of closed months read, by month.
+    NoteCheckedMonths(TenantId, Vec<(String, crate::records::CheckedMonth)>),
+    /// Stores the causes of restated figures that still have the same values.
+    ExplainRestatements(crate::records::ClosingCheck),
     /// Takes or renews the lock on a tenant's configuration.
     LockConfiguration(TenantId, uuid::Uuid),
     /// Releases that lock, if this is its holder.

@@ -121,6 +121,15 @@ spaces! {
         times: Some(|t, _, v| t.past([&mut v.known_at])),
     }
 
+    /// The last complete check of each closed month.
+    CheckedMonths = 0x6b "checked_months": (TenantId, String) => CheckedMonth {
+        since: ClosingChecks, wakes: Nobody, owner: tenant(Erased),
+        times: Some(|t, _, v| {
+            let models = v.models.values_mut().map(|model| &mut model.at);
+            t.past(models.chain([&mut v.known_at, &mut v.at]));
+        }),
+    }
+
     /// Pack versions by content hash.
     Packs = 0x20 "packs": String => Pack {
         since: Base, wakes: Nobody,

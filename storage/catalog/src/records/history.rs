@@ -74,6 +74,33 @@ pub struct Restatement {
     pub value: Option<String>,
     /// A summary of the causes.
     pub why: String,
+    /// Whether the causes have yet to be determined.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_pending: bool,
+}
+
+/// What the last complete check of a closed month read.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CheckedMonth {
+    /// Identifies the closing.
+    pub known_at: i64,
+    /// The time of the check, in microseconds since 1970.
+    pub at: i64,
+    /// The pinned pack versions by pack name.
+    pub packs: BTreeMap<String, String>,
+    /// The last computation of each model's figures.
+    pub models: BTreeMap<String, CheckedModel>,
+}
+
+/// The last computation of the figures that one model has in a closing.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CheckedModel {
+    /// Its time, in microseconds since 1970.
+    pub at: i64,
+    /// The catalog version that it read.
+    pub version: u64,
+    /// The tables that it read, or `None` if the figures may depend on any table.
+    pub tables: Option<Vec<lakewright_proto::TableId>>,
 }
 
 /// The result of comparing a closing with the current figures.

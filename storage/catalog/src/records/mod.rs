@@ -59,7 +59,7 @@ pub use deleted_table::{DeletedTable, SqlTable};
 pub use delivery::*;
 pub use gold::{GoldBuild, GoldInput, Refresh};
 pub use grants::*;
-pub use history::{Closing, ClosingCheck, Restatement, TableEvent};
+pub use history::{CheckedModel, CheckedMonth, Closing, ClosingCheck, Restatement, TableEvent};
 pub use identity::*;
 pub use index::{BackupPin, ReplacedRun};
 pub use ingest::{

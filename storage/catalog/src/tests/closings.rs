@@ -48,7 +48,11 @@ fn duplicate_and_outdated_checks_raise_no_alert() {
     w.done(close("2026-01", 2));
     for (known_at, value) in [(2, Some("5")), (2, Some("5")), (1, Some("6")), (2, None), (2, None)]
     {
-        let figure = |v: &str| Restatement { value: Some(v.to_owned()), why: String::new() };
+        let figure = |v: &str| Restatement {
+            value: Some(v.to_owned()),
+            why: String::new(),
+            is_pending: false,
+        };
         w.done(Command::NoteClosingCheck(ClosingCheck {
             tenant: tenant(),
             month: "2026-01".to_owned(),

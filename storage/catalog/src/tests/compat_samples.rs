@@ -48,7 +48,8 @@ fn of_level_10() -> Vec<(String, Vec<u8>)> {
         closed_by: "c".into(),
         packs: [("p".into(), "p1".into())].into(),
         figures: [("m".into(), Some("3".into()))].into(),
-        restated: [("m".into(), Restatement { value: None, why: "w".into() })].into(),
+        restated: [("m".into(), Restatement { value: None, why: "w".into(), is_pending: false })]
+            .into(),
     };
     let check = ClosingCheck {
         tenant: tenant(),

@@ -2,7 +2,7 @@
 
 use lakewright_api::admin as pb;
 use lakewright_catalog::command::Command;
-use lakewright_catalog::keyspace::Closings;
+use lakewright_catalog::keyspace::{CheckedMonths, Closings};
 use lakewright_catalog::records::{Closing, Privilege};
 use lakewright_catalog::Read as _;
 use lakewright_marts::closing::{compute, validate_month};
@@ -80,16 +80,18 @@ impl AdminService {
             let all = self.services().catalog.view().scan::<Closings>(&tenant)?;
             let closings = all
                 .into_iter()
-                .map(|(_, closing)| message(granted(&reader, closing), false))
-                .collect();
+                .map(|(_, closing)| self.with_check(granted(&reader, closing), false))
+                .collect::<Result<_, _>>()?;
             return Ok(pb::ListClosingsResponse { closings, ..Default::default() });
         }
         let revisions = self.closings(tenant, &month)?;
         if revisions.is_empty() {
             return Err(not_closed(&month));
         }
-        let closings =
-            revisions.into_iter().map(|closing| message(granted(&reader, closing), true)).collect();
+        let closings = revisions
+            .into_iter()
+            .map(|closing| self.with_check(granted(&reader, closing), true))
+            .collect::<Result<_, _>>()?;
         Ok(pb::ListClosingsResponse { closings, ..Default::default() })
     }
 
@@ -107,6 +109,14 @@ impl AdminService {
         let command = Command::ReopenMonth(tenant, r.month);
         self.propose(&caller.principal, &r.request_id, command).await?;
         Ok(pb::ReopenMonthResponse { deleted })
+    }
+
+    /// Returns the message of a closing with the time of its last check.
+    fn with_check(&self, closing: Closing, with_figures: bool) -> Result<pb::Closing, Error> {
+        let key = (closing.tenant, closing.month.clone());
+        let checked = self.services().catalog.view().get::<CheckedMonths>(&key)?;
+        let checked_at = checked.filter(|c| c.known_at == closing.known_at).map(|c| time(c.at));
+        Ok(pb::Closing { checked_at, ..message(closing, with_figures) })
     }
 
     /// Returns the revisions of a month, oldest first.
@@ -147,7 +157,10 @@ fn message(closing: Closing, with_figures: bool) -> pb::Closing {
             restated: now.is_some(),
             current: now.and_then(|now| now.value.clone()).unwrap_or_default(),
             change: plain(now.and_then(|now| difference(value.as_deref(), now.value.as_deref()))),
-            why: now.map(|now| now.why.clone()).unwrap_or_default(),
+            why: match now {
+                Some(now) if now.is_pending => "not yet determined".to_owned(),
+                now => now.map(|now| now.why.clone()).unwrap_or_default(),
+            },
             value: value.unwrap_or_default(),
             metric,
         }
@@ -160,5 +173,6 @@ fn message(closing: Closing, with_figures: bool) -> pb::Closing {
         packs: packs.into_iter().collect(),
         figures: figures.collect(),
         restated: restated.len() as u32,
+        checked_at: None,
     }
 }

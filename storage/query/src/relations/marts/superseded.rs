@@ -85,7 +85,9 @@ pub(crate) const ADDED_TABLES: &[&str] = &[
     "settlement_checks",
     "settlement_mart",
     "usage_adjustments",
+    "usage_copies",
     "usage_coverage",
+    "usage_months",
 ];
 
 /// What a name means if both a view and a built-in mart have it.
