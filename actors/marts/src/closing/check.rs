@@ -1,206 +1,209 @@
-//! Compares a closing with the current figures and explains the differences.
+//! Compares a closing with the current figures, which are read from the stored marts.
 
 use std::collections::BTreeMap;
-use std::time::{Duration, Instant};
 
-use bigdecimal::Signed as _;
-use chrono::{DateTime, SecondsFormat};
 use lakewright_actors::services::Services;
 use lakewright_catalog::command::Command;
-use lakewright_catalog::records::{Closing, ClosingCheck, Restatement};
-use lakewright_metrics::{Definitions, Formula};
-use lakewright_proto::Error;
-use lakewright_query::marts::VIEWS;
-use lakewright_query::QueryEngine;
-use lakewright_storage::pack::Pack;
+use lakewright_catalog::records::{CheckedModel, CheckedMonth, Closing};
+use lakewright_metrics::Definitions;
+use lakewright_proto::{Error, Feature, Layer, TableId};
+use lakewright_query::marts::stored_table;
+use lakewright_query::{Passport, QueryEngine, QuerySession};
 
 use super::figures::{self, Figure};
-use crate::why::{difference, text, BigDecimal, Cause, PartChange, Period};
+use super::report::{closed_value, report};
+use crate::why::{Period, Plans};
 
-/// Figures that one alert lists and explains.
-const MAX_EXPLAINED: usize = 10;
-/// No further figure is explained after this time.
-const EXPLAIN_FOR: Duration = Duration::from_secs(10);
-/// Lines whose causes are determined for each part.
-const LINES: usize = 10;
-/// Maximum characters of a stored value or explanation.
-const MAX_TEXT: usize = 400;
+/// An explanation computes marts again from their Silver rows. Beyond this many, it follows the alert.
+const EXPLAIN_FIRST_ROWS: u64 = 50_000;
 
-/// Returns the value of a figure at the last check.
-fn last_value<'a>(closing: &'a Closing, name: &str) -> Option<&'a str> {
-    closing.restated.get(name).map_or(closed_value(closing, name), |r| r.value.as_deref())
+/// The result of checking one model.
+pub(super) enum Outcome {
+    Checked(CheckedModel),
+    /// Its figures differ, but its marts are about to be built.
+    Waiting,
+    Failed(CheckedModel, Error),
 }
 
-fn closed_value<'a>(closing: &'a Closing, name: &str) -> Option<&'a str> {
-    closing.figures.get(name)?.as_deref()
+/// One check of a month.
+pub(super) struct Check<'a> {
+    pub services: &'a Services,
+    pub engine: &'a QueryEngine,
+    pub closing: &'a Closing,
+    pub last: &'a CheckedMonth,
+    pub now: i64,
+    /// Whether a model may wait for marts that are not current.
+    pub may_wait: bool,
 }
 
-/// Records the figures that changed since the last check. A model that fails does not prevent the
-/// others from being checked.
-pub(super) async fn check(
-    services: &Services,
-    engine: &QueryEngine,
-    closing: &Closing,
-) -> Result<(), Error> {
-    let definitions = lakewright_metrics::for_tenant(&services.catalog.view(), closing.tenant)?;
-    let session = engine.session(closing.tenant, None)?;
-    let period = Period::new(&session, closing.known_at, session.present()?)?;
-    let (defined, removed): (Vec<&String>, Vec<&String>) =
-        closing.figures.keys().partition(|name| definitions.metric(name).is_ok());
-    let mut changed: Vec<(String, Figure)> =
-        removed.into_iter().map(|name| (name.clone(), Figure::default())).collect();
-    let mut outcome = Ok(());
-    for (model, metrics) in figures::by_model(defined) {
-        // Stored marts are cheap to read but may lag, so a difference is confirmed from Silver.
-        let stored =
-            figures::compute(&period.plans, &session, &model, &metrics, &closing.month).await;
-        if stored.is_ok_and(|all| all.iter().all(|(name, f)| f.equals(last_value(closing, name)))) {
-            continue;
+/// What the models of a check share.
+struct Progress {
+    session: QuerySession,
+    plans: Plans,
+    /// Computes the marts that are not current. It is opened for the first difference.
+    exact: Option<QuerySession>,
+    changed: Vec<(String, Figure)>,
+    /// The most rows behind a changed figure.
+    rows: u64,
+}
+
+impl Check<'_> {
+    /// Records the figures of these models that changed since the last check. A model that fails
+    /// does not prevent the others from being checked.
+    pub async fn run(&self, models: &[String]) -> Vec<(String, Outcome)> {
+        let version = self.engine.version().unwrap_or_default();
+        let attempt = CheckedModel { at: self.now, version, tables: None };
+        let failed = |e: &Error| Outcome::Failed(attempt.clone(), e.clone());
+        match Box::pin(self.try_run(models, &attempt)).await {
+            Ok(outcomes) => outcomes,
+            Err(e) => models.iter().map(|model| (model.clone(), failed(&e))).collect(),
         }
-        match figures::compute(&period.plans, &period.after, &model, &metrics, &closing.month).await
+    }
+
+    async fn try_run(
+        &self,
+        models: &[String],
+        attempt: &CheckedModel,
+    ) -> Result<Vec<(String, Outcome)>, Error> {
+        let (catalog, closing) = (&self.services.catalog, self.closing);
+        let definitions = lakewright_metrics::for_tenant(&catalog.view(), closing.tenant)?;
+        let session = self.engine.session(closing.tenant, None)?;
+        let mut progress = Progress {
+            session,
+            plans: Plans::default(),
+            exact: None,
+            changed: Vec::new(),
+            rows: 0,
+        };
+        let (mut metrics, mut outcomes) = (figures::by_model(closing.figures.keys()), Vec::new());
+        for model in models {
+            let metrics = metrics.remove(model).unwrap_or_default();
+            let outcome = self.model(&mut progress, &definitions, model, metrics, attempt);
+            let outcome = Box::pin(outcome).await;
+            outcomes.push((
+                model.clone(),
+                outcome.unwrap_or_else(|e| Outcome::Failed(attempt.clone(), e)),
+            ));
+        }
+        let Progress { session, mut changed, rows, .. } = progress;
+        changed.retain(|(name, figure)| !figure.equals(self.last_value(name)));
+        if !changed.is_empty() {
+            let period =
+                match rows > EXPLAIN_FIRST_ROWS && catalog.supports(Feature::ClosingChecks)? {
+                    true => None,
+                    false => Some(Period::new(&session, closing.known_at, session.present()?)?),
+                };
+            let check = Box::pin(report(period.as_ref(), &definitions, closing, changed)).await;
+            catalog.propose("node", Command::NoteClosingCheck(check)).await?;
+        }
+        Ok(outcomes)
+    }
+
+    async fn model(
+        &self,
+        progress: &mut Progress,
+        definitions: &Definitions,
+        model: &str,
+        metrics: Vec<String>,
+        attempt: &CheckedModel,
+    ) -> Result<Outcome, Error> {
+        let name = |metric: &String| format!("{model}.{metric}");
+        let (metrics, removed): (Vec<String>, Vec<String>) =
+            metrics.into_iter().partition(|metric| definitions.metric(&name(metric)).is_ok());
+        progress.changed.extend(removed.iter().map(|metric| (name(metric), Figure::default())));
+        let mut checked = attempt.clone();
+        if metrics.is_empty() {
+            return Ok(Outcome::Checked(checked));
+        }
+        // This fails if a mart has not been built yet.
+        if let Ok((stored, passport)) = self.stored(progress, model, &metrics).await {
+            checked.tables = self.table_ids(&passport)?;
+            if stored.iter().all(|(name, figure)| figure.equals(self.last_value(name))) {
+                return Ok(Outcome::Checked(checked));
+            }
+            progress.rows = progress.rows.max(source_rows(&passport));
+            if self.is_newer(&progress.session, model, &passport)? {
+                progress.changed.extend(stored);
+                return Ok(Outcome::Checked(checked));
+            }
+            if passport.tables.iter().any(|t| t.build.as_ref().is_some_and(|build| build.stale)) {
+                if self.may_wait {
+                    return Ok(Outcome::Waiting);
+                }
+                checked.tables = None;
+            }
+        }
+        let exact = match progress.exact.take() {
+            Some(exact) => exact,
+            None => {
+                let (session, present) = (&progress.session, progress.session.present()?);
+                super::exact_at(self.services, session, present).await?
+            }
+        };
+        let exact = progress.exact.insert(exact);
+        let month = &self.closing.month;
+        progress
+            .changed
+            .extend(figures::compute(&progress.plans, exact, model, &metrics, month).await?);
+        Ok(Outcome::Checked(checked))
+    }
+
+    async fn stored(
+        &self,
+        Progress { session, plans, .. }: &Progress,
+        model: &str,
+        metrics: &[String],
+    ) -> Result<(BTreeMap<String, Figure>, Passport), Error> {
+        let planned =
+            plans.plan(session, &figures::query(model, metrics, &self.closing.month)).await?;
+        let passport = session.passport(&planned).await?;
+        Ok((figures::fetch(session, planned, model, metrics).await?, passport))
+    }
+
+    /// Returns the value of a figure at the last check.
+    fn last_value(&self, name: &str) -> Option<&str> {
+        let restated = self.closing.restated.get(name);
+        restated.map_or(closed_value(self.closing, name), |r| r.value.as_deref())
+    }
+
+    /// Returns `None` if a table has no version. The rates change only with the packs.
+    fn table_ids(&self, passport: &Passport) -> Result<Option<Vec<TableId>>, Error> {
+        let (view, mut ids) = (self.services.catalog.view(), Vec::new());
+        for read in
+            passport.tables.iter().filter(|t| (t.layer, &*t.table) != (Layer::System, "rates"))
         {
-            Ok(exact) => changed.extend(exact),
-            Err(e) => outcome = Err(e),
+            let name = stored_table(read.layer, &read.table);
+            match view.table_by_name(self.closing.tenant, read.layer, name)? {
+                Some(table) if table.layer != Layer::Bronze => ids.push(table.id),
+                _ => return Ok(None),
+            }
         }
+        Ok(Some(ids).filter(|ids| !ids.is_empty()))
     }
-    changed.retain(|(name, figure)| !figure.equals(last_value(closing, name)));
-    if !changed.is_empty() {
-        let check = report(&period, &definitions, closing, changed).await;
-        services.catalog.propose("node", Command::NoteClosingCheck(check)).await?;
-    }
-    outcome
-}
 
-async fn report(
-    period: &Period,
-    definitions: &Definitions,
-    closing: &Closing,
-    mut changed: Vec<(String, Figure)>,
-) -> ClosingCheck {
-    // Plain aggregates come first, in the order of their definitions, as the others derive from them.
-    changed.sort_by_cached_key(|(name, _)| {
-        let metric = definitions.metric(name).ok().map(|(_, metric)| metric);
-        metric.map(|m| (!matches!(m.formula, Formula::Part(_)), m.origin.clone()))
-    });
-    let (mut restated, mut listed, begun) = (closing.restated.clone(), Vec::new(), Instant::now());
-    for (name, figure) in &changed {
-        let (closed, current) = (closed_value(closing, name), figure.value.as_deref());
-        let (old, new) = (closed.unwrap_or("null"), current.unwrap_or("null"));
-        let (old, new) = (trimmed(old), short(trimmed(new)));
-        if figure.equals(closed) {
-            restated.remove(name);
-            listed.push(format!("{name} is {old} again"));
-            continue;
-        }
-        let mut why = String::new();
-        if listed.len() < MAX_EXPLAINED && begun.elapsed() < EXPLAIN_FOR {
-            why = short(&explain(period, definitions, closing, name, figure.is_float).await);
-        }
-        let amount = difference(closed, current).map(|d| format!(" by {}", signed(&d)));
-        let cause = if why.is_empty() { String::new() } else { format!(" ({why})") };
-        listed.push(format!(
-            "{name} changed{} from {old} to {new}{cause}",
-            amount.unwrap_or_default()
-        ));
-        restated.insert(
-            name.clone(),
-            Restatement { value: current.map(trimmed).map(short), why, is_pending: false },
-        );
-    }
-    if listed.len() > MAX_EXPLAINED {
-        let rest = listed.split_off(MAX_EXPLAINED).len();
-        listed.push(format!("`lakewright metric closed {}` shows {rest} more", closing.month));
-    }
-    let Closing { tenant, month, known_at, .. } = closing.clone();
-    let example = changed.iter().map(|(name, _)| name).find(|name| restated.contains_key(*name));
-    let message = match example.or(restated.keys().next()) {
-        None => format!("the figures of {month} equal the closed figures again"),
-        Some(name) => format!(
-            "closed month {month} was restated: {}. List the rows with `lakewright metric why \
-             {name} --since {} --where \"{}\"`",
-            listed.join("; "),
-            DateTime::from_timestamp_micros(known_at)
-                .unwrap_or_default()
-                .to_rfc3339_opts(SecondsFormat::Micros, true),
-            figures::condition(&month)
-        ),
-    };
-    ClosingCheck { tenant, month, known_at, restated, message }
-}
-
-/// Summarizes the causes. It names no rows, because alerts have more readers than the data has.
-async fn explain(
-    period: &Period,
-    definitions: &Definitions,
-    closing: &Closing,
-    name: &str,
-    is_float: bool,
-) -> String {
-    let filters = [figures::condition(&closing.month)];
-    let change = match period.explain(definitions, name, &filters, LINES).await {
-        Ok(change) => change,
-        // New definitions can need columns that did not exist at the closing.
-        Err(e) if has_other_packs(period, closing) => {
-            return format!(
-                "changed definitions or rates; the rows cannot be compared: {}",
-                e.message
-            )
-        }
-        Err(e) => return e.message,
-    };
-    let (mut causes, closed) = (Vec::new(), closed_value(closing, name));
-    // The same data gives another figure only under other definitions.
-    let recomputed = Figure { value: change.before, is_float };
-    if !recomputed.equals(closed) {
-        let amount = difference(closed, recomputed.value.as_deref()).unwrap_or_default();
-        causes.push(format!("changed definitions or rates {}", signed(&amount)));
-    }
-    for part in change.parts.iter().filter(|part| !part.lines.is_empty()) {
-        let of = (change.parts.len() > 1).then(|| format!(" in {}", part.expression));
-        causes.push(format!("{}{}", by_cause(part), of.unwrap_or_default()));
-    }
-    causes.join(", ")
-}
-
-fn has_other_packs(period: &Period, closing: &Closing) -> bool {
-    let is_other = |pack: &Pack| {
-        pack.name() != VIEWS
-            && closing.packs.get(pack.name()).is_some_and(|hash| hash != pack.hash())
-    };
-    period.after.packs().is_ok_and(|all| all.iter().any(|loaded| is_other(&loaded.pack)))
-}
-
-fn by_cause(part: &PartChange) -> String {
-    let mut amounts: BTreeMap<Cause, BigDecimal> = BTreeMap::new();
-    for line in &part.lines {
-        let total = amounts.entry(line.cause).or_default();
-        *total = text::sum(total, &line.amount);
-    }
-    let rest = (part.remaining > 0).then_some(("smaller changes", &part.remainder));
-    let all = amounts.iter().map(|(cause, amount)| (cause.name(), amount)).chain(rest);
-    let each = all.map(|(cause, amount)| match part.additive {
-        true => format!("{cause} {}", signed(amount)),
-        false => cause.to_owned(),
-    });
-    each.collect::<Vec<_>>().join(", ")
-}
-
-fn signed(amount: &BigDecimal) -> String {
-    format!("{}{}", if amount.is_positive() { "+" } else { "" }, trimmed(&amount.to_plain_string()))
-}
-
-/// Removes a number's trailing zeros after the second decimal place. A product has many.
-pub(super) fn trimmed(value: &str) -> &str {
-    let is_digits = |part: &str| part.bytes().all(|b| b.is_ascii_digit());
-    match value.split_once('.') {
-        Some((whole, places)) if is_digits(whole.trim_start_matches('-')) && is_digits(places) => {
-            let kept = value.trim_end_matches('0').len().max(whole.len() + 3);
-            value.get(..kept).unwrap_or(value)
-        }
-        _ => value,
+    /// Returns whether the figures come from one mart whose build read the lake after the last check.
+    /// They were then true at that build, even if a stream has moved on since.
+    fn is_newer(
+        &self,
+        session: &QuerySession,
+        model: &str,
+        passport: &Passport,
+    ) -> Result<bool, Error> {
+        let (Some(last), [read]) = (self.last.models.get(model), &passport.tables[..]) else {
+            return Ok(false);
+        };
+        let Some((_, mart)) = session.mart(read.layer, &read.table)? else { return Ok(false) };
+        let view = self.services.catalog.view();
+        let table = view.table_by_name(self.closing.tenant, read.layer, &read.table)?;
+        let build = crate::last(&view, self.closing.tenant, &mart)?;
+        // The catalog must still have the build that the session read.
+        Ok(table.is_some_and(|table| table.version <= passport.snapshot)
+            && build.is_some_and(|build| build.snapshot >= last.version))
     }
 }
 
-fn short(text: &str) -> String {
-    text.chars().take(MAX_TEXT).collect()
+/// Returns the rows of the tables that a query reads, directly or through marts.
+fn source_rows(passport: &Passport) -> u64 {
+    let builds = passport.tables.iter().filter_map(|table| table.build.as_ref());
+    passport.tables.iter().chain(builds.flat_map(|build| &build.made_of)).map(|t| t.rows).sum()
 }

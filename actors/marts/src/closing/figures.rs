@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use futures::TryStreamExt as _;
 use lakewright_proto::{quote, Error};
-use lakewright_query::QuerySession;
+use lakewright_query::{Planned, QuerySession};
 
 use crate::why::{text, BigDecimal, Plans};
 
@@ -56,14 +56,28 @@ pub(crate) async fn compute(
     metrics: &[String],
     month: &str,
 ) -> Result<BTreeMap<String, Figure>, Error> {
+    let planned = plans.plan(session, &query(model, metrics, month)).await?;
+    fetch(session, planned, model, metrics).await
+}
+
+pub(super) fn query(model: &str, metrics: &[String], month: &str) -> String {
     let columns: Vec<String> =
         metrics.iter().map(|m| format!("MEASURE({})", quote::identifier(m))).collect();
     let columns = columns.join(", ");
     let filter =
         if month.is_empty() { String::new() } else { format!("WHERE {}", condition(month)) };
-    let sql = format!("SELECT {columns} FROM metrics.{} {filter}", quote::identifier(model));
+    format!("SELECT {columns} FROM metrics.{} {filter}", quote::identifier(model))
+}
+
+/// Runs the plan of a [`query`].
+pub(super) async fn fetch(
+    session: &QuerySession,
+    planned: Planned,
+    model: &str,
+    metrics: &[String],
+) -> Result<BTreeMap<String, Figure>, Error> {
     let mut figures = vec![Figure::default(); metrics.len()];
-    let mut batches = session.run(plans.plan(session, &sql).await?).await?;
+    let mut batches = session.run(planned).await?;
     while let Some(batch) = batches.try_next().await? {
         for row in text::rows(&batch)? {
             let floats = batch.schema_ref().fields().iter().map(|f| f.data_type().is_floating());

@@ -1,19 +1,22 @@
 //! Closed months: computes the figures to store, and reports when they are restated.
 
+mod causes;
 mod check;
 pub(crate) mod figures;
+mod report;
 mod watch;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+pub(crate) use causes::explain_next;
 use chrono::NaiveDate;
 use lakewright_actors::services::Services;
 use lakewright_catalog::command::Command;
-use lakewright_catalog::keyspace::PackPins;
+use lakewright_catalog::keyspace::{Closings, PackPins};
 use lakewright_catalog::records::{Closing, Privilege};
-use lakewright_catalog::Read as _;
+use lakewright_catalog::{Read as _, View};
 use lakewright_metrics::Definitions;
-use lakewright_proto::{boxed, invalid, Error, ErrorCode};
+use lakewright_proto::{boxed, invalid, Error, ErrorCode, TenantId};
 use lakewright_query::{QueryEngine, QuerySession};
 pub use watch::Watch;
 
@@ -22,6 +25,10 @@ use crate::why::{parse_instant, Plans};
 
 /// Maximum bytes of a figure. Only the minimum or maximum of a text column can be longer.
 const MAX_FIGURE_BYTES: usize = 256;
+const SECOND: i64 = 1_000_000;
+const HOUR: i64 = 3_600 * SECOND;
+/// The pause after a check or an explanation, as a multiple of its duration.
+const PAUSE_FACTOR: i64 = 10;
 
 /// Checks that a month is written as `YYYY-MM`.
 pub fn validate_month(month: &str) -> Result<(), Error> {
@@ -54,9 +61,7 @@ pub async fn compute(
         return Err(invalid(format!("month {month} has not begun")));
     }
     let models = figures::by_model(&select(reader, &definitions, metrics)?);
-    let present = engine.session(tenant, None)?;
-    let current = Round::open(services, &present, None, known_at).await?.exact();
-    let session = present.known_at(known_at)?.with_current(current)?;
+    let session = exact_at(services, &engine.session(tenant, None)?, known_at).await?;
     let (mut stored, plans) = (BTreeMap::new(), Plans::default());
     for (model, metrics) in models {
         let hint = "select other metrics with --metric";
@@ -71,7 +76,7 @@ pub async fn compute(
             if figure.value.as_ref().is_some_and(|value| value.len() > MAX_FIGURE_BYTES) {
                 return Err(invalid(format!("{name} exceeds {MAX_FIGURE_BYTES} bytes; {hint}")));
             }
-            stored.insert(name, figure.value.map(|value| check::trimmed(&value).to_owned()));
+            stored.insert(name, figure.value.map(|value| report::trimmed(&value).to_owned()));
         }
     }
     if services.catalog.view().scan::<PackPins>(&tenant)? != pins {
@@ -88,6 +93,30 @@ pub async fn compute(
         figures: stored,
         restated: BTreeMap::new(),
     })
+}
+
+/// Returns the lake at an instant. The marts that are current are read, and the others computed.
+async fn exact_at(
+    services: &Services,
+    present: &QuerySession,
+    at: i64,
+) -> Result<QuerySession, Error> {
+    let current = Round::open(services, present, None, at).await?.exact();
+    present.known_at(at)?.with_current(current)
+}
+
+/// Returns the newest closing of each month.
+fn newest(view: &View<'_>, tenant: TenantId) -> Result<BTreeMap<String, Closing>, Error> {
+    let mut closings = BTreeMap::new();
+    for ((_, month, _), closing) in view.scan::<Closings>(&tenant)? {
+        closings.insert(month, closing);
+    }
+    Ok(closings)
+}
+
+/// Returns the end of the pause after some work.
+fn pause_after(begun: i64, ended: i64) -> i64 {
+    ended + ((ended - begun) * PAUSE_FACTOR).clamp(SECOND, HOUR)
 }
 
 /// Returns the qualified names of the metrics to close.

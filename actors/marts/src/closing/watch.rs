@@ -1,37 +1,65 @@
 //! Schedules the checks of a tenant's closed months.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::hash::{DefaultHasher, Hash as _, Hasher as _};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use lakewright_actors::services::Services;
 use lakewright_catalog::command::Command;
-use lakewright_catalog::keyspace::{Closings, PackPins};
-use lakewright_catalog::records::{Alert, Closing};
+use lakewright_catalog::keyspace::{CheckedMonths, PackPins};
+use lakewright_catalog::records::{Alert, CheckedModel, CheckedMonth, Closing};
 use lakewright_catalog::{Read as _, View};
-use lakewright_proto::{Error, Layer, TenantId};
+use lakewright_proto::{Error, Feature, Layer, TableId, TenantId};
 use lakewright_query::QueryEngine;
 
-const SECOND: i64 = 1_000_000;
-/// A month is checked this often without new data, because figures can depend on the date.
-const HOUR: i64 = 3_600 * SECOND;
-/// The pause after a check, as a multiple of its duration.
-const PAUSE_FACTOR: i64 = 10;
+use super::check::{Check, Outcome};
+use super::{figures, newest, pause_after, HOUR, SECOND};
+
 /// The time after which a turn starts no further month, so that other tenants get theirs.
 const TURN: i64 = 5 * SECOND;
+/// How long a check waits for marts before it computes them from Silver.
+const PATIENCE: i64 = 10 * SECOND;
 
-/// The scheduling state of one tenant. After a restart, every month is checked again.
+/// The scheduling state of one tenant. After a restart, it continues from the catalog's records.
 #[derive(Default)]
 pub struct Watch {
     /// The end of the pause after the last turn.
     resume_at: i64,
-    /// The fingerprint of the inputs at the start of the current round.
-    inputs: u64,
-    /// The months that the current round has yet to check.
+    months: BTreeMap<String, Month>,
+    /// The months that the current round has yet to visit.
     waiting: BTreeSet<String>,
-    /// Whether a failure has been reported since the last round without one.
+    /// Whether a failure has been reported since the last turn that left none.
     has_alerted: bool,
-    /// Whether the current round has had a failure.
-    has_failed: bool,
+}
+
+/// The progress of one month, which is ahead of its record while a model waits or fails.
+#[derive(Default)]
+struct Month {
+    checked: CheckedMonth,
+    failed: BTreeSet<String>,
+    /// When a model began to wait for its marts.
+    waiting_since: Option<i64>,
+}
+
+impl Month {
+    /// Returns the models whose figures may have changed.
+    fn due(&self, closing: &Closing, versions: &HashMap<TableId, u64>, now: i64) -> Vec<String> {
+        let is_valid = |last: &CheckedModel| {
+            let is_old = |version: &u64| *version <= last.version;
+            // A metric can depend on the time.
+            (0..HOUR).contains(&(now - last.at))
+                && match &last.tables {
+                    Some(tables) => tables.iter().all(|id| versions.get(id).is_some_and(is_old)),
+                    None => versions.values().all(is_old),
+                }
+        };
+        let models = figures::by_model(closing.figures.keys()).into_keys();
+        models.filter(|model| !self.checked.models.get(model).is_some_and(is_valid)).collect()
+    }
+}
+
+/// A month with the models to check.
+struct Due {
+    closing: Closing,
+    models: Vec<String>,
 }
 
 impl Watch {
@@ -47,60 +75,115 @@ impl Watch {
         if begun < self.resume_at {
             return Some(self.resume_at);
         }
-        let closings = self.due(&services.catalog.view(), tenant, begun);
-        let closings = match closings {
-            Ok(closings) if closings.is_empty() => return None,
-            Ok(closings) => closings,
+        let due = self.due(&services.catalog.view(), tenant, begun);
+        let mut due = match due {
+            Ok(due) => due,
             Err(e) => {
                 tracing::warn!(error = %e, "cannot read the closed months; will retry");
                 return Some(begun + HOUR);
             }
         };
-        if self.waiting.is_empty() {
-            return Some((begun / HOUR + 1) * HOUR);
+        if due.is_empty() {
+            let models = self.months.values().flat_map(|month| month.checked.models.values());
+            return models.map(|model| model.at + HOUR).min();
         }
+        let mut complete = Vec::new();
         while clock() - begun < TURN {
-            let Some(month) = self.waiting.pop_last() else { break };
-            let Some(closing) = closings.get(&month) else { continue };
-            if let Err(e) = Box::pin(super::check::check(services, engine, closing)).await {
-                self.report(services, closing, &e).await;
-            }
+            let Some(name) = self.waiting.pop_last() else { break };
+            let Some(due) = due.remove(&name) else { continue };
+            let checked = Box::pin(self.check_month(services, engine, &due, begun)).await;
+            complete.extend(checked.map(|checked| (name, checked)));
         }
-        self.resume_at = clock() + ((clock() - begun) * PAUSE_FACTOR).clamp(SECOND, HOUR);
+        self.has_alerted &= self.months.values().any(|month| !month.failed.is_empty());
+        if let Err(e) = record(services, tenant, complete).await {
+            tracing::warn!(error = %e, "cannot record the checks of closed months");
+        }
+        self.resume_at = pause_after(begun, clock());
         Some(self.resume_at)
     }
 
-    /// Returns the newest closing of each month, and starts a round if the inputs have changed.
+    /// Returns the months that are due, and starts a round if the last one has ended.
     fn due(
         &mut self,
         view: &View<'_>,
         tenant: TenantId,
         now: i64,
-    ) -> Result<BTreeMap<String, Closing>, Error> {
-        let mut closings = BTreeMap::new();
-        for ((_, month, _), closing) in view.scan::<Closings>(&tenant)? {
-            closings.insert(month, closing);
+    ) -> Result<BTreeMap<String, Due>, Error> {
+        let (closings, mut due) = (newest(view, tenant)?, BTreeMap::new());
+        self.months.retain(|name, month| {
+            closings.get(name).is_some_and(|closing| closing.known_at == month.checked.known_at)
+        });
+        if closings.is_empty() {
+            return Ok(due);
         }
-        if closings.is_empty() || !self.waiting.is_empty() {
-            return Ok(closings);
+        let tables = view.tables(tenant)?.into_iter().filter(|t| t.layer != Layer::Bronze);
+        let versions: HashMap<TableId, u64> = tables.map(|t| (t.id, t.version)).collect();
+        let pins = view.scan::<PackPins>(&tenant)?.into_iter();
+        let packs: BTreeMap<String, String> = pins.map(|((_, name), hash)| (name, hash)).collect();
+        for (name, closing) in closings {
+            let month = self.months.entry(name.clone()).or_default();
+            if month.checked.known_at != closing.known_at {
+                month.checked =
+                    view.get::<CheckedMonths>(&(tenant, name.clone()))?.unwrap_or_default();
+            }
+            if month.checked.known_at != closing.known_at || month.checked.packs != packs {
+                let (known_at, packs) = (closing.known_at, packs.clone());
+                month.checked = CheckedMonth { known_at, packs, ..CheckedMonth::default() };
+            }
+            let models = month.due(&closing, &versions, now);
+            if !models.is_empty() {
+                due.insert(name, Due { closing, models });
+            }
         }
-        let tables = view.tables(tenant)?;
-        let data = tables.iter().filter(|t| t.layer != Layer::Bronze).map(|t| t.version).max();
-        let closed = closings.values().map(|closing| closing.known_at).max();
-        let mut inputs = DefaultHasher::new();
-        (now / HOUR, data, closed, view.scan::<PackPins>(&tenant)?).hash(&mut inputs);
-        if self.inputs != inputs.finish() {
-            self.inputs = inputs.finish();
-            self.waiting = closings.keys().cloned().collect();
-            self.has_alerted &= std::mem::take(&mut self.has_failed);
+        self.waiting.retain(|name| due.contains_key(name));
+        if self.waiting.is_empty() {
+            self.waiting = due.keys().cloned().collect();
         }
-        Ok(closings)
+        Ok(due)
+    }
+
+    /// Returns the month's new record, unless a model waits or has failed.
+    async fn check_month(
+        &mut self,
+        services: &Services,
+        engine: &QueryEngine,
+        Due { closing, models }: &Due,
+        now: i64,
+    ) -> Option<CheckedMonth> {
+        let month = self.months.get_mut(&closing.month)?;
+        let may_wait = now - month.waiting_since.unwrap_or(now) < PATIENCE;
+        let check = Check { services, engine, closing, last: &month.checked, now, may_wait };
+        let (mut is_waiting, mut failure) = (false, None);
+        for (model, outcome) in check.run(models).await {
+            let checked = match outcome {
+                Outcome::Waiting => {
+                    is_waiting = true;
+                    continue;
+                }
+                Outcome::Checked(checked) => {
+                    month.failed.remove(&model);
+                    checked
+                }
+                Outcome::Failed(attempt, e) => {
+                    month.failed.insert(model.clone());
+                    failure = Some(e);
+                    attempt
+                }
+            };
+            month.checked.models.insert(model, checked);
+        }
+        month.waiting_since = is_waiting.then(|| month.waiting_since.unwrap_or(now));
+        let is_complete = !is_waiting && month.failed.is_empty();
+        let record = is_complete.then(|| CheckedMonth { at: now, ..month.checked.clone() });
+        if let Some(e) = failure {
+            self.report(services, closing, &e).await;
+        }
+        record
     }
 
     async fn report(&mut self, services: &Services, closing: &Closing, e: &Error) {
         let Closing { tenant, month, .. } = closing;
         tracing::warn!(month, error = %e, "cannot check a closed month; will retry");
-        self.has_failed = true;
         if !self.has_alerted {
             let message = format!(
                 "closed month {month} could not be checked: {}; retrying when its inputs change, \
@@ -112,4 +195,15 @@ impl Watch {
             self.has_alerted = services.catalog.propose("node", alert).await.is_ok();
         }
     }
+}
+
+async fn record(
+    services: &Services,
+    tenant: TenantId,
+    months: Vec<(String, CheckedMonth)>,
+) -> Result<(), Error> {
+    if !months.is_empty() && services.catalog.supports(Feature::ClosingChecks)? {
+        services.catalog.propose("node", Command::NoteCheckedMonths(tenant, months)).await?;
+    }
+    Ok(())
 }

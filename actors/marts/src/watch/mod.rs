@@ -63,12 +63,20 @@ pub enum JobKind {
     Probes,
     /// Checks of closed months for restatements.
     Closings,
+    /// Explanations of restatements, which take too long to share a queue with the checks.
+    Restatements,
 }
 
 impl JobKind {
     /// All job kinds.
-    pub const ALL: [Self; 5] =
-        [Self::Tables, Self::Indexes, Self::Vectors, Self::Probes, Self::Closings];
+    pub const ALL: [Self; 6] = [
+        Self::Tables,
+        Self::Indexes,
+        Self::Vectors,
+        Self::Probes,
+        Self::Closings,
+        Self::Restatements,
+    ];
 
     /// Returns the metrics label.
     fn label(self) -> &'static str {
@@ -78,6 +86,7 @@ impl JobKind {
             Self::Vectors => "vectors",
             Self::Probes => "probes",
             Self::Closings => "closings",
+            Self::Restatements => "restatements",
         }
     }
 }
@@ -132,6 +141,14 @@ impl Builder {
                 let kept = marts.entry(String::new()).or_default();
                 kept.next =
                     Box::pin(kept.closings.check(&self.services, &self.engine, tenant, self.clock))
+                        .await;
+                Ok(())
+            }
+            JobKind::Restatements => {
+                let kept = marts.entry(String::new()).or_default();
+                let (services, engine) = (&self.services, &self.engine);
+                kept.next =
+                    crate::closing::explain_next(services, engine, tenant, kept.next, self.clock)
                         .await;
                 Ok(())
             }

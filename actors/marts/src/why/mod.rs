@@ -24,6 +24,8 @@ use subject::Subject;
 use terms::Term;
 pub use text::difference;
 
+use crate::closing::figures::Figure;
+
 /// Why a row's contribution changed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Cause {
@@ -146,6 +148,8 @@ pub struct Change {
     pub before: Option<String>,
     /// The value at the second instant.
     pub after: Option<String>,
+    /// Whether the values are floating-point numbers.
+    pub is_float: bool,
     /// The parts of its formula.
     pub parts: Vec<PartChange>,
     /// Reasons why the values may be inexact.
@@ -201,8 +205,8 @@ impl Period {
         async move {
             let subject = Subject::new(self, definitions, metric, None, filters).await?;
             let total = subject.total_sql(&subject.metric.name);
-            let before = self.value(&self.before, &total).await?;
-            let after = self.value(&self.after, &total).await?;
+            let before = self.figure(&self.before, &total).await?.value;
+            let Figure { value: after, is_float } = self.figure(&self.after, &total).await?;
             let mut parts = Vec::new();
             let terms = terms::terms(&subject.metric.formula);
             let by_model: Vec<&[Term]> = terms.chunk_by(|a, b| a.model() == b.model()).collect();
@@ -221,7 +225,7 @@ impl Period {
             let mut notices = Vec::from_iter(subject.metric.notices.iter().cloned());
             notices.extend(self.before.history_notice()?);
             notices.extend(self.after.history_notice()?);
-            Ok(Change { metric, before, after, parts, notices })
+            Ok(Change { metric, before, after, is_float, parts, notices })
         }
         .boxed()
     }
@@ -248,9 +252,22 @@ impl Period {
 
     /// Returns the first value of a query.
     async fn value(&self, session: &QuerySession, sql: &str) -> Result<Option<String>, Error> {
-        let planned = self.plans.plan(session, sql).await?;
-        let row = text::run(session, planned).await?.try_next().await?;
-        Ok(row.and_then(|row| row.into_iter().next().flatten()))
+        Ok(self.figure(session, sql).await?.value)
+    }
+
+    async fn figure(&self, session: &QuerySession, sql: &str) -> Result<Figure, Error> {
+        let mut batches = session.run(self.plans.plan(session, sql).await?).await?;
+        while let Some(batch) = batches.try_next().await? {
+            if let Some(row) = text::rows(&batch)?.into_iter().next() {
+                let is_float = batch
+                    .schema_ref()
+                    .fields()
+                    .first()
+                    .is_some_and(|f| f.data_type().is_floating());
+                return Ok(Figure { value: row.into_iter().next().flatten(), is_float });
+            }
+        }
+        Ok(Figure::default())
     }
 
     fn has_changes(&self, table: &str) -> bool {
