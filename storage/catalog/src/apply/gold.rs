@@ -1,14 +1,13 @@
 //! Atomically replaces one day of a mart. A build lists the files that it keeps again.
 
 use lakewright_proto::{CommitSeq, ErrorCode, Feature, FileId, Layer, TableId, TenantId};
-use lakewright_storage::paths::Month;
 use lakewright_storage::table::{DataFile, SilverDelta};
 
 use super::silver::apply_delta;
 use super::tables::{add_file, end_vector, ensure_table, remove_file, table_by_id, touch};
-use crate::command::{CommitGold, Reply};
+use super::{days, lineage, views};
+use crate::command::{CommitGold, MartCommand, Reply};
 use crate::keyspace::*;
-use crate::reads::lake::lifecycle::hold_on;
 use crate::reads::lake::publish::DAYS_SUFFIX;
 use crate::reads::row_numbers;
 use crate::records::*;
@@ -18,8 +17,6 @@ use crate::state::view::Read;
 /// Maximum files per mart build and segments per index.
 const MAX_FILES: usize = 64;
 const MAX_SEGMENTS: usize = 1_024;
-/// Days that a mart with `days: latest` keeps, in addition to the last build of each month.
-const DAYS_KEPT: u32 = 35;
 
 /// Requests a full build of each mart.
 pub(super) fn outdate_marts(tx: &mut Tx<'_>, tenant: TenantId) -> Result<(), ApplyError> {
@@ -38,6 +35,37 @@ pub(super) fn outdate(tx: &mut Tx<'_>, table: TableId) -> Result<(), ApplyError>
         tx.put::<GoldBuilds>(&key, &build)?;
     }
     Ok(())
+}
+
+pub(super) fn apply(tx: &mut Tx<'_>, command: &MartCommand) -> Result<Reply, ApplyError> {
+    match command {
+        MartCommand::CommitChain(all) => commit_chain(tx, all),
+        MartCommand::DetachDay(tenant, c) => days::detach(tx, *tenant, c),
+    }
+}
+
+/// Commits a build whose definition is still pinned, and queues its lineage event.
+pub(super) fn commit_build(tx: &mut Tx<'_>, c: &CommitGold) -> Result<Reply, ApplyError> {
+    views::check_build(tx, c)?;
+    let reply = commit(tx, c)?;
+    lineage::note_build(tx, c)?;
+    Ok(reply)
+}
+
+/// Commits all builds or none. Their staged inputs get the version of this command.
+fn commit_chain(tx: &mut Tx<'_>, all: &[CommitGold]) -> Result<Reply, ApplyError> {
+    let mut committed = Vec::new();
+    for c in all {
+        let mut c = c.clone();
+        for input in c.build.inputs.iter_mut().filter(|input| input.is_staged()) {
+            if !committed.contains(&Reply::Gold(input.table)) {
+                return crate::Rejection::MartChanged.refuse(&[&c.spec.name]);
+            }
+            input.looked_up = tx.version;
+        }
+        committed.push(commit_build(tx, &c)?);
+    }
+    Ok(Reply::Done)
 }
 
 /// Commits a build unless the table already has a later day or a newer snapshot.
@@ -86,15 +114,30 @@ pub(super) fn commit(tx: &mut Tx<'_>, c: &CommitGold) -> Result<Reply, ApplyErro
             ),
         );
     }
+    if c.build.is_shared() {
+        return days::keep(tx, table, c);
+    }
     let last = tx.get::<GoldBuilds>(&(id, c.build.date))?;
+    let ends_sharing = last.as_ref().is_some_and(GoldBuild::is_shared);
+    let is_whole = c.build.files.len() == c.files.len() && c.vectors.is_empty();
+    if ends_sharing && !is_whole {
+        return crate::Rejection::MartChanged.refuse(&[&table.name]);
+    }
+    // The first file of a day has all rows, even if only some of them were computed.
+    let is_copy = is_whole
+        && (last.is_none() || ends_sharing)
+        && !c.build.is_frozen()
+        && tx.supports(Feature::SharedDays)?;
+    let base = base.filter(|_| !is_copy);
+    let build = days::succeeding(&c.build, last.as_ref(), tx.version);
     if base.is_some_and(|base| base != table.version || last.is_none()) {
         return refuse(
             ErrorCode::Conflict,
             format!("gold.{} changed during its incremental build", table.name),
         );
     }
-    if last.is_none() && c.build.is_latest_only() && hold_on(tx, &table, true)?.is_none() {
-        expire_days(tx, &mut table, c.build.date)?;
+    if last.is_none() {
+        days::expire(tx, &mut table, &build)?;
     }
     let before = last.as_ref().map(|last| last.files.clone()).unwrap_or_default();
     let is_given = |file: &FileId| c.files.iter().any(|f| f.id == *file);
@@ -116,16 +159,19 @@ pub(super) fn commit(tx: &mut Tx<'_>, c: &CommitGold) -> Result<Reply, ApplyErro
         }
         let keeps_all = last.files.iter().all(|file| c.build.files.contains(file));
         if writes_nothing && keeps_all && (last.rows, &last.pack) == (c.build.rows, &c.build.pack) {
-            return record_unchanged(tx, table, &c.build);
+            return record_unchanged(tx, table, &build);
         }
         if writes_nothing && !is_platinum && base.is_none() && !c.build.files.is_empty() {
             return crate::Rejection::MartChanged.refuse(&[&table.name]);
         }
         if base.is_some() {
             replace_keys(tx, &mut table, c, &last)?;
-            return record(tx, table, &c.build);
+            return record(tx, table, &build);
         }
-        retire(tx, &mut table, &last, &c.build.files)?;
+        match ends_sharing {
+            true => days::vacate(tx, &mut table, &last)?,
+            false => retire(tx, &mut table, &last, &c.build.files)?,
+        }
     }
     let to = watermark(&c.build);
     for file in &c.files {
@@ -140,7 +186,7 @@ pub(super) fn commit(tx: &mut Tx<'_>, c: &CommitGold) -> Result<Reply, ApplyErro
     if is_platinum {
         table.rows = c.build.rows;
     }
-    record(tx, table, &c.build)
+    record(tx, table, &build)
 }
 
 /// Records the numbers of the rows that these files add to a SQL table.
@@ -166,7 +212,11 @@ pub(super) fn watermark(build: &GoldBuild) -> CommitSeq {
     build.inputs.iter().map(|i| i.watermark).max().unwrap_or_default()
 }
 
-fn record(tx: &mut Tx<'_>, table: Table, build: &GoldBuild) -> Result<Reply, ApplyError> {
+pub(super) fn record(
+    tx: &mut Tx<'_>,
+    table: Table,
+    build: &GoldBuild,
+) -> Result<Reply, ApplyError> {
     let id = table.id;
     tx.put::<GoldBuilds>(&(id, build.date), &GoldBuild { built_at: tx.now, ..build.clone() })?;
     touch(tx, table)?;
@@ -174,7 +224,11 @@ fn record(tx: &mut Tx<'_>, table: Table, build: &GoldBuild) -> Result<Reply, App
 }
 
 /// Records a build that changed no row. The Iceberg tables that were current remain so.
-fn record_unchanged(tx: &mut Tx<'_>, table: Table, build: &GoldBuild) -> Result<Reply, ApplyError> {
+pub(super) fn record_unchanged(
+    tx: &mut Tx<'_>,
+    table: Table,
+    build: &GoldBuild,
+) -> Result<Reply, ApplyError> {
     let fingerprint = Table { version: tx.version, ..table.clone() }.fingerprint();
     for suffix in ["", DAYS_SUFFIX] {
         let key = (table.tenant_id, table.layer, format!("{}{suffix}", table.name));
@@ -226,22 +280,5 @@ fn replace_keys(
         );
     }
     table.rows = other_days.saturating_add(c.build.rows);
-    Ok(())
-}
-
-/// Removes the builds that are too old on day `today`, except for the last of each month.
-fn expire_days(tx: &mut Tx<'_>, table: &mut Table, today: u32) -> Result<(), ApplyError> {
-    if super::clock::is_in_doubt(tx)? {
-        return Ok(());
-    }
-    let month = |day: u32| Month::of_micros(i64::from(day).saturating_mul(86_400_000_000));
-    let mut next = today;
-    for (key, build) in tx.scan::<GoldBuilds>(&table.id)?.into_iter().rev() {
-        if today.saturating_sub(build.date) >= DAYS_KEPT && month(build.date) == month(next) {
-            retire(tx, table, &build, &[])?;
-            tx.remove::<GoldBuilds>(&key);
-        }
-        next = build.date;
-    }
     Ok(())
 }

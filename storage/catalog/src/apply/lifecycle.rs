@@ -2,7 +2,7 @@
 
 use lakewright_proto::{CommitSeq, ErrorCode, FileId, Layer, ShardId, TenantId};
 
-use super::tables::{end_vector, remove_file, table_by_id};
+use super::tables::{remove_file, table_by_id};
 use crate::command::{Expire, Expired, LifecycleCommand, Reply};
 use crate::keyspace::*;
 use crate::reads::lake::lifecycle::{first_needed, hold_on};
@@ -190,11 +190,7 @@ fn builds(tx: &mut Tx<'_>, table: &mut Table, days: &[u32], before: i64) -> Done
     for day in days {
         let Some(build) = tx.get::<GoldBuilds>(&(table.id, *day))? else { continue };
         require(build.built_at < before)?;
-        for file in &build.files {
-            remove_file(tx, table, 0, *file)?;
-            end_vector(tx, table.id, 0, *file)?;
-        }
-        table.rows = table.rows.saturating_sub(build.rows);
+        super::days::vacate(tx, table, &build)?;
         tx.remove::<GoldBuilds>(&(table.id, *day));
     }
     Ok(())

@@ -18,6 +18,7 @@ mod closings;
 mod configuration;
 mod control;
 mod damage;
+mod days;
 mod deleted;
 mod deletions;
 mod deliveries;
@@ -274,9 +275,8 @@ fn apply_command(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyError
         Command::SettleAlerts { tenant, webhook, from, to, delivery } => {
             webhooks::settle(tx, *tenant, webhook, *from, *to, delivery)
         }
-        Command::CommitGold(c) => views::check_build(tx, c)
-            .and_then(|()| gold::commit(tx, c))
-            .and_then(|reply| lineage::note_build(tx, c).map(|()| reply)),
+        Command::CommitGold(c) => gold::commit_build(tx, c),
+        Command::Marts(c) => gold::apply(tx, c),
         Command::NoteLineage(tenant, fact) => lineage::note(tx, *tenant, fact.clone()),
         Command::CommitLookups(c) => lookups::commit(tx, c),
         Command::RequestRebuild { tenant, table, reason } => {

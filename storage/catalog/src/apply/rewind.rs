@@ -7,7 +7,7 @@
 use lakewright_proto::time::DAY_US;
 use lakewright_storage::error::Result;
 
-use super::gold::retire;
+use super::days::vacate;
 use super::tables::touch;
 use crate::keyspace::times::Times;
 use crate::keyspace::{GoldBuilds, Nodes, Tables, SPACES};
@@ -39,7 +39,7 @@ fn remove_days_after(tx: &mut Tx<'_>, today: u32) -> Result<(), ApplyError> {
         let later =
             tx.between::<GoldBuilds>(&(table.id, today + 1), &(table.id, u32::MAX), usize::MAX)?;
         for (key, build) in &later {
-            retire(tx, &mut table, build, &[])?;
+            vacate(tx, &mut table, build)?;
             tx.remove::<GoldBuilds>(key);
         }
         if !later.is_empty() {

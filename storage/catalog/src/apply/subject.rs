@@ -177,6 +177,7 @@ fn replace_day(tx: &mut Tx<'_>, tenant: TenantId, c: &ReplaceDay) -> Done {
         refresh.definition = 0;
     }
     tx.put::<GoldBuilds>(&key, &build)?;
+    super::days::recount(tx, &mut table, &build)?;
     if let Some((request, files)) = &c.evidence {
         for file in files {
             record_rewrite(tx, tenant, *request, file)?;

@@ -8,7 +8,7 @@ use lakewright_storage::table::{
 };
 use serde::{Deserialize, Serialize};
 
-use super::TableSpec;
+use super::{ReplaceDay, TableSpec};
 use crate::records::*;
 
 /// Atomically commits Bronze files and the source position.
@@ -198,4 +198,13 @@ pub struct CommitGold {
     /// New deletion vectors for the files that an incremental build keeps.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub vectors: Vec<DeletionVectorRef>,
+}
+
+/// A change to marts other than a single build.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub enum MartCommand {
+    /// Commits all of these builds or none. Each follows those that it read.
+    CommitChain(Vec<CommitGold>),
+    /// Gives a day that has the files of an earlier day a file of its own.
+    DetachDay(TenantId, Box<ReplaceDay>),
 }

@@ -129,6 +129,12 @@ impl fmt::Display for Command {
             Self::CommitGold(c) => {
                 write!(f, "commit {}.{} of day {}", c.spec.layer, c.spec.name, c.build.date)
             }
+            Self::Marts(super::MartCommand::CommitChain(all)) => {
+                write!(f, "commit {} builds of marts", all.len())
+            }
+            Self::Marts(super::MartCommand::DetachDay(_, c)) => {
+                write!(f, "detach day {} of {}", c.build.date, c.table)
+            }
             Self::CommitLookups(c) => {
                 write!(f, "commit lookups {}/{} at {}", c.table, c.bucket, c.watermark)
             }
@@ -255,6 +261,7 @@ impl Command {
                 | Self::UnlockConfiguration(..)
                 | Self::SwapSecret(_)
                 | Self::CommitGold(_)
+                | Self::Marts(_)
                 | Self::CommitLookups(_)
                 | Self::CommitRebuild(_)
                 | Self::MoveSchedule { .. }

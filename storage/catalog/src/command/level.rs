@@ -97,6 +97,10 @@ impl Command {
             Self::CommitCompaction(c) => index_runs(&c.delta.index_added),
             Self::CommitLookups(c) => index_runs(&c.delta.index_added),
             Self::CommitGold(c) => build(c),
+            Self::Marts(MartCommand::CommitChain(all)) => {
+                all.iter().map(build).fold(Feature::MartChains, Feature::max)
+            }
+            Self::Marts(MartCommand::DetachDay(..)) => Feature::SharedDays,
             Self::CommitRebuild(c) => rebuild(c),
             Self::Rebuild(c) => staged_rebuild(c),
             Self::Index(
@@ -192,10 +196,13 @@ fn index_runs(added: &[IndexRun]) -> Feature {
 }
 
 fn build(c: &CommitGold) -> Feature {
+    let spans_days = (c.build.refresh.as_ref())
+        .is_some_and(|r| r.kept.is_some() || r.is_unverified || r.verified_on.is_some());
     Feature::Platinum
         .when(c.spec.layer == Layer::Platinum)
         .max(Feature::IncrementalMarts.when(c.build.refresh.is_some() || !c.vectors.is_empty()))
         .max(Feature::SupersededMarts.when(c.build.supersedes().is_some()))
+        .max(Feature::SharedDays.when(spans_days))
 }
 
 fn rebuild(c: &CommitRebuild) -> Feature {

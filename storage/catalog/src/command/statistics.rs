@@ -10,12 +10,15 @@ const MAX_SUMMARIES: usize = 4_096;
 impl Command {
     /// Removes the statistics that exceed the limit, or all of them if they are not supported.
     pub(crate) fn limit_statistics(&mut self, is_supported: impl FnOnce() -> bool) {
-        let files: &mut [DataFile] = match self {
-            Self::CommitSilver(c) => &mut c.delta.added,
-            Self::CommitCompaction(c) => &mut c.delta.added,
-            Self::CommitLookups(c) => &mut c.delta.added,
-            Self::CommitRebuild(c) => &mut c.made.files,
-            Self::CommitGold(c) => &mut c.files,
+        let files: Vec<&mut DataFile> = match self {
+            Self::CommitSilver(c) => c.delta.added.iter_mut().collect(),
+            Self::CommitCompaction(c) => c.delta.added.iter_mut().collect(),
+            Self::CommitLookups(c) => c.delta.added.iter_mut().collect(),
+            Self::CommitRebuild(c) => c.made.files.iter_mut().collect(),
+            Self::CommitGold(c) => c.files.iter_mut().collect(),
+            Self::Marts(super::MartCommand::CommitChain(all)) => {
+                all.iter_mut().flat_map(|c| &mut c.files).collect()
+            }
             _ => return,
         };
         let is_kept = files.iter().any(|f| !f.statistics.is_empty()) && is_supported();

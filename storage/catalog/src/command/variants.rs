@@ -497,4 +497,6 @@ pub enum Command {
     LockConfiguration(TenantId, uuid::Uuid),
     /// Releases that lock, if this is its holder.
     UnlockConfiguration(TenantId, uuid::Uuid),
+    /// Commits a chain of marts, or changes how a mart stores a day.
+    Marts(MartCommand),
 }

@@ -30,6 +30,14 @@ impl GoldInput {
     /// Represents the metrics and rates that other packs define.
     pub const DEFINITIONS: TableId = TableId(uuid::Uuid::max());
 
+    /// The version of a mart that is committed by the same command as the build that read it.
+    pub const STAGED: u64 = u64::MAX;
+
+    /// Returns whether the input is a mart's build that had not been committed when it was read.
+    pub fn is_staged(&self) -> bool {
+        self.is_table() && self.looked_up == Self::STAGED
+    }
+
     /// Returns the state of an input outside Silver.
     pub fn at_version(table: TableId, version: u64) -> Self {
         Self { table, watermark: CommitSeq(0), looked_up: version, rebuilt_at: None }
@@ -96,6 +104,26 @@ pub struct Refresh {
     /// The table of a built-in mart that this build drops, to take over its name.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub supersedes: Option<TableId>,
+    /// Set if the day began with the files of an earlier day.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub kept: Option<KeptFiles>,
+    /// Whether rows were refreshed by key since all of them were last computed.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_unverified: bool,
+    /// The day on which the mart was last compared with a full build.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub verified_on: Option<u32>,
+}
+
+/// The use of an earlier day's files. Of the days that share files, only the last lists them.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct KeptFiles {
+    /// The day in the files' paths and in their column `as_of_date`.
+    pub day: u32,
+    /// The catalog version at which the use began. The catalog sets it.
+    pub from: u64,
+    /// The catalog version at which the day got files of its own. The catalog sets it.
+    pub until: Option<u64>,
 }
 
 impl Refresh {
@@ -105,6 +133,21 @@ impl Refresh {
 }
 
 impl GoldBuild {
+    /// Returns how the day has used the files of an earlier day, if it has.
+    pub fn kept(&self) -> Option<KeptFiles> {
+        self.refresh.as_ref()?.kept
+    }
+
+    /// Returns whether the rows are in the files of an earlier day.
+    pub fn is_shared(&self) -> bool {
+        self.kept().is_some_and(|kept| kept.until.is_none())
+    }
+
+    /// Returns the day on which the files of the rows were written.
+    pub fn stored_on(&self) -> u32 {
+        self.kept().filter(|kept| kept.until.is_none()).map_or(self.date, |kept| kept.day)
+    }
+
     /// Returns the table of a built-in mart that the build drops.
     pub fn supersedes(&self) -> Option<TableId> {
         self.refresh.as_ref()?.supersedes

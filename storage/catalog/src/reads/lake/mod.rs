@@ -1,6 +1,7 @@
 //! Reads for publishing, expiring and erasing stored data.
 
 pub mod damage;
+pub mod days;
 pub(crate) mod deleted;
 mod index;
 pub mod lifecycle;

@@ -2,11 +2,9 @@
 
 use lakewright_proto::{Layer, TableId, TenantId};
 use lakewright_storage::error::Result;
-use lakewright_storage::paths::Key;
 use lakewright_storage::table::stored_schema::decode_schema;
 
 use crate::keyspace::{GoldBuilds, Publications, TableIds, Tenants};
-use crate::reads::{SilverFile, TableSnapshot};
 use crate::records::{IcebergMetadata, Publication, Table, TableName};
 use crate::state::view::{Read, View};
 
@@ -104,17 +102,5 @@ impl View<'_> {
             Ok(Publishable { name, table: table.clone(), publication })
         };
         [table.name.clone()].into_iter().chain(days).map(named).collect()
-    }
-}
-
-impl TableSnapshot {
-    /// Removes the files of a mart's earlier days. Even a build without rows has a file.
-    pub fn keep_newest_day(&mut self) {
-        let day = |f: &SilverFile| match f.file.path.parse() {
-            Ok(Key::Gold { date, .. }) => Some(date),
-            _ => None,
-        };
-        let newest = self.files.iter().filter_map(day).max();
-        self.files.retain(|file| day(file) == newest);
     }
 }
