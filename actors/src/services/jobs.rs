@@ -28,6 +28,11 @@ pub trait TenantJob: Send + Sync + 'static {
     /// Returns the limits on when the job runs.
     fn cadence(&self) -> Cadence;
 
+    /// Returns whether the job reacts to changes at once, instead of within a second.
+    fn is_urgent(&self) -> bool {
+        false
+    }
+
     /// Returns whether a tenant may have work. The tenant may be suspended or deleted.
     fn applies(&self, tenant: TenantId) -> Result<bool, Error>;
 
@@ -135,6 +140,16 @@ impl<J: TenantJob> Job for OnNode<J> {
         if let Err(e) = self.note_changes(entries) {
             tracing::warn!(job = self.job.name(), error = %e, "cannot check for changed tenants; will retry");
         }
+    }
+
+    fn changed(&self) -> BoxFuture<'static, ()> {
+        let (mut versions, seen) = (self.services.catalog.store().subscribe(), self.seen);
+        let is_urgent = self.job.is_urgent();
+        Box::pin(async move {
+            if !is_urgent || versions.wait_for(|version| *version != seen).await.is_err() {
+                std::future::pending::<()>().await;
+            }
+        })
     }
 
     fn start(

@@ -80,7 +80,7 @@ pub mod marts {
     pub use crate::planning::marts::columns::{ColumnLineage, Origin, Origins, Role};
     pub use crate::relations::marts::{
         last_build, projection, stored_table, BuiltinPacks, Input, LoadedPack, MartShape, Part,
-        Replay, Substitute, VIEWS,
+        Replay, StagedMart, Substitute, VIEWS,
     };
     pub use crate::relations::relation::Relation;
     pub use crate::statements::coupling::Coupling;

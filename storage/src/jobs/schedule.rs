@@ -13,7 +13,7 @@ use super::Backoff;
 
 /// The interval between checks for changes.
 const EVERY: Duration = Duration::from_secs(1);
-/// The minimum interval before a check for a tenant whose requested time has come.
+/// The minimum interval between checks, for a requested time or an urgent change.
 const WHEN_DUE: Duration = Duration::from_millis(200);
 const BACKOFF: Backoff = Backoff::new(Duration::from_secs(1), Duration::from_secs(300));
 
@@ -43,6 +43,12 @@ pub trait Job {
 
     /// Marks the tenants that have changed since the last call.
     fn check(&mut self, entries: &mut HashMap<Self::Tenant, Entry<Self::State>>);
+
+    /// Completes when there may be a change since the last check, if the job must not wait for the
+    /// regular one.
+    fn changed(&self) -> BoxFuture<'static, ()> {
+        Box::pin(std::future::pending())
+    }
 
     /// Returns a tenant's run, unless it has no work on this node.
     fn start(
@@ -102,12 +108,17 @@ pub async fn run<J: Job>(name: &'static str, cadence: Cadence, job: J) {
         tasks: HashMap::new(),
     };
     let mut checked = Instant::now();
-    let mut next = checked + cadence.start_after;
+    let (mut next, mut listens) = (checked + cadence.start_after, false);
     loop {
         scheduler.job.report(scheduler.running.len());
         let due = tokio::select! {
             Some(done) = scheduler.running.join_next_with_id() => scheduler.finish(done),
+            () = scheduler.job.changed(), if listens => {
+                listens = false;
+                Some(0)
+            }
             () = tokio::time::sleep_until(next) => {
+                listens = true;
                 scheduler.job.check(&mut scheduler.entries);
                 checked = Instant::now();
                 next = checked + EVERY;

@@ -122,6 +122,8 @@ impl Scope {
             layer,
             marts::days::base(layer, name),
         )?;
+        let staged = found.as_ref().and_then(|table| self.overlay.staged(table));
+        let found = staged.map(|staged| staged.table.clone()).or(found);
         Ok(found.map(|table| Table { name: name.to_owned(), ..table }))
     }
 
@@ -221,7 +223,7 @@ impl Scope {
     }
 
     /// Returns a table's files, and whether a query of the table reads only its newest day.
-    fn snapshot(
+    pub(crate) fn snapshot(
         &self,
         layer: Layer,
         name: &str,
@@ -232,7 +234,14 @@ impl Scope {
         }
         let view = self.catalog.view();
         let Some(table) = view.table_by_name(self.tenant, layer, name)? else { return Ok(None) };
-        Ok(Some((view.table_snapshot(&table, Some(version))?, view.is_latest_only(&table)?)))
+        let mut snapshot = view.daily_snapshot(&table, version)?;
+        let Some(staged) = self.overlay.staged(&table) else {
+            return Ok(Some((snapshot, view.is_latest_only(&table)?)));
+        };
+        snapshot.table = staged.table.clone();
+        snapshot.files.retain(|file| file.day() < Some(staged.date));
+        snapshot.files.extend(staged.files.iter().map(|file| file.clone().listed_on(staged.date)));
+        Ok(Some((snapshot, staged.is_latest_only)))
     }
 
     /// Returns the `jsonb` columns of a Silver table.
@@ -262,7 +271,10 @@ impl Scope {
         let version = self.overlay.version_of(&table, self.version);
         let base = marts::days::base(layer, name).to_owned();
         let is_days = base != name;
-        if let Some(known) = self.snapshots.get(&table, version).filter(|_| !is_days) {
+        let is_committed = self.overlay.staged(&table).is_none();
+        if let Some(known) =
+            self.snapshots.get(&table, version).filter(|_| is_committed && !is_days)
+        {
             return Ok(Some(known));
         }
         let scope = self.clone();
@@ -285,7 +297,7 @@ impl Scope {
             return Ok(Some(Arc::new(Named::new(layer, name, table))));
         }
         // An empty override can have the same record as the stored table.
-        if self.overrides(layer, name).is_none() {
+        if is_committed && self.overrides(layer, name).is_none() {
             self.snapshots.keep(&table, version);
         }
         Ok(Some(table))

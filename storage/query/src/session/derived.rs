@@ -8,7 +8,7 @@ use lakewright_proto::Error;
 use lakewright_storage::pack::Mart;
 
 use crate::planning::known_at;
-use crate::relations::marts::LoadedPack;
+use crate::relations::marts::{LoadedPack, StagedMart};
 use crate::relations::views::Views;
 use crate::session::QuerySession;
 
@@ -58,6 +58,11 @@ impl QuerySession {
     /// Returns a session that reads upstream marts at the versions in a build's inputs.
     pub fn with_inputs(&self, inputs: &[GoldInput]) -> Result<Self, Error> {
         self.planner.with_inputs(inputs).map(Self::new)
+    }
+
+    /// Returns a session that reads the uncommitted builds of upstream marts.
+    pub fn with_staged(&self, marts: &[Arc<StagedMart>]) -> Result<Self, Error> {
+        self.planner.with_staged(marts).map(Self::new)
     }
 
     /// Returns a session that reconstructs the rows that a build read from their history.

@@ -9,7 +9,7 @@ use lakewright_proto::{boxed, Error, Layer, TableId};
 use lakewright_storage::pack::Mart;
 
 use crate::planning::marts::columns::{self, ColumnLineage};
-use crate::planning::marts::{replay, shape, unbuilt};
+use crate::planning::marts::{replay, reuse, shape, unbuilt};
 use crate::planning::planned::Planned;
 use crate::relations::marts::{LoadedPack, MartShape, Replay};
 use crate::session::QuerySession;
@@ -66,6 +66,17 @@ impl QuerySession {
         mart: &Mart,
     ) -> Result<Planned, Error> {
         replay::plan_replayed(&self.planner.scope, replay, build, mart).await
+    }
+
+    /// Plans a mart's query, or reuses the plan of an earlier build. The session must be the mart's.
+    #[boxed]
+    pub async fn plan_mart(
+        &self,
+        pack: &Arc<LoadedPack>,
+        mart: &Mart,
+        sql: &str,
+    ) -> Result<Planned, Error> {
+        reuse::plan(&self.planner, pack, mart, sql).await
     }
 
     /// Returns the columns and inputs of a mart. Fails if its query is invalid or part of a cycle.

@@ -2,6 +2,7 @@
 
 pub(crate) mod altered;
 pub(crate) mod by_key;
+mod days;
 pub(crate) mod narrow;
 
 use std::collections::{HashMap, HashSet};
@@ -69,6 +70,8 @@ pub(crate) struct SnapshotTable {
     /// The values of [`FILE_VERSION`], if the table has that column.
     versions: HashMap<FileId, u64>,
     estimate: OnceLock<TableEstimate>,
+    /// Whether it is a mart in which a day has the files of an earlier day.
+    has_shared_days: bool,
 }
 
 impl fmt::Debug for SnapshotTable {
@@ -115,6 +118,7 @@ impl SnapshotTable {
         }));
         Ok(Self {
             loss: None,
+            has_shared_days: days::are_shared(&snapshot),
             snapshot,
             schema: query_schema(&stored).into(),
             defaults,
@@ -330,6 +334,9 @@ impl TableProvider for SnapshotTable {
     ) -> DfResult<Arc<dyn ExecutionPlan>> {
         if let Some(loss) = &self.loss {
             return Err(DataFusionError::External(Box::new(loss.clone())));
+        }
+        if self.has_shared_days {
+            return days::scan(self, state, projection, filters, limit).await;
         }
         let wanted = self.prune_files(state, filters).await?;
         let parquet = ParquetSource::new(self.schema.clone())

@@ -58,7 +58,7 @@ pub(super) async fn rows_at(
 /// Plans a stored table at the session's version.
 pub(super) async fn current(scope: &Scope, table: &Table) -> DfResult<LogicalPlanBuilder> {
     let (catalog, table, version) = (scope.catalog.clone(), table.clone(), scope.version);
-    let snapshot = in_catalog(move || catalog.view().table_snapshot(&table, Some(version))).await;
+    let snapshot = in_catalog(move || catalog.view().daily_snapshot(&table, version)).await;
     let table = snapshot.and_then(|s| SnapshotTable::new(s, scope.tenant, scope.deletes.clone()));
     LogicalPlanBuilder::scan("live", provider_as_source(Arc::new(table.map_err(external)?)), None)
 }

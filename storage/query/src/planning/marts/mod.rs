@@ -2,8 +2,10 @@
 //! origins of their columns.
 
 pub(crate) mod columns;
+mod dated;
 pub(crate) mod day_reads;
 pub(crate) mod replay;
+pub(crate) mod reuse;
 pub(crate) mod same_day;
 pub(crate) mod shape;
 pub(crate) mod unbuilt;

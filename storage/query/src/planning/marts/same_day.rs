@@ -16,7 +16,6 @@ use lakewright_proto::{Error, Layer};
 use lakewright_sql::walk::RewritePlan as _;
 use lakewright_storage::error::Result as StorageResult;
 use lakewright_storage::pack::{Days, Mart};
-use lakewright_storage::paths::Key;
 
 use super::columns::{origins_of, Origin, Role};
 use super::{day_reads, shape};
@@ -219,20 +218,18 @@ pub(super) async fn reads_same_day(
 pub(super) async fn stored_day(scope: &Scope, name: &str) -> StorageResult<Option<Relation>> {
     let Some(table) = scope.find(Layer::Gold, name)? else { return Ok(None) };
     let today = u32::try_from(scope.overlay.now_us.div_euclid(DAY_US)).unwrap_or_default();
-    let (snapshot, build) = {
-        let (view, version) =
-            (scope.catalog.view(), scope.overlay.version_of(&table, scope.version));
-        let build = view.get::<GoldBuilds>(&(table.id, today))?.or(last_build(&view, table.id)?);
-        (view.table_snapshot(&table, Some(version))?, build)
+    let day = match scope.overlay.staged(&table) {
+        Some(staged) => staged.date,
+        None => {
+            let view = scope.catalog.view();
+            let build = view.get::<GoldBuilds>(&(table.id, today))?;
+            build.or(last_build(&view, table.id)?).map_or(today, |build| build.date)
+        }
     };
-    let day = chrono::DateTime::from_timestamp_micros(
-        i64::from(build.map_or(today, |b| b.date)) * DAY_US,
-    );
-    let day = day.unwrap_or_default().date_naive();
+    let version = scope.overlay.version_of(&table, scope.version);
+    let Some((snapshot, _)) = scope.snapshot(Layer::Gold, name, version)? else { return Ok(None) };
     let mut snapshot = snapshot.with_folded(scope.store.as_ref(), &scope.manifests).await?;
-    snapshot
-        .files
-        .retain(|f| matches!(f.file.path.parse(), Ok(Key::Gold { date, .. }) if date.0 == day));
+    snapshot.files.retain(|file| file.day() == Some(day));
     let rows = SnapshotTable::new(snapshot, scope.tenant, scope.deletes.clone())?;
     Ok(Some(Relation::from_provider(Arc::new(rows))))
 }

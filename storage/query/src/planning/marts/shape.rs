@@ -16,7 +16,7 @@ use lakewright_storage::table::stored_schema::query_schema;
 
 use super::replay::{self, Slot};
 use super::same_day::{self, DayUse};
-use super::{day_reads, unbuilt};
+use super::{dated, day_reads, unbuilt};
 use crate::execution::failure::query_error;
 use crate::planning::planned::Planned;
 use crate::planning::planner::Planner;
@@ -44,22 +44,7 @@ pub(super) fn shape<'a>(
     mart: &'a Mart,
 ) -> BoxFuture<'a, Result<Arc<MartShape>, Error>> {
     Box::pin(async move {
-        let mut digest = std::hash::DefaultHasher::new();
-        (pack.pack.hash(), mart.layer, &mart.name, caller.overlay.trial).hash(&mut digest);
-        caller.compatibility.hash(&mut digest);
-        // Views change often, and affect built-in marts only by superseding them.
-        let views = Views::of(&caller.packs()?);
-        let is_builtin = pack.is_builtin(caller.options.builtin);
-        views.definitions_version().filter(|_| !is_builtin).hash(&mut digest);
-        for pinned in caller.packs()?.iter().filter(|p| !is_builtin || p.pack.name() != VIEWS) {
-            pinned.pack.hash().hash(&mut digest);
-            for other in pinned.pack.marts() {
-                if views.all.contains_key(&other.name) {
-                    other.name.hash(&mut digest);
-                }
-            }
-        }
-        let key = (caller.tenant, digest.finish());
+        let key = (caller.tenant, digest(caller, pack, mart)?);
         if let Some(known) = caller.resources.shapes.marts.get(&key) {
             return Ok(known);
         }
@@ -68,11 +53,32 @@ pub(super) fn shape<'a>(
         scope.overlay.substitutes.clear();
         scope.overlay.forget_computed();
         scope.overlay.uses_definitions = Arc::default();
+        let is_builtin = pack.is_builtin(caller.options.builtin);
         let shape = Arc::new(plan_shape(&scope, mart, is_builtin).await?);
         let bytes = (shape.schema.fields().len() + shape.reads.len()) * NAME_BYTES;
         caller.resources.shapes.marts.force_put(key, Arc::clone(&shape), bytes);
         Ok(shape)
     })
+}
+
+/// Returns a digest of the definitions on which a mart's plan depends.
+pub(super) fn digest(caller: &Scope, pack: &LoadedPack, mart: &Mart) -> Result<u64, Error> {
+    let mut digest = std::hash::DefaultHasher::new();
+    (pack.pack.hash(), mart.layer, &mart.name, caller.overlay.trial).hash(&mut digest);
+    caller.compatibility.hash(&mut digest);
+    // Views change often, and affect built-in marts only by superseding them.
+    let views = Views::of(&caller.packs()?);
+    let is_builtin = pack.is_builtin(caller.options.builtin);
+    views.definitions_version().filter(|_| !is_builtin).hash(&mut digest);
+    for pinned in caller.packs()?.iter().filter(|p| !is_builtin || p.pack.name() != VIEWS) {
+        pinned.pack.hash().hash(&mut digest);
+        for other in pinned.pack.marts() {
+            if views.all.contains_key(&other.name) {
+                other.name.hash(&mut digest);
+            }
+        }
+    }
+    Ok(digest.finish())
 }
 
 pub(super) fn marts_read_one_day(scope: &Scope) -> bool {
@@ -105,7 +111,7 @@ async fn plan_shape(scope: &Scope, mart: &Mart, is_builtin: bool) -> Result<Mart
             reads.push((layer, name));
         }
     }
-    let mut same_day = Vec::new();
+    let (mut same_day, mut reads_days) = (Vec::new(), false);
     let summed = day_reads::summed_over_days(planned.plan());
     let (mut lent, mut notices, mut depth) = (Vec::new(), Vec::new(), 1);
     let (views, mut frozen) = (scope.saved_views()?, Vec::new());
@@ -133,6 +139,7 @@ async fn plan_shape(scope: &Scope, mart: &Mart, is_builtin: bool) -> Result<Mart
             false => DayUse::Chosen,
         };
         let has_days = is_daily || upstream.name != *name;
+        reads_days |= has_days;
         // With any of these keys, `days` defaults to `latest`.
         let is_explicit = upstream.has_level_10_keys;
         match day_use {
@@ -167,7 +174,9 @@ async fn plan_shape(scope: &Scope, mart: &Mart, is_builtin: bool) -> Result<Mart
     let is_repeatable = mart.layer == Layer::Gold
         && (is_builtin || !uses_definitions)
         && is_repeatable(planned.plan(), is_builtin);
+    let is_dated = !is_repeatable || reads_days || dated::uses_date(&planned, &reads)?;
     Ok(MartShape {
+        is_dated,
         schema,
         reads,
         lent,

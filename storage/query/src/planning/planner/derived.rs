@@ -10,7 +10,7 @@ use lakewright_storage::pack::Mart;
 
 use super::Planner;
 use crate::planning::known_at;
-use crate::relations::marts::overlay::MartRows;
+use crate::relations::marts::overlay::{MartRows, StagedMart};
 use crate::relations::marts::{LoadedPack, Overlay, Substitute};
 use crate::relations::resources::{Resources, SessionRequest};
 use crate::relations::scope::Scope;
@@ -43,6 +43,11 @@ impl Planner {
     /// Returns a session that reads upstream marts at the versions in a build's inputs.
     pub(crate) fn with_inputs(&self, inputs: &[GoldInput]) -> Result<Self, Error> {
         self.derive(|overlay| overlay.inputs = inputs.to_vec())
+    }
+
+    /// Returns a session that reads the uncommitted builds of upstream marts.
+    pub(crate) fn with_staged(&self, marts: &[Arc<StagedMart>]) -> Result<Self, Error> {
+        self.derive(|overlay| overlay.staged = marts.to_vec())
     }
 
     /// Returns a session that reconstructs the rows that a build read from their history.

@@ -1,14 +1,13 @@
 //! The days of a Gold mart: their table, their column and the notices about them.
 
 use lakewright_catalog::keyspace::GoldBuilds;
+pub(crate) use lakewright_catalog::reads::lake::days::COLUMN;
 pub(crate) use lakewright_catalog::reads::lake::publish::DAYS_SUFFIX as SUFFIX;
 use lakewright_catalog::records::Table;
 use lakewright_catalog::{Read as _, View};
 use lakewright_proto::Layer;
 use lakewright_storage::error::Result;
 
-/// The column that has a row's day.
-pub(crate) const COLUMN: &str = "as_of_date";
 /// The columns that distinguish the builds of a mart.
 pub(crate) const BUILD_COLUMNS: [&str; 3] = [COLUMN, "_built_at", "_snapshot"];
 

@@ -20,7 +20,7 @@ pub use computed::Replay;
 pub(crate) use inputs::{input_of, pseudo_input};
 pub use inputs::{last_build, stored_table, Input};
 pub(crate) use overlay::Overlay;
-pub use overlay::Substitute;
+pub use overlay::{StagedMart, Substitute};
 pub use packs::{BuiltinPacks, LoadedPack, VIEWS};
 pub use parts::{projection, Part};
 pub use shapes::MartShape;

@@ -7,6 +7,7 @@ use std::sync::{Arc, OnceLock, Weak};
 
 use futures::future::BoxFuture;
 use lakewright_catalog::records::{GoldInput, Table};
+use lakewright_catalog::SilverFile;
 use lakewright_proto::{Error, Layer};
 use lakewright_storage::pack::Mart;
 use parking_lot::Mutex;
@@ -28,6 +29,21 @@ pub trait Substitute: Send + Sync {
         layer: Layer,
         name: &'a str,
     ) -> BoxFuture<'a, Result<Option<Relation>, Error>>;
+}
+
+/// A build of a Gold mart that is not committed yet, as the next marts of its chain read it.
+#[derive(Debug)]
+pub struct StagedMart {
+    /// Its table, with the columns of the build.
+    pub table: Table,
+    /// The catalog version at which its other days are read.
+    pub version: u64,
+    /// The day of the build.
+    pub date: u32,
+    /// Whether it has `days: latest`.
+    pub is_latest_only: bool,
+    /// The files of the build.
+    pub files: Vec<SilverFile>,
 }
 
 /// Where the rows of marts come from.
@@ -67,6 +83,7 @@ pub(crate) struct Overlay {
     pub(crate) same_day: Vec<String>,
     pub(crate) substitutes: Vec<Arc<dyn Substitute>>,
     pub(crate) inputs: Vec<GoldInput>,
+    pub(crate) staged: Vec<Arc<StagedMart>>,
     /// The rows of computed marts, by pack version and qualified name.
     pub(crate) spools: Arc<Mutex<HashMap<String, Arc<Spool>>>>,
     /// Shares computed marts with other sessions. Weak, because those marts hold their sessions.
@@ -99,6 +116,13 @@ impl Overlay {
         self.chain.last().is_some_and(|(l, n)| *l == layer && n == name)
     }
 
+    /// Returns the uncommitted build of a table, unless the inputs name a committed version.
+    pub(crate) fn staged(&self, table: &Table) -> Option<&StagedMart> {
+        let staged = self.staged.iter().find(|staged| staged.table.id == table.id)?;
+        let input = self.inputs.iter().find(|input| input.table == table.id);
+        input.is_none_or(GoldInput::is_staged).then_some(staged)
+    }
+
     /// Returns the catalog version at which an upstream mart is read. It is later than the session's
     /// if both marts are built from the same snapshot.
     pub(crate) fn version_of(&self, table: &Table, planner: u64) -> u64 {
@@ -107,7 +131,12 @@ impl Overlay {
         // A mart further upstream was built before the last direct input. Only Silver has watermarks.
         let direct = self.inputs.iter().filter(|i| is_mart && i.is_table() && i.watermark.0 == 0);
         let input = input.or_else(|| direct.max_by_key(|input| input.looked_up));
-        input.map_or(planner, |input| input.looked_up.max(planner))
+        let version = match input {
+            Some(input) if !input.is_staged() => Some(input.looked_up),
+            Some(_) => self.staged.iter().map(|staged| staged.version).max(),
+            None => None,
+        };
+        version.map_or(planner, |version| version.max(planner))
     }
 }
 

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use arrow_schema::SchemaRef;
+use datafusion::logical_expr::LogicalPlan;
 use lakewright_proto::{Layer, TenantId};
 use lakewright_storage::cache::Cache;
 
@@ -12,11 +13,13 @@ pub(crate) struct Shapes {
     pub(crate) marts: Cache<(TenantId, u64), Arc<MartShape>>,
     /// The columns of built-in marts by a digest of their plan, which tenants and pins share.
     pub(crate) columns: Cache<u64, SchemaRef>,
+    /// The plans of builds, by tenant and a digest of the mart and the columns of its inputs.
+    pub(crate) plans: Cache<(TenantId, u64), Arc<LogicalPlan>>,
 }
 
 impl Shapes {
     pub(crate) fn new(bytes: u64) -> Self {
-        Self { marts: Cache::new(bytes), columns: Cache::new(bytes) }
+        Self { marts: Cache::new(bytes), columns: Cache::new(bytes), plans: Cache::new(2 * bytes) }
     }
 }
 
@@ -39,6 +42,8 @@ pub struct MartShape {
     pub uses_definitions: bool,
     /// Whether its rows depend only on the UTC day and on the inputs that a build records.
     pub is_repeatable: bool,
+    /// Whether its rows can change at midnight although those of its inputs are the same.
+    pub is_dated: bool,
     /// The length of the longest chain of marts that ends with it.
     pub depth: usize,
 }

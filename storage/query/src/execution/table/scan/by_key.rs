@@ -47,7 +47,8 @@ impl KeyReader {
         columns: SchemaRef,
         keys: &[&str],
     ) -> Option<Self> {
-        if table.loss.is_some() || table.has_unknown_names() || table.files() > MAX_FILES {
+        let is_plain = table.loss.is_none() && !table.has_unknown_names() && !table.has_shared_days;
+        if !is_plain || table.files() > MAX_FILES {
             return None;
         }
         let mut estimate = Estimate::clone(&table.estimate().0);

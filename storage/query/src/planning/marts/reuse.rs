@@ -1,0 +1,127 @@
+//! Plans a mart's query once for each definition and set of input columns. Later builds get that
+//! plan with scans of their own snapshot. It is optimized for each, because that depends on the rows.
+
+use std::any::Any;
+use std::collections::HashMap;
+use std::hash::{Hash as _, Hasher as _};
+use std::sync::Arc;
+
+use datafusion::catalog::cte_worktable::CteWorkTable;
+use datafusion::catalog::TableProvider;
+use datafusion::common::tree_node::{Transformed, TreeNodeRecursion};
+use datafusion::datasource::{provider_as_source, source_as_provider};
+use datafusion::logical_expr::{LogicalPlan, TableScan};
+use lakewright_proto::time::DAY_US;
+use lakewright_proto::{boxed, Error, Layer};
+use lakewright_sql::walk::RewritePlan as _;
+use lakewright_storage::pack::Mart;
+
+use super::shape;
+use crate::execution::failure::query_error;
+use crate::planning::catalog::{provider, table_of};
+use crate::planning::planned::Planned;
+use crate::planning::planner::Planner;
+use crate::planning::result_types::result_types;
+use crate::relations::marts::LoadedPack;
+use crate::relations::relation::Relation;
+
+/// The approximate size of a plan's node for each of its columns.
+const COLUMN_BYTES: usize = 256;
+
+type Providers = HashMap<(Layer, String), Arc<dyn TableProvider>>;
+
+/// Plans the query of a mart in the session of its build.
+#[boxed]
+pub(crate) async fn plan(
+    planner: &Planner,
+    pack: &Arc<LoadedPack>,
+    mart: &Mart,
+    sql: &str,
+) -> Result<Planned, Error> {
+    let Some((key, providers)) = inputs(planner, pack, mart, sql).await? else {
+        return planner.plan(sql).await;
+    };
+    let (scope, key) = (&planner.scope, (planner.scope.tenant, key));
+    let cache = &scope.resources.shapes.plans;
+    if let Some(known) = cache.get(&key) {
+        let work = async move { bind(&known, &providers) };
+        let plan = planner.run_on_query_pool(Box::pin(work)).await?;
+        return Ok(Planned::new(plan).returning(result_types(scope)));
+    }
+    let planned = planner.plan(sql).await?;
+    let plan = planned.plan().clone();
+    let template = planner.run_on_query_pool(Box::pin(async move {
+        let Some(bytes) = reusable_size(&plan, &providers) else { return Ok(None) };
+        // The cache must not keep lists of files.
+        let empty = providers.into_iter().map(|((layer, name), table)| {
+            let rows = Relation::empty(layer, &name, table.schema()).provider();
+            ((layer, name), rows)
+        });
+        Ok(Some((bind(&plan, &empty.collect())?, bytes)))
+    }));
+    if let Some((template, bytes)) = template.await? {
+        cache.put(key, Arc::new(template), bytes);
+    }
+    Ok(planned)
+}
+
+/// Returns a digest of all that the plan depends on, and the tables that it scans. Returns `None` if
+/// the plan may contain more than that.
+async fn inputs(
+    planner: &Planner,
+    pack: &Arc<LoadedPack>,
+    mart: &Mart,
+    sql: &str,
+) -> Result<Option<(u64, Providers)>, Error> {
+    let scope = &planner.scope;
+    // The types of the stored columns select the meaning of a division.
+    let Some(own) = scope.find(mart.layer, &mart.name)? else { return Ok(None) };
+    let mut outer = Box::new(scope.clone());
+    outer.overlay.chain.clear();
+    let shape = shape::mart_shape(&outer, pack, mart).await.ok();
+    let Some(shape) = shape.filter(|shape| shape.is_repeatable) else { return Ok(None) };
+    let mut digest = std::hash::DefaultHasher::new();
+    (shape::digest(scope, pack, mart)?, sql, &own.schema_ipc).hash(&mut digest);
+    shape.is_dated.then(|| scope.overlay.now_us.div_euclid(DAY_US)).hash(&mut digest);
+    let mut providers = Providers::new();
+    for (layer, name) in &shape.reads {
+        let table = provider(scope, *layer, name).await.ok().flatten();
+        let Some(table) = table.filter(|table| table.get_logical_plan().is_none()) else {
+            return Ok(None);
+        };
+        for field in table.schema().fields() {
+            (field, table.get_column_default(field.name())).hash(&mut digest);
+        }
+        providers.insert((*layer, name.clone()), table);
+    }
+    Ok(Some((digest.finish(), providers)))
+}
+
+/// Returns the size of a plan that has no other scans than of these tables.
+fn reusable_size(plan: &LogicalPlan, providers: &Providers) -> Option<usize> {
+    let is_replaceable = |scan: &TableScan| match table_of(scan) {
+        Some(name) => providers.get(&name).is_some_and(|new| new.schema() == scan.source.schema()),
+        None => source_as_provider(&scan.source)
+            .is_ok_and(|table| (table.as_ref() as &dyn Any).is::<CteWorkTable>()),
+    };
+    let (mut is_reusable, mut columns) = (true, 0);
+    let walk = plan.apply_with_subqueries(|node| {
+        columns += 1 + node.schema().fields().len();
+        if let LogicalPlan::TableScan(scan) = node {
+            is_reusable &= is_replaceable(scan);
+        }
+        Ok(TreeNodeRecursion::Continue)
+    });
+    (walk.is_ok() && is_reusable).then_some(columns * COLUMN_BYTES)
+}
+
+fn bind(plan: &LogicalPlan, providers: &Providers) -> Result<LogicalPlan, Error> {
+    let bound = plan.clone().rewrite_all_up(|node| {
+        let LogicalPlan::TableScan(mut scan) = node else { return Ok(Transformed::no(node)) };
+        if let Some(table) = table_of(&scan).and_then(|name| providers.get(&name)) {
+            scan.source = provider_as_source(Arc::clone(table));
+        }
+        Ok(Transformed::yes(LogicalPlan::TableScan(scan)))
+    });
+    bound.map(|bound| bound.data).map_err(|e| query_error(&e))
+}
