@@ -127,6 +127,12 @@ fn check_index(services: &Services, sink: &Sink) -> Result<(), Error> {
 #[boxed]
 pub async fn check(services: &Services, sink: &Sink, secret: &str) -> Result<(), Error> {
     check_index(services, sink)?;
+    check_store(services, sink, secret).await
+}
+
+/// Like [`check`], for a sink whose index need not exist yet.
+#[boxed]
+pub async fn check_store(services: &Services, sink: &Sink, secret: &str) -> Result<(), Error> {
     let reach = &services.reach_of(sink.tenant_id)?;
     if secrets::is_reference(secret)
         || (sink.kind == SinkKind::Pgvector && pgvector::uses_iam(secret))

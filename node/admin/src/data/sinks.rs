@@ -66,7 +66,7 @@ impl AdminService {
     }
 }
 
-fn record(tenant_id: TenantId, r: &pb::CreateSinkRequest) -> Result<Sink, Error> {
+pub(crate) fn record(tenant_id: TenantId, r: &pb::CreateSinkRequest) -> Result<Sink, Error> {
     validate_slug("sink name", &r.name)?;
     if r.url.len().max(r.secret.len()) > MAX_TEXT {
         return Err(invalid(format!(

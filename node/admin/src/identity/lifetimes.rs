@@ -9,7 +9,7 @@ use lakewright_catalog::reads::tokens;
 use lakewright_catalog::records::{Password, Role, Token, TokenKey, TokenKind};
 use lakewright_catalog::{Read as _, View};
 use lakewright_proto::{invalid, Error, TenantId};
-use lakewright_server::auth::Action;
+use lakewright_server::auth::{Action, Principal};
 use lakewright_storage::clock::now_us;
 use tonic::Request;
 
@@ -17,6 +17,13 @@ use crate::access::{not_found, Caller};
 use crate::service::AdminService;
 
 const MAX_LIMIT_SECONDS: u64 = 36_500 * 86_400;
+
+pub(crate) fn check_limit(seconds: u64) -> Result<(), Error> {
+    match seconds <= MAX_LIMIT_SECONDS {
+        true => Ok(()),
+        false => Err(invalid("the lifetime must be at most 36500 days")),
+    }
+}
 
 /// Returns the expiry time for a TTL, or `None` if the TTL is 0.
 pub(super) fn requested_expiry(ttl_seconds: u64, now: i64) -> Option<i64> {
@@ -89,6 +96,18 @@ fn exceeding(view: &View<'_>, tenant: TenantId, end: Option<i64>) -> Result<Vec<
 }
 
 impl AdminService {
+    /// Fails if the caller can sign in only through the identity provider.
+    pub(crate) fn require_own_credential(&self, by: &Principal) -> Result<(), Error> {
+        let user = self.user(by.tenant_id, &by.user_id.to_string())?;
+        let view = self.services().catalog.view();
+        let (_, kind) = origin(&view, (by.tenant_id, by.token_id))?;
+        match kind != TokenKind::Session || view.get::<Passwords>(&Password::key(&user))?.is_some()
+        {
+            true => Ok(()),
+            false => Err(invalid("you could not sign in again; use an API token or a password")),
+        }
+    }
+
     /// Returns the latest expiry of a token that the caller requests.
     pub(super) fn latest_expiry(
         &self,
@@ -137,9 +156,7 @@ impl AdminService {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageTokens)?;
         let (r, tenant) = (request.into_inner(), caller.tenant.id);
         let by = self.requester(&caller, &r.request_id, &r)?;
-        if r.seconds > MAX_LIMIT_SECONDS {
-            return Err(invalid("the lifetime must be at most 36500 days"));
-        }
+        check_limit(r.seconds)?;
         let end = requested_expiry(r.seconds, now_us());
         let mut found = exceeding(&self.services().catalog.view(), tenant, end)?;
         found.iter_mut().for_each(|token| token.expires_at = end);

@@ -1,10 +1,10 @@
 //! Tokens and the ways to obtain one: other tokens, passwords and single sign-on.
 
 mod approvals;
-mod lifetimes;
+pub(crate) mod lifetimes;
 mod passwords;
 mod preview;
-mod providers;
+pub(crate) mod providers;
 mod sign_in;
 mod single_sign_on;
 mod tokens;

@@ -73,7 +73,7 @@ impl AdminService {
         Ok(pb::DeleteIdentityProviderResponse {})
     }
 
-    pub(super) fn registration(&self, tenant: TenantId) -> Result<Option<Registration>, Error> {
+    pub(crate) fn registration(&self, tenant: TenantId) -> Result<Option<Registration>, Error> {
         let (services, key) = (self.services(), IdentityProvider::secret_key(tenant));
         let (provider, sealed) = {
             let view = services.catalog.view();
@@ -122,7 +122,7 @@ fn parse_options(given: &pb::IdentityProvider) -> Result<ProviderOptions, Error>
     })
 }
 
-fn parse(given: pb::IdentityProvider) -> Result<IdentityProvider, Error> {
+pub(crate) fn parse(given: pb::IdentityProvider) -> Result<IdentityProvider, Error> {
     let options = parse_options(&given)?;
     if !given.issuer.parse().is_ok_and(is_plain) {
         return Err(invalid("the issuer must be a URL without credentials, query or fragment"));

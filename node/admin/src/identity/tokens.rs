@@ -67,7 +67,7 @@ impl AdminService {
 
     /// Fails if the caller's access ends with an API token. A password or provider would let them
     /// sign in after that.
-    pub(super) fn require_lasting_access(&self, by: &Principal, action: &str) -> Result<(), Error> {
+    pub(crate) fn require_lasting_access(&self, by: &Principal, action: &str) -> Result<(), Error> {
         let view = self.services().catalog.view();
         let (opener, kind) = origin(&view, (by.tenant_id, by.token_id))?;
         // The password or provider that opened a session can open another.

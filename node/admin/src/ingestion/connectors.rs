@@ -28,6 +28,14 @@ use crate::service::AdminService;
 /// Maximum runs returned with each listed connector.
 const MAX_RECENT_RUNS: u32 = 20;
 
+pub(crate) fn check_name(name: &str) -> Result<(), Error> {
+    // `load` names a connector after its table, which may have non-Latin letters.
+    if !lakewright_storage::paths::is_identifier(name) {
+        validate_slug("connector name", name)?;
+    }
+    Ok(())
+}
+
 fn parse(config_json: &str) -> Result<Value, Error> {
     serde_json::from_str(config_json).map_err(|e| {
         Error::new(ErrorCode::InvalidArgument, format!("the configuration is not valid JSON: {e}"))
@@ -46,7 +54,7 @@ impl AdminService {
             .ok_or_else(|| not_found(format_args!("connector {name:?}")))
     }
 
-    pub(super) fn kind(&self, name: &str) -> Result<&Arc<dyn ConnectorKind>, Error> {
+    pub(crate) fn kind(&self, name: &str) -> Result<&Arc<dyn ConnectorKind>, Error> {
         let kinds = &self.services().kinds;
         kinds.iter().find(|k| k.name() == name).ok_or_else(|| {
             let known: Vec<_> = kinds.iter().map(|k| k.name()).collect();
@@ -83,7 +91,7 @@ impl AdminService {
     }
 
     /// Validates and completes a configuration, then extracts and encrypts its secrets.
-    async fn prepare_config(
+    pub(crate) async fn prepare_config(
         &self,
         kind: &Arc<dyn ConnectorKind>,
         tenant: TenantId,
@@ -147,7 +155,7 @@ impl AdminService {
 
     /// Makes a folder identify rows by position if the loads into its table do. The key in such a
     /// table's pack is a placeholder, on which unrelated records would merge.
-    fn default_row_keys(
+    pub(crate) fn default_row_keys(
         &self,
         tenant: TenantId,
         kind: &str,
@@ -189,10 +197,7 @@ impl AdminService {
             return self
                 .connector_message(&self.past_connector(caller.tenant.id, &created.id)?, false);
         }
-        // `load` names a connector after its table, which may have non-Latin letters.
-        if !lakewright_storage::paths::is_identifier(&r.name) {
-            validate_slug("connector name", &r.name)?;
-        }
+        check_name(&r.name)?;
         let kind = convert::source_kind(r.kind()).map_or("unspecified", SourceKind::name);
         let kind = Arc::clone(self.kind(kind)?);
         let id = ConnectorId::generate();

@@ -20,6 +20,16 @@ const SECOND: i64 = 1_000_000;
 /// Maximum delay of a scheduled start.
 const MAX_JITTER_SECONDS: u64 = 24 * 3_600;
 
+/// Validates a schedule, and returns the time at which it is first due.
+pub(crate) fn first_start(cron: &str, zone: &str, jitter_seconds: u64) -> Result<i64, Error> {
+    let invalid = |why: String| Error::new(ErrorCode::InvalidArgument, why);
+    if jitter_seconds > MAX_JITTER_SECONDS {
+        return Err(invalid("jitter must be at most one day".to_owned()));
+    }
+    let next = Rule::parse(cron, zone)?.next(now_us());
+    next.ok_or_else(|| invalid(format!("cron expression {cron:?} matches no future time")))
+}
+
 impl AdminService {
     pub(crate) async fn set_schedule(
         &self,
@@ -29,17 +39,8 @@ impl AdminService {
         let r = request.into_inner();
         let by = self.requester(&caller, &r.request_id, &r)?;
         let connector = self.connector(caller.tenant.id, &r.connector)?;
-        if r.jitter_seconds > MAX_JITTER_SECONDS {
-            return Err(Error::new(ErrorCode::InvalidArgument, "jitter must be at most one day"));
-        }
         let zone = if r.zone.is_empty() { "UTC".to_owned() } else { r.zone };
-        let rule = Rule::parse(&r.cron, &zone)?;
-        let next_at = rule.next(now_us()).ok_or_else(|| {
-            Error::new(
-                ErrorCode::InvalidArgument,
-                format!("cron expression {:?} matches no future time", r.cron),
-            )
-        })?;
+        let next_at = first_start(&r.cron, &zone, r.jitter_seconds)?;
         let schedule = Schedule {
             tenant_id: connector.tenant_id,
             connector_id: connector.id,

@@ -15,6 +15,27 @@ use crate::service::AdminService;
 const MAX_NAME_CHARACTERS: usize = 100;
 const MAX_ADDRESS_BYTES: usize = 32 << 10;
 
+pub(crate) fn check_bookmark(new: &Bookmark) -> Result<(), Error> {
+    if !(1..=MAX_NAME_CHARACTERS).contains(&new.name.trim().chars().count()) {
+        return Err(invalid(format!("a name must have 1 to {MAX_NAME_CHARACTERS} characters")));
+    }
+    let is_page =
+        matches!(new.address.split_once('?'), Some(("/sql" | "/metrics" | "/compare", _)));
+    if !is_page || !new.address.bytes().all(|b| b.is_ascii_graphic()) {
+        return Err(invalid(
+            "the address must be URL-encoded and start with /sql?, /metrics? or /compare?",
+        ));
+    }
+    if new.address.len() > MAX_ADDRESS_BYTES {
+        return Err(invalid("the query is too long to save; create a view instead"));
+    }
+    Ok(())
+}
+
+pub(crate) fn new_key(owner: &Caller) -> BookmarkKey {
+    (owner.tenant.id, owner.principal.user_id, hex::encode(rand::random::<[u8; 12]>()))
+}
+
 impl AdminService {
     pub(crate) async fn save_bookmark(
         &self,
@@ -24,27 +45,11 @@ impl AdminService {
         let r = request.into_inner();
         let new =
             Bookmark { name: r.name.trim().to_owned(), address: r.address, is_pinned: r.pinned };
-        if !(1..=MAX_NAME_CHARACTERS).contains(&new.name.chars().count()) {
-            return Err(invalid(format!("a name must have 1 to {MAX_NAME_CHARACTERS} characters")));
-        }
-        let is_page =
-            matches!(new.address.split_once('?'), Some(("/sql" | "/metrics" | "/compare", _)));
-        if !is_page || !new.address.bytes().all(|b| b.is_ascii_graphic()) {
-            return Err(invalid(
-                "the address must be URL-encoded and start with /sql?, /metrics? or /compare?",
-            ));
-        }
-        if new.address.len() > MAX_ADDRESS_BYTES {
-            return Err(invalid("the query is too long to save; create a view instead"));
-        }
+        check_bookmark(&new)?;
         let old = self.own_bookmarks(&caller)?.into_iter().find(|(_, old)| old.name == new.name);
         let key = match old {
             Some((key, _)) if r.replace => key,
-            _ => (
-                caller.tenant.id,
-                caller.principal.user_id,
-                hex::encode(rand::random::<[u8; 12]>()),
-            ),
+            _ => new_key(&caller),
         };
         self.propose(&caller.principal, "", Command::SetBookmark(key.clone(), Some(new.clone())))
             .await?;

@@ -1,6 +1,6 @@
 //! Tenants, users and webhooks.
 
-mod bookmarks;
+pub(crate) mod bookmarks;
 pub(crate) mod delete_tenant;
 pub(crate) mod grants;
 mod plans;

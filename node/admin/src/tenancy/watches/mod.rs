@@ -10,6 +10,7 @@ use lakewright_catalog::keyspace::{Watches, Webhooks};
 use lakewright_catalog::records::{Bookmark, BookmarkKey, Integration, Watch, WatchState, Webhook};
 use lakewright_catalog::Read as _;
 use lakewright_proto::{invalid, Error, ErrorCode};
+use lakewright_query::QuerySession;
 use lakewright_server::auth::Action;
 use lakewright_storage::clock::now_us;
 use tonic::Request;
@@ -21,7 +22,7 @@ use crate::service::AdminService;
 /// Alert kind: a message of a watch.
 pub const KIND: &str = "watch";
 /// Bounds the queries that a change of a tenant's data causes.
-const MAX_WATCHES: usize = 100;
+pub(crate) const MAX_WATCHES: usize = 100;
 const MAX_THRESHOLD_BYTES: usize = 40;
 
 /// A webhook must name the kind, because every user who can query may then send data to it.
@@ -40,7 +41,7 @@ fn threshold(text: &str) -> Result<Option<String>, Error> {
     }
 }
 
-fn record(asked: pb::Watch) -> Result<Watch, Error> {
+pub(crate) fn record(asked: pb::Watch) -> Result<Watch, Error> {
     let (above, below) = (threshold(&asked.above)?, threshold(&asked.below)?);
     match [&above, &below].map(|limit| limit.as_deref().and_then(report::number)) {
         [None, None] if !asked.weekly => {
@@ -61,6 +62,15 @@ fn record(asked: pb::Watch) -> Result<Watch, Error> {
         is_current: asked.current_period,
         state,
     })
+}
+
+/// Fails unless a session can answer the question of a watch.
+pub(crate) async fn check_question(
+    session: QuerySession,
+    address: &str,
+    watch: &Watch,
+) -> Result<(), Error> {
+    Report::read(session, address, watch).await.map(drop)
 }
 
 impl AdminService {
@@ -85,7 +95,7 @@ impl AdminService {
                 let message = format!("a tenant can have at most {MAX_WATCHES} watches");
                 return Err(Error::new(ErrorCode::ResourceExhausted, message));
             }
-            Report::read(self.session_of(&caller, None)?, &bookmark.address, watch).await?;
+            check_question(self.session_of(&caller, None)?, &bookmark.address, watch).await?;
         }
         self.propose(&caller.principal, "", Command::SetWatch(key.clone(), watch)).await?;
         self.watch_status(&key)

@@ -288,8 +288,12 @@ pub(crate) fn interim(scope: &Scope, transition: &Transition<'_>) -> Result<Acce
         }
     }
     rules.grants.retain(|own| !(matches!(own.on, Securable::NewTables(_)) && is_restored(&own.to)));
+    // Under a policy, joining a group can also take rows away.
+    let has_policies = !new.row_security.is_empty();
     let keeps_members = old.groups.iter().all(|(name, group)| {
-        new.groups.get(name).is_some_and(|now| now.members.is_superset(&group.members))
+        new.groups.get(name).is_some_and(|now| {
+            now.members == group.members || !has_policies && now.members.is_superset(&group.members)
+        })
     });
     let keeps_masks =
         new.masks.is_subset(&old.masks) && new.table_masks.is_subset(&old.table_masks);
