@@ -346,6 +346,10 @@ features! {
         ConfigurationLocks,
         /// The checks of closed months are recorded, and a restatement can be explained later.
         ClosingChecks,
+        /// A command can require that a resource has an etag.
+        Etags,
+        /// The progress and the response of any admin call can be kept for its retries.
+        RequestNotes,
     }
 }
 

@@ -26,3 +26,7 @@ pub const SEQUENCE_EXHAUSTED: &str = "sequence_exhausted";
 pub const GENERATED_ALWAYS: &str = "generated_always";
 /// An option of a statement has a value that it cannot have.
 pub const INVALID_OPTION: &str = "invalid_option";
+/// An earlier attempt of a request has not reported its outcome.
+pub const REQUEST_UNFINISHED: &str = "request_unfinished";
+/// An earlier attempt of a request succeeded, but its response is not available.
+pub const REQUEST_COMPLETED: &str = "request_completed";

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use lakewright_catalog::command::{Command, Envelope, Reply, Requester};
+use lakewright_catalog::command::{Command, Envelope, Expected, Reply, Requester};
 use lakewright_catalog::keyspace::Tenants;
 use lakewright_catalog::records::{CreatedObject, Privilege, Tenant};
 use lakewright_catalog::Read as _;
@@ -136,10 +136,23 @@ impl AdminService {
         request_id: &str,
         command: Command,
     ) -> Result<Reply, Error> {
+        self.propose_if(principal, request_id, None, command).await
+    }
+
+    /// Like [`Self::propose`], for an update that can have an etag.
+    pub(super) async fn propose_if(
+        &self,
+        principal: &Principal,
+        request_id: &str,
+        expected: Option<Expected>,
+        command: Command,
+    ) -> Result<Reply, Error> {
         let mut envelope = Envelope::new(principal.logged_name(), command);
         if !request_id.is_empty() {
             envelope.id = request_id.parse::<CommandId>()?;
         }
+        envelope.expected =
+            self.services().catalog.condition(Some(envelope.id), expected.as_ref())?;
         Ok(self.services().catalog.propose_envelope(&envelope).await?)
     }
 

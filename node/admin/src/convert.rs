@@ -2,6 +2,7 @@
 
 use lakewright_api::admin as pb;
 pub(crate) use lakewright_api::time;
+use lakewright_catalog::command::Tagged as _;
 use lakewright_catalog::records::{
     Alert, Connector, ConnectorStatus, EntityLedger, Role, Run, RunMode, RunScope, RunStatus,
     Shard, Status, Table, Tenant, User,
@@ -24,7 +25,7 @@ pub(super) fn tenant(t: &Tenant, pack: String, compatibility: Release) -> pb::Te
         pack,
         postgres_compatibility: t.postgres_compatibility,
         compatibility: compatibility.to_string(),
-        ..Default::default()
+        etag: t.etag(),
     }
 }
 
@@ -76,7 +77,7 @@ pub(super) fn user(u: &User) -> pb::User {
         } as i32,
         roles: u.roles.iter().map(|r| role(*r) as i32).collect(),
         created_at: Some(time(u.created_at)),
-        ..Default::default()
+        etag: u.etag(),
     }
 }
 
@@ -131,7 +132,7 @@ pub(super) fn connector(c: &Connector, secrets: &[&str], shards: Vec<Shard>) -> 
         version: c.version,
         shards: shards.into_iter().map(shard).collect(),
         recent_runs: Vec::new(),
-        ..Default::default()
+        etag: c.etag(),
     }
 }
 

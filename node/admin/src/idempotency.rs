@@ -1,4 +1,5 @@
-//! Idempotent retries. Requests are identified by their ID and content.
+//! Retries of the calls that give their request ID to their commands. Requests are identified by
+//! their ID and content. Other calls use [`crate::retries`].
 
 use lakewright_catalog::command::Requester;
 use lakewright_catalog::keyspace::Runs;
@@ -24,7 +25,7 @@ impl AdminService {
     ) -> Result<Requester, Error> {
         let principal = caller.principal.email.clone();
         if request_id.is_empty() {
-            return Ok(Requester { principal, request: None });
+            return Ok(Requester { principal, request: None, expected: None });
         }
         let call = std::any::type_name::<R>().rsplit("::").next().unwrap_or_default();
         let (who, content) = (caller.principal.user_id, request.encode_to_vec());
@@ -34,7 +35,7 @@ impl AdminService {
             who.as_bytes(),
             &content,
         ]);
-        Ok(Requester { principal, request: Some((request_id.parse()?, mark)) })
+        Ok(Requester { principal, request: Some((request_id.parse()?, mark)), expected: None })
     }
 
     /// Returns the runs started by earlier attempts of a request, newest first. `step` returns a

@@ -14,6 +14,27 @@ pub(super) fn page<T>(
     pages::page(all, limit(size), token, key_of)
 }
 
+/// Like [`page`], for a list that had no pages in release 1.0. A request without a size or token
+/// gets all entries, in the given order.
+pub(super) fn page_or_all<T>(
+    all: Vec<T>,
+    size: u32,
+    token: &str,
+    key_of: impl Fn(&T) -> String,
+) -> Result<(Vec<T>, String), Error> {
+    match (size, token) {
+        (0, "") => Ok((all, String::new())),
+        _ => page(all, size, token, key_of),
+    }
+}
+
+/// Returns a key that sorts later times first.
+pub(super) fn newest_first(time: Option<prost_types::Timestamp>) -> String {
+    let time = time.unwrap_or_default();
+    let seconds = time.seconds.saturating_mul(1_000_000);
+    pages::newest_first(seconds.saturating_add(i64::from(time.nanos) / 1_000))
+}
+
 /// Parses a page token that is the plain time or ID of the last entry.
 pub(super) fn token<T: FromStr>(text: &str) -> Result<T, Error> {
     text.parse().map_err(|_| pages::invalid_token(text))

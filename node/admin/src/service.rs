@@ -3,6 +3,8 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use futures::stream::BoxStream;
+use futures::{StreamExt as _, TryStreamExt as _};
 use lakewright_actors::alerts::webhooks::NetworkPolicy;
 use lakewright_actors::runtime::turns::Turns;
 use lakewright_actors::services::{in_progress::Work, Services};
@@ -20,12 +22,14 @@ use lakewright_server::cluster::links::Links;
 use lakewright_server::scrub::Scrubber;
 use lakewright_server::secrets::{KeyRing, Purpose};
 use lakewright_server::startup::RunningNode;
-use tokio_stream::wrappers::ReceiverStream;
+
 use tonic::{Request, Response, Status, Streaming};
 
 use crate::ecb::Ecb;
+use crate::error_details;
 use crate::logins::Logins;
 use crate::new_tokens::NewTokens;
+use crate::retries::Responses;
 use crate::run_index::RunIndexes;
 use crate::subject::Subject;
 
@@ -70,8 +74,14 @@ enum Access {
     Export,
 }
 
-/// Marks a call that changes nothing.
-struct ReadOnly;
+/// What distinguishes a call from those that [`AdminService::once`] runs.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Mark {
+    /// It changes nothing, and a preview may make it.
+    ReadOnly,
+    /// Its handler honours `request_id`.
+    OwnRetries,
+}
 
 /// The admin API implementation.
 #[derive(Clone)]
@@ -224,10 +234,12 @@ impl AdminService {
         self.secrets.seal(purpose, secret.as_bytes())
     }
 
-    /// Limits a preview to the calls that are declared [`ReadOnly`].
-    fn admit_call(&self, by: Option<&Origin>, call: &str, marks: &[ReadOnly]) -> Result<(), Error> {
+    /// Limits a preview to the calls that are declared [`Mark::ReadOnly`].
+    fn admit_call(&self, by: Option<&Origin>, call: &str, marks: &[Mark]) -> Result<(), Error> {
         match by {
-            Some((by, ..)) if marks.is_empty() => self.denials.audit(by, call, by.refuse_preview()),
+            Some((by, ..)) if !marks.contains(&Mark::ReadOnly) => {
+                self.denials.audit(by, call, by.refuse_preview())
+            }
             _ => Ok(()),
         }
     }
@@ -263,7 +275,7 @@ impl AdminService {
             if e.code == lakewright_proto::ErrorCode::Internal {
                 tracing::error!(call, error = %e, cause = e.causes(), "an admin call failed");
             }
-            Status::from(e)
+            error_details::status(e)
         })
     }
 }
@@ -280,6 +292,25 @@ fn origin<T: 'static>(request: &Request<T>) -> Option<Origin> {
     ))
 }
 
+fn detailed<T: Send + 'static>(responses: Responses<T>) -> BoxStream<'static, Result<T, Status>> {
+    responses.map_err(error_details::complete).boxed()
+}
+
+/// Runs a handler: directly if its call has a [`Mark`], and otherwise once for each request ID.
+macro_rules! run {
+    ($admin:ident, $once:ident, $by:ident, $call:ident($request:ident)) => {{
+        let (admin, mut request) = ($admin.clone(), $request);
+        let caller = $by.as_ref().map(|origin| &origin.0);
+        match $admin.retryable(caller, stringify!($call), request.get_mut()) {
+            Ok(id) => $admin.$once(id, Box::pin(async move { admin.$call(request).await })).await,
+            Err(e) => Err(e),
+        }
+    }};
+    ($admin:ident, $once:ident, $by:ident, $call:ident($request:ident), $mark:ident) => {
+        $admin.$call($request).await
+    };
+}
+
 /// Forwards each RPC to the inherent method of the same name. Each declares its [`Access`].
 macro_rules! calls {
     (
@@ -291,9 +322,9 @@ macro_rules! calls {
         impl pb::admin_server::Admin for AdminService {
             $(async fn $call(&self, request: Request<pb::$ask>) -> Result<Response<pb::$answer>, Status> {
                 let by = origin(&request);
-                self.admit_call(by.as_ref(), stringify!($call), &[$($call_mark)?])?;
+                self.admit_call(by.as_ref(), stringify!($call), &[$(Mark::$call_mark)?])?;
                 let _busy = self.services().in_progress.begin(Work::Request);
-                let result = self.$call(request).await;
+                let result = run!(self, once, by, $call(request) $(, $call_mark)?);
                 if let (Some(by), Access::Query | Access::Export) = (&by, Access::$call_access) {
                     self.record(by, stringify!($call), Access::$call_access, result.as_ref().err().cloned()).await;
                 }
@@ -312,7 +343,7 @@ macro_rules! calls {
                 }
                 self.respond(by.as_ref(), stringify!($take), result)
             })*
-            type LoadFilesStream = ReceiverStream<Result<pb::LoadFilesResponse, Status>>;
+            type LoadFilesStream = BoxStream<'static, Result<pb::LoadFilesResponse, Status>>;
 
             async fn load_files(
                 &self,
@@ -320,14 +351,14 @@ macro_rules! calls {
             ) -> Result<Response<Self::LoadFilesStream>, Status> {
                 let by = origin(&request);
                 self.admit_call(by.as_ref(), "load_files", &[])?;
-                self.respond(by.as_ref(), "load_files", self.load_files(request).await)
+                self.respond(by.as_ref(), "load_files", self.load_files(request).await.map(detailed))
             }
-            $(type $stream = ReceiverStream<Result<pb::$part, Status>>;
+            $(type $stream = BoxStream<'static, Result<pb::$part, Status>>;
 
             async fn $follow(&self, request: Request<pb::$of>) -> Result<Response<Self::$stream>, Status> {
                 let by = origin(&request);
-                self.admit_call(by.as_ref(), stringify!($follow), &[$($follow_mark)?])?;
-                let result = self.$follow(request).await;
+                self.admit_call(by.as_ref(), stringify!($follow), &[$(Mark::$follow_mark)?])?;
+                let result = run!(self, once_streaming, by, $follow(request) $(, $follow_mark)?).map(detailed);
                 if let (Some(by), Access::Query | Access::Export) = (&by, Access::$follow_access) {
                     self.record(by, stringify!($follow), Access::$follow_access, result.as_ref().err().cloned()).await;
                 }
@@ -343,29 +374,29 @@ calls! {
         get_cluster(GetClusterRequest) -> Cluster, Unlogged, ReadOnly;
         check_clock(CheckClockRequest) -> ClockStatus, Unlogged;
         check_place(CheckPlaceRequest) -> PlaceStatus, Unlogged;
-        create_join_token(CreateJoinTokenRequest) -> CreateJoinTokenResponse, Unlogged;
-        set_member_state(SetMemberStateRequest) -> Member, Unlogged;
-        delete(DeleteRequest) -> DeleteResponse, Unlogged;
-        create_tenant(CreateTenantRequest) -> Tenant, Unlogged;
+        create_join_token(CreateJoinTokenRequest) -> CreateJoinTokenResponse, Unlogged, OwnRetries;
+        set_member_state(SetMemberStateRequest) -> Member, Unlogged, OwnRetries;
+        delete(DeleteRequest) -> DeleteResponse, Unlogged, OwnRetries;
+        create_tenant(CreateTenantRequest) -> Tenant, Unlogged, OwnRetries;
         get_tenant_storage(GetTenantStorageRequest) -> TenantStorage, Unlogged, ReadOnly;
         get_tenant(GetTenantRequest) -> Tenant, Unlogged, ReadOnly;
         list_tenants(ListTenantsRequest) -> ListTenantsResponse, Unlogged, ReadOnly;
-        update_tenant(UpdateTenantRequest) -> Tenant, Unlogged;
-        suspend_tenant(SuspendTenantRequest) -> Tenant, Unlogged;
-        create_user(CreateUserRequest) -> User, Unlogged;
+        update_tenant(UpdateTenantRequest) -> Tenant, Unlogged, OwnRetries;
+        suspend_tenant(SuspendTenantRequest) -> Tenant, Unlogged, OwnRetries;
+        create_user(CreateUserRequest) -> User, Unlogged, OwnRetries;
         get_caller(GetCallerRequest) -> GetCallerResponse, Unlogged, ReadOnly;
         get_user(GetUserRequest) -> User, Unlogged, ReadOnly;
         list_users(ListUsersRequest) -> ListUsersResponse, Unlogged, ReadOnly;
         change_access(ChangeAccessRequest) -> ChangeAccessResponse, Unlogged;
         list_access_rules(ListAccessRulesRequest) -> ListAccessRulesResponse, Unlogged, ReadOnly;
         get_user_access(GetUserAccessRequest) -> UserAccess, Unlogged, ReadOnly;
-        update_user(UpdateUserRequest) -> User, Unlogged;
-        create_token(CreateTokenRequest) -> CreateTokenResponse, Unlogged;
+        update_user(UpdateUserRequest) -> User, Unlogged, OwnRetries;
+        create_token(CreateTokenRequest) -> CreateTokenResponse, Unlogged, OwnRetries;
         start_preview(StartPreviewRequest) -> CreateTokenResponse, Unlogged;
         list_tokens(ListTokensRequest) -> ListTokensResponse, Unlogged, ReadOnly;
-        revoke_token(RevokeTokenRequest) -> Token, Unlogged;
+        revoke_token(RevokeTokenRequest) -> Token, Unlogged, OwnRetries;
         get_token_limit(GetTokenLimitRequest) -> TokenLimit, Unlogged, ReadOnly;
-        set_token_limit(SetTokenLimitRequest) -> TokenLimit, Unlogged;
+        set_token_limit(SetTokenLimitRequest) -> TokenLimit, Unlogged, OwnRetries;
         approve_sign_in(ApproveSignInRequest) -> ApproveSignInResponse, Unlogged;
         save_bookmark(SaveBookmarkRequest) -> Bookmark, Unlogged;
         get_bookmark(BookmarkRequest) -> Bookmark, Unlogged, ReadOnly;
@@ -374,13 +405,13 @@ calls! {
         set_watch(SetWatchRequest) -> WatchStatus, Unlogged;
         get_watch(BookmarkRequest) -> WatchStatus, Unlogged, ReadOnly;
         invite_user(InviteUserRequest) -> CreateTokenResponse, Unlogged;
-        set_identity_provider(SetIdentityProviderRequest) -> IdentityProvider, Unlogged;
+        set_identity_provider(SetIdentityProviderRequest) -> IdentityProvider, Unlogged, OwnRetries;
         get_identity_provider(GetIdentityProviderRequest) -> IdentityProvider, Unlogged, ReadOnly;
-        delete_identity_provider(DeleteIdentityProviderRequest) -> DeleteIdentityProviderResponse, Unlogged;
-        create_connector(CreateConnectorRequest) -> Connector, Unlogged;
+        delete_identity_provider(DeleteIdentityProviderRequest) -> DeleteIdentityProviderResponse, Unlogged, OwnRetries;
+        create_connector(CreateConnectorRequest) -> Connector, Unlogged, OwnRetries;
         describe_sources(DescribeSourcesRequest) -> DescribeSourcesResponse, Unlogged, ReadOnly;
         connect_source(ConnectSourceRequest) -> ConnectSourceResponse, Unlogged;
-        update_connector(UpdateConnectorRequest) -> Connector, Unlogged;
+        update_connector(UpdateConnectorRequest) -> Connector, Unlogged, OwnRetries;
         list_connectors(ListConnectorsRequest) -> ListConnectorsResponse, Unlogged, ReadOnly;
         get_connector(GetConnectorRequest) -> Connector, Unlogged, ReadOnly;
         test_connector(TestConnectorRequest) -> TestConnectorResponse, Unlogged;
@@ -394,67 +425,67 @@ calls! {
         delete_metric(GetMetricRequest) -> SavedMetric, Unlogged;
         explain_metric_change(ExplainMetricChangeRequest) -> MetricChange, Query, ReadOnly;
         compare_metric(CompareMetricRequest) -> MetricComparison, Query, ReadOnly;
-        configure_rates(ConfigureRatesRequest) -> ConfigureRatesResponse, Unlogged;
-        configure_pack(ConfigurePackRequest) -> ConfigurePackResponse, Unlogged;
-        close_month(CloseMonthRequest) -> Closing, Query;
+        configure_rates(ConfigureRatesRequest) -> ConfigureRatesResponse, Unlogged, OwnRetries;
+        configure_pack(ConfigurePackRequest) -> ConfigurePackResponse, Unlogged, OwnRetries;
+        close_month(CloseMonthRequest) -> Closing, Query, OwnRetries;
         list_closings(ListClosingsRequest) -> ListClosingsResponse, Query, ReadOnly;
-        reopen_month(ReopenMonthRequest) -> ReopenMonthResponse, Unlogged;
+        reopen_month(ReopenMonthRequest) -> ReopenMonthResponse, Unlogged, OwnRetries;
         plan_connector(PlanConnectorRequest) -> PlanConnectorResponse, Unlogged;
         discover_connector(DiscoverConnectorRequest) -> DiscoverConnectorResponse, Unlogged;
-        pause_connector(PauseConnectorRequest) -> Connector, Unlogged;
-        resume_connector(ResumeConnectorRequest) -> Connector, Unlogged;
-        reset_connector(ResetConnectorRequest) -> Connector, Unlogged;
-        clear_broken(ClearBrokenRequest) -> Connector, Unlogged;
-        delete_connector(DeleteConnectorRequest) -> DeleteConnectorResponse, Unlogged;
+        pause_connector(PauseConnectorRequest) -> Connector, Unlogged, OwnRetries;
+        resume_connector(ResumeConnectorRequest) -> Connector, Unlogged, OwnRetries;
+        reset_connector(ResetConnectorRequest) -> Connector, Unlogged, OwnRetries;
+        clear_broken(ClearBrokenRequest) -> Connector, Unlogged, OwnRetries;
+        delete_connector(DeleteConnectorRequest) -> DeleteConnectorResponse, Unlogged, OwnRetries;
         list_models(ListModelsRequest) -> ListModelsResponse, Unlogged, ReadOnly;
-        start_run(StartRunRequest) -> StartRunResponse, Unlogged;
+        start_run(StartRunRequest) -> StartRunResponse, Unlogged, OwnRetries;
         get_run(GetRunRequest) -> IngestionRun, Unlogged, ReadOnly;
         list_runs(ListRunsRequest) -> ListRunsResponse, Unlogged, ReadOnly;
-        cancel_run(CancelRunRequest) -> IngestionRun, Unlogged;
+        cancel_run(CancelRunRequest) -> IngestionRun, Unlogged, OwnRetries;
         get_pack(GetPackRequest) -> GetPackResponse, Unlogged, ReadOnly;
-        load_pack(LoadPackRequest) -> LoadPackResponse, Unlogged;
+        load_pack(LoadPackRequest) -> LoadPackResponse, Unlogged, OwnRetries;
         list_packs(ListPacksRequest) -> ListPacksResponse, Unlogged, ReadOnly;
-        pin_pack(PinPackRequest) -> PinPackResponse, Unlogged;
+        pin_pack(PinPackRequest) -> PinPackResponse, Unlogged, OwnRetries;
         plan_pack(PlanPackRequest) -> PlanPackResponse, Unlogged;
         infer_pack(InferPackRequest) -> InferPackResponse, Query;
         get_pack_drift(GetPackDriftRequest) -> GetPackDriftResponse, Query, ReadOnly;
         list_tables(ListTablesRequest) -> ListTablesResponse, Unlogged, ReadOnly;
         describe_table(DescribeTableRequest) -> DescribeTableResponse, Unlogged, ReadOnly;
         verify_table(VerifyTableRequest) -> VerifyTableResponse, Unlogged;
-        rebuild_table(RebuildTableRequest) -> TableRebuild, Unlogged;
+        rebuild_table(RebuildTableRequest) -> TableRebuild, Unlogged, OwnRetries;
         list_deleted_tables(ListDeletedTablesRequest) -> ListDeletedTablesResponse, Unlogged, ReadOnly;
         undelete_table(UndeleteTableRequest) -> UndeleteTableResponse, Unlogged;
         list_operations(ListOperationsRequest) -> ListOperationsResponse, Unlogged, ReadOnly;
-        compact_table(CompactTableRequest) -> CompactTableResponse, Unlogged;
+        compact_table(CompactTableRequest) -> CompactTableResponse, Unlogged, OwnRetries;
         list_quality_scores(ListQualityScoresRequest) -> ListQualityScoresResponse, Unlogged, ReadOnly;
         list_quality_results(ListQualityResultsRequest) -> ListQualityResultsResponse, Query, ReadOnly;
         dismiss_alerts(DismissAlertsRequest) -> DismissAlertsResponse, Unlogged;
         list_open_alerts(ListOpenAlertsRequest) -> ListAlertsResponse, Unlogged, ReadOnly;
         list_alerts(ListAlertsRequest) -> ListAlertsResponse, Unlogged, ReadOnly;
-        set_schedule(SetScheduleRequest) -> Schedule, Unlogged;
+        set_schedule(SetScheduleRequest) -> Schedule, Unlogged, OwnRetries;
         list_schedules(ListSchedulesRequest) -> ListSchedulesResponse, Unlogged, ReadOnly;
-        clear_schedule(ClearScheduleRequest) -> ClearScheduleResponse, Unlogged;
-        create_webhook(CreateWebhookRequest) -> CreateWebhookResponse, Unlogged;
+        clear_schedule(ClearScheduleRequest) -> ClearScheduleResponse, Unlogged, OwnRetries;
+        create_webhook(CreateWebhookRequest) -> CreateWebhookResponse, Unlogged, OwnRetries;
         list_webhooks(ListWebhooksRequest) -> ListWebhooksResponse, Unlogged, ReadOnly;
-        delete_webhook(DeleteWebhookRequest) -> DeleteWebhookResponse, Unlogged;
+        delete_webhook(DeleteWebhookRequest) -> DeleteWebhookResponse, Unlogged, OwnRetries;
         test_webhook(TestWebhookRequest) -> TestWebhookResponse, Unlogged;
-        create_sink(CreateSinkRequest) -> Sink, Export;
+        create_sink(CreateSinkRequest) -> Sink, Export, OwnRetries;
         list_sinks(ListSinksRequest) -> ListSinksResponse, Unlogged, ReadOnly;
-        delete_sink(DeleteSinkRequest) -> DeleteSinkResponse, Unlogged;
+        delete_sink(DeleteSinkRequest) -> DeleteSinkResponse, Unlogged, OwnRetries;
         list_lance_datasets(ListLanceDatasetsRequest) -> ListLanceDatasetsResponse, Unlogged, ReadOnly;
         publish_lance_datasets(PublishLanceDatasetsRequest) -> ListLanceDatasetsResponse, Unlogged;
         list_dead_letters(ListDeadLettersRequest) -> ListDeadLettersResponse, Query, ReadOnly;
         group_dead_letters(GroupDeadLettersRequest) -> GroupDeadLettersResponse, Query, ReadOnly;
         get_dead_letter(GetDeadLetterRequest) -> DeadLetter, Query, ReadOnly;
-        replay_dead_letters(ReplayDeadLettersRequest) -> ReplayDeadLettersResponse, Unlogged;
+        replay_dead_letters(ReplayDeadLettersRequest) -> ReplayDeadLettersResponse, Unlogged, OwnRetries;
         dismiss_dead_letters(DismissDeadLettersRequest) -> DismissDeadLettersResponse, Unlogged;
         walk_lineage(WalkLineageRequest) -> WalkLineageResponse, Unlogged, ReadOnly;
         list_audit(ListAuditRequest) -> ListAuditResponse, Unlogged, ReadOnly;
         list_queries(ListQueriesRequest) -> ListQueriesResponse, Unlogged, ReadOnly;
         cancel_query(CancelQueryRequest) -> CancelQueryResponse, Unlogged;
-        set_plan(SetPlanRequest) -> Plan, Unlogged;
+        set_plan(SetPlanRequest) -> Plan, Unlogged, OwnRetries;
         list_plans(ListPlansRequest) -> ListPlansResponse, Unlogged, ReadOnly;
-        delete_plan(DeletePlanRequest) -> DeletePlanResponse, Unlogged;
+        delete_plan(DeletePlanRequest) -> DeletePlanResponse, Unlogged, OwnRetries;
         get_tenant_usage(GetTenantUsageRequest) -> TenantUsage, Unlogged, ReadOnly;
         create_backup(CreateBackupRequest) -> Backup, Unlogged;
         list_backups(ListBackupsRequest) -> ListBackupsResponse, Unlogged, ReadOnly;
@@ -467,9 +498,9 @@ calls! {
         expire_data(ExpireDataRequest) -> ExpireDataResponse, Unlogged;
         tier_files(TierFilesRequest) -> TierFilesResponse, Unlogged;
         get_storage_cost(GetStorageCostRequest) -> StorageCost, Unlogged, ReadOnly;
-        create_hold(CreateHoldRequest) -> Hold, Unlogged;
+        create_hold(CreateHoldRequest) -> Hold, Unlogged, OwnRetries;
         list_holds(ListHoldsRequest) -> ListHoldsResponse, Unlogged, ReadOnly;
-        release_hold(ReleaseHoldRequest) -> ReleaseHoldResponse, Unlogged;
+        release_hold(ReleaseHoldRequest) -> ReleaseHoldResponse, Unlogged, OwnRetries;
         plan_subject_erasure(PlanSubjectErasureRequest) -> SubjectErasurePlan, Query;
         start_subject_erasure(StartSubjectErasureRequest) -> SubjectErasure, Unlogged;
         get_subject_erasure(SubjectErasureRequest) -> SubjectErasure, Unlogged, ReadOnly;

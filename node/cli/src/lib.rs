@@ -8,16 +8,15 @@ pub(crate) mod output;
 mod parser;
 
 use std::ffi::OsString;
-use std::io::Write as _;
+
 use std::process::ExitCode;
 
 use client::args::ConfigArgs;
 use lakewright_proto::{Error, ErrorCode};
 use lakewright_server::config::{self, Config};
+use output::errors::ErrorFormat;
 pub use parser::Cli;
 use parser::Command;
-
-use lakewright_server::platform::terminal::printable;
 
 /// State shared by client commands.
 pub(crate) struct Context {
@@ -36,16 +35,26 @@ pub fn main(
     serve_mcp: commands::mcp::Serve,
 ) -> ExitCode {
     lakewright_server::tls::install_provider();
+    let arguments = Vec::from_iter(arguments);
+    let format = ErrorFormat::of_invalid(&arguments);
     let cli = match parser::help::parse(arguments) {
         Ok(cli) => cli,
         Err(e) => {
-            // clap prints help to stdout and usage errors to stderr.
-            let _ = e.print();
+            if format == ErrorFormat::Json && e.use_stderr() {
+                let text = e.to_string();
+                format.print(&lakewright_proto::invalid(
+                    text.trim_start_matches("error: ").trim_end(),
+                ));
+            } else {
+                // clap prints help to stdout and usage errors to stderr.
+                let _ = e.print();
+            }
             return ExitCode::from(u8::try_from(e.exit_code()).unwrap_or(2));
         }
     };
+    let format = cli.globals.errors;
     let failed = |e: Error, code: ExitCode| {
-        let _ = writeln!(std::io::stderr().lock(), "error: {}", printable(&e.to_string()));
+        format.print(&e);
         code
     };
     let node = match &cli.command {

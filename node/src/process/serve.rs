@@ -321,6 +321,8 @@ async fn admin_server(
         attribute_to_client(&proxies, &mut request);
         request
     }));
+    let routes =
+        routes.layer(tower::util::MapResponseLayer::new(lakewright_admin::add_error_details));
     // Push and Iceberg clients use HTTP/1.
     let router = server(CALL_WITHIN).accept_http1(true).add_routes(routes.into());
     let stop = tasks.stop.clone();

@@ -1,5 +1,7 @@
 //! The gRPC messages, clients and servers generated from `proto/v1`.
 
+pub mod rpc;
+
 /// The admin API, `lakewright.admin.v1`, and its descriptors for server reflection.
 #[expect(
     missing_docs,

@@ -10,7 +10,7 @@ use parking_lot::Mutex;
 use tokio::time::Instant;
 
 use super::command::durability::Durability;
-use super::command::{Command, Envelope, Reply, Requester};
+use super::command::{Command, Envelope, Expected, Reply, Requester};
 use super::keyspace::Answers;
 use super::levels::check_command;
 use super::records::CreatedObject;
@@ -203,6 +203,8 @@ impl Catalog {
     ) -> Result<CreatedObject, ProposeError> {
         let own = CreatedObject { id: command.created_id(), at: 0 };
         let mut envelope = Envelope::new(by.principal.as_str(), command);
+        envelope.expected =
+            self.condition(by.id(), by.expected.as_ref()).map_err(ProposeError::NotDone)?;
         if let Some((id, mark)) = by.request {
             envelope.id = id;
             envelope.request = self
@@ -218,6 +220,25 @@ impl Catalog {
             .get::<Answers>(&envelope.id)
             .map_err(|e| ProposeError::Unknown(e.into()))?;
         Ok(first.and_then(|first| first.made).unwrap_or(own))
+    }
+
+    /// Checks a request's etag on this node, unless the request is a retry. Returns the condition
+    /// for its command, which repeats the check in the log once every node can.
+    pub fn condition(
+        &self,
+        request: Option<CommandId>,
+        expected: Option<&Expected>,
+    ) -> Result<Option<Expected>, Error> {
+        let Some(expected) = expected else { return Ok(None) };
+        let view = self.view();
+        let is_retry = match &request {
+            Some(id) => view.get::<Answers>(id)?.is_some(),
+            None => false,
+        };
+        if !is_retry && !expected.holds(&view)? {
+            return Err(Expected::conflict());
+        }
+        Ok(view.supports(Feature::Etags)?.then(|| expected.clone()))
     }
 
     /// Returns the result of an earlier attempt of the request, if any.

@@ -14,6 +14,7 @@ use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Status};
 
 use crate::convert::time;
+use crate::pages::{newest_first, page_or_all};
 use crate::service::AdminService;
 
 /// Bytes per streamed message.
@@ -50,11 +51,14 @@ impl AdminService {
             .cluster()
             .map_err(Error::from)?
             .and_then(|c| c.held_until);
+        let (r, all) = (request.get_ref(), Vec::from_iter(listing.backups.iter().map(message)));
+        let (backups, next_page_token) =
+            page_or_all(all, r.page_size, &r.page_token, |b| newest_first(b.created_at) + &b.id)?;
         Ok(pb::ListBackupsResponse {
-            backups: listing.backups.iter().map(message).collect(),
+            backups,
             unreadable: listing.unreadable.iter().map(|(id, e)| format!("{id}: {e}")).collect(),
             held_until: held.map(time),
-            ..Default::default()
+            next_page_token,
         })
     }
 

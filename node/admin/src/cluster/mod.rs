@@ -9,7 +9,7 @@ mod scrub;
 use lakewright_actors::placement::UnitId;
 use lakewright_actors::supervision::root::{work_of, Work};
 use lakewright_api::admin as pb;
-use lakewright_catalog::command::Command;
+use lakewright_catalog::command::{Command, Resource, Tagged as _};
 use lakewright_catalog::keyspace::Nodes;
 use lakewright_catalog::records::{JoinToken, NodeRecord, NodeState};
 use lakewright_catalog::{Catalog, Read as _};
@@ -135,8 +135,14 @@ impl AdminService {
                 return Err(Error::new(ErrorCode::InvalidArgument, message));
             }
         };
-        self.propose(&caller.principal, &r.request_id, Command::SetNodeState { node, state })
-            .await?;
+        let expected = Resource::Member(node).at(&r.etag);
+        self.propose_if(
+            &caller.principal,
+            &r.request_id,
+            expected,
+            Command::SetNodeState { node, state },
+        )
+        .await?;
         let catalog = &self.services().catalog;
         let record = catalog
             .view()
@@ -194,6 +200,6 @@ fn member(node: &NodeRecord, links: &Links, work: &[(TenantId, Work)], alone: bo
         shards: has(false),
         buckets: has(true),
         clock_ahead: links.news.clock_ahead(node.id.0) as f64 / 1e6,
-        ..Default::default()
+        etag: node.etag(),
     }
 }

@@ -1,6 +1,6 @@
 //! Breadth-first traversal of the lineage graph in either direction.
 
-use std::collections::{HashMap, HashSet, VecDeque};
+use std::collections::{BTreeMap, HashMap, HashSet, VecDeque};
 
 use lakewright_api::admin as pb;
 use lakewright_catalog::keyspace::{GoldBuilds, SilverCommits, TableIds};
@@ -270,7 +270,7 @@ impl Walk {
         mut record: Record,
         depth: u32,
     ) -> Result<(), Error> {
-        let mut facts = HashMap::new();
+        let mut facts = BTreeMap::new();
         let mut fact = |key: &str, value: String| {
             facts.insert(key.to_owned(), value);
         };

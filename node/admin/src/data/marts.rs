@@ -12,6 +12,7 @@ use tonic::Request;
 
 use crate::access::not_found;
 use crate::convert;
+use crate::pages::page_or_all;
 use crate::service::AdminService;
 
 impl AdminService {
@@ -31,7 +32,10 @@ impl AdminService {
             caller.withhold(&mut mart.waiting);
         }
         marts.sort_by(|a, b| a.name.cmp(&b.name));
-        Ok(pb::ListMartsResponse { marts, ..Default::default() })
+        let r = request.get_ref();
+        let (marts, next_page_token) =
+            page_or_all(marts, r.page_size, &r.page_token, |mart| mart.name.clone())?;
+        Ok(pb::ListMartsResponse { marts, next_page_token })
     }
 
     pub(crate) async fn rebuild_mart(

@@ -12,6 +12,7 @@ use tonic::Request;
 
 use crate::access::not_found;
 use crate::convert::time;
+use crate::pages::page_or_all;
 use crate::service::AdminService;
 
 /// Maximum bytes in a URL or secret.
@@ -48,10 +49,11 @@ impl AdminService {
     ) -> Result<pb::ListSinksResponse, Error> {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadConnectors)?;
         let all = self.services().catalog.view().scan::<Sinks>(&caller.tenant.id)?;
-        Ok(pb::ListSinksResponse {
-            sinks: all.into_iter().map(|(_, sink)| message(sink)).collect(),
-            ..Default::default()
-        })
+        let r = request.get_ref();
+        let (sinks, next_page_token) =
+            page_or_all(all, r.page_size, &r.page_token, |(_, sink)| sink.name.clone())?;
+        let sinks = sinks.into_iter().map(|(_, sink)| message(sink)).collect();
+        Ok(pb::ListSinksResponse { sinks, next_page_token })
     }
 
     pub(crate) async fn delete_sink(

@@ -11,6 +11,7 @@ use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Status};
 
 use crate::convert;
+use crate::pages::{newest_first, page_or_all};
 use crate::service::AdminService;
 
 const DEFAULT_LISTED: u32 = 100;
@@ -58,7 +59,9 @@ impl AdminService {
         let open = open
             .map(|open| open.operation)
             .filter(|of| of.state == OperationState::Open && !of.runs.is_empty());
-        let limit = match request.get_ref().limit {
+        let r = request.get_ref();
+        let limit = match r.limit {
+            0 if r.page_size > 0 || !r.page_token.is_empty() => MAX_LISTED,
             0 => DEFAULT_LISTED,
             limit if limit <= MAX_LISTED => limit,
             _ => {
@@ -82,12 +85,11 @@ impl AdminService {
         let truncated = operations.len() > end;
         operations.truncate(end);
         let has_deliveries = view.supports(Feature::Deliveries)?;
-        Ok(pb::ListOperationsResponse {
-            operations,
-            has_deliveries,
-            truncated,
-            ..Default::default()
-        })
+        let (operations, next_page_token) =
+            page_or_all(operations, r.page_size, &r.page_token, |of| {
+                newest_first(of.started_at) + &of.id
+            })?;
+        Ok(pb::ListOperationsResponse { operations, has_deliveries, truncated, next_page_token })
     }
 
     pub(crate) async fn undo_operation(

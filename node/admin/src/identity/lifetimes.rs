@@ -1,7 +1,7 @@
 //! How long the tokens last that people create for themselves.
 
 use lakewright_api::admin as pb;
-use lakewright_catalog::command::{Command, IdentityCommand};
+use lakewright_catalog::command::{Command, IdentityCommand, Resource, Tagged as _};
 use lakewright_catalog::keyspace::{
     ExternalAccounts, IdentityProviders, Passwords, TokenIds, TokenLimits, Users,
 };
@@ -155,7 +155,8 @@ impl AdminService {
     ) -> Result<pb::TokenLimit, Error> {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageTokens)?;
         let (r, tenant) = (request.into_inner(), caller.tenant.id);
-        let by = self.requester(&caller, &r.request_id, &r)?;
+        let expected = Resource::TokenLimit(tenant).at(&r.etag);
+        let by = self.requester(&caller, &r.request_id, &r)?.expecting(expected);
         check_limit(r.seconds)?;
         let end = requested_expiry(r.seconds, now_us());
         let mut found = exceeding(&self.services().catalog.view(), tenant, end)?;
@@ -175,11 +176,12 @@ impl AdminService {
     ) -> Result<pb::TokenLimit, Error> {
         let (by, tenant) = (&caller.principal, caller.tenant.id);
         let own = allowance(view, (by.tenant_id, by.token_id))?.filter(|_| by.tenant_id == tenant);
+        let seconds = view.get::<TokenLimits>(&tenant)?;
         Ok(pb::TokenLimit {
-            seconds: view.get::<TokenLimits>(&tenant)?.unwrap_or(0),
+            seconds: seconds.unwrap_or(0),
             own_seconds: own.map_or(0, |allowed| allowed.seconds),
             exceeding: self.describe_with_users(view, exceeding)?,
-            ..Default::default()
+            etag: seconds.etag(),
         })
     }
 }

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lakewright_api::admin as pb;
-use lakewright_catalog::command::{Command, IdentityCommand};
+use lakewright_catalog::command::{Command, IdentityCommand, Resource, Tagged as _};
 use lakewright_catalog::keyspace::{IdentityProviders, Secrets};
 use lakewright_catalog::records::{IdentityProvider, ProviderOptions, Role};
 use lakewright_catalog::Read as _;
@@ -27,7 +27,8 @@ impl AdminService {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageUsers)?;
         self.require_lasting_access(&caller.principal, "set an identity provider")?;
         let (r, tenant) = (request.into_inner(), caller.tenant.id);
-        let by = self.requester(&caller, &r.request_id, &r)?;
+        let expected = Resource::Provider(tenant).at(&r.etag);
+        let by = self.requester(&caller, &r.request_id, &r)?.expecting(expected);
         if r.encoded_len() > MAX_SETTINGS_BYTES {
             return Err(invalid("the provider's settings exceed 16 KiB"));
         }
@@ -160,6 +161,7 @@ pub(crate) fn parse(given: pb::IdentityProvider) -> Result<IdentityProvider, Err
 }
 
 fn describe(provider: IdentityProvider) -> pb::IdentityProvider {
+    let etag = provider.etag();
     let codes = |roles: Vec<Role>| -> Vec<i32> {
         roles.into_iter().map(|role| convert::role(role) as i32).collect()
     };
@@ -180,6 +182,6 @@ fn describe(provider: IdentityProvider) -> pb::IdentityProvider {
         email_claim: provider.options.email_claim.unwrap_or_else(|| "email".to_owned()),
         keep_roles: provider.options.keeps_roles,
         console_url: provider.options.console_url.unwrap_or_default(),
-        ..Default::default()
+        etag,
     }
 }

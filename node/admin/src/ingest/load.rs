@@ -19,6 +19,7 @@ use tonic::{Request, Status, Streaming};
 use super::{invalid, SYSTEM};
 use crate::access::Caller;
 use crate::ingestion::alerts;
+use crate::retries::Retryable;
 use crate::service::AdminService;
 
 impl AdminService {
@@ -27,7 +28,7 @@ impl AdminService {
         request: Request<Streaming<pb::LoadFilesRequest>>,
     ) -> Result<ReceiverStream<Result<pb::LoadFilesResponse, Status>>, Error> {
         let (metadata, extensions, mut rest) = request.into_parts();
-        let first = rest.message().await.map_err(|e| invalid(e.message()))?.unwrap_or_default();
+        let mut first = rest.message().await.map_err(|e| invalid(e.message()))?.unwrap_or_default();
         let Some(options) = &first.options else {
             return Err(invalid("the first message must have the options"));
         };
@@ -47,7 +48,10 @@ impl AdminService {
         actions
             .iter()
             .try_for_each(|action| authorize(&caller.principal, *action, caller.tenant.id))?;
-        Ok(ReceiverStream::new(self.loads().start(lake(self, caller), first, rest)))
+        let id = self.retryable(Some(&caller.principal), "load_files", &mut first)?;
+        let (loads, lake) = (Arc::clone(self.loads()), lake(self, caller));
+        let load = async move { Ok(ReceiverStream::new(loads.start(lake, first, rest))) };
+        self.once_streaming(id.map(Retryable::without_response), Box::pin(load)).await
     }
 }
 

@@ -15,7 +15,7 @@ use tonic::Request;
 use super::resolved::LASTING;
 use crate::access::Caller;
 use crate::convert;
-use crate::pages::{limit, token};
+use crate::pages::{limit, newest_first, page_or_all, token};
 use crate::service::AdminService;
 
 /// Maximum alerts in a run's final progress message.
@@ -140,9 +140,13 @@ impl AdminService {
             let at = Some(convert::time(since));
             alerts.push(pb::Alert { at, kind, subject, message, ..Default::default() });
         }
+        let r = request.get_ref();
+        let (alerts, next_page_token) = page_or_all(alerts, r.page_size, &r.page_token, |a| {
+            format!("{} {} {}", newest_first(a.at), a.kind, a.subject)
+        })?;
         Ok(pb::ListAlertsResponse {
             alerts: shown_to(&caller, alerts),
-            next_page_token: String::new(),
+            next_page_token,
             dismissible_kinds: dismissible.into_iter().collect(),
         })
     }

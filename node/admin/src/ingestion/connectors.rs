@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use lakewright_actors::runs::source::build_source;
 use lakewright_api::admin as pb;
-use lakewright_catalog::command::Command;
+use lakewright_catalog::command::{Command, Resource};
 use lakewright_catalog::keyspace::{Connectors, SourceShards};
 use lakewright_catalog::records::{Connector, ConnectorStatus, SealedSecret};
 use lakewright_catalog::Read as _;
@@ -236,6 +236,7 @@ impl AdminService {
         if self.services().catalog.previous_result(&by)?.is_some() {
             return self.connector_message(&connector, false);
         }
+        let by = by.expecting(Resource::Connector(connector.tenant_id, connector.id).at(&r.etag));
         if r.if_version != 0 && r.if_version != connector.version {
             let message = format!(
                 "connector {:?} is at version {}, not {}; fetch its current configuration",

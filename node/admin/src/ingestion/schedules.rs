@@ -2,7 +2,7 @@
 
 use lakewright_actors::runs::schedule::{start_delay, Rule};
 use lakewright_api::admin as pb;
-use lakewright_catalog::command::Command;
+use lakewright_catalog::command::{Command, Resource, Tagged as _};
 use lakewright_catalog::keyspace::{Connectors, Schedules};
 use lakewright_catalog::records::Schedule;
 use lakewright_catalog::Read as _;
@@ -39,6 +39,7 @@ impl AdminService {
         let r = request.into_inner();
         let by = self.requester(&caller, &r.request_id, &r)?;
         let connector = self.connector(caller.tenant.id, &r.connector)?;
+        let by = by.expecting(Resource::Schedule(connector.tenant_id, connector.id).at(&r.etag));
         let zone = if r.zone.is_empty() { "UTC".to_owned() } else { r.zone };
         let next_at = first_start(&r.cron, &zone, r.jitter_seconds)?;
         let schedule = Schedule {
@@ -102,6 +103,6 @@ fn message(s: &Schedule, connector: &str) -> pb::Schedule {
         last_at: s.last_at.map(time),
         missed: s.missed,
         last_error: s.last_error.clone().unwrap_or_default(),
-        ..Default::default()
+        etag: s.etag(),
     }
 }

@@ -11,6 +11,7 @@ use object_store::path::Path;
 use object_store::{ObjectStoreExt as _, WriteMultipart};
 use tonic::{Request, Streaming};
 
+use crate::access::Caller;
 use crate::service::AdminService;
 
 /// Multipart upload part size and concurrency.
@@ -20,6 +21,10 @@ const MAX_BYTES: u64 = 64 << 30;
 
 fn refused(why: impl Into<String>) -> Error {
     Error::new(ErrorCode::InvalidArgument, why)
+}
+
+fn broken(e: &tonic::Status) -> Error {
+    refused(format!("the upload was interrupted: {}", e.message()))
 }
 
 fn store_error(e: &object_store::Error) -> Error {
@@ -32,14 +37,25 @@ impl AdminService {
         request: Request<Streaming<pb::UploadFileRequest>>,
     ) -> Result<pb::UploadFileResponse, Error> {
         let (metadata, extensions, mut pieces) = request.into_parts();
-        let broken =
-            |e: tonic::Status| refused(format!("the upload was interrupted: {}", e.message()));
-        let Some(first) = pieces.try_next().await.map_err(broken)? else {
+
+        let Some(mut first) = pieces.try_next().await.map_err(|e| broken(&e))? else {
             return Err(refused("the upload does not specify a file"));
         };
         let request = Request::from_parts(metadata, extensions, ());
         let action = if first.model { Action::ManageModels } else { Action::ManageConnectors };
         let caller = self.caller(&request, &first.tenant, action)?;
+        let id = self.retryable(Some(&caller.principal), "upload_file", &mut first)?;
+        let admin = self.clone();
+        self.once(id, Box::pin(async move { admin.store_upload(&caller, first, pieces).await }))
+            .await
+    }
+
+    async fn store_upload(
+        &self,
+        caller: &Caller,
+        first: pb::UploadFileRequest,
+        mut pieces: Streaming<pb::UploadFileRequest>,
+    ) -> Result<pb::UploadFileResponse, Error> {
         let store = self.services().store.inner().clone();
         let place = if first.model {
             Path::from(self.model_upload_path(caller.tenant.id, &first).await?)
@@ -91,7 +107,7 @@ impl AdminService {
             write.put(now.data.into());
             piece = match pieces.try_next().await {
                 Ok(next) => next,
-                Err(e) => break Err(broken(e)),
+                Err(e) => break Err(broken(&e)),
             };
         };
         if let Err(e) = taken {

@@ -12,6 +12,7 @@ use tokio_util::task::AbortOnDropHandle;
 use tonic::Request;
 
 use crate::convert::time;
+use crate::pages;
 use crate::service::AdminService;
 
 /// Maximum erasures per page.
@@ -93,18 +94,23 @@ impl AdminService {
     ) -> Result<pb::ListSubjectErasuresResponse, Error> {
         let tenant =
             self.caller(&request, &request.get_ref().tenant, Action::ReadTables)?.tenant.id;
-        let from = (tenant, request.get_ref().after.saturating_add(1));
-        let page = self.services().catalog.view().between::<SubjectErasures>(
-            &from,
-            &(tenant, u32::MAX),
-            PAGE,
-        )?;
+        let r = request.get_ref();
+        let after: u32 =
+            if r.page_token.is_empty() { r.after } else { pages::token(&r.page_token)? };
+        let size = if r.page_size == 0 { PAGE } else { pages::limit(r.page_size) };
+        let (from, to) = ((tenant, after.saturating_add(1)), (tenant, u32::MAX));
+        let mut page =
+            self.services().catalog.view().between::<SubjectErasures>(&from, &to, size + 1)?;
+        let has_more = page.len() > size;
+        page.truncate(size);
+        let next_page_token =
+            page.last().filter(|_| has_more).map(|(key, _)| key.1.to_string()).unwrap_or_default();
         let public_key = match page.is_empty() {
             true => String::new(),
             false => certificate::public_key(self.services(), tenant)?,
         };
         let erasures = page.into_iter().map(|(_, erasure)| message(erasure)).collect();
-        Ok(pb::ListSubjectErasuresResponse { erasures, public_key, ..Default::default() })
+        Ok(pb::ListSubjectErasuresResponse { erasures, public_key, next_page_token })
     }
 
     pub(crate) async fn get_erasure_certificate(

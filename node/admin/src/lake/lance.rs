@@ -7,6 +7,7 @@ use lakewright_server::auth::Action;
 use tonic::Request;
 
 use crate::convert::time;
+use crate::pages::page_or_all;
 use crate::service::AdminService;
 
 impl AdminService {
@@ -15,7 +16,10 @@ impl AdminService {
         request: Request<pb::ListLanceDatasetsRequest>,
     ) -> Result<pb::ListLanceDatasetsResponse, Error> {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadTables)?;
-        self.lance_datasets(caller.tenant.id).await
+        let (r, all) = (request.get_ref(), self.lance_datasets(caller.tenant.id).await?.datasets);
+        let (datasets, next_page_token) =
+            page_or_all(all, r.page_size, &r.page_token, |dataset| dataset.index.clone())?;
+        Ok(pb::ListLanceDatasetsResponse { datasets, next_page_token })
     }
 
     pub(crate) async fn publish_lance_datasets(

@@ -1,7 +1,7 @@
 //! RPCs for retention, legal holds, storage tiers and the cost report.
 
 use lakewright_api::admin as pb;
-use lakewright_catalog::command::{Command, LifecycleCommand};
+use lakewright_catalog::command::{Command, LifecycleCommand, Resource, Tagged as _};
 use lakewright_catalog::records::{Alert, Hold, HoldScope, LifecyclePolicy, ROWS_EXPIRING};
 use lakewright_lifecycle::retention::{self, Mode};
 use lakewright_lifecycle::{cost, tiers, Pass};
@@ -13,6 +13,7 @@ use tonic::Request;
 
 use crate::access::not_found;
 use crate::convert::time;
+use crate::pages::page_or_all;
 use crate::service::AdminService;
 
 /// The longest period: 100 years.
@@ -36,9 +37,11 @@ impl AdminService {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageRetention)?;
         let tenant = caller.tenant.id;
         let old = self.services().catalog.view().lifecycle_policy(tenant)?;
-        let new = changed(old, request.into_inner().change)?;
+        let r = request.into_inner();
+        let new = changed(old, r.change)?;
         let command = Command::Lifecycle(LifecycleCommand::SetPolicy { tenant, old, new });
-        self.propose(&caller.principal, "", command).await?;
+        let expected = Resource::LifecyclePolicy(tenant).at(&r.etag);
+        self.propose_if(&caller.principal, "", expected, command).await?;
         let period =
             |p: LifecyclePolicy| (p.retention && p.expires_current_rows()).then_some(p.silver_days);
         if let Some(days) = period(new).filter(|days| period(old) != Some(*days)) {
@@ -65,7 +68,7 @@ impl AdminService {
         if !r.dry_run && (r.change.is_some() || r.after_days > 0) {
             return Err(invalid("change and after_days require dry_run"));
         }
-        let pass = self.lifecycle_pass(caller.tenant.id, r.change, r.after_days)?;
+        let pass = self.lifecycle_pass(caller.tenant.id, r.change.clone(), r.after_days)?;
         if !r.dry_run && !pass.policy.retention {
             return Err(invalid("retention is off; turn it on with `lakewright retention enable`"));
         }
@@ -105,7 +108,7 @@ impl AdminService {
             [a, b, c] if r.prices.iter().all(|p| p.is_finite() && *p >= 0.0) => [a, b, c],
             _ => return Err(invalid("expected three prices, for Standard, IA and Glacier IR")),
         };
-        let pass = self.lifecycle_pass(caller.tenant.id, r.change, r.after_days)?;
+        let pass = self.lifecycle_pass(caller.tenant.id, r.change.clone(), r.after_days)?;
         let report = Box::pin(cost::report(&pass, prices)).await?;
         let lines = report.lines.into_iter().map(|((layer, class), (now, then))| pb::StorageLine {
             layer,
@@ -158,9 +161,12 @@ impl AdminService {
     ) -> Result<pb::ListHoldsResponse, Error> {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageRetention)?;
         let holds = self.services().catalog.view().holds(caller.tenant.id)?;
+        let r = request.get_ref();
+        let (holds, next_page_token) =
+            page_or_all(holds, r.page_size, &r.page_token, |hold| hold.name.clone())?;
         Ok(pb::ListHoldsResponse {
             holds: holds.into_iter().map(hold_message).collect(),
-            ..Default::default()
+            next_page_token,
         })
     }
 
@@ -227,7 +233,7 @@ fn policy_message(policy: LifecyclePolicy) -> pb::LifecyclePolicy {
         platinum_days: Some(policy.platinum_days),
         ia_days: Some(policy.ia_days),
         glacier_days: Some(policy.glacier_days),
-        ..Default::default()
+        etag: policy.etag(),
     }
 }
 

@@ -1,15 +1,16 @@
 //! Saved charts and queries. Their names and filters can contain data, so only the owner lists them.
 
 use lakewright_api::admin as pb;
-use lakewright_catalog::command::Command;
+use lakewright_catalog::command::{Command, Resource, Tagged as _};
 use lakewright_catalog::keyspace::Bookmarks;
 use lakewright_catalog::records::{Bookmark, BookmarkKey};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{invalid, Error, ErrorCode, TenantId};
+use lakewright_proto::{invalid, pages, Error, ErrorCode, TenantId};
 use lakewright_server::auth::Action;
 use tonic::Request;
 
 use crate::access::{not_found, Caller};
+use crate::pages::page_or_all;
 use crate::service::AdminService;
 
 const MAX_NAME_CHARACTERS: usize = 100;
@@ -51,8 +52,14 @@ impl AdminService {
             Some((key, _)) if r.replace => key,
             _ => new_key(&caller),
         };
-        self.propose(&caller.principal, "", Command::SetBookmark(key.clone(), Some(new.clone())))
-            .await?;
+        let expected = Resource::Bookmark(key.clone()).at(&r.etag);
+        self.propose_if(
+            &caller.principal,
+            "",
+            expected,
+            Command::SetBookmark(key.clone(), Some(new.clone())),
+        )
+        .await?;
         Ok(describe(&key, new, &caller.principal.email))
     }
 
@@ -74,7 +81,11 @@ impl AdminService {
         all.sort_by_cached_key(|(_, bookmark)| bookmark.name.to_lowercase());
         let all =
             all.into_iter().map(|(key, found)| describe(&key, found, &caller.principal.email));
-        Ok(pb::ListBookmarksResponse { bookmarks: all.collect(), ..Default::default() })
+        let (r, key) =
+            (request.get_ref(), |b: &pb::Bookmark| pages::key(&[&b.name.to_lowercase(), &b.id]));
+        let (bookmarks, next_page_token) =
+            page_or_all(all.collect(), r.page_size, &r.page_token, key)?;
+        Ok(pb::ListBookmarksResponse { bookmarks, next_page_token })
     }
 
     pub(crate) async fn delete_bookmark(
@@ -115,6 +126,7 @@ impl AdminService {
 }
 
 fn describe(key: &BookmarkKey, bookmark: Bookmark, owner: &str) -> pb::Bookmark {
+    let etag = bookmark.etag();
     let Bookmark { name, address, is_pinned: pinned } = bookmark;
     pb::Bookmark {
         id: format!("{}-{}", key.1, key.2),
@@ -122,6 +134,6 @@ fn describe(key: &BookmarkKey, bookmark: Bookmark, owner: &str) -> pb::Bookmark 
         address,
         pinned,
         owner: owner.to_owned(),
-        ..Default::default()
+        etag,
     }
 }

@@ -1,10 +1,10 @@
 //! Changes and explains a tenant's groups, grants and row policies.
 
 use lakewright_api::admin as pb;
-use lakewright_catalog::command::{Command, GrantCommand};
+use lakewright_catalog::command::{Command, Expected, GrantCommand, Tagged as _};
 use lakewright_catalog::records::{AccessRules, Status};
 use lakewright_catalog::Rejection;
-use lakewright_proto::{invalid, Error, Feature, Layer};
+use lakewright_proto::{invalid, Error, ErrorCode, Feature, Layer};
 use lakewright_query::access::{AccessStatement, PresetChoice, RuleChange};
 use lakewright_query::{QuerySession, SessionRequest};
 use lakewright_server::auth::{allowed, Action};
@@ -12,6 +12,7 @@ use tonic::Request;
 
 use crate::access::Caller;
 use crate::convert;
+use crate::pages::page_or_all;
 use crate::service::AdminService;
 
 /// Attempts of a change that other changes overtake.
@@ -53,7 +54,7 @@ impl AdminService {
                     .ok_or_else(|| invalid("expected statements such as GRANT or CREATE POLICY"))?,
             ),
         };
-        Box::pin(self.edit_access(&caller, None, &edit, r.dry_run)).await
+        Box::pin(self.edit_access(&caller, None, &edit, r.dry_run, &r.etag)).await
     }
 
     /// Commits the statements of an authorized caller, and returns the notices and effects.
@@ -64,7 +65,7 @@ impl AdminService {
         statements: &[AccessStatement],
     ) -> Result<Vec<String>, Error> {
         let edit = Edit::Statements(statements.to_vec());
-        let done = Box::pin(self.edit_access(by, first, &edit, false)).await?;
+        let done = Box::pin(self.edit_access(by, first, &edit, false, "")).await?;
         Ok([done.notices, done.effects].concat())
     }
 
@@ -74,17 +75,25 @@ impl AdminService {
         first: Option<Layer>,
         edit: &Edit,
         is_dry_run: bool,
+        etag: &str,
     ) -> Result<pb::ChangeAccessResponse, Error> {
         self.services().catalog.require(Feature::AccessRules)?;
         for _ in 0..MAX_RULE_ATTEMPTS {
             let request = SessionRequest { first, ..SessionRequest::default() };
             let session = self.engine().open(by.tenant.id, request)?;
             let old = session.stored_rules()?;
+            // The command checks the revision, so a later change leads back here.
+            let current = old.revision.etag();
+            if !etag.is_empty() && etag != current {
+                return Err(Expected::conflict());
+            }
             let change = match edit {
                 Edit::Statements(all) => Some(session.change_access(all).await?),
                 Edit::Preset(choice) => session.apply_preset(choice).await?,
             };
-            let Some(change) = change else { return Ok(pb::ChangeAccessResponse::default()) };
+            let Some(change) = change else {
+                return Ok(pb::ChangeAccessResponse { etag: current, ..Default::default() });
+            };
             self.services().catalog.require(change.rules.feature())?;
             if change.rules.revision != old.revision {
                 continue;
@@ -102,7 +111,7 @@ impl AdminService {
             return Ok(pb::ChangeAccessResponse {
                 notices: Vec::from_iter(change.notices),
                 effects,
-                ..Default::default()
+                etag: (old.revision + u64::from(!is_dry_run)).etag(),
             });
         }
         Err(Rejection::RulesChanged.error(&[]))
@@ -127,8 +136,21 @@ impl AdminService {
         request: Request<pb::ListAccessRulesRequest>,
     ) -> Result<pb::ListAccessRulesResponse, Error> {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageAccess)?;
-        let statements = self.engine().session(caller.tenant.id, None)?.access_rules()?;
-        Ok(pb::ListAccessRulesResponse { statements, ..Default::default() })
+        let (r, session) = (request.get_ref(), self.engine().session(caller.tenant.id, None)?);
+        let etag = session.stored_rules()?.revision.etag();
+        // The statements form a script in which order matters, so all pages are of one revision.
+        let (of, token) = r.page_token.split_once('.').unwrap_or((&etag, &r.page_token));
+        if of != etag {
+            let text = "the access rules changed between two pages; list them again";
+            return Err(Error::new(ErrorCode::Conflict, text));
+        }
+        let all = Vec::from_iter(session.access_rules()?.into_iter().enumerate());
+        let (found, next) = page_or_all(all, r.page_size, token, |(at, _)| format!("{at:010}"))?;
+        Ok(pb::ListAccessRulesResponse {
+            statements: found.into_iter().map(|(_, statement)| statement).collect(),
+            next_page_token: if next.is_empty() { next } else { format!("{etag}.{next}") },
+            etag,
+        })
     }
 
     pub(crate) async fn get_user_access(

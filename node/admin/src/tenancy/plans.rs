@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use chrono::{DateTime, Months, NaiveDate};
 use lakewright_api::admin as pb;
-use lakewright_catalog::command::{Command, UsageCommand};
+use lakewright_catalog::command::{Command, Resource, Tagged as _, UsageCommand};
 use lakewright_catalog::keyspace::{AccessPeriods, Plans};
 use lakewright_catalog::reads::usage;
 use lakewright_catalog::records::{PlanLimits, Tenant};
@@ -23,6 +23,7 @@ use crate::sql::Columns;
 
 fn message(name: String, limits: PlanLimits) -> pb::Plan {
     pb::Plan {
+        etag: limits.etag(),
         name,
         max_users: limits.max_users,
         max_connectors: limits.max_connectors,
@@ -30,7 +31,6 @@ fn message(name: String, limits: PlanLimits) -> pb::Plan {
         max_queries: limits.max_queries,
         max_connections: limits.max_connections,
         query_timeout_ms: limits.query_timeout_ms,
-        ..Default::default()
     }
 }
 
@@ -79,9 +79,10 @@ impl AdminService {
             max_connections: plan.max_connections,
             query_timeout_ms: plan.query_timeout_ms,
         };
+        let (etag, expected) = (limits.etag(), Resource::Plan(plan.name.clone()).at(&r.etag));
         let command = Command::Usage(UsageCommand::SetPlan(plan.name.clone(), limits));
-        self.propose(&caller.principal, &r.request_id, command).await?;
-        Ok(plan)
+        self.propose_if(&caller.principal, &r.request_id, expected, command).await?;
+        Ok(pb::Plan { etag, ..plan })
     }
 
     pub(crate) async fn list_plans(

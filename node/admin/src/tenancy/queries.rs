@@ -8,6 +8,7 @@ use tonic::Request;
 
 use crate::access::Caller;
 use crate::convert::time;
+use crate::pages::page_or_all;
 use crate::service::AdminService;
 
 /// Returns the only user whose queries the caller may see and cancel, or `None` for all.
@@ -34,10 +35,15 @@ impl AdminService {
             rows: q.rows,
             state: q.state.name().to_owned(),
         };
+        let r = request.get_ref();
+        let (queries, next_page_token) =
+            page_or_all(found.queries, r.page_size, &r.page_token, |q| {
+                format!("{:020} {}", q.started_at, q.id)
+            })?;
         Ok(pb::ListQueriesResponse {
-            queries: found.queries.into_iter().map(message).collect(),
+            queries: queries.into_iter().map(message).collect(),
             unreachable_nodes: found.unreachable,
-            ..Default::default()
+            next_page_token,
         })
     }
 

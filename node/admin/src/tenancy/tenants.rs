@@ -2,7 +2,7 @@
 
 use lakewright_actors::runs::system_tables;
 use lakewright_api::admin as pb;
-use lakewright_catalog::command::Command;
+use lakewright_catalog::command::{Command, Resource};
 use lakewright_catalog::keyspace::{PackPins, Tenants};
 use lakewright_catalog::records::{Role, Status, Tenant};
 use lakewright_catalog::usage::Usage;
@@ -140,6 +140,7 @@ impl AdminService {
         self.change_tenant(
             &caller.principal,
             &r.request_id,
+            &r.etag,
             Command::UpdateTenant { tenant: id, name: r.name, plan, status: None },
             id,
         )
@@ -157,7 +158,7 @@ impl AdminService {
             return Err(Error::new(ErrorCode::InvalidArgument, message));
         }
         let change = Command::SetCompatibility(id, r.compatibility.parse()?);
-        self.change_tenant(&caller.principal, &r.request_id, change, id).await
+        self.change_tenant(&caller.principal, &r.request_id, &r.etag, change, id).await
     }
 
     async fn set_postgres_compatibility(
@@ -174,7 +175,7 @@ impl AdminService {
             return Err(Error::new(ErrorCode::InvalidArgument, message));
         }
         let change = Command::SetPostgresCompatibility(id, is_on);
-        self.change_tenant(&caller.principal, &r.request_id, change, id).await
+        self.change_tenant(&caller.principal, &r.request_id, &r.etag, change, id).await
     }
 
     pub(crate) async fn suspend_tenant(
@@ -188,6 +189,7 @@ impl AdminService {
         self.change_tenant(
             &caller.principal,
             &r.request_id,
+            "",
             Command::UpdateTenant { tenant: id, name: None, plan: None, status },
             id,
         )
@@ -198,10 +200,11 @@ impl AdminService {
         &self,
         principal: &Principal,
         request: &str,
+        etag: &str,
         change: Command,
         id: TenantId,
     ) -> Result<pb::Tenant, Error> {
-        self.propose(principal, request, change).await?;
+        self.propose_if(principal, request, Resource::Tenant(id).at(etag), change).await?;
         let tenant = self.services().catalog.view().get::<Tenants>(&id).map_err(Error::from)?;
         tenant
             .map(|t| self.tenant_message(&t))

@@ -1,7 +1,7 @@
 //! User RPCs.
 
 use lakewright_api::admin as pb;
-use lakewright_catalog::command::{Command, IdentityCommand};
+use lakewright_catalog::command::{Command, IdentityCommand, Resource};
 use lakewright_catalog::keyspace::Users;
 use lakewright_catalog::reads::users;
 use lakewright_catalog::records::{Role, Status, User};
@@ -104,6 +104,7 @@ impl AdminService {
     ) -> Result<pb::User, Error> {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageUsers)?;
         let r = request.into_inner();
+        let by = self.requester(&caller, &r.request_id, &r)?;
         let User { tenant_id: tenant, id: user, email, .. } =
             self.user(caller.tenant.id, &r.user)?;
         // These are checked first, so that a refused request changes nothing.
@@ -126,9 +127,11 @@ impl AdminService {
         let roles = (!r.roles.is_empty()).then(|| roles(&r.roles)).transpose()?;
         let change =
             Command::UpdateUser { tenant, user, display_name: r.display_name, roles, status };
-        self.propose(&caller.principal, &r.request_id, change).await?;
+        let expected = Resource::User(tenant, user).at(&r.etag);
+        self.propose_if(&caller.principal, &r.request_id, expected, change).await?;
         for command in further {
-            self.propose(&caller.principal, "", Command::Identity(command)).await?;
+            let step = by.step(&command.to_string()).request_id();
+            self.propose(&caller.principal, &step, Command::Identity(command)).await?;
         }
         Ok(describe(&self.user(tenant, &user.to_string())?, &self.users(tenant)?))
     }

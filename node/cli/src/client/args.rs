@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use clap::Args;
 use lakewright_server::config::{Sources, DEFAULT_FILE};
 
+use crate::output::errors::{self, ErrorFormat};
 use crate::output::Format;
 
 /// Default admin API address of a local node.
@@ -44,6 +45,9 @@ pub(crate) struct Globals {
     /// Output format.
     #[arg(long, short = 'o', global = true, help_heading = SHARED, hide_short_help = true, value_enum, default_value_t = Format::Table)]
     pub output: Format,
+    /// Format of an error on standard error.
+    #[arg(long, global = true, help_heading = SHARED, hide_short_help = true, env = errors::VARIABLE, value_enum, value_name = "FORMAT", default_value_t = ErrorFormat::Text)]
+    pub errors: ErrorFormat,
     /// The data directory whose node is meant, if none serves it.
     #[arg(skip)]
     pub unserved: Option<PathBuf>,

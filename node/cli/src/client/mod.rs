@@ -16,7 +16,9 @@ use std::time::Duration;
 use lakewright_api::admin::admin_client::AdminClient;
 use lakewright_api::admin::login_client::LoginClient;
 use lakewright_api::admin::{GetNodeRequest, Node};
+use lakewright_api::rpc;
 use lakewright_console::{Grpc, Transport};
+use lakewright_proto::error_code::reason_of;
 use lakewright_proto::{invalid, Error, ErrorCode};
 use lakewright_server::config::admin_token_file;
 use lakewright_server::tls::client::{connect_by_proxy, is_tls_mismatch, system_roots};
@@ -268,7 +270,10 @@ pub(crate) fn explain(status: &Status) -> Error {
         Code::AlreadyExists => (ErrorCode::AlreadyExists, ""),
         Code::InvalidArgument => (ErrorCode::InvalidArgument, ""),
         Code::Aborted => (ErrorCode::Conflict, "check the current state"),
-        Code::FailedPrecondition => (ErrorCode::Fenced, ""),
+        Code::FailedPrecondition => match rpc::error_info(status) {
+            Some(info) if info.reason == ErrorCode::Fenced.name() => (ErrorCode::Fenced, ""),
+            _ => (ErrorCode::Unmet, ""),
+        },
         // Only the node knows whether waiting helps.
         Code::ResourceExhausted => (ErrorCode::ResourceExhausted, ""),
         // A status without a source error came from the node, not the transport.
@@ -294,7 +299,11 @@ pub(crate) fn explain(status: &Status) -> Error {
     };
     let detail = if detail.is_empty() { status.code().description() } else { detail };
     let message = if next.is_empty() { detail.to_owned() } else { format!("{detail} ({next})") };
-    Error::new(code, message)
+    let error = Error::new(code, message);
+    match reason_of(status) {
+        Some(name) => error.because(name, &[]),
+        None => error,
+    }
 }
 
 /// Returns the error for a node that died during a call. `outcome` says what became of the work.

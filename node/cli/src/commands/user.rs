@@ -80,6 +80,9 @@ pub(crate) enum Cmd {
         /// New status. A suspended user's tokens are rejected.
         #[arg(long, value_enum)]
         status: Option<Status>,
+        /// Fail if the user has changed since `user show` printed this etag.
+        #[arg(long)]
+        etag: Option<String>,
     },
 }
 
@@ -206,7 +209,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 .await;
             show(ctx, &admin, &email, response).await
         }
-        Cmd::Update { email, new_email, unlink, name, roles: r, status } => {
+        Cmd::Update { email, new_email, unlink, name, roles: r, status, etag } => {
             let status = status.map_or(api::UserStatus::Unspecified, |s| match s {
                 Status::Active => api::UserStatus::Active,
                 Status::Suspended => api::UserStatus::Suspended,
@@ -219,6 +222,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 status: status.into(),
                 email: new_email.clone().unwrap_or_default(),
                 unlink,
+                etag: etag.unwrap_or_default(),
                 ..Default::default()
             };
             let response = admin.update_user(request).await;

@@ -49,7 +49,7 @@ pub(crate) fn user(u: &api::User) -> Value {
         "id": u.id, "tenant_id": u.tenant_id, "email": u.email, "display_name": u.display_name,
         "status": word(u.status().as_str_name(), "USER_STATUS_"),
         "roles": u.roles().map(|r| word(r.as_str_name(), "ROLE_")).collect::<Vec<_>>(),
-        "created_at": time(&u.created_at),
+        "created_at": time(&u.created_at), "etag": u.etag,
     });
     if !u.duplicates.is_empty() {
         shown["duplicates"] = json!(u.duplicates);

@@ -138,6 +138,7 @@ pub(super) async fn watch(cx: Context, form: Form) -> Result<Response> {
             tenant: cx.tenant(),
             id: id.to_owned(),
             watch,
+            etag: form.get("etag").to_owned(),
             ..Default::default()
         })
         .await?;

@@ -264,6 +264,7 @@ async fn change(cx: &Context, form: &Params) -> Result<Response> {
                 cron: form.get("cron").trim().to_owned(),
                 zone: form.get("zone").trim().to_owned(),
                 jitter_seconds: number(form, "jitter")?,
+                etag: form.get("etag").to_owned(),
                 ..Default::default()
             };
             admin.set_schedule(request).await?;

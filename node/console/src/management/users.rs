@@ -104,6 +104,7 @@ pub(super) async fn update(cx: Context, form: Form) -> Result<Response> {
         display_name: Some(form.get("name").trim().to_owned()),
         roles: chosen(&form)?,
         status: status as i32,
+        etag: form.get("etag").to_owned(),
         email: form.get("email").trim().to_owned(),
         ..Default::default()
     };

@@ -72,6 +72,11 @@ pub enum Purpose<'a> {
     },
     /// The state of a single sign-on, which the client keeps.
     SignIn,
+    /// The response to an admin call, which is kept for its retries.
+    Response {
+        /// Identifies the request and who may read the response.
+        reader: &'a [u8],
+    },
     /// A ticket signing key.
     TicketKey {
         /// Its id.
@@ -102,6 +107,10 @@ impl Purpose<'_> {
                 part(&version.to_be_bytes());
             }
             Self::SignIn => part(b"lakewright.sign-in"),
+            Self::Response { reader } => {
+                part(b"lakewright.response");
+                part(reader);
+            }
             Self::TicketKey { id } => {
                 part(b"lakewright.ticket-key");
                 part(&id.to_be_bytes());

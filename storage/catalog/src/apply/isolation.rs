@@ -1,10 +1,17 @@
-//! Rejects the commit of a transaction whose reads are outdated.
+//! Rejects a transaction or an update whose reads are outdated.
 
 use lakewright_proto::TenantId;
 
-use crate::command::UnchangedTable;
+use crate::command::{Expected, UnchangedTable};
 use crate::state::transaction::{ApplyError, Tx};
 use crate::Rejection;
+
+pub(super) fn check_etag(tx: &Tx<'_>, expected: Option<&Expected>) -> Result<(), ApplyError> {
+    match expected {
+        Some(expected) if !expected.holds(tx)? => Rejection::EtagOutdated.refuse(&[]),
+        _ => Ok(()),
+    }
+}
 
 /// Must precede the command's own changes.
 pub(super) fn check(

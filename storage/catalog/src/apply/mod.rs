@@ -150,7 +150,8 @@ fn apply_one(tx: &mut Tx<'_>, bytes: &[u8]) -> Result<Vec<u8>> {
         return Ok(response);
     }
     let mut changed = String::new();
-    let applied = users::keep_administrator(tx, &envelope)
+    let applied = isolation::check_etag(tx, envelope.expected.as_ref())
+        .and_then(|()| users::keep_administrator(tx, &envelope))
         .and_then(|()| archive::with_archive(tx, &envelope, apply_command));
     let result: CommandResult = match applied {
         Ok(reply) => {
@@ -312,7 +313,7 @@ fn apply_command(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyError
         Command::SwapSecret(s) => keys::swap_secret(tx, s),
         Command::NoteKeyExport(key) => keys::note_export(tx, key),
         Command::Reseal(r) => keys::reseal(tx, r),
-        Command::NoteRead { .. } | Command::Tick => Ok(Reply::Done),
+        Command::NoteRead { .. } | Command::NoteRequest(_) | Command::Tick => Ok(Reply::Done),
         Command::CloseMonth(closing) => closings::close(tx, closing),
         Command::ReopenMonth(tenant, month) => closings::reopen(tx, *tenant, month),
         Command::NoteClosingCheck(check) => closings::note_check(tx, check),

@@ -115,6 +115,7 @@ impl fmt::Display for Command {
             Self::DeleteWebhook { name, .. } => write!(f, "delete webhook {name}"),
             Self::CreateSink(s, _) => write!(f, "create sink {} of index {}", s.name, s.index),
             Self::DeleteSink(_, name) => write!(f, "delete sink {name}"),
+            Self::NoteRequest(_) => f.write_str("note the progress of a request"),
             Self::Tick => write!(f, "advance clock"),
             Self::CloseMonth(c) => write!(f, "close month {} (revision {})", c.month, c.revision),
             Self::ReopenMonth(_, month) => write!(f, "reopen month {month}"),
@@ -242,6 +243,7 @@ impl Command {
                 | Self::NoteWatch(..)
                 | Self::NoteLineage(..)
                 | Self::Tick
+                | Self::NoteRequest(_)
                 | Self::Site(super::SiteCommand::AddPlace(_))
                 | Self::Usage(super::UsageCommand::Count(..))
                 | Self::Index(_)

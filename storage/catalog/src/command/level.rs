@@ -111,6 +111,7 @@ impl Command {
             Self::Operation(c) => operation(&c.step),
             Self::AlterTable(c) => table_change(&c.change),
             Self::NoteProbe(..) => Feature::IndexProbes,
+            Self::NoteRequest(_) => Feature::RequestNotes,
             Self::Tick => Feature::TableHistory,
             Self::CloseMonth(_) | Self::ReopenMonth(..) => Feature::Closings,
             Self::NoteClosingCheck(c) => {

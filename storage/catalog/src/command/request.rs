@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 use uuid::Uuid;
 
-use super::{Command, IdentityCommand};
+use super::{Command, Expected, IdentityCommand};
 use crate::records::archive::Recalled;
 
 /// A command with its identity.
@@ -28,6 +28,9 @@ pub struct Envelope {
     /// a command can be retried only for minutes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub stamp: Option<u64>,
+    /// The command is rejected unless this holds.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub expected: Option<Expected>,
 }
 
 impl Envelope {
@@ -40,6 +43,7 @@ impl Envelope {
             command,
             recalled: Recalled::default(),
             stamp: None,
+            expected: None,
         }
     }
 
@@ -49,6 +53,7 @@ impl Envelope {
             .feature()
             .max(Feature::RequestFingerprints.when(self.request.is_some()))
             .max(Feature::ExpiringCommands.when(self.stamp.is_some()))
+            .max(Feature::Etags.when(self.expected.is_some()))
     }
 }
 
@@ -59,10 +64,23 @@ pub struct Requester {
     pub principal: String,
     /// The request's ID and fingerprint, or `None` if it is never retried.
     pub request: Option<(CommandId, [u8; 32])>,
+    /// The condition of the request's own command.
+    pub expected: Option<Expected>,
 }
 
 impl Requester {
-    /// Derives the identity of one step of a multi-command request.
+    /// Returns the request's ID.
+    pub fn id(&self) -> Option<CommandId> {
+        self.request.map(|(id, _)| id)
+    }
+
+    /// Sets the condition.
+    #[must_use]
+    pub fn expecting(self, expected: Option<Expected>) -> Self {
+        Self { expected, ..self }
+    }
+
+    /// Derives the identity of one step of a multi-command request, which has no condition.
     #[must_use]
     pub fn step(&self, name: &str) -> Self {
         let of_step = |(id, mark): (CommandId, [u8; 32])| {
@@ -71,7 +89,11 @@ impl Requester {
             bytes.copy_from_slice(&digest[..16]);
             (CommandId(Uuid::from_bytes(bytes)), mark)
         };
-        Self { principal: self.principal.clone(), request: self.request.map(of_step) }
+        Self {
+            principal: self.principal.clone(),
+            request: self.request.map(of_step),
+            expected: None,
+        }
     }
 
     /// Returns the ID for a deterministic command. An empty string means that a new ID is needed.
@@ -82,7 +104,7 @@ impl Requester {
 
 impl From<&str> for Requester {
     fn from(principal: &str) -> Self {
-        Self { principal: principal.to_owned(), request: None }
+        Self { principal: principal.to_owned(), request: None, expected: None }
     }
 }
 
@@ -98,6 +120,7 @@ impl Command {
             Self::StartRun { run, .. } => run.to_string(),
             Self::CreateWebhook(webhook) => webhook.name.clone(),
             Self::CreateSink(sink, _) => sink.id.to_string(),
+            Self::NoteRequest(note) => note.clone(),
             Self::PutPack(pack) => pack.hash.clone(),
             // A join token is identified only by its hash.
             Self::CreateJoinToken { hash, .. } => hash

@@ -489,6 +489,8 @@ pub enum Command {
     },
     /// Reserves values of a SQL sequence, or sets its position.
     MoveSequence(MoveSequence),
+    /// Keeps a note on the progress of a client's request, as the result of this command.
+    NoteRequest(String),
     /// Records what the checks of closed months read, by month.
     NoteCheckedMonths(TenantId, Vec<(String, crate::records::CheckedMonth)>),
     /// Stores the causes of restated figures that still have the same values.

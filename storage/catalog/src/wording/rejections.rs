@@ -109,6 +109,8 @@ rejections! {
         "the command reached the catalog too late";
     ArchiveChanged: Conflict,
         "the records changed while they were archived; retry";
+    EtagOutdated: Conflict,
+        "this has been changed since you read it; read it again and repeat your change";
     ReadChanged: Conflict,
         "could not serialize access: another transaction has changed {} since it was read; try again";
 }

@@ -18,6 +18,7 @@ use tonic::Request;
 use super::conflict;
 use super::tables::record_of;
 use crate::access::Caller;
+use crate::pages::{newest_first, page_or_all};
 use crate::service::AdminService;
 
 fn message(deleted: &DeletedTable) -> pb::DeletedTable {
@@ -38,10 +39,14 @@ impl AdminService {
     ) -> Result<pb::ListDeletedTablesResponse, Error> {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::MaintainTables)?;
         let all = self.services().catalog.view().deleted_tables(caller.tenant.id)?;
-        Ok(pb::ListDeletedTablesResponse {
-            tables: all.iter().map(message).collect(),
-            ..Default::default()
-        })
+        let r = request.get_ref();
+        let (tables, next_page_token) = page_or_all(
+            all.iter().map(message).collect(),
+            r.page_size,
+            &r.page_token,
+            |t: &pb::DeletedTable| newest_first(t.deleted_at) + &t.id,
+        )?;
+        Ok(pb::ListDeletedTablesResponse { tables, next_page_token })
     }
 
     pub(crate) async fn undelete_table(

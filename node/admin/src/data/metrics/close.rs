@@ -15,6 +15,7 @@ use tonic::Request;
 use super::why::plain;
 use crate::access::Caller;
 use crate::convert::time;
+use crate::pages::page_or_all;
 use crate::service::AdminService;
 
 impl AdminService {
@@ -74,25 +75,25 @@ impl AdminService {
         request: Request<pb::ListClosingsRequest>,
     ) -> Result<pb::ListClosingsResponse, Error> {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::CloseMonths)?;
-        let (month, tenant) = (request.into_inner().month, caller.tenant.id);
-        let reader = self.session_of(&caller, None)?;
-        if month.is_empty() {
+        let (r, tenant) = (request.into_inner(), caller.tenant.id);
+        let (reader, has_month) = (self.session_of(&caller, None)?, !r.month.is_empty());
+        let all = if has_month {
+            self.closings(tenant, &r.month)?
+        } else {
             let all = self.services().catalog.view().scan::<Closings>(&tenant)?;
-            let closings = all
-                .into_iter()
-                .map(|(_, closing)| self.with_check(granted(&reader, closing), false))
-                .collect::<Result<_, _>>()?;
-            return Ok(pb::ListClosingsResponse { closings, ..Default::default() });
+            all.into_iter().map(|(_, closing)| closing).collect()
+        };
+        if has_month && all.is_empty() {
+            return Err(not_closed(&r.month));
         }
-        let revisions = self.closings(tenant, &month)?;
-        if revisions.is_empty() {
-            return Err(not_closed(&month));
-        }
-        let closings = revisions
+        let (found, next_page_token) = page_or_all(all, r.page_size, &r.page_token, |c| {
+            format!("{} {:010}", c.month, c.revision)
+        })?;
+        let closings = found
             .into_iter()
-            .map(|closing| self.with_check(granted(&reader, closing), true))
-            .collect::<Result<_, _>>()?;
-        Ok(pb::ListClosingsResponse { closings, ..Default::default() })
+            .map(|closing| message(granted(&reader, closing), has_month))
+            .collect();
+        Ok(pb::ListClosingsResponse { closings, next_page_token })
     }
 
     pub(crate) async fn reopen_month(

@@ -4,12 +4,13 @@ use std::sync::Arc;
 
 use lakewright_api::admin as pb;
 use lakewright_metrics::{Calendar, Definitions, Formula, Metric, Model, Order, Style};
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{pages, Error, ErrorCode};
 use lakewright_server::auth::Action;
 use lakewright_storage::nearest::suggestion;
 use tonic::Request;
 
 use crate::access::Caller;
+use crate::pages::page_or_all;
 use crate::service::AdminService;
 
 impl AdminService {
@@ -36,7 +37,10 @@ impl AdminService {
         }
         metrics.sort_by_key(|metric: &pb::Metric| (metric.model.clone(), metric.name.clone()));
         let errors = definitions.faults.iter().map(ToString::to_string).collect();
-        Ok(pb::ListMetricsResponse { metrics, models, errors, ..Default::default() })
+        let r = request.get_ref();
+        let (metrics, next_page_token) =
+            page_or_all(metrics, r.page_size, &r.page_token, |m| pages::key(&[&m.model, &m.name]))?;
+        Ok(pb::ListMetricsResponse { metrics, models, errors, next_page_token })
     }
 
     pub(crate) async fn get_metric(

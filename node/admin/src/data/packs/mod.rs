@@ -23,7 +23,7 @@ use std::sync::Arc;
 
 use lakewright_actors::packs::tables::{plan_for, EntityPlan};
 use lakewright_api::admin as pb;
-use lakewright_catalog::command::{Command, Requester, TableSpec};
+use lakewright_catalog::command::{Command, Requester, Resource, TableSpec};
 use lakewright_catalog::keyspace::{PackPins, Packs, Tenants};
 use lakewright_catalog::records::{Pack as Record, PackFile};
 use lakewright_catalog::Read as _;
@@ -244,6 +244,10 @@ impl AdminService {
             Error::new(ErrorCode::InvalidArgument, format!("pack {}: {e}", record.hash))
         })?;
         let pack = with_files(pack, files);
+        let by =
+            by.expecting(Resource::Pin(caller.tenant.id, pack.pack.name().to_owned()).at(&r.etag));
+        // Changes of table names precede the pin.
+        self.services().catalog.condition(by.id(), by.expected.as_ref())?;
         let stores = (pack.pack.hash() != record.hash).then(|| by.step("store"));
         if stores.is_some() {
             // The tenant's exchange rates produce a distinct version.
@@ -257,7 +261,7 @@ impl AdminService {
             pack: Some(self.pack_message(&record, &caller.principal)?),
             plan,
             notices: [freed, notices, added].concat(),
-            ..Default::default()
+            etag: pack.pack.hash().to_owned(),
         })
     }
 

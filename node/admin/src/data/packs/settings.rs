@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use lakewright_api::admin as pb;
-use lakewright_catalog::command::{Command, Requester};
+use lakewright_catalog::command::{Command, Requester, Resource};
 use lakewright_proto::{Error, ErrorCode, TenantId};
 use lakewright_query::LoadedPack;
 use lakewright_server::auth::Action;
@@ -43,7 +43,8 @@ impl AdminService {
         let action = if is_read { Action::ReadPacks } else { Action::ManagePacks };
         let caller = self.caller(&request, &request.get_ref().tenant, action)?;
         let (r, tenant) = (request.into_inner(), caller.tenant.id);
-        let by = self.requester(&caller, &r.request_id, &r)?;
+        let expected = Resource::Pin(tenant, r.pack.clone()).at(&r.etag);
+        let by = self.requester(&caller, &r.request_id, &r)?.expecting(expected);
         let edit = |old: &LoadedPack| with_settings(old, &r.settings);
         let loaded = Box::pin(self.edit_pack(by, tenant, &r.pack, &edit)).await?;
         let settings = loaded
@@ -52,11 +53,8 @@ impl AdminService {
             .list()
             .map(|[name, value, default_value]| pb::PackSetting { name, value, default_value });
         let settings = settings.collect();
-        Ok(pb::ConfigurePackResponse {
-            pack: loaded.pack.hash().to_owned(),
-            settings,
-            ..Default::default()
-        })
+        let pack = loaded.pack.hash().to_owned();
+        Ok(pb::ConfigurePackResponse { etag: pack.clone(), pack, settings })
     }
 
     /// Pins the files that `edit` derives from a pinned pack, if it changes any.
@@ -69,12 +67,13 @@ impl AdminService {
     ) -> Result<Arc<LoadedPack>, Error> {
         let mut attempt = 1;
         loop {
+            self.services().catalog.condition(by.id(), by.expected.as_ref())?;
             let old = self.pinned_pack(tenant, name)?;
             let Some(files) = edit(&old)? else { return Ok(old) };
             let result = Box::pin(self.replace_version(&by, tenant, &old, files)).await;
             let is_outdated = matches!(&result, Err(e) if e.code == ErrorCode::Conflict)
                 && self.pinned_pack(tenant, name)?.pack.hash() != old.pack.hash();
-            if !is_outdated || attempt == MAX_ATTEMPTS {
+            if !is_outdated || by.expected.is_some() || attempt == MAX_ATTEMPTS {
                 return result;
             }
             // The catalog would repeat its refusal for the same ID.

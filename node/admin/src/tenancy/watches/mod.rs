@@ -5,7 +5,7 @@ mod report;
 
 pub use job::WatchJob;
 use lakewright_api::admin as pb;
-use lakewright_catalog::command::Command;
+use lakewright_catalog::command::{Command, Resource, Tagged as _};
 use lakewright_catalog::keyspace::{Watches, Webhooks};
 use lakewright_catalog::records::{Bookmark, BookmarkKey, Integration, Watch, WatchState, Webhook};
 use lakewright_catalog::Read as _;
@@ -97,7 +97,9 @@ impl AdminService {
             }
             check_question(self.session_of(&caller, None)?, &bookmark.address, watch).await?;
         }
-        self.propose(&caller.principal, "", Command::SetWatch(key.clone(), watch)).await?;
+        let expected = Resource::Watch(key.clone()).at(&r.etag);
+        self.propose_if(&caller.principal, "", expected, Command::SetWatch(key.clone(), watch))
+            .await?;
         self.watch_status(&key)
     }
 
@@ -148,8 +150,9 @@ impl AdminService {
             .map(|own| own.name)
             .collect();
         let stored = self.services().catalog.view().get::<Watches>(key)?;
+        let etag = stored.etag();
         let Some(watch) = stored else {
-            return Ok(pb::WatchStatus { webhooks, ..Default::default() });
+            return Ok(pb::WatchStatus { webhooks, etag, ..Default::default() });
         };
         let problem = match (self.destination(key, &watch)?, &watch.state.delivery_error) {
             (Err(why), _) => why.to_owned(),
@@ -169,7 +172,7 @@ impl AdminService {
             crossed: watch.state.crossed.is_some(),
             problem,
             webhooks,
-            ..Default::default()
+            etag,
         })
     }
 }

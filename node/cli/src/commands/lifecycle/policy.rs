@@ -71,7 +71,7 @@ pub(super) async fn update(ctx: &Context, change: LifecyclePolicy) -> Result<(),
     }
     let request = UpdateLifecyclePolicyRequest {
         tenant: ctx.tenant(),
-        change: Some(change),
+        change: Some(change.clone()),
         ..Default::default()
     };
     let updated = ctx.admin().await?.update_lifecycle_policy(request).await;

@@ -92,7 +92,7 @@ async fn set(ctx: &Context, args: Change, retention: Option<bool>) -> Result<(),
         let plan = ExpireDataRequest {
             tenant,
             dry_run: true,
-            change: Some(change),
+            change: Some(change.clone()),
             after_days: 0,
             ..Default::default()
         };

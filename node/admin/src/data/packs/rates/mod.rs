@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use lakewright_actors::services::jobs::{after, Cadence, TenantJob};
 use lakewright_api::admin as pb;
-use lakewright_catalog::command::{Command, Requester};
+use lakewright_catalog::command::{Command, Requester, Resource};
 use lakewright_catalog::keyspace::Tenants;
 use lakewright_catalog::records::{Alert, Pack as Record, Status};
 use lakewright_catalog::Read as _;
@@ -101,7 +101,8 @@ impl AdminService {
                 history.extend(sheet, &follow)
             })
         };
-        let by = self.requester(&caller, &r.request_id, &r)?;
+        let expected = Resource::Pin(tenant, pack.clone()).at(&r.etag);
+        let by = self.requester(&caller, &r.request_id, &r)?.expecting(expected);
         let loaded = Box::pin(self.edit_pack(by, tenant, &pack, &edit)).await?;
         let sheet = RateSheet::of(&loaded.files)?;
         let (base, mut rates) = (sheet.base().to_owned(), Vec::new());
@@ -113,7 +114,8 @@ impl AdminService {
             }));
         }
         let followed = Vec::from_iter(sheet.followed);
-        Ok(pb::ConfigureRatesResponse { pack, packs, base, rates, followed, ..Default::default() })
+        let etag = loaded.pack.hash().to_owned();
+        Ok(pb::ConfigureRatesResponse { pack, packs, base, rates, followed, etag })
     }
 }
 
