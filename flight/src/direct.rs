@@ -136,7 +136,8 @@ impl SqlSession {
         let SqlUser { client, is_stale, .. } = self.caller.who;
         let who =
             SqlUser { client, is_stale, ..self.service.auth.login(client.protocol, None, token)? };
-        Ok(Caller::new(who, Arc::clone(&self.caller.state)))
+        let stale_token = is_stale.then(|| token.as_str().into());
+        Ok(Caller { stale_token, ..Caller::new(who, Arc::clone(&self.caller.state)) })
     }
 
     /// Returns the session's options.

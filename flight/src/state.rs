@@ -25,6 +25,7 @@ use crate::execution::running::{FlightLimits, RunningQueries};
 use crate::execution::ticket::KeyRing;
 use crate::session::auth::{Authenticate, SqlUser};
 use crate::session::cache::Sessions;
+use crate::session::cookieless::Offers;
 use crate::session::drivers::Transactions;
 
 /// A barrier for linearizable reads.
@@ -143,6 +144,7 @@ pub(crate) struct FlightState {
     pub(crate) keys: Arc<dyn KeyRing>,
     pub(crate) running: RunningQueries,
     pub(crate) sessions: Sessions,
+    pub(crate) offers: Offers,
     pub(crate) transactions: Transactions,
     pub(crate) transaction_timeout: Duration,
     pub(crate) returned: ReturnedRows,
@@ -190,6 +192,7 @@ impl From<FlightParts> for SqlService {
             keys: parts.keys,
             running: RunningQueries::new(parts.limits, parts.in_progress),
             sessions: Sessions::default(),
+            offers: Offers::default(),
             transactions: Transactions::default(),
             transaction_timeout: parts.limits.transaction_timeout,
             returned: ReturnedRows::default(),

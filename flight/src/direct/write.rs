@@ -96,6 +96,10 @@ impl SqlSession {
         self.statement.iter().for_each(Statement::keep);
         let (service, caller) = (Arc::clone(&self.service), self.current_caller()?);
         self.check_writer()?;
+        if let Some(cookieless) = caller.cookieless.as_ref().filter(|_| caller.is_in_doubt()) {
+            cookieless.report(&service.offers, caller.tenant_id);
+            return Err(needs_session("writing after SET or BEGIN"));
+        }
         self.check_known()?;
         // Otherwise the check of roles refuses the statement, and audits that.
         if caller.may_write || self.options().asks_for_read_only() {
@@ -157,7 +161,7 @@ impl SqlSession {
         // Temporary tables belong to the session, whose own transaction keeps them.
         let home = Some(Arc::clone(&self.caller.state.transaction))
             .filter(|_| transaction.origin != Origin::Session && !is_same(&temporary, &start));
-        if home.is_some() && self.caller.state.is_detached {
+        if home.is_some() && (self.caller.state.is_detached || self.caller.cookieless.is_some()) {
             return Err(needs_session("a temporary table"));
         }
         if home.as_ref().is_some_and(|home| !is_same(&home.state.lock().draft(), &start)) {

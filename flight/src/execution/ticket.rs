@@ -71,6 +71,9 @@ pub(crate) struct Claims {
     /// Whether the node that planned it may already be running it.
     #[serde(default)]
     pub(crate) is_polled: bool,
+    /// The session that was offered with it, if `options` are those of a proxy's connection.
+    #[serde(default)]
+    pub(crate) offered: Option<Uuid>,
     /// The tenant.
     pub(crate) tenant: TenantId,
     /// The user.

@@ -13,6 +13,7 @@ use uuid::Uuid;
 
 use super::auth::SqlUser;
 use super::control::{State, Status, Transaction, TransactionId};
+use super::cookieless::{Cookieless, Loss};
 use super::dropped::PendingDrops;
 use super::options::Options;
 use super::transaction::Block;
@@ -40,7 +41,7 @@ pub(crate) struct Session {
     pub(crate) has_loose_ingestion: AtomicBool,
     /// The series of the transaction that the driver has just ended, which the next continues.
     pub(crate) ended_series: Mutex<Option<Uuid>>,
-    /// Whether it lasts for one call, because its client may never name it.
+    /// Whether it lasts for one call, because the client's session is on another node.
     pub(crate) is_detached: bool,
     /// Whether its client has changed it, and so is offered a cookie.
     pub(crate) has_cookie: AtomicBool,
@@ -92,6 +93,11 @@ impl Session {
         let has_block = self.options.lock().transaction;
         let has_drop = self.dropped.lock().has_pending();
         has_block || has_drop || is_in_use(&self.transaction.state.lock())
+    }
+
+    /// Returns whether it differs from a new session.
+    pub(crate) fn is_changed(&self) -> bool {
+        self.is_bound() || self.options() != Options::default()
     }
 
     /// Follows a statement that may have changed the options from `before`. If the session ends with
@@ -201,11 +207,29 @@ pub(crate) struct Caller {
     pub(crate) transaction: Arc<Transaction>,
     /// Whether the call has given up the right to change anything.
     pub(crate) is_read_only: bool,
+    /// Set for a call through a proxy that names no session.
+    pub(crate) cookieless: Option<Arc<Cookieless>>,
+    /// The token, if a stale node has accepted it, so that it can be checked again.
+    pub(crate) stale_token: Option<Arc<str>>,
 }
 
 impl Caller {
     pub(crate) fn new(who: SqlUser, state: Arc<Session>) -> Self {
-        Self { who, transaction: Arc::clone(&state.transaction), state, is_read_only: false }
+        let transaction = Arc::clone(&state.transaction);
+        Self { who, transaction, state, is_read_only: false, cookieless: None, stale_token: None }
+    }
+
+    /// Returns the caller in the session that it is offered, unless the call already runs there.
+    pub(crate) fn as_offered(&self) -> Option<Self> {
+        let offered = &self.cookieless.as_ref()?.offered;
+        (offered.id != self.state.id).then(|| Self::new(self.who.clone(), Arc::clone(offered)))
+    }
+
+    /// Returns whether the call may have another client's options or block, or lack its own.
+    pub(crate) fn is_in_doubt(&self) -> bool {
+        self.cookieless
+            .as_ref()
+            .is_some_and(|own| own.loss != Loss::None || self.state.is_changed())
     }
 
     /// Fails if the call has given up the right to change anything.

@@ -102,7 +102,11 @@ impl FlightState {
                 Ok(self.renew_ticket(caller, endpoint)?.encode_to_vec())
             }
             SET_SESSION_OPTIONS => {
-                self.set_options(caller, SessionOptions::decode(action.body).map_err(decode_error)?)
+                let request = SessionOptions::decode(action.body).map_err(decode_error)?;
+                if let Some(offered) = caller.as_offered() {
+                    self.set_options(&offered, request.clone())?;
+                }
+                self.set_options(caller, request)
             }
             GET_SESSION_OPTIONS => {
                 let options = caller.state.options();

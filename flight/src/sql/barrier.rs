@@ -4,14 +4,14 @@ use std::sync::Arc;
 use std::task::{Context, Poll};
 
 use futures::future::BoxFuture;
-use lakewright_proto::Error;
+use lakewright_proto::{Error, ErrorCode};
 use tonic::codegen::http::Request;
 use tonic::codegen::Service;
 use tonic::server::NamedService;
 use tonic::Extensions;
 
-use crate::session::auth::SqlUser;
 use crate::session::connection::Connection;
+use crate::session::store::Caller;
 use crate::state::FlightState;
 
 /// The notice of a query whose node could not catch up.
@@ -80,16 +80,26 @@ impl FlightState {
         };
     }
 
-    /// Fails work that must not be stale if the barrier gave up and there is still no leader.
-    pub(crate) async fn require_current(&self, who: &SqlUser) -> Result<(), Error> {
-        match who.is_stale {
-            true => self.current.catch_up().await,
-            false => Ok(()),
+    /// Precedes work that must not be stale. If the barrier gave up, it fails unless the node can
+    /// catch up now and the caller then still has the privileges with which it was admitted.
+    pub(crate) async fn require_current(&self, who: &Caller) -> Result<(), Error> {
+        if !who.is_stale {
+            return Ok(());
         }
+        self.current.catch_up().await?;
+        let Some(token) = &who.stale_token else { return Ok(()) };
+        let now = self.auth.login(who.client.protocol, None, token)?;
+        let has_lost_role = who.may_write && !now.may_write || who.may_send && !now.may_send;
+        if has_lost_role || now.rights != who.rights || now.hidden != who.hidden {
+            let message = "the user's privileges changed while this node could not reach the \
+                leader; repeat the statement";
+            return Err(Error::new(ErrorCode::Unavailable, message));
+        }
+        Ok(())
     }
 
     /// Applies [`Self::require_current`] to the query of a session that is `fresh`.
-    pub(super) async fn require_fresh(&self, who: &SqlUser, is_fresh: bool) -> Result<(), Error> {
+    pub(super) async fn require_fresh(&self, who: &Caller, is_fresh: bool) -> Result<(), Error> {
         match is_fresh {
             true => self.require_current(who).await,
             false => Ok(()),

@@ -10,6 +10,7 @@ use tonic::{Request, Response, Status};
 
 use super::login::READ_ONLY_HEADER;
 use super::visit::Visit;
+use crate::session::auth::{credentials, Credentials};
 use crate::session::connection::Connection;
 use crate::session::store::Caller;
 use crate::state::FlightState;
@@ -42,7 +43,11 @@ impl FlightSql {
         let login = visit.login.lock().take();
         let who = login.unwrap_or_else(|| Ok(self.authenticate(r)?.0))?;
         let is_read_only = r.metadata().contains_key(READ_ONLY_HEADER);
-        Ok(Caller { is_read_only, ..visit.caller(&self.parts, who)? })
+        let stale_token = match who.is_stale.then(|| credentials(r.metadata())).transpose()? {
+            Some(Credentials::Basic(_, token) | Credentials::Bearer(token)) => Some(token.into()),
+            None => None,
+        };
+        Ok(Caller { is_read_only, stale_token, ..visit.caller(&self.parts, who)? })
     }
 
     /// Polls for a query's first rows. Metadata commands complete immediately.

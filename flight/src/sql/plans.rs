@@ -178,6 +178,10 @@ impl FlightState {
             revision: session.transaction.state.lock().revision,
             returned: None,
             is_polled: false,
+            offered: session
+                .as_offered()
+                .filter(|_| session.state.is_changed())
+                .map(|c| c.state.id),
             tenant: session.tenant_id,
             user: session.user_id,
             principal: session.principal.clone(),

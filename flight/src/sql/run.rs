@@ -137,7 +137,12 @@ impl FlightSql {
     ) -> Result<Outcome, Error> {
         let mut call = self.call(caller, sql, Some(&command)).await;
         let before = caller.state.options();
+        let offered = caller.as_offered().map(|offered| (offered, command.clone()));
         let done = call.session.change(command).await;
+        if let Some((offered, command)) = offered.filter(|_| done.is_ok()) {
+            // This can fail only if the statement follows others, whose client ignores the cookie.
+            let _ = SqlSession::of_call(&self.parts, offered).change(command).await;
+        }
         let done = done.and_then(|_| caller.state.require_lasting(&before));
         call.end(done.map(|()| Changed::default())).await
     }

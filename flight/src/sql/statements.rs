@@ -228,6 +228,11 @@ impl FlightState {
         if let Some(rows) = self.finished(caller, &claims)? {
             return Ok(result_stream::batches(rows.schema, rows.batches));
         }
+        // The client returns cookies after all, so the ticket has another client's options.
+        let claims = match claims.offered == Some(caller.state.id) {
+            true => self.new_claims(caller, Use::Ticket, claims.sql, claims.parameters, None),
+            false => claims,
+        };
         let started = match self.polled_queries.take(claims.query).await {
             Some(started) => started,
             None => self.start_query(caller, &claims).await,

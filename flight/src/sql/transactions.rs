@@ -134,6 +134,10 @@ impl FlightSql {
     /// query reads the latest version.
     pub(super) fn begin_transaction(&self, caller: &Caller) -> Bytes {
         caller.state.dropped.lock().has_transaction = true;
+        // The clients of a proxy's connection must not continue each other's series.
+        let offered = caller.as_offered();
+        let caller = offered.as_ref().unwrap_or(caller);
+        caller.state.dropped.lock().has_transaction = true;
         caller.state.has_loose_ingestion.store(false, Ordering::Relaxed);
         let id = self.parts.transactions.begin(caller, self.parts.node);
         [&id.series.as_bytes()[..], id.own.as_bytes(), &id.node.0.to_be_bytes()].concat().into()

@@ -1,14 +1,15 @@
 //! Finds the session of a call, and adds its cookies to the response.
 
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::Arc;
+use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use lakewright_catalog::command::{Command, Envelope};
 use lakewright_catalog::keyspace::Answers;
 use lakewright_catalog::Read as _;
-use lakewright_proto::{CommandId, Error, ErrorCode};
+use lakewright_proto::{CommandId, Error, ErrorCode, TenantId};
 use parking_lot::Mutex;
+use sha2::{Digest as _, Sha256};
 use tonic::codegen::http::header::USER_AGENT;
 use tonic::codegen::http::request::Parts;
 use tonic::codegen::http::HeaderMap;
@@ -21,6 +22,7 @@ use crate::execution::ticket::now;
 use crate::session::auth::SqlUser;
 use crate::session::cache::ClientCopy;
 use crate::session::connection::Connection;
+use crate::session::cookieless::{self, ClientKey, Cookieless, Loss, News};
 use crate::session::located::{id_on, node_of};
 use crate::session::options::Options;
 use crate::session::store::{Caller, Session};
@@ -53,6 +55,8 @@ pub(super) struct Visit {
     pub(super) is_routed: bool,
     /// Whether the connection says nothing about the client.
     pub(super) is_proxied: bool,
+    /// The digest of the headers that describe the client of a proxied call without cookies.
+    description: Option<Sha256>,
     is_adbc: bool,
     /// Whether routing has found that the call sends a table.
     pub(super) is_bulk: AtomicBool,
@@ -60,6 +64,8 @@ pub(super) struct Visit {
     /// The outcome of the authentication that routing needed, for the handler.
     pub(super) login: Mutex<Option<Result<SqlUser, Status>>>,
     caller: Mutex<Option<Caller>>,
+    /// The offered session whose cookie this call is the first to return.
+    claimed: Mutex<Option<Uuid>>,
 }
 
 fn lost() -> Error {
@@ -77,17 +83,27 @@ impl Visit {
     pub(super) fn new(state: &FlightState, head: &Parts) -> Self {
         let (headers, is_routed) = (&head.headers, state.is_routed());
         let agent = headers.get(USER_AGENT).and_then(|agent| agent.to_str().ok());
+        let presented = Presented::read(headers);
+        let is_proxied = is_routed && PROXY_HEADERS.iter().any(|name| headers.contains_key(*name));
+        let is_cookieless = is_proxied && presented.id.is_none() && !presented.keeps_copy;
+        let description = is_cookieless.then(|| {
+            let names = PROXY_HEADERS.into_iter().chain(["user-agent"]);
+            let lines = names.flat_map(|name| headers.get_all(name));
+            lines.fold(Sha256::new(), |digest, line| digest.chain_update(line).chain_update("\n"))
+        });
         Self {
             method: head.uri.path().rsplit('/').next().unwrap_or_default().to_owned(),
-            presented: Presented::read(headers),
+            presented,
             hop: head.extensions.get().cloned(),
             is_routed,
-            is_proxied: is_routed && PROXY_HEADERS.iter().any(|name| headers.contains_key(*name)),
+            is_proxied,
+            description,
             is_adbc: agent.is_some_and(|agent| agent.contains("ADBC")),
             is_bulk: AtomicBool::new(false),
             connection: head.extensions.get().cloned(),
             login: Mutex::default(),
             caller: Mutex::default(),
+            claimed: Mutex::default(),
         }
     }
 
@@ -109,11 +125,61 @@ impl Visit {
     /// are never lost silently.
     pub(super) fn caller(&self, state: &FlightState, who: SqlUser) -> Result<Caller, Error> {
         let mut known = self.caller.lock();
-        let session = match &*known {
-            Some(caller) if !caller.state.is_closed() => Arc::clone(&caller.state),
-            _ => self.find(state, &who)?,
+        let description = self.description.as_ref().filter(|_| self.hop.is_none());
+        let (session, cookieless) = match (&*known, description) {
+            (Some(caller), _) if !caller.state.is_closed() => {
+                (Arc::clone(&caller.state), caller.cookieless.clone())
+            }
+            (_, Some(description)) => {
+                let (session, cookieless) = self.offer(state, &who, description.clone());
+                (session, Some(Arc::new(cookieless)))
+            }
+            (_, None) => (self.find(state, &who)?, None),
         };
-        Ok(known.insert(Caller::new(who, session)).clone())
+        let (tenant, id) = (who.tenant_id, self.presented.id);
+        if id.is_some_and(|id| state.offers.apply(tenant, News::Claimed(id), Weak::new())) {
+            *self.claimed.lock() = id;
+        }
+        let caller = known.insert(Caller { cookieless, ..Caller::new(who, session) });
+        // A client that returns cookies has received some with its ticket.
+        if let Some(own) = caller.cookieless.as_ref().filter(|_| self.is_stream()) {
+            own.check(&state.offers, tenant)?;
+            if own.loss == Loss::Possible {
+                own.report(&state.offers, tenant);
+                caller.state.defer_notice(cookieless::NOTICE);
+            }
+        }
+        Ok(caller.clone())
+    }
+
+    /// Returns what the other nodes must know before the client has its response.
+    pub(super) fn news(&self) -> Option<(TenantId, News)> {
+        let known = self.caller.lock();
+        let caller = known.as_ref()?;
+        let news = match &caller.cookieless {
+            Some(own) => *own.news.lock(),
+            None => self.claimed.lock().map(News::Claimed),
+        };
+        Some((caller.tenant_id, news?))
+    }
+
+    /// Returns the session of a proxied call without cookies. In a cluster, it is the offered one.
+    fn offer(
+        &self,
+        state: &FlightState,
+        who: &SqlUser,
+        description: Sha256,
+    ) -> (Arc<Session>, Cookieless) {
+        let token = who.client.token.map(|token| token.0).unwrap_or_default();
+        let digest = description.chain_update(who.user_id.0).chain_update(token);
+        let client = ClientKey(digest.finalize().into());
+        let offered = Arc::new(Session::new(id_on(state.node), Options::default()));
+        let (session, is_new) = match &self.connection {
+            Some(own) if state.other_nodes().is_none() => own.proxied_session(client, state.node),
+            _ => (Arc::clone(&offered), true),
+        };
+        let loss = state.offers.loss(who.tenant_id, client, &session, is_new);
+        (session, Cookieless { client, offered, loss, news: Mutex::default() })
     }
 
     fn find(&self, state: &FlightState, who: &SqlUser) -> Result<Arc<Session>, Error> {
@@ -123,10 +189,9 @@ impl Visit {
         }
         let of_connection = || Some(self.connection.as_ref()?.session(who, state.node));
         let Some(id) = self.presented.id else {
-            return Ok(match (self.is_routed && self.presented.keeps_copy, self.is_proxied) {
-                (true, _) => Arc::new(new(Options::default())),
-                (false, true) => Arc::new(new(Options::default()).detached()),
-                (false, false) => of_connection().unwrap_or_default(),
+            return Ok(match self.is_routed && self.presented.keeps_copy {
+                true => Arc::new(new(Options::default())),
+                false => of_connection().unwrap_or_default(),
             });
         };
         if let Some((session, _)) = state.sessions.find(who.tenant_id, who.user_id, id) {
@@ -140,14 +205,22 @@ impl Visit {
     }
 
     /// Keeps the session for the client's next call, and adds its cookies to the response.
-    pub(super) async fn finish(&self, state: &FlightState, headers: &mut HeaderMap) {
+    pub(super) async fn finish(
+        &self,
+        state: &FlightState,
+        headers: &mut HeaderMap,
+    ) -> Result<(), Error> {
         let caller = self.caller.lock().clone();
         let Some(caller) = caller.filter(|_| !matches!(self.hop, Some(Hop::Guest(_)))) else {
-            return;
+            return Ok(());
         };
         let (session, presented) = (&caller.state, &self.presented);
         if session.is_closed() || self.is_console() {
-            return;
+            return Ok(());
+        }
+        if let Some(cookieless) = &caller.cookieless {
+            self.finish_cookieless(state, &caller, cookieless, headers);
+            return Ok(());
         }
         let (is_stream, is_put) = (self.is_stream(), self.is_put());
         let is_named = presented.id.is_some()
@@ -157,7 +230,7 @@ impl Visit {
         if is_stream && presented.id != Some(session.id)
             || !(is_named || is_begun || session.is_detached)
         {
-            return;
+            return Ok(());
         }
         let old = presented.copy.as_ref().and_then(|copy| Saved::decode(&*state.keys, copy));
         let (old, new) = (old.map(|sealed| sealed.value), Saved::of(state, &caller));
@@ -172,8 +245,15 @@ impl Visit {
             state.sessions.keep(&caller, copy);
         }
         if let Some(old) = outdated.filter(|_| is_put) {
-            if let Err(error) = Box::pin(mark_outdated(state, old)).await {
-                tracing::warn!(%error, "cannot record that a session's cookie is outdated");
+            let marked = Box::pin(mark_outdated(state, old)).await;
+            // Other clients read the new copy.
+            if let Some(cause) = marked.err().filter(|_| self.is_adbc || presented.has_suffix) {
+                let message = format!(
+                    "the statement may have taken effect, but the session's new state would not \
+                     survive the loss of this node ({}); run a query to save it",
+                    cause.message
+                );
+                return Err(Error::new(ErrorCode::UnknownOutcome, message));
             }
         }
         let is_current = old.is_some_and(|mut old| {
@@ -184,6 +264,32 @@ impl Visit {
         if !is_stream && !is_current {
             self.send(state, &new, headers);
         }
+        Ok(())
+    }
+
+    fn finish_cookieless(
+        &self,
+        state: &FlightState,
+        caller: &Caller,
+        cookieless: &Cookieless,
+        headers: &mut HeaderMap,
+    ) {
+        if self.is_stream() {
+            return;
+        }
+        let beside = caller.as_offered();
+        let offered = beside.as_ref().unwrap_or(caller);
+        let saved = Saved::of(state, offered);
+        if offered.state.is_changed() {
+            let is_complete = saved.options.is_some();
+            let copy = if is_complete { ClientCopy::Complete } else { ClientCopy::Partial };
+            state.sessions.keep(offered, copy);
+            let shared = beside.as_ref().map(|_| Arc::downgrade(&caller.state));
+            let news = News::Offered(cookieless.client, saved.id);
+            state.offers.apply(caller.tenant_id, news, shared.unwrap_or_default());
+            *cookieless.news.lock() = Some(news);
+        }
+        self.send(state, &saved, headers);
     }
 
     fn send(&self, state: &FlightState, saved: &Saved, headers: &mut HeaderMap) {

@@ -3,7 +3,7 @@
 
 use std::convert::Infallible;
 use std::sync::atomic::Ordering;
-use std::sync::Arc;
+use std::sync::{Arc, Weak};
 use std::task::{Context, Poll};
 use std::time::Duration;
 
@@ -30,6 +30,7 @@ use super::Router;
 use crate::session::cache::ClientCopy;
 use crate::session::connection::Connection;
 use crate::session::control::Transaction;
+use crate::session::cookieless::News;
 use crate::session::options::Options;
 use crate::sql::barrier::Current;
 use crate::sql::visit::Hop;
@@ -38,7 +39,9 @@ use crate::Work;
 
 /// The method that asks a node whether it takes a call.
 const PROBE: &str = "Probe";
-/// The header with a [`Probe`] or an [`Origin`].
+/// The method that tells a node about an offered session.
+const TELL: &str = "Tell";
+/// The header with a [`Probe`], [`News`] or an [`Origin`].
 const HEADER: &str = "lakewright-forwarded";
 /// Maximum size of that header. A listener accepts 16 KiB of headers.
 const MAX_HEADER_BYTES: usize = 8 << 10;
@@ -92,7 +95,16 @@ pub(super) struct Link<'a> {
 impl Link<'_> {
     /// Returns whether the node can be reached and takes the call.
     pub(super) async fn accepts(&self, probe: &Probe) -> bool {
-        let Ok(request) = self.request(PROBE, HeaderMap::new(), probe, Body::empty()) else {
+        self.ask(PROBE, probe).await
+    }
+
+    /// Passes news on, unless the node cannot be reached.
+    pub(super) async fn tell(&self, tenant: TenantId, news: News) {
+        self.ask(TELL, (tenant, news)).await;
+    }
+
+    async fn ask(&self, method: &str, content: impl Serialize) -> bool {
+        let Ok(request) = self.request(method, HeaderMap::new(), content, Body::empty()) else {
             return false;
         };
         let answer = tokio::time::timeout(TIMEOUT, self.send(request, false)).await;
@@ -220,6 +232,11 @@ impl Forwarded {
         if method == PROBE {
             let accepts = self.read(&head.headers).is_some_and(|probe| self.accepts(probe));
             return Err(if accepts { Status::ok("") } else { refused() });
+        }
+        if method == TELL {
+            let (tenant, news) = self.read(&head.headers).ok_or_else(refused)?;
+            self.state.offers.apply(tenant, news, Weak::new());
+            return Err(Status::ok(""));
         }
         let Origin { client, options } = self.read(&head.headers).ok_or_else(refused)?;
         head.uri = format!("/{}/{method}", Router::NAME).parse().map_err(|_| refused())?;

@@ -57,24 +57,39 @@ impl Router {
     }
 
     async fn serve(self, request: Request<Body>) -> Result<Response<Body>, Infallible> {
-        let (state, (mut head, mut body)) = (&*self.sql.parts, request.into_parts());
-        let visit = Arc::new(Visit::new(state, &head));
+        let (state, (head, body)) = (Arc::clone(&self.sql.parts), request.into_parts());
+        let visit = Arc::new(Visit::new(&state, &head));
+        let response = self.answer(&visit, head, body).await;
+        // The client's next call may go to any node.
+        if let Some((tenant, news)) = visit.news() {
+            if let Some(nodes) = state.other_nodes() {
+                let link = |node| Link { state: &state, nodes, node };
+                let links: Vec<_> = nodes.others().into_iter().map(link).collect();
+                join_all(links.iter().map(|link| link.tell(tenant, news))).await;
+            }
+        }
+        Ok(response.unwrap_or_else(Status::into_http))
+    }
+
+    async fn answer(
+        self,
+        visit: &Arc<Visit>,
+        mut head: Parts,
+        mut body: Body,
+    ) -> Result<Response<Body>, Status> {
+        let state = &*self.sql.parts;
         let may_leave =
             visit.is_routed && !visit.is_console() && !matches!(visit.hop, Some(Hop::Guest(_)));
         if let Some(nodes) = state.other_nodes().filter(|_| may_leave) {
-            match Box::pin(self.route(nodes, &visit, &head, &mut body)).await {
-                Ok(None) => {}
-                Ok(Some(Route { node, hop, is_bulk })) => {
-                    let link = Link { state, nodes, node };
-                    let response = Box::pin(link.forward(&head, body, &hop, is_bulk)).await;
-                    return Ok(response.unwrap_or_else(|e| Status::from(e).into_http()));
-                }
-                Err(status) => return Ok(status.into_http()),
+            let route = Box::pin(self.route(nodes, visit, &head, &mut body)).await?;
+            if let Some(Route { node, hop, is_bulk }) = route {
+                let link = Link { state, nodes, node };
+                return Ok(Box::pin(link.forward(&head, body, &hop, is_bulk)).await?);
             }
         }
-        head.extensions.insert(Arc::clone(&visit));
-        let mut response = self.handlers.oneshot(Request::from_parts(head, body)).await?;
-        visit.finish(state, response.headers_mut()).await;
+        head.extensions.insert(Arc::clone(visit));
+        let Ok(mut response) = self.handlers.oneshot(Request::from_parts(head, body)).await;
+        visit.finish(state, response.headers_mut()).await?;
         Ok(response)
     }
 
@@ -134,6 +149,8 @@ impl Router {
         let own = [begun, *caller.state.ended_series.lock()];
         let stays = matches!(interest, Interest::Transaction(series)
             if caller.state.is_bound() || own.contains(&Some(series)));
+        // The other node could not tell that a write lacks its client's options.
+        let stays = stays || caller.is_in_doubt() && visit.method != "DoGet";
         if stays || !link(node).accepts(&probe(interest)).await {
             return Ok(None);
         }
