@@ -350,6 +350,8 @@ features! {
         Etags,
         /// The progress and the response of any admin call can be kept for its retries.
         RequestNotes,
+        /// Webhooks can be updated, and can post to Microsoft Teams.
+        WebhookUpdates,
     }
 }
 

@@ -141,6 +141,7 @@ async fn dispatch(
         Command::Token(c) => commands::token::run(ctx, c).await,
         Command::Connect(args) => Box::pin(commands::connect::run(ctx, args)).await,
         Command::Connector(c) => commands::connector::run(ctx, c).await,
+        Command::Sync(args) => Box::pin(commands::sync::run(ctx, args)).await,
         Command::Run(c) => commands::run::run(ctx, c).await,
         Command::Schedule(c) => commands::schedule::run(ctx, c).await,
         Command::Mart(c) => commands::mart::run(ctx, c).await,

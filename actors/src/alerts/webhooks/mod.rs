@@ -3,6 +3,7 @@
 //!
 //! Progress is stored in the catalog, so a restart repeats only in-flight deliveries.
 
+mod chat;
 mod plan;
 mod send;
 mod sign;

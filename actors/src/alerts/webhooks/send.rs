@@ -13,6 +13,7 @@ use reqwest::header::RETRY_AFTER;
 use reqwest::{Client, RequestBuilder, StatusCode, Url};
 use serde_json::json;
 
+use super::chat;
 use super::sign::sign;
 use crate::services::Services;
 
@@ -106,7 +107,8 @@ impl Sender {
         now_us: i64,
     ) -> Result<(), DeliveryError> {
         match webhook.format {
-            WebhookFormat::Slack => self.send_to_slack(secret, alert, now_us).await,
+            WebhookFormat::Slack => self.send_to_chat(secret, &chat::slack(alert), now_us).await,
+            WebhookFormat::Teams => self.send_to_chat(secret, &chat::teams(alert), now_us).await,
             _ => self.send(&webhook.url, secret, at, alert, now_us).await,
         }
     }
@@ -136,24 +138,16 @@ impl Sender {
         Self::post(request, now_us).await
     }
 
-    /// Sends one alert to a Slack incoming webhook, whose URL is a secret.
-    pub async fn send_to_slack(
+    /// Posts a message to a chat service, whose URL is a secret.
+    async fn send_to_chat(
         &self,
         url: &str,
-        alert: &Alert,
+        message: &serde_json::Value,
         now_us: i64,
     ) -> Result<(), DeliveryError> {
         let url = check_url(url, self.reach)
             .map_err(|_| format!("the address is private or lacks TLS; {ALLOW_PRIVATE}"))?;
-        let text = format!(
-            "*{}*: {}\n{}",
-            alert.kind.replace('_', " "),
-            alert.subject,
-            alert.display_message()
-        );
-        // Unescaped, a name such as `<!channel>` would notify everyone.
-        let text = text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;");
-        Self::post(self.client.post(url).body(json!({ "text": text }).to_string()), now_us).await
+        Self::post(self.client.post(url).body(message.to_string()), now_us).await
     }
 
     /// Posts a JSON document, with a bearer token unless that is empty.

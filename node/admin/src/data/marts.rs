@@ -1,5 +1,7 @@
 //! Mart status and rebuild RPCs.
 
+use std::collections::BTreeMap;
+
 use lakewright_api::admin as pb;
 use lakewright_catalog::records::{GoldBuild, Table};
 use lakewright_marts::{status, Status};
@@ -74,6 +76,19 @@ impl AdminService {
         // Encoding files is CPU-intensive, so keep it off the request threads.
         self.services().work.clone().of_tenant(tenant, Box::pin(build)).await?;
         self.mart_status(tenant, &mart).await.map(message)
+    }
+
+    /// Builds those of the marts that are out of date, and returns the failures by qualified name.
+    pub(crate) async fn make_current(
+        &self,
+        tenant: TenantId,
+        marts: Vec<(Layer, String)>,
+    ) -> Result<BTreeMap<String, Error>, Error> {
+        let admin = self.clone();
+        let build = async move {
+            lakewright_marts::make_current(admin.services(), admin.engine(), tenant, &marts).await
+        };
+        self.services().work.clone().of_tenant(tenant, Box::pin(build)).await
     }
 
     /// Finds a mart by its plain or qualified name.

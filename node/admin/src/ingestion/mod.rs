@@ -13,4 +13,5 @@ pub(crate) mod quality;
 mod resolved;
 pub(crate) mod runs;
 pub(crate) mod schedules;
+mod sync;
 mod uploads;

@@ -1,5 +1,6 @@
 //! Ingestion run RPCs.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use lakewright_actors::runs;
@@ -42,6 +43,39 @@ impl AdminService {
         }
     }
 
+    /// Returns the `named` streams, or all. It asks the source in either case, so that an unreachable
+    /// one fails immediately.
+    pub(super) async fn streams_to_read(
+        &self,
+        record: &Connector,
+        named: &[String],
+    ) -> Result<Vec<String>, Error> {
+        let found = build_source(self.services(), record)?.discover().await;
+        let catalog = &self.services().catalog;
+        if found.is_err() && catalog.supports(Feature::StreamReads)? {
+            catalog.propose("node", Command::NoteUnreadable(record.tenant_id, record.id)).await?;
+        }
+        let found = found.map_err(|e| unreadable(&record.name, &e))?;
+        if named.is_empty() {
+            return runs::stream_names(self.services(), record.tenant_id, &found);
+        }
+        Ok(named.iter().cloned().collect::<BTreeSet<_>>().into_iter().collect())
+    }
+
+    /// Returns the run that prevents another of this scope from reading a stream.
+    pub(super) fn active_run(
+        &self,
+        record: &Connector,
+        stream: &str,
+        scope: RunScope,
+    ) -> Result<Option<Run>, Error> {
+        let (view, tenant) = (self.services().catalog.view(), record.tenant_id);
+        let Some(id) = view.get::<OpenRuns>(&(tenant, record.id, scope.open_name(stream)))? else {
+            return Ok(None);
+        };
+        Ok(view.get::<Runs>(&(tenant, id))?)
+    }
+
     pub(crate) async fn start_run(
         &self,
         request: Request<pb::StartRunRequest>,
@@ -54,18 +88,8 @@ impl AdminService {
             pb::RunMode::Streaming => RunMode::Streaming,
             _ => RunMode::Batch,
         };
-        // Run discovery even for a named stream, so that an unreachable source fails immediately.
-        let found = build_source(self.services(), &record)?.discover().await;
-        let catalog = &self.services().catalog;
-        if found.is_err() && catalog.supports(Feature::StreamReads)? {
-            catalog.propose("node", Command::NoteUnreadable(record.tenant_id, record.id)).await?;
-        }
-        let found = found.map_err(|e| unreadable(&record.name, &e))?;
-        let streams = if r.stream.is_empty() {
-            runs::stream_names(self.services(), record.tenant_id, &found)?
-        } else {
-            vec![r.stream.clone()]
-        };
+        let named = Vec::from_iter(Some(r.stream.clone()).filter(|stream| !stream.is_empty()));
+        let streams = self.streams_to_read(&record, &named).await?;
         if streams.is_empty() {
             return Err(not_found(format_args!("a stream of connector {:?}", record.name)));
         }
@@ -115,8 +139,9 @@ impl AdminService {
                 .await?;
             }
         }
-        let (mut started, mut still_read) = (Vec::new(), Vec::new());
+        let (mut started, mut still_read, mut active_runs) = (Vec::new(), Vec::new(), Vec::new());
         for stream in streams {
+            let before = self.active_run(&record, &stream, scope)?;
             match runs::start(
                 self.services(),
                 by.step(&stream),
@@ -134,14 +159,20 @@ impl AdminService {
                     id,
                 )?)),
                 // Start the remaining streams anyway.
-                Err(e) if e.code == ErrorCode::AlreadyExists => still_read.push(e),
+                Err(e) if e.code == ErrorCode::AlreadyExists => {
+                    // The run may have started or ended in the meantime.
+                    let active = self.active_run(&record, &stream, scope)?.or(before);
+                    active_runs.extend(active.map(|run| self.run_message(&run)));
+                    still_read.push(e);
+                }
                 Err(e) => return Err(e),
             }
         }
         match still_read.pop() {
-            Some(e) if started.is_empty() => Err(e),
+            Some(e) if started.is_empty() && !r.allow_active => Err(e),
             last => Ok(pb::StartRunResponse {
                 runs: started,
+                active_runs,
                 still_read: still_read.into_iter().chain(last).map(|e| e.message).collect(),
             }),
         }
@@ -324,7 +355,7 @@ pub(crate) fn scope(scope: pb::RunScope) -> RunScope {
     }
 }
 
-fn find(catalog: &Catalog, tenant: TenantId, id: RunId) -> Result<Run, Error> {
+pub(super) fn find(catalog: &Catalog, tenant: TenantId, id: RunId) -> Result<Run, Error> {
     catalog
         .view()
         .get::<Runs>(&(tenant, id))

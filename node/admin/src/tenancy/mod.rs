@@ -1,5 +1,6 @@
 //! Tenants, users and webhooks.
 
+pub(crate) mod alert_kinds;
 pub(crate) mod bookmarks;
 pub(crate) mod delete_tenant;
 pub(crate) mod grants;

@@ -1,20 +1,23 @@
 //! RPCs for webhooks.
 
+use base64::engine::general_purpose::STANDARD;
+use base64::Engine as _;
 use lakewright_actors::alerts::webhooks::{check_url, new_secret, NEVER};
 use lakewright_api::admin as pb;
 use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::Webhooks;
 use lakewright_catalog::records::{
-    Alert, Integration, LineageFact, SealedSecret, Webhook, WebhookFormat,
+    Alert, Integration, LineageFact, SealedSecret, Tenant, Webhook, WebhookFormat, WebhookUpdate,
 };
 use lakewright_catalog::{Read as _, Rejection};
 use lakewright_proto::ids::validate_slug;
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{invalid, Error};
 use lakewright_server::auth::{authorize, Action};
 use lakewright_server::secrets::Purpose;
 use rand::RngCore as _;
 use tonic::Request;
 
+use super::alert_kinds;
 use crate::access::not_found;
 use crate::convert::time;
 use crate::pages::page;
@@ -27,7 +30,41 @@ const MAX_TEXT: usize = 2_048;
 /// Maximum bytes in an API key.
 const MAX_API_KEY: usize = 8_192;
 
+/// What is stored of a valid request for a webhook.
+pub(crate) struct Checked {
+    url: String,
+    format: WebhookFormat,
+    secret: String,
+}
+
 impl AdminService {
+    /// Validates a new webhook. Its kinds must be known, or among those that are `tolerated`.
+    pub(crate) fn check_webhook(
+        &self,
+        tenant: &Tenant,
+        r: &pb::CreateWebhookRequest,
+        tolerated: &[String],
+    ) -> Result<Checked, Error> {
+        validate_slug("webhook name", &r.name)?;
+        check_sizes(&r.url, &r.kinds)?;
+        let url = check_url(&r.url, self.facts().webhooks.of_tenant(&tenant.slug))?;
+        let format = format_of(r.format)?;
+        let signing_secret = Some(r.signing_secret.as_str()).filter(|secret| !secret.is_empty());
+        check_options(format, &r.kinds, &r.api_key, signing_secret)?;
+        alert_kinds::require_known(&r.kinds, tolerated)?;
+        let secret = match (format, signing_secret) {
+            (WebhookFormat::Alerts, Some(secret)) => secret.to_owned(),
+            (WebhookFormat::Alerts, None) => {
+                let mut random = [0; 32];
+                rand::rng().fill_bytes(&mut random);
+                new_secret(&random)
+            }
+            (WebhookFormat::OpenLineage, _) => r.api_key.clone(),
+            (WebhookFormat::Slack | WebhookFormat::Teams, _) => r.url.clone(),
+        };
+        Ok(Checked { url: stored_url(format, url.as_str()), format, secret })
+    }
+
     pub(crate) async fn create_webhook(
         &self,
         request: Request<pb::CreateWebhookRequest>,
@@ -35,29 +72,17 @@ impl AdminService {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageWebhooks)?;
         let r = request.into_inner();
         let by = self.requester(&caller, &r.request_id, &r)?;
-        validate_slug("webhook name", &r.name)?;
-        if r.kinds.len() > MAX_KINDS
-            || r.url.len() > MAX_TEXT
-            || r.kinds.iter().any(|k| k.is_empty() || k.len() > MAX_TEXT)
-        {
-            let message = format!(
-                "a webhook allows a URL of at most {MAX_TEXT} bytes and at most {MAX_KINDS} \
-                 non-empty alert kinds"
-            );
-            return Err(Error::new(ErrorCode::InvalidArgument, message));
-        }
-        let url = check_url(&r.url, self.facts().webhooks.of_tenant(&caller.tenant.slug))?;
-        let (format, secret) = format_and_secret(&r)?;
+        // Released programs create webhooks with unknown kinds, but none of the format Teams.
+        let tolerated = if r.format() == pb::WebhookFormat::Teams { &[][..] } else { &r.kinds[..] };
+        let Checked { url, format, secret } = self.check_webhook(&caller.tenant, &r, tolerated)?;
+        let notices = alert_kinds::unknown(&r.kinds, &[]);
         let tenant = caller.tenant.id;
         let sealed =
             self.seal_for(Purpose::Webhook { tenant, name: &r.name, version: 1 }, &secret)?;
         let webhook = Webhook {
             tenant_id: tenant,
             name: r.name.clone(),
-            url: match format {
-                WebhookFormat::Slack => without_path(url.as_str()),
-                _ => url.to_string(),
-            },
+            url,
             kinds: r.kinds,
             secret: SealedSecret { sealed, version: 1 },
             created_at: 0,
@@ -79,9 +104,84 @@ impl AdminService {
             WebhookFormat::Alerts => {
                 self.services().secrets.open_webhook(tenant, &r.name, &created.secret)?
             }
-            WebhookFormat::OpenLineage | WebhookFormat::Slack => String::new(),
+            WebhookFormat::OpenLineage | WebhookFormat::Slack | WebhookFormat::Teams => {
+                String::new()
+            }
         };
-        Ok(pb::CreateWebhookResponse { webhook: Some(message(&created)), secret })
+        Ok(pb::CreateWebhookResponse { webhook: Some(message(&created)), secret, notices })
+    }
+
+    pub(crate) async fn update_webhook(
+        &self,
+        request: Request<pb::UpdateWebhookRequest>,
+    ) -> Result<pb::Webhook, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageWebhooks)?;
+        let (r, tenant) = (request.into_inner(), caller.tenant.id);
+        let by = self.requester(&caller, &r.request_id, &r)?;
+        let old = self.webhook(tenant, &r.name)?;
+        let format = r.format.map_or(Ok(old.format), format_of)?;
+        check_sizes(r.url.as_deref().unwrap_or_default(), &r.kinds)?;
+        let api_key = r.api_key.as_deref().unwrap_or_default();
+        check_options(format, &r.kinds, api_key, r.signing_secret.as_deref())?;
+        if r.all_kinds && !r.kinds.is_empty() {
+            return Err(invalid("give either alert kinds or all_kinds"));
+        }
+        alert_kinds::require_known(&r.kinds, &old.kinds)?;
+        let reach = self.facts().webhooks.of_tenant(&caller.tenant.slug);
+        let url = r.url.as_deref().map(|url| check_url(url, reach)).transpose()?;
+        let url = url.map(|url| stored_url(format, url.as_str()));
+        let sets_kinds = r.all_kinds || !r.kinds.is_empty() || !format.is_alerts();
+        let update = WebhookUpdate {
+            tenant,
+            name: r.name.clone(),
+            created_at: old.created_at,
+            secret_version: old.secret.version,
+            kinds: sets_kinds.then(|| r.kinds.clone()),
+            secret: self.next_secret(&old, &r, format, url.as_deref())?.map(|new| (format, new)),
+            url,
+        };
+        self.make(&by, Command::UpdateWebhook(update)).await?;
+        Ok(message(&self.webhook(tenant, &r.name)?))
+    }
+
+    /// Returns the secret of a webhook with this format and URL, or `None` if it keeps its own.
+    fn next_secret(
+        &self,
+        old: &Webhook,
+        r: &pb::UpdateWebhookRequest,
+        format: WebhookFormat,
+        url: Option<&str>,
+    ) -> Result<Option<SealedSecret>, Error> {
+        let (tenant, name) = (old.tenant_id, old.name.as_str());
+        let stored = self.services().secrets.open_webhook(tenant, name, &old.secret).ok();
+        let given = match format {
+            WebhookFormat::Alerts => r.signing_secret.as_deref(),
+            WebhookFormat::OpenLineage => r.api_key.as_deref(),
+            WebhookFormat::Slack | WebhookFormat::Teams => r.url.as_deref(),
+        };
+        let secret = if format != old.format {
+            if url.is_none() || given.is_none() && format.is_alerts() {
+                let message =
+                    "a new format requires the URL, and the format alerts also a signing secret";
+                return Err(invalid(message));
+            }
+            given.unwrap_or_default()
+        } else if let Some(given) = given {
+            if stored.as_deref() == Some(given) {
+                return Ok(None);
+            }
+            given
+        } else {
+            // Nobody can read a stored API key, so nobody may send it to another server.
+            let is_moved = url.is_some_and(|url| without_path(url) != without_path(&old.url));
+            if is_moved && !format.is_alerts() && stored.as_deref() != Some("") {
+                return Err(invalid("the URL names another server; give the API key again"));
+            }
+            return Ok(None);
+        };
+        let version = old.secret.version.saturating_add(1);
+        let sealed = self.seal_for(Purpose::Webhook { tenant, name, version }, secret)?;
+        Ok(Some(SealedSecret { sealed, version }))
     }
 
     fn webhook(&self, tenant: lakewright_proto::TenantId, name: &str) -> Result<Webhook, Error> {
@@ -150,12 +250,14 @@ impl AdminService {
         }
         let text = format!("test alert requested for webhook {:?}", webhook.name);
         let command = match webhook.format {
-            WebhookFormat::Alerts | WebhookFormat::Slack => Command::RaiseAlert(Alert::new(
-                caller.tenant.id,
-                "webhook_test",
-                webhook.name,
-                text,
-            )),
+            WebhookFormat::Alerts | WebhookFormat::Slack | WebhookFormat::Teams => {
+                Command::RaiseAlert(Alert::new(
+                    caller.tenant.id,
+                    "webhook_test",
+                    webhook.name,
+                    text,
+                ))
+            }
             WebhookFormat::OpenLineage => Command::NoteLineage(caller.tenant.id, LineageFact::Test),
         };
         self.propose(&caller.principal, "", command).await?;
@@ -163,32 +265,62 @@ impl AdminService {
     }
 }
 
-/// Returns the requested format, with its secret.
-fn format_and_secret(r: &pb::CreateWebhookRequest) -> Result<(WebhookFormat, String), Error> {
-    let is_token =
-        r.api_key.len() <= MAX_API_KEY && r.api_key.bytes().all(|b| b.is_ascii_graphic());
-    let why = match pb::WebhookFormat::try_from(r.format) {
-        Ok(pb::WebhookFormat::Alerts) if r.api_key.is_empty() => {
-            let mut random = [0; 32];
-            rand::rng().fill_bytes(&mut random);
-            return Ok((WebhookFormat::Alerts, new_secret(&random)));
-        }
-        Ok(pb::WebhookFormat::Slack) if r.api_key.is_empty() => {
-            return Ok((WebhookFormat::Slack, r.url.clone()))
-        }
-        Ok(pb::WebhookFormat::Alerts | pb::WebhookFormat::Slack) => {
-            "an API key requires the format openlineage; alerts are signed instead".to_owned()
-        }
-        Ok(_) if !r.kinds.is_empty() => {
-            "alert kinds do not apply to the format openlineage".to_owned()
-        }
-        Ok(_) if !is_token => {
-            format!("an API key has at most {MAX_API_KEY} ASCII characters and no spaces")
-        }
-        Ok(_) => return Ok((WebhookFormat::OpenLineage, r.api_key.clone())),
-        Err(_) => format!("unknown webhook format {}", r.format),
+fn check_sizes(url: &str, kinds: &[String]) -> Result<(), Error> {
+    if kinds.len() > MAX_KINDS
+        || url.len() > MAX_TEXT
+        || kinds.iter().any(|k| k.is_empty() || k.len() > MAX_TEXT)
+    {
+        return Err(invalid(format!(
+            "a webhook allows a URL of at most {MAX_TEXT} bytes and at most {MAX_KINDS} \
+             non-empty alert kinds"
+        )));
+    }
+    Ok(())
+}
+
+fn format_of(number: i32) -> Result<WebhookFormat, Error> {
+    match pb::WebhookFormat::try_from(number) {
+        Ok(pb::WebhookFormat::Alerts) => Ok(WebhookFormat::Alerts),
+        Ok(pb::WebhookFormat::Openlineage) => Ok(WebhookFormat::OpenLineage),
+        Ok(pb::WebhookFormat::Slack) => Ok(WebhookFormat::Slack),
+        Ok(pb::WebhookFormat::Teams) => Ok(WebhookFormat::Teams),
+        Err(_) => Err(invalid(format!("unknown webhook format {number}"))),
+    }
+}
+
+/// Fails for options that are invalid or do not apply to a format.
+fn check_options(
+    format: WebhookFormat,
+    kinds: &[String],
+    api_key: &str,
+    signing_secret: Option<&str>,
+) -> Result<(), Error> {
+    let is_key = |secret: &str| {
+        let key = secret.strip_prefix("whsec_").and_then(|key| STANDARD.decode(key).ok());
+        key.is_some_and(|key| (24..=64).contains(&key.len()))
     };
-    Err(Error::new(ErrorCode::InvalidArgument, why))
+    if format.is_alerts() && !api_key.is_empty() {
+        Err(invalid("an API key requires the format openlineage; alerts are signed instead"))
+    } else if !format.is_alerts() && !kinds.is_empty() {
+        Err(invalid("alert kinds do not apply to the format openlineage"))
+    } else if api_key.len() > MAX_API_KEY || !api_key.bytes().all(|b| b.is_ascii_graphic()) {
+        Err(invalid(format!("an API key has at most {MAX_API_KEY} ASCII characters and no spaces")))
+    } else if signing_secret.is_some() && format != WebhookFormat::Alerts {
+        Err(invalid("a signing secret requires the format alerts"))
+    } else if !signing_secret.is_none_or(is_key) {
+        Err(invalid("a signing secret is whsec_ followed by 24 to 64 bytes in Base64"))
+    } else {
+        Ok(())
+    }
+}
+
+/// Returns the part of a URL that is stored in clear.
+fn stored_url(format: WebhookFormat, url: &str) -> String {
+    if format.has_secret_url() {
+        without_path(url)
+    } else {
+        url.to_owned()
+    }
 }
 
 /// Redacts a URL to its scheme and host. Chat services put secrets in the path.
@@ -209,6 +341,7 @@ fn message(w: &Webhook) -> pb::Webhook {
             WebhookFormat::Alerts => pb::WebhookFormat::Alerts,
             WebhookFormat::OpenLineage => pb::WebhookFormat::Openlineage,
             WebhookFormat::Slack => pb::WebhookFormat::Slack,
+            WebhookFormat::Teams => pb::WebhookFormat::Teams,
         }),
         created_at: Some(time(w.created_at)),
         delivered: w.delivered,

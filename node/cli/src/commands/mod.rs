@@ -42,6 +42,7 @@ pub(crate) mod schedule;
 pub(crate) mod sink;
 pub(crate) mod sql;
 pub(crate) mod sso;
+pub(crate) mod sync;
 pub(crate) mod table;
 mod table_alter;
 pub(crate) mod tenant;

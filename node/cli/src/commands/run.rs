@@ -7,14 +7,14 @@ use lakewright_api::admin::delete_request::What as DeleteTarget;
 use lakewright_api::admin::{
     self as api, CancelRunRequest, GetRunRequest, ListRunsRequest, RunsToDelete, StartRunRequest,
 };
-use lakewright_proto::Error;
+use lakewright_proto::{Error, ErrorCode};
 use lakewright_server::config::parse_duration;
 use serde_json::Value;
 
 use super::progress;
 use crate::client::args::LogLimitArgs;
 use crate::client::suggestions::{explain_with_suggestions, What};
-use crate::client::{explain, pages};
+use crate::client::{explain, pages, Admin};
 use crate::output::views;
 use crate::output::Format;
 use crate::Context;
@@ -38,7 +38,8 @@ pub(crate) enum Cmd {
         /// Read from the beginning in parallel with other runs, at lower quota priority.
         #[arg(long, conflicts_with = "full")]
         backfill: bool,
-        /// Show progress until the runs finish. Exit with an error unless all succeed.
+        /// Show progress until the runs finish. Exit with an error unless all succeed. A stream that
+        /// another batch run is reading is read after it.
         #[arg(long, short)]
         follow: bool,
     },
@@ -138,34 +139,29 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 stream,
                 mode: mode.into(),
                 scope: scope.into(),
+                allow_active: follow,
                 request_id,
             };
-            let runs = match ctx.with_status("discovering streams", admin.start_run(request)).await
-            {
-                Ok(started) => {
-                    let started = started.into_inner();
-                    started
-                        .still_read
-                        .iter()
-                        .for_each(|why| ctx.out.remark(&format!("not started: {why}")));
-                    started.runs
-                }
+            let response = admin.start_run(request.clone());
+            let started = match ctx.with_status("discovering streams", response).await {
+                Ok(started) => started.into_inner(),
                 Err(status) => {
+                    let what = What::Connector;
                     return Err(explain_with_suggestions(
-                        &admin,
-                        What::Connector,
-                        &tenant,
-                        &connector,
-                        status,
+                        &admin, what, &tenant, &connector, status,
                     )
-                    .await)
+                    .await);
                 }
             };
             if !follow {
-                return list(ctx, &runs, "nothing to run: the connector has no streams");
+                started
+                    .still_read
+                    .iter()
+                    .for_each(|why| ctx.out.remark(&format!("not started: {why}")));
+                return list(ctx, &started.runs, "nothing to run: the connector has no streams");
             }
-            progress::follow(ctx, &admin, &tenant, runs.iter().map(|r| r.id.clone()).collect())
-                .await
+            let ids = runs_to_follow(ctx, &admin, &request, started).await?;
+            progress::follow(ctx, &admin, &tenant, ids).await
         }
         Cmd::List { connector, status, limit } => {
             let status = status.map_or(0, |s| api::RunStatus::from(s).into());
@@ -214,6 +210,44 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
         }
         Cmd::Follow { id } => progress::follow(ctx, &admin, &tenant, vec![id]).await,
     }
+}
+
+/// Returns the started runs, and a new one for each stream that an earlier batch run was reading.
+async fn runs_to_follow(
+    ctx: &Context,
+    admin: &Admin,
+    request: &StartRunRequest,
+    started: api::StartRunResponse,
+) -> Result<Vec<String>, Error> {
+    let mut ids: Vec<String> = started.runs.into_iter().map(|run| run.id).collect();
+    // A node of release 1.0 does not name the runs.
+    if started.active_runs.len() < started.still_read.len() {
+        started.still_read.iter().for_each(|why| ctx.out.remark(&format!("not started: {why}")));
+    }
+    for active in started.active_runs {
+        let (id, stream) = (&active.id, &active.entity);
+        if active.mode() == api::RunMode::Streaming {
+            ctx.out
+                .remark(&format!("not started: run {id} is streaming {stream}, and does not end"));
+            continue;
+        }
+        // It may have passed the records that have arrived since it began.
+        ctx.out.remark(&format!("waiting for run {id}, which is still reading {stream}"));
+        progress::watch_run(admin, &request.tenant, id, |_| {}).await?;
+        let request_id = uuid::Uuid::now_v7().to_string();
+        let again = StartRunRequest { stream: stream.clone(), request_id, ..request.clone() };
+        let next = admin.clone().start_run(again).await.map_err(|s| explain(&s))?.into_inner();
+        // A run that has taken the stream since then began after this command.
+        let taken = next.active_runs.into_iter().filter(|run| run.mode() == api::RunMode::Batch);
+        let Some(run) = next.runs.into_iter().chain(taken).next() else {
+            return Err(Error::new(ErrorCode::AlreadyExists, next.still_read.join("; ")));
+        };
+        ids.push(run.id);
+    }
+    if ids.is_empty() {
+        return Err(Error::new(ErrorCode::AlreadyExists, started.still_read.join("; ")));
+    }
+    Ok(ids)
 }
 
 /// Prints a list of runs.

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::{Subcommand, ValueEnum};
 use lakewright_api::admin::{
     CreateWebhookRequest, DeleteWebhookRequest, ListWebhooksRequest, TestWebhookRequest,
-    WebhookFormat,
+    UpdateWebhookRequest, WebhookFormat,
 };
 use lakewright_proto::Error;
 use serde_json::json;
@@ -24,6 +24,19 @@ pub(crate) enum Format {
     Openlineage,
     /// Alerts as messages for a Slack incoming webhook.
     Slack,
+    /// Alerts as cards for a Microsoft Teams workflow.
+    Teams,
+}
+
+impl From<Format> for i32 {
+    fn from(format: Format) -> Self {
+        Self::from(match format {
+            Format::Alerts => WebhookFormat::Alerts,
+            Format::Openlineage => WebhookFormat::Openlineage,
+            Format::Slack => WebhookFormat::Slack,
+            Format::Teams => WebhookFormat::Teams,
+        })
+    }
 }
 
 #[derive(Debug, Subcommand)]
@@ -43,6 +56,30 @@ pub(crate) enum Cmd {
         /// File containing the API key of an OpenLineage server, which is sent as a bearer token.
         #[arg(long)]
         api_key_file: Option<PathBuf>,
+    },
+    /// Change a webhook. It keeps its pending alerts and everything that is not given.
+    #[command(group = clap::ArgGroup::new("change").required(true).multiple(true))]
+    Update {
+        /// Webhook name.
+        name: String,
+        /// HTTPS URL to post to. A new one resumes a failing or disabled webhook.
+        #[arg(long, group = "change")]
+        url: Option<String>,
+        /// Send only alerts of this kind. Can be repeated.
+        #[arg(long = "kind", group = "change")]
+        kinds: Vec<String>,
+        /// Send alerts of all kinds.
+        #[arg(long, group = "change", conflicts_with = "kinds")]
+        all_kinds: bool,
+        /// What to send. Requires --url.
+        #[arg(long, requires = "url")]
+        format: Option<Format>,
+        /// File containing the new API key of an OpenLineage server.
+        #[arg(long, group = "change")]
+        api_key_file: Option<PathBuf>,
+        /// File containing a new signing secret: whsec_ and 24 to 64 bytes in Base64.
+        #[arg(long, group = "change")]
+        signing_secret_file: Option<PathBuf>,
     },
     /// List webhooks and their delivery status.
     List {
@@ -66,11 +103,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
     let tenant = ctx.tenant();
     match cmd {
         Cmd::Create { name, url, kinds, format, api_key_file } => {
-            let format = i32::from(match format {
-                Format::Alerts => WebhookFormat::Alerts,
-                Format::Openlineage => WebhookFormat::Openlineage,
-                Format::Slack => WebhookFormat::Slack,
-            });
+            let format = i32::from(format);
             let api_key = api_key_file.as_deref().map(secret_in).transpose()?.unwrap_or_default();
             let done = format!("created webhook {name}");
             let request = CreateWebhookRequest {
@@ -80,10 +113,11 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 kinds,
                 format,
                 api_key,
-                request_id: String::new(),
+                ..Default::default()
             };
             let created =
                 admin.create_webhook(request).await.map_err(|s| explain(&s))?.into_inner();
+            created.notices.iter().for_each(|notice| ctx.out.remark(&format!("warning: {notice}")));
             let mut shown = created.webhook.as_ref().map_or_else(|| json!({}), views::webhook);
             if created.secret.is_empty() {
                 return ctx.out.summary(&done, &shown);
@@ -93,6 +127,22 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 "use this secret to verify Standard Webhooks signatures; it is shown only once:",
             );
             ctx.out.summary(&created.secret, &shown)
+        }
+        Cmd::Update { name, url, kinds, all_kinds, format, api_key_file, signing_secret_file } => {
+            let done = format!("updated webhook {name}");
+            let request = UpdateWebhookRequest {
+                tenant,
+                name,
+                url,
+                kinds,
+                all_kinds,
+                format: format.map(i32::from),
+                api_key: api_key_file.as_deref().map(secret_in).transpose()?,
+                signing_secret: signing_secret_file.as_deref().map(secret_in).transpose()?,
+                ..Default::default()
+            };
+            let updated = admin.update_webhook(request).await.map_err(|s| explain(&s))?;
+            ctx.out.summary(&done, &views::webhook(updated.get_ref()))
         }
         Cmd::List { limit } => {
             let found = pages!(

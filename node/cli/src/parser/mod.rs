@@ -70,6 +70,8 @@ pub(crate) enum Command {
     /// Manage connectors to data sources.
     #[command(subcommand)]
     Connector(connector::Cmd),
+    /// Read a connector, and wait until its tables, marts and indexes are current.
+    Sync(crate::commands::sync::SyncArgs),
     /// Start and inspect ingestion runs.
     #[command(subcommand)]
     Run(run::Cmd),

@@ -193,7 +193,7 @@ async fn start(cx: &Context, form: &Params) -> Result<Response> {
         stream: form.get("stream").trim().to_owned(),
         mode: mode.into(),
         scope: scope.into(),
-        request_id: String::new(),
+        ..Default::default()
     };
     let started = cx.admin().start_run(request).await?.into_inner();
     let to = match started.runs.as_slice() {

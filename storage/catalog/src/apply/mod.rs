@@ -272,6 +272,7 @@ fn apply_command(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyError
         Command::NoteResolved(table, count) => ingest::note_resolved(tx, *table, *count),
         Command::NoteDenial { why, .. } => refuse(ErrorCode::PermissionDenied, why.clone()),
         Command::CreateWebhook(webhook) => webhooks::create(tx, webhook),
+        Command::UpdateWebhook(update) => webhooks::update(tx, update),
         Command::DeleteWebhook { tenant, name } => webhooks::delete(tx, *tenant, name),
         Command::SettleAlerts { tenant, webhook, from, to, delivery } => {
             webhooks::settle(tx, *tenant, webhook, *from, *to, delivery)

@@ -1,4 +1,4 @@
-//! Creates and deletes webhooks and tracks their deliveries.
+//! Creates, updates and deletes webhooks and tracks their deliveries.
 
 use lakewright_proto::{ErrorCode, TenantId};
 
@@ -7,6 +7,7 @@ use crate::keyspace::*;
 use crate::records::*;
 use crate::state::transaction::{refuse, ApplyError, Tx};
 use crate::state::view::Read;
+use crate::Rejection;
 
 type Done = Result<Reply, ApplyError>;
 
@@ -29,13 +30,41 @@ pub(super) fn create(tx: &mut Tx<'_>, webhook: &Webhook) -> Done {
             format!("a tenant has at most {MAX_WEBHOOKS} webhooks; delete one"),
         );
     }
-    // Earlier alerts and events are not delivered.
-    let next = match webhook.format {
-        WebhookFormat::Alerts | WebhookFormat::Slack => tx.now as u64,
-        WebhookFormat::OpenLineage => super::lineage::enable(tx, webhook.tenant_id)?,
-    };
+    let next = first_message(tx, webhook)?;
     let new = Webhook { created_at: tx.now, next, ..webhook.clone() };
     tx.put::<Webhooks>(&key, &new)?;
+    Ok(Reply::Done)
+}
+
+/// Returns the cursor of a new webhook. Earlier alerts and events are not delivered.
+fn first_message(tx: &mut Tx<'_>, webhook: &Webhook) -> Result<u64, ApplyError> {
+    Ok(match webhook.format {
+        WebhookFormat::Alerts | WebhookFormat::Slack | WebhookFormat::Teams => tx.now as u64,
+        WebhookFormat::OpenLineage => super::lineage::enable(tx, webhook.tenant_id)?,
+    })
+}
+
+pub(super) fn update(tx: &mut Tx<'_>, update: &WebhookUpdate) -> Done {
+    let (key, name) = ((update.tenant, update.name.clone()), &update.name);
+    let old = tx.need::<Webhooks>(&key, || format!("webhook {name:?}"))?;
+    if (old.created_at, old.secret.version) != (update.created_at, update.secret_version) {
+        return Rejection::WebhookChanged.refuse(&[name]);
+    }
+    let mut new = old.clone();
+    new.url = update.url.clone().unwrap_or(new.url);
+    if let Some(secret) = &update.secret {
+        (new.format, new.secret) = secret.clone();
+    }
+    if new != old {
+        // The failures of the former receiver neither delay nor disable the new one.
+        (new.attempts, new.retry_at, new.last_error) = (0, 0, None);
+    }
+    new.kinds = update.kinds.clone().unwrap_or(new.kinds);
+    if new.format.is_alerts() != old.format.is_alerts() {
+        new.next = first_message(tx, &new)?;
+    }
+    tx.put::<Webhooks>(&key, &new)?;
+    super::lineage::trim(tx, update.tenant)?;
     Ok(Reply::Done)
 }
 

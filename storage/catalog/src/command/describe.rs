@@ -112,6 +112,7 @@ impl fmt::Display for Command {
                 write!(f, "move schedule of connector {connector} past {due}")
             }
             Self::CreateWebhook(w) => write!(f, "create webhook {}", w.name),
+            Self::UpdateWebhook(u) => write!(f, "update webhook {}", u.name),
             Self::DeleteWebhook { name, .. } => write!(f, "delete webhook {name}"),
             Self::CreateSink(s, _) => write!(f, "create sink {} of index {}", s.name, s.index),
             Self::DeleteSink(_, name) => write!(f, "delete sink {name}"),
@@ -321,6 +322,7 @@ impl Command {
             Self::SetSchedule(s) => Some(s.tenant_id),
             Self::CreateSink(s, _) => Some(s.tenant_id),
             Self::CreateWebhook(w) => Some(w.tenant_id),
+            Self::UpdateWebhook(u) => Some(u.tenant),
             _ => None,
         }
     }

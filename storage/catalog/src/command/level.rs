@@ -121,6 +121,8 @@ impl Command {
             Self::NoteCheckedMonths(..) | Self::ExplainRestatements(_) => Feature::ClosingChecks,
 
             Self::RaiseAlert(raised) => alert(raised),
+            Self::UpdateWebhook(_) => Feature::WebhookUpdates,
+            Self::CreateWebhook(w) if w.format == WebhookFormat::Teams => Feature::WebhookUpdates,
             Self::CreateWebhook(w) if w.format == WebhookFormat::Slack => Feature::SlackWebhooks,
             Self::CreateWebhook(w) => Feature::LineageEvents.when(!w.format.is_alerts()),
             Self::NoteLineage(..) => Feature::LineageEvents,

@@ -489,6 +489,8 @@ pub enum Command {
     },
     /// Reserves values of a SQL sequence, or sets its position.
     MoveSequence(MoveSequence),
+    /// Changes a webhook, and keeps its pending alerts.
+    UpdateWebhook(WebhookUpdate),
     /// Keeps a note on the progress of a client's request, as the result of this command.
     NoteRequest(String),
     /// Records what the checks of closed months read, by month.

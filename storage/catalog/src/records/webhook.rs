@@ -15,12 +15,19 @@ pub enum WebhookFormat {
     OpenLineage,
     /// Alerts as Slack messages. The webhook's secret is its full URL.
     Slack,
+    /// Alerts as cards for a Teams workflow. The webhook's secret is its full URL.
+    Teams,
 }
 
 impl WebhookFormat {
     /// Returns whether the webhook receives alerts.
     pub fn is_alerts(&self) -> bool {
         *self != Self::OpenLineage
+    }
+
+    /// Returns whether the URL is the secret, so that the record has only its host.
+    pub fn has_secret_url(&self) -> bool {
+        matches!(self, Self::Slack | Self::Teams)
     }
 
     fn is_default(&self) -> bool {
@@ -58,6 +65,25 @@ pub struct Webhook {
     /// What it receives. Absent before catalog level 11.
     #[serde(default, skip_serializing_if = "WebhookFormat::is_default")]
     pub format: WebhookFormat,
+}
+
+/// A change to a webhook. An absent field keeps its value.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct WebhookUpdate {
+    /// The tenant.
+    pub tenant: TenantId,
+    /// The webhook's name.
+    pub name: String,
+    /// When it was created, in case the name has been reused.
+    pub created_at: i64,
+    /// The version of the secret with which the change was validated.
+    pub secret_version: u32,
+    /// The URL.
+    pub url: Option<String>,
+    /// The kinds of alerts.
+    pub kinds: Option<Vec<String>>,
+    /// The format, with its secret.
+    pub secret: Option<(WebhookFormat, SealedSecret)>,
 }
 
 /// The result of a delivery attempt.

@@ -107,6 +107,8 @@ rejections! {
         "shard {} has committed more files; compare them again";
     CommandExpired: UnknownOutcome,
         "the command reached the catalog too late";
+    WebhookChanged: Conflict,
+        "webhook {} has changed since it was read; read it again and retry";
     ArchiveChanged: Conflict,
         "the records changed while they were archived; retry";
     EtagOutdated: Conflict,

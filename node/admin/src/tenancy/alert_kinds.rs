@@ -1,0 +1,45 @@
+//! The kinds of alerts that a webhook can select.
+
+use lakewright_proto::{invalid, Error};
+use lakewright_storage::nearest::suggestion;
+
+/// The test of the manual's reference pages compares these with the kinds that are raised.
+const KINDS: &str = "\
+    absence_refused alerts_dismissed anomaly_missing anomaly_nulls anomaly_rejects \
+    anomaly_scale anomaly_values anomaly_volume archive_failed backup_differs backup_new \
+    backup_old bad_archive bad_avro bad_binary bad_compression bad_document bad_header \
+    bad_json bad_parquet bad_workbook catalog_differs cells_merged clock_agrees clock_differs \
+    clock_jumped clock_settled column_missing columns_converted connector_broken \
+    content_skipped deletions_forgotten delivery_held embedding_refused encoding_changed \
+    export_ambiguous export_superseded file_ambiguous file_ledger_full file_ledger_lost \
+    file_limit_exceeded file_outdated file_overlaps file_repeated file_replaced file_set_aside \
+    file_skipped file_truncated file_unreadable file_vanished files_read_again folder_differs \
+    footer_passed freshness freshness_restored glue_optimizer_removed glue_optimizer_unchecked \
+    glue_table_changed header_guessed index_caught_up index_late index_merge_failed \
+    index_recall index_recall_restored key_duplicated key_exported key_not_exported \
+    key_repeated key_scope_changed key_zone_ignored lake_away lake_back lake_copied \
+    lake_declared lance_failed ledger_residue line_completed lineage_dropped lists_nested \
+    mart_check_failed mart_differs mart_failed metric_check_failed metric_restated \
+    metric_restored midnight_ambiguous midnight_read_as_date mixed_binary \
+    nanoseconds_truncated no_records non_finite_numbers object_damaged object_lost \
+    object_repaired object_unreadable page_skipped policy_broken policy_restored \
+    publish_stalled publish_withdrawn quoted_lines rates_outdated rates_restored \
+    rebuild_failed rebuild_incomplete rebuild_rejected record_refused records_misrouted \
+    records_set_aside restore_incomplete rollback_failed rows_expiring rows_kept run_failed \
+    schedule_failed schema_changed schema_mismatch sheets_passed sink_failed sink_restored \
+    sink_unindexed slot_lost source_gap source_refused source_restored source_unavailable \
+    stream_unknown text_read_as_null title_passed total_kept values_unreadable wal_retained \
+    watch webhook_gone webhook_test zeros_dropped";
+
+/// Returns a message for each kind that no alert has, other than those that are `stored`.
+pub(super) fn unknown(kinds: &[String], stored: &[String]) -> Vec<String> {
+    let known: Vec<&str> = KINDS.split(' ').collect();
+    let unknown =
+        kinds.iter().filter(|kind| !known.contains(&kind.as_str()) && !stored.contains(kind));
+    unknown.map(|kind| format!("unknown alert kind {kind:?}{}", suggestion(kind, &known))).collect()
+}
+
+/// Fails for a kind that no alert has, unless it is among those that are `stored`.
+pub(crate) fn require_known(kinds: &[String], stored: &[String]) -> Result<(), Error> {
+    unknown(kinds, stored).into_iter().next().map_or(Ok(()), |message| Err(invalid(message)))
+}
