@@ -160,9 +160,8 @@ impl SqlSession {
     #[boxed]
     pub async fn bind(&self, sql: &str, handle: Option<Uuid>) -> Result<BoundQuery, Error> {
         let caller = self.current_caller()?;
-        self.service.pin_snapshot(&caller).await?;
-        let claims = self.service.new_claims(&caller, Use::Ticket, sql.to_owned(), None, None);
-        let ready = Box::pin(self.service.plan_latest(&caller, &claims, handle)).await;
+        let mut claims = self.service.new_claims(&caller, Use::Ticket, sql.to_owned(), None, None);
+        let ready = Box::pin(self.service.plan_latest(&caller, &mut claims, handle)).await;
         self.service
             .note_refusal(&caller, self.statement.as_ref(), sql, ready.as_ref().err())
             .await;

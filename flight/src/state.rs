@@ -102,6 +102,13 @@ pub trait ViewStore: Send + Sync + 'static {
         draft: Draft,
         is_final: &AtomicBool,
     ) -> Result<Vec<String>, Error>;
+
+    /// Brings marts up to date, and returns the qualified names of those that cannot be built.
+    async fn make_current(
+        &self,
+        tenant: TenantId,
+        marts: &[(Layer, String)],
+    ) -> Result<Vec<String>, Error>;
 }
 
 /// The service's dependencies.

@@ -78,7 +78,7 @@ impl SqlSession {
         derive: impl FnOnce(QuerySession, Planned) -> F,
     ) -> Result<T, Error> {
         let caller = self.current_caller()?;
-        let claims = self.service.new_claims(&caller, Use::Handle, sql.to_owned(), None, None);
+        let mut claims = self.service.new_claims(&caller, Use::Handle, sql.to_owned(), None, None);
         let mut options = claims.options.clone();
         // A statement that reads the clock is not kept, so the others serve later transactions.
         options.block.now_us = None;
@@ -91,6 +91,7 @@ impl SqlSession {
         if let Some(known) = find(kept, &context, sql).filter(|_| may_keep) {
             return Ok(known);
         }
+        self.service.await_first_builds(&caller, &mut claims).await?;
         let query = self.service.open_session(&caller, &claims, None, None)?;
         let planned = query.plan(sql).await;
         self.service

@@ -4,6 +4,7 @@ pub(crate) mod actions;
 pub(crate) mod barrier;
 pub(crate) mod calls;
 mod cookie;
+mod fresh;
 pub(crate) mod gate;
 pub(crate) mod ingest;
 mod login;

@@ -11,6 +11,7 @@ use lakewright_query::{Passport, Planned, QuerySession, SessionRequest, ShortTex
 use uuid::Uuid;
 
 use super::barrier::STALE_NOTICE;
+use super::fresh::Awaited;
 use crate::execution::parameters;
 use crate::execution::plan_cache::{is_reusable, PlannedQuery};
 use crate::execution::ticket::{now, Claims, Use, NEVER, TICKET_LIFE};
@@ -23,12 +24,20 @@ impl FlightState {
     pub(crate) async fn plan_latest(
         &self,
         caller: &Caller,
-        claims: &Claims,
+        claims: &mut Claims,
         handle: Option<Uuid>,
     ) -> Result<PlannedQuery, Error> {
         caller.transaction.check_usable()?;
         self.engine.record_query_start(caller.tenant_id);
-        self.require_fresh(caller, claims.options.fresh).await?;
+        let awaited = match claims.options.fresh {
+            true => self.await_marts(caller, claims).await?,
+            false => Awaited::default(),
+        };
+        if claims.options.snapshot.is_some() && !claims.options.block.has_read {
+            self.pin_snapshot(caller).await?;
+            claims.options = caller.state.options();
+        }
+        let claims = &*claims;
         // A plan that reads uncommitted changes is not kept.
         let handle = handle.filter(|_| claims.revision.is_none());
         let is_plain = claims.parameters.is_none() && claims.revision.is_none();
@@ -38,6 +47,9 @@ impl FlightState {
         };
         if caller.is_stale && !claims.options.fresh {
             Arc::make_mut(&mut ready.passport).notices.push(STALE_NOTICE.to_owned());
+        }
+        for notice in awaited.notices(&ready.passport) {
+            Arc::make_mut(&mut ready.passport).notices.push(notice);
         }
         caller.note_query(&ready).map(|()| ready)
     }

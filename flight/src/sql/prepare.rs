@@ -66,9 +66,12 @@ impl FlightSql {
         caller: &Caller,
         sql: String,
     ) -> Result<ActionCreatePreparedStatementResult, Error> {
-        let claims = self.parts.new_claims(caller, Use::Handle, sql, None, None);
+        let mut claims = self.parts.new_claims(caller, Use::Handle, sql, None, None);
         let (dataset_schema, parameter_schema) = match self.classify(caller, &claims.sql)? {
-            Command::Query => self.parts.prepare_query(caller, &claims).await?,
+            Command::Query => {
+                self.parts.await_first_builds(caller, &mut claims).await?;
+                self.parts.prepare_query(caller, &claims).await?
+            }
             Command::Write(statement) => {
                 let prepared = self.prepare_write(caller, &claims.sql, &statement).await;
                 prepared.inspect_err(|e| self.parts.record_failure(caller, &claims.sql, e))?

@@ -109,9 +109,9 @@ impl FlightState {
         rows: &RecordBatch,
     ) -> Result<StartedQuery, Error> {
         let parameters = Some(parameters::encode(rows)?);
-        let claims = self.new_claims(caller, Use::Ticket, sql.to_owned(), parameters, None);
+        let mut claims = self.new_claims(caller, Use::Ticket, sql.to_owned(), parameters, None);
         let slot = self.admit(caller, &claims)?;
-        let ready = self.plan_latest(caller, &claims, Some(handle)).await;
+        let ready = self.plan_latest(caller, &mut claims, Some(handle)).await;
         self.note_refusal(caller, Some(&slot.statement), sql, ready.as_ref().err()).await;
         let ready = ready.inspect_err(|e| slot.statement.finish(Some(e)))?;
         caller.state.record_passport(&ready.passport);
@@ -129,8 +129,8 @@ impl FlightState {
     ) -> Result<i64, Error> {
         caller.transaction.check_usable()?;
         let parameters = rows.map(parameters::encode).transpose()?;
-        let claims = self.new_claims(caller, Use::Ticket, sql, parameters, None);
-        self.require_fresh(caller, claims.options.fresh).await?;
+        let mut claims = self.new_claims(caller, Use::Ticket, sql, parameters, None);
+        self.await_marts_unplanned(caller, &mut claims).await?;
         let mut batches = with_metrics(self.start_query(caller, &claims).await?, &caller.slug);
         let mut count = 0;
         while let Some(batch) = batches.try_next().await? {

@@ -98,7 +98,7 @@ impl FlightSql {
         caller: &Caller,
         claims: Claims,
     ) -> Result<Response<DataStream>, Status> {
-        let claims =
+        let mut claims =
             self.parts.new_claims(caller, Use::Ticket, claims.sql, claims.parameters, None);
         caller.transaction.check_usable()?;
         if let Command::Write(statement) = self.classify(caller, &claims.sql)? {
@@ -110,7 +110,7 @@ impl FlightSql {
             }
             self.write(caller, &claims.sql, &statement, None).await?;
         }
-        self.parts.require_fresh(caller, claims.options.fresh).await?;
+        self.parts.await_marts_unplanned(caller, &mut claims).await?;
         self.parts.execute(caller, claims).await
     }
 }
@@ -124,11 +124,11 @@ impl FlightState {
         descriptor: FlightDescriptor,
         may_run: bool,
     ) -> Result<FlightInfo, Error> {
-        let failed = |e: &Error| self.record_failure(caller, &claims.sql, e);
-        let ready = match self.plan_latest(caller, &claims, handle).await {
+        let ready = match self.plan_latest(caller, &mut claims, handle).await {
             Ok(ready) => ready,
             Err(e) => return Err(self.record_unplanned(caller, &claims.sql, e).await),
         };
+        let failed = |e: &Error| self.record_failure(caller, &claims.sql, e);
         let schema = ready.query.schema(&ready.planned).await.inspect_err(failed)?;
         claims.version = Some(ready.query.version());
         let passport = caller.state.with_notices(Arc::clone(&ready.passport));

@@ -34,6 +34,14 @@ pub struct ViewEndpoint {
 
 #[async_impl]
 impl ViewStore for ViewEndpoint {
+    async fn make_current(
+        &self,
+        tenant: TenantId,
+        marts: &[(Layer, String)],
+    ) -> Result<Vec<String>, Error> {
+        Ok(self.admin.make_current(tenant, marts.to_vec()).await?.into_keys().collect())
+    }
+
     async fn change(
         &self,
         user: &SqlUser,
