@@ -467,7 +467,7 @@ calls! {
         clear_schedule(ClearScheduleRequest) -> ClearScheduleResponse, Unlogged, OwnRetries;
         create_webhook(CreateWebhookRequest) -> CreateWebhookResponse, Unlogged, OwnRetries;
         list_webhooks(ListWebhooksRequest) -> ListWebhooksResponse, Unlogged, ReadOnly;
-        update_webhook(UpdateWebhookRequest) -> Webhook, Unlogged;
+        update_webhook(UpdateWebhookRequest) -> Webhook, Unlogged, OwnRetries;
         delete_webhook(DeleteWebhookRequest) -> DeleteWebhookResponse, Unlogged, OwnRetries;
         test_webhook(TestWebhookRequest) -> TestWebhookResponse, Unlogged;
         create_sink(CreateSinkRequest) -> Sink, Export, OwnRetries;
@@ -520,7 +520,7 @@ calls! {
         run_scrub(RunScrubRequest) -> RunScrubStream of ScrubPass, Unlogged;
         export_backup(ExportBackupRequest) -> ExportBackupStream of BackupChunk, Export;
         undo_operation(UndoOperationRequest) -> UndoOperationStream of UndoOperationResponse, Query;
-        sync_connector(SyncConnectorRequest) -> SyncConnectorStream of SyncProgress, Unlogged;
+        sync_connector(SyncConnectorRequest) -> SyncConnectorStream of SyncProgress, Unlogged, OwnRetries;
         follow_run(FollowRunRequest) -> FollowRunStream of RunProgress, Unlogged, ReadOnly;
     }
     uploads {
