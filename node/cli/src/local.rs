@@ -232,7 +232,7 @@ pub(super) async fn start_and_report(ctx: &Context) -> Result<(), Error> {
 /// Starts the node and creates the default tenant, user and token if needed.
 async fn start(ctx: &Context) -> Result<(), Error> {
     let dir = std::path::absolute(DATA).map_err(|e| io_error(DATA, &e))?;
-    ctx.out.remark(&format!("starting a node in {}", dir.display()));
+    ctx.out.hint(&format!("starting a node in {}", dir.display()));
     if let Some(other) = enclosing().filter(|_| !dir.exists()) {
         ctx.out.remark(&format!("its tables are separate from those in {}", other.display()));
     }

@@ -128,7 +128,7 @@ impl Context {
         match tokio::time::timeout(Duration::from_secs(2), &mut response).await {
             Ok(response) => response,
             Err(_) => {
-                self.out.remark(doing);
+                self.out.hint(doing);
                 response.await
             }
         }

@@ -131,7 +131,7 @@ fn lines(t: &TableAccess) -> Vec<String> {
 pub(super) async fn change(ctx: &Context, sql: &str) -> Result<(), Error> {
     let done = send(ctx, ChangeAccessRequest { sql: sql.to_owned(), ..Default::default() }).await?;
     done.effects.iter().for_each(|effect| ctx.out.remark(effect));
-    ctx.out.remark("OK");
+    ctx.out.hint("OK");
     Ok(())
 }
 

@@ -75,6 +75,6 @@ fn print_created(out: &Output, created: &IssuedCertificate, next: &str) -> Resul
         &format!("created {} and {}, valid until {valid_until}", cert.display(), key.display()),
         &value,
     )?;
-    out.remark(next);
+    out.hint(next);
     Ok(())
 }

@@ -306,7 +306,7 @@ async fn token(ctx: &Context, ttl: Duration) -> Result<(), Error> {
         &json!({ "token": created.token, "expires_at": time(&created.expires_at), "join": created.join }),
     )?;
     let member = created.join.first().map_or("HOST:PORT", String::as_str);
-    ctx.out.remark(&format!("On the new machine: lakewright cluster join {member} --join-token TOKEN --node N --config cluster.toml"));
+    ctx.out.hint(&format!("On the new machine: lakewright cluster join {member} --join-token TOKEN --node N --config cluster.toml"));
     Ok(())
 }
 

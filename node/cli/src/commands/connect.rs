@@ -83,7 +83,7 @@ pub(crate) async fn run(ctx: &Context, args: ConnectArgs) -> Result<(), Error> {
     for check in done.checks {
         let text = format!("{}: {}", check.connector, check.message);
         if check.ok {
-            ctx.out.remark(&text)
+            ctx.out.hint(&text)
         } else {
             failures.push(text)
         }
@@ -99,10 +99,10 @@ pub(crate) async fn run(ctx: &Context, args: ConnectArgs) -> Result<(), Error> {
         return super::run::list(&ctx, &[], "no run was started");
     }
     if done.runs.len() > 1 {
-        ctx.out.remark("figures appear as streams finish; the runs continue if you press Ctrl-C");
+        ctx.out.hint("figures appear as streams finish; the runs continue if you press Ctrl-C");
     }
     progress::follow(&ctx, &admin, &tenant, done.runs.into_iter().map(|run| run.id).collect())
         .await?;
-    ctx.out.remark("connected; see your numbers with `lakewright console`");
+    ctx.out.hint("connected; see your numbers with `lakewright console`");
     Ok(())
 }

@@ -19,7 +19,7 @@ pub(crate) async fn run(ctx: &Context, args: ConsoleArgs) -> Result<(), Error> {
     let (ctx, _) = Box::pin(local::ready(ctx)).await?;
     let link = link_at(&ctx, &address(&ctx, args.url).await?).await?;
     let minutes = LINK_LIFETIME.as_secs() / 60;
-    ctx.out.remark(&format!("open this link within {minutes} minutes; it works once"));
+    ctx.out.hint(&format!("open this link within {minutes} minutes; it works once"));
     ctx.out.summary(&link, &serde_json::json!({ "url": link }))
 }
 

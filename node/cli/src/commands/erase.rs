@@ -260,7 +260,7 @@ fn show_remains(ctx: &Context, plan: &api::SubjectErasurePlan) {
 
 async fn follow(ctx: &Context, mut erasure: api::SubjectErasure) -> Result<(), Error> {
     let (mut admin, number, mut shown) = (ctx.admin().await?, erasure.number, String::new());
-    ctx.out.remark(&format!("started erasure {number}; it continues if you stop waiting"));
+    ctx.out.hint(&format!("started erasure {number}; it continues if you stop waiting"));
     while erasure.completed_at.is_none() {
         if !erasure.suppressed {
             return Err(Error::new(

@@ -51,7 +51,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             let value = json!({ "file": file, "key_fingerprint": fingerprint });
             ctx.out
                 .summary(&format!("created {} with key {fingerprint}", file.display()), &value)?;
-            ctx.out.remark(
+            ctx.out.hint(
                 "Copy the file to every node and set keys.other_key_file to its path. See \
                  docs/operations/security.md for the remaining steps.",
             );

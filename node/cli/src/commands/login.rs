@@ -126,7 +126,7 @@ pub(crate) async fn run(ctx: &Context, args: LoginArgs) -> Result<(), Error> {
     let end = shown["expires_at"].as_str().unwrap_or_default().to_owned();
     if args.ttl.is_some() {
         shown["secret"] = done.secret.as_str().into();
-        ctx.out.remark(&format!("this token expires at {end} and is shown only once:"));
+        ctx.out.hint(&format!("this token expires at {end} and is shown only once:"));
         return ctx.out.summary(&done.secret, &shown);
     }
     let server = &ctx.globals.server;
@@ -136,7 +136,7 @@ pub(crate) async fn run(ctx: &Context, args: LoginArgs) -> Result<(), Error> {
             "a token from the options, the environment or a local node overrides this session",
         );
     } else if server != SERVER && std::env::var_os("LAKEWRIGHT_SERVER").is_none() {
-        ctx.out.remark(&format!("to use this server by default, set LAKEWRIGHT_SERVER={server}"));
+        ctx.out.hint(&format!("to use this server by default, set LAKEWRIGHT_SERVER={server}"));
     }
     ctx.out.summary(&format!("signed in to {} as {} until {end}", done.tenant, done.email), &shown)
 }

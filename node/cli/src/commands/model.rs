@@ -183,7 +183,7 @@ pub(super) async fn ensure(ctx: &Context, model: &str) -> Result<String, Error> 
     }
     let name = default_name(model);
     if !list(ctx, None).await?.iter().any(|known| known.name == name) {
-        ctx.out.remark(&format!("adding model {model}"));
+        ctx.out.hint(&format!("adding model {model}"));
         upload(ctx, model, name).await?;
     }
     Ok(name.to_owned())

@@ -53,6 +53,7 @@ pub(crate) async fn follow(
         );
     }
     if ctx.out.format() == Format::Json {
+        runs.iter().for_each(|run| run::warn_of_losses(ctx, run));
         ctx.out
             .json(&runs.iter().zip(&ended).map(|(r, p)| with_alerts(views::run(r), p)).collect())?;
     } else {
@@ -60,8 +61,7 @@ pub(crate) async fn follow(
             [only] => run::show(ctx, only)?,
             several => {
                 run::list(ctx, several, "")?;
-                ctx.out
-                    .remark(&format!("for details: lakewright run show{} ID", ctx.tenant_flag()));
+                ctx.out.hint(&format!("for details: lakewright run show{} ID", ctx.tenant_flag()));
             }
         }
         let is_empty = |r: &IngestionRun| {
@@ -69,7 +69,7 @@ pub(crate) async fn follow(
         };
         if let (true, Some(run)) = (runs.iter().all(is_empty), runs.first()) {
             let t = ctx.tenant_flag();
-            ctx.out.remark(&format!(
+            ctx.out.hint(&format!(
                 "no new records; to check the source: lakewright connector test{t} {}",
                 run.connector
             ));

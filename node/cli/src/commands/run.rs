@@ -284,10 +284,24 @@ fn warn_of_gaps(ctx: &Context, run: &api::IngestionRun) {
     }
 }
 
+/// Warns of the gaps and rejected records of a run that is not printed as a table.
+pub(super) fn warn_of_losses(ctx: &Context, run: &api::IngestionRun) {
+    warn_of_gaps(ctx, run);
+    if run.counts.is_some_and(|counts| counts.rejected > 0) {
+        warn_of_rejections(ctx, run);
+    }
+}
+
+fn warn_of_rejections(ctx: &Context, run: &api::IngestionRun) {
+    let t = ctx.tenant_flag();
+    ctx.out.remark(&format!("rejected records: lakewright deadletter list{t} --run {}", run.id));
+}
+
 /// Prints a run and its ledger.
 pub(crate) fn show(ctx: &Context, run: &api::IngestionRun) -> Result<(), Error> {
     let mut shown = views::run(run);
     if ctx.out.format() != Format::Table {
+        warn_of_losses(ctx, run);
         return ctx.out.one(&shown);
     }
     let ledger = shown["ledger"].take();
@@ -313,10 +327,7 @@ pub(crate) fn show(ctx: &Context, run: &api::IngestionRun) -> Result<(), Error> 
         let some = |what: &str| rows.iter().any(|r| r[what].as_u64().is_some_and(|n| n > 0));
         let t = ctx.tenant_flag();
         if some("rejected") {
-            ctx.out.remark(&format!(
-                "rejected records: lakewright deadletter list{t} --run {}",
-                run.id
-            ));
+            warn_of_rejections(ctx, run);
         }
         if some("flagged") || some("warned") {
             ctx.out.remark(&format!(

@@ -257,9 +257,9 @@ pub(crate) async fn show_styled(
         && info.clone().try_decode_schema().is_ok_and(|s| s.fields().is_empty())
     {
         match info.total_records {
-            1 => out.remark("OK, 1 row"),
-            rows @ 0.. => out.remark(&format!("OK, {rows} rows")),
-            _ => out.remark("OK"),
+            1 => out.hint("OK, 1 row"),
+            rows @ 0.. => out.hint(&format!("OK, {rows} rows")),
+            _ => out.hint("OK"),
         }
         return Ok(());
     }

@@ -101,7 +101,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                     let created = created.into_inner();
                     let mut shown = created.token.as_ref().map_or_else(|| json!({}), views::token);
                     shown["secret"] = created.secret.as_str().into();
-                    ctx.out.remark("this token is shown only once; store it securely:");
+                    ctx.out.hint("this token is shown only once; store it securely:");
                     if created.token.as_ref().is_some_and(|t| ends_early(t, ttl)) {
                         let end = shown["expires_at"].as_str().unwrap_or_default();
                         ctx.out.remark(&format!(

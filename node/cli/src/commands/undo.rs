@@ -184,7 +184,7 @@ async fn apply(
     }
     ctx.out.summary(&describe(&request, &done), &value)?;
     if !dry_run && !request.redo && request.choice.is_empty() {
-        ctx.out.remark(&format!("to reverse this: lakewright undo {} --redo", request.table));
+        ctx.out.hint(&format!("to reverse this: lakewright undo {} --redo", request.table));
     }
     Ok(())
 }

@@ -162,7 +162,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 let request =
                     CreateUserRequest { tenant, email, roles: roles(&r), ..Default::default() };
                 let user = admin.create_user(request).await.map_err(|s| explain(&s))?.into_inner();
-                ctx.out.remark(&format!("created user {}", user.email));
+                ctx.out.hint(&format!("created user {}", user.email));
             }
             if let Some(preset) = preset {
                 access::apply(
@@ -178,7 +178,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             let mut shown = views::token(&created.token.unwrap_or_default());
             shown["url"] = link.as_str().into();
             let end = shown["expires_at"].as_str().unwrap_or_default();
-            ctx.out.remark(&format!("send this link to the user; it works once, until {end}"));
+            ctx.out.hint(&format!("send this link to the user; it works once, until {end}"));
             ctx.out.summary(&link, &shown)
         }
         Cmd::List(args) => {

@@ -123,7 +123,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 return ctx.out.summary(&done, &shown);
             }
             shown["secret"] = created.secret.as_str().into();
-            ctx.out.remark(
+            ctx.out.hint(
                 "use this secret to verify Standard Webhooks signatures; it is shown only once:",
             );
             ctx.out.summary(&created.secret, &shown)

@@ -120,17 +120,21 @@ impl Output {
         ignore_broken_pipe(written.and_then(|()| out.flush()))
     }
 
-    /// Prints a note to standard error, in table output only.
+    /// Prints a warning or a note about the result to standard error, in every format.
     pub(crate) fn remark(&self, text: &str) {
-        if self.format == Format::Table {
-            // Ignore a closed standard error.
-            let _ = writeln!(io::stderr().lock(), "{}", printable(text));
-        }
+        remark(text);
     }
 
-    /// Prints a warning about a result to standard error, in every format.
+    /// Like [`Self::remark`], with the label `notice`.
     pub(crate) fn notice(&self, text: &str) {
         notice(text);
+    }
+
+    /// Prints progress, a caption or a next step, which only the reader of a table needs.
+    pub(crate) fn hint(&self, text: &str) {
+        if self.format == Format::Table {
+            remark(text);
+        }
     }
 
     /// Returns whether to draw progress bars.
@@ -141,8 +145,12 @@ impl Output {
 
 /// Like [`Output::notice`], for code that has no `Output`.
 pub(crate) fn notice(text: &str) {
+    remark(&format!("notice: {text}"));
+}
+
+fn remark(text: &str) {
     // Ignore a closed standard error.
-    let _ = writeln!(io::stderr().lock(), "notice: {}", printable(text));
+    let _ = writeln!(io::stderr().lock(), "{}", printable(text));
 }
 
 /// Ignores a broken pipe, as caused by `| head`.

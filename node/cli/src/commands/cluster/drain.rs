@@ -76,7 +76,7 @@ async fn poll(ctx: &Context, node: u64, limit: Duration) -> Result<Member, Error
         let (left, work) = (member.shards + member.buckets, in_progress(&member));
         if left > 0 {
             if reported.replace(left) != Some(left) {
-                ctx.out.remark(&format!("node {node} has {left} shards and buckets left"));
+                ctx.out.hint(&format!("node {node} has {left} shards and buckets left"));
             }
         } else if member.needed_for_quorum && !found.leader_keeps_votes {
             if needed_since.get_or_insert_with(Instant::now).elapsed() > VOTE_TIMEOUT {
@@ -98,7 +98,7 @@ async fn poll(ctx: &Context, node: u64, limit: Duration) -> Result<Member, Error
         };
         if let Some(work) = work.filter(is_news) {
             let seconds = limit.saturating_sub(began.elapsed()).as_secs();
-            ctx.out.remark(&format!("waiting up to {seconds} s for {work} on node {node}"));
+            ctx.out.hint(&format!("waiting up to {seconds} s for {work} on node {node}"));
             last_report = Some((work, Instant::now()));
         }
         tokio::time::sleep(POLL_INTERVAL).await;

@@ -135,7 +135,7 @@ pub(crate) async fn run(ctx: &Context, args: DemoArgs) -> Result<(), Error> {
     // A token that cannot query should fail before anything is changed.
     sql::begin(&mut client, "SELECT 1".to_owned()).await?;
 
-    ctx.out.remark("ingesting three years of sample Partner Central, Marketplace and CRM records");
+    ctx.out.hint("ingesting three years of sample Partner Central, Marketplace and CRM records");
     let destination = Destination { admin, tenant };
     let runs: Vec<Value> = Box::pin(destination.ingest(ctx)).await?.iter().map(summary).collect();
     if ctx.out.format() != Format::Json {
@@ -144,7 +144,7 @@ pub(crate) async fn run(ctx: &Context, args: DemoArgs) -> Result<(), Error> {
     }
 
     enable_compatibility(ctx, admin, tenant).await;
-    ctx.out.remark("building the marts and the search index");
+    ctx.out.hint("building the marts and the search index");
     Box::pin(build_marts(admin, tenant)).await?;
     Box::pin(wait_for_index(ctx)).await?;
     if ctx.out.format() == Format::Table {
@@ -162,9 +162,9 @@ pub(crate) async fn run(ctx: &Context, args: DemoArgs) -> Result<(), Error> {
             }
         }
     }
-    ctx.out.remark(NEXT_STEPS);
+    ctx.out.hint(NEXT_STEPS);
     if is_new {
-        ctx.out.remark("\nThe node is running in the background; stop it with `lakewright stop`.");
+        ctx.out.hint("\nThe node is running in the background; stop it with `lakewright stop`.");
     }
     let link = Box::pin(console::link(ctx)).await;
     match (ctx.out.format(), link) {
@@ -218,10 +218,12 @@ async fn enable_compatibility(ctx: &Context, admin: &Admin, tenant: &str) {
         postgres_compatibility: Some(true),
         ..Default::default()
     };
-    ctx.out.remark(&match admin.clone().update_tenant(request).await {
-        Ok(_) => format!("turned on postgres_compatibility for tenant {tenant}"),
-        Err(status) => format!("cannot turn on postgres_compatibility: {}", status.message()),
-    });
+    match admin.clone().update_tenant(request).await {
+        Ok(_) => ctx.out.hint(&format!("turned on postgres_compatibility for tenant {tenant}")),
+        Err(status) => {
+            ctx.out.remark(&format!("cannot turn on postgres_compatibility: {}", status.message()))
+        }
+    }
 }
 
 fn summary(run: &IngestionRun) -> Value {

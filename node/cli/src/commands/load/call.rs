@@ -113,7 +113,7 @@ pub(super) async fn load(
             Event::Question(question) => {
                 let asking = tokio::task::spawn_blocking(move || report::ask(&question));
                 let answer = asking.await.map_err(internal)??;
-                out.remark("");
+                out.hint("");
                 // If the call has ended, its next event says why.
                 let _ = requests.send(LoadFilesRequest { answer, ..Default::default() }).await;
             }

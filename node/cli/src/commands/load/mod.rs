@@ -199,11 +199,11 @@ pub(crate) async fn run(ctx: &Context, args: LoadArgs) -> Result<(), Error> {
         });
         let first = tables.first().map(|first| format!("SELECT * FROM {} LIMIT 10", first.table));
         if let Some(query) = search.or(first).filter(|_| failure.is_none()) {
-            ctx.out.remark(&format!("\nnext: lakewright sql \"{query}\""));
+            ctx.out.hint(&format!("\nnext: lakewright sql \"{query}\""));
         }
     }
     if is_new {
-        ctx.out.remark(
+        ctx.out.hint(
             "the node is running in the background; stop it with `lakewright stop` and restart it \
              with `lakewright start`",
         );

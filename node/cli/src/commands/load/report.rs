@@ -25,11 +25,9 @@ fn columns(table: &LoadedTable, with_formats: bool) -> Vec<Value> {
 
 /// Prints the columns of a table, and how they change.
 pub(super) fn plan(out: Output, table: &LoadedTable) -> Result<(), Error> {
-    if out.format() != Format::Table || table.documents > 0 {
+    if table.documents > 0 {
         return Ok(());
     }
-    let name = &table.table;
-    out.line(&format!("{name} ({} records)", table.read))?;
     let heads = [
         ("COLUMN", "column"),
         ("TYPE", "type"),
@@ -37,16 +35,19 @@ pub(super) fn plan(out: Output, table: &LoadedTable) -> Result<(), Error> {
         ("EXAMPLE", "example"),
         ("", "role"),
     ];
-    out.list(&columns(table, true), &heads, "")?;
+    if out.format() == Format::Table {
+        out.line(&format!("{} ({} records)", table.table, table.read))?;
+        out.list(&columns(table, true), &heads, "")?;
+    }
     match table.identity.as_str() {
         "position" => out.remark(
             "no key: rows are identified by their position in the file; declare a key with --key",
         ),
-        "record" => out.remark("records are appended as new rows"),
+        "record" => out.hint("records are appended as new rows"),
         _ => {}
     }
     if !table.mode.is_empty() {
-        out.remark(&format!("mode: {}; change it with --mode", table.mode));
+        out.hint(&format!("mode: {}; change it with --mode", table.mode));
     }
     table.notices.iter().for_each(|notice| out.remark(notice));
     for LoadTypeChange { message, is_avoidable, .. } in &table.type_changes {

@@ -43,7 +43,7 @@ pub(super) async fn run(ctx: &Context, args: Args) -> Result<(), Error> {
     let admin = ctx.admin_transport().await?.admin();
     let found =
         compare_question(admin, ctx.tenant(), &mut ask, limit).await.map_err(|s| explain(&s))?;
-    ctx.out.remark(&ask.words());
+    ctx.out.hint(&ask.words());
     found.notices.iter().for_each(|notice| ctx.out.notice(notice));
     if ctx.out.format() == Format::Json {
         return ctx.out.json(&view(&found));

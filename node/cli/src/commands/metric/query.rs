@@ -72,7 +72,7 @@ pub(super) async fn run(ctx: &Context, args: Args) -> Result<(), Error> {
     let query = ask.select(&measures, Sort::Defined)?;
     let mut client = sql::connect_to_tenant(ctx).await?;
     let info = sql::begin(&mut client, query).await?;
-    ctx.out.remark(&ask.words());
+    ctx.out.hint(&ask.words());
     let mut count = |batch: RecordBatch| {
         for (name, total) in &mut omitted {
             let value = |row| {

@@ -78,7 +78,7 @@ fn print(ctx: &Context, change: &pb::MetricChange) -> Result<(), Error> {
     }
     let mut records = change.parts.iter().flat_map(|p| &p.rows).flat_map(|row| &row.records);
     if let Some(pb::MetricSourceRecord { address, bytes_sql, .. }) = records.next() {
-        ctx.out.remark(&format!("read the bytes of {address} with: lakewright sql '{bytes_sql}'"));
+        ctx.out.hint(&format!("read the bytes of {address} with: lakewright sql '{bytes_sql}'"));
     }
     Ok(())
 }
