@@ -7,14 +7,21 @@ use clap::{CommandFactory as _, FromArgMatches as _};
 
 use super::Cli;
 
+/// The first group has the dozen commands that most people need.
 const GROUPS: [(&str, &[&str]); 7] = [
-    ("Get started", &["load", "sql", "undo", "table", "console", "demo", "start", "stop"]),
+    (
+        "Common",
+        &[
+            "load", "sql", "table", "undo", "connect", "sync", "metric", "console", "apply",
+            "status", "start", "stop",
+        ],
+    ),
     (
         "Ingest from sources",
-        &["connect", "connector", "run", "schedule", "pack", "deadletter", "resolve", "quality"],
+        &["connector", "run", "schedule", "pack", "deadletter", "resolve", "quality"],
     ),
-    ("Analyze", &["metric", "mart", "explain", "lineage", "mcp"]),
-    ("Search and export", &["model", "sink", "lance"]),
+    ("Analyze", &["demo", "mart", "explain", "lineage", "mcp"]),
+    ("Search and publish", &["model", "sink", "lance"]),
     (
         "Control access and retention",
         &[
@@ -35,7 +42,7 @@ const GROUPS: [(&str, &[&str]); 7] = [
     (
         "Operate",
         &[
-            "status",
+            "export",
             "queries",
             "node",
             "check-config",
