@@ -2,7 +2,7 @@
 # Installs the missing prerequisites of a make target. Requires Python and, except for the demos,
 # Rust. System packages come from apt-get.
 #
-# Usage: tests/tools/setup.sh [build|demo|demo-cluster|python|lint|manual|dist|test|engines|tools|test-long|bench|sql|load|search|sources]
+# Usage: tests/tools/setup.sh [build|demo|demo-cluster|python|lint|manual|dist|test|engines|dagster|tools|test-long|bench|sql|load|search|sources]
 #
 # Python environments and npm packages are cached in ~/.cache/lakewright/environments, keyed by
 # their requirements, and linked into the repository. A new clone therefore installs nothing.
@@ -215,6 +215,7 @@ case ${1:-build} in
     has systemd-analyze || apt_install systemd ;;
   test) test_tools ;;
   engines) engines ;;
+  dagster) tool_venvs dagster ;;
   tools)
     clients
     postgresql_tools ;;
@@ -225,7 +226,7 @@ case ${1:-build} in
     mdbook
     test_tools
     postgresql_tools
-    tool_venvs tap-postgres tap-rest source-faker metricflow superset flightsql-dbapi ;;
+    tool_venvs tap-postgres tap-rest source-faker metricflow superset flightsql-dbapi dagster ;;
   bench)
     clients
     venv .venv-sail tests/bench/requirements-sail.txt ;;

@@ -25,6 +25,13 @@ class Connected(Lifetime):
         self.change()
         self.node.cli(*self.run)
 
+    def step_sync(self) -> None:
+        self.check_view()
+        self.change()
+        marts = self.node.json("sync", "db")["marts"]
+        assert [(mart["name"], mart["state"]) for mart in marts] == [("gold.size", "succeeded")]
+        assert self.node.sql("SELECT n FROM size") == self.node.sql("SELECT count(*) FROM item")
+
     def step_undo_and_redo(self) -> None:
         query = "SELECT * FROM item ORDER BY _source_key"
         before = self.node.json("sql", query)

@@ -7,6 +7,8 @@ from reference import descriptions, rust
 from reference.markdown import code, table
 
 FILE = "alerts.yaml"
+# The kinds that a webhook can select.
+SELECTABLE = "node/admin/src/tenancy/alert_kinds.rs"
 INTRO = """# Alert kinds
 
 These kinds appear in `lakewright quality alerts`, `system.alerts` and webhook deliveries. See
@@ -37,8 +39,10 @@ def render() -> Iterator[str]:
     found |= {
         kind for path in paths for kind in re.findall(CONSTANT, (rust.ROOT / path).read_text())
     }
-    listed = (kind for section in described["sections"].values() for kind in section)
+    listed = [kind for section in described["sections"].values() for kind in section]
     descriptions.require_match(FILE, found - set(described["not_kinds"]), listed)
+    (selectable,) = rust.capture(SELECTABLE, r'const KINDS: &str = "([^"]+)"')
+    descriptions.require_match(SELECTABLE, set(listed), re.findall(r"\w+", selectable))
     yield INTRO
     for title, section in described["sections"].items():
         yield f"## {title}"
