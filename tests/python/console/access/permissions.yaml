@@ -21,7 +21,7 @@ calls:
   ManageTenants: CreateTenant UpdateTenant SuspendTenant SetPlan ListPlans DeletePlan
   ManageTokens: SetTokenLimit StartPreview
   ManageUsers: CreateUser UpdateUser InviteUser SetIdentityProvider DeleteIdentityProvider Delete
-  ManageWebhooks: CreateWebhook DeleteWebhook TestWebhook
+  ManageWebhooks: CreateWebhook UpdateWebhook DeleteWebhook TestWebhook
   CloseMonths: CloseMonth ListClosings ReopenMonth
   CompareMetrics: CompareMetric
   TraceValues: Explain ExplainQuery ExplainMetricChange
@@ -40,7 +40,7 @@ calls:
   ReadUsers: GetUser ListUsers GetIdentityProvider
   ReplayDeadLetters: ReplayDeadLetters DismissDeadLetters
   RunConnectors: VerifyConnector PauseConnector ResumeConnector ClearBroken StartRun CancelRun
-    RebuildMart DismissAlerts
+    RebuildMart DismissAlerts SyncConnector
   RunQueries: SaveBookmark GetBookmark ListBookmarks DeleteBookmark SetWatch GetWatch
 
 # Encoded requests, for the calls whose permission an empty one does not determine.

@@ -114,6 +114,8 @@ PostgreSQL protocol:
   flight/src/session/options.rs:
     Names and values of a session's settings: <MAX_SETTING_BYTES|bytes>
 Flight SQL:
+  flight/src/sql/fresh.rs:
+    Wait of a `fresh` query for its marts: <MAX_MART_WAIT|seconds>
   flight/src/execution/running.rs:
     Message size: "<message_bytes: ?,|bytes>"
   flight/src/execution/parameters.rs:
@@ -328,6 +330,8 @@ Administration:
     Nodes per lineage walk: <MAX_NODES>
   node/admin/src/ingestion/alerts.rs:
     Alerts shown when a run ends: <MAX_RUN_ALERTS>
+  node/admin/src/ingestion/sync/mod.rs:
+    Timeout of a sync: <MAX_SYNC_TIMEOUT|seconds>
   node/admin/src/tenancy/webhooks.rs:
     Alert kinds per webhook filter: <MAX_KINDS>
     Webhook URL: <MAX_TEXT|bytes>
