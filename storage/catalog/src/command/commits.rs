@@ -201,7 +201,7 @@ pub struct CommitGold {
 }
 
 /// A change to marts other than a single build.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub enum MartCommand {
     /// Commits all of these builds or none. Each follows those that it read.
     CommitChain(Vec<CommitGold>),
