@@ -7,6 +7,7 @@
 
 mod access;
 pub(crate) mod cluster;
+mod configuration;
 mod convert;
 pub mod data;
 mod delete;

@@ -389,6 +389,8 @@ calls! {
         list_users(ListUsersRequest) -> ListUsersResponse, Unlogged, ReadOnly;
         change_access(ChangeAccessRequest) -> ChangeAccessResponse, Unlogged;
         list_access_rules(ListAccessRulesRequest) -> ListAccessRulesResponse, Unlogged, ReadOnly;
+        export_configuration(ExportConfigurationRequest) -> ExportConfigurationResponse, Unlogged, ReadOnly;
+        apply_configuration(ApplyConfigurationRequest) -> ApplyConfigurationResponse, Query;
         get_user_access(GetUserAccessRequest) -> UserAccess, Unlogged, ReadOnly;
         update_user(UpdateUserRequest) -> User, Unlogged, OwnRetries;
         create_token(CreateTokenRequest) -> CreateTokenResponse, Unlogged, OwnRetries;

@@ -63,8 +63,13 @@ pub fn main(
         _ => None,
     };
     let Some(args) = node else {
-        return run(cli, serve_mcp)
-            .map_or_else(|e| failed(e, ExitCode::FAILURE), |()| ExitCode::SUCCESS);
+        return match run(cli, serve_mcp) {
+            Ok(()) => ExitCode::SUCCESS,
+            Err(e) if e.is(commands::configuration::DRIFT) => {
+                ExitCode::from(commands::configuration::EXIT_DRIFT)
+            }
+            Err(e) => failed(e, ExitCode::FAILURE),
+        };
     };
     let config = match load_config(&args) {
         Ok(config) => config,
@@ -133,6 +138,8 @@ async fn dispatch(
         Command::Audit(args) => commands::audit::list(ctx, args).await,
         Command::Cluster(c) => commands::cluster::run(ctx, c).await,
         Command::Tenant(c) => commands::tenant::run(ctx, c).await,
+        Command::Export(args) => Box::pin(commands::configuration::export(ctx, args)).await,
+        Command::Apply(args) => Box::pin(commands::configuration::apply(ctx, args)).await,
         Command::User(c) => commands::user::run(ctx, c).await,
         Command::Login(args) => Box::pin(commands::login::run(ctx, args)).await,
         Command::Logout => Box::pin(commands::login::sign_out(ctx)).await,

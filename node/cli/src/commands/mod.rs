@@ -6,6 +6,7 @@ pub(crate) mod backup;
 pub(crate) mod ca;
 pub(crate) mod check_config;
 pub(crate) mod cluster;
+pub(crate) mod configuration;
 pub(crate) mod connect;
 pub(crate) mod connector;
 pub(crate) mod connector_delete;

@@ -49,6 +49,10 @@ pub(crate) enum Command {
     /// Manage tenants.
     #[command(subcommand)]
     Tenant(tenant::Cmd),
+    /// Write a tenant's configuration to a directory.
+    Export(crate::commands::configuration::ExportArgs),
+    /// Make a tenant match a directory of configuration files.
+    Apply(crate::commands::configuration::ApplyArgs),
     /// Manage a tenant's users.
     #[command(subcommand)]
     User(user::Cmd),

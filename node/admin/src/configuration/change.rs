@@ -1,0 +1,189 @@
+//! What the kinds of resource share: the caller, a change and the step that makes it.
+
+use std::collections::BTreeMap;
+use std::future::Future;
+
+use futures::future::BoxFuture;
+use lakewright_api::admin as pb;
+use lakewright_catalog::records::{AccessRules, User};
+use lakewright_proto::{Error, TenantId};
+use lakewright_query::activity::Client;
+use lakewright_server::auth::Action;
+use serde::de::DeserializeOwned;
+use serde::Serialize;
+use tonic::Request;
+
+use super::files::{yaml, Files};
+use crate::access::Caller;
+use crate::service::AdminService;
+
+/// One export or application.
+#[derive(Clone, Copy)]
+pub(super) struct Context<'a> {
+    pub admin: &'a AdminService,
+    pub caller: &'a Caller,
+    /// Where the call came from.
+    pub client: Client,
+    /// Whether the resources that the files omit are deleted.
+    pub prunes: bool,
+    /// The values of the secrets that the caller gave.
+    pub secrets: &'a BTreeMap<String, String>,
+}
+
+impl Context<'_> {
+    pub(super) fn id(&self) -> TenantId {
+        self.caller.tenant.id
+    }
+
+    /// Returns the tenant as a request names it.
+    pub(super) fn tenant(&self) -> String {
+        self.id().to_string()
+    }
+
+    /// Returns a request of the caller, so that a handler checks and audits it as usual.
+    pub(super) fn request<T>(&self, message: T) -> Request<T> {
+        let mut request = Request::new(message);
+        request.extensions_mut().insert(self.caller.principal.clone());
+        request.extensions_mut().insert(self.client);
+        request
+    }
+
+    pub(super) fn permit(&self, action: Action) -> Result<(), Error> {
+        self.admin.permit(&self.caller.principal, action, self.id())
+    }
+
+    /// Takes a file of resources by name. Returns `None` if the kind is to be left alone.
+    pub(super) fn declared<T: DeserializeOwned>(
+        &self,
+        files: &mut Files,
+        path: &str,
+    ) -> Result<Option<BTreeMap<String, T>>, Error> {
+        Ok(files.take_named(path)?.or(self.prunes.then(BTreeMap::new)))
+    }
+
+    /// Returns the stored resources that remain once the declared ones are removed, if they are to
+    /// be deleted.
+    pub(super) fn pruned<T>(&self, rest: BTreeMap<String, T>) -> BTreeMap<String, T> {
+        match self.prunes {
+            true => rest,
+            false => BTreeMap::new(),
+        }
+    }
+}
+
+/// A change to one resource.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Change {
+    pub kind: &'static str,
+    /// Empty if a tenant has only one of the kind.
+    pub name: String,
+    /// Its text, unless it is created.
+    pub before: Option<String>,
+    /// Its text, unless it is deleted.
+    pub after: Option<String>,
+    /// What the texts do not show.
+    pub notes: Vec<String>,
+}
+
+impl Change {
+    /// Returns `None` if the texts are equal.
+    pub(super) fn between(
+        kind: &'static str,
+        name: impl Into<String>,
+        before: Option<String>,
+        after: Option<String>,
+    ) -> Option<Self> {
+        (before != after).then(|| Self {
+            kind,
+            name: name.into(),
+            before,
+            after,
+            notes: Vec::new(),
+        })
+    }
+
+    /// Compares two definitions. With notes, there is a change even if they are equal.
+    pub(super) fn of<T: Serialize>(
+        kind: &'static str,
+        name: &str,
+        [before, after]: [Option<&T>; 2],
+        notes: Vec<String>,
+    ) -> Result<Option<Self>, Error> {
+        let (before, after) = (before.map(yaml).transpose()?, after.map(yaml).transpose()?);
+        let differs = before != after || !notes.is_empty();
+        Ok(differs.then(|| Self { kind, name: name.to_owned(), before, after, notes }))
+    }
+
+    pub(super) fn note(mut self, text: impl Into<String>) -> Self {
+        self.notes.push(text.into());
+        self
+    }
+
+    pub(super) fn title(&self) -> String {
+        format!("{} {}", self.kind, self.name).trim_end().to_owned()
+    }
+
+    pub(super) fn message(&self) -> pb::ConfigurationChange {
+        let action = match (&self.before, &self.after) {
+            (None, _) => pb::ConfigurationAction::Create,
+            (_, None) => pb::ConfigurationAction::Delete,
+            _ => pb::ConfigurationAction::Update,
+        };
+        pb::ConfigurationChange {
+            kind: self.kind.to_owned(),
+            name: self.name.clone(),
+            action: action.into(),
+            before: self.before.clone().unwrap_or_default(),
+            after: self.after.clone().unwrap_or_default(),
+            notes: self.notes.clone(),
+        }
+    }
+}
+
+/// The rules and users before and after a configuration is applied.
+pub(super) struct AccessChange {
+    pub old: AccessRules,
+    pub new: AccessRules,
+    pub old_users: Vec<User>,
+    pub new_users: Vec<User>,
+}
+
+/// When a step runs, relative to the definitions and the access rules.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Phase {
+    /// What they need, and what must not see their effect.
+    Before,
+    /// What needs them.
+    After,
+    /// The deletions that the other steps have made possible.
+    Last,
+}
+
+/// A checked change, and the calls that make it.
+pub(super) struct Step<'a> {
+    pub phase: Phase,
+    /// `None` if it prepares a later step.
+    pub change: Option<Change>,
+    pub run: BoxFuture<'a, Result<(), Error>>,
+}
+
+/// The steps of a plan, in their order within each phase.
+#[derive(Default)]
+pub(super) struct Steps<'a> {
+    pub all: Vec<Step<'a>>,
+    pub warnings: Vec<String>,
+}
+
+impl<'a> Steps<'a> {
+    /// Adds a step. `run` is not polled before the whole plan is valid.
+    pub(super) fn add<T>(
+        &mut self,
+        phase: Phase,
+        change: impl Into<Option<Change>>,
+        run: impl Future<Output = Result<T, Error>> + Send + 'a,
+    ) {
+        let run = Box::pin(run);
+        let run = Box::pin(async move { run.await.map(drop) });
+        self.all.push(Step { phase, change: change.into(), run });
+    }
+}

@@ -1,0 +1,240 @@
+//! Connectors. Those that read the uploads of loads belong to their tables, and are left alone.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lakewright_api::admin as pb;
+use lakewright_catalog::keyspace::Connectors;
+use lakewright_catalog::records::{Connector, ConnectorStatus};
+use lakewright_catalog::Read as _;
+use lakewright_proto::{invalid, ConnectorId, Error, SourceKind};
+use lakewright_server::auth::Action;
+use serde::{Deserialize, Serialize};
+use serde_json::{json, Map, Value};
+
+use super::connector_secrets::{has_reference, remember, resolve, Resolved};
+use super::is_default;
+use crate::configuration::change::{Change, Context, Phase, Steps};
+use crate::configuration::files::{within, Files};
+use crate::configuration::secrets::{self, Reference};
+use crate::convert;
+use crate::ingestion::connector_delete::deleted_at;
+use crate::ingestion::connectors::check_name;
+
+const FILE: &str = "connectors.yaml";
+const KIND: &str = "connector";
+/// The settings that creation adds. A file that omits them keeps their values.
+const DISCOVERED: [&str; 3] = ["account", "account_id", "key_scope"];
+
+#[derive(Clone, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Source {
+    kind: String,
+    #[serde(default, skip_serializing_if = "is_default")]
+    paused: bool,
+    #[serde(default)]
+    config: Map<String, Value>,
+}
+
+pub(super) fn read(cx: Context<'_>) -> Result<BTreeMap<String, Connector>, Error> {
+    let all = cx.admin.services().catalog.view().scan::<Connectors>(&cx.id())?.into_iter();
+    let live = all.filter(|(_, own)| deleted_at(own).is_none());
+    Ok(live.map(|(_, own)| (own.name.clone(), own)).collect())
+}
+
+fn reference(name: &str, field: &str) -> Reference {
+    Reference::named(&[KIND, name, field])
+}
+
+fn describe(cx: Context<'_>, own: &Connector) -> Result<Source, Error> {
+    let mut config: Map<String, Value> = serde_json::from_str(&own.config_json).unwrap_or_default();
+    for field in cx.admin.kind(&own.kind)?.secret_keys() {
+        if config.remove(*field).is_some() || secrets::stored(cx, own.id, field)?.is_some() {
+            config.insert((*field).to_owned(), json!(reference(&own.name, field)));
+        }
+    }
+    Ok(Source { kind: own.kind.clone(), paused: own.status == ConnectorStatus::Paused, config })
+}
+
+pub(crate) fn export(cx: Context<'_>, files: &mut Files) -> Result<(), Error> {
+    cx.permit(Action::ReadConnectors)?;
+    let (mut all, mut used) = (BTreeMap::new(), BTreeSet::new());
+    for (name, own) in read(cx)?.into_iter().filter(|(_, own)| !own.reads_uploads()) {
+        let mut source = describe(cx, &own)?;
+        for value in source.config.values_mut() {
+            if let Some(reference) = Reference::of(value) {
+                *value = json!(reference.unique(&mut used));
+            }
+        }
+        all.insert(name, source);
+    }
+    files.put_yaml(FILE, &all)
+}
+
+/// Returns the names of the connectors that will exist.
+pub(crate) async fn plan<'a>(
+    cx: Context<'a>,
+    files: &mut Files,
+    steps: &mut Steps<'a>,
+) -> Result<BTreeSet<String>, Error> {
+    let mut stored = read(cx)?;
+    let mut names = BTreeSet::from_iter(stored.keys().cloned());
+    let Some(declared) = cx.declared::<Source>(files, FILE)? else { return Ok(names) };
+    cx.permit(Action::ReadConnectors)?;
+    for (name, source) in declared {
+        let planned = Box::pin(plan_one(cx, &name, stored.remove(&name), source, steps)).await;
+        planned.map_err(|e| within(&format!("{KIND} {name}"), e))?;
+        names.insert(name);
+    }
+    for (name, own) in cx.pruned(stored).into_iter().filter(|(_, own)| !own.reads_uploads()) {
+        cx.permit(Action::ManageConnectors)?;
+        let notes = vec!["its tables and their rows are kept".to_owned()];
+        let change = Change::of(KIND, &name, [Some(&describe(cx, &own)?), None], notes)?;
+        let (tenant, connector) = (cx.tenant(), own.id.to_string());
+        let r = pb::DeleteConnectorRequest { tenant, connector, ..Default::default() };
+        steps.add(Phase::Last, change, cx.admin.delete_connector(cx.request(r)));
+        names.remove(&name);
+    }
+    Ok(names)
+}
+
+/// Gives a declared configuration the values that creation has determined.
+fn inherit(config: &mut Map<String, Value>, old: &Source) {
+    for key in DISCOVERED {
+        if let Some(value) = old.config.get(key) {
+            config.entry(key).or_insert_with(|| value.clone());
+        }
+    }
+    // The newest record of a stream is that at the connector's creation.
+    let is_time =
+        |start: &&Value| start.as_str().is_some_and(|own| own.starts_with(char::is_numeric));
+    if old.kind == SourceKind::Kinesis.name()
+        && config.get("start").is_some_and(|own| own == "newest")
+    {
+        config.extend(
+            old.config.get("start").filter(is_time).map(|own| ("start".to_owned(), own.clone())),
+        );
+    }
+}
+
+async fn plan_one<'a>(
+    cx: Context<'a>,
+    name: &str,
+    old: Option<Connector>,
+    mut new: Source,
+    steps: &mut Steps<'a>,
+) -> Result<(), Error> {
+    let (kind, before) =
+        (cx.admin.kind(&new.kind)?, old.as_ref().map(|own| describe(cx, own)).transpose()?);
+    match &before {
+        Some(before) if before.kind != new.kind => {
+            return Err(invalid(format!(
+                "its kind is {}; use another name for a new kind",
+                before.kind
+            )));
+        }
+        Some(before) => inherit(&mut new.config, before),
+        None => check_name(name)?,
+    }
+    let mut resolved = Vec::new();
+    for field in kind.secret_keys() {
+        if let Some(declared) = new.config.remove(*field).filter(|own| !own.is_null()) {
+            resolved.push(resolve(cx, old.as_ref(), field, declared)?);
+        }
+    }
+    if let Some((key, _)) = new.config.iter().find(|(_, own)| has_reference(own)) {
+        return Err(invalid(format!("{key} is not stored as a secret; use a variable")));
+    }
+    let mut config = Value::Object(new.config);
+    cx.admin.default_row_keys(cx.id(), kind.name(), &mut config)?;
+    new.config = config.as_object().cloned().unwrap_or_default();
+    let mut notes = Vec::new();
+    for Resolved { field, value, is_changed, .. } in &resolved {
+        new.config.insert((*field).to_owned(), json!(reference(name, field)));
+        notes.extend((*is_changed && old.is_some()).then(|| format!("{field} changes")));
+        if let Some(value) = value {
+            config[*field] = json!(value);
+        }
+    }
+    let is_configured =
+        notes.is_empty() && before.as_ref().is_some_and(|own| own.config == new.config);
+    let is_paused = before.as_ref().is_some_and(|own| own.paused);
+    let Some(change) = Change::of(KIND, name, [before.as_ref(), Some(&new)], notes)? else {
+        return Ok(());
+    };
+    if new.paused != is_paused {
+        cx.permit(Action::RunConnectors)?;
+    }
+    if !is_configured {
+        cx.permit(Action::ManageConnectors)?;
+        let mut whole = config.clone();
+        if let Some(old) = &old {
+            // A null removes a stored secret.
+            for field in kind.secret_keys().iter().filter(|field| !new.config.contains_key(**field))
+            {
+                if secrets::stored(cx, old.id, field)?.is_some() {
+                    (config[*field], whole[*field]) = (Value::Null, Value::Null);
+                }
+            }
+            cx.admin.keep_secrets(&**kind, old, &mut whole, false)?;
+        }
+        if let Some(lost) = resolved.iter().find(|own| whole.get(own.field).is_none()) {
+            return Err(lost.needed.clone());
+        }
+        cx.admin.prepare_config(kind, cx.id(), ConnectorId::generate(), 1, whole, false).await?;
+    }
+    let write = Write {
+        name: name.to_owned(),
+        kind: SourceKind::named(&new.kind).map(convert::connector_kind).unwrap_or_default(),
+        version: old.map(|own| own.version),
+        config: (!is_configured).then_some(config),
+        resolved,
+        pauses: (new.paused != is_paused).then_some(new.paused),
+    };
+    steps.add(Phase::After, change, write.run(cx));
+    Ok(())
+}
+
+/// The calls that make one connector match.
+struct Write {
+    name: String,
+    kind: pb::ConnectorKind,
+    /// The version that was compared, unless the connector is new.
+    version: Option<u64>,
+    /// The configuration with its secrets, if it changes.
+    config: Option<Value>,
+    resolved: Vec<Resolved>,
+    pauses: Option<bool>,
+}
+
+impl Write {
+    async fn run(self, cx: Context<'_>) -> Result<(), Error> {
+        if let Some(config) = &self.config {
+            let (tenant, name, config_json) = (cx.tenant(), self.name.clone(), config.to_string());
+            let written = if let Some(if_version) = self.version {
+                let r = pb::UpdateConnectorRequest {
+                    tenant,
+                    connector: name,
+                    config_json,
+                    if_version,
+                    ..Default::default()
+                };
+                Box::pin(cx.admin.update_connector(cx.request(r))).await?
+            } else {
+                let r = pb::CreateConnectorRequest {
+                    tenant,
+                    name,
+                    kind: self.kind.into(),
+                    config_json,
+                    ..Default::default()
+                };
+                Box::pin(cx.admin.create_connector(cx.request(r))).await?
+            };
+            remember(cx, written.id.parse()?, &self.resolved).await?;
+        }
+        if let Some(pauses) = self.pauses {
+            let status = if pauses { ConnectorStatus::Paused } else { ConnectorStatus::Active };
+            cx.admin.set_connector_status(cx.caller, &self.name, "", status).await?;
+        }
+        Ok(())
+    }
+}

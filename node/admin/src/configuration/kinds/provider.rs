@@ -1,0 +1,140 @@
+//! The identity provider.
+
+use std::collections::BTreeMap;
+
+use lakewright_api::admin as pb;
+use lakewright_catalog::records::{IdentityProvider, Role};
+use lakewright_proto::Error;
+use lakewright_server::auth::oidc::Registration;
+use lakewright_server::auth::Action;
+use serde::{Deserialize, Serialize};
+
+use super::is_default;
+use super::users::{codes, ordered};
+use crate::configuration::change::{Change, Context, Phase, Steps};
+use crate::configuration::files::{within, Files};
+use crate::configuration::secrets::Reference;
+use crate::identity::providers::parse;
+
+const FILE: &str = "sso.yaml";
+const KIND: &str = "identity provider";
+
+#[derive(Default, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+struct Provider {
+    issuer: String,
+    client_id: String,
+    #[serde(skip_serializing_if = "is_default")]
+    client_secret: Option<Reference>,
+    scopes: Vec<String>,
+    groups_claim: String,
+    default_roles: Vec<Role>,
+    /// By the provider's group.
+    roles: BTreeMap<String, Vec<Role>>,
+    max_ttl_seconds: u64,
+    #[serde(skip_serializing_if = "is_default")]
+    trust_email: bool,
+    #[serde(skip_serializing_if = "is_default")]
+    domains: Vec<String>,
+    #[serde(skip_serializing_if = "is_default")]
+    email_claim: String,
+    #[serde(skip_serializing_if = "is_default")]
+    keep_roles: bool,
+    #[serde(skip_serializing_if = "is_default")]
+    console_url: String,
+}
+
+fn describe(of: &Registration) -> Provider {
+    let own: IdentityProvider = of.provider.clone();
+    Provider {
+        issuer: own.issuer,
+        client_id: own.client_id,
+        client_secret: of.secret.as_ref().map(|_| Reference::named(&["sso_client_secret"])),
+        scopes: own.scopes,
+        groups_claim: own.groups_claim,
+        default_roles: ordered(own.default_roles),
+        roles: own.roles.into_iter().map(|(group, roles)| (group, ordered(roles))).collect(),
+        max_ttl_seconds: own.max_ttl_seconds,
+        trust_email: own.trust_email,
+        domains: own.options.domains,
+        email_claim: own.options.email_claim.unwrap_or_default(),
+        keep_roles: own.options.keeps_roles,
+        console_url: own.options.console_url.unwrap_or_default(),
+    }
+}
+
+fn message(own: Provider) -> pb::IdentityProvider {
+    let mapping = |(provider_group, roles): (String, Vec<Role>)| pb::GroupMapping {
+        provider_group,
+        roles: codes(&roles),
+    };
+    pb::IdentityProvider {
+        issuer: own.issuer,
+        client_id: own.client_id,
+        scopes: own.scopes,
+        groups_claim: own.groups_claim,
+        default_roles: codes(&own.default_roles),
+        mappings: own.roles.into_iter().map(mapping).collect(),
+        max_ttl_seconds: own.max_ttl_seconds,
+        trust_email: own.trust_email,
+        domains: own.domains,
+        email_claim: own.email_claim,
+        keep_roles: own.keep_roles,
+        console_url: own.console_url,
+        ..Default::default()
+    }
+}
+
+pub(crate) fn export(cx: Context<'_>, files: &mut Files) -> Result<(), Error> {
+    cx.permit(Action::ReadUsers)?;
+    cx.admin.registration(cx.id())?.map_or(Ok(()), |own| files.put_yaml(FILE, &describe(&own)))
+}
+
+pub(crate) async fn plan<'a>(
+    cx: Context<'a>,
+    files: &mut Files,
+    steps: &mut Steps<'a>,
+) -> Result<(), Error> {
+    let declared = files.take_yaml::<Provider>(FILE)?;
+    if declared.is_none() && !cx.prunes {
+        return Ok(());
+    }
+    cx.permit(Action::ReadUsers)?;
+    let old = cx.admin.registration(cx.id())?;
+    let before = old.as_ref().map(describe);
+    let Some(declared) = declared else {
+        if let Some(change) = Change::of(KIND, "", [before.as_ref(), None], Vec::new())? {
+            cx.permit(Action::ManageUsers)?;
+            cx.admin.require_own_credential(&cx.caller.principal).map_err(|e| within(KIND, e))?;
+            let r = pb::DeleteIdentityProviderRequest { tenant: cx.tenant(), ..Default::default() };
+            steps.add(Phase::Last, change, cx.admin.delete_identity_provider(cx.request(r)));
+        }
+        return Ok(());
+    };
+    let (reference, given) = (declared.client_secret.clone(), message(declared));
+    let provider = parse(given.clone()).map_err(|e| within(FILE, e))?;
+    // A stored secret must never be sent to another provider.
+    let kept = old.as_ref().filter(|old| {
+        old.provider.issuer == provider.issuer && old.provider.client_id == provider.client_id
+    });
+    let kept = kept.and_then(|old| old.secret.as_deref());
+    let secret = reference.map(|own| own.value(cx, Action::ManageUsers, kept)).transpose()?;
+    let is_rotated = kept.is_some() && secret.is_some() && kept != secret.as_deref();
+    let notes = Vec::from_iter(is_rotated.then(|| "client_secret changes".to_owned()));
+    let new = Registration { provider, secret, reach: cx.admin.services().reach_of(cx.id())? };
+    let Some(change) = Change::of(KIND, "", [before.as_ref(), Some(&describe(&new))], notes)?
+    else {
+        return Ok(());
+    };
+    cx.permit(Action::ManageUsers)?;
+    cx.admin.require_lasting_access(&cx.caller.principal, "set an identity provider")?;
+    cx.admin.logins().oidc.check(&new).await.map_err(|e| within(FILE, e))?;
+    let r = pb::SetIdentityProviderRequest {
+        tenant: cx.tenant(),
+        provider: Some(given),
+        client_secret: Some(new.secret.unwrap_or_default()),
+        ..Default::default()
+    };
+    steps.add(Phase::After, change, cx.admin.set_identity_provider(cx.request(r)));
+    Ok(())
+}

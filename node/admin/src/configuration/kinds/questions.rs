@@ -1,0 +1,191 @@
+//! The caller's saved questions and their watches. Only its owner may list a question; others
+//! open it by its link.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lakewright_api::admin as pb;
+use lakewright_catalog::command::Command;
+use lakewright_catalog::keyspace::{Bookmarks, Watches};
+use lakewright_catalog::records::{Bookmark, BookmarkKey, Watch};
+use lakewright_catalog::Read as _;
+use lakewright_proto::{invalid, Error};
+use lakewright_server::auth::Action;
+use serde::{Deserialize, Serialize};
+
+use super::is_default;
+use crate::configuration::change::{Change, Context, Phase, Steps};
+use crate::configuration::definitions;
+use crate::configuration::files::{within, Files};
+use crate::tenancy::bookmarks::{check_bookmark, new_key};
+use crate::tenancy::watches::{self, MAX_WATCHES};
+
+const FILE: &str = "questions.yaml";
+const KIND: &str = "question";
+
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+struct Alert {
+    webhook: String,
+    #[serde(skip_serializing_if = "is_default")]
+    above: String,
+    #[serde(skip_serializing_if = "is_default")]
+    below: String,
+    #[serde(skip_serializing_if = "is_default")]
+    weekly: bool,
+    #[serde(skip_serializing_if = "is_default")]
+    current_period: bool,
+}
+
+#[derive(Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Question {
+    /// `sql`, `metrics` or `compare`.
+    page: String,
+    /// Those of the page's address, decoded. A name can repeat.
+    parameters: Vec<BTreeMap<String, String>>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pinned: bool,
+    #[serde(default, skip_serializing_if = "is_default")]
+    watch: Option<Alert>,
+}
+
+struct Stored {
+    key: BookmarkKey,
+    address: String,
+    shown: Question,
+}
+
+fn describe(bookmark: &Bookmark, watch: Option<&Watch>) -> Question {
+    let (page, query) = bookmark.address.split_once('?').unwrap_or_default();
+    let pairs: Vec<(String, String)> = serde_urlencoded::from_str(query).unwrap_or_default();
+    // A watch whose webhook was deleted sends nothing.
+    let watch = watch.and_then(|own| {
+        Some(Alert {
+            webhook: own.webhook.clone()?,
+            above: own.above.clone().unwrap_or_default(),
+            below: own.below.clone().unwrap_or_default(),
+            weekly: own.is_weekly,
+            current_period: own.is_current,
+        })
+    });
+    Question {
+        page: page.trim_start_matches('/').to_owned(),
+        parameters: pairs.into_iter().map(|pair| BTreeMap::from([pair])).collect(),
+        pinned: bookmark.is_pinned,
+        watch,
+    }
+}
+
+fn read(cx: Context<'_>) -> Result<BTreeMap<String, Stored>, Error> {
+    let (view, mut all) = (cx.admin.services().catalog.view(), BTreeMap::new());
+    for (key, own) in view.scan::<Bookmarks>(&(cx.id(), cx.caller.principal.user_id))? {
+        let shown = describe(&own, view.get::<Watches>(&key)?.as_ref());
+        all.insert(own.name, Stored { key, address: own.address, shown });
+    }
+    Ok(all)
+}
+
+pub(crate) fn export(cx: Context<'_>, files: &mut Files) -> Result<(), Error> {
+    let all = read(cx)?.into_iter().map(|(name, own)| (name, own.shown));
+    files.put_yaml(FILE, &BTreeMap::from_iter(all))
+}
+
+fn check_limits(cx: Context<'_>, all: &[&Question]) -> Result<(), Error> {
+    let watches = cx.admin.services().catalog.view().scan::<Watches>(&cx.id())?;
+    let others = watches.iter().filter(|(key, _)| key.1 != cx.caller.principal.user_id).count();
+    for (what, count, limit) in [
+        ("saved", all.len(), Bookmark::MAX_PER_USER),
+        ("pinned", all.iter().filter(|own| own.pinned).count(), Bookmark::MAX_PINNED),
+        ("watched", others + all.iter().filter(|own| own.watch.is_some()).count(), MAX_WATCHES),
+    ] {
+        if count > limit {
+            return Err(invalid(format!("{FILE}: at most {limit} questions can be {what}")));
+        }
+    }
+    Ok(())
+}
+
+/// `destinations` are the webhooks that will accept watches.
+pub(crate) async fn plan<'a>(
+    cx: Context<'a>,
+    files: &mut Files,
+    definitions: &definitions::Planned,
+    destinations: &BTreeSet<String>,
+    steps: &mut Steps<'a>,
+) -> Result<(), Error> {
+    let Some(declared) = cx.declared::<Question>(files, FILE)? else { return Ok(()) };
+    let (mut stored, omitted): (BTreeMap<_, _>, BTreeMap<_, _>) =
+        read(cx)?.into_iter().partition(|(name, _)| declared.contains_key(name));
+    let kept = omitted.values().filter(|_| !cx.prunes).map(|own| &own.shown);
+    check_limits(cx, &Vec::from_iter(declared.values().chain(kept)))?;
+    // Deleting and unpinning come first, so that the limits hold throughout.
+    for (name, old) in cx.pruned(omitted) {
+        cx.permit(Action::RunQueries)?;
+        let change = Change::of(KIND, &name, [Some(&old.shown), None], Vec::new())?;
+        let delete = Command::SetBookmark(old.key, None);
+        steps.add(Phase::After, change, cx.admin.propose(&cx.caller.principal, "", delete));
+    }
+    let mut declared = Vec::from_iter(declared);
+    declared.sort_by_key(|(_, own)| own.pinned);
+    for (name, new) in declared {
+        let fault = |e| within(&format!("{KIND} {name}"), e);
+        let old = stored.remove(&name);
+        let (bookmark, watch) = records(&name, new, old.as_ref()).map_err(fault)?;
+        let (before, after) =
+            (old.as_ref().map(|own| &own.shown), describe(&bookmark, watch.as_ref()));
+        let Some(change) = Change::of(KIND, &name, [before, Some(&after)], Vec::new())? else {
+            continue;
+        };
+        cx.permit(Action::RunQueries)?;
+        // A new address ends the stored watch.
+        let keeps_watch = old
+            .as_ref()
+            .is_some_and(|old| old.address == bookmark.address && old.shown.watch == after.watch);
+        if let Some(watch) = watch.as_ref().filter(|_| !keeps_watch) {
+            let webhook = watch.webhook.clone().unwrap_or_default();
+            if !destinations.contains(&webhook) {
+                return Err(fault(invalid(format!("no webhook {webhook:?} has the kind watch"))));
+            }
+            let session =
+                match cx.caller.can(Action::QueryData) && !definitions.changes().is_empty() {
+                    true => definitions.session(cx)?,
+                    false => cx.admin.session_of(cx.caller, None)?,
+                };
+            watches::check_question(session, &bookmark.address, watch).await.map_err(fault)?;
+        }
+        let sets_watch = !keeps_watch && (watch.is_some() || old.is_some());
+        let key = old.map_or_else(|| new_key(cx.caller), |own| own.key);
+        steps.add(Phase::After, change, async move {
+            let by = &cx.caller.principal;
+            cx.admin.propose(by, "", Command::SetBookmark(key.clone(), Some(bookmark))).await?;
+            if sets_watch {
+                cx.admin.propose(by, "", Command::SetWatch(key, watch)).await?;
+            }
+            Ok(())
+        });
+    }
+    Ok(())
+}
+
+fn records(
+    name: &str,
+    new: Question,
+    old: Option<&Stored>,
+) -> Result<(Bookmark, Option<Watch>), Error> {
+    let pairs = Vec::from_iter(new.parameters.iter().flatten());
+    let query = serde_urlencoded::to_string(pairs).map_err(|e| invalid(e.to_string()))?;
+    let address = format!("/{}?{query}", new.page);
+    let mut bookmark = Bookmark { name: name.to_owned(), address, is_pinned: new.pinned };
+    let asked = describe(&bookmark, None);
+    // Another encoding of the same address is no change.
+    if let Some(old) =
+        old.filter(|old| old.shown.page == asked.page && old.shown.parameters == asked.parameters)
+    {
+        bookmark.address.clone_from(&old.address);
+    }
+    check_bookmark(&bookmark)?;
+    let watch = new.watch.map(|Alert { webhook, above, below, weekly, current_period }| {
+        watches::record(pb::Watch { webhook, above, below, weekly, current_period })
+    });
+    Ok((bookmark, watch.transpose()?))
+}

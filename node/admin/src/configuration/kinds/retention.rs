@@ -1,0 +1,113 @@
+//! How long each layer keeps its data, and when files change their storage tier.
+
+use lakewright_api::admin as pb;
+use lakewright_catalog::records::LifecyclePolicy;
+use lakewright_proto::{invalid, Error};
+use lakewright_server::auth::Action;
+use serde::{Deserialize, Serialize};
+
+use crate::configuration::change::{Change, Context, Phase, Steps};
+use crate::configuration::files::{within, Files};
+
+const FILE: &str = "retention.yaml";
+
+#[derive(Clone, Copy, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+struct Retention {
+    enabled: bool,
+    bronze_days: u32,
+    silver_days: u32,
+    expire_current_rows: bool,
+    gold_days: u32,
+    platinum_days: u32,
+    ia_days: u32,
+    glacier_days: u32,
+}
+
+impl From<LifecyclePolicy> for Retention {
+    fn from(policy: LifecyclePolicy) -> Self {
+        Self {
+            enabled: policy.retention,
+            bronze_days: policy.bronze_days,
+            silver_days: policy.silver_days,
+            expire_current_rows: policy.expires_current_rows(),
+            gold_days: policy.gold_days,
+            platinum_days: policy.platinum_days,
+            ia_days: policy.ia_days,
+            glacier_days: policy.glacier_days,
+        }
+    }
+}
+
+impl Default for Retention {
+    fn default() -> Self {
+        LifecyclePolicy::default().into()
+    }
+}
+
+impl Retention {
+    fn message(self) -> Option<pb::LifecyclePolicy> {
+        Some(pb::LifecyclePolicy {
+            retention: Some(self.enabled),
+            bronze_days: Some(self.bronze_days),
+            silver_days: Some(self.silver_days),
+            expire_current_rows: Some(self.expire_current_rows),
+            gold_days: Some(self.gold_days),
+            platinum_days: Some(self.platinum_days),
+            ia_days: Some(self.ia_days),
+            glacier_days: Some(self.glacier_days),
+            ..Default::default()
+        })
+    }
+}
+
+fn read(cx: Context<'_>) -> Result<Retention, Error> {
+    Ok(cx.admin.services().catalog.view().lifecycle_policy(cx.id())?.into())
+}
+
+pub(crate) fn export(cx: Context<'_>, files: &mut Files) -> Result<(), Error> {
+    files.put_yaml(FILE, &read(cx)?)
+}
+
+/// Validates a policy, and returns the data that has expired under it.
+async fn expired(cx: Context<'_>, policy: Retention) -> Result<Vec<pb::ExpiredData>, Error> {
+    let (tenant, change) = (cx.tenant(), policy.message());
+    let r = pb::ExpireDataRequest { tenant, change, dry_run: true, ..Default::default() };
+    let found = Box::pin(cx.admin.expire_data(cx.request(r))).await?;
+    Ok(if policy.enabled { found.tables } else { Vec::new() })
+}
+
+pub(crate) async fn plan<'a>(
+    cx: Context<'a>,
+    files: &mut Files,
+    steps: &mut Steps<'a>,
+) -> Result<(), Error> {
+    let Some(mut new) = files.take_yaml::<Retention>(FILE)? else { return Ok(()) };
+    new.expire_current_rows &= new.silver_days > 0;
+    let old = read(cx)?;
+    let Some(change) = Change::of("retention", "", [Some(&old), Some(&new)], Vec::new())? else {
+        return Ok(());
+    };
+    cx.permit(Action::ManageRetention)?;
+    let (due, already) =
+        (expired(cx, new).await.map_err(|e| within(FILE, e))?, expired(cx, old).await?);
+    for own in due.iter().filter(|own| own.rows > 0 || own.files > 0) {
+        let covers = |was: &pb::ExpiredData| {
+            was.table == own.table && was.rows >= own.rows && was.files >= own.files
+        };
+        if !already.iter().any(covers) {
+            return Err(invalid(format!(
+                "{FILE}: these periods would delete data of {} at once; if that is intended, set \
+                 them with `lakewright retention`",
+                own.table
+            )));
+        }
+    }
+    let r = pb::UpdateLifecyclePolicyRequest {
+        tenant: cx.tenant(),
+        change: new.message(),
+        ..Default::default()
+    };
+    steps.add(Phase::Last, change, cx.admin.update_lifecycle_policy(cx.request(r)));
+    Ok(())
+}

@@ -1,0 +1,88 @@
+//! The schedules of connectors.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lakewright_api::admin as pb;
+use lakewright_catalog::keyspace::Schedules;
+use lakewright_catalog::Read as _;
+use lakewright_proto::Error;
+use lakewright_server::auth::Action;
+use serde::{Deserialize, Serialize};
+
+use super::{connectors, is_default};
+use crate::access::not_found;
+use crate::configuration::change::{Change, Context, Phase, Steps};
+use crate::configuration::files::{within, Files};
+use crate::ingestion::schedules::first_start;
+
+const FILE: &str = "schedules.yaml";
+const KIND: &str = "schedule";
+
+#[derive(Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Timing {
+    cron: String,
+    #[serde(default)]
+    zone: String,
+    #[serde(default, skip_serializing_if = "is_default")]
+    jitter_seconds: u64,
+}
+
+fn read(cx: Context<'_>) -> Result<BTreeMap<String, Timing>, Error> {
+    cx.permit(Action::ReadConnectors)?;
+    let mut all = BTreeMap::new();
+    for (name, of) in connectors::read(cx)?.into_iter().filter(|(_, own)| !own.reads_uploads()) {
+        if let Some(own) = cx.admin.services().catalog.view().get::<Schedules>(&(cx.id(), of.id))? {
+            let jitter_seconds = (own.jitter_us / 1_000_000) as u64;
+            all.insert(name, Timing { cron: own.cron, zone: own.zone, jitter_seconds });
+        }
+    }
+    Ok(all)
+}
+
+pub(crate) fn export(cx: Context<'_>, files: &mut Files) -> Result<(), Error> {
+    files.put_yaml(FILE, &read(cx)?)
+}
+
+/// `connectors` are those that will exist.
+pub(crate) fn plan<'a>(
+    cx: Context<'a>,
+    files: &mut Files,
+    connectors: &BTreeSet<String>,
+    steps: &mut Steps<'a>,
+) -> Result<(), Error> {
+    let Some(declared) = cx.declared::<Timing>(files, FILE)? else { return Ok(()) };
+    let mut stored = read(cx)?;
+    for (connector, mut new) in declared {
+        let fault = |e| within(&format!("{KIND} {connector}"), e);
+        if !connectors.contains(&connector) {
+            return Err(fault(not_found(format_args!("connector {connector:?}"))));
+        } else if new.zone.is_empty() {
+            new.zone = "UTC".to_owned();
+        }
+        let old = stored.remove(&connector);
+        let Some(change) = Change::of(KIND, &connector, [old.as_ref(), Some(&new)], Vec::new())?
+        else {
+            continue;
+        };
+        cx.permit(Action::ManageConnectors)?;
+        let Timing { cron, zone, jitter_seconds } = new;
+        first_start(&cron, &zone, jitter_seconds).map_err(fault)?;
+        let r = pb::SetScheduleRequest {
+            tenant: cx.tenant(),
+            connector,
+            cron,
+            zone,
+            jitter_seconds,
+            ..Default::default()
+        };
+        steps.add(Phase::After, change, cx.admin.set_schedule(cx.request(r)));
+    }
+    for (connector, old) in cx.pruned(stored) {
+        cx.permit(Action::ManageConnectors)?;
+        let change = Change::of(KIND, &connector, [Some(&old), None], Vec::new())?;
+        let r = pb::ClearScheduleRequest { tenant: cx.tenant(), connector, ..Default::default() };
+        steps.add(Phase::After, change, cx.admin.clear_schedule(cx.request(r)));
+    }
+    Ok(())
+}

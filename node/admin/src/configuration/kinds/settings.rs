@@ -1,0 +1,82 @@
+//! The settings that a tenant's administrators choose. Its name and plan belong to the cluster's.
+
+use lakewright_api::admin as pb;
+use lakewright_catalog::keyspace::TokenLimits;
+use lakewright_catalog::Read as _;
+use lakewright_proto::{Error, Release};
+use lakewright_server::auth::Action;
+use serde::{Deserialize, Serialize};
+
+use crate::configuration::change::{Change, Context, Phase, Steps};
+use crate::configuration::files::{within, Files};
+use crate::identity::lifetimes::check_limit;
+
+const FILE: &str = "tenant.yaml";
+
+/// An omitted setting is left alone.
+#[derive(Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Settings {
+    compatibility: Option<String>,
+    postgres_compatibility: Option<bool>,
+    /// 0 means no limit.
+    token_lifetime_seconds: Option<u64>,
+}
+
+fn read(cx: Context<'_>) -> Result<Settings, Error> {
+    let tenant = cx.admin.tenant(&cx.caller.principal, &cx.tenant())?;
+    let view = cx.admin.services().catalog.view();
+    Ok(Settings {
+        compatibility: Some(view.compatibility(tenant.id)?.to_string()),
+        postgres_compatibility: Some(tenant.postgres_compatibility),
+        token_lifetime_seconds: Some(view.get::<TokenLimits>(&tenant.id)?.unwrap_or(0)),
+    })
+}
+
+pub(crate) fn export(cx: Context<'_>, files: &mut Files) -> Result<(), Error> {
+    files.put_yaml(FILE, &read(cx)?)
+}
+
+fn changed<T: Serialize>(
+    name: &str,
+    old: &Option<T>,
+    new: &Option<T>,
+) -> Result<Option<Change>, Error> {
+    Change::of("setting", name, [old.as_ref(), new.as_ref().or(old.as_ref())], Vec::new())
+}
+
+pub(crate) fn plan<'a>(
+    cx: Context<'a>,
+    files: &mut Files,
+    steps: &mut Steps<'a>,
+) -> Result<(), Error> {
+    let Some(new) = files.take_yaml::<Settings>(FILE)? else { return Ok(()) };
+    let old = read(cx)?;
+    let unchanged = || pb::UpdateTenantRequest { tenant: cx.tenant(), ..Default::default() };
+    let release = new.compatibility.as_deref().map(str::parse::<Release>).transpose();
+    let release = release.map_err(|e| within(FILE, e))?.map(|own| own.to_string());
+    if let Some(change) = changed("compatibility", &old.compatibility, &release)? {
+        cx.permit(Action::ManageUsers)?;
+        let r =
+            pb::UpdateTenantRequest { compatibility: release.unwrap_or_default(), ..unchanged() };
+        steps.add(Phase::Before, change, cx.admin.update_tenant(cx.request(r)));
+    }
+    let postgres_compatibility = new.postgres_compatibility;
+    if let Some(change) =
+        changed("postgres_compatibility", &old.postgres_compatibility, &postgres_compatibility)?
+    {
+        cx.permit(Action::ManageUsers).or_else(|_| cx.permit(Action::ManagePacks))?;
+        let r = pb::UpdateTenantRequest { postgres_compatibility, ..unchanged() };
+        steps.add(Phase::Before, change, cx.admin.update_tenant(cx.request(r)));
+    }
+    let seconds = new.token_lifetime_seconds;
+    if let Some(change) = changed("token_lifetime_seconds", &old.token_lifetime_seconds, &seconds)?
+    {
+        cx.permit(Action::ManageTokens)?;
+        let seconds = seconds.unwrap_or(0);
+        check_limit(seconds).map_err(|e| within(FILE, e))?;
+        let r = pb::SetTokenLimitRequest { tenant: cx.tenant(), seconds, ..Default::default() };
+        steps.add(Phase::Before, change, cx.admin.set_token_limit(cx.request(r)));
+    }
+    Ok(())
+}

@@ -1,0 +1,133 @@
+//! Exports a tenant's configuration as [`files`], and makes a tenant match such files.
+//!
+//! Each of the [`kinds`], and the [`definitions`], compares its files with the catalog and checks the
+//! differences. Only a [`plan`] that is valid as a whole is applied, through the ordinary calls.
+
+mod change;
+#[cfg(test)]
+mod coverage_tests;
+mod definitions;
+mod files;
+mod kinds;
+mod lock;
+mod meaning;
+mod plan;
+mod secrets;
+mod variables;
+
+use std::collections::BTreeMap;
+
+use lakewright_actors::services::in_progress::Work;
+use lakewright_api::admin as pb;
+use lakewright_proto::{boxed, invalid, Error, ErrorCode};
+use lakewright_query::activity::Client;
+use lakewright_server::auth::Action;
+use tonic::Request;
+
+use self::change::{Change, Context};
+use self::files::Files;
+use self::plan::{Plan, Progress};
+use self::variables::Variables;
+use crate::access::Caller;
+use crate::service::AdminService;
+
+/// The applied changes that an error names, because it travels in a header.
+const MAX_NAMED_CHANGES: usize = 20;
+
+fn client_of<T>(request: &Request<T>) -> Client {
+    request.extensions().get::<Client>().copied().unwrap_or_default()
+}
+
+impl AdminService {
+    pub(crate) async fn export_configuration(
+        &self,
+        request: Request<pb::ExportConfigurationRequest>,
+    ) -> Result<pb::ExportConfigurationResponse, Error> {
+        let caller = &self.caller(&request, &request.get_ref().tenant, Action::ReadTenant)?;
+        let (client, secrets) = (client_of(&request), &BTreeMap::new());
+        let cx = Context { admin: self, caller, client, prunes: false, secrets };
+        Ok(pb::ExportConfigurationResponse { files: plan::export(cx).await?.into_messages() })
+    }
+
+    pub(crate) async fn apply_configuration(
+        &self,
+        request: Request<pb::ApplyConfigurationRequest>,
+    ) -> Result<pb::ApplyConfigurationResponse, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadTenant)?;
+        let (client, r) = (client_of(&request), request.into_inner());
+        if r.files.is_empty() {
+            return Err(invalid("there are no configuration files"));
+        } else if r.validate_only {
+            return self.configure(caller, client, r).await;
+        }
+        // A client that disconnects must not leave half of the changes.
+        let admin = self.clone();
+        let task = tokio::spawn(async move {
+            let _busy = admin.services().in_progress.begin(Work::Request);
+            admin.configure(caller, client, r).await
+        });
+        task.await.map_err(|e| Error::new(ErrorCode::Internal, format!("cannot apply: {e}")))?
+    }
+
+    #[boxed]
+    async fn configure(
+        &self,
+        caller: Caller,
+        client: Client,
+        r: pb::ApplyConfigurationRequest,
+    ) -> Result<pb::ApplyConfigurationResponse, Error> {
+        let secrets = r.secrets.iter().map(|(name, value)| (name.to_lowercase(), value.clone()));
+        let secrets = &BTreeMap::from_iter(secrets);
+        let cx = Context { admin: self, caller: &caller, client, prunes: r.prune, secrets };
+        // This plan is made without the lock, so that only a permitted change can hold it.
+        let (Plan { definitions, access, .. }, mut response) = planned(cx, &r).await?;
+        if r.validate_only && !r.skip_effects {
+            response.effects = Some(Box::pin(meaning::of(cx, &definitions, &access.change)).await?);
+        }
+        if r.validate_only || response.changes.is_empty() {
+            return Ok(response);
+        }
+        drop((definitions, access));
+        let mut progress = Progress::default();
+        let work = Box::pin(async {
+            let (plan, response) = planned(cx, &r).await?;
+            Box::pin(plan.apply(cx, &mut progress)).await.map(|()| response)
+        });
+        let result = Box::pin(lock::holding(&self.services().catalog, cx.id(), work)).await;
+        result.map_err(|e| with_progress(e, &progress))
+    }
+}
+
+/// Returns the plan and its description, unless the request expects another plan.
+async fn planned<'a>(
+    cx: Context<'a>,
+    r: &pb::ApplyConfigurationRequest,
+) -> Result<(Plan<'a>, pb::ApplyConfigurationResponse), Error> {
+    let variables = Variables(r.variables.clone().into_iter().collect());
+    let plan = plan::plan(cx, Files::new(&r.files, variables)?).await?;
+    let (changes, warnings) = (plan.changes(), plan.steps.warnings.clone());
+    let fingerprint = plan::fingerprint(cx, &changes);
+    if !r.fingerprint.is_empty() && r.fingerprint != fingerprint && !changes.is_empty() {
+        let why = "the files or the tenant have changed since that plan; review a new one";
+        return Err(Error::new(ErrorCode::Conflict, why));
+    }
+    Ok((plan, pb::ApplyConfigurationResponse { changes, fingerprint, effects: None, warnings }))
+}
+
+/// Adds the changes that were made before an error.
+fn with_progress(e: Error, Progress { done, withholds }: &Progress) -> Error {
+    if done.is_empty() && !withholds {
+        return e;
+    }
+    let mut names = Vec::from_iter(done.iter().take(MAX_NAMED_CHANGES).map(Change::title));
+    let others = done.len() - names.len();
+    names.extend((others > 0).then(|| format!("{others} more")));
+    names.extend(withholds.then(|| "the withholding of the access that is to change".to_owned()));
+    let message = format!(
+        "{}\nalready applied: {}\napply the files again to make the remaining changes",
+        e.message,
+        names.join(", ")
+    );
+    // Other codes tell a client that nothing has changed.
+    Error { code: ErrorCode::Conflict, message, ..e }
+}

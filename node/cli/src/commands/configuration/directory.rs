@@ -1,0 +1,84 @@
+//! Reads and writes a directory of configuration files.
+
+use std::fs;
+use std::io::{self, Write as _};
+use std::path::{Component, Path};
+
+use lakewright_api::admin::ConfigurationFile;
+use lakewright_proto::{invalid, Error};
+
+/// The paths that an export can lack, although an earlier one had them.
+const OPTIONAL: [&str; 4] = ["access/", "packs/", "sql/", "sso.yaml"];
+/// Ends a loop of symbolic links.
+const MAX_DEPTH: usize = 16;
+
+fn at<T>(path: &Path, result: io::Result<T>) -> Result<T, Error> {
+    result.map_err(|e| invalid(format!("{}: {e}", path.display())))
+}
+
+/// Lists the YAML files of a directory and all files of its folders, except hidden ones.
+fn list(root: &Path) -> Result<Vec<String>, Error> {
+    let (mut found, mut folders) = (Vec::new(), vec![String::new()]);
+    while let Some(folder) = folders.pop() {
+        let place = root.join(&folder);
+        if folder.matches('/').count() > MAX_DEPTH {
+            return Err(invalid(format!("{} is nested too deeply", place.display())));
+        }
+        for entry in at(&place, fs::read_dir(&place))? {
+            let entry = at(&place, entry)?;
+            let name = entry.file_name().to_string_lossy().into_owned();
+            if name.starts_with('.') {
+                continue;
+            } else if entry.path().is_dir() {
+                folders.push(format!("{folder}{name}/"));
+            } else if !folder.is_empty() || name.ends_with(".yaml") || name.ends_with(".yml") {
+                found.push(format!("{folder}{name}"));
+            }
+        }
+    }
+    found.sort();
+    Ok(found)
+}
+
+pub(super) fn read(root: &Path) -> Result<Vec<ConfigurationFile>, Error> {
+    let read = |path: String| {
+        let file = root.join(&path);
+        Ok(ConfigurationFile { content: at(&file, fs::read_to_string(&file))?, path })
+    };
+    list(root)?.into_iter().map(read).collect()
+}
+
+/// Writes an export. With `replaces`, it takes the place of an earlier one.
+pub(super) fn write(root: &Path, files: &[ConfigurationFile], replaces: bool) -> Result<(), Error> {
+    let is_inside =
+        |path: &str| Path::new(path).components().all(|part| matches!(part, Component::Normal(_)));
+    if let Some(file) = files.iter().find(|file| !is_inside(&file.path)) {
+        return Err(invalid(format!("the path {:?} is outside the directory", file.path)));
+    }
+    at(root, fs::create_dir_all(root))?;
+    let old = list(root)?;
+    if let Some(first) = old.first().filter(|_| !replaces) {
+        let shown = root.display();
+        return Err(invalid(format!(
+            "{shown} already has {first}; use --replace, or another directory"
+        )));
+    }
+    for path in &old {
+        if OPTIONAL.iter().any(|start| path.starts_with(start))
+            || files.iter().any(|own| own.path == *path)
+        {
+            let file = root.join(path);
+            at(&file, fs::remove_file(&file))?;
+        }
+    }
+    for ConfigurationFile { path, content } in files {
+        let file = root.join(path);
+        at(&file, file.parent().map_or(Ok(()), fs::create_dir_all))?;
+        // Where names ignore letter case, one file must not overwrite another.
+        at(
+            &file,
+            fs::File::create_new(&file).and_then(|mut new| new.write_all(content.as_bytes())),
+        )?;
+    }
+    Ok(())
+}
