@@ -351,7 +351,7 @@ fn today() -> Vec<(String, Vec<u8>)> {
     );
     out.extend(compat_samples::of_usage().into_iter().chain(super::deliveries::samples()));
     out.extend(compat_samples::of_packs_and_notices());
-    out.extend(super::responses::samples());
+    out.extend([super::responses::samples(), super::webhooks::samples()].concat());
     out.extend([super::rebuilds::samples(), super::suspects::samples()].concat());
     out.extend(super::configuration::samples());
     out.extend([super::sequences::samples(), super::sql_tables::samples()].concat());

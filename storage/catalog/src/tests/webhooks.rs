@@ -2,15 +2,47 @@
 
 use lakewright_proto::ErrorCode;
 
+use super::compat_samples::command;
 use super::world::*;
 use crate::apply::lineage::MAX_LINEAGE_EVENTS;
 use crate::command::Command;
 use crate::keyspace::{Alerts, LineageEvents};
-use crate::records::{Alert, LineageFact, Webhook, WebhookFormat, WebhookOutcome};
+use crate::records::{
+    Alert, LineageFact, SealedSecret, Webhook, WebhookFormat, WebhookOutcome, WebhookUpdate,
+};
 use crate::Read as _;
 
 fn settle(from: u64, to: u64, delivery: WebhookOutcome) -> Command {
     Command::SettleAlerts { tenant: tenant(), webhook: "ops".into(), from, to, delivery }
+}
+
+fn to_teams(created_at: i64) -> Command {
+    Command::UpdateWebhook(WebhookUpdate {
+        tenant: tenant(),
+        name: "ops".into(),
+        created_at,
+        secret_version: 1,
+        url: Some("https://example.com/...".into()),
+        kinds: Some(vec!["run_failed".into()]),
+        secret: Some((WebhookFormat::Teams, SealedSecret { sealed: vec![1], version: 2 })),
+    })
+}
+
+pub(super) fn samples() -> Vec<(String, Vec<u8>)> {
+    vec![command("UpdateWebhook", to_teams(1))]
+}
+
+#[test]
+fn an_update_keeps_the_cursor_and_requires_the_webhook_that_was_validated() {
+    let mut w = World::new();
+    w.done(Command::CreateWebhook(a_webhook("ops")));
+    let old = w.webhook("ops");
+    w.done(settle(old.next, old.next, WebhookOutcome::Failed { error: "e".into(), retry_at: 9 }));
+    assert_eq!(w.refused(to_teams(old.created_at + 1)), ErrorCode::Conflict);
+    w.done(to_teams(old.created_at));
+    let new = w.webhook("ops");
+    assert_eq!((new.format, new.next, new.retry_at), (WebhookFormat::Teams, old.next, 0));
+    assert_eq!(w.refused(to_teams(old.created_at)), ErrorCode::Conflict);
 }
 
 #[test]
