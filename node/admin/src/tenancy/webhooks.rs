@@ -4,7 +4,7 @@ use base64::engine::general_purpose::STANDARD;
 use base64::Engine as _;
 use lakewright_actors::alerts::webhooks::{check_url, new_secret, NEVER};
 use lakewright_api::admin as pb;
-use lakewright_catalog::command::Command;
+use lakewright_catalog::command::{Command, Resource, Tagged as _};
 use lakewright_catalog::keyspace::Webhooks;
 use lakewright_catalog::records::{
     Alert, Integration, LineageFact, SealedSecret, Tenant, Webhook, WebhookFormat, WebhookUpdate,
@@ -118,6 +118,7 @@ impl AdminService {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageWebhooks)?;
         let (r, tenant) = (request.into_inner(), caller.tenant.id);
         let by = self.requester(&caller, &r.request_id, &r)?;
+        let by = by.expecting(Resource::Webhook(tenant, r.name.clone()).at(&r.etag));
         let old = self.webhook(tenant, &r.name)?;
         let format = r.format.map_or(Ok(old.format), format_of)?;
         check_sizes(r.url.as_deref().unwrap_or_default(), &r.kinds)?;
@@ -217,7 +218,8 @@ impl AdminService {
             if whole {
                 message(w)
             } else {
-                pb::Webhook { url: without_path(&w.url), ..message(w) }
+                // The etag is a digest of the URL, against which guesses could be checked.
+                pb::Webhook { url: without_path(&w.url), etag: String::new(), ..message(w) }
             }
         };
         Ok(pb::ListWebhooksResponse { webhooks: rows.iter().map(shown).collect(), next_page_token })
@@ -333,6 +335,7 @@ fn without_path(url: &str) -> String {
 
 fn message(w: &Webhook) -> pb::Webhook {
     pb::Webhook {
+        etag: w.etag(),
         tenant_id: w.tenant_id.to_string(),
         name: w.name.clone(),
         url: w.url.clone(),

@@ -17,7 +17,7 @@ use crate::keyspace::*;
 use crate::records::*;
 use crate::{encode_command, Catalog, CatalogStore, Outcome, ProposeError, Read as _, Rejection};
 
-/// Samples of level 23, for the tests in `compat`.
+/// Samples of levels 23 and 24, for the tests in `compat`.
 pub(super) fn samples() -> Vec<(String, Vec<u8>)> {
     let key = || Dropped::key(&(1, FileId(id(2)))).into();
     let file = ArchiveFile {
@@ -42,7 +42,27 @@ pub(super) fn samples() -> Vec<(String, Vec<u8>)> {
         space::<RecentAnswers>(&RecentAnswer { at: 1, reply: vec![2] }),
         ("space-cluster-expired".to_owned(), Cluster::encode(&cluster).unwrap()),
         ("command-Archive-stamped".to_owned(), encode_command(&stamped).unwrap()),
+        super::compat_samples::command("NoteRequest", Command::NoteRequest("n".into())),
+        ("command-SetSchedule-etag".to_owned(), encode_command(&reschedule(1)).unwrap()),
     ]
+}
+
+/// Replaces the schedule of `a_schedule`.
+fn reschedule(n: u128) -> Envelope {
+    let mut schedule = a_schedule();
+    let expected = Resource::Schedule(tenant(), connector()).at(&schedule.etag());
+    schedule.cron = format!("{n} 1 * * *");
+    let command = Command::SetSchedule(schedule);
+    Envelope { id: CommandId(id(9_000 + n)), expected, ..Envelope::new("node", command) }
+}
+
+#[test]
+fn the_log_accepts_one_update_of_an_etag() {
+    let mut w = World::new();
+    w.done(Command::SetSchedule(a_schedule()));
+    w.send(&reschedule(1)).unwrap();
+    assert!(Rejection::EtagOutdated.caused(&w.send(&reschedule(2)).unwrap_err()));
+    w.send(&reschedule(1)).unwrap();
 }
 
 /// Applies one command per second.

@@ -60,6 +60,8 @@ Retention:
     Replaced data files: <KEEP_US|micros>
   node/admin/src/idempotency.rs:
     Results for retries with the same `request_id`: <RESULT_RETENTION_US|micros>
+  node/admin/src/retries.rs:
+    Size of such a result: <MAX_RESPONSE_BYTES|bytes>
   node/admin/src/new_tokens.rs:
     New token secrets for such retries: <CAPACITY> per node, for <KEPT_FOR|seconds>
 SQL:

@@ -18,6 +18,10 @@ Run `lakewright COMMAND --help` to show a command's options in the terminal. The
 A list of resources, such as users or tables, is complete by default. A log, such as runs, alerts or
 dead letters, stops at a default `--limit`. Whenever a limit omits entries, the command says so on
 standard error, in every output format, and exits with status 0.
+
+With `--errors json`, a failure ends standard error with one line of the form
+`{"error": {"code": "NOT_FOUND", "cause": null, "message": "..."}}`. The code and cause are those of
+the [admin API](admin-api.md), and the exit status is the same as without the option.
 """
 OPTION = r"^ {2,6}([-<\[].*)\n((?:(?: {10}.*)?\n)*)"
 ANNOTATIONS = {"default": "Default", "env": "Environment", "possible values": "Values"}
