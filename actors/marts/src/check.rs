@@ -2,16 +2,12 @@
 
 use std::sync::Arc;
 
-use lakewright_catalog::command::TableSpec;
-use lakewright_catalog::TableSnapshot;
-use lakewright_proto::{boxed, invalid, Behaviour, Error, Feature, Layer, TenantId};
+use lakewright_proto::{boxed, invalid, Behaviour, Error, Feature, Layer};
 use lakewright_query::marts::VIEWS;
-use lakewright_query::{LoadedPack, QueryEngine, QuerySession, SessionRequest, TableOverrides};
-use lakewright_storage::pack::{Days, Entity, Mart};
-use lakewright_storage::table::stored_schema::encode_schema;
+use lakewright_query::{LoadedPack, QueryEngine, QuerySession};
+use lakewright_storage::pack::{Days, Mart};
 
-use super::diff::planned;
-use crate::{refresh, retyped};
+use crate::{refresh, retyped, Proposal};
 
 /// The result of a check.
 #[derive(Debug, Default)]
@@ -22,24 +18,25 @@ pub struct Checked {
     pub notices: Vec<String>,
 }
 
-/// Checks that the pack works with its `tables`, and that the marts of other packs keep working.
+/// Checks that one pack of a proposal works, and that the marts of other packs keep working.
 #[boxed]
 pub async fn check(
     engine: &QueryEngine,
-    tenant: TenantId,
+    proposal: &Proposal,
     pack: &Arc<LoadedPack>,
-    tables: &[TableSpec],
 ) -> Result<Checked, Error> {
+    let (tenant, rest) = (proposal.tenant, proposal.without(pack));
     let (builtin, pinned) = (engine.options().builtin, engine.session(tenant, None)?);
     let mut checked = Checked::default();
-    check_names(engine, &pinned, pack, &mut checked)?;
+    let beside = rest.pinned_in(engine, engine.session(tenant, None)?)?;
+    check_names(engine, &beside, pack, &mut checked)?;
     checked.notices.extend(day_notices(engine, &pinned, pack)?);
     // Tests prove the built-in packs, which saves planning them for each tenant.
     // That does not hold beside another version of a pack that they read.
     let is_foreign_to = |reader: &LoadedPack, lender: &LoadedPack| {
         reads(reader, lender) && !lender.is_builtin(builtin)
     };
-    let mut others = pinned.packs()?.to_vec();
+    let mut others = beside.packs()?.to_vec();
     others.retain(|other| {
         other.pack.name() != pack.pack.name()
             && (!other.is_builtin(builtin) || is_foreign_to(other, pack))
@@ -50,7 +47,7 @@ pub async fn check(
     if is_builtin && others.is_empty() {
         return Ok(checked);
     }
-    let trial = session(engine, tenant, pack, tables)?;
+    let trial = proposal.session(engine)?;
     for mart in if is_builtin { &[][..] } else { pack.pack.marts() } {
         let subject = format!("mart {}", mart.name);
         match check_mart(&trial, pack, mart).await {
@@ -65,7 +62,8 @@ pub async fn check(
             Err(e) => checked.refused.push((subject, e)),
         }
     }
-    for other in &others {
+    // The other proposed versions have their own checks.
+    for other in others.iter().filter(|own| rest.versions().all(|new| !Arc::ptr_eq(own, new))) {
         for mart in other.pack.marts() {
             if other.pack.name() != VIEWS && may_break(&pinned, other, mart, pack).await {
                 if let Err(e) = check_mart(&trial, other, mart).await {
@@ -77,7 +75,12 @@ pub async fn check(
         }
     }
     if checked.refused.is_empty() {
-        let mut faults = lakewright_metrics::check(&engine.catalog().view(), tenant, &pack.files)?;
+        let mut faults = lakewright_metrics::check(
+            &engine.catalog().view(),
+            tenant,
+            &pack.files,
+            &rest.files(),
+        )?;
         if faults.is_empty() && !is_builtin {
             faults = trial.check_metrics(pack).await?;
             checked.notices.extend(metric_notices(&trial, pack)?);
@@ -249,40 +252,4 @@ async fn check_mart(
         refresh::check_key(&session, mart).await?;
     }
     Ok(shape.notices.clone())
-}
-
-/// Opens a session in which the pack is pinned and its tables and all marts are empty. Columns
-/// removed from the pack count as missing, because they would be null in all new rows.
-pub fn session(
-    engine: &QueryEngine,
-    tenant: TenantId,
-    loaded: &Arc<LoadedPack>,
-    tables: &[TableSpec],
-) -> Result<QuerySession, Error> {
-    let pack = &loaded.pack;
-    let mut overrides = TableOverrides::new();
-    for spec in tables {
-        let Some(entity) = pack.entities().iter().find(|e| e.name() == spec.subject) else {
-            continue;
-        };
-        let spec = TableSpec { schema_ipc: own_columns(entity, spec)?, ..spec.clone() };
-        let table = planned(tenant, &spec, pack.hash(), None);
-        overrides.insert(
-            spec.name,
-            TableSnapshot { table, version: 0, files: Vec::new(), manifests: Vec::new() },
-        );
-    }
-    let session = engine.open(
-        tenant,
-        SessionRequest { overrides: Some(Arc::new(overrides)), ..SessionRequest::default() },
-    )?;
-    let definitions =
-        lakewright_metrics::with_pack(&engine.catalog().view(), tenant, &loaded.files)?;
-    session.with_pinned(loaded)?.with_definitions(definitions)?.with_empty_marts()
-}
-
-fn own_columns(entity: &Entity, spec: &TableSpec) -> Result<Vec<u8>, Error> {
-    let schema =
-        if spec.changes.is_some() { entity.silver_schema() } else { entity.changes_schema() };
-    Ok(encode_schema(&schema)?)
 }

@@ -27,6 +27,7 @@ pub mod omissions;
 mod plan;
 mod policies;
 mod probe;
+mod proposal;
 mod refresh;
 mod retyped;
 mod search;
@@ -55,6 +56,7 @@ pub use build::Built;
 pub use chain::{build, catch_up, make_current, status, Staging, Status};
 pub use plan::{when, State, When};
 pub use policies::PolicyJob;
+pub use proposal::{Candidate, Proposal};
 pub use watch::{Builder, JobKind};
 
 use lakewright_actors::services::Services;

@@ -18,7 +18,7 @@ pub use definitions::{
     SCHEMA, UNCONVERTED,
 };
 pub use formula::{Aggregate, At, Formula, Function, Joined, Operator, Part, Timing, Window};
-pub use load::{check, for_tenant, with_pack, with_table};
+pub use load::{check, for_tenant, with_packs, with_table};
 pub use parse::is_metrics_file;
 pub use style::{Format, Order, Style};
 pub use table::{ColumnKind, TableFile, TableModelName, ROW_COUNT, SAVED_PACK};

@@ -90,15 +90,26 @@ pub fn with_table(
     Ok(all)
 }
 
-/// Returns the definitions that a tenant would have after pinning a pack.
-pub fn with_pack(view: &View<'_>, tenant: TenantId, files: &[File]) -> Result<Arc<Definitions>> {
-    Ok(Arc::new(propose(view, tenant, files)?.map(|(_, merged)| merged).unwrap_or_default()))
+/// Returns the definitions that a tenant would have after pinning some packs.
+pub fn with_packs(
+    view: &View<'_>,
+    tenant: TenantId,
+    packs: &[&[File]],
+) -> Result<Arc<Definitions>> {
+    Ok(Arc::new(propose(view, tenant, packs)?.map(|(_, merged)| merged).unwrap_or_default()))
 }
 
 /// Returns the errors in a pack's definitions or, if there are none, the errors that pinning it
 /// would cause in the tenant's other packs. Types and functions are checked by the planner.
-pub fn check(view: &View<'_>, tenant: TenantId, files: &[File]) -> Result<Vec<PackFault>> {
-    let Some((source, merged)) = propose(view, tenant, files)? else { return Ok(Vec::new()) };
+/// The packs `beside` it are pinned at the same time.
+pub fn check(
+    view: &View<'_>,
+    tenant: TenantId,
+    files: &[File],
+    beside: &[&[File]],
+) -> Result<Vec<PackFault>> {
+    let packs = [beside, &[files]].concat();
+    let Some((source, merged)) = propose(view, tenant, &packs)? else { return Ok(Vec::new()) };
     let name = source.name.as_str();
     let spans_models =
         merged.metrics().any(|(_, m)| m.formula.parts().iter().any(|part| part.model.is_some()));
@@ -131,24 +142,27 @@ pub fn check(view: &View<'_>, tenant: TenantId, files: &[File]) -> Result<Vec<Pa
     Ok(others.iter().filter(is_new).map(describe).collect())
 }
 
-/// Returns the parsed pack and the merged definitions, unless no pack has any.
+/// Returns the last pack, parsed, and the merged definitions, unless no pack has any.
 fn propose(
     view: &View<'_>,
     tenant: TenantId,
-    files: &[File],
+    packs: &[&[File]],
 ) -> Result<Option<(Arc<Source>, Definitions)>> {
-    if !has_metrics(files) && *for_tenant(view, tenant)? == Definitions::default() {
+    let adds_metrics = packs.iter().any(|files| has_metrics(files));
+    if !adds_metrics && *for_tenant(view, tenant)? == Definitions::default() {
         return Ok(None);
     }
-    let pack = Pack::parse(files)
-        .map_err(|e| Error::new(ErrorCode::InvalidArgument, format!("the pack has {e}")))?;
-    let pins = view.scan::<PackPins>(&tenant)?.into_iter();
-    let others: Vec<String> =
-        pins.filter(|((_, name), _)| name != pack.name()).map(|(_, h)| h).collect();
-    let mut sources = sources(view, &others)?;
-    let source = SOURCES.get(&pack.hash().to_owned()).unwrap_or_else(|| parse(&pack, files));
-    sources.push(Arc::clone(&source));
-    Ok(Some((source, merge_for(view.compatibility(tenant)?, &sources))))
+    let (mut pins, mut proposed) = (view.scan::<PackPins>(&tenant)?, Vec::new());
+    for files in packs {
+        let pack = Pack::parse(files)
+            .map_err(|e| Error::new(ErrorCode::InvalidArgument, format!("the pack has {e}")))?;
+        pins.retain(|((_, name), _)| name != pack.name());
+        proposed.push(SOURCES.get(&pack.hash().to_owned()).unwrap_or_else(|| parse(&pack, files)));
+    }
+    let others: Vec<String> = pins.into_iter().map(|(_, hash)| hash).collect();
+    let sources = [sources(view, &others)?, proposed].concat();
+    let merged = merge_for(view.compatibility(tenant)?, &sources);
+    Ok(sources.last().map(|last| (Arc::clone(last), merged)))
 }
 
 fn merge_for(release: Release, sources: &[Arc<Source>]) -> Definitions {

@@ -57,6 +57,7 @@ pub mod access {
     pub use crate::statements::access::document::{
         AccessDocument, GrantsDocument, GroupDocument, PolicyDocument, SecurityDocument,
     };
+    pub use crate::statements::access::effects::AccessState;
     pub use crate::statements::access::presets::PresetChoice;
     pub use crate::statements::access::statement::AccessStatement;
 }
@@ -112,6 +113,7 @@ pub mod views {
     pub use crate::relations::tables::records::Records;
     pub use crate::relations::views::{base, Project, SavedView, Views};
     pub use crate::statements::views::check::ViewChange;
+    pub use crate::statements::views::declared::{Declarations, DeclaredView};
     pub use crate::statements::views::edit::Author;
     pub use crate::statements::views::statement::{CreateView, DropViews, ViewName, ViewStatement};
     pub use crate::statements::views::succession::Definition;

@@ -20,7 +20,7 @@ use lakewright_storage::table::BucketState;
 use super::rule_outcomes::RuleOutcomes;
 use super::tables::{context, planned};
 use super::window::Window;
-use super::{Job, Progress};
+use super::{Job, Progress, Versions};
 
 /// The effect of a pack version on one entity.
 #[derive(Clone, Debug, Default)]
@@ -78,16 +78,17 @@ struct TrialBuild<'a> {
 impl Job<'_> {
     pub(super) async fn entity(
         &mut self,
+        versions: &Versions,
         entity: &Entity,
         plan: &EntityPlan,
         (changes, rows): (&TableSpec, &TableSpec),
     ) -> Result<EntityDiff, WorkError> {
         let (services, store, tenant, hash) =
-            (self.services, &self.store, self.ask.tenant, self.ask.pack.hash());
+            (self.services, &self.store, self.ask.proposal.tenant, versions.new.hash());
         let live = self.pinned.tables.get(entity.table());
         let upto = live.map_or(self.pinned.head, |l| l.state.watermark);
         let window = Window::newest(services, tenant, entity.streams(), upto, self.ask.records)?;
-        let old = self.old.as_ref().and_then(|pack| {
+        let old = versions.old.as_ref().and_then(|pack| {
             Some((pack, pack.entities().iter().find(|e| e.name() == entity.name())?))
         });
         // The live table is the baseline unless it covers more records or is being rebuilt.
@@ -112,7 +113,7 @@ impl Job<'_> {
             _ => None,
         };
         let packs =
-            std::iter::once(&self.ask.pack).chain(old.map(|(pack, _)| pack)).cloned().collect();
+            std::iter::once(&versions.new).chain(old.map(|(pack, _)| pack)).cloned().collect();
         let after = Rebuild::new(made.clone());
         let mut trial = TrialBuild {
             entity: entity.name(),

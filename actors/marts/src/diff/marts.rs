@@ -10,12 +10,12 @@ use arrow_array::{Array as _, RecordBatch};
 use arrow_schema::DataType;
 use lakewright_actors::error::WorkError;
 use lakewright_proto::{quote, Error, ErrorCode};
-use lakewright_query::marts::stored_table;
 use lakewright_query::{LoadedPack, QueryEngine, QueryOptions, QuerySession, SessionRequest};
 use lakewright_storage::clock::now_us;
 use lakewright_storage::deletion_vector::StoredDeletes;
-use lakewright_storage::pack::{Mart, Pack};
+use lakewright_storage::pack::Mart;
 
+use super::definitions::{of_packs, reads_any, redefined};
 use super::tables::Tables;
 use super::{Job, MetricDiff, Progress};
 
@@ -65,20 +65,8 @@ impl Job<'_> {
         options: &QueryOptions,
         moved: &BTreeSet<&str>,
     ) -> Result<(Vec<MartDiff>, Vec<MetricDiff>), WorkError> {
-        let by_name = |marts: &[Mart]| -> BTreeMap<String, Mart> {
-            // Clustering depends on the previous build, which a trial run does not have.
-            marts
-                .iter()
-                .filter(|m| m.clustering.is_none())
-                .map(|m| (m.name.clone(), m.clone()))
-                .collect()
-        };
-        let (old, new) = (
-            self.old.as_ref().map(|p| by_name(p.marts())).unwrap_or_default(),
-            by_name(self.ask.pack.marts()),
-        );
         self.progress_tx.send_replace(Progress::default());
-        let (services, store) = (self.services, &self.store);
+        let (services, store, proposal) = (self.services, &self.store, &self.ask.proposal);
         let deletes = Arc::new(StoredDeletes(store.clone()));
         let manifests = Arc::clone(&services.manifests);
         // Use a separate engine that can read the scratch files.
@@ -93,7 +81,7 @@ impl Job<'_> {
         let session = |tables: &Tables| {
             let overrides = Some(Arc::new(tables.overrides.clone()));
             engine.open(
-                self.ask.tenant,
+                proposal.tenant,
                 SessionRequest {
                     version: Some(self.pinned.version),
                     overrides,
@@ -103,67 +91,46 @@ impl Job<'_> {
             )
         };
         // Upstream marts are computed, because their tables have the rows of the pinned version.
-        let pinned = self.old.as_ref().map(|old| engine.pack(old.hash())).transpose()?.flatten();
-        let candidate = LoadedPack::new(Pack::clone(&self.ask.pack), self.ask.files.clone());
         let before = session(&self.before)?.with_inline_marts()?;
-        let after = session(&self.after)?.with_pinned(&candidate)?.with_inline_marts()?;
-        let names: BTreeSet<&String> = old.keys().chain(new.keys()).collect();
-        let mut changed: BTreeSet<String> = moved.iter().map(|name| (*name).to_owned()).collect();
-        for name in &names {
-            if old.get(*name).map(|m| &m.sql) != new.get(*name).map(|m| &m.sql) {
-                changed.insert((*name).clone());
-            }
-        }
-        if self.old.as_ref().is_some_and(|old| old.rates() != self.ask.pack.rates()) {
-            changed.insert("rates".to_owned());
-        }
-        let mut out = Vec::new();
-        for name in names {
-            let (old, new) = (pinned.as_ref().zip(old.get(name)), new.get(name));
-            if let Some(mart) = new.filter(|_| !changed.contains(name)) {
-                if !after.is_required(&candidate, mart)?
-                    || !reads_any(&after, &candidate, mart, &changed).await?
-                {
-                    continue;
+        let after = proposal.pinned_in(&engine, session(&self.after)?)?.with_inline_marts()?;
+        let mut changed = redefined(&of_packs(&before, proposal)?);
+        changed.extend(moved.iter().map(|name| (*name).to_owned()));
+        let (pinned, mut out) = (before.packs()?, Vec::new());
+        for candidate in proposal.packs.iter().map(|own| &own.pack) {
+            let pinned = pinned.iter().find(|old| old.pack.name() == candidate.pack.name());
+            let [old, new] = [pinned, Some(candidate)].map(comparable_marts);
+            for name in old.keys().chain(new.keys()).collect::<BTreeSet<_>>() {
+                let (old, new) = (pinned.zip(old.get(name)), new.get(name));
+                if let Some(mart) = new.filter(|_| !changed.contains(name)) {
+                    if !after.is_required(candidate, mart)?
+                        || !reads_any(&after, candidate, mart, &changed).await?
+                    {
+                        continue;
+                    }
                 }
+                let was = match old {
+                    // A mart that cannot be built has no baseline.
+                    Some((pack, mart)) => totals(&before, pack, mart).await.ok(),
+                    None => None,
+                };
+                let is = match new {
+                    Some(mart) => totals(&after, candidate, mart).await.map(Some),
+                    None => Ok(None),
+                };
+                out.push(compare_versions(name, was, is));
             }
-            let was = match old {
-                // A mart that cannot be built has no baseline.
-                Some((pack, mart)) => totals(&before, pack, mart).await.ok(),
-                None => None,
-            };
-            let is = match new {
-                Some(mart) => totals(&after, &candidate, mart).await.map(Some),
-                None => Ok(None),
-            };
-            out.push(compare_versions(name, was, is));
         }
-        Ok((out, Box::pin(self.metrics(&before, &after, !changed.is_empty())).await?))
+        // Metrics can read only the views of a project.
+        let has_other_rows =
+            !changed.is_empty() || proposal.views.is_some() && after.views()?.project.is_some();
+        Ok((out, Box::pin(self.metrics(&before, &after, has_other_rows)).await?))
     }
 }
 
-/// Returns whether a mart reads one of the `changed` tables, directly or through other marts.
-async fn reads_any(
-    session: &QuerySession,
-    pack: &Arc<LoadedPack>,
-    mart: &Mart,
-    changed: &BTreeSet<String>,
-) -> Result<bool, Error> {
-    let (mut pending, mut seen) = (vec![(Arc::clone(pack), mart.clone())], BTreeSet::new());
-    while let Some((pack, mart)) = pending.pop().filter(|_| !changed.is_empty()) {
-        // Include a mart that fails to plan, so that its error is reported.
-        let Ok(shape) = session.mart_shape(&pack, &mart).await else { return Ok(true) };
-        for (layer, name) in &shape.reads {
-            let name = stored_table(*layer, name);
-            if changed.contains(name) {
-                return Ok(true);
-            }
-            if seen.insert((*layer, name.to_owned())) {
-                pending.extend(session.mart(*layer, name)?);
-            }
-        }
-    }
-    Ok(false)
+/// Clustering depends on the previous build, which a trial run does not have.
+fn comparable_marts(pack: Option<&Arc<LoadedPack>>) -> BTreeMap<String, Mart> {
+    let marts = pack.into_iter().flat_map(|own| own.pack.marts());
+    marts.filter(|m| m.clustering.is_none()).map(|m| (m.name.clone(), m.clone())).collect()
 }
 
 fn compare_versions(

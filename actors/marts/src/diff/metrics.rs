@@ -37,9 +37,8 @@ impl Job<'_> {
         after: &QuerySession,
         has_other_rows: bool,
     ) -> Result<Vec<MetricDiff>, Error> {
-        let (catalog, tenant) = (&self.services.catalog, self.ask.tenant);
-        let new = lakewright_metrics::with_pack(&catalog.view(), tenant, &self.ask.files)?;
-        let old = before.definitions()?;
+        let (catalog, tenant) = (&self.services.catalog, self.ask.proposal.tenant);
+        let (old, new) = (before.definitions()?, after.definitions()?);
         if old == new && !has_other_rows {
             return Ok(Vec::new());
         }
@@ -55,10 +54,10 @@ impl Job<'_> {
                 .or_default()
                 .insert(format!("{}.{}", model.name, metric.name));
         }
-        let (after, plans, mut out) = (after.with_definitions(new)?, Plans::default(), Vec::new());
+        let (plans, mut out) = (Plans::default(), Vec::new());
         for (month, names) in wanted {
             let mut was = compute(&plans, before, &names, &month).await?;
-            let mut is = compute(&plans, &after, &names, &month).await?;
+            let mut is = compute(&plans, after, &names, &month).await?;
             for metric in names {
                 let before = was.remove(&metric).and_then(Result::ok).unwrap_or_default().value;
                 let (after, failed) = match is.remove(&metric).transpose() {

@@ -1,13 +1,15 @@
-//! Previews the effect of a pack version on a tenant's records before it is promoted.
+//! Previews the effect of a [`Proposal`] on a tenant's definitions and records.
 //!
 //! Both versions validate the Bronze records, and the new one rebuilds the tables in a scratch
 //! overlay of the lake. Rows, rule outcomes and marts are then compared. A diff never changes the
 //! catalog or calls a source, and it deletes its scratch files.
 //!
+//! - [`mod@definitions`] compares what the versions define, which reads no records.
 //! - [`window`] selects the Bronze records, and [`tables`] holds the tables of both sides.
 //! - [`entity`] compares the rows and rule outcomes of one entity.
 //! - [`marts`] compares mart results, and [`metrics`] the figures of metrics.
 
+mod definitions;
 mod entity;
 mod marts;
 mod metrics;
@@ -20,34 +22,31 @@ use std::sync::Arc;
 
 use lakewright_catalog::keyspace::PackPins;
 use lakewright_catalog::Read as _;
-use lakewright_proto::{boxed, TenantId};
+use lakewright_proto::boxed;
 use lakewright_query::QueryOptions;
 use lakewright_storage::object::Store;
 use lakewright_storage::pack::{Entity, Pack};
 use lakewright_storage::silver::rebuild::Scratch;
 use tokio::sync::watch;
 
+pub use self::definitions::{definitions, DefinitionChange, Outcome};
 pub use self::metrics::MetricDiff;
 pub use entity::EntityDiff;
 pub use marts::{ColumnDiff, MartDiff, Numbers};
 pub use rule_outcomes::{RuleChange, RuleOutcomes, Verdict};
 
+use crate::Proposal;
 use lakewright_actors::error::WorkError;
-use lakewright_actors::packs::tables::plan_for;
 use lakewright_actors::reprocess::verify::clear_scratch;
 use lakewright_actors::services::Services;
 pub(crate) use tables::planned;
 use tables::{Pinned, Tables};
 
 /// A diff request.
-#[derive(Clone, Debug)]
+#[derive(Clone)]
 pub struct DiffRequest {
-    /// The tenant whose records are used.
-    pub tenant: TenantId,
-    /// The pack version; it need not be stored.
-    pub pack: Arc<Pack>,
-    /// The paths and contents of its files.
-    pub files: Vec<(String, Vec<u8>)>,
+    /// The versions that are compared with the pinned ones.
+    pub proposal: Proposal,
     /// The maximum number of recent records to check per entity.
     pub records: u64,
 }
@@ -66,7 +65,7 @@ pub struct Progress {
 /// The result of a diff.
 #[derive(Clone, Debug, Default)]
 pub struct Report {
-    /// The pinned version of the pack, if any.
+    /// The first of the pinned versions that are replaced, if any.
     pub pinned: Option<String>,
     /// Entities whose mappings or rules change.
     pub entities: Vec<EntityDiff>,
@@ -76,6 +75,12 @@ pub struct Report {
     pub metrics: Vec<MetricDiff>,
 }
 
+/// The pinned and the proposed version of a pack.
+struct Versions {
+    old: Option<Arc<Pack>>,
+    new: Arc<Pack>,
+}
+
 /// The state of a running diff.
 struct Job<'a> {
     services: &'a Arc<Services>,
@@ -83,8 +88,6 @@ struct Job<'a> {
     progress_tx: &'a watch::Sender<Progress>,
     /// Reads from the lake and writes to scratch space.
     store: Store,
-    /// The version that is pinned.
-    old: Option<Arc<Pack>>,
     pinned: Pinned,
     before: Tables,
     after: Tables,
@@ -116,40 +119,41 @@ async fn compare(
     scratch: &Scratch,
     progress_tx: &watch::Sender<Progress>,
 ) -> Result<Report, WorkError> {
-    let (specs, plans) = plan_for(services, ask.tenant, &ask.pack)?;
-    let hash =
-        services.catalog.view().get::<PackPins>(&(ask.tenant, ask.pack.name().to_owned()))?;
-    let old = hash.as_ref().map(|hash| services.packs.pack(&services.catalog, hash)).transpose()?;
-    let entities = ask.pack.entities();
-    let pinned = Pinned::now(services, ask.tenant, entities).await?;
+    let Proposal { tenant, packs, .. } = &ask.proposal;
+    let all = Vec::from_iter(packs.iter().flat_map(|own| own.pack.pack.entities()));
+    let pinned = Pinned::now(services, *tenant, &all).await?;
     let (before, after) = (Tables::default(), Tables::default());
     let mut job =
-        Job { services, ask, progress_tx, store: scratch.overlay()?, old, pinned, before, after };
-    // Each entity has two specs: its change table and its table. Lookup targets go first.
-    let mut all: Vec<_> =
-        entities.iter().zip(&plans).zip(specs.chunks_exact(2)).enumerate().collect();
-    all.sort_by_key(|(_, ((entity, _), _))| depth(entities, entity));
-    let mut moved: BTreeSet<&str> = BTreeSet::new();
-    let mut found = Vec::new();
-    for (place, ((entity, plan), specs)) in all {
-        if !plan.refused().is_empty() {
-            found.push((place, EntityDiff::refused(entity, plan)));
-        } else if !plan.is_unchanged() || has_lookup_into(entity, &moved) {
-            let diff = Box::pin(job.entity(entity, plan, (&specs[0], &specs[1]))).await?;
-            if diff.differences != Default::default() {
-                moved.insert(entity.table());
+        Job { services, ask, progress_tx, store: scratch.overlay()?, pinned, before, after };
+    let (mut report, mut moved) = (Report::default(), BTreeSet::new());
+    for candidate in packs {
+        let (pack, entities) = (&candidate.pack.pack, candidate.pack.pack.entities());
+        let hash = services.catalog.view().get::<PackPins>(&(*tenant, pack.name().to_owned()))?;
+        let old = hash.as_ref().map(|hash| services.packs.pack(&services.catalog, hash));
+        let versions = Versions { old: old.transpose()?, new: Arc::new(pack.clone()) };
+        report.pinned = report.pinned.or(hash);
+        // Each entity has two specs: its change table and its table. Lookup targets go first.
+        let (plans, specs) = (&candidate.entities, candidate.tables.chunks_exact(2));
+        let mut all: Vec<_> = entities.iter().zip(plans).zip(specs).enumerate().collect();
+        all.sort_by_key(|(_, ((entity, _), _))| depth(entities, entity));
+        let mut found = Vec::new();
+        for (place, ((entity, plan), specs)) in all {
+            if !plan.refused().is_empty() {
+                found.push((place, EntityDiff::refused(entity, plan)));
+            } else if !plan.is_unchanged() || has_lookup_into(entity, &moved) {
+                let specs = (&specs[0], &specs[1]);
+                let diff = Box::pin(job.entity(&versions, entity, plan, specs)).await?;
+                if diff.differences != Default::default() {
+                    moved.insert(entity.table());
+                }
+                found.push((place, diff));
             }
-            found.push((place, diff));
         }
+        found.sort_by_key(|(place, _)| *place);
+        report.entities.extend(found.into_iter().map(|(_, diff)| diff));
     }
-    found.sort_by_key(|(place, _)| *place);
-    let (marts, metrics) = Box::pin(job.marts(options, &moved)).await?;
-    Ok(Report {
-        pinned: hash,
-        entities: found.into_iter().map(|(_, diff)| diff).collect(),
-        marts,
-        metrics,
-    })
+    (report.marts, report.metrics) = Box::pin(job.marts(options, &moved)).await?;
+    Ok(report)
 }
 
 /// Returns the length of an entity's longest lookup chain. Lookups are acyclic.

@@ -51,7 +51,7 @@ impl Pinned {
     pub async fn now(
         services: &Services,
         tenant: TenantId,
-        entities: &[Entity],
+        entities: &[&Entity],
     ) -> Result<Self, WorkError> {
         let mut pinned = {
             let view = services.catalog.view();

@@ -1,14 +1,13 @@
 //! Tests pack diffs over all records, recent records, lookups and marts.
 #![expect(clippy::unwrap_used, reason = "tests")]
 
-use std::sync::Arc;
-
 use futures::TryStreamExt as _;
-use lakewright_query::QueryOptions;
+use lakewright_query::{LoadedPack, QueryOptions};
 use serde_json::json;
 
 use super::*;
 use crate::testing::node::{parsed, World, SHOP};
+use crate::Candidate;
 
 const MARTS: &str = "\
 marts:
@@ -38,6 +37,12 @@ async fn orders() -> World {
     w
 }
 
+fn request(w: &World, files: &[(&str, &str)], records: u64) -> DiffRequest {
+    let pack = LoadedPack::new(parsed(files), Vec::new());
+    let candidate = Candidate::new(&w.services, w.tenant, &pack).unwrap();
+    DiffRequest { proposal: Proposal::of(w.tenant, &candidate), records }
+}
+
 async fn compare_versions(w: &World, files: &[(&str, &str)], records: u64) -> Report {
     let keys = || async {
         w.services
@@ -49,8 +54,7 @@ async fn compare_versions(w: &World, files: &[(&str, &str)], records: u64) -> Re
             .unwrap()
     };
     let before = (w.services.catalog.view().version().unwrap(), keys().await);
-    let ask =
-        DiffRequest { tenant: w.tenant, pack: Arc::new(parsed(files)), files: Vec::new(), records };
+    let ask = request(w, files, records);
     let (progress_tx, progress_rx) = watch::channel(Progress::default());
     let report = diff(
         &w.services,
@@ -287,12 +291,7 @@ async fn cancelled_diff_leaves_no_files() {
     let w = orders().await;
     let (progress_tx, progress_rx) = watch::channel(Progress::default());
     drop(progress_rx);
-    let ask = DiffRequest {
-        tenant: w.tenant,
-        pack: Arc::new(parsed(&[("entities.yaml", &noted())])),
-        files: Vec::new(),
-        records: 1_000,
-    };
+    let ask = request(&w, &[("entities.yaml", &noted())], 1_000);
     let ended = diff(&w.services, &QueryOptions::default(), &ask, &progress_tx).await;
     assert!(matches!(ended, Err(WorkError::Superseded(_))), "{ended:?}");
     let left = w.services.store.list(&lakewright_storage::paths::scratch_root(w.services.node));

@@ -1,6 +1,7 @@
 //! `lakewright pack`.
 
 mod bundle;
+pub(super) mod plan;
 pub(super) mod settings;
 
 use std::path::{Path, PathBuf};
@@ -9,7 +10,7 @@ use clap::Subcommand;
 use lakewright_api::admin::delete_request::What as DeleteTarget;
 use lakewright_api::admin::{
     GetPackDriftRequest, GetPackRequest, InferPackRequest, ListPacksRequest, LoadPackRequest,
-    PackFile, PackPlanEntry, PinPackRequest, PlanPackRequest,
+    PackFile, PinPackRequest, PlanPackRequest,
 };
 use lakewright_proto::{invalid, Error};
 use lakewright_storage::nearest::suggestion;
@@ -32,7 +33,7 @@ const MAX_BYTES: usize = 3 << 20;
 pub(crate) enum Cmd {
     /// Print a stored pack as one text, which can be edited and loaded again.
     Show {
-        /// Pack name or version hash.
+        /// Pack name (selects the pinned version, or else the latest) or version hash.
         pack: String,
     },
     /// Infer a pack from files or a connector and print it, without loading data.
@@ -91,7 +92,7 @@ pub(crate) enum Cmd {
         #[arg(long)]
         yes: bool,
     },
-    /// Preview the table changes and rebuild cost of pinning a pack version.
+    /// Preview the changes to tables, marts and metrics, and the rebuild cost, of pinning a pack version.
     Plan {
         /// Pack directory, name or version hash.
         pack: String,
@@ -138,8 +139,13 @@ pub(crate) async fn resolve_argument(
         return Ok((String::new(), read_dir(path)?));
     }
     if let Some(files) = builtin(pack) {
-        let stored =
-            admin.get_pack(GetPackRequest { tenant: tenant.clone(), pack: pack.to_owned() }).await;
+        let stored = admin
+            .get_pack(GetPackRequest {
+                tenant: tenant.clone(),
+                pack: pack.to_owned(),
+                prefer_pinned: false,
+            })
+            .await;
         let stored = stored.ok().and_then(|found| found.into_inner().pack);
         if stored.is_none_or(|p| p.pinned_by.iter().any(|by| tenant.is_empty() || *by == tenant)) {
             ctx.out.remark(&format!(
@@ -183,7 +189,11 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
         }
         Cmd::Show { pack } => {
             match admin
-                .get_pack(GetPackRequest { tenant: tenant.clone(), pack: pack.clone() })
+                .get_pack(GetPackRequest {
+                    tenant: tenant.clone(),
+                    pack: pack.clone(),
+                    prefer_pinned: true,
+                })
                 .await
             {
                 Ok(found) => show(ctx, &found.into_inner().files),
@@ -216,7 +226,9 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 })
                 .await;
             match response {
-                Ok(done) => plan(ctx, &done.get_ref().plan, &done.get_ref().notices),
+                Ok(done) => {
+                    plan::show(ctx, &done.get_ref().plan, Vec::new(), &done.get_ref().notices)
+                }
                 Err(status) => {
                     Err(explain_with_suggestions(&admin, What::Pack, &tenant, &pack, status).await)
                 }
@@ -228,7 +240,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 .plan_pack(PlanPackRequest { tenant: tenant.clone(), pack: name, files })
                 .await
             {
-                Ok(found) => plan(ctx, &found.get_ref().plan, &found.get_ref().notices),
+                Ok(found) => plan::show_planned(ctx, found.get_ref()),
                 Err(status) => {
                     Err(explain_with_suggestions(&admin, What::Pack, &tenant, &pack, status).await)
                 }
@@ -257,32 +269,6 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
         Cmd::Delete { pack, yes } => super::delete::run(ctx, DeleteTarget::Pack(pack), yes).await,
         Cmd::Load { .. } => Ok(()),
     }
-}
-
-fn plan(ctx: &Context, plan: &[PackPlanEntry], notices: &[String]) -> Result<(), Error> {
-    notices.iter().for_each(|notice| ctx.out.remark(notice));
-    let rows: Vec<_> = plan.iter().map(views::plan).collect();
-    ctx.out.list(
-        &rows,
-        &[
-            ("ENTITY", "entity"),
-            ("ACTION", "action"),
-            ("COLUMNS", "columns"),
-            ("RULES", "rules"),
-            ("REASON", "reason"),
-            ("ROWS", "rows"),
-            ("RECORDS READ", "records"),
-            ("BYTES READ", "size"),
-        ],
-        "no changes",
-    )?;
-    if plan.iter().any(|p| p.records > 0) {
-        ctx.out.remark(
-            "Tables are rebuilt from Bronze and remain queryable during the rebuild. No source is \
-             contacted.",
-        );
-    }
-    Ok(())
 }
 
 fn show(ctx: &Context, files: &[PackFile]) -> Result<(), Error> {
@@ -392,7 +378,7 @@ async fn load_dir(
                  table list`)"
             )
         }
-        (false, false) => format!("; next: lakewright pack pin {} --tenant ...", pack.name),
+        (false, false) => format!("; next: lakewright pack pin {:.12} --tenant ...", pack.hash),
     };
     ctx.out.summary(
         &format!("pack {} {did} (version {}){next}", pack.name, pack.hash),

@@ -72,7 +72,15 @@ fn show(ctx: &Context, report: &DiffPackReport) -> Result<(), Error> {
         "pinned": views::text(&report.pinned), "pack": report.pack,
         "entities": report.entities.iter().map(entity).collect::<Vec<_>>(), "marts": report.marts.iter().map(mart).collect::<Vec<_>>(),
         "metrics": report.metrics.iter().map(metric).collect::<Vec<_>>(),
+        "definitions": report.definitions.iter().map(pack::plan::json).collect::<Vec<_>>(),
     });
+    report.notices.iter().for_each(|notice| ctx.out.notice(notice));
+    // The report has the other marts, and all that a first version defines would be noise.
+    for change in report.definitions.iter().filter(|_| !report.pinned.is_empty()) {
+        if report.marts.iter().all(|mart| mart.mart != change.name) {
+            ctx.out.notice(&format!("pinning will {}", pack::plan::describe(change)));
+        }
+    }
     match ctx.out.format() {
         Format::Json => ctx.out.json(&value),
         Format::Csv | Format::SafeCsv => {
@@ -127,7 +135,7 @@ pub(crate) fn text(report: &DiffPackReport) -> String {
     parts.join("\n\n")
 }
 
-fn metric(m: &MetricDiff) -> Value {
+pub(super) fn metric(m: &MetricDiff) -> Value {
     json!({
         "metric": m.metric, "month": views::text(&m.month), "before": views::text(&m.before),
         "after": views::text(&m.after), "failed": views::text(&m.failed),
@@ -227,7 +235,7 @@ fn rule(r: &lakewright_api::admin::RuleDiff) -> Value {
     })
 }
 
-fn entity(e: &EntityDiff) -> Value {
+pub(super) fn entity(e: &EntityDiff) -> Value {
     let row = |r: &RowDiff| {
         let values = r
             .values
@@ -246,7 +254,7 @@ fn entity(e: &EntityDiff) -> Value {
     })
 }
 
-fn mart(m: &MartDiff) -> Value {
+pub(super) fn mart(m: &MartDiff) -> Value {
     let numbers = |n: &Option<ColumnNumbers>| {
         n.as_ref().map(
             |n| json!({ "filled": n.filled, "sum": n.sum, "least": n.least, "largest": n.largest }),

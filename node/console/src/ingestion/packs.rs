@@ -68,7 +68,11 @@ struct Show<'a> {
 }
 
 async fn render(cx: &Context, diff: Option<pb::DiffPackReport>) -> Result<Response> {
-    let request = pb::GetPackRequest { tenant: cx.tenant(), pack: cx.path("hash").to_owned() };
+    let request = pb::GetPackRequest {
+        tenant: cx.tenant(),
+        pack: cx.path("hash").to_owned(),
+        prefer_pinned: false,
+    };
     let pb::GetPackResponse { pack, files } = cx.admin().get_pack(request).await?.into_inner();
     let pack = pack.unwrap_or_default();
     let (mut plan, mut plan_error) = (None::<pb::PlanPackResponse>, String::new());

@@ -17,6 +17,7 @@ use crate::statements::access::change::{self, RuleChange};
 use crate::statements::access::declared::{self, Transition};
 use crate::statements::access::dependents::{self, BrokenPolicy, PolicyReview};
 use crate::statements::access::document::{self, AccessDocument};
+use crate::statements::access::effects::AccessState;
 use crate::statements::access::presets::{self, PresetChoice};
 use crate::statements::access::statement::AccessStatement;
 use crate::statements::access::{attribution, duties, effects, report};
@@ -104,6 +105,16 @@ impl QuerySession {
         new: &'a AccessRules,
     ) -> BoxFuture<'a, Result<Vec<String>, Error>> {
         effects::access_effects(&self.planner, old, new)
+    }
+
+    /// Like [`Self::access_effects`], but the users change too, and the relations become those of
+    /// `after`, if it is given.
+    pub fn configuration_effects<'a>(
+        &'a self,
+        after: Option<&'a Self>,
+        states: [AccessState<'a>; 2],
+    ) -> BoxFuture<'a, Result<Vec<String>, Error>> {
+        effects::configuration_effects(&self.planner, after.map(|own| &own.planner), states)
     }
 
     /// Describes the masks that the tables keep although a new version of their pack lacks them.

@@ -27,7 +27,7 @@ impl QuerySession {
     }
 
     /// Returns the definitions that could not be planned if `candidate` were pinned. The session
-    /// must already have the candidate's tables.
+    /// must already have the candidate's tables and definitions.
     pub fn check_metrics<'a>(
         &'a self,
         candidate: &'a LoadedPack,

@@ -11,6 +11,7 @@ use lakewright_proto::{boxed, Error, Layer};
 use crate::relations::views::Views;
 use crate::session::QuerySession;
 use crate::statements::views::check::{self, ViewChange};
+use crate::statements::views::declared::{self, Declarations};
 use crate::statements::views::edit::{self, Author};
 use crate::statements::views::statement::{CreateView, DropViews};
 use crate::statements::views::succession;
@@ -62,6 +63,24 @@ impl QuerySession {
         by: &Author,
     ) -> Result<(), Error> {
         edit::create_view(&self.planner, views, create, by).await
+    }
+
+    /// Returns the declarations of the tenant's views. The session must hide no table.
+    #[boxed]
+    pub async fn view_declarations(&self, by: &Author) -> Result<Declarations, Error> {
+        declared::declarations(&self.planner, by).await
+    }
+
+    /// Makes `views` match the declarations, and returns those that fail. [`Self::check_views`]
+    /// must still check the result.
+    #[boxed]
+    pub async fn declare_views(
+        &self,
+        views: &mut Views,
+        wanted: &Declarations,
+        by: &Author,
+    ) -> Result<Vec<(String, Error)>, Error> {
+        declared::declare(&self.planner, views, wanted, by).await
     }
 
     /// Removes views, unless others read them.

@@ -3,9 +3,8 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use lakewright_actors::packs::tables::plan_for;
 use lakewright_catalog::records::{BoundNames, Table};
-use lakewright_marts::check;
+use lakewright_marts::{Candidate, Proposal};
 use lakewright_proto::Error;
 use lakewright_query::marts::VIEWS;
 use lakewright_query::views::{base, Views};
@@ -113,8 +112,8 @@ impl AdminService {
         new: &Arc<LoadedPack>,
     ) -> Result<Vec<String>, Error> {
         let (tenant, mut broken) = (table.tenant_id, Vec::new());
-        let (specs, _) = plan_for(self.services(), tenant, &new.pack)?;
-        let after = check::session(self.engine(), tenant, new, &specs)?.without_restrictions()?;
+        let proposal = Proposal::of(tenant, &Candidate::new(self.services(), tenant, new)?);
+        let after = proposal.session(self.engine())?.without_restrictions()?;
         let mut views = Views::clone(&*self.views(tenant)?);
         for (name, e) in after.recheck_views(&mut views, readers.views.clone()).await {
             broken.push(format!("view {name}: {}", e.message));
@@ -135,8 +134,12 @@ impl AdminService {
             }
         }
         if !readers.metrics.is_empty() {
-            let mut faults =
-                lakewright_metrics::check(&self.services().catalog.view(), tenant, &new.files)?;
+            let mut faults = lakewright_metrics::check(
+                &self.services().catalog.view(),
+                tenant,
+                &new.files,
+                &[],
+            )?;
             if faults.is_empty() {
                 faults = after.check_metrics(new).await?;
             }

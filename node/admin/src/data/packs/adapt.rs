@@ -44,7 +44,7 @@ fn is_version_of(view: &View<'_>, hash: Option<&String>, pack: &Pack) -> Result<
 }
 
 /// Returns whether a pack can ingest and index records without one of its tables.
-pub(super) fn is_optional(pack: &Pack, table: &str) -> bool {
+pub(crate) fn is_optional(pack: &Pack, table: &str) -> bool {
     let lookups = pack.entities().iter().flat_map(Entity::lookups);
     lookups.flat_map(|lookup| &lookup.steps).all(|step| step.table != table)
         && pack.search().iter().all(|index| index.table != table)

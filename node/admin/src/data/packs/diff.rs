@@ -8,13 +8,15 @@ use lakewright_marts::diff::{
     RuleChange, Verdict,
 };
 use lakewright_marts::drift::{drift, Drift};
-use lakewright_proto::Error;
+use lakewright_marts::{Candidate, Proposal};
+use lakewright_proto::{boxed, Error};
 use lakewright_server::auth::Action;
 use lakewright_storage::silver::rebuild::samples::RowChange;
-use tokio::sync::mpsc;
+use tokio::sync::{mpsc, oneshot, watch};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::Request;
 
+use super::review::Requested;
 use crate::access::not_found;
 use crate::convert;
 use crate::follow::{failure, follow, StreamItem};
@@ -32,24 +34,52 @@ impl AdminService {
     ) -> Result<ReceiverStream<StreamItem<pb::DiffPackProgress>>, Error> {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::ManagePacks)?;
         let r = request.into_inner();
-        let loaded = self.pack_or_files(caller.tenant.id, &r.pack, r.files)?;
-        let (pack, files) = (Arc::new(loaded.pack.clone()), loaded.files.clone());
-        let records = if r.records == 0 { RECORDS } else { r.records };
-        let ask = DiffRequest { tenant: caller.tenant.id, pack, files, records };
-        let turn = self.acquire_verify_permit(caller.tenant.id).await?;
+        let tenant = caller.tenant.id;
+        let Requested { hash, pack, notices } = self.requested(tenant, &r.pack, r.files)?;
+        let turn = self.acquire_verify_permit(tenant).await?;
+        let proposal = Proposal::of(tenant, &Candidate::new(self.services(), tenant, &pack)?);
+        let definitions = self.definition_changes(&proposal).await?;
+        let ask =
+            DiffRequest { proposal, records: if r.records == 0 { RECORDS } else { r.records } };
         let (sender, updates) = mpsc::channel(4);
         let (services, options) = (Arc::clone(self.services()), self.engine().options().clone());
         self.services().work.spawn(async move {
-            let hash = ask.pack.hash().to_owned();
             let work =
                 |progress: Arc<_>| async move { diff(&services, &options, &ask, &progress).await };
             let last = |update, report| pb::DiffPackProgress {
-                report: Some(message(hash, report)),
+                report: Some(pb::DiffPackReport {
+                    pack: hash,
+                    definitions,
+                    notices,
+                    ..message(report)
+                }),
                 ..update
             };
             follow("comparison", turn, sender, progress, work, last).await;
         });
         Ok(ReceiverStream::new(updates))
+    }
+
+    /// Runs a diff without reporting its progress.
+    #[boxed]
+    pub(crate) async fn diff_quietly(
+        &self,
+        proposal: &Proposal,
+    ) -> Result<pb::DiffPackReport, Error> {
+        let turn = self.acquire_verify_permit(proposal.tenant).await?;
+        let ask = DiffRequest { proposal: proposal.clone(), records: RECORDS };
+        let (services, options) = (Arc::clone(self.services()), self.engine().options().clone());
+        // Dropping the receiver stops the diff, which then deletes its scratch files.
+        let (progress, _receiver) = watch::channel(Progress::default());
+        let (sender, result) = oneshot::channel();
+        self.services().work.spawn(async move {
+            let report = diff(&services, &options, &ask, &progress).await;
+            drop(turn);
+            // The caller may have disconnected.
+            let _ = sender.send(report);
+        });
+        let report = result.await.map_err(|_| Error::internal("the comparison was interrupted"))?;
+        report.map(message).map_err(|e| failure("comparison", e))
     }
 
     pub(crate) async fn get_pack_drift(
@@ -73,13 +103,13 @@ fn progress(p: &Progress) -> pb::DiffPackProgress {
     pb::DiffPackProgress { entity: p.entity.clone(), records: p.records, of: p.of, report: None }
 }
 
-fn message(pack: String, report: Report) -> pb::DiffPackReport {
+fn message(report: Report) -> pb::DiffPackReport {
     pb::DiffPackReport {
         pinned: report.pinned.unwrap_or_default(),
-        pack,
         entities: report.entities.into_iter().map(entity).collect(),
         marts: report.marts.into_iter().map(mart).collect(),
         metrics: report.metrics.into_iter().map(metric).collect(),
+        ..Default::default()
     }
 }
 

@@ -1,6 +1,6 @@
 //! Pack RPCs.
 
-mod adapt;
+pub(crate) mod adapt;
 mod columns;
 mod commit;
 mod companion;
@@ -10,24 +10,24 @@ mod follow;
 pub(crate) mod infer;
 mod own_names;
 pub mod rates;
+pub(crate) mod review;
 mod saved_metrics;
 pub mod seeds;
 mod settings;
 mod sql_limits;
-mod store;
+pub(crate) mod store;
 mod turns;
-mod view_pack;
+pub(crate) mod view_pack;
 pub mod views;
 
 use std::sync::Arc;
 
-use lakewright_actors::packs::tables::{plan_for, EntityPlan};
 use lakewright_api::admin as pb;
-use lakewright_catalog::command::{Command, Requester, Resource, TableSpec};
+use lakewright_catalog::command::{Command, Requester, Resource};
 use lakewright_catalog::keyspace::{PackPins, Packs, Tenants};
 use lakewright_catalog::records::{Pack as Record, PackFile};
 use lakewright_catalog::Read as _;
-use lakewright_marts::check;
+use lakewright_marts::{Candidate, Proposal};
 use lakewright_proto::{pages, Error, ErrorCode, TenantId};
 use lakewright_query::LoadedPack;
 use lakewright_server::auth::{Action, Principal};
@@ -88,6 +88,13 @@ impl AdminService {
             self.services().catalog.require(pack.feature())?;
             if pin.is_empty() {
                 self.make(&by, Command::PutPack(record.clone())).await?;
+                if existed && self.pack(caller.tenant.id, pack.name())?.hash != hash {
+                    notices.push(format!(
+                        "the name {} selects a version that was stored later; pin this one by its \
+                         hash",
+                        pack.name()
+                    ));
+                }
             } else {
                 notices = self.free_table_names(&caller, &loaded).await?;
                 let pinned =
@@ -110,7 +117,9 @@ impl AdminService {
     ) -> Result<pb::GetPackResponse, Error> {
         let requested = request.get_ref().clone();
         let caller = self.caller(&request, &requested.tenant, Action::ReadPacks)?;
-        let record = self.pack(caller.tenant.id, &requested.pack)?;
+        let pinned = self.pinned_version(caller.tenant.id, &requested.pack)?;
+        let pinned = pinned.as_ref().filter(|_| requested.prefer_pinned).map(|own| own.pack.hash());
+        let record = self.pack(caller.tenant.id, pinned.unwrap_or(&requested.pack))?;
         let files = record.files.iter().filter(|f| f.path != KEY_REPAIRS && f.path != ADAPTATION);
         let files = files
             .map(|f| pb::PackFile { path: f.path.clone(), content: f.content.clone() })
@@ -254,7 +263,7 @@ impl AdminService {
             record = new_record(&pack, caller.tenant.id);
         }
         let freed = self.free_table_names(&caller, &pack).await?;
-        let pb::PlanPackResponse { plan, notices } =
+        let pb::PlanPackResponse { plan, notices, .. } =
             self.pin(&by, stores.as_ref(), caller.tenant.id, &pack).await?;
         let added = Box::pin(self.pin_companion(&by, caller.tenant.id, &pack)).await?;
         Ok(pb::PinPackResponse {
@@ -281,12 +290,12 @@ impl AdminService {
             return Ok(Vec::new());
         }
         let faults =
-            lakewright_metrics::check(&self.services().catalog.view(), tenant, &pack.files)?;
+            lakewright_metrics::check(&self.services().catalog.view(), tenant, &pack.files, &[])?;
         if !faults.is_empty() || !check_only {
             return Ok(faults);
         }
-        let (tables, _) = plan_for(self.services(), tenant, &pack.pack)?;
-        check::session(self.engine(), tenant, pack, &tables)?.check_metrics(pack).await
+        let proposal = Proposal::of(tenant, &Candidate::new(self.services(), tenant, pack)?);
+        proposal.session(self.engine())?.check_metrics(pack).await
     }
 
     /// Pins a version. With `stores`, it is stored once it has passed the checks.
@@ -315,38 +324,6 @@ impl AdminService {
         self.make(by, command).await?;
         self.after_pin(tenant, pack).await;
         Ok(planned)
-    }
-
-    pub(crate) async fn plan_pack(
-        &self,
-        request: Request<pb::PlanPackRequest>,
-    ) -> Result<pb::PlanPackResponse, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManagePacks)?;
-        let r = request.into_inner();
-        let pack = self.pack_or_files(caller.tenant.id, &r.pack, r.files)?;
-        if Box::pin(self.restored_views(caller.tenant.id, &pack)).await?.is_some() {
-            let notice = "Pinning this version replaces all views of the tenant.".to_owned();
-            return Ok(pb::PlanPackResponse { plan: Vec::new(), notices: vec![notice] });
-        }
-        Ok(self.plan(caller.tenant.id, &pack).await?.1)
-    }
-
-    /// Returns the pack's table specifications and migration plan. The plan lists a mart, metric or
-    /// view only if it would fail.
-    async fn plan(
-        &self,
-        tenant: TenantId,
-        pack: &Arc<LoadedPack>,
-    ) -> Result<(Vec<TableSpec>, pb::PlanPackResponse), Error> {
-        let (tables, plans) = plan_for(self.services(), tenant, &pack.pack)?;
-        let mut plan: Vec<_> = plans.into_iter().map(entry).collect();
-        let checked = Box::pin(check::check(self.engine(), tenant, pack, &tables)).await?;
-        plan.extend(checked.refused.into_iter().map(|(what, why)| refusal(what, why.message)));
-        plan.extend(Box::pin(self.view_conflicts(tenant, pack, &tables)).await?);
-        let masks = self.engine().session(tenant, None)?.kept_masks(&pack.pack)?;
-        let notices =
-            [checked.notices, masks, self.text_key_warnings(tenant, &pack.pack)?].concat();
-        Ok((tables, pb::PlanPackResponse { plan, notices }))
     }
 
     /// Parses the supplied files, or loads the named pack if there are none.
@@ -428,7 +405,7 @@ fn with_files(pack: Pack, files: Vec<pb::PackFile>) -> Arc<LoadedPack> {
     LoadedPack::new(pack, files.into_iter().map(|f| (f.path, f.content)).collect())
 }
 
-fn new_record(loaded: &LoadedPack, tenant: TenantId) -> Record {
+pub(crate) fn new_record(loaded: &LoadedPack, tenant: TenantId) -> Record {
     Record {
         hash: loaded.pack.hash().to_owned(),
         name: loaded.pack.name().to_owned(),
@@ -451,49 +428,4 @@ fn rejection(faults: &[PackFault]) -> pb::LoadPackResponse {
         message: f.message.clone(),
     };
     pb::LoadPackResponse { faults: faults.iter().map(fault).collect(), ..Default::default() }
-}
-
-fn refusal(entity: String, reason: String) -> pb::PackPlanEntry {
-    let action = pb::PackPlanAction::Refused.into();
-    pb::PackPlanEntry { entity, action, reason, ..Default::default() }
-}
-
-fn entry(plan: EntityPlan) -> pb::PackPlanEntry {
-    let refused = plan.refused();
-    let change = plan.change.unwrap_or_default();
-    let mut entry = pb::PackPlanEntry {
-        entity: plan.entity,
-        rules: change.rules.clone(),
-        rows: plan.rows,
-        ..Default::default()
-    };
-    if plan.rebuild.is_some() && refused.is_empty() {
-        (entry.records, entry.bytes) = (plan.history.records, plan.history.bytes);
-    }
-    let Some(evolution) = plan.evolution else {
-        entry.action = pb::PackPlanAction::Create as i32;
-        entry.reason = plan.rebuild.map(|_| "filled from Bronze".to_owned()).unwrap_or_default();
-        return entry;
-    };
-    entry.left = evolution.left;
-    entry.action = match (refused.is_empty(), &plan.rebuild, evolution.added.is_empty()) {
-        (false, ..) => pb::PackPlanAction::Refused,
-        // New columns are backfilled for existing rows.
-        (true, Some(_), _)
-            if change.changed.is_empty()
-                && change.other.is_empty()
-                && evolution.widened.is_empty() =>
-        {
-            pb::PackPlanAction::AddColumns
-        }
-        (true, Some(_), _) => pb::PackPlanAction::Rebuild,
-        (true, None, false) => pb::PackPlanAction::AddColumns,
-        (true, None, true) if plan.lookups_changed => pb::PackPlanAction::LookUp,
-        // Columns removed from the pack remain in the table.
-        (true, None, true) => pb::PackPlanAction::Nothing,
-    } as i32;
-    entry.reason =
-        if refused.is_empty() { plan.rebuild.unwrap_or_default() } else { refused.join("; ") };
-    entry.columns = evolution.added;
-    entry
 }

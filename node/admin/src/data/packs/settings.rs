@@ -83,8 +83,7 @@ impl AdminService {
     }
 
     fn pinned_pack(&self, tenant: TenantId, name: &str) -> Result<Arc<LoadedPack>, Error> {
-        let pinned = self.engine().packs(tenant)?;
-        let found = pinned.iter().find(|loaded| loaded.pack.name() == name).map(Arc::clone);
+        let found = self.pinned_version(tenant, name)?;
         found.ok_or_else(|| not_found(format_args!("pinned pack {name:?}")))
     }
 

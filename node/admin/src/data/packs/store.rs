@@ -8,16 +8,17 @@ use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::{PackPins, Packs, Tables};
 use lakewright_catalog::records::Table;
 use lakewright_catalog::Read as _;
-use lakewright_marts::check;
+use lakewright_marts::{check, Candidate, Proposal};
 use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
 use lakewright_query::LoadedPack;
 use lakewright_storage::pack::{Pack, MARTS};
 
-use super::{new_record, refusal};
+use super::new_record;
+use super::review::refusal;
 use crate::access::Caller;
 use crate::service::AdminService;
 
-pub(super) fn require_allowed(plan: &[pb::PackPlanEntry]) -> Result<(), Error> {
+pub(crate) fn require_allowed(plan: &[pb::PackPlanEntry]) -> Result<(), Error> {
     let refused = plan.iter().filter(|p| p.action() == pb::PackPlanAction::Refused);
     let refused: Vec<_> = refused.map(|p| format!("{}: {}", p.entity, p.reason)).collect();
     if refused.is_empty() {
@@ -87,10 +88,12 @@ impl AdminService {
         table: &Table,
         pack: &Arc<LoadedPack>,
     ) -> Result<Vec<pb::PackPlanEntry>, Error> {
-        let tenant = table.tenant_id;
         let tables = plan_revision(self.services(), table, &pack.pack, &[])?;
-        let checked = Box::pin(check::check(self.engine(), tenant, pack, &tables)).await?;
-        let mut plan = Box::pin(self.view_conflicts(tenant, pack, &tables)).await?;
+        let candidate = Candidate { pack: Arc::clone(pack), tables, entities: Vec::new() };
+        let proposal = Proposal::of(table.tenant_id, &Arc::new(candidate));
+        let checked = check::check(self.engine(), &proposal, pack).await?;
+        let mut plan = self.view_conflicts(&proposal, pack).await?;
+        plan.extend(self.policy_conflicts(&proposal).await?);
         plan.extend(checked.refused.into_iter().map(|(what, why)| refusal(what, why.message)));
         Ok(plan)
     }

@@ -5,19 +5,18 @@ use std::sync::Arc;
 
 use futures::FutureExt as _;
 use lakewright_api::admin as pb;
-use lakewright_catalog::command::{
-    Command, CommitGold, PinViews, Requester, TableBuild, TableSpec,
-};
+use lakewright_catalog::command::{Command, CommitGold, PinViews, Requester, TableBuild};
 use lakewright_catalog::keyspace::TenantRules;
 use lakewright_catalog::Read as _;
-use lakewright_marts::{check, Staging};
-use lakewright_proto::{Error, ErrorCode, Feature, Layer, TenantId};
+use lakewright_marts::{Proposal, Staging};
+use lakewright_proto::{boxed, Error, ErrorCode, Feature, Layer, TenantId};
 use lakewright_query::tables::Draft;
 use lakewright_query::views::{base, ViewChange, Views};
 use lakewright_query::{LoadedPack, QuerySession};
 use lakewright_storage::pack::Pack;
 
-use super::{new_record, refusal};
+use super::new_record;
+use super::review::refusal;
 use crate::service::AdminService;
 
 /// Attempts of a build that concurrent changes invalidate.
@@ -42,6 +41,13 @@ pub(super) fn load(views: &Views) -> Result<Arc<LoadedPack>, Error> {
     let files = views.files()?;
     let pack = Pack::parse(&files).map_err(|e| invalid(format!("the views have {e}")))?;
     Ok(LoadedPack::new(pack, files))
+}
+
+/// Returns a pack that gives a trial session these views and their tables.
+pub(crate) fn unsaved(views: &Views) -> Result<Arc<LoadedPack>, Error> {
+    let pack = if views.records.is_some() { load(&views.outlined())? } else { load(views)? };
+    pack.derived(|own| Views { hash: Some(own.pack.hash().to_owned()), ..views.clone() });
+    Ok(pack)
 }
 
 fn unqualified(name: &str) -> &str {
@@ -82,24 +88,33 @@ impl AdminService {
         self.commit_pin(by, change, command).boxed().await
     }
 
+    pub(crate) fn require_views_allowed(
+        &self,
+        tenant: TenantId,
+        views: &Views,
+    ) -> Result<(), Error> {
+        if tenant == self.services().cluster.system_tenant {
+            return Err(invalid(
+                "the system tenant cannot have views, because its packs are shared",
+            ));
+        }
+        if views.is_foreign {
+            return Err(invalid(
+                "views are stored in the pack `views`, but another pack has that name",
+            ));
+        }
+        Ok(())
+    }
+
     /// Builds the materialized views of a change, and returns the command that commits it.
-    pub(super) async fn prepare_pin(
+    pub(crate) async fn prepare_pin(
         &self,
         tenant: TenantId,
         change: &ViewChange,
         tables: Vec<TableBuild>,
         action: String,
     ) -> Result<PinViews, Error> {
-        if tenant == self.services().cluster.system_tenant {
-            return Err(invalid(
-                "the system tenant cannot have views, because its packs are shared",
-            ));
-        }
-        if change.views.is_foreign {
-            return Err(invalid(
-                "views are stored in the pack `views`, but another pack has that name",
-            ));
-        }
+        self.require_views_allowed(tenant, &change.views)?;
         let (pack, records) = match self.services().catalog.supports(Feature::TableRecords)? {
             true => (change.pack_beside_records(), Some(Box::new(change.records()?))),
             false => (Some(change.views.clone()), None),
@@ -138,7 +153,7 @@ impl AdminService {
     }
 
     /// Commits a prepared change, and builds the views that had to wait for it.
-    pub(super) async fn commit_pin(
+    pub(crate) async fn commit_pin(
         &self,
         by: &Requester,
         change: &ViewChange,
@@ -239,23 +254,59 @@ impl AdminService {
         Ok(Some(change))
     }
 
-    /// Returns a refusal for each view or policy that pinning a pack would break or collide with.
+    /// Returns the tables of the pinned version of a pack, and those of this one.
+    fn table_versions(&self, tenant: TenantId, new: &Pack) -> Result<[BTreeSet<String>; 2], Error> {
+        let old = self.pinned_version(tenant, new.name())?;
+        Ok([old.map(|old| tables_of(&old.pack)).unwrap_or_default(), tables_of(new)])
+    }
+
+    /// Returns a refusal for each stored policy that a proposal would break.
+    #[boxed]
+    pub(crate) async fn policy_conflicts(
+        &self,
+        proposal: &Proposal,
+    ) -> Result<Vec<pb::PackPlanEntry>, Error> {
+        let (tenant, mut entries) = (proposal.tenant, Vec::new());
+        let rules = self.services().catalog.view().get::<TenantRules>(&tenant)?.unwrap_or_default();
+        if rules.row_security.is_empty() {
+            return Ok(entries);
+        }
+        let (mut old, mut new) = (BTreeSet::new(), BTreeSet::new());
+        for candidate in &proposal.packs {
+            let [had, has] = self.table_versions(tenant, &candidate.pack.pack)?;
+            old.extend(had);
+            new.extend(has);
+        }
+        for table in old.difference(&new) {
+            let titles = rules.policies_where(|of, names| {
+                of != table && names.reads.keys().any(|read| base(read) == table)
+            });
+            let why = format!("it reads {table}, which the pack no longer defines");
+            entries.extend(titles.into_iter().map(|title| refusal(title, why.clone())));
+        }
+        let after = proposal.session(self.engine())?.without_restrictions()?;
+        for policy in self.view_session(tenant)?.policies_broken_in(&after, &new).await? {
+            entries
+                .push(refusal(policy.title, format!("{}; alter the policy first", policy.cause)));
+        }
+        Ok(entries)
+    }
+
+    /// Returns a refusal for each view that one pack of a proposal would break or collide with.
+    #[boxed]
     pub(super) async fn view_conflicts(
         &self,
-        tenant: TenantId,
+        proposal: &Proposal,
         pack: &Arc<LoadedPack>,
-        specs: &[TableSpec],
     ) -> Result<Vec<pb::PackPlanEntry>, Error> {
-        let views = self.views(tenant)?;
-        let rules = self.services().catalog.view().get::<TenantRules>(&tenant)?.unwrap_or_default();
-        if views.all.is_empty() && rules.row_security.is_empty() {
+        let (tenant, stored) = (proposal.tenant, self.views(proposal.tenant)?);
+        let proposed = proposal.views.as_ref().map(|own| Views::of(std::slice::from_ref(own)));
+        let views = proposed.unwrap_or_else(|| Arc::clone(&stored));
+        if views.all.is_empty() && stored.all.is_empty() {
             return Ok(Vec::new());
         }
-        let pinned = self.engine().packs(tenant)?;
-        let old = pinned.iter().find(|old| old.pack.name() == pack.pack.name());
-        let (old, new) =
-            (old.map(|old| tables_of(&old.pack)).unwrap_or_default(), tables_of(&pack.pack));
-        let after = check::session(self.engine(), tenant, pack, specs)?.without_restrictions()?;
+        let [old, new] = self.table_versions(tenant, &pack.pack)?;
+        let after = proposal.session(self.engine())?.without_restrictions()?;
         let mut broken: Vec<(String, String)> = Vec::new();
         let mut note = |names: BTreeSet<String>, why: String| {
             broken.extend(names.into_iter().map(|name| (name, why.clone())));
@@ -264,7 +315,8 @@ impl AdminService {
         let is_builtin = pack.has_builtin_name(self.engine().options().builtin);
         for table in new.difference(&old) {
             let name = unqualified(table);
-            if views.all.contains_key(name) {
+            // Packs are pinned before views are dropped.
+            if views.all.contains_key(name) || stored.all.contains_key(name) {
                 if !is_builtin {
                     note(
                         [name.to_owned()].into(),
@@ -285,7 +337,7 @@ impl AdminService {
         // A view that is broken already must not block every pack.
         let names = failed.iter().map(|(name, _)| name.clone()).collect();
         let before = self.view_session(tenant)?;
-        let known = before.recheck_views(&mut Views::clone(&views), names).await;
+        let known = before.recheck_views(&mut Views::clone(&stored), names).await;
         let is_new = |(name, _): &(String, Error)| known.iter().all(|(other, _)| other != name);
         broken.extend(failed.into_iter().filter(is_new).map(|(name, e)| (name, e.message)));
         broken.sort_by(|a, b| a.0.cmp(&b.0));
@@ -294,17 +346,6 @@ impl AdminService {
             refusal(format!("view {name}"), format!("{why}; replace or drop the view first"))
         };
         let mut entries: Vec<_> = broken.into_iter().map(entry).collect();
-        for table in old.difference(&new) {
-            let titles = rules.policies_where(|of, names| {
-                of != table && names.reads.keys().any(|read| base(read) == table)
-            });
-            let why = format!("it reads {table}, which the pack no longer defines");
-            entries.extend(titles.into_iter().map(|title| refusal(title, why.clone())));
-        }
-        for policy in before.policies_broken_in(&after, &new).await? {
-            entries
-                .push(refusal(policy.title, format!("{}; alter the policy first", policy.cause)));
-        }
         let own = after.for_pack(pack)?;
         let is_view = |name: &&str| {
             views.all.contains_key(*name) && !matches!(own.means_builtin_mart(name), Ok(true))

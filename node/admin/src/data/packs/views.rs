@@ -58,7 +58,7 @@ impl ViewStore for ViewEndpoint {
                 return self.admin.commit_access(&self.writer(user, true)?, first, all).await
             }
         };
-        let history = self.with_history(by.tenant_id)?;
+        let history = self.admin.with_history(by.tenant_id)?;
         let result = self.execute(&by, &author, statement).await;
         self.admin.denials().audit(&by, call, result)?;
         self.lost_history(by.tenant_id, history)
@@ -118,7 +118,7 @@ impl ViewStore for ViewEndpoint {
             if restricts && self.admin.services().catalog.supports(Feature::TableRecords)? {
                 draft.access = std::mem::take(&mut access);
             }
-            let history = self.with_history(user.tenant_id)?;
+            let history = self.admin.with_history(user.tenant_id)?;
             notices =
                 self.commit_draft(&self.writer(user, false)?, draft, is_final).boxed().await?;
             notices.extend(self.lost_history(user.tenant_id, history)?);
@@ -207,26 +207,13 @@ impl ViewEndpoint {
         self.in_turn(by.tenant_id, &Claim::default(), save).await
     }
 
-    /// Returns the table of each materialized view that has earlier days.
-    fn with_history(&self, tenant: TenantId) -> Result<BTreeMap<String, TableId>, Error> {
-        let (views, mut found) = (self.admin.views(tenant)?, BTreeMap::new());
-        let view = self.admin.services().catalog.view();
-        for (name, _) in views.all.iter().filter(|(_, saved)| saved.is_mart()) {
-            let Some(table) = view.table_by_name(tenant, Layer::Gold, name)? else { continue };
-            if view.between::<GoldBuilds>(&(table.id, 0), &(table.id, u32::MAX), 2)?.len() > 1 {
-                found.insert(name.clone(), table.id);
-            }
-        }
-        Ok(found)
-    }
-
     /// Returns a notice for each view of `before` that still exists, but without its earlier days.
     fn lost_history(
         &self,
         tenant: TenantId,
         mut before: BTreeMap<String, TableId>,
     ) -> Result<Vec<String>, Error> {
-        let (views, after) = (self.admin.views(tenant)?, self.with_history(tenant)?);
+        let (views, after) = (self.admin.views(tenant)?, self.admin.with_history(tenant)?);
         before.retain(|name, id| views.all.contains_key(name) && after.get(name) != Some(&*id));
         let notice = |name: String| {
             format!("the earlier days in {name}__days were deleted, because the view or one that it reads changed its columns")
@@ -292,5 +279,23 @@ impl ViewEndpoint {
         let dropped = before.all.keys().filter(|_| is_drop).cloned().collect();
         session.check_policies(&change.views, &dropped).await?;
         self.admin.pin_views(&by.email.as_str().into(), by.tenant_id, &change, action).await
+    }
+}
+
+impl AdminService {
+    /// Returns the table of each materialized view that has earlier days.
+    pub(crate) fn with_history(
+        &self,
+        tenant: TenantId,
+    ) -> Result<BTreeMap<String, TableId>, Error> {
+        let (views, mut found) = (self.views(tenant)?, BTreeMap::new());
+        let view = self.services().catalog.view();
+        for (name, _) in views.all.iter().filter(|(_, saved)| saved.is_mart()) {
+            let Some(table) = view.table_by_name(tenant, Layer::Gold, name)? else { continue };
+            if view.between::<GoldBuilds>(&(table.id, 0), &(table.id, u32::MAX), 2)?.len() > 1 {
+                found.insert(name.clone(), table.id);
+            }
+        }
+        Ok(found)
     }
 }

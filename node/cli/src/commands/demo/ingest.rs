@@ -108,7 +108,8 @@ impl Destination<'_> {
             if PACKS.contains(&pack.name.as_str()) {
                 return Err(self.conflict(&format!("a pack named {}", pack.name)));
             }
-            let request = GetPackRequest { tenant: tenant.clone(), pack: pack.hash };
+            let request =
+                GetPackRequest { tenant: tenant.clone(), pack: pack.hash, prefer_pinned: false };
             let found = self.admin.clone().get_pack(request).await.map_err(|s| explain(&s))?;
             let files: PackFiles =
                 found.into_inner().files.into_iter().map(|f| (f.path, f.content)).collect();

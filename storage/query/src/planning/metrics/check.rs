@@ -16,7 +16,7 @@ use crate::planning::planner::Planner;
 use crate::relations::marts::LoadedPack;
 
 /// Returns the definitions that could not be planned if `candidate` were pinned. The session
-/// must already have the candidate's tables.
+/// must already have the candidate's tables and definitions.
 pub(crate) fn check_metrics<'a>(
     planner: &'a Planner,
     candidate: &'a LoadedPack,
@@ -26,8 +26,7 @@ pub(crate) fn check_metrics<'a>(
 
 async fn check(planner: &Planner, candidate: &LoadedPack) -> Result<Vec<PackFault>, Error> {
     let (scope, pack) = (&planner.scope, &candidate.pack);
-    let definitions =
-        lakewright_metrics::with_pack(&scope.catalog.view(), scope.tenant, &candidate.files)?;
+    let definitions = super::current_definitions(scope)?;
     let mut models = definitions.models.clone();
     models.retain(|model| is_affected(model, pack));
     let derived: Vec<_> = models.iter().filter_map(|model| model.unconverted.clone()).collect();

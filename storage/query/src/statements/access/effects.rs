@@ -1,4 +1,4 @@
-//! Finds who gains and who loses what when the rules change.
+//! Finds who gains and who loses what when the rules, the users or the relations change.
 //!
 //! A query of each relation is planned under both sets of rules, so the report cannot disagree with
 //! their enforcement. Readers with the same rights share the plans.
@@ -8,11 +8,10 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use futures::future::BoxFuture;
-use lakewright_catalog::keyspace::Users;
+use lakewright_catalog::reads::users;
 use lakewright_catalog::records::{
-    policy_title, AccessRules, Grantee, Privilege, Role, Securable, Status,
+    policy_title, AccessRules, Grantee, Privilege, Role, Securable, Status, User,
 };
-use lakewright_catalog::Read as _;
 use lakewright_metrics::SCHEMA as METRICS;
 use lakewright_proto::{quote, Error, ErrorCode, Layer};
 
@@ -44,6 +43,45 @@ struct Limits {
     masked: BTreeMap<String, String>,
     /// Those of `COMPARE`, `TRACE` and `CLOSE` that take effect.
     duties: Privileges,
+    /// All columns, if the definition of the relation may differ between the sides.
+    columns: BTreeSet<String>,
+}
+
+impl Limits {
+    /// Returns the columns that the reader gets here, but not in `other`.
+    fn beyond<'a>(&'a self, other: &'a Self) -> BTreeSet<&'a String> {
+        let is_dropped = |own: &String| other.columns.contains(own) && !self.columns.contains(own);
+        let unmasked = other.masked.keys().filter(|own| !is_dropped(own));
+        let all = unmasked.chain(self.columns.difference(&other.columns));
+        all.filter(|own| !self.masked.contains_key(*own)).collect()
+    }
+}
+
+/// A tenant's rules and users before or after a change.
+#[derive(Clone, Copy)]
+pub struct AccessState<'a> {
+    /// The rules.
+    pub rules: &'a AccessRules,
+    /// The users.
+    pub users: &'a [User],
+}
+
+/// What a user's roles let them read.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Standing {
+    Nothing,
+    Granted,
+    Everything,
+}
+
+fn standing(user: Option<&User>) -> Standing {
+    let active = user.filter(|user| user.status == Status::Active);
+    let has = |role| active.is_some_and(|user| user.roles.contains(&role));
+    match (has(Role::Analyst) || has(Role::Engineer), has(Role::Viewer)) {
+        (true, _) => Standing::Everything,
+        (false, true) => Standing::Granted,
+        (false, false) => Standing::Nothing,
+    }
 }
 
 /// The objects of each kind of change, such as `loses`, with its explanation.
@@ -78,44 +116,57 @@ struct Basis {
     held: Privileges,
     has_usage: bool,
     surroundings: Arc<Surroundings>,
+    /// The index of the side whose definitions apply.
+    side: usize,
+}
+
+/// The definitions before or after a change.
+struct Side {
+    planner: Planner,
+    relations: BTreeSet<Address>,
+}
+
+impl Side {
+    fn new(planner: &Planner) -> Result<Self, Error> {
+        let mut relations = change::addresses(&planner.scope)?;
+        relations.retain(|(schema, name)| !is_open(schema, name) && !is_raw(schema, name));
+        Ok(Self { planner: planner.with_empty_marts()?, relations })
+    }
 }
 
 /// Compares two sets of rules.
 pub(crate) struct Comparison {
-    planner: Planner,
+    /// One, unless the definitions change.
+    sides: Vec<Side>,
     rules: [Arc<AccessRules>; 2],
-    relations: Vec<Address>,
     known: BTreeMap<Basis, Reading>,
 }
 
 impl Comparison {
     pub(crate) fn new(planner: &Planner, rules: [&AccessRules; 2]) -> Result<Self, Error> {
-        let mut relations = Vec::from_iter(change::addresses(&planner.scope)?);
-        relations.retain(|(schema, name)| !is_open(schema, name) && !is_raw(schema, name));
         Ok(Self {
-            planner: planner.with_empty_marts()?,
+            sides: vec![Side::new(planner)?],
             // Rules that are older than the stored ones would get their masks.
             rules: rules.map(|own| Arc::new(AccessRules { revision: u64::MAX, ..own.clone() })),
-            relations,
             known: BTreeMap::new(),
         })
     }
 
     /// Returns `PUBLIC`, the groups and the active users to whom rules apply, with their names.
     pub(crate) fn readers(&self) -> Result<Vec<(Grantee, String)>, Error> {
-        let mut all = vec![(Grantee::Public, "PUBLIC".to_owned())];
-        let groups = self.rules[1].groups.keys();
-        all.extend(groups.map(|name| (Grantee::Group(name.clone()), name.clone())));
-        for (_, user) in
-            self.planner.scope.catalog.view().scan::<Users>(&self.planner.scope.tenant)?
-        {
-            let has = |role| user.roles.contains(&role);
-            let is_restricted = has(Role::Viewer) && !has(Role::Analyst) && !has(Role::Engineer);
-            if is_restricted && user.status == Status::Active {
+        let (mut all, scope) = (self.groups(), &self.sides[0].planner.scope);
+        for user in users::all(&scope.catalog.view(), scope.tenant)? {
+            if standing(Some(&user)) == Standing::Granted {
                 all.push((Grantee::User(user.id), user.email));
             }
         }
         Ok(all)
+    }
+
+    fn groups(&self) -> Vec<(Grantee, String)> {
+        let groups = self.rules[1].groups.keys();
+        let groups = groups.map(|name| (Grantee::Group(name.clone()), name.clone()));
+        [(Grantee::Public, "PUBLIC".to_owned())].into_iter().chain(groups).collect()
     }
 
     fn rights(&self, reader: &Grantee) -> [Arc<Rights>; 2] {
@@ -125,18 +176,19 @@ impl Comparison {
     /// Returns the old and the new reading of each relation for which they can differ.
     async fn readings(
         &mut self,
-        reader: &Grantee,
+        rights: &[Arc<Rights>; 2],
     ) -> Result<BTreeMap<Address, [Reading; 2]>, Error> {
-        let rights = self.rights(reader);
         let around = [0, 1].map(|at: usize| Arc::new(surroundings(&rights[at])));
         let mut all = BTreeMap::new();
-        for address in self.relations.clone() {
+        let last = self.sides.len() - 1;
+        for address in &self.sides[0].relations | &self.sides[last].relations {
             let schema = Securable::Schema(address.0.clone());
             let [old, new] = [0, 1].map(|at: usize| Basis {
                 address: address.clone(),
                 held: rights[at].on_table(&address.0, &address.1),
                 has_usage: rights[at].on(&schema).contains(&Privilege::Usage),
                 surroundings: Arc::clone(&around[at]),
+                side: at.min(last),
             });
             if old != new {
                 let old = self.reading(&rights[0], old).await?;
@@ -149,15 +201,19 @@ impl Comparison {
 
     /// Returns whether the new rules refuse or filter something that a reader could read.
     pub(super) async fn takes_rows(&mut self, reader: &Grantee) -> Result<bool, Error> {
-        Ok(self.readings(reader).await?.values().any(|both| match both {
+        let rights = self.rights(reader);
+        Ok(self.readings(&rights).await?.values().any(|both| match both {
             [Reading::Rows(old), Reading::Rows(new)] => old.policies != new.policies,
             [old, _] => matches!(old, Reading::Rows(_)),
         }))
     }
 
-    async fn changes(&mut self, reader: &Grantee) -> Result<Changes, Error> {
-        let (rights, mut changes) = (self.rights(reader), Changes::new());
-        for ((schema, name), [old, new]) in self.readings(reader).await? {
+    async fn changes(&mut self, reader: &Grantee, is_new: bool) -> Result<Changes, Error> {
+        let (mut rights, mut changes) = (self.rights(reader), Changes::new());
+        if is_new {
+            rights[0] = Arc::new(Rights::of(Arc::default(), reader));
+        }
+        for ((schema, name), [old, new]) in self.readings(&rights).await? {
             for change in differences(&old, &new) {
                 changes.entry(change).or_default().push(format!("{schema}.{name}"));
             }
@@ -188,7 +244,8 @@ impl Comparison {
     }
 
     async fn reading(&mut self, rights: &Arc<Rights>, basis: Basis) -> Result<Reading, Error> {
-        if !basis.held.contains(&Privilege::Select) {
+        let exists = self.sides[basis.side].relations.contains(&basis.address);
+        if !exists || !basis.held.contains(&Privilege::Select) {
             return Ok(Reading::NotGranted);
         } else if let Some(known) = self.known.get(&basis) {
             return Ok(known.clone());
@@ -207,13 +264,15 @@ impl Comparison {
 
     async fn limits(&self, rights: &Arc<Rights>, basis: &Basis) -> Result<Limits, Error> {
         let (schema, name) = (basis.address.0.as_str(), basis.address.1.as_str());
-        let mut scope = self.planner.scope.clone();
+        let mut scope = self.sides[basis.side].planner.scope.clone();
         scope.access = Access::new(Some(Arc::clone(rights)));
         scope.access.require(schema, name)?;
         let mut duties = Privileges::from([Privilege::Compare, Privilege::Trace, Privilege::Close]);
         duties.retain(|duty| lacking(&basis.held, *duty).is_empty());
         let mut found = TableAccess { table: format!("{schema}.{name}"), ..TableAccess::default() };
-        if !basis.held.is_superset(&[Privilege::Unmask, Privilege::BypassRls].into()) {
+        let (lists_columns, mut columns) = (self.sides.len() > 1 && schema != METRICS, Vec::new());
+        let is_exempt = basis.held.is_superset(&[Privilege::Unmask, Privilege::BypassRls].into());
+        if lists_columns || !is_exempt {
             let planner = Planner::of(&scope)?;
             let from = format!("{}.{}", quote::identifier(schema), quote::identifier(name));
             let mut planned = planner.plan(&format!("SELECT * FROM {from}")).await;
@@ -224,14 +283,19 @@ impl Comparison {
                 }
                 planned = planner.plan(&format!("SELECT known_at FROM {from}")).await;
             }
-            applied::add_protections(&planner, &planned?, &mut found)?;
+            let planned = planned?;
+            applied::add_protections(&planner, &planned, &mut found)?;
+            if lists_columns {
+                columns.extend(planned.plan().schema().fields().iter().map(|f| f.name().clone()));
+            }
         }
         if basis.held.contains(&Privilege::Totals) {
             found.masked.insert("the key".to_owned(), "TOTALS".to_owned());
         }
         // Raw data is reported once, not for each column.
         found.masked.retain(|_, cause| cause.as_str() != masks::RAW);
-        Ok(Limits { policies: found.policies, masked: found.masked, duties })
+        let columns = columns.into_iter().collect();
+        Ok(Limits { policies: found.policies, masked: found.masked, duties, columns })
     }
 }
 
@@ -263,7 +327,7 @@ fn differences(old: &Reading, new: &Reading) -> Vec<(String, String)> {
                 _ => add("reads other rows of", list(&new.policies)),
             }
             for (verb, from, to) in [("gains", old, new), ("loses", new, old)] {
-                let columns = list(from.masked.keys().filter(|own| !to.masked.contains_key(*own)));
+                let columns = list(to.beyond(from));
                 if !columns.is_empty() {
                     add(&format!("{verb} {columns} in"), String::new());
                 }
@@ -320,9 +384,42 @@ pub(crate) fn access_effects<'a>(
     new: &'a AccessRules,
 ) -> BoxFuture<'a, Result<Vec<String>, Error>> {
     Box::pin(async move {
-        let (mut comparison, started) = (Comparison::new(planner, [old, new])?, Instant::now());
+        let users = users::all(&planner.scope.catalog.view(), planner.scope.tenant)?;
+        let states = [old, new].map(|rules| AccessState { rules, users: &users });
+        configuration_effects(planner, None, states).await
+    })
+}
+
+/// Like [`access_effects`], but the users change too, and the relations become those of `after`.
+pub(crate) fn configuration_effects<'a>(
+    planner: &'a Planner,
+    after: Option<&'a Planner>,
+    [old, new]: [AccessState<'a>; 2],
+) -> BoxFuture<'a, Result<Vec<String>, Error>> {
+    Box::pin(async move {
+        let started = Instant::now();
+        let mut comparison = Comparison::new(planner, [old.rules, new.rules])?;
+        comparison.sides.extend(after.map(Side::new).transpose()?);
         let mut affected: BTreeMap<String, Vec<String>> = BTreeMap::new();
-        for (reader, mut name) in comparison.readers()? {
+        let (mut readers, mut newcomers) = (comparison.groups(), BTreeSet::new());
+        let users = [old.users, new.users]
+            .map(|all| BTreeMap::from_iter(all.iter().map(|user| (user.id, user))));
+        let emails = users.iter().flatten().map(|(id, user)| (*id, user.email.clone()));
+        for (id, email) in BTreeMap::from_iter(emails) {
+            let text = match users.each_ref().map(|all| standing(all.get(&id).copied())) {
+                [was @ (Standing::Nothing | Standing::Granted), Standing::Granted] => {
+                    newcomers.extend((was == Standing::Nothing).then_some(Grantee::User(id)));
+                    readers.push((Grantee::User(id), email));
+                    continue;
+                }
+                [was, is] if was == is => continue,
+                [_, Standing::Everything] => "gains all rows of all tables, without masks",
+                [_, Standing::Granted] => "loses all that grants, policies and masks do not allow",
+                [_, Standing::Nothing] => "loses all tables",
+            };
+            affected.entry(text.to_owned()).or_default().push(email);
+        }
+        for (reader, mut name) in readers {
             if matches!(reader, Grantee::Group(_)) {
                 name.insert_str(0, "group ");
             }
@@ -331,7 +428,8 @@ pub(crate) fn access_effects<'a>(
                 affected.entry(text).or_default().push(name);
                 continue;
             }
-            for ((words, why), objects) in comparison.changes(&reader).await? {
+            let is_new = newcomers.contains(&reader);
+            for ((words, why), objects) in comparison.changes(&reader, is_new).await? {
                 let why = if why.is_empty() { why } else { format!(" ({why})") };
                 let text = format!("{words} {}{why}", list(&objects));
                 affected.entry(text).or_default().push(name.clone());

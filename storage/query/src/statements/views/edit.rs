@@ -229,7 +229,11 @@ impl Views {
 }
 
 /// Names a view's columns.
-fn with_columns(view: SavedView, own: Vec<String>, names: Vec<String>) -> Result<SavedView, Error> {
+pub(super) fn with_columns(
+    view: SavedView,
+    own: Vec<String>,
+    names: Vec<String>,
+) -> Result<SavedView, Error> {
     if own.is_empty() {
         return Err(invalid("a view must have at least one column"));
     }

@@ -2,6 +2,7 @@
 
 pub(crate) mod captures;
 pub(crate) mod check;
+pub(crate) mod declared;
 mod deleted;
 pub(crate) mod edit;
 pub(crate) mod records;

@@ -1,0 +1,129 @@
+//! Pack versions and views that would replace a tenant's own, and the sessions that have them.
+
+use std::sync::Arc;
+
+use lakewright_actors::packs::tables::{plan_for, EntityPlan};
+use lakewright_actors::services::Services;
+use lakewright_catalog::command::TableSpec;
+use lakewright_catalog::TableSnapshot;
+use lakewright_proto::{Error, Layer, TenantId};
+use lakewright_query::{LoadedPack, QueryEngine, QuerySession, SessionRequest, TableOverrides};
+use lakewright_storage::pack::Entity;
+use lakewright_storage::table::stored_schema::encode_schema;
+
+use crate::diff::planned;
+
+/// A pack version with its effect on the Silver tables.
+pub struct Candidate {
+    /// The version; it need not be stored.
+    pub pack: Arc<LoadedPack>,
+    /// The change table and the table of each entity.
+    pub tables: Vec<TableSpec>,
+    /// The changes to the tables of each entity.
+    pub entities: Vec<EntityPlan>,
+}
+
+impl Candidate {
+    /// Plans a version against the tenant's current tables.
+    pub fn new(
+        services: &Services,
+        tenant: TenantId,
+        pack: &Arc<LoadedPack>,
+    ) -> Result<Arc<Self>, Error> {
+        let (tables, entities) = plan_for(services, tenant, &pack.pack)?;
+        Ok(Arc::new(Self { pack: Arc::clone(pack), tables, entities }))
+    }
+}
+
+/// Definitions that are checked and compared as if they all changed at once.
+#[derive(Clone)]
+pub struct Proposal {
+    /// The tenant.
+    pub tenant: TenantId,
+    /// The versions that replace the pinned ones of the same names.
+    pub packs: Vec<Arc<Candidate>>,
+    /// The pack of views, if they change.
+    pub views: Option<Arc<LoadedPack>>,
+}
+
+impl Proposal {
+    /// Proposes one pack version.
+    pub fn of(tenant: TenantId, candidate: &Arc<Candidate>) -> Self {
+        Self { tenant, packs: vec![Arc::clone(candidate)], views: None }
+    }
+
+    /// Returns whether nothing changes.
+    pub fn is_empty(&self) -> bool {
+        self.packs.is_empty() && self.views.is_none()
+    }
+
+    /// Returns the proposal without its version of a pack.
+    pub(crate) fn without(&self, pack: &LoadedPack) -> Self {
+        let mut others = self.clone();
+        others.packs.retain(|other| other.pack.pack.name() != pack.pack.name());
+        others
+    }
+
+    /// Returns the proposed versions, including that of the views.
+    pub(crate) fn versions(&self) -> impl Iterator<Item = &Arc<LoadedPack>> {
+        self.packs.iter().map(|own| &own.pack).chain(&self.views)
+    }
+
+    pub(crate) fn files(&self) -> Vec<&[(String, Vec<u8>)]> {
+        self.packs.iter().map(|own| own.pack.files.as_slice()).collect()
+    }
+
+    /// Returns a copy of a session in which the proposed versions are pinned.
+    pub(crate) fn pinned_in(
+        &self,
+        engine: &QueryEngine,
+        mut session: QuerySession,
+    ) -> Result<QuerySession, Error> {
+        for pack in self.versions() {
+            session = session.with_pinned(pack)?;
+        }
+        if self.packs.is_empty() {
+            return Ok(session);
+        }
+        let files = self.files();
+        let metrics =
+            lakewright_metrics::with_packs(&engine.catalog().view(), self.tenant, &files)?;
+        session.with_definitions(metrics)
+    }
+
+    /// Opens a session in which the versions are pinned, and their tables and all marts are empty.
+    /// Columns removed from a pack count as missing, because they would be null in all new rows.
+    pub fn session(&self, engine: &QueryEngine) -> Result<QuerySession, Error> {
+        let mut overrides = TableOverrides::new();
+        for Candidate { pack, tables, .. } in self.packs.iter().map(Arc::as_ref) {
+            for spec in tables {
+                let entities = pack.pack.entities();
+                let Some(entity) = entities.iter().find(|e| e.name() == spec.subject) else {
+                    continue;
+                };
+                // Masks refer to a table by its ID.
+                let live = engine.catalog().view().table_by_name(
+                    self.tenant,
+                    Layer::Silver,
+                    &spec.name,
+                )?;
+                let id = live.map_or(spec.id, |live| live.id);
+                let spec = TableSpec { id, schema_ipc: own_columns(entity, spec)?, ..spec.clone() };
+                let table = planned(self.tenant, &spec, pack.pack.hash(), None);
+                overrides.insert(
+                    spec.name,
+                    TableSnapshot { table, version: 0, files: Vec::new(), manifests: Vec::new() },
+                );
+            }
+        }
+        let request =
+            SessionRequest { overrides: Some(Arc::new(overrides)), ..SessionRequest::default() };
+        self.pinned_in(engine, engine.open(self.tenant, request)?)?.with_empty_marts()
+    }
+}
+
+fn own_columns(entity: &Entity, spec: &TableSpec) -> Result<Vec<u8>, Error> {
+    let schema =
+        if spec.changes.is_some() { entity.silver_schema() } else { entity.changes_schema() };
+    Ok(encode_schema(&schema)?)
+}
