@@ -183,6 +183,14 @@ class Restricted(Lifetime):
             REVOKE BYPASSRLS ON vault FROM PUBLIC; ALTER TABLE vault ENABLE ROW LEVEL SECURITY;
             CREATE POLICY p ON vault USING (code = 'plain'); COMMIT""")
 
+    def step_apply_an_export(self) -> None:
+        """It changes nothing at first, and then takes back a grant."""
+        files = str(self.node.dir / "configuration")
+        self.node.cli("export", files, "--replace")
+        assert self.node.json("apply", files, "--prune")["changes"] == []
+        self.execute(f"GRANT UNMASK, BYPASSRLS ON {self.name} TO PUBLIC")
+        assert len(self.node.json("apply", files, "--prune")["changes"]) == 1
+
     def step_seed(self) -> None:
         self.execute("""BEGIN; DROP TABLE IF EXISTS private.bonus;
             CREATE TABLE private.bonus (reason text);

@@ -7,7 +7,7 @@ calls:
     StartSubjectErasure LiftSubjectErasure PublishLanceDatasets PublishTables
     ListDeletedTables UndeleteTable
   MaintainTables ManagePacks: RepairTable UndoOperation
-  ManageAccess: ChangeAccess ListAccessRules
+  ManageAccess: ChangeAccess ListAccessRules ExportConfiguration
   ManageBackups: CreateBackup ListBackups ExportBackup VerifyBackup ReleaseBackup RunScrub GetScrub
   ManageConnectors: CreateConnector UpdateConnector TestConnector DiscoverConnector PlanConnector
     SetSchedule ClearSchedule ResetConnector DeleteConnector InferPack DeleteSink UploadFile
@@ -36,7 +36,7 @@ calls:
   ReadRuns: GetRun ListRuns FollowRun ListOperations
   ReadTables: GetSubjectErasure ListSubjectErasures GetErasureCertificate ListLanceDatasets
   ReadTenant: GetCaller GetTenant ListTenants GetTenantStorage GetLifecyclePolicy GetStorageCost
-    ListQueries CancelQuery GetTenantUsage GetUserAccess GetTokenLimit
+    ListQueries CancelQuery GetTenantUsage GetUserAccess GetTokenLimit ApplyConfiguration
   ReadUsers: GetUser ListUsers GetIdentityProvider
   ReplayDeadLetters: ReplayDeadLetters DismissDeadLetters
   RunConnectors: VerifyConnector PauseConnector ResumeConnector ClearBroken StartRun CancelRun
