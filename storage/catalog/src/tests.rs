@@ -16,6 +16,7 @@ mod compatibility;
 mod configuration;
 mod control;
 mod damage;
+mod days;
 mod deleted;
 mod deletions;
 mod deliveries;

@@ -353,7 +353,7 @@ fn today() -> Vec<(String, Vec<u8>)> {
     out.extend(compat_samples::of_packs_and_notices());
     out.extend([super::responses::samples(), super::webhooks::samples()].concat());
     out.extend([super::rebuilds::samples(), super::suspects::samples()].concat());
-    out.extend(super::configuration::samples());
+    out.extend([super::configuration::samples(), super::days::samples()].concat());
     out.extend([super::sequences::samples(), super::sql_tables::samples()].concat());
     for Space { prefix, name, .. } in SPACES.iter() {
         if out.iter().any(|(known, _)| known.strip_prefix("space-") == Some(*name)) {
