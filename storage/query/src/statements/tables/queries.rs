@@ -8,7 +8,7 @@ use arrow_array::{ArrayRef, NullArray, RecordBatch};
 use datafusion::sql::parser::Statement;
 use datafusion::sql::sqlparser::ast::ObjectNamePart;
 use futures::{FutureExt as _, TryStreamExt as _};
-use lakewright_proto::{quote, Error, Layer};
+use lakewright_proto::{quote, Error};
 use lakewright_sql::dialect;
 
 use super::columns::{numbered, select_list};
