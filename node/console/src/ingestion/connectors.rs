@@ -265,7 +265,6 @@ async fn change(cx: &Context, form: &Params) -> Result<Response> {
                 zone: form.get("zone").trim().to_owned(),
                 jitter_seconds: number(form, "jitter")?,
                 etag: form.get("etag").to_owned(),
-                ..Default::default()
             };
             admin.set_schedule(request).await?;
             "Saved the schedule."
