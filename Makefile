@@ -22,7 +22,7 @@ DEMO_ENV = $(if $(LAKEWRIGHT),LAKEWRIGHT_BINARY="$(LAKEWRIGHT)")
 pruned = $(1); status=$$?; tests/tools/prune_target.py; exit $$status
 
 .NOTPARALLEL:
-.PHONY: help setup demo demo-cluster demo-binary check test test-build test-rust test-python test-long test-cluster test-released dist test-dist test-install manual reference sql-compare lint lint-types bench bench-stream bench-lineage bench-gold bench-sql bench-dashboard bench-publish bench-copy bench-catalog bench-cluster bench-tenants bench-noisy bench-load bench-scale bench-search bench-sources soak-sources soak-catalog soak-crash soak-tables chaos container
+.PHONY: help setup demo demo-cluster demo-binary check test test-build test-rust test-python test-long test-cluster test-released dist test-dist test-install manual reference sql-compare lint lint-types bench bench-stream bench-lineage bench-gold bench-seller bench-sql bench-dashboard bench-publish bench-copy bench-catalog bench-cluster bench-tenants bench-noisy bench-load bench-scale bench-search bench-sources soak-sources soak-catalog soak-crash soak-tables chaos container
 
 help: ## List the targets
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /  \1\t/' | expand -t 16
@@ -139,6 +139,11 @@ bench-gold: ## Measure incremental refresh, metric queries and revenue_mart (BEN
 	@tests/tools/setup.sh python
 	@$(call pruned,cargo build --release -p lakewright-node --bin lakewright)
 	@$(VENV)/bin/python tests/bench/gold.py $(BENCH_ARGS)
+
+bench-seller: ## Measure what a change and a new day cost in a seller's marts (BENCH_ARGS="--customers 100 --once")
+	@tests/tools/setup.sh python
+	@$(call pruned,cargo build --release -p lakewright-node --bin lakewright)
+	@$(VENV)/bin/python tests/bench/seller.py $(BENCH_ARGS)
 
 bench-catalog: ## Measure the catalog's size and load time as commits accumulate (BENCH_ARGS=500000 sets the runs, BENCH_ARGS="busy 20" streams into 20 tables)
 	@tests/tools/setup.sh

@@ -4,12 +4,13 @@ use std::collections::BTreeMap;
 
 use lakewright_proto::ErrorCode;
 
+use super::compat_samples::{command, space};
 use super::world::*;
 use crate::command::Command;
-use crate::keyspace::KeySpace as _;
 use crate::keyspace::{Alerts, Closings};
+use crate::keyspace::{CheckedMonths, KeySpace as _};
 use crate::reads::erasable::remaining_keys;
-use crate::records::{Closing, ClosingCheck, Restatement};
+use crate::records::{CheckedModel, CheckedMonth, Closing, ClosingCheck, Restatement};
 use crate::Read as _;
 
 fn close(month: &str, revision: u32) -> Command {
@@ -72,4 +73,62 @@ fn closings_are_erased_with_their_tenant() {
     w.done(close("2026-01", 1));
     let keys = remaining_keys(&w.store.view(), tenant(), 1_000).unwrap();
     assert!(keys.contains(&Closings::key(&(tenant(), "2026-01".to_owned(), 1))));
+}
+
+fn checked(known_at: i64) -> CheckedMonth {
+    let model = CheckedModel { at: 3, version: 4, tables: Some(vec![silver()]) };
+    let packs = [("p".to_owned(), "p1".to_owned())].into();
+    CheckedMonth { known_at, at: 5, packs, models: [("m".to_owned(), model)].into() }
+}
+
+fn note(known_at: i64) -> Command {
+    Command::NoteCheckedMonths(tenant(), vec![("2026-01".to_owned(), checked(known_at))])
+}
+
+/// Returns a restatement of the first revision, whose causes are pending if `why` is empty.
+fn restatement(value: &str, why: &str) -> ClosingCheck {
+    let figure =
+        Restatement { value: Some(value.into()), why: why.into(), is_pending: why.is_empty() };
+    ClosingCheck {
+        tenant: tenant(),
+        month: "2026-01".to_owned(),
+        known_at: 1,
+        restated: [("m.total".to_owned(), figure)].into(),
+        message: String::new(),
+    }
+}
+
+pub(super) fn samples() -> Vec<(String, Vec<u8>)> {
+    vec![
+        space::<CheckedMonths>(&checked(1)),
+        command("NoteCheckedMonths", note(1)),
+        command("NoteClosingCheck-pending", Command::NoteClosingCheck(restatement("5", ""))),
+        command("ExplainRestatements", Command::ExplainRestatements(restatement("5", "w"))),
+    ]
+}
+
+#[test]
+fn a_check_is_recorded_only_for_the_newest_revision() {
+    let (mut w, key) = (World::new(), (tenant(), "2026-01".to_owned()));
+    w.done(close("2026-01", 1));
+    w.done(close("2026-01", 2));
+    w.done(note(2));
+    w.done(note(1));
+    assert_eq!(w.store.view().get::<CheckedMonths>(&key).unwrap(), Some(checked(2)));
+    w.done(Command::ReopenMonth(tenant(), key.1.clone()));
+    w.done(note(2));
+    assert_eq!(w.store.view().get::<CheckedMonths>(&key).unwrap(), None);
+}
+
+#[test]
+fn the_causes_of_an_earlier_value_are_discarded() {
+    let mut w = World::new();
+    w.done(close("2026-01", 1));
+    w.done(Command::NoteClosingCheck(restatement("6", "")));
+    for (explained, stored) in [("5", ""), ("6", "w")] {
+        w.done(Command::ExplainRestatements(restatement(explained, "w")));
+        let (_, closing) = w.store.view().scan::<Closings>(&tenant()).unwrap().remove(0);
+        assert_eq!(closing.restated, restatement("6", stored).restated);
+    }
+    assert_eq!(w.store.view().scan::<Alerts>(&tenant()).unwrap().len(), 1);
 }

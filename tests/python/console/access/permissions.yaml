@@ -56,7 +56,7 @@ pages:
   # An upload exists only for the user who made it.
   user: [GET /approve,
     GET /, GET /find, GET /help, POST /logout, POST /theme, POST /preview/end, "GET /load/{id}", "POST /load/{id}"]
-  ListTables: [GET /tables, "GET /tables/{name}", GET /metrics]
+  ListTables: [GET /tables, "GET /tables/{name}", GET /metrics, "GET /changes?since=0"]
   ManageAccess: ["GET /users/{id}/access", "POST /users/{id}/access"]
   MaintainTables: [GET /deleted-tables, POST /deleted-tables]
   ManageBackups: [GET /cluster/backups, POST /cluster/backups]
