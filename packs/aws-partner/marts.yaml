@@ -297,6 +297,37 @@ marts:
       currency: "the pricing currency"
       amount: "amount before tax; negative for a credit"
 
+  - name: usage_copies
+    description: "usage records of which another connector has read a later copy"
+    sql: marts/revenue/usage_copies.sql
+    grain: [correlation_id, key_scope]
+    days: latest
+    requires: [daily_usage]
+    debounce_seconds: 1
+    columns:
+      agreement_id: "the agreement"
+      correlation_id: "the record's ID in the usage feed"
+      key_scope: "the key scope of the copy that does not count"
+
+  - name: usage_months
+    description: "the usage feed by agreement and month, with each record once"
+    sql: marts/revenue/usage_months.sql
+    grain: [agreement_id, month, end_user_account, product_entity_id, currency, kind]
+    days: latest
+    requires: [daily_usage]
+    debounce_seconds: 1
+    columns:
+      agreement_id: "the agreement, or usage:ACCOUNT/PRODUCT if the feed names none"
+      month: "first day of the month"
+      end_user_account: "the buyer's ID in the account feed"
+      product_entity_id: "the product's entity ID"
+      currency: "the pricing currency; null if the feed gives none"
+      kind: "charge, credit, zero or unknown, by the record's amount"
+      records: "number of records, without copies and retracted ones"
+      amount: "their estimated revenue"
+      first_use: "the first day with usage that a connector has not seen retracted"
+      last_use: "the last such day"
+
   - name: usage_coverage
     description: "the start of the usage feed, before which usage is unknown"
     sql: marts/revenue/usage_coverage.sql

@@ -40,19 +40,22 @@ WITH rate_months AS (
   FROM overrides o
   RIGHT JOIN span_days s ON s.agreement_id = o.agreement_id AND s.n >= o.first_n AND (o.end_n IS NULL OR s.n < o.end_n)
 ), records AS (
-  -- Two connectors may have read the same usage.
-  SELECT *
-  FROM (SELECT coalesce(agreement_id, 'usage:' || end_user_account || '/' || coalesce(product_entity_id, '')) AS agreement_id,
-               usage_time::date AS day, coalesce(currency, 'USD') AS currency, estimated_revenue, correlation_id, deleted_at,
-               _version AS version, _commit_seq AS arrival
-        FROM silver.daily_usage) AS delivered
-  QUALIFY row_number() OVER (PARTITION BY agreement_id, correlation_id ORDER BY version DESC, arrival DESC) = 1 AND deleted_at IS NULL
+  -- Only the current month can have both past and future days.
+  SELECT coalesce(agreement_id, 'usage:' || end_user_account || '/' || coalesce(product_entity_id, '')) AS agreement_id,
+         usage_time::date AS day, currency, estimated_revenue, correlation_id, _key_scope AS key_scope
+  FROM silver.daily_usage
+  WHERE usage_time >= date_trunc('month', current_date)::timestamptz AND deleted_at IS NULL
 ), used AS (
+  SELECT agreement_id, month AS day, coalesce(currency, 'USD') AS currency, amount
+  FROM gold.usage_months
+  WHERE records > 0 AND month < date_trunc('month', current_date)::date
+  UNION ALL
   -- Charges, credits, zeros and unknown amounts are summed separately, because `months` tests for each.
-  SELECT agreement_id, min(day) AS day, currency, sum(estimated_revenue) AS amount
-  FROM records
+  SELECT agreement_id, min(day), coalesce(currency, 'USD'), sum(estimated_revenue)
+  FROM records u
   WHERE day <= current_date
-  GROUP BY agreement_id, date_trunc('month', day), currency, estimated_revenue > 0, estimated_revenue < 0
+    AND NOT EXISTS (SELECT 1 FROM gold.usage_copies c WHERE c.correlation_id = u.correlation_id AND c.key_scope = u.key_scope)
+  GROUP BY agreement_id, currency, estimated_revenue > 0, estimated_revenue < 0
 ), amounts AS (
   SELECT agreement_id, n, currency, 'backlog' AS kind,
          (CASE WHEN NOT is_open THEN 0 WHEN in_force THEN yearly_local * thirtieths_left / 360 ELSE net_local END)::decimal(22, 6) AS amount,

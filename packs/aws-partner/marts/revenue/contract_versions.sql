@@ -41,14 +41,12 @@ WITH mentions AS (
   FROM silver.mrr_override
   GROUP BY agreement_id
   UNION ALL BY NAME
-  -- AWS leaves the agreement of some usage blank.
-  SELECT coalesce(agreement_id, 'usage:' || end_user_account || '/' || coalesce(product_entity_id, '')) AS agreement_id,
-         6 AS preference, 'usage' AS source, min(aws_account_id) AS account_id, min(product_entity_id) AS product_entity_id,
+  SELECT agreement_id, 6 AS preference, 'usage' AS source, min(aws_account_id) AS account_id, min(product_entity_id) AS product_entity_id,
          min(currency) AS currency, min(first_use) AS start_at, date_trunc('month', max(last_use)) + INTERVAL '2 months' AS end_at,
          0::decimal(38, 2) AS contract_value, min(first_use) AS last_updated_at
   FROM gold.feed_accounts
-  JOIN (SELECT agreement_id, end_user_account, product_entity_id, currency, min(usage_time) AS first_use, max(usage_time) AS last_use
-        FROM silver.daily_usage WHERE deleted_at IS NULL GROUP BY 1, 2, 3, 4) AS used ON end_user_account = account_id
+  JOIN (SELECT agreement_id, end_user_account, product_entity_id, currency, first_use, last_use
+        FROM gold.usage_months WHERE first_use IS NOT NULL) AS used ON end_user_account = account_id
   GROUP BY 1
 ), agreements AS (
   -- Two connectors may have read the same agreement.

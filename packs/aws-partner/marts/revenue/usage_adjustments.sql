@@ -1,19 +1,23 @@
 -- The usage that is not the seller's usage revenue as delivered. See docs/marts/revenue.md.
-WITH records AS (
-  -- Two connectors may have read the same usage.
-  SELECT *
-  FROM (SELECT coalesce(agreement_id, 'usage:' || end_user_account || '/' || coalesce(product_entity_id, '')) AS agreement_id,
-               usage_time::date AS day, coalesce(currency, 'USD') AS currency, estimated_revenue, correlation_id, deleted_at,
-               _version AS version, _commit_seq AS arrival
-        FROM silver.daily_usage) AS delivered
-  QUALIFY row_number() OVER (PARTITION BY agreement_id, correlation_id ORDER BY version DESC, arrival DESC) = 1 AND deleted_at IS NULL
+WITH affected AS (
+  -- Only these agreements need their usage by day.
+  SELECT agreement_id, account_id, product, source
+  FROM gold.contract_details
+  WHERE source = 'resale'
+     OR account_id IN (SELECT account_id FROM gold.contract_spans c JOIN gold.contract_details d ON d.agreement_id = c.agreement_id
+                       WHERE usage_allowance > 0)
+), records AS (
+  SELECT coalesce(agreement_id, 'usage:' || end_user_account || '/' || coalesce(product_entity_id, '')) AS agreement_id,
+         usage_time::date AS day, coalesce(currency, 'USD') AS currency, estimated_revenue, correlation_id, _key_scope AS key_scope
+  FROM silver.daily_usage
+  WHERE estimated_revenue <> 0 AND deleted_at IS NULL
 ), used AS (
-  SELECT u.*, account_id, product, source
-  FROM (SELECT agreement_id, day, currency, sum(estimated_revenue)::decimal(22, 6) AS amount
-        FROM records
-        WHERE estimated_revenue <> 0 AND day <= current_date
-        GROUP BY 1, 2, 3) u
-  JOIN gold.contract_details d ON d.agreement_id = u.agreement_id
+  SELECT u.agreement_id, day, currency, account_id, product, source, sum(estimated_revenue)::decimal(22, 6) AS amount
+  FROM affected a
+  JOIN records u ON u.agreement_id = a.agreement_id
+  WHERE day <= current_date
+    AND NOT EXISTS (SELECT 1 FROM gold.usage_copies c WHERE c.correlation_id = u.correlation_id AND c.key_scope = u.key_scope)
+  GROUP BY 1, 2, 3, 4, 5, 6
 ), covered AS (
   -- A principal agreement has no product, and covers the account's other agreements.
   SELECT u.agreement_id, day, u.currency, amount, c.agreement_id AS commitment, usage_allowance

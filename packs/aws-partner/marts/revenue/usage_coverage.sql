@@ -1,1 +1,1 @@
-SELECT date_trunc('month', min(usage_time))::date AS first_month FROM silver.daily_usage
+SELECT min(month) AS first_month FROM gold.usage_months
