@@ -27,8 +27,7 @@
     return a - b || (Math.abs(a) > Number.MAX_SAFE_INTEGER ? Math.sign(a) * a.localeCompare(b) : 0);
   }
 
-  function inPage(table) {
-    const all = [...table.tBodies[0].rows];
+  function inPage(original) {
     function matches(row, column, text) {
       const [cell, comparison] = [row.cells[column.at], text.match(COMPARISON)];
       const value = valueOf(cell);
@@ -36,7 +35,7 @@
       if (!column.isNumber || value === null) return false;
       return comparison[1].includes("<=>"[Math.sign(compare(column, value, comparison[2])) + 1]);
     }
-    const filter = ({ text, searched }) => all.filter((row) => searched.some((c) => matches(row, c, text)));
+    const filter = ({ text, searched }) => original.rows.filter((row) => searched.some((c) => matches(row, c, text)));
     return {
       download(view) {
         const [rows, values] = [filter(view), Object.create(null)];
@@ -117,15 +116,16 @@
       const name = valueOf(head);
       return { head, at, name, label: head.textContent, sql: quote(name, '"'), isNumber: head.matches(".num") };
     });
-    const backend = table.dataset.whole ? onServer(table, columns) : inPage(table);
     const original = { rows: [...table.tBodies[0].rows], sql: grid.elements?.q.value };
+    const backend = table.dataset.whole ? onServer(table, columns) : inPage(original);
     const options = columns.map(({ label }) => new Option(label));
     const scope = element("select", { ariaLabel: "Column" }, new Option("All columns"), ...options);
     const search = element("input", { type: "search", ariaLabel: "Filter rows", placeholder: "Text or > 100" });
     const toggle = element("button", { type: "button", ariaExpanded: false }, "Profile");
     const status = element("span", { className: "muted small", ariaLive: "polite" });
     const profiles = element("div", { className: "scroll", tabIndex: 0, hidden: true });
-    grid.before(element("div", { className: "grid-tools" }, scope, search, toggle, status, profiles));
+    const tools = element("div", { className: "grid-tools" }, scope, search, toggle, status, profiles);
+    grid.before(tools);
     let sorted, sign, request, typing;
 
     function currentView() {
@@ -154,7 +154,10 @@
       profiles.replaceChildren();
       try {
         const found = sorted || view.text ? await backend.rows(view, signal) : original;
+        const focused = table.tBodies[0].querySelector("td:focus-within");
+        const [y, x] = [focused?.parentElement.sectionRowIndex, focused?.cellIndex];
         table.tBodies[0].replaceChildren(...found.rows);
+        found.rows[y]?.cells[x].firstElementChild.focus({ preventScroll: true });
         if (found.sql) grid.elements.q.value = found.sql;
         for (const column of columns) column.head.ariaSort = null;
         if (sorted) sorted.head.ariaSort = sign > 0 ? "ascending" : "descending";
@@ -181,6 +184,18 @@
       // In a grid, a button element traces its cell.
       column.head.replaceChildren(element("span", { role: "button", tabIndex: 0, onclick, onkeydown }, column.label));
     }
+    // New figures keep the order and the filter, unless the columns have changed.
+    grid.addEventListener("analysis:rows", (event) => {
+      event.preventDefault();
+      const fresh = event.detail.querySelector("table");
+      const names = [...fresh.tHead.rows[0].cells].map(valueOf);
+      if (fresh.dataset.whole !== table.dataset.whole || `${names}` !== `${columns.map(({ name }) => name)}`) {
+        tools.remove();
+        return grid.replaceWith(event.detail);
+      }
+      original.rows = [...fresh.tBodies[0].rows];
+      update();
+    });
     scope.onchange = update;
     search.oninput = () => {
       clearTimeout(typing);

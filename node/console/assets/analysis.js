@@ -13,9 +13,9 @@ window.analysis = (() => {
   const failure = (message) => element("p", { className: "notice bad failure", role: "alert" }, message);
 
   // Returns one element of another page.
-  async function load(url, selector, { body, signal }) {
+  async function load(url, selector, { body, signal, headers }) {
     const method = body ? "POST" : "GET";
-    const response = await fetch(url, { method, body, signal, headers: { "x-console": "text" } });
+    const response = await fetch(url, { method, body, signal, headers: { "x-console": "text", ...headers } });
     const text = await response.text();
     if (!response.ok) throw new Error(text);
     const found = new DOMParser().parseFromString(text, "text/html").querySelector(selector);
@@ -103,17 +103,7 @@ window.analysis = (() => {
     target.form.requestSubmit();
   });
 
-  // Shows saved results one at a time, so that a page uses one of the tenant's query slots.
-  document.addEventListener("DOMContentLoaded", async () => {
-    for (const input of document.querySelectorAll("[data-absolute]")) input.value = new URL(input.value, location.href);
-    const boxes = document.querySelectorAll("[data-embed]");
-    for (const box of boxes) box.replaceChildren(element("p", { className: "no-rows", role: "status" }, "Loading…"));
-    for (const box of boxes) {
-      const found = await load(box.dataset.embed, "#values, #comparison, #result, #sources, main .failure", {}).catch((e) => failure(e.message));
-      box.replaceChildren(...(found.matches(".failure") ? [found] : found.children));
-      prepare(box);
-    }
-  });
+  for (const input of document.querySelectorAll("[data-absolute]")) input.value = new URL(input.value, location.href);
 
   document.addEventListener("toggle", (event) => prepare(event.target), true);
   prepare(document);

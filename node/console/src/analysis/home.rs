@@ -107,6 +107,11 @@ async fn headline(
         }
     }
     let has_rows = table.is_some_and(|table| table.rows > 0);
+    if !has_rows && cx.can(Action::QueryData) {
+        // The card appears with the mart's first rows.
+        let version = tables.iter().map(|table| table.version).max().unwrap_or_default();
+        cx.session.reads.add(version, format!("gold.{mart}"));
+    }
     let is_shown = match cx.can(Action::QueryData) {
         true => has_rows,
         false => catalog::metrics(cx).await?.models.iter().any(|granted| granted.name == model),

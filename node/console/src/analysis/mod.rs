@@ -2,6 +2,7 @@
 
 mod ask;
 pub(crate) mod catalog;
+mod changes;
 mod chart;
 mod close;
 mod compare;
@@ -35,6 +36,7 @@ pub(crate) const ASSETS: &[Asset] = &[
     Asset { name: "analysis.css", bytes: include_bytes!("../../assets/analysis.css") },
     Asset { name: "analysis.js", bytes: include_bytes!("../../assets/analysis.js") },
     Asset { name: "analysis-grid.js", bytes: include_bytes!("../../assets/analysis-grid.js") },
+    Asset { name: "analysis-live.js", bytes: include_bytes!("../../assets/analysis-live.js") },
     Asset { name: "analysis-editor.js", bytes: include_bytes!("../../assets/analysis-editor.js") },
 ];
 
@@ -59,11 +61,16 @@ pub(crate) fn routes() -> Router {
         .route("/saved/{id}/delete", post(saved::delete))
         .route("/saved/{id}/watch", post(saved::watch))
         .route("/search", get(search::show))
+        .route("/changes", get(changes::show))
         .merge(close::routes())
 }
 
 fn page(menu: &'static str, title: &str) -> Page {
-    Page::new(menu, title).asset("analysis.css").asset("analysis.js").asset("analysis-grid.js")
+    Page::new(menu, title)
+        .asset("analysis.css")
+        .asset("analysis.js")
+        .asset("analysis-grid.js")
+        .asset("analysis-live.js")
 }
 
 /// An option of a `<select>`.

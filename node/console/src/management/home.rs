@@ -68,7 +68,10 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
         chart_error: charts.as_ref().err().map(ToString::to_string).unwrap_or_default(),
         charts: charts.unwrap_or_default(),
     };
-    cx.render(Page::new("", "Home").asset("analysis.css").asset("analysis.js"), &home)
+    cx.render(
+        Page::new("", "Home").asset("analysis.css").asset("analysis.js").asset("analysis-live.js"),
+        &home,
+    )
 }
 
 /// Returns the open problems, newest first.

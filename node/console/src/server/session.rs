@@ -14,7 +14,9 @@ use tonic::Code;
 use super::guard::local_path;
 use crate::web::backend::Backend;
 use crate::web::cookies::{header, Cookies, NOTICE, PREVIEW, SESSION, TENANT, THEME, YEAR_SECONDS};
-use crate::web::{icon, url, Admin, Context, Error, Form, Page, Params, Response, Result, Session};
+use crate::web::{
+    icon, url, Admin, Context, Error, Form, Page, Params, Reads, Response, Result, Session,
+};
 
 #[derive(Template)]
 #[template(path = "frame/error.html")]
@@ -88,7 +90,8 @@ async fn open(
         tenant: caller.tenant.unwrap_or_default(),
         permissions: caller.permissions,
         has_sample_data: caller.has_sample_data,
-        is_update: is_from_script(parts),
+        is_update: is_from_script(parts) && !parts.headers.contains_key("x-console-figures"),
+        reads: Reads::default(),
         uri: parts.uri.clone(),
         query: Params::of_query(&parts.uri),
     }))

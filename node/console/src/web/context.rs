@@ -17,6 +17,7 @@ use super::cookies::{Cookies, NOTICE};
 use super::error::{Error, Result};
 use super::markup::{escape, Markup};
 use super::params::{url, Params};
+use super::reads::Reads;
 
 /// Rows per page of a list.
 pub(crate) const PAGE_SIZE: u32 = 50;
@@ -36,8 +37,9 @@ pub(crate) struct Session {
     pub has_sample_data: bool,
     pub uri: Uri,
     pub query: Params,
-    /// Whether a script asks for the page in order to update a part of it.
+    /// Whether a script asks for the page in order to update a part of it other than its figures.
     pub is_update: bool,
+    pub reads: Reads,
 }
 
 /// The first argument of every handler.

@@ -11,6 +11,7 @@ mod layout;
 mod markup;
 mod pages;
 mod params;
+mod reads;
 
 pub(crate) use advice::{advice, first_sentence, plain};
 pub(crate) use asset::Asset;
@@ -22,3 +23,4 @@ pub(crate) use layout::{fragment, Page};
 pub(crate) use markup::{icon, Markup};
 pub(crate) use pages::all_pages;
 pub(crate) use params::{segment, url, Form, Params};
+pub(crate) use reads::Reads;

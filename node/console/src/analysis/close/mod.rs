@@ -160,8 +160,13 @@ async fn show(cx: Context) -> Result<Response> {
             lines.push(Line { links: vec![link], ..describe(&metrics, figure).0 });
         }
     }
-    let cards = Box::pin(cards::of_month(&cx, &month)).await?;
-    let caveats = in_place(Box::pin(caveats(&cx, &month)).await)?.0.unwrap_or_default();
+    let (cards, caveats) = match cx.session.is_update {
+        true => Default::default(),
+        false => (
+            Box::pin(cards::of_month(&cx, &month)).await?,
+            in_place(Box::pin(caveats(&cx, &month)).await)?.0.unwrap_or_default(),
+        ),
+    };
     let is_running = month >= months_ago(0);
     let body = MonthEnd {
         month,

@@ -49,6 +49,9 @@ impl Query {
 
     fn read_by(mut self, cx: &Context) -> Self {
         self.passport.is_restricted = !cx.can(Action::QueryData);
+        for table in &self.passport.tables {
+            cx.session.reads.add(self.passport.snapshot, table.name());
+        }
         self
     }
 
