@@ -1,21 +1,24 @@
-//! Builds a mart: chooses between an incremental and a full build, and commits the result.
+//! Builds one mart: decides which rows the last build still has right, and prepares the commit.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::OptionFuture;
 use futures::FutureExt as _;
 use lakewright_actors::services::Services;
 use lakewright_catalog::command::{Command, CommitGold};
-use lakewright_catalog::records::GoldBuild;
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_catalog::records::{GoldBuild, Refresh};
+use lakewright_proto::{Error, ErrorCode, Feature, Layer};
+use lakewright_query::marts::StagedMart;
 use lakewright_query::QueryEngine;
-use lakewright_storage::crash;
-use lakewright_storage::pack::Mart;
+use lakewright_storage::pack::{Days, Mart};
 
-use crate::plan::day;
-use crate::refresh::job::{Fallback, Job};
+use crate::refresh::days::{self, FIRST_OF_DAY};
+use crate::refresh::job::Job;
+use crate::refresh::schema::spec_of;
 use crate::refresh::stored::Stored;
-use crate::refresh::{difference, full, incremental, renewal, verify};
+use crate::refresh::verify::{self, Verified};
+use crate::refresh::{compute, Start};
 use crate::task::{Mode, Task};
 
 /// The result of a build.
@@ -29,65 +32,174 @@ pub struct Built {
     pub took: Duration,
 }
 
-/// Builds a mart. Returns `None` if it needs a full build that the task's mode does not allow.
-pub(crate) async fn run(
-    services: &Services,
-    engine: &QueryEngine,
-    task: &Task,
-) -> Result<Option<Built>, Error> {
-    task.traced(refresh(services, engine, task).boxed()).await
+impl Built {
+    pub(crate) fn of(build: &GoldBuild) -> Self {
+        let took = Duration::from_micros(build.took_us.unsigned_abs());
+        Self { rows: build.rows, snapshot: build.snapshot, took }
+    }
 }
 
-async fn refresh(
+/// A build whose files are written.
+pub(crate) struct Prepared {
+    /// Replaces the files of the previous day with one.
+    pub ended: Option<CommitGold>,
+    pub commit: CommitGold,
+    /// What downstream marts read before the commit. `None` if they must wait for it.
+    pub staged: Option<Arc<StagedMart>>,
+    /// Whether it has the rows and columns of the last build.
+    pub is_unchanged: bool,
+    /// The version of the table that it started from.
+    pub continues: Option<u64>,
+    /// The objects that only `staged` refers to.
+    pub scratch: Vec<String>,
+}
+
+/// Computes a build.
+pub(crate) async fn prepare(
     services: &Services,
     engine: &QueryEngine,
     task: &Task,
-) -> Result<Option<Built>, Error> {
+) -> Result<Prepared, Error> {
+    task.traced(write(services, engine, task).boxed()).await
+}
+
+async fn write(services: &Services, engine: &QueryEngine, task: &Task) -> Result<Prepared, Error> {
     let mart = &task.mart;
-    // Concurrent builds would compete for memory.
     let table = services.catalog.view().table_by_name(task.tenant, mart.layer, &mart.name)?;
     let _held = OptionFuture::from(table.map(|table| services.rebuilds.hold(table.id))).await;
     services.outages.check().map_err(|why| Error::new(ErrorCode::Unavailable, why))?;
     let stored = Stored::last(&services.catalog.view(), task.tenant, mart)?;
-    if let Some(stored) = &stored {
-        match renew(services, task, stored).boxed().await {
-            Ok(Some(built)) => return Ok(Some(built)),
-            Ok(None) => {}
-            Err(e) => tracing::debug!(error = %e, "cannot renew the last build"),
-        }
+    let (ended, verified) = match stored.as_ref().filter(|last| task.begins_day(&last.build)) {
+        Some(last) => end_day(services, engine, task, last).boxed().await,
+        None => (None, Verified::No),
+    };
+    let start = start(services, task, stored.as_ref(), verified)?;
+    let mut commit = match start {
+        Start::Changes(last) if task.inputs_known.are_unchanged => unchanged(task, last),
+        _ => query(services, engine, task, stored.as_ref(), verified).boxed().await?,
+    };
+    if services.catalog.supports(Feature::SharedDays)? {
+        verify::note(&mut commit.build, stored.as_ref().map(|last| &last.build), verified);
     }
-    let mut planned = None;
-    let reason = match by_key(services, engine, task, stored.as_ref(), &mut planned).boxed().await {
-        Ok(built) => return Ok(Some(built)),
-        Err(_) if matches!(task.mode, Mode::KeyedOnly) => return Ok(None),
-        Err(Fallback(reason)) => reason,
+    let Some(last) = stored.filter(|_| commit.build.supersedes().is_none()) else {
+        let scratch = Vec::new();
+        return Ok(Prepared {
+            ended,
+            commit,
+            staged: None,
+            is_unchanged: false,
+            continues: None,
+            scratch,
+        });
     };
-    if let Some(ended) = stored.filter(|s| s.build.is_incremental() && s.build.date < day(task.now))
-    {
-        if let Err(e) = end_day(services, engine, task, &ended).boxed().await {
-            tracing::warn!(mart = mart.name, error = %e, "cannot verify the mart's previous day");
-        }
-    }
-    let job = match planned {
-        Some(job) => job,
-        None => Job::plan(services, engine, task, None).boxed().await?,
+    let files = days::files_of(&commit, &last);
+    let is_unchanged = days::keeps_rows(&commit, &last)
+        && commit.spec.schema_ipc == last.table.schema_ipc
+        && commit.build.pack == last.build.pack;
+    let mut table = last.table.clone();
+    table.schema_ipc.clone_from(&commit.spec.schema_ipc);
+    let staged = StagedMart {
+        table,
+        version: services.catalog.view().version()?,
+        date: commit.build.date,
+        is_latest_only: commit.build.is_latest_only(),
+        files: files.clone(),
     };
-    let built = match in_full(services, engine, task, &reason, job).boxed().await {
-        // One partition is slower, but keeps only one copy of each aggregate and sort.
-        Err(e) if e.code == ErrorCode::ResourceExhausted => {
-            tracing::info!(mart = mart.name, error = %e, "retrying mart build with one partition");
-            await_release(engine, task).await?;
-            let job = Job::plan(services, engine, task, Some(1)).boxed().await?;
-            in_full(services, engine, task, &reason, job).boxed().await
-        }
-        built => built,
-    };
-    built.map(Some)
+    let scratch = days::place(services, mart, &last, &files, &mut commit).boxed().await?;
+    Ok(Prepared {
+        ended,
+        commit,
+        staged: (mart.layer == Layer::Gold).then(|| Arc::new(staged)),
+        is_unchanged,
+        continues: Some(last.table.version),
+        scratch,
+    })
 }
 
-async fn renew(services: &Services, task: &Task, stored: &Stored) -> Result<Option<Built>, Error> {
-    let Some(renewed) = renewal::build(services, task, stored).await? else { return Ok(None) };
-    commit(services, &task.mart, renewed).await.map(Some)
+/// Decides how much of the last build can be used.
+fn start<'a>(
+    services: &Services,
+    task: &Task,
+    stored: Option<&'a Stored>,
+    verified: Verified,
+) -> Result<Start<'a>, Error> {
+    let Some(last) = stored else { return Ok(Start::Anew("the first build")) };
+    let (view, known) = (services.catalog.view(), &task.inputs_known);
+    let is_new_day = task.begins_day(&last.build);
+    let is_dated = known.has_date || !task.is_repeatable;
+    Ok(match task.mode {
+        Mode::Full => Start::Anew("a rebuild was requested"),
+        _ if last.build.pack != task.pack.pack.hash() => Start::Anew("the pack changed"),
+        _ if last.build.snapshot < view.erasure_floor(&task.tenant)? => {
+            Start::Anew("a person was erased")
+        }
+        _ if !last.is_intact(&view) => Start::Anew("a file of the last build is damaged"),
+        _ if last.build.snapshot > task.snapshot => Start::Anew("another build was ahead"),
+        _ if verified == Verified::Different => Start::Anew("the last build was wrong"),
+        // A restore has recovered or emptied the build, which then has no time.
+        _ if last.build.refresh.as_ref().is_some_and(|refresh| refresh.now == 0) => {
+            Start::Anew("the first build after a restore")
+        }
+        // No reader of such a mart could use its difference from the previous day.
+        _ if is_new_day && (task.has_own_day || is_dated && task.mart.days == Days::All) => {
+            Start::Anew(FIRST_OF_DAY)
+        }
+        _ if is_new_day && last.build.refresh.is_none() => Start::Anew(FIRST_OF_DAY),
+        _ if is_new_day && is_dated => Start::AllKeys(last, FIRST_OF_DAY),
+        Mode::Unchecked => {
+            Start::AllKeys(last, "the query reads metrics or definitions of other packs")
+        }
+        Mode::Auto if is_dated && known.has_moved_day => {
+            Start::AllKeys(last, "an input changed for the first time today")
+        }
+        Mode::Auto => Start::Changes(last),
+    })
+}
+
+/// Returns the empty difference, which needs no plan.
+fn unchanged(task: &Task, last: &Stored) -> CommitGold {
+    let refresh = last.build.refresh.as_deref().map(|refresh| Refresh {
+        now: task.now,
+        base: Some(last.table.version),
+        reason: String::new(),
+        changed_keys: 0,
+        supersedes: None,
+        ..refresh.clone()
+    });
+    let build = GoldBuild {
+        date: crate::plan::day(task.now),
+        snapshot: task.snapshot,
+        inputs: task.inputs.clone(),
+        took_us: 0,
+        refresh: refresh.map(Box::new),
+        ..last.build.clone()
+    };
+    let spec = spec_of(task.tenant, &task.mart, last.table.schema_ipc.clone());
+    CommitGold { tenant: task.tenant, spec, build, files: Vec::new(), vectors: Vec::new() }
+}
+
+async fn query(
+    services: &Services,
+    engine: &QueryEngine,
+    task: &Task,
+    stored: Option<&Stored>,
+    verified: Verified,
+) -> Result<CommitGold, Error> {
+    let attempt = |partitions| async move {
+        let job = Job::plan(services, engine, task, partitions).boxed().await?;
+        let start = start(services, task, stored, verified)?;
+        compute(&job, start).boxed().await
+    };
+    match attempt(None).await {
+        // One partition is slower, but keeps only one copy of each aggregate and sort.
+        Err(e) if e.code == ErrorCode::ResourceExhausted => {
+            let mart = task.mart.name.as_str();
+            tracing::info!(mart, error = %e, "retrying mart build with one partition");
+            await_release(engine, task).await?;
+            attempt(Some(1)).await
+        }
+        computed => computed,
+    }
 }
 
 /// Gives the tasks of a failed build time to release their memory.
@@ -96,119 +208,49 @@ pub(crate) async fn await_release(engine: &QueryEngine, task: &Task) -> Result<(
     Ok(())
 }
 
-/// Leaves the query in `planned`, so that a full build need not plan it again.
-async fn by_key<'a>(
-    services: &'a Services,
-    engine: &QueryEngine,
-    task: &'a Task,
-    stored: Option<&Stored>,
-    planned: &mut Option<Job<'a>>,
-) -> Result<Built, Fallback> {
-    let why = match stored {
-        _ if task.mart.by.is_empty() => "the mart has no `by` key",
-        _ if matches!(task.mode, Mode::Full) => "a rebuild was requested",
-        _ if matches!(task.mode, Mode::Unchecked) => {
-            "the query reads metrics or definitions of other packs"
-        }
-        None => "the first build",
-        Some(stored) if stored.build.pack != task.pack.pack.hash() => "the pack changed",
-        Some(stored) if stored.build.date != day(task.now) => "the first build of the day",
-        Some(stored) if stored.build.snapshot > task.snapshot => return Ok(built(&stored.build)),
-        Some(stored) => {
-            let job = planned.insert(Job::plan(services, engine, task, None).await?);
-            return Ok(commit(services, &task.mart, incremental::build(job, stored).await?).await?);
-        }
-    };
-    Err(Fallback(why.to_owned()))
-}
-
-async fn in_full(
-    services: &Services,
-    engine: &QueryEngine,
-    task: &Task,
-    reason: &str,
-    job: Job<'_>,
-) -> Result<Built, Error> {
-    let last = Stored::last(&services.catalog.view(), task.tenant, &task.mart)?;
-    let last =
-        last.filter(|last| task.mode != Mode::Full && last.is_intact(&services.catalog.view()));
-    // A full build of a tenant's own mart is one file, which other programs may read directly.
-    let is_builtin = task.pack.is_builtin(engine.options().builtin);
-    if let Some(last) = last.as_ref().filter(|_| is_builtin) {
-        if let Some(changes) = difference::build(&job, reason, last).boxed().await? {
-            match commit(services, &task.mart, changes).await {
-                Err(e) if e.code == ErrorCode::Conflict => {}
-                committed => return committed,
-            }
-        }
-    }
-    as_one_file(services, &task.mart, &job, reason, last.as_ref()).await
-}
-
-/// Commits a full build, which keeps the file of `last` if that has the same rows.
-pub(super) async fn as_one_file(
-    services: &Services,
-    mart: &Mart,
-    job: &Job<'_>,
-    reason: &str,
-    last: Option<&Stored>,
-) -> Result<Built, Error> {
-    let whole = full::build(job, reason, last).await?;
-    let keeps_file = whole.files.len() < whole.build.files.len();
-    match commit(services, mart, whole).await {
-        // A build on another node has replaced that file.
-        Err(e) if e.code == ErrorCode::Conflict && keeps_file => {}
-        committed => return committed,
-    }
-    commit(services, mart, full::build(job, reason, None).await?).await
-}
-
-/// Replaces a day's last incremental build with a full build of the same snapshot, and alerts if
-/// they differ. The day is then a single file, which a restore can recover without the catalog.
+/// Verifies the previous day if it is the mart's turn, and returns the commit that leaves that day
+/// with one file. The new day does not depend on either.
 async fn end_day(
     services: &Services,
     engine: &QueryEngine,
     task: &Task,
-    ended: &Stored,
-) -> Result<(), Error> {
-    let is_keyed = !task.mart.by.is_empty();
-    if !is_keyed && (ended.files.is_empty() || ended.whole_file().is_some()) {
-        return Ok(());
+    last: &Stored,
+) -> (Option<CommitGold>, Verified) {
+    let mart = task.mart.name.as_str();
+    if task.verifies {
+        match verify::last_day(services, engine, task, last).boxed().await {
+            Ok((_, Verified::No)) => {}
+            Ok(verified) => return verified,
+            Err(e) => tracing::warn!(mart, error = %e, "cannot verify the mart's previous day"),
+        }
     }
-    let Some(job) = Job::repeat(services, engine, task, &ended.build).await? else { return Ok(()) };
-    let whole = full::build(&job, "the daily verification", None).await?;
-    let alert = if is_keyed { verify::compare(&job, ended, &whole).await? } else { None };
-    if let Some(alert) = alert {
-        services.catalog.propose("node", Command::RaiseAlert(alert)).await?;
-    }
-    commit(services, &task.mart, whole).await.map(drop)
+    let merged = days::merge(services, &task.mart, last).boxed().await.unwrap_or_else(|e| {
+        tracing::warn!(mart, error = %e, "cannot merge the files of the mart's previous day");
+        None
+    });
+    // A turn that failed is over too, so that the other marts get theirs.
+    (merged, if task.verifies { Verified::Skipped } else { Verified::No })
 }
 
 /// Commits a build. If another node already committed the same or a newer one, returns that.
-pub(super) async fn commit(
+pub(crate) async fn commit(
     services: &Services,
     mart: &Mart,
     commit: CommitGold,
 ) -> Result<Built, Error> {
-    crash::point("gold.files.written");
     let (tenant, own) = (commit.tenant, commit.build.clone());
     let committed = services.catalog.propose("node", Command::CommitGold(commit)).await;
     let build = match committed.map_err(Error::from) {
         Ok(_) => own,
         Err(e) if e.code == ErrorCode::Conflict => {
             let covers = |last: &GoldBuild| {
-                last.snapshot > own.snapshot || own.is_incremental() && last.inputs == own.inputs
+                last.snapshot > own.snapshot
+                    || own.is_incremental() && (last.date, &last.inputs) == (own.date, &own.inputs)
             };
             let last = crate::last(&services.catalog.view(), tenant, mart)?;
             last.filter(|last| last.pack == own.pack && covers(last)).ok_or(e)?
         }
         Err(e) => return Err(e),
     };
-    crash::point("gold.commit.after");
-    Ok(built(&build))
-}
-
-fn built(build: &GoldBuild) -> Built {
-    let took = Duration::from_micros(build.took_us.unsigned_abs());
-    Built { rows: build.rows, snapshot: build.snapshot, took }
+    Ok(Built::of(&build))
 }

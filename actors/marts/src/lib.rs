@@ -57,6 +57,7 @@ pub use chain::{build, catch_up, make_current, status, Staging, Status};
 pub use plan::{when, State, When};
 pub use policies::PolicyJob;
 pub use proposal::{Candidate, Proposal};
+pub use refresh::days::{detach, Detached};
 pub use watch::{Builder, JobKind};
 
 use lakewright_actors::services::Services;

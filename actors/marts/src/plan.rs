@@ -87,8 +87,10 @@ pub(crate) struct Pace {
     pub failure: Option<Failure>,
     /// When the build was first found to be pending.
     pub waiting_since: Option<i64>,
-    /// The snapshot of a build that turned out not to be refreshable by key.
-    pub needs_full: Option<u64>,
+    /// Whether the build before the last was refreshed by key.
+    pub follows_keyed: bool,
+    /// Whether it is a built-in Gold mart, whose debounce applies only while changes continue.
+    pub is_prompt: bool,
     /// How many builds in a row became pending before the pause after their predecessor ended.
     pub early_builds: u32,
     /// The duration of the last full build, which the record of a skipped one does not have.
@@ -112,7 +114,7 @@ impl Pace {
 
     /// Returns the state of a mart that is current.
     pub fn rested(&self) -> Self {
-        Self { early_builds: self.early_builds, full_took_us: self.full_took_us, ..Self::default() }
+        Self { failure: None, waiting_since: None, ..self.clone() }
     }
 }
 

@@ -3,8 +3,9 @@
 use std::future::Future;
 use std::sync::Arc;
 
-use lakewright_catalog::records::GoldInput;
-use lakewright_proto::{Error, TenantId};
+use lakewright_catalog::records::{GoldBuild, GoldInput};
+use lakewright_proto::{Error, Layer, TenantId};
+use lakewright_query::marts::StagedMart;
 use lakewright_query::{LoadedPack, QueryEngine, QuerySession, SessionRequest};
 use lakewright_storage::pack::Mart;
 use tracing::Instrument as _;
@@ -18,8 +19,17 @@ pub enum Mode {
     Unchecked,
     /// Those of changed keys if that is possible, and otherwise all.
     Auto,
-    /// Those of changed keys if that is possible, and otherwise none.
-    KeyedOnly,
+}
+
+/// What a round knows about the inputs of a mart without reading them.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct KnownInputs {
+    /// Whether the date is one of them.
+    pub has_date: bool,
+    /// Whether all tables have the rows that the last build read.
+    pub are_unchanged: bool,
+    /// Whether the files of changed rows have an earlier `as_of_date` than queries see.
+    pub has_moved_day: bool,
 }
 
 /// A build to run.
@@ -34,12 +44,24 @@ pub struct Task {
     pub snapshot: u64,
     /// The state of the inputs at that version.
     pub inputs: Vec<GoldInput>,
+    pub inputs_known: KnownInputs,
+    /// The builds of upstream marts that will be committed with this one.
+    pub staged: Vec<Arc<StagedMart>>,
     pub mode: Mode,
     /// Whether the same input rows give the same result all day.
     pub is_repeatable: bool,
+    /// Whether `as_of_date` is a column of the query.
+    pub has_own_day: bool,
+    /// Whether it is the mart's turn to have its previous day verified.
+    pub verifies: bool,
 }
 
 impl Task {
+    /// Returns whether this is the first build of a day.
+    pub(crate) fn begins_day(&self, last: &GoldBuild) -> bool {
+        self.mart.layer == Layer::Gold && last.date < crate::plan::day(self.now)
+    }
+
     /// Runs a build in its span, and logs its end.
     pub(crate) async fn traced<T>(
         &self,
@@ -73,6 +95,7 @@ impl Task {
         let session = engine
             .open(self.tenant, request)?
             .with_inputs(&self.inputs)?
+            .with_staged(&self.staged)?
             .for_mart(&self.pack, &self.mart)?;
         Ok(if self.is_small(engine) { session.for_few_rows() } else { session })
     }

@@ -92,19 +92,23 @@ pub async fn adopt(
     for (table, last, intact) in incomplete(services, inventory)? {
         let later =
             services.catalog.view().previous::<GoldBuilds>(&table.id, &(table.id, u32::MAX))?;
-        if later.is_some_and(|(_, later)| later.date > last.date) {
-            // An erasure has rewritten this earlier day, or it has expired.
-            let copy = newest.get(&(table.id, last.date));
+        let is_earlier = later.is_some_and(|(_, later)| later.date > last.date);
+        if is_earlier || last.is_shared() {
+            // An erasure has rewritten the files of an earlier day, or it has expired.
+            let copy = newest.get(&(table.id, last.stored_on()));
             let copy = copy.map(|(at, file)| commit(file, &table, last.date, *at, None));
             let file = copy.transpose()?.and_then(|mut copy| copy.files.pop());
             if file.is_none() && !last.is_latest_only() {
                 let why = "the files of an earlier day were deleted, so that day has no rows";
                 refused.push((table.root.clone(), why.to_owned()));
             }
-            let day = Box::new(ReplaceDay { table: table.id, build: last, file, evidence: None });
+            let build = last.clone();
+            let day = Box::new(ReplaceDay { table: table.id, build, file, evidence: None });
             let command = Command::Subject(SubjectCommand::ReplaceDay(table.tenant_id, day));
             services.catalog.propose("restore", command).await?;
-            continue;
+            if is_earlier {
+                continue;
+            }
         }
         // Nothing can compute the rows of a SQL table again.
         if last.is_frozen() && !intact.is_empty() {

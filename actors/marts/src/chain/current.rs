@@ -8,7 +8,6 @@ use lakewright_query::QueryEngine;
 use lakewright_storage::clock::cluster_us;
 
 use super::{Round, ATTEMPTS};
-use crate::task::Mode;
 
 /// Returns once each of these marts has everything that was committed before the call. The result
 /// has the error of each that cannot be built, by qualified name. Marts that have nothing to be
@@ -31,11 +30,11 @@ pub async fn make_current(
         let mut errors: BTreeMap<usize, Error> = BTreeMap::new();
         let mut needed: Vec<usize> = wanted.iter().flat_map(|at| round.ancestors(*at)).collect();
         needed.extend(&wanted);
-        for at in (0..round.nodes.len()).filter(|at| needed.contains(at)) {
-            if round.current()[at] || !wanted.iter().any(|w| is_due(&round, *w, at)) {
-                continue;
-            }
-            match round.build(services, engine, at, Mode::Auto).await {
+        needed.sort_unstable();
+        needed.dedup();
+        needed.retain(|at| wanted.iter().any(|w| is_due(&round, *w, *at)));
+        for (at, outcome) in round.build_stale(services, engine, &needed, None).await? {
+            match outcome {
                 // Another build came first.
                 Err(e) if e.code == ErrorCode::Conflict => {}
                 Err(e) => drop(errors.insert(at, e)),

@@ -1,12 +1,15 @@
 //! Builds marts that read each other. All marts of a [`Round`] are built from one snapshot, and a
 //! mart is built only if its upstream marts are current at that snapshot, so it never combines an
-//! older mart with newer Silver rows.
+//! older mart with newer Silver rows. [`run`] orders the builds, and [`commit`] publishes them.
 
+mod commit;
 mod current;
 pub(crate) mod failure;
+pub(crate) mod run;
 pub(crate) mod schedule;
 mod stage;
 mod status;
+mod task;
 
 use std::sync::Arc;
 use std::time::Instant;
@@ -15,7 +18,7 @@ use lakewright_actors::services::Services;
 use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::LineageQueues;
 use lakewright_catalog::records::{
-    Alert, BuildFact, GoldBuild, GoldInput, LineageFact, LineageTable,
+    BuildFact, GoldBuild, GoldInput, KeptFiles, LineageFact, LineageTable,
 };
 use lakewright_catalog::{Read as _, View};
 use lakewright_proto::{boxed, Error, ErrorCode, Feature, Layer, TableId, TenantId};
@@ -26,7 +29,6 @@ use uuid::Uuid;
 
 use crate::build::Built;
 use crate::plan::day;
-use crate::task::{Mode, Task};
 use crate::{embedded_inputs, last, loading};
 pub use current::make_current;
 pub use stage::{catch_up, Staging};
@@ -51,12 +53,29 @@ pub(crate) struct Node {
     pub last: Option<GoldBuild>,
     /// The state of its own table, as downstream marts record it.
     pub output: Option<GoldInput>,
+    /// How its last committed build uses the files of an earlier day.
+    pub kept: Option<KeptFiles>,
+    /// The state of its table before a build of this round that changed no row.
+    pub unchanged_since: Option<GoldInput>,
 }
 
 impl Node {
     /// Returns the qualified name.
     pub fn name(&self) -> String {
         format!("{}.{}", self.mart.layer, self.mart.name)
+    }
+
+    /// Returns whether the next build is expected to be short, given the duration of a full one.
+    pub fn is_short(&self, full_took_us: i64, now: i64) -> bool {
+        self.last.as_ref().is_some_and(|last| {
+            let is_keyed = !self.mart.by.is_empty() || last.changed_keys().is_some_and(|n| n > 0);
+            let is_dated = self.shape.as_ref().is_ok_and(|shape| shape.is_dated);
+            let measured = last.refresh.as_ref().and_then(|refresh| refresh.cost);
+            let full_took_us = measured.map_or(full_took_us, |cost| cost.full_us);
+            last.pack == self.pack.pack.hash()
+                && (is_keyed && !(is_dated && last.date < day(now))
+                    || last.took_us.max(full_took_us) <= schedule::SHORT)
+        })
     }
 
     fn reads(&self, other: &Mart) -> bool {
@@ -80,6 +99,7 @@ impl Node {
 
     fn read_output(&mut self, view: &View<'_>, tenant: TenantId) -> Result<(), Error> {
         self.last = last(view, tenant, &self.mart)?;
+        self.kept = self.last.as_ref().and_then(GoldBuild::kept);
         self.output = Input::of(view, tenant, self.mart.layer, &self.mart.name)?.map(|i| i.state);
         Ok(())
     }
@@ -88,8 +108,6 @@ impl Node {
 /// The result of a mart's turn in a round.
 pub(crate) enum Outcome {
     Built(Built),
-    /// Only a full build is possible, and the mode did not allow it.
-    NeedsFull,
     /// An upstream mart is not current, or another build came first.
     Skipped,
 }
@@ -155,6 +173,8 @@ impl Round {
                     is_loading: false,
                     last: None,
                     output: None,
+                    kept: None,
+                    unchanged_since: None,
                 });
             }
         }
@@ -237,25 +257,6 @@ impl Round {
         self.inputs(at).is_empty() && !is_constant && !is_maintained
     }
 
-    /// Builds a mart if its upstream marts are current.
-    #[boxed]
-    pub async fn build(
-        &mut self,
-        services: &Services,
-        engine: &QueryEngine,
-        at: usize,
-        mode: Mode,
-    ) -> Result<Outcome, Error> {
-        let begun = Instant::now();
-        let outcome = self.try_build(services, engine, at, mode).await;
-        if let Err(cause) = &outcome {
-            if let Err(e) = self.note_failure(services, at, cause, begun).await {
-                tracing::warn!(error = %e, "cannot queue the lineage event of a failed build");
-            }
-        }
-        outcome
-    }
-
     /// Queues a lineage event. For a successful build, its commit does that.
     async fn note_failure(
         &self,
@@ -278,61 +279,6 @@ impl Round {
         let command = Command::NoteLineage(self.tenant, LineageFact::Build(Box::new(fact)));
         services.catalog.propose("node", command).await?;
         Ok(())
-    }
-
-    async fn try_build(
-        &mut self,
-        services: &Services,
-        engine: &QueryEngine,
-        at: usize,
-        mode: Mode,
-    ) -> Result<Outcome, Error> {
-        let shape = self.nodes[at].shape.clone()?;
-        // The table has no ID before its first build, so the lock is derived from its name.
-        let lock = TableId(Uuid::new_v5(&self.tenant.0, self.nodes[at].name().as_bytes()));
-        let _held = services.rebuilds.hold(lock).await;
-        let before = self.nodes[at].output.clone();
-        self.nodes[at].read_output(&services.catalog.view(), self.tenant)?;
-        let (node, current) = (&self.nodes[at], self.current());
-        let is_done = current[at]
-            || node.output != before
-                && node.last.as_ref().is_some_and(|last| last.snapshot > self.snapshot);
-        if is_done && mode != Mode::Full || node.upstream.iter().any(|i| !current[*i]) {
-            return Ok(Outcome::Skipped);
-        }
-        // A repeatable mart depends on other packs only through an input that its builds record.
-        let mode = match (mode, shape.uses_definitions && !shape.is_repeatable) {
-            (Mode::KeyedOnly, true) => return Ok(Outcome::NeedsFull),
-            (Mode::Auto, true) => Mode::Unchecked,
-            (mode, _) => mode,
-        };
-        let task = Task {
-            tenant: self.tenant,
-            pack: Arc::clone(&node.pack),
-            mart: node.mart.clone(),
-            now: self.now,
-            snapshot: self.snapshot,
-            inputs: self.inputs(at),
-            mode,
-            is_repeatable: shape.is_repeatable,
-        };
-        let known = node.last.as_ref().map_or(0, |last| last.rows);
-        let built = Box::pin(crate::build::run(services, engine, &task)).await?;
-        let raises_alert = !task.mart.checks.is_empty() && task.mart.notice.is_none();
-        if let Some(built) = built.as_ref().filter(|b| raises_alert && b.rows > known) {
-            report_violations(services, &task, built.rows).await;
-        }
-        self.nodes[at].read_output(&services.catalog.view(), self.tenant)?;
-        Ok(built.map_or(Outcome::NeedsFull, Outcome::Built))
-    }
-}
-
-async fn report_violations(services: &Services, task: &Task, rows: u64) {
-    let (name, checked) = (&task.mart.name, task.mart.checks.join(", "));
-    let message = format!("a check of {checked} failed; violations in gold.{name}: {rows}");
-    let alert = Alert::new(task.tenant, "mart_check_failed", name, message);
-    if let Err(e) = services.catalog.propose("node", Command::RaiseAlert(alert)).await {
-        tracing::warn!(error = %Error::from(e), "an alert could not be raised");
     }
 }
 
@@ -376,29 +322,23 @@ async fn build_chain(
             return Err(Error::new(ErrorCode::NotFound, format!("mart {name:?} does not exist")));
         };
         let mut round = Round::open(services, &session, Some(&mart), now).await?;
-        for at in 0..round.nodes.len() {
-            if round.nodes[at].mart.is(layer, name) {
-                match round.build(services, engine, at, Mode::Full).await {
-                    Ok(Outcome::Built(built)) => return Ok(built),
-                    Ok(_) => {}
-                    // A round that began before the pack changed can have a later snapshot.
-                    Err(e) if e.code == ErrorCode::Conflict && attempt < ATTEMPTS => break,
-                    Err(e) => {
-                        round.report_stale(services, at, &e).await;
-                        return Err(e);
-                    }
-                }
-            } else if !round.current()[at] {
-                if let Err(e) = round.build(services, engine, at, Mode::Auto).await {
-                    round.report_stale(services, at, &e).await;
-                    let message = format!(
-                        "{name} reads {}, which cannot be built: {}",
-                        round.nodes[at].name(),
-                        e.message
-                    );
-                    return Err(Error::new(e.code, message).caused_by(&e));
-                }
+        let target = round.nodes.iter().position(|node| node.mart.is(layer, name));
+        let all: Vec<usize> = (0..round.nodes.len()).collect();
+        for (at, outcome) in round.build_stale(services, engine, &all, target).await? {
+            let e = match outcome {
+                Ok(Outcome::Built(built)) if Some(at) == target => return Ok(built),
+                Ok(_) => continue,
+                // A round that began before the pack changed can have a later snapshot.
+                Err(e) if e.code == ErrorCode::Conflict && attempt < ATTEMPTS => break,
+                Err(e) => e,
+            };
+            round.report_stale(services, at, &e).await;
+            if Some(at) == target {
+                return Err(e);
             }
+            let failed = round.nodes[at].name();
+            let message = format!("{name} reads {failed}, which cannot be built: {}", e.message);
+            return Err(Error::new(e.code, message).caused_by(&e));
         }
     }
     let message = format!("other builds keep replacing the marts that {name} reads; try again");

@@ -16,6 +16,13 @@ pub(crate) const SHORT: i64 = 2_000_000;
 /// The microseconds for which a check waits for loads. Partly loaded tables can disagree.
 const CHECK_DELAY: i64 = 240_000_000;
 
+/// The longest debounce of a built-in mart that a change after a quiet time does not wait for.
+const PROMPT: Duration = Duration::from_secs(5);
+/// That time, in microseconds.
+const QUIET: i64 = 1_000_000;
+/// The microseconds for which such a build still waits, for the other tables of the same records.
+const SETTLE: i64 = 100_000;
+
 /// What to do with a mart.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Action {
@@ -126,30 +133,36 @@ fn on_its_own(round: &Round, at: usize, pace: &Pace, follows: bool) -> Action {
         due_at(&state, debounce, now)
     };
     let took = node.last.as_ref().filter(|_| pace.must_pause()).map_or(0, |last| last.took_us);
-    let excess = (took - SHORT).max(0);
-    let Some(any) = due(if follows { excess } else { took }) else { return Action::Rest };
-    let base = node
-        .last
-        .as_ref()
-        .filter(|last| !node.mart.by.is_empty() && pace.needs_full != Some(last.snapshot));
-    match base.and_then(|last| due(if last.changed_keys().is_some() { excess } else { 0 })) {
-        _ if any <= now => Action::Build(Mode::Auto),
-        Some(keyed) if keyed <= now => Action::Build(Mode::KeyedOnly),
-        keyed => Action::Wait(keyed.unwrap_or(any)),
+    let is_keyed = node.last.as_ref().is_some_and(|last| last.changed_keys().is_some());
+    let pause = match follows || is_keyed {
+        true => (took - SHORT).max(0),
+        // One full build says little about the cost of the next refresh.
+        false if pace.follows_keyed => 0,
+        false => took,
+    };
+    let Some(mut at) = due(pause) else { return Action::Rest };
+    let is_prompt = pace.is_prompt && debounce <= PROMPT && !node.is_loading && !pace.must_pause();
+    if let Some((last, changed_at)) = node.last.as_ref().zip(changed_at).filter(|_| is_prompt) {
+        at = at.min((changed_at + SETTLE).max(last.built_at + QUIET));
+    }
+    match at <= now {
+        true => Action::Build(Mode::Auto),
+        false => Action::Wait(at),
     }
 }
 
-/// Returns the first of the `due` marts together with those that must share its snapshot.
-pub(crate) fn first_chain(round: &Round, due: &[usize]) -> Vec<usize> {
-    let mut chain: Vec<usize> = due.iter().take(1).copied().collect();
-    let reads = |a: usize, b: usize| round.nodes[a].upstream.contains(&b);
-    while let Some(next) = due
-        .iter()
-        .copied()
-        .find(|i| !chain.contains(i) && chain.iter().any(|j| reads(*i, *j) || reads(*j, *i)))
-    {
-        chain.push(next);
+/// Groups the `due` marts, which are in order, into those that must share a snapshot and a commit.
+pub(crate) fn chains(round: &Round, due: &[usize]) -> Vec<Vec<usize>> {
+    let mut chains: Vec<Vec<usize>> = Vec::new();
+    for at in due {
+        let is_read =
+            |chain: &Vec<usize>| chain.iter().any(|i| round.nodes[*at].upstream.contains(i));
+        let (read, others): (Vec<_>, Vec<_>) = chains.into_iter().partition(is_read);
+        let mut joined = [read.concat(), vec![*at]].concat();
+        joined.sort_unstable();
+        chains = others;
+        chains.push(joined);
     }
-    chain.sort_unstable();
-    chain
+    chains.sort_unstable();
+    chains
 }

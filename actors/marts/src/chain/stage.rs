@@ -10,9 +10,9 @@ use lakewright_storage::clock::cluster_us;
 
 use super::Round;
 use crate::build::await_release;
-use crate::refresh::full;
 use crate::refresh::job::Job;
-use crate::task::{Mode, Task};
+use crate::refresh::{compute, Start};
+use crate::task::{KnownInputs, Mode, Task};
 
 /// A change to the Gold marts of one pack.
 pub struct Staging {
@@ -65,8 +65,12 @@ impl Staging {
             now: round.now,
             snapshot: round.snapshot,
             inputs: round.inputs(target),
+            inputs_known: KnownInputs::default(),
+            staged: Vec::new(),
             mode: Mode::Full,
             is_repeatable: false,
+            has_own_day: false,
+            verifies: false,
         };
         let commit = match Box::pin(self.write(services, engine, &task, None)).await {
             Err(e) if e.code == ErrorCode::ResourceExhausted => {
@@ -92,9 +96,9 @@ impl Staging {
     ) -> Result<CommitGold, Error> {
         let session = task.session(engine, partitions)?.with_pinned(&self.pack)?;
         let mut job =
-            Job::in_session(services, task, session.with_redefined(&self.changed)?).await?;
+            Job::in_session(services, engine, task, session.with_redefined(&self.changed)?).await?;
         job.replaces_table = self.dropped.contains(&task.mart.name);
-        task.traced(Box::pin(full::build(&job, "the definition changed", None))).await
+        task.traced(Box::pin(compute(&job, Start::Anew("the definition changed")))).await
     }
 }
 
@@ -110,8 +114,9 @@ pub async fn catch_up(
     let session = engine.session(tenant, None)?;
     let Some((_, mart)) = session.mart(layer, name)? else { return Ok(()) };
     let mut round = Round::open(services, &session, Some(&mart), cluster_us()).await?;
-    for at in 0..round.nodes.len() {
-        round.build(services, engine, at, Mode::Auto).await.map_err(|e| {
+    let all: Vec<usize> = (0..round.nodes.len()).collect();
+    for (_, outcome) in round.build_stale(services, engine, &all, None).await? {
+        outcome.map_err(|e| {
             Error::new(e.code, format!("the query reads {name}, which cannot be built: {e}"))
         })?;
     }

@@ -146,7 +146,7 @@ pub(crate) fn spec(
 }
 
 /// Describes a mart's table with the given columns.
-pub(super) fn spec_of(tenant: TenantId, mart: &Mart, schema_ipc: Vec<u8>) -> TableSpec {
+pub(crate) fn spec_of(tenant: TenantId, mart: &Mart, schema_ipc: Vec<u8>) -> TableSpec {
     TableSpec {
         id: TableId::generate(),
         layer: mart.layer,

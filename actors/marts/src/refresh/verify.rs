@@ -1,4 +1,4 @@
-//! Compares the result of incremental builds with a full build, in constant memory.
+//! Compares the result of a day's refreshes with a full build, in constant memory. Marts take turns.
 //!
 //! Rows are summed into digests that do not depend on their order. A first pass sums by buckets of
 //! keys. If a bucket differs, a second pass sums by its keys to name one.
@@ -11,19 +11,103 @@ use arrow_array::types::Float64Type;
 use arrow_array::RecordBatch;
 use arrow_schema::DataType;
 use futures::TryStreamExt as _;
-use lakewright_catalog::command::CommitGold;
-use lakewright_catalog::records::Alert;
+use lakewright_actors::services::Services;
+use lakewright_catalog::command::{Command, CommitGold};
+use lakewright_catalog::reads::lake::days::COLUMN;
+use lakewright_catalog::records::{Alert, GoldBuild};
+use lakewright_proto::Error;
+use lakewright_query::QueryEngine;
 use lakewright_storage::error::Result;
 use lakewright_storage::paths::Day;
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 use super::job::Job;
 use super::stored::{Part, Stored};
+use super::{compute, days, Start};
 use crate::grain::{format_key, hashes, select};
+use crate::task::Task;
 
 const BUCKETS: usize = 1 << 16;
 /// The relative error allowed for each float, because a sum depends on the order of its terms.
 const TOLERANCE: f64 = 1e-8;
+
+/// The microseconds of full builds that a tenant's verification may take in a day, after the first.
+const BUDGET_US: i64 = 1_000_000;
+
+/// What a build found out about the previous day.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Verified {
+    /// It was not the mart's turn.
+    No,
+    /// The day could not be computed again.
+    Skipped,
+    Equal,
+    Different,
+}
+
+/// Returns the positions of the marts whose turn it is, given their last builds: those that have
+/// waited longest, within the budget. The marts that were verified today count against it.
+pub(crate) fn due(builds: &[Option<&GoldBuild>], today: u32) -> Vec<usize> {
+    let mut waiting = Vec::new();
+    for (at, build) in builds.iter().enumerate() {
+        let Some((build, refresh)) = build.and_then(|b| Some((b, b.refresh.as_ref()?))) else {
+            continue;
+        };
+        let is_done = refresh.verified_on == Some(today);
+        let is_unverified = refresh.is_unverified || build.changed_keys() > Some(0);
+        if is_done || is_unverified && build.date < today && !build.is_shared() {
+            let cost = refresh.cost.map_or(BUDGET_US, |cost| cost.full_us);
+            waiting.push((!is_done, refresh.verified_on, at, cost));
+        }
+    }
+    waiting.sort_unstable();
+    let (mut spent, mut due) = (0_i64, Vec::new());
+    for (turn, (is_waiting, _, at, cost)) in waiting.into_iter().enumerate() {
+        spent = spent.saturating_add(cost);
+        if is_waiting && (turn == 0 || spent <= BUDGET_US) {
+            due.push(at);
+        }
+    }
+    due
+}
+
+/// Passes the state of the rotation from a mart's last build to its next.
+pub(crate) fn note(build: &mut GoldBuild, last: Option<&GoldBuild>, verified: Verified) {
+    let (date, changed_keys) = (build.date, build.changed_keys());
+    let Some(refresh) = &mut build.refresh else { return };
+    let last = last.and_then(|last| last.refresh.as_deref());
+    let was_unverified = last.is_some_and(|last| last.is_unverified) && verified != Verified::Equal;
+    refresh.is_unverified = changed_keys.is_some_and(|keys| keys > 0 || was_unverified);
+    refresh.verified_on = match verified {
+        Verified::No => last.and_then(|last| last.verified_on),
+        _ => Some(date),
+    };
+}
+
+/// Computes the previous day in full at its own snapshot, and raises an alert if the stored rows
+/// differ. Returns the commit that replaces them, unless that would serve no reader.
+pub(crate) async fn last_day(
+    services: &Services,
+    engine: &QueryEngine,
+    task: &Task,
+    last: &Stored,
+) -> std::result::Result<(Option<CommitGold>, Verified), Error> {
+    let Some(job) = Box::pin(Job::repeat(services, engine, task, &last.build)).await? else {
+        return Ok((None, Verified::No));
+    };
+    let whole = Box::pin(compute(&job, Start::Anew("the daily verification"))).await?;
+    if let Some(alert) = compare(&job, last, &whole).await? {
+        services.catalog.propose("node", Command::RaiseAlert(alert)).await?;
+        return Ok((Some(whole), Verified::Different));
+    }
+    if !days::may_share(services, &task.mart)? {
+        return Ok((Some(whole), Verified::Equal));
+    }
+    for file in &whole.files {
+        services.store.delete(&file.path).await?;
+    }
+    Ok((None, Verified::Equal))
+}
 
 /// A sum over rows.
 #[derive(Clone, Copy, Default)]
@@ -87,11 +171,13 @@ async fn subtract(
     builds: &[Vec<Part>; 2],
     mut visit: impl FnMut(usize, Digest, &RecordBatch, usize) -> Result<()> + Send,
 ) -> Result<()> {
+    let key = if job.mart.by.is_empty() { &job.mart.grain } else { &job.mart.by };
+    let key = if key.is_empty() { vec![COLUMN.to_owned()] } else { key.clone() };
     for (side, parts) in builds.iter().enumerate() {
         for part in parts {
             let mut rows = part.read(&job.services.store, None).await?;
             while let Some(batch) = rows.try_next().await? {
-                let keys = select(&batch, &job.mart.by)?;
+                let keys = select(&batch, &key)?;
                 let both = hashes(keys.columns())?.into_iter().zip(digests(&batch)?);
                 for (row, (key, digest)) in both.enumerate() {
                     let digest = if side == 0 { digest } else { digest.negated() };
@@ -105,11 +191,7 @@ async fn subtract(
 }
 
 /// Returns an alert if the stored rows differ from those of the full build.
-pub(crate) async fn compare(
-    job: &Job<'_>,
-    stored: &Stored,
-    full: &CommitGold,
-) -> Result<Option<Alert>> {
+async fn compare(job: &Job<'_>, stored: &Stored, full: &CommitGold) -> Result<Option<Alert>> {
     let mut builds = [Vec::new(), full.files.iter().map(Part::whole).collect()];
     for file in &stored.files {
         builds[0].push(Part::open(&job.services.store, file).await?);

@@ -16,13 +16,11 @@ use lakewright_storage::clock::now_us;
 use lakewright_storage::pack::{Days, Mart, Pack};
 use lakewright_storage::table::stored_schema::decode_schema;
 
-use crate::build::{as_one_file, commit, run, Built};
+use crate::build::{commit, prepare, Built};
 use crate::last;
-use crate::refresh::job::Job;
-use crate::refresh::renewal;
 use crate::refresh::schema::spec;
 use crate::refresh::stored::Stored;
-use crate::task::{Mode, Task};
+use crate::task::{KnownInputs, Mode, Task};
 use crate::testing::lake::Lake;
 
 /// Each partition holds a set of 1.2 MB, which cannot spill.
@@ -45,8 +43,12 @@ fn task(engine: &QueryEngine, tenant: TenantId, mart: &Mart, now: i64) -> Task {
         now,
         snapshot: engine.version().unwrap(),
         inputs: Vec::new(),
+        inputs_known: KnownInputs::default(),
+        staged: Vec::new(),
         mode: Mode::Auto,
         is_repeatable: false,
+        has_own_day: false,
+        verifies: !mart.by.is_empty(),
     }
 }
 
@@ -57,7 +59,11 @@ async fn build(
     mart: &Mart,
     now: i64,
 ) -> Result<Built, Error> {
-    Ok(run(services, engine, &task(engine, tenant, mart, now)).await?.unwrap())
+    let prepared = prepare(services, engine, &task(engine, tenant, mart, now)).await?;
+    if let Some(ended) = prepared.ended {
+        commit(services, mart, ended).await?;
+    }
+    commit(services, mart, prepared.commit).await
 }
 
 #[tokio::test]
@@ -66,9 +72,9 @@ async fn build_from_before_an_erasure_is_not_renewed() {
     let (tenant, engine) = (lake.stream("acme").await.tenant, lake.engine());
     let (services, mart, now) = (&lake.services, mart("SELECT 1 AS k"), now_us());
     let is_renewed = async || {
-        let task = Task { is_repeatable: true, ..task(&engine, tenant, &mart, now) };
-        let stored = Stored::last(&services.catalog.view(), tenant, &mart).unwrap().unwrap();
-        renewal::build(services, &task, &stored).await.unwrap().is_some()
+        let inputs_known = KnownInputs { are_unchanged: true, ..KnownInputs::default() };
+        let task = Task { is_repeatable: true, inputs_known, ..task(&engine, tenant, &mart, now) };
+        prepare(services, &engine, &task).await.unwrap().commit.build.took_us == 0
     };
     build(services, &engine, tenant, &mart, now).await.unwrap();
     assert!(is_renewed().await);
@@ -152,18 +158,17 @@ async fn build_locks_its_table_and_yields_to_a_newer_build() {
 }
 
 #[tokio::test]
-async fn build_writes_its_rows_if_another_replaced_the_file_that_it_would_keep() {
+async fn build_is_rejected_if_another_replaced_the_file_that_it_would_keep() {
     let lake = Lake::new().await;
     let (stream, engine, services) = (lake.stream("acme").await, lake.engine(), &lake.services);
     let (tenant, now, own) = (stream.tenant, now_us(), mart("SELECT 1::bigint AS k"));
     build(services, &engine, tenant, &own, now).await.unwrap();
-    let replaced = Stored::last(&services.catalog.view(), tenant, &own).unwrap();
+    let late = prepare(services, &engine, &task(&engine, tenant, &own, now)).await.unwrap();
+    assert!(late.is_unchanged);
     build(services, &engine, tenant, &mart("SELECT 2::bigint AS k"), now).await.unwrap();
 
-    let task = task(&engine, tenant, &own, now);
-    let job = Job::plan(services, &engine, &task, None).await.unwrap();
-    as_one_file(services, &own, &job, "", replaced.as_ref()).boxed().await.unwrap();
-    assert_eq!(lake.numbers(&stream, None, "SELECT k FROM gold.ranks").await, [1]);
+    assert!(services.catalog.propose("node", Command::CommitGold(late.commit)).await.is_err());
+    assert_eq!(lake.numbers(&stream, None, "SELECT k FROM gold.ranks").await, [2]);
 }
 
 #[tokio::test]

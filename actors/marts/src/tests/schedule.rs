@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use arrow_schema::Schema;
-use lakewright_catalog::records::{GoldBuild, GoldInput};
+use lakewright_catalog::records::{GoldBuild, GoldInput, Refresh};
 use lakewright_proto::time::DAY_US;
 use lakewright_proto::{Layer, TableId, TenantId};
 use lakewright_query::marts::Input;
@@ -14,10 +14,11 @@ use lakewright_storage::pack::{Mart, Pack};
 use uuid::Uuid;
 
 use crate::chain::schedule::Action::{Build, Rest, Wait};
-use crate::chain::schedule::{decide, first_chain, Action};
+use crate::chain::schedule::{chains, decide, Action};
 use crate::chain::{Node, Round};
 use crate::plan::{day, Failure, Pace};
-use crate::task::Mode::{Auto, KeyedOnly};
+use crate::refresh::verify;
+use crate::task::Mode::Auto;
 
 const S: i64 = 1_000_000;
 const T: i64 = 20_000 * DAY_US;
@@ -40,6 +41,7 @@ fn round(marts: &[(u64, &[usize])]) -> Round {
             notices: Vec::new(),
             uses_definitions: false,
             is_repeatable: true,
+            is_dated: false,
             depth: 1,
         };
         round.nodes.push(Node {
@@ -54,6 +56,8 @@ fn round(marts: &[(u64, &[usize])]) -> Round {
             is_loading: false,
             last: None,
             output: Some(state(at)),
+            kept: None,
+            unchanged_since: None,
         });
         built(&mut round, at, 0);
     }
@@ -96,7 +100,7 @@ fn a_downstream_mart_follows_without_its_own_debounce() {
     assert_eq!(actions(&round), [Rest; 3]);
     change(&mut round);
     assert_eq!(actions(&round), [Build(Auto); 3]);
-    assert_eq!(first_chain(&round, &[0, 1, 2]), [0, 2]);
+    assert_eq!(chains(&round, &[0, 1, 2]), [vec![0, 2], vec![1]]);
 }
 
 #[test]
@@ -163,14 +167,40 @@ fn builds_pause_only_while_changes_continue() {
 }
 
 #[test]
-fn a_long_full_build_delays_only_the_next_full_build() {
+fn one_full_build_between_refreshes_causes_no_pause() {
     let mut round = round(&[(1, &[]), (1, &[0])]);
-    round.nodes[0].mart.by = vec!["k".to_owned()];
     built(&mut round, 0, 30 * S);
     built(&mut round, 1, S);
     change(&mut round);
     let busy = Pace { early_builds: 3, ..Pace::default() };
-    assert_eq!(decide(&round, &[busy.clone(), busy.clone()], &[]), [Build(KeyedOnly), Build(Auto)]);
-    let refused = Pace { needs_full: Some(1), ..busy };
-    assert_eq!(decide(&round, &[refused, Pace::default()], &[])[0], Wait(T + 300 * S));
+    let keyed = Pace { follows_keyed: true, ..busy.clone() };
+    assert_eq!(decide(&round, &[keyed, busy.clone()], &[]), [Build(Auto); 2]);
+    assert_eq!(decide(&round, &[busy, Pace::default()], &[])[0], Wait(T + 300 * S));
+}
+
+#[test]
+fn a_built_in_mart_follows_a_change_after_a_quiet_second_at_once() {
+    let mut round = round(&[(5, &[]), (5, &[]), (15, &[])]);
+    let prompt = Pace { is_prompt: true, ..Pace::default() };
+    let paces = [prompt.clone(), Pace::default(), prompt];
+    round.now += 2 * S;
+    change(&mut round);
+    round.now = T + 2 * S;
+    assert_eq!(decide(&round, &paces, &[]), [T + 2 * S + S / 10, T + 7 * S, T + 17 * S].map(Wait));
+    round.nodes[0].is_loading = true;
+    assert_eq!(decide(&round, &paces, &[])[0], Wait(T + 302 * S));
+}
+
+#[test]
+fn marts_are_verified_in_turn_within_a_budget() {
+    let (round, today) = (round(&[(1, &[])]), day(T) + 1);
+    let build = |verified_on, is_unverified| GoldBuild {
+        refresh: Some(Box::new(Refresh { verified_on, is_unverified, ..Refresh::default() })),
+        ..round.nodes[0].last.clone().unwrap()
+    };
+    // A build of unknown cost uses the whole budget.
+    let due =
+        |builds: &[GoldBuild]| verify::due(&builds.iter().map(Some).collect::<Vec<_>>(), today);
+    assert_eq!(due(&[build(None, false), build(Some(9), true), build(Some(8), true)]), [2]);
+    assert!(due(&[build(Some(9), true), build(Some(today), false)]).is_empty());
 }

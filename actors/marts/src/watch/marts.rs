@@ -1,20 +1,23 @@
-//! Runs the due builds of a tenant's marts, one chain at a time. Keyed refreshes continue during
-//! the long build of another mart.
+//! Runs the due builds of a tenant's marts. Short builds continue during the long build of another
+//! mart.
 
 use std::time::Duration;
 
 use futures::future::BoxFuture;
+use lakewright_catalog::records::GoldBuild;
 use lakewright_proto::time::DAY_US;
-use lakewright_proto::{Error, TenantId};
-use tokio::sync::Notify;
+use lakewright_proto::{Error, Layer, TenantId};
+use lakewright_query::marts::BuiltinPacks;
+use tokio::sync::{watch, Notify};
 
 use super::{Builder, JobState, JobStates};
-use crate::chain::schedule::{decide, first_chain, Action, SHORT};
+use crate::chain::run::Step;
+use crate::chain::schedule::{chains, decide, Action};
 use crate::chain::{Node, Outcome, Round};
-use crate::plan::{day, Pace};
-use crate::task::Mode;
+use crate::plan::day;
+use crate::refresh::days::{self, Detached};
 
-/// How often keyed marts are checked while another mart is being built.
+/// How often the other marts are checked while a chain is being built.
 const DURING_BUILDS: Duration = Duration::from_millis(500);
 
 impl Builder {
@@ -31,72 +34,79 @@ impl Builder {
                 jobs.clear();
                 return Ok(());
             }
+            self.detach_published(tenant).await;
             let mut visited = busy.to_vec();
             loop {
                 let session = self.engine.session(tenant, None)?;
                 let mut round = Round::open(&self.services, &session, None, (self.clock)()).await?;
-                let modes = plan(&round, jobs, busy);
-                let due: Vec<usize> = (0..modes.len())
-                    .filter(|at| {
-                        modes[*at].is_some() && !visited.contains(&round.nodes[*at].name())
-                    })
-                    .collect();
-                let chain = first_chain(&round, &due);
-                if chain.is_empty() {
+                let mut due = plan(&round, jobs, busy, self.engine.options().builtin);
+                due.retain(|step| !visited.contains(&round.nodes[step.at].name()));
+                let steps = next_steps(&round, due);
+                if steps.is_empty() {
                     return Ok(());
                 }
-                let names: Vec<String> = chain.iter().map(|at| round.nodes[*at].name()).collect();
-                for (step, at) in chain.into_iter().enumerate() {
-                    let Some(mode) = modes[at] else { continue };
-                    let outcome = match busy.is_empty() {
-                        true => {
-                            self.build_and_refresh_others(
-                                &mut round,
-                                (at, mode),
-                                jobs,
-                                &names[step..],
-                            )
-                            .await
-                        }
-                        false => round.build(&self.services, &self.engine, at, mode).await,
-                    };
-                    self.record(&round, at, jobs.entry(names[step].clone()).or_default(), outcome)
-                        .await;
+                let names: Vec<String> = steps.iter().map(|s| round.nodes[s.at].name()).collect();
+                let keyed: Vec<bool> = (round.nodes.iter())
+                    .map(|node| node.last.as_ref().and_then(GoldBuild::changed_keys) > Some(0))
+                    .collect();
+                let building = watch::Sender::new(names.clone());
+                let outcomes = match busy.is_empty() {
+                    true => self.build_beside_others(&mut round, &steps, jobs, &building).await,
+                    false => round.build_all(&self.services, &self.engine, &steps, &building).await,
+                };
+                for (at, outcome) in outcomes? {
+                    let job = jobs.entry(round.nodes[at].name()).or_default();
+                    job.pace.follows_keyed = keyed[at];
+                    self.record(&round, at, job, outcome).await;
                 }
                 visited.extend(names);
             }
         })
     }
 
-    async fn build_and_refresh_others(
+    /// Gives Iceberg readers the days that shared files while publishing was off. Tries once a day.
+    async fn detach_published(&self, tenant: TenantId) {
+        let today = day((self.clock)());
+        if !self.services.publishes
+            || self.detached.lock().await.insert(tenant, today) == Some(today)
+        {
+            return;
+        }
+        if let Err(e) = days::detach(&self.services, tenant, Detached::All).await {
+            tracing::warn!(%tenant, error = %e, "cannot copy the shared days of marts; will retry");
+        }
+    }
+
+    async fn build_beside_others(
         &self,
         round: &mut Round,
-        (at, mode): (usize, Mode),
+        steps: &[Step],
         jobs: &mut JobStates,
-        busy: &[String],
-    ) -> Result<Outcome, Error> {
-        let has_keyed =
-            round.nodes.iter().any(|n| !n.mart.by.is_empty() && !busy.contains(&n.name()));
-        let short = round.nodes.iter().filter(|node| short_mode(node, &Pace::default()).is_some());
-        let short: Vec<String> =
-            short.map(Node::name).filter(|name| !busy.contains(name)).collect();
+        busy: &watch::Sender<Vec<String>>,
+    ) -> Result<Vec<(usize, Result<Outcome, Error>)>, Error> {
+        let short = round.nodes.iter().filter(|node| node.last.is_some());
+        let short: Vec<String> = short.map(Node::name).collect();
         let mut checked = round.snapshot;
         let (tenant, done) = (round.tenant, Notify::new());
         let build = async {
-            let outcome = round.build(&self.services, &self.engine, at, mode).await;
+            let outcomes = round.build_all(&self.services, &self.engine, steps, busy).await;
             done.notify_one();
-            outcome
+            outcomes
         };
         let others = async {
-            while has_keyed && tokio::time::timeout(DURING_BUILDS, done.notified()).await.is_err() {
-                let version = self.engine.version().unwrap_or(checked);
-                let next = short.iter().filter_map(|name| jobs.get(name)?.next).min();
-                if version == checked && next.is_none_or(|next| next > (self.clock)()) {
+            while tokio::time::timeout(DURING_BUILDS, done.notified()).await.is_err() {
+                let (version, busy) =
+                    (self.engine.version().unwrap_or(checked), busy.borrow().clone());
+                let free = short.iter().filter(|name| !busy.contains(name));
+                let next =
+                    free.map(|name| jobs.get(name).and_then(|job| job.next)).collect::<Vec<_>>();
+                let is_due = next.iter().flatten().any(|next| *next <= (self.clock)());
+                if busy.is_empty() || next.is_empty() || version == checked && !is_due {
                     continue;
                 }
                 checked = version;
-                if let Err(e) = self.build_marts(tenant, jobs, busy).await {
-                    tracing::warn!(error = %e, "cannot check the tenant's keyed marts; will retry");
+                if let Err(e) = self.build_marts(tenant, jobs, &busy).await {
+                    tracing::warn!(error = %e, "cannot check the tenant's other marts; will retry");
                 }
             }
         };
@@ -113,9 +123,6 @@ impl Builder {
         let node = &round.nodes[at];
         match outcome {
             Ok(Outcome::Built(built)) => job.succeeded(&node.name(), &built),
-            Ok(Outcome::NeedsFull) => {
-                job.pace.needs_full = node.last.as_ref().map(|last| last.snapshot)
-            }
             Ok(Outcome::Skipped) => {}
             // The pack was replaced during the build, so the error may not apply to the new one.
             Err(_)
@@ -131,8 +138,20 @@ impl Builder {
     }
 }
 
-/// Updates the state of each mart, and returns how to build those that are due.
-fn plan(round: &Round, jobs: &mut JobStates, busy: &[String]) -> Vec<Option<Mode>> {
+/// Selects the first chain, and those that have only short builds. Any other would start late, from
+/// an old snapshot.
+fn next_steps(round: &Round, mut due: Vec<Step>) -> Vec<Step> {
+    let marts: Vec<usize> = due.iter().map(|step| step.at).collect();
+    for chain in chains(round, &marts).iter().skip(1) {
+        if due.iter().any(|step| chain.contains(&step.at) && !step.is_short) {
+            due.retain(|step| !chain.contains(&step.at));
+        }
+    }
+    due
+}
+
+/// Updates the state of each mart, and returns the builds that are due.
+fn plan(round: &Round, jobs: &mut JobStates, busy: &[String], builtin: BuiltinPacks) -> Vec<Step> {
     let is_short_only = !busy.is_empty();
     let mut before = std::mem::take(jobs);
     let mut paces = Vec::with_capacity(round.nodes.len());
@@ -146,38 +165,34 @@ fn plan(round: &Round, jobs: &mut JobStates, busy: &[String]) -> Vec<Option<Mode
         if let Some(full) = node.last.as_ref().filter(|last| last.changed_keys().is_none()) {
             pace.full_took_us = full.took_us;
         }
+        pace.is_prompt = node.mart.layer == Layer::Gold && node.pack.is_builtin(builtin);
         paces.push(pace);
     }
     let is_deferred = |at: &usize| {
         let node = &round.nodes[*at];
-        is_short_only && (busy.contains(&node.name()) || short_mode(node, &paces[*at]).is_none())
+        is_short_only
+            && (busy.contains(&node.name()) || !node.is_short(paces[*at].full_took_us, round.now))
     };
     let deferred: Vec<usize> = (0..paces.len()).filter(is_deferred).collect();
     let actions = decide(round, &paces, &deferred);
-    let mut modes = Vec::with_capacity(actions.len());
-    for ((node, pace), action) in round.nodes.iter().zip(paces).zip(actions) {
-        let (next, mode) = match action {
-            // Each new day needs a build.
-            Action::Rest => {
-                (node.last.is_some().then(|| (i64::from(day(round.now)) + 1) * DAY_US), None)
+    let mut steps = Vec::new();
+    for (at, (pace, action)) in paces.into_iter().zip(actions).enumerate() {
+        let node = &round.nodes[at];
+        let next = match action {
+            // Each new day needs a build, even if that runs no query.
+            Action::Rest => node.last.is_some().then(|| (i64::from(day(round.now)) + 1) * DAY_US),
+            Action::Wait(time) => Some(time),
+            Action::Build(mode) => {
+                steps.push(Step {
+                    at,
+                    mode,
+                    is_short: node.is_short(pace.full_took_us, round.now),
+                });
+                Some(round.now)
             }
-            Action::Wait(time) => (Some(time), None),
-            Action::Build(_) if is_short_only => (Some(round.now), short_mode(node, &pace)),
-            Action::Build(mode) => (Some(round.now), Some(mode)),
         };
         let pack = node.pack.pack.hash().to_owned();
         jobs.insert(node.name(), JobState { pack, pace, next, ..JobState::default() });
-        modes.push(mode);
     }
-    modes
-}
-
-/// Returns the mode in which a keyed or downstream mart is expected to be built quickly, if any.
-fn short_mode(node: &Node, pace: &Pace) -> Option<Mode> {
-    let last = node.last.as_ref()?;
-    if !node.mart.by.is_empty() {
-        return (pace.needs_full != Some(last.snapshot)).then_some(Mode::KeyedOnly);
-    }
-    (last.took_us.max(pace.full_took_us) <= SHORT && !node.upstream.is_empty())
-        .then_some(Mode::Auto)
+    steps
 }

@@ -1,5 +1,5 @@
-//! Schedules builds. Each tenant's marts are built sequentially and several tenants run in
-//! parallel, so a slow mart delays only its own tenant.
+//! Schedules builds. Several tenants run in parallel,
+//! so a slow mart delays only its own tenant.
 
 mod marts;
 
@@ -97,6 +97,8 @@ pub struct Builder {
     services: Arc<Services>,
     engine: Arc<QueryEngine>,
     clock: fn() -> i64,
+    /// The day on which each tenant's marts were last searched for shared days.
+    detached: tokio::sync::Mutex<HashMap<TenantId, u32>>,
 }
 
 impl TenantJob for Builder {
@@ -108,6 +110,10 @@ impl TenantJob for Builder {
 
     fn cadence(&self) -> Cadence {
         Cadence { start_after: EVERY, min_interval: Duration::ZERO, max_tenants: MAX_TENANTS }
+    }
+
+    fn is_urgent(&self) -> bool {
+        self.care == JobKind::Tables
     }
 
     fn applies(&self, tenant: TenantId) -> Result<bool, Error> {
@@ -128,7 +134,7 @@ impl TenantJob for Builder {
 impl Builder {
     /// Creates the job of one kind.
     pub fn new(services: Arc<Services>, engine: Arc<QueryEngine>, care: JobKind) -> Self {
-        Self { care, services, engine, clock: cluster_us }
+        Self { care, services, engine, clock: cluster_us, detached: Default::default() }
     }
 
     /// Runs a tenant's due jobs and returns the updated state.
