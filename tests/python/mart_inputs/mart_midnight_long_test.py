@@ -1,0 +1,169 @@
+"""Days that share files, and chains, with outside readers, expiry, crashes and old nodes."""
+
+import shutil
+from collections.abc import Iterator
+from pathlib import Path
+
+import pyarrow.parquet as pq
+import pytest
+from backup_test import Lost
+from calendar_shop import MARTS, UNPUBLISHED, CalendarShop, start_on
+from iceberg_tables.readers import assert_reads
+from lake import wait_until
+from shop import BY_REGION, mart, sales
+
+COMMITS = "SELECT mart, built_at FROM system.mart_builds WHERE as_of_date = current_date"
+BOTH = "SELECT (SELECT sum(n) FROM regions), (SELECT n FROM total)"
+
+
+@pytest.fixture
+def node(tmp_path: Path) -> Iterator[Lost]:
+    node = Lost(tmp_path)
+    yield node
+    node.kill()
+
+
+def assert_published(shop: CalendarShop, *tables: str) -> None:
+    for table in tables:
+        [state] = shop.json("table", "publish", f"gold.{table}")
+        columns = ("as_of_date", "region", "n", "_built_at", "_snapshot")
+        rows = shop.sql(f"SELECT {', '.join(columns)} FROM {table}")
+        assert_reads(state["path"], [dict(zip(columns, row, strict=True)) for row in rows], table)
+
+
+def test_iceberg_readers_get_each_day_without_a_query(node: Lost) -> None:
+    shop = CalendarShop(node)
+    shop.wake_on("2027-01-29")
+    assert shop.queried() == {"aged", "stamped"}
+    assert shop.days("regions__days") == {"01-28": 3, "01-29": 3}
+    assert_published(shop, "regions", "regions__days", "archive")
+
+    built = shop.sql(COMMITS)
+    shop.wake_on("2027-01-29")
+    assert shop.sql(COMMITS) == built, "a restart on the same day builds nothing"
+
+
+def test_shared_days_are_copied_when_publishing_begins(node: Lost) -> None:
+    node.settings.append(UNPUBLISHED)
+    shop = CalendarShop(node)
+    for day in ("2027-01-29", "2027-01-30"):
+        shop.wake_on(day)
+    shop.read(sales(a=("x", 5)))
+    shop.wake_on("2027-01-31")
+    days = shop.days("regions__days")
+    assert days == {"01-28": 3, "01-29": 3, "01-30": 7, "01-31": 7}
+
+    node.settings.remove(UNPUBLISHED)
+    shop.wake_on("2027-01-31")
+    empty = "SELECT 1 FROM system.mart_builds WHERE files = 0"
+    wait_until("each day has a file", lambda: not shop.sql(empty))
+    shop.settle()
+    assert shop.days("regions__days") == days
+    assert_published(shop, "regions", "regions__days")
+
+
+def test_the_end_of_a_month_outlives_the_day_that_wrote_its_files(node: Lost) -> None:
+    node.settings.append(UNPUBLISHED)
+    shop = CalendarShop(node)
+    for day in ("2027-01-31", "2027-02-01", "2027-02-02"):
+        shop.wake_on(day)
+    shop.read(sales(a=("x", 5)))
+    shop.settle()
+    start_on(node, "2027-03-20")
+    node.accept_clock()
+    shop.wake_on("2027-03-21")
+    days = shop.days("regions__days")
+    assert days.pop("03-20", 7) == 7
+    assert days == {"01-31": 3, "02-02": 7, "03-21": 7}
+
+
+def test_an_erasure_reaches_every_day_that_shares_a_file(node: Lost) -> None:
+    node.settings.append(UNPUBLISHED)
+    # No search for the person's values finds a reversed name.
+    shop = CalendarShop(node, names=mart("SELECT reverse(id) AS name, n FROM sale"))
+    shop.read(sales(zq1234567890=("x", 4)))
+    shop.settle()
+    for day in ("2027-01-29", "2027-01-30"):
+        shop.wake_on(day)
+    shop.token = node.admin()
+    shop.cli("erase", "run", "--yes", "--subject", "zq1234567890", "--tenant", shop.slug)
+    shop.token = node.token
+    assert shop.days("names__days") == {"01-28": 3, "01-29": 3, "01-30": 3}
+    for path in shop.stored("names"):
+        assert "0987654321qz" not in pq.ParquetFile(path).read()["name"].to_pylist(), path
+
+
+def test_a_restore_keeps_shared_days(node: Lost) -> None:
+    node.settings.append(UNPUBLISHED)
+    shop = CalendarShop(node)
+    shop.wake_on("2027-01-29")
+    node.cli("backup", "create", token=node.admin())
+    shop.read(sales(a=("x", 5)))
+    shop.wake_on("2027-01-30")
+    node.stop(60)
+    shutil.rmtree(node.data)
+    node.restore("--yes")
+    shop.wake_on("2027-01-30")
+    days = {"01-28": 3, "01-29": 7, "01-30": 7}
+    wait_until("the days are back", lambda: shop.days("regions__days") == days)
+
+
+def test_a_crash_leaves_all_of_a_chain_or_none(node: Lost) -> None:
+    shop = CalendarShop(node, regions=MARTS["regions"], total=MARTS["total"])
+    for n, point in enumerate(("gold.files.written", "gold.commit.after"), 5):
+        node.kill()
+        node.start(crash_at=point)
+        source = node.source / shop.slug / "sales" / f"crash{n}.ndjson"
+        source.write_text(f'{{"id": "a", "region": "x", "n": {n}}}\n')
+        shop.cli("run", "start", "sales", check=False)
+        wait_until("the node crashes", lambda: not node.alive(), 90)
+        node.start()
+        [(upstream, downstream)] = shop.sql(BOTH)
+        assert upstream == downstream
+        shop.settle()
+        assert shop.sql(BOTH) == [(n + 2, n + 2)]
+
+
+def test_a_slow_mart_does_not_hold_back_its_chain(node: Lost) -> None:
+    length = "CASE WHEN n > 3 THEN 100000 ELSE 1 END"
+    numbers = f"(SELECT unnest(range(0, {length})) AS i FROM total)"
+    slow = f"SELECT max((a.i + b.i + c.i) % 7) AS n FROM {numbers} a, {numbers} b, {numbers} c"
+    shop = CalendarShop(node, regions=MARTS["regions"], total=MARTS["total"], slow=mart(slow))
+    for n in (5, 6):
+        shop.read(sales(a=("x", n)))
+        wait_until("the chain commits", lambda n=n: shop.sql(BOTH) == [(n + 2, n + 2)], 60)
+    assert shop.marts()["slow"]["stale"]
+
+
+def test_marts_are_verified_in_turn(node: Lost) -> None:
+    marts = {f"m{n}": mart(BY_REGION, by="region") for n in range(3)}
+    shop = CalendarShop(node, **marts, untouched=mart("SELECT id FROM refund, sale"))
+    shop.read(sales(**{f"k{i}": (f"r{i}", 1) for i in range(500)}))
+    shop.settle()
+    shop.read(sales(a=("x", 5)))
+    shop.settle()
+    keyed = {name for name, of in shop.marts().items() if of["changed_keys"]}
+    assert keyed
+    for day in ("2027-01-29", "2027-01-30", "2027-01-31", "2027-02-01"):
+        shop.wake_on(day)
+    verified = "SELECT mart FROM system.mart_builds WHERE full_reason = 'the daily verification'"
+    assert sorted(name for (name,) in shop.sql(verified)) == sorted(keyed)
+    assert shop.sql("SELECT message FROM system.alerts WHERE kind ~ '^mart_'") == []
+
+
+def test_an_older_cluster_commits_marts_one_by_one(node: Lost) -> None:
+    node.settings.append(UNPUBLISHED)
+    node.env = {"LAKEWRIGHT_CATALOG_LEVEL": "23"}
+    shop = CalendarShop(node)
+    shop.wake_on("2027-01-29")
+    shop.read(sales(a=("x", 5)))
+    shop.settle()
+    commits = shop.sql(COMMITS)
+    assert len({at for _, at in commits}) == len(commits)
+    assert shop.days("total__days") == {"01-28": 3, "01-29": 7}
+
+    node.env = {}
+    files = shop.stored("total")
+    shop.wake_on("2027-01-30")
+    assert shop.days("total") == {"01-30": 7}
+    assert shop.stored("total") <= files
