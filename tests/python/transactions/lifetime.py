@@ -5,6 +5,7 @@ import random
 
 import psycopg
 import pytest
+from lake import wait_until
 from pyiceberg.table import StaticTable
 from repair.harm import HARMS, live_files
 
@@ -78,6 +79,15 @@ class Lifetime:
         self.pass_days(0)
         self.step_change()
         self.check_view()
+
+    def step_quiet_days(self) -> None:
+        """A view gets a row for each new day without a request, and keeps those of earlier days."""
+        self.check_view()
+        days = self.node.sql(query := "SELECT as_of_date, n FROM size__days ORDER BY 1")
+        self.pass_days(1)
+        today = "SELECT n FROM size WHERE as_of_date = current_date"
+        assert wait_until("the day begins", lambda: self.node.sql(today), 60) == [days[-1][1:]]
+        assert self.node.sql(query)[-2] == days[-1]
 
     def step_failed_statement(self) -> None:
         self.check_view()
