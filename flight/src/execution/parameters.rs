@@ -118,6 +118,14 @@ pub(crate) async fn read(
     Ok(Some(all))
 }
 
+/// Repeats the notice of [`read`] for a query, whose session may not be that of its binding.
+pub(crate) fn note_unit(caller: &Caller, headers: &MetadataMap, bound: &[u8]) -> Result<(), Error> {
+    if has_agent(headers, "grpc-java") && decode(bound)?.columns().iter().any(may_have_wrong_unit) {
+        caller.state.defer_notice(UNIT_NOTICE);
+    }
+    Ok(())
+}
+
 pub(crate) fn has_agent(headers: &MetadataMap, part: &str) -> bool {
     let agent = headers.get("user-agent").and_then(|agent| agent.to_str().ok());
     agent.is_some_and(|agent| agent.contains(part))

@@ -47,6 +47,9 @@ impl FlightSql {
         request: Request<FlightDescriptor>,
     ) -> Info {
         let (parts, may_run) = (&self.parts, request.extensions().get::<SchemaOnly>().is_none());
+        if let Some(bound) = &parameters {
+            parameters::note_unit(caller, request.metadata(), bound)?;
+        }
         let (descriptor, mut notices, mut count) = (request.into_inner(), Vec::new(), None);
         let command = self.classify(caller, &sql)?;
         let mut claims = parts.new_claims(caller, Use::Ticket, sql, None, None);
