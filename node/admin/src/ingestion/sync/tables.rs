@@ -3,7 +3,7 @@
 use lakewright_api::admin::{self as pb, SyncState};
 use lakewright_catalog::keyspace::Queue;
 use lakewright_catalog::records::{Run, Table};
-use lakewright_catalog::{Read as _, View};
+use lakewright_catalog::View;
 use lakewright_marts::dependents::{self, IndexGoal};
 use lakewright_proto::{CommitSeq, Error, ErrorCode, Layer};
 
