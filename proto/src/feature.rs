@@ -342,6 +342,8 @@ features! {
         MartChains,
         /// The build of a day can keep the files of an earlier day.
         SharedDays,
+        /// A build of a mart records the measured cost of its refreshes.
+        RefreshCosts,
         /// A tenant's configuration can be locked.
         ConfigurationLocks,
         /// The checks of closed months are recorded, and a restatement can be explained later.

@@ -248,8 +248,8 @@ async fn check_mart(
             return Err(invalid(format!("`requires` names {name}, which is neither a Silver table nor a stored system table")));
         }
     }
-    if !mart.by.is_empty() {
-        refresh::check_key(&session, mart).await?;
+    if let Some(name) = mart.by.iter().find(|name| shape.schema.index_of(name).is_err()) {
+        return Err(invalid(format!("`by` names {name}, which the query does not return")));
     }
     Ok(shape.notices.clone())
 }

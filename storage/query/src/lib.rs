@@ -72,7 +72,9 @@ pub mod activity {
 
 /// Queries for some values of a key.
 pub mod keyed {
-    pub use crate::statements::keyed::{KeySet, KeyedQuery};
+    pub use crate::statements::keyed::{
+        Changed, Choice, DerivedKey, KeySet, KeyedQuery, Moment, Scanned, Search,
+    };
 }
 
 /// The packs, inputs and lineage of marts.

@@ -1,43 +1,48 @@
-//! Finds the keys that changed between two builds. Silver tables list their changes, and those of
-//! a mart are the rows that were added to or deleted from its files.
+//! Reads the rows of a mart's inputs that changed between two builds. Silver tables list their
+//! changes, and those of a mart are the rows that were added to or deleted from its files.
+//!
+//! Only the columns that the query reads are compared, so a row that is removed and added with the
+//! same values in them has not changed.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashMap};
+use std::sync::Arc;
 
-use arrow_array::RecordBatch;
-use arrow_schema::SchemaRef;
-use futures::stream::BoxStream;
+use arrow::compute::{cast, filter_record_batch};
+use arrow_array::cast::AsArray as _;
+use arrow_array::{BooleanArray, RecordBatch};
+use arrow_schema::{DataType, Schema, SchemaRef};
 use futures::TryStreamExt as _;
 use lakewright_catalog::appended::read::{added_files, added_rows};
+use lakewright_catalog::reads::lake::days::COLUMN as DAY;
 use lakewright_catalog::records::{GoldBuild, GoldInput, Table};
+use lakewright_catalog::SilverFile;
 use lakewright_proto::{Layer, TableId};
-use lakewright_query::keyed::{KeySet, KeyedQuery};
-use lakewright_storage::error::StorageError;
-use lakewright_storage::silver::rows_at;
+use lakewright_query::keyed::{Changed, KeyedQuery, Moment, Scanned};
+use lakewright_query::marts::stored_table;
+use lakewright_storage::silver::current_rows;
 use lakewright_storage::table::stored_schema::decode_schema;
+use roaring::RoaringTreemap;
 
+use super::cost;
 use super::job::{Fallback, Job};
 use super::stored::{conform, projection, Part};
+use crate::grain::hashes;
 
-/// Maximum memory for the key columns of one input's changed rows.
+/// Maximum memory for the changed rows of one input.
 const MAX_CHANGED_BYTES: usize = 64 << 20;
+/// The column of a change table that says what happened to a row.
+const CHANGE: &str = "_change";
 
-/// The key columns of one input's changed rows.
-struct Changed<'a> {
-    job: &'a Job<'a>,
-    table: Table,
-    /// `None` if the input has no key.
-    schema: Option<SchemaRef>,
-    rows: Vec<RecordBatch>,
-    bytes: usize,
-}
-
-/// Adds the old and new keys of all rows that changed since `last`.
-pub(super) async fn find(
+/// Returns the inputs of the query that have changed rows.
+pub(super) async fn read(
     job: &Job<'_>,
     query: &KeyedQuery,
     last: &GoldBuild,
-    keys: &mut KeySet,
-) -> Result<(), Fallback> {
+) -> Result<Vec<Changed>, Fallback> {
+    let (scanned, mut changed) = (query.inputs(), Vec::new());
+    // Reading more changed rows than this would take longer than a full build.
+    let max_rows =
+        if cost::is_ignored() { u64::MAX } else { scanned.iter().map(|of| of.rows).sum() };
     let tables: BTreeSet<TableId> = last.inputs.iter().chain(job.inputs).map(|i| i.table).collect();
     for id in tables {
         let before = last.inputs.iter().find(|input| input.table == id);
@@ -46,113 +51,235 @@ pub(super) async fn find(
             continue;
         }
         let Some(after) = after.filter(|input| input.is_table()) else {
-            return Err(Fallback("an input without the key changed".to_owned()));
+            return Err(Fallback("an input that is not a table changed".to_owned()));
         };
         let table = job.services.catalog.view().table(id)?;
-        let name = (table.layer, table.name.clone());
-        let mut changed =
-            Changed { job, schema: query.key_columns(&name), table, rows: Vec::new(), bytes: 0 };
-        match (changed.table.changes, before) {
-            _ if before.and_then(|input| input.rebuilt_at) != after.rebuilt_at => {
-                return Err(changed.fallback("was rebuilt"))
-            }
-            (Some(changes), _) => changed.read_silver(changes, last.snapshot).await?,
-            (None, Some(before)) if name.0 == Layer::Gold => {
-                changed.read_mart(before, after).await?
-            }
-            (None, _) => return Err(changed.fallback("changed and does not list its changes")),
+        if before.and_then(|input| input.rebuilt_at) != after.rebuilt_at {
+            return Err(fallback(&table, "was rebuilt"));
         }
-        if !changed.rows.is_empty() {
-            query.add_changed_keys(&name, &changed.rows, keys).await?;
+        let is_of_table = |at: &usize| {
+            let (layer, name) = &scanned[*at].name;
+            *layer == table.layer && stored_table(*layer, name) == table.name
+        };
+        let inputs: Vec<usize> = (0..scanned.len()).filter(is_of_table).collect();
+        if inputs.is_empty() {
+            return Err(fallback(&table, "changed and is read indirectly"));
+        }
+        for input in inputs {
+            let mut rows = ChangedRows::new(job, &table, &scanned[input], max_rows);
+            let before = match (table.changes, before) {
+                (Some(changes), _) => rows.read_silver(changes, last).await?,
+                (None, Some(before)) if table.layer == Layer::Gold => {
+                    Some(rows.read_mart((query, input), before, last).await?)
+                }
+                (None, _) => return Err(fallback(&table, "changed and does not list its changes")),
+            };
+            let rows = rows.net()?;
+            changed.extend((!rows.is_empty()).then_some(Changed { input, rows, before }));
         }
     }
-    Ok(())
+    Ok(changed)
 }
 
-impl Changed<'_> {
-    fn fallback(&self, what: &str) -> Fallback {
-        Fallback(format!("{}.{} {what}", self.table.layer, self.table.name))
+fn fallback(table: &Table, what: &str) -> Fallback {
+    Fallback(format!("{}.{} {what}", table.layer, table.name))
+}
+
+fn moment(last: &GoldBuild, version: u64) -> Moment {
+    Moment { version, now: last.refresh.as_ref().map_or(last.built_at, |refresh| refresh.now) }
+}
+
+/// The changed rows of one input.
+struct ChangedRows<'a> {
+    job: &'a Job<'a>,
+    table: &'a Table,
+    scanned: &'a Scanned,
+    schema: SchemaRef,
+    /// Each row has a sign: 1 if it was added, -1 if it was removed, and otherwise 0.
+    batches: Vec<(RecordBatch, Vec<i8>)>,
+    bytes: usize,
+    rows: u64,
+    max_rows: u64,
+}
+
+impl<'a> ChangedRows<'a> {
+    fn new(job: &'a Job<'a>, table: &'a Table, scanned: &'a Scanned, max_rows: u64) -> Self {
+        let schema = Arc::clone(&scanned.columns);
+        Self { job, table, scanned, schema, batches: Vec::new(), bytes: 0, rows: 0, max_rows }
     }
 
-    fn schema(&self) -> Result<&SchemaRef, Fallback> {
-        self.schema.as_ref().ok_or_else(|| self.fallback("changed and is not joined on the key"))
+    fn names(&self) -> Vec<String> {
+        self.schema.fields().iter().map(|field| field.name().clone()).collect()
     }
 
-    fn columns(&self) -> Result<Vec<String>, Fallback> {
-        Ok(self.schema()?.fields().iter().map(|field| field.name().clone()).collect())
-    }
-
-    async fn take(
-        &mut self,
-        mut rows: BoxStream<'static, Result<RecordBatch, StorageError>>,
-    ) -> Result<(), Fallback> {
-        while let Some(batch) = rows.try_next().await? {
-            let batch = conform(&batch, self.schema()?)?;
-            self.bytes += batch.get_array_memory_size();
-            if self.bytes > MAX_CHANGED_BYTES {
-                return Err(self.fallback("has too many changed rows"));
-            }
-            self.rows.push(batch);
+    fn take(&mut self, batch: &RecordBatch, signs: Vec<i8>) -> Result<(), Fallback> {
+        let batch = conform(batch, &self.schema)?;
+        self.bytes += batch.get_array_memory_size() + signs.len();
+        self.rows += signs.iter().filter(|sign| **sign != 0).count() as u64;
+        if self.bytes > MAX_CHANGED_BYTES || self.rows > self.max_rows.max(self.job.batch_rows) {
+            return Err(fallback(self.table, "has too many changed rows"));
         }
+        self.batches.push((batch, signs));
         Ok(())
+    }
+
+    /// Returns one of each row that was added more or less often than it was removed.
+    fn net(self) -> Result<Vec<RecordBatch>, Fallback> {
+        let has_all_columns = self.schema.fields().len() == self.scanned.columns.fields().len();
+        let (mut sums, mut hashed) = (HashMap::<u128, i64>::new(), Vec::new());
+        for (batch, signs) in &self.batches {
+            let own = match batch.num_columns() {
+                0 => vec![0; batch.num_rows()],
+                _ => hashes(batch.columns())?,
+            };
+            for (hash, sign) in own.iter().zip(signs) {
+                *sums.entry(*hash).or_default() +=
+                    i64::from(if has_all_columns { *sign } else { sign.abs() });
+            }
+            hashed.push(own);
+        }
+        let mut rows = Vec::new();
+        for ((batch, _), own) in self.batches.iter().zip(hashed) {
+            let is_changed = |hash: &u128| Some(sums.remove(hash).is_some_and(|sum| sum != 0));
+            let changed: BooleanArray = own.iter().map(is_changed).collect();
+            if changed.true_count() > 0 {
+                rows.push(filter_record_batch(batch, &changed)?);
+            }
+        }
+        Ok(rows)
     }
 
     /// Selects changes by catalog version, because lookups change rows without a new commit number.
-    async fn read_silver(&mut self, changes: TableId, since: u64) -> Result<(), Fallback> {
-        let (services, versions) = (self.job.services, since + 1..=self.job.snapshot);
+    async fn read_silver(
+        &mut self,
+        changes: TableId,
+        last: &GoldBuild,
+    ) -> Result<Option<Moment>, Fallback> {
+        let (services, versions) = (self.job.services, last.snapshot + 1..=self.job.snapshot);
         let files = added_files(&services.catalog, &services.store, changes, &versions).await?;
         if files.is_empty() {
-            return Ok(());
+            return Ok(None);
         }
-        let (changes, columns) = (services.catalog.view().table(changes)?, self.columns()?);
+        let changes = services.catalog.view().table(changes)?;
         let listed = decode_schema(&changes.name, &changes.schema_ipc)?;
-        let is_listed = columns.iter().all(|name| listed.index_of(name).is_ok());
-        let Some(columns) = projection(&columns).filter(|_| is_listed) else {
-            return Err(self.fallback("does not list the key in its changes"));
+        let fields = self.schema.fields().iter().filter(|f| listed.index_of(f.name()).is_ok());
+        self.schema = Arc::new(Schema::new(fields.cloned().collect::<Vec<_>>()));
+        let names = [self.names(), vec![CHANGE.to_owned()]].concat();
+        let Some(columns) = projection(&names) else {
+            return Err(fallback(self.table, "has a column with a dot in its name"));
+        };
+        // For a scan of the change table itself, each of its rows is new.
+        let is_log = self.scanned.name.1 != self.table.name;
+        let sign = |change: Option<&str>| match change {
+            _ if is_log => 1,
+            Some("insert" | "update_after") => 1,
+            Some("delete" | "update_before") => -1,
+            _ => 0,
         };
         for entry in &files {
             let all = 0..entry.file.rows;
-            let rows = added_rows(&services.store, entry, all, versions.clone(), &columns).await?;
-            self.take(rows).await?;
+            let mut rows =
+                added_rows(&services.store, entry, all, versions.clone(), &columns).await?;
+            while let Some(batch) = rows.try_next().await? {
+                let kinds =
+                    cast(batch.column(batch.schema_ref().index_of(CHANGE)?), &DataType::Utf8)?;
+                self.take(&batch, kinds.as_string::<i32>().iter().map(sign).collect())?;
+            }
         }
-        Ok(())
+        let oldest = services.catalog.view().cluster()?.map_or(0, |c| c.oldest_readable);
+        Ok((last.snapshot >= oldest).then(|| moment(last, last.snapshot)))
     }
 
-    async fn read_mart(&mut self, before: &GoldInput, after: &GoldInput) -> Result<(), Fallback> {
-        let services = self.job.services;
-        let (old, new) = {
-            let view = services.catalog.view();
-            if view.cluster()?.is_some_and(|c| before.looked_up < c.oldest_readable) {
-                return Err(self.fallback("no longer has its previous version"));
-            }
-            let at = |input: &GoldInput| view.table_snapshot(&self.table, Some(input.looked_up));
-            (at(before)?.files, at(after)?.files)
-        };
-        let latest = new.iter().map(|f| &f.file.partition).max();
-        let shares_files = old
-            .iter()
-            .any(|o| Some(&o.file.partition) == latest && new.iter().any(|n| n.file == o.file));
-        if !shares_files && old != new {
-            return Err(self.fallback("was rewritten in full"));
+    /// Returns a moment at which the mart had the rows that the last build read.
+    fn earlier(&self, before: &GoldInput, last: &GoldBuild) -> Result<Moment, Fallback> {
+        let (view, version) =
+            (self.job.services.catalog.view(), before.looked_up.max(last.snapshot));
+        if view.cluster()?.is_none_or(|cluster| cluster.oldest_readable <= version) {
+            return Ok(moment(last, version));
         }
-        let store = &services.store;
-        for (own, other, is_new) in [(&old, &new, false), (&new, &old, true)] {
-            for file in own {
-                let twin = other.iter().find(|f| f.file.id == file.file.id);
-                if twin.is_some_and(|twin| is_new || twin == file) {
-                    continue;
-                }
-                let (columns, part) = (self.columns()?, Part::open(store, file).await?);
-                let rows = match twin {
-                    None => part.read(store, Some(&columns)).await?,
-                    Some(twin) => {
-                        let deleted = Part::open(store, twin).await?.deleted ^ &part.deleted;
-                        rows_at(store, &part.file, &deleted, projection(&columns).as_deref())
-                            .await?
-                    }
-                };
-                self.take(rows).await?;
+        let current = view.version()?;
+        match view.table(self.table.id)?.version <= version {
+            true => Ok(moment(last, current)),
+            false => Err(fallback(self.table, "no longer has its previous version")),
+        }
+    }
+
+    async fn read_mart(
+        &mut self,
+        (query, input): (&KeyedQuery, usize),
+        before: &GoldInput,
+        last: &GoldBuild,
+    ) -> Result<Moment, Fallback> {
+        let earlier = self.earlier(before, last)?;
+        let Some((mut old, all)) = query.files_at(input, earlier).await?.zip(query.files(input))
+        else {
+            return Err(fallback(self.table, "changed and is read indirectly"));
+        };
+        // A file that several days share has the date of the first.
+        let reads_day = self.schema.index_of(DAY).is_ok();
+        let is_same = |a: &SilverFile, b: &SilverFile| {
+            a.file.id == b.file.id && (!reads_day || a.day() == b.day())
+        };
+        let mut new = Vec::new();
+        for file in all {
+            match old.iter().position(|other| is_same(other, &file) && other.vector == file.vector)
+            {
+                Some(at) => drop(old.swap_remove(at)),
+                None => new.push(file),
             }
+        }
+        if reads_day && old.iter().chain(&new).any(|file| file.day() != file.stored_on()) {
+            return Err(fallback(self.table, "changed on another day"));
+        }
+        let mut differences = Vec::new();
+        for file in &new {
+            let twin =
+                old.iter().position(|other| is_same(other, file)).map(|at| old.swap_remove(at));
+            let (added, kept) = (self.live(Some(file)).await?, self.live(twin.as_ref()).await?);
+            differences.extend([(file, &added - &kept, 1), (file, kept - added, -1)]);
+        }
+        for file in &old {
+            differences.push((file, self.live(Some(file)).await?, -1));
+        }
+        let rows: u64 = differences.iter().map(|(_, rows, _)| rows.len()).sum();
+        if !old.is_empty() && rows > self.max_rows {
+            return Err(fallback(self.table, "was rewritten in full"));
+        }
+        for (file, rows, sign) in differences {
+            self.read_file(file, rows, sign).await?;
+        }
+        Ok(earlier)
+    }
+
+    /// Returns the positions of a file's live rows.
+    async fn live(&self, file: Option<&SilverFile>) -> Result<RoaringTreemap, Fallback> {
+        let mut rows = RoaringTreemap::new();
+        if let Some(file) = file {
+            rows.insert_range(0..file.file.rows);
+            rows -= Part::open(&self.job.services.store, file).await?.deleted;
+        }
+        Ok(rows)
+    }
+
+    async fn read_file(
+        &mut self,
+        file: &SilverFile,
+        rows: RoaringTreemap,
+        sign: i8,
+    ) -> Result<(), Fallback> {
+        if rows.is_empty() {
+            return Ok(());
+        }
+        let (names, mut skipped) = (self.names(), RoaringTreemap::new());
+        skipped.insert_range(0..file.file.rows);
+        skipped -= rows;
+        // A SQL table's file may have been written before a column was renamed.
+        let stored = decode_schema(&self.table.name, &self.table.schema_ipc)?;
+        let (store, columns) = (&self.job.services.store, projection(&names));
+        let mut batches =
+            current_rows(store, &file.file, &skipped, columns.as_deref(), &stored).await?;
+        while let Some(batch) = batches.try_next().await? {
+            self.take(&batch, vec![sign; batch.num_rows()])?;
         }
         Ok(())
     }

@@ -7,7 +7,8 @@ use lakewright_actors::services::Services;
 use lakewright_catalog::records::{GoldBuild, GoldInput, Refresh, Table};
 use lakewright_proto::{Error, ErrorCode, Feature, Layer, TableId};
 use lakewright_query::keyed::KeyedQuery;
-use lakewright_query::{Planned, QueryEngine, QuerySession, SessionRequest};
+use lakewright_query::marts::VIEWS;
+use lakewright_query::{Planned, QueryEngine, QuerySession, QueryStream, SessionRequest};
 use lakewright_storage::error::StorageError;
 use lakewright_storage::pack::{Days, Mart};
 use lakewright_storage::table::DataFile;
@@ -65,8 +66,13 @@ pub(crate) struct Job<'a> {
     pub(super) now: i64,
     pub(super) session: QuerySession,
     pub(super) planned: Planned,
-    /// An error if the mart has no usable key.
+    /// An error if no change can be traced through the query.
     pub(super) keyed: Result<KeyedQuery, Error>,
+    /// Whether other programs may read the mart's newest file directly, as they could in earlier
+    /// releases. It must then have all rows.
+    pub(super) has_file_readers: bool,
+    /// The rows that a query processes at a time.
+    pub(super) batch_rows: u64,
     /// Whether the mart's table is dropped when the build commits.
     pub(crate) replaces_table: bool,
     /// The table of a built-in mart that the build drops.
@@ -82,7 +88,7 @@ impl<'a> Job<'a> {
         task: &'a Task,
         partitions: Option<usize>,
     ) -> Result<Self, Error> {
-        Self::in_session(services, task, task.session(engine, partitions)?).await
+        Self::in_session(services, engine, task, task.session(engine, partitions)?).await
     }
 
     /// Plans an earlier build again. Returns `None` if the mart's definition has changed since.
@@ -103,7 +109,7 @@ impl<'a> Job<'a> {
         };
         let session = engine.open(task.tenant, request)?.with_inputs(&build.inputs)?;
         let session = session.at_time(now)?.for_mart(&task.pack, &task.mart)?;
-        let job = Self::in_session(services, task, session).await?;
+        let job = Self::in_session(services, engine, task, session).await?;
         let is_same = job.definition() == refresh.definition;
         Ok(is_same.then_some(Self { inputs: &build.inputs, snapshot, now, ..job }))
     }
@@ -111,11 +117,15 @@ impl<'a> Job<'a> {
     /// Plans a task in a given session.
     pub(crate) async fn in_session(
         services: &'a Services,
+        engine: &QueryEngine,
         task: &'a Task,
         session: QuerySession,
     ) -> Result<Self, Error> {
         let begun = Instant::now();
-        let planned = session.plan(&retained_sql(services, task)?).await?;
+        let planned =
+            session.plan_mart(&task.pack, &task.mart, &retained_sql(services, task)?).await?;
+        let (pack, options) = (&task.pack, engine.options());
+        let is_internal = pack.is_builtin(options.builtin) || pack.pack.name() == VIEWS;
         Ok(Self {
             services,
             mart: &task.mart,
@@ -124,12 +134,24 @@ impl<'a> Job<'a> {
             snapshot: task.snapshot,
             now: task.now,
             supersedes: session.superseded_table(&task.pack, &task.mart)?,
-            keyed: keyed(&session, &planned, &task.mart),
+            keyed: session.keyed(&planned),
             session,
             planned,
+            has_file_readers: !is_internal
+                || task.mart.days != Days::Latest
+                || task.mart.layer != Layer::Gold,
+            batch_rows: options.batch_rows as u64,
             replaces_table: false,
             begun,
         })
+    }
+
+    /// Starts a query of the build.
+    pub(super) async fn run(&self, planned: Planned) -> Result<QueryStream, Error> {
+        match &self.keyed {
+            Ok(query) => query.run(planned).await,
+            Err(_) => self.session.run(planned).await,
+        }
     }
 
     /// Returns the existing table that the build is added to.
@@ -186,19 +208,4 @@ impl<'a> Job<'a> {
             refresh: is_recorded.then(|| Box::new(refresh)),
         })
     }
-}
-
-fn keyed(session: &QuerySession, planned: &Planned, mart: &Mart) -> Result<KeyedQuery, Error> {
-    if mart.by.is_empty() {
-        return Err(Error::new(ErrorCode::InvalidArgument, "the mart has no `by` key"));
-    }
-    session.keyed(planned, &mart.by).map_err(|e| {
-        let (by, why) = (mart.by.join(", "), e.message);
-        Error::new(e.code, format!("the query cannot be refreshed by {by}: {why} (or remove `by`)"))
-    })
-}
-
-/// Checks that refreshing a mart by its key gives the same rows as a full build.
-pub(crate) async fn check_key(session: &QuerySession, mart: &Mart) -> Result<(), Error> {
-    keyed(session, &session.plan(&mart.sql).await?, mart).map(drop)
 }

@@ -1,23 +1,23 @@
-//! Computes the files of a mart build.
+//! Computes the files of a mart build. A refresh finds the affected keys, computes their rows and
+//! stores the difference. A full build is the case of all keys.
 //!
-//! - [`job`] plans the query, and [`full`] runs it for all rows.
-//! - [`incremental`] runs it for the keys that [`changes`] finds, and deletes their previous rows.
-//! - [`difference`] runs it for all rows, and stores those that changed.
-//! - [`schema`] and [`output`] write the rows, and [`stored`] reads them.
-//! - [`renewal`] skips the query if no input row has changed.
-//! - [`unchanged`] detects that the computed rows are already stored.
-//! - [`verify`] compares a day's incremental builds with a full build.
+//! - [`job`] plans the query, and [`rows`] runs it.
+//! - [`changes`] reads the changed rows of its inputs, and [`keys`] finds the keys that they affect.
+//! - [`cost`] chooses between those keys and all.
+//! - [`difference`] stores the result, in the columns of [`schema`] and the file of [`output`].
+//! - [`stored`] reads the rows of the last build.
+//! - [`days`] gives a new day its files, and [`verify`] compares a day with a full build.
 
 mod changes;
-pub(crate) mod difference;
-pub(crate) mod full;
-pub(crate) mod incremental;
+mod cost;
+pub(crate) mod days;
+mod difference;
 pub(crate) mod job;
+mod keys;
 mod output;
-pub(crate) mod renewal;
+mod rows;
 pub(crate) mod schema;
 pub(crate) mod stored;
-mod unchanged;
 pub(crate) mod verify;
 
-pub(crate) use job::check_key;
+pub(crate) use rows::{compute, Start};

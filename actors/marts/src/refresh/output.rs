@@ -4,25 +4,29 @@ use arrow_array::RecordBatch;
 use arrow_schema::SchemaRef;
 use futures::TryStreamExt as _;
 use lakewright_catalog::command::TableSpec;
+use lakewright_catalog::reads::lake::days::COLUMN as DAY;
 use lakewright_proto::{CommitSeq, Error, ErrorCode, FileId, Layer, ShardEpoch};
+use lakewright_storage::error::{Result as StorageResult, StorageError};
 use lakewright_storage::pack::{Days, Mart};
 use lakewright_storage::parquet::{FileWriter, Owner, Profile, Span};
 use lakewright_storage::paths::{Day, Key};
 use lakewright_storage::table::stored_schema::decode_schema;
-use lakewright_storage::table::{DataFile, DeletionVectorRef};
+use lakewright_storage::table::DataFile;
 
 use super::job::Job;
 use super::schema::{columns, keep_numeric_types, spec, with_own_columns, with_sql_types};
-use super::stored::{conform, Part, Stored};
-use super::unchanged::{Replaced, RowSum};
+use super::stored::{conform, Part};
 
-/// Maximum rows of a mart that every change rewrites.
+/// Maximum rows of a mart without a `by` key.
 const MAX_ROWS: u64 = 10_000_000;
 /// Maximum rows of a mart with a `by` key.
 const MAX_KEYED_ROWS: u64 = 200_000_000;
 
+/// The columns that identify the build that wrote a row, besides its day.
+const BUILD_COLUMNS: [&str; 2] = ["_built_at", "_snapshot"];
+
 /// Fails if a mart has too many rows.
-fn check_size(mart: &Mart, rows: u64) -> Result<(), Error> {
+pub(super) fn check_size(mart: &Mart, rows: u64) -> Result<(), Error> {
     let max = if mart.by.is_empty() { MAX_ROWS } else { MAX_KEYED_ROWS };
     if rows <= max {
         return Ok(());
@@ -31,30 +35,33 @@ fn check_size(mart: &Mart, rows: u64) -> Result<(), Error> {
     Err(Error::new(ErrorCode::InvalidArgument, message))
 }
 
-/// What a build wrote in addition to the files of the previous one.
-pub(super) struct Extended {
-    pub spec: TableSpec,
-    pub file: Option<DataFile>,
-    pub vectors: Vec<DeletionVectorRef>,
-    /// All files of the build. The new one is last.
-    pub parts: Vec<Part>,
+/// The columns of a mart's table.
+#[derive(Clone)]
+pub(super) struct Columns {
+    pub schema: SchemaRef,
+    /// The positions of those that do not identify the build.
+    values: Vec<usize>,
+}
+
+impl Columns {
+    /// Removes the columns that identify the build from rows of the table.
+    pub fn without_build(&self, rows: &RecordBatch) -> StorageResult<RecordBatch> {
+        Ok(rows.project(&self.values)?)
+    }
 }
 
 /// An open data file. If the build fails, the file is garbage-collected as an orphan.
 pub(super) struct Output<'a> {
     job: &'a Job<'a>,
     spec: TableSpec,
-    /// The table's columns.
-    pub schema: SchemaRef,
+    pub columns: Columns,
     file: FileId,
     writer: FileWriter,
-    /// The sum of the query's rows, if they are to be compared and can be hashed.
-    sum: Option<RowSum>,
 }
 
 impl<'a> Output<'a> {
-    /// Opens a file for a query with these columns. `compares` enables [`Self::repeats`].
-    pub fn new(job: &'a Job<'a>, query: &SchemaRef, compares: bool) -> Result<Self, Error> {
+    /// Opens a file for a query with these columns.
+    pub fn new(job: &'a Job<'a>, query: &SchemaRef) -> Result<Self, Error> {
         let (services, tenant, mart) = (job.services, job.session.tenant(), job.mart);
         let table = job.table()?;
         let wanted = keep_numeric_types(table.as_ref(), columns(mart, query)?)?;
@@ -72,26 +79,23 @@ impl<'a> Output<'a> {
             _ => Key::Gold { tenant, mart: name, date: Day::of_micros(job.now), file },
         };
         let writer = FileWriter::start(&services.store, key, &schema, &Profile::Gold)?;
-        Ok(Self { job, spec, schema, file, writer, sum: compares.then(RowSum::default) })
+        let is_value = |at: &usize| match schema.field(*at).name().as_str() {
+            DAY => query.index_of(DAY).is_ok(),
+            name => !BUILD_COLUMNS.contains(&name),
+        };
+        let values = (0..schema.fields().len()).filter(is_value).collect();
+        Ok(Self { job, spec, columns: Columns { schema, values }, file, writer })
     }
 
     /// Converts rows of the query to the table's columns.
     pub fn stored_form(&self, batch: &RecordBatch) -> Result<RecordBatch, Error> {
-        with_own_columns(&self.schema, batch, self.job.now, self.job.snapshot, self.job.date())
-    }
-
-    /// Writes rows of the query.
-    pub async fn write(&mut self, batch: &RecordBatch) -> Result<(), Error> {
-        let rows = self.stored_form(batch)?;
-        self.sum.take_if(|sum| sum.add(&rows).is_err());
-        self.copy(rows).await
-    }
-
-    /// Returns whether the query's rows equal those that they replace. Unreadable rows differ.
-    pub async fn repeats(&mut self, replaced: &[Replaced<'_>]) -> bool {
-        let Some(sum) = self.sum.take() else { return false };
-        let compared = sum.matches(&self.job.services.store, &self.schema, replaced);
-        Box::pin(compared).await.unwrap_or(false)
+        with_own_columns(
+            &self.columns.schema,
+            batch,
+            self.job.now,
+            self.job.snapshot,
+            self.job.date(),
+        )
     }
 
     /// Discards the file.
@@ -100,30 +104,31 @@ impl<'a> Output<'a> {
         self.spec
     }
 
-    /// Writes rows that already have the table's columns.
-    pub async fn copy(&mut self, rows: RecordBatch) -> Result<(), Error> {
-        check_size(self.job.mart, self.writer.rows() + rows.num_rows() as u64)?;
-        Ok(self.writer.write(rows).await?)
+    /// Writes rows that have the table's columns.
+    pub async fn write(&mut self, rows: RecordBatch) -> Result<(), Error> {
+        match rows.num_rows() {
+            0 => Ok(()),
+            _ => Ok(self.writer.write(rows).await?),
+        }
     }
 
-    /// Closes the file as an addition to `parts`, the files of `last` without the replaced rows.
-    pub async fn extend(mut self, last: &Stored, parts: Vec<Part>) -> Result<Extended, Error> {
-        let job = self.job;
-        let store = &job.services.store;
-        let (mut parts, merged) = Part::compaction(parts);
-        for part in merged {
-            let mut rows = part.read(store, None).await?;
-            while let Some(batch) = rows.try_next().await? {
-                let batch = conform(&batch, &self.schema)?;
-                self.copy(batch).await?;
+    /// Writes the live rows of a stored file for the build's day. With `as_new`, they also get its
+    /// time and snapshot.
+    pub async fn copy(&mut self, part: &Part, as_new: bool) -> Result<(), Error> {
+        let mut batches = part.read(&self.job.services.store, None).await?;
+        while let Some(batch) = batches.try_next().await? {
+            let old = conform(&batch, &self.columns.schema)?;
+            let mut columns =
+                self.stored_form(&self.columns.without_build(&old)?)?.columns().to_vec();
+            for (at, field) in old.schema_ref().fields().iter().enumerate() {
+                if !as_new && BUILD_COLUMNS.contains(&field.name().as_str()) {
+                    columns[at] = old.column(at).clone();
+                }
             }
+            self.write(RecordBatch::try_new(old.schema(), columns).map_err(StorageError::from)?)
+                .await?;
         }
-        let table = (last.table.tenant_id, job.mart.name.as_str());
-        let vectors = Part::write_vectors(store, table, &last.files, &parts).await?;
-        let (spec, file) = self.finish((!parts.is_empty()).then_some(last.build.snapshot)).await?;
-        parts.extend(file.as_ref().map(Part::whole));
-        check_size(job.mart, parts.iter().map(Part::rows).sum())?;
-        Ok(Extended { spec, file, vectors, parts })
+        Ok(())
     }
 
     /// Closes the file. `extends` is the snapshot of an earlier build whose files are kept.

@@ -1,6 +1,5 @@
 //! Reads the stored rows of a mart.
 
-use std::collections::HashSet;
 use std::sync::Arc;
 
 use arrow::compute::cast;
@@ -17,7 +16,7 @@ use lakewright_storage::object::Store;
 use lakewright_storage::pack::Mart;
 use lakewright_storage::table::DataFile;
 
-use crate::grain::{hashes, select, Grain, Share};
+use crate::grain::{Grain, Share};
 
 /// Rows whose keys are held in memory at once, in about 100 MB.
 pub(super) const ROWS_PER_PASS: u64 = 3_500_000;
@@ -67,25 +66,22 @@ pub(super) fn conform(batch: &RecordBatch, schema: &SchemaRef) -> Result<RecordB
     Ok(RecordBatch::try_new_with_options(Arc::clone(schema), columns, &options)?)
 }
 
-/// Checks the grain of a mart with a `by` key and returns the number of distinct keys.
-pub(super) async fn check_grain(store: &Store, mart: &Mart, parts: &[Part]) -> Result<u64> {
-    let columns = [mart.by.as_slice(), mart.grain.as_slice()].concat();
+/// Checks the grain of stored rows, in bounded memory.
+pub(super) async fn check_grain(store: &Store, mart: &Mart, parts: &[Part]) -> Result<()> {
+    if mart.grain.is_empty() {
+        return Ok(());
+    }
     let last = parts.iter().map(Part::rows).sum::<u64>() / ROWS_PER_PASS;
-    let mut total = 0;
     for index in 0..=last {
-        let share = Share { index, last };
-        let (mut grain, mut keys) = (Grain::of(share), HashSet::new());
+        let mut grain = Grain::of(Share { index, last });
         for part in parts {
-            let mut rows = part.read(store, Some(&columns)).await?;
+            let mut rows = part.read(store, Some(&mart.grain)).await?;
             while let Some(batch) = rows.try_next().await? {
                 grain.take(mart, &batch)?;
-                let own = hashes(select(&batch, &mart.by)?.columns())?;
-                keys.extend(own.into_iter().filter(|key| share.has(*key)).map(|key| key as u64));
                 tokio::task::yield_now().await;
             }
         }
         grain.check(mart)?;
-        total += keys.len() as u64;
     }
-    Ok(total)
+    Ok(())
 }

@@ -182,6 +182,8 @@ metrics! {
     MART_STALE = "lakewright_mart_stale" Gauge;
     /// 1 if a mart's last build attempt failed, otherwise 0. Labels: tenant, mart.
     MART_FAILED = "lakewright_mart_failed" Gauge;
+    /// Rows that a mart's queries have read from their inputs on this node. Labels: tenant, mart.
+    MART_ROWS_SCANNED = "lakewright_mart_rows_scanned_total" Counter;
     /// Alerts raised. Labels: tenant, kind.
     ALERTS = "lakewright_alerts_total" Counter;
     /// Unix time of the last alert of a kind, in seconds. Labels: tenant, kind.

@@ -206,6 +206,7 @@ fn build(c: &CommitGold) -> Feature {
         .max(Feature::IncrementalMarts.when(c.build.refresh.is_some() || !c.vectors.is_empty()))
         .max(Feature::SupersededMarts.when(c.build.supersedes().is_some()))
         .max(Feature::SharedDays.when(spans_days))
+        .max(Feature::RefreshCosts.when(c.build.refresh.as_ref().is_some_and(|r| r.cost.is_some())))
 }
 
 fn rebuild(c: &CommitRebuild) -> Feature {

@@ -94,7 +94,7 @@ pub struct Refresh {
     pub reason: String,
     /// The number of keys that an incremental build recomputed.
     pub changed_keys: u64,
-    /// The number of distinct keys at the last full build.
+    /// The number of distinct keys at the last full build. Only nodes before level 24 count them.
     pub keys: u64,
     /// A hash of the query plan and of its inputs' columns.
     pub definition: u64,
@@ -113,6 +113,20 @@ pub struct Refresh {
     /// The day on which the mart was last compared with a full build.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub verified_on: Option<u32>,
+    /// What this and earlier builds have measured.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cost: Option<Cost>,
+}
+
+/// The measurements by which a refresh chooses between the affected keys and all.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Cost {
+    /// The duration of the last full build, in microseconds.
+    pub full_us: i64,
+    /// The rows of that build.
+    pub full_rows: u64,
+    /// The microseconds that a refresh by key takes regardless of its rows.
+    pub fixed_us: i64,
 }
 
 /// The use of an earlier day's files. Of the days that share files, only the last lists them.

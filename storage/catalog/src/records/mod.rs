@@ -57,7 +57,7 @@ pub use control::{
 pub use damage::*;
 pub use deleted_table::{DeletedTable, SqlTable};
 pub use delivery::*;
-pub use gold::{GoldBuild, GoldInput, KeptFiles, Refresh};
+pub use gold::{Cost, GoldBuild, GoldInput, KeptFiles, Refresh};
 pub use grants::*;
 pub use history::{CheckedModel, CheckedMonth, Closing, ClosingCheck, Restatement, TableEvent};
 pub use identity::*;

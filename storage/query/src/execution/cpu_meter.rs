@@ -1,10 +1,15 @@
 //! Estimates a query's cost from row counts and measures its CPU time as it runs. Long queries and
 //! queries of busy tenants run at a lower priority.
 
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::Arc;
+use std::task::Poll;
 use std::time::Duration;
 
+use datafusion::execution::SendableRecordBatchStream;
+use datafusion::physical_plan::stream::RecordBatchStreamAdapter;
 use datafusion::physical_plan::ExecutionPlan;
+use futures::StreamExt as _;
 use lakewright_storage::shares::TenantShare;
 
 /// The row count at which a query is considered long. One core processes this many in tens of
@@ -18,6 +23,27 @@ pub(crate) fn is_long(plan: &Arc<dyn ExecutionPlan>) -> bool {
     let rows =
         plan.partition_statistics(None).ok().and_then(|known| known.num_rows.get_value().copied());
     rows.is_some_and(|rows| rows >= LONG_QUERY_ROWS) || plan.children().into_iter().any(is_long)
+}
+
+/// Adds the rows that a plan's scans have returned to `total` when its result ends.
+pub(crate) fn counting_scans(
+    rows: SendableRecordBatchStream,
+    plan: Arc<dyn ExecutionPlan>,
+    total: Arc<AtomicU64>,
+) -> SendableRecordBatchStream {
+    let (schema, mut plan) = (rows.schema(), Some(plan));
+    let end = futures::stream::poll_fn(move |_| {
+        total.fetch_add(plan.take().map_or(0, |plan| scanned_rows(&plan)), Ordering::Relaxed);
+        Poll::Ready(None)
+    });
+    Box::pin(RecordBatchStreamAdapter::new(schema, rows.chain(end)))
+}
+
+fn scanned_rows(plan: &Arc<dyn ExecutionPlan>) -> u64 {
+    match plan.name() {
+        "DataSourceExec" => plan.metrics().and_then(|all| all.output_rows()).unwrap_or(0) as u64,
+        _ => plan.children().into_iter().map(scanned_rows).sum(),
+    }
 }
 
 /// Charges the CPU time of a running query to its tenant.

@@ -71,6 +71,11 @@ impl Planned {
         Self { result_types, optimized: Arc::default(), ..self }
     }
 
+    /// Returns another plan, which computes and returns values as this query does.
+    pub(crate) fn with_plan(&self, plan: LogicalPlan) -> Self {
+        Self::new(plan).returning(self.result_types)
+    }
+
     /// Makes the query run `written`. The present plan then only describes the result.
     pub(crate) fn defer(self, written: LogicalPlan) -> Self {
         Self { deferred: Some(Opaque::new(written)), ..self }

@@ -172,9 +172,9 @@ impl QuerySession {
         unbuilt::why_unbuilt(&self.planner.scope, pack, mart).await
     }
 
-    /// Checks that a query can be computed separately for each value of its output columns `by`.
-    pub fn keyed(&self, planned: &Planned, by: &[String]) -> Result<KeyedQuery, Error> {
-        KeyedQuery::new(&self.planner, planned, by)
+    /// Prepares a query to be run for the keys that changes affect.
+    pub fn keyed(&self, planned: &Planned) -> Result<KeyedQuery, Error> {
+        KeyedQuery::new(&self.planner, planned)
     }
 
     /// Examines a query, including the marts and views that it computes.

@@ -136,7 +136,8 @@ fn of_choice(values: Vec<&Expr>, inputs: &[&LogicalPlan]) -> Option<SqlType> {
     types.try_fold(first, |all, next| common(all, next?))
 }
 
-fn of_value(value: &Expr, inputs: &[&LogicalPlan]) -> Option<SqlType> {
+/// Returns the declared type of an expression over the columns of some plans.
+pub fn of_value(value: &Expr, inputs: &[&LogicalPlan]) -> Option<SqlType> {
     let selected = |name: &str, args: &[Expr]| match args {
         [only] if SELECTORS.contains(&name) => of_value(only, inputs),
         _ => None,

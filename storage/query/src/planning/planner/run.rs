@@ -1,5 +1,6 @@
 //! Runs an optimized plan, and runs it again on one core if its joins exhaust the tenant's memory.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use arrow_array::RecordBatch;
@@ -14,7 +15,7 @@ use lakewright_proto::{boxed, Error};
 use lakewright_sql::cancel::{CancelGuard, CancelToken};
 
 use super::Planner;
-use crate::execution::cpu_meter::{is_long, CpuMeter};
+use crate::execution::cpu_meter::{counting_scans, is_long, CpuMeter};
 use crate::execution::failure::{external, query_error};
 use crate::execution::log;
 use crate::execution::memory::check_literals;
@@ -131,6 +132,12 @@ impl Planner {
 
     /// Starts a physical plan on the thread pool for its priority.
     fn attempt(&self, plan: Plan, state: &SessionState) -> DfResult<SendableRecordBatchStream> {
+        let Some(total) = &self.scope.overlay.rows_scanned else { return self.launch(plan, state) };
+        let rows = self.launch(Arc::clone(&plan), state)?;
+        Ok(counting_scans(rows, plan, Arc::clone(total)))
+    }
+
+    fn launch(&self, plan: Plan, state: &SessionState) -> DfResult<SendableRecordBatchStream> {
         let share = self.share();
         let is_low_priority = is_long(&plan) || share.is_busy();
         // A lookup is not optimized, so its properties are neither corrected nor used.

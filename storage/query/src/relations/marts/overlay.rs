@@ -2,7 +2,7 @@
 //! mart does.
 
 use std::collections::HashMap;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock, Weak};
 
 use futures::future::BoxFuture;
@@ -92,6 +92,8 @@ pub(crate) struct Overlay {
     pub(crate) trial: Option<Uuid>,
     /// Set once planning has used definitions from outside `pack`.
     pub(crate) uses_definitions: Arc<AtomicBool>,
+    /// Counts the rows that the scans of finished queries have returned.
+    pub(crate) rows_scanned: Option<Arc<AtomicU64>>,
 }
 
 impl Overlay {
@@ -144,6 +146,15 @@ impl Scope {
     /// Records that the plan depends on the definitions of other packs.
     pub(crate) fn note_definitions(&self) {
         self.overlay.uses_definitions.store(true, Ordering::Relaxed);
+    }
+
+    /// Returns the scope that reads all tables at a catalog version, with this value of `now()`.
+    pub(crate) fn as_committed_at(&self, version: u64, now_us: i64) -> Self {
+        let mut scope = self.clone();
+        (scope.version, scope.overlay.now_us) = (version, now_us);
+        scope.overlay.inputs.clear();
+        scope.overlay.staged.clear();
+        scope
     }
 
     /// Returns the scope of a mart's SQL, which does not depend on who causes it to run.

@@ -3,10 +3,10 @@
 use arrow_schema::DataType;
 use datafusion::common::tree_node::{Transformed, TreeNode as _, TreeNodeRecursion};
 use datafusion::common::DFSchema;
-use datafusion::logical_expr::{Aggregate, Expr, GroupingSet, LogicalPlan};
+use datafusion::logical_expr::{Aggregate, Expr, ExprSchemable as _, GroupingSet, LogicalPlan};
 use lakewright_sql::walk::columns::{sources, Source};
 
-fn is_text(of: &DataType) -> bool {
+pub(super) fn is_text(of: &DataType) -> bool {
     matches!(of, DataType::Utf8 | DataType::LargeUtf8 | DataType::Utf8View)
 }
 
@@ -15,6 +15,29 @@ fn is_text(of: &DataType) -> bool {
 pub(super) fn are_interchangeable(a: &DataType, b: &DataType) -> bool {
     let is_exact = !(a.is_floating() || a.is_nested() || matches!(a, DataType::Interval(_)));
     a == b && is_exact || is_text(a) && is_text(b) || a.is_integer() && b.is_integer()
+}
+
+/// Returns the type in which the values of a derived key are compared, if it can have this type.
+pub(super) fn key_type(of: &DataType) -> Option<DataType> {
+    use DataType::{Boolean, Date32, Decimal128, Int64, Timestamp, Utf8};
+    match of {
+        _ if is_text(of) => Some(Utf8),
+        _ if of.is_integer() => Some(Int64),
+        Boolean | Date32 | Timestamp(..) | Decimal128(_, 0) => Some(of.clone()),
+        _ => None,
+    }
+}
+
+/// Returns the expressions that can be part of a derived key, with their types.
+pub(super) fn key_types(
+    schema: &DFSchema,
+    exprs: Vec<Expr>,
+) -> impl Iterator<Item = (Expr, DataType)> + '_ {
+    exprs.into_iter().filter_map(|expr| {
+        let expr = normalize(&expr, schema)?;
+        let of = key_type(&expr.get_type(schema).ok()?)?;
+        Some((expr, of))
+    })
 }
 
 /// Returns a reference to the column at a position.

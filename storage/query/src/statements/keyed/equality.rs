@@ -2,26 +2,41 @@
 
 use std::sync::Arc;
 
+use arrow_schema::DataType;
 use datafusion::common::NullEquality;
 use datafusion::functions::core::expr_fn::coalesce;
 use datafusion::logical_expr::utils::{conjunction, split_conjunction};
 use datafusion::logical_expr::{
     BinaryExpr, Expr, ExprSchemable as _, Filter, Join, JoinType, LogicalPlan, Operator,
 };
+use lakewright_proto::sql_type::SqlType;
+use lakewright_sql::declared;
 
-use super::columns::{are_interchangeable, below, column, normalize, rename, replace, substitute};
+use super::columns::{
+    are_interchangeable, below, column, is_text, key_type, normalize, rename, replace, substitute,
+};
 
 /// Expressions over two relations that are equal in matching rows.
-pub(crate) struct Equality {
+pub(super) struct Equality {
     from: Expr,
     to: Expr,
     /// True for `=` and false for `IS NOT DISTINCT FROM`.
     rejects_null: bool,
 }
 
+/// The operands of several equalities, as a key of each relation.
+#[derive(Default)]
+pub(super) struct Pairing {
+    pub from: Vec<Expr>,
+    pub to: Vec<Expr>,
+    pub types: Vec<DataType>,
+    /// The parts in which a null matches nothing.
+    pub required: Vec<usize>,
+}
+
 impl Equality {
     /// Returns `None` unless each expression reads its own relation, and their types agree.
-    pub(crate) fn new(
+    pub(super) fn new(
         from: (&LogicalPlan, &Expr),
         to: (&LogicalPlan, &Expr),
         rejects_null: bool,
@@ -30,8 +45,27 @@ impl Equality {
             let expr = normalize(expr, plan.schema()).filter(Expr::any_column_refs)?;
             Some((expr.get_type(plan.schema()).ok()?, expr))
         };
-        let ((from_type, from), (to_type, to)) = (typed(from)?, typed(to)?);
-        are_interchangeable(&from_type, &to_type).then_some(Self { from, to, rejects_null })
+        // A comparison with `char(n)` ignores the trailing spaces of the other operand.
+        let is_char = |(plan, expr): (&LogicalPlan, &Expr)| {
+            matches!(declared::of_value(expr, &[plan]), Some(SqlType::Char(_)))
+        };
+        let ((from_type, own), (to_type, other)) = (typed(from)?, typed(to)?);
+        let is_exact = are_interchangeable(&from_type, &to_type)
+            && (!is_text(&from_type) || is_char(from) == is_char(to));
+        is_exact.then_some(Self { from: own, to: other, rejects_null })
+    }
+
+    /// Combines the equalities from `plan` whose operands can be keys.
+    pub(super) fn pairing(plan: &LogicalPlan, equalities: &[Self]) -> Option<Pairing> {
+        let mut pairing = Pairing::default();
+        for Self { from, to, rejects_null } in equalities {
+            let Some(of) = key_type(&from.get_type(plan.schema()).ok()?) else { continue };
+            pairing.required.extend(rejects_null.then_some(pairing.from.len()));
+            pairing.from.push(from.clone());
+            pairing.to.push(to.clone());
+            pairing.types.push(of);
+        }
+        (!pairing.from.is_empty()).then_some(pairing)
     }
 
     fn reversed(self) -> Self {
@@ -61,6 +95,22 @@ fn of_join(join: &Join) -> Vec<Equality> {
     let rejects_null = join.null_equality == NullEquality::NullEqualsNothing;
     let on = join.on.iter().map(|(left, right)| (left, right, rejects_null));
     on.chain(join.filter.iter().flat_map(operands)).filter_map(|pair| across(join, pair)).collect()
+}
+
+/// Returns the equalities from one input of a join to the other.
+pub(super) fn from_side(join: &Join, side: usize) -> Vec<Equality> {
+    of_join(join).into_iter().map(|own| if side == 0 { own } else { own.reversed() }).collect()
+}
+
+/// Returns the values by which a join matches rows, over its output.
+pub(super) fn operands_in_output(join: &Join) -> Vec<Expr> {
+    let operand = |Equality { from, to, .. }| match unpadded(join) {
+        [true, _] => Some(from),
+        [_, true] => Some(to),
+        _ => (join.join_type == JoinType::Full).then(|| coalesce(vec![from, to])),
+    };
+    let operands = of_join(join).into_iter().filter_map(operand);
+    operands.filter(|operand| in_inputs(join, operand).iter().all(Option::is_some)).collect()
 }
 
 /// Returns the equalities from an outer query to the input of a subquery's filter.
@@ -96,6 +146,20 @@ fn on_left(join: &Join, expr: &Expr) -> Option<Expr> {
 fn on_right(join: &Join, expr: &Expr) -> Option<Expr> {
     let skipped = join.left.schema().fields().len();
     substitute(expr, &join.schema, &|at| column(join.right.schema(), at.checked_sub(skipped)?))
+}
+
+/// Rewrites an expression over a join's output as one over the input that has all its columns.
+pub(super) fn on_side(join: &Join, side: usize, expr: &Expr) -> Option<Expr> {
+    if side == 0 {
+        on_left(join, expr)
+    } else {
+        on_right(join, expr)
+    }
+}
+
+/// Returns the nullable input of a left or right join.
+pub(super) fn padded_side(join: &Join) -> Option<usize> {
+    [JoinType::Right, JoinType::Left].iter().position(|of| *of == join.join_type)
 }
 
 /// Returns whether `b` equals `a` in every row of `plan`. With `or_null`, `b` may be null instead.
@@ -144,7 +208,7 @@ pub(super) fn determines(plan: &LogicalPlan, group: &[Expr], key: &[Expr]) -> bo
 }
 
 /// Returns whether every output row has a row of the left input, and of the right input.
-fn unpadded(join: &Join) -> [bool; 2] {
+pub(super) fn unpadded(join: &Join) -> [bool; 2] {
     use JoinType::{Inner, Left, LeftAnti, LeftSemi, Right};
     [
         matches!(join.join_type, Inner | Left | LeftSemi | LeftAnti),
@@ -160,8 +224,7 @@ pub(super) fn in_inputs(join: &Join, expr: &Expr) -> [Option<Expr>; 2] {
         return [Some(left), right];
     }
     if let Some(right) = on_right(join, expr).filter(|_| keeps_right) {
-        let reversed: Vec<Equality> = of_join(join).into_iter().map(Equality::reversed).collect();
-        return [translate(&join.right, &right, &reversed), Some(right)];
+        return [translate(&join.right, &right, &from_side(join, 1)), Some(right)];
     }
     coalesced(join, expr).map_or([None, None], |sides| sides.map(Some))
 }

@@ -1,187 +1,255 @@
-//! Runs a query for some values of a key, for the incremental refresh of marts.
+//! Finds the keys of a query's result that a change affects, and runs the query for them.
 //!
-//! - [`trace`] follows the key from the output to the scans and filters them. [`nodes`],
-//!   [`columns`] and [`equality`] hold its rules.
-//! - [`key_set`] holds the keys.
+//! - [`reads`] finds the columns whose changes matter.
+//! - [`affected`] derives the steps from changed rows to keys, and [`search`] runs them.
+//! - [`restrict`] filters the scans by a [`key_set`], with conditions from [`pruning`].
+//! - [`nodes`], [`columns`] and [`equality`] hold the rules for single nodes.
 
+mod affected;
 mod columns;
 mod equality;
 mod key_set;
 mod nodes;
-mod trace;
+mod pruning;
+mod reads;
+mod restrict;
+mod search;
 
-use std::collections::BTreeSet;
-use std::slice::from_ref;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::Arc;
 
 use arrow_array::RecordBatch;
-use arrow_schema::{DataType, Schema, SchemaRef};
-use datafusion::datasource::{provider_as_source, MemTable};
+use arrow_schema::{Schema, SchemaRef};
+use datafusion::catalog::TableProvider;
+use datafusion::common::tree_node::Transformed;
 use datafusion::error::{DataFusionError, Result as DfResult};
-use datafusion::logical_expr::{Expr, LogicalPlan, LogicalPlanBuilder};
-use futures::TryStreamExt as _;
+use datafusion::logical_expr::{Expr, LogicalPlan, TableScan};
+use lakewright_catalog::SilverFile;
 use lakewright_proto::{boxed, Error, ErrorCode, Layer};
 use xxhash_rust::xxh3::xxh3_64;
 
 use crate::execution::failure::query_error;
 use crate::execution::opaque::Opaque;
+use crate::execution::stream::QueryStream;
+use crate::planning::catalog::{provider, table_of};
 use crate::planning::planned::Planned;
 use crate::planning::planner::Planner;
-use trace::{trace, Source, Trace};
+use crate::planning::stability::unstable_function;
+use affected::{ChangedScan, Derivation, Key, Step, Unproved, MAX_PARTS};
+use columns::{are_interchangeable, key_type};
+use equality::copy_into_joins;
+use reads::{snapshot_of, Read, Reads};
 
 pub use key_set::KeySet;
+pub use search::Search;
 
-/// Maximum keys of one refresh, which bounds its memory.
-const MAX_KEYS: u64 = 1_000_000;
-
-/// A query whose rows for one key are independent of the input rows of other keys.
+/// A query that can be run for some of its keys.
 pub struct KeyedQuery {
     planner: Planner,
     planned: Planned,
-    by: Vec<String>,
-    trace: Opaque<Trace>,
+    /// The plan, with the equalities of WHERE clauses in its joins.
+    plan: Opaque<LogicalPlan>,
+    reads: Opaque<Reads>,
+    untracked: Option<String>,
+    definition: u64,
+    rows_scanned: Arc<AtomicU64>,
 }
 
-/// The values to take from a source's rows.
+/// A table that a query scans.
+pub struct Scanned {
+    /// Its name, which may be that of a change table or of `MART__days`.
+    pub name: (Layer, String),
+    /// The columns that can affect the result.
+    pub columns: SchemaRef,
+    /// The live rows of a stored table.
+    pub rows: u64,
+}
+
+/// The catalog version and time of an earlier run of a query.
 #[derive(Clone, Copy)]
-enum Values {
-    Keys,
-    Records,
+pub struct Moment {
+    /// The version.
+    pub version: u64,
+    /// The value of `now()`, in microseconds since 1970.
+    pub now: i64,
+}
+
+/// The changes of one table.
+pub struct Changed {
+    /// Its position in [`KeyedQuery::inputs`].
+    pub input: usize,
+    /// The rows that were added or removed, with the same columns in each batch.
+    pub rows: Vec<RecordBatch>,
+    /// When the table had its earlier rows, if they can still be read.
+    pub before: Option<Moment>,
+}
+
+/// Which of some result columns form a key.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Choice {
+    /// All of them.
+    All,
+    /// Those that the changed rows determine.
+    Direct,
+    /// Those that further queries can find too.
+    Linked,
+}
+
+/// Result columns, and the steps that find their affected values.
+pub struct DerivedKey {
+    /// The names of the columns.
+    pub columns: Vec<String>,
+    key: Opaque<Key>,
+    steps: Opaque<Vec<Step>>,
+    found: Vec<usize>,
 }
 
 fn failed(e: impl Into<DataFusionError>) -> Error {
     query_error(&e.into())
 }
 
+fn files_of(table: &dyn TableProvider) -> Option<Vec<SilverFile>> {
+    Some(snapshot_of(table)?.data_files().to_vec())
+}
+
+fn with_join_conditions(plan: &LogicalPlan) -> DfResult<LogicalPlan> {
+    let joined = plan.clone().transform_up_with_subqueries(|mut node| {
+        if let LogicalPlan::Filter(filter) = &mut node {
+            copy_into_joins(&filter.predicate, &mut filter.input);
+        }
+        Ok(Transformed::yes(node))
+    });
+    Ok(joined?.data)
+}
+
 impl KeyedQuery {
-    /// Checks that a query can be computed separately for each value of its output columns `by`.
-    pub(crate) fn new(planner: &Planner, planned: &Planned, by: &[String]) -> Result<Self, Error> {
-        let (_, trace) = trace(planned.plan(), by, Vec::new()).map_err(|e| match e {
-            DataFusionError::Plan(why) => Error::new(ErrorCode::InvalidArgument, why),
-            e => failed(e),
-        })?;
+    /// Fails if no two runs of the query need be equal, or if it is too deep to analyze.
+    pub(crate) fn new(planner: &Planner, planned: &Planned) -> Result<Self, Error> {
+        let plan = planned.plan();
+        let reads = Reads::of(plan).map_err(failed)?;
+        let function = unstable_function(plan).map_err(failed)?.map(|name| format!("{name}()"));
+        let deferred = planned.deferred().map(|_| "known_at".to_owned());
+        let described = reads.tables.iter().map(Read::describe).chain(reads.series.clone());
+        // The prefix changes whenever the same plan can give other values.
+        let text =
+            format!("2\n{}\n{}", plan.display_indent(), Vec::from_iter(described).join("\n"));
         Ok(Self {
             planner: planner.clone(),
             planned: planned.clone(),
-            by: by.to_vec(),
-            trace: Opaque::new(trace),
+            plan: Opaque::new(with_join_conditions(plan).map_err(failed)?),
+            untracked: reads.untracked.clone().or(function).or(deferred),
+            reads: Opaque::new(reads),
+            definition: xxh3_64(text.as_bytes()),
+            rows_scanned: Arc::default(),
         })
     }
 
     /// Returns a function or table of the query whose changes cannot be detected.
     pub fn untracked(&self) -> Option<&str> {
-        self.trace.untracked.as_deref()
+        self.untracked.as_deref()
     }
 
-    /// Returns a hash of the plan and of its inputs' columns.
+    /// Returns a hash of the plan and of the columns that it reads.
     pub fn definition(&self) -> u64 {
-        let plan = self.planned.plan().display_indent();
-        // The prefix changes whenever the same plan can give other values.
-        xxh3_64(format!("2\n{plan}\n{}", self.trace.scanned.join("\n")).as_bytes())
+        self.definition
     }
 
-    /// Returns the columns of a table that determine the key, or `None` if it has no key.
-    pub fn key_columns(&self, table: &(Layer, String)) -> Option<SchemaRef> {
-        let (mut seen, mut fields) = (BTreeSet::new(), None);
-        for source in self.trace.sources.iter().filter(|source| source.table == *table) {
-            let used = source.key.iter().chain(&source.record).flat_map(Expr::column_refs);
-            let used: Vec<&String> = used.map(|column| &column.name).collect();
-            let own = source.scan.projected_schema.fields().iter();
-            let own = own.filter(|f| used.contains(&f.name()) && seen.insert(f.name().clone()));
-            fields
-                .get_or_insert_with(Vec::new)
-                .extend(own.map(|f| f.as_ref().clone().with_nullable(true)));
-        }
-        fields.map(|fields| Arc::new(Schema::new(fields)))
+    /// Returns whether the query sorts its result.
+    pub fn is_sorted(&self) -> bool {
+        nodes::is_sorted(&self.plan)
     }
 
-    /// Adds the keys that a table's changed rows affect. `rows` has the [`Self::key_columns`] of
-    /// the rows before and after each change.
-    #[boxed]
-    pub async fn add_changed_keys(
+    /// Returns the tables that the query scans.
+    pub fn inputs(&self) -> Vec<Scanned> {
+        let scanned = self.reads.tables.iter().map(|table| Scanned {
+            name: table.name.clone(),
+            columns: table.columns(),
+            rows: snapshot_of(table.provider.as_ref()).map_or(0, |t| t.estimate().0.rows as u64),
+        });
+        scanned.collect()
+    }
+
+    /// Returns the files that the query scans of an input, if that is a stored table.
+    pub fn files(&self, input: usize) -> Option<Vec<SilverFile>> {
+        files_of(self.reads.tables[input].provider.as_ref())
+    }
+
+    /// Returns the files that an earlier run scanned.
+    pub async fn files_at(
         &self,
-        table: &(Layer, String),
-        rows: &[RecordBatch],
-        keys: &mut KeySet,
-    ) -> Result<(), Error> {
-        for at in 0..self.trace.sources.len() {
-            if self.trace.sources[at].table != *table {
-                continue;
-            }
-            let changed = self.trace.sources[at].of_rows(Values::Keys, rows).map_err(failed)?;
-            self.collect(changed, keys).await?;
-            if self.trace.sources[at].record.is_some() {
-                // A new version can change the window results of versions with other keys.
-                let changed =
-                    self.trace.sources[at].of_rows(Values::Records, rows).map_err(failed)?;
-                let records = self.records(changed).await?;
-                let related = self.trace.sources[at]
-                    .of_table(Values::Keys, Values::Records, &records)
-                    .map_err(failed)?;
-                self.collect(related, keys).await?;
-            }
-        }
-        Ok(())
+        input: usize,
+        at: Moment,
+    ) -> Result<Option<Vec<SilverFile>>, Error> {
+        Ok(files_of(self.table_at(input, at).await?.as_ref()))
     }
 
-    /// Returns a query that has the same rows for `keys`. Its rows of other keys must be discarded.
     #[boxed]
-    pub async fn restrict(&self, keys: &Arc<KeySet>) -> Result<Planned, Error> {
-        let mut filters = vec![Arc::clone(keys); self.trace.sources.len()];
-        for (at, filter) in filters.iter_mut().enumerate() {
-            if self.trace.sources[at].record.is_some() {
-                let related = self.trace.sources[at]
-                    .of_table(Values::Records, Values::Keys, keys)
-                    .map_err(failed)?;
-                *filter = self.records(related).await?;
+    async fn table_at(&self, input: usize, at: Moment) -> Result<Arc<dyn TableProvider>, Error> {
+        let (layer, name) = self.reads.tables[input].name.clone();
+        let scope = Box::new(self.planner.scope.as_committed_at(at.version, at.now));
+        let table = match layer {
+            Layer::Gold => provider(&scope, layer, &name).await?,
+            _ => scope.stored(layer, &name).await?,
+        };
+        table
+            .ok_or_else(|| Error::new(ErrorCode::NotFound, format!("{layer}.{name} did not exist")))
+    }
+
+    /// Chooses a key among result columns, which are stored with the types of `stored`. Fails with
+    /// the reason if the changes cannot be traced to one.
+    pub fn derive(
+        &self,
+        changed: &[Changed],
+        (choice, names): (Choice, &[String]),
+        stored: &Schema,
+    ) -> Result<DerivedKey, &'static str> {
+        let of_scan = |scan: &TableScan| {
+            let name = table_of(scan)?;
+            let input = changed.iter().position(|of| self.reads.tables[of.input].name == name)?;
+            Some(ChangedScan { input, columns: Some(changed[input].rows.first()?.schema()) })
+        };
+        let (plan, mut derivation) = (&*self.plan, Derivation::new(&of_scan));
+        let (mut columns, mut key) = (Vec::new(), Key { exprs: Vec::new(), types: Vec::new() });
+        for name in names {
+            let own = plan.schema().iter().find(|(_, field)| field.name() == name);
+            let Some((own, stored)) = own.zip(stored.field_with_name(name).ok()) else { continue };
+            let (part, of, stored) = (Expr::from(own), own.1.data_type(), stored.data_type());
+            let is_usable = match choice {
+                Choice::All => are_interchangeable(of, of),
+                _ => {
+                    columns.len() < MAX_PARTS
+                        && key_type(of) == key_type(stored)
+                        && derivation.can_derive(plan, &part, choice == Choice::Linked)
+                }
+            };
+            if is_usable {
+                columns.push(name.clone());
+                key.exprs.push(part);
+                key.types.push(key_type(stored).unwrap_or_else(|| stored.clone()));
             }
         }
-        Ok(Planned::new(trace(self.planned.plan(), &self.by, filters).map_err(failed)?.0))
-    }
-
-    async fn records(&self, query: Planned) -> Result<Arc<KeySet>, Error> {
-        let mut records = KeySet::new(vec![DataType::Utf8]).map_err(failed)?;
-        self.collect(query, &mut records).await?;
-        Ok(Arc::new(records))
-    }
-
-    async fn collect(&self, query: Planned, keys: &mut KeySet) -> Result<(), Error> {
-        let mut rows = self.planner.run(query).await?;
-        while let Some(batch) = rows.try_next().await? {
-            keys.insert(batch.columns()).map_err(failed)?;
-            if keys.count() > MAX_KEYS {
-                let message = format!("more than {MAX_KEYS} keys or records are affected");
-                return Err(Error::new(ErrorCode::ResourceExhausted, message));
-            }
+        if columns.is_empty() || choice == Choice::All && columns != names {
+            return Err(affected::ALL_ROWS.0);
         }
-        Ok(())
-    }
-}
-
-impl Source {
-    fn values(&self, values: Values) -> &[Expr] {
-        match (values, &self.record) {
-            (Values::Records, Some(record)) => from_ref(record),
-            _ => &self.key,
-        }
+        let found = derivation.keys(plan, &key).map_err(|Unproved(why)| why)?;
+        Ok(DerivedKey {
+            columns,
+            key: Opaque::new(key),
+            steps: Opaque::new(derivation.steps),
+            found,
+        })
     }
 
-    fn select(&self, values: Values, from: LogicalPlanBuilder) -> DfResult<Planned> {
-        let values = self.values(values).iter().enumerate();
-        let values = values.map(|(at, value)| value.clone().alias(format!("__key_{at}")));
-        Ok(Planned::new(from.project(values)?.build()?))
+    /// Runs the query, or one that a [`Search`] has derived from it.
+    #[boxed]
+    pub async fn run(&self, planned: Planned) -> Result<QueryStream, Error> {
+        let mut planner = Box::new(self.planner.clone());
+        planner.scope.overlay.rows_scanned = Some(Arc::clone(&self.rows_scanned));
+        planner.run(planned).await
     }
 
-    /// Selects values from rows in memory.
-    fn of_rows(&self, values: Values, rows: &[RecordBatch]) -> DfResult<Planned> {
-        let schema = rows.first().map_or_else(|| self.scan.source.schema(), RecordBatch::schema);
-        let rows = provider_as_source(Arc::new(MemTable::try_new(schema, vec![rows.to_vec()])?));
-        self.select(values, LogicalPlanBuilder::scan(self.scan.table_name.clone(), rows, None)?)
-    }
-
-    /// Selects values from the table's rows whose `tested` values are in a set.
-    fn of_table(&self, values: Values, tested: Values, set: &Arc<KeySet>) -> DfResult<Planned> {
-        let scan = LogicalPlanBuilder::from(LogicalPlan::TableScan(self.scan.clone()));
-        self.select(values, scan.filter(set.predicate(self.values(tested)))?)
+    /// Returns the rows that the scans of all finished runs have returned.
+    pub fn rows_scanned(&self) -> u64 {
+        self.rows_scanned.load(Ordering::Relaxed)
     }
 }

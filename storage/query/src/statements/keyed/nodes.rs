@@ -1,101 +1,131 @@
-//! Decides whether a single plan node keeps the rows of different keys apart.
+//! Decides how a single plan node treats the rows of different keys.
 
+use std::slice::from_ref;
 use std::sync::Arc;
 
 use arrow_schema::DataType;
 use datafusion::common::tree_node::{TreeNode as _, TreeNodeRecursion};
-use datafusion::common::{plan_err, DFSchema};
-use datafusion::error::Result as DfResult;
+use datafusion::common::DFSchema;
 use datafusion::logical_expr::type_coercion::other::get_coerce_type_for_case_expression;
 use datafusion::logical_expr::utils::{find_window_exprs, split_conjunction};
-use datafusion::logical_expr::{Distinct, Expr, ExprSchemable as _, Join, LogicalPlan, Window};
+use datafusion::logical_expr::{Distinct, Expr, ExprSchemable as _, LogicalPlan, Subquery};
 
 use super::columns::{are_interchangeable, below, column, rename};
-use super::equality::{determines, translate, Equality};
+use super::equality::{determines, operands_in_output, Equality};
 
 /// Rewrites every part of a key.
 pub(super) fn each(key: &[Expr], rewrite: impl Fn(&Expr) -> Option<Expr>) -> Option<Vec<Expr>> {
     key.iter().map(rewrite).collect()
 }
 
-pub(super) fn positions(schema: &DFSchema, key: &[Expr]) -> Option<Vec<usize>> {
-    key.iter().map(|part| schema.maybe_index_of_column(part.try_as_col()?)).collect()
-}
-
-pub(super) fn has_subqueries(plan: &LogicalPlan) -> bool {
-    !matches!(
-        plan.apply_subqueries(|_| Ok(TreeNodeRecursion::Stop)),
+/// Returns the subqueries in a node's expressions.
+pub(super) fn subqueries(plan: &LogicalPlan) -> Vec<Subquery> {
+    let mut found = Vec::new();
+    // The visitor cannot fail.
+    let _ = plan.apply_subqueries(|node| {
+        if let LogicalPlan::Subquery(subquery) = node {
+            found.push(subquery.clone());
+        }
         Ok(TreeNodeRecursion::Continue)
-    )
+    });
+    found
 }
 
-/// Returns the key over a node's only input, or the reason why the node mixes keys.
-pub(super) fn input_key(plan: &LogicalPlan, key: &[Expr]) -> DfResult<Vec<Expr>> {
-    let limit = "LIMIT and OFFSET choose among the rows of all keys; use row_number() instead";
-    let why = match (plan, each(key, |part| below(plan, part))) {
-        (LogicalPlan::Limit(_), _) => limit,
-        (LogicalPlan::Sort(sort), _) if sort.fetch.is_some() => limit,
-        (LogicalPlan::Distinct(Distinct::On(node)), Some(key)) if !determines(&node.input, &node.on_expr, &key) => {
-            "DISTINCT ON chooses among rows of different keys; add the key to it"
-        }
-        (_, Some(key)) => return Ok(key),
-        (LogicalPlan::Aggregate(_), None) => {
-            "an aggregate combines rows of different keys; add the key to its GROUP BY, outside any ROLLUP or CUBE"
-        }
-        (LogicalPlan::Window(_), None) => "the key is the result of a window function",
-        (LogicalPlan::Unnest(_), None) => "the key is the result of unnest",
-        (_, None) => "the key is the result of a subquery",
-    };
-    plan_err!("{why}")
-}
-
-pub(super) fn is_partitioned_by(window: &Window, key: &[Expr]) -> bool {
-    find_window_exprs(&window.window_expr).iter().all(|call| {
-        matches!(call, Expr::WindowFunction(call) if determines(&window.input, &call.params.partition_by, key))
-    })
-}
-
-/// If a window partitions one table by `_source_key`, returns that column and the key at the scan.
-pub(super) fn record_of(window: &Window, key: &[Expr]) -> Option<(Expr, Vec<Expr>)> {
-    let mut plan = window.input.as_ref();
-    let record = Expr::from(plan.schema().iter().find(|(_, f)| f.name() == "_source_key")?);
-    let mut key = key.to_vec();
-    while !matches!(plan, LogicalPlan::TableScan(_)) {
-        key = each(&key, |part| below(plan, part)).filter(|_| !has_subqueries(plan))?;
-        plan = plan.inputs().pop()?;
+/// Returns the query of a join's right input if that can read the left one.
+pub(super) fn lateral(plan: &LogicalPlan) -> Option<&LogicalPlan> {
+    match plan {
+        LogicalPlan::Subquery(node) => Some(&node.subquery),
+        LogicalPlan::SubqueryAlias(node) => lateral(&node.input),
+        // Its changes can then be traced to no key.
+        _ => match plan.inputs().as_slice() {
+            [input] => lateral(input).map(|_| plan),
+            _ => None,
+        },
     }
-    is_partitioned_by(window, std::slice::from_ref(&record)).then_some((record, key))
 }
 
-/// Returns the key over a subquery's output if `node` requires `key IN (subquery)`.
-pub(super) fn listed_key(
-    node: &LogicalPlan,
-    key: &[Expr],
-    subquery: &LogicalPlan,
-) -> Option<Vec<Expr>> {
-    let (LogicalPlan::Filter(filter), LogicalPlan::Subquery(wanted)) = (node, subquery) else {
-        return None;
-    };
-    let operand = split_conjunction(&filter.predicate).into_iter().find_map(|part| match part {
-        Expr::InSubquery(list)
-            if !list.negated && Arc::ptr_eq(&list.subquery.subquery, &wanted.subquery) =>
-        {
-            Some(list.expr.as_ref())
+/// Returns whether the order of a plan's rows is defined.
+pub(super) fn is_sorted(plan: &LogicalPlan) -> bool {
+    match plan {
+        LogicalPlan::Sort(_) => true,
+        LogicalPlan::Distinct(Distinct::On(node)) => node.sort_expr.is_some(),
+        LogicalPlan::Aggregate(_) => false,
+        _ => matches!(plan.inputs().as_slice(), [input] if is_sorted(input)),
+    }
+}
+
+/// Rewrites a part of a key over a node's only input. Returns `None` if the node computes it from
+/// several rows, or chooses among all its rows.
+pub(super) fn passed(plan: &LogicalPlan, part: &Expr) -> Option<Expr> {
+    match plan {
+        LogicalPlan::Limit(_) => None,
+        LogicalPlan::Sort(sort) if sort.fetch.is_some() => None,
+        _ => below(plan, part)
+            .filter(|part| plan.inputs().iter().all(|input| !converts_case(input.schema(), part))),
+    }
+}
+
+/// Returns each list of expressions by which a window or `DISTINCT ON` divides its input.
+fn partitions(plan: &LogicalPlan) -> Vec<Vec<Expr>> {
+    match plan {
+        LogicalPlan::Distinct(Distinct::On(node)) => vec![node.on_expr.clone()],
+        LogicalPlan::Window(node) => {
+            let of_call = |call: Expr| match call {
+                Expr::WindowFunction(call) => call.params.partition_by,
+                _ => Vec::new(),
+            };
+            find_window_exprs(&node.window_expr).into_iter().map(of_call).collect()
         }
+        _ => Vec::new(),
+    }
+}
+
+/// Returns the expressions that all those lists have.
+pub(super) fn partition(plan: &LogicalPlan) -> Vec<Expr> {
+    let mut all = partitions(plan);
+    let mut common = all.pop().unwrap_or_default();
+    common.retain(|expr| all.iter().all(|other| other.contains(expr)));
+    common
+}
+
+/// Returns whether a node never combines input rows that differ in a [`passed`] part of a key.
+pub(super) fn keeps_apart(plan: &LogicalPlan, part: &Expr) -> bool {
+    let is_determined = |group: &Vec<Expr>| {
+        plan.inputs().iter().all(|input| determines(input, group, from_ref(part)))
+    };
+    partitions(plan).iter().all(is_determined)
+}
+
+/// Returns the values by which a node groups or matches its rows, over its output.
+pub(super) fn natural_link(plan: &LogicalPlan) -> Vec<Expr> {
+    match plan {
+        LogicalPlan::Join(join) => operands_in_output(join),
+        LogicalPlan::Window(_) => partition(plan),
+        LogicalPlan::Aggregate(_) => {
+            let columns = plan.schema().iter().map(Expr::from);
+            columns.filter(|column| passed(plan, column).is_some()).collect()
+        }
+        _ => Vec::new(),
+    }
+}
+
+/// Returns the equality from a filter's input to the output of an uncorrelated subquery, if the
+/// filter requires `value IN (subquery)`.
+pub(super) fn listed(node: &LogicalPlan, wanted: &Subquery) -> Option<Equality> {
+    let LogicalPlan::Filter(filter) = node else { return None };
+    let is_wanted = |other: &Subquery| Arc::ptr_eq(&other.subquery, &wanted.subquery);
+    // BETWEEN and the like can repeat a subquery in another role.
+    if !wanted.outer_ref_columns.is_empty()
+        || subqueries(node).iter().filter(|other| is_wanted(other)).count() != 1
+    {
+        return None;
+    }
+    let operand = split_conjunction(&filter.predicate).into_iter().find_map(|part| match part {
+        Expr::InSubquery(list) if !list.negated && is_wanted(&list.subquery) => Some(&list.expr),
         _ => None,
     })?;
-    let listed = column(subquery.schema(), 0)?;
-    let equalities = [Equality::new((filter.input.as_ref(), operand), (subquery, &listed), true)?];
-    each(key, |part| translate(&filter.input, part, &equalities))
-}
-
-/// Returns whether one side of a join has columns named `by` that the condition does not use.
-pub(super) fn ignores_key(join: &Join, side: &DFSchema, by: &[String]) -> bool {
-    let conditions = join.on.iter().flat_map(|(left, right)| [left, right]).chain(&join.filter);
-    let used: Vec<_> =
-        conditions.flat_map(Expr::column_refs).filter(|c| side.has_column(c)).collect();
-    by.iter().all(|name| side.has_column_with_unqualified_name(name))
-        && by.iter().any(|name| used.iter().all(|c| c.name != *name))
+    let listed = column(wanted.subquery.schema(), 0)?;
+    Equality::new((&filter.input, operand), (&wanted.subquery, &listed), true)
 }
 
 /// Returns the types of an expression in a node's inputs. A nested union reports the type of its
@@ -118,42 +148,31 @@ fn branch_types(plan: &LogicalPlan, expr: &Expr) -> Vec<DataType> {
     types
 }
 
-/// Rejects a union that converts the key, because its scans would be filtered by other values.
-pub(super) fn check_branch_types(plan: &LogicalPlan, key: &[Expr]) -> DfResult<()> {
-    for name in key.iter().flat_map(Expr::column_refs) {
-        let mut types = branch_types(plan, &Expr::Column(name.clone())).into_iter();
-        let Some(first) = types.next() else { continue };
-        if let Some(other) = types.find(|other| !are_interchangeable(&first, other)) {
-            return plan_err!("{name} has types {first} and {other} in the branches of a UNION; cast them to one type");
-        }
-    }
-    Ok(())
+/// Returns whether a union converts no column of a key. Its scans would otherwise be filtered by
+/// other values than it returns.
+pub(super) fn has_one_type(plan: &LogicalPlan, part: &Expr) -> bool {
+    part.column_refs().into_iter().all(|name| {
+        let types = branch_types(plan, &Expr::Column(name.clone()));
+        types.iter().skip(1).all(|other| are_interchangeable(&types[0], other))
+    })
 }
 
-/// Rejects a key that is computed from a CASE whose first result is converted. The plan reports the
-/// type of that result, which hides the conversion from the checks of joins and unions.
-pub(super) fn check_case_types(schema: &DFSchema, key: &[Expr]) -> DfResult<()> {
-    let check = |expr: &Expr| {
-        if let (Expr::Case(case), Ok(first)) = (expr, expr.get_type(schema)) {
-            let results = case.when_then_expr.iter().map(|(_, then)| then).chain(&case.else_expr);
-            let types: Vec<_> = results.filter_map(|e| e.get_type(schema).ok()).collect();
-            let common = get_coerce_type_for_case_expression(&types, None);
-            if let Some(other) =
-                common.filter(|of| *of != first && !are_interchangeable(&first, of))
-            {
-                return plan_err!(
-                    "the key depends on a CASE that converts {first} to {other}; cast its results \
-                     to one type"
-                );
-            }
-        }
-        Ok(TreeNodeRecursion::Continue)
+/// Returns whether a key is computed from a CASE whose first result is converted. The plan reports
+/// the type of that result, which hides the conversion from the checks of joins and unions.
+fn converts_case(schema: &DFSchema, part: &Expr) -> bool {
+    let converts = |expr: &Expr| {
+        let Expr::Case(case) = expr else { return Ok(false) };
+        let first = expr.get_type(schema)?;
+        let results = case.when_then_expr.iter().map(|(_, then)| then).chain(&case.else_expr);
+        let types: Vec<_> = results.filter_map(|e| e.get_type(schema).ok()).collect();
+        let common = get_coerce_type_for_case_expression(&types, None);
+        Ok(common.is_some_and(|of| of != first && !are_interchangeable(&first, &of)))
     };
-    key.iter().try_for_each(|part| part.apply_children(|operand| operand.apply(check)).map(drop))
+    part.exists(converts).unwrap_or(true)
 }
 
-/// Returns a node's inputs for changes that keep their schemas.
-pub(super) fn inputs_mut(plan: &mut LogicalPlan) -> DfResult<Vec<&mut LogicalPlan>> {
+/// Returns a node's inputs for changes that keep their schemas. Other nodes are not changed.
+pub(super) fn inputs_mut(plan: &mut LogicalPlan) -> Vec<&mut LogicalPlan> {
     let inputs = match plan {
         LogicalPlan::Projection(node) => vec![&mut node.input],
         LogicalPlan::Filter(node) => vec![&mut node.input],
@@ -169,10 +188,7 @@ pub(super) fn inputs_mut(plan: &mut LogicalPlan) -> DfResult<Vec<&mut LogicalPla
         LogicalPlan::Join(node) => vec![&mut node.left, &mut node.right],
         LogicalPlan::Union(node) => node.inputs.iter_mut().collect(),
         LogicalPlan::RecursiveQuery(node) => vec![&mut node.static_term, &mut node.recursive_term],
-        LogicalPlan::TableScan(_) | LogicalPlan::Values(_) | LogicalPlan::EmptyRelation(_) => {
-            Vec::new()
-        }
-        other => return plan_err!("{} is not supported", other.display()),
+        _ => Vec::new(),
     };
-    Ok(inputs.into_iter().map(Arc::make_mut).collect())
+    inputs.into_iter().map(Arc::make_mut).collect()
 }
