@@ -165,10 +165,10 @@ Packs and tables:
   actors/marts/src/refresh/output.rs:
     Rows per mart build: <MAX_ROWS>
     Rows of a mart with a `by` key: <MAX_KEYED_ROWS>
-  storage/query/src/statements/keyed/mod.rs:
+  storage/query/src/statements/keyed/search.rs:
     Keys per incremental build: <MAX_KEYS>
   actors/marts/src/refresh/changes.rs:
-    Changed key values per input of an incremental build: <MAX_CHANGED_BYTES|bytes>
+    Changed rows per input of an incremental build: <MAX_CHANGED_BYTES|bytes>
   storage/catalog/src/apply/gold.rs:
     "Days kept with `days: latest`, besides month ends": <DAYS_KEPT>
   storage/src/silver/lookups/mod.rs:

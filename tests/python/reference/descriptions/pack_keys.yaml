@@ -137,7 +137,7 @@ RawMart:
   title: Mart
   nested: {by: Vec<String>, days: String, requires: Vec<String>, checks: Vec<String>}
   keys:
-    by: The column or columns by which the mart is [refreshed incrementally](../guides/incremental-marts.md).
+    by: The column or columns to prefer as the key of an [incremental refresh](../guides/incremental-marts.md).
     days: "The [days](../guides/marts.md#days) that a query reads, `latest` or `all`. Defaults to `latest` with `by`, `requires` or `checks`, and otherwise to `all`."
     checks: The marts whose violations this mart lists, which makes it a [check](../guides/marts.md#checks).
     requires: The mart is not built until one of these tables has had rows.
