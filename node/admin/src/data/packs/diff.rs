@@ -9,7 +9,7 @@ use lakewright_marts::diff::{
 };
 use lakewright_marts::drift::{drift, Drift};
 use lakewright_marts::{Candidate, Proposal};
-use lakewright_proto::{boxed, Error};
+use lakewright_proto::{boxed, Error, ErrorCode};
 use lakewright_server::auth::Action;
 use lakewright_storage::silver::rebuild::samples::RowChange;
 use tokio::sync::{mpsc, oneshot, watch};
@@ -78,7 +78,9 @@ impl AdminService {
             // The caller may have disconnected.
             let _ = sender.send(report);
         });
-        let report = result.await.map_err(|_| Error::internal("the comparison was interrupted"))?;
+        let report = result
+            .await
+            .map_err(|_| Error::new(ErrorCode::Unavailable, "the comparison was interrupted"))?;
         report.map(message).map_err(|e| failure("comparison", e))
     }
 

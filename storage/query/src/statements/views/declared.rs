@@ -215,16 +215,18 @@ pub(crate) async fn declare(
             None if is_stale => check::check_view(planner, &mut next, &key).await,
             None => continue,
         };
-        // The caller's checks report the unchanged views that the changes break.
+        let is_changed = match is_stale {
+            true => next.all.get(&key) != old.as_ref(),
+            false => differs(&key, old.as_deref(), &next),
+        };
         match result {
             Err(e) if e.code == ErrorCode::Unavailable => return Err(e),
-            Ok(()) if is_stale || differs(&key, old.as_deref(), &next) => {
-                if next.all.get(&key) != old.as_ref() {
-                    next.project.iter_mut().for_each(|own| _ = own.replaceable.remove(&key));
-                    changed.insert(format!("gold.{key}"));
-                    *views = next;
-                }
+            Ok(()) if is_changed => {
+                next.project.iter_mut().for_each(|own| _ = own.replaceable.remove(&key));
+                changed.insert(format!("gold.{key}"));
+                *views = next;
             }
+            // The caller's checks report the unchanged views that the changes break.
             _ => {}
         }
     }

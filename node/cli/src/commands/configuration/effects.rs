@@ -1,0 +1,84 @@
+//! Prints what the changes of a configuration mean.
+
+use indicatif::HumanCount;
+use lakewright_api::admin::{
+    ConfigurationEffects, EntityDiff, MetricDiff, PackPlanAction, PackPlanEntry,
+};
+use serde_json::{json, Value};
+
+use crate::commands::pack::plan;
+use crate::commands::pack_diff;
+use crate::output::views;
+
+pub(super) fn lines(effects: &ConfigurationEffects) -> Vec<String> {
+    let mut rebuilt = Vec::from_iter(effects.tables.iter().filter_map(table));
+    let stored =
+        effects.definitions.iter().filter(|own| ["create", "rebuild"].contains(&&*own.action));
+    rebuilt.extend(
+        stored.filter(|own| ["mart", "view", "index"].contains(&&*own.kind)).map(plan::describe),
+    );
+    let sections = [
+        ("Access", effects.access.clone()),
+        ("Builds", rebuilt),
+        ("Rows", effects.entities.iter().filter_map(rows).collect()),
+        ("Metrics", effects.metrics.iter().map(metric).collect()),
+        ("Not determined", effects.notices.clone()),
+    ];
+    let mut all = Vec::new();
+    for (title, own) in sections.into_iter().filter(|(_, own)| !own.is_empty()) {
+        all.push(format!("{title}:"));
+        all.extend(own.iter().map(|line| format!("  {line}")));
+    }
+    all
+}
+
+pub(super) fn json(effects: &ConfigurationEffects) -> Value {
+    json!({
+        "access": effects.access,
+        "tables": Vec::from_iter(effects.tables.iter().map(views::plan)),
+        "definitions": Vec::from_iter(effects.definitions.iter().map(plan::json)),
+        "entities": Vec::from_iter(effects.entities.iter().map(pack_diff::entity)),
+        "marts": Vec::from_iter(effects.marts.iter().map(pack_diff::mart)),
+        "metrics": Vec::from_iter(effects.metrics.iter().map(pack_diff::metric)),
+        "notices": effects.notices,
+    })
+}
+
+fn table(entry: &PackPlanEntry) -> Option<String> {
+    let action = match entry.action() {
+        PackPlanAction::Create => "create",
+        PackPlanAction::AddColumns => "add columns to",
+        PackPlanAction::Rebuild => "rebuild",
+        PackPlanAction::LookUp => "refresh the lookups of",
+        _ => return None,
+    };
+    let cost = match entry.records {
+        0 => String::new(),
+        records => format!(" from {} records in Bronze", HumanCount(records)),
+    };
+    Some(format!("{action} the table of entity {}{cost}", entry.entity))
+}
+
+fn rows(entity: &EntityDiff) -> Option<String> {
+    let counts = [entity.added, entity.vanished, entity.changed];
+    let [added, removed, changed] = counts.map(HumanCount);
+    let mut line =
+        format!("silver.{}: {added} added, {removed} removed, {changed} changed", entity.table);
+    if entity.records < entity.of {
+        line += &format!(", in the newest {} records", HumanCount(entity.records));
+    }
+    if !entity.rebuilt && !entity.looked_up {
+        line += ", only after `lakewright table rebuild`";
+    }
+    (counts != [0; 3]).then_some(line)
+}
+
+fn metric(diff: &MetricDiff) -> String {
+    let month = if diff.month.is_empty() { String::new() } else { format!(" in {}", diff.month) };
+    let [before, after] =
+        [&diff.before, &diff.after].map(|own| if own.is_empty() { "none" } else { own.as_str() });
+    match diff.failed.as_str() {
+        "" => format!("{}{month}: {before} -> {after}", diff.metric),
+        why => format!("{}{month} cannot be computed: {why}", diff.metric),
+    }
+}
