@@ -114,11 +114,6 @@ impl Change {
         Ok(differs.then(|| Self { kind, name: name.to_owned(), before, after, notes }))
     }
 
-    pub(super) fn note(mut self, text: impl Into<String>) -> Self {
-        self.notes.push(text.into());
-        self
-    }
-
     pub(super) fn title(&self) -> String {
         format!("{} {}", self.kind, self.name).trim_end().to_owned()
     }

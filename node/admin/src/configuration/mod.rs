@@ -104,7 +104,7 @@ async fn planned<'a>(
     r: &pb::ApplyConfigurationRequest,
 ) -> Result<(Plan<'a>, pb::ApplyConfigurationResponse), Error> {
     let variables = Variables(r.variables.clone().into_iter().collect());
-    let plan = plan::plan(cx, Files::new(&r.files, variables)?).await?;
+    let plan = Box::pin(plan::plan(cx, Files::new(&r.files, variables)?)).await?;
     let (changes, warnings) = (plan.changes(), plan.steps.warnings.clone());
     let fingerprint = plan::fingerprint(cx, &changes);
     if !r.fingerprint.is_empty() && r.fingerprint != fingerprint && !changes.is_empty() {

@@ -46,8 +46,7 @@ pub(super) struct Progress {
 }
 
 /// Validates the files, and finds the changes.
-#[boxed]
-pub(super) async fn plan<'a>(cx: Context<'a>, mut files: Files) -> Result<Plan<'a>, Error> {
+pub(super) async fn plan(cx: Context<'_>, mut files: Files) -> Result<Plan<'_>, Error> {
     let (files, mut steps) = (&mut files, Steps::default());
     settings::plan(cx, files, &mut steps)?;
     let users = users::plan(cx, files, &mut steps)?;

@@ -149,7 +149,11 @@ pub(crate) fn plan<'a>(
 fn resolve(cx: Context<'_>, hook: Hook, old: Option<&Resolved>) -> Result<Resolved, Error> {
     let Hook { url, format, kinds, signing_secret, api_key } = hook;
     let url = normalized(match url {
-        Address::Secret(own) => own.value(cx, WRITES, old.map(|old| old.url.as_str()))?,
+        Address::Secret(own) => {
+            // The URL of a chat is encrypted, and another format would show it.
+            let kept = old.filter(|old| old.format == format);
+            own.value(cx, WRITES, kept.map(|old| old.url.as_str()))?
+        }
         Address::Plain(_) if matches!(format, Format::Slack | Format::Teams) => {
             return Err(invalid(format!("url: {NOT_A_VALUE}")));
         }
