@@ -143,7 +143,13 @@ fn on_its_own(round: &Round, at: usize, pace: &Pace, follows: bool) -> Action {
     let Some(mut at) = due(pause) else { return Action::Rest };
     let is_prompt = pace.is_prompt && debounce <= PROMPT && !node.is_loading && !pace.must_pause();
     if let Some((last, changed_at)) = node.last.as_ref().zip(changed_at).filter(|_| is_prompt) {
-        at = at.min((changed_at + SETTLE).max(last.built_at + QUIET));
+        // The first marts of a chain must be due together, although their tables change in turn.
+        let inputs = round.nodes.iter().flat_map(|node| &node.tables);
+        let times = inputs.filter_map(|input| input.changed_at);
+        let latest = times.filter(|time| *time < changed_at + QUIET / 2).max();
+        at = at.min(
+            (latest.unwrap_or(changed_at).max(changed_at) + SETTLE).max(last.built_at + QUIET),
+        );
     }
     match at <= now {
         true => Action::Build(Mode::Auto),
