@@ -350,7 +350,7 @@ fn today() -> Vec<(String, Vec<u8>)> {
         [super::damage::samples(), super::site::samples(), super::undelete::samples()].concat(),
     );
     out.extend(compat_samples::of_usage().into_iter().chain(super::deliveries::samples()));
-    out.extend([compat_samples::of_packs_and_notices(), super::closings::samples()].concat());
+    out.extend(compat_samples::of_packs_and_notices().into_iter().chain(super::closings::samples()));
     out.extend([super::responses::samples(), super::webhooks::samples()].concat());
     out.extend([super::rebuilds::samples(), super::suspects::samples()].concat());
     out.extend([super::configuration::samples(), super::days::samples()].concat());

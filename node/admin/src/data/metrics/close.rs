@@ -91,8 +91,8 @@ impl AdminService {
         })?;
         let closings = found
             .into_iter()
-            .map(|closing| message(granted(&reader, closing), has_month))
-            .collect();
+            .map(|closing| self.with_check(granted(&reader, closing), has_month))
+            .collect::<Result<_, _>>()?;
         Ok(pb::ListClosingsResponse { closings, next_page_token })
     }
 
