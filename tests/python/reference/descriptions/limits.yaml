@@ -169,7 +169,7 @@ Packs and tables:
     Keys per incremental build: <MAX_KEYS>
   actors/marts/src/refresh/changes.rs:
     Changed rows per input of an incremental build: <MAX_CHANGED_BYTES|bytes>
-  storage/catalog/src/apply/gold.rs:
+  storage/catalog/src/apply/days.rs:
     "Days kept with `days: latest`, besides month ends": <DAYS_KEPT>
   storage/src/silver/lookups/mod.rs:
     Lookup matches per batch: <MAX_MATCHES>
