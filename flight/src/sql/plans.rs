@@ -179,6 +179,7 @@ impl FlightState {
         parameters: Option<Bytes>,
         version: Option<u64>,
     ) -> Claims {
+        let offered = session.as_offered().filter(|_| session.state.is_changed());
         Claims {
             purpose,
             query: id_on(self.node),
@@ -190,10 +191,7 @@ impl FlightState {
             revision: session.transaction.state.lock().revision,
             returned: None,
             is_polled: false,
-            offered: session
-                .as_offered()
-                .filter(|_| session.state.is_changed())
-                .map(|c| c.state.id),
+            offered: offered.map(|offered| offered.state.id),
             tenant: session.tenant_id,
             user: session.user_id,
             principal: session.principal.clone(),
