@@ -49,6 +49,7 @@ def test_shared_days_are_copied_when_publishing_begins(node: Lost) -> None:
     for day in ("2027-01-29", "2027-01-30"):
         shop.wake_on(day)
     shop.read(sales(a=("x", 5)))
+    shop.settle()
     shop.wake_on("2027-01-31")
     days = shop.days("regions__days")
     assert days == {"01-28": 3, "01-29": 3, "01-30": 7, "01-31": 7}
@@ -85,9 +86,11 @@ def test_an_erasure_reaches_every_day_that_shares_a_file(node: Lost) -> None:
     shop.settle()
     for day in ("2027-01-29", "2027-01-30"):
         shop.wake_on(day)
-    shop.token = node.admin()
-    shop.cli("erase", "run", "--yes", "--subject", "zq1234567890", "--tenant", shop.slug)
-    shop.token = node.token
+    officer, root = ("--tenant", shop.slug), node.admin()
+    roles = ("--role", "admin", "--role", "engineer")
+    node.cli("user", "create", *officer, "--email", "o@example.com", *roles, token=root)
+    token = node.json("token", "create", *officer, "--user", "o@example.com", token=root)["secret"]
+    node.cli("erase", "run", "--yes", "--subject", "zq1234567890", token=token)
     assert shop.days("names__days") == {"01-28": 3, "01-29": 3, "01-30": 3}
     for path in shop.stored("names"):
         assert "0987654321qz" not in pq.ParquetFile(path).read()["name"].to_pylist(), path
@@ -99,6 +102,7 @@ def test_a_restore_keeps_shared_days(node: Lost) -> None:
     shop.wake_on("2027-01-29")
     node.cli("backup", "create", token=node.admin())
     shop.read(sales(a=("x", 5)))
+    shop.settle()
     shop.wake_on("2027-01-30")
     node.stop(60)
     shutil.rmtree(node.data)
@@ -137,7 +141,7 @@ def test_a_slow_mart_does_not_hold_back_its_chain(node: Lost) -> None:
 
 def test_marts_are_verified_in_turn(node: Lost) -> None:
     marts = {f"m{n}": mart(BY_REGION, by="region") for n in range(3)}
-    shop = CalendarShop(node, **marts, untouched=mart("SELECT id FROM refund, sale"))
+    shop = CalendarShop(node, **marts, untouched=mart("SELECT id FROM refund"))
     shop.read(sales(**{f"k{i}": (f"r{i}", 1) for i in range(500)}))
     shop.settle()
     shop.read(sales(a=("x", 5)))
