@@ -27,6 +27,9 @@ METRICS = """models:
 metrics:
   - {{name: total, expression: {formula}}}
 """
+BOOKS = """models: [{name: books, table: finance.net}]
+metrics: [{name: earned, expression: SUM(net)}]
+"""
 COLUMNS = ["id", "region", "amount", "email"]
 
 
@@ -123,18 +126,10 @@ def generate(node: Node, token: str, rng: random.Random) -> Defined:
             "COMMENT ON COLUMN finance.net.net IS 'In USD'; COMMIT"
         )
         defined.add("finance.net", ["id", "net"])
-        # A view reads a mart of a second pack, which reads a view.
-        load(
-            node,
-            token,
-            {
-                "entities.yaml": "pack: books\n",
-                **mart("ledger", "SELECT sum(net) AS net FROM finance.net"),
-            },
-        )
-        sql("CREATE VIEW a_ledger AS SELECT net FROM ledger")
+        # A view reads a metric of a second pack, which reads a view.
+        load(node, token, {"entities.yaml": "pack: books\n", "metrics.yaml": BOOKS})
+        sql("CREATE VIEW a_ledger AS SELECT MEASURE(earned) AS net FROM metrics.books")
         defined.add("gold.a_ledger", ["net"])
-        defined.stored.append("ledger")
     if rng.random() < 0.5:
         # The view with `*` keeps its columns.
         load(node, token, shop | {"entities.yaml": ENTITIES.format(pii=pii, more=NOTE)})

@@ -1,7 +1,7 @@
 //! Makes a tenant's views and schemas match their files.
 //!
-//! A mart sees only committed views, so a new view that reads another through a mart needs a second
-//! commit. Planning and writing therefore go through the same rounds.
+//! A view that reads another through a metric may be planned only once the other has committed.
+//! Planning and writing therefore go through the same rounds.
 
 use std::collections::BTreeSet;
 
