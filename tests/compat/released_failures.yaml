@@ -273,3 +273,8 @@
   reason: "The console kept uploaded files in the node's data directory, where no erasure found them."
   tests:
     "console/ingestion/console_upload_test.py::test_an_upload_is_private_and_needs_the_roles_of_load": [0.3, 0.4, 1.0]
+
+- kind: wording
+  reason: "`mart list` shows no full build at midnight for a mart that does not use the date."
+  tests:
+    "refresh/refresh_long_test.py::test_days_are_verified_and_expire": [0.3, 0.4, 1.0]

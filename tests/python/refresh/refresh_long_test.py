@@ -81,9 +81,10 @@ def test_days_are_verified_and_expire(node: Lost) -> None:
     rows = "SELECT * FROM joined__days WHERE as_of_date = '2027-01-30' ORDER BY customer"
     before = node.sql(rows)
     start_on(node, "2027-01-31")
-    assert set(shop.reasons().values()) == {"the first build of the day"}
+    assert shop.reasons() == {}
     ended = "SELECT full_reason, files FROM system.mart_builds WHERE as_of_date = '2027-01-30'"
-    assert node.sql(ended) == [("the daily verification", 1)] * 2
+    assert ("the daily verification", 1) in node.sql(ended)
+    assert [files for _, files in node.sql(ended)] == [1, 1]
     shop.change()
     assert (shop.wrong(), shop.reasons(), alerts(shop), node.sql(rows)) == ({}, {}, [], before)
 
