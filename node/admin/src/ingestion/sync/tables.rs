@@ -46,7 +46,8 @@ impl ConnectorSync {
     async fn await_silver(&self, runs: &[Run]) -> Result<Vec<Table>, Error> {
         let catalog = &self.admin.services().catalog;
         let mut rest = catalog.view().tables(self.connector.tenant_id)?;
-        rest.retain(|table| table.layer == Layer::Silver);
+        // A change table is committed together with its table.
+        rest.retain(|table| table.layer == Layer::Silver && !table.name.ends_with("__changes"));
         let is_fed = |table: &Table| {
             runs.iter()
                 .any(|run| run.feeds.contains(&table.id) || table.streams.contains(&run.entity))
