@@ -80,7 +80,7 @@ pub(super) struct Unproved(pub &'static str);
 /// The steps whose results together are the affected keys.
 type Found = Result<Vec<usize>, Unproved>;
 
-pub(super) const ALL_ROWS: Unproved = Unproved("a changed row can affect the rows of all keys");
+pub(super) const ALL_ROWS: Unproved = Unproved("a changed row can affect all keys");
 const RECURSION: Unproved = Unproved("a recursive query does not return the key unchanged");
 
 /// A changed table and the columns of its changed rows.
@@ -188,7 +188,9 @@ impl<'a> Derivation<'a> {
     fn through(&mut self, plan: &LogicalPlan, key: &Key) -> Option<Found> {
         match plan {
             LogicalPlan::TableScan(scan) => Some(self.scan(scan, key)),
-            LogicalPlan::Union(_) => Some(self.union(plan, key)),
+            LogicalPlan::Union(_) => {
+                key.exprs.iter().all(|part| has_one_type(plan, part)).then(|| self.union(plan, key))
+            }
             LogicalPlan::RecursiveQuery(query) => {
                 let is_kept = |part: &Expr| {
                     let at = part.try_as_col().and_then(|c| query.schema.maybe_index_of_column(c));

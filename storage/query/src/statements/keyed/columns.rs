@@ -1,6 +1,6 @@
 //! Rewrites an expression over a plan node's output as one over its input.
 
-use arrow_schema::DataType;
+use arrow_schema::{DataType, TimeUnit};
 use datafusion::common::tree_node::{Transformed, TreeNode as _, TreeNodeRecursion};
 use datafusion::common::DFSchema;
 use datafusion::logical_expr::{Aggregate, Expr, ExprSchemable as _, GroupingSet, LogicalPlan};
@@ -15,6 +15,29 @@ pub(super) fn is_text(of: &DataType) -> bool {
 pub(super) fn are_interchangeable(a: &DataType, b: &DataType) -> bool {
     let is_exact = !(a.is_floating() || a.is_nested() || matches!(a, DataType::Interval(_)));
     a == b && is_exact || is_text(a) && is_text(b) || a.is_integer() && b.is_integer()
+}
+
+pub(super) fn is_time(of: &DataType) -> bool {
+    matches!(of, DataType::Date32 | DataType::Timestamp(TimeUnit::Microsecond, _))
+}
+
+/// Returns the column of an expression that at most rounds it down to a unit of time.
+pub(super) fn truncated(expr: &Expr) -> Option<&Expr> {
+    match expr {
+        Expr::Column(_) => Some(expr),
+        Expr::Cast(cast) if is_time(cast.field.data_type()) => truncated(&cast.expr),
+        Expr::ScalarFunction(call) => match (call.name(), call.args.as_slice()) {
+            ("date_trunc", [_, time]) => truncated(time),
+            _ => None,
+        },
+        _ => None,
+    }
+}
+
+/// Returns whether an expression has the same value for all equal operands of a reported type. The
+/// plan may report a decimal as an integer, or a timestamp as a date, so that `n / 2` would not.
+pub(super) fn ignores_conversion(expr: &Expr, operand: &Expr, of: &DataType) -> bool {
+    expr == operand || !of.is_numeric() && (*of != DataType::Date32 || truncated(expr).is_some())
 }
 
 /// Returns the type in which the values of a derived key are compared, if it can have this type.

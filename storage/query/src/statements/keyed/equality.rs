@@ -13,7 +13,8 @@ use lakewright_proto::sql_type::SqlType;
 use lakewright_sql::declared;
 
 use super::columns::{
-    are_interchangeable, below, column, is_text, key_type, normalize, rename, replace, substitute,
+    are_interchangeable, below, column, ignores_conversion, is_text, key_type, normalize, rename,
+    replace, substitute,
 };
 
 /// Expressions over two relations that are equal in matching rows.
@@ -196,7 +197,9 @@ pub(super) fn translate(plan: &LogicalPlan, expr: &Expr, equalities: &[Equality]
     replace(expr, &|part| {
         let found = equalities.iter().find(|e| e.from == *part);
         let indirect = || equalities.iter().find(|e| equal(plan, part, &e.from, e.rejects_null));
-        found.or_else(indirect).map(|e| e.to.clone())
+        let found = found.or_else(indirect)?;
+        ignores_conversion(expr, part, &part.get_type(plan.schema()).ok()?)
+            .then(|| found.to.clone())
     })
 }
 

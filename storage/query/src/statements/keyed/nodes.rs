@@ -10,7 +10,7 @@ use datafusion::logical_expr::type_coercion::other::get_coerce_type_for_case_exp
 use datafusion::logical_expr::utils::{find_window_exprs, split_conjunction};
 use datafusion::logical_expr::{Distinct, Expr, ExprSchemable as _, LogicalPlan, Subquery};
 
-use super::columns::{are_interchangeable, below, column, rename};
+use super::columns::{are_interchangeable, below, column, ignores_conversion, rename};
 use super::equality::{determines, operands_in_output, Equality};
 
 /// Rewrites every part of a key.
@@ -152,8 +152,10 @@ fn branch_types(plan: &LogicalPlan, expr: &Expr) -> Vec<DataType> {
 /// other values than it returns.
 pub(super) fn has_one_type(plan: &LogicalPlan, part: &Expr) -> bool {
     part.column_refs().into_iter().all(|name| {
-        let types = branch_types(plan, &Expr::Column(name.clone()));
+        let column = Expr::Column(name.clone());
+        let types = branch_types(plan, &column);
         types.iter().skip(1).all(|other| are_interchangeable(&types[0], other))
+            && types.iter().all(|of| ignores_conversion(part, &column, of))
     })
 }
 

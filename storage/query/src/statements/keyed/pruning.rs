@@ -13,7 +13,7 @@ use lakewright_proto::sql_type::SqlType;
 use lakewright_proto::time::DAY_US;
 use lakewright_sql::declared;
 
-use super::columns::{are_interchangeable, is_text};
+use super::columns::{are_interchangeable, is_text, is_time, truncated};
 use super::key_set::KeySet;
 
 /// Maximum values of an IN list, whose planning time grows with its length.
@@ -53,23 +53,6 @@ pub(super) fn hints(scan: &TableScan, key: &[Expr], set: &Arc<KeySet>) -> DfResu
         }
     }
     Ok(hints)
-}
-
-fn is_time(of: &DataType) -> bool {
-    matches!(of, DataType::Date32 | DataType::Timestamp(TimeUnit::Microsecond, _))
-}
-
-/// Returns the column of an expression that at most rounds it down to a unit of time.
-fn truncated(expr: &Expr) -> Option<&Expr> {
-    match expr {
-        Expr::Column(_) => Some(expr),
-        Expr::Cast(cast) if is_time(cast.field.data_type()) => truncated(&cast.expr),
-        Expr::ScalarFunction(call) => match (call.name(), call.args.as_slice()) {
-            ("date_trunc", [_, time]) => truncated(time),
-            _ => None,
-        },
-        _ => None,
-    }
 }
 
 /// Returns a time in another type. The margin covers time zones and casts that round up.
