@@ -36,6 +36,12 @@ pub(super) async fn columns(job: &Job<'_>, last: &Stored) -> Result<SchemaRef, F
     Ok(Arc::new(Schema::new(fields)))
 }
 
+fn tables(query: &KeyedQuery, changed: &[Changed]) -> String {
+    let inputs = query.inputs();
+    let names = changed.iter().map(|of| &inputs[of.input].name);
+    Vec::from_iter(names.map(|(layer, name)| format!("{layer}.{name}"))).join(", ")
+}
+
 /// Returns the first key that costs less than all rows: the mart's `by`, the columns of its grain
 /// that the changed rows determine, or those that take further queries too.
 pub(super) async fn find<'a>(
@@ -54,7 +60,9 @@ pub(super) async fn find<'a>(
             Ok(key) if tried.contains(&key.columns) => continue,
             Ok(key) => key,
             Err(why) => {
-                reason = reason.filter(|_| !tried.is_empty()).or_else(|| Some(why.to_owned()));
+                reason = reason
+                    .filter(|_| !tried.is_empty())
+                    .or_else(|| Some(format!("{} changed: {why}", tables(query, changed))));
                 continue;
             }
         };
