@@ -10,8 +10,8 @@ use std::time::Duration;
 use lakewright_actors::error::WorkError;
 use lakewright_actors::services::jobs::{may_have_rows, Cadence, TenantJob};
 use lakewright_actors::services::Services;
-use lakewright_catalog::keyspace::PackPins;
-use lakewright_catalog::records::GoldInput;
+use lakewright_catalog::keyspace::{PackPins, Tenants, ViewVersions};
+use lakewright_catalog::records::{GoldInput, Status};
 use lakewright_catalog::Read as _;
 use lakewright_proto::time::DAY_US;
 use lakewright_proto::{boxed, Error, ErrorCode, Layer, TenantId};
@@ -117,7 +117,13 @@ impl TenantJob for Builder {
     }
 
     fn applies(&self, tenant: TenantId) -> Result<bool, Error> {
-        may_have_rows(&self.services, tenant)
+        // A materialized view of SQL tables changes although its tenant has never had a run.
+        let has_views = self.care == JobKind::Tables && {
+            let view = self.services.catalog.view();
+            view.get::<ViewVersions>(&tenant)?.is_some()
+                && view.get::<Tenants>(&tenant)?.is_some_and(|own| own.status == Status::Active)
+        };
+        Ok(has_views || may_have_rows(&self.services, tenant)?)
     }
 
     #[boxed]
