@@ -278,3 +278,14 @@
   reason: "`mart list` shows no full build at midnight for a mart that does not use the date."
   tests:
     "refresh/refresh_long_test.py::test_days_are_verified_and_expire": [0.3, 0.4, 1.0]
+
+- kind: accepted refusal
+  reason: "`by` is a hint, so it no longer restricts a mart's query."
+  tests:
+    "refresh/refresh_test.py::test_unsafe_queries_are_refused_with_the_cause": [0.3, 0.4, 1.0]
+    "mart_inputs/mart_chains_test.py::test_invalid_marts_are_refused[marts8-mart a]": [0.3, 0.4, 1.0]
+
+- kind: wording
+  reason: "The reasons for a full build follow from derived keys and measured costs."
+  tests:
+    "refresh/refresh_test.py::test_status_reports_how_each_mart_was_built": [0.3, 0.4, 1.0]

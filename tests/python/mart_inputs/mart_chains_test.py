@@ -70,7 +70,7 @@ def test_a_stale_upstream_mart_is_never_mixed_with_newer_rows(node: Node) -> Non
         ({"a": mart("SELECT count(*) AS n FROM daily_usage")}, "daily_usage"),
         ({"a": mart(TOTAL, requires=["nothing"])}, "`requires` names nothing"),
         ({"a": mart(TOTAL, grain=["nothing"])}, "does not return"),
-        ({"a": mart("SELECT max(id) AS id FROM sale", by="id")}, "mart a"),
+        ({"a": mart(TOTAL, by="nothing")}, "`by` names nothing"),
         ({"regions": mart("SELECT 1 AS n")}, "pack shop already defines gold.regions"),
     ],
 )

@@ -1,4 +1,4 @@
-"""Queries that can be refreshed by key, and queries that cannot."""
+"""Queries that keep the rows of a key apart, and queries that combine them."""
 
 from refresh_shop import TOTALS, mart
 
@@ -71,30 +71,31 @@ RARE = {
     "all_days": mart(TOTALS, days="all"),
 }
 
-# Each query has `by: customer` and is refused with these words.
-REFUSED = {
-    "SELECT id FROM sale": "customer",
-    "SELECT amount::double AS customer FROM sale": "cannot have type Float64",
-    "SELECT max(customer) AS customer FROM sale GROUP BY product_id": "GROUP BY",
-    "SELECT customer, count(*) AS n FROM sale GROUP BY ROLLUP (customer)": "ROLLUP",
-    "SELECT customer, rank() OVER (ORDER BY customer, id) AS n FROM sale": "PARTITION BY",
-    "SELECT customer, count(*) OVER (PARTITION BY upper(customer)) n FROM sale": "PARTITION BY",
-    "SELECT lag(customer) OVER (ORDER BY id) AS customer FROM sale": "result of a window",
-    "SELECT unnest([customer, label]) AS customer FROM sale": "result of unnest",
-    "SELECT customer FROM sale ORDER BY amount LIMIT 5": "LIMIT",
-    "SELECT DISTINCT ON (product_id) customer FROM sale": "DISTINCT ON",
-    "SELECT customer, random() AS n FROM sale": "random()",
-    "SELECT customer FROM sale UNION ALL SELECT id FROM refund": "cast them to one type",
+# `by: customer` does not pass through these queries, which need other keys, links or all rows.
+COMBINING = [
+    "SELECT amount::double AS customer FROM sale",
+    "SELECT max(customer) AS customer FROM sale GROUP BY product_id",
+    "SELECT customer, count(*) AS n FROM sale GROUP BY ROLLUP (customer)",
+    "SELECT customer, rank() OVER (ORDER BY customer, id) AS n FROM sale",
+    "SELECT customer, count(*) OVER (PARTITION BY upper(customer)) n FROM sale",
+    "SELECT lag(customer) OVER (ORDER BY id) AS customer FROM sale",
+    "SELECT unnest([customer, label]) AS customer FROM sale",
+    "SELECT customer FROM sale ORDER BY id LIMIT 5",
+    "SELECT DISTINCT ON (product_id) customer FROM sale ORDER BY product_id, id",
+    "SELECT customer, random() < 2 AS n FROM sale",
+    "SELECT customer FROM sale UNION ALL SELECT id FROM refund",
     """SELECT n / 2 AS customer FROM (SELECT NULL AS n UNION ALL SELECT amount FROM sale
-       UNION ALL SELECT id * 1.5 FROM refund)""": "cast them to one type",
+       UNION ALL SELECT id * 1.5 FROM refund)""",
     """SELECT n / 2 AS customer FROM (SELECT amount AS n FROM sale
-       UNION ALL SELECT CASE WHEN id > 0 THEN id ELSE 0.5 END FROM refund)""": "CASE that converts",
-    "SELECT a.customer FROM sale a JOIN sale b ON a.amount = b.amount": "is not on the key",
-    "SELECT a.customer FROM sale a JOIN sale b ON a.customer = b.customer OR a.id = 1": "all keys",
-    "SELECT customer FROM sale WHERE amount > (SELECT avg(amount) FROM sale)": "all keys",
-    "SELECT customer FROM sale WHERE customer NOT IN (SELECT label FROM sale)": "all keys",
-    "SELECT customer FROM refund LEFT JOIN sale ON payee = customer": "nullable side",
-    "SELECT customer FROM sale FULL JOIN refund ON payee = customer": "coalesce",
+       UNION ALL SELECT CASE WHEN id > 0 THEN id ELSE 0.5 END FROM refund)""",
+    """SELECT n / 2 AS customer FROM (SELECT CASE WHEN id > 0 THEN id ELSE 0.5 END AS n
+       FROM refund) r JOIN sale ON n = product_id""",
+    "SELECT a.customer FROM sale a JOIN sale b ON a.amount = b.amount",
+    "SELECT a.customer FROM sale a JOIN sale b ON a.customer = b.customer OR a.id = 1",
+    "SELECT customer FROM sale WHERE amount > (SELECT avg(amount) FROM sale)",
+    "SELECT customer FROM sale WHERE customer NOT IN (SELECT label FROM sale)",
+    "SELECT customer FROM refund LEFT JOIN sale ON payee = customer",
+    "SELECT customer FROM sale FULL JOIN refund ON payee = customer",
     """WITH RECURSIVE r AS (SELECT customer, 2 AS n FROM sale
-       UNION ALL SELECT upper(customer), n - 1 FROM r WHERE n > 0) SELECT * FROM r""": "recursive",
-}
+       UNION ALL SELECT upper(customer), n - 1 FROM r WHERE n > 0) SELECT * FROM r""",
+]

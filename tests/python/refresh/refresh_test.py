@@ -1,10 +1,10 @@
-"""Marts with a `by` key equal DuckDB after every change, and unsafe queries are refused."""
+"""Marts with a `by` key equal DuckDB after every change, and report how they were built."""
 
 from collections.abc import Iterator
 
 import pytest
 from lake import Node, wait_until
-from refresh_queries import COMMON, REFUSED
+from refresh_queries import COMMON
 from refresh_shop import SETTINGS, TOTALS, Shop, mart, start_on, write_pack
 
 
@@ -49,21 +49,18 @@ def test_status_reports_how_each_mart_was_built(node: Node) -> None:
     reasons = shop.reasons()
     assert reasons["totals"] == "a rebuild was requested"
     assert reasons["reader"] == "gold.totals was rewritten in full"
-    assert reasons["limited"] == "silver.refund changed and is not joined on the key"
+    assert reasons["limited"] == "silver.refund changed: a changed row can affect all keys"
 
-    shop.send("sale", *(shop.record(key) for key in range(100)))
-    assert shop.reasons()["totals"].startswith("at least a fifth of the keys changed")
+    shop.send("sale", *(shop.record(key) for key in range(400)))
+    assert shop.reasons()["totals"].startswith("a full build is faster than replacing")
     assert shop.wrong() == {}
 
 
-def test_unsafe_queries_are_refused_with_the_cause(node: Node) -> None:
-    node.token, unexpected = node.tenant("refused"), {}
-    for sql, cause in REFUSED.items():
-        pack = write_pack(node.dir / "refused", {"unsafe": mart(sql)})
-        done = node.cli("pack", "load", pack, "--pin", check=False)
-        if done.returncode == 0 or cause not in done.stderr:
-            unexpected[sql] = done.stderr
-    assert unexpected == {}
+def test_by_must_name_a_column(node: Node) -> None:
+    node.token = node.tenant("refused")
+    pack = write_pack(node.dir / "refused", {"unsafe": mart("SELECT id FROM sale")})
+    done = node.cli("pack", "load", pack, "--pin", check=False)
+    assert done.returncode != 0 and "`by` names customer" in done.stderr
 
 
 def test_recursive_query_keeps_columns_that_its_reader_omits(node: Node) -> None:
