@@ -58,12 +58,12 @@ entities:
 """
 
 
-def start_on(node: Node, day: str = "2027-01-30") -> Node:
+def start_on(node: Node, day: str = "2027-01-30", **env: str) -> Node:
     """Starts or restarts a node at noon, so that no test crosses midnight by accident."""
     if node.alive():
         node.stop(60)
     noon = datetime.fromisoformat(day).replace(hour=12, tzinfo=UTC)
-    node.env = clock(int(noon.timestamp() - time.time()))
+    node.env = clock(int(noon.timestamp() - time.time())) | env
     node.start()
     return node
 
@@ -96,8 +96,9 @@ class Shop:
             config = json.dumps({"url": str(directory), "stream": table, "read_copies": True})
             node.cli("connector", "create", "--name", table, "--kind", "files", "--config", config)
             self.send(table, *(self.record(key) for key in range(count)))
-        self.pin(marts)
-        self.settle()
+        if marts:
+            self.pin(marts)
+            self.settle()
 
     def pin(self, marts: dict[str, Record]) -> None:
         self.marts = marts
@@ -139,6 +140,11 @@ class Shop:
             self.record(nulled, customer=None, payee=None),
             *(self.record(key, op="delete") for key in [*gone, self.random.randrange(12)]),
         )
+
+    def await_labels(self) -> None:
+        """Waits until each sale has looked up the label of its product."""
+        behind = "SELECT 1 FROM sale s JOIN product p ON p.id = product_id WHERE s.label <> p.label"
+        wait_until("the lookups are applied", lambda: not self.node.sql(behind), 60)
 
     def settle(self) -> dict[str, Record]:
         """Waits until no mart is stale and returns their status."""
