@@ -79,7 +79,7 @@ fn unfinished() -> Error {
 }
 
 fn completed() -> Error {
-    let text = "this request has already been applied, and its response is not available";
+    let text = "this request has already completed, and its response is not available";
     Error::new(ErrorCode::AlreadyExists, text).because(reasons::REQUEST_COMPLETED, &[])
 }
 

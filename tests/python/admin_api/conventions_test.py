@@ -123,12 +123,13 @@ def test_every_list_refuses_a_token_that_it_did_not_issue(api: Api, shared_node:
 
 
 def test_a_list_that_had_no_pages_stays_whole_by_default(api: Api) -> None:
-    names = [f"hold{number:03}" for number in range(101)]
-    with ThreadPoolExecutor(8) as pool:
-        list(pool.map(lambda name: api("CreateHold", name=name), names))
+    api("ChangeAccess", sql="; ".join(f"CREATE GROUP many{n}" for n in range(101)))
+    assert groups(api).count("many") == 101
+
+
+def test_a_deletion_between_pages_skips_nothing(api: Api) -> None:
+    names = [api("CreateHold", name=f"hold{n}")["name"] for n in range(5)]
     whole = api("ListHolds")
-    assert [hold["name"] for hold in whole["holds"]] == names
-    assert "next_page_token" not in whole
     token = api("ListHolds", page_size=2)["next_page_token"]
     api("ReleaseHold", name=names[1])
     assert api("ListHolds", page_size=2, page_token=token)["holds"] == whole["holds"][2:4]

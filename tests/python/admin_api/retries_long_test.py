@@ -56,7 +56,7 @@ def test_another_node_answers_a_retry_after_a_restart(tmp_path: Path) -> None:
 
 def test_a_load_is_not_repeated(node: Node) -> None:
     node.token = node.tenant("acme", ROLES)
-    options = {"name": "sales", "key": ["none"], "append": True, "reload": True}
+    options = {"name": "sales", "append": True, "reload": True}
     parts = [
         message("LoadFiles", options=options, request_id=new_id()),
         message("LoadFiles", file={"name": "sales.csv"}, data="YSxiCjEsMgo="),
@@ -64,7 +64,7 @@ def test_a_load_is_not_repeated(node: Node) -> None:
     ]
     with Api(node) as api:
         list(api.start("LoadFiles", iter(parts)))
-        with pytest.raises(grpc.RpcError, match="already been applied"):
+        with pytest.raises(grpc.RpcError, match="has already"):
             list(api.start("LoadFiles", iter(parts)))
     assert node.sql("SELECT count(*) FROM sales") == [(1,)]
 
