@@ -114,3 +114,12 @@ def test_the_earlier_days_of_a_view_are_never_deleted(tmp_path: Path) -> None:
         assert "earlier days" in tenant.refused(kept, "--prune")
         tenant.apply(view("daily", "SELECT count(id) AS n FROM sale", materialized=True))
         assert rows(tenant, days) >= [(2,)]
+
+
+def test_a_built_in_pack_gives_way_to_a_table_of_the_same_apply(tenant: Tenant) -> None:
+    own = ENTITIES.format(pii="false", more="").replace("table: sale", "table: subscription")
+    files = {"packs/shop/entities.yaml": own, "packs/aws-partner/builtin.yaml": ""}
+    assert tenant.apply(files) == ["create pack shop", "create pack aws-partner"]
+    assert tenant.apply(files) == [] and rows(tenant, "SELECT email FROM subscription") == []
+    clash = {"packs/other/entities.yaml": own.replace("shop", "other").replace("Sale", "Other")}
+    assert "belongs to entity Sale" in tenant.refused(clash)
