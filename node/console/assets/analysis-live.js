@@ -5,6 +5,7 @@
   const { element, failure, load, prepare } = window.analysis;
   const POLL_MS = 2000;
   const RETRY_MS = 10000;
+  const RELATIVE_MS = 120000;
   // The pause after an update, as a multiple of its duration.
   const PAUSE_FACTOR = 4;
   const EMBEDDED = "#values, #comparison, #result, #sources, main .failure";
@@ -100,6 +101,11 @@
       }
     } catch (error) {
       problem = error;
+    }
+    // A time such as "just now" does not stay true on an open page.
+    for (const time of performance.now() > RELATIVE_MS ? document.querySelectorAll(".passport time") : []) {
+      const text = new Date(time.dateTime).toLocaleString();
+      if (time.textContent !== text) time.textContent = text;
     }
     document.getElementById("outdated")?.remove();
     if (problem) {

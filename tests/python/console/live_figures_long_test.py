@@ -41,7 +41,7 @@ def test_a_chart_follows_its_mart_and_keeps_what_the_user_did(site: Site, visit:
     page = visit(sales.token)
     page.goto(CHART)
     amounts = page.locator("#values .cells td:last-child")
-    page.locator("#values th").last.get_by_role("button").click()
+    page.locator("#values .cells th").last.get_by_role("button").click()
     page.locator("#values .passport summary").click()
     page.get_by_label("Filter rows").fill("> 10")
     expect(amounts).to_have_text([re.compile("^20"), re.compile("^100")])
@@ -71,7 +71,10 @@ def test_a_viewer_of_a_pinned_metric_gets_updates_until_the_session_ends(
     site.node.cli("user", "create", *flags)
     admin = site.node.json("token", "create", "--tenant", sales.slug, "--user", flags[3])["secret"]
     viewer = site.user(sales.slug, "viewer")
-    site.cli(admin, "sql", f'GRANT SELECT ON metrics.months TO "viewer@{sales.slug}.example"')
+    to = f'TO "viewer@{sales.slug}.example"'
+    site.cli(
+        admin, "sql", f"GRANT USAGE ON SCHEMA metrics {to}; GRANT SELECT ON metrics.months {to}"
+    )
     saved = site.http(viewer).post("/saved", {"address": CHART, "title": "Due", "pinned": "on"})
     assert saved.status == 200, saved.text
     page = visit(viewer)
