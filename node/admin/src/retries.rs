@@ -27,7 +27,7 @@ use tokio::time::Instant;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Code, Status};
 
-use crate::service::AdminService;
+use crate::service::{AdminService, Responses};
 
 /// Larger responses are not kept.
 const MAX_RESPONSE_BYTES: usize = 64 << 10;
@@ -41,9 +41,6 @@ const POLL: Duration = Duration::from_millis(50);
 const FAILED: &str = "failed";
 const UNKNOWN: &str = "unknown";
 const DONE: &str = "done:";
-
-/// The responses of a streaming call.
-pub(crate) type Responses<T> = ReceiverStream<Result<T, Status>>;
 
 /// A request that has an ID.
 pub(crate) struct Retryable {

@@ -24,7 +24,7 @@ use lakewright_server::cluster::links::Links;
 use lakewright_server::scrub::Scrubber;
 use lakewright_server::secrets::{KeyRing, Purpose};
 use lakewright_server::startup::RunningNode;
-
+use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Response, Status, Streaming};
 
 use self::dispatch::{calls, run};
@@ -32,9 +32,11 @@ use crate::ecb::Ecb;
 use crate::error_details;
 use crate::logins::Logins;
 use crate::new_tokens::NewTokens;
-use crate::retries::Responses;
 use crate::run_index::RunIndexes;
 use crate::subject::Subject;
+
+/// The responses of a streaming call.
+pub(crate) type Responses<T> = ReceiverStream<Result<T, Status>>;
 
 /// Static information about this node.
 #[derive(Clone, Debug, Default)]

@@ -10,9 +10,9 @@ use lakewright_proto::{Error, Feature, Layer, TableId};
 use lakewright_query::marts::stored_table;
 use lakewright_query::{Passport, QueryEngine, QuerySession};
 
-use super::figures::{self, Figure};
+use super::figures;
 use super::report::{closed_value, report};
-use crate::why::{Period, Plans};
+use crate::why::{Figure, Period, Plans};
 
 /// An explanation computes marts again from their Silver rows. Beyond this many, it follows the alert.
 const EXPLAIN_FIRST_ROWS: u64 = 50_000;

@@ -11,8 +11,8 @@ use lakewright_proto::Error;
 use lakewright_query::marts::VIEWS;
 use lakewright_storage::pack::Pack;
 
-use super::figures::{self, Figure};
-use crate::why::{difference, text, BigDecimal, Cause, PartChange, Period};
+use super::figures;
+use crate::why::{difference, text, BigDecimal, Cause, Figure, PartChange, Period};
 
 /// Figures that one alert lists and explains.
 const MAX_EXPLAINED: usize = 10;

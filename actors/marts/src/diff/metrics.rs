@@ -8,8 +8,8 @@ use lakewright_proto::Error;
 use lakewright_query::QuerySession;
 
 use super::Job;
-use crate::closing::figures::{self, Figure};
-use crate::why::Plans;
+use crate::closing::figures;
+use crate::why::{Figure, Plans};
 
 /// The newest closed months that are compared.
 const MONTHS: usize = 12;

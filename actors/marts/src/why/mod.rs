@@ -4,6 +4,7 @@
 //! row at both instants, and [`trace`] follows the largest differences to their source [`records`].
 
 mod compare;
+mod figure;
 mod moves;
 mod plans;
 mod records;
@@ -14,6 +15,7 @@ mod trace;
 
 use arrow::compute::kernels::cast_utils::string_to_datetime;
 pub use bigdecimal::BigDecimal;
+pub(crate) use figure::Figure;
 use futures::future::BoxFuture;
 use futures::{FutureExt as _, TryStreamExt as _};
 use lakewright_metrics::{Calendar, Definitions};
@@ -23,8 +25,6 @@ pub(crate) use plans::Plans;
 use subject::Subject;
 use terms::Term;
 pub use text::difference;
-
-use crate::closing::figures::Figure;
 
 /// Why a row's contribution changed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
