@@ -1,6 +1,12 @@
 //! The feature, and thus the catalog level, that each command requires. The matches have no
 //! wildcard arm, so a new command or step does not compile until it is listed.
 #![deny(clippy::wildcard_enum_match_arm)]
+//!
+//! During a rolling upgrade, an older node stops at an unknown command or field. To add either:
+//! - Add a [`Feature`](lakewright_proto::Feature), and require it in [`Command::feature`].
+//! - Omit a field that has its default value: `#[serde(default, skip_serializing_if = "...")]`.
+//! - Change a command's behaviour or stored records only where the addition is used, or guard the
+//!   change with `Tx::supports`.
 
 use lakewright_proto::{Feature, Layer, Release};
 use lakewright_storage::table::IndexRun;

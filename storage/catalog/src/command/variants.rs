@@ -1,20 +1,12 @@
 //! The list of all commands.
 
-use lakewright_proto::{
-    ClusterId, ConnectorId, FileId, NodeId, Release, RunId, ShardEpoch, ShardId, TableId, TenantId,
-    TokenId, UserId,
-};
+use lakewright_proto::*;
 use serde::{Deserialize, Serialize};
 
 use super::*;
 use crate::records::*;
 
-/// A change to the catalog.
-/// During a rolling upgrade, an older node stops at an unknown command or field. To add either:
-/// - Add a [`Feature`](lakewright_proto::Feature), and require it in [`Command::feature`].
-/// - Omit a field that has its default value: `#[serde(default, skip_serializing_if = "...")]`.
-/// - Change a command's behaviour or stored records only where the addition is used, or guard the
-///   change with `Tx::supports`.
+/// A change to the catalog. The module `level` describes how to add one.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub enum Command {
     /// The first command of a cluster.
