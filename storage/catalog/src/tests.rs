@@ -11,6 +11,7 @@ mod clock;
 mod closings;
 mod commits;
 mod compat;
+mod compat_commands;
 mod compat_samples;
 mod compatibility;
 mod configuration;

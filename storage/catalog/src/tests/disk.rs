@@ -73,6 +73,7 @@ fn concurrent_exports_are_consistent_and_do_not_block_apply() {
                 principal: "p".into(),
                 request: None,
                 recalled: Default::default(),
+                expected: None,
                 stamp: None,
                 // A tenant keeps a bounded number of alerts: many tenants keep them all.
                 command: Command::RaiseAlert(Alert::new(
