@@ -5,13 +5,12 @@ use std::sync::Arc;
 use lakewright_actors::packs::tables::{plan_for, EntityPlan};
 use lakewright_actors::services::Services;
 use lakewright_catalog::command::TableSpec;
+use lakewright_catalog::records::Table;
 use lakewright_catalog::TableSnapshot;
-use lakewright_proto::{Error, Layer, TenantId};
+use lakewright_proto::{Error, Layer, TableId, TenantId};
 use lakewright_query::{LoadedPack, QueryEngine, QuerySession, SessionRequest, TableOverrides};
 use lakewright_storage::pack::Entity;
 use lakewright_storage::table::stored_schema::encode_schema;
-
-use crate::diff::planned;
 
 /// A pack version with its effect on the Silver tables.
 pub struct Candidate {
@@ -126,4 +125,46 @@ fn own_columns(entity: &Entity, spec: &TableSpec) -> Result<Vec<u8>, Error> {
     let schema =
         if spec.changes.is_some() { entity.silver_schema() } else { entity.changes_schema() };
     Ok(encode_schema(&schema)?)
+}
+
+/// Returns a table's catalog entry under a pack version, based on the live entry if there is one.
+pub(crate) fn planned(
+    tenant: TenantId,
+    spec: &TableSpec,
+    pack: &str,
+    live: Option<&Table>,
+) -> Table {
+    let made = Table {
+        id: spec.id,
+        tenant_id: tenant,
+        layer: spec.layer,
+        name: spec.name.clone(),
+        subject: spec.subject.clone(),
+        root: spec.root.clone(),
+        schema_ipc: Vec::new(),
+        last_field_id: 0,
+        pack: None,
+        streams: Vec::new(),
+        changes: None::<TableId>,
+        buckets: u32::from(spec.changes.is_some()),
+        version: 0,
+        created_at: 0,
+        updated_at: 0,
+        files: 0,
+        rows: 0,
+        bytes: 0,
+        lookups: None,
+        pending_rebuild: None,
+        last_rebuild: None,
+        disposition: None,
+        mixed_midnights: Vec::new(),
+        key_types: None,
+    };
+    let table = live.cloned().unwrap_or(made);
+    Table {
+        schema_ipc: spec.schema_ipc.clone(),
+        streams: spec.streams.clone(),
+        pack: Some(pack.to_owned()),
+        ..table
+    }
 }

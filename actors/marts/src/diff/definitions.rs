@@ -9,7 +9,7 @@ use lakewright_query::marts::{stored_table, VIEWS};
 use lakewright_query::{LoadedPack, QueryEngine, QuerySession};
 use lakewright_storage::pack::{Mart, Pack, SearchIndex};
 
-use crate::Proposal;
+use crate::proposal::Proposal;
 
 /// The name under which marts read the exchange rates.
 const RATES: &str = "rates";

@@ -18,9 +18,10 @@ use lakewright_storage::silver::MergeBatch;
 use lakewright_storage::table::BucketState;
 
 use super::rule_outcomes::RuleOutcomes;
-use super::tables::{context, planned};
+use super::tables::context;
 use super::window::Window;
 use super::{Job, Progress, Versions};
+use crate::proposal::planned;
 
 /// The effect of a pack version on one entity.
 #[derive(Clone, Debug, Default)]

@@ -35,11 +35,10 @@ pub use entity::EntityDiff;
 pub use marts::{ColumnDiff, MartDiff, Numbers};
 pub use rule_outcomes::{RuleChange, RuleOutcomes, Verdict};
 
-use crate::Proposal;
+use crate::proposal::Proposal;
 use lakewright_actors::error::WorkError;
 use lakewright_actors::reprocess::verify::clear_scratch;
 use lakewright_actors::services::Services;
-pub(crate) use tables::planned;
 use tables::{Pinned, Tables};
 
 /// A diff request.

@@ -6,10 +6,9 @@ use std::sync::Arc;
 use lakewright_actors::error::WorkError;
 use lakewright_actors::services::Services;
 use lakewright_actors::supervision::merge::context::late_lookup;
-use lakewright_catalog::command::TableSpec;
 use lakewright_catalog::records::Table;
 use lakewright_catalog::{SilverFile, TableSnapshot};
-use lakewright_proto::{CommitSeq, Layer, ShardEpoch, TableId, TenantId};
+use lakewright_proto::{CommitSeq, Layer, ShardEpoch, TenantId};
 use lakewright_query::TableOverrides;
 use lakewright_storage::clock::now_us;
 use lakewright_storage::keyindex::BlockCache;
@@ -185,41 +184,4 @@ pub fn context(
         lookups,
         now_us: now_us(),
     })
-}
-
-/// Returns a table's catalog entry under a pack version, based on the live entry if there is one.
-pub fn planned(tenant: TenantId, spec: &TableSpec, pack: &str, live: Option<&Table>) -> Table {
-    let made = Table {
-        id: spec.id,
-        tenant_id: tenant,
-        layer: spec.layer,
-        name: spec.name.clone(),
-        subject: spec.subject.clone(),
-        root: spec.root.clone(),
-        schema_ipc: Vec::new(),
-        last_field_id: 0,
-        pack: None,
-        streams: Vec::new(),
-        changes: None::<TableId>,
-        buckets: u32::from(spec.changes.is_some()),
-        version: 0,
-        created_at: 0,
-        updated_at: 0,
-        files: 0,
-        rows: 0,
-        bytes: 0,
-        lookups: None,
-        pending_rebuild: None,
-        last_rebuild: None,
-        disposition: None,
-        mixed_midnights: Vec::new(),
-        key_types: None,
-    };
-    let table = live.cloned().unwrap_or(made);
-    Table {
-        schema_ipc: spec.schema_ipc.clone(),
-        streams: spec.streams.clone(),
-        pack: Some(pack.to_owned()),
-        ..table
-    }
 }
