@@ -16,7 +16,18 @@ from lake import Node, wait_until
 from listeners.clients import COMMIT, RELEASE, ROLLBACK, Calls, rows
 from pyarrow.flight import FlightDescriptor
 
-from routing.clients import DAY, ENDLESS, TOKYO, adbc, append, update, value, with_cookies
+from routing.clients import (
+    CHANGES,
+    DAY,
+    ENDLESS,
+    TOKYO,
+    adbc,
+    append,
+    stream_metadata,
+    update,
+    value,
+    with_cookies,
+)
 
 
 @pytest.fixture(scope="module")
@@ -47,6 +58,30 @@ def test_options_stay_with_their_client(front: Node, cookies: bool) -> None:
     ):
         update(first, TOKYO)
         assert [(value(first, DAY), value(second, DAY)) for _ in range(4)] == [(1, 31)] * 4
+
+
+@pytest.mark.parametrize("change", CHANGES)
+def test_a_first_call_sets_an_option_or_its_loss_is_reported(front: Node, change: str) -> None:
+    token = front.tenant(f"first-{change}")
+    keeper, plain = with_cookies(front, token, Cookies()), Calls(front, token)
+    CHANGES[change](keeper)
+    assert [(keeper.query(DAY), plain.query(DAY)) for _ in range(3)] == [([1], [31])] * 3
+    with pytest.raises(pa.ArrowInvalid, match="an earlier call is lost"):
+        CHANGES[change](plain)
+        plain.query(DAY)
+    for _ in range(3):
+        info = plain.info("CommandStatementQuery", f1=DAY)
+        assert "does not apply to this query" in stream_metadata(plain, info)
+
+
+def test_a_write_never_leaves_its_block_silently(front: Node) -> None:
+    calls = Calls(front, front.tenant("blocked"))
+    calls.update("CREATE TABLE log (id int)")
+    calls.update("BEGIN")
+    for _ in range(3):
+        with pytest.raises(pa.ArrowInvalid, match="unless its client returns cookies"):
+            calls.update("INSERT INTO log VALUES (1)")
+    assert calls.query("TABLE log") == []
 
 
 def test_a_password_login_keeps_its_session(front: Node) -> None:

@@ -5,7 +5,7 @@ from typing import Any
 import adbc_driver_flightsql.dbapi as flight
 import pyarrow as pa
 import pyarrow.flight
-from flightwire import Cookies
+from flightwire import Cookies, message
 from lake import Node
 from listeners.clients import Calls, rows
 
@@ -13,6 +13,13 @@ TOKYO = "SET timezone = 'Asia/Tokyo'"
 # The first of April in Tokyo.
 DAY = "SELECT extract(day FROM timestamptz '2026-03-31 20:00:00Z')::int AS day"
 ENDLESS = "SELECT sum(n % 7) FROM generate_series(1, 10000000000) t(n)"
+ZONE = message(f1=message(f1="timezone", f2=message(f1="Asia/Tokyo")))
+# The calls with which a client can set an option.
+CHANGES = {
+    "query": lambda calls: calls.query(TOKYO),
+    "update": lambda calls: calls.update(TOKYO),
+    "action": lambda calls: calls.action("SetSessionOptions", ZONE),
+}
 
 
 def adbc(
@@ -40,6 +47,12 @@ def update(connection: flight.Connection, sql: str) -> None:
     with connection.cursor() as cursor:
         cursor.adbc_statement.set_sql_query(sql)
         cursor.adbc_statement.execute_update()
+
+
+def stream_metadata(calls: Calls, info: pyarrow.flight.FlightInfo) -> str:
+    """Fetches a result and returns what accompanies it, which includes the passport."""
+    stream = calls.client.do_get(info.endpoints[0].ticket, calls.options)
+    return str([stream.schema.metadata, *(bytes(chunk.app_metadata or b"") for chunk in stream)])
 
 
 def with_cookies(node: Node, token: str, jar: Cookies) -> Calls:

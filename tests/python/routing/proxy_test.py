@@ -5,12 +5,22 @@ from collections.abc import Iterator
 import adbc_driver_flightsql.dbapi as flight
 import pyarrow as pa
 import pytest
-from flightwire import Cookies, command, message
+from flightwire import Cookies, command
 from lake import Node
 from listeners.clients import Calls, rows
 from pyarrow.flight import FlightCallOptions, FlightDescriptor
 
-from routing.clients import DAY, TOKYO, adbc, append, update, value, with_cookies
+from routing.clients import (
+    CHANGES,
+    DAY,
+    TOKYO,
+    adbc,
+    append,
+    stream_metadata,
+    update,
+    value,
+    with_cookies,
+)
 
 
 @pytest.fixture(scope="module")
@@ -26,24 +36,75 @@ def sending(calls: Calls, name: str, text: str) -> Calls:
     return calls
 
 
-def proxied(calls: Calls) -> Calls:
-    return sending(calls, "x-forwarded-for", "192.0.2.7")
+def proxied(calls: Calls, client: int = 7) -> Calls:
+    return sending(calls, "x-forwarded-for", f"192.0.2.{client}")
 
 
-def test_a_proxied_call_without_cookies_cannot_change_its_session(node: Node) -> None:
-    calls = proxied(Calls(node, node.token))
-    zone = message(f1=message(f1="timezone", f2=message(f1="Asia/Tokyo")))
-    for change in (
-        lambda: calls.query(TOKYO),
-        lambda: calls.update(TOKYO),
-        lambda: calls.action("SetSessionOptions", zone),
-        lambda: calls.update("BEGIN"),
-        lambda: calls.update("CREATE TEMP TABLE scratch (n int)"),
-    ):
+@pytest.mark.parametrize("change", CHANGES)
+def test_a_client_without_cookies_has_a_session_on_its_proxys_connection(
+    node: Node, change: str
+) -> None:
+    calls, other = proxied(Calls(node, node.token), 1), proxied(Calls(node, node.token), 2)
+    other.client = calls.client
+    CHANGES[change](calls)
+    assert (other.query(DAY), calls.query(DAY), calls.query(DAY)) == ([31], [1], [1])
+    calls.update(f"CREATE VIEW by_{change} AS SELECT 1 AS n")
+    for sql in "CREATE TABLE shared (n int)", "CREATE TEMP TABLE scratch (n int)":
         with pytest.raises(pa.ArrowInvalid, match="unless its client returns cookies"):
-            change()
-    calls.update("SET timezone = 'UTC'")
-    assert calls.query(DAY) == [31]
+            calls.update(sql)
+    # The same program, on a connection of its own.
+    assert proxied(Calls(node, node.token), 1).query(DAY) == [31]
+
+
+def test_an_option_that_a_proxy_loses_is_reported(node: Node) -> None:
+    def call() -> Calls:
+        """Opens a connection for each call, as nginx does."""
+        return proxied(Calls(node, node.token), 3)
+
+    call().update(TOKYO)
+    assert proxied(Calls(node, node.token), 4).query(DAY) == [31]
+    info = call().info("CommandStatementQuery", f1=DAY)
+    with pytest.raises(pa.ArrowInvalid, match="an earlier call is lost"):
+        call().fetch(info)
+    assert "does not apply to this query" in stream_metadata(call(), info)
+
+
+@pytest.mark.parametrize("change", CHANGES)
+def test_a_first_call_changes_only_its_own_session(node: Node, change: str) -> None:
+    jar = Cookies()
+    calls = proxied(with_cookies(node, node.token, jar), 5)
+    # Three clients with one token and address share the connection.
+    tokyo, plain, narrow = {}, {}, {}
+    jar.kept = tokyo
+    CHANGES[change](calls)
+    jar.kept = narrow
+    calls.update("SET statement_timeout = '7min'")
+    days = []
+    for jar.kept in plain, narrow, tokyo, {}:
+        days += calls.query(DAY)
+    assert days == [31, 31, 1, 31]
+
+
+def test_a_first_call_can_begin_a_block(node: Node) -> None:
+    calls = proxied(with_cookies(node, node.token, Cookies()), 6)
+    calls.update("BEGIN")
+    calls.update("CREATE TABLE undone (n int)")
+    calls.update("ROLLBACK")
+    with pytest.raises(pa.ArrowException, match="undone"):
+        calls.query("TABLE undone")
+
+
+def test_an_old_cookie_restores_only_the_options_of_a_closed_session(node: Node) -> None:
+    jar = Cookies()
+    calls = proxied(with_cookies(node, node.token, jar), 8)
+    calls.update(TOKYO)
+    old = dict(jar.kept)
+    calls.sql("CREATE TEMP TABLE secret AS SELECT 1 AS n")
+    calls.action("CloseSession")
+    jar.kept = old
+    assert calls.query(DAY) == [1]
+    with pytest.raises(pa.ArrowException, match="secret"):
+        calls.query("TABLE secret")
 
 
 def test_a_cookie_belongs_to_its_client(node: Node) -> None:
