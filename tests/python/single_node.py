@@ -35,6 +35,12 @@ TESTS = {
         "jdbc_calls::a_connection_with_a_catalog",
         "routing/proxy",
     ],
+    "repeats CreateToken, whose secret only the node that made it can return": [
+        "tenants::a_request_that_comes_again_gets_the_first_answer",
+    ],
+    "starts the manual's own cluster": [
+        "operations::the_commands_of_the_page_bring_back_what_was_lost",
+    ],
     "counts logins, which each node records once an hour": [
         "activity/access_log::each_read_is_recorded_once",
     ],

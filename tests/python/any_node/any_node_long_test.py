@@ -1,6 +1,8 @@
 """Reads and local folders while nodes fail, and sign-in limits behind a proxy."""
 
+import json
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor, wait
 from contextlib import closing
 from pathlib import Path
 
@@ -10,7 +12,9 @@ from cluster import Cluster
 from console_logins import PASSWORD, accept, invite
 from console_site import Client, Site
 from lake import Node, run_id, wait_until
-from own_folders import create, deliver, readers, sales, sign_in
+from listeners.clients import Calls
+from own_folders import alerts, create, deliver, readers, sales, sign_in
+from pyarrow.flight import FlightUnauthenticatedError
 
 
 @pytest.fixture
@@ -36,6 +40,63 @@ def test_a_deposed_leader_never_answers_with_old_rows_silently(three: Cluster) -
         assert reader.execute("SELECT seats FROM quota").fetchone() == (1,)
         assert "may lack recent changes" in notices[0]
         assert others[1].sql("SELECT seats FROM quota") == [(2,)]
+
+
+def test_a_stale_node_accepts_no_write_from_a_revoked_token(tmp_path: Path) -> None:
+    with closing(Cluster(tmp_path, 2, faulty=True)) as cluster:
+        sign_in(cluster.start(), "acme")
+        leader, node = cluster.nodes
+        leader.cli("sql", "CREATE TABLE log (id int)")
+
+        def is_token_refused() -> bool:
+            """Returns False if the write gave up before the leader returned."""
+            cluster.ready(2)
+            made = leader.json("token", "create")
+            calls = Calls(node, made["secret"])
+            calls.update("DELETE FROM log")
+            cluster.proxy.tell("cut *")
+            leader.cli("token", "revoke", made["id"])
+            assert calls.query("TABLE log") == []
+            with ThreadPoolExecutor(1) as pool:
+                # The write is admitted, and then waits for the leader.
+                writing = pool.submit(calls.update, "INSERT INTO log VALUES (1)")
+                wait([writing], 0.5)
+                cluster.proxy.tell("heal *")
+                cluster.proxy.tell("reset *")
+                refusal = writing.exception()
+            assert refusal and leader.sql("TABLE log") == []
+            print(refusal)
+            return isinstance(refusal, FlightUnauthenticatedError)
+
+        assert any(is_token_refused() for _ in range(4))
+
+
+def test_a_run_waits_for_a_node_that_has_its_tap(tmp_path: Path) -> None:
+    tap = Path(__file__).parents[1] / "applications" / "scripted_tap.py"
+    (vendor := tmp_path / "vendor.json").write_text(json.dumps({"streams": ["sale"]}))
+    config = json.dumps({"tap": tap.name, "config": {"vendor": str(vendor)}})
+    with closing(Cluster(tmp_path, 2)) as cluster:
+        equipped, bare = cluster.nodes
+        equipped.settings.append(f"sources.taps={tap}")
+        sign_in(cluster.start(), "acme")
+        create_app = [
+            "connector",
+            "create",
+            "--name",
+            "app",
+            "--kind",
+            "singer",
+            "--config",
+            config,
+        ]
+        assert "sources.taps" in bare.cli(*create_app, check=False).stderr
+        equipped.cli(*create_app)
+        equipped.cli("cluster", "drain", str(equipped.id), token=cluster.admin())
+        run = run_id(equipped.cli("run", "start", "app").stdout)
+        [alert] = wait_until("there is an alert", lambda: alerts(bare, "source_refused"), 60)
+        assert "sources.taps" in alert
+        equipped.cli("cluster", "resume", str(equipped.id), token=cluster.admin())
+        assert bare.settled(run)["status"] == "succeeded"
 
 
 def test_a_stream_finds_the_node_to_which_files_are_later_delivered(three: Cluster) -> None:
