@@ -150,3 +150,10 @@ def test_variables_and_secrets(tenant: Tenant, hooks: str) -> None:
     assert titles(json.loads(rotated.stdout)) == ["update connector inbox"]
     assert "secret changes" in rotated.stdout and "second-secret" not in rotated.stdout
     assert tenant.apply(files, *flags, inbox="second-secret") == []
+
+
+def test_an_omitted_period_keeps_its_value(tenant: Tenant) -> None:
+    tenant.run("retention", "enable", "--bronze", "90d")
+    before = yaml.safe_load(tenant.export()["retention.yaml"])
+    assert tenant.apply({"retention.yaml": {"gold_days": 400}}) == ["update retention"]
+    assert yaml.safe_load(tenant.export()["retention.yaml"]) == before | {"gold_days": 400}

@@ -5,14 +5,15 @@ use lakewright_catalog::records::LifecyclePolicy;
 use lakewright_proto::{invalid, Error};
 use lakewright_server::auth::Action;
 use serde::{Deserialize, Serialize};
+use serde_yaml_ng::Mapping;
 
 use crate::configuration::change::{Change, Context, Phase, Steps};
-use crate::configuration::files::{within, Files};
+use crate::configuration::files::{within, yaml, Files};
 
 const FILE: &str = "retention.yaml";
 
 #[derive(Clone, Copy, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
+#[serde(deny_unknown_fields)]
 struct Retention {
     enabled: bool,
     bronze_days: u32,
@@ -36,12 +37,6 @@ impl From<LifecyclePolicy> for Retention {
             ia_days: policy.ia_days,
             glacier_days: policy.glacier_days,
         }
-    }
-}
-
-impl Default for Retention {
-    fn default() -> Self {
-        LifecyclePolicy::default().into()
     }
 }
 
@@ -82,9 +77,13 @@ pub(crate) async fn plan<'a>(
     files: &mut Files,
     steps: &mut Steps<'a>,
 ) -> Result<(), Error> {
-    let Some(mut new) = files.take_yaml::<Retention>(FILE)? else { return Ok(()) };
+    let Some(given) = files.take_yaml::<Mapping>(FILE)? else { return Ok(()) };
+    let (old, fault) = (read(cx)?, |e: serde_yaml_ng::Error| invalid(format!("{FILE}: {e}")));
+    // An omitted field keeps its value.
+    let mut all: Mapping = serde_yaml_ng::from_str(&yaml(&old)?).map_err(fault)?;
+    all.extend(given);
+    let mut new: Retention = serde_yaml_ng::from_value(all.into()).map_err(fault)?;
     new.expire_current_rows &= new.silver_days > 0;
-    let old = read(cx)?;
     let Some(change) = Change::of("retention", "", [Some(&old), Some(&new)], Vec::new())? else {
         return Ok(());
     };
