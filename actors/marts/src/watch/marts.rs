@@ -121,6 +121,7 @@ impl Builder {
         outcome: Result<Outcome, Error>,
     ) {
         let node = &round.nodes[at];
+        let floor = self.services.catalog.view().erasure_floor(&round.tenant);
         match outcome {
             Ok(Outcome::Built(built)) => job.succeeded(&node.name(), &built),
             Ok(Outcome::Skipped) => {}
@@ -129,6 +130,8 @@ impl Builder {
                 if self.engine.packs(round.tenant).is_ok_and(|all| {
                     all.iter().all(|p| p.pack.hash() != node.pack.pack.hash())
                 }) => {}
+            // An erasure has ended the round's snapshot. The next round has a newer one.
+            Err(_) if floor.is_ok_and(|floor| round.snapshot < floor) => {}
             Err(e) => {
                 let table = (node.mart.layer, node.mart.name.as_str());
                 self.record_failure(round.tenant, table, job, &e, round.inputs(at), round.now)
