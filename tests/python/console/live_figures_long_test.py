@@ -6,7 +6,7 @@ from pathlib import Path
 
 from console_review import review
 from console_site import Site, Visit
-from lake import Node, wait_until
+from lake import Node, clock, wait_until
 from metric_history.sales_lake import Sales, deal
 from playwright.sync_api import Page, expect
 
@@ -114,6 +114,40 @@ def test_a_restart_repeats_no_check(tmp_path: Path) -> None:
         wait_until("February is checked", lambda: checked_at(node, sales, "2024-02"), 120)
         assert checked_at(node, sales, "2024-03") == last
         assert len(sales.alerts(1)) == 1
+
+
+def close_balance(sales: Sales) -> None:
+    """Closes a figure of the second mart of a chain, and waits for its first check."""
+    sales.ingest(deal("d", 100))
+    sales.json("mart", "rebuild", "running")
+    sales.json("metric", "close", "2024-03", "--metric", "balance")
+    wait_until("the month is checked", lambda: checked_at(sales.node, sales, "2024-03"), 120)
+
+
+def test_a_long_debounce_does_not_delay_a_restatement(node: Node) -> None:
+    sales = Sales(node)
+    sales.edit("marts.yaml", "sql: monthly.sql,", "sql: monthly.sql, debounce_seconds: 86400,")
+    sales.pin()
+    close_balance(sales)
+    sales.ingest(deal("late", 50))
+    [(kind, message)] = sales.alerts(1)
+    assert kind == "metric_restated" and "from 100.00 to 150.00" in message
+    assert sales.sql("SELECT booked FROM running") == [(100,)]
+
+
+def test_a_failing_mart_does_not_hide_a_restatement(node: Node) -> None:
+    sales = Sales(node)
+    sales.edit("marts.yaml", "grain: [month, account_id]", "grain: [month]")
+    sales.pin()
+    close_balance(sales)
+    sales.ingest(deal("late", 50, account="b"))
+    failed = "SELECT 1 FROM system.alerts WHERE kind = 'mart_failed'"
+    wait_until("the mart fails", lambda: sales.sql(failed), 120)
+    node.kill()
+    node.env = clock(2 * 3_600)
+    node.start()
+    [(kind, message)] = sales.alerts(1)
+    assert kind == "metric_restated" and "from 100.00 to 150.00" in message
 
 
 def test_with_many_rows_the_causes_follow_the_alert(site: Site, visit: Visit) -> None:

@@ -1,6 +1,7 @@
 //! Compares a closing with the current figures, which are read from the stored marts.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use lakewright_actors::services::Services;
 use lakewright_catalog::command::Command;
@@ -16,11 +17,13 @@ use crate::why::{Figure, Period, Plans};
 
 /// An explanation computes marts again from their Silver rows. Beyond this many, it follows the alert.
 const EXPLAIN_FIRST_ROWS: u64 = 50_000;
+/// The build of a mart with a longer debounce comes too late to start a check.
+const MAX_DEBOUNCE: Duration = Duration::from_secs(60);
 
 /// The result of checking one model.
 pub(super) enum Outcome {
     Checked(CheckedModel),
-    /// Its figures differ, but its marts are about to be built.
+    /// Its figures may differ, but its marts are about to be built.
     Waiting,
     Failed(CheckedModel, Error),
 }
@@ -117,8 +120,12 @@ impl Check<'_> {
         }
         // This fails if a mart has not been built yet.
         if let Ok((stored, passport)) = self.stored(progress, model, &metrics).await {
-            checked.tables = self.table_ids(&passport)?;
-            if stored.iter().all(|(name, figure)| figure.equals(self.last_value(name))) {
+            if !has_slow_mart(&progress.session, &passport)? {
+                checked.tables = self.table_ids(&passport)?;
+            }
+            if !self.is_stalled(model, &passport)
+                && stored.iter().all(|(name, figure)| figure.equals(self.last_value(name)))
+            {
                 return Ok(Outcome::Checked(checked));
             }
             progress.rows = progress.rows.max(source_rows(&passport));
@@ -166,6 +173,13 @@ impl Check<'_> {
         restated.map_or(closed_value(self.closing, name), |r| r.value.as_deref())
     }
 
+    /// Returns whether a stale mart has had no build since the last check. Its figures prove nothing.
+    fn is_stalled(&self, model: &str, passport: &Passport) -> bool {
+        let since = self.last.models.get(model).map_or(self.closing.known_at, |last| last.at);
+        let mut builds = passport.tables.iter().filter_map(|table| table.build.as_ref());
+        builds.any(|build| build.stale && build.built_at < since)
+    }
+
     /// Returns `None` if a table has no version. The rates change only with the packs.
     fn table_ids(&self, passport: &Passport) -> Result<Option<Vec<TableId>>, Error> {
         let (view, mut ids) = (self.services.catalog.view(), Vec::new());
@@ -200,6 +214,21 @@ impl Check<'_> {
         Ok(table.is_some_and(|table| table.version <= passport.snapshot)
             && build.is_some_and(|build| build.snapshot >= last.version))
     }
+}
+
+/// Returns whether a query reads a mart with a long debounce, directly or through marts.
+fn has_slow_mart(session: &QuerySession, passport: &Passport) -> Result<bool, Error> {
+    for read in passport.tables.iter().filter(|read| read.layer == Layer::Gold) {
+        let through = read.build.iter().flat_map(|build| &build.through);
+        let upstream = through.filter_map(|name| name.strip_prefix("gold."));
+        for name in upstream.chain([stored_table(read.layer, &read.table)]) {
+            let found = session.mart(Layer::Gold, name)?;
+            if found.is_some_and(|(_, mart)| mart.debounce > MAX_DEBOUNCE) {
+                return Ok(true);
+            }
+        }
+    }
+    Ok(false)
 }
 
 /// Returns the rows of the tables that a query reads, directly or through marts.
