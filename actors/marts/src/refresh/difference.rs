@@ -172,11 +172,11 @@ impl<'a> Difference<'a> {
         key: Option<&[String]>,
     ) -> Self {
         let mart = job.mart;
-        // One batch is written faster than a file and a vector, and a sorted file keeps its order.
+        // Half a batch is written faster than a file and a vector. A sorted file keeps its order.
         let is_one_file = unmatched.as_ref().is_none_or(|stored| {
             mart.by.is_empty()
                 && (job.has_file_readers
-                    || stored.last.build.rows <= job.batch_rows
+                    || stored.last.build.rows < job.batch_rows / 2
                     || job.keyed.as_ref().is_ok_and(KeyedQuery::is_sorted))
         });
         let sees_duplicates = match key {
