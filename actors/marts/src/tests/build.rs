@@ -117,12 +117,13 @@ async fn build_falls_back_to_one_partition_when_out_of_memory() {
     };
     let wide = engine(FOR_ONE).session(tenant, None).unwrap().collect(sql).await.unwrap_err();
     assert_eq!(wide.code, ErrorCode::ResourceExhausted, "{wide}");
+    // This comes first, because a second build of the same inputs runs no query.
+    let none = build(&lake.services, &engine(FOR_NONE), tenant, &mart, now_us()).await.unwrap_err();
+    assert_eq!(none.code, ErrorCode::ResourceExhausted, "{none}");
     assert_eq!(
         build(&lake.services, &engine(FOR_ONE), tenant, &mart, now_us()).await.unwrap().rows,
         1
     );
-    let none = build(&lake.services, &engine(FOR_NONE), tenant, &mart, now_us()).await.unwrap_err();
-    assert_eq!(none.code, ErrorCode::ResourceExhausted, "{none}");
 }
 
 #[tokio::test]
