@@ -29,6 +29,12 @@ def test_a_sync_waits_for_lookups_into_its_tables(shop: Shop) -> None:
     assert shop.node.sql("SELECT region, total FROM by_region") == [("south", 10)]
 
 
+def test_a_sync_refuses_an_unknown_stream(shop: Shop) -> None:
+    done = shop.node.cli("sync", "erp", "--stream", "order", check=False)
+    assert done.returncode == 1 and 'no stream "order"' in done.stderr
+    assert shop.node.json("run", "list") == []
+
+
 def test_a_sync_waits_for_an_index_and_its_vectors(node: Node, meanings: Meanings) -> None:
     shop = Shop(node, "indexed", SEARCH)
     for note in ("storm", "cars"):

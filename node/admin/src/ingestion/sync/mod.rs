@@ -57,8 +57,16 @@ impl AdminService {
         let deadline = Instant::now() + limit;
         let connector = self.connector(caller.tenant.id, &r.connector)?;
         let earlier = streams::open_runs(self, &connector)?;
-        let names = timeout_at(deadline, self.streams_to_read(&connector, &r.streams)).await;
-        let names = names.map_err(|_| late(limit, "the list of streams"))??;
+        let names = timeout_at(deadline, self.streams_to_read(&connector, &[])).await;
+        let mut names = names.map_err(|_| late(limit, "the list of streams"))??;
+        // Some sources read nothing for an unknown stream, which would count as a success.
+        if let Some(unknown) = r.streams.iter().find(|name| !names.contains(name)) {
+            let name = &connector.name;
+            return Err(invalid(format!(
+                "the connector has no stream {unknown:?}; see `lakewright connector discover {name}`"
+            )));
+        }
+        names.retain(|name| r.streams.is_empty() || r.streams.contains(name));
         if names.is_empty() {
             return Err(not_found(format_args!("a stream of connector {:?}", connector.name)));
         }
