@@ -246,6 +246,9 @@ def test_a_sink_is_created_with_its_index(tmp_path: Path) -> None:
         wait_until("the row in the new target", lambda: store.namespaces.get("copy"), 90)
         assert tenant.apply(exported | {"sinks.yaml": {}}, "--prune") == ["delete sink vectors"]
         assert store.namespaces["note_text"] and store.namespaces["copy"]
+        tenant.apply({"sinks.yaml": {"a-b": sink, "a_b": sink | {"target": "copy"}}}, key=KEY)
+        first, second = yaml.safe_load(tenant.export()["sinks.yaml"]).values()
+        assert first["secret"] != second["secret"]
         store.shutdown()
     service.shutdown()
 
@@ -295,3 +298,41 @@ def test_an_export_replaces_only_an_export(tenant: Tenant) -> None:
         not (root / "sql/views/gone.yaml").exists() and (root / "README.md").read_text() == "mine"
     )
     assert tenant.json("apply", str(root), "--prune")["changes"] == []
+
+
+def test_an_export_deletes_no_other_files(tenant: Tenant) -> None:
+    others = {"sql/report.sql": "SELECT 1", "access/notes.md": "", "packs/shop/README.md": ""}
+    root = tenant.directory(others)
+    tenant.run("export", str(root), "--replace")
+    assert all((root / name).exists() for name in others)
+    shared = tenant.directory({"entities.yaml": SHOP})
+    (root / "packs/linked").symlink_to(shared)
+    assert "symbolic link" in tenant.run("export", str(root), "--replace", check=False).stderr
+    assert (shared / "entities.yaml").exists() and (root / "tenant.yaml").exists()
+
+
+def test_webhooks_with_similar_names_share_no_secret(tenant: Tenant, hooks: str) -> None:
+    tenant.apply({"webhooks.yaml": {name: {"url": f"{hooks}/{name}"} for name in ("a-b", "a_b")}})
+    first, second = yaml.safe_load(tenant.export()["webhooks.yaml"]).values()
+    assert first["url"] != second["url"] and first["signing_secret"] != second["signing_secret"]
+
+
+def test_a_new_mask_needs_the_grants_that_it_restricts(tenant: Tenant) -> None:
+    grants = {"public": {"schemas": {"silver": ["usage"]}, "other_tables": {"silver": ["select"]}}}
+    tenant.apply({"access/grants.yaml": grants})
+    files = {"packs/shop/entities.yaml": SHOP, "access/masks.yaml": {"silver.sale": ["email"]}}
+    assert "add the grants of public" in tenant.refused(files)
+    assert tenant.apply(files | {"access/grants.yaml": grants}) == [
+        "create pack shop",
+        "create masks silver.sale",
+    ]
+
+
+def test_a_plan_names_the_marts_that_it_removes(tenant: Tenant) -> None:
+    pack = {"packs/shop/entities.yaml": SHOP}
+    mart = {"name": "ids", "description": "IDs", "sql": "ids.sql", "grain": ["id"]}
+    query = {"packs/shop/ids.sql": "SELECT coalesce(id, '') AS id FROM sale"}
+    tenant.apply(pack | query | {"packs/shop/marts.yaml": {"marts": [mart]}})
+    root = str(tenant.directory(pack))
+    plan = tenant.node.cli("apply", root, "--dry-run", token=tenant.token, as_json=False)
+    assert "remove mart ids" in plan.stdout

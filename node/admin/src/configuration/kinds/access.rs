@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use lakewright_catalog::command::{Command, GrantCommand};
 use lakewright_catalog::records::{AccessRules, PolicyBinding, User};
 use lakewright_catalog::Rejection;
-use lakewright_proto::Error;
+use lakewright_proto::{invalid, Error};
 use lakewright_query::access::{AccessDocument, Transition};
 use lakewright_query::QuerySession;
 use lakewright_server::auth::Action;
@@ -95,6 +95,25 @@ fn repairs(old: &AccessRules, new: &AccessRules, table: &str) -> Vec<String> {
         .collect()
 }
 
+/// Fails if a grantee could read a new column before its mask is stored. Only declared grants are
+/// withheld meanwhile, because after a failure nothing would restore the others.
+fn require_withheld(declared: &AccessDocument, stored: &AccessDocument) -> Result<(), Error> {
+    let is_new = |(table, columns): &(&String, &BTreeSet<String>)| {
+        columns.iter().any(|own| stored.masks.get(*table).is_none_or(|old| !old.contains(own)))
+    };
+    let omitted = stored.grants.iter().find(|(name, own)| {
+        !declared.grants.contains_key(*name)
+            && own.tables.values().chain(own.other_tables.values()).any(|held| !held.is_empty())
+    });
+    match declared.masks.iter().find(is_new).zip(omitted) {
+        Some(((table, _), (name, _))) => Err(invalid(format!(
+            "{name} could read {table} before its new masks apply, because packs or views also \
+             change; add the grants of {name} to {GRANTS}"
+        ))),
+        None => Ok(()),
+    }
+}
+
 /// The checked changes to the rules.
 pub(crate) struct Planned {
     declared: Option<AccessDocument>,
@@ -129,6 +148,9 @@ pub(crate) async fn plan(
         let mut kept = old.clone();
         definitions.keep_masks(cx, &mut kept)?;
         let masked = now.access_document(&kept, &old_users)?;
+        if !cx.prunes && !definitions.changes().is_empty() {
+            require_withheld(declared, &masked)?;
+        }
         let masks = completed(cx, declared, &masked).masks;
         changes.extend(compare("masks", [&masked.masks, &masks], none)?);
         let added = kept.masks.difference(&old.masks).cloned();

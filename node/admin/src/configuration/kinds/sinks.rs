@@ -1,6 +1,6 @@
 //! Sinks. One that changes is created again, and its store keeps the rows.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use lakewright_api::admin as pb;
 use lakewright_api::admin::admin_server::Admin;
@@ -75,8 +75,12 @@ fn read(cx: Context<'_>) -> Result<BTreeMap<String, Stored>, Error> {
 }
 
 pub(crate) fn export(cx: Context<'_>, files: &mut Files) -> Result<(), Error> {
-    let all = read(cx)?.into_iter().map(|(name, own)| (name, own.shown));
-    files.put_yaml(FILE, &BTreeMap::from_iter(all))
+    let (mut all, mut used) = (BTreeMap::new(), BTreeSet::new());
+    for (name, Stored { mut shown, .. }) in read(cx)? {
+        shown.secret = shown.secret.map(|own| own.unique(&mut used));
+        all.insert(name, shown);
+    }
+    files.put_yaml(FILE, &all)
 }
 
 async fn delete(cx: Context<'_>, name: String) -> Result<(), Error> {

@@ -107,11 +107,17 @@ fn read(cx: Context<'_>) -> Result<BTreeMap<String, Resolved>, Error> {
 pub(crate) fn export(cx: Context<'_>, files: &mut Files) -> Result<(), Error> {
     // A system administrator sees only the hosts.
     cx.permit(Action::ReadAlerts).or_else(|_| cx.permit(Action::ManageUsers))?;
-    let all = read(cx)?;
-    files.put_yaml(
-        FILE,
-        &BTreeMap::from_iter(all.iter().map(|(name, own)| (name, own.describe(name)))),
-    )
+    let (mut all, mut used) = (BTreeMap::new(), BTreeSet::new());
+    for (name, own) in read(cx)? {
+        let mut hook = own.describe(&name);
+        if let Address::Secret(url) = hook.url {
+            hook.url = Address::Secret(url.unique(&mut used));
+        }
+        hook.signing_secret = hook.signing_secret.map(|own| own.unique(&mut used));
+        hook.api_key = hook.api_key.map(|own| own.unique(&mut used));
+        all.insert(name, hook);
+    }
+    files.put_yaml(FILE, &all)
 }
 
 /// Returns the names of the webhooks that will accept watches.

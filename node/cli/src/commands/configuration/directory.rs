@@ -7,8 +7,6 @@ use std::path::{Component, Path};
 use lakewright_api::admin::ConfigurationFile;
 use lakewright_proto::{invalid, Error};
 
-/// The paths that an export can lack, although an earlier one had them.
-const OPTIONAL: [&str; 4] = ["access/", "packs/", "sql/", "sso.yaml"];
 /// Ends a loop of symbolic links.
 const MAX_DEPTH: usize = 16;
 
@@ -48,6 +46,25 @@ pub(super) fn read(root: &Path) -> Result<Vec<ConfigurationFile>, Error> {
     list(root)?.into_iter().map(read).collect()
 }
 
+/// Returns whether an export can lack a path, although an earlier one had it.
+fn is_optional(path: &str) -> bool {
+    path.starts_with("packs/") && [".yaml", ".yml", ".sql"].iter().any(|end| path.ends_with(end))
+        || path.starts_with("sql/views/") && path.ends_with(".yaml")
+        || ["sql/schemas.yaml", "sso.yaml"].contains(&path)
+}
+
+/// Fails if a file is in a linked folder, whose files belong to another directory.
+fn require_unlinked(root: &Path, path: &str) -> Result<(), Error> {
+    let folders = Path::new(path).ancestors().skip(1).filter(|own| !own.as_os_str().is_empty());
+    match folders.map(|own| root.join(own)).find(|own| own.is_symlink()) {
+        Some(link) => Err(invalid(format!(
+            "{} is a symbolic link; export to another directory",
+            link.display()
+        ))),
+        None => Ok(()),
+    }
+}
+
 /// Writes an export. With `replaces`, it takes the place of an earlier one.
 pub(super) fn write(root: &Path, files: &[ConfigurationFile], replaces: bool) -> Result<(), Error> {
     let is_inside =
@@ -56,20 +73,19 @@ pub(super) fn write(root: &Path, files: &[ConfigurationFile], replaces: bool) ->
         return Err(invalid(format!("the path {:?} is outside the directory", file.path)));
     }
     at(root, fs::create_dir_all(root))?;
-    let old = list(root)?;
+    let mut old = list(root)?;
     if let Some(first) = old.first().filter(|_| !replaces) {
         let shown = root.display();
         return Err(invalid(format!(
             "{shown} already has {first}; use --replace, or another directory"
         )));
     }
+    old.retain(|path| is_optional(path) || files.iter().any(|own| own.path == *path));
+    let mut touched = old.iter().chain(files.iter().map(|own| &own.path));
+    touched.try_for_each(|path| require_unlinked(root, path))?;
     for path in &old {
-        if OPTIONAL.iter().any(|start| path.starts_with(start))
-            || files.iter().any(|own| own.path == *path)
-        {
-            let file = root.join(path);
-            at(&file, fs::remove_file(&file))?;
-        }
+        let file = root.join(path);
+        at(&file, fs::remove_file(&file))?;
     }
     for ConfigurationFile { path, content } in files {
         let file = root.join(path);

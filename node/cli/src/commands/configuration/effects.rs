@@ -12,8 +12,7 @@ use crate::output::views;
 
 pub(super) fn lines(effects: &ConfigurationEffects) -> Vec<String> {
     let mut rebuilt = Vec::from_iter(effects.tables.iter().filter_map(table));
-    let stored =
-        effects.definitions.iter().filter(|own| ["create", "rebuild"].contains(&&*own.action));
+    let stored = effects.definitions.iter().filter(|own| own.action != "change");
     rebuilt.extend(
         stored.filter(|own| ["mart", "view", "index"].contains(&&*own.kind)).map(plan::describe),
     );
