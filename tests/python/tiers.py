@@ -38,6 +38,7 @@ INTERIM_BUILDS = [
     "b3e468c",
     "bd3261c",
     "c77c1c2",
+    "dd63a8c",
     "ef0b43f",
     "ef5e456",
     "f826c66",
