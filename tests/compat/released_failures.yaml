@@ -98,7 +98,7 @@
     "flight_sql_test.py::test_objects[tables]": [0.1, 0.2]
     "flight_sql_test.py::test_table_schema_and_types": [0.1, 0.2]
     "jdbc_calls_test.py::test_columns_come_with_what_drivers_ask_beside_the_type": [0.1, 0.2]
-    "metrics_test.py::test_all_caches_share_one_budget_and_every_limit_has_its_use": [0.2, 0.3, 0.4]
+    "metrics_test.py::test_all_caches_share_one_budget_and_every_limit_has_its_use": [0.2, 0.3, 0.4, 1.0]
 
 - kind: wording
   reason: "The run also has the alert `column_missing`."
