@@ -123,28 +123,28 @@ fn start<'a>(
     stored: Option<&'a Stored>,
     verified: Verified,
 ) -> Result<Start<'a>, Error> {
-    let Some(last) = stored else { return Ok(Start::Anew("the first build")) };
+    let Some(last) = stored else { return Ok(Start::Full("the first build")) };
     let (view, known) = (services.catalog.view(), &task.inputs_known);
     let is_new_day = task.begins_day(&last.build);
     let is_dated = known.has_date || !task.is_repeatable;
     Ok(match task.mode {
-        Mode::Full => Start::Anew("a rebuild was requested"),
-        _ if last.build.pack != task.pack.pack.hash() => Start::Anew("the pack changed"),
+        Mode::Full => Start::Full("a rebuild was requested"),
+        _ if last.build.pack != task.pack.pack.hash() => Start::Full("the pack changed"),
         _ if last.build.snapshot < view.erasure_floor(&task.tenant)? => {
-            Start::Anew("a person was erased")
+            Start::Full("a person was erased")
         }
-        _ if !last.is_intact(&view) => Start::Anew("a file of the last build is damaged"),
-        _ if last.build.snapshot > task.snapshot => Start::Anew("another build was ahead"),
-        _ if verified == Verified::Different => Start::Anew("the last build was wrong"),
+        _ if !last.is_intact(&view) => Start::Full("a file of the last build is damaged"),
+        _ if last.build.snapshot > task.snapshot => Start::Full("another build was ahead"),
+        _ if verified == Verified::Different => Start::Full("the last build was wrong"),
         // A restore has recovered or emptied the build, which then has no time.
         _ if last.build.refresh.as_ref().is_some_and(|refresh| refresh.now == 0) => {
-            Start::Anew("the first build after a restore")
+            Start::Full("the first build after a restore")
         }
         // No reader of such a mart could use its difference from the previous day.
         _ if is_new_day && (task.has_own_day || is_dated && task.mart.days == Days::All) => {
-            Start::Anew(FIRST_OF_DAY)
+            Start::Full(FIRST_OF_DAY)
         }
-        _ if is_new_day && last.build.refresh.is_none() => Start::Anew(FIRST_OF_DAY),
+        _ if is_new_day && last.build.refresh.is_none() => Start::Full(FIRST_OF_DAY),
         _ if is_new_day && is_dated => Start::AllKeys(last, FIRST_OF_DAY),
         Mode::Unchecked => {
             Start::AllKeys(last, "the query reads metrics or definitions of other packs")

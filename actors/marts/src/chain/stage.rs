@@ -98,7 +98,7 @@ impl Staging {
         let mut job =
             Job::in_session(services, engine, task, session.with_redefined(&self.changed)?).await?;
         job.replaces_table = self.dropped.contains(&task.mart.name);
-        task.traced(Box::pin(compute(&job, Start::Anew("the definition changed")))).await
+        task.traced(Box::pin(compute(&job, Start::Full("the definition changed")))).await
     }
 }
 

@@ -21,7 +21,7 @@ use crate::grain::select;
 #[derive(Clone, Copy)]
 pub(crate) enum Start<'a> {
     /// Nothing, for this reason. The build writes one file.
-    Anew(&'a str),
+    Full(&'a str),
     /// The rows that are computed again. The query must run for all keys, for this reason.
     AllKeys(&'a Stored, &'a str),
     /// The rows of all keys that the changes of input tables do not affect.
@@ -31,7 +31,7 @@ pub(crate) enum Start<'a> {
 /// Returns the commit of a build. It has no new files or vectors if no row has changed.
 pub(crate) async fn compute(job: &Job<'_>, start: Start<'_>) -> Result<CommitGold, Error> {
     let commit = match start {
-        Start::Anew(reason) => all_keys(job, None, reason).boxed().await,
+        Start::Full(reason) => all_keys(job, None, reason).boxed().await,
         Start::AllKeys(last, reason) => all_keys(job, Some(last), reason).boxed().await,
         Start::Changes(last) => {
             let begun = Instant::now();

@@ -95,7 +95,7 @@ pub(crate) async fn last_day(
     let Some(job) = Box::pin(Job::repeat(services, engine, task, &last.build)).await? else {
         return Ok((None, Verified::No));
     };
-    let whole = Box::pin(compute(&job, Start::Anew("the daily verification"))).await?;
+    let whole = Box::pin(compute(&job, Start::Full("the daily verification"))).await?;
     if let Some(alert) = compare(&job, last, &whole).await? {
         services.catalog.propose("node", Command::RaiseAlert(alert)).await?;
         return Ok((Some(whole), Verified::Different));
