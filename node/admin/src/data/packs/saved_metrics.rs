@@ -3,9 +3,10 @@
 use std::collections::BTreeSet;
 
 use lakewright_api::admin as pb;
+use lakewright_catalog::command::Requester;
 use lakewright_metrics::question::{Dates, Question};
-use lakewright_metrics::{Grain, TableModelName, SAVED_PACK};
-use lakewright_proto::{invalid, Error, ErrorCode};
+use lakewright_metrics::{Grain, SAVED_PACK, TableModelName};
+use lakewright_proto::{Error, ErrorCode, TenantId, invalid};
 use lakewright_query::{LoadedPack, QuerySession};
 use lakewright_server::auth::Action;
 use tonic::Request;
@@ -73,14 +74,12 @@ fn define(session: &QuerySession, address: &str, label: &str) -> Result<Definiti
 }
 
 impl AdminService {
-    pub(crate) async fn save_metric(
+    /// Pins an empty pack for the definitions that users save, unless the tenant has one.
+    pub(super) async fn pin_saved_pack(
         &self,
-        request: Request<pb::SaveMetricRequest>,
-    ) -> Result<pb::SavedMetric, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManagePacks)?;
-        let (r, tenant) = (request.into_inner(), caller.tenant.id);
-        let (by, label) = (self.requester(&caller, "", &r)?, r.label.trim());
-        let new = define(&self.engine().session(tenant, None)?, &r.address, label)?;
+        by: &Requester,
+        tenant: TenantId,
+    ) -> Result<(), Error> {
         let is_first = self.engine().packs(tenant)?.iter().all(|old| old.pack.name() != SAVED_PACK);
         if is_first {
             // A pack must have a metrics file, even before its first metric and after its last.
@@ -95,6 +94,18 @@ impl AdminService {
             let empty = self.pack_or_files(tenant, "", files.into())?;
             Box::pin(self.pin(&by.step("pin"), Some(&by.step("store")), tenant, &empty)).await?;
         }
+        Ok(())
+    }
+
+    pub(crate) async fn save_metric(
+        &self,
+        request: Request<pb::SaveMetricRequest>,
+    ) -> Result<pb::SavedMetric, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManagePacks)?;
+        let (r, tenant) = (request.into_inner(), caller.tenant.id);
+        let (by, label) = (self.requester(&caller, "", &r)?, r.label.trim());
+        let new = define(&self.engine().session(tenant, None)?, &r.address, label)?;
+        Box::pin(self.pin_saved_pack(&by, tenant)).await?;
         let add = |old: &LoadedPack| -> Result<Option<Files>, Error> {
             if old.files.iter().any(|(path, _)| *path == new.path) {
                 return Err(exists(label));
