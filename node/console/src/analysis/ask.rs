@@ -3,12 +3,17 @@
 use lakewright_api::admin as pb;
 use lakewright_metrics::question::{Bound, Measure, Omission, Outline, Question};
 use lakewright_metrics::{Calendar, Format, Order, Style};
-use lakewright_proto::{boxed, Action};
-use tonic::Status;
+use lakewright_proto::quote::identifier;
+use lakewright_proto::{Action, boxed};
+use tonic::{Code, Status};
 
-use super::result::passport::Omitted;
-use super::result::{select, Query, ResultSet, MAX_ROWS};
-use crate::web::{url, Admin, Context, Error, Flight, Result};
+use super::catalog;
+use super::result::passport::{Concerned, Omitted};
+use super::result::{MAX_ROWS, Query, ResultSet, Row, select};
+use crate::web::{Admin, Context, Error, Flight, Result, url};
+
+/// The dimensions that name and identify a customer.
+pub(super) const CUSTOMER: [&str; 2] = ["customer_name", "customer_id"];
 
 /// Binds a question to the model of its first metric.
 #[boxed]
@@ -139,18 +144,71 @@ pub(super) fn rates_href(cx: &Context, currencies: &[String]) -> String {
     }
 }
 
-/// Reports what the metrics omit from the rows of a result.
+/// Reports what the metrics omit from the rows of a result, and whose rows those are.
 pub(super) async fn add_omissions(cx: &Context, ask: &Bound, result: &mut ResultSet) -> Result<()> {
-    let counted = ask.omissions(|column| {
-        result.rows.iter().filter_map(|row| result.get(row, column)?.parse::<f64>().ok()).sum()
-    });
-    for omission in with_amounts(cx.flight()?, counted).await {
-        let href = rates_href(cx, &omission.currencies);
-        result.passport.omissions.push(Omitted {
-            text: omission.to_string(),
-            href,
-            amounts: omission.amounts,
-        });
+    for metric in &ask.metrics {
+        let own =
+            ask.with(|question| Question { metrics: vec![metric.name.clone()], ..question })?;
+        let rows = result.total(&metric.missing());
+        if let Some(mut omitted) = Box::pin(omission(cx, &own, rows)).await? {
+            omitted.customers = Box::pin(omitted_customers(cx, &own)).await?;
+            result.passport.omissions.push(omitted);
+        }
     }
     Ok(())
+}
+
+/// Describes the rows that a question's only metric omits, unless there are none.
+pub(super) async fn omission(cx: &Context, ask: &Bound, rows: f64) -> Result<Option<Omitted>> {
+    let found = with_amounts(cx.flight()?, ask.omissions(|_| rows)).await.pop();
+    Ok(found.map(|omission| Omitted {
+        text: omission.to_string(),
+        href: rates_href(cx, &omission.currencies),
+        amounts: omission.amounts,
+        currencies: omission.currencies,
+        customers: Concerned::default(),
+    }))
+}
+
+/// Returns the customers whose rows any of the metrics omit, as far as the user may know them.
+pub(super) async fn omitted_customers(cx: &Context, ask: &Bound) -> Result<Concerned> {
+    let mut keys = Vec::from_iter(CUSTOMER.into_iter().filter(|name| ask.allows(name)));
+    if keys.first() != Some(&CUSTOMER[0]) {
+        return Ok(Concerned::default());
+    }
+    let columns = keys.join(", ");
+    // A balance is read at the end of each group, so the groups must stay.
+    keys.extend(ask.question.by.iter().map(String::as_str).filter(|name| !CUSTOMER.contains(name)));
+    let omits = |metric: &Measure| format!("MEASURE({}) > 0", identifier(&metric.missing()));
+    let sql = format!(
+        "SELECT DISTINCT {columns} {} GROUP BY {} HAVING {}",
+        ask.source()?,
+        Vec::from_iter(keys.into_iter().map(identifier)).join(", "),
+        Vec::from_iter(ask.metrics.iter().map(omits)).join(" OR ")
+    );
+    let found = match select(cx, &sql, MAX_ROWS).await {
+        Err(e) if e.code == Code::PermissionDenied => return Ok(Concerned::default()),
+        found => found?,
+    };
+    let has_pages = has_customer_pages(cx).await?;
+    let customer = |row: &Row| {
+        let id = found.get(row, CUSTOMER[1]).filter(|_| has_pages);
+        let href = id.map(|id| url("/customers", &[(CUSTOMER[1], id)]));
+        Some((row[0].clone()?, href.unwrap_or_default()))
+    };
+    Ok(Concerned {
+        customers: found.rows.iter().filter_map(customer).collect(),
+        is_partial: found.is_truncated,
+    })
+}
+
+/// Returns whether the user can open the page of a customer.
+pub(super) async fn has_customer_pages(cx: &Context) -> Result<bool> {
+    if cx.can(Action::QueryData) {
+        return Ok(true);
+    }
+    let tables = catalog::tables(cx, pb::Layer::Gold).await?;
+    Ok(tables
+        .iter()
+        .any(|table| ["customer_mart", "contract_details"].contains(&table.name.as_str())))
 }

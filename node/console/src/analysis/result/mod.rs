@@ -90,6 +90,11 @@ impl ResultSet {
         self.rows.truncate(MAX_ROWS);
     }
 
+    /// Adds up the numbers in a column.
+    pub fn total(&self, column: &str) -> f64 {
+        self.rows.iter().filter_map(|row| self.get(row, column)?.parse::<f64>().ok()).sum()
+    }
+
     /// Returns a row's value in the named column, or `None` if it is null or absent.
     pub fn get<'a>(&self, row: &'a [Option<String>], column: &str) -> Option<&'a str> {
         row.get(self.schema.index_of(column).ok()?)?.as_deref()

@@ -1,14 +1,18 @@
 //! A result's passport in words.
 
+use std::collections::BTreeSet;
+
 use askama::Template;
 use lakewright_metrics::question::Question;
 use serde::Deserialize;
 
 use crate::analysis::catalog::link;
-use crate::web::{fmt, Error, Markup, Result};
+use crate::web::{Error, Markup, Result, fmt};
 
 /// The text of a masked value.
 pub(crate) const HIDDEN: &str = "(hidden)";
+/// The customers that a warning names.
+const NAMED_CUSTOMERS: usize = 10;
 
 #[derive(Clone, Default, Deserialize, Template)]
 #[serde(default)]
@@ -54,6 +58,35 @@ pub(crate) struct Omitted {
     pub href: String,
     /// The omitted amounts in their own currencies.
     pub amounts: Vec<String>,
+    pub currencies: Vec<String>,
+    pub customers: Concerned,
+}
+
+/// The customers that a warning concerns.
+#[derive(Clone, Default, Template)]
+#[template(path = "analysis/parts/concerned.html")]
+pub(crate) struct Concerned {
+    /// The name of each, and its page or an empty string.
+    pub customers: BTreeSet<(String, String)>,
+    /// Whether there are further ones.
+    pub is_partial: bool,
+}
+
+impl Concerned {
+    /// Returns the end of the list, which counts the customers that are not named.
+    fn others(&self) -> String {
+        match self.customers.len().saturating_sub(NAMED_CUSTOMERS) {
+            0 => String::new(),
+            others if self.is_partial => {
+                format!(" and over {}", fmt::plural(others as u64, "other"))
+            }
+            others => format!(" and {}", fmt::plural(others as u64, "other")),
+        }
+    }
+
+    fn named(&self) -> Vec<&(String, String)> {
+        self.customers.iter().take(NAMED_CUSTOMERS).collect()
+    }
 }
 
 fn time(text: Option<&str>) -> Markup {
@@ -93,11 +126,7 @@ impl Passport {
 
     /// Returns the text that stands for null in a column.
     pub fn null_text(&self, column: &str) -> &'static str {
-        if self.masked.iter().any(|name| name == column) {
-            HIDDEN
-        } else {
-            "NULL"
-        }
+        if self.masked.iter().any(|name| name == column) { HIDDEN } else { "NULL" }
     }
 
     /// Returns whether the query read a table whose rows the reader can trace to records.
