@@ -19,5 +19,5 @@ pub use analysis::{
 };
 pub use lifetimes::{LINK_LIFETIME, LINK_TOKEN_NAME, SESSION_LIFETIME, SESSION_TOKEN_NAME};
 pub use server::serve;
-pub use sheet::{Sheet, SheetCell, WriteSheet};
+pub use sheet::{Sheet, SheetCell, Workbook, WriteSheet};
 pub use web::backend::{Backend, Connect, Connections, Grpc, ServeAssistant, Transport};

@@ -15,13 +15,21 @@ pub enum SheetCell {
 
 /// A table with a header row.
 pub struct Sheet {
+    /// The title, which the encoder adapts to Excel's rules. If it is empty, Excel's default applies.
+    pub name: String,
     /// The name and number format of each column.
     pub columns: Vec<(String, String)>,
     /// The rows.
     pub rows: Vec<Vec<SheetCell>>,
-    /// The lines of a second sheet, which describe the rows.
+}
+
+/// A spreadsheet file.
+pub struct Workbook {
+    /// The tables.
+    pub sheets: Vec<Sheet>,
+    /// The lines of a last sheet, which describe them.
     pub about: Vec<String>,
 }
 
-/// Encodes a sheet as an XLSX file. It blocks.
-pub type WriteSheet = fn(Sheet) -> Result<Vec<u8>, String>;
+/// Encodes a workbook as an XLSX file. It blocks.
+pub type WriteSheet = fn(Workbook) -> Result<Vec<u8>, String>;

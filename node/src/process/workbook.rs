@@ -1,11 +1,58 @@
 //! Encodes the console's Excel downloads.
 
-use lakewright_console::{Sheet, SheetCell};
-use rust_xlsxwriter::{Format, Workbook, XlsxError};
+use std::collections::BTreeSet;
 
-pub(super) fn write(sheet: Sheet) -> Result<Vec<u8>, XlsxError> {
-    let (mut book, bold) = (Workbook::new(), Format::new().set_bold());
-    let out = book.add_worksheet().set_freeze_panes(1, 0)?;
+use lakewright_console::{Sheet, SheetCell, Workbook};
+use rust_xlsxwriter::{Format, Worksheet, XlsxError};
+
+const ABOUT: &str = "About";
+/// Excel's limit on a sheet's name, in UTF-16 code units.
+const MAX_NAME_UNITS: usize = 31;
+
+pub(super) fn write(contents: Workbook) -> Result<Vec<u8>, XlsxError> {
+    let mut book = rust_xlsxwriter::Workbook::new();
+    // The text format keeps Excel from converting a cell when it is edited.
+    let as_text = Format::new().set_num_format("@");
+    // Excel reserves the name History.
+    let mut taken = BTreeSet::from([ABOUT.to_lowercase(), "history".to_owned()]);
+    for sheet in contents.sheets {
+        let out = book.add_worksheet();
+        if !sheet.name.is_empty() {
+            out.set_name(sheet_name(&sheet.name, &mut taken))?;
+        }
+        write_sheet(out, sheet, &as_text)?;
+    }
+    if !contents.about.is_empty() {
+        let about = book.add_worksheet().set_name(ABOUT)?;
+        for (row, line) in (0_u32..).zip(contents.about) {
+            about.write_string_with_format(row, 0, line, &as_text)?;
+        }
+    }
+    book.save_to_buffer()
+}
+
+/// Returns a valid name that differs from the `taken` ones in more than case.
+fn sheet_name(title: &str, taken: &mut BTreeSet<String>) -> String {
+    let title = title.replace(|c: char| c.is_control() || "*?:[]\\/".contains(c), " ");
+    let mut number = 1;
+    loop {
+        let suffix = if number == 1 { String::new() } else { format!(" {number}") };
+        let mut units = suffix.len();
+        let start = String::from_iter(title.chars().take_while(|c| {
+            units += c.len_utf16();
+            units <= MAX_NAME_UNITS
+        }));
+        let name = format!("{}{suffix}", start.trim_matches([' ', '\'']));
+        if !name.is_empty() && taken.insert(name.to_lowercase()) {
+            return name;
+        }
+        number += 1;
+    }
+}
+
+fn write_sheet(out: &mut Worksheet, sheet: Sheet, as_text: &Format) -> Result<(), XlsxError> {
+    let bold = Format::new().set_bold();
+    out.set_freeze_panes(1, 0)?;
     let mut formats = Vec::new();
     for (column, (name, format)) in (0_u16..).zip(sheet.columns) {
         // Excel shows a date that does not fit as ####.
@@ -13,25 +60,17 @@ pub(super) fn write(sheet: Sheet) -> Result<Vec<u8>, XlsxError> {
         out.write_string_with_format(0, column, name, &bold)?;
         formats.push(Format::new().set_num_format(format));
     }
-    // The text format keeps Excel from converting a cell when it is edited.
-    let as_text = Format::new().set_num_format("@");
     for (row, cells) in (1_u32..).zip(sheet.rows) {
         for ((column, cell), format) in (0_u16..).zip(cells).zip(&formats) {
             match cell {
                 SheetCell::Empty => continue,
                 SheetCell::Text(text) => {
-                    out.write_string_with_format(row, column, text, &as_text)?
+                    out.write_string_with_format(row, column, text, as_text)?
                 }
                 SheetCell::Flag(flag) => out.write_boolean(row, column, flag)?,
                 SheetCell::Number(n) => out.write_number_with_format(row, column, n, format)?,
             };
         }
     }
-    if !sheet.about.is_empty() {
-        let about = book.add_worksheet().set_name("About")?;
-        for (row, line) in (0_u32..).zip(sheet.about) {
-            about.write_string_with_format(row, 0, line, &as_text)?;
-        }
-    }
-    book.save_to_buffer()
+    Ok(())
 }

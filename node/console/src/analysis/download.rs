@@ -14,20 +14,20 @@ use futures::{StreamExt as _, TryStreamExt as _};
 use lakewright_metrics::question::{Bound, Dates};
 use lakewright_proto::{Behaviour, Release};
 use serde::Deserialize;
-use tokio::sync::Semaphore;
+use tokio::sync::{Semaphore, SemaphorePermit};
 
 use super::ask::{answer, bind, parse};
 use super::result::csv::to_csv;
-use super::result::passport::{Passport, HIDDEN};
+use super::result::passport::{HIDDEN, Passport};
 use super::result::script::Script;
-use super::result::{rows, Query, MAX_ROWS};
-use crate::sheet::{Sheet, SheetCell};
-use crate::web::{fmt, Context, Error, Form, Response, Result};
+use super::result::{MAX_ROWS, Query, rows};
+use crate::sheet::{Sheet, SheetCell, Workbook};
+use crate::web::{Context, Error, Form, Response, Result, fmt};
 
-const XLSX: &str = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet";
+pub(super) const XLSX: &str = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet";
 /// Maximum cells of a workbook, which is built in memory.
-const MAX_SHEET_CELLS: usize = 1_000_000;
-/// Maximum bytes in their values.
+pub(super) const MAX_SHEET_CELLS: usize = 1_000_000;
+/// Maximum bytes in their text.
 const MAX_SHEET_BYTES: usize = 64 << 20;
 /// The significant digits that Excel keeps.
 const EXCEL_DIGITS: usize = 15;
@@ -173,7 +173,7 @@ pub(super) async fn download(cx: Context, form: Form) -> Result<Response> {
         .into_response())
 }
 
-fn file_name(title: &str, table: &str) -> String {
+pub(super) fn file_name(title: &str, table: &str) -> String {
     let name = if title.is_empty() { table.rsplit('.').next().unwrap_or_default() } else { title };
     let words = name.split(|c: char| !c.is_ascii_alphanumeric() && c != '_');
     let name = Vec::from_iter(words.filter(|word| !word.is_empty())).join("-");
@@ -197,45 +197,77 @@ async fn workbook(
     subject: &Subject,
     mut batches: Batches,
 ) -> Result<Body> {
-    let turn = WORKBOOKS.acquire().await.map_err(|e| Error::internal(e.to_string()))?;
+    let mut book = Book::start().await?;
     let columns =
         Vec::from_iter(schema.fields().iter().map(|f| subject.column(f.name(), f.data_type())));
-    let (mut sheet, mut bytes) = (Sheet { columns, rows: Vec::new(), about: subject.about() }, 0);
+    book.add_sheet("", columns);
     let masked = &subject.passport.masked;
     while let Some(batch) = batches.try_next().await? {
         for row in rows(&batch)? {
-            let row = row?;
-            bytes += row.iter().flatten().map(String::len).sum::<usize>();
-            if bytes > MAX_SHEET_BYTES
-                || (sheet.rows.len() + 1) * row.len().max(1) > MAX_SHEET_CELLS
-            {
-                return Err(Error::invalid(format!(
-                    "an Excel download is limited to {} cells and {}; filter the result, or download CSV",
-                    fmt::count(MAX_SHEET_CELLS as u64),
-                    fmt::bytes(MAX_SHEET_BYTES as u64)
-                )));
-            }
-            let cells = row.into_iter().zip(schema.fields());
-            sheet.rows.push(
-                cells
-                    .map(|(text, field)| match text {
-                        None if masked.contains(field.name()) => SheetCell::Text(HIDDEN.to_owned()),
-                        text => cell(text, field.data_type()),
-                    })
-                    .collect(),
-            );
+            let cells = row?.into_iter().zip(schema.fields());
+            book.add_row(cells.map(|(text, field)| match text {
+                None if masked.contains(field.name()) => SheetCell::Text(HIDDEN.to_owned()),
+                text => cell(text, field.data_type()),
+            }))?;
         }
     }
-    let write = cx.session.backend.write_sheet;
-    let written = tokio::task::spawn_blocking(move || (write(sheet), turn)).await;
-    let (file, _) = written.map_err(|e| Error::internal(e.to_string()))?;
-    file.map(Body::from).map_err(|why| {
-        Error::invalid(format!("the result does not fit an Excel file, so download CSV: {why}"))
-    })
+    book.encode(cx, subject.about()).await
+}
+
+/// A workbook that is being filled, within its limits.
+pub(super) struct Book {
+    turn: SemaphorePermit<'static>,
+    sheets: Vec<Sheet>,
+    cells: usize,
+    bytes: usize,
+}
+
+impl Book {
+    pub async fn start() -> Result<Self> {
+        let turn = WORKBOOKS.acquire().await.map_err(|e| Error::internal(e.to_string()))?;
+        Ok(Self { turn, sheets: Vec::new(), cells: 0, bytes: 0 })
+    }
+
+    /// Starts a sheet whose columns have these headings and number formats.
+    pub fn add_sheet(&mut self, name: &str, columns: Vec<(String, String)>) {
+        self.sheets.push(Sheet { name: name.to_owned(), columns, rows: Vec::new() });
+    }
+
+    /// Adds a row to the last sheet.
+    pub fn add_row(&mut self, cells: impl Iterator<Item = SheetCell>) -> Result<()> {
+        let row = Vec::from_iter(cells);
+        let size = |cell: &SheetCell| match cell {
+            SheetCell::Text(text) => text.len(),
+            _ => 0,
+        };
+        self.bytes += row.iter().map(size).sum::<usize>();
+        self.cells += row.len().max(1);
+        if self.bytes > MAX_SHEET_BYTES || self.cells > MAX_SHEET_CELLS {
+            return Err(Error::invalid(format!(
+                "an Excel download is limited to {} cells and {}; filter the result, or download CSV",
+                fmt::count(MAX_SHEET_CELLS as u64),
+                fmt::bytes(MAX_SHEET_BYTES as u64)
+            )));
+        }
+        if let Some(sheet) = self.sheets.last_mut() {
+            sheet.rows.push(row);
+        }
+        Ok(())
+    }
+
+    pub async fn encode(self, cx: &Context, about: Vec<String>) -> Result<Body> {
+        let (Self { turn, sheets, .. }, write) = (self, cx.session.backend.write_sheet);
+        let encode = move || (write(Workbook { sheets, about }), turn);
+        let written = tokio::task::spawn_blocking(encode).await;
+        let (file, _) = written.map_err(|e| Error::internal(e.to_string()))?;
+        file.map(Body::from).map_err(|why| {
+            Error::invalid(format!("the result does not fit an Excel file, so download CSV: {why}"))
+        })
+    }
 }
 
 /// Escapes the literal characters of a pattern that fits a type. Excel has no quarters.
-fn excel_pattern(pattern: &str, of: &DataType) -> Option<String> {
+pub(super) fn excel_pattern(pattern: &str, of: &DataType) -> Option<String> {
     let codes = match pattern.contains("yyyy") {
         true if matches!(of, DataType::Date32 | DataType::Timestamp(..))
             && !pattern.contains('q') =>
@@ -253,7 +285,7 @@ fn excel_pattern(pattern: &str, of: &DataType) -> Option<String> {
     )
 }
 
-fn number_format(of: &DataType) -> String {
+pub(super) fn number_format(of: &DataType) -> String {
     match of {
         DataType::Date32 => "yyyy-mm-dd".to_owned(),
         DataType::Timestamp(..) => "yyyy-mm-dd hh:mm:ss".to_owned(),
@@ -265,7 +297,7 @@ fn number_format(of: &DataType) -> String {
 }
 
 /// Converts a value. It stays text if Excel would change it.
-fn cell(text: Option<String>, of: &DataType) -> SheetCell {
+pub(super) fn cell(text: Option<String>, of: &DataType) -> SheetCell {
     let Some(text) = text else { return SheetCell::Empty };
     let days = |at: NaiveDateTime| at.and_utc().timestamp_micros() as f64 / 86_400e6;
     // Excel's calendar is correct from March 1900 to the year 9999.
