@@ -1,7 +1,9 @@
 """A tenant with one table of sales, and packs of marts over it."""
 
 import json
+import re
 import subprocess
+import urllib.request
 import uuid
 from typing import Any
 
@@ -40,6 +42,15 @@ def mart(sql: str, **keys: Any) -> Row:
 
 def sales(**rows: tuple[str | None, Any]) -> list[Row]:
     return [{"id": key, "region": region, "n": n} for key, (region, n) in rows.items()]
+
+
+def counters(node: Node, metric: str, label: str) -> dict[str, int]:
+    """Returns a node's counters by the value of their last label."""
+    with urllib.request.urlopen(
+        f"http://{node.addresses()['metrics']}/metrics", timeout=30
+    ) as page:
+        found = re.findall(rf'^{metric}\S*{label}="(\w+)"\}} (\d+)', page.read().decode(), re.M)
+    return {name: int(count) for name, count in found}
 
 
 class Shop:

@@ -12,14 +12,15 @@ use datafusion::execution::SessionState;
 use datafusion::logical_expr::expr::Placeholder;
 use datafusion::logical_expr::{Expr, LogicalPlan, Volatility};
 use lakewright_proto::sql_type::SqlType;
-use lakewright_proto::{reasons, Error, ErrorCode};
+use lakewright_proto::{Error, ErrorCode, reasons};
 use lakewright_sql::prepare;
-use lakewright_sql::typing::{self, ResultTypes, Typed, PG_TYPE};
+use lakewright_sql::typing::{self, PG_TYPE, ResultTypes, Typed};
 
 use crate::execution::failure::query_error;
 use crate::execution::memory::planning;
 use crate::execution::opaque::Opaque;
 use crate::execution::stream::client_schema;
+use crate::planning::marts::reuse::Reuse;
 use crate::planning::metrics::Uncounted;
 use crate::planning::search::table;
 
@@ -37,6 +38,8 @@ pub struct Planned {
     plan: Opaque<LogicalPlan>,
     /// Cached for both schema inference and execution.
     optimized: Arc<OnceLock<Opaque<Typed>>>,
+    /// Set if an earlier build of a mart may have optimized the plan.
+    reuse: Option<Arc<Reuse>>,
     result_types: ResultTypes,
     /// Set if the query runs once per parameter row.
     each: Option<ParameterRows>,
@@ -59,6 +62,7 @@ impl Planned {
         Self {
             plan: Opaque::new(plan),
             optimized: Arc::default(),
+            reuse: None,
             result_types: ResultTypes::Stored,
             each: None,
             deferred: None,
@@ -68,7 +72,11 @@ impl Planned {
     }
 
     pub(crate) fn returning(self, result_types: ResultTypes) -> Self {
-        Self { result_types, optimized: Arc::default(), ..self }
+        Self { result_types, optimized: Arc::default(), reuse: None, ..self }
+    }
+
+    pub(crate) fn reusing(self, reuse: Arc<Reuse>) -> Self {
+        Self { reuse: Some(reuse), ..self }
     }
 
     /// Returns another plan, which computes and returns values as this query does.
@@ -127,16 +135,17 @@ impl Planned {
         if let Some(known) = self.optimized.get() {
             return Ok(known);
         }
-        let typed = planning(|| {
-            let Typed { plan, type_names, truncates_aggregate } =
-                typing::assign(&self.plan, state, self.result_types)?;
-            state.optimize(&prepare(plan)?).map(|plan| Typed {
-                plan,
-                type_names,
-                truncates_aggregate,
-            })
-        });
-        let typed = typed.map_err(|e| query_error(&e))?;
+        let optimize = || {
+            let typed = planning(|| {
+                let typed = typing::assign(&self.plan, state, self.result_types)?;
+                state.optimize(&prepare(typed.plan)?).map(|plan| Typed { plan, ..typed })
+            });
+            typed.map_err(|e| query_error(&e))
+        };
+        let typed = match &self.reuse {
+            Some(reuse) => reuse.optimized(state, &optimize)?,
+            None => optimize()?,
+        };
         Ok(self.optimized.get_or_init(|| Opaque::new(typed)))
     }
 

@@ -1,18 +1,21 @@
-//! Plans a mart's query once for each definition and set of input columns. Later builds get that
-//! plan with scans of their own snapshot. It is optimized for each, because that depends on the rows.
+//! Plans and optimizes a mart's query once for each definition and set of input columns. Later
+//! builds get that plan with scans of their own snapshot. Only the physical plan depends on the rows.
 
 use std::any::Any;
 use std::collections::HashMap;
+use std::fmt;
 use std::hash::{Hash as _, Hasher as _};
 use std::sync::Arc;
 
-use datafusion::catalog::cte_worktable::CteWorkTable;
 use datafusion::catalog::TableProvider;
+use datafusion::catalog::cte_worktable::CteWorkTable;
 use datafusion::common::tree_node::{Transformed, TreeNodeRecursion};
 use datafusion::datasource::{provider_as_source, source_as_provider};
+use datafusion::execution::SessionState;
 use datafusion::logical_expr::{LogicalPlan, TableScan};
 use lakewright_proto::time::DAY_US;
-use lakewright_proto::{boxed, Error, Layer};
+use lakewright_proto::{Error, Layer, TenantId, boxed};
+use lakewright_sql::typing::Typed;
 use lakewright_sql::walk::RewritePlan as _;
 use lakewright_storage::pack::Mart;
 
@@ -22,7 +25,7 @@ use crate::planning::catalog::{provider, table_of};
 use crate::planning::planned::Planned;
 use crate::planning::planner::Planner;
 use crate::planning::result_types::result_types;
-use crate::relations::marts::LoadedPack;
+use crate::relations::marts::{LoadedPack, Shapes};
 use crate::relations::relation::Relation;
 
 /// The approximate size of a plan's node for each of its columns.
@@ -41,28 +44,68 @@ pub(crate) async fn plan(
     let Some((key, providers)) = inputs(planner, pack, mart, sql).await? else {
         return planner.plan(sql).await;
     };
-    let (scope, key) = (&planner.scope, (planner.scope.tenant, key));
-    let cache = &scope.resources.shapes.plans;
-    if let Some(known) = cache.get(&key) {
-        let work = async move { bind(&known, &providers) };
+    let scope = &planner.scope;
+    let (shapes, key) = (Arc::clone(&scope.resources.shapes), (scope.tenant, key));
+    let reuse = Arc::new(Reuse { shapes, key, providers });
+    let own = Arc::clone(&reuse);
+    if let Some(known) = reuse.shapes.plans.get(&key) {
+        let work = async move { bind(&known, &own.providers) };
         let plan = planner.run_on_query_pool(Box::pin(work)).await?;
-        return Ok(Planned::new(plan).returning(result_types(scope)));
+        count("planned");
+        return Ok(Planned::new(plan).returning(result_types(scope)).reusing(reuse));
     }
     let planned = planner.plan(sql).await?;
     let plan = planned.plan().clone();
-    let template = planner.run_on_query_pool(Box::pin(async move {
-        let Some(bytes) = reusable_size(&plan, &providers) else { return Ok(None) };
-        // The cache must not keep lists of files.
-        let empty = providers.into_iter().map(|((layer, name), table)| {
-            let rows = Relation::empty(layer, &name, table.schema()).provider();
-            ((layer, name), rows)
-        });
-        Ok(Some((bind(&plan, &empty.collect())?, bytes)))
-    }));
-    if let Some((template, bytes)) = template.await? {
-        cache.put(key, Arc::new(template), bytes);
+    let template = planner.run_on_query_pool(Box::pin(async move { own.template(&plan) }));
+    let Some((template, bytes)) = template.await? else { return Ok(planned) };
+    reuse.shapes.plans.put(key, Arc::new(template), bytes);
+    Ok(planned.reusing(reuse))
+}
+
+fn count(stage: &'static str) {
+    ::metrics::counter!("lakewright_mart_plans_reused_total", "stage" => stage).increment(1);
+}
+
+/// The cache entries of a mart's query, and the tables that one build scans.
+pub(crate) struct Reuse {
+    shapes: Arc<Shapes>,
+    key: (TenantId, u64),
+    providers: Providers,
+}
+
+impl fmt::Debug for Reuse {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "plan {:x}", self.key.1)
     }
-    Ok(planned)
+}
+
+impl Reuse {
+    /// Returns the optimized plan of an earlier build, or else the result of `optimize`.
+    pub(crate) fn optimized(
+        &self,
+        state: &SessionState,
+        optimize: &dyn Fn() -> Result<Typed, Error>,
+    ) -> Result<Typed, Error> {
+        let key = (self.key, state.config_options().optimizer.max_passes);
+        if let Some(known) = self.shapes.optimized.get(&key) {
+            count("optimized");
+            return Ok(Typed { plan: bind(&known.plan, &self.providers)?, ..Typed::clone(&known) });
+        }
+        let typed = optimize()?;
+        if let Some((plan, bytes)) = self.template(&typed.plan)? {
+            self.shapes.optimized.put(key, Arc::new(Typed { plan, ..typed.clone() }), bytes);
+        }
+        Ok(typed)
+    }
+
+    /// Returns a copy of a plan without its lists of files, and its size.
+    fn template(&self, plan: &LogicalPlan) -> Result<Option<(LogicalPlan, usize)>, Error> {
+        let Some(bytes) = reusable_size(plan, &self.providers) else { return Ok(None) };
+        let empty = self.providers.iter().map(|((layer, name), table)| {
+            ((*layer, name.clone()), Relation::empty(*layer, name, table.schema()).provider())
+        });
+        Ok(Some((bind(plan, &empty.collect())?, bytes)))
+    }
 }
 
 /// Returns a digest of all that the plan depends on, and the tables that it scans. Returns `None` if

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use arrow_schema::SchemaRef;
 use datafusion::logical_expr::LogicalPlan;
 use lakewright_proto::{Layer, TenantId};
+use lakewright_sql::typing::Typed;
 use lakewright_storage::cache::Cache;
 
 /// The cached results of planning marts.
@@ -15,11 +16,18 @@ pub(crate) struct Shapes {
     pub(crate) columns: Cache<u64, SchemaRef>,
     /// The plans of builds, by tenant and a digest of the mart and the columns of its inputs.
     pub(crate) plans: Cache<(TenantId, u64), Arc<LogicalPlan>>,
+    /// The same plans once optimized, also by the optimizer's number of passes.
+    pub(crate) optimized: Cache<((TenantId, u64), usize), Arc<Typed>>,
 }
 
 impl Shapes {
     pub(crate) fn new(bytes: u64) -> Self {
-        Self { marts: Cache::new(bytes), columns: Cache::new(bytes), plans: Cache::new(2 * bytes) }
+        Self {
+            marts: Cache::new(bytes),
+            columns: Cache::new(bytes),
+            plans: Cache::new(4 * bytes),
+            optimized: Cache::new(4 * bytes),
+        }
     }
 }
 
