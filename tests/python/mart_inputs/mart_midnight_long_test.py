@@ -10,7 +10,7 @@ from backup_test import Lost
 from calendar_shop import MARTS, UNPUBLISHED, CalendarShop, start_on
 from iceberg_tables.readers import assert_reads
 from lake import wait_until
-from shop import BY_REGION, mart, sales
+from shop import BY_REGION, counters, mart, sales
 
 COMMITS = "SELECT mart, built_at FROM system.mart_builds WHERE as_of_date = current_date"
 BOTH = "SELECT (SELECT sum(n) FROM regions), (SELECT n FROM total)"
@@ -171,3 +171,25 @@ def test_an_older_cluster_commits_marts_one_by_one(node: Lost) -> None:
     shop.wake_on("2027-01-30")
     assert shop.days("total") == {"01-30": 7}
     assert shop.stored("total") <= files
+
+
+def test_a_mart_keeps_its_turn_while_its_days_share_files(node: Lost) -> None:
+    node.settings.append(UNPUBLISHED)
+    # One full build uses up the budget of a day.
+    pairs = "SELECT region, sum((a.n * 7 + b.n) % 11) AS n FROM sale a JOIN sale b USING (region)"
+    slow = mart(f"{pairs} GROUP BY region", by="region")
+    shop = CalendarShop(node, first=slow, second=slow)
+    shop.read(sales(**{f"k{i}": ("large", i) for i in range(6000)}))
+    shop.read(sales(**{f"r{i}": (f"r{i}", i) for i in range(50)}))
+    shop.settle()
+    for name in "first", "second":
+        shop.cli("mart", "rebuild", name)
+    shop.read(sales(a=("x", 5)))
+    shop.settle()
+    verified = []
+    for day in ("2027-01-29", "2027-01-30", "2027-01-31"):
+        shop.wake_on(day)
+        scanned = counters(node, "lakewright_mart_rows_scanned_total", "mart")
+        verified.append(sorted(name for name, rows in scanned.items() if rows))
+    assert verified == [["first"], ["second"], []]
+    assert shop.sql("SELECT message FROM system.alerts WHERE kind ~ '^mart_'") == []

@@ -12,16 +12,16 @@ use lakewright_catalog::reads::lake::days::COLUMN;
 use lakewright_catalog::records::{GoldBuild, KeptFiles, Table};
 use lakewright_catalog::{Read as _, SilverFile};
 use lakewright_proto::time::DAY_US;
-use lakewright_proto::{boxed, CommitSeq, Error, Feature, FileId, Layer, ShardEpoch, TenantId};
+use lakewright_proto::{CommitSeq, Error, Feature, FileId, Layer, ShardEpoch, TenantId, boxed};
 use lakewright_storage::error::Result as StorageResult;
 use lakewright_storage::pack::{Days, Mart};
 use lakewright_storage::parquet::{FileWriter, Owner, Profile, Span};
 use lakewright_storage::paths::{Day, Key};
-use lakewright_storage::table::stored_schema::decode_schema;
 use lakewright_storage::table::DataFile;
+use lakewright_storage::table::stored_schema::decode_schema;
 
 use super::schema::spec_of;
-use super::stored::{conform, Part, Stored};
+use super::stored::{Part, Stored, conform};
 
 /// The reason for which a mart that depends on the date computes all rows.
 pub(crate) const FIRST_OF_DAY: &str = "the first build of the day";
@@ -151,6 +151,15 @@ pub async fn detach(services: &Services, tenant: TenantId, which: Detached) -> R
     Ok(())
 }
 
+/// Returns stored rows with another `as_of_date`.
+pub(super) fn with_day(rows: &RecordBatch, day: u32) -> StorageResult<RecordBatch> {
+    let mut columns = rows.columns().to_vec();
+    if let Ok(at) = rows.schema_ref().index_of(COLUMN) {
+        columns[at] = Arc::new(Date32Array::from_value(day as i32, rows.num_rows()));
+    }
+    Ok(RecordBatch::try_new(rows.schema(), columns)?)
+}
+
 /// Writes the live rows of `files` as the only file of `build`, which a restore can adopt.
 async fn copy(
     services: &Services,
@@ -164,16 +173,11 @@ async fn copy(
     let date = Day::of_micros(i64::from(build.date) * DAY_US);
     let key = Key::Gold { tenant, mart: table.name.clone(), date, file: id };
     let mut writer = FileWriter::start(store, key, &schema, &Profile::Gold)?;
-    let day = schema.index_of(COLUMN).ok().filter(|_| sets_day);
     for file in files {
         let mut rows = Part::open(store, file).await?.read(store, None).await?;
         while let Some(batch) = rows.try_next().await? {
-            let mut columns = conform(&batch, &schema)?.columns().to_vec();
-            if let Some(at) = day {
-                columns[at] =
-                    Arc::new(Date32Array::from_value(build.date as i32, batch.num_rows()));
-            }
-            writer.write(RecordBatch::try_new(Arc::clone(&schema), columns)?).await?;
+            let rows = conform(&batch, &schema)?;
+            writer.write(if sets_day { with_day(&rows, build.date)? } else { rows }).await?;
             tokio::task::yield_now().await;
         }
     }

@@ -6,9 +6,9 @@
 use std::collections::BTreeMap;
 
 use arrow::compute::cast;
+use arrow_array::RecordBatch;
 use arrow_array::cast::AsArray as _;
 use arrow_array::types::Float64Type;
-use arrow_array::RecordBatch;
 use arrow_schema::DataType;
 use futures::TryStreamExt as _;
 use lakewright_actors::services::Services;
@@ -23,7 +23,7 @@ use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 use super::job::Job;
 use super::stored::{Part, Stored};
-use super::{compute, days, Start};
+use super::{Start, compute, days};
 use crate::grain::{format_key, hashes, select};
 use crate::task::Task;
 
@@ -55,7 +55,7 @@ pub(crate) fn due(builds: &[Option<&GoldBuild>], today: u32) -> Vec<usize> {
         };
         let is_done = refresh.verified_on == Some(today);
         let is_unverified = refresh.is_unverified || build.changed_keys() > Some(0);
-        if is_done || is_unverified && build.date < today && !build.is_shared() {
+        if is_done || is_unverified && build.date < today {
             let cost = refresh.cost.map_or(BUDGET_US, |cost| cost.full_us);
             waiting.push((!is_done, refresh.verified_on, at, cost));
         }
@@ -169,6 +169,7 @@ fn digests(batch: &RecordBatch) -> Result<Vec<Digest>> {
 async fn subtract(
     job: &Job<'_>,
     builds: &[Vec<Part>; 2],
+    shared_day: Option<u32>,
     mut visit: impl FnMut(usize, Digest, &RecordBatch, usize) -> Result<()> + Send,
 ) -> Result<()> {
     let key = if job.mart.by.is_empty() { &job.mart.grain } else { &job.mart.by };
@@ -176,7 +177,10 @@ async fn subtract(
     for (side, parts) in builds.iter().enumerate() {
         for part in parts {
             let mut rows = part.read(&job.services.store, None).await?;
-            while let Some(batch) = rows.try_next().await? {
+            while let Some(mut batch) = rows.try_next().await? {
+                if let Some(day) = shared_day {
+                    batch = days::with_day(&batch, day)?;
+                }
                 let keys = select(&batch, &key)?;
                 let both = hashes(keys.columns())?.into_iter().zip(digests(&batch)?);
                 for (row, (key, digest)) in both.enumerate() {
@@ -196,15 +200,17 @@ async fn compare(job: &Job<'_>, stored: &Stored, full: &CommitGold) -> Result<Op
     for file in &stored.files {
         builds[0].push(Part::open(&job.services.store, file).await?);
     }
+    // Shared files have the date of the day that wrote them.
+    let shared_day = stored.build.is_shared().then_some(stored.build.date);
     let mut buckets = vec![Digest::default(); BUCKETS];
-    subtract(job, &builds, |bucket, digest, _, _| {
+    subtract(job, &builds, shared_day, |bucket, digest, _, _| {
         buckets[bucket].add(digest);
         Ok(())
     })
     .await?;
     let Some(first) = buckets.iter().position(|sum| !sum.is_zero()) else { return Ok(None) };
     let mut keys = BTreeMap::<String, Digest>::new();
-    subtract(job, &builds, |bucket, digest, columns, row| {
+    subtract(job, &builds, shared_day, |bucket, digest, columns, row| {
         if bucket == first {
             keys.entry(format_key(columns, row)?).or_default().add(digest);
         }
