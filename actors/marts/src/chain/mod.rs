@@ -21,8 +21,8 @@ use lakewright_catalog::records::{
     BuildFact, GoldBuild, GoldInput, KeptFiles, LineageFact, LineageTable,
 };
 use lakewright_catalog::{Read as _, View};
-use lakewright_proto::{boxed, Error, ErrorCode, Feature, Layer, TableId, TenantId};
-use lakewright_query::marts::{stored_table, Input};
+use lakewright_proto::{Error, ErrorCode, Feature, Layer, TableId, TenantId, boxed};
+use lakewright_query::marts::{Input, stored_table};
 use lakewright_query::{LoadedPack, MartShape, QueryEngine, QuerySession};
 use lakewright_storage::pack::Mart;
 use uuid::Uuid;
@@ -31,8 +31,8 @@ use crate::build::Built;
 use crate::plan::day;
 use crate::{embedded_inputs, last, loading};
 pub use current::make_current;
-pub use stage::{catch_up, Staging};
-pub use status::{status, Status};
+pub use stage::{Staging, catch_up};
+pub use status::{Status, status};
 
 /// How often a requested build starts again because other builds replaced its upstream marts.
 const ATTEMPTS: usize = 8;
@@ -249,6 +249,38 @@ impl Round {
         found
     }
 
+    /// Adds the short builds that would follow those of the stale among `marts`, so that a build on
+    /// request commits its whole chain.
+    fn with_followers(&self, marts: &[usize]) -> Vec<usize> {
+        let (current, mut all) = (self.current(), marts.to_vec());
+        let is_quick = |at: usize| {
+            let node = &self.nodes[at];
+            node.mart.layer == Layer::Gold
+                && node.mart.checks.is_empty()
+                && !node.is_loading
+                && node.shape.is_ok()
+                && node.is_short(0, self.now)
+        };
+        loop {
+            let known = all.len();
+            for (at, node) in self.nodes.iter().enumerate() {
+                if node.upstream.iter().any(|i| !current[*i] && all.contains(i)) {
+                    let mut added = self.ancestors(at);
+                    added.push(at);
+                    added.retain(|i| !current[*i] && !all.contains(i));
+                    let may_start = |i: usize| self.nodes[i].mart.debounce <= schedule::PROMPT;
+                    if added.iter().all(|i| is_quick(*i) && (*i == at || may_start(*i))) {
+                        all.extend(added);
+                    }
+                }
+            }
+            if all.len() == known {
+                all.sort_unstable();
+                return all;
+            }
+        }
+    }
+
     /// Returns whether a mart has nothing to be built from, so that it is built only on request.
     pub fn is_idle(&self, at: usize) -> bool {
         let node = &self.nodes[at];
@@ -322,12 +354,21 @@ async fn build_chain(
             return Err(Error::new(ErrorCode::NotFound, format!("mart {name:?} does not exist")));
         };
         let mut round = Round::open(services, &session, Some(&mart), now).await?;
-        let target = round.nodes.iter().position(|node| node.mart.is(layer, name));
-        let all: Vec<usize> = (0..round.nodes.len()).collect();
+        let position = |round: &Round| round.nodes.iter().position(|n| n.mart.is(layer, name));
+        // Other marts can follow only if rows change.
+        if round.nodes.iter().all(|node| node.last.is_some()) && round.current().contains(&false) {
+            round = Round::open(services, &session, None, now).await?;
+        }
+        let target = position(&round);
+        let needed: Vec<usize> =
+            target.into_iter().flat_map(|at| round.ancestors(at)).chain(target).collect();
+        let all = round.with_followers(&needed);
         for (at, outcome) in round.build_stale(services, engine, &all, target).await? {
             let e = match outcome {
                 Ok(Outcome::Built(built)) if Some(at) == target => return Ok(built),
                 Ok(_) => continue,
+                // The scheduler retries and reports a follower.
+                Err(_) if !needed.contains(&at) => continue,
                 // A round that began before the pack changed can have a later snapshot.
                 Err(e) if e.code == ErrorCode::Conflict && attempt < ATTEMPTS => break,
                 Err(e) => e,

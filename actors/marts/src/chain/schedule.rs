@@ -7,7 +7,7 @@ use lakewright_proto::Layer;
 use lakewright_query::marts::VIEWS;
 
 use super::Round;
-use crate::plan::{day, due_at, Pace, State, LOADING, SHARE};
+use crate::plan::{LOADING, Pace, SHARE, State, day, due_at};
 use crate::task::Mode;
 
 /// A keyed or downstream build of up to this many microseconds is not followed by a pause.
@@ -17,7 +17,7 @@ pub(crate) const SHORT: i64 = 2_000_000;
 const CHECK_DELAY: i64 = 240_000_000;
 
 /// The longest debounce of a built-in mart that a change after a quiet time does not wait for.
-const PROMPT: Duration = Duration::from_secs(5);
+pub(super) const PROMPT: Duration = Duration::from_secs(5);
 /// That time, in microseconds.
 const QUIET: i64 = 1_000_000;
 /// The microseconds for which such a build still waits, for the other tables of the same records.
