@@ -125,7 +125,7 @@ impl<'a> Job<'a> {
         let planned =
             session.plan_mart(&task.pack, &task.mart, &retained_sql(services, task)?).await?;
         let (pack, options) = (&task.pack, engine.options());
-        let is_internal = pack.is_builtin(options.builtin) || pack.pack.name() == VIEWS;
+        let is_internal = pack.is_shipped(options.builtin) || pack.pack.name() == VIEWS;
         Ok(Self {
             services,
             mart: &task.mart,
@@ -163,11 +163,7 @@ impl<'a> Job<'a> {
 
     /// Returns the build's day. Platinum tables are not partitioned by day.
     pub(super) fn date(&self) -> u32 {
-        if self.mart.layer == Layer::Platinum {
-            0
-        } else {
-            day(self.now)
-        }
+        if self.mart.layer == Layer::Platinum { 0 } else { day(self.now) }
     }
 
     pub(super) fn definition(&self) -> u64 {

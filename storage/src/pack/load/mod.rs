@@ -12,18 +12,18 @@ use serde::de::DeserializeOwned;
 use serde_yaml_ng::Value;
 use sha2::{Digest, Sha256};
 
-use super::adaptation::{Adaptation, ADAPTATION};
+use super::adaptation::{ADAPTATION, Adaptation};
 use super::entity::*;
-use super::key::{KeyDetails, KeyRepair, KEY_REPAIRS};
+use super::key::{KEY_REPAIRS, KeyDetails, KeyRepair};
 use super::marts::{self, Mart};
 use super::origin::Decisions;
 use super::path::Path;
 use super::platinum::{self, SearchIndex};
 use super::rates;
-use super::settings::{Setting, Settings, EMBEDDING_MODEL, SETTINGS};
+use super::settings::{EMBEDDING_MODEL, SETTINGS, Setting, Settings};
 use crate::cache::Cache;
 use crate::paths::is_name_letter;
-use lines::{Lines, HEAD};
+use lines::{HEAD, Lines};
 use raw::{Missing, RawEntity, RawField, RawPack, RawRule};
 
 /// The file that every pack has.
@@ -138,6 +138,11 @@ impl Pack {
             marts,
             search,
         })
+    }
+
+    /// Returns the hash that a pack of these files would have.
+    pub fn hash_of(files: &[(String, Vec<u8>)]) -> String {
+        hash(files)
     }
 
     /// Returns the SHA-256 content hash that identifies the version.

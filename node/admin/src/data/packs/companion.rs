@@ -28,7 +28,7 @@ impl AdminService {
         tenant: TenantId,
         pack: &LoadedPack,
     ) -> Result<Vec<String>, Error> {
-        if pack.pack.name() != FEEDS || !pack.is_builtin(BUILTIN) {
+        if pack.pack.name() != FEEDS || !pack.is_shipped(BUILTIN) {
             return Ok(Vec::new());
         }
         let has_usage = self.engine().packs(tenant)?.iter().any(|other| {

@@ -9,7 +9,7 @@ use lakewright_catalog::records::Table;
 use lakewright_proto::{Error, Layer, TableId, TenantId};
 use lakewright_storage::error::Result as StorageResult;
 use lakewright_storage::pack::{
-    Days, Entity, Mart, Pack, ADAPTATION, FOLLOWED_RATES, RATES, SETTINGS,
+    ADAPTATION, Days, Entity, FOLLOWED_RATES, Mart, Pack, RATES, SETTINGS,
 };
 use lakewright_storage::table::schemas::gold_columns;
 use lakewright_storage::table::stored_schema::{decode_schema, encode_schema};
@@ -22,6 +22,9 @@ use crate::relations::scope::Scope;
 
 /// The pack that holds a tenant's views.
 pub const VIEWS: &str = "views";
+
+/// The hash of each built-in pack of each release.
+const RELEASED: &str = include_str!("released_packs.txt");
 
 /// The name of each built-in pack, with the path and contents of its files.
 pub type BuiltinPacks = &'static [(&'static str, &'static [(&'static str, &'static str)])];
@@ -76,15 +79,27 @@ impl LoadedPack {
         self.has_builtin_name(builtin) && self.derived(|own| IsBuiltin(own.equals_any(builtin))).0
     }
 
-    fn equals_any(&self, builtin: BuiltinPacks) -> bool {
-        let own = || {
-            self.files.iter().filter(|(path, _)| {
-                ![ADAPTATION, RATES, FOLLOWED_RATES, SETTINGS].contains(&path.as_str())
-            })
+    /// Like [`Self::is_builtin`], but also true of the built-in packs of earlier releases, which stay
+    /// pinned after an upgrade.
+    pub fn is_shipped(&self, builtin: BuiltinPacks) -> bool {
+        struct IsReleased(bool);
+        let is_released = |own: &Self| {
+            let hash = Pack::hash_of(&Vec::from_iter(own.definitions().cloned()));
+            IsReleased(RELEASED.lines().any(|line| line.starts_with(&hash)))
         };
+        self.is_builtin(builtin) || self.has_builtin_name(builtin) && self.derived(is_released).0
+    }
+
+    /// Returns the files, apart from the tenant's own.
+    fn definitions(&self) -> impl Iterator<Item = &(String, Vec<u8>)> {
+        let own = [ADAPTATION, RATES, FOLLOWED_RATES, SETTINGS];
+        self.files.iter().filter(move |(path, _)| !own.contains(&path.as_str()))
+    }
+
+    fn equals_any(&self, builtin: BuiltinPacks) -> bool {
         builtin.iter().any(|(_, files)| {
-            own().count() == files.len()
-                && own().all(|(path, content)| {
+            self.definitions().count() == files.len()
+                && self.definitions().all(|(path, content)| {
                     files.iter().any(|(p, text)| {
                         *p == path.as_str() && text.as_bytes() == content.as_slice()
                     })
