@@ -36,9 +36,10 @@ entities:
       - {name: created_at, type: timestamp, from: "$.CreatedDate | $.createdAt"}
       - {name: modified_at, type: timestamp, from: "$.SystemModstamp | $.updatedAt"}
       - {name: payload_json, type: jsonb, from: $payload, payload: true}
+      - &owner_name {name: owner_name, type: string, from: $.labels.owner, pii: true, description: "name of the owner in HubSpot"}
     rules:
       - {name: required_fields, type: schema, required: [account_id]}
-    known: &known [$.properties, $.associations, $.url, $.archivedAt]
+    known: &known [$.properties, $.associations, $.url, $.archivedAt, $.labels]
 
   - name: CrmContact
     table: crm_contact
@@ -67,6 +68,7 @@ entities:
       - {name: source, type: enum, from: "$.LeadSource | $.properties.hs_analytics_source", description: "original source of the contact"}
       - {name: mql_at, type: timestamp, from: $.properties.hs_v2_date_entered_marketingqualifiedlead, on_error: null_and_flag, description: "when the contact became a marketing qualified lead"}
       - {name: sql_at, type: timestamp, from: $.properties.hs_v2_date_entered_salesqualifiedlead, on_error: null_and_flag, description: "when the contact became a sales qualified lead"}
+      - *owner_name
     rules:
       - {name: required_fields, type: schema, required: [contact_id]}
     known: *known
@@ -132,7 +134,7 @@ entities:
       - {name: account_id, type: string, from: "$.AccountId | $.associations.companies[0]", references: crm_account.account_id}
       - {name: name, type: string, from: "$.Name | $.properties.dealname"}
       - {name: amount, type: 'decimal(38,2)', from: "$.Amount | $.properties.amount", on_error: round_and_flag}
-      - {name: currency, type: enum, from: "$.CurrencyIsoCode | $.properties.deal_currency_code", description: "currency code; null in a single-currency CRM"}
+      - {name: currency, type: enum, from: "$.CurrencyIsoCode | $.currency | $.properties.deal_currency_code", description: "currency of the deal or else of the HubSpot account; null in a Salesforce organization with one currency"}
       - {name: stage, type: enum, from: "$.StageName | $.properties.dealstage"}
       - {name: pipeline, type: enum, from: $.properties.pipeline}
       - {name: is_closed, type: bool, from: "$.IsClosed | $.properties.hs_is_closed", on_error: null_and_flag}
@@ -145,6 +147,9 @@ entities:
       - {name: modified_at, type: timestamp, from: "$.SystemModstamp | $.updatedAt"}
       - {name: payload_json, type: jsonb, from: $payload, payload: true}
       - {name: amount_exact, type: 'decimal(38,18)', from: "$.Amount | $.properties.amount", on_error: round_and_flag, description: "amount without rounding to two decimal places"}
+      - {name: stage_name, type: string, from: "$.StageName | $.labels.stage", description: "name of the stage, whose HubSpot ID is in stage"}
+      - {name: pipeline_name, type: string, from: $.labels.pipeline, description: "name of the HubSpot pipeline"}
+      - *owner_name
     rules:
       - {name: required_fields, type: schema, required: [deal_id]}
       - {name: amount_not_negative, type: business, field: amount, is: ">= 0"}

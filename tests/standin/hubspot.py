@@ -1,4 +1,4 @@
-"""HubSpot as a connector with a service key sees it: properties, lists, searches, batches.
+"""HubSpot as a connector with a service key sees it: properties, records, pipelines, owners.
 
 The shapes and limits are those of HubSpot's documentation; no recorded answers are public.
 """
@@ -18,6 +18,10 @@ def refuse(status, message, **more):
     raise Refused(status, {"status": "error", "message": message, **more})
 
 
+def is_archived(asked: dict[str, str]) -> bool:
+    return asked.get("archived") == "true"
+
+
 def milliseconds(text):
     at = datetime.datetime.fromisoformat(text.replace("Z", "+00:00"))
     return int(at.timestamp() * 1000)
@@ -31,7 +35,10 @@ class HubSpot(Server):
         self.page, self.throttled = page, 0
         # The statuses of the next requests whose path contains the key.
         self.refusals = {}
-        self.objects = {"companies": {}, "contacts": {}, "deals": {}, "meetings": {}}
+        self.objects = {"companies": {}, "contacts": {}, "deals": {}, "meetings": {}, "tickets": {}}
+        self.currency, self.pipelines, self.owners = "USD", {}, {}
+        # The APIs for which the token has no scope, and those that a gateway does not forward.
+        self.forbidden, self.dropped = set(), set()
         super().__init__()
 
     def put(self, kind, key, days=0, to=None, stamp=None, **properties):
@@ -46,6 +53,18 @@ class HubSpot(Server):
                 "createdAt": "2026-01-01T00:00:00.000Z",
                 "archived": False,
             }
+
+    def pipeline(self, kind: str, key: str, label: str, stages: dict[str, str]) -> None:
+        """Defines a pipeline. `stages` has the label of each stage's ID."""
+        listed = [
+            {"id": stage, "label": name, "displayOrder": order, "metadata": {}, "archived": False}
+            for order, (stage, name) in enumerate(stages.items())
+        ]
+        pipeline = {"id": key, "label": label, "displayOrder": 0, "archived": False}
+        self.pipelines.setdefault(kind, {})[key] = pipeline | {"stages": listed}
+
+    def owner(self, key: str, archived: bool = False, **names: str) -> None:
+        self.owners[key] = {"id": key, "type": "PERSON", "archived": archived, **names}
 
     def archive(self, kind, key):
         with self.lock:
@@ -67,17 +86,29 @@ class HubSpot(Server):
             if part in path and statuses:
                 raise Refused(statuses.pop(0), {"message": "refused"}, {"retry-after": "1"})
         if path == f"/account-info/{self.version}/details":
-            return {"portalId": 62515, "timeZone": "Europe/Berlin"}
+            return {
+                "portalId": 62515,
+                "timeZone": "Europe/Berlin",
+                "companyCurrency": self.currency,
+            }
         told = json.loads(body) if body else {}
         month = "2026-03" if self.version == "v3" else self.version
         if found := re.fullmatch(rf"/crm/associations/{month}/(\w+)/(\w+)/batch/read", path):
             return self.associations(*found.groups(), told)
-        apis = (
-            "v3/(objects|properties)" if self.version == "v3" else f"(objects|properties)/{month}"
-        )
-        api, kind = re.fullmatch(rf"/crm/{apis}/(\w+)(?:/.+)?", path).groups()
+        names = "(objects|properties|pipelines|owners)"
+        apis = f"v3/{names}" if self.version == "v3" else f"{names}/{month}"
+        api, kind = re.fullmatch(rf"/crm/{apis}(?:/(\w+)(?:/.+)?)?", path).groups()
+        if api in self.dropped:
+            raise ConnectionAbortedError(path)
+        if api in self.forbidden:
+            refuse(403, "The token lacks a required scope.", category="MISSING_SCOPES")
+        if api == "owners":
+            keys = [k for k, o in self.owners.items() if o["archived"] == is_archived(asked)]
+            return self.paged(keys, asked, self.owners.get)
         if kind not in self.objects:
             refuse(400, f"Unable to infer object type from: {kind}")
+        if api == "pipelines":
+            return {"results": [*self.pipelines.get(kind, {}).values()]}
         if api == "properties":
             names = {name for r in self.objects[kind].values() for name in r["properties"]}
             return {"results": [{"name": name, "type": "string"} for name in sorted(names)]}
@@ -93,12 +124,15 @@ class HubSpot(Server):
         return self.list(kind, asked)
 
     def list(self, kind, asked):
-        archived = asked["archived"] == "true"
+        archived = is_archived(asked)
         if archived and kind == "meetings":
             refuse(400, "Paging through deleted objects is not yet supported")
-        keys = sorted(k for k, r in self.objects[kind].items() if r["archived"] == archived)
-        keys = [key for key in keys if key > asked.get("after", "")]
-        answer = {"results": [self.shown(kind, key, []) for key in keys[: self.page]]}
+        keys = [k for k, r in self.objects[kind].items() if r["archived"] == archived]
+        return self.paged(keys, asked, lambda key: self.shown(kind, key, []))
+
+    def paged(self, keys, asked, show):
+        keys = sorted(key for key in keys if key > asked.get("after", ""))
+        answer = {"results": [show(key) for key in keys[: self.page]]}
         if len(keys) > self.page:
             answer["paging"] = {"next": {"after": keys[self.page - 1]}}
         return answer

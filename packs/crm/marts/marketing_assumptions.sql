@@ -16,6 +16,13 @@ WITH identified AS (
   WHERE is_won AND amount <> 0 AND coalesce(nullif(currency, ''), ${currency}) = ''
   HAVING count(*) > 0
   UNION ALL
+  SELECT 'dollar_spend', count(*),
+         'Spend without a currency counts as USD, although no deal is in USD. Run `lakewright pack set crm currency=CODE`.'
+  FROM silver.marketing_spend
+  WHERE amount <> 0 AND coalesce(nullif(currency, ''), ${currency}) = ''
+    AND (SELECT bool_and(upper(coalesce(currency, '')) NOT IN ('', 'USD')) FROM silver.crm_deal)
+  HAVING count(*) > 0
+  UNION ALL
   SELECT 'distinct_spend', count(*),
          'Connectors report different amounts for one day, channel and campaign, and all count. Remove one, or rename its campaign.'
   FROM (SELECT source_key FROM gold.marketing_events WHERE event = 'spend' GROUP BY 1 HAVING count(*) > 1) AS repeated

@@ -11,8 +11,8 @@ mod salesforce;
 use std::time::Duration;
 
 use async_trait::async_trait;
-use lakewright_connector::http::RequestError;
 use lakewright_connector::DeclaredColumn;
+use lakewright_connector::http::RequestError;
 
 pub use connector::{HubSpotKind, SalesforceKind};
 
@@ -45,6 +45,15 @@ pub struct Page<T> {
     pub next: Option<T>,
 }
 
+/// The state of the names that a client adds to an object's records.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Labelling {
+    /// Changes when the records that were read earlier would get other names.
+    pub digest: Option<u32>,
+    /// A message for each kind of name that the credentials cannot read.
+    pub refusals: Vec<String>,
+}
+
 /// Returns whether the record with this ID and modification time is still unread.
 pub type IsNew<'a> = &'a (dyn Fn(&str, i64) -> bool + Send + Sync);
 
@@ -74,6 +83,10 @@ pub trait Crm: Send + Sync + 'static {
     /// Returns absence markers, ordered by ID, for the records that were merged into `records`.
     fn merged(&self, _records: &[Record]) -> Vec<Record> {
         Vec::new()
+    }
+    /// Describes the names that the client adds to an object's records.
+    async fn labelling(&self, _object: &str) -> Result<Labelling, RequestError> {
+        Ok(Labelling::default())
     }
     /// Makes the requests that a run needs besides [`changed`](Self::changed).
     async fn probe(&self, object: &str) -> Result<(), RequestError>;

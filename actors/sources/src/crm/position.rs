@@ -25,6 +25,9 @@ pub struct Position {
     /// Whether it was reported, since the last snapshot, that deletions cannot be listed.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub lacks_deletions: bool,
+    /// The [digest](super::Labelling::digest) of the names that records get.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub labels: Option<u32>,
 }
 
 /// Progress of the initial snapshot.
@@ -38,7 +41,7 @@ pub struct InitialSnapshot {
 
 impl Position {
     /// Returns the position after a snapshot as of `since`.
-    pub fn after_snapshot(since: i64, scan: u64) -> Self {
+    pub fn after_snapshot(&self, since: i64, scan: u64) -> Self {
         Self {
             newest: HighWaterMark { after: Some(since), seen: Vec::new() },
             first: None,
@@ -46,6 +49,7 @@ impl Position {
             whole_scan: scan,
             deleted: since,
             lacks_deletions: false,
+            labels: self.labels,
         }
     }
 }

@@ -20,7 +20,7 @@ use lakewright_storage::retry::Backoff;
 use tokio::time::Instant;
 
 use super::position::{InitialSnapshot, Position};
-use super::{Crm, Cursor, Record};
+use super::{Crm, Cursor, Labelling, Record};
 use crate::common::positions;
 
 /// Capacity of the in-memory cache that deduplicates changes across overlapping polls.
@@ -140,6 +140,17 @@ impl CrmReader {
         }
     }
 
+    /// Makes a full read due if the names have changed, and then reports those that are missing.
+    fn adopt(&mut self, labelling: Labelling) -> Vec<SourceNotice> {
+        // The end of a resumed snapshot would cancel that read.
+        if self.position.labels == labelling.digest || self.position.first.is_some() {
+            return Vec::new();
+        }
+        (self.position.labels, self.position.whole_at) = (labelling.digest, 0);
+        let notice = |message| SourceNotice { kind: "names_missing", message };
+        labelling.refusals.into_iter().map(notice).collect()
+    }
+
     /// Fetches the next page into the buffer, or returns an outcome for the caller.
     async fn fetch_page(&mut self) -> Result<Option<Fetch>, RequestError> {
         let object = &self.reading.object;
@@ -153,8 +164,14 @@ impl CrmReader {
                 {
                     return Ok(Some(Fetch::Idle(left)));
                 }
+                let labelling = self.crm.labelling(object).await?;
+                let notices = self.adopt(labelling);
                 self.due = None;
                 self.pass = self.begin(now_us());
+                if !notices.is_empty() {
+                    let position = self.encoded().map_err(RequestError::Failed)?;
+                    return Ok(Some(Fetch::Progress(position, notices)));
+                }
             }
             Pass::All { token, since, is_export } => {
                 let page = self.crm.all(object, token.as_deref()).await?;
@@ -232,7 +249,7 @@ impl CrmReader {
                 (Pass::Exported { since }, false)
             }
             (Next::All(None), Pass::All { since, .. }) => {
-                self.position = Position::after_snapshot(since, self.reading.scan);
+                self.position = self.position.after_snapshot(since, self.reading.scan);
                 (Pass::Begin, true)
             }
             (Next::Changes(Some(from)), Pass::Changes { begun, .. }) => {
@@ -372,7 +389,7 @@ impl ShardReader for CrmReader {
 
     fn end_export(&mut self) -> Option<SourcePosition> {
         let Pass::Exported { since } = self.pass else { return None };
-        self.position = Position::after_snapshot(since, self.reading.scan);
+        self.position = self.position.after_snapshot(since, self.reading.scan);
         self.pass = Pass::Begin;
         self.encoded().ok()
     }

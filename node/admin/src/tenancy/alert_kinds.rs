@@ -1,6 +1,6 @@
 //! The kinds of alerts that a webhook can select.
 
-use lakewright_proto::{invalid, Error};
+use lakewright_proto::{Error, invalid};
 use lakewright_storage::nearest::suggestion;
 
 /// The test of the manual's reference pages compares these with the kinds that are raised.
@@ -20,7 +20,7 @@ const KINDS: &str = "\
     key_repeated key_scope_changed key_zone_ignored lake_away lake_back lake_copied \
     lake_declared lance_failed ledger_residue line_completed lineage_dropped lists_nested \
     mart_check_failed mart_differs mart_failed metric_check_failed metric_restated \
-    metric_restored midnight_ambiguous midnight_read_as_date mixed_binary \
+    metric_restored midnight_ambiguous midnight_read_as_date mixed_binary names_missing \
     nanoseconds_truncated no_records non_finite_numbers object_damaged object_lost \
     object_repaired object_unreadable page_skipped policy_broken policy_restored \
     publish_stalled publish_withdrawn quoted_lines rates_outdated rates_restored \

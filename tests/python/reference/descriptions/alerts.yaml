@@ -44,6 +44,7 @@ sections:
     slot_lost: PostgreSQL no longer has a table's changes, so a new [snapshot](../guides/sources/postgres.md) is taken.
     key_scope_changed: A connector is [created again](../concepts/connectors.md#replacing-a-connector) and may read another account.
     delivery_held: A file is ambiguous, and is [held](../guides/undo.md#held-deliveries) until a person decides.
+    names_missing: A HubSpot token cannot read the [names of owners or stages](../guides/sources/crm.md#names-and-currency). The records are read without them.
     page_skipped: A sitemap lists pages on another host.
   Source schemas:
     schema_changed: An inferred pack [followed its source](../guides/schema-changes.md), or a source column was replaced by another of the same name.

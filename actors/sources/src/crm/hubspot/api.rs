@@ -6,31 +6,32 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use chrono::{DateTime, NaiveDate};
-use lakewright_connector::http::{client, send, RequestError, Response, SchemaCache, Skew};
 use lakewright_connector::SourceError;
+use lakewright_connector::http::{RequestError, Response, SchemaCache, Skew, client, send};
 use lakewright_proto::{Error, SourceKind};
 use lakewright_storage::network::NetworkPolicy;
 use reqwest::{Client, StatusCode};
 use serde::Deserialize;
 use serde_json::value::RawValue;
-use serde_json::{json, Value};
+use serde_json::{Value, json};
 use tokio::sync::Mutex;
 use tokio::time::Instant;
 
+use super::labels::Labels;
 use super::{merges, search};
 use crate::common::rotation::Credentials;
 use crate::common::settings;
 use crate::crm::connector::Vendor;
-use crate::crm::{Crm, Cursor, IsNew, Page, Record};
+use crate::crm::{Crm, Cursor, IsNew, Labelling, Page, Record};
 
 /// HubSpot supports each version for 18 months.
 const VERSION: &str = "2026-09";
 const LEGACY: &str = "v3";
 /// HubSpot's maximum batch size.
-const BATCH_SIZE: usize = 100;
+pub(super) const BATCH_SIZE: usize = 100;
 /// Searches are allowed four times a second, other requests about ten times.
 const SEARCHES: Duration = Duration::from_millis(260);
-const REQUESTS: Duration = Duration::from_millis(110);
+pub(super) const REQUESTS: Duration = Duration::from_millis(110);
 /// Maximum delay before a change appears in search results.
 const LAG: Duration = Duration::from_secs(300);
 /// A page is fetched again if its last change is less than this many microseconds old.
@@ -62,8 +63,13 @@ impl Config {
         self.api_version.as_deref().unwrap_or(if self.url == url() { VERSION } else { LEGACY })
     }
 
+    /// Returns the path of the account's details.
+    pub(super) fn account(&self) -> String {
+        format!("account-info/{}/details", self.version())
+    }
+
     /// Returns the path of one of the CRM's APIs.
-    fn crm(&self, api: &str) -> String {
+    pub(super) fn crm(&self, api: &str) -> String {
         match (self.version(), api) {
             // The associations of `v3` have no labels.
             (LEGACY, "associations") => "crm/associations/2026-03".to_owned(),
@@ -79,11 +85,12 @@ fn url() -> String {
 
 /// A client for one account.
 pub struct HubSpot {
-    config: Config,
+    pub(super) config: Config,
     client: Client,
     skew: Skew,
     next: Mutex<Instant>,
     properties: SchemaCache<Vec<String>>,
+    pub(super) labels: SchemaCache<Labels>,
 }
 
 #[derive(Deserialize)]
@@ -92,8 +99,8 @@ struct Property {
 }
 
 #[derive(Deserialize)]
-struct Results<T> {
-    results: Vec<T>,
+pub(super) struct Results<T> {
+    pub results: Vec<T>,
     /// Records missing from a batch response.
     #[serde(default = "Vec::new")]
     errors: Vec<Missing>,
@@ -117,7 +124,7 @@ struct After {
 }
 
 impl<T> Results<T> {
-    fn next(&self) -> Option<String> {
+    pub fn next(&self) -> Option<String> {
         Some(self.paging.as_ref()?.next.as_ref()?.after.clone())
     }
 }
@@ -158,7 +165,7 @@ fn parse_timestamp(text: Option<&str>) -> Option<i64> {
     DateTime::parse_from_rfc3339(text?).ok().map(|at| at.timestamp_micros())
 }
 
-fn check_status(response: Response) -> Result<Response, RequestError> {
+pub(super) fn check_status(response: Response) -> Result<Response, RequestError> {
     if response.status.is_success() {
         return Ok(response);
     }
@@ -187,7 +194,7 @@ fn check_status(response: Response) -> Result<Response, RequestError> {
 }
 
 impl HubSpot {
-    async fn call(
+    pub(super) async fn call(
         &self,
         path: &str,
         body: Option<Value>,
@@ -196,7 +203,7 @@ impl HubSpot {
         check_status(self.request(path, body, pace).await?)
     }
 
-    async fn request(
+    pub(super) async fn request(
         &self,
         path: &str,
         body: Option<Value>,
@@ -220,7 +227,7 @@ impl HubSpot {
         Ok(response)
     }
 
-    async fn properties(&self, object: &str) -> Result<Arc<Vec<String>>, RequestError> {
+    pub(super) async fn properties(&self, object: &str) -> Result<Arc<Vec<String>>, RequestError> {
         let fetch = async {
             let path = format!("{}/{object}", self.config.crm("properties"));
             let found: Results<Property> = self.call(&path, None, REQUESTS).await?.json()?;
@@ -267,7 +274,7 @@ impl HubSpot {
                 let Some(body) = bodies.remove(id) else { continue };
                 let others: HashMap<&str, Vec<String>> =
                     associated.remove(id).unwrap_or_default().into_iter().collect();
-                let json = with_associations(body.get(), &json!(others));
+                let json = with_member(body.get(), "associations", &json!(others));
                 records.push(Record { id: id.clone(), changed: *changed, json });
             }
         }
@@ -321,10 +328,10 @@ fn associated_ids(to: &[Value]) -> Vec<String> {
     first.into_iter().chain(others).filter_map(|to| id(&to["toObjectId"])).collect()
 }
 
-/// Appends associations to a raw record.
-fn with_associations(record: &str, others: &Value) -> String {
+/// Appends a member to a raw record.
+pub(super) fn with_member(record: &str, name: &str, value: &Value) -> String {
     match record.trim_end().strip_suffix('}') {
-        Some(open) => format!("{open},\"associations\":{others}}}"),
+        Some(open) => format!("{open},\"{name}\":{value}}}"),
         None => record.to_owned(),
     }
 }
@@ -332,8 +339,7 @@ fn with_associations(record: &str, others: &Value) -> String {
 #[async_trait]
 impl Crm for HubSpot {
     async fn account(&self) -> Result<String, RequestError> {
-        let path = format!("account-info/{}/details", self.config.version());
-        let response = self.call(&path, None, REQUESTS).await?;
+        let response = self.call(&self.config.account(), None, REQUESTS).await?;
         let parsed: Value = response.json()?;
         id(&parsed["portalId"]).ok_or_else(|| RequestError::fatal("HubSpot returned no account ID"))
     }
@@ -367,14 +373,16 @@ impl Crm for HubSpot {
             return Err(RequestError::Wait(THROTTLE_BACKOFF, why));
         }
         found.retain(|(id, changed)| is_new(id, *changed));
-        Ok(Page { records: self.read(object, &found).await?, next })
+        let records = self.read(object, &found).await?;
+        Ok(Page { records: self.label_changes(object, records).await?, next })
     }
 
     async fn all(&self, object: &str, token: Option<&str>) -> Result<Page<String>, RequestError> {
         let page: Results<Listed> = check_status(self.list(object, false, token).await?)?.json()?;
         let next = page.next();
         let ids: Vec<(String, i64)> = page.results.into_iter().map(|r| (r.id, 0)).collect();
-        Ok(Page { records: self.read(object, &ids).await?, next })
+        let records = self.read(object, &ids).await?;
+        Ok(Page { records: self.label(object, records).await?, next })
     }
 
     async fn deleted(&self, object: &str, after: i64) -> Result<Option<Vec<Record>>, RequestError> {
@@ -401,6 +409,10 @@ impl Crm for HubSpot {
 
     fn merged(&self, records: &[Record]) -> Vec<Record> {
         merges::markers(records)
+    }
+
+    async fn labelling(&self, object: &str) -> Result<Labelling, RequestError> {
+        Ok(self.labels(object).await?.labelling())
     }
 
     async fn probe(&self, object: &str) -> Result<(), RequestError> {
@@ -443,7 +455,8 @@ impl Vendor for HubSpot {
 
     fn new(config: Config, network: NetworkPolicy, _: Credentials) -> Result<Self, Error> {
         let (next, properties) = (Mutex::new(Instant::now()), SchemaCache::default());
-        Ok(Self { config, client: client(network)?, skew: Skew::default(), next, properties })
+        let (skew, labels) = (Skew::default(), SchemaCache::default());
+        Ok(Self { config, client: client(network)?, skew, next, properties, labels })
     }
 }
 

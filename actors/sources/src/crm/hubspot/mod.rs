@@ -2,6 +2,7 @@
 //! records.
 
 mod api;
+mod labels;
 mod merges;
 mod search;
 
