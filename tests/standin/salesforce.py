@@ -33,6 +33,7 @@ COMMON = ["Id", "IsDeleted", "CreatedDate", "SystemModstamp", "OwnerId"]
 OBJECTS = {
     "Account": ["Name", "Industry", "AnnualRevenue", "NumberOfEmployees", "BillingCity"],
     "Contact": ["AccountId", "FirstName", "LastName", "Email", "Title"],
+    "Campaign": ["Name", "Status"],
     "Lead": [
         "Company",
         "LastName",

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use arrow_schema::DataType;
-use lakewright_actors::packs::infer::stored::{source_pack, Stored};
-use lakewright_actors::packs::infer::{source, table_name, Kind, Table};
+use lakewright_actors::packs::infer::stored::{Stored, source_pack};
+use lakewright_actors::packs::infer::{Kind, Table, source, table_name};
 use lakewright_actors::runs::source::build_source;
 use lakewright_actors::runs::stream_names;
 use lakewright_api::admin as pb;
@@ -21,6 +21,15 @@ impl AdminService {
     pub(crate) async fn infer_pack(
         &self,
         request: Request<pb::InferPackRequest>,
+    ) -> Result<pb::InferPackResponse, Error> {
+        self.infer_named_pack(request, None).await
+    }
+
+    /// Infers a pack, which by default is named after the connector.
+    pub(crate) async fn infer_named_pack(
+        &self,
+        request: Request<pb::InferPackRequest>,
+        pack: Option<String>,
     ) -> Result<pb::InferPackResponse, Error> {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageConnectors)?;
         let r = request.into_inner();
@@ -64,7 +73,7 @@ impl AdminService {
         }
         let mut remarks = [delays, refusals].concat();
         remarks.extend(empty.iter().map(|s| format!("stream {s} is omitted: it has no records")));
-        let mut pack = table_name(&name);
+        let mut pack = pack.unwrap_or_else(|| table_name(&name));
         let stored = self.established_tables(caller.tenant.id, &tables, &mut pack)?;
         for table in &mut tables {
             self.keep_stored_types(caller.tenant.id, table)?;

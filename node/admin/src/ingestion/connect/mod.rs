@@ -2,17 +2,18 @@
 //! repeated, so a second call completes an interrupted one.
 
 mod forms;
+mod other_objects;
 mod policy;
 
 use futures::FutureExt as _;
 use lakewright_actors::runs::mapped_streams;
 use lakewright_actors::runs::source::configuration;
 use lakewright_api::admin as pb;
+use lakewright_catalog::Read as _;
 use lakewright_catalog::keyspace::{PackPins, SourceShards};
 use lakewright_catalog::records::{Connector, ConnectorStatus};
-use lakewright_catalog::Read as _;
 use lakewright_connector::access::external_id;
-use lakewright_proto::{invalid, Error, ErrorCode, SourceKind, TenantId};
+use lakewright_proto::{Error, ErrorCode, SourceKind, TenantId, invalid};
 use lakewright_server::auth::Action;
 use lakewright_server::packs::BUILTIN;
 use lakewright_sources::files::FilesConfig;
@@ -71,6 +72,9 @@ impl AdminService {
         }
         for part in &parts {
             flow.pin(part).boxed().await?;
+            if matches!(part.kind, SourceKind::Salesforce | SourceKind::HubSpot) {
+                flow.pin_other_objects(part).boxed().await?;
+            }
         }
         if parts.iter().any(Part::has_agreements) {
             flow.pin_revenue_packs().boxed().await?;

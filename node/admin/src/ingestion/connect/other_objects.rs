@@ -1,0 +1,63 @@
+//! Gives an inferred table to each chosen CRM object that no pinned pack maps.
+
+use futures::FutureExt as _;
+use lakewright_actors::packs::infer::table_name;
+use lakewright_actors::runs::mapped_streams;
+use lakewright_api::admin as pb;
+use lakewright_proto::{Error, invalid};
+use lakewright_storage::pack::origin::edit_entity;
+use serde_yaml_ng::Value;
+
+use super::{Flow, Part};
+
+/// Both CRMs report a deletion as a record with one of these flags.
+const DELETED: &str = "$.IsDeleted | $.archived";
+
+impl Flow<'_> {
+    /// Pins one pack for each object, so that a later call can add another. The records reach
+    /// Bronze without it, so a failure is only a notice.
+    pub(super) async fn pin_other_objects(&mut self, part: &Part) -> Result<(), Error> {
+        let mapped = mapped_streams(self.admin.services(), self.tenant)?;
+        for stream in self.streams(part).await?.into_iter().map(|stream| stream.name) {
+            if mapped.contains(&stream) {
+                continue;
+            }
+            if let Err(e) = self.pin_object(part, &stream).boxed().await {
+                self.done.notices.push(format!(
+                    "stream {stream} has no table until you connect {} again: {}",
+                    part.name, e.message
+                ));
+            }
+        }
+        Ok(())
+    }
+
+    async fn pin_object(&mut self, part: &Part, stream: &str) -> Result<(), Error> {
+        let ((tenant, connector), name) = (self.names(part), table_name(stream));
+        if self.is_pinned(&name)? {
+            return Err(invalid(format!("another pack named {name} is pinned")));
+        }
+        let infer =
+            pb::InferPackRequest { tenant: tenant.clone(), connector, stream: stream.to_owned() };
+        let mut inferred =
+            self.admin.infer_named_pack(self.call(infer), Some(name)).boxed().await?;
+        for file in &mut inferred.files {
+            file.content = with_deletions(&String::from_utf8_lossy(&file.content))?.into_bytes();
+        }
+        let files = inferred.files;
+        self.load(pb::LoadPackRequest { files, pin_tenant: tenant, ..Default::default() }).await?;
+        self.done.notices.extend(inferred.remarks);
+        Ok(())
+    }
+}
+
+/// Makes the CRM's deletions remove the rows of an inferred entity.
+fn with_deletions(entities: &str) -> Result<String, Error> {
+    let document: Value = serde_yaml_ng::from_str(entities).map_err(|e| invalid(e.to_string()))?;
+    let table = document["entities"][0]["table"].as_str().unwrap_or_default();
+    let edited = edit_entity(entities, table, |entity| {
+        entity["operation"]["path"] = DELETED.into();
+        entity["operation"]["delete"] = vec!["true"].into();
+    });
+    edited.map_err(invalid)
+}
