@@ -103,6 +103,13 @@ window.analysis = (() => {
     target.form.requestSubmit();
   });
 
+  // On a narrow screen, the explorer shows its controls on request, or while a filter is being chosen.
+  const options = document.querySelector(".explorer > .options");
+  if (options) {
+    options.ariaExpanded = Boolean(document.querySelector('form.explore [name="find"], #answer > .failure'));
+    options.onclick = () => (options.ariaExpanded = options.ariaExpanded !== "true");
+  }
+
   for (const input of document.querySelectorAll("[data-absolute]")) input.value = new URL(input.value, location.href);
 
   document.addEventListener("toggle", (event) => prepare(event.target), true);

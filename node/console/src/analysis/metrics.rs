@@ -1,52 +1,82 @@
-//! The list of metrics.
+//! The list of metrics, by subject.
 
 use askama::Template;
 use lakewright_api::admin as pb;
+use lakewright_metrics::SAVED_PACK;
 use lakewright_proto::Action;
 
 use super::look::Look;
 use super::{catalog, explore, page};
-use crate::web::{Context, Error, Response, Result};
+use crate::web::{Context, Error, Response, Result, fmt, url};
 
-struct Model {
-    model: pb::MetricModel,
-    /// Each metric with its label.
-    metrics: Vec<(pb::Metric, String)>,
+struct Entry {
+    name: String,
+    label: String,
+    description: String,
+    href: String,
+}
+
+/// The metrics of the models that have the same label.
+struct Subject {
+    title: String,
+    entries: Vec<Entry>,
 }
 
 #[derive(Template)]
 #[template(path = "analysis/metrics.html")]
 struct Metrics {
-    models: Vec<Model>,
+    subjects: Vec<Subject>,
     errors: Vec<String>,
     is_restricted: bool,
+}
+
+/// Returns the address at which a metric opens with its default grouping.
+pub(crate) fn address(metric: &pb::Metric) -> String {
+    url("/metrics", &[("metric", format!("{}.{}", metric.model, metric.name).as_str())])
+}
+
+fn title(metric: &pb::Metric, models: &[pb::MetricModel]) -> String {
+    match models.iter().find(|model| model.name == metric.model && !model.label.is_empty()) {
+        Some(model) => model.label.clone(),
+        None if metric.pack == SAVED_PACK => "Saved metrics".to_owned(),
+        None => fmt::label(&metric.model),
+    }
 }
 
 pub(super) async fn show(cx: Context) -> Result<Response> {
     if !cx.param("metric").is_empty() {
         return Box::pin(explore::show(&cx)).await;
     }
-    let (found, wanted) = (catalog::metrics(&cx).await?, cx.param("model"));
-    let mut models = Vec::new();
-    for model in found.models.into_iter().filter(|model| wanted.is_empty() || model.name == wanted)
-    {
-        let metrics = found
-            .metrics
-            .iter()
-            .filter(|metric| metric.model == model.name)
-            .map(|m| (m.clone(), Look::new(&m.name, m.style.as_ref()).label))
-            .collect();
-        models.push(Model { model, metrics });
-    }
-    if models.is_empty() && !wanted.is_empty() {
+    let (mut found, wanted) = (catalog::metrics(&cx).await?, cx.param("model"));
+    if wanted.is_empty() {
+        found.metrics.retain(|metric| !metric.hidden);
+    } else if found.models.iter().any(|model| model.name == wanted) {
+        found.metrics.retain(|metric| metric.model == wanted);
+    } else {
         return Err(Error::not_found(format!("model {wanted} does not exist")));
     }
+    // A pack defines its most important metrics first.
+    found.metrics.sort_by_key(|metric| (metric.pack.clone(), metric.file.clone(), metric.line));
+    let mut subjects: Vec<Subject> = Vec::new();
+    for metric in &found.metrics {
+        let title = title(metric, &found.models);
+        let has_description = !metric.description.is_empty();
+        let entry = Entry {
+            name: metric.name.clone(),
+            label: Look::new(&metric.name, metric.style.as_ref()).label,
+            description: if has_description { &metric.description } else { &metric.expression }
+                .clone(),
+            href: address(metric),
+        };
+        match subjects.iter_mut().find(|subject| subject.title == title) {
+            Some(subject) => subject.entries.push(entry),
+            None => subjects.push(Subject { title, entries: vec![entry] }),
+        }
+    }
+    subjects.sort_by(|a, b| a.title.cmp(&b.title));
+    let is_restricted = !cx.can(Action::ReadTables) && cx.is_own_tenant();
     cx.render(
         page("metrics", "Metrics"),
-        &Metrics {
-            models,
-            errors: found.errors,
-            is_restricted: !cx.can(Action::ReadTables) && cx.is_own_tenant(),
-        },
+        &Metrics { subjects, errors: found.errors, is_restricted },
     )
 }

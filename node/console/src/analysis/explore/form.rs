@@ -6,8 +6,8 @@ use lakewright_metrics::{Grain, TableModelName};
 use lakewright_proto::Action;
 
 use crate::analysis::look::Look;
-use crate::analysis::result::{in_place, select, Query};
-use crate::web::{fmt, Context, Params, Result};
+use crate::analysis::result::{Query, in_place, select};
+use crate::web::{Context, Params, Result, fmt};
 
 /// The values that a filter lists. A search finds the others.
 const MAX_VALUES: usize = 200;
@@ -68,11 +68,13 @@ impl Controls {
             let all = ask.question.params().into_iter().filter(move |(key, _)| *key == name);
             all.skip(usize::from(name == "split" || !cx.param(name).is_empty()))
         };
+        let layout = params.all("layout").into_iter().map(|value| ("layout", value.to_owned()));
+        let hidden = ["split", "where", "known_at"].into_iter().flat_map(repeated).chain(layout);
         Ok(Self {
             is_table: TableModelName::parse(&ask.outline.model).is_some(),
             has_time: ask.grain().is_some(),
             is_expanded: !params.get("where").is_empty() || !params.get("known_at").is_empty(),
-            hidden: ["split", "where", "known_at"].into_iter().flat_map(repeated).collect(),
+            hidden: hidden.collect(),
             menus: menus(ask, params.get("pick")),
             others: others.map(other).collect(),
             filters,
@@ -142,11 +144,11 @@ async fn filter(
 ) -> Result<Filter> {
     let (is_open, mut values, mut note) =
         (cx.param("pick") == name && ask.allows(name), Vec::new(), String::new());
-    let mut null = "NULL";
+    let mut is_masked = false;
     if ask.allows(name) && !cx.can(Action::QueryData) && (is_open || chosen.contains(&None)) {
         let sql = ask.values(name, "")?;
         let (planned, _) = in_place(Query::plan(cx.flight()?, &sql).await)?;
-        null = planned.map_or(null, |query| query.passport.null_text(name));
+        is_masked = planned.is_some_and(|query| query.passport.is_masked(name));
     }
     if is_open {
         let sql = ask.values(name, cx.param("find"))?;
@@ -164,13 +166,13 @@ async fn filter(
     let item = |value: &Option<String>| Item {
         value: question::Filter::pair(name, value.as_deref()),
         label: match value.as_deref() {
-            None => null.to_owned(),
+            None => look.missing(is_masked).to_owned(),
             Some("") => "(empty)".to_owned(),
             Some(text) => look.show(text),
         },
         is_chosen: chosen.contains(value),
     };
-    let items =
+    let items: Vec<Item> =
         chosen.iter().filter(|value| !values.contains(*value)).chain(&values).map(item).collect();
     Ok(Filter {
         label: look.label,

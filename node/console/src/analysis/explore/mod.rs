@@ -7,19 +7,19 @@ pub(super) mod table;
 use askama::Template;
 use lakewright_api::admin as pb;
 use lakewright_metrics::question::{Bound, Filter, Measure, OVER_TIME};
-use lakewright_metrics::{TableModelName, SAVED_PACK};
-use lakewright_proto::{quote, Action};
+use lakewright_metrics::{SAVED_PACK, TableModelName};
+use lakewright_proto::{Action, quote};
 
 use self::form::Controls;
 use self::pivot::Pivot;
 use super::ask::{answer, bind, of_page};
-use super::chart::plot::{dressed, has_time_axis, Dressing, Plot};
-use super::chart::rank::{rankings, Ranking};
+use super::chart::plot::{Dressing, Plot, dressed, has_time_axis};
+use super::chart::rank::{Ranking, rankings};
 use super::look::Look;
 use super::result::grid::Grid;
 use super::result::passport::Passport;
-use super::result::{in_place, select, ResultSet, Row};
-use super::{catalog, page, Link};
+use super::result::{ResultSet, Row, in_place, select};
+use super::{Link, catalog, page};
 use crate::web::{Context, Response, Result};
 
 /// Further metrics are only in the table.
@@ -28,8 +28,10 @@ const MAX_CHARTS: usize = 6;
 struct Values {
     /// Each metric's label and chart. Their units differ, so they do not share an axis.
     plots: Vec<(String, Plot)>,
-    pivot: Option<Pivot>,
-    grid: Grid,
+    /// The HTML of either a pivot or a list.
+    table: String,
+    /// The address of the pivot, if the reader chose the list instead.
+    pivot_href: String,
     passport: Passport,
     is_truncated: bool,
 }
@@ -62,7 +64,11 @@ pub(super) async fn show(cx: &Context) -> Result<Response> {
     };
     let found = cx.admin().get_metric(request).await?.into_inner();
     let (metric, model) = (found.metric.unwrap_or_default(), found.model.unwrap_or_default());
-    let ask = bind(cx, of_page(cx)?).await?;
+    let mut question = of_page(cx)?;
+    if cx.param("by").is_empty() && cx.param("split").is_empty() && !metric.default_by.is_empty() {
+        question.by.clone_from(&metric.default_by);
+    }
+    let ask = bind(cx, question).await?;
     let compared = ask.compared(ask.outline.calendar.today());
     let explored = TableModelName::parse(&ask.outline.model);
     let mut body = Metric {
@@ -103,17 +109,28 @@ async fn values(cx: &Context, ask: &Bound) -> Result<Values> {
             plots.push((Look::of(ask, &metric.name).label, plot));
         }
     }
-    let pivot = Box::pin(Pivot::of(cx, ask, &result)).await?;
-    result.shorten();
+    let fits = Pivot::fits(ask, &result);
+    let (table, pivot_href) = if fits && cx.param("layout") != "list" {
+        (Box::pin(Pivot::of(cx, ask, &result)).await?.render()?, String::new())
+    } else {
+        result.shorten();
+        (list(ask, &result)?.render()?, if fits { ask.question.address() } else { String::new() })
+    };
+    let (is_truncated, passport) = (result.is_truncated, result.passport);
+    Ok(Values { plots, table, pivot_href, passport, is_truncated })
+}
+
+fn list(ask: &Bound, result: &ResultSet) -> Result<Grid> {
+    let keys = &ask.question.by;
     let hidden = if result.passport.omissions.is_empty() { ask.metrics.len() } else { 0 };
     let is_linked = result.passport.can_trace_question(&ask.question);
-    let mut grid = Grid::new(&result, hidden, Some(&ask.statement()?), &|row, column| {
+    let mut grid = Grid::new(result, hidden, Some(&ask.statement()?), &|row, column| {
         let is_key = keys.iter().any(|key| key == column);
         let metric = if is_key { ask.metrics[0].name.as_str() } else { column };
         is_linked.then(|| ask.cell(metric, row).trace_address())
     });
     grid.apply(&Vec::from_iter(result.schema.fields().iter().map(|f| Look::of(ask, f.name()))));
-    Ok(Values { plots, pivot, grid, is_truncated: result.is_truncated, passport: result.passport })
+    Ok(grid)
 }
 
 /// Draws the metric at a position.

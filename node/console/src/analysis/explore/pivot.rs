@@ -6,8 +6,8 @@ use askama::Template;
 use lakewright_metrics::question::{Bound, Question};
 
 use crate::analysis::look::Look;
-use crate::analysis::result::{select, ResultSet};
-use crate::analysis::{clip, Link};
+use crate::analysis::result::{ResultSet, select};
+use crate::analysis::{Link, clip};
 use crate::web::{Context, Result};
 
 const MAX_ROWS: usize = 100;
@@ -18,68 +18,79 @@ const LABEL_CHARS: usize = 60;
 #[template(path = "analysis/parts/pivot.html")]
 pub(super) struct Pivot {
     title: String,
-    swap: Link,
+    /// The address of the question with its dimensions in the other order.
+    swapped: String,
+    /// The address of the same answer as a list.
+    listed: String,
     heads: Vec<String>,
-    rows: Vec<Vec<String>>,
+    /// A cell without an address cannot be traced.
+    rows: Vec<Vec<Link>>,
     totals: Vec<String>,
     is_partial: bool,
 }
 
-/// Computes the first metric by fewer dimensions, because its cells may not add up.
+/// Computes the metric by fewer dimensions, because its cells may not add up.
 async fn margin(cx: &Context, ask: &Bound, by: &[String], limit: usize) -> Result<ResultSet> {
-    let coarser = ask.with(|question| Question {
-        by: by.to_vec(),
-        metrics: question.metrics[..1].to_vec(),
-        ..question
-    })?;
+    let coarser = ask.with(|question| Question { by: by.to_vec(), ..question })?;
     select(cx, &coarser.statement()?, limit).await
 }
 
 impl Pivot {
-    /// Returns the pivot of the first metric, if the whole answer has two dimensions.
-    pub async fn of(cx: &Context, ask: &Bound, answer: &ResultSet) -> Result<Option<Self>> {
-        let by = &ask.question.by;
-        if by.len() != 2
-            || ask.question.known_at.len() > 1
-            || answer.rows.is_empty()
-            || answer.is_truncated
-        {
-            return Ok(None);
-        }
+    /// Returns whether a whole answer has one metric by two dimensions.
+    pub fn fits(ask: &Bound, answer: &ResultSet) -> bool {
+        ask.question.by.len() == 2
+            && ask.metrics.len() == 1
+            && ask.question.known_at.len() <= 1
+            && !answer.rows.is_empty()
+            && !answer.is_truncated
+    }
+
+    /// Lays out an answer that [fits](Self::fits).
+    pub async fn of(cx: &Context, ask: &Bound, answer: &ResultSet) -> Result<Self> {
+        let (by, metric) = (&ask.question.by, &ask.metrics[0].name);
         let down = margin(cx, ask, &by[..1], usize::MAX).await?;
         let across = margin(cx, ask, &by[1..], usize::MAX).await?;
         let total = margin(cx, ask, &[], 1).await?;
         let (down, across) = (groups(&down, answer, 0), groups(&across, answer, 1));
         let is_partial = down.len() > MAX_ROWS || across.len() > MAX_COLUMNS;
         let across = &across[..across.len().min(MAX_COLUMNS)];
-        let looks = [&by[0], &by[1], &ask.metrics[0].name].map(|name| Look::of(ask, name));
+        let looks = [&by[0], &by[1], metric].map(|name| Look::of(ask, name));
         let label = |at: usize, group: &Group<'_>| match group.key {
-            None => answer.passport.null_text(&by[at]).to_owned(),
+            None => looks[at].missing(answer.passport.is_masked(&by[at])).to_owned(),
             Some("") => "(empty)".to_owned(),
             Some(text) => clip(&looks[at].show(text), LABEL_CHARS),
         };
-        let number =
-            |value: Option<&str>| value.map_or_else(|| "–".to_owned(), |text| looks[2].show(text));
+        let absent = looks[2].missing(answer.passport.is_masked(metric));
+        let number = |value: Option<&str>| {
+            value.map_or_else(|| absent.to_owned(), |text| looks[2].show(text))
+        };
         let cells: HashMap<_, _> = answer
             .rows
             .iter()
             .map(|row| ([row[0].as_deref(), row[1].as_deref()], row[2].as_deref()))
             .collect();
+        let can_trace = answer.passport.can_trace_question(&ask.question);
+        let plain = |text: String| Link { text, href: String::new() };
+        let cell = |row: &Group<'_>, column: &Group<'_>| {
+            let keys = [row.key, column.key];
+            let value = cells.get(&keys).copied();
+            let trace =
+                || ask.cell(metric, &keys.map(|key| key.map(str::to_owned))).trace_address();
+            let href = (can_trace && value.is_some()).then(trace).unwrap_or_default();
+            Link { text: number(value.flatten()), href }
+        };
         let line = |row: &Group<'_>| {
-            let mut line = vec![label(0, row)];
-            line.extend(
-                across
-                    .iter()
-                    .map(|column| number(cells.get(&[row.key, column.key]).copied().flatten())),
-            );
-            line.push(number(row.total));
+            let mut line = vec![plain(label(0, row))];
+            line.extend(across.iter().map(|column| cell(row, column)));
+            line.push(plain(number(row.total)));
             line
         };
         let overall = total.rows.first().and_then(|row| row[0].as_deref());
         let swapped = Question { by: by.iter().rev().cloned().collect(), ..ask.question.clone() };
-        Ok(Some(Self {
+        Ok(Self {
             title: looks[2].label.clone(),
-            swap: Link { text: "Swap rows and columns".to_owned(), href: swapped.address() },
+            swapped: swapped.address(),
+            listed: format!("{}&layout=list", ask.question.address()),
             heads: [looks[0].label.clone()]
                 .into_iter()
                 .chain(across.iter().map(|column| label(1, column)))
@@ -87,7 +98,7 @@ impl Pivot {
             rows: down.iter().take(MAX_ROWS).map(line).collect(),
             totals: across.iter().map(|column| column.total).chain([overall]).map(number).collect(),
             is_partial,
-        }))
+        })
     }
 }
 

@@ -2,7 +2,8 @@
 
 use askama::Template;
 
-use super::{fingerprint, ResultSet, Row};
+use super::passport::HIDDEN;
+use super::{ResultSet, Row, fingerprint};
 use crate::analysis::clip;
 use crate::analysis::look::Look;
 use crate::web::{segment, url};
@@ -89,7 +90,10 @@ impl Grid {
             head.exact = Some(std::mem::replace(&mut head.text, look.label.clone()));
         }
         for (cell, look) in self.rows.iter_mut().flat_map(|cells| cells.iter_mut().zip(looks)) {
-            let shown = look.show(&cell.text);
+            let shown = match cell.class.starts_with("null") {
+                true => look.missing(cell.text == HIDDEN).to_owned(),
+                false => look.show(&cell.text),
+            };
             if shown != cell.text {
                 cell.exact = Some(std::mem::replace(&mut cell.text, shown));
             }

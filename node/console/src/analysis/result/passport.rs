@@ -124,9 +124,13 @@ impl Passport {
         !self.is_restricted || self.traceable && question.conditions.is_empty()
     }
 
-    /// Returns the text that stands for null in a column.
+    pub fn is_masked(&self, column: &str) -> bool {
+        self.masked.iter().any(|name| name == column)
+    }
+
+    /// Returns the text that stands for null in a column of a query.
     pub fn null_text(&self, column: &str) -> &'static str {
-        if self.masked.iter().any(|name| name == column) { HIDDEN } else { "NULL" }
+        if self.is_masked(column) { HIDDEN } else { "NULL" }
     }
 
     /// Returns whether the query read a table whose rows the reader can trace to records.
@@ -194,7 +198,7 @@ impl Entry {
     }
 
     fn dead_letters_text(&self) -> String {
-        fmt::plural(self.dead_letters(), "open dead letter")
+        fmt::plural(self.dead_letters(), "rejected record")
     }
 }
 
