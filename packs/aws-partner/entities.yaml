@@ -434,6 +434,10 @@ entities:
       - {name: instalment_amounts, type: list<string>, from: "$.DetailsDocument.Terms[Type=PaymentScheduleTerm].Schedule[*].ChargeAmount"}
       - {name: upfront_price, type: 'decimal(38,2)', from: "$.DetailsDocument.Terms[Type=FixedUpfrontPricingTerm].Price", on_error: round_and_flag}
       - {name: currency, type: enum, from: "$.DetailsDocument.Terms[Type=PaymentScheduleTerm].CurrencyCode | $.DetailsDocument.Terms[Type=FixedUpfrontPricingTerm].CurrencyCode"}
+      - {name: rate_card_durations, type: list<string>, from: "$.DetailsDocument.Terms[Type=ConfigurableUpfrontPricingTerm].RateCards[*].Selector.Value", description: "the contract lengths from which the buyer chooses"}
+      - {name: rate_card_prices, type: list<string>, from: "$.DetailsDocument.Terms[Type=ConfigurableUpfrontPricingTerm].RateCards[0].RateCard[*].Price", description: "unit prices for the first of them"}
+      - {name: rate_card_currency, type: enum, from: "$.DetailsDocument.Terms[Type=ConfigurableUpfrontPricingTerm].CurrencyCode"}
+      - {name: target_agreement_id, type: string, from: $.Summary.OfferSummary.TargetAgreementId, description: "the agreement that the offer renews"}
     lookups:
       - name: product
         steps:
@@ -500,6 +504,14 @@ entities:
       - {name: end_reason, type: string, from: "$.endTimeBehavior.reasonCode | $.endTimeBehaviorReasonCode", description: "why the agreement does not renew"}
       - {name: commitments, type: list<string>, from: "$.acceptedTerms[*].commitmentTerm.totalAmount", description: "the least that the buyer spends during the term"}
       - {name: upfront_prices, type: list<string>, from: "$.acceptedTerms[*].fixedUpfrontPricingTerm.price"}
+      - {name: payment_periods, type: list<string>, from: "$.acceptedTerms[*].netPaymentTerm.paymentDuePeriod", description: "time from an invoice to its due date, such as P60D"}
+      - {name: lockout_periods, type: list<string>, from: "$.acceptedTerms[*].renewalTerm.lockoutPeriod", description: "time before the end in which automatic renewal cannot be turned on or off"}
+      - {name: renewal_limits, type: list<string>, from: "$.acceptedTerms[*].renewalTerm.maxRenewals"}
+      - {name: fixed_increases, type: list<string>, from: "$.acceptedTerms[*].renewalTerm.priceIncrease.fixedPercentage.value", description: "percentage by which each renewal raises the price"}
+      - {name: default_increases, type: list<string>, from: "$.acceptedTerms[*].renewalTerm.priceIncrease.percentageRange.defaultValue", description: "the percentage that applies unless the seller chooses another"}
+      - {name: renewal_offsets, type: list<string>, from: "$.termSummary.renewalSchedule[*].chargeDateOffset", description: "time from the start of a renewal to each of its payments, such as P3M"}
+      - {name: renewal_percentages, type: list<string>, from: "$.termSummary.renewalSchedule[*].chargePercentage", description: "each payment's share of the renewal's value"}
+      - {name: renewal_month_days, type: list<string>, from: "$.termSummary.renewalSchedule[*].dayOfMonth", description: "each payment's day of the month, if it has one"}
     lookups:
       - name: product
         steps:

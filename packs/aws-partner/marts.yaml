@@ -281,6 +281,7 @@ marts:
       stop_day: "first day without its MRR, before any grace period"
       renewed_on: "day on which its renewal or replacement was accepted"
       bridged_until: "start of a renewal that was late, but within the grace period"
+      grace_until: "last day on which a renewal can start without a gap in MRR"
 
   - name: contract_invoices
     description: "invoices and credit memos from the seller feeds and the API, each once"

@@ -3,7 +3,7 @@
 use arrow::compute::kernels::cast_utils::parse_decimal;
 use arrow_array::types::{Decimal128Type, DecimalType as _};
 use chrono::{DateTime, Days, FixedOffset, Months, SecondsFormat, TimeDelta};
-use serde_json::{json, Value};
+use serde_json::{Value, json};
 
 /// The places of a contract's duration, in order of preference.
 const DURATIONS: [&str; 4] = [
@@ -49,6 +49,14 @@ pub fn attach(agreement: &mut Value, terms: Vec<Value>) {
         "termPrice": price,
         "variableCap": find("/variablePaymentTerm/maxTotalChargeAmount"),
     });
+    // A pack's path cannot select from a list within a list.
+    let templates = find("/renewalTerm/termTemplates").and_then(Value::as_array);
+    let mut templates = templates.into_iter().flatten();
+    if let Some(schedule) =
+        templates.find_map(|t| t.pointer("/paymentScheduleTermTemplate/schedule"))
+    {
+        agreement["termSummary"]["renewalSchedule"] = schedule.clone();
+    }
     agreement["acceptedTerms"] = terms.into();
 }
 

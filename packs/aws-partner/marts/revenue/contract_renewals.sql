@@ -22,6 +22,6 @@ WITH paid AS (
        AND abs(b.start_day - a.stop_day) <= ${grace_days}
 )
 SELECT agreement_id, customer_id, stop_day, coalesce(continued_on, min(next_booked)) AS renewed_on,
-       CASE WHEN min(next_start) > stop_day THEN min(next_start) END AS bridged_until
+       CASE WHEN min(next_start) > stop_day THEN min(next_start) END AS bridged_until, stop_day + ${grace_days} AS grace_until
 FROM pairs
 GROUP BY agreement_id, customer_id, stop_day, continued_on
