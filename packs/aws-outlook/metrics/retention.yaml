@@ -53,6 +53,25 @@ metrics:
     at: last
     dimensions: *all
     missing: *unpriced
+  # Unlike revenue.net_retention, it has the same default month as the retention with usage.
+  - name: net_mrr_retention
+    label: Net retention of MRR
+    format: percent
+    description: "MRR of the customers that had MRR a year earlier, divided by their MRR then, in complete months"
+    model: retention
+    expression: (SUM(contract_usd) WHERE contract_year_ago_usd > 0) / (SUM(contract_year_ago_usd) WHERE contract_usd IS NOT NULL)
+    at: last
+    dimensions: *all
+    missing: &unpriced_mrr CASE WHEN contract_year_ago_usd IS NULL OR contract_year_ago_usd > 0 AND contract_usd IS NULL THEN 1 ELSE 0 END
+  - name: gross_mrr_retention
+    label: Gross retention of MRR
+    format: percent
+    description: "net retention of MRR with each customer capped at its MRR a year earlier"
+    model: retention
+    expression: (SUM(least(contract_usd, contract_year_ago_usd)) WHERE contract_year_ago_usd > 0 AND contract_usd IS NOT NULL) / (SUM(contract_year_ago_usd) WHERE contract_usd IS NOT NULL)
+    at: last
+    dimensions: *all
+    missing: *unpriced_mrr
   - name: customer_retention
     label: Customer retention
     format: percent
