@@ -10,7 +10,7 @@ marts:
       flow: &flow "billing or payout; do not add the two"
       day: &day "the expected day"
       basis: "that of billing_schedule, or open invoice or collected invoice"
-      certainty: "contracted, estimated, or doubtful for an invoice that is long overdue"
+      certainty: "contracted, estimated, or doubtful if the invoice is long overdue or the customer has stopped paying"
       agreement_id: &charged "the agreement; null for usage"
       invoice_id: "the invoice, if it has been issued"
       customer_id: &customer_id "matches customer_mart.customer_id"
@@ -36,6 +36,8 @@ marts:
       actual: "invoices less credits, or the lines of successful payouts"
       error: "contracted plus estimated, less actual"
       usd_rate: "USD per unit of the currency at the end of target_month"
+      new_sales: "the part of actual from agreements that were accepted after made_on, except for expected renewals"
+      known_error: "error without new_sales"
 
   - name: billing_schedule
     description: "the invoices that cash_forecast expects"
@@ -52,6 +54,7 @@ marts:
       customer_name: *customer
       certainty: "contracted or estimated"
       amount: "amount before tax; null if it is unknown"
+      payment_days: &payment_days "agreed days from an invoice to its due date; null without a net payment term"
 
   - name: payment_delays
     description: "how long each customer's invoices take to be paid out"
@@ -66,9 +69,13 @@ marts:
       delay_days: "median days from the due date to the last payout; negative if that is earlier"
       transfer_days: "median days from collection to payout"
       payable_share: "what AWS owes per unit billed, as the median over agreements"
+      collection_days: "median days from the due date to the collection; negative if that is earlier"
+      unpaid_since: "the earliest due date of an open invoice that follows the customer's last payment"
+      payday: "the day of the month on which AWS pays the seller; null if it pays daily, or if that is unknown"
+      last_payout_on: "the day of the seller's last payout"
 
   - name: renewal_risks
-    description: "agreements that end soon without an accepted renewal, with the signs of risk"
+    description: "agreements that end soon, or have just lapsed, without an accepted renewal, with the signs of risk"
     sql: marts/renewal_risks.sql
     grain: [agreement_id]
     requires: *revenue
@@ -88,7 +95,11 @@ marts:
       overdue_invoices: "number of the customer's invoices that are past due and not collected"
       days_overdue: "days since the oldest was due"
       overdue_usd: "what they would pay the seller; null without a rate"
-      reasons: "any of opted out, falling usage and overdue invoices; null if there is no sign of risk"
+      reasons: "any of lapsed, opted out, no offer, falling usage and overdue invoices; null if there is no sign of risk"
+      deadline: "the next of the last day before the lockout, the last day of the term and the last day of the grace period"
+      due_on: "renewal_date, or today if that has passed"
+      renewal_offer_id: "the latest open offer for the agreement, or for its customer and product"
+      renewal_offer: "that offer's name"
 
   - name: private_offers
     description: "released private offers and their acceptance"
@@ -101,15 +112,16 @@ marts:
       customer_id: "the customer that accepted it, or else that of its lowest buyer account"
       customer_name: *customer
       product: *product
-      offer_status: "open, expiring, accepted or expired"
+      offer_status: "open, expiring, accepted, reissued or expired"
       released_on: "day of its release, or of its first revision in the feeds"
       expires_on: "last day on which it can be accepted"
       accepted_on: "day of its first acceptance"
       agreement_id: "the agreement of that acceptance"
       days_to_accept: "days from released_on to accepted_on"
       currency: *currency
-      offered: "the accepted value, or else the offer's payment schedule or fixed price; a resale has an accepted value once its term is invoiced"
+      offered: "the accepted value, or else the offer's payment schedule, fixed price or only unit price; a resale has an accepted value once its term is invoiced"
       offered_usd: "offered at the rate of its acceptance, or today's"
+      target_agreement_id: "the agreement that it renews, if AWS states one"
 
   - name: retention_mart
     description: "MRR plus usage by customer, in each complete month since its first"
@@ -128,6 +140,8 @@ marts:
       recurring_usd: "MRR at the month's end plus its usage; null if a part lacks a value or a rate"
       starting_usd: "recurring_usd in the first month, with a partial month's usage completed"
       year_ago_usd: "recurring_usd twelve months earlier, with a partial month's usage completed"
+      contract_usd: "the part of recurring_usd that is MRR"
+      contract_year_ago_usd: "contract_usd twelve months earlier"
 
   - name: product_retention_mart
     description: "the columns of retention_mart by customer and product"
@@ -207,6 +221,9 @@ marts:
       renews: *renews
       added: "the value that amendments added within invoice_lag_days; null without any, or if it is unknown"
       amended_on: "the day of the first of them, or else of a change whose value is unknown"
+      payment_days: *payment_days
+      lockout_days: "days before the end in which automatic renewal cannot be turned on or off"
+      increase_percent: "the agreed price increase of each renewal, or the default of its range"
 
   - name: sales_invoices
     description: "invoiced sales by agreement and day, with usage apart"

@@ -8,6 +8,7 @@ WITH advances AS (
   WINDOW earlier AS (PARTITION BY agreement_id, currency ORDER BY day)
 ), terms AS (
   SELECT t.*, last_day, last_amount, invoiced, paid_until, coalesce(cardinality(instalment_days), 0) > 0 AS is_scheduled,
+         coalesce(cardinality(renewal_offsets), 0) > 0 AS has_template,
          greatest(round((end_day - start_day) / 30.44), 1)::bigint AS term_months,
          start_day + ${invoice_lag_days} >= (SELECT min(day) FROM gold.sales_invoices) AS has_all_invoices,
          coalesce(invoiced >= committed - added, false) AS was_prepaid,
@@ -23,7 +24,15 @@ WITH advances AS (
   FROM terms
   WHERE has_terms OR end_day IS NOT NULL
 ), renewed AS (
-  SELECT *, unnest(range(0, CASE WHEN renews THEN 14 / cycle + 2 ELSE 1 END)) AS renewals FROM agreed
+  SELECT *, power(1 + increase_percent::double / 100, renewals)::decimal(18, 8) AS growth,
+         (CASE WHEN is_scheduled THEN instalment::decimal(28, 8) ELSE (mrr - monthly_fee - round(usage_allowance / term_months, 2)) * cycle END)::decimal(18, 2) AS price
+  FROM (SELECT *, unnest(range(0, CASE WHEN renews THEN least(14 / cycle + 1, max_renewals) + 1 ELSE 1 END)) AS renewals FROM agreed) AS repeated
+), templated AS (
+  -- A renewal with its own schedule divides the price of the whole term anew.
+  SELECT *, dateadd(month, (renewals - 1) * cycle, end_day)::date AS renewed_on,
+         unnest(renewal_offsets) AS shift, unnest(renewal_percentages) AS percentage, unnest(renewal_month_days) AS month_day
+  FROM (SELECT * FROM (SELECT *, sum(price) OVER (PARTITION BY agreement_id, renewals) AS term_price FROM renewed WHERE renewals > 0 AND has_template) AS summed
+        QUALIFY row_number() OVER (PARTITION BY agreement_id, renewals ORDER BY due) = 1) AS whole_terms
 ), paced AS (
   SELECT *, coalesce(pace, greatest(round(last_amount / nullif(mrr, 0)), 1)::bigint) AS step
   FROM terms
@@ -61,7 +70,8 @@ WITH advances AS (
   GROUP BY 1, 2, 3
   HAVING min(age) <= 1
 ), subscribed AS (
-  SELECT customer_id, product, max(CASE WHEN renews OR stop_day IS NULL THEN DATE '9999-12-31' ELSE stop_day END) AS stop_day
+  SELECT customer_id, product, max(CASE WHEN renews OR stop_day IS NULL THEN DATE '9999-12-31' ELSE stop_day END) AS stop_day,
+         max(payment_days) FILTER (WHERE coalesce(stop_day > current_date, true)) AS payment_days
   FROM gold.billing_terms
   GROUP BY 1, 2
 ), first_months AS (
@@ -101,11 +111,19 @@ WITH advances AS (
                ELSE dateadd(month, renewals * cycle, due::date) END)::date AS due,
          CASE WHEN renewals > 0 THEN 'renewal' WHEN has_terms THEN 'instalment' ELSE 'inferred instalment' END AS basis,
          renewals = 0 AND has_terms AS is_contracted,
-         (CASE WHEN is_scheduled THEN instalment::decimal(28, 8) WHEN renewals > 0 THEN (mrr - monthly_fee - round(usage_allowance / term_months, 2)) * cycle
-               ELSE committed END)::decimal(18, 2) AS amount
+         (CASE WHEN is_scheduled OR renewals > 0 THEN price * growth ELSE committed END)::decimal(18, 2) AS amount
   FROM renewed
-  WHERE renewals > 0 OR (last_day IS NULL OR is_scheduled AND due::date > last_day + 1)
-                        AND (stop_day IS NULL OR due::date < stop_day OR stop_day >= end_day)
+  WHERE CASE WHEN renewals > 0 THEN NOT has_template
+             ELSE (last_day IS NULL OR is_scheduled AND due::date > last_day + 1)
+                  AND (stop_day IS NULL OR due::date < stop_day OR stop_day >= end_day) END
+  UNION ALL
+  SELECT agreement_id, customer_id, customer_name, product, currency,
+         CASE WHEN month_day IS NULL THEN shifted
+              ELSE greatest(least(date_trunc('month', shifted)::date + (month_day::int - 1), last_day(shifted)), renewed_on) END,
+         'renewal', false, ((term_price::decimal(18, 2) * growth)::decimal(18, 2) * percentage::decimal(5, 2) * 0.01)::decimal(18, 2)
+  FROM (SELECT *, CASE WHEN shift LIKE '%M' THEN dateadd(month, btrim(shift, 'PMD')::int, renewed_on)::date
+                       ELSE renewed_on + btrim(shift, 'PMD')::int END AS shifted
+        FROM templated) AS placed
   UNION ALL
   -- Earlier invoices may predate the feeds, and then the remaining value is only a limit.
   SELECT agreement_id, customer_id, customer_name, product, currency, dateadd(month, n * step, last_day)::date, 'inferred instalment', false,
@@ -132,11 +150,16 @@ WITH advances AS (
   FROM run_rates r
   LEFT JOIN subscribed s ON s.customer_id = r.customer_id AND (s.product IS NOT DISTINCT FROM r.product)
   JOIN months ON coalesce(month < stop_day, true) AND coalesce(month > invoiced_month, true)
+), merged AS (
+  SELECT greatest(due, current_date) AS day, basis, agreement_id, customer_id, product, currency, min(customer_name) AS customer_name,
+         CASE WHEN bool_and(is_contracted) THEN 'contracted' ELSE 'estimated' END AS certainty, sum(amount)::decimal(18, 2) AS amount
+  FROM charges
+  WHERE (amount IS DISTINCT FROM 0) AND datediff(month, current_date, due) <= 12
+    -- Without a source of invoices, a charge counts as invoiced after its day.
+    AND current_date - due <= CASE WHEN (SELECT count(*) FROM gold.sales_invoices) > 0 THEN ${invoice_lag_days} ELSE 0 END
+  GROUP BY 1, 2, 3, 4, 5, 6
 )
-SELECT greatest(due, current_date) AS day, basis, agreement_id, customer_id, product, currency, min(customer_name) AS customer_name,
-       CASE WHEN bool_and(is_contracted) THEN 'contracted' ELSE 'estimated' END AS certainty, sum(amount)::decimal(18, 2) AS amount
-FROM charges
-WHERE (amount IS DISTINCT FROM 0) AND datediff(month, current_date, due) <= 12
-  -- Without a source of invoices, a charge counts as invoiced after its day.
-  AND current_date - due <= CASE WHEN (SELECT count(*) FROM gold.sales_invoices) > 0 THEN ${invoice_lag_days} ELSE 0 END
-GROUP BY 1, 2, 3, 4, 5, 6
+SELECT m.*, CASE WHEN basis = 'usage' THEN s.payment_days ELSE t.payment_days END AS payment_days
+FROM merged m
+LEFT JOIN gold.billing_terms t ON t.agreement_id = m.agreement_id
+LEFT JOIN subscribed s ON s.customer_id = m.customer_id AND (s.product IS NOT DISTINCT FROM m.product)

@@ -7,25 +7,35 @@ WITH builds AS (
   GROUP BY 1, 2, 3, 4
 ), kept AS (
   SELECT * FROM builds QUALIFY made_on = max(made_on) OVER (PARTITION BY date_trunc('month', made_on))
+), renewing AS (
+  SELECT DISTINCT as_of_date AS made_on, chain_id
+  FROM gold.cash_forecast__days f JOIN gold.contract_details d ON d.agreement_id = f.agreement_id
+  WHERE basis IN ('renewal', 'monthly fee') AND as_of_date < date_trunc('month', current_date)::date
 ), actuals AS (
-  SELECT flow, date_trunc('month', day)::date AS month, currency, sum(amount) AS actual
-  FROM (SELECT 'billing' AS flow, day, currency, amount::decimal(22, 6) AS amount FROM gold.contract_invoices
+  SELECT flow, date_trunc('month', day)::date AS month, currency, agreement_id, sum(amount) AS actual
+  FROM (SELECT 'billing' AS flow, day, agreement_id, currency, amount::decimal(22, 6) AS amount FROM gold.contract_invoices
         UNION ALL
-        SELECT 'payout', day, currency, amount::decimal(22, 6) FROM gold.billing_ledger WHERE line = 'paid_out') AS flows
-  GROUP BY 1, 2, 3
+        SELECT 'payout', day, agreement_id, currency, amount::decimal(22, 6) FROM gold.billing_ledger WHERE line = 'paid_out') AS flows
+  GROUP BY 1, 2, 3, 4
+), outcomes AS (
+  -- An agreement that was accepted later is a new sale, unless the forecast expected its chain to renew.
+  SELECT k.made_on, a.flow, month, a.currency, actual, CASE WHEN accepted_on > k.made_on AND r.chain_id IS NULL THEN actual END AS new_sales
+  FROM actuals a
+  JOIN (SELECT DISTINCT made_on, flow FROM kept) k ON k.flow = a.flow AND datediff(month, k.made_on, month) BETWEEN 1 AND 12
+  LEFT JOIN gold.contract_details d ON d.agreement_id = a.agreement_id
+  LEFT JOIN renewing r ON r.made_on = k.made_on AND r.chain_id = d.chain_id
 ), compared AS (
   SELECT made_on, flow, month, currency, datediff(month, made_on, month) AS months_ahead,
          coalesce(sum(contracted), 0)::decimal(18, 2) AS contracted, coalesce(sum(estimated), 0)::decimal(18, 2) AS estimated,
-         coalesce(sum(actual), 0)::decimal(18, 2) AS actual
-  FROM (SELECT * FROM kept
-        UNION ALL BY NAME
-        SELECT made_on, a.* FROM actuals a JOIN (SELECT DISTINCT made_on, flow FROM kept) k ON k.flow = a.flow) AS amounts
+         coalesce(sum(actual), 0)::decimal(18, 2) AS actual, coalesce(sum(new_sales), 0)::decimal(18, 2) AS new_sales
+  FROM (SELECT * FROM kept UNION ALL BY NAME SELECT * FROM outcomes) AS amounts
   WHERE datediff(month, made_on, month) BETWEEN 1 AND 12 AND month < date_trunc('month', current_date)::date
     -- Without a source of invoices, the outcome is unknown.
     AND (SELECT count(*) FROM gold.contract_invoices) > 0
   GROUP BY 1, 2, 3, 4
 )
 SELECT made_on, flow, month AS target_month, c.currency, months_ahead, contracted, estimated, actual,
-       (contracted + estimated - actual)::decimal(18, 2) AS error, rate::decimal(18, 8) AS usd_rate
+       (contracted + estimated - actual)::decimal(18, 2) AS error, rate::decimal(18, 8) AS usd_rate,
+       new_sales, (contracted + estimated - actual + new_sales)::decimal(18, 2) AS known_error
 FROM compared c
 LEFT JOIN system.rates r ON r.currency = c.currency AND dateadd(month, 1, month)::date > r.valid_from AND dateadd(month, 1, month)::date <= r.valid_to

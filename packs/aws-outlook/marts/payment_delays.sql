@@ -6,17 +6,36 @@ WITH invoices AS (
   WHERE category = 'invoiced' AND is_matched
   GROUP BY customer_id, seller, coalesce(invoice_id, charge_id)
 ), samples AS (
-  SELECT customer_id, due_date - invoice_date AS terms, paid_on - due_date AS delay,
-         CASE WHEN paid_on >= collected_on THEN paid_on - collected_on END AS transfer, NULL::double AS share
+  SELECT customer_id, due_date - invoice_date AS terms, paid_on - due_date AS delay, collected_on - due_date AS collection,
+         CASE WHEN paid_on >= collected_on THEN paid_on - collected_on END AS transfer, coalesce(collected_on, paid_on) AS settled_on
   FROM invoices
-  UNION ALL
-  SELECT customer_id, NULL, NULL, NULL, sum(payable)::double / nullif(sum(invoiced + refunded + forgiven), 0)::double
+  UNION ALL BY NAME
+  SELECT customer_id, sum(payable)::double / nullif(sum(invoiced + refunded + forgiven), 0)::double AS share
   FROM gold.settlement_mart
   GROUP BY customer_id, agreement_id, currency
   HAVING sum(invoiced + refunded + forgiven) > 0
+  UNION ALL BY NAME
+  -- A credit memo has its own number, and offsets the oldest open invoices of its agreement.
+  SELECT customer_id, coalesce(due_date, invoice_date) AS unpaid_due
+  FROM gold.settlement_mart
+  WHERE awaiting_buyer > 0 AND invoiced > 0 OR awaiting_buyer < 0 AND refunded < 0
+  QUALIFY least(awaiting_buyer, sum(awaiting_buyer) OVER (
+    PARTITION BY agreement_id, currency ORDER BY awaiting_buyer > 0, coalesce(due_date, invoice_date), invoice_id, product_id, account_id)) > 0
+), medians AS (
+  SELECT is_overall, CASE WHEN NOT is_overall THEN customer_id END AS customer_id, count(delay) AS paid_invoices,
+         ceil(median(terms::double))::int AS terms_days, ceil(median(delay::double))::int AS delay_days,
+         ceil(median(transfer::double))::int AS transfer_days, median(share)::decimal(18, 6) AS payable_share,
+         ceil(median(collection::double))::int AS collection_days,
+         min(unpaid_due) FILTER (WHERE NOT is_overall AND coalesce(unpaid_due > last_settled_on, true)) AS unpaid_since
+  FROM (SELECT *, max(settled_on) OVER (PARTITION BY customer_id) AS last_settled_on FROM samples) AS compared
+  CROSS JOIN (VALUES (false), (true)) AS levels (is_overall)
+  GROUP BY 1, 2
+), schedule AS (
+  -- No source states the seller's schedule. A weekend or a holiday can delay a monthly payout by three days.
+  SELECT max(day) AS last_payout_on,
+         CASE WHEN count(*) > 1 AND count(DISTINCT date_trunc('month', day)) = count(*)
+                   AND max(extract(day FROM day)) - min(extract(day FROM day)) <= 3 THEN min(extract(day FROM day))::int END AS usual_day
+  FROM (SELECT DISTINCT day FROM gold.billing_ledger WHERE line IN ('paid_out', 'failed_payout') ORDER BY day DESC NULLS LAST LIMIT 3) AS latest
 )
-SELECT is_overall, CASE WHEN NOT is_overall THEN customer_id END AS customer_id, count(delay) AS paid_invoices,
-       ceil(median(terms::double))::int AS terms_days, ceil(median(delay::double))::int AS delay_days,
-       ceil(median(transfer::double))::int AS transfer_days, median(share)::decimal(18, 6) AS payable_share
-FROM samples CROSS JOIN (VALUES (false), (true)) AS levels (is_overall)
-GROUP BY 1, 2
+SELECT m.*, CASE WHEN ${payday} = 'auto' THEN usual_day ELSE nullif(nullif(${payday}, 'auto'), 'daily')::int END AS payday, last_payout_on
+FROM medians m CROSS JOIN schedule

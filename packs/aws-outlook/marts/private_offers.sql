@@ -1,15 +1,19 @@
 -- Released offers to named buyers, from the Catalog API and the feeds. See docs/marts/renewals.md.
 WITH catalog AS (
   -- Two connectors may have read the same offer.
-  SELECT offer_id, name, state, product_entity_id, array_min(buyer_accounts) AS account_id, released_at, expires_at, currency,
-         upfront_price, instalment_amounts, array_has(targeting, 'BuyerAccounts') AS is_private
+  SELECT offer_id, name, state, product_entity_id, array_min(buyer_accounts) AS account_id, released_at, expires_at,
+         coalesce(currency, rate_card_currency) AS currency, target_agreement_id,
+         coalesce(upfront_price, CASE WHEN cardinality(rate_card_durations) = 1 AND cardinality(rate_card_prices) = 1
+                                      THEN array_max(rate_card_prices) END::decimal(28, 8)::decimal(38, 2)) AS upfront_price,
+         instalment_amounts, array_has(targeting, 'BuyerAccounts') AS is_private
   FROM silver.marketplace_offer
   QUALIFY row_number() OVER (PARTITION BY offer_id ORDER BY _version DESC, _commit_seq DESC) = 1
 ), schedules AS (
   SELECT offer_id, sum(amount::decimal(28, 8)) AS total FROM (SELECT offer_id, unnest(instalment_amounts) AS amount FROM catalog) AS i GROUP BY 1
 ), mentions AS (
   -- The API's values take precedence, and then those of the latest revision.
-  SELECT offer_id, 1 AS preference, name, state, product_entity_id, account_id, released_at, expires_at, currency, upfront_price, is_private
+  SELECT offer_id, 1 AS preference, name, state, product_entity_id, account_id, released_at, expires_at, currency, upfront_price, is_private,
+         target_agreement_id
   FROM catalog
   UNION ALL BY NAME
   SELECT offer_id, 2 AS preference, valid_from, name, expiration_date AS expires_at, min(valid_from) OVER (PARTITION BY offer_id) AS released_at
@@ -26,9 +30,9 @@ WITH catalog AS (
   SELECT offer_id, first_value(name ORDER BY name IS NULL, preference, valid_from DESC) AS offer,
          first_value(product_entity_id ORDER BY product_entity_id IS NULL, preference, valid_from DESC, product_entity_id) AS product_entity_id,
          first_value(account_id ORDER BY account_id IS NULL, preference, valid_from DESC, account_id) AS account_id,
-         first_value(released_at ORDER BY released_at IS NULL, preference)::date AS released_on,
+         first_value(released_at ORDER BY released_at IS NULL, preference) AS released_at,
          first_value(expires_at ORDER BY expires_at IS NULL, preference, valid_from DESC)::date AS expires_on,
-         min(currency) AS currency, min(upfront_price) AS upfront_price
+         min(currency) AS currency, min(upfront_price) AS upfront_price, min(target_agreement_id) AS target_agreement_id
   FROM mentions
   GROUP BY 1
   HAVING (bool_or(is_private) OR count(account_id) > 0) AND (min(state) IS DISTINCT FROM 'Draft')
@@ -60,19 +64,27 @@ WITH catalog AS (
 ), valued AS (
   SELECT o.offer_id, offer, coalesce(a.customer_id, l.customer_id, account_id) AS customer_id,
          coalesce(a.customer_name, l.customer_name, account_id) AS customer_name, coalesce(a.product, title, product_entity_id) AS product,
-         CASE WHEN accepted_on IS NOT NULL THEN 'accepted' WHEN expires_on < current_date THEN 'expired'
-              WHEN expires_on - current_date <= ${expiring_days} THEN 'expiring' ELSE 'open' END AS offer_status,
-         released_on, expires_on, accepted_on, agreement_id,
+         released_at, expires_on, accepted_on, agreement_id, target_agreement_id,
          -- The feeds can begin after an offer was accepted.
-         CASE WHEN is_dated AND accepted_on >= released_on THEN accepted_on - released_on END AS days_to_accept,
+         CASE WHEN is_dated AND accepted_on >= released_at::date THEN accepted_on - released_at::date END AS days_to_accept,
          coalesce(a.currency, o.currency) AS currency, coalesce(committed, total, upfront_price)::decimal(18, 2) AS offered
   FROM offers o
   LEFT JOIN schedules s ON s.offer_id = o.offer_id
   LEFT JOIN accepted a ON a.offer_id = o.offer_id
   LEFT JOIN products p ON p.entity_id = o.product_entity_id
   LEFT JOIN gold.customer_links l ON l.source = 'aws_account' AND l.source_id = o.account_id
+), followed AS (
+  -- Offers that were released together are alternatives, so neither replaces the other.
+  SELECT *, max(CASE WHEN next_at > released_at THEN next_at END) OVER (PARTITION BY customer_id, product, released_at) AS reissued_at
+  FROM (SELECT *, lead(released_at) OVER (PARTITION BY customer_id, product ORDER BY released_at, offer_id) AS next_at FROM valued) AS ordered
 )
-SELECT v.*, (offered * rate::decimal(18, 8))::decimal(18, 2) AS offered_usd
-FROM valued v
+SELECT offer_id, offer, customer_id, customer_name, product,
+       CASE WHEN accepted_on IS NOT NULL THEN 'accepted'
+            WHEN expires_on < current_date
+              THEN CASE WHEN customer_id IS NOT NULL AND reissued_at::date - expires_on <= ${reissue_days} THEN 'reissued' ELSE 'expired' END
+            WHEN expires_on - current_date <= ${expiring_days} THEN 'expiring' ELSE 'open' END AS offer_status,
+       released_at::date AS released_on, expires_on, accepted_on, agreement_id, days_to_accept, v.currency, offered,
+       (offered * rate::decimal(18, 8))::decimal(18, 2) AS offered_usd, target_agreement_id
+FROM followed v
 LEFT JOIN system.rates r
   ON r.currency = v.currency AND coalesce(accepted_on, current_date) >= r.valid_from AND coalesce(accepted_on, current_date) < r.valid_to
