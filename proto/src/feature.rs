@@ -355,6 +355,10 @@ features! {
         /// Webhooks can be updated, and can post to Microsoft Teams.
         WebhookUpdates,
     }
+    25: {
+        /// Deliveries can replace a slice of their table, and runs count their routine events.
+        Slices,
+    }
 }
 
 impl Feature {

@@ -13,7 +13,7 @@ use lakewright_proto::{
 use super::actor::try_mark_broken;
 use super::state::{OpenRun, RunWork};
 use crate::supervision::shard::ShardEnd;
-use crate::testing::catalog::{tenant, World, START};
+use crate::testing::catalog::{START, World, tenant};
 
 fn run(mode: RunMode) -> Run {
     Run {
@@ -39,6 +39,7 @@ fn run(mode: RunMode) -> Run {
         node: None,
         waits: None,
         has_held: false,
+        events: Default::default(),
         gaps: Vec::new(),
     }
 }

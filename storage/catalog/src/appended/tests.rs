@@ -10,8 +10,8 @@ use futures::TryStreamExt;
 use lakewright_proto::Layer;
 use lakewright_proto::{ClusterId, FileId, ShardEpoch, TableId, TenantId};
 use lakewright_storage::object::Store;
-use lakewright_storage::parquet::{write_file, FileReader, Footer, Owner, Profile, Span};
-use lakewright_storage::paths::{changes_root, Key, Month, SilverPart};
+use lakewright_storage::parquet::{FileReader, Footer, Owner, Profile, Span, write_file};
+use lakewright_storage::paths::{Key, Month, SilverPart, changes_root};
 use lakewright_storage::table::schemas::{column, timestamp_type};
 use lakewright_storage::table::stored_schema::encode_schema;
 use object_store::memory::InMemory;
@@ -120,6 +120,7 @@ async fn repacking_converts_old_files_to_the_current_schema() {
         pending_rebuild: None,
         last_rebuild: None,
         disposition: None,
+        slice: None,
         mixed_midnights: Vec::new(),
         key_types: None,
     };

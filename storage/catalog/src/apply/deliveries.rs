@@ -2,12 +2,13 @@
 
 use lakewright_proto::{ConnectorId, Feature, TenantId};
 
+use crate::Rejection;
+use crate::command::OperationCommand;
 use crate::keyspace::*;
 use crate::reads::lake::scopes::shared_scope;
 use crate::records::*;
 use crate::state::transaction::{ApplyError, Tx};
 use crate::state::view::Read as _;
-use crate::Rejection;
 
 type Done = Result<(), ApplyError>;
 
@@ -61,7 +62,7 @@ pub(super) fn reinstate(tx: &mut Tx<'_>, tenant: TenantId, all: &[Delivery]) -> 
     Ok(())
 }
 
-/// Stores a delivery in place of the oldest ones. If it is held, its new `part` is withdrawn.
+/// Stores a delivery in place of the oldest ones. If it is pending, its new `part` is withdrawn.
 fn put(tx: &mut Tx<'_>, shard: &mut Shard, delivery: &Delivery, part: &Delivery) -> Done {
     tx.put::<Deliveries>(&(shard.id, delivery.number), delivery)?;
     if !delivery.yields_to.is_empty() {
@@ -74,7 +75,7 @@ fn put(tx: &mut Tx<'_>, shard: &mut Shard, delivery: &Delivery, part: &Delivery)
     let is_kept = |old: Delivery| {
         old.question.is_some() || keeps_more && (shard.is_loaded || old.is_permanent())
     };
-    if delivery.question.is_some() {
+    if delivery.is_pending() {
         let mut withdrawn = tx.get::<Withdrawals>(&shard.id)?.unwrap_or_default();
         withdrawn.add(&part.offsets);
         tx.put::<Withdrawals>(&shard.id, &withdrawn)?;
@@ -99,7 +100,17 @@ pub(super) fn answer(tx: &mut Tx<'_>, operation: &Operation) -> Done {
     let Some(key) = Delivery::key_of(operation.id) else { return Ok(()) };
     let is_answered = |held: &Delivery| held.records().without(&operation.records).is_empty();
     if let Some(held) = tx.get::<Deliveries>(&key)?.filter(is_answered) {
-        tx.put::<Deliveries>(&key, &Delivery { question: None, ..held })?;
+        tx.put::<Deliveries>(&key, &Delivery { question: None, is_staged: false, ..held })?;
+    }
+    Ok(())
+}
+
+/// Sets the question of a staged delivery.
+pub(super) fn hold(tx: &mut Tx<'_>, c: &OperationCommand, question: Option<&Question>) -> Done {
+    let Some(key) = Delivery::key_of(c.id) else { return Ok(()) };
+    let is_own = tx.get::<Shards>(&key.0)?.is_some_and(|shard| shard.tenant_id == c.tenant);
+    if let Some(staged) = tx.get::<Deliveries>(&key)?.filter(|of| is_own && of.is_staged) {
+        tx.put::<Deliveries>(&key, &Delivery { question: question.cloned(), ..staged })?;
     }
     Ok(())
 }

@@ -9,7 +9,7 @@ use crate::keyspace::*;
 use crate::reads::lake::operations::{records_of, transaction_of};
 use crate::reads::lake::scopes::scope_records;
 use crate::records::*;
-use crate::state::transaction::{refuse, ApplyError, Tx};
+use crate::state::transaction::{ApplyError, Tx, refuse};
 use crate::state::view::Read as _;
 
 type Done = Result<(), ApplyError>;
@@ -27,6 +27,11 @@ pub(super) fn apply(tx: &mut Tx<'_>, c: &OperationCommand) -> Result<Reply, Appl
             let table = Table { disposition: *disposition, ..table(tx, c)? };
             tx.put::<Tables>(&(c.tenant, Layer::Silver, c.table.clone()), &table)?;
         }
+        (Step::SetSlice(slice), _) => {
+            let table = Table { slice: *slice, ..table(tx, c)? };
+            tx.put::<Tables>(&(c.tenant, Layer::Silver, c.table.clone()), &table)?;
+        }
+        (Step::Hold(question), _) => deliveries::hold(tx, c, question.as_ref())?,
         (Step::Begin(..), Some(open)) => {
             let why = format!("operation {} is changing table {}", open.id, c.table);
             return refuse(ErrorCode::AlreadyExists, why);
@@ -50,6 +55,7 @@ pub(super) fn apply(tx: &mut Tx<'_>, c: &OperationCommand) -> Result<Reply, Appl
                 revision: None,
                 failure: None,
                 effect: None,
+                withholds: false,
             };
             tx.put::<OpenOperations>(&key, &open)?;
         }
@@ -135,6 +141,7 @@ fn advance(tx: &mut Tx<'_>, c: &OperationCommand, open: &mut OpenOperation) -> D
             let of = OperationRun { table: c.table.clone(), operation: c.id, row_keys };
             tx.put::<OperationRuns>(&(c.tenant, *run), &of)?;
         }
+        Step::Withhold if operation.runs.is_empty() => open.withholds = true,
         Step::Skip(held) => *operation = Operation::clone(held),
         Step::Commit(files) if operation.kind == OperationKind::Load => {
             operation.files.clone_from(files);
@@ -235,7 +242,7 @@ pub(super) fn add_records(
         return Ok(false);
     };
     open.operation.records.insert(shard.id, &(first_offset..first_offset + count).into());
-    let is_staged = open.operation.kind == OperationKind::Replace;
+    let is_staged = open.is_staged();
     if is_staged {
         withdraw(tx, &open.operation.records, &RecordSet::default())?;
     }

@@ -8,7 +8,7 @@ use super::tables::ensure_table;
 use crate::command::{AdoptRun, Reply, Restored};
 use crate::keyspace::*;
 use crate::records::*;
-use crate::state::transaction::{refuse, ApplyError, Tx};
+use crate::state::transaction::{ApplyError, Tx, refuse};
 use crate::state::view::Read;
 
 type Done = Result<Reply, ApplyError>;
@@ -119,6 +119,7 @@ pub(super) fn adopt_run(tx: &mut Tx<'_>, a: &AdoptRun) -> Done {
             node: None,
             waits: None,
             has_held: false,
+            events: Default::default(),
             gaps: Vec::new(),
         };
         cluster.last_scan = cluster.last_scan.max(a.scan);

@@ -1,9 +1,9 @@
 //! Revisions, which change a table's records, pack, columns and rows in one command.
 
 use lakewright_proto::{ErrorCode, Layer};
+use lakewright_storage::table::OutcomeCounts;
 use lakewright_storage::table::adapt::{is_lossless, preserves, source_of};
 use lakewright_storage::table::evolve::largest_id;
-use lakewright_storage::table::OutcomeCounts;
 
 use super::lifecycle::check_hold;
 use super::operations::{check_pack, find_table, table, withdraw};
@@ -13,7 +13,7 @@ use crate::command::{OperationCommand, RebuildCommand};
 use crate::keyspace::*;
 use crate::reads::lake::lifecycle::hold_on;
 use crate::records::*;
-use crate::state::transaction::{refuse, ApplyError, Tx};
+use crate::state::transaction::{ApplyError, Tx, refuse};
 use crate::state::view::Read as _;
 
 type Done = Result<(), ApplyError>;
@@ -98,8 +98,10 @@ pub(super) fn swap(
     withdraw(tx, &revision.withdraw, &revision.release)?;
     rebuilds::staged(tx, swap)?;
     rebuild_other_readers(tx, &table, &revision)?;
-    if open.operation.kind == OperationKind::Replace {
+    if open.is_staged() && open.failure.is_none() || open.operation.kind == OperationKind::Replace {
         count_outcomes(tx, &table, &revision.operation, effect)?;
+    } else {
+        count_export(tx, &table, &revision, effect)?;
     }
     (open.operation, open.effect) = (revision.operation, Some(effect));
     Ok(())
@@ -165,6 +167,29 @@ fn rebuild_other_readers(tx: &mut Tx<'_>, table: &Table, revision: &Revision) ->
         }
     }
     Ok(())
+}
+
+/// Gives outcomes to the records of a staged export, which its run has counted as stale.
+fn count_export(tx: &mut Tx<'_>, table: &Table, revision: &Revision, effect: Effect) -> Done {
+    let Some(key) = Delivery::key_of(revision.operation.id) else { return Ok(()) };
+    let Some(staged) = tx.get::<Deliveries>(&key)?.filter(|of| of.is_staged) else { return Ok(()) };
+    let key = (table.tenant_id, staged.run);
+    let run = if tx.has::<Runs>(&key)? { tx.get::<Runs>(&key)? } else { None };
+    let Some(mut run) = run else { return Ok(()) };
+    let Some(ledger) = run.ledger.get_mut(&table.subject) else { return Ok(()) };
+    let counts = &mut ledger.outcomes;
+    let mut left = counts.stale.min(revision.release.count());
+    for (count, rows) in [
+        (&mut counts.inserted, effect.inserted),
+        (&mut counts.updated, effect.updated),
+        (&mut counts.unchanged, effect.unchanged),
+    ] {
+        let taken = left.min(rows);
+        *count += taken;
+        counts.stale -= taken;
+        left -= taken;
+    }
+    Ok(tx.put::<Runs>(&key, &run)?)
 }
 
 /// Attributes a replacement's rows to its runs. Records that a later one overrides stay stale.

@@ -9,7 +9,7 @@ use super::tables::ensure_table;
 use crate::command::{Command, Reply};
 use crate::keyspace::*;
 use crate::records::*;
-use crate::state::transaction::{refuse, ApplyError, Tx};
+use crate::state::transaction::{ApplyError, Tx, refuse};
 use crate::state::view::Read;
 
 pub(super) fn start(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyError> {
@@ -33,17 +33,28 @@ pub(super) fn start(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyEr
     match &c.status {
         ConnectorStatus::Active => {}
         ConnectorStatus::Paused => {
-            return refuse(ErrorCode::Conflict, format!("connector {:?} is paused; `lakewright connector resume {}`", c.name, c.name))
+            return refuse(
+                ErrorCode::Conflict,
+                format!(
+                    "connector {:?} is paused; `lakewright connector resume {}`",
+                    c.name, c.name
+                ),
+            );
         }
         ConnectorStatus::Broken { reason, .. } => {
             return refuse(
                 ErrorCode::Conflict,
-                format!("connector {:?} is broken ({reason}); mend it, then `lakewright connector clear-broken {}`", c.name, c.name),
-            )
+                format!(
+                    "connector {:?} is broken ({reason}); mend it, then `lakewright connector clear-broken {}`",
+                    c.name, c.name
+                ),
+            );
         }
         // Replays do not read the source.
         ConnectorStatus::Deleted { .. } if replay_of.is_some() => {}
-        ConnectorStatus::Deleted { .. } => return refuse(ErrorCode::NotFound, format!("connector {:?} was deleted", c.name)),
+        ConnectorStatus::Deleted { .. } => {
+            return refuse(ErrorCode::NotFound, format!("connector {:?} was deleted", c.name));
+        }
     }
     super::operations::admit_run(tx, *tenant, *run)?;
     let open_key = (*tenant, *connector, scope.open_name(stream));
@@ -98,6 +109,7 @@ pub(super) fn start(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyEr
         node: *node,
         waits: None,
         has_held: false,
+        events: Default::default(),
         gaps: Vec::new(),
     };
     tx.put::<Runs>(&(*tenant, *run), &record)?;
@@ -279,7 +291,11 @@ fn try_finalize(tx: &mut Tx<'_>, tenant: TenantId, id: RunId) -> Result<(), Appl
     if !run.is_exact() {
         let message = format!(
             "run {id} read {} records and accounts for {} accepted, {} rejected, {} unmapped; ledger {:?}",
-            run.counts.read, run.counts.accepted, run.counts.rejected, run.counts.unmapped, run.ledger
+            run.counts.read,
+            run.counts.accepted,
+            run.counts.rejected,
+            run.counts.unmapped,
+            run.ledger
         );
         let about = Alert::new(tenant, "ledger_residue", id.to_string(), message);
         super::alerts::raise(

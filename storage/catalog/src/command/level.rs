@@ -14,8 +14,8 @@ use lakewright_storage::table::IndexRun;
 use super::*;
 use crate::records::archive::ArchiveCommand;
 use crate::records::{
-    AccountDetail, Alert, Delivery, ProviderOptions, Role, TokenKind, User, WebhookFormat,
-    CONDITIONS, KEY_EXPORTED, KEY_NOT_EXPORTED, POLICY_BROKEN, POLICY_RESTORED,
+    AccountDetail, Alert, CONDITIONS, Delivery, KEY_EXPORTED, KEY_NOT_EXPORTED, POLICY_BROKEN,
+    POLICY_RESTORED, ProviderOptions, Role, TokenKind, User, WebhookFormat,
 };
 use crate::state::archive::spaces;
 
@@ -85,6 +85,7 @@ impl Command {
             Self::SwapSecret(_) => Feature::SecretSwaps,
             Self::EndShard { next, .. } => Feature::ShardSuccessors.when(!next.is_empty()),
             Self::RunWaits { .. } => Feature::RunWaits,
+            Self::NoteStream(_, crate::records::StreamChange::Event { .. }) => Feature::Slices,
             Self::NoteStream(..) => Feature::StreamStates,
             Self::NoteUnreadable(..) => Feature::StreamReads,
             Self::RecordCrash { .. } => Feature::SuspectInputs,
@@ -237,6 +238,7 @@ fn operation(step: &OperationStep) -> Feature {
         | Settle(..) | Release | Follow(..) | Reinstate(..) => Feature::Operations,
         Swap(c, _) => Feature::Operations.max(staged_rebuild(c)),
         Skip(..) | SetDisposition(..) => Feature::Deliveries,
+        SetSlice(..) | Withhold | Hold(..) => Feature::Slices,
         ReinstateDeliveries(all) => Feature::Deliveries.max(deliveries(all)),
     }
 }

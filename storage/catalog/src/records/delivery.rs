@@ -40,6 +40,35 @@ impl Disposition {
     }
 }
 
+/// The rows of a table that each delivery replaces. [`Disposition::Replace`] stands for all of them.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Slice {
+    /// Those of the period that a manifest describes.
+    Manifest,
+    /// Those from the same folder.
+    Folder,
+    /// Those from the same file.
+    File,
+    /// Those that have one of its values in the column with this ID.
+    Column(i32),
+}
+
+/// A set of files that replaces a slice.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Export {
+    /// What its versions have in common: a period's location, a folder or a file.
+    pub series: String,
+    /// A hash of its manifest, or else of its content.
+    pub version: u64,
+    /// A hash of what a listing shows of its files.
+    pub listing: u64,
+    /// Orders the versions, in microseconds since 1970.
+    pub time: i64,
+    /// The latest modification time of its files, in microseconds since 1970.
+    pub modified: i64,
+}
+
 /// Why a delivery is held until a person decides.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Question {
@@ -86,7 +115,7 @@ pub struct FollowedPack {
     pub after: String,
 }
 
-/// One version of a file, or the part that a run found appended to it.
+/// One version of a file, the part that a run found appended to it, or a folder's [`Export`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Delivery {
     /// The shard that read it.
@@ -115,20 +144,31 @@ pub struct Delivery {
     /// In a commit, the next offsets of the other shards that it was compared with.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub compared: Option<BTreeMap<ShardId, u64>>,
+    /// Set until an export is applied or skipped. Its records are then withdrawn.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_staged: bool,
 }
 
 impl Delivery {
     /// Returns whether the table's rows depend on this entry.
     pub fn affects_rows(&self) -> bool {
-        self.question.is_some() || !self.yields_to.is_empty()
+        self.is_pending() || !self.yields_to.is_empty()
+    }
+
+    /// Returns whether it is held or staged, so that its records have never been in effect.
+    pub fn is_pending(&self) -> bool {
+        self.question.is_some() || self.is_staged
     }
 
     /// Returns whether it outlasts [`MAX_DELIVERIES`]. The first shows where the ledger began.
     pub fn is_permanent(&self) -> bool {
-        self.number == 0 || self.affects_rows()
+        self.number == 0 || self.affects_rows() || self.file.export.is_some()
     }
 
     pub(crate) fn feature(&self) -> Feature {
+        if self.file.export.is_some() {
+            return Feature::Slices;
+        }
         let corrects = self.question.as_ref().is_some_and(|asked| !asked.corrects.is_empty());
         match corrects || !self.yields_to.is_empty() || self.compared.is_some() {
             true => Feature::Precedence,

@@ -200,9 +200,12 @@ pub struct Run {
     /// The most recent gaps that its source reported, oldest first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub gaps: Vec<String>,
-    /// Whether it has read records of a held delivery. Written from level 18.
+    /// Whether it has read records of a held or staged delivery. Written from level 18.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_held: bool,
+    /// How often each kind of routine event occurred. Written from level 25.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub events: BTreeMap<String, u64>,
 }
 
 /// The outcome of a stream's latest runs, which outlives their records.

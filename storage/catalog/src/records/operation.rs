@@ -4,7 +4,7 @@ use lakewright_proto::{CommitSeq, NodeId, RunId};
 use serde::{Deserialize, Serialize};
 
 use super::table_spec::TableSpec;
-use super::{Effect, RecordSet};
+use super::{Effect, Export, RecordSet};
 
 /// What an operation does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -56,6 +56,9 @@ pub struct LoadedFile {
     /// Its size in bytes, or 0 if only its name is known. Written from level 18.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub size: u64,
+    /// The export that it belongs to or stands for. Written from level 25.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub export: Option<Box<Export>>,
 }
 
 pub(super) fn is_zero(number: &u64) -> bool {
@@ -169,6 +172,16 @@ pub struct OpenOperation {
     pub failure: Option<String>,
     /// The result of its revision.
     pub effect: Option<Effect>,
+    /// Whether a load's records stay withdrawn until its revision. Written from level 25.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub withholds: bool,
+}
+
+impl OpenOperation {
+    /// Returns whether its records are hidden until it commits.
+    pub fn is_staged(&self) -> bool {
+        self.withholds || self.operation.kind == OperationKind::Replace
+    }
 }
 
 /// A run that belongs to a load.

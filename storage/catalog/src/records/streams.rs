@@ -15,6 +15,10 @@ pub struct StreamState {
     pub mismatch: Option<String>,
     /// The request that the stream's reader has yet to complete.
     pub recopy: Option<Recopy>,
+    /// Hashes of the recurring events that have raised their alert, oldest first. Written from
+    /// level 25.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub reported: Vec<u64>,
 }
 
 /// The columns of a source.
@@ -81,4 +85,13 @@ pub enum StreamChange {
     Request(Recopy),
     /// Removes the request with this ID.
     Complete(u64),
+    /// Counts a routine event of a run.
+    Event {
+        /// The run.
+        run: lakewright_proto::RunId,
+        /// The kind of event.
+        kind: String,
+        /// What to add to [`StreamState::reported`].
+        topic: Option<u64>,
+    },
 }

@@ -65,6 +65,9 @@ pub struct Table {
     /// What a new file means, unless that follows from the key. Written from level 18.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub disposition: Option<super::Disposition>,
+    /// The rows that each delivery replaces. Written from level 25.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub slice: Option<super::Slice>,
     /// The IDs of the columns in which midnight UTC is either a date or an instant. Written from
     /// level 20.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]

@@ -260,6 +260,7 @@ fn of_level_13() -> Vec<(String, Vec<u8>)> {
         revision: Some(revision.clone()),
         failure: Some("f".into()),
         effect: Some(Effect::default()),
+        withholds: false,
     };
     let altered = TableEvent::Altered {
         version: 2,
@@ -309,7 +310,11 @@ fn of_level_13() -> Vec<(String, Vec<u8>)> {
             column: Some("a".into()),
             to: "b".into(),
         }),
-        space::<StreamStates>(&StreamState { schema: schema.clone(), mismatch: None, recopy }),
+        space::<StreamStates>(&StreamState {
+            schema: schema.clone(),
+            recopy,
+            ..Default::default()
+        }),
         command("Dismiss", Command::Dismiss(tenant(), vec![dismissal])),
         command(
             "NoteStream",

@@ -4,10 +4,10 @@ use lakewright_proto::{RunId, ShardId};
 
 use super::compat_samples::{command, space};
 use super::world::*;
+use crate::Read as _;
 use crate::command::*;
 use crate::keyspace::{Deliveries, LateDeliveries};
 use crate::records::*;
-use crate::Read as _;
 
 /// Returns a part of one record.
 fn part(shard: ShardId, run: RunId, number: u64, offset: u64) -> Delivery {
@@ -29,6 +29,7 @@ fn part(shard: ShardId, run: RunId, number: u64, offset: u64) -> Delivery {
         question: None,
         yields_to: Default::default(),
         compared: None,
+        is_staged: false,
     }
 }
 
@@ -68,7 +69,19 @@ pub(super) fn samples() -> Vec<(String, Vec<u8>)> {
             }),
         )
     };
+    let mut staged = Delivery { is_staged: true, ..part(shard, run, 2, 2) };
+    let export = Export { series: "s".into(), version: 1, listing: 2, time: 3, modified: 4 };
+    staged.file.export = Some(Box::new(export));
+    let event = StreamChange::Event { run, kind: "k".into(), topic: Some(1) };
     vec![
+        step("Operation-staged-deliveries", OperationStep::ReinstateDeliveries(vec![staged])),
+        step("Operation-slice", OperationStep::SetSlice(Some(Slice::Column(3)))),
+        step("Operation-withhold", OperationStep::Withhold),
+        step("Operation-hold", OperationStep::Hold(delivery.question.clone())),
+        command(
+            "NoteStream-event",
+            Command::NoteStream((tenant(), connector(), "s".into()), event),
+        ),
         space::<Deliveries>(&delivery),
         space::<LateDeliveries>(&()),
         step("Operation-late-deliveries", OperationStep::ReinstateDeliveries(vec![late])),

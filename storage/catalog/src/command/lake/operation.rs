@@ -8,7 +8,8 @@ use serde::{Deserialize, Serialize};
 use super::RebuildCommand;
 use crate::command::TableSpec;
 use crate::records::{
-    Delivery, Disposition, Effect, LoadedFile, Operation, OperationState, RecordSet, Revision,
+    Delivery, Disposition, Effect, LoadedFile, Operation, OperationState, Question, RecordSet,
+    Revision, Slice,
 };
 
 /// A step of the transaction `id`. It is refused unless that transaction holds the table.
@@ -58,6 +59,12 @@ pub enum OperationStep {
     Skip(Box<Operation>),
     /// Records what a new file means for the table. It needs no transaction.
     SetDisposition(Option<Disposition>),
+    /// Records the rows that each delivery replaces. It needs no transaction.
+    SetSlice(Option<Slice>),
+    /// Keeps the records of a load's runs withdrawn until its revision.
+    Withhold,
+    /// Sets or clears the question of the staged delivery `id`. It needs no transaction.
+    Hold(Option<Question>),
 }
 
 impl OperationCommand {
@@ -65,6 +72,7 @@ impl OperationCommand {
         use OperationStep::{Commit, Fail, Follow, Pin, Revise, SetDisposition, Skip};
         match &self.step {
             Revise(revision) => revision.operation.state != OperationState::Failed,
+            OperationStep::SetSlice(_) => true,
             step => matches!(
                 step,
                 Pin(..) | Commit(_) | Fail(_) | Follow(..) | SetDisposition(_) | Skip(_)
@@ -86,6 +94,7 @@ impl fmt::Display for OperationCommand {
                 let mode = to.map_or("its default", Disposition::as_str);
                 write!(f, "set the mode of table {table} to {mode}")
             }
+            OperationStep::SetSlice(_) => write!(f, "set the slice of table {table}"),
             OperationStep::Commit(_) => write!(f, "load table {table} as operation {id}"),
             OperationStep::Fail(_) => write!(f, "roll back operation {id} on table {table}"),
             OperationStep::Revise(revision) => match &revision.operation {

@@ -142,6 +142,7 @@ pub(super) fn unstored(
         pending_rebuild: None,
         last_rebuild: None,
         disposition: None,
+        slice: None,
         mixed_midnights: Vec::new(),
         key_types: None,
     })
