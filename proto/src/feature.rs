@@ -356,6 +356,8 @@ features! {
         WebhookUpdates,
     }
     25: {
+        /// Users can save reports, and metrics can declare how reports present them.
+        Reports,
         /// Deliveries can replace a slice of their table, and runs count their routine events.
         Slices,
     }

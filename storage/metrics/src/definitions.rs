@@ -167,6 +167,8 @@ pub struct Model {
     pub styles: BTreeMap<String, Style>,
     /// The descriptions of dimensions and grains.
     pub descriptions: BTreeMap<String, String>,
+    /// The dimensions that say to which customer a row belongs.
+    pub customer: Option<Customer>,
     /// The SQL condition for each column and word.
     pub words: BTreeMap<String, BTreeMap<String, String>>,
     /// The finer table that supplies further dimensions.
@@ -179,6 +181,15 @@ pub struct Model {
     pub unconverted: Option<Arc<Model>>,
     /// The location of the definition.
     pub origin: Origin,
+}
+
+/// The dimensions of a model that identify a customer.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Customer {
+    /// The one that has the name.
+    pub name: String,
+    /// The one that has the ID of the customer's page.
+    pub key: Option<String>,
 }
 
 /// A table that has the columns of a model's table, and divides its rows by further dimensions.
@@ -271,6 +282,10 @@ pub struct Metric {
     pub description: String,
     /// The label, format and sort order.
     pub style: Style,
+    /// Whether lists for people leave it out.
+    pub is_hidden: bool,
+    /// The dimensions by which it is first shown, or none to show it over time.
+    pub default_by: Vec<String>,
     /// The expression as written.
     pub expression: String,
     /// The metric's own `at`, `window` or `ago`. It has already been applied to each part.

@@ -15,8 +15,8 @@ mod table;
 
 pub use calendar::{Calendar, Grain, Span};
 pub use definitions::{
-    CURRENCY, Definitions, Detail, Fault, Join, KNOWN_AT, MISSING, Metric, Model, ORDER, Origin,
-    SCHEMA, UNCONVERTED,
+    CURRENCY, Customer, Definitions, Detail, Fault, Join, KNOWN_AT, MISSING, Metric, Model, ORDER,
+    Origin, SCHEMA, UNCONVERTED,
 };
 pub use formula::{Aggregate, At, Formula, Function, Joined, Operator, Part, Timing, Window};
 pub use load::{check, for_tenant, with_packs, with_table};

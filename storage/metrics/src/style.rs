@@ -11,6 +11,8 @@ pub struct Style {
     pub format: Option<Format>,
     /// The sort order.
     pub order: Option<Order>,
+    /// The text that is shown for null.
+    pub null_label: Option<String>,
 }
 
 /// A sort order.

@@ -6,14 +6,14 @@ use lakewright_storage::paths::is_identifier;
 
 use super::missing::{self, Gap, Rows};
 use super::model::Draft;
-use super::place::{cycle_message, find, MAX_DEPTH};
+use super::place::{MAX_DEPTH, cycle_message, find};
 use crate::calendar::{Grain, Span};
-use crate::definitions::{is_builtin, Metric, Model, KNOWN_AT};
+use crate::definitions::{KNOWN_AT, Metric, Model, is_builtin};
 use crate::formula::{Aggregate, Formula, Part, Timing, Window};
-use crate::parse::expression::{Term, MAX_OPERANDS};
+use crate::parse::RawMetric;
+use crate::parse::expression::{MAX_OPERANDS, Term};
 use crate::parse::sql::Sql;
 use crate::parse::yaml::LineError;
-use crate::parse::RawMetric;
 
 /// The maximum size of a metric's SQL, including that of the metrics that it uses.
 const MAX_METRIC_BYTES: usize = 32 << 10;
@@ -47,6 +47,9 @@ pub(super) fn resolve(
             name.value
         )));
     }
+    if let Some(name) = raw.default_by.iter().find(|d| !expansion.dimensions.contains(&d.value)) {
+        return Err(name.error(format!("`default_by`: it has no dimension {}", name.value)));
+    }
     let mut style = raw.style.clone();
     for extension in draft.extensions.iter().filter(|extension| extension.metric == raw.name) {
         let added = extension.style.clone();
@@ -59,6 +62,8 @@ pub(super) fn resolve(
         description: raw.description.clone(),
         expression: raw.expression.value.text.clone(),
         style,
+        is_hidden: raw.is_hidden,
+        default_by: raw.default_by.iter().map(|name| name.value.clone()).collect(),
         timing: raw.timing.value,
         missing: missing::formula(&expansion.gaps, &formula),
         formula,

@@ -6,16 +6,16 @@ use std::sync::Arc;
 use lakewright_proto::quote;
 use lakewright_storage::nearest::suggestion;
 
-use super::source::{Dates, Shape, Source, AS_OF_DATE};
+use super::source::{AS_OF_DATE, Dates, Shape, Source};
 use super::words::{Vocabulary, Words};
 use crate::calendar::{Calendar, Grain, Span};
-use crate::definitions::{Detail, Join, Model, KNOWN_AT, MISSING, ORDER};
+use crate::definitions::{Customer, Detail, Join, KNOWN_AT, MISSING, Model, ORDER};
 use crate::formula::Joined;
 use crate::parse::sql::Sql;
 use crate::parse::yaml::{LineError, Located};
 use crate::parse::{
-    values, RawDimension, RawExtension, RawJoin, RawMetric, RawModel, RawUnconverted, SharedJoin,
-    MAX_JOINS,
+    MAX_JOINS, RawDimension, RawExtension, RawJoin, RawMetric, RawModel, RawUnconverted,
+    SharedJoin, values,
 };
 use crate::style::Order;
 
@@ -84,6 +84,7 @@ impl Draft<'_> {
         draft.add_detail(raw, sources)?;
         draft.add_dimensions(raw)?;
         draft.add_styles(raw)?;
+        draft.add_customer(raw)?;
         let filter = raw.filter.as_ref().map(|sql| draft.located_sql(sql)).transpose()?;
         let selects_days = draft.model.time.as_deref() == Some(AS_OF_DATE)
             || filter.as_ref().is_some_and(|sql| sql.columns.contains(AS_OF_DATE));
@@ -292,6 +293,22 @@ impl Draft<'_> {
                 .descriptions
                 .extend(dimension.description.clone().map(|d| (name.clone(), d)));
         }
+        Ok(())
+    }
+
+    /// Without a declaration, the names that the built-in packs have always used apply.
+    fn add_customer(&mut self, raw: &RawModel) -> Result<(), LineError> {
+        let Some((name, key)) = &raw.customer else {
+            let own = |name: &str| self.model.dimensions.iter().find(|own| *own == name).cloned();
+            let key = own("customer_id");
+            self.model.customer = own("customer_name").map(|name| Customer { name, key });
+            return Ok(());
+        };
+        for dimension in std::iter::once(name).chain(key) {
+            self.require_dimensions(std::slice::from_ref(dimension))?;
+        }
+        let key = key.as_ref().map(|key| key.value.clone());
+        self.model.customer = Some(Customer { name: name.value.clone(), key });
         Ok(())
     }
 

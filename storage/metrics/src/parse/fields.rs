@@ -109,3 +109,7 @@ impl Node {
 pub(super) fn text(value: &str) -> Result<String, String> {
     Ok(value.to_owned())
 }
+
+pub(super) fn flag(value: &str) -> Result<bool, String> {
+    value.parse().map_err(|_| "expected true or false".to_owned())
+}

@@ -11,7 +11,7 @@ use crate::definitions::{Fault, Origin};
 use crate::formula::{Timing, Window};
 use crate::style::{Format, Order, Style};
 use expression::Expression;
-use fields::text;
+use fields::{flag, text};
 use sql::Sql;
 use values::TableName;
 use yaml::{LineError, Located, Node, Value};
@@ -42,9 +42,11 @@ const MODEL_KEYS: &[&str] = &[
     "detail",
     "missing",
     "unconverted",
+    "customer",
 ];
 const DIMENSION_KEYS: &[&str] =
-    &["name", "description", "expression", "label", "format", "order", "optional"];
+    &["name", "description", "expression", "label", "format", "order", "null_label", "optional"];
+const CUSTOMER_KEYS: &[&str] = &["name", "key"];
 const DETAIL_KEYS: &[&str] = &["table", "dimensions"];
 const UNCONVERTED_KEYS: &[&str] = &["model", "currency", "amounts"];
 const JOIN_KEYS: &[&str] = &["table", "on", "take"];
@@ -62,6 +64,8 @@ const METRIC_KEYS: &[&str] = &[
     "label",
     "format",
     "order",
+    "hidden",
+    "default_by",
 ];
 const EXTENSION_KEYS: &[&str] = &["extends", "model", "dimensions", "label", "format", "order"];
 
@@ -94,6 +98,8 @@ pub(crate) struct RawModel {
     /// A count of omitted rows, and the columns from which they are omitted.
     pub(crate) missing: Vec<(Located<Sql>, Names)>,
     pub(crate) unconverted: Option<RawUnconverted>,
+    /// The dimensions of a customer's name and ID.
+    pub(crate) customer: Option<(Located<String>, Option<Located<String>>)>,
 }
 
 /// The amounts that a model omits for lack of an exchange rate, as written.
@@ -154,6 +160,8 @@ pub(crate) struct RawMetric {
     pub(crate) expression: Located<Expression>,
     pub(crate) dimensions: Option<Names>,
     pub(crate) style: Style,
+    pub(crate) is_hidden: bool,
+    pub(crate) default_by: Names,
     pub(crate) timing: Located<Timing>,
     pub(crate) missing: Option<Located<Sql>>,
 }
@@ -227,6 +235,14 @@ impl Parsed {
             || !self.extensions.is_empty()
             || self.models.iter().any(in_model)
             || self.metrics.iter().any(in_metric)
+    }
+
+    /// Returns whether the files use the keys that were introduced with reports.
+    pub(crate) fn needs_reports(&self) -> bool {
+        let mut styles = self.models.iter().flat_map(|m| &m.dimensions).flat_map(|d| &d.style);
+        styles.any(|style| style.null_label.is_some())
+            || self.models.iter().any(|model| model.customer.is_some())
+            || self.metrics.iter().any(|metric| metric.is_hidden || !metric.default_by.is_empty())
     }
 
     fn read(&mut self, file: &Origin, content: &[u8]) -> Result<(), LineError> {
@@ -339,7 +355,13 @@ fn model(file: &Origin, node: &Node) -> Result<RawModel, LineError> {
         joins: joins.iter().map(|node| join(node, JOIN_KEYS)).collect::<Result<_, _>>()?,
         missing,
         unconverted: node.get("unconverted").map(unconverted).transpose()?,
+        customer: node.get("customer").map(customer).transpose()?,
     })
+}
+
+fn customer(node: &Node) -> Result<(Located<String>, Option<Located<String>>), LineError> {
+    node.expect_keys("`customer`", CUSTOMER_KEYS)?;
+    Ok((node.required("name", text)?, node.optional("key", text)?))
 }
 
 fn unconverted(node: &Node) -> Result<RawUnconverted, LineError> {
@@ -368,8 +390,6 @@ fn dimensions(model: &Node) -> Result<Vec<RawDimension>, LineError> {
             return Err(name.error(format!("`dimensions` lists {} twice", name.value)));
         }
         let description = value(node.optional("description", text)?);
-        let flag =
-            |text: &str| text.parse::<bool>().map_err(|_| "expected true or false".to_owned());
         let is_optional = value(node.optional("optional", flag)?).unwrap_or_default();
         all.push(RawDimension { name, description, expression, style, is_optional });
     }
@@ -390,7 +410,8 @@ fn style(node: &Node, is_dimension: bool) -> Result<Style, LineError> {
         _ => value(node.optional("order", values::direction)?),
     };
     let label = value(node.optional("label", text)?);
-    Ok(Style { label, format: value(node.optional("format", Format::parse)?), order })
+    let null_label = value(node.optional("null_label", text)?);
+    Ok(Style { label, format: value(node.optional("format", Format::parse)?), order, null_label })
 }
 
 fn extension(file: &Origin, node: &Node) -> Result<RawExtension, LineError> {
@@ -454,6 +475,8 @@ fn metric(file: &Origin, node: &Node) -> Result<RawMetric, LineError> {
         expression: node.required("expression", Expression::parse)?,
         dimensions: node.names_at("dimensions")?,
         style: style(node, false)?,
+        is_hidden: value(node.optional("hidden", flag)?).unwrap_or_default(),
+        default_by: node.names_at("default_by")?.unwrap_or_default(),
         timing,
         missing: node.optional("missing", Sql::parse)?,
     })

@@ -68,6 +68,11 @@ pub(super) fn read(bytes: &[u8]) -> Result<Node, LineError> {
     })
 }
 
+/// Returns the line of each item of a top-level list, after the checks of any file.
+pub(crate) fn item_lines(bytes: &[u8], key: &str) -> Result<Vec<u32>, LineError> {
+    Ok(read(bytes)?.list_at(key)?.iter().map(|item| item.line).collect())
+}
+
 struct Reader {
     /// The address of each line.
     starts: Vec<usize>,

@@ -1,6 +1,6 @@
 //! A question as the address of its console page. Saved items store it, so it is a stored format.
 
-use super::{Comparison, Dates, Filter, Question, OVER_TIME};
+use super::{Comparison, Dates, Filter, OVER_TIME, Question};
 
 const EXPLORER: &str = "/metrics";
 const COMPARISON: &str = "/compare";
@@ -94,7 +94,7 @@ impl Question {
     }
 }
 
-fn encode(text: &str) -> String {
+pub(crate) fn encode(text: &str) -> String {
     let escape = |byte: u8| match byte.is_ascii_alphanumeric() || b"-_.".contains(&byte) {
         true => char::from(byte).to_string(),
         false => format!("%{byte:02X}"),
@@ -102,7 +102,7 @@ fn encode(text: &str) -> String {
     text.bytes().map(escape).collect()
 }
 
-fn decode(text: &str) -> String {
+pub(crate) fn decode(text: &str) -> String {
     let text = text.replace('+', " ");
     let mut parts = text.split('%');
     let mut bytes = Vec::from(parts.next().unwrap_or_default());

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::calendar::{Calendar, Grain};
-use crate::definitions::{Metric, Model, KNOWN_AT, MISSING, ORDER};
+use crate::definitions::{Customer, KNOWN_AT, MISSING, Metric, Model, ORDER};
 use crate::style::{Format, Style};
 
 /// The names and the presentation of a model's columns.
@@ -17,6 +17,8 @@ pub struct Outline {
     pub time: Option<String>,
     /// The presentation of the dimensions that define one.
     pub styles: BTreeMap<String, Style>,
+    /// The dimensions that say to which customer a row belongs.
+    pub customer: Option<Customer>,
     /// The metrics.
     pub metrics: Vec<Measure>,
 }
@@ -28,6 +30,10 @@ pub struct Measure {
     pub name: String,
     /// Its presentation.
     pub style: Style,
+    /// Whether lists for people leave it out.
+    pub is_hidden: bool,
+    /// The dimensions by which it is first shown, or none to show it over time.
+    pub default_by: Vec<String>,
     /// The SQL aggregate that can stand for `MEASURE`, such as `sum`.
     pub aggregate: String,
     /// The dimensions by which it may be grouped and filtered.
@@ -37,12 +43,14 @@ pub struct Measure {
 }
 
 /// How a column of an answer is shown.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct Field {
     /// The heading.
     pub label: String,
     /// The format of the values.
     pub format: Option<Format>,
+    /// The text that is shown for null.
+    pub null_label: Option<String>,
 }
 
 impl Field {
@@ -71,6 +79,8 @@ impl Outline {
         let measure = |metric: &Metric| Measure {
             name: metric.name.clone(),
             style: metric.style.clone(),
+            is_hidden: metric.is_hidden,
+            default_by: metric.default_by.clone(),
             aggregate: metric.formula.builder_aggregate().to_owned(),
             dimensions: metric.dimensions.clone(),
             unconverted_dimensions: model
@@ -85,6 +95,7 @@ impl Outline {
             calendar: calendar.clone(),
             time: model.time.clone(),
             styles: model.styles.clone(),
+            customer: model.customer.clone(),
             metrics: model.metrics.iter().map(measure).collect(),
         }
     }
@@ -113,7 +124,7 @@ impl Outline {
         if let Some(metric) = column.strip_suffix(MISSING) {
             return Field {
                 label: format!("{}: omitted rows", self.field(metric).label),
-                format: None,
+                ..Field::default()
             };
         }
         let pattern = match Grain::by_name(column) {
@@ -129,6 +140,7 @@ impl Outline {
         Field {
             label: style.label.unwrap_or(name),
             format: style.format.or_else(|| Format::parse(pattern).ok()),
+            null_label: style.null_label,
         }
     }
 }

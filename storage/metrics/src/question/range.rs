@@ -1,11 +1,11 @@
 //! The days that a question reads, including ranges that move with the current date.
 
 use chrono::{Days, NaiveDate};
-use lakewright_proto::{invalid, quote, Error};
+use lakewright_proto::{Error, invalid, quote};
 
 use super::{Bound, Comparison, Dates, Period, Question};
 use crate::calendar::Grain::{self, Day, Month, Quarter, Year};
-use crate::calendar::Span;
+use crate::calendar::{Calendar, Span};
 
 /// Consecutive periods, counted from the current one.
 #[derive(Clone, Copy, Debug)]
@@ -75,6 +75,26 @@ impl Dates {
         });
         Ok([from?, to?])
     }
+
+    /// Returns the range, unless it is absent or moves.
+    fn fixed(&self, calendar: &Calendar) -> Result<Option<Period>, Error> {
+        if self.range.is_empty() || Range::named(&self.range).is_some() {
+            return Ok(None);
+        }
+        let names = RANGES.map(|range| range.name).join(", ");
+        let period = Period::parse(&self.range, calendar);
+        period.map(Some).map_err(|e| invalid(format!("{}, or one of {names}", e.message)))
+    }
+
+    /// Returns the SQL for the first and the last day, if they are limited.
+    pub(crate) fn days(&self, calendar: &Calendar) -> Result<[Option<String>; 2], Error> {
+        let (period, limits) = (self.fixed(calendar)?, self.limits()?);
+        let literal = |day: NaiveDate| format!("DATE '{day}'");
+        let moving = Range::named(&self.range).map(|range| range.sql(&calendar.zone));
+        let range = moving.or(period.map(|period| days_of(period).map(literal)));
+        Ok([0, 1]
+            .map(|at: usize| limits[at].map(literal).or(range.as_ref().map(|sql| sql[at].clone()))))
+    }
 }
 
 fn days_of(period: Period) -> [NaiveDate; 2] {
@@ -84,13 +104,7 @@ fn days_of(period: Period) -> [NaiveDate; 2] {
 impl Bound {
     /// Returns the range, unless it is absent or moves.
     pub(super) fn fixed_period(&self) -> Result<Option<Period>, Error> {
-        let text = &self.question.dates.range;
-        if text.is_empty() || Range::named(text).is_some() {
-            return Ok(None);
-        }
-        let names = RANGES.map(|range| range.name).join(", ");
-        let period = Period::parse(text, &self.outline.calendar);
-        period.map(Some).map_err(|e| invalid(format!("{}, or one of {names}", e.message)))
+        self.question.dates.fixed(&self.outline.calendar)
     }
 
     /// Returns the conditions that select the periods which the dates touch.
@@ -107,11 +121,7 @@ impl Bound {
         let Some(grain) = self.grain().map(Grain::name) else {
             return Err(invalid("a period requires metrics that have a time dimension"));
         };
-        let literal = |day: NaiveDate| format!("DATE '{day}'");
-        let moving = Range::named(&dates.range).map(|range| range.sql(&self.outline.calendar.zone));
-        let range = moving.or(period.map(|period| days_of(period).map(literal)));
-        let [from, to] = [0, 1]
-            .map(|at: usize| limits[at].map(literal).or(range.as_ref().map(|sql| sql[at].clone())));
+        let [from, to] = dates.days(&self.outline.calendar)?;
         let from = from.map(|day| format!("{grain} >= CAST(date_trunc('{grain}', {day}) AS DATE)"));
         Ok(from.into_iter().chain(to.map(|day| format!("{grain} <= {day}"))).collect())
     }

@@ -1,6 +1,6 @@
 //! The queries that answer a question.
 
-use lakewright_proto::{invalid, quote, Error};
+use lakewright_proto::{Error, invalid, quote};
 
 use super::{Bound, Measure};
 use crate::calendar::Grain;
@@ -53,6 +53,16 @@ impl Bound {
 
     /// Selects the keys and then `measures`, which name metrics or their counts of omitted rows.
     pub fn select(&self, measures: &[String], sort: Sort) -> Result<String, Error> {
+        self.select_groups(measures, "", &self.sorted(sort))
+    }
+
+    /// Selects the groups that meet a condition, if there is one, in an order.
+    pub(crate) fn select_groups(
+        &self,
+        measures: &[String],
+        having: &str,
+        order: &[String],
+    ) -> Result<String, Error> {
         self.question.by.iter().try_for_each(|name| self.require(name))?;
         let keys = Vec::from_iter(self.question.by.iter().map(|name| quote::identifier(name)));
         let values =
@@ -62,11 +72,9 @@ impl Bound {
         if keys.is_empty() {
             return Ok(sql);
         }
-        Ok(format!(
-            "{sql}\nGROUP BY {}\nORDER BY {}",
-            keys.join(", "),
-            self.sorted(sort).join(", ")
-        ))
+        let (keys, order) = (keys.join(", "), order.join(", "));
+        let keyword = if having.is_empty() { "" } else { "\nHAVING " };
+        Ok(format!("{sql}\nGROUP BY {keys}{keyword}{having}\nORDER BY {order}"))
     }
 
     /// Returns the `FROM` and `WHERE` clauses.
@@ -106,7 +114,7 @@ impl Bound {
         }
     }
 
-    fn sorted(&self, sort: Sort) -> Vec<String> {
+    pub(crate) fn sorted(&self, sort: Sort) -> Vec<String> {
         let (by, first) = (&self.question.by, &self.metrics[0]);
         let is_ranked = match sort {
             Sort::Defined => first.style.order.is_some(),

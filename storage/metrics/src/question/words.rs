@@ -44,7 +44,7 @@ impl Bound {
     fn filter_words(&self, filter: &Filter) -> String {
         let field = self.outline.field(&filter.dimension);
         let values = filter.values.iter().map(|value| match value.as_deref() {
-            None => "not set".to_owned(),
+            None => field.null_label.clone().unwrap_or_else(|| "not set".to_owned()),
             Some("") => "empty".to_owned(),
             Some(text) => field.show(text),
         });

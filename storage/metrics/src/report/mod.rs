@@ -4,11 +4,17 @@
 //! [`BlockQuery`], and runs that with their own rights.
 
 mod check;
+mod gaps;
+mod packs;
 mod query;
+mod saved;
 
 use std::collections::BTreeMap;
 
+pub use gaps::Gap;
+pub use packs::{Builtin, PackReport, check, is_report_file, of_packs};
 pub use query::{BlockQuery, Selection};
+pub use saved::Saved;
 use serde::{Deserialize, Serialize};
 
 /// As a block's `period` or `trend`, selects no period or no trend.

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use lakewright_api::admin as pb;
 use lakewright_metrics::{Calendar, Definitions, Formula, Metric, Model, Order, Style};
-use lakewright_proto::{pages, Error, ErrorCode};
+use lakewright_proto::{Error, ErrorCode, pages};
 use lakewright_server::auth::Action;
 use lakewright_storage::nearest::suggestion;
 use tonic::Request;
@@ -99,6 +99,8 @@ fn metric_message(model: &Model, metric: &Metric) -> pb::Metric {
         file: metric.origin.file.clone(),
         line: metric.origin.line,
         style: Some(style_message(&metric.style)),
+        hidden: metric.is_hidden,
+        default_by: metric.default_by.clone(),
         aggregate: metric.formula.builder_aggregate().to_owned(),
     }
 }
@@ -110,7 +112,10 @@ fn model_message(model: &Model, calendar: &Calendar) -> pb::MetricModel {
         expression: model.expression(name).cloned().unwrap_or_default(),
         style: model.styles.get(name).map(style_message),
     };
+    let customer = model.customer.clone();
     pb::MetricModel {
+        customer_name: customer.as_ref().map(|own| own.name.clone()).unwrap_or_default(),
+        customer_key: customer.and_then(|own| own.key).unwrap_or_default(),
         name: model.name.clone(),
         description: model.description.clone(),
         table: match &model.schema {
@@ -131,6 +136,7 @@ fn style_message(style: &Style) -> pb::ColumnStyle {
         label: style.label.clone().unwrap_or_default(),
         format: style.format.as_ref().map(ToString::to_string).unwrap_or_default(),
         order: style.order.as_ref().map(Order::name).unwrap_or_default().to_owned(),
+        null_label: style.null_label.clone().unwrap_or_default(),
         values: style.order.as_ref().map(Order::values).unwrap_or_default(),
     }
 }
