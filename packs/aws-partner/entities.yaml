@@ -160,6 +160,9 @@ entities:
       - {name: aws_engagement_score, type: enum, lookup: aws.engagement_score}
       - {name: aws_next_best_actions, type: string, lookup: aws.next_best_actions}
       - {name: owner_email, type: string, from: "$.OpportunityTeam[BusinessTitle=OpportunityOwner].Email", pii: true, description: "the owner in the partner's team"}
+      - {name: aws_team, type: jsonb, lookup: aws.aws_team, pii: true, description: "the AWS team, as an array of objects with BusinessTitle, FirstName, LastName and Email"}
+      - {name: aws_sales_rep_email, type: string, lookup: aws.sales_rep_email, pii: true}
+      - {name: aws_account_owner_email, type: string, lookup: aws.account_owner_email, pii: true}
     lookups:
       - name: invitation
         steps:
@@ -213,6 +216,9 @@ entities:
       - {name: solutions, type: list<string>, from: "$.RelatedEntityIds.Solutions[*]"}
       - {name: aws_marketplace_solutions, type: list<string>, from: "$.RelatedEntityIds.AwsMarketplaceSolutions[*]"}
       - {name: payload_json, type: jsonb, from: $payload, payload: true}
+      - {name: aws_team, type: jsonb, from: $.OpportunityTeam, pii: true, description: "array of objects with BusinessTitle, FirstName, LastName and Email"}
+      - {name: sales_rep_email, type: string, from: "$.OpportunityTeam[BusinessTitle=AWSSalesRep].Email", pii: true}
+      - {name: account_owner_email, type: string, from: "$.OpportunityTeam[BusinessTitle=AWSAccountOwner].Email", pii: true}
     rules:
       - *event_notice
       - *refused_by_source

@@ -98,6 +98,7 @@ SELECT
   CASE WHEN ${implied_stages} THEN count(*) FILTER (WHERE NOT is_visit AND furthest > implied)
        ELSE max(CASE WHEN is_visit AND next_step > step THEN 1 ELSE 0 END) END AS passed,
   count(*) FILTER (WHERE NOT is_visit AND furthest IS NULL) AS lost_unseen,
-  current_origin AS aws_origin, current_industry AS industry, current_owner AS owner
+  current_origin AS aws_origin, current_industry AS industry, current_owner AS owner,
+  min(last_modified_at) FILTER (WHERE is_visit AND left_at IS NULL) AS stage_since
 FROM stages
 GROUP BY pc_opportunity_id, key_scope, stage, current_solution, current_close_date, current_origin, current_industry, current_owner

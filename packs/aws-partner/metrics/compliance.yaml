@@ -15,6 +15,7 @@ metrics:
     expression: SUM(actions)
   - name: refused
     label: Refused actions
+    default_by: [kind]
     format: integer
     description: Number of actions that were refused
     model: compliance
@@ -27,24 +28,28 @@ metrics:
     expression: SUM(accesses)
   - name: refused_accesses
     label: Refused accesses
+    default_by: [kind]
     format: integer
     description: Number of queries, exports and logins that were refused
     model: compliance
     expression: SUM(refused_accesses)
   - name: violations
     label: Violations
+    default_by: [kind]
     format: integer
     description: Number of times that a record failed a rule
     model: compliance
     expression: SUM(violations)
   - name: warnings
     label: Warnings
+    default_by: [kind]
     format: integer
     description: Number of warnings about records
     model: compliance
     expression: SUM(warnings)
   - name: rejected_records
     label: Rejected records
+    default_by: [kind]
     format: integer
     description: Number of dead letters, open or closed
     model: compliance
@@ -69,6 +74,7 @@ metrics:
     expression: SUM(rejections)
   - name: approval_rate
     label: Approval rate
+    default_by: [area]
     format: percent
     description: Share of decisions that were approvals
     model: compliance

@@ -4,29 +4,34 @@ models:
     table: stage_visits
     time: close_date
     dimensions:
-      - {name: partner_solution_id, label: Solution ID}
+      - {name: partner_solution_id, label: Solution ID, null_label: No solution}
       - name: lifecycle_stage
         label: Stage
+        null_label: No stage
         order: [prospect, qualified, technical_validation, business_validation, committed, launched, closed_lost]
-      - {name: aws_origin, label: Origin}
-      - {name: industry, label: Industry}
-      - {name: owner, label: Owner}
+      - {name: aws_origin, label: Origin, null_label: Not reported}
+      - {name: industry, label: Industry, null_label: No industry}
+      - {name: owner, label: Owner, null_label: No owner}
 
 metrics:
   - name: stages_entered
     label: Stages entered
+    hidden: true
+    default_by: [lifecycle_stage]
     format: integer
     description: Number of opportunities ever observed in a stage, added up over stages
     model: pipeline
     expression: COUNT(*) WHERE entered = 1
   - name: stages_reached
     label: Stages reached
+    default_by: [lifecycle_stage]
     format: integer
     description: Number of opportunities observed in a stage or a later one, added up over stages
     model: pipeline
     expression: COUNT(*) WHERE (reached = 1 OR (lifecycle_stage = 'launched' AND entered = 1))
   - name: stage_conversion
     label: Stage conversion
+    default_by: [lifecycle_stage]
     format: percent
     description: Share of the opportunities that reached an open stage that also reached a later one
     model: pipeline
@@ -34,12 +39,15 @@ metrics:
     missing: lost_unseen
   - name: min_stage_conversion
     label: Lowest stage conversion
+    hidden: true
+    default_by: [lifecycle_stage]
     format: percent
     description: Stage conversion if every loss in an unknown stage happened in this one
     model: pipeline
     expression: SUM(passed) / SUM(reached + lost_unseen)
   - name: avg_days_in_stage
     label: Time in stage
+    default_by: [lifecycle_stage]
     format: "#,##0.0 days"
     description: Stage velocity, in days per completed visit with a known start
     model: pipeline

@@ -51,12 +51,14 @@ metrics:
     missing: unpriced_spend
   - name: mql_to_sql
     label: MQL to SQL
+    default_by: [channel]
     format: percent
     description: Share of marketing qualified leads that became sales qualified
     model: marketing
     expression: SUM(sqls) / SUM(mqls)
   - name: cac
     label: CAC
+    default_by: [channel]
     format: usd
     description: Customer acquisition cost, in USD of spend per new customer
     model: marketing
@@ -64,6 +66,7 @@ metrics:
     missing: unpriced_spend + customers_without_spend + unassigned_deals
   - name: roi
     label: ROI
+    default_by: [channel]
     format: percent
     description: Return on spend, where 0 is break-even
     model: marketing
