@@ -14,6 +14,7 @@ mod home;
 mod lineage;
 pub(crate) mod look;
 mod metrics;
+mod opportunity;
 mod result;
 mod saved;
 mod search;
@@ -21,8 +22,8 @@ mod sql;
 mod table;
 mod tables;
 
-use axum::routing::{get, post};
 use axum::Router;
+use axum::routing::{get, post};
 
 pub use self::ask::{bind_question, compare_question, with_amounts};
 pub(crate) use self::explore::table::address as explore_table;
@@ -52,6 +53,7 @@ pub(crate) fn routes() -> Router {
         .route("/metrics/save", post(explore::table::save))
         .route("/metrics/delete", post(explore::table::delete))
         .route("/customers", get(customer::show))
+        .route("/opportunity", get(opportunity::show))
         .route("/compare", get(compare::show))
         .route("/explain", get(explain::stored).post(explain::queried))
         .route("/lineage", get(lineage::show))

@@ -4,8 +4,8 @@ use askama::Template;
 use lakewright_proto::quote;
 
 use super::result::grid::silver_link;
-use super::result::{in_place, select, ResultSet, Row, MAX_ROWS};
-use super::{choices, clip, page, Choice};
+use super::result::{MAX_ROWS, ResultSet, Row, in_place, select};
+use super::{Choice, choices, clip, opportunity, page};
 use crate::web::{Context, Error, Response, Result};
 
 const HITS: usize = 20;
@@ -91,10 +91,12 @@ fn hit(body: &Search, result: &ResultSet, row: &Row) -> Hit {
     let title = first(&["title", "project_title", "subject", "name", "__key"]);
     let passage = result.get(row, "passage").unwrap_or_default();
     let passage = passage.strip_prefix(format!("{title}\n").as_str()).unwrap_or(passage);
+    let deal = result.get(row, opportunity::ID).filter(|_| body.table == opportunity::TABLE);
+    let href = deal.map(opportunity::address).or_else(|| silver_link(result, row, &body.table, ""));
     Hit {
         title,
-        href: silver_link(result, row, &body.table, "").unwrap_or_default(),
-        place: first(&["path", "url", "__key"]),
+        href: href.unwrap_or_default(),
+        place: first(&["path", "url", "__key", opportunity::ID]),
         words: excerpt(passage, &body.query),
     }
 }

@@ -91,4 +91,4 @@ pages:
     "POST /runs/{id}/cancel", "POST /retry?mart=m", POST /alerts/dismiss]
   RunQueries: [GET /sql, POST /sql, "POST /sql/csv?q=SELECT+1", GET /sql/schema, GET /search,
     GET /saved, POST /saved, "GET /saved/{id}", "GET /saved/{id}/result", "POST /saved/{id}/delete",
-    "POST /saved/{id}/watch", GET /customers, GET /close/payout, GET /close/statement]
+    "POST /saved/{id}/watch", GET /customers, GET /opportunity, GET /close/payout, GET /close/statement]
