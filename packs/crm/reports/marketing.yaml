@@ -1,0 +1,61 @@
+title: Marketing
+description: What each channel costs, and the leads and customers that it brings.
+position: 80
+period: last_12_months
+filters: [channel]
+needs:
+  - {connect: salesforce, text: Connect Salesforce to read your leads and deals.}
+  - {connect: hubspot, text: Or connect HubSpot.}
+  - &spend
+    upload: marketing_spend
+    columns: [day, channel, campaign, amount, currency]
+    text: Upload your marketing spend to see costs and returns. Name each channel as your CRM names the source.
+blocks:
+  - title: New customers
+    show: figure
+    metrics: [marketing.new_customers]
+  - title: Spend
+    show: figure
+    metrics: [marketing.spend]
+    needs: [*spend]
+  - title: Cost per new customer
+    show: figure
+    metrics: [marketing.cac]
+    good: down
+    trend: none
+    empty: Needs spend and a new customer.
+  - title: Return on spend
+    description: 0% is break-even.
+    show: figure
+    metrics: [marketing.roi]
+    trend: none
+    empty: Needs spend.
+  - title: From lead to sales
+    description: The leads of the period, and how many of them qualified.
+    show: funnel
+    metrics: [marketing.leads, mqls, sqls]
+    columns:
+      - {name: leads}
+      - {name: mqls, label: Marketing qualified}
+      - {name: sqls, label: Sales qualified}
+  - title: Leads by channel
+    show: bars
+    metrics: [marketing.leads]
+    by: [(time), channel]
+    omit_zeros: true
+    empty: No lead was created in this period.
+  - title: Channels
+    description: The largest spend comes first. A deal's own source gets all the credit.
+    metrics: [marketing.spend, leads, new_customers, new_customer_value, cac, roi]
+    by: [channel]
+    order: [spend desc, leads desc]
+    omit_zeros: true
+    limit: 30
+    columns:
+      - {name: channel}
+      - {name: spend}
+      - {name: leads}
+      - {name: new_customers}
+      - {name: new_customer_value, label: First deals}
+      - {name: cac, label: Cost per customer}
+      - {name: roi, label: Return}
