@@ -4,6 +4,7 @@ models:
     description: "expected invoices and payouts, by their expected day"
     table: gold.cash_forecast
     time: day
+    customer: {key: customer_id, name: customer_name}
     unconverted: {currency: currency, amounts: {amount_usd: CASE WHEN amount_usd IS NULL THEN amount END}}
     dimensions:
       - {name: customer_name, label: Customer}
@@ -11,8 +12,8 @@ models:
       - {name: product, label: Product}
       - {name: basis, label: Basis}
       - {name: certainty, label: Certainty, order: [contracted, estimated, doubtful]}
-      - {name: agreement_id, label: Agreement}
-      - {name: invoice_id, label: Invoice}
+      - {name: agreement_id, label: Agreement, null_label: Usage}
+      - {name: invoice_id, label: Invoice, null_label: Not yet issued}
       - {name: currency, label: Currency}
   # It has no time, because kept forecasts cannot be read at the instant of a closing.
   - name: forecast_accuracy
@@ -52,8 +53,9 @@ metrics:
   - name: doubtful_payouts
     label: Doubtful payouts
     format: usd
-    description: "invoices that are too long overdue to be expected"
+    description: "invoices that are too long overdue to be expected, and all that is due from customers that have stopped paying"
     model: forecast
+    default_by: [customer_name]
     expression: SUM(amount_usd) WHERE flow = 'payout' AND certainty = 'doubtful'
   - name: expected_billings
     label: Expected billings
@@ -67,26 +69,58 @@ metrics:
     description: "contracted plus estimated payouts"
     model: forecast
     expression: SUM(amount_usd) WHERE flow = 'payout' AND certainty <> 'doubtful'
-  - name: billing_forecast_error
+  - name: known_billing_error
     label: Billing forecast error
+    format: percent
+    description: "absolute monthly errors as a share of actual billings, both without new sales"
+    model: forecast_accuracy
+    expression: (SUM(abs(known_error) * usd_rate) WHERE flow = 'billing') / (SUM((actual - new_sales) * usd_rate) WHERE flow = 'billing')
+    default_by: [months_ahead]
+  - name: known_payout_error
+    label: Payout forecast error
+    format: percent
+    description: "absolute monthly errors as a share of actual payouts, both without new sales"
+    model: forecast_accuracy
+    expression: (SUM(abs(known_error) * usd_rate) WHERE flow = 'payout') / (SUM((actual - new_sales) * usd_rate) WHERE flow = 'payout')
+    default_by: [months_ahead]
+  - name: new_billing_share
+    label: New sales in billings
+    format: percent
+    description: "share of actual billings from agreements that were accepted after the forecast"
+    model: forecast_accuracy
+    expression: (SUM(new_sales * usd_rate) WHERE flow = 'billing') / (SUM(actual * usd_rate) WHERE flow = 'billing')
+    default_by: [months_ahead]
+  - name: new_payout_share
+    label: New sales in payouts
+    format: percent
+    description: "share of actual payouts from agreements that were accepted after the forecast"
+    model: forecast_accuracy
+    expression: (SUM(new_sales * usd_rate) WHERE flow = 'payout') / (SUM(actual * usd_rate) WHERE flow = 'payout')
+    default_by: [months_ahead]
+  - name: billing_forecast_error
+    label: Billing forecast error with new sales
+    hidden: true
     format: percent
     description: "absolute monthly errors as a share of actual billings"
     model: forecast_accuracy
     expression: (SUM(abs(error) * usd_rate) WHERE flow = 'billing') / (SUM(actual * usd_rate) WHERE flow = 'billing')
   - name: billing_forecast_bias
-    label: Billing forecast bias
+    label: Billing forecast bias with new sales
+    hidden: true
     format: percent
     description: "forecast less actual billings, as a share of the actual ones"
     model: forecast_accuracy
     expression: (SUM(error * usd_rate) WHERE flow = 'billing') / (SUM(actual * usd_rate) WHERE flow = 'billing')
   - name: payout_forecast_error
-    label: Payout forecast error
+    label: Payout forecast error with new sales
+    hidden: true
     format: percent
     description: "absolute monthly errors as a share of actual payouts"
     model: forecast_accuracy
     expression: (SUM(abs(error) * usd_rate) WHERE flow = 'payout') / (SUM(actual * usd_rate) WHERE flow = 'payout')
   - name: payout_forecast_bias
-    label: Payout forecast bias
+    label: Payout forecast bias with new sales
+    hidden: true
     format: percent
     description: "forecast less actual payouts, as a share of the actual ones"
     model: forecast_accuracy

@@ -5,6 +5,7 @@ models:
     table: gold.metered_usage
     time: month
     step: month
+    customer: {key: customer_id, name: customer_name}
     dimensions:
       - {name: dimension, label: Dimension}
       - {name: comparison, label: Comparison}
@@ -36,3 +37,4 @@ metrics:
     description: "value of the metered units that AWS does not bill"
     model: metering
     expression: SUM(unbilled_usd) WHERE unbilled > 0
+    default_by: [customer_name]

@@ -1,0 +1,80 @@
+title: Cash
+description: What AWS is expected to pay out for the agreements that exist today, after fees.
+position: 20
+filters: [customer_name, product]
+needs:
+  - {connect: aws, text: "Connect AWS Marketplace with its seller data feeds, which report fees and payouts."}
+blocks:
+  - title: Payouts in 30 days
+    show: figure
+    metrics: [forecast.expected_payouts]
+    period: next_30_days
+    trend: none
+    headline: [home]
+  - title: Payouts in 90 days
+    show: figure
+    metrics: [forecast.expected_payouts]
+    period: next_90_days
+    trend: none
+  - title: Payouts in 12 months
+    show: figure
+    metrics: [forecast.expected_payouts]
+    period: next_12_months
+    trend: none
+  - title: Doubtful
+    show: figure
+    metrics: [forecast.doubtful_payouts]
+    period: none
+    trend: none
+    good: down
+  - title: Expected payouts
+    description: Usage and automatic renewals are estimated. New sales are not included.
+    show: bars
+    metrics: [forecast.contracted_payouts, estimated_payouts]
+    by: [month]
+    period: next_12_months
+    columns: [{name: month}, {name: contracted_payouts, label: Contracted}, {name: estimated_payouts, label: Estimated}]
+  - title: Received payouts
+    description: Transfers that reached your bank.
+    show: bars
+    packs: [aws-feeds]
+    metrics: [transfers.received]
+    by: [month]
+    period: last_12_months
+  - title: Payments to chase
+    description: Long overdue, or due from a customer that has stopped paying. The forecast leaves them out.
+    metrics: [forecast.doubtful_payouts]
+    by: [customer_name, customer_id, basis, invoice_id]
+    filters: {certainty: [doubtful]}
+    period: none
+    omit_zeros: true
+    order: [doubtful_payouts desc]
+    limit: 15
+    empty: No payment is doubtful.
+    columns:
+      - {name: customer_name, link: customer, key: [customer_id]}
+      - {name: basis}
+      - {name: invoice_id}
+      - {name: doubtful_payouts, label: Amount}
+  - title: Largest payouts in 90 days
+    metrics: [forecast.expected_payouts]
+    by: [day, customer_name, customer_id, product, basis, certainty]
+    period: next_90_days
+    omit_zeros: true
+    order: [expected_payouts desc]
+    limit: 15
+    empty: No payout is expected in the next 90 days.
+    columns:
+      - {name: customer_name, link: customer, key: [customer_id]}
+      - {name: product}
+      - {name: basis}
+      - {name: certainty}
+      - {name: day, label: Expected}
+      - {name: expected_payouts, label: Amount}
+  - title: Accuracy of earlier forecasts
+    description: The error on the agreements that each forecast knew, and what later sales added.
+    metrics: [forecast_accuracy.known_payout_error, new_payout_share]
+    by: [months_ahead]
+    period: none
+    order: [months_ahead]
+    empty: The first forecast is scored when the month after it has ended.
