@@ -1,12 +1,14 @@
-//! Finds screens, tables, columns, connectors, metrics, runs and records by name.
+//! Finds screens, reports, customers, metrics, tables, connectors, runs and records by name.
 
 use askama::Template;
 use lakewright_api::admin as pb;
-use lakewright_proto::{quote, Action};
+use lakewright_proto::{Action, quote};
 
 use super::lists;
 use crate::analysis::catalog::{qualified, relation};
-use crate::web::{icon, optional, segment, url, Context, Page, Response, Result};
+use crate::analysis::look::Look;
+use crate::analysis::{lookup, metric_address};
+use crate::web::{Context, Page, Response, Result, icon, optional, segment, url};
 
 const MAX_PER_KIND: usize = 8;
 /// Runs searched for a part of an ID. A complete ID finds any run.
@@ -14,6 +16,8 @@ const SEARCHED_RUNS: u32 = 500;
 /// Tables per query when looking up a key.
 const TABLES_PER_QUERY: usize = 16;
 const MAX_RECORDS: usize = 50;
+/// A shorter text is not looked up among customers, invoices and offers.
+const MIN_LOOKUP_CHARS: usize = 2;
 /// The label, path and required permission of each command.
 const COMMANDS: [(&str, &str, Action); 3] = [
     ("New connector", "/new-connector", Action::ManageConnectors),
@@ -24,12 +28,14 @@ const COMMANDS: [(&str, &str, Action); 3] = [
 struct Hit {
     icon: &'static str,
     name: String,
+    /// An ID or a technical name by which it is found too.
+    alias: String,
     context: String,
     href: String,
 }
 
 fn hit(icon: &'static str, name: &str, context: &str, href: String) -> Hit {
-    Hit { icon, name: name.to_owned(), context: context.to_owned(), href }
+    Hit { icon, name: name.to_owned(), alias: String::new(), context: context.to_owned(), href }
 }
 
 #[derive(Template)]
@@ -38,35 +44,52 @@ struct Find<'a> {
     text: &'a str,
     hits: Vec<Hit>,
     has_more: bool,
+    failures: Vec<String>,
 }
 
 pub(super) async fn show(cx: Context) -> Result<Response> {
     let text = cx.param("q").trim();
+    let mut failures = Vec::new();
     let (hits, has_more) = match cx.param("in") {
         _ if text.is_empty() => (commands(&cx), false),
         "records" => records(&cx, text).await?,
-        _ => names(&cx, text).await?,
+        _ => Box::pin(names(&cx, text, &mut failures)).await?,
     };
-    cx.render(Page::new("find", "Go to"), &Find { text, hits, has_more })
+    cx.render(Page::new("find", "Go to"), &Find { text, hits, has_more, failures })
 }
 
 /// Returns the best matches, and whether there are others.
-async fn names(cx: &Context, text: &str) -> Result<(Vec<Hit>, bool)> {
-    let wanted = text.to_lowercase();
-    let mut kinds = vec![commands(cx), tables(cx).await?, connectors(cx).await?];
-    kinds.push(runs(cx, &wanted).await?);
+async fn names(cx: &Context, text: &str, failures: &mut Vec<String>) -> Result<(Vec<Hit>, bool)> {
+    let (wanted, mut kinds) = (text.to_lowercase(), vec![commands(cx)]);
     if cx.can(Action::RunQueries) {
-        kinds.push(metrics(cx).await?);
+        kinds.push(reports(cx).await?);
+        if text.chars().count() >= MIN_LOOKUP_CHARS {
+            let found = Box::pin(lookup(cx, text, MAX_PER_KIND + 1)).await?;
+            *failures = found.failures;
+            for kind in found.kinds {
+                let hits = kind.into_iter().map(|found| Hit {
+                    alias: found.id,
+                    ..hit(found.icon, &found.name, &found.context, found.href)
+                });
+                kinds.push(hits.collect());
+            }
+        }
+        kinds.push(metrics(cx, &wanted).await?);
+    }
+    kinds.extend([tables(cx).await?, connectors(cx).await?, runs(cx, &wanted).await?]);
+    if cx.can(Action::RunQueries) {
         kinds.push(columns(cx, &wanted).await?);
     }
     // Exact names come first, with or without their layer.
     let is_partial = |hit: &Hit| {
         let name = hit.name.to_lowercase();
-        name != wanted && name.split_once('.').is_none_or(|(_, plain)| plain != wanted)
+        name != wanted
+            && hit.alias.to_lowercase() != wanted
+            && name.split_once('.').is_none_or(|(_, plain)| plain != wanted)
     };
     let (mut hits, mut has_more) = (Vec::new(), false);
     for mut kind in kinds {
-        kind.retain(|hit| hit.name.to_lowercase().contains(&wanted));
+        kind.retain(|hit| format!("{} {}", hit.name, hit.alias).to_lowercase().contains(&wanted));
         kind.sort_by_cached_key(is_partial);
         has_more |= kind.len() > MAX_PER_KIND;
         hits.extend(kind.into_iter().take(MAX_PER_KIND));
@@ -126,11 +149,22 @@ async fn runs(cx: &Context, id: &str) -> Result<Vec<Hit>> {
     Ok(hits.collect())
 }
 
-async fn metrics(cx: &Context) -> Result<Vec<Hit>> {
+async fn reports(cx: &Context) -> Result<Vec<Hit>> {
+    let request = pb::ListReportsRequest { tenant: cx.tenant(), ..Default::default() };
+    let all = optional(cx.admin().list_reports(request).await)?.unwrap_or_default().reports;
+    let path = |id: &str| format!("/reports/{}", segment(id));
+    Ok(all.iter().map(|report| hit("chart", &report.title, "Report", path(&report.id))).collect())
+}
+
+/// A hidden metric is found only by its exact name.
+async fn metrics(cx: &Context, wanted: &str) -> Result<Vec<Hit>> {
     let request = pb::ListMetricsRequest { tenant: cx.tenant(), ..Default::default() };
     let all = optional(cx.admin().list_metrics(request).await)?.unwrap_or_default().metrics;
-    let path = |name: &str| url("/metrics", &[("metric", name)]);
-    Ok(all.iter().map(|m| hit("chart", &m.name, "Metric", path(&m.name))).collect())
+    let hits = all.iter().filter(|metric| !metric.hidden || metric.name == wanted).map(|metric| {
+        let label = Look::new(&metric.name, metric.style.as_ref()).label;
+        Hit { alias: metric.name.clone(), ..hit("chart", &label, "Metric", metric_address(metric)) }
+    });
+    Ok(hits.collect())
 }
 
 async fn columns(cx: &Context, wanted: &str) -> Result<Vec<Hit>> {

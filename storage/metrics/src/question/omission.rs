@@ -4,7 +4,7 @@ use std::fmt;
 
 use super::words::list;
 use super::{Bound, Measure, Outline, Question, Sort};
-use crate::{Format, CURRENCY, UNCONVERTED};
+use crate::{CURRENCY, Format, UNCONVERTED};
 
 /// The rows that one metric omits. It is displayed as a caveat.
 #[derive(Clone, Debug)]
@@ -57,7 +57,7 @@ impl Bound {
             Some(Omission {
                 rows: Some(total(&metric.missing())).filter(|rows| *rows > 0.0)?,
                 label: self.outline.field(&metric.name).label,
-                amounts_sql: self.unconverted(metric),
+                amounts_sql: self.unconverted(metric, &[]),
                 currencies: Vec::new(),
                 amounts: Vec::new(),
             })
@@ -65,8 +65,8 @@ impl Bound {
         self.metrics.iter().filter_map(omission).collect()
     }
 
-    /// Returns the query for a metric's unconverted total in each currency.
-    fn unconverted(&self, metric: &Measure) -> Option<String> {
+    /// Returns the query for a metric's unconverted total by some dimensions and then by currency.
+    pub fn unconverted(&self, metric: &Measure, by: &[&str]) -> Option<String> {
         let outline = Outline {
             model: format!("{}{UNCONVERTED}", self.outline.model),
             metrics: vec![Measure {
@@ -78,7 +78,7 @@ impl Bound {
         let names = vec![metric.name.clone()];
         let question = Question {
             metrics: names.clone(),
-            by: vec![CURRENCY.to_owned()],
+            by: by.iter().chain(&[CURRENCY]).map(|name| (*name).to_owned()).collect(),
             ..self.question.clone()
         };
         question.bind(outline).ok()?.select(&names, Sort::Defined).ok()

@@ -9,8 +9,8 @@ use lakewright_proto::quote::literal;
 use crate::analysis::catalog::{self, qualified};
 use crate::analysis::look::Look;
 use crate::analysis::result::passport::HIDDEN;
-use crate::analysis::result::{select, ResultSet, MAX_ROWS};
-use crate::web::{fmt, url, Context, Markup, Result};
+use crate::analysis::result::{MAX_ROWS, ResultSet, select};
+use crate::web::{Context, Markup, Result, fmt, url};
 
 /// A query with the columns `customer_id`, `day`, `subject`, `verb`, `amount`,
 /// `unit` and `reference`, and those of its link.
@@ -21,16 +21,17 @@ pub(super) struct Source {
 }
 
 macro_rules! source {
-    ($kind:literal, $file:literal, $tables:expr) => {
+    ($kind:expr, $file:literal, $tables:expr) => {
         Source { kind: $kind, tables: &$tables, sql: include_str!($file) }
     };
 }
 
+pub(super) const INVOICE: &str = "Invoice";
 pub(super) const CONTRACTS: Source =
     source!("Contract", "contracts.sql", ["gold.contract_details", "gold.contract_spans"]);
 pub(super) static SOURCES: [Source; 6] = [
     source!("Payout", "payouts.sql", ["gold.payout_invoices"]),
-    source!("Invoice", "invoices.sql", ["gold.contract_details", "gold.contract_invoices"]),
+    source!(INVOICE, "invoices.sql", ["gold.contract_details", "gold.contract_invoices"]),
     source!("Usage", "usage.sql", ["gold.contract_mart"]),
     source!("MRR", "mrr.sql", ["gold.contract_mart"]),
     CONTRACTS,
@@ -49,12 +50,14 @@ pub(super) struct Event {
     pub amount: String,
     pub reference: String,
     pub href: String,
+    /// The badge of an open invoice.
+    pub status: Markup,
 }
 
 impl Event {
     pub fn new(kind: &'static str, result: &ResultSet, row: &[Option<String>]) -> Self {
         let text = |column: &str| result.get(row, column).unwrap_or_default();
-        let is_hidden = |column: &str| result.passport.null_text(column) == HIDDEN;
+        let is_hidden = |column: &str| result.passport.is_masked(column);
         let amount = match result.get(row, "amount") {
             Some(amount) => {
                 format!("{} {}", Look::new("", None).or("number").show(amount), text("unit"))
@@ -77,11 +80,17 @@ impl Event {
             amount,
             reference: text("reference").to_owned(),
             href,
+            status: Markup::default(),
         }
     }
 
     pub fn date(&self) -> String {
         self.day.map_or_else(|| "No date".to_owned(), |day| day.format("%-d %B %Y").to_string())
+    }
+
+    /// Returns the fragment by which a search result links to an invoice.
+    pub fn anchor(&self) -> Option<String> {
+        (self.kind == INVOICE).then(|| format!("invoice-{}", self.reference))
     }
 
     pub fn badge(&self) -> Markup {
