@@ -106,6 +106,18 @@ def pipeline(streams: Streams) -> Rows:
     return rows
 
 
+def outcomes(streams: Streams) -> Rows:
+    """Returns wins and losses by the day on which the last stage was first seen."""
+    rows: Rows = defaultdict(Counter)
+    for history in production(live(streams["opportunity"])):
+        stage, since = changes(history, "Stage")[-1]
+        figures = stage_figures(history)[stage]
+        if figures["won"] or figures["lost"]:
+            names = ("won", "lost", "won_value_usd")
+            rows[date.fromisoformat(since[:10]),].update({name: figures[name] for name in names})
+    return rows
+
+
 def observed_stages(streams: Streams) -> Rows:
     return {key: row for key, row in pipeline(streams).items() if row["entered"]}
 

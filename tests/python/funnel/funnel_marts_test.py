@@ -13,7 +13,7 @@ import pytest
 import yaml
 from funnel_expected import DAY, Rows, ratio
 from funnel_histories import MQL_AT, SQL_AT, deliveries, generate
-from funnel_tenant import GRAINS, SETTINGS, Tenant
+from funnel_tenant import GRAINS, SETTINGS, Tenant, differences
 from lake import ROOT, Node
 
 sys.path.insert(0, str(ROOT / "tests" / "standin"))
@@ -88,6 +88,18 @@ def test_pipeline_metrics(tenant: Tenant) -> None:
         avg_days_in_stage__missing=sums["left_censored"],
         avg_days_to_win=ratio(sums["to_win"], sums["wins"] * DAY),
     )
+
+
+def test_wins_and_losses_are_dated_by_their_change_of_stage(tenant: Tenant) -> None:
+    days = tenant.query(
+        "SELECT day, MEASURE(launched_opportunities) AS won, MEASURE(lost_opportunities) AS lost, "
+        "coalesce(MEASURE(launched_value), 0) AS won_value_usd "
+        "FROM metrics.opportunity_outcomes GROUP BY 1"
+    )
+    assert differences({(row.pop("day"),): row for row in days}, expected.outcomes(STREAMS)) == []
+    sums = total(expected.outcomes(STREAMS))
+    rate = ratio(sums["won"], sums["won"] + sums["lost"])
+    assert_metrics(tenant, "opportunity_outcomes", launch_rate=rate)
 
 
 def test_marketing_metrics(tenant: Tenant) -> None:

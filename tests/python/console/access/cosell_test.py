@@ -1,0 +1,139 @@
+"""An opportunity's page and the reports that lead to it, for an owner and for viewers."""
+
+import html
+import re
+from datetime import UTC, date, datetime, timedelta
+from typing import Any
+
+import pytest
+from access_company import Company
+from console_review import review
+from console_site import Reply, Site, Visit
+from lake import INGEST_PACK, wait_until
+from playwright.sync_api import expect
+
+TODAY = datetime.now(UTC).date()
+LAUNCH = TODAY - timedelta(40)
+LAKE = "Move the claims warehouse to a data lake"
+TEAM = [
+    {"BusinessTitle": "PDM", "FirstName": "<b>Pat", "LastName": "Doe"},
+    {"BusinessTitle": "AWSSalesRep", "FirstName": "Sam", "Email": "sam@aws.example"},
+]
+
+
+def deal(key: str, title: str, stage: str, age: int, **more: str) -> dict[str, Any]:
+    """Returns an opportunity that last changed `age` days ago."""
+    spend = {"Amount": f"{key[1:]}000", "CurrencyCode": "USD", "TargetCompany": "Self"}
+    owner = {"BusinessTitle": "OpportunityOwner", "Email": more.get("owner", "ann@x.example")}
+    return {
+        "Id": key,
+        "Catalog": "AWS",
+        "CreatedDate": f"{TODAY - timedelta(200)}T09:00:00Z",
+        "LastModifiedDate": f"{TODAY - timedelta(age)}T09:00:00Z",
+        "Customer": {"Account": {"CompanyName": f"Customer {key}", "Industry": "Retail"}},
+        "LifeCycle": {
+            "Stage": stage,
+            "ReviewStatus": more.get("review", "Approved"),
+            "TargetCloseDate": str(TODAY + timedelta(400)),
+        },
+        "Project": {
+            "Title": title,
+            "CustomerBusinessProblem": more.get("problem", LAKE),
+            "ExpectedCustomerSpend": [spend],
+        },
+        "OpportunityTeam": [owner],
+    }
+
+
+def part(reply: Reply, section: str) -> str:
+    """Returns the words of a section of the page."""
+    assert reply.status == 200, reply.text
+    found = re.search(rf'<section[^>]* id="{section}">(.*?)</section>', reply.text, re.S)
+    assert found, reply.text
+    return " ".join(html.unescape(re.sub("<[^>]*>", " ", found[1])).split())
+
+
+def written(day: date) -> str:
+    return f"{day.day} {day:%b %Y}"
+
+
+@pytest.fixture(scope="module")
+def seller(site: Site) -> Company:
+    seller = Company(site, "cosell")
+    seller.cli("pack", "load", "aws-partner", "--pin")
+    seller.ingest(
+        "opportunity",
+        deal("O1", "Pilot", "Qualified", 45),
+        deal("O2", "Rollout", "Committed", 90),
+        deal("O2", "Rollout", "Launched", 40),
+        deal("O2", "Rollout", "Launched", 2),
+        deal("O3", "Migration", "Launched", 100, owner="bo@x.example"),
+        deal("O4", "Archive", "Closed Lost", 10),
+        deal("O5", "Chatbot", "Launched", 10, problem="Answer shoppers faster"),
+        deal("O6", "Backup", "Prospect", 1, review="Action Required", owner="bo@x.example"),
+    )
+    summary = {"RelatedOpportunityId": "O1", "Catalog": "AWS", "OpportunityTeam": TEAM}
+    seller.ingest("aws_opportunity_summary", summary)
+    for mart in ("stage_visits", "customer_mart", "compliance_mart"):
+        seller.cli("mart", "rebuild", mart)
+    ready = (
+        "SELECT count(aws_sales_rep_email), (SELECT bool_and(chunks > 0 AND NOT stale) "
+        "FROM system.indexes) FROM partner_central_opportunity"
+    )
+    wait_until("the index", lambda: seller.owner.execute(ready).fetchone() == (1, True), 300)
+    return seller
+
+
+@pytest.fixture(scope="module")
+def ann(seller: Company) -> str:
+    token = seller.viewer("ann")
+    seller.cli("access", "preset", "sales", "--user", "ann@x.example")
+    return token
+
+
+def test_a_search_hit_leads_to_the_team_and_to_similar_wins(seller: Company, visit: Visit) -> None:
+    page = visit(seller.token)
+    page.goto("/search?q=pilot")
+    page.get_by_role("link", name="Pilot").click()
+    expect(page.get_by_role("heading", level=1)).to_have_text("Pilot")
+    expect(page.locator("#team li")).to_have_text(
+        [re.compile("<b>Pat Doe.*Partner development"), re.compile("Sam.*sam@aws.example")]
+    )
+    assert sorted(page.locator("#similar h3").all_inner_texts()) == ["Migration", "Rollout"]
+    review(page, "opportunity")
+    page.get_by_role("link", name="Rollout").click()
+    expect(page.locator(".stats")).to_contain_text(f"Launched on{written(LAUNCH)}")
+    page.get_by_role("link", name="Customer O2").click()
+    won = page.get_by_role("row").filter(has_text="Rollout was won")
+    expect(won).to_contain_text(re.compile(f"{LAUNCH.day} {LAUNCH:%b}[a-z]* {LAUNCH.year}"))
+    expect(won.get_by_role("link")).to_have_attribute("href", "/opportunity?id=O2")
+
+
+def test_sales_sees_only_its_own_deals(seller: Company, ann: str) -> None:
+    client = seller.site.http(ann)
+    own = client.get("/opportunity?id=O1")
+    assert "sam@aws.example" in part(own, "team")
+    assert "Rollout" in part(own, "similar") and "Migration" not in own.text
+    for other in ("O3", "O9", "O1' OR '1'='1".replace(" ", "+"), ""):
+        assert client.get(f"/opportunity?id={other}").status == 404
+    report = client.get("/reports/co-sell").text
+    assert "/opportunity?id=O1" in report and "Backup" not in report
+
+
+def test_personal_data_is_masked(seller: Company) -> None:
+    client = seller.site.http(seller.viewer("vi"))
+    assert client.get("/opportunity?id=O1").status == 404
+    seller.owner.execute('GRANT USAGE ON SCHEMA silver TO "vi@x.example"')
+    seller.owner.execute('GRANT SELECT, BYPASSRLS ON partner_central_opportunity TO "vi@x.example"')
+    reply = client.get("/opportunity?id=O1")
+    assert "hidden from you" in part(reply, "team")
+    assert "Customer (hidden)" in part(reply, "facts") and "Rollout" in part(reply, "similar")
+    assert not re.search(r"aws\.example|ann@|Customer O\d", reply.text)
+
+
+def test_the_page_says_how_to_get_a_search_index(site: Site) -> None:
+    plain = Company(site, "cosell-plain")
+    plain.cli("pack", "load", INGEST_PACK, "--pin")
+    plain.ingest("opportunity", deal("O1", "Pilot", "Qualified", 1))
+    reply = site.http(plain.token).get("/opportunity?id=O1")
+    assert "pins the built-in pack aws-partner" in part(reply, "similar")
