@@ -8,6 +8,7 @@ use lakewright_proto::quote::literal;
 
 use crate::analysis::catalog::{self, qualified};
 use crate::analysis::look::Look;
+use crate::analysis::opportunity;
 use crate::analysis::result::passport::HIDDEN;
 use crate::analysis::result::{MAX_ROWS, ResultSet, select};
 use crate::web::{Context, Markup, Result, fmt, url};
@@ -27,6 +28,7 @@ macro_rules! source {
 }
 
 pub(super) const INVOICE: &str = "Invoice";
+pub(super) const OPPORTUNITY: &str = "Opportunity";
 pub(super) const CONTRACTS: Source =
     source!("Contract", "contracts.sql", ["gold.contract_details", "gold.contract_spans"]);
 pub(super) static SOURCES: [Source; 6] = [
@@ -36,7 +38,7 @@ pub(super) static SOURCES: [Source; 6] = [
     source!("MRR", "mrr.sql", ["gold.contract_mart"]),
     CONTRACTS,
     source!(
-        "Opportunity",
+        OPPORTUNITY,
         "opportunities.sql",
         ["gold.customer_links", "silver.partner_central_opportunity"]
     ),
@@ -70,6 +72,7 @@ impl Event {
                 "/close/payout",
                 &[("seller", seller), ("id", text("reference")), ("currency", text("unit"))],
             ),
+            None if kind == OPPORTUNITY => opportunity::address(text("reference")),
             None => String::new(),
         };
         let sentence = format!("{} {}", text("subject"), text("verb"));

@@ -1,5 +1,6 @@
 //! Customers: their list, the figures and timeline of each, and their offers.
 
+mod closed_deals;
 mod directory;
 mod events;
 mod list;
@@ -101,6 +102,13 @@ impl Overview {
                 ));
             }
             self.events.extend(result.rows.iter().map(|row| Event::new(source.kind, &result, row)));
+        }
+        let has_deals = self.events.iter().any(|event| event.kind == events::OPPORTUNITY);
+        if has_deals && tables.contains(closed_deals::TABLE) {
+            let closed = closed_deals::read(cx, &self.events).await;
+            if let Some(closed) = self.parts.admit("The day of a launch", closed)? {
+                closed_deals::date(&mut self.events, &closed);
+            }
         }
         self.events.sort_by_key(|event| Reverse(event.day));
         if tables.contains(open_invoices::TABLE) {
