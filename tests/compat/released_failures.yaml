@@ -289,3 +289,8 @@
   reason: "The reasons for a full build follow from derived keys and measured costs."
   tests:
     "refresh/refresh_test.py::test_status_reports_how_each_mart_was_built": [0.3, 0.4, 1.0]
+
+- kind: corrected result
+  reason: "The forecast expected payouts on days without one, and from a customer that had stopped paying."
+  tests:
+    "first_sync/outlook_test.py::test_the_forecast_keeps_contracted_and_estimated_amounts_apart": [1.0]

@@ -6,13 +6,14 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from datetime import date, timedelta
 from decimal import ROUND_HALF_UP, Decimal
+from itertools import count
 from statistics import median
 from typing import Any
 
 from synced_seller import Business
 
 # isort: split
-from seller.business import PAYMENT_TERM, PRODUCTS, Agreement, Invoice, add_months
+from seller.business import PAYDAY, PAYMENT_TERM, PRODUCTS, Agreement, Invoice, add_months
 
 Amounts = dict[tuple[Any, ...], Any]
 
@@ -53,7 +54,13 @@ def charges(business: Business, deal: Agreement, api: bool, feeds: bool) -> Iter
     for due in deal.instalments:
         if due.day > today:
             yield Charge(due.day, "contracted" if has_terms else "estimated", due.amount)
-        if renews:
+        if renews and has_terms and deal.increase_percent:
+            half = rounded(value * (100 + deal.increase_percent) / 200)
+            for months in (0, 6):
+                yield Charge(add_months(deal.until, months), "estimated", half)
+            half = rounded(half * (100 + deal.increase_percent) / 100)
+            yield Charge(add_months(deal.until, 12), "estimated", half)
+        elif renews:
             term = 12 * (deal.until.year - deal.start.year) + deal.until.month - deal.start.month
             for times in (1, 2):
                 yield Charge(add_months(due.day, term * times), "estimated", due.amount)
@@ -74,30 +81,46 @@ def median_days(spans: Iterable[timedelta]) -> timedelta:
     return timedelta(math.ceil(median(span.days for span in spans)))
 
 
+def payout_day(business: Business, collected: date) -> date:
+    """Returns the first payday after a collection that has not had its payout."""
+    after = max(collected, business.payouts[-1].day)
+    paydays = (business.month(n, PAYDAY) for n in count())
+    return max(next(day for day in paydays if day > after), business.today)
+
+
+def arrears(business: Business, billed: list[Invoice]) -> timedelta:
+    """Returns the age of the oldest invoice that fell due after the customer's last payment."""
+    last = max((i.collected for i in billed if i.collected and i.amount > 0), default=date.min)
+    ages = (business.today - i.due for i in billed if not i.collected and i.due > last)
+    return max(ages, default=timedelta(0))
+
+
 def forecast(business: Business, api: bool = True, feeds: bool = True) -> Amounts:
     """Returns amounts by flow, day, customer ID, currency and certainty."""
     today, found = business.today, []
-    paid = [i for i in business.invoices if i.paid_out and i.amount > 0]
-    transfer = median_days(i.paid_out - i.collected for i in paid)
+    paid = [i for i in business.invoices if i.collected and i.amount > 0]
     for deal in business.agreements:
         company = deal.company
         key = (company.accounts[0].number if feeds else deal.account.number, deal.currency)
         own = [i for i in paid if i.agreement.company is company]
-        delay = median_days(i.paid_out - i.due for i in own or paid)
+        delay = median_days(i.collected - i.due for i in own or paid)
         billed = [i for i in business.invoices if i.agreement.company is company]
+        behind = arrears(business, billed)
+        has_stopped = behind.days > 90
+        if 0 < behind.days <= 90:
+            delay = max(delay, behind)
         share = round(sum(i.payable for i in billed) / sum(i.amount for i in billed), 6)
+        term = (api and deal.payment_term) or PAYMENT_TERM
         for charge in charges(business, deal, api, feeds):
             found.append(("billing", charge.day, *key, charge.certainty, charge.amount))
-            payday = charge.day + PAYMENT_TERM + delay
-            found.append(("payout", payday, *key, charge.certainty, rounded(charge.amount * share)))
+            day = payout_day(business, charge.day + term + delay)
+            certainty = "doubtful" if has_stopped else charge.certainty
+            found.append(("payout", day, *key, certainty, rounded(charge.amount * share)))
         for invoice in (i for i in billed if i.agreement is deal and not i.paid_out):
-            if invoice.collected:
-                payday = max(invoice.collected + transfer, today)
-            else:
-                payday = max(invoice.due + delay, today + transfer)
-            is_doubtful = not invoice.collected and (today - invoice.due).days > 90
+            day = payout_day(business, invoice.collected or max(invoice.due + delay, today))
+            is_doubtful = not invoice.collected and (has_stopped or (today - invoice.due).days > 90)
             certainty = "doubtful" if is_doubtful else "contracted"
-            found.append(("payout", payday, *key, certainty, invoice.payable))
+            found.append(("payout", day, *key, certainty, invoice.payable))
     return total(e for e in found if e[1] < business.month(13) and (feeds or e[0] == "billing"))
 
 
@@ -168,20 +191,20 @@ def receivables(business: Business) -> Iterator[tuple[Any, ...]]:
                 yield month, i.id, (day - i.due).days, i.payable, uncollected
 
 
-def clusters(points: dict[str, list[int]], count: int) -> dict[str, list[float]]:
+def clusters(points: dict[str, list[int]], size: int) -> dict[str, list[float]]:
     """Returns each point's centre after Lloyd's algorithm, seeded with the farthest points."""
 
     def distance(name: str, centre: list[float]) -> float:
         return sum((a - b) ** 2 for a, b in zip(points[name], centre, strict=True))
 
     groups = dict.fromkeys(sorted(points), 0)
-    for step in range(1, count + 11):
+    for step in range(1, size + 11):
         centres = {}
         for group in sorted(set(groups.values())):
             members = [points[name] for name in groups if groups[name] == group]
             centres[group] = [sum(axis) / len(axis) for axis in zip(*members, strict=True)]
         nearest = {n: min((distance(n, c), g) for g, c in centres.items()) for n in groups}
         groups = {name: group for name, (_, group) in nearest.items()}
-        if step < count:
+        if step < size:
             groups[max(nearest, key={n: d for n, (d, _) in nearest.items()}.get)] = step
     return {name: centres[group] for name, group in groups.items()}

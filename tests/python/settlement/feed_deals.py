@@ -23,6 +23,7 @@ class Deals:
         self.api: Feeds = defaultdict(list)
         self.numbers: dict[str, str] = {}
         self.resold: set[str] = set()
+        self.payouts: dict[date, Row] = {}
         self.account("partner", "partner.example", "GB555000111")
         self.add("Product", month(-20), product_id="p", title="Gateway")
 
@@ -81,6 +82,24 @@ class Deals:
             "usage_period_end_date": month(end) - timedelta(1),
         }
         return self.add("BillingEvent", month(on or start), **row | more)
+
+    def settle(self, charge: Row, collected: date, paid: date | None = None) -> None:
+        """Adds the collection of a row that `bill` returned, and its line in a payout."""
+        key, amount = charge["billing_event_id"], charge["amount"]
+        dates = ("valid_from", "update_date")
+        child = {name: value for name, value in charge.items() if name not in dates}
+        child["parent_billing_event_id"] = key
+        collection = {"billing_event_id": f"c{key}", "action": "COLLECTED"}
+        self.add("BillingEvent", collected, **child | collection, action_date=collected)
+        if not paid:
+            return
+        payout = {"billing_event_id": f"p{paid}", "action": "DISBURSED", "action_date": paid}
+        if paid not in self.payouts:
+            self.add("BillingEvent", paid, transaction_type="DISBURSEMENT", amount=0, **payout)
+            self.payouts[paid] = self.feeds["BillingEvent"][-1]
+        self.payouts[paid]["amount"] += amount
+        line = payout | {"billing_event_id": f"d{key}", "amount": -amount}
+        self.add("BillingEvent", paid, **child | line, disbursement_billing_event_id=f"p{paid}")
 
     def use(self, name: str, on: int, amount: object, **more: Any) -> None:
         row = {

@@ -34,6 +34,7 @@ def add_offer(shop: Marketplace, offer: Offer) -> None:
     shop.offer(offer.id, offer.product, [term], released, buyers)
     entity = shop.entities[offer.id]
     entity["summary"]["OfferSummary"]["ReleaseDate"] = released
+    entity["summary"]["Name"] = entity["summary"]["OfferSummary"]["Name"] = offer.name
     if offer.company and offer.expires:
         entity["summary"]["OfferSummary"]["AvailabilityEndDate"] = stamp(offer.expires)
         price = {"Price": str(offer.value), "CurrencyCode": offer.company.currency}
@@ -85,6 +86,17 @@ def terms(deal: Agreement) -> Iterator[Row]:
         yield {"fixedUpfrontPricingTerm": currency | {"price": value}}
     if deal.is_metered:
         yield {"usageBasedPricingTerm": currency}
+    if deal.payment_term:
+        yield {"netPaymentTerm": {"paymentDuePeriod": f"P{deal.payment_term.days}D"}}
+    if deal.increase_percent:
+        halves = [{"chargeDateOffset": f"P{n}M", "chargePercentage": "50.00"} for n in (0, 6)]
+        yield {
+            "renewalTerm": {
+                "configuration": {"enableAutoRenew": True},
+                "priceIncrease": {"fixedPercentage": {"value": f"{deal.increase_percent}.00"}},
+                "termTemplates": [{"paymentScheduleTermTemplate": {"schedule": halves}}],
+            }
+        }
 
 
 def opportunities(business: Business) -> Iterator[Row]:

@@ -65,6 +65,11 @@ class Offer:
     expires: date | None = None
     accepted: date | None = None
 
+    @property
+    def name(self) -> str:
+        buyer = self.company.name.split()[0] if self.company else "Public"
+        return f"{buyer} {self.released.year}: {PRODUCTS[self.product]}"
+
 
 @dataclass
 class Version:
@@ -105,6 +110,9 @@ class Agreement:
     # Whether the value is a commitment to spend, which is billed as usage.
     is_commitment: bool = False
     rolled_back: Version | None = None
+    # Only the API has these terms. A renewal with an increase is paid in two halves.
+    increase_percent: int = 0
+    payment_term: timedelta | None = None
 
     @property
     def product(self) -> str:
@@ -230,7 +238,7 @@ class Business:
     def _direct_sales(self) -> None:
         alder = self._company("Alder Robotics", "US", -10)
         first = self._sell(alder, GATEWAY, self.month(-35, 15), 12, 5000)
-        self._renew(self._renew(first, 6000), 8000)
+        self._renew(self._renew(first, 6000), 8000).increase_percent = 5
 
         birkenhof = self._company(
             "Birkenhof Söhne GmbH", "DE", 12, currency="EUR", tax_rate=Decimal("0.19")
@@ -255,7 +263,7 @@ class Business:
 
         olive = self._company("Olive Insurance", "US", 3)
         self._sell(olive, GATEWAY, self.month(-1, 10), 24, 4500, every=6)
-        self._sell(olive, ARCHIVE, self.month(2), 12, 1200, every=3)
+        self._sell(olive, ARCHIVE, self.month(2), 12, 1200, every=3).payment_term = timedelta(90)
 
     def _shared_identities(self) -> None:
         # The contract moves to an account that has only the tax number in common.

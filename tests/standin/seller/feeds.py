@@ -147,7 +147,7 @@ class Feeds:
 
     def offer(self, offer: Offer) -> None:
         day, key = offer.released, {"offer_id": offer.id, "offer_revision": 1}
-        name, expires = f"Offer of {offer.product}", offer.expires or date(9999, 1, 1)
+        name, expires = offer.name, offer.expires or date(9999, 1, 1)
         self.add("Offer", day, name=name, expiration_date=expires, seller_account_id=SELLER, **key)
         self.add("OfferProduct", day, product_id=offer.product, **key)
         if offer.account:
