@@ -61,6 +61,19 @@ def test_retention_includes_usage_customers(synced: Synced, by: str) -> None:
     }
 
 
+def test_retention_with_and_without_usage_has_the_same_months(synced: Synced) -> None:
+    ratios = "MEASURE(net_{0}retention)::double, MEASURE(gross_{0}retention)::double"
+    complete = f"SELECT month, {ratios.format('mrr_')} FROM metrics.retention GROUP BY 1"
+    released = f"SELECT month, {ratios.format('')} FROM metrics.revenue GROUP BY 1"
+    found = {month: pytest.approx(values) for month, *values in synced.sql(complete)}
+    past = {month: values for month, *values in synced.sql(released) if month in found}
+    assert past == found and max(found) == synced.business.month(-1)
+    both = (
+        "SELECT MEASURE(net_mrr_retention), MEASURE(net_revenue_retention) FROM metrics.retention"
+    )
+    assert synced.sql(both) == synced.sql(f"{both} WHERE month = '{max(found)}'")
+
+
 def test_receivables_are_known_at_the_end_of_every_month(synced: Synced) -> None:
     columns = "month, invoice_id, days_late, balance, buyer_balance"
     found = synced.sql(f"SELECT {columns} FROM receivable_months")
