@@ -360,6 +360,8 @@ features! {
         Reports,
         /// Deliveries can replace a slice of their table, and runs count their routine events.
         Slices,
+        /// Lists can be child tables, and a table records where JSON documents have its records.
+        NestedData,
     }
 }
 

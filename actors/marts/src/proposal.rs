@@ -160,6 +160,8 @@ pub(crate) fn planned(
         slice: None,
         mixed_midnights: Vec::new(),
         key_types: None,
+        parent: spec.parent.clone(),
+        records_path: None,
     };
     let table = live.cloned().unwrap_or(made);
     Table {

@@ -19,7 +19,7 @@ use lakewright_catalog::records::{Alert, Connector as Record, Run, RunMode, RunS
 use lakewright_catalog::{Read as _, View};
 use lakewright_connector::names::sanitize;
 use lakewright_connector::{ConnectorKind, StreamInfo};
-use lakewright_proto::{boxed, Error, ErrorCode, Layer, RunId, TableId, TenantId};
+use lakewright_proto::{Error, ErrorCode, Layer, RunId, TableId, TenantId, boxed};
 use lakewright_storage::paths;
 use lakewright_storage::table::schemas;
 use lakewright_storage::table::stored_schema::encode_schema;
@@ -55,8 +55,7 @@ async fn start_as(
     trigger: &str,
 ) -> Result<RunId, Error> {
     if services.catalog.view().pinned_packs(record.tenant_id).map_err(Error::from)?.is_empty() {
-        let message =
-            "the tenant has no pack to map its records; run `lakewright pack load DIR --pin \
+        let message = "the tenant has no pack to map its records; run `lakewright pack load DIR --pin \
              --tenant SLUG`";
         return Err(Error::new(ErrorCode::InvalidArgument, message));
     }
@@ -78,13 +77,13 @@ async fn start_as(
                             "connector {:?} has several streams; select one with --stream",
                             record.name
                         ),
-                    ))
+                    ));
                 }
                 (None, _) => {
                     return Err(Error::new(
                         ErrorCode::NotFound,
                         format!("connector {:?} has no streams yet", record.name),
-                    ))
+                    ));
                 }
             }
         }
@@ -269,6 +268,7 @@ pub fn bronze_table(
         lookups: None,
         rebuild: None,
         key_types: None,
+        parent: None,
     })
 }
 
@@ -306,6 +306,7 @@ pub fn system_tables(tenant: TenantId) -> Result<Vec<TableSpec>, Error> {
             lookups: None,
             rebuild: None,
             key_types: None,
+            parent: None,
         })
     };
     Ok(vec![

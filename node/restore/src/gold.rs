@@ -216,6 +216,7 @@ fn spec(table: &Table) -> TableSpec {
         lookups: None,
         rebuild: None,
         key_types: None,
+        parent: None,
     }
 }
 

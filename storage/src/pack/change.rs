@@ -1,6 +1,10 @@
 //! Compares two versions of an entity.
 
-use super::entity::{Entity, FieldDef, FieldSource, KeyScope, Rule, RuleCheck};
+use std::collections::BTreeSet;
+
+use super::entity::{
+    Entity, FieldDef, FieldSource, FieldType, KeyScope, OnError, Rule, RuleCheck, RuleKind,
+};
 
 /// The differences between two versions of an entity.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -31,7 +35,10 @@ impl EntityChange {
             }
         }
         let is_same_key = identity(old) == identity(new);
-        let is_allowed = keeps_keys(old, new) || old.is_rekeyed() || new.is_rekeyed();
+        // A child's key is checked with its parent.
+        let parents = old.list().zip(new.list()).map(|(old, new)| (&old.parent, &new.parent));
+        let is_allowed = old.list().map(|list| &list.each) == new.list().map(|list| &list.each)
+            && (parents.is_some() || keeps_keys(old, new) || old.is_rekeyed() || new.is_rekeyed());
         if !is_same_key && !is_allowed {
             me.refused.push(format!(
                 "cannot change the key from {} to {}: every row would get a new identity; \
@@ -62,6 +69,7 @@ impl EntityChange {
         other("only", format!("{:?}", old.only()) == format!("{:?}", new.only()));
         other("streams", new.streams().iter().all(|s| old.streams().contains(s)));
         other("partition", old.partition() == new.partition());
+        other("parent", parents.is_none_or(|(old, new)| accepts_alike(old, new)));
         let converts = new.fields().iter().any(|f| matches!(f.source, FieldSource::FirstOf(_)));
         let removed: Vec<&str> = old
             .rates()
@@ -124,10 +132,28 @@ fn keeps_keys(old: &Entity, new: &Entity) -> bool {
             .all(|(old, new)| old.0 == new.0)
 }
 
+/// Returns whether two versions of a parent accept the same records under the same keys, so that
+/// its children need no rebuild when it has one.
+fn accepts_alike(old: &Entity, new: &Entity) -> bool {
+    let has_rules = [old, new].iter().flat_map(|e| e.rules()).any(|r| r.kind == RuleKind::Schema);
+    let may_reject = |field: &&FieldDef| {
+        has_rules
+            || field.on_error == OnError::Reject
+                && !matches!(field.kind, FieldType::Text | FieldType::Json)
+    };
+    let checks = |entity: &Entity| -> BTreeSet<String> {
+        entity.fields().iter().filter(may_reject).map(|f| field_signature(entity, f)).collect()
+    };
+    old.name() == new.name()
+        && old.key_types() == new.key_types()
+        && checks(old) == checks(new)
+        && EntityChange::between(old, new).other.is_empty()
+}
+
 /// Describes the entity's key and scope.
 fn identity(entity: &Entity) -> String {
-    let all: Vec<String> =
-        [entity.key()].into_iter().chain(entity.key_and()).map(ToString::to_string).collect();
+    let each = entity.list().map(|list| &list.each);
+    let all: Vec<String> = entity.key_paths().chain(each).map(ToString::to_string).collect();
     match entity.scope() {
         KeyScope::Path(scope) => format!("{} within {scope}", all.join(" and ")),
         KeyScope::Connector => all.join(" and "),

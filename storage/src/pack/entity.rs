@@ -12,7 +12,7 @@ use super::origin::{Decisions, TypeOrigin};
 use super::path::Path;
 pub use super::types::FieldType;
 use crate::table::schemas::{
-    change_columns, column, silver_system_columns, ELEMENT_ID, FIRST_FIELD_ID,
+    ELEMENT_ID, FIRST_FIELD_ID, change_columns, column, silver_system_columns,
 };
 
 /// Restricts an entity to records with certain values at a path. Deletes always pass.
@@ -63,6 +63,8 @@ pub enum FieldSource {
     /// A lookup name and its target column. A value in the matching [`OF_RECORD`] column takes
     /// precedence.
     Lookup(String, String),
+    /// The place of a child's row in its record.
+    Link(super::Link),
 }
 
 /// Transformations applied to a value before parsing.
@@ -277,6 +279,7 @@ pub struct Entity {
     pub(super) name: String,
     pub(super) table: String,
     pub(super) streams: Vec<String>,
+    pub(super) list: Option<super::List>,
     pub(super) key: Path,
     pub(super) key_and: Vec<Path>,
     pub(super) key_details: super::key::KeyDetails,

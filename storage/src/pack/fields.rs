@@ -4,8 +4,9 @@ use lakewright_proto::sql_type::SqlType;
 
 use super::entity::*;
 use super::format::Format;
-use super::load::raw::RawField;
+use super::lists::Link;
 use super::load::Validator;
+use super::load::raw::RawField;
 use super::origin::described_unit;
 use super::path::Segment;
 use super::types::field_type;
@@ -170,21 +171,33 @@ impl Validator<'_> {
             );
         }
         let (source, fits) = match from {
+            "$payload" if self.each.is_some() => {
+                self.error("from:", "an entity with a `parent` cannot read $payload");
+                return None;
+            }
             "$id" => (FieldSource::Id, kind == FieldType::Text),
             "$tenant_id" => (FieldSource::Tenant, kind == FieldType::Text),
             "$payload" => (FieldSource::Payload, matches!(kind, FieldType::Json | FieldType::Text)),
-            path => {
-                let path = self.path(path)?;
-                let fits = match kind {
-                    FieldType::Json => path.0.iter().all(|s| matches!(s, Segment::Field(_))),
-                    _ if kind.is_list() && transform.format.is_none() => path.is_list(),
-                    _ => !path.is_list(),
-                };
-                (FieldSource::Path(path, transform), fits)
-            }
+            other => match self.link(other) {
+                Some(link @ Link::Position(_)) => (FieldSource::Link(link), kind == FieldType::Int),
+                Some(link) => (FieldSource::Link(link), kind == FieldType::Text),
+                None => {
+                    let path = self.path(other)?;
+                    let read = self.as_read(&path);
+                    let fits = match kind {
+                        FieldType::Json => read.0.iter().all(|s| matches!(s, Segment::Field(_))),
+                        _ if kind.is_list() && transform.format.is_none() => read.is_list(),
+                        _ => !read.is_list(),
+                    };
+                    (FieldSource::Path(path, transform), fits)
+                }
+            },
         };
         if !fits {
             let hint = match kind {
+                _ if matches!(source, FieldSource::Link(_)) => {
+                    "use int64 for $position and string for $parent_key"
+                }
                 _ if kind.is_list() => {
                     "a list requires a path with [*] or `format: '{a,b}'`, but not both"
                 }

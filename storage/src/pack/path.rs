@@ -31,12 +31,21 @@ impl Path {
     pub fn parse(text: &str) -> Result<Self, String> {
         let mut alternatives =
             split(text).into_iter().map(Self::one).collect::<Result<Vec<_>, _>>()?;
-        if alternatives.len() > 1 && alternatives.iter().any(Self::is_list) {
-            return Err(format!("invalid path {text:?}: `[*]` cannot be combined with `|`"));
-        }
         let mut first = alternatives.remove(0);
         first.1 = alternatives;
         Ok(first)
+    }
+
+    /// Fails unless the path selects one value or one list. `text` is how it was written.
+    pub(super) fn check_lists(&self, text: &str) -> Result<(), String> {
+        let why = match () {
+            () if self.levels().len() > 1 => "only one `[*]` is allowed",
+            () if !self.1.is_empty() && self.alternatives().any(Self::is_list) => {
+                "`[*]` cannot be combined with `|`"
+            }
+            () => return Ok(()),
+        };
+        Err(format!("invalid path {text:?}: {why}"))
     }
 
     /// Returns the path followed by its fallbacks.
@@ -101,9 +110,6 @@ impl Path {
         }
         if segments.is_empty() || !matches!(segments[0], Segment::Field(_)) {
             return Err(bad("expected a field name after `$`"));
-        }
-        if segments.iter().filter(|s| matches!(s, Segment::Each)).count() > 1 {
-            return Err(bad("only one `[*]` is allowed"));
         }
         Ok(Self(segments, Vec::new()))
     }

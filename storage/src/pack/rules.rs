@@ -4,8 +4,8 @@ use regex::bytes::Regex;
 
 use super::entity::*;
 use super::format::numbers::{duration_us, scaled};
-use super::load::raw::{RawField, RawRule};
 use super::load::Validator;
+use super::load::raw::{RawField, RawRule};
 use super::types::field_type;
 
 impl Validator<'_> {
@@ -50,7 +50,7 @@ impl Validator<'_> {
                 if is == "absent" && r.path.is_some() && r.says.is_some() =>
             {
                 let path = self.path(r.path.as_deref().unwrap_or_default())?;
-                if path.is_list() {
+                if self.as_read(&path).is_list() {
                     self.error(
                         "path:",
                         format!("rule {:?} requires a path to a single value, not a list", r.name),
@@ -119,8 +119,7 @@ impl Validator<'_> {
                 }
             }
             _ => {
-                let kinds =
-                    "schema takes `required`, or `path`, `is: absent` and `says`; format takes \
+                let kinds = "schema takes `required`, or `path`, `is: absent` and `says`; format takes \
                      `path` and `matches`; business takes `field` and `is`; freshness takes \
                      `max_age`";
                 self.error(

@@ -242,7 +242,7 @@ fn paths_round_trip() {
         "$.A | B",
         "$.A[*] | $.B",
     ] {
-        assert!(Path::parse(bad).is_err(), "{bad:?}");
+        assert!(Path::parse(bad).and_then(|path| path.check_lists(bad)).is_err(), "{bad:?}");
     }
 }
 

@@ -15,12 +15,16 @@ pub struct OutcomeCounts {
     pub unchanged: u64,
     /// It was older than the stored version.
     pub stale: u64,
+    /// In a child table the other counts are of elements. This is their sum minus the records.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub surplus: i64,
 }
 
 impl OutcomeCounts {
-    /// Returns the sum of all outcomes.
+    /// Returns the number of records that have these outcomes.
     pub fn total(&self) -> u64 {
-        self.inserted + self.updated + self.deleted + self.unchanged + self.stale
+        let rows = self.inserted + self.updated + self.deleted + self.unchanged + self.stale;
+        rows.saturating_add_signed(-self.surplus)
     }
 
     /// Adds another count.
@@ -30,6 +34,7 @@ impl OutcomeCounts {
         self.deleted += o.deleted;
         self.unchanged += o.unchanged;
         self.stale += o.stale;
+        self.surplus += o.surplus;
     }
 }
 
@@ -56,8 +61,8 @@ pub struct StreamCounts {
     pub plain: u64,
 }
 
-fn is_zero(n: &u64) -> bool {
-    *n == 0
+fn is_zero<T: Default + PartialEq>(n: &T) -> bool {
+    *n == T::default()
 }
 
 impl StreamCounts {

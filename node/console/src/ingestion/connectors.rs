@@ -8,7 +8,7 @@ use lakewright_proto::Action;
 
 use super::{new_connector, view};
 use crate::web::{
-    self, all_pages, fmt, segment, Context, Error, Form, Markup, Params, Response, Result,
+    self, Context, Error, Form, Markup, Params, Response, Result, all_pages, fmt, segment,
 };
 
 /// The length of a run strip.
@@ -209,7 +209,7 @@ async fn infer(cx: &Context) -> Result<Response> {
     let request = pb::InferPackRequest {
         tenant: cx.tenant(),
         connector: cx.path("name").to_owned(),
-        stream: String::new(),
+        ..Default::default()
     };
     let inferred = cx.admin().infer_pack(request).await?.into_inner();
     let request = pb::LoadPackRequest { files: inferred.files, ..Default::default() };

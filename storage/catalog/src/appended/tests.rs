@@ -123,6 +123,8 @@ async fn repacking_converts_old_files_to_the_current_schema() {
         slice: None,
         mixed_midnights: Vec::new(),
         key_types: None,
+        parent: None,
+        records_path: None,
     };
     assert!(table.is_appended());
     table.buckets = 1;

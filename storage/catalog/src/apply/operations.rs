@@ -27,6 +27,10 @@ pub(super) fn apply(tx: &mut Tx<'_>, c: &OperationCommand) -> Result<Reply, Appl
             let table = Table { disposition: *disposition, ..table(tx, c)? };
             tx.put::<Tables>(&(c.tenant, Layer::Silver, c.table.clone()), &table)?;
         }
+        (Step::SetRecordsPath(path), _) => {
+            let table = Table { records_path: path.clone(), ..table(tx, c)? };
+            tx.put::<Tables>(&(c.tenant, Layer::Silver, c.table.clone()), &table)?;
+        }
         (Step::SetSlice(slice), _) => {
             let table = Table { slice: *slice, ..table(tx, c)? };
             tx.put::<Tables>(&(c.tenant, Layer::Silver, c.table.clone()), &table)?;
@@ -213,7 +217,7 @@ pub(super) fn withdraw(tx: &mut Tx<'_>, records: &RecordSet, released: &RecordSe
 pub(super) fn withdraw_connector(tx: &mut Tx<'_>, table: &Table, connector: ConnectorId) -> Done {
     let mut own = table.clone();
     for (_, other) in tx.scan::<Tables>(&(table.tenant_id, Layer::Silver))? {
-        if other.buckets > 0 && other.id != table.id {
+        if other.buckets > 0 && other.id != table.id && !other.is_child_of(table) {
             own.streams.retain(|stream| !other.streams.contains(stream));
         }
     }

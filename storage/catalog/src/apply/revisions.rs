@@ -205,7 +205,8 @@ fn count_outcomes(tx: &mut Tx<'_>, table: &Table, operation: &Operation, mut lef
                 stale -= taken;
                 taken
             });
-        ledger.outcomes = OutcomeCounts { inserted, updated, unchanged, stale, deleted: 0 };
+        ledger.outcomes =
+            OutcomeCounts { inserted, updated, unchanged, stale, ..Default::default() };
         tx.put::<Runs>(&(table.tenant_id, *id), &run)?;
     }
     Ok(())

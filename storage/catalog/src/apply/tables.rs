@@ -137,6 +137,7 @@ pub(super) fn ensure_table(
         }
         super::lookups::redefine(tx, &mut table, spec)?;
         table.streams = spec.streams.clone();
+        table.parent.clone_from(&spec.parent);
         table.pack = pack.map(str::to_owned).or(table.pack);
         super::rebuilds::request_if_needed(tx, &mut table, spec)?;
         tx.put::<Tables>(&key, &table)?;
@@ -181,6 +182,8 @@ pub(super) fn ensure_table(
         slice: None,
         mixed_midnights: Vec::new(),
         key_types: spec.key_types.clone(),
+        parent: spec.parent.clone(),
+        records_path: None,
     };
     super::rebuilds::request_if_needed(tx, &mut table, spec)?;
     tx.put::<TableIds>(

@@ -239,6 +239,7 @@ fn operation(step: &OperationStep) -> Feature {
         Swap(c, _) => Feature::Operations.max(staged_rebuild(c)),
         Skip(..) | SetDisposition(..) => Feature::Deliveries,
         SetSlice(..) | Withhold | Hold(..) => Feature::Slices,
+        SetRecordsPath(..) => Feature::NestedData,
         ReinstateDeliveries(all) => Feature::Deliveries.max(deliveries(all)),
     }
 }

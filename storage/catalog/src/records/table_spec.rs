@@ -34,4 +34,7 @@ pub struct TableSpec {
     /// The key types of a new Silver table. Requires level 13.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub key_types: Option<Vec<lakewright_storage::table::KeyType>>,
+    /// For a child table, the entity that has a row for each record. Requires level 25.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub parent: Option<String>,
 }

@@ -72,12 +72,23 @@ pub struct Table {
     /// level 20.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub mixed_midnights: Vec<i32>,
+    /// For a child table, the entity that has a row for each record. Written from level 25.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub parent: Option<String>,
+    /// Where JSON documents have its records, or `$` if each is one. Written from level 25.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub records_path: Option<String>,
 }
 
 impl Table {
     /// Returns the name in the table's object keys, which renaming does not change.
     pub fn directory(&self) -> &str {
         self.root.rsplit_once("/entity=").map_or(self.name.as_str(), |(_, name)| name)
+    }
+
+    /// Returns whether its rows are elements of the records that are another table's rows.
+    pub fn is_child_of(&self, other: &Self) -> bool {
+        self.parent.as_ref() == Some(&other.subject) && self.streams == other.streams
     }
 
     /// Returns true for all tables except Silver entity tables, Gold and Platinum.

@@ -29,5 +29,6 @@ pub fn spec(n: u128, layer: Layer, name: &str, changes: Option<&str>) -> TableSp
         lookups: None,
         rebuild: None,
         key_types: None,
+        parent: None,
     }
 }

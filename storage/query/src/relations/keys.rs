@@ -247,7 +247,7 @@ impl KeyCache {
 /// Returns the columns that hold an entity's key unchanged, if every part of it has one.
 fn business_key(entity: &Entity) -> Option<Vec<String>> {
     let scope = match entity.scope() {
-        _ if entity.is_per_record() => return None,
+        _ if entity.is_per_record() || entity.list().is_some() => return None,
         KeyScope::Path(path) => Some(path),
         KeyScope::Connector => None,
     };

@@ -3,11 +3,16 @@
 use lakewright_proto::Feature;
 
 use super::Pack;
+use crate::pack::Nested;
 use crate::pack::entity::*;
 
 impl Pack {
     /// Returns the feature that every node needs to read the pack.
     pub fn feature(&self) -> Feature {
+        let is_nested = |e: &Entity| e.list().is_some() || e.decisions().nested != Nested::Json;
+        if self.entities.iter().any(is_nested) {
+            return Feature::NestedData;
+        }
         if self.marts.iter().any(|m| m.feature() >= Feature::MartFreshness) {
             return Feature::MartFreshness;
         }

@@ -15,6 +15,7 @@ use sha2::{Digest, Sha256};
 use super::adaptation::{ADAPTATION, Adaptation};
 use super::entity::*;
 use super::key::{KEY_REPAIRS, KeyDetails, KeyRepair};
+use super::lists::{List, link_parents};
 use super::marts::{self, Mart};
 use super::origin::Decisions;
 use super::path::Path;
@@ -96,7 +97,8 @@ impl Pack {
         let mut raw: RawPack = serde_yaml_ng::from_str(text)
             .map_err(|e| error(e.location().map_or(0, |l| l.line() as u32), e.to_string()))?;
         let user_rates = rates::user_rates(files).map_err(PackFaults)?;
-        let mut check = Validator { lines: Lines::new(text), at: (0, HEAD, 0), errors: Vec::new() };
+        let mut check =
+            Validator { lines: Lines::new(text), at: (0, HEAD, 0), each: None, errors: Vec::new() };
         if raw.entities.is_empty() && files.len() == 1 {
             let message = "the pack defines no entities, marts or metrics".to_owned();
             return Err(error(check.lines.anywhere("entities"), message));
@@ -110,6 +112,7 @@ impl Pack {
         for entity in &mut entities {
             entity.key_details.repair = repairs.remove(&entity.name);
         }
+        link_parents(&mut entities);
         if !check.errors.is_empty() {
             check.errors.sort_by_key(|f| f.line);
             return Err(PackFaults(check.errors));
@@ -190,9 +193,19 @@ impl Pack {
         &self.search
     }
 
-    /// Returns the entities that consume a stream.
+    /// Returns the entities that consume a stream, without their children.
     pub fn entities_for<'a>(&'a self, stream: &'a str) -> impl Iterator<Item = &'a Entity> {
+        self.readers_of(stream).filter(|e| e.list.is_none())
+    }
+
+    /// Returns the entities that consume a stream, each before its children.
+    pub fn readers_of<'a>(&'a self, stream: &'a str) -> impl Iterator<Item = &'a Entity> {
         self.entities.iter().filter(move |e| e.streams.iter().any(|s| s == stream))
+    }
+
+    /// Returns the entities that are not children.
+    pub fn roots(&self) -> impl Iterator<Item = &Entity> {
+        self.entities.iter().filter(|e| e.list.is_none())
     }
 }
 
@@ -215,6 +228,8 @@ pub(super) struct Validator<'a> {
     lines: Lines<'a>,
     /// The current entity, section and entry index.
     pub(super) at: (usize, &'static str, usize),
+    /// The current entity's `each`.
+    pub(super) each: Option<Path>,
     errors: Vec<PackFault>,
 }
 
@@ -227,7 +242,8 @@ impl Validator<'_> {
 
     /// Parses a path in the current entry.
     pub(super) fn path(&mut self, text: &str) -> Option<Path> {
-        Path::parse(text).map_err(|e| self.error(text, e)).ok()
+        let checked = |path: Path| self.as_read(&path).check_lists(text).map(|()| path);
+        Path::parse(text).and_then(checked).map_err(|e| self.error(text, e)).ok()
     }
 
     /// Deserializes one entry separately, so that its errors do not hide others.
@@ -246,10 +262,13 @@ impl Validator<'_> {
 
     fn pack(&mut self, raw: &RawPack, rates: &Arc<CurrencyRates>) -> Vec<Entity> {
         let mut heads: Vec<(String, String)> = Vec::new();
-        let mut entities = Vec::new();
+        let (mut entities, mut definitions) = (Vec::new(), Vec::new());
         for (i, value) in raw.entities.iter().enumerate() {
             self.at = (i, HEAD, 0);
-            let Some(e) = self.read::<RawEntity>(value) else { continue };
+            let Some(whole) = self.inherit(value, &definitions) else { continue };
+            let read = self.read::<RawEntity>(&whole);
+            definitions.push(whole);
+            let Some(e) = read else { continue };
             if heads.iter().any(|(name, table)| *name == e.name || *table == e.table) {
                 self.error(
                     "name:",
@@ -257,7 +276,12 @@ impl Validator<'_> {
                 );
             }
             heads.push((e.name.clone(), e.table.clone()));
-            let entity = self.entity(i, &e, rates);
+            let list = self.list(&e, &mut entities);
+            if list.is_none() && e.parent.is_some() {
+                continue;
+            }
+            self.each = list.as_ref().map(|list| list.each.clone());
+            let entity = self.entity(i, &e, list, rates);
             entities.extend(entity.map(|e| e.with_decisions(value, self.lines.entity(i))));
         }
         self.references(raw, &entities);
@@ -285,7 +309,13 @@ impl Validator<'_> {
         }
     }
 
-    fn entity(&mut self, at: usize, raw: &RawEntity, rates: &Arc<CurrencyRates>) -> Option<Entity> {
+    fn entity(
+        &mut self,
+        at: usize,
+        raw: &RawEntity,
+        list: Option<List>,
+        rates: &Arc<CurrencyRates>,
+    ) -> Option<Entity> {
         let before = self.errors.len();
         if raw.name.is_empty()
             || !raw.name.chars().all(|c| c.is_ascii_alphanumeric() || is_name_letter(c) || c == '_')
@@ -414,7 +444,7 @@ impl Validator<'_> {
             is_version_optional: raw.version.as_ref().is_some_and(|version| version.optional),
             is_per_record: raw.key.per_record,
             is_rekeyed: raw.key.rekey,
-            is_unique: raw.key.unique,
+            is_unique: raw.key.unique && list.is_none(),
             scope: scope?,
             version,
             keeps_versions: raw.versions.is_some(),
@@ -429,7 +459,11 @@ impl Validator<'_> {
             known,
             lookups,
             rates: Arc::clone(rates),
+            list,
         };
+        if entity.list.is_some() {
+            return Some(entity);
+        }
         let key_details = KeyDetails::of(&entity, &raw_fields);
         Some(Entity { key_details, ..entity })
     }

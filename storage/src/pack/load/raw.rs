@@ -61,6 +61,8 @@ impl<'de> Deserialize<'de> for Missing {
 pub(crate) struct RawEntity {
     pub name: String,
     pub table: String,
+    pub parent: Option<String>,
+    pub each: Option<String>,
     pub streams: Vec<String>,
     pub key: RawKey,
     /// Only validated here.

@@ -86,7 +86,7 @@ impl<'a> Comments<'a> {
                 () => KeyOrigin::Written,
             },
             is_positional: self.has(POSITIONAL),
-            types: Vec::new(),
+            ..Decisions::default()
         }
     }
 }

@@ -12,6 +12,7 @@ use xxhash_rust::xxh3::xxh3_64;
 use super::entity::{Entity, FieldSource};
 use super::format::Format;
 use super::key::KeyOrigin;
+use super::lists::Nested;
 use super::path::Path;
 use comments::Comments;
 
@@ -69,6 +70,7 @@ pub(crate) struct RawOrigin {
     declared_key: bool,
     positional: bool,
     follows: Option<Follows>,
+    nested: Nested,
 }
 
 /// The decisions about one entity.
@@ -82,6 +84,8 @@ pub struct Decisions {
     pub key: KeyOrigin,
     /// Whether the key is a placeholder for the connector's `row_keys`.
     pub is_positional: bool,
+    /// What inference makes of objects and lists.
+    pub nested: Nested,
     /// Who chose the type of each column.
     types: Vec<TypeOrigin>,
 }
@@ -203,6 +207,7 @@ impl Decisions {
                 () => KeyOrigin::Written,
             },
             is_positional: origin.positional && is_guessed,
+            nested: origin.nested,
             types,
         }
     }

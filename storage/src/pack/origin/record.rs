@@ -3,9 +3,9 @@
 use serde_yaml_ng::{Mapping, Value};
 
 use super::comments::{
-    column, marker, DECLARED_KEY, DECLARED_TYPE, FIELDS_LINE, FOLLOWS, KEY_LINE, POSITIONAL,
+    DECLARED_KEY, DECLARED_TYPE, FIELDS_LINE, FOLLOWS, KEY_LINE, POSITIONAL, column, marker,
 };
-use super::{checksum, is_recorded, key_paths, list, Decisions, KeyOrigin, TypeOrigin, RECORDED};
+use super::{Decisions, KeyOrigin, RECORDED, TypeOrigin, checksum, is_recorded, key_paths, list};
 use crate::pack::edit::{edit, remove};
 use crate::pack::load::lines::Lines;
 use crate::pack::path::Path;
@@ -67,6 +67,9 @@ impl Found {
         }
         if let Some(follows) = value["origin"]["follows"].as_bool() {
             origin["follows"] = follows.into();
+        }
+        if let Some(nested) = value["origin"].get("nested") {
+            origin["nested"] = nested.clone();
         }
         value["origin"] = origin;
     }

@@ -7,7 +7,7 @@ use crate::keyindex::{Entry, State};
 use crate::table::OutcomeCounts;
 
 /// The partition of a tombstone whose key never had a row.
-const NO_PARTITION: i64 = i64::MIN;
+pub(super) const NO_PARTITION: i64 = i64::MIN;
 
 /// The location of a key's row during a merge.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -8,6 +8,7 @@ mod kept_columns;
 mod kept_rows;
 pub(crate) mod key_state;
 pub(crate) mod late;
+pub(crate) mod lists;
 pub(crate) mod live_keys;
 pub(crate) mod open_files;
 pub(crate) mod session;

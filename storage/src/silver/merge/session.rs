@@ -10,14 +10,16 @@ use arrow_array::{
     Array as _, ArrayRef, FixedSizeBinaryArray, Int64Array, RecordBatch, StringArray,
     TimestampMicrosecondArray, UInt32Array,
 };
-use lakewright_proto::{boxed, CommitSeq, FileId, RecordAddress, RecordOperation, ShardId};
+use lakewright_proto::{CommitSeq, FileId, RecordAddress, RecordOperation, ShardId, boxed};
 use roaring::RoaringTreemap;
 
 use super::changes::SourceKeys;
 use super::context::SilverContext;
 use super::kept_columns::WrittenRows;
 use super::key_state::{Incoming, KeyState, Place};
-use super::open_files::{span, Files, Rows};
+use super::late::LateRecords;
+use super::lists::LastHead;
+use super::open_files::{Files, Rows, span};
 use super::shared_payloads::{AlignedRows, PackedPayload};
 use super::slots::Slots;
 use crate::error::{Result, StorageError};
@@ -67,6 +69,8 @@ pub struct MergeSession {
     pub(crate) replaced_keys: SourceKeys,
     pub(crate) outcomes: Vec<(CommitSeq, OutcomeCounts)>,
     pub(crate) kept: WrittenRows,
+    /// Set in the session of a child table.
+    pub(crate) last_head: Option<LastHead>,
 }
 
 impl MergeSession {
@@ -86,6 +90,7 @@ impl MergeSession {
             replaced_keys: SourceKeys::default(),
             outcomes: Vec::new(),
             kept: WrittenRows::default(),
+            last_head: None,
         })
     }
 
@@ -111,8 +116,11 @@ impl MergeSession {
     /// Applies a batch. Commits must be applied in order.
     #[boxed]
     pub async fn apply(&mut self, commit: CommitSeq, batch: MergeBatch) -> Result<()> {
-        let batch = self.conform(batch)?;
+        let mut batch = self.conform(batch)?;
         let at = self.counts(commit)?;
+        if self.has_lists(&batch)? {
+            batch = Box::pin(self.apply_heads(commit, batch, at)).await?;
+        }
         for mut batch in batch.parts()? {
             let slots = self.load_key_states(&batch.keys, &batch.rows).await?;
             self.inherit_versions(&mut batch, &slots)?;
@@ -197,6 +205,12 @@ impl MergeSession {
         Ok(numbers)
     }
 
+    /// Returns the records that are not ordered by their arrival, if there are any.
+    pub(super) fn late_records(&self, commit: CommitSeq) -> Result<Option<Arc<LateRecords>>> {
+        let late = self.context.late.as_ref().filter(|_| self.context.by_content);
+        Ok(late.map(|find| find(commit)).transpose()?.filter(|late| !late.is_empty()))
+    }
+
     /// Applies each row to its key's state. Returns the rows to write and the partition timestamp
     /// of every row.
     fn decide(
@@ -214,8 +228,7 @@ impl MergeSession {
         let source_keys = column("_source_key")?.as_string_opt::<i32>();
         let mut writes = vec![false; batch.rows.num_rows()];
         let mut keyed = Vec::with_capacity(writes.len());
-        let late = self.context.late.as_ref().filter(|_| self.context.by_content);
-        let late = late.map(|find| find(commit)).transpose()?.filter(|late| !late.is_empty());
+        let late = self.late_records(commit)?;
         let counts = &mut self.outcomes[at].1;
         for (row, number) in slots.iter().enumerate() {
             let key = key(&batch.keys, row)?;
@@ -238,8 +251,11 @@ impl MergeSession {
                     slot.unhashed = old.hash ^ entry.hash ^ u128::from(!matches[row]);
                 }
             }
-            let is_earlier =
-                late.as_ref().and_then(|late| late.precedes(address, slot.entry?.address));
+            let is_earlier = match self.last_head {
+                // The order of an element is that of its head, which has won.
+                Some(_) => Some(false),
+                None => late.as_ref().and_then(|late| late.precedes(address, slot.entry?.address)),
+            };
             let stale_before = counts.stale;
             let effect = slot.apply(
                 Incoming {

@@ -19,14 +19,14 @@ use roaring::RoaringTreemap;
 
 use crate::error::{Result, StorageError};
 use crate::keyindex::{
-    add_run, record_id, Entry, Key, KeyIndex, LayerWriter, Merged, Ordinals, State,
+    Entry, Key, KeyIndex, LayerWriter, Merged, Ordinals, State, add_run, record_id,
 };
 use crate::silver::merge::context::SilverContext;
-use crate::silver::merge::open_files::{span, Files, Rows};
-use crate::silver::merge::session::{column, key, MergeBatch};
+use crate::silver::merge::open_files::{Files, Rows, span};
+use crate::silver::merge::session::{MergeBatch, column, key};
 use crate::silver::read::{rows_at, rows_between};
-use crate::table::adapt::{adapt, source_of};
 use crate::table::RecordSet;
+use crate::table::adapt::{adapt, source_of};
 use crate::table::{BucketState, DataFile, IndexRun, SilverDelta};
 
 const COLUMNS: [&str; 7] = [
@@ -72,10 +72,12 @@ impl Carry<'_> {
     /// Fills an empty bucket.
     pub(super) async fn seed(&self, c: &SilverContext, state: &mut BucketState) -> Result<()> {
         let is_carried = |e: &Entry| {
+            // The head of a list would make the earlier records of its elements stale.
+            let is_verified = self.verifies && e.list_length().is_none();
             e.state == State::Tombstone
                 && !e.is_removal()
                 && !self.withdrawn.contains(e.address)
-                && (self.verifies || e.is_expired() || has_expired(self.retained, e.address))
+                && (is_verified || e.is_expired() || has_expired(self.retained, e.address))
         };
         state.index = filter_index(c, &self.live.index, &is_carried).await?;
         let index = KeyIndex::open(&c.store, &self.live.index, &c.blocks).await?;

@@ -252,7 +252,8 @@ impl Flow<'_> {
                 self.done.notices.push(format!("{why}, so the rows go to its tables"));
                 return Ok(());
             }
-            let infer = pb::InferPackRequest { tenant, connector, ..Default::default() };
+            let nested = self.request.get_ref().nested.clone();
+            let infer = pb::InferPackRequest { tenant, connector, nested, ..Default::default() };
             let inferred = self.admin.infer_pack(self.call(infer)).boxed().await?;
             self.done.notices.extend(inferred.remarks);
             load.files = inferred.files;

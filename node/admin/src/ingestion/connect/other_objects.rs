@@ -37,8 +37,12 @@ impl Flow<'_> {
         if self.is_pinned(&name)? {
             return Err(invalid(format!("another pack named {name} is pinned")));
         }
-        let infer =
-            pb::InferPackRequest { tenant: tenant.clone(), connector, stream: stream.to_owned() };
+        let infer = pb::InferPackRequest {
+            tenant: tenant.clone(),
+            connector,
+            stream: stream.to_owned(),
+            nested: self.request.get_ref().nested.clone(),
+        };
         let mut inferred =
             self.admin.infer_named_pack(self.call(infer), Some(name)).boxed().await?;
         for file in &mut inferred.files {

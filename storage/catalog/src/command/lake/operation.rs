@@ -65,6 +65,8 @@ pub enum OperationStep {
     Withhold,
     /// Sets or clears the question of the staged delivery `id`. It needs no transaction.
     Hold(Option<Question>),
+    /// Records where JSON documents have the table's records. It needs no transaction.
+    SetRecordsPath(Option<String>),
 }
 
 impl OperationCommand {
@@ -72,7 +74,7 @@ impl OperationCommand {
         use OperationStep::{Commit, Fail, Follow, Pin, Revise, SetDisposition, Skip};
         match &self.step {
             Revise(revision) => revision.operation.state != OperationState::Failed,
-            OperationStep::SetSlice(_) => true,
+            OperationStep::SetSlice(_) | OperationStep::SetRecordsPath(_) => true,
             step => matches!(
                 step,
                 Pin(..) | Commit(_) | Fail(_) | Follow(..) | SetDisposition(_) | Skip(_)
@@ -94,6 +96,7 @@ impl fmt::Display for OperationCommand {
                 let mode = to.map_or("its default", Disposition::as_str);
                 write!(f, "set the mode of table {table} to {mode}")
             }
+            OperationStep::SetRecordsPath(_) => write!(f, "set the records path of table {table}"),
             OperationStep::SetSlice(_) => write!(f, "set the slice of table {table}"),
             OperationStep::Commit(_) => write!(f, "load table {table} as operation {id}"),
             OperationStep::Fail(_) => write!(f, "roll back operation {id} on table {table}"),

@@ -4,16 +4,16 @@
 use std::collections::{BTreeSet, HashMap, HashSet};
 use std::sync::Arc;
 
+use lakewright_catalog::Read as _;
 use lakewright_catalog::keyspace::TableIds;
 use lakewright_catalog::records::{AccessRules, ColumnMask, Privilege};
-use lakewright_catalog::Read as _;
-use lakewright_proto::{invalid, Error, Feature, Layer, TableId};
+use lakewright_proto::{Error, Feature, Layer, TableId, invalid};
 use lakewright_storage::pack::marks::{inputs, lost, marked_paths, overlap, source_path};
-use lakewright_storage::pack::{Entity, FieldSource, Pack, Path};
+use lakewright_storage::pack::{Entity, FieldSource, Link, Pack, Path};
 use lakewright_storage::table::evolve::id_of;
 use lakewright_storage::table::stored_schema::decode_schema;
 
-use super::{is_raw, Address, Privileges, Rights};
+use super::{Address, Privileges, Rights, is_raw};
 use crate::relations::marts::LoadedPack;
 use crate::relations::scope::Scope;
 
@@ -148,7 +148,8 @@ impl Scope {
         match Masks::new(self, &nobody, &held).cause(Layer::Silver, name, column)? {
             None => Ok(()),
             Some(_) if field.pii || field.payload => Err(invalid(format!(
-                "pack {} marks {name}.{column}; pin a version without the mark first", pack.pack.name()
+                "pack {} marks {name}.{column}; pin a version without the mark first",
+                pack.pack.name()
             ))),
             Some(_) => Err(invalid(format!(
                 "{name}.{column} holds raw data or the value of another masked column; drop the mask of that column"
@@ -291,9 +292,11 @@ impl<'a> Masks<'a> {
         match &field.source {
             FieldSource::Payload => return Ok(self.raw()),
             _ if field.payload && !self.rights.reads_raw() => return Ok(self.raw()),
-            FieldSource::Tenant | FieldSource::FirstOf(_) => {}
+            FieldSource::Tenant
+            | FieldSource::FirstOf(_)
+            | FieldSource::Link(Link::Position(_)) => {}
             // The ID is a hash of the key, so it would confirm a guess.
-            FieldSource::Id => {
+            FieldSource::Id | FieldSource::Link(Link::ParentKey) => {
                 is_pii |= entity
                     .key_and()
                     .iter()

@@ -145,6 +145,8 @@ pub(super) fn unstored(
         slice: None,
         mixed_midnights: Vec::new(),
         key_types: None,
+        parent: None,
+        records_path: None,
     })
 }
 
