@@ -426,6 +426,14 @@ marts:
       unconverted_backlog: "what backlog_usd omits for lack of a rate, in its own currency"
       usage_local: "usage revenue in the agreement's currency; null if some usage has another"
       unpriced_usage: "1 if some usage lacks a value or a rate; otherwise 0"
+      unpriced_mrr: "1 if MRR is estimated, or lacks a value, term or rate; otherwise 0"
+      unpriced_billed: "1 if an invoice lacks an amount or a rate; otherwise 0"
+      is_live: "whether the agreement is accepted and has not stopped on the reporting day"
+      entered_local: "value that enters the backlog in the month, in the agreement's currency"
+      bookings_local: "the month's bookings in the agreement's currency"
+      billings_local: "the month's invoices in the agreement's currency; null if there are none, or one has another"
+      backlog_local: "backlog in the agreement's currency"
+      fee_local: "the part of MRR, before overrides, that is a monthly fee"
 
   - name: product_revenue_mart
     description: "the columns of revenue_mart by customer and product"
@@ -471,10 +479,66 @@ marts:
       billed_usd: "invoices less credit memos issued in the month, before tax; null if there are none"
       customer_name: "the customer's name, or its ID if it has none"
       product_churn_usd: "loss from products for which the customer stopped paying, even if it keeps others; negative"
-      known_mrr_usd: "mrr_usd, or null if that is 0 and an agreement is unpriced"
+      known_mrr_usd: "mrr_usd, or null if that is 0 and unpriced_mrr is not"
       known_arr_usd: "arr_usd, or null in the same case"
       known_usage_usd: "usage_usd, or null before the first month of the usage feed"
       unpriced_usage: "number of agreements whose usage lacks a value or a rate"
+      unpriced_mrr: "number of agreements whose MRR is estimated, or lacks a value, term or rate"
+      unpriced_billed: "number of agreements with an invoice that lacks an amount or a rate"
+
+  - name: reporting_months
+    description: "the exchange rates of each month's reporting day"
+    sql: marts/revenue/reporting_months.sql
+    grain: [month, currency]
+    days: latest
+    requires: *revenue
+    debounce_seconds: 1
+    columns:
+      month: "first day of the month, up to the current one"
+      currency: "a currency that has a rate"
+      usd_rate: "USD per unit on the last day of the month, or today"
+      has_invoices: "whether any source lists an invoice, in any month"
+
+  - name: recognition_mart
+    description: "recognized, deferred and unbilled revenue by contract and month"
+    sql: marts/revenue/recognition_mart.sql
+    grain: [month, agreement_id]
+    by: chain_id
+    days: latest
+    requires: *revenue
+    debounce_seconds: 1
+    columns:
+      month: "first day of the month"
+      agreement_id: "the agreement, which stands for its replacements too"
+      chain_id: "the first agreement in the chain of renewals and replacements"
+      customer_id: "matches customer_mart.customer_id"
+      customer_name: "the customer's name, or its ID if it has none"
+      product: "the product's title or, if that is unknown, its entity ID"
+      reseller: "the channel partner that sold the agreement; null for a direct sale"
+      currency: "the agreement's currency"
+      usd_rate: "USD per unit of the currency on the reporting day; null without a rate"
+      booked_local: "bookings"
+      billed_local: "invoices less credit memos, before tax"
+      from_commitments_local: "committed value that was earned in the month"
+      recognized_local: "all revenue of the month"
+      backlog_adjustment_local: "the change in backlog that neither bookings nor revenue explain"
+      backlog_local: "committed value of the time after the reporting day"
+      deferred_local: "billed and not yet earned on the reporting day; null while no source lists invoices"
+      unbilled_local: "earned and not yet billed on the reporting day; null in the same case"
+      booked_usd: "as in contract_mart, or 0 if that is null"
+      billed_usd: "as in contract_mart, or 0 if that is null"
+      from_commitments_usd: "from_commitments_local at usd_rate"
+      from_fees_usd: "monthly fees"
+      from_usage_usd: "estimated revenue from usage"
+      as_invoiced_usd: "invoices and credit memos that no commitment, fee or usage explains"
+      recognized_usd: "the sum of the four preceding columns; null without a rate"
+      backlog_adjustment_usd: "backlog_adjustment_local at usd_rate"
+      backlog_fx_usd: "the change in backlog_usd that exchange rates and rounding caused"
+      backlog_usd: "as in contract_mart, or 0 if that is null"
+      deferred_fx_usd: "the change in deferred_usd less unbilled_usd that exchange rates and rounding caused"
+      deferred_usd: "deferred_local at usd_rate"
+      unbilled_usd: "unbilled_local at usd_rate"
+      unpriced: "number of agreements that lack a value or a term, or whose usage or invoices lack a value or a rate"
 
   - name: revenue_assumptions
     description: "what the revenue marts assume where the data cannot decide"

@@ -4,6 +4,6 @@ joins:
     on: {customer_id: customer_id}
     take: {segment: segment, segment_description: segment_description, country: country}
     models: [
-      revenue, contracts, booking_entries, renewals, settlement, receivables,
+      revenue, contracts, booking_entries, recognition, renewals, settlement, receivables,
       forecast, renewal_risk, offers, offer_acceptances, retention, receivable_history, metering,
     ]

@@ -5,15 +5,17 @@ models:
     table: revenue_mart
     time: month
     step: month
+    customer: {key: customer_id, name: customer_name}
     dimensions:
-      - {name: customer_name, label: Customer}
+      - {name: customer_name, label: Customer, null_label: Unknown}
       - {name: customer_id, label: Customer ID}
-      - {name: product, label: Product}
+      - {name: product, label: Product, null_label: Unknown}
     detail: {table: product_revenue_mart, dimensions: [product]}
     missing:
-      unpriced: [mrr_usd, arr_usd, opening_usd, new_usd, expansion_usd, reactivation_usd, contraction_usd, churn_usd, fx_usd, usage_usd, billed_usd,
-                 product_churn_usd, known_mrr_usd, known_arr_usd]
-      unpriced_usage: [known_usage_usd]
+      unpriced_mrr: [mrr_usd, arr_usd, opening_usd, new_usd, expansion_usd, reactivation_usd, contraction_usd, churn_usd, fx_usd,
+                     product_churn_usd, known_mrr_usd, known_arr_usd]
+      unpriced_usage: [usage_usd, known_usage_usd]
+      unpriced_billed: [billed_usd]
     unconverted:
       model: contracts
       currency: coalesce(unconverted_currency, currency)
@@ -28,23 +30,25 @@ models:
     time: month
     step: month
     until: today
+    customer: {key: customer_id, name: customer_name}
     dimensions:
-      - {name: customer_name, label: Customer}
+      - {name: customer_name, label: Customer, null_label: Unknown}
       - {name: customer_id, label: Customer ID}
       - {name: account_id, label: AWS account}
       - {name: agreement_id, label: Agreement}
       - {name: chain_id, label: Chain}
       - {name: product_id, label: Product ID}
       - {name: offer_id, label: Offer}
-      - {name: reseller, label: Reseller}
+      - {name: reseller, label: Reseller, null_label: Direct}
       - {name: currency, label: Currency}
-      - {name: pc_opportunity_id, label: Opportunity}
-      - {name: partner_solution_id, label: Solution ID}
-      - {name: aws_origin, label: Origin}
-      - {name: product, label: Product, expression: product_name}
+      - {name: pc_opportunity_id, label: Opportunity, null_label: Not co-sold}
+      - {name: partner_solution_id, label: Solution ID, null_label: None}
+      - {name: aws_origin, label: Origin, null_label: Not co-sold}
+      - {name: product, label: Product, null_label: Unknown, expression: product_name}
     missing:
-      unpriced: [mrr_usd, contract_arr_usd, usage_usd, billed_usd]
-      unpriced_usage: [known_usage_usd]
+      unpriced_mrr: [mrr_usd, contract_arr_usd]
+      unpriced_usage: [usage_usd, known_usage_usd]
+      unpriced_billed: [billed_usd]
     unconverted:
       currency: coalesce(unconverted_currency, currency)
       amounts:
@@ -59,14 +63,15 @@ models:
     description: "bookings and their reversals by day"
     table: booking_ledger
     time: booked_on
+    customer: {key: customer_id, name: customer_name}
     dimensions:
-      - {name: customer_name, label: Customer}
+      - {name: customer_name, label: Customer, null_label: Unknown}
       - {name: customer_id, label: Customer ID}
       - {name: agreement_id, label: Agreement}
-      - {name: product, label: Product}
-      - {name: reseller, label: Reseller}
+      - {name: product, label: Product, null_label: Unknown}
+      - {name: reseller, label: Reseller, null_label: Direct}
       - {name: currency, label: Currency}
-      - {name: aws_origin, label: Origin}
+      - {name: aws_origin, label: Origin, null_label: Not co-sold}
       - {name: entry, label: Entry, order: [new, renewal, replacement, amendment, instalment, reversal, refund]}
       - {name: revenue_type, label: Revenue type, order: [recurring, services, no_term]}
     unconverted:
@@ -78,12 +83,13 @@ models:
     table: contract_mart
     where: is_current AND renewal_date IS NOT NULL
     time: renewal_date
+    customer: {key: customer_id, name: customer_name}
     dimensions:
-      - {name: customer_name, label: Customer}
+      - {name: customer_name, label: Customer, null_label: Unknown}
       - {name: customer_id, label: Customer ID}
       - {name: agreement_id, label: Agreement}
-      - {name: reseller, label: Reseller}
-      - {name: product, label: Product, expression: product_name}
+      - {name: reseller, label: Reseller, null_label: Direct}
+      - {name: product, label: Product, null_label: Unknown, expression: product_name}
     unconverted:
       currency: currency
       amounts:
@@ -159,6 +165,20 @@ metrics:
     description: "change in MRR, excluding exchange rates"
     model: revenue
     expression: SUM(new_usd + expansion_usd + reactivation_usd + contraction_usd + churn_usd)
+  - name: gained_mrr
+    label: MRR gained
+    format: usd
+    description: "new, expansion and reactivation MRR"
+    model: revenue
+    expression: SUM(new_usd + expansion_usd + reactivation_usd)
+    hidden: true
+  - name: lost_mrr
+    label: MRR lost
+    format: usd
+    description: "contraction and churned MRR, as a negative amount"
+    model: revenue
+    expression: SUM(contraction_usd + churn_usd)
+    hidden: true
   - name: churn_rate
     label: MRR churn rate
     format: percent
@@ -172,8 +192,9 @@ metrics:
     model: revenue
     expression: (SUM(mrr_usd) WHERE mrr_year_ago_usd > 0) / SUM(mrr_year_ago_usd)
     # The condition also excludes the customers whose earlier MRR has no rate.
-    missing: unpriced
+    missing: unpriced_mrr
     at: last
+    hidden: true
   - name: gross_retention
     label: Gross retention
     format: percent
@@ -181,6 +202,7 @@ metrics:
     model: revenue
     expression: SUM(least(mrr_usd, mrr_year_ago_usd)) / SUM(mrr_year_ago_usd)
     at: last
+    hidden: true
   - name: active_customers
     label: Active customers
     format: integer
@@ -213,18 +235,21 @@ metrics:
     model: contracts
     expression: SUM(mrr_usd)
     at: last
+    hidden: true
   - name: contract_usage
     label: Contract usage
     format: usd
     description: "estimated revenue from usage in USD"
     model: contracts
     expression: SUM(known_usage_usd)
+    hidden: true
   - name: contract_billed
     label: Contract billings
     format: usd
     description: "invoices less credit memos in USD"
     model: contracts
     expression: SUM(billed_usd)
+    hidden: true
   - name: bookings
     label: Bookings
     format: usd
@@ -238,6 +263,7 @@ metrics:
     model: contracts
     expression: SUM(contract_arr_usd)
     at: last
+    hidden: true
   - name: backlog
     label: Backlog
     format: usd
@@ -258,6 +284,7 @@ metrics:
     description: "the sum of all entries, which equals bookings"
     model: booking_entries
     expression: SUM(amount_usd)
+    hidden: true
   - name: gross_bookings
     label: Gross bookings
     format: usd
@@ -276,6 +303,7 @@ metrics:
     description: "booked value that is missing from MRR because its term is unknown"
     model: booking_entries
     expression: SUM(amount_usd) WHERE revenue_type = 'no_term'
+    default_by: [customer_name]
   - name: upcoming_renewals
     label: Upcoming renewals
     format: integer

@@ -65,7 +65,10 @@ WITH rate_months AS (
          (CASE WHEN is_open AND takes_effect AND NOT in_force THEN arr_local ELSE 0 END)::decimal(18, 2) AS pending_arr,
          in_force AND override IS NULL AND estimated_until >= next_day AS is_estimated,
          CASE WHEN is_open AND takes_effect AND term_end >= next_day AND coalesce(renewed_on >= next_day, true)
-                   AND (coalesce(override, mrr_local) IS DISTINCT FROM 0) THEN term_end END AS renewal_date
+                   AND (coalesce(override, mrr_local) IS DISTINCT FROM 0) THEN term_end END AS renewal_date,
+         is_open, CASE WHEN n = datediff(month, DATE '1900-01-01', least(booked_on, from_day)) THEN net_local END AS entered,
+         -- MRR and ARR differ from the committed value by the monthly fee, but a service has neither.
+         (CASE WHEN in_force AND is_open AND arr_local > yearly_local THEN (arr_local - yearly_local) / 12 END)::decimal(18, 2) AS fee
   FROM states
   UNION ALL BY NAME
   SELECT agreement_id, datediff(month, DATE '1900-01-01', day) AS n, currency, kind, amount::decimal(22, 6) AS amount, false AS in_force, booked_local
@@ -92,7 +95,10 @@ WITH rate_months AS (
          min(currency) FILTER (WHERE kind = 'usage') AS first_currency, max(currency) FILTER (WHERE kind = 'usage') AS last_currency,
          sum(usd) FILTER (WHERE kind = 'billed') AS billed_usd,
          sum(usd) FILTER (WHERE kind = 'backlog') AS backlog_usd,
-         max(currency) FILTER (WHERE rate IS NULL) AS unconverted_currency,
+         sum(booked_local) AS bookings_local, sum(amount) FILTER (WHERE kind = 'backlog') AS backlog_local,
+         sum(amount) FILTER (WHERE kind = 'billed') AS billings_local, sum(entered) AS entered_local, sum(fee) AS fee_local,
+         min(currency) FILTER (WHERE kind = 'billed') AS first_billed, max(currency) FILTER (WHERE kind = 'billed') AS last_billed,
+         bool_or(is_open IS TRUE) AS is_live, max(currency) FILTER (WHERE rate IS NULL) AS unconverted_currency,
          sum(arr) FILTER (WHERE rate IS NULL) AS unconverted_arr,
          sum(pending_arr) FILTER (WHERE rate IS NULL) AS unconverted_pending_arr,
          sum(booked_local) FILTER (WHERE usd IS NULL) AS unconverted_booked,
@@ -100,12 +106,12 @@ WITH rate_months AS (
          sum(amount) FILTER (WHERE kind = 'billed' AND rate IS NULL) AS unconverted_billed,
          sum(amount) FILTER (WHERE kind = 'backlog' AND rate IS NULL) AS unconverted_backlog,
          bool_or(kind = 'usage' AND usd IS NULL) AS lacks_usage,
+         bool_or(kind = 'billed' AND usd IS NULL) AS lacks_billing,
          bool_or(kind = 'booked' AND usd IS NULL) AS lacks_booking,
          bool_or(kind = 'backlog' AND usd IS NULL) AS lacks_backlog,
          bool_or(kind = 'backlog' AND (pending_arr IS NULL OR pending_arr <> 0 AND rate IS NULL)) AS lacks_pending,
          bool_or(kind IN ('usage', 'billed') AND coalesce(amount > 0, true)) AS is_charged,
-         bool_or(in_force AND (mrr IS NULL OR mrr <> 0 AND rate IS NULL OR is_estimated IS TRUE)
-                 OR kind IN ('usage', 'billed') AND usd IS NULL) AS is_unpriced
+         bool_or(in_force AND (mrr IS NULL OR mrr <> 0 AND rate IS NULL OR is_estimated IS TRUE)) AS lacks_mrr
   FROM converted
   GROUP BY agreement_id, n
 ), recent AS (
@@ -122,7 +128,7 @@ SELECT month, m.agreement_id, customer_id, chain_id, product_id, offer_id, curre
        CASE WHEN in_force THEN m.agreed_end ELSE a.agreed_end END AS agreed_end,
        pc_opportunity_id, partner_solution_id, aws_origin,
        billed_usd::decimal(18, 2) AS billed_usd, revalued_usd::decimal(18, 2) AS revalued_usd,
-       in_force, is_unpriced::bigint AS unpriced, account_id, customer_name, product AS product_name, reseller,
+       in_force, (lacks_mrr OR lacks_usage OR lacks_billing)::bigint AS unpriced, account_id, customer_name, product AS product_name, reseller,
        (CASE WHEN NOT in_force OR mrr_local = 0 THEN 0 ELSE arr_usd END)::decimal(18, 2) AS contract_arr_usd,
        (CASE WHEN NOT lacks_pending THEN coalesce(pending_arr_usd, 0) END)::decimal(18, 2) AS pending_arr_usd,
        (CASE WHEN NOT lacks_backlog THEN coalesce(backlog_usd, 0) END)::decimal(18, 2) AS backlog_usd,
@@ -134,6 +140,9 @@ SELECT month, m.agreement_id, customer_id, chain_id, product_id, offer_id, curre
        unconverted_backlog::decimal(18, 2) AS unconverted_backlog,
        (CASE WHEN first_currency IS NULL THEN 0
              WHEN first_currency = currency AND last_currency = currency THEN usage_local END)::decimal(22, 6) AS usage_local,
-       lacks_usage::bigint AS unpriced_usage
+       lacks_usage::bigint AS unpriced_usage, lacks_mrr::bigint AS unpriced_mrr, lacks_billing::bigint AS unpriced_billed,
+       is_live, entered_local::decimal(18, 2) AS entered_local, bookings_local::decimal(18, 2) AS bookings_local,
+       (CASE WHEN first_billed = currency AND last_billed = currency THEN billings_local END)::decimal(18, 2) AS billings_local,
+       backlog_local::decimal(18, 2) AS backlog_local, fee_local::decimal(18, 2) AS fee_local
 FROM gold.contract_details a
 RIGHT JOIN recent m ON m.agreement_id = a.agreement_id

@@ -3,7 +3,8 @@
 WITH contracts AS (
   SELECT customer_id, customer_name, product_name AS product, datediff(month, DATE '1900-01-01', month) AS n,
          is_paying, mrr_usd, contract_arr_usd,
-         CASE WHEN mrr_usd > 0 THEN revalued_usd END AS revalued_usd, usage_usd, billed_usd, unpriced, unpriced_usage
+         CASE WHEN mrr_usd > 0 THEN revalued_usd END AS revalued_usd, usage_usd, billed_usd, unpriced, unpriced_usage,
+         unpriced_mrr, unpriced_billed
   FROM gold.contract_mart
 ), products AS (
   -- Windows share one sort, whereas GROUP BY would need memory for a group per customer and month.
@@ -11,6 +12,7 @@ WITH contracts AS (
          sum(contract_arr_usd) OVER same_month AS arr_usd, sum(revalued_usd) OVER same_month AS revalued_usd,
          sum(usage_usd) OVER same_month AS usage_usd, sum(billed_usd) OVER same_month AS billed_usd,
          sum(unpriced) OVER same_month AS unpriced, sum(unpriced_usage) OVER same_month AS unpriced_usage,
+         sum(unpriced_mrr) OVER same_month AS unpriced_mrr, sum(unpriced_billed) OVER same_month AS unpriced_billed,
          lead(n) OVER so_far AS next_n, max(CASE WHEN is_paying THEN n END) OVER so_far AS last_active_n
   FROM contracts
   WINDOW same_month AS (PARTITION BY customer_id, product ORDER BY n RANGE CURRENT ROW),
@@ -30,7 +32,9 @@ WITH contracts AS (
          CASE WHEN month_n = n THEN usage_usd END AS usage_usd,
          CASE WHEN month_n = n THEN billed_usd END AS billed_usd,
          CASE WHEN month_n = n THEN unpriced ELSE 0 END AS unpriced,
-         CASE WHEN month_n = n THEN unpriced_usage ELSE 0 END AS unpriced_usage
+         CASE WHEN month_n = n THEN unpriced_usage ELSE 0 END AS unpriced_usage,
+         CASE WHEN month_n = n THEN unpriced_mrr ELSE 0 END AS unpriced_mrr,
+         CASE WHEN month_n = n THEN unpriced_billed ELSE 0 END AS unpriced_billed
   FROM repeated
 ), compared AS (
   SELECT *, coalesce(lag(mrr_usd) OVER w, 0) AS opening_usd,
@@ -60,8 +64,8 @@ SELECT month, customer_id, opening_usd::decimal(18, 2) AS opening_usd,
        mrr_year_ago_usd::decimal(18, 2) AS mrr_year_ago_usd,
        was_active, is_active, unpriced, billed_usd::decimal(18, 2) AS billed_usd, customer_name,
        (CASE WHEN was_active AND NOT is_active THEN change ELSE 0 END)::decimal(18, 2) AS product_churn_usd,
-       CASE WHEN mrr_usd <> 0 OR unpriced = 0 THEN mrr_usd END AS known_mrr_usd,
-       CASE WHEN mrr_usd <> 0 OR unpriced = 0 THEN arr_usd END AS known_arr_usd,
+       CASE WHEN mrr_usd <> 0 OR unpriced_mrr = 0 THEN mrr_usd END AS known_mrr_usd,
+       CASE WHEN mrr_usd <> 0 OR unpriced_mrr = 0 THEN arr_usd END AS known_arr_usd,
        (CASE WHEN month >= (SELECT min(first_month) FROM gold.usage_coverage) THEN coalesce(usage_usd, 0) END)::decimal(18, 2) AS known_usage_usd,
-       product, products, unpriced_usage
+       product, products, unpriced_usage, unpriced_mrr, unpriced_billed
 FROM classified

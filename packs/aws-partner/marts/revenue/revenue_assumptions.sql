@@ -10,7 +10,7 @@ WITH found AS (
   SELECT 'undated_upgrade', s.agreement_id,
          'Earlier months have the MRR of the current units. Connect the seller feeds, or override its MRR.'
   FROM gold.contract_spans s JOIN gold.contract_mart m ON m.agreement_id = s.agreement_id
-  WHERE month < date_trunc('month', estimated_until)::date AND in_force AND unpriced = 1
+  WHERE month < date_trunc('month', estimated_until)::date AND in_force AND unpriced_mrr = 1
   UNION ALL
   SELECT 'unused_agreement', m.agreement_id,
          'Its customer counts as churned in a month without usage data. Ingest the daily usage feed.'

@@ -1,0 +1,130 @@
+# See docs/marts/recognition.md.
+models:
+  - name: recognition
+    description: "revenue as it is earned, compared with bookings and invoices"
+    table: recognition_mart
+    time: month
+    step: month
+    until: today
+    customer: {key: customer_id, name: customer_name}
+    dimensions:
+      - {name: customer_name, label: Customer, null_label: Unknown}
+      - {name: customer_id, label: Customer ID}
+      - {name: agreement_id, label: Agreement}
+      - {name: product, label: Product, null_label: Unknown}
+      - {name: reseller, label: Reseller, null_label: Direct}
+      - {name: currency, label: Currency}
+    missing:
+      CASE WHEN usd_rate IS NULL AND recognized_local <> 0 THEN 1 ELSE unpriced END: [recognized_usd, as_invoiced_usd]
+      CASE WHEN deferred_local IS NULL THEN 0 WHEN deferred_usd IS NULL THEN 1 ELSE unpriced END: [deferred_usd]
+      CASE WHEN unbilled_local IS NULL THEN 0 WHEN unbilled_usd IS NULL THEN 1 ELSE unpriced END: [unbilled_usd]
+      CASE WHEN usd_rate IS NULL AND booked_local <> 0 THEN 1 ELSE 0 END: [booked_usd]
+      CASE WHEN usd_rate IS NULL AND billed_local <> 0 THEN 1 ELSE 0 END: [billed_usd]
+      CASE WHEN usd_rate IS NULL AND backlog_local <> 0 THEN 1 ELSE 0 END: [backlog_usd]
+    unconverted:
+      currency: currency
+      amounts:
+        recognized_usd: CASE WHEN usd_rate IS NULL THEN recognized_local END
+        deferred_usd: CASE WHEN usd_rate IS NULL THEN deferred_local END
+        unbilled_usd: CASE WHEN usd_rate IS NULL THEN unbilled_local END
+
+metrics:
+  - name: recognized_revenue
+    label: Recognized revenue
+    format: usd
+    description: >-
+      commitments spread evenly over their terms, plus monthly fees and usage, before AWS's fees;
+      what is not refunded after a cancellation counts at once, and an agreement without a value or term counts as invoiced
+    model: recognition
+    expression: SUM(recognized_usd)
+  - name: deferred_revenue
+    label: Deferred revenue
+    format: usd
+    description: >-
+      invoiced and not yet earned at the end of the period, by contract, whether or not the buyer has paid;
+      it assumes that all invoices have been read
+    model: recognition
+    expression: SUM(deferred_usd)
+    at: last
+  - name: unbilled_revenue
+    label: Unbilled revenue
+    format: usd
+    description: "earned and not yet invoiced at the end of the period, by contract; it includes any invoice that no source lists"
+    model: recognition
+    expression: SUM(unbilled_usd)
+    at: last
+
+  # The lines that tie the three to bookings, billings and backlog.
+  - name: revenue_from_commitments
+    label: From commitments
+    format: usd
+    description: "the part of recognized revenue that reduces backlog"
+    model: recognition
+    expression: SUM(from_commitments_usd)
+    hidden: true
+  - name: revenue_from_fees
+    label: From monthly fees
+    format: usd
+    description: "the monthly fees of the agreements that are in force at the end of the month"
+    model: recognition
+    expression: SUM(from_fees_usd)
+    hidden: true
+  - name: revenue_from_usage
+    label: From usage
+    format: usd
+    description: "estimated revenue from usage"
+    model: recognition
+    expression: SUM(from_usage_usd)
+    hidden: true
+  - name: revenue_as_invoiced
+    label: As invoiced
+    format: usd
+    description: "invoices and credit memos that no commitment, fee or usage explains"
+    model: recognition
+    expression: SUM(as_invoiced_usd)
+    hidden: true
+  - name: recognition_bookings
+    label: Bookings
+    format: usd
+    description: "the same as bookings"
+    model: recognition
+    expression: SUM(booked_usd)
+    hidden: true
+  - name: recognition_billings
+    label: Billed revenue
+    format: usd
+    description: "the same as billed revenue"
+    model: recognition
+    expression: SUM(billed_usd)
+    hidden: true
+  - name: recognition_backlog
+    label: Backlog
+    format: usd
+    description: "the same as backlog"
+    model: recognition
+    expression: SUM(backlog_usd)
+    at: last
+    hidden: true
+  - name: backlog_adjustments
+    label: Adjustments
+    format: usd
+    description: "changes in backlog that are booked in another month, or never"
+    model: recognition
+    expression: SUM(backlog_adjustment_usd)
+    hidden: true
+  - name: fx_backlog
+    label: Currency effect
+    format: usd
+    description: "change in backlog that exchange rates caused"
+    model: recognition
+    expression: SUM(backlog_fx_usd)
+    missing: 0
+    hidden: true
+  - name: fx_deferred
+    label: Currency effect
+    format: usd
+    description: "change in deferred less unbilled revenue that exchange rates caused"
+    model: recognition
+    expression: SUM(deferred_fx_usd)
+    missing: 0
+    hidden: true
