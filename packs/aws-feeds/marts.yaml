@@ -43,8 +43,8 @@ marts:
       outstanding: "what is still to be paid out; negative for a refund that AWS has yet to recover"
       awaiting_buyer: "the part of outstanding that has not been collected"
       awaiting_payout: "the part of outstanding that has been collected"
-      days_overdue: "days since the due date, or else the invoice date; null if nothing is outstanding"
-      age: "settled, not due, 1-30, 31-60, 61-90 or over 90"
+      days_overdue: "days since the due date, or else the invoice date; null if nothing awaits the buyer"
+      age: "settled, collected if only the payout is outstanding, not due, 1-30, 31-60, 61-90 or over 90"
 
   - name: payouts
     description: "transfers to the seller's bank"
@@ -94,6 +94,26 @@ marts:
       resale_cost: "the manufacturer's share; negative"
       other: "infrastructure, adjustments and events of an unknown type"
       amount: "the sum of the columns from sales to other"
+
+  - name: tax_ledger
+    description: "the tax on each invoice, by jurisdiction"
+    sql: marts/tax_ledger.sql
+    requires: [billing_event, feed_tax_item]
+    grain: [tax_item_id]
+    by: tax_item_id
+    days: latest
+    columns:
+      tax_item_id: "the item in the tax item feed"
+      day: "UTC day of the invoice or, if the feeds lack it, of the item"
+      jurisdiction: "the name of the jurisdiction"
+      liable_party: "who remits the tax"
+      invoice_id: "the invoice on which AWS issued the tax"
+      customer_id: *customer_id
+      customer_name: *customer
+      product: *product
+      currency: "the currency of the tax"
+      tax_local: "the tax in that currency; negative for a refund"
+      tax_usd: "tax_local at the rate of the day; null without a rate"
 
   - name: reconciliation
     description: "named differences between booked, billed and paid, by agreement"

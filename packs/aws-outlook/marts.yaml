@@ -176,7 +176,7 @@ marts:
       balance: "what was still to be paid out"
       buyer_balance: "the part of balance that had not been collected"
       days_late: "days since the due date, or else the invoice date"
-      age: "not due, 1-30, 31-60, 61-90 or over 90"
+      age: "collected if only the payout was outstanding, not due, 1-30, 31-60, 61-90 or over 90"
 
   - name: metered_usage
     description: "metered and billed quantities by month, customer and dimension"

@@ -36,14 +36,16 @@ WITH entries AS (
          sum(CASE WHEN NOT is_matched THEN 0 WHEN is_payable THEN amount WHEN line = 'collected' THEN -amount ELSE 0 END) AS unpaid
   FROM entries LEFT JOIN rounded ON rounded_seller = seller AND rounded_id = charge_id AND rounded_agreement = agreement_id
   GROUP BY 1, 2, 3, 4, 5, 6
-), aged AS (
+), divided AS (
   -- Older files have no collections, but what was paid out must have been collected.
   SELECT * EXCEPT (unpaid), payable - collected AS uncollected, payable - paid_out AS undisbursed,
-         CASE WHEN outstanding > 0 THEN least(outstanding, greatest(unpaid, 0)) ELSE greatest(outstanding, least(unpaid, 0)) END AS awaiting_buyer,
-         CASE WHEN outstanding <> 0 THEN datediff(day, coalesce(due_date, invoice_date), current_date) END AS days_overdue
+         CASE WHEN outstanding > 0 THEN least(outstanding, greatest(unpaid, 0)) ELSE greatest(outstanding, least(unpaid, 0)) END AS awaiting_buyer
   FROM invoices
+), aged AS (
+  SELECT *, CASE WHEN awaiting_buyer <> 0 THEN datediff(day, coalesce(due_date, invoice_date), current_date) END AS days_overdue FROM divided
 )
 SELECT *, outstanding - awaiting_buyer AS awaiting_payout,
-       CASE WHEN outstanding = 0 THEN 'settled' WHEN days_overdue <= 0 THEN 'not due' WHEN days_overdue <= 30 THEN '1-30'
+       CASE WHEN outstanding = 0 THEN 'settled' WHEN awaiting_buyer = 0 THEN 'collected'
+            WHEN days_overdue <= 0 THEN 'not due' WHEN days_overdue <= 30 THEN '1-30'
             WHEN days_overdue <= 60 THEN '31-60' WHEN days_overdue <= 90 THEN '61-90' WHEN days_overdue > 90 THEN 'over 90' END AS age
 FROM aged

@@ -4,11 +4,12 @@ models:
     description: Billing events by the day on which they happened
     table: gold.billing_ledger
     time: day
+    customer: {key: customer_id, name: customer_name}
     dimensions:
-      - {name: customer_name, label: Customer}
+      - {name: customer_name, label: Customer, null_label: Unknown}
       - customer_id
-      - product
-      - reseller
+      - {name: product, label: Product, null_label: Unknown}
+      - {name: reseller, label: Reseller, null_label: Direct}
       - currency
       - seller
       - agreement_id
@@ -23,16 +24,18 @@ models:
     description: What is outstanding today
     table: gold.settlement_mart
     where: outstanding <> 0
+    customer: {key: customer_id, name: customer_name}
     dimensions:
-      - {name: age, label: Days overdue, order: [not due, 1-30, 31-60, 61-90, over 90]}
-      - {name: customer_name, label: Customer}
+      - {name: age, label: Age, null_label: No due date, order: [collected, not due, 1-30, 31-60, 61-90, over 90]}
+      - {name: customer_name, label: Customer, null_label: Unknown}
       - customer_id
-      - product
-      - reseller
+      - {name: product, label: Product, null_label: Unknown}
+      - {name: reseller, label: Reseller, null_label: Direct}
       - currency
       - seller
       - agreement_id
       - invoice_id
+      - {name: due_date, label: Due, order: asc}
     unconverted:
       currency: currency
       amounts:
@@ -48,6 +51,23 @@ models:
       currency: currency
       amounts:
         amount * usd_rate: CASE WHEN usd_rate IS NULL THEN amount END
+  - name: taxes
+    description: Tax on invoices, by the day of the invoice
+    table: gold.tax_ledger
+    time: day
+    customer: {key: customer_id, name: customer_name}
+    dimensions:
+      - {name: jurisdiction, label: Jurisdiction, null_label: Not stated}
+      - {name: liable_party, label: Remitted by, null_label: Not stated}
+      - {name: customer_name, label: Customer, null_label: Unknown}
+      - customer_id
+      - {name: product, label: Product, null_label: Unknown}
+      - currency
+      - invoice_id
+    unconverted:
+      currency: currency
+      amounts:
+        tax_usd: CASE WHEN tax_usd IS NULL THEN tax_local END
 
 metrics:
   - name: invoiced
@@ -116,18 +136,28 @@ metrics:
     description: What is still to be paid out
     expression: SUM(outstanding * usd_rate)
     format: "$#,##0.00"
+    default_by: [age]
   - name: awaiting_buyer
     model: receivables
     label: Awaiting buyer
     description: Outstanding and not collected
     expression: SUM(awaiting_buyer * usd_rate)
     format: "$#,##0.00"
+    default_by: [age]
+  - name: overdue
+    model: receivables
+    label: Overdue
+    description: The seller's share of what buyers have not paid by the due date
+    expression: SUM(awaiting_buyer * usd_rate) WHERE days_overdue > 0
+    format: "$#,##0.00"
+    default_by: [customer_name]
   - name: awaiting_payout
     model: receivables
     label: Awaiting payout
     description: Collected and not paid out
     expression: SUM(awaiting_payout * usd_rate)
     format: "$#,##0.00"
+    default_by: [customer_name]
   - name: received
     model: transfers
     label: Received
@@ -140,3 +170,10 @@ metrics:
     description: Payouts that did not reach the bank
     expression: SUM(amount * usd_rate) WHERE status = 'failed'
     format: "$#,##0.00"
+  - name: invoiced_tax
+    model: taxes
+    label: Tax by jurisdiction
+    description: Tax on invoices less tax on refunds, whether AWS or the seller remits it
+    expression: SUM(tax_usd)
+    format: "$#,##0.00"
+    default_by: [jurisdiction]

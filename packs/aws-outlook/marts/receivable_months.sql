@@ -32,6 +32,6 @@ WITH changes AS (
     ON s.seller = b.seller AND s.invoice_id = b.invoice_id AND s.currency = b.currency AND (s.agreement_id IS NOT DISTINCT FROM b.agreement_id)
        AND (s.product_id IS NOT DISTINCT FROM b.product_id) AND (s.account_id IS NOT DISTINCT FROM b.account_id)
 )
-SELECT *, CASE WHEN days_late <= 0 THEN 'not due' WHEN days_late <= 30 THEN '1-30' WHEN days_late <= 60 THEN '31-60'
-               WHEN days_late <= 90 THEN '61-90' WHEN days_late > 90 THEN 'over 90' END AS age
+SELECT *, CASE WHEN buyer_balance = 0 THEN 'collected' WHEN days_late <= 0 THEN 'not due' WHEN days_late <= 30 THEN '1-30'
+               WHEN days_late <= 60 THEN '31-60' WHEN days_late <= 90 THEN '61-90' WHEN days_late > 90 THEN 'over 90' END AS age
 FROM aged

@@ -5,13 +5,15 @@ models:
     table: gold.retention_mart
     time: month
     step: month
+    customer: {key: customer_id, name: customer_name}
     dimensions:
       - {name: cohort, label: Cohort, format: mmm yyyy, order: asc}
+      - {name: cohort_quarter, label: Cohort quarter, format: yyyy Qq, order: asc, expression: "date_trunc('quarter', cohort)::date"}
       - {name: cohort_year, label: Cohort year, format: yyyy, order: asc, expression: "date_trunc('year', cohort)::date"}
       - {name: months_since_start, label: Months since start, order: asc}
-      - {name: customer_name, label: Customer}
+      - {name: customer_name, label: Customer, null_label: Unknown}
       - {name: customer_id, label: Customer ID}
-      - {name: product, label: Product}
+      - {name: product, label: Product, null_label: Unknown}
     detail: {table: gold.product_retention_mart, dimensions: [product]}
   - name: receivable_history
     description: "what was outstanding at the end of each month"
@@ -24,12 +26,13 @@ models:
       amounts:
         balance * usd_rate: CASE WHEN usd_rate IS NULL THEN balance END
         buyer_balance * usd_rate: CASE WHEN usd_rate IS NULL THEN buyer_balance END
+    customer: {key: customer_id, name: customer_name}
     dimensions:
-      - {name: age, label: Days overdue, order: [not due, 1-30, 31-60, 61-90, over 90]}
-      - {name: customer_name, label: Customer}
+      - {name: age, label: Age, null_label: No due date, order: [collected, not due, 1-30, 31-60, 61-90, over 90]}
+      - {name: customer_name, label: Customer, null_label: Unknown}
       - {name: customer_id, label: Customer ID}
-      - {name: product, label: Product}
-      - {name: reseller, label: Reseller}
+      - {name: product, label: Product, null_label: Unknown}
+      - {name: reseller, label: Reseller, null_label: Direct}
       - {name: currency, label: Currency}
       - {name: agreement_id, label: Agreement}
       - {name: invoice_id, label: Invoice}
@@ -42,7 +45,7 @@ metrics:
     model: retention
     expression: (SUM(recurring_usd) WHERE year_ago_usd > 0) / (SUM(year_ago_usd) WHERE recurring_usd IS NOT NULL)
     at: last
-    dimensions: &all [month, cohort, cohort_year, months_since_start, customer_name, customer_id, product]
+    dimensions: &all [month, cohort, cohort_quarter, cohort_year, months_since_start, customer_name, customer_id, product]
     missing: &unpriced CASE WHEN paid_year_ago AND recurring_usd + year_ago_usd IS NULL THEN 1 ELSE 0 END
   - name: gross_revenue_retention
     label: Gross retention with usage
@@ -83,18 +86,20 @@ metrics:
   - name: cohort_revenue_retention
     label: Cohort revenue retention
     format: percent
-    description: "MRR and usage divided by those of each customer's first month; group by months_since_start"
+    description: "MRR and usage divided by those of each customer's first month"
     model: retention
     expression: (SUM(recurring_usd) WHERE starting_usd IS NOT NULL) / (SUM(starting_usd) WHERE recurring_usd IS NOT NULL)
     dimensions: *all
     missing: CASE WHEN recurring_usd + starting_usd IS NULL THEN 1 ELSE 0 END
+    default_by: [cohort_quarter, months_since_start]
   - name: cohort_customer_retention
     label: Cohort customer retention
     format: percent
-    description: "share of customers that still pay; group by months_since_start"
+    description: "share of customers that still pay"
     model: retention
     expression: (COUNT(*) WHERE pays) / COUNT(*)
     dimensions: *all
+    default_by: [cohort_quarter, months_since_start]
   - name: cohort_size
     label: Cohort size
     format: integer
@@ -102,6 +107,7 @@ metrics:
     model: retention
     expression: COUNT(DISTINCT customer_id)
     dimensions: *all
+    default_by: [cohort_quarter]
   - name: receivable_balance
     label: Receivables at month end
     format: usd
