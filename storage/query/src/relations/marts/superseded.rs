@@ -1,9 +1,9 @@
 //! Built-in marts whose names a tenant uses for its own marts and views. Such a mart is not stored,
 //! and the packs that read it compute it.
 
+use lakewright_catalog::Read as _;
 use lakewright_catalog::keyspace::{GoldBuilds, TenantRules};
 use lakewright_catalog::records::Securable;
-use lakewright_catalog::Read as _;
 use lakewright_proto::{Error, Feature, Layer, TableId};
 use lakewright_storage::error::Result as StorageResult;
 use lakewright_storage::pack::Mart;
@@ -73,9 +73,11 @@ pub(crate) const ADDED_TABLES: &[&str] = &[
     "product_retention_mart",
     "product_revenue_mart",
     "receivable_months",
+    "recognition_mart",
     "reconciliation",
     "renewal_risks",
     "removed_samples",
+    "reporting_months",
     "resold_agreements",
     "retention_mart",
     "revenue_assumptions",
@@ -84,6 +86,7 @@ pub(crate) const ADDED_TABLES: &[&str] = &[
     "segment_features",
     "settlement_checks",
     "settlement_mart",
+    "tax_ledger",
     "usage_adjustments",
     "usage_copies",
     "usage_coverage",

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use futures::future::BoxFuture;
 use lakewright_catalog::records::{AccessRules, Grantee};
-use lakewright_proto::{invalid, quote, Error, ErrorCode};
+use lakewright_proto::{Error, ErrorCode, invalid, quote};
 
 use super::change::{self, RuleChange};
 use super::effects::Comparison;
@@ -39,13 +39,13 @@ const SHARES: [Share; 9] = [
         presets: &[SALES],
         privileges: "SELECT, COMPARE",
         schema: "metrics",
-        relations: "opportunities pipeline",
+        relations: "opportunities opportunity_outcomes pipeline",
     },
     Share {
         presets: &["observer", "finance"],
         privileges: "SELECT, BYPASSRLS, COMPARE",
         schema: "metrics",
-        relations: "opportunities pipeline marketing",
+        relations: "opportunities opportunity_outcomes pipeline marketing",
     },
     Share {
         presets: &["observer"],
@@ -59,7 +59,7 @@ const SHARES: [Share; 9] = [
         schema: "metrics",
         relations: "revenue contracts booking_entries renewals settlement receivables transfers \
             forecast forecast_accuracy renewal_risk offers offer_acceptances retention \
-            receivable_history metering",
+            receivable_history metering recognition taxes",
     },
     Share {
         presets: &["finance"],
@@ -70,7 +70,8 @@ const SHARES: [Share; 9] = [
             contract_invoices booking_ledger billing_ledger settlement_mart settlement_checks \
             payouts payout_invoices reconciliation cash_forecast billing_schedule payment_delays \
             forecast_errors renewal_risks private_offers retention_mart product_retention_mart \
-            receivable_months metered_usage monthly_usage usage_adjustments",
+            receivable_months metered_usage monthly_usage usage_adjustments recognition_mart \
+            tax_ledger",
     },
     Share {
         presets: &["finance"],
