@@ -15,6 +15,7 @@ mod lineage;
 pub(crate) mod look;
 mod metrics;
 mod opportunity;
+mod report_editor;
 mod result;
 mod saved;
 mod search;
@@ -26,8 +27,10 @@ use axum::Router;
 use axum::routing::{get, post};
 
 pub use self::ask::{bind_question, compare_question, with_amounts};
+pub(crate) use self::customer::lookup::lookup;
 pub(crate) use self::explore::table::address as explore_table;
 pub(crate) use self::home::home_charts;
+pub(crate) use self::metrics::address as metric_address;
 pub use self::result::csv::{as_text, to_csv};
 pub use self::result::script::only_statement;
 pub(crate) use self::saved::pinned;
@@ -54,6 +57,7 @@ pub(crate) fn routes() -> Router {
         .route("/metrics/delete", post(explore::table::delete))
         .route("/customers", get(customer::show))
         .route("/opportunity", get(opportunity::show))
+        .route("/offer", get(customer::offer::show))
         .route("/compare", get(compare::show))
         .route("/explain", get(explain::stored).post(explain::queried))
         .route("/lineage", get(lineage::show))
@@ -65,6 +69,7 @@ pub(crate) fn routes() -> Router {
         .route("/search", get(search::show))
         .route("/changes", get(changes::show))
         .merge(close::routes())
+        .merge(report_editor::routes())
 }
 
 fn page(menu: &'static str, title: &str) -> Page {

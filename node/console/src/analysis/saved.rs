@@ -4,11 +4,12 @@
 
 use askama::Template;
 use lakewright_api::admin as pb;
+use lakewright_metrics::question::OVER_TIME;
 use lakewright_proto::Action;
 
 use super::result::script::Script;
 use super::{page, sql};
-use crate::web::{icon, url, Context, Error, Form, Params, Response, Result};
+use crate::web::{Context, Error, Form, Params, Response, Result, icon, segment, url};
 
 #[derive(Template)]
 #[template(path = "analysis/saved/list.html")]
@@ -27,6 +28,7 @@ struct Pinned {
 struct Item<'a> {
     cx: &'a Context,
     item: pb::Bookmark,
+    path: String,
     /// `None` unless the reader owns the item.
     status: Option<pb::WatchStatus>,
     watch: pb::Watch,
@@ -91,7 +93,7 @@ pub(super) async fn save(cx: Context, form: Form) -> Result<Response> {
         };
         let error = match cx.admin().save_bookmark(request).await {
             Ok(saved) => {
-                return Ok(cx.redirect(&format!("/saved/{}", saved.into_inner().id), "Saved."))
+                return Ok(cx.redirect(&format!("/saved/{}", saved.into_inner().id), "Saved."));
             }
             Err(status) => Error::from(status),
         };
@@ -109,7 +111,8 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
         false => None,
     };
     let watch = status.as_ref().and_then(|status| status.watch.clone()).unwrap_or_default();
-    cx.render(frame, &Item { cx: &cx, item, status, watch })
+    let path = format!("/saved/{}", item.id);
+    cx.render(frame, &Item { cx: &cx, item, path, status, watch })
 }
 
 /// Describes when a watch sends a message.
@@ -124,6 +127,11 @@ fn occasions(watch: &pb::Watch) -> String {
 }
 
 pub(super) async fn watch(cx: Context, form: Form) -> Result<Response> {
+    set_watch(&cx, &form, &format!("/saved/{}", segment(cx.path("id")))).await
+}
+
+/// Starts or stops the watch of the item or report in the path, and returns to its page.
+pub(super) async fn set_watch(cx: &Context, form: &Params, page: &str) -> Result<Response> {
     let watch = (form.get("do") != "stop").then(|| pb::Watch {
         webhook: form.get("webhook").to_owned(),
         above: form.get("above").to_owned(),
@@ -142,7 +150,12 @@ pub(super) async fn watch(cx: Context, form: Form) -> Result<Response> {
             ..Default::default()
         })
         .await?;
-    Ok(cx.redirect(&format!("/saved/{id}"), notice))
+    Ok(cx.redirect(page, notice))
+}
+
+fn is_ungrouped(address: &str) -> bool {
+    let query = address.strip_prefix("/metrics?");
+    query.is_some_and(|query| Params::parse(query.as_bytes()).get("by").is_empty())
 }
 
 /// Runs an item with the reader's rights, on the page where it was made.
@@ -150,6 +163,10 @@ pub(super) async fn result(cx: Context) -> Result<Response> {
     let item = cx.admin().get_bookmark(named(&cx)).await?.into_inner();
     match item.address.strip_prefix("/sql?") {
         Some(query) => Box::pin(sql::run_saved(&cx, &Params::parse(query.as_bytes()))).await,
+        // Its watch reads it over time, whatever the metric's default grouping has become.
+        None if is_ungrouped(&item.address) => {
+            Ok(cx.redirect(&format!("{}&by={}", item.address, segment(OVER_TIME)), ""))
+        }
         None => Ok(cx.redirect(&item.address, "")),
     }
 }

@@ -1,0 +1,106 @@
+//! People's own reports: their list, and the pages that build, copy, share and delete them.
+
+mod add;
+mod edit;
+mod forms;
+mod store;
+
+use askama::Template;
+use axum::Router;
+use axum::routing::{get, post};
+use lakewright_api::admin as pb;
+use lakewright_metrics::report::Report;
+use lakewright_proto::Action;
+
+use self::store::address;
+use super::{page, saved};
+use crate::web::{Context, Form, Response, Result, icon};
+
+pub(super) fn routes() -> Router {
+    Router::new()
+        .route("/reports", get(list))
+        .route("/reports/{id}/edit", get(edit::show).post(edit::submit))
+        .route("/reports/{id}/copy", post(copy))
+        .route("/reports/{id}/delete", post(delete))
+        .route("/reports/{id}/watch", post(watch))
+        .route("/add-to-report", get(add::show).post(add::submit))
+}
+
+struct Entry {
+    title: String,
+    description: String,
+    href: String,
+    /// Its owner, or that the reader shares it.
+    note: String,
+}
+
+struct Shelf {
+    title: &'static str,
+    entries: Vec<Entry>,
+}
+
+#[derive(Template)]
+#[template(path = "analysis/report_editor/list.html")]
+struct List {
+    own: Shelf,
+    others: [Shelf; 2],
+}
+
+#[derive(Template)]
+#[template(path = "analysis/report_editor/actions.html")]
+struct Actions<'a> {
+    cx: &'a Context,
+    report: &'a pb::Report,
+    path: String,
+    state: pb::WatchStatus,
+}
+
+async fn list(cx: Context) -> Result<Response> {
+    let shelf = |title: &'static str| Shelf { title, entries: Vec::new() };
+    let [mut own, mut shared, mut packed] = ["Yours", "Shared with you", "Standard"].map(shelf);
+    for stored in store::list(&cx).await? {
+        // The report's own page says why it cannot be read.
+        let report = Report::parse(&stored.definition).unwrap_or_default();
+        let (shelf, note) = match (stored.editable, stored.pack.is_empty()) {
+            (true, _) if report.is_shared => (&mut own, "Listed for everyone".to_owned()),
+            (true, _) => (&mut own, String::new()),
+            (false, true) => (&mut shared, stored.owner),
+            (false, false) => (&mut packed, String::new()),
+        };
+        let (href, description) = (address(&stored.id), report.description);
+        shelf.entries.push(Entry { title: stored.title, description, href, note });
+    }
+    cx.render(page("reports", "Reports"), &List { own, others: [shared, packed] })
+}
+
+/// Renders the buttons in the heading of a report, and their dialogs.
+pub(crate) async fn actions(cx: &Context, report: &pb::Report) -> Result<String> {
+    if !cx.can(Action::RunQueries) {
+        return Ok(String::new());
+    }
+    let request =
+        pb::BookmarkRequest { tenant: cx.tenant(), id: report.id.clone(), ..Default::default() };
+    let state = cx.admin().get_watch(request).await?.into_inner();
+    Ok(Actions { cx, report, path: address(&report.id), state }.render()?)
+}
+
+async fn copy(cx: Context) -> Result<Response> {
+    let original = store::get(&cx, cx.path("id")).await?;
+    let copy = store::save_copy(&cx, Report::parse(&original.definition)?).await?;
+    Ok(cx.redirect(&format!("{}/edit", address(&copy.id)), "Copied. This report is yours."))
+}
+
+async fn delete(cx: Context, form: Form) -> Result<Response> {
+    let request = pb::ReportRequest {
+        tenant: cx.tenant(),
+        id: cx.path("id").to_owned(),
+        etag: form.get("etag").to_owned(),
+        ..Default::default()
+    };
+    let report = cx.admin().delete_report(request).await?.into_inner();
+    Ok(cx.redirect("/reports", &format!("Deleted {}.", report.title)))
+}
+
+async fn watch(cx: Context, form: Form) -> Result<Response> {
+    saved::set_watch(&cx, &form, &address(cx.path("id"))).await
+}
