@@ -8,9 +8,9 @@ WITH builds AS (
 ), kept AS (
   SELECT * FROM builds QUALIFY made_on = max(made_on) OVER (PARTITION BY date_trunc('month', made_on))
 ), renewing AS (
-  SELECT DISTINCT as_of_date AS made_on, chain_id
+  SELECT DISTINCT f.as_of_date AS made_on, chain_id
   FROM gold.cash_forecast__days f JOIN gold.contract_details d ON d.agreement_id = f.agreement_id
-  WHERE basis IN ('renewal', 'monthly fee') AND as_of_date < date_trunc('month', current_date)::date
+  WHERE basis IN ('renewal', 'monthly fee') AND f.as_of_date < date_trunc('month', current_date)::date
 ), actuals AS (
   SELECT flow, date_trunc('month', day)::date AS month, currency, agreement_id, sum(amount) AS actual
   FROM (SELECT 'billing' AS flow, day, agreement_id, currency, amount::decimal(22, 6) AS amount FROM gold.contract_invoices
