@@ -16,3 +16,11 @@ addEventListener("input", (event) => {
     confirm.value = "preview";
   }
 });
+
+// The settings page suggests time zones, and leaves out the other formats that a model's folder has.
+document.getElementById("zones")?.append(...Intl.supportedValuesOf("timeZone").map((zone) => new Option(zone)));
+document.getElementById("model-folder")?.form.addEventListener("formdata", ({ formData }) => {
+  const files = [...document.getElementById("model-folder").files].filter((file) => /\.(json|safetensors)$/.test(file.name));
+  formData.delete("files");
+  for (const file of files) formData.append("files", file, file.webkitRelativePath);
+});

@@ -6,12 +6,14 @@ mod dead_letters;
 mod deleted_tables;
 mod load;
 mod loader;
+mod model_upload;
 mod multipart;
 mod new_connector;
 mod packs;
 mod rates;
 mod runs;
 mod schedule;
+mod settings;
 mod table_changes;
 mod upload_state;
 mod uploads;
@@ -47,6 +49,11 @@ pub(crate) fn routes() -> Router {
         .route("/packs/{hash}/pin", post(packs::pin))
         .route("/rates", get(rates::show).post(rates::act))
         .route("/rates/upload", post(rates::upload))
+        .route("/settings", get(settings::show))
+        .route("/settings/calendar", post(settings::set_calendar))
+        .route("/settings/pack", post(settings::set_pack))
+        .route("/settings/search", post(settings::set_model))
+        .route("/settings/models", post(model_upload::receive))
         .route("/drift", get(packs::drift))
         .route("/deleted-tables", get(deleted_tables::list).post(deleted_tables::undelete))
         .route("/tables/{name}/changes", get(table_changes::show).post(table_changes::act))

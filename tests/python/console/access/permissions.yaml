@@ -30,7 +30,7 @@ calls:
   ReadConnectors: GetConnector ListConnectors ListSchedules ListSinks DescribeSources
   ReadLineage: WalkLineage
   ReadNode: GetNode GetCluster
-  ReadPacks: ListModels ListPacks GetPack ConfigurePack ConfigureRates
+  ReadPacks: ListModels ListPacks GetPack ConfigurePack ConfigureRates ConfigureCalendar
   ReadQuality: ListQualityScores ListQualityResults
   ReadRawData: ListDeadLetters GroupDeadLetters GetDeadLetter
   ReadRuns: GetRun ListRuns FollowRun ListOperations
@@ -62,10 +62,12 @@ pages:
   ManageBackups: [GET /cluster/backups, POST /cluster/backups]
   ManageConnectors: [GET /new-connector, "POST /new-connector?kind=files", GET /load, POST /load]
   ManageConnectors ManagePacks: [POST /dead-letters/record, POST /sample-data/remove]
+  ManageModels: [POST /settings/models]
   ManageNodes: ["POST /cluster/nodes/{id}?state=active"]
   ManageOwnTokens: [GET /tokens, POST /tokens, "POST /tokens/{id}/revoke", POST /approve]
   ManageTokens: [POST /tokens/limit, "POST /users/{id}/preview"]
   ManagePacks: [POST /rates, POST /rates/upload, POST /packs, "POST /packs/{hash}", "POST /packs/{hash}/pin", GET /drift,
+    POST /settings/calendar, POST /settings/pack, POST /settings/search,
     POST /metrics/save, POST /metrics/delete,
     "POST /tables/{name}/changes?do=undo"]
   ManageTenants: [POST /tenants, "POST /tenants/{slug}"]
@@ -80,7 +82,7 @@ pages:
   ReadConnectors: [GET /connectors, "GET /connectors/{name}"]
   ReadLineage: ["GET /lineage?table=silver.t"]
   ReadNode: [GET /cluster]
-  ReadPacks: [GET /rates, GET /packs, "GET /packs/{hash}"]
+  ReadPacks: [GET /settings, GET /rates, GET /packs, "GET /packs/{hash}"]
   ReadRawData: [GET /dead-letters, GET /dead-letters/records, GET /dead-letters/record]
   ReadRuns: [GET /runs, "GET /runs/{id}", "GET /new-connector/progress?connector=c",
     "GET /tables/{name}/changes"]
@@ -90,5 +92,7 @@ pages:
   RunConnectors: ["POST /tables/{name}/rebuild", "POST /connectors/{name}?do=pause",
     "POST /runs/{id}/cancel", "POST /retry?mart=m", POST /alerts/dismiss]
   RunQueries: [GET /sql, POST /sql, "POST /sql/csv?q=SELECT+1", GET /sql/schema, GET /search,
+    GET /reports, "GET /reports/{id}/edit", "POST /reports/{id}/edit", "POST /reports/{id}/copy",
+    "POST /reports/{id}/delete", "POST /reports/{id}/watch", GET /add-to-report, POST /add-to-report, GET /offer,
     GET /saved, POST /saved, "GET /saved/{id}", "GET /saved/{id}/result", "POST /saved/{id}/delete",
     "POST /saved/{id}/watch", GET /customers, GET /opportunity, GET /close/payout, GET /close/statement]
