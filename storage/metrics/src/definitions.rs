@@ -138,6 +138,8 @@ impl fmt::Display for Fault {
 pub struct Model {
     /// The name.
     pub name: String,
+    /// The heading.
+    pub label: Option<String>,
     /// The description shown to users.
     pub description: String,
     /// The schema of `table`, if the definition gives one.
@@ -294,6 +296,8 @@ pub struct Metric {
     pub formula: Formula,
     /// The formula of `NAME__missing`: a sum of parts, in which a null part counts as zero.
     pub missing: Formula,
+    /// Why rows are omitted, as the end of "omits 3 rows".
+    pub missing_reason: Option<String>,
     /// The dimensions and grains by which the metric may be grouped and filtered.
     pub dimensions: Vec<String>,
     /// The table columns and joined columns of its own model that `formula` and `missing` read.

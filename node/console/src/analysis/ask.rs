@@ -2,7 +2,7 @@
 
 use lakewright_api::admin as pb;
 use lakewright_metrics::question::{Bound, Measure, Omission, Outline, Question};
-use lakewright_metrics::{Calendar, Format, Order, Style};
+use lakewright_metrics::{Calendar, Customer, Format, Order, Style};
 use lakewright_proto::quote::identifier;
 use lakewright_proto::{Action, boxed};
 use tonic::{Code, Status};
@@ -48,18 +48,27 @@ fn invalid(e: lakewright_proto::Error) -> Status {
     Status::invalid_argument(e.message)
 }
 
+fn unless_empty(text: String) -> Option<String> {
+    Some(text).filter(|text| !text.is_empty())
+}
+
 fn outline(model: pb::MetricModel, metrics: Vec<pb::Metric>) -> Outline {
     let measure = |metric: pb::Metric| Measure {
         name: metric.name,
         style: metric.style.map(style).unwrap_or_default(),
+        is_hidden: metric.hidden,
+        default_by: metric.default_by,
+        missing_reason: unless_empty(metric.missing_reason),
         aggregate: metric.aggregate,
         dimensions: metric.dimensions,
         unconverted_dimensions: metric.unconverted_dimensions,
     };
+    let key = unless_empty(model.customer_key);
     Outline {
+        customer: unless_empty(model.customer_name).map(|name| Customer { name, key }),
         model: model.name,
         calendar: Calendar { zone: model.zone, fiscal_year_starts: model.fiscal_year_starts },
-        time: Some(model.time).filter(|name| !name.is_empty()),
+        time: unless_empty(model.time),
         styles: model
             .dimensions
             .into_iter()
@@ -72,7 +81,8 @@ fn outline(model: pb::MetricModel, metrics: Vec<pb::Metric>) -> Outline {
 fn style(style: pb::ColumnStyle) -> Style {
     let orders = [Order::Ascending, Order::Descending, Order::Listed(style.values)];
     Style {
-        label: Some(style.label).filter(|label| !label.is_empty()),
+        label: unless_empty(style.label),
+        null_label: unless_empty(style.null_label),
         format: Format::parse(&style.format).ok(),
         order: orders.into_iter().find(|order| order.name() == style.order),
     }

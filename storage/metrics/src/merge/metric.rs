@@ -47,23 +47,30 @@ pub(super) fn resolve(
             name.value
         )));
     }
-    if let Some(name) = raw.default_by.iter().find(|d| !expansion.dimensions.contains(&d.value)) {
-        return Err(name.error(format!("`default_by`: it has no dimension {}", name.value)));
-    }
-    let mut style = raw.style.clone();
+    let (mut style, mut is_hidden) = (raw.style.clone(), raw.is_hidden);
+    let mut default_by = &raw.default_by;
     for extension in draft.extensions.iter().filter(|extension| extension.metric == raw.name) {
         let added = extension.style.clone();
         style.label = added.label.or(style.label);
         style.format = added.format.or(style.format);
         style.order = added.order.or(style.order);
+        is_hidden = extension.is_hidden.unwrap_or(is_hidden);
+        default_by = extension.default_by.as_ref().unwrap_or(default_by);
     }
+    let applies = |name: &String| expansion.dimensions.contains(name);
+    if let Some(name) = raw.default_by.iter().find(|name| !applies(&name.value)) {
+        return Err(name.error(format!("`default_by`: it has no dimension {}", name.value)));
+    }
+    // An extension also applies to a replacement, which may have fewer dimensions.
+    let default_by = default_by.iter().map(|name| name.value.clone()).filter(applies).collect();
     Ok(Metric {
         name: raw.name.clone(),
         description: raw.description.clone(),
         expression: raw.expression.value.text.clone(),
         style,
-        is_hidden: raw.is_hidden,
-        default_by: raw.default_by.iter().map(|name| name.value.clone()).collect(),
+        is_hidden,
+        default_by,
+        missing_reason: raw.missing_reason.clone(),
         timing: raw.timing.value,
         missing: missing::formula(&expansion.gaps, &formula),
         formula,

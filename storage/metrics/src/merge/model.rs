@@ -46,6 +46,7 @@ impl Draft<'_> {
         let shape = Shape::find(sources, &raw.origin.pack, &raw.table.value);
         let model = Model {
             name: raw.name.clone(),
+            label: raw.label.clone(),
             description: raw.description.clone(),
             schema: raw.table.value.schema.clone(),
             table: raw.table.value.name.clone(),

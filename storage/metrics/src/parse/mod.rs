@@ -2,6 +2,7 @@
 
 pub(crate) mod expression;
 mod fields;
+mod keys;
 pub(crate) mod sql;
 pub(crate) mod values;
 pub(crate) mod yaml;
@@ -12,6 +13,7 @@ use crate::formula::{Timing, Window};
 use crate::style::{Format, Order, Style};
 use expression::Expression;
 use fields::{flag, text};
+use keys::*;
 use sql::Sql;
 use values::TableName;
 use yaml::{LineError, Located, Node, Value};
@@ -24,50 +26,6 @@ const MAX_METRICS: usize = 1000;
 pub(crate) const MAX_JOINS: usize = 16;
 /// The maximum number of values in a dimension's `order`.
 const MAX_ORDERED_VALUES: usize = 200;
-
-const FILE_KEYS: &[&str] = &["calendar", "dates", "models", "joins", "metrics"];
-const CALENDAR_KEYS: &[&str] = &["zone", "fiscal_year_starts"];
-const MODEL_KEYS: &[&str] = &[
-    "name",
-    "description",
-    "table",
-    "where",
-    "key",
-    "time",
-    "step",
-    "until",
-    "dimensions",
-    "words",
-    "joins",
-    "detail",
-    "missing",
-    "unconverted",
-    "customer",
-];
-const DIMENSION_KEYS: &[&str] =
-    &["name", "description", "expression", "label", "format", "order", "null_label", "optional"];
-const CUSTOMER_KEYS: &[&str] = &["name", "key"];
-const DETAIL_KEYS: &[&str] = &["table", "dimensions"];
-const UNCONVERTED_KEYS: &[&str] = &["model", "currency", "amounts"];
-const JOIN_KEYS: &[&str] = &["table", "on", "take"];
-const SHARED_JOIN_KEYS: &[&str] = &["models", "table", "on", "take"];
-const METRIC_KEYS: &[&str] = &[
-    "name",
-    "description",
-    "model",
-    "expression",
-    "dimensions",
-    "at",
-    "window",
-    "ago",
-    "missing",
-    "label",
-    "format",
-    "order",
-    "hidden",
-    "default_by",
-];
-const EXTENSION_KEYS: &[&str] = &["extends", "model", "dimensions", "label", "format", "order"];
 
 /// Returns whether a path within a pack contains metric definitions.
 pub fn is_metrics_file(path: &str) -> bool {
@@ -82,6 +40,7 @@ type Names = Vec<Located<String>>;
 pub(crate) struct RawModel {
     pub(crate) origin: Origin,
     pub(crate) name: String,
+    pub(crate) label: Option<String>,
     pub(crate) description: String,
     pub(crate) table: Located<TableName>,
     pub(crate) filter: Option<Located<Sql>>,
@@ -132,6 +91,8 @@ pub(crate) struct RawExtension {
     pub(crate) model: Option<String>,
     pub(crate) dimensions: Names,
     pub(crate) style: Style,
+    pub(crate) is_hidden: Option<bool>,
+    pub(crate) default_by: Option<Names>,
 }
 
 /// A join as written.
@@ -164,6 +125,7 @@ pub(crate) struct RawMetric {
     pub(crate) default_by: Names,
     pub(crate) timing: Located<Timing>,
     pub(crate) missing: Option<Located<Sql>>,
+    pub(crate) missing_reason: Option<String>,
 }
 
 /// The contents of one pack's metric files.
@@ -241,7 +203,9 @@ impl Parsed {
     pub(crate) fn needs_reports(&self) -> bool {
         let mut styles = self.models.iter().flat_map(|m| &m.dimensions).flat_map(|d| &d.style);
         styles.any(|style| style.null_label.is_some())
-            || self.models.iter().any(|model| model.customer.is_some())
+            || self.models.iter().any(|model| model.customer.is_some() || model.label.is_some())
+            || self.extensions.iter().any(|own| own.is_hidden.is_some() || own.default_by.is_some())
+            || self.metrics.iter().any(|metric| metric.missing_reason.is_some())
             || self.metrics.iter().any(|metric| metric.is_hidden || !metric.default_by.is_empty())
     }
 
@@ -343,6 +307,7 @@ fn model(file: &Origin, node: &Node) -> Result<RawModel, LineError> {
         origin: file.at(name.line),
         name: name.value,
         description: value(node.optional("description", text)?).unwrap_or_default(),
+        label: value(node.optional("label", text)?),
         table: node.required("table", values::table)?,
         filter: node.optional("where", Sql::parse)?,
         key: node.names_at("key")?,
@@ -423,6 +388,8 @@ fn extension(file: &Origin, node: &Node) -> Result<RawExtension, LineError> {
         model: value(node.optional("model", text)?),
         dimensions: node.names_at("dimensions")?.unwrap_or_default(),
         style: style(node, false)?,
+        is_hidden: value(node.optional("hidden", flag)?),
+        default_by: node.names_at("default_by")?,
     })
 }
 
@@ -479,5 +446,6 @@ fn metric(file: &Origin, node: &Node) -> Result<RawMetric, LineError> {
         default_by: node.names_at("default_by")?.unwrap_or_default(),
         timing,
         missing: node.optional("missing", Sql::parse)?,
+        missing_reason: value(node.optional("missing_reason", text)?),
     })
 }

@@ -11,6 +11,7 @@ use crate::{CURRENCY, Format, UNCONVERTED};
 pub struct Omission {
     label: String,
     rows: f64,
+    reason: Option<String>,
     /// The query for the rows of [`Self::add_amounts`], if the metric has such amounts.
     pub amounts_sql: Option<String>,
     /// The currencies that lack a rate.
@@ -45,7 +46,8 @@ impl fmt::Display for Omission {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (label, rows, plural) =
             (&self.label, self.rows, if self.rows > 1.0 { "s" } else { "" });
-        write!(f, "{label} omits {rows} row{plural} without a value or an exchange rate")?;
+        let reason = self.reason.as_deref().unwrap_or("without a value or an exchange rate");
+        write!(f, "{label} omits {rows} row{plural} {reason}")?;
         f.write_str(&self.including())
     }
 }
@@ -57,6 +59,7 @@ impl Bound {
             Some(Omission {
                 rows: Some(total(&metric.missing())).filter(|rows| *rows > 0.0)?,
                 label: self.outline.field(&metric.name).label,
+                reason: metric.missing_reason.clone(),
                 amounts_sql: self.unconverted(metric, &[]),
                 currencies: Vec::new(),
                 amounts: Vec::new(),

@@ -34,6 +34,8 @@ pub struct Measure {
     pub is_hidden: bool,
     /// The dimensions by which it is first shown, or none to show it over time.
     pub default_by: Vec<String>,
+    /// Why rows are omitted, as the end of "omits 3 rows".
+    pub missing_reason: Option<String>,
     /// The SQL aggregate that can stand for `MEASURE`, such as `sum`.
     pub aggregate: String,
     /// The dimensions by which it may be grouped and filtered.
@@ -81,6 +83,7 @@ impl Outline {
             style: metric.style.clone(),
             is_hidden: metric.is_hidden,
             default_by: metric.default_by.clone(),
+            missing_reason: metric.missing_reason.clone(),
             aggregate: metric.formula.builder_aggregate().to_owned(),
             dimensions: metric.dimensions.clone(),
             unconverted_dimensions: model

@@ -1,6 +1,8 @@
 //! Finds the blocks that a tenant's definitions cannot answer.
 
 use lakewright_proto::Error;
+use sqlparser::dialect::PostgreSqlDialect;
+use sqlparser::tokenizer::{Token, Tokenizer, Word};
 
 use super::query::require_column;
 use super::{Block, BlockQuery, Selection};
@@ -17,6 +19,23 @@ pub struct Gap {
 }
 
 impl Block {
+    /// Returns the pairs `A.B` in `sql` or `table`, which include the tables that have a schema.
+    pub fn qualified_names(&self) -> Vec<(String, String)> {
+        let text = if self.sql.is_empty() { &self.table } else { &self.sql };
+        let tokens = Tokenizer::new(&PostgreSqlDialect {}, text).tokenize().unwrap_or_default();
+        let name = |word: &Word| match word.quote_style {
+            Some(_) => word.value.clone(),
+            None => word.value.to_lowercase(),
+        };
+        let pair = |tokens: &[Token]| match tokens {
+            [Token::Word(first), Token::Period, Token::Word(last)] => {
+                Some((name(first), name(last)))
+            }
+            _ => None,
+        };
+        tokens.windows(3).filter_map(pair).collect()
+    }
+
     /// Returns the block's query, after checking every name that the definitions can confirm.
     pub fn resolve(
         &self,

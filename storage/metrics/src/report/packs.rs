@@ -71,14 +71,13 @@ pub fn of_packs(
         all.extend(files.iter().filter_map(of_file));
     }
     let has_builtin = pinned.iter().any(|(pack, _)| is_builtin(pack));
+    // A copy of a built-in pack can have another name.
+    let is_defined = |name: &String| {
+        let (model, metric) = name.split_once('.').unwrap_or_default();
+        definitions.model(model).is_some_and(|model| model.metric(metric).is_some())
+    };
     let applies = |lent: &PackReport| {
-        let mut metrics = lent.report.blocks.iter().filter_map(|block| block.metrics.first());
-        has_builtin
-            || metrics.any(|name| {
-                definitions.metrics().any(|(model, metric)| {
-                    name.split_once('.') == Some((model.name.as_str(), metric.name.as_str()))
-                })
-            })
+        has_builtin || lent.report.blocks.iter().filter_map(|b| b.metrics.first()).any(is_defined)
     };
     for (pack, files) in builtin {
         if all.iter().all(|own| own.pack != *pack) {

@@ -57,6 +57,13 @@ fn directed(sql: &str, descends: Option<bool>) -> String {
     format!("{sql} {} NULLS LAST", if descends == Some(true) { "DESC" } else { "ASC" })
 }
 
+impl Selection {
+    /// Fails if the dates are invalid, which a block without a time dimension would not report.
+    pub fn check(&self, calendar: &Calendar) -> Result<(), Error> {
+        self.dates.days(calendar).map(drop)
+    }
+}
+
 impl Report {
     /// Returns what applies until the reader chooses.
     pub fn selection(&self) -> Selection {

@@ -101,6 +101,7 @@ fn metric_message(model: &Model, metric: &Metric) -> pb::Metric {
         style: Some(style_message(&metric.style)),
         hidden: metric.is_hidden,
         default_by: metric.default_by.clone(),
+        missing_reason: metric.missing_reason.clone().unwrap_or_default(),
         aggregate: metric.formula.builder_aggregate().to_owned(),
     }
 }
@@ -117,6 +118,7 @@ fn model_message(model: &Model, calendar: &Calendar) -> pb::MetricModel {
         customer_name: customer.as_ref().map(|own| own.name.clone()).unwrap_or_default(),
         customer_key: customer.and_then(|own| own.key).unwrap_or_default(),
         name: model.name.clone(),
+        label: model.label.clone().unwrap_or_default(),
         description: model.description.clone(),
         table: match &model.schema {
             Some(schema) => format!("{schema}.{}", model.table),
