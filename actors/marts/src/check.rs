@@ -2,12 +2,13 @@
 
 use std::sync::Arc;
 
-use lakewright_proto::{boxed, invalid, Behaviour, Error, Feature, Layer};
+use lakewright_metrics::report;
+use lakewright_proto::{Behaviour, Error, Feature, Layer, boxed, invalid};
 use lakewright_query::marts::VIEWS;
 use lakewright_query::{LoadedPack, QueryEngine, QuerySession};
 use lakewright_storage::pack::{Days, Mart};
 
-use crate::{refresh, retyped, Proposal};
+use crate::{Proposal, refresh, retyped};
 
 /// The result of a check.
 #[derive(Debug, Default)]
@@ -81,6 +82,10 @@ pub async fn check(
             &pack.files,
             &rest.files(),
         )?;
+        if faults.is_empty() {
+            let (view, beside) = (engine.catalog().view(), rest.files());
+            faults = report::check(&view, tenant, &pack.pack, &pack.files, &beside, builtin)?;
+        }
         if faults.is_empty() && !is_builtin {
             faults = trial.check_metrics(pack).await?;
             checked.notices.extend(metric_notices(&trial, pack)?);
@@ -201,7 +206,10 @@ fn check_names(
                     && mart.layer == Layer::Gold
                     && w.pack.name() != pack.pack.name()
             }) {
-                let message = format!("{name} still has the rows of pack {}; remove them with `lakewright table delete {name}`", writer.pack.name());
+                let message = format!(
+                    "{name} still has the rows of pack {}; remove them with `lakewright table delete {name}`",
+                    writer.pack.name()
+                );
                 checked.refused.push((subject, invalid(message)));
             }
             continue;
@@ -218,7 +226,9 @@ fn check_names(
                 .notices
                 .push(format!("{subject}: it replaces the {name} of pack {owner_name}")),
             (false, true) if mart.layer == Layer::Gold => {
-                let message = format!("pack {owner_name} already defines {name}, which has rows of earlier days; choose another name");
+                let message = format!(
+                    "pack {owner_name} already defines {name}, which has rows of earlier days; choose another name"
+                );
                 checked.refused.push((subject, invalid(message)));
             }
             _ => {
@@ -245,7 +255,9 @@ async fn check_mart(
     let session = trial.for_mart(pack, mart)?;
     for name in &mart.requires {
         if !session.can_require(name)? {
-            return Err(invalid(format!("`requires` names {name}, which is neither a Silver table nor a stored system table")));
+            return Err(invalid(format!(
+                "`requires` names {name}, which is neither a Silver table nor a stored system table"
+            )));
         }
     }
     if let Some(name) = mart.by.iter().find(|name| shape.schema.index_of(name).is_err()) {

@@ -339,6 +339,10 @@ calls! {
         delete_bookmark(BookmarkRequest) -> Bookmark, Unlogged;
         set_watch(SetWatchRequest) -> WatchStatus, Unlogged;
         get_watch(BookmarkRequest) -> WatchStatus, Unlogged, ReadOnly;
+        list_reports(ListReportsRequest) -> ListReportsResponse, Unlogged, ReadOnly;
+        get_report(ReportRequest) -> Report, Unlogged, ReadOnly;
+        save_report(SaveReportRequest) -> Report, Unlogged;
+        delete_report(ReportRequest) -> Report, Unlogged;
         invite_user(InviteUserRequest) -> CreateTokenResponse, Unlogged;
         set_identity_provider(SetIdentityProviderRequest) -> IdentityProvider, Unlogged, OwnRetries;
         get_identity_provider(GetIdentityProviderRequest) -> IdentityProvider, Unlogged, ReadOnly;

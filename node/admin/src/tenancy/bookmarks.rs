@@ -1,20 +1,21 @@
 //! Saved charts and queries. Their names and filters can contain data, so only the owner lists them.
 
 use lakewright_api::admin as pb;
+use lakewright_catalog::Read as _;
 use lakewright_catalog::command::{Command, Resource, Tagged as _};
 use lakewright_catalog::keyspace::Bookmarks;
 use lakewright_catalog::records::{Bookmark, BookmarkKey};
-use lakewright_catalog::Read as _;
-use lakewright_proto::{invalid, pages, Error, ErrorCode, TenantId};
+use lakewright_metrics::report::Saved;
+use lakewright_proto::{Error, ErrorCode, TenantId, invalid, pages};
 use lakewright_server::auth::Action;
 use tonic::Request;
 
-use crate::access::{not_found, Caller};
+use crate::access::{Caller, not_found};
 use crate::pages::page_or_all;
 use crate::service::AdminService;
 
 const MAX_NAME_CHARACTERS: usize = 100;
-const MAX_ADDRESS_BYTES: usize = 32 << 10;
+pub(super) const MAX_ADDRESS_BYTES: usize = 32 << 10;
 
 pub(crate) fn check_bookmark(new: &Bookmark) -> Result<(), Error> {
     if !(1..=MAX_NAME_CHARACTERS).contains(&new.name.trim().chars().count()) {
@@ -35,6 +36,10 @@ pub(crate) fn check_bookmark(new: &Bookmark) -> Result<(), Error> {
 
 pub(crate) fn new_key(owner: &Caller) -> BookmarkKey {
     (owner.tenant.id, owner.principal.user_id, hex::encode(rand::random::<[u8; 12]>()))
+}
+
+pub(super) fn id_of(key: &BookmarkKey) -> String {
+    format!("{}-{}", key.1, key.2)
 }
 
 impl AdminService {
@@ -68,7 +73,7 @@ impl AdminService {
         request: Request<pb::BookmarkRequest>,
     ) -> Result<pb::Bookmark, Error> {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
-        let (key, found) = self.bookmark(caller.tenant.id, &request.get_ref().id)?;
+        let (key, found) = self.question(caller.tenant.id, &request.get_ref().id)?;
         Ok(describe(&key, found, &self.user(key.0, &key.1.to_string())?.email))
     }
 
@@ -93,7 +98,7 @@ impl AdminService {
         request: Request<pb::BookmarkRequest>,
     ) -> Result<pb::Bookmark, Error> {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
-        let (key, found) = self.bookmark(caller.tenant.id, &request.get_ref().id)?;
+        let (key, found) = self.question(caller.tenant.id, &request.get_ref().id)?;
         if key.1 != caller.principal.user_id {
             return Err(Error::new(
                 ErrorCode::PermissionDenied,
@@ -104,12 +109,18 @@ impl AdminService {
         Ok(describe(&key, found, &caller.principal.email))
     }
 
+    /// Returns the caller's saved items, except for reports, which have their own calls.
     fn own_bookmarks(&self, caller: &Caller) -> Result<Vec<(BookmarkKey, Bookmark)>, Error> {
-        Ok(self
-            .services()
-            .catalog
-            .view()
-            .scan::<Bookmarks>(&(caller.tenant.id, caller.principal.user_id))?)
+        let owner = (caller.tenant.id, caller.principal.user_id);
+        let mut all = self.services().catalog.view().scan::<Bookmarks>(&owner)?;
+        all.retain(|(_, own)| !Saved::is_address(&own.address));
+        Ok(all)
+    }
+
+    fn question(&self, tenant: TenantId, id: &str) -> Result<(BookmarkKey, Bookmark), Error> {
+        let found = Some(self.bookmark(tenant, id)?);
+        let found = found.filter(|(_, own)| !Saved::is_address(&own.address));
+        found.ok_or_else(|| not_found("the saved item"))
     }
 
     pub(super) fn bookmark(
@@ -128,12 +139,5 @@ impl AdminService {
 fn describe(key: &BookmarkKey, bookmark: Bookmark, owner: &str) -> pb::Bookmark {
     let etag = bookmark.etag();
     let Bookmark { name, address, is_pinned: pinned } = bookmark;
-    pb::Bookmark {
-        id: format!("{}-{}", key.1, key.2),
-        name,
-        address,
-        pinned,
-        owner: owner.to_owned(),
-        etag,
-    }
+    pb::Bookmark { id: id_of(key), name, address, pinned, owner: owner.to_owned(), etag }
 }

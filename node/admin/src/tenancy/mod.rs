@@ -6,6 +6,7 @@ pub(crate) mod delete_tenant;
 pub(crate) mod grants;
 mod plans;
 mod queries;
+pub(crate) mod reports;
 pub(crate) mod tenants;
 pub(crate) mod users;
 pub mod watches;

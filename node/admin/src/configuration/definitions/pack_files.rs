@@ -3,10 +3,10 @@
 
 use std::collections::BTreeMap;
 
-use lakewright_proto::{invalid, Error};
+use lakewright_proto::{Error, invalid};
 use lakewright_query::LoadedPack;
 use lakewright_server::packs::BUILTIN;
-use lakewright_storage::pack::{Pack, ADAPTATION, FOLLOWED_RATES, KEY_REPAIRS, RATES, SETTINGS};
+use lakewright_storage::pack::{ADAPTATION, FOLLOWED_RATES, KEY_REPAIRS, Pack, RATES, SETTINGS};
 use serde::Deserialize;
 use sha2::{Digest as _, Sha256};
 
@@ -57,12 +57,13 @@ pub(super) fn folder_name(pack: &str) -> String {
 
 /// Returns whether a version only holds the place of a pack, because a pack cannot be unpinned.
 pub(super) fn defines_nothing(loaded: &LoadedPack) -> bool {
-    let has_metrics = |(path, content): &(String, Vec<u8>)| {
-        lakewright_metrics::is_metrics_file(path) && content != b"metrics: []\n"
+    let defines = |(path, content): &(String, Vec<u8>)| {
+        (lakewright_metrics::is_metrics_file(path) && content != b"metrics: []\n")
+            || lakewright_metrics::report::is_report_file(path)
     };
     let pack: &Pack = &loaded.pack;
     pack.entities().len() + pack.marts().len() + pack.search().len() + pack.rates().len() == 0
-        && !loaded.files.iter().any(has_metrics)
+        && !loaded.files.iter().any(defines)
 }
 
 /// Returns the files of a version that are configuration.

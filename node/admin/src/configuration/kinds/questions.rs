@@ -1,22 +1,24 @@
-//! The caller's saved questions and their watches. Only its owner may list a question; others
+//! The caller's saved questions, reports and watches. Only its owner may list a question; others
 //! open it by its link.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use lakewright_api::admin as pb;
+use lakewright_catalog::Read as _;
 use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::{Bookmarks, Watches};
 use lakewright_catalog::records::{Bookmark, BookmarkKey, Watch};
-use lakewright_catalog::Read as _;
-use lakewright_proto::{invalid, Error};
+use lakewright_metrics::report::{Report, Saved};
+use lakewright_proto::{Error, Feature, invalid};
 use lakewright_server::auth::Action;
 use serde::{Deserialize, Serialize};
 
 use super::is_default;
 use crate::configuration::change::{Change, Context, Phase, Steps};
 use crate::configuration::definitions;
-use crate::configuration::files::{within, Files};
+use crate::configuration::files::{Files, within};
 use crate::tenancy::bookmarks::{check_bookmark, new_key};
+use crate::tenancy::reports;
 use crate::tenancy::watches::{self, MAX_WATCHES};
 
 const FILE: &str = "questions.yaml";
@@ -39,10 +41,15 @@ struct Alert {
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Question {
-    /// `sql`, `metrics` or `compare`.
+    /// `sql`, `metrics`, `compare`, or `report` to watch a pack's report.
+    #[serde(default, skip_serializing_if = "is_default")]
     page: String,
     /// Those of the page's address, decoded. A name can repeat.
-    parameters: Vec<BTreeMap<String, String>>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    parameters: Option<Vec<BTreeMap<String, String>>>,
+    /// The user's own report, in place of a page.
+    #[serde(default, skip_serializing_if = "is_default")]
+    report: Option<Report>,
     #[serde(default, skip_serializing_if = "is_default")]
     pinned: bool,
     #[serde(default, skip_serializing_if = "is_default")]
@@ -68,9 +75,14 @@ fn describe(bookmark: &Bookmark, watch: Option<&Watch>) -> Question {
             current_period: own.is_current,
         })
     });
+    if let Ok(Some(Saved::Own(report))) = Saved::parse(&bookmark.address) {
+        let report = Some(Report::clone(&report));
+        return Question { page: String::new(), parameters: None, report, pinned: false, watch };
+    }
     Question {
+        report: None,
         page: page.trim_start_matches('/').to_owned(),
-        parameters: pairs.into_iter().map(|pair| BTreeMap::from([pair])).collect(),
+        parameters: Some(pairs.into_iter().map(|pair| BTreeMap::from([pair])).collect()),
         pinned: bookmark.is_pinned,
         watch,
     }
@@ -137,6 +149,8 @@ pub(crate) async fn plan<'a>(
             continue;
         };
         cx.permit(Action::RunQueries)?;
+        let is_report = Saved::is_address(&bookmark.address);
+        cx.admin.services().catalog.require(Feature::Reports.when(is_report))?;
         // A new address ends the stored watch.
         let keeps_watch = old
             .as_ref()
@@ -172,7 +186,29 @@ fn records(
     new: Question,
     old: Option<&Stored>,
 ) -> Result<(Bookmark, Option<Watch>), Error> {
-    let pairs = Vec::from_iter(new.parameters.iter().flatten());
+    let bookmark = match (&new.report, &new.parameters) {
+        (None, Some(parameters)) => of_page(name, &new, parameters, old)?,
+        (Some(report), None) if new.page.is_empty() && !new.pinned => {
+            if !report.title.is_empty() && report.title != name {
+                return Err(invalid("the `title` of the report must equal the name of its entry"));
+            }
+            reports::bookmark_of(Report { title: name.to_owned(), ..report.clone() })?
+        }
+        _ => return Err(invalid("it must have either `page` and `parameters`, or only `report`")),
+    };
+    let watch = new.watch.map(|Alert { webhook, above, below, weekly, current_period }| {
+        watches::record(pb::Watch { webhook, above, below, weekly, current_period })
+    });
+    Ok((bookmark, watch.transpose()?))
+}
+
+fn of_page(
+    name: &str,
+    new: &Question,
+    parameters: &[BTreeMap<String, String>],
+    old: Option<&Stored>,
+) -> Result<Bookmark, Error> {
+    let pairs = Vec::from_iter(parameters.iter().flatten());
     let query = serde_urlencoded::to_string(pairs).map_err(|e| invalid(e.to_string()))?;
     let address = format!("/{}?{query}", new.page);
     let mut bookmark = Bookmark { name: name.to_owned(), address, is_pinned: new.pinned };
@@ -183,9 +219,8 @@ fn records(
     {
         bookmark.address.clone_from(&old.address);
     }
-    check_bookmark(&bookmark)?;
-    let watch = new.watch.map(|Alert { webhook, above, below, weekly, current_period }| {
-        watches::record(pb::Watch { webhook, above, below, weekly, current_period })
-    });
-    Ok((bookmark, watch.transpose()?))
+    if !matches!(Saved::parse(&bookmark.address), Ok(Some(Saved::OfPack(_)))) || new.pinned {
+        check_bookmark(&bookmark)?;
+    }
+    Ok(bookmark)
 }

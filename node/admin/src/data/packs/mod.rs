@@ -29,9 +29,11 @@ use lakewright_catalog::command::{Command, Requester, Resource};
 use lakewright_catalog::keyspace::{PackPins, Packs, Tenants};
 use lakewright_catalog::records::{Pack as Record, PackFile};
 use lakewright_marts::{Candidate, Proposal};
+use lakewright_metrics::report;
 use lakewright_proto::{Error, ErrorCode, TenantId, pages};
 use lakewright_query::LoadedPack;
 use lakewright_server::auth::{Action, Principal};
+use lakewright_server::packs::BUILTIN;
 use lakewright_storage::pack::{
     ADAPTATION, FOLLOWED_RATES, KEY_REPAIRS, Pack, PackFault, PackFaults, RATES, SETTINGS,
 };
@@ -275,7 +277,7 @@ impl AdminService {
         })
     }
 
-    /// Returns the errors in a pack's metric files. Pinning plans the metrics, so that is done here
+    /// Returns the errors in a pack's metrics and reports. Pinning plans the metrics, so that is done here
     /// only if the pack is just being checked.
     async fn metric_faults(
         &self,
@@ -285,14 +287,23 @@ impl AdminService {
     ) -> Result<Vec<PackFault>, Error> {
         // A shared pack can extend packs that only other tenants have pinned.
         let is_shared = tenant == self.services().cluster.system_tenant && !check_only;
-        if is_shared
-            || !pack.files.iter().any(|(path, _)| lakewright_metrics::is_metrics_file(path))
-        {
+        if is_shared {
             return Ok(Vec::new());
         }
-        let faults =
-            lakewright_metrics::check(&self.services().catalog.view(), tenant, &pack.files, &[])?;
-        if !faults.is_empty() || !check_only {
+        let has_metrics =
+            pack.files.iter().any(|(path, _)| lakewright_metrics::is_metrics_file(path));
+        let faults = {
+            let (view, files) = (self.services().catalog.view(), &pack.files);
+            let mut faults = Vec::new();
+            if has_metrics {
+                faults = lakewright_metrics::check(&view, tenant, files, &[])?;
+            }
+            if faults.is_empty() {
+                faults = report::check(&view, tenant, &pack.pack, files, &[], BUILTIN)?;
+            }
+            faults
+        };
+        if !faults.is_empty() || !check_only || !has_metrics {
             return Ok(faults);
         }
         let proposal = Proposal::of(tenant, &Candidate::new(self.services(), tenant, pack)?);

@@ -6,26 +6,27 @@
 use std::collections::HashMap;
 use std::time::{Duration, Instant};
 
-use lakewright_actors::alerts::webhooks::{next_attempt, Sender, ATTEMPTS};
-use lakewright_actors::services::jobs::{after, Cadence, TenantJob};
+use lakewright_actors::alerts::webhooks::{ATTEMPTS, Sender, next_attempt};
+use lakewright_actors::services::jobs::{Cadence, TenantJob, after};
+use lakewright_catalog::Read as _;
 use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::{Bookmarks, Tenants, Watches};
 use lakewright_catalog::records::{
     Alert, Bookmark, BookmarkKey, Status, Watch, WatchState, Webhook,
 };
-use lakewright_catalog::Read as _;
-use lakewright_metrics::question::Period;
 use lakewright_metrics::Grain;
-use lakewright_proto::{boxed, Error, ErrorCode, TenantId, TokenId};
+use lakewright_metrics::question::Period;
+use lakewright_proto::{Error, ErrorCode, TenantId, TokenId, boxed};
 use lakewright_query::activity::{Actor, Client};
 use lakewright_server::auth::{Authenticator, Principal};
 use lakewright_storage::clock::{cluster_us, now_us};
 use sha2::{Digest as _, Sha256};
 
-use super::report::Report;
-use super::KIND;
-use crate::access::{not_found, Caller};
+use super::answer::Answer;
+use super::{KIND, digest};
+use crate::access::{Caller, not_found};
 use crate::service::AdminService;
+use crate::tenancy::reports;
 
 /// A period or a week can begin without a change of the data.
 const INTERVAL: Duration = Duration::from_secs(3_600);
@@ -172,16 +173,24 @@ impl WatchJob {
         if !needs_digest && watch.above.is_none() && watch.below.is_none() {
             return Ok(None);
         }
-        let report = Report::read(session, &bookmark.address, watch).await?;
-        let crossing = report.crossing(watch);
-        let due = if crossing.hash != state.crossed {
-            Due { message: crossing.message, state: WatchState { crossed: crossing.hash, ..state } }
-        } else if needs_digest {
-            Due { message: report.digest(watch).await?, state: WatchState { week, ..state } }
+        let watched = reports::at_address(&session, &bookmark.address)?;
+        let (due, tables) = if let Some(report) = watched {
+            let digest = digest::read(&session, &report, watch).await?;
+            (Due { message: digest.message, state: WatchState { week, ..state } }, digest.tables)
         } else {
-            return Ok(None);
+            let answer = Answer::read(session, &bookmark.address, watch).await?;
+            let crossing = answer.crossing(watch);
+            let due = if crossing.hash != state.crossed {
+                let state = WatchState { crossed: crossing.hash, ..state };
+                Due { message: crossing.message, state }
+            } else if needs_digest {
+                Due { message: answer.digest(watch).await?, state: WatchState { week, ..state } }
+            } else {
+                return Ok(None);
+            };
+            (due, answer.session.relations_of(&answer.sql).await?)
         };
-        let tables = Vec::from_iter(report.session.relations_of(&report.sql).await?);
+        let tables = Vec::from_iter(tables);
         let client = Client { protocol: KIND, is_export: true, ..Client::default() };
         let actor = Actor { tenant: key.0, user: owner.principal.email, client };
         self.admin.engine().activity().call(&actor, "Watch", tables, None);

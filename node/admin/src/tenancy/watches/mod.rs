@@ -1,21 +1,25 @@
-//! Watches of saved questions. The [`job`] computes each [`report`] with its owner's rights.
+//! Watches of saved questions and reports. The [`job`] computes each with its owner's rights.
 
+mod answer;
+mod digest;
 mod job;
-mod report;
 
 pub use job::WatchJob;
 use lakewright_api::admin as pb;
-use lakewright_catalog::command::{Command, Resource, Tagged as _};
-use lakewright_catalog::keyspace::{Watches, Webhooks};
-use lakewright_catalog::records::{Bookmark, BookmarkKey, Integration, Watch, WatchState, Webhook};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{invalid, Error, ErrorCode};
+use lakewright_catalog::command::{Command, Resource, Tagged as _};
+use lakewright_catalog::keyspace::{Bookmarks, Watches, Webhooks};
+use lakewright_catalog::records::{Bookmark, BookmarkKey, Integration, Watch, WatchState, Webhook};
+use lakewright_metrics::report::{Report, Saved};
+use lakewright_proto::{Error, ErrorCode, Feature, invalid};
 use lakewright_query::QuerySession;
 use lakewright_server::auth::Action;
 use lakewright_storage::clock::now_us;
 use tonic::Request;
 
-use self::report::Report;
+use self::answer::Answer;
+use super::bookmarks::new_key;
+use super::reports::{self, Source};
 use crate::access::Caller;
 use crate::service::AdminService;
 
@@ -36,19 +40,19 @@ fn threshold(text: &str) -> Result<Option<String>, Error> {
         && text.bytes().all(|b| b.is_ascii_digit() || b"-.".contains(&b));
     match text {
         "" => Ok(None),
-        _ if is_plain && report::number(text).is_some() => Ok(Some(text.to_owned())),
+        _ if is_plain && answer::number(text).is_some() => Ok(Some(text.to_owned())),
         _ => Err(invalid("a threshold must be a number such as 12000 or 0.25")),
     }
 }
 
 pub(crate) fn record(asked: pb::Watch) -> Result<Watch, Error> {
     let (above, below) = (threshold(&asked.above)?, threshold(&asked.below)?);
-    match [&above, &below].map(|limit| limit.as_deref().and_then(report::number)) {
+    match [&above, &below].map(|limit| limit.as_deref().and_then(answer::number)) {
         [None, None] if !asked.weekly => {
-            return Err(invalid("choose a threshold or the weekly digest"))
+            return Err(invalid("choose a threshold or the weekly digest"));
         }
         [Some(upper), Some(lower)] if upper < lower => {
-            return Err(invalid("the upper threshold is less than the lower one"))
+            return Err(invalid("the upper threshold is less than the lower one"));
         }
         _ => {}
     }
@@ -64,13 +68,24 @@ pub(crate) fn record(asked: pb::Watch) -> Result<Watch, Error> {
     })
 }
 
-/// Fails unless a session can answer the question of a watch.
+/// Fails unless a session can answer the question or the report of a watch.
 pub(crate) async fn check_question(
     session: QuerySession,
     address: &str,
     watch: &Watch,
 ) -> Result<(), Error> {
-    Report::read(session, address, watch).await.map(drop)
+    match reports::at_address(&session, address)? {
+        Some(report) => digest::read(&session, &report, watch).await.map(drop),
+        None => Answer::read(session, address, watch).await.map(drop),
+    }
+}
+
+/// The saved item that holds a watch.
+struct Watched {
+    key: BookmarkKey,
+    bookmark: Bookmark,
+    /// Whether it only names a pack's report, and so exists only while that is watched.
+    is_reference: bool,
 }
 
 impl AdminService {
@@ -80,7 +95,7 @@ impl AdminService {
     ) -> Result<pb::WatchStatus, Error> {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
         let r = request.into_inner();
-        let (key, bookmark) = self.watched(&caller, &r.id)?;
+        let Watched { key, bookmark, is_reference } = self.watched(&caller, &r.id)?;
         let watch = r.watch.map(record).transpose()?;
         if let Some(watch) = &watch {
             let (status, webhook) =
@@ -97,9 +112,18 @@ impl AdminService {
             }
             check_question(self.session_of(&caller, None)?, &bookmark.address, watch).await?;
         }
-        let expected = Resource::Watch(key.clone()).at(&r.etag);
-        self.propose_if(&caller.principal, "", expected, Command::SetWatch(key.clone(), watch))
-            .await?;
+        let (by, expected) = (&caller.principal, Resource::Watch(key.clone()).at(&r.etag));
+        let command = match watch {
+            None if is_reference => Command::SetBookmark(key.clone(), None),
+            watch => {
+                if is_reference {
+                    self.services().catalog.require(Feature::Reports)?;
+                    self.propose(by, "", Command::SetBookmark(key.clone(), Some(bookmark))).await?;
+                }
+                Command::SetWatch(key.clone(), watch)
+            }
+        };
+        self.propose_if(by, "", expected, command).await?;
         self.watch_status(&key)
     }
 
@@ -108,18 +132,40 @@ impl AdminService {
         request: Request<pb::BookmarkRequest>,
     ) -> Result<pb::WatchStatus, Error> {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
-        self.watch_status(&self.watched(&caller, &request.get_ref().id)?.0)
+        self.watch_status(&self.watched(&caller, &request.get_ref().id)?.key)
     }
 
-    fn watched(&self, caller: &Caller, id: &str) -> Result<(BookmarkKey, Bookmark), Error> {
-        let (key, bookmark) = self.bookmark(caller.tenant.id, id)?;
+    fn watched(&self, caller: &Caller, id: &str) -> Result<Watched, Error> {
+        let (key, bookmark) = match self.bookmark(caller.tenant.id, id) {
+            Err(e) if e.code == ErrorCode::NotFound => {
+                let Some(found) = self.find_report(caller, id)? else { return Err(e) };
+                match found.source {
+                    Source::User(key, bookmark) => (key, bookmark),
+                    Source::Pack(own) => return self.reference(caller, own.name, &found.report),
+                }
+            }
+            found => found?,
+        };
+        // Its owner could change it to send what only the watcher may read.
         if key.1 != caller.principal.user_id {
             return Err(Error::new(
                 ErrorCode::PermissionDenied,
                 "only its owner can watch a saved item; save a copy",
             ));
         }
-        Ok((key, bookmark))
+        Ok(Watched { key, bookmark, is_reference: false })
+    }
+
+    /// Returns the caller's item for a pack's report, or the one to create.
+    fn reference(&self, caller: &Caller, name: String, report: &Report) -> Result<Watched, Error> {
+        let address = Saved::OfPack(name).address()?;
+        let owner = (caller.tenant.id, caller.principal.user_id);
+        let all = self.services().catalog.view().scan::<Bookmarks>(&owner)?;
+        let stored = all.into_iter().find(|(_, own)| own.address == address);
+        let name = format!("{} report", report.title);
+        let (key, bookmark) = stored
+            .unwrap_or_else(|| (new_key(caller), Bookmark { name, address, is_pinned: false }));
+        Ok(Watched { key, bookmark, is_reference: true })
     }
 
     /// Returns a watch's webhook, or why nothing can be sent to it.

@@ -7,11 +7,11 @@ use futures::TryStreamExt as _;
 use lakewright_catalog::records::{Privilege, Watch};
 use lakewright_marts::compare::compare;
 use lakewright_marts::omissions::omissions;
-use lakewright_marts::why::text::{self, Row};
 use lakewright_marts::why::BigDecimal;
-use lakewright_metrics::question::{Bound, Dates, Field, Period, Question, Sort, OVER_TIME};
+use lakewright_marts::why::text::{self, Row};
+use lakewright_metrics::question::{Bound, Dates, Field, OVER_TIME, Period, Question, Sort};
 use lakewright_metrics::{Calendar, Grain, Span};
-use lakewright_proto::{boxed, invalid, Error, ErrorCode};
+use lakewright_proto::{Error, ErrorCode, boxed, invalid};
 use lakewright_query::{Planned, QuerySession};
 use sha2::{Digest as _, Sha256};
 
@@ -40,7 +40,7 @@ pub(super) struct Crossing {
 }
 
 /// The answer to a watched question.
-pub(super) struct Report {
+pub(super) struct Answer {
     pub session: QuerySession,
     pub sql: String,
     /// `None` for a saved query.
@@ -54,7 +54,7 @@ pub(super) struct Report {
 }
 
 /// Reads an answer within the limits of a watch.
-async fn limited(session: &QuerySession, planned: Planned) -> Result<Vec<Row>, Error> {
+pub(super) async fn limited(session: &QuerySession, planned: Planned) -> Result<Vec<Row>, Error> {
     let (mut rows, mut all) = (text::run(session, planned).await?, Vec::<Row>::new());
     while let Some(row) = rows.try_next().await? {
         if all.len() == MAX_ROWS {
@@ -78,11 +78,7 @@ fn latest(grain: Grain, calendar: &Calendar, today: NaiveDate, is_current: bool)
         }
         _ => Period::containing(grain, today),
     };
-    if is_current {
-        current
-    } else {
-        current.previous()
-    }
+    if is_current { current } else { current.previous() }
 }
 
 /// Keeps the first metric. A question over all of time is narrowed to its latest period.
@@ -108,7 +104,10 @@ fn group_name(
 ) -> String {
     let shown = columns.iter().zip(key).map(|(column, value)| match (value, ask) {
         (None, _) if masked.contains(column) => "(hidden)".to_owned(),
-        (None, _) => "(none)".to_owned(),
+        (None, _) => {
+            let label = ask.and_then(|ask| ask.outline.style(column).null_label);
+            label.unwrap_or_else(|| "(none)".to_owned())
+        }
         (Some(value), _) if value.is_empty() => "(empty)".to_owned(),
         (Some(value), Some(ask)) => ask.outline.field(column).show(value),
         (Some(value), None) => value.clone(),
@@ -161,7 +160,7 @@ fn shortened(mut lines: Vec<String>) -> Vec<String> {
     lines
 }
 
-impl Report {
+impl Answer {
     /// Answers the question at an address. The figure of a query is its last numeric column, and the
     /// columns before that name its group.
     #[boxed]
@@ -212,7 +211,7 @@ impl Report {
         let figures = found.iter().map(figure).collect();
         let (title, field) = match &ask {
             Some(ask) => (ask.words(), ask.outline.field(&columns[at])),
-            None => (columns[at].clone(), Field { label: columns[at].clone(), format: None }),
+            None => (columns[at].clone(), Field { label: columns[at].clone(), ..Field::default() }),
         };
         Ok(Self { session, sql, ask, base, title, field, figures, caveats })
     }

@@ -1,0 +1,363 @@
+//! The reports of packs and of users. A user's report is one of their saved items.
+
+use std::sync::Arc;
+
+use lakewright_api::admin as pb;
+use lakewright_catalog::Read as _;
+use lakewright_catalog::command::{Command, Resource, Tagged as _};
+use lakewright_catalog::keyspace::{Bookmarks, Watches};
+use lakewright_catalog::records::{Bookmark, BookmarkKey};
+use lakewright_metrics::report::{self, Block, PackReport, Report, Saved};
+use lakewright_metrics::{Definitions, SCHEMA, TableModelName};
+use lakewright_proto::{Error, ErrorCode, Feature, Layer, invalid, pages};
+use lakewright_query::{LoadedPack, QuerySession};
+use lakewright_server::auth::Action;
+use lakewright_server::packs::BUILTIN;
+use tonic::Request;
+
+use super::bookmarks::{MAX_ADDRESS_BYTES, id_of, new_key};
+use crate::access::{Caller, not_found};
+use crate::pages::page_or_all;
+use crate::service::AdminService;
+
+/// Where a report is defined.
+pub(super) enum Source {
+    Pack(PackReport),
+    User(BookmarkKey, Bookmark),
+}
+
+/// A report and its source.
+pub(super) struct Found {
+    pub report: Arc<Report>,
+    pub source: Source,
+}
+
+impl Found {
+    fn of_pack(own: PackReport) -> Self {
+        Self { report: Arc::clone(&own.report), source: Source::Pack(own) }
+    }
+
+    fn of_user((key, bookmark): (BookmarkKey, Bookmark)) -> Option<Self> {
+        let Ok(Some(Saved::Own(report))) = Saved::parse(&bookmark.address) else { return None };
+        Some(Self { report, source: Source::User(key, bookmark) })
+    }
+
+    fn id(&self) -> String {
+        match &self.source {
+            Source::Pack(own) => own.name.clone(),
+            Source::User(key, _) => id_of(key),
+        }
+    }
+
+    fn is_owned_by(&self, caller: &Caller) -> bool {
+        matches!(&self.source, Source::User(key, _) if key.1 == caller.principal.user_id)
+    }
+
+    fn sort_key(&self) -> String {
+        let position = format!("{:010}", self.report.position.unwrap_or(u32::MAX));
+        pages::key(&[&position, &self.report.title.to_lowercase(), &self.id()])
+    }
+
+    /// Returns the key of a report that the caller may change.
+    fn owned(&self, caller: &Caller) -> Result<BookmarkKey, Error> {
+        let message = match &self.source {
+            Source::User(key, _) if self.is_owned_by(caller) => return Ok(key.clone()),
+            Source::User(..) => "only its owner can change a report; save a copy".to_owned(),
+            Source::Pack(own) => format!("the pack {} defines this report; save a copy", own.pack),
+        };
+        Err(Error::new(ErrorCode::PermissionDenied, message))
+    }
+}
+
+/// A tenant's definitions, as one user may read them.
+struct Reader {
+    session: QuerySession,
+    packs: Arc<[Arc<LoadedPack>]>,
+    definitions: Arc<Definitions>,
+}
+
+impl Reader {
+    fn new(session: QuerySession) -> Result<Self, Error> {
+        Ok(Self { packs: session.packs()?, definitions: session.definitions()?, session })
+    }
+
+    /// Returns `false` if the grants certainly refuse a block. Its query is checked again.
+    fn may_read(&self, block: &Block) -> bool {
+        if self.session.rights().is_none() {
+            return true;
+        }
+        let may_read = |schema: &str, name: &str| match schema {
+            SCHEMA => self.session.require_model(name).is_ok(),
+            "silver" => self.session.is_granted(Layer::Silver, name),
+            "gold" => self.session.is_granted(Layer::Gold, name),
+            _ => true,
+        };
+        let Some(first) = block.metrics.first() else {
+            return block.qualified_names().iter().all(|(schema, name)| may_read(schema, name));
+        };
+        match first.rsplit_once('.') {
+            Some((model, _)) => match TableModelName::parse(model) {
+                Some(of) => may_read(of.schema, of.table),
+                None => may_read(SCHEMA, model),
+            },
+            None => self.definitions.metric(first).is_ok_and(|(of, _)| may_read(SCHEMA, &of.name)),
+        }
+    }
+
+    fn gap(&self, found: &Found, at: usize, block: &Block) -> Option<pb::ReportGap> {
+        let gap = pb::ReportGap { block: at as u32, ..Default::default() };
+        if !self.may_read(block) {
+            let message = "you do not have access to its data; ask an administrator".to_owned();
+            return Some(pb::ReportGap { message, denied: true, ..gap });
+        }
+        let first = block.metrics.first().map_or("", String::as_str);
+        let definitions = match self.session.definitions_for(first) {
+            Ok(definitions) => definitions,
+            Err(e) => return Some(pb::ReportGap { message: e.message, ..gap }),
+        };
+        let lender = match &found.source {
+            Source::Pack(own) if own.is_lent => Some(own.pack.as_str()),
+            _ => None,
+        };
+        let pinned = Vec::from_iter(self.packs.iter().map(|own| own.pack.name()));
+        let found = block.gap(&definitions, &pinned, lender)?;
+        Some(pb::ReportGap { message: found.message, packs: found.packs, ..gap })
+    }
+}
+
+fn of_packs(packs: &[Arc<LoadedPack>], definitions: &Definitions) -> Vec<PackReport> {
+    let pinned = Vec::from_iter(packs.iter().map(|own| (own.pack.name(), own.files.as_slice())));
+    report::of_packs(&pinned, definitions, BUILTIN)
+}
+
+/// Returns the report that a saved item has or names, unless the item is a question.
+pub(super) fn at_address(
+    session: &QuerySession,
+    address: &str,
+) -> Result<Option<Arc<Report>>, Error> {
+    let name = match Saved::parse(address)? {
+        None => return Ok(None),
+        Some(Saved::Own(report)) => return Ok(Some(report)),
+        Some(Saved::OfPack(name)) => name,
+    };
+    let (packs, definitions) = (session.packs()?, session.definitions()?);
+    let found = of_packs(&packs, &definitions).into_iter().find(|own| own.name == name);
+    Ok(Some(found.ok_or_else(|| not_found(format_args!("report {name:?}")))?.report))
+}
+
+/// Returns the saved item that stores a report.
+pub(crate) fn bookmark_of(report: Report) -> Result<Bookmark, Error> {
+    report.validate()?;
+    let name = report.title.clone();
+    let address = Saved::Own(Arc::new(report)).address()?;
+    if address.len() > MAX_ADDRESS_BYTES {
+        return Err(invalid("the report is too long to save; split it, or move its SQL to views"));
+    }
+    // What cannot be read again must not be stored.
+    Saved::parse(&address)?;
+    Ok(Bookmark { name, address, is_pinned: false })
+}
+
+/// Fails if a block names what does not exist, or what its author may not read.
+async fn check_block(session: &QuerySession, block: &Block) -> Result<(), Error> {
+    let packs = session.packs()?;
+    if block.packs.iter().any(|name| packs.iter().all(|own| own.pack.name() != name)) {
+        return Ok(());
+    }
+    let definitions = session.definitions_for(block.metrics.first().map_or("", String::as_str))?;
+    let query = block.resolve(&definitions, &report::Selection::default())?;
+    let schema = session.schema(&session.plan(&query.sql).await?).await?;
+    let names = Vec::from_iter(schema.fields().iter().map(|field| field.name().as_str()));
+    let shown = block.columns.iter().flat_map(|own| own.key.iter().chain([&own.name]));
+    let time = Some(&block.time).filter(|name| !name.is_empty());
+    let keys = block.by.iter().filter(|_| query.bound.is_none());
+    let mut used = shown.chain(time).chain(&block.dimensions).chain(keys);
+    match used.find(|name| !names.contains(&name.as_str())) {
+        Some(name) => {
+            Err(invalid(format!("there is no column {name}; available: {}", names.join(", "))))
+        }
+        None => Ok(()),
+    }
+}
+
+impl AdminService {
+    pub(crate) async fn list_reports(
+        &self,
+        request: Request<pb::ListReportsRequest>,
+    ) -> Result<pb::ListReportsResponse, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
+        let (admin, r) = (self.clone(), request.into_inner());
+        off_thread(move || {
+            let reader = Reader::new(admin.session_of(&caller, None)?)?;
+            let mut all = admin.listed_reports(&caller, &reader, !r.menu)?;
+            all.retain(|found| !r.menu || found.report.position.is_some());
+            all.sort_by_cached_key(Found::sort_key);
+            let (all, next_page_token) =
+                page_or_all(all, r.page_size, &r.page_token, Found::sort_key)?;
+            let reader = Some(&reader).filter(|_| !r.menu);
+            let reports = all.iter().map(|found| admin.report_message(&caller, found, reader));
+            let reports = reports.collect::<Result<_, _>>()?;
+            Ok(pb::ListReportsResponse { reports, next_page_token })
+        })
+        .await
+    }
+
+    pub(crate) async fn get_report(
+        &self,
+        request: Request<pb::ReportRequest>,
+    ) -> Result<pb::Report, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
+        let (admin, id) = (self.clone(), request.into_inner().id);
+        off_thread(move || admin.whole_report(&caller, &admin.report(&caller, &id)?)).await
+    }
+
+    pub(crate) async fn save_report(
+        &self,
+        request: Request<pb::SaveReportRequest>,
+    ) -> Result<pb::Report, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
+        let r = request.into_inner();
+        self.services().catalog.require(Feature::Reports)?;
+        let mut report = Report::parse(&r.definition)?;
+        report.title = report.title.trim().to_owned();
+        let old = match r.id.as_str() {
+            "" if r.replace => {
+                let mut own = self.user_reports(&caller, false)?.into_iter();
+                own.find(|own| own.report.title == report.title)
+            }
+            "" => None,
+            id => Some(self.report(&caller, id)?),
+        };
+        let key = old.as_ref().map_or_else(|| Ok(new_key(&caller)), |old| old.owned(&caller))?;
+        let (new, session) = (bookmark_of(report.clone())?, self.session_of(&caller, None)?);
+        // A block that has stopped working must not prevent changes to the others.
+        let is_kept =
+            |block: &Block| old.as_ref().is_some_and(|old| old.report.blocks.contains(block));
+        for block in &report.blocks {
+            if !is_kept(block) {
+                let checked = Box::pin(check_block(&session, block)).await;
+                checked.map_err(|e| Error { message: block.fault(&e.message), ..e })?;
+            }
+        }
+        let watch = self.services().catalog.view().get::<Watches>(&key)?;
+        let (by, expected) = (&caller.principal, Resource::Bookmark(key.clone()).at(&r.etag));
+        self.propose_if(by, "", expected, Command::SetBookmark(key.clone(), Some(new.clone())))
+            .await?;
+        // A new address ends a watch, because of its thresholds. A digest has none.
+        if let Some(watch) = watch.filter(|watch| watch.webhook.is_some()) {
+            self.propose(by, "", Command::SetWatch(key.clone(), Some(watch))).await?;
+        }
+        let saved = Found { report: Arc::new(report), source: Source::User(key, new) };
+        self.whole_report(&caller, &saved)
+    }
+
+    pub(crate) async fn delete_report(
+        &self,
+        request: Request<pb::ReportRequest>,
+    ) -> Result<pb::Report, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
+        let found = self.report(&caller, &request.get_ref().id)?;
+        let key = found.owned(&caller)?;
+        let expected = Resource::Bookmark(key.clone()).at(&request.get_ref().etag);
+        self.propose_if(&caller.principal, "", expected, Command::SetBookmark(key, None)).await?;
+        self.whole_report(&caller, &found)
+    }
+
+    fn report(&self, caller: &Caller, id: &str) -> Result<Found, Error> {
+        self.find_report(caller, id)?.ok_or_else(|| not_found(format_args!("report {id:?}")))
+    }
+
+    /// Finds a report by its ID, or by a title that only one listed report has.
+    pub(super) fn find_report(&self, caller: &Caller, id: &str) -> Result<Option<Found>, Error> {
+        match self.bookmark(caller.tenant.id, id) {
+            Err(e) if e.code == ErrorCode::NotFound => {}
+            stored => return Ok(Found::of_user(stored?)),
+        }
+        let reader = Reader::new(self.session_of(caller, None)?)?;
+        let mut all = of_packs(&reader.packs, &reader.definitions).into_iter();
+        if let Some(own) = all.find(|own| own.name == id) {
+            return Ok(Some(Found::of_pack(own)));
+        }
+        let mut titled = self.listed_reports(caller, &reader, true)?;
+        titled.retain(|found| found.report.title == id);
+        if titled.len() > 1 {
+            let ids = Vec::from_iter(titled.iter().map(Found::id)).join(" or ");
+            return Err(invalid(format!("several reports have the title {id:?}; use {ids}")));
+        }
+        Ok(titled.pop())
+    }
+
+    fn user_reports(&self, caller: &Caller, with_shared: bool) -> Result<Vec<Found>, Error> {
+        let (catalog, user) = (&self.services().catalog, caller.principal.user_id);
+        let mut stored = catalog.view().scan::<Bookmarks>(&(caller.tenant.id, user))?;
+        if with_shared {
+            catalog.each::<Bookmarks>(&caller.tenant.id, |key, own| {
+                if key.1 != user && Saved::may_be_shared(&own.address) {
+                    stored.push((key, own));
+                }
+            })?;
+        }
+        let all = stored.into_iter().filter_map(Found::of_user);
+        Ok(all.filter(|found| found.report.is_shared || found.is_owned_by(caller)).collect())
+    }
+
+    fn listed_reports(
+        &self,
+        caller: &Caller,
+        reader: &Reader,
+        with_shared: bool,
+    ) -> Result<Vec<Found>, Error> {
+        let mut all = self.user_reports(caller, with_shared)?;
+        all.extend(of_packs(&reader.packs, &reader.definitions).into_iter().map(Found::of_pack));
+        all.retain(|found| {
+            found.is_owned_by(caller) || found.report.blocks.iter().any(|own| reader.may_read(own))
+        });
+        Ok(all)
+    }
+
+    fn whole_report(&self, caller: &Caller, found: &Found) -> Result<pb::Report, Error> {
+        self.report_message(caller, found, Some(&Reader::new(self.session_of(caller, None)?)?))
+    }
+
+    /// Without a reader, the message has no definition and no gaps.
+    fn report_message(
+        &self,
+        caller: &Caller,
+        found: &Found,
+        reader: Option<&Reader>,
+    ) -> Result<pb::Report, Error> {
+        let mut message = pb::Report {
+            id: found.id(),
+            title: found.report.title.clone(),
+            editable: found.is_owned_by(caller),
+            ..Default::default()
+        };
+        match &found.source {
+            Source::Pack(own) => message.pack.clone_from(&own.pack),
+            Source::User(key, bookmark) => {
+                message.owner = self.user(key.0, &key.1.to_string())?.email;
+                message.etag = bookmark.etag();
+            }
+        }
+        if let Some(reader) = reader {
+            message.zone.clone_from(&reader.definitions.calendar.zone);
+            message.fiscal_year_starts = reader.definitions.calendar.fiscal_year_starts;
+            let blocks = found.report.blocks.iter().enumerate();
+            message.gaps = blocks.filter_map(|(at, block)| reader.gap(found, at, block)).collect();
+            message.definition = match &found.source {
+                Source::Pack(own) => own.text.clone(),
+                Source::User(..) => found.report.to_yaml()?,
+            };
+        }
+        Ok(message)
+    }
+}
+
+/// The first call parses the tenant's packs, so it runs off the request threads.
+async fn off_thread<T: Send + 'static>(
+    read: impl FnOnce() -> Result<T, Error> + Send + 'static,
+) -> Result<T, Error> {
+    tokio::task::spawn_blocking(read)
+        .await
+        .map_err(|e| Error::new(ErrorCode::Internal, format!("cannot read the reports: {e}")))?
+}
