@@ -101,7 +101,7 @@ fn run(cli: Cli, serve_mcp: commands::mcp::Serve) -> Result<(), Error> {
         Command::CheckConfig(args) => return commands::check_config::run(&ctx.out, &args),
         Command::Completions(args) => return completions(&ctx.out, args.shell),
         Command::Backup(commands::backup::Cmd::Restore(args)) => {
-            return commands::backup::restore(&ctx, &args)
+            return commands::backup::restore(&ctx, &args);
         }
         command => command,
     };
@@ -152,6 +152,7 @@ async fn dispatch(
         Command::Run(c) => commands::run::run(ctx, c).await,
         Command::Schedule(c) => commands::schedule::run(ctx, c).await,
         Command::Mart(c) => commands::mart::run(ctx, c).await,
+        Command::Report(c) => Box::pin(commands::report::run(ctx, c)).await,
         Command::Metric(c) => Box::pin(commands::metric::run(ctx, c)).await,
         Command::Mcp(args) => Box::pin(commands::mcp::run(ctx, args, serve_mcp)).await,
         Command::Model(c) => commands::model::run(ctx, c).await,

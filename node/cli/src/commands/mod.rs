@@ -38,6 +38,8 @@ pub(crate) mod prompt_input;
 pub(crate) mod quality;
 pub(crate) mod query;
 pub(crate) mod rebuild;
+pub(crate) mod report;
+mod rows;
 pub(crate) mod run;
 pub(crate) mod schedule;
 pub(crate) mod sink;

@@ -12,17 +12,17 @@ use lakewright_api::admin::{
     GetPackDriftRequest, GetPackRequest, InferPackRequest, ListPacksRequest, LoadPackRequest,
     PackFile, PinPackRequest, PlanPackRequest,
 };
-use lakewright_proto::{invalid, Error};
+use lakewright_proto::{Error, invalid};
 use lakewright_storage::nearest::suggestion;
 use lakewright_storage::pack::{MARTS, RATES};
-use serde_json::{json, Value};
+use serde_json::{Value, json};
 
 use super::{load, pack_diff, pack_drift};
-use crate::client::args::LimitArgs;
-use crate::client::suggestions::{explain_with_suggestions, What};
-use crate::client::{explain, pages, Admin};
-use crate::output::{views, Format};
 use crate::Context;
+use crate::client::args::LimitArgs;
+use crate::client::suggestions::{What, explain_with_suggestions};
+use crate::client::{Admin, explain, pages};
+use crate::output::{Format, views};
 
 /// Extensions of pack files. Other files are ignored.
 const EXTENSIONS: [&str; 3] = ["yaml", "yml", "sql"];
@@ -329,7 +329,7 @@ async fn load_dir(
         Err(status) => {
             return Err(
                 explain_with_suggestions(&admin, What::Tenant, "", &pin_tenant, status).await
-            )
+            );
         }
     };
     if !response.faults.is_empty() {
@@ -434,9 +434,13 @@ pub(crate) fn read_dir(dir: &Path) -> Result<Vec<PackFile>, Error> {
     Ok(files)
 }
 
-/// Names a pack that has only marts or metrics after its directory.
+/// Names a pack that has only marts, metrics or reports after its directory.
 fn default_entities(dir: &Path, files: &[PackFile]) -> Result<PackFile, Error> {
-    let defines = |f: &PackFile| f.path == MARTS || lakewright_metrics::is_metrics_file(&f.path);
+    let defines = |f: &PackFile| {
+        f.path == MARTS
+            || lakewright_metrics::is_metrics_file(&f.path)
+            || lakewright_metrics::report::is_report_file(&f.path)
+    };
     let full = dir.canonicalize().unwrap_or_default();
     let Some(name) = full.file_name().filter(|_| files.iter().any(defines)) else {
         return Err(invalid(format!("{} is not a pack: it has no entities.yaml", dir.display())));

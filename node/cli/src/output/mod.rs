@@ -185,7 +185,8 @@ fn cell(row: &Value, (heading, field): &Column<'_>) -> String {
 }
 
 pub(super) fn csv(rows: &[Value], columns: &[Column<'_>]) -> String {
-    let mut out = columns.iter().map(|(_, field)| *field).collect::<Vec<_>>().join(",") + "\n";
+    let mut out =
+        columns.iter().map(|(_, field)| quote(field)).collect::<Vec<_>>().join(",") + "\n";
     for row in rows {
         let cells: Vec<_> = columns.iter().map(|(_, field)| quote(&show(&row[*field]))).collect();
         out += &(cells.join(",") + "\n");

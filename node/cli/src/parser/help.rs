@@ -20,7 +20,7 @@ const GROUPS: [(&str, &[&str]); 7] = [
         "Ingest from sources",
         &["connector", "run", "schedule", "pack", "deadletter", "resolve", "quality"],
     ),
-    ("Analyze", &["demo", "mart", "explain", "lineage", "mcp"]),
+    ("Analyze", &["demo", "report", "mart", "explain", "lineage", "mcp"]),
     ("Search and publish", &["model", "sink", "lance"]),
     (
         "Control access and retention",

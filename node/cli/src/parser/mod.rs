@@ -8,7 +8,7 @@ use crate::client::args::{CheckConfigArgs, CompletionsArgs, ConfigArgs, Globals}
 use crate::commands::{
     access, audit, backup, cluster, connect, connector, console, deadletter, erase, explain, lance,
     lifecycle, lineage, load, login, mart, mcp, metric, model, monitoring, pack, plan, quality,
-    query, run, schedule, sink, sql, sso, table, tenant, token, undo, user, webhook,
+    query, report, run, schedule, sink, sql, sso, table, tenant, token, undo, user, webhook,
 };
 
 /// Lakewright: a self-hosted, multi-tenant ingestion lakehouse.
@@ -94,6 +94,9 @@ pub(crate) enum Command {
     /// Query metrics, explain their changes and close months.
     #[command(subcommand)]
     Metric(metric::Cmd),
+    /// List, read and save reports.
+    #[command(subcommand)]
+    Report(report::Cmd),
     /// Serve read-only tools to an assistant over the Model Context Protocol.
     Mcp(mcp::Args),
     /// Manage embedding models for semantic search.

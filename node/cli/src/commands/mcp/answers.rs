@@ -1,31 +1,26 @@
 //! Answers tool calls through the admin API and Flight SQL.
 
-use arrow::util::display::array_value_to_string;
-use arrow_array::Array as _;
-use arrow_flight::sql::client::FlightSqlServiceClient;
-use futures::TryStreamExt as _;
 use lakewright_api::admin as pb;
-use lakewright_console::{
-    bind_question, compare_question, only_statement, with_amounts, Connections, Transport,
-};
+use lakewright_console::{Connections, bind_question, compare_question, only_statement};
 use lakewright_metrics::question::{Bound, Comparison, Question, Sort};
-use lakewright_proto::{invalid, quote, Error, ErrorCode};
-use serde_json::{json, Value};
+use lakewright_proto::{Error, ErrorCode, invalid, quote};
+use serde_json::{Value, json};
 
 use super::brief::brief;
 use super::tools::Arguments;
 use crate::client::explain;
 use crate::commands::metric::compare;
-use crate::commands::sql::explain_flight;
+use crate::commands::report::answer::{self, Reading};
+use crate::commands::rows::{self, Rows};
 use crate::output::explain_views;
 
 /// Maximum bytes of the rows of an answer.
 const MAX_BYTES: usize = 256 << 10;
-/// Maximum bytes of the rows in which omissions are counted.
-const MAX_COUNTED_BYTES: usize = 8 << 20;
 const DEFAULT_ROWS: u32 = 100;
 /// The default number of search results, contributors and traced rows.
 const DEFAULT_ITEMS: u32 = 10;
+/// The default number of rows of each block of a report.
+const DEFAULT_BLOCK_ROWS: u32 = 25;
 
 /// An answer, with the address of the console page that shows it and any further parameters.
 type Linked = (Value, String, Vec<(&'static str, String)>);
@@ -34,29 +29,6 @@ pub(super) struct Assistant {
     pub(super) to: Connections,
     /// Whether only the text of an answer is shortened. Programs read the data of `lakewright mcp`.
     pub(super) has_whole_data: bool,
-}
-
-/// The first rows of a query as text.
-#[derive(Default)]
-pub(super) struct Rows {
-    columns: Vec<String>,
-    pub(super) rows: Vec<Vec<Option<String>>>,
-    is_truncated: bool,
-    pub(super) freshness: Value,
-}
-
-impl Rows {
-    fn total(&self, column: &str) -> f64 {
-        let at = self.columns.iter().position(|name| name == column);
-        self.rows.iter().filter_map(|row| row[at?].as_deref()?.parse::<f64>().ok()).sum()
-    }
-
-    fn view(&self) -> Value {
-        json!({
-            "columns": self.columns, "rows": self.rows, "truncated": self.is_truncated,
-            "freshness": self.freshness,
-        })
-    }
 }
 
 /// Rejects the only functions with which a query affects others.
@@ -96,6 +68,8 @@ impl Assistant {
             "list_dimension_values" => Box::pin(self.list_values(args)).await,
             "query_metrics" => Box::pin(self.query_metrics(args)).await,
             "compare_periods" => Box::pin(self.compare(args)).await,
+            "list_reports" => Box::pin(self.list_reports()).await,
+            "read_report" => Box::pin(self.read_report(args)).await,
             "search" => Box::pin(self.search(args)).await,
             "trace_figure" => Box::pin(self.trace(args)).await,
             _ => Box::pin(self.run_sql(args)).await,
@@ -116,13 +90,6 @@ impl Assistant {
         Ok((short.to_string(), if self.has_whole_data { answer } else { short }))
     }
 
-    /// Returns a client whose queries cannot change a sequence either.
-    fn reader(&self) -> FlightSqlServiceClient<Transport> {
-        let mut client = self.to.flight.clone().flight();
-        client.set_header("lakewright-read-only", "on");
-        client
-    }
-
     /// Returns a query's passport and its first rows. A limit of 0 only plans it.
     pub(super) async fn rows(
         &self,
@@ -130,38 +97,7 @@ impl Assistant {
         limit: u32,
         max_bytes: usize,
     ) -> Result<Rows, Error> {
-        // Only a query can start with a parenthesis, so the server accepts no other statement.
-        let query = format!("({query}\n)");
-        let mut client = self.reader();
-        let info = client.execute(query, None).await.map_err(|e| explain_flight(&e))?;
-        let schema = info.clone().try_decode_schema().map_err(|e| explain_flight(&e.into()))?;
-        let mut found = Rows {
-            columns: schema.fields().iter().map(|field| field.name().clone()).collect(),
-            freshness: serde_json::from_slice(&info.app_metadata).unwrap_or_default(),
-            ..Rows::default()
-        };
-        let mut bytes = 0;
-        for endpoint in info.endpoint {
-            let Some(ticket) = endpoint.ticket.filter(|_| limit > 0) else { continue };
-            let mut batches = client.do_get(ticket).await.map_err(|e| explain_flight(&e))?;
-            while let Some(batch) = batches.try_next().await.map_err(|e| explain_flight(&e))? {
-                for at in 0..batch.num_rows() {
-                    let values = batch.columns().iter().map(|column| {
-                        let is_valid =
-                            column.logical_nulls().is_none_or(|nulls| nulls.is_valid(at));
-                        is_valid.then(|| array_value_to_string(column, at)).transpose()
-                    });
-                    let row: Vec<_> =
-                        values.collect::<Result<_, _>>().map_err(|e| explain_flight(&e.into()))?;
-                    bytes += json!(row).to_string().len();
-                    if found.rows.len() == limit as usize || bytes > max_bytes {
-                        return Ok(Rows { is_truncated: true, ..found });
-                    }
-                    found.rows.push(row);
-                }
-            }
-        }
-        Ok(found)
+        rows::read(&self.to.flight, query, limit, max_bytes).await
     }
 
     async fn bind(&self, question: Question) -> Result<Bound, Error> {
@@ -230,15 +166,7 @@ impl Assistant {
             .rows(&ask.select(&measures, Sort::Newest)?, args.limit(DEFAULT_ROWS), MAX_BYTES)
             .await?;
         let mut notices = self.unknown_values(&ask).await?;
-        let counted = if found.is_truncated {
-            // The groups without a value come last.
-            let all = self.rows(&ask.statement()?, u32::MAX, MAX_COUNTED_BYTES).await?;
-            ask.omissions(|column| all.total(column))
-        } else {
-            ask.omissions(|column| found.total(column))
-        };
-        let omissions = with_amounts(self.reader(), counted).await;
-        notices.extend(omissions.iter().map(ToString::to_string));
+        notices.extend(rows::omissions(&self.to.flight, &ask, &found).await?);
         Ok((described(found.view(), &ask, notices), ask.question.address(), Vec::new()))
     }
 
@@ -253,6 +181,31 @@ impl Assistant {
         let mut answer = compare::view(&found.map_err(|s| explain(&s))?);
         answer["freshness"] = self.freshness(&ask.statement()?).await?;
         Ok((described(answer, &ask, notices), ask.question.address(), Vec::new()))
+    }
+
+    async fn list_reports(&self) -> Result<Linked, Error> {
+        let found =
+            self.to.admin.clone().admin().list_reports(pb::ListReportsRequest::default()).await;
+        let found = found.map_err(|s| explain(&s))?.into_inner().reports;
+        let reports = found.iter().map(answer::summary).collect::<Result<Value, _>>()?;
+        let answer = json!({ "reports": reports, "freshness": self.freshness("SELECT 1").await? });
+        Ok((answer, "/reports".to_owned(), Vec::new()))
+    }
+
+    async fn read_report(&self, args: &Arguments<'_>) -> Result<Linked, Error> {
+        let reading = Reading {
+            tenant: String::new(),
+            id: args.text("report"),
+            block: args.text("block"),
+            period: args.text("period"),
+            filters: args.list("filters"),
+            max_rows: args.limit(DEFAULT_BLOCK_ROWS),
+            max_bytes: MAX_BYTES,
+        };
+        let found = answer::read(&self.to, &reading).await?;
+        let mut params = Vec::from_iter(reading.filters.into_iter().map(|pair| ("f", pair)));
+        params.extend(Some(("range", reading.period)).filter(|(_, range)| !range.is_empty()));
+        Ok((found.view(), format!("/reports/{}", found.id), params))
     }
 
     async fn search(&self, args: &Arguments<'_>) -> Result<Linked, Error> {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use serde_json::{json, Value};
+use serde_json::{Value, json};
 
 /// An answer without an explicit limit has fewer characters than this.
 const MAX_ANSWER_CHARS: usize = 8_000;
@@ -13,8 +13,17 @@ const TEXT_CHARS: usize = 500;
 /// A longer link or question repeats very long arguments.
 const ECHO_CHARS: usize = 1_500;
 /// The lists that lose their last entries.
-const LISTS: [&str; 8] =
-    ["rows", "values", "metrics", "contributors", "contributing", "sources", "errors", "models"];
+const LISTS: [&str; 9] = [
+    "rows",
+    "values",
+    "metrics",
+    "contributors",
+    "contributing",
+    "sources",
+    "errors",
+    "models",
+    "reports",
+];
 /// The fields of a table's passport that an assistant reports.
 const TABLE_FIELDS: [&str; 6] =
     ["table", "fresh_as_of", "last_read_at", "age_seconds", "quality_score", "open_dead_letters"];
@@ -42,8 +51,15 @@ pub(super) fn brief(mut answer: Value, is_bounded: bool) -> Value {
     );
     if is_bounded && excess(&answer) > 0 {
         answer["truncated"] = json!(true);
-        let steps: [fn(&mut Value) -> Vec<String>; 6] =
-            [drop_echoes, summarize_metrics, clip_texts, cut_lists, cut_columns, drop_fields];
+        let steps: [fn(&mut Value) -> Vec<String>; 7] = [
+            drop_echoes,
+            summarize_metrics,
+            clip_texts,
+            cut_blocks,
+            cut_lists,
+            cut_columns,
+            drop_fields,
+        ];
         for step in steps {
             if excess(&answer) > 0 {
                 omitted.extend(step(&mut answer));
@@ -106,6 +122,21 @@ fn clip(value: &mut Value) -> usize {
 fn clip_texts(answer: &mut Value) -> Vec<String> {
     let clipped: usize = LISTS.iter().map(|name| answer.get_mut(name).map_or(0, clip)).sum();
     Vec::from_iter((clipped > 0).then(|| "the ends of the texts that end in …".to_owned()))
+}
+
+/// Shortens the longest block of a report until the answer fits. Each keeps its first row.
+fn cut_blocks(answer: &mut Value) -> Vec<String> {
+    let (mut excess, mut cut) = (excess(answer), Vec::new());
+    let Some(blocks) = answer.get_mut("blocks").and_then(Value::as_array_mut) else { return cut };
+    while excess > 0 {
+        let longer = blocks.iter_mut().filter(|block| length(&block["rows"]) > 1);
+        let Some(block) = longer.max_by_key(|block| length(&block["rows"])) else { break };
+        let last = block["rows"].as_array_mut().and_then(Vec::pop);
+        excess = excess.saturating_sub(last.map_or(0, |last| size(&last) + 1));
+        block["truncated"] = json!(true);
+        cut = vec!["the last rows of the truncated blocks".to_owned()];
+    }
+    cut
 }
 
 /// Shortens the largest list until the answer fits. Each keeps its first entry.

@@ -1,8 +1,8 @@
 //! The tools and their parameters, from which both the schemas and the validation derive.
 
-use lakewright_proto::{invalid, Error};
-use serde_json::{json, Value};
 use Kind::{Limit, List, Text};
+use lakewright_proto::{Error, invalid};
+use serde_json::{Value, json};
 
 /// Maximum rows of an answer.
 const MAX_ROWS: u64 = 1_000;
@@ -39,7 +39,7 @@ const CONTAINING: Parameter = ("containing", Text, "Lists only those with this t
 const LIMIT: Parameter =
     ("limit", Limit, "Maximum rows. Without it, the answer is shortened to 8,000 characters.");
 
-const TOOLS: [Tool; 7] = [
+const TOOLS: [Tool; 9] = [
     Tool {
         name: "list_metrics",
         description: "Lists the business metrics with their descriptions and dimensions.",
@@ -69,8 +69,7 @@ const TOOLS: [Tool; 7] = [
     },
     Tool {
         name: "compare_periods",
-        description:
-            "Explains why a metric changed between two periods. The contributions, `other` \
+        description: "Explains why a metric changed between two periods. The contributions, `other` \
             and `unattributed` add up to the change.",
         required: &[
             METRIC,
@@ -107,6 +106,23 @@ const TOOLS: [Tool; 7] = [
             FILTERS,
             PERIOD,
             WHERE,
+            LIMIT,
+        ],
+    },
+    Tool {
+        name: "list_reports",
+        description: "Lists the reports that the user can read, with their filters.",
+        required: &[],
+        optional: &[],
+    },
+    Tool {
+        name: "read_report",
+        description: "Answers each block of a report. Its notices say which filters do not apply.",
+        required: &[("report", Text, "An ID from list_reports.")],
+        optional: &[
+            ("block", Text, "Answers only the block with this title."),
+            FILTERS,
+            PERIOD,
             LIMIT,
         ],
     },

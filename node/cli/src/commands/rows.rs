@@ -1,0 +1,101 @@
+//! Reads the first rows of a read-only query as text, for assistants and reports.
+
+use arrow::util::display::array_value_to_string;
+use arrow_array::Array as _;
+use arrow_flight::sql::client::FlightSqlServiceClient;
+use futures::TryStreamExt as _;
+use lakewright_console::{Transport, with_amounts};
+use lakewright_metrics::question::Bound;
+use lakewright_proto::Error;
+use serde_json::{Value, json};
+
+use super::sql::explain_flight;
+
+/// Maximum bytes of the rows in which omissions are counted.
+const MAX_COUNTED_BYTES: usize = 8 << 20;
+
+/// The first rows of a query as text.
+#[derive(Default)]
+pub(crate) struct Rows {
+    pub columns: Vec<String>,
+    pub rows: Vec<Vec<Option<String>>>,
+    pub is_truncated: bool,
+    pub freshness: Value,
+}
+
+impl Rows {
+    fn total(&self, column: &str) -> f64 {
+        let at = self.columns.iter().position(|name| name == column);
+        self.rows.iter().filter_map(|row| row[at?].as_deref()?.parse::<f64>().ok()).sum()
+    }
+
+    pub fn view(&self) -> Value {
+        json!({
+            "columns": self.columns, "rows": self.rows, "truncated": self.is_truncated,
+            "freshness": self.freshness,
+        })
+    }
+}
+
+/// Returns a client whose queries cannot change a sequence either.
+fn reader(flight: &Transport) -> FlightSqlServiceClient<Transport> {
+    let mut client = flight.clone().flight();
+    client.set_header("lakewright-read-only", "on");
+    client
+}
+
+/// Returns a query's passport and its first rows. A limit of 0 only plans it.
+pub(crate) async fn read(
+    flight: &Transport,
+    query: &str,
+    limit: u32,
+    max_bytes: usize,
+) -> Result<Rows, Error> {
+    // Only a query can start with a parenthesis, so the server accepts no other statement.
+    let query = format!("({query}\n)");
+    let mut client = reader(flight);
+    let info = client.execute(query, None).await.map_err(|e| explain_flight(&e))?;
+    let schema = info.clone().try_decode_schema().map_err(|e| explain_flight(&e.into()))?;
+    let mut found = Rows {
+        columns: schema.fields().iter().map(|field| field.name().clone()).collect(),
+        freshness: serde_json::from_slice(&info.app_metadata).unwrap_or_default(),
+        ..Rows::default()
+    };
+    let mut bytes = 0;
+    for endpoint in info.endpoint {
+        let Some(ticket) = endpoint.ticket.filter(|_| limit > 0) else { continue };
+        let mut batches = client.do_get(ticket).await.map_err(|e| explain_flight(&e))?;
+        while let Some(batch) = batches.try_next().await.map_err(|e| explain_flight(&e))? {
+            for at in 0..batch.num_rows() {
+                let values = batch.columns().iter().map(|column| {
+                    let is_valid = column.logical_nulls().is_none_or(|nulls| nulls.is_valid(at));
+                    is_valid.then(|| array_value_to_string(column, at)).transpose()
+                });
+                let row: Vec<_> =
+                    values.collect::<Result<_, _>>().map_err(|e| explain_flight(&e.into()))?;
+                bytes += json!(row).to_string().len();
+                if found.rows.len() == limit as usize || bytes > max_bytes {
+                    return Ok(Rows { is_truncated: true, ..found });
+                }
+                found.rows.push(row);
+            }
+        }
+    }
+    Ok(found)
+}
+
+/// Returns a caveat for each metric that omits rows from an answer.
+pub(crate) async fn omissions(
+    flight: &Transport,
+    ask: &Bound,
+    found: &Rows,
+) -> Result<Vec<String>, Error> {
+    let counted = if found.is_truncated {
+        // The groups without a value come last.
+        let all = read(flight, &ask.statement()?, u32::MAX, MAX_COUNTED_BYTES).await?;
+        ask.omissions(|column| all.total(column))
+    } else {
+        ask.omissions(|column| found.total(column))
+    };
+    Ok(with_amounts(reader(flight), counted).await.iter().map(ToString::to_string).collect())
+}
