@@ -1,10 +1,10 @@
 # See docs/marts/forecast.md.
 models:
   - name: forecast
+    label: Cash forecast
     description: "expected invoices and payouts, by their expected day"
     table: gold.cash_forecast
     time: day
-    customer: {key: customer_id, name: customer_name}
     unconverted: {currency: currency, amounts: {amount_usd: CASE WHEN amount_usd IS NULL THEN amount END}}
     dimensions:
       - {name: customer_name, label: Customer}
@@ -17,6 +17,7 @@ models:
       - {name: currency, label: Currency}
   # It has no time, because kept forecasts cannot be read at the instant of a closing.
   - name: forecast_accuracy
+    label: Forecast accuracy
     description: "earlier forecasts compared with what happened"
     table: gold.forecast_errors
     dimensions:

@@ -1,11 +1,11 @@
 # See docs/marts/metering.md.
 models:
   - name: metering
+    label: Metering
     description: "metered and billed usage by month"
     table: gold.metered_usage
     time: month
     step: month
-    customer: {key: customer_id, name: customer_name}
     dimensions:
       - {name: dimension, label: Dimension}
       - {name: comparison, label: Comparison}

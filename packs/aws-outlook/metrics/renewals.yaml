@@ -1,12 +1,12 @@
 # See docs/marts/renewals.md.
 models:
   - name: renewal_risk
+    label: Renewals at risk
     description: "agreements that end soon or have just lapsed and show a sign of risk, by the first day after their term or else today"
     table: gold.renewal_risks
     where: reasons IS NOT NULL
     # A lapsed agreement would otherwise restate a closed month when its grace period ends.
     time: due_on
-    customer: {key: customer_id, name: customer_name}
     unconverted: {currency: currency, amounts: {renewal_arr_usd: unconverted_arr}}
     dimensions:
       - {name: customer_name, label: Customer}
@@ -21,9 +21,9 @@ models:
       - {name: currency, label: Currency}
   # It has no time, because every acceptance would restate a closed month.
   - name: offers
+    label: Private offers
     description: "private offers by their status today"
     table: gold.private_offers
-    customer: {key: customer_id, name: customer_name}
     unconverted: {currency: currency, amounts: {offered_usd: CASE WHEN offered_usd IS NULL THEN offered END}}
     dimensions:
       - {name: offer_status, label: Status, order: [open, expiring, accepted, reissued, expired]}
@@ -36,11 +36,11 @@ models:
       - {name: expires_on, label: Expires, order: asc, null_label: Never}
       - {name: currency, label: Currency}
   - name: offer_acceptances
+    label: Accepted offers
     description: "private offers by the day of their acceptance"
     table: gold.private_offers
     where: accepted_on IS NOT NULL
     time: accepted_on
-    customer: {key: customer_id, name: customer_name}
     unconverted: {currency: currency, amounts: {offered_usd: CASE WHEN offered_usd IS NULL THEN offered END}}
     dimensions:
       - {name: customer_name, label: Customer}
