@@ -3,7 +3,7 @@
 use askama::Template;
 
 use super::axis::Axis;
-use super::{add_unit, percent, ticks, Look, Tick};
+use super::{Look, Tick, add_unit, percent, ticks};
 use crate::analysis::clip;
 
 /// A bar between two values.
@@ -24,6 +24,8 @@ pub(crate) struct Bar {
 #[derive(Clone, Copy, PartialEq)]
 pub(crate) enum Style {
     Plain,
+    /// A bar without a label continues the row of the previous one.
+    Stacked,
     /// Centred bars without an axis.
     Funnel,
     /// Each bar's end is connected to the next bar.
@@ -61,16 +63,20 @@ impl Bars {
         let widest = bars.iter().map(|bar| bar.to).fold(1.0, f64::max);
         let (thickness, gap) = match style {
             Style::Funnel => (36, 6),
-            _ if legend.len() > 1 => (14, 12),
+            Style::Plain if legend.len() > 1 => (14, 12),
             _ => (20, 10),
         };
-        let (count, mut height, mut placed) = (bars.len(), 0, Vec::new());
+        let (count, mut height, mut placed) = (bars.len(), 0_usize, Vec::new());
         for (at, mut bar) in bars.into_iter().enumerate() {
             let (from, to) = match style {
                 Style::Funnel => (50.0 - bar.to / widest * 50.0, 50.0 + bar.to / widest * 50.0),
                 _ => (axis.percent(bar.from), axis.percent(bar.to)),
             };
-            let y = height + if bar.label.is_empty() { 2 } else { gap };
+            let y = match bar.label.is_empty() {
+                true if style == Style::Stacked => height.max(thickness) - thickness,
+                true => height + 2,
+                false => height + gap,
+            };
             height = y + thickness;
             bar.label = clip(&bar.label, 21);
             let connector =

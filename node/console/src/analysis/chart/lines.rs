@@ -3,7 +3,7 @@
 use askama::Template;
 
 use super::axis::Axis;
-use super::{add_unit, percent, ticks, Look, Tick};
+use super::{Look, Tick, add_unit, percent, ticks};
 
 /// A line with more points than this shows a point only under the pointer.
 const MARKED_POINTS: usize = 40;
@@ -23,6 +23,8 @@ struct Dot {
 
 struct Line {
     path: String,
+    /// The corners of the area under the only line, if that has no gaps.
+    area: String,
     dots: Vec<Dot>,
     is_dense: bool,
 }
@@ -61,16 +63,19 @@ impl Lines {
         let xs = series.iter().flatten().map(|point| point.x);
         let across = if is_time { Axis::times(xs) } else { Axis::numbers(xs) };
         let up = Axis::numbers(series.iter().flatten().filter_map(|point| point.y).chain([0.0]));
-        let lines = series.into_iter().map(|points| line(points, &across, &up)).collect();
+        let is_filled = series.len() == 1;
+        let lines =
+            series.into_iter().map(|points| line(points, &across, &up, is_filled)).collect();
         Self { title, legend, across: ticks(&across, false), up: ticks(&up, true), lines }
     }
 }
 
-fn line(mut points: Vec<Point>, across: &Axis, up: &Axis) -> Line {
+fn line(mut points: Vec<Point>, across: &Axis, up: &Axis, is_filled: bool) -> Line {
     points.sort_by(|a, b| a.x.total_cmp(&b.x));
     // Several values at one position have no order in which to connect them.
     let is_connected = points.windows(2).all(|pair| pair[0].x < pair[1].x);
     let (mut path, mut dots, mut is_drawing) = (String::new(), Vec::new(), false);
+    let mut corners = Vec::new();
     for point in points {
         if let Some(y) = point.y {
             let (x, y) = (across.percent(point.x), 100.0 - up.percent(y));
@@ -78,11 +83,19 @@ fn line(mut points: Vec<Point>, across: &Axis, up: &Axis) -> Line {
                 path.push_str(&format!("M{x:.2} {y:.2}"));
             }
             path.push_str(&format!("L{x:.2} {y:.2}"));
+            corners.push([x, y]);
             dots.push(Dot { x: percent(x), y: percent(y), title: point.title });
         }
         is_drawing = is_connected && point.y.is_some();
     }
     // A point between two gaps has no line to show it.
     let is_unbroken = path.matches('M').count() == 1;
-    Line { path, is_dense: is_unbroken && dots.len() > MARKED_POINTS, dots }
+    let mut area = String::new();
+    if let ([first, .., last], true) = (corners.as_slice(), is_filled && is_unbroken) {
+        let zero = 100.0 - up.percent(0.0);
+        for [x, y] in corners.iter().chain(&[[last[0], zero], [first[0], zero]]) {
+            area.push_str(&format!("{x:.2} {y:.2} "));
+        }
+    }
+    Line { path, area, is_dense: is_unbroken && dots.len() > MARKED_POINTS, dots }
 }

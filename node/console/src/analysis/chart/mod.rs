@@ -3,10 +3,12 @@
 
 mod axis;
 pub(super) mod bars;
+pub(super) mod columns;
 mod lines;
-mod periods;
+pub(super) mod periods;
 pub(super) mod plot;
 pub(super) mod rank;
+pub(super) mod spark;
 mod totals;
 
 use super::look::Look;

@@ -1,6 +1,7 @@
 //! Finds the periods of a time axis that have no rows.
 
-use chrono::{DateTime, Datelike as _};
+use chrono::{DateTime, Datelike as _, NaiveDate};
+use lakewright_metrics::question::Period;
 use lakewright_metrics::{Grain, Span};
 
 const DAY: f64 = 86_400.0;
@@ -24,6 +25,19 @@ pub(super) fn longest_step(column: &str, times: &[f64]) -> Option<f64> {
         None => 1,
     };
     Some(f64::from(days) * DAY)
+}
+
+/// Returns the first day of each period from the earliest of `days` to the latest, unless there are
+/// more than `most` or the days do not all start one.
+pub(crate) fn all_periods(column: &str, days: &[NaiveDate], most: usize) -> Option<Vec<NaiveDate>> {
+    let grain = Grain::by_name(column).unwrap_or_else(|| {
+        if days.iter().all(|day| day.day() == 1) { Grain::Month } else { Grain::Day }
+    });
+    let (first, last) = (Period::starting(grain, *days.iter().min()?), *days.iter().max()?);
+    let starts = (0..).map(|steps| first.shifted(steps).start());
+    let all = Vec::from_iter(starts.take(most + 1).take_while(|day| *day <= last));
+    let is_complete = all.len() <= most && days.iter().all(|day| all.binary_search(day).is_ok());
+    is_complete.then_some(all)
 }
 
 #[cfg(test)]

@@ -6,15 +6,15 @@ use askama::Template as _;
 use chrono::{NaiveDate, NaiveDateTime};
 
 use super::bars::{Bar, Bars, Style};
-use super::lines::{add_gaps, Lines, Point};
+use super::lines::{Lines, Point, add_gaps};
 use super::periods::longest_step;
-use super::rank::{fold, magnitude, omit, rankings, MAX_BARS, MAX_SERIES};
+use super::rank::{MAX_BARS, MAX_SERIES, fold, magnitude, omit, rankings};
 use super::totals::additive_columns;
 use super::{compact, in_unit};
 use crate::analysis::clip;
 use crate::analysis::look::Look;
 use crate::analysis::result::{ResultSet, Row};
-use crate::web::{fmt, Result};
+use crate::web::{Result, fmt};
 
 /// Maximum points of a line chart.
 const MAX_POINTS: usize = 6_000;
@@ -42,7 +42,12 @@ impl Dressing {
     fn show(&self, result: &ResultSet, column: usize, value: Option<&str>) -> String {
         let formatted = self.looks.get(column).zip(value).map(|(look, value)| look.show(value));
         match formatted.as_deref().or(value) {
-            None => result.passport.null_text(result.schema.field(column).name()).to_owned(),
+            None => {
+                let (passport, name) = (&result.passport, result.schema.field(column).name());
+                let labelled =
+                    self.looks.get(column).map(|look| look.missing(passport.is_masked(name)));
+                labelled.unwrap_or(passport.null_text(name)).to_owned()
+            }
             Some("") => "(empty)".to_owned(),
             Some(text) => clip(text, 80),
         }
@@ -68,7 +73,7 @@ impl Value<'_> {
 }
 
 /// Rejects NaN and numbers whose differences could overflow.
-pub(super) fn number(text: &str) -> Option<f64> {
+pub(crate) fn number(text: &str) -> Option<f64> {
     text.parse().ok().filter(|value: &f64| value.abs() < 1e300)
 }
 

@@ -6,10 +6,10 @@ use super::plot::number;
 use crate::analysis::result::Row;
 
 /// The number of chart colours.
-pub(super) const MAX_SERIES: usize = 6;
+pub(crate) const MAX_SERIES: usize = 6;
 pub(super) const MAX_BARS: usize = 36;
 /// The labels that are kept when not all of them fit.
-const TOP_LABELS: usize = 15;
+pub(crate) const TOP_LABELS: usize = 15;
 
 /// The values of a dimension that a chart names.
 pub(crate) struct Ranking {
