@@ -16,7 +16,7 @@ use super::store;
 use crate::analysis::ask::bind;
 use crate::analysis::look::Look;
 use crate::analysis::page;
-use crate::analysis::report::blocks_html;
+use crate::analysis::report::{blocks_html, with_blocks};
 use crate::analysis::result::in_place;
 use crate::web::{Context, Error, Form, Params, Response, Result, fmt, url};
 
@@ -195,7 +195,7 @@ async fn render(cx: &Context, report: &Report, draft: &Draft) -> Result<Response
     filters.sort_by(|a, b| a.label.cmp(&b.label));
     let (path, periods) =
         (store::address(cx.path("id")), periods(&[item("", "All time")], &report.period));
-    let mut frame = page("reports", "Edit").asset("report.css").parent("Reports", "/reports");
+    let mut frame = with_blocks(page("reports", "Edit")).parent("Reports", "/reports");
     frame = frame.parent(&report.title, &path);
     if let Some(error) = &draft.error {
         frame = frame.status(error.http_status());
