@@ -103,7 +103,7 @@
       problem = error;
     }
     // A time such as "just now" does not stay true on an open page.
-    for (const time of performance.now() > RELATIVE_MS ? document.querySelectorAll(".passport time") : []) {
+    for (const time of performance.now() > RELATIVE_MS ? document.querySelectorAll(":is(.passport, .report-foot) time") : []) {
       const text = new Date(time.dateTime).toLocaleString();
       if (time.textContent !== text) time.textContent = text;
     }

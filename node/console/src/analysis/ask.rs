@@ -12,9 +12,6 @@ use super::result::passport::{Concerned, Omitted};
 use super::result::{MAX_ROWS, Query, ResultSet, Row, select};
 use crate::web::{Admin, Context, Error, Flight, Result, url};
 
-/// The dimensions that name and identify a customer.
-pub(super) const CUSTOMER: [&str; 2] = ["customer_name", "customer_id"];
-
 /// Binds a question to the model of its first metric.
 #[boxed]
 pub async fn bind_question(
@@ -52,7 +49,7 @@ fn unless_empty(text: String) -> Option<String> {
     Some(text).filter(|text| !text.is_empty())
 }
 
-fn outline(model: pb::MetricModel, metrics: Vec<pb::Metric>) -> Outline {
+pub(super) fn outline(model: pb::MetricModel, metrics: Vec<pb::Metric>) -> Outline {
     let measure = |metric: pb::Metric| Measure {
         name: metric.name,
         style: metric.style.map(style).unwrap_or_default(),
@@ -182,18 +179,21 @@ pub(super) async fn omission(cx: &Context, ask: &Bound, rows: f64) -> Result<Opt
 
 /// Returns the customers whose rows any of the metrics omit, as far as the user may know them.
 pub(super) async fn omitted_customers(cx: &Context, ask: &Bound) -> Result<Concerned> {
-    let mut keys = Vec::from_iter(CUSTOMER.into_iter().filter(|name| ask.allows(name)));
-    if keys.first() != Some(&CUSTOMER[0]) {
+    let Some(customer) = ask.outline.customer.as_ref().filter(|own| ask.allows(&own.name)) else {
         return Ok(Concerned::default());
-    }
+    };
+    let mut keys = vec![identifier(&customer.name)];
+    keys.extend(customer.key.as_deref().filter(|key| ask.allows(key)).map(identifier));
+    keys.dedup();
     let columns = keys.join(", ");
     // A balance is read at the end of each group, so the groups must stay.
-    keys.extend(ask.question.by.iter().map(String::as_str).filter(|name| !CUSTOMER.contains(name)));
+    let groups = ask.question.by.iter().map(|name| identifier(name));
+    keys.extend(Vec::from_iter(groups.filter(|name| !keys.contains(name))));
     let omits = |metric: &Measure| format!("MEASURE({}) > 0", identifier(&metric.missing()));
     let sql = format!(
         "SELECT DISTINCT {columns} {} GROUP BY {} HAVING {}",
         ask.source()?,
-        Vec::from_iter(keys.into_iter().map(identifier)).join(", "),
+        keys.join(", "),
         Vec::from_iter(ask.metrics.iter().map(omits)).join(" OR ")
     );
     let found = match select(cx, &sql, MAX_ROWS).await {
@@ -201,13 +201,13 @@ pub(super) async fn omitted_customers(cx: &Context, ask: &Bound) -> Result<Conce
         found => found?,
     };
     let has_pages = has_customer_pages(cx).await?;
-    let customer = |row: &Row| {
-        let id = found.get(row, CUSTOMER[1]).filter(|_| has_pages);
-        let href = id.map(|id| url("/customers", &[(CUSTOMER[1], id)]));
+    let named = |row: &Row| {
+        let id = found.get(row, customer.key.as_deref().unwrap_or_default()).filter(|_| has_pages);
+        let href = id.map(|id| url("/customers", &[("customer_id", id)]));
         Some((row[0].clone()?, href.unwrap_or_default()))
     };
     Ok(Concerned {
-        customers: found.rows.iter().filter_map(customer).collect(),
+        customers: found.rows.iter().filter_map(named).collect(),
         is_partial: found.is_truncated,
     })
 }

@@ -10,11 +10,11 @@ mod customer;
 mod download;
 mod explain;
 mod explore;
-mod home;
 mod lineage;
 pub(crate) mod look;
 mod metrics;
 mod opportunity;
+pub(crate) mod report;
 mod report_editor;
 mod result;
 mod saved;
@@ -29,7 +29,6 @@ use axum::routing::{get, post};
 pub use self::ask::{bind_question, compare_question, with_amounts};
 pub(crate) use self::customer::lookup::lookup;
 pub(crate) use self::explore::table::address as explore_table;
-pub(crate) use self::home::home_charts;
 pub(crate) use self::metrics::address as metric_address;
 pub use self::result::csv::{as_text, to_csv};
 pub use self::result::script::only_statement;
@@ -42,6 +41,8 @@ pub(crate) const ASSETS: &[Asset] = &[
     Asset { name: "analysis-grid.js", bytes: include_bytes!("../../assets/analysis-grid.js") },
     Asset { name: "analysis-live.js", bytes: include_bytes!("../../assets/analysis-live.js") },
     Asset { name: "analysis-editor.js", bytes: include_bytes!("../../assets/analysis-editor.js") },
+    Asset { name: "report.css", bytes: include_bytes!("../../assets/report.css") },
+    Asset { name: "report.js", bytes: include_bytes!("../../assets/report.js") },
 ];
 
 pub(crate) fn routes() -> Router {
@@ -69,6 +70,7 @@ pub(crate) fn routes() -> Router {
         .route("/search", get(search::show))
         .route("/changes", get(changes::show))
         .merge(close::routes())
+        .merge(report::routes())
         .merge(report_editor::routes())
 }
 

@@ -1,4 +1,4 @@
-//! The home page: what needs attention, the main charts and the latest runs.
+//! The home page: what needs attention, the reports' headlines and the latest runs.
 
 use std::cmp::Reverse;
 
@@ -8,7 +8,8 @@ use lakewright_proto::Action;
 
 use super::attention::{self, Problem};
 use super::lists;
-use crate::web::{fmt, icon, Context, Markup, Page, Response, Result};
+use crate::analysis::report::{headlines, with_blocks};
+use crate::web::{Context, Markup, Page, Response, Result, fmt, icon};
 
 const SHOWN_PROBLEMS: usize = 5;
 const SHOWN_RUNS: u32 = 6;
@@ -31,11 +32,7 @@ impl Home<'_> {
     fn refresh(&self) -> u32 {
         let is_active =
             |run: &pb::IngestionRun| run.ended_at.is_none() && run.mode() == pb::RunMode::Batch;
-        if self.runs.iter().any(|(run, ..)| is_active(run)) {
-            3
-        } else {
-            30
-        }
+        if self.runs.iter().any(|(run, ..)| is_active(run)) { 3 } else { 30 }
     }
 }
 
@@ -53,7 +50,7 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
     let latest = lists::runs(&cx, &cx.tenant(), "", pb::RunStatus::Unspecified, SHOWN_RUNS).await?;
     let succeeded = lists::runs(&cx, &cx.tenant(), "", pb::RunStatus::Succeeded, 1).await?;
     let charts = match cx.can(Action::RunQueries) && !cx.session.is_update {
-        true => Box::pin(crate::analysis::home_charts(&cx)).await,
+        true => Box::pin(headlines::home(&cx)).await,
         false => Ok(String::new()),
     };
     let pinned = Box::pin(crate::analysis::pinned(&cx)).await?;
@@ -68,10 +65,7 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
         chart_error: charts.as_ref().err().map(ToString::to_string).unwrap_or_default(),
         charts: charts.unwrap_or_default(),
     };
-    cx.render(
-        Page::new("", "Home").asset("analysis.css").asset("analysis.js").asset("analysis-live.js"),
-        &home,
-    )
+    cx.render(with_blocks(Page::new("", "Home")), &home)
 }
 
 /// Returns the open problems, newest first.

@@ -8,14 +8,15 @@ use axum::http::request::Parts;
 use axum::middleware::Next;
 use axum::response::{IntoResponse as _, Redirect};
 use lakewright_api::admin as pb;
-use tonic::metadata::MetadataValue;
+use lakewright_proto::Action;
 use tonic::Code;
+use tonic::metadata::MetadataValue;
 
 use super::guard::local_path;
 use crate::web::backend::Backend;
-use crate::web::cookies::{header, Cookies, NOTICE, PREVIEW, SESSION, TENANT, THEME, YEAR_SECONDS};
+use crate::web::cookies::{Cookies, NOTICE, PREVIEW, SESSION, TENANT, THEME, YEAR_SECONDS, header};
 use crate::web::{
-    icon, url, Admin, Context, Error, Form, Page, Params, Reads, Response, Result, Session,
+    Admin, Context, Error, Form, Page, Params, Reads, Response, Result, Session, icon, url,
 };
 
 #[derive(Template)]
@@ -43,7 +44,7 @@ pub(super) async fn require(
         Ok(cx) => cx,
         // Only a user who has lost every role is denied.
         Err(e) if matches!(e.code, Code::Unauthenticated | Code::PermissionDenied) => {
-            return signed_out(&parts, &cookies, wants_text)
+            return signed_out(&parts, &cookies, wants_text);
         }
         Err(e) => return e.into_response(),
     };
@@ -81,7 +82,14 @@ async fn open(
         return Err(tonic::Status::unauthenticated("not signed in").into());
     }
     let caller = identify(backend.admin.with_token(&secret).admin(), tenant).await?;
+    let has_menu = !is_from_script(parts)
+        && caller.permissions.iter().any(|granted| granted == Action::RunQueries.name());
+    let reports = match has_menu {
+        true => menu_reports(backend.admin.with_token(&secret).admin()).await,
+        false => Vec::new(),
+    };
     Ok(Context::new(Session {
+        reports,
         backend: Arc::clone(backend),
         cookies: cookies.clone(),
         secret,
@@ -103,6 +111,14 @@ async fn identify(mut admin: Admin, tenant: &str) -> Result<pb::GetCallerRespons
     let mut request = tonic::Request::new(pb::GetCallerRequest { tenant: tenant.to_owned() });
     request.metadata_mut().insert("lakewright-stale", MetadataValue::from_static("1"));
     Ok(admin.get_caller(request).await?.into_inner())
+}
+
+/// A failure leaves the reports out of the menu, because other pages must still work.
+async fn menu_reports(mut admin: Admin) -> Vec<pb::Report> {
+    let request = pb::ListReportsRequest { menu: true, ..Default::default() };
+    let mut request = tonic::Request::new(request);
+    request.metadata_mut().insert("lakewright-stale", MetadataValue::from_static("1"));
+    admin.list_reports(request).await.map(|found| found.into_inner().reports).unwrap_or_default()
 }
 
 fn signed_out(parts: &Parts, cookies: &Cookies, wants_text: bool) -> Response {

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use arrow::array::Array as _;
 use arrow::util::display::array_value_to_string;
 use axum::extract::{FromRequestParts, RawPathParams};
-use axum::http::request::Parts;
 use axum::http::Uri;
+use axum::http::request::Parts;
 use axum::response::{IntoResponse as _, Redirect, Response};
 use futures::TryStreamExt as _;
 use lakewright_api::admin as pb;
@@ -15,8 +15,8 @@ use lakewright_proto::Action;
 use super::backend::{Admin, Backend, Flight, Transport};
 use super::cookies::{Cookies, NOTICE};
 use super::error::{Error, Result};
-use super::markup::{escape, Markup};
-use super::params::{url, Params};
+use super::markup::{Markup, escape};
+use super::params::{Params, url};
 use super::reads::Reads;
 
 /// Rows per page of a list.
@@ -35,6 +35,8 @@ pub(crate) struct Session {
     pub tenant: pb::Tenant,
     pub permissions: Vec<String>,
     pub has_sample_data: bool,
+    /// The reports in the menu, without their definitions.
+    pub reports: Vec<pb::Report>,
     pub uri: Uri,
     pub query: Params,
     /// Whether a script asks for the page in order to update a part of it other than its figures.

@@ -3,6 +3,7 @@
 use askama::Template;
 use axum::http::StatusCode;
 use axum::response::{Html, IntoResponse as _, Response};
+use lakewright_api::admin as pb;
 use lakewright_proto::Action;
 
 use super::context::Context;
@@ -29,8 +30,12 @@ const fn screen(
     Screen { key, label, icon, needs }
 }
 
-const MENU: [(&str, &[Screen]); 4] = [
+/// The heading under which the menu also lists the tenant's reports.
+const REPORTS: &str = "Reports";
+
+const MENU: [(&str, &[Screen]); 5] = [
     ("", &[screen("", "Home", "home", &[])]),
+    (REPORTS, &[screen("reports", "All reports", "file", &[Action::RunQueries])]),
     (
         "Ingest",
         &[
@@ -46,7 +51,7 @@ const MENU: [(&str, &[Screen]); 4] = [
             screen("tables", "Tables", "table", &[Action::ListTables]),
             screen("sql", "SQL", "code", &[Action::RunQueries]),
             screen("metrics", "Metrics", "chart", &[Action::RunQueries]),
-            screen("customers", "Customers", "building", &[Action::RunQueries]),
+            screen("customers", "Customer list", "building", &[Action::RunQueries]),
             screen("saved", "Saved", "bookmark", &[Action::RunQueries]),
             screen("close", "Month end", "check", &[Action::CloseMonths]),
             screen("lineage", "Lineage", "graph", &[Action::ReadLineage]),
@@ -59,6 +64,7 @@ const MENU: [(&str, &[Screen]); 4] = [
             screen("cluster", "Cluster", "server", &[Action::ReadNode]),
             screen("tenants", "Tenants", "building", &[Action::ManageTenants]),
             screen("users", "Users", "users", &[Action::ReadUsers]),
+            screen("settings", "Settings", "sliders", &[Action::ReadPacks]),
             screen("tokens", "Tokens", "key", &[]),
             screen("audit", "Audit log", "scroll", &[Action::ReadAudit]),
             screen("help", "Help", "info", &[]),
@@ -69,6 +75,8 @@ const MENU: [(&str, &[Screen]); 4] = [
 /// What the frame needs to know about a page.
 pub(crate) struct Page {
     menu: &'static str,
+    /// The ID of the report that it shows, or empty.
+    report: String,
     title: String,
     parents: Vec<(String, String)>,
     assets: Vec<&'static str>,
@@ -77,7 +85,13 @@ pub(crate) struct Page {
 
 impl Page {
     pub fn new(menu: &'static str, title: impl Into<String>) -> Self {
-        Self { menu, title: title.into(), parents: vec![], assets: vec![], status: StatusCode::OK }
+        let (report, title) = (String::new(), title.into());
+        Self { menu, report, title, parents: vec![], assets: vec![], status: StatusCode::OK }
+    }
+
+    /// Marks a report in the menu.
+    pub fn report(self, id: &str) -> Self {
+        Self { report: id.to_owned(), ..self }
     }
 
     /// Adds a breadcrumb.
@@ -108,6 +122,18 @@ struct Layout<'a> {
     theme: &'a str,
     notice: &'a str,
     initial: String,
+}
+
+impl Layout<'_> {
+    /// Returns the reports to list under a heading.
+    fn reports(&self, heading: &str) -> &[pb::Report] {
+        if heading == REPORTS { &self.cx.session.reports } else { &[] }
+    }
+
+    fn is_current(&self, screen: &Screen) -> bool {
+        let is_listed = self.cx.session.reports.iter().any(|report| report.id == self.page.report);
+        screen.key == self.page.menu && !is_listed
+    }
 }
 
 impl Context {

@@ -95,4 +95,5 @@ pages:
     GET /reports, "GET /reports/{id}/edit", "POST /reports/{id}/edit", "POST /reports/{id}/copy",
     "POST /reports/{id}/delete", "POST /reports/{id}/watch", GET /add-to-report, POST /add-to-report, GET /offer,
     GET /saved, POST /saved, "GET /saved/{id}", "GET /saved/{id}/result", "POST /saved/{id}/delete",
-    "POST /saved/{id}/watch", GET /customers, GET /opportunity, GET /close/payout, GET /close/statement]
+    "POST /saved/{id}/watch", GET /customers, GET /opportunity, GET /close/payout, GET /close/statement,
+    "GET /close/download?month=2026-01", "GET /reports/{id}", "GET /reports/{id}/download"]

@@ -1,25 +1,22 @@
 //! Month end: reconciles payouts, closes a month and shows its restatements.
 
-mod cards;
+mod payout;
 
 use std::collections::BTreeMap;
 
 use askama::Template;
-use axum::routing::get;
 use axum::Router;
+use axum::routing::get;
 use chrono::{Months, NaiveDate, Utc};
 use lakewright_api::admin as pb;
-use lakewright_metrics::question::Question;
 use lakewright_proto::quote::literal;
 use serde_json::{Map, Value};
 
-use self::cards::Card;
-use super::ask::{answer, bind};
 use super::look::Look;
+use super::report::{self, headlines};
 use super::result::in_place;
-use super::result::passport::Passport;
-use super::{page, Link};
-use crate::web::{fmt, optional, url, Context, Error, Form, Response, Result};
+use super::{Link, page};
+use crate::web::{Context, Error, Form, Response, Result, fmt, optional, url};
 
 /// The recent months that are offered, apart from the closed ones.
 const MONTHS: u32 = 36;
@@ -27,9 +24,10 @@ const MONTHS: u32 = 36;
 pub(super) fn routes() -> Router {
     Router::new()
         .route("/close", get(show).post(act))
-        .route("/close/payout", get(cards::payout))
+        .route("/close/payout", get(payout::show))
         .route("/close/restated", get(restatement))
-        .route("/close/statement", get(cards::statement))
+        .route("/close/statement", get(statement))
+        .route("/close/download", get(download))
 }
 
 /// A figure, or a row that changed it.
@@ -53,8 +51,9 @@ struct MonthEnd {
     /// The value and the label of each month, and whether it is selected.
     months: Vec<(String, String, bool)>,
     restated_months: Vec<Link>,
-    cards: Vec<Card>,
-    caveats: Passport,
+    has_feeds: bool,
+    /// The blocks that the reports offer for a month, as HTML.
+    blocks: String,
     closing: Option<pb::Closing>,
     figures: Vec<Line>,
     lines: Vec<Line>,
@@ -118,12 +117,14 @@ fn describe(metrics: &[pb::Metric], figure: &pb::ClosedFigure) -> (Line, Look) {
     (line, look)
 }
 
-/// Returns what the month's MRR lacks, which a closing would lack too.
-async fn caveats(cx: &Context, month: &str) -> Result<Passport> {
-    let ask = bind(cx, Question::of(["revenue.mrr"]).during(month)).await?;
-    let mut passport = answer(cx, &ask).await?.passport;
-    passport.tables.clear();
-    Ok(passport)
+async fn statement(cx: Context) -> Result<Response> {
+    cx.flight()?;
+    Box::pin(report::show_named(&cx, "booking-to-bank")).await
+}
+
+async fn download(cx: Context) -> Result<Response> {
+    name_of(cx.param("month"))?;
+    Box::pin(headlines::download_month_end(&cx, cx.param("month"))).await
 }
 
 async fn show(cx: Context) -> Result<Response> {
@@ -160,13 +161,13 @@ async fn show(cx: Context) -> Result<Response> {
             lines.push(Line { links: vec![link], ..describe(&metrics, figure).0 });
         }
     }
-    let (cards, caveats) = match cx.session.is_update {
-        true => Default::default(),
-        false => (
-            Box::pin(cards::of_month(&cx, &month)).await?,
-            in_place(Box::pin(caveats(&cx, &month)).await)?.0.unwrap_or_default(),
-        ),
+    let blocks = match cx.session.is_update {
+        true => String::new(),
+        false => Box::pin(headlines::month_end(&cx, &month)).await?,
     };
+    let table = "silver.feed_tax_item".to_owned();
+    let request = pb::DescribeTableRequest { tenant: cx.tenant(), table };
+    let has_feeds = optional(cx.admin().describe_table(request).await)?.is_some();
     let is_running = month >= months_ago(0);
     let body = MonthEnd {
         month,
@@ -174,13 +175,13 @@ async fn show(cx: Context) -> Result<Response> {
         is_running,
         months,
         restated_months,
-        cards,
-        caveats,
+        has_feeds,
+        blocks,
         closing,
         figures,
         lines,
     };
-    cx.render(page("close", "Month end"), &body)
+    cx.render(report::with_blocks(page("close", "Month end")), &body)
 }
 
 /// Returns the metrics of a month's last closing that still exist.

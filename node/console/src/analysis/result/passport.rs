@@ -51,7 +51,7 @@ impl Source {
 }
 
 /// What a metric omits.
-#[derive(Clone)]
+#[derive(Clone, Default)]
 pub(crate) struct Omitted {
     pub text: String,
     /// The page that adds the missing rates, or empty.

@@ -1,0 +1,237 @@
+//! Lays out the answers of a page: figures in strips, and the other blocks as cards.
+
+use askama::Template;
+use lakewright_metrics::Calendar;
+use lakewright_metrics::question::{Comparison, Dates, Period, Question};
+use lakewright_metrics::report::{Block, Need, Show, Width};
+use lakewright_proto::Action;
+
+use super::answer::Answer;
+use super::caveats::{Caveats, worst_omission};
+use super::run::{Done, Outcome, Runner};
+use super::{cells, charts, figure};
+use crate::analysis::Link;
+use crate::analysis::ask::has_customer_pages;
+use crate::analysis::chart::plot::Plot;
+use crate::analysis::look::Look;
+use crate::web::{Context, Result, fmt, segment, url};
+
+/// What to do about missing data.
+#[derive(Default, Template)]
+#[template(path = "analysis/report/remedy.html")]
+pub(super) struct Remedy {
+    text: String,
+    /// Absent if the reader cannot do it.
+    link: Option<Link>,
+}
+
+impl Remedy {
+    pub fn of(cx: &Context, need: &Need) -> Self {
+        let (is_allowed, text, href) = match need.connect.as_str() {
+            "" => (cx.can_load(), "Load a file", "/load".to_owned()),
+            kind => (
+                cx.can(Action::ManageConnectors),
+                "Connect",
+                url("/new-connector", &[("kind", kind)]),
+            ),
+        };
+        let mut sentences = vec![need.text.clone()];
+        if !need.upload.is_empty() {
+            let columns = if need.columns.is_empty() { "" } else { " and have the columns " };
+            sentences.push(format!(
+                "The table must be named {}{columns}{}.",
+                need.upload,
+                need.columns.join(", ")
+            ));
+        }
+        sentences.extend((!is_allowed).then(|| "An administrator can do this.".to_owned()));
+        Self {
+            text: sentences.join(" "),
+            link: is_allowed.then(|| Link { text: text.to_owned(), href }),
+        }
+    }
+
+    pub fn of_gap(cx: &Context, message: &str, has_packs: bool) -> Self {
+        let link = Link { text: "Packs".to_owned(), href: "/packs".to_owned() };
+        let text = format!("{}.", message.trim_end_matches('.'));
+        Self { text, link: (has_packs && cx.can(Action::ManagePacks)).then_some(link) }
+    }
+}
+
+#[derive(Default, Template)]
+#[template(path = "analysis/report/card.html")]
+struct Card {
+    title: String,
+    /// The block's own question, or on another page its report.
+    href: String,
+    description: String,
+    /// Empty if it is that of the page.
+    period: String,
+    /// The kind of block and its width.
+    class: String,
+    is_figure: bool,
+    is_incomplete: bool,
+    html: String,
+    /// The text in place of an answer.
+    blank: String,
+    error: String,
+    remedies: Vec<Remedy>,
+    notes: Vec<String>,
+    why: Option<Link>,
+}
+
+/// Consecutive figures, or consecutive other blocks.
+struct Section {
+    has_figures: bool,
+    cards: Vec<Card>,
+}
+
+#[derive(Template)]
+#[template(path = "analysis/report/board.html")]
+struct Board {
+    /// The figures that answer the report's question. The warnings follow them.
+    opening: Option<Section>,
+    caveats: Caveats,
+    sections: Vec<Section>,
+    withheld: u64,
+}
+
+/// The page on which blocks are shown.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Place {
+    Report,
+    Home,
+    MonthEnd,
+}
+
+pub(super) fn dates_in_words(dates: &Dates, calendar: &Calendar) -> String {
+    let named = |text: &str| {
+        Period::parse(text, calendar).map_or_else(|_| text.replace('_', " "), Period::label)
+    };
+    let parts = [("", &dates.range), ("from ", &dates.from), ("up to ", &dates.to)];
+    let given = parts.iter().filter(|(_, text)| !text.is_empty());
+    fmt::label(
+        &Vec::from_iter(given.map(|(start, text)| format!("{start}{}", named(text)))).join(" "),
+    )
+}
+
+struct Painter<'a> {
+    cx: &'a Context,
+    calendar: &'a Calendar,
+    place: Place,
+    has_customer_pages: bool,
+}
+
+impl Painter<'_> {
+    fn card(&self, done: &Done) -> Card {
+        let (block, is_figure) = (&done.task.block, done.task.block.show == Show::Figure);
+        let is_wide = matches!(block.show, Show::List | Show::Grid);
+        let is_wide = block.width.map_or(is_wide, |width| width == Width::Full);
+        let mut card = Card {
+            title: block.title.clone(),
+            description: block.description.clone(),
+            class: format!("show-{}{}", block.show.name(), if is_wide { " wide" } else { "" }),
+            is_figure,
+            ..Card::default()
+        };
+        match &done.outcome {
+            Outcome::Answered(answer) => self.fill(&mut card, done, answer),
+            Outcome::Waiting | Outcome::Withheld => card.blank = "No data yet.".to_owned(),
+            Outcome::Gap(gap) => {
+                card.remedies.push(Remedy::of_gap(self.cx, &gap.message, !gap.packs.is_empty()))
+            }
+            Outcome::Failed(error) => card.error.clone_from(error),
+        }
+        if !done.has_content() {
+            card.remedies.extend(block.needs.iter().map(|need| Remedy::of(self.cx, need)));
+        }
+        if self.place == Place::Home {
+            card.href = format!("/reports/{}", segment(&done.task.report));
+        }
+        card
+    }
+
+    fn fill(&self, card: &mut Card, done: &Done, answer: &Answer) {
+        let (block, selection) = (&done.task.block, &done.task.selection);
+        let dates = &answer.query.dates;
+        if self.place == Place::Home || *dates != selection.dates {
+            card.period = dates_in_words(dates, self.calendar);
+        }
+        card.href =
+            answer.query.bound.as_ref().map(|ask| ask.question.address()).unwrap_or_default();
+        card.is_incomplete = worst_omission(answer).is_some();
+        card.notes = Vec::from_iter(
+            answer.query.notices.iter().map(|text| format!("{}.", text.trim_end_matches('.'))),
+        );
+        if answer.is_blank(block) && !card.is_figure {
+            let text =
+                if block.empty.is_empty() { "There is nothing to show." } else { &block.empty };
+            card.blank = text.to_owned();
+            return;
+        }
+        match self.draw(block, answer) {
+            Ok(Plot { html, note }) => {
+                card.html = html;
+                card.notes.extend(Some(note).filter(|note| !note.is_empty()));
+            }
+            Err(e) => card.error = e.message,
+        }
+        if answer.result.is_truncated {
+            let rows = fmt::plural(answer.result.rows.len() as u64, "row");
+            card.notes.push(format!("This shows the first {rows}; the download has more."));
+        }
+        card.why = self.comparison(block, answer);
+    }
+
+    fn draw(&self, block: &Block, answer: &Answer) -> Result<Plot> {
+        match block.show {
+            Show::Figure => {
+                let html = figure::draw(block, answer, self.calendar.today())?;
+                Ok(Plot { html, note: String::new() })
+            }
+            Show::Lines => charts::lines(answer),
+            Show::Bars => charts::bars(block, answer),
+            Show::Waterfall => charts::waterfall(block, answer),
+            Show::Funnel => charts::funnel(block, answer),
+            Show::Grid => cells::grid(block, answer),
+            Show::List => cells::list(block, answer, self.has_customer_pages),
+        }
+    }
+
+    /// Links a waterfall to the latest change of the level with which it ends.
+    fn comparison(&self, block: &Block, answer: &Answer) -> Option<Link> {
+        let ask = answer.query.bound.as_ref().filter(|ask| ask.allows("month"))?;
+        let last = ask.metrics.last().filter(|last| block.totals.contains(&last.name))?;
+        let question = Question {
+            metrics: vec![ask.question.metrics.last()?.clone()],
+            filters: ask.question.filters.clone(),
+            conditions: ask.question.conditions.clone(),
+            comparison: Some(Comparison::default()),
+            ..Question::default()
+        };
+        let text = format!("Why did {} change?", Look::of(ask, &last.name).label);
+        self.cx.can(Action::CompareMetrics).then(|| Link { text, href: question.address() })
+    }
+}
+
+/// Renders the blocks that the reader may see, with their warnings.
+pub(super) async fn render(runner: &Runner<'_>, done: &[Done], place: Place) -> Result<String> {
+    let has_customer_pages = has_customer_pages(runner.cx).await?;
+    let painter = Painter { cx: runner.cx, calendar: &runner.calendar, place, has_customer_pages };
+    let (mut sections, mut withheld) = (Vec::<Section>::new(), 0);
+    for done in done {
+        if matches!(done.outcome, Outcome::Withheld) {
+            withheld += 1;
+            continue;
+        }
+        let card = painter.card(done);
+        match sections.last_mut().filter(|last| last.has_figures == card.is_figure) {
+            Some(last) => last.cards.push(card),
+            None => sections.push(Section { has_figures: card.is_figure, cards: vec![card] }),
+        }
+    }
+    let opening =
+        sections.first().is_some_and(|first| first.has_figures).then(|| sections.remove(0));
+    let caveats = Box::pin(Caveats::of(runner, done)).await?;
+    Ok(Board { opening, caveats, sections, withheld }.render()?)
+}

@@ -1,0 +1,214 @@
+//! Draws an answer as lines, stacked bars, a waterfall or a funnel.
+
+use arrow::datatypes::DataType;
+use askama::Template as _;
+use chrono::NaiveDate;
+use lakewright_metrics::report::Block;
+
+use super::answer::{Answer, Column};
+use super::matrix::{Line, Matrix};
+use crate::analysis::chart::bars::{Bar, Bars, Style};
+use crate::analysis::chart::columns::{self, Columns, Segment, stacked};
+use crate::analysis::chart::periods::all_periods;
+use crate::analysis::chart::plot::{Dressing, Plot, dressed};
+use crate::analysis::chart::rank::{MAX_SERIES, TOP_LABELS};
+use crate::analysis::result::{ResultSet, Row};
+use crate::web::{Error, Result};
+
+/// The most periods that stacked bars have.
+const MAX_PERIODS: usize = 400;
+/// The most steps of a waterfall or a funnel.
+const MAX_STEPS: usize = 40;
+
+fn plain(html: String) -> Plot {
+    Plot { html, note: String::new() }
+}
+
+pub(super) fn lines(answer: &Answer) -> Result<Plot> {
+    let (mut columns, first) = (answer.keys(), answer.first_value()?);
+    let keys = columns.len();
+    columns.extend(if keys > 1 { vec![first] } else { answer.values() });
+    let cells = |row: &Row| -> Row {
+        columns
+            .iter()
+            .map(|column| row[column.at].as_deref().map(|text| column.word(text)))
+            .collect()
+    };
+    let result = ResultSet {
+        schema: answer.result.schema.project(&Vec::from_iter(columns.iter().map(|c| c.at)))?.into(),
+        passport: answer.result.passport.clone(),
+        rows: answer.result.rows.iter().map(cells).collect(),
+        is_truncated: false,
+    };
+    let looks = columns.iter().map(|column| column.look.clone()).collect();
+    dressed(&result, "line", keys, &Dressing { looks, ..Dressing::default() })
+}
+
+pub(super) fn bars(block: &Block, answer: &Answer) -> Result<Plot> {
+    let mut matrix = Matrix::of(block, answer)?;
+    matrix.fold(MAX_SERIES);
+    match matrix.axis.kind {
+        DataType::Date32 => over_time(block, &matrix),
+        _ => by_group(block, matrix),
+    }
+}
+
+fn legend(matrix: &Matrix<'_>) -> Vec<String> {
+    matrix.series.iter().map(|series| series.name.clone()).collect()
+}
+
+/// Returns the parts of a stack that are not zero.
+fn segments(matrix: &Matrix<'_>, line: &Line<'_>) -> Vec<Segment> {
+    let (label, mut all) = (matrix.axis.show(line.key), Vec::new());
+    for (at, amount) in line.amounts().enumerate().filter(|(_, amount)| *amount != 0.0) {
+        let series = &matrix.series[at];
+        let value = series.column.show(line.cells[at].as_deref());
+        all.push(Segment {
+            series: at,
+            amount,
+            title: format!("{label}, {}: {value}", series.name),
+        });
+    }
+    all
+}
+
+fn over_time(block: &Block, matrix: &Matrix<'_>) -> Result<Plot> {
+    let days =
+        Vec::from_iter(matrix.lines.iter().filter_map(|line| line.key?.parse::<NaiveDate>().ok()));
+    let periods = all_periods(&matrix.axis.name, &days, MAX_PERIODS);
+    let periods = periods.or(days.is_empty().then(Vec::new)).ok_or_else(|| {
+        Error::invalid(format!("bars show at most {MAX_PERIODS} periods; choose fewer"))
+    })?;
+    let mut keys = Vec::from_iter(periods.iter().map(|day| Some(day.to_string())));
+    keys.extend(matrix.lines.iter().any(|line| line.key.is_none()).then_some(None));
+    let column = |key: &Option<String>| {
+        let (text, year) =
+            (matrix.axis.show(key.as_deref()), key.as_deref().and_then(|day| day.get(..4)));
+        // The year has a line of its own, unless it is the whole label.
+        let year =
+            year.filter(|year| text.len() > year.len() && text.contains(year)).unwrap_or_default();
+        let line = matrix.lines.iter().find(|line| line.key == key.as_deref());
+        columns::Column {
+            label: text.replacen(year, "", 1).trim_matches([' ', '-']).to_owned(),
+            group: year.to_owned(),
+            segments: line.map(|line| segments(matrix, line)).unwrap_or_default(),
+        }
+    };
+    let (columns, look) = (keys.iter().map(column).collect(), &matrix.series[0].column.look);
+    Ok(plain(Columns::new(block.title.clone(), legend(matrix), columns, look).render()?))
+}
+
+fn by_group(block: &Block, mut matrix: Matrix<'_>) -> Result<Plot> {
+    let is_ranked = !matrix.axis.is_ordered() && block.order.is_empty();
+    if is_ranked {
+        matrix.lines.retain(|line| line.size() > 0.0);
+        matrix.lines.sort_by(|a, b| b.size().total_cmp(&a.size()));
+    }
+    let (most, unit) = (if is_ranked { TOP_LABELS } else { MAX_STEPS }, matrix.series[0].column);
+    let mut bars = Vec::new();
+    for line in matrix.lines.iter().take(most) {
+        let (segments, first) = (segments(&matrix, line), bars.len());
+        let spans = stacked(segments.iter().map(|segment| segment.amount));
+        for (segment, [from, to]) in segments.into_iter().zip(spans) {
+            let class = format!("series-{}", segment.series + 1);
+            bars.push(Bar { from, to, class, title: segment.title, ..Bar::default() });
+        }
+        let (label, value) = (matrix.axis.show(line.key), unit.brief(line.amounts().sum()));
+        if bars.len() == first {
+            bars.push(Bar { title: format!("{label}: {value}"), ..Bar::default() });
+        }
+        // A bar without a label would continue the previous row.
+        bars[first].label = if label.is_empty() { "(empty)".to_owned() } else { label };
+        bars[first].value = value;
+    }
+    let chart = Bars::new(block.title.clone(), Style::Stacked, legend(&matrix), bars);
+    let note = match matrix.lines.len() {
+        count if count > most => format!("These are the first {most} of {count} groups."),
+        _ => String::new(),
+    };
+    Ok(Plot { html: chart.with_unit(Some(&unit.look)).render()?, note })
+}
+
+/// A step of a waterfall or a funnel.
+struct Step<'a> {
+    /// The name of its column or group.
+    name: &'a str,
+    label: String,
+    amount: f64,
+    column: &'a Column,
+    title: String,
+}
+
+fn steps(answer: &Answer) -> Result<Vec<Step<'_>>> {
+    fn step<'a>(name: &'a str, label: String, column: &'a Column, row: &Row) -> Step<'a> {
+        let title = format!("{label}: {}", column.text(row));
+        Step { name, label, amount: column.number(row).unwrap_or_default(), column, title }
+    }
+    let (rows, first) = (&answer.result.rows, answer.first_value()?);
+    match (&answer.keys()[..], &rows[..]) {
+        ([], [row]) => Ok(answer
+            .values()
+            .into_iter()
+            .map(|c| step(&c.name, c.look.label.clone(), c, row))
+            .collect()),
+        ([key], _) if rows.len() <= MAX_STEPS => Ok(rows
+            .iter()
+            .map(|row| step(row[key.at].as_deref().unwrap_or_default(), key.text(row), first, row))
+            .collect()),
+        _ => Err(Error::invalid(format!(
+            "this chart needs one row, or up to {MAX_STEPS} groups of one dimension"
+        ))),
+    }
+}
+
+/// Links a step to the question that it answers.
+fn href(answer: &Answer, step: &Step<'_>) -> String {
+    let Some(ask) = &answer.query.bound else { return String::new() };
+    let key = Some(step.name.to_owned()).filter(|name| !name.is_empty());
+    let cell = ask.cell(&step.column.name, &[key]);
+    if ask.allows("month") { cell.grouped_by("month") } else { cell }.address()
+}
+
+pub(super) fn waterfall(block: &Block, answer: &Answer) -> Result<Plot> {
+    let (mut bars, mut level) = (Vec::new(), 0.0);
+    for step in steps(answer)? {
+        let is_total = block.totals.iter().any(|name| name == step.name);
+        let (from, class, sign) = match step.amount {
+            _ if is_total => (0.0, "series-1", ""),
+            0.0 => continue,
+            amount if amount > 0.0 => (level, "gain", "+"),
+            _ => (level, "loss", ""),
+        };
+        level = from + step.amount;
+        bars.push(Bar {
+            from,
+            to: level,
+            value: format!("{sign}{}", step.column.brief(step.amount)).replacen('-', "−", 1),
+            class: class.to_owned(),
+            href: href(answer, &step),
+            label: step.label,
+            title: step.title,
+        });
+    }
+    let chart = Bars::new(block.title.clone(), Style::Bridge, Vec::new(), bars);
+    Ok(plain(chart.with_unit(Some(&answer.first_value()?.look)).render()?))
+}
+
+pub(super) fn funnel(block: &Block, answer: &Answer) -> Result<Plot> {
+    let (steps, mut bars) = (steps(answer)?, Vec::new());
+    if steps.iter().any(|step| step.amount < 0.0) {
+        return Err(Error::invalid("a funnel cannot show a negative value"));
+    }
+    for step in steps {
+        bars.push(Bar {
+            to: step.amount,
+            value: step.column.brief(step.amount),
+            class: "series-1".to_owned(),
+            href: href(answer, &step),
+            label: step.label,
+            title: step.title,
+            ..Bar::default()
+        });
+    }
+    Ok(plain(Bars::new(block.title.clone(), Style::Funnel, Vec::new(), bars).render()?))
+}

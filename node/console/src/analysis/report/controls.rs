@@ -1,0 +1,190 @@
+//! The period and the filters that a reader chooses for all blocks of a report.
+
+use askama::Template;
+use chrono::{Datelike as _, Months, NaiveDate};
+use futures::FutureExt as _;
+use lakewright_metrics::question::{Dates, Filter, Period, Question, RANGES};
+use lakewright_metrics::report::{Block, Report, Selection};
+use lakewright_metrics::{Calendar, Grain};
+use lakewright_proto::quote::identifier;
+
+use super::board::dates_in_words;
+use super::run::{Done, Runner};
+use crate::analysis::look::Look;
+use crate::analysis::result::{in_place, select};
+use crate::web::{Context, Result, fmt};
+
+/// The value of the parameter `range` that replaces the report's period with none.
+const ALL_TIME: &str = "all";
+/// The values of a dimension that a filter offers.
+const MAX_VALUES: usize = 5_000;
+
+struct Offer {
+    value: String,
+    text: String,
+    is_selected: bool,
+}
+
+struct Picker {
+    label: String,
+    offers: Vec<Offer>,
+    is_set: bool,
+    is_partial: bool,
+}
+
+#[derive(Default, Template)]
+#[template(path = "analysis/report/controls.html")]
+pub(super) struct Controls {
+    /// Empty if no block follows the report's period.
+    periods: Vec<Offer>,
+    dates: Dates,
+    pickers: Vec<Picker>,
+    /// Filters from the address for which there is no picker.
+    others: Vec<Offer>,
+    /// The address without any choice, if the reader has made one.
+    reset: String,
+}
+
+/// Reads the reader's choices from the address.
+pub(super) fn selection(cx: &Context, report: &Report) -> Selection {
+    let mut selection = report.selection();
+    let [range, from, to] = ["range", "from", "to"].map(|name| cx.param(name).trim().to_owned());
+    if !from.is_empty() || !to.is_empty() || range == ALL_TIME {
+        selection.dates = Dates { range: String::new(), from, to };
+    } else if !range.is_empty() {
+        selection.dates = Dates { range, from, to };
+    }
+    let pairs = cx.params().all("f").into_iter().filter(|pair| !pair.is_empty());
+    selection.filters = Question::default().filtered(pairs).filters;
+    selection
+}
+
+/// Returns the current fiscal year, unless it is the calendar year.
+fn fiscal_year(calendar: &Calendar) -> Option<Period> {
+    let (today, month) = (calendar.today(), Some(calendar.fiscal_year_starts).filter(|m| *m > 1)?);
+    let start = NaiveDate::from_ymd_opt(today.year(), month, 1)?;
+    Some(Period::starting(
+        Grain::FiscalYear,
+        if start > today { start - Months::new(12) } else { start },
+    ))
+}
+
+fn periods(report: &Report, chosen: &Dates, calendar: &Calendar) -> Vec<Offer> {
+    // A report looks either back or ahead.
+    let is_ahead = |name: &str| name.starts_with("next_");
+    let fits =
+        |name: &&str| name.starts_with("this_") || is_ahead(name) == is_ahead(&report.period);
+    let names = RANGES.iter().map(|range| range.name).filter(fits);
+    let mut all = Vec::from_iter(names.map(|name| (name.to_owned(), fmt::label(name))));
+    if let Some(year) = fiscal_year(calendar) {
+        all.push((year.name(), "This fiscal year".to_owned()));
+        all.push((year.previous().name(), "Last fiscal year".to_owned()));
+    }
+    all.push((ALL_TIME.to_owned(), "All time".to_owned()));
+    let current = if *chosen == Dates::default() { ALL_TIME } else { &chosen.range };
+    if all.iter().all(|(value, _)| value != current) {
+        all.insert(0, (current.to_owned(), dates_in_words(chosen, calendar)));
+    }
+    all.into_iter()
+        .map(|(value, text)| Offer { is_selected: value == current, value, text })
+        .collect()
+}
+
+/// Returns the query for the values of a dimension, and their look, if a block can filter by it.
+fn source(done: &Done, dimension: &str) -> Option<(String, Look)> {
+    let (block, answer): (&Block, _) = (&done.task.block, done.answer()?);
+    if let Some(ask) = &answer.query.bound {
+        return Some((ask.values(dimension, "").ok()?, Look::of(ask, dimension)));
+    }
+    let rows = match block.sql.trim().trim_end_matches(';') {
+        "" => block.table.clone(),
+        sql => format!("(\n{sql}\n) AS block"),
+    };
+    let sql = format!("SELECT DISTINCT {} FROM {rows} ORDER BY 1", identifier(dimension));
+    let look = Look::of_field(block.field(dimension, None), false);
+    block.dimensions.iter().any(|name| name == dimension).then_some((sql, look))
+}
+
+async fn picker(
+    cx: &Context,
+    dimension: &str,
+    source: (String, Look),
+    chosen: Option<&Option<String>>,
+) -> Result<Picker> {
+    let (sql, look) = source;
+    let found = select(cx, &sql, MAX_VALUES).await?;
+    let mut values = Vec::from_iter(found.rows.iter().map(|row| &row[0]));
+    values.retain(|value| value.is_some() || !found.passport.is_masked(dimension));
+    values.extend(chosen.filter(|value| !values.contains(value)));
+    let offer = |value: &Option<String>| Offer {
+        value: Filter::pair(dimension, value.as_deref()),
+        text: value
+            .as_deref()
+            .map_or_else(|| look.missing(false).to_owned(), |text| look.show(text)),
+        is_selected: Some(value) == chosen,
+    };
+    let offers = values.into_iter().map(offer).collect();
+    Ok(Picker {
+        label: look.label,
+        offers,
+        is_set: chosen.is_some(),
+        is_partial: found.is_truncated,
+    })
+}
+
+impl Controls {
+    pub async fn new(
+        runner: &Runner<'_>,
+        report: &Report,
+        selection: &Selection,
+        done: &[Done],
+    ) -> Result<Self> {
+        let (cx, mut controls) =
+            (runner.cx, Self { dates: selection.dates.clone(), ..Self::default() });
+        let follows = |done: &Done| {
+            let block = &done.task.block;
+            let bound = done.answer().and_then(|answer| answer.query.bound.as_ref());
+            block.period.is_empty()
+                && bound.map_or(!block.time.is_empty(), |ask| ask.grain().is_some())
+        };
+        if done.iter().any(follows) || selection.dates != report.selection().dates {
+            controls.periods = periods(report, &selection.dates, &runner.calendar);
+        }
+        let mut jobs = Vec::new();
+        for dimension in &report.filters {
+            let filter = selection.filters.iter().find(|filter| filter.dimension == *dimension);
+            if let Some(source) = done.iter().find_map(|done| source(done, dimension)) {
+                jobs.push(
+                    picker(cx, dimension, source, filter.and_then(|own| own.values.first()))
+                        .boxed(),
+                );
+            }
+        }
+        for found in runner.together(jobs).await {
+            controls.pickers.extend(in_place(found)?.0.filter(|picker| !picker.offers.is_empty()));
+        }
+        for Filter { dimension, values } in &selection.filters {
+            for value in values {
+                let pair = Filter::pair(dimension, value.as_deref());
+                let mut offers = controls.pickers.iter().flat_map(|picker| &picker.offers);
+                if !offers.any(|offer| offer.is_selected && offer.value == pair) {
+                    let text = format!(
+                        "{}: {}",
+                        fmt::label(dimension),
+                        value.as_deref().unwrap_or("(none)")
+                    );
+                    controls.others.push(Offer { value: pair, text, is_selected: true });
+                }
+            }
+        }
+        if is_narrowed(report, selection) {
+            controls.reset = cx.session.uri.path().to_owned();
+        }
+        Ok(controls)
+    }
+}
+
+/// Returns whether the reader has changed the report's period or set a filter.
+pub(super) fn is_narrowed(report: &Report, selection: &Selection) -> bool {
+    !selection.filters.is_empty() || selection.dates != report.selection().dates
+}

@@ -1,0 +1,243 @@
+//! Runs the blocks of a page concurrently, with the reader's rights.
+
+use std::time::Duration;
+
+use futures::future::BoxFuture;
+use futures::{FutureExt as _, StreamExt as _, stream};
+use lakewright_api::admin as pb;
+use lakewright_metrics::Calendar;
+use lakewright_metrics::question::{Outline, Sort};
+use lakewright_metrics::report::{Block, MAX_LIMIT, Report, Selection, Show};
+use lakewright_proto::Action;
+use tokio::time::{Instant, timeout_at};
+use tonic::Code;
+
+use super::answer::Answer;
+use crate::analysis::ask::{bind, outline};
+use crate::analysis::catalog;
+use crate::analysis::result::{MAX_ROWS, Query, ResultSet, in_place, select};
+use crate::web::{Context, Error, Result};
+
+/// The queries of one page that run at once.
+const CONCURRENT_QUERIES: usize = 4;
+/// The time for all queries of a page.
+const PAGE_TIME: Duration = Duration::from_secs(100);
+/// The periods of a trend that are read.
+const MAX_TREND_PERIODS: usize = 400;
+
+/// A block to run.
+pub(super) struct Task {
+    pub block: Block,
+    pub selection: Selection,
+    /// The ID of its report.
+    pub report: String,
+    /// Whether the reader wrote it, and so must see its mistakes.
+    is_own: bool,
+    gap: Option<pb::ReportGap>,
+}
+
+impl Task {
+    pub fn all(stored: &pb::Report, report: &Report, selection: &Selection) -> Vec<Self> {
+        let task = |(at, block): (u32, &Block)| Self {
+            block: block.clone(),
+            selection: selection.clone(),
+            report: stored.id.clone(),
+            is_own: stored.editable,
+            gap: stored.gaps.iter().find(|gap| gap.block == at).cloned(),
+        };
+        (0..).zip(&report.blocks).map(task).collect()
+    }
+
+    /// Returns the model that the block names.
+    pub fn model(&self) -> Option<&str> {
+        Some(self.block.metrics.first()?.rsplit_once('.')?.0)
+    }
+}
+
+pub(super) enum Outcome {
+    Answered(Box<Answer>),
+    /// The reader may not see it.
+    Withheld,
+    /// Its table has not been filled yet.
+    Waiting,
+    /// The tenant's packs cannot answer it.
+    Gap(pb::ReportGap),
+    Failed(String),
+}
+
+pub(super) struct Done {
+    pub task: Task,
+    pub outcome: Outcome,
+}
+
+impl Done {
+    pub fn answer(&self) -> Option<&Answer> {
+        match &self.outcome {
+            Outcome::Answered(answer) => Some(answer),
+            _ => None,
+        }
+    }
+
+    /// Returns whether it has values, or a failure to report.
+    pub fn has_content(&self) -> bool {
+        matches!(self.outcome, Outcome::Failed(_))
+            || self.answer().is_some_and(|answer| !answer.is_blank(&self.task.block))
+    }
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Purpose {
+    Page,
+    /// A page that leaves out blocks without data, and so need not run them.
+    Headlines,
+    Download,
+}
+
+/// What all blocks of a page share.
+pub(super) struct Runner<'a> {
+    pub cx: &'a Context,
+    pub calendar: Calendar,
+    purpose: Purpose,
+    deadline: Instant,
+    defined: pb::ListMetricsResponse,
+    tables: Vec<pb::Table>,
+}
+
+/// Returns whether an error can mean that a viewer lacks a grant.
+fn is_unavailable(e: &Error) -> bool {
+    matches!(e.code, Code::PermissionDenied | Code::NotFound | Code::InvalidArgument)
+}
+
+impl<'a> Runner<'a> {
+    pub async fn new(cx: &'a Context, purpose: Purpose) -> Result<Self> {
+        cx.flight()?;
+        // If the definitions are invalid, each block that needs them reports it.
+        let defined = in_place(catalog::metrics(cx).await)?.0.unwrap_or_default();
+        let calendar = defined.models.first().map_or_else(Calendar::default, |model| Calendar {
+            zone: model.zone.clone(),
+            fiscal_year_starts: model.fiscal_year_starts,
+        });
+        let mut tables = catalog::tables(cx, pb::Layer::Gold).await?;
+        tables.extend(catalog::tables(cx, pb::Layer::Silver).await?);
+        Ok(Self { cx, calendar, purpose, deadline: Instant::now() + PAGE_TIME, defined, tables })
+    }
+
+    /// Runs jobs within the page's budget, and returns their results in order.
+    pub async fn together<T: Send>(&self, jobs: Vec<BoxFuture<'_, Result<T>>>) -> Vec<Result<T>> {
+        let (deadline, mut timed) = (self.deadline, Vec::new());
+        for (at, job) in jobs.into_iter().enumerate() {
+            let late = || {
+                let message = format!("the report took more than {} seconds", PAGE_TIME.as_secs());
+                Err(Error { code: Code::DeadlineExceeded, message })
+            };
+            timed.push(
+                async move { (at, timeout_at(deadline, job).await.unwrap_or_else(|_| late())) }
+                    .boxed(),
+            );
+        }
+        let running = stream::iter(timed).buffer_unordered(CONCURRENT_QUERIES);
+        let mut results = running.collect::<Vec<_>>().boxed().await;
+        results.sort_by_key(|(at, _)| *at);
+        results.into_iter().map(|(_, result)| result).collect()
+    }
+
+    /// Fails only if the session has ended.
+    pub async fn run(&self, tasks: Vec<Task>) -> Result<Vec<Done>> {
+        let jobs = Vec::from_iter(tasks.iter().map(|task| self.outcome(task).boxed()));
+        let (outcomes, mut done) = (self.together(jobs).await, Vec::new());
+        for (task, outcome) in tasks.into_iter().zip(outcomes) {
+            let (outcome, error) = in_place(outcome)?;
+            done.push(Done { task, outcome: outcome.unwrap_or(Outcome::Failed(error)) });
+        }
+        Ok(done)
+    }
+
+    fn model(&self, task: &Task) -> Option<&pb::MetricModel> {
+        self.defined.models.iter().find(|model| Some(model.name.as_str()) == task.model())
+    }
+
+    /// Returns the outline of a block's model, or `None` if it reads a query or a table.
+    pub async fn outline(&self, task: &Task) -> Result<Option<Outline>> {
+        let Some(question) = task.block.question() else { return Ok(None) };
+        let Some(model) = self.model(task) else {
+            // The model of a table is not listed.
+            return Ok(Some(Box::pin(bind(self.cx, question)).await?.outline));
+        };
+        let own = self.defined.metrics.iter().filter(|metric| metric.model == model.name);
+        Ok(Some(outline(model.clone(), own.cloned().collect())))
+    }
+
+    async fn outcome(&self, task: &Task) -> Result<Outcome> {
+        let is_viewer = !self.cx.can(Action::QueryData);
+        match &task.gap {
+            Some(gap) if gap.denied && !task.is_own => return Ok(Outcome::Withheld),
+            Some(gap) => return Ok(Outcome::Gap(gap.clone())),
+            None => {}
+        }
+        let table = self.model(task).map(|model| model.table.as_str()).unwrap_or_default();
+        let is_empty = |own: &pb::Table| own.rows == 0 && catalog::qualified(own) == table;
+        if self.purpose == Purpose::Headlines && !is_viewer && self.tables.iter().any(is_empty) {
+            return Ok(self.wait_for(table.to_owned()));
+        }
+        match Box::pin(self.answer(task)).await {
+            Ok(answer) => Ok(Outcome::Answered(Box::new(answer))),
+            Err(e) if !is_unavailable(&e) => Err(e),
+            Err(e) => match Box::pin(self.unbuilt_mart(task, table)).await? {
+                Some(mart) => Ok(self.wait_for(mart)),
+                // A viewer is not told which marts are built.
+                None if is_viewer && e.code == Code::NotFound && !table.is_empty() => {
+                    Ok(self.wait_for(table.to_owned()))
+                }
+                None if is_viewer && !task.is_own => Ok(Outcome::Withheld),
+                None => Err(e),
+            },
+        }
+    }
+
+    /// Makes the page update itself when a table gets rows.
+    fn wait_for(&self, table: String) -> Outcome {
+        let version = self.tables.iter().map(|table| table.version).max().unwrap_or_default();
+        self.cx.session.reads.add(version, table);
+        Outcome::Waiting
+    }
+
+    /// Returns a mart that a failed block names and that has never been built.
+    async fn unbuilt_mart(&self, task: &Task, table: &str) -> Result<Option<String>> {
+        let marts = in_place(catalog::marts(self.cx).await)?.0.unwrap_or_default();
+        let texts = [table, &task.block.table, &task.block.sql];
+        let words =
+            texts.iter().flat_map(|text| text.split(|c: char| !c.is_alphanumeric() && c != '_'));
+        let words = Vec::from_iter(words);
+        let found = marts.iter().find(|m| m.built_at.is_none() && words.contains(&m.name.as_str()));
+        Ok(found.map(|mart| format!("gold.{}", mart.name)))
+    }
+
+    async fn answer(&self, task: &Task) -> Result<Answer> {
+        let query = match self.outline(task).await? {
+            Some(outline) => task.block.ask(outline, &task.selection)?,
+            None => task.block.select(&self.calendar, &task.selection)?,
+        };
+        let default_limit = if task.block.show == Show::List { MAX_ROWS } else { MAX_LIMIT };
+        let result = self.select(&query.sql, query.limit.unwrap_or(default_limit)).await?;
+        let mut answer = Answer::new(&task.block, query, result)?;
+        if let Some(trend) = &answer.query.trend {
+            let sql = trend.select(&[trend.metrics[0].name.clone()], Sort::Defined)?;
+            answer.trend = Some(self.select(&sql, MAX_TREND_PERIODS).await?);
+        }
+        let first =
+            answer.query.bound.as_ref().map(|ask| (&ask.outline.model, &ask.metrics[0].name));
+        answer.is_balance = self.defined.metrics.iter().any(|metric| {
+            first == Some((&metric.model, &metric.name)) && metric.timing == "at: last"
+        });
+        Ok(answer)
+    }
+
+    async fn select(&self, sql: &str, limit: usize) -> Result<ResultSet> {
+        if self.purpose != Purpose::Download {
+            return select(self.cx, sql, limit).await;
+        }
+        let mut session = self.cx.flight()?;
+        session.set_header("lakewright-export", "csv");
+        Query::plan(session, sql).await?.fetch(limit).await
+    }
+}
