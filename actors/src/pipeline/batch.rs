@@ -1,30 +1,30 @@
 //! Processes a batch: scans the records once, validates them for each entity and counts outcomes.
 
 use std::collections::BTreeMap;
-use std::panic::{catch_unwind, AssertUnwindSafe};
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
 use arrow_array::{Array, RecordBatch};
 use arrow_schema::{ArrowError, SchemaRef};
 use lakewright_connector::RawBatch;
 use lakewright_proto::{ConnectorId, Error, ErrorCode, RunId, ShardId, TenantId};
-use lakewright_storage::pack::{
-    Entity, FieldSource, FieldType, Format, KeyScope, Pack, Path, RuleCheck, Transform,
-};
-use lakewright_storage::parquet::{view_schema, Pages};
+use lakewright_storage::pack::{Entity, FieldSource, KeyScope, Pack, Path};
+use lakewright_storage::parquet::{Pages, view_schema};
 use lakewright_storage::table::schemas::PAYLOAD;
-use lakewright_storage::table::{schemas, StreamCounts};
+use lakewright_storage::table::{StreamCounts, schemas};
 use parking_lot::Mutex;
 
 use super::bronze::Input;
 use super::entity::{Records, ValidatedBatch};
 use super::keys::KeyRule;
+use super::lists::{self, Child};
+use super::paths::{formatted_paths, json_paths, paths};
 use super::scan::layout::Layout;
 use super::scan::{Decoded, Scanner};
 use super::values::unnamed_fields::Extra;
 use super::verdict::outputs::{BatchOrigin, DeadLetters, Payload};
 use super::verdict::reject::{Reason, Reject};
-use super::{bronze, entity, scan, verdict, EntityBatch};
+use super::{EntityBatch, bronze, entity, scan, verdict};
 
 /// The origin of the records being validated.
 #[derive(Clone, Debug)]
@@ -52,6 +52,8 @@ pub struct PipelineOutput {
     pub payload: Option<Arc<Pages>>,
     /// Accepted rows, entity by entity.
     pub entities: Vec<EntityBatch>,
+    /// The heads and elements for the child tables of those entities.
+    pub lists: Vec<EntityBatch>,
     /// One row per record and entity.
     pub quality: RecordBatch,
     /// One row per rejected record and entity.
@@ -68,6 +70,18 @@ pub struct PipelineOutput {
     pub null_words: scan::json_text::NullWords,
 }
 
+impl PipelineOutput {
+    /// Returns the batch of every table, including child tables.
+    pub fn batches(&self) -> impl Iterator<Item = &EntityBatch> {
+        self.entities.iter().chain(&self.lists)
+    }
+
+    /// Like [`Self::batches`], but consumes the output.
+    pub fn into_batches(self) -> impl Iterator<Item = EntityBatch> {
+        self.entities.into_iter().chain(self.lists)
+    }
+}
+
 struct Target {
     entity: Entity,
     key: KeyRule,
@@ -80,6 +94,7 @@ pub struct Pipeline {
     pub(super) context: Context,
     pack: String,
     targets: Vec<Target>,
+    children: Vec<Child>,
     projection: SchemaRef,
     layout: Layout,
     /// Whether the source's keys are row positions in files.
@@ -93,8 +108,17 @@ pub(super) fn internal_error(e: ArrowError) -> Error {
 impl Pipeline {
     /// Creates a pipeline for the entities that consume `stream`.
     pub fn new(pack: &Pack, stream: &str, context: Context) -> Result<Self, Error> {
-        let targets: Vec<Target> = pack
-            .entities_for(stream)
+        let child = |entity: &Entity| Child::new(entity, pack.hash(), &context);
+        let children = pack.readers_of(stream).filter_map(child).collect();
+        Ok(Self { children, ..Self::of(pack.entities_for(stream), pack.hash(), context) })
+    }
+
+    pub(super) fn of<'a>(
+        entities: impl Iterator<Item = &'a Entity>,
+        pack: &str,
+        context: Context,
+    ) -> Self {
+        let targets: Vec<Target> = entities
             .map(|e| Target {
                 schema: view_schema(&e.silver_schema(), |f| f.metadata().contains_key(PAYLOAD)),
                 extra: Mutex::new(Extra::new(e)),
@@ -123,14 +147,15 @@ impl Pipeline {
                 layout.mark_numbers(&path);
             }
         }
-        Ok(Self {
+        Self {
             context,
-            pack: pack.hash().to_owned(),
+            pack: pack.to_owned(),
             targets,
+            children: Vec::new(),
             projection,
             layout,
             has_positional_keys: false,
-        })
+        }
     }
 
     /// Replaces the key rules, which are initially those of new tables.
@@ -191,6 +216,9 @@ impl Pipeline {
     }
 
     pub(super) fn decode_columns(&self, batch: &RawBatch) -> Result<Decoded, &'static str> {
+        if !self.children.is_empty() {
+            return Err("the pack reads lists");
+        }
         scan::columnar::decode(batch, &self.layout, &self.projection, |shape, example| {
             self.targets.iter().any(|Target { entity, extra, .. }| {
                 entity.is_per_record()
@@ -217,6 +245,21 @@ impl Pipeline {
 
     pub(crate) fn entities(&self) -> impl Iterator<Item = &Entity> {
         self.targets.iter().map(|target| &target.entity)
+    }
+
+    /// Returns the entities and their children.
+    pub(super) fn readers(&self) -> impl Iterator<Item = &Entity> {
+        self.entities().chain(self.children.iter().map(|child| &child.entity))
+    }
+
+    /// Validates records with a pipeline of one entity.
+    pub(super) fn check_only_entity(&self, input: &Input) -> Result<ValidatedBatch, ArrowError> {
+        let decoded = self.decode_json(input, BTreeMap::new())?;
+        self.check_entity(&self.targets[0], &Records::of(input, &decoded, &self.layout))
+    }
+
+    fn check_entity(&self, of: &Target, r: &Records<'_>) -> Result<ValidatedBatch, ArrowError> {
+        entity::check(&of.entity, &of.key, &of.schema, &self.context, &self.pack, &of.extra, r)
     }
 
     pub(super) fn key_scope(&self) -> &str {
@@ -316,16 +359,15 @@ impl Pipeline {
         bronze: RecordBatch,
         pages: Option<&Arc<Pages>>,
         checked_at: i64,
-        decoded: Decoded,
+        mut decoded: Decoded,
         is_columnar: bool,
     ) -> Result<PipelineOutput, ArrowError> {
         let n = input.payload.len();
-        let Decoded { columns, texts, scans, mut rejects, captures, mismatches } = decoded;
         // The scan rejects the empty payload of a stub, but a stub is not a dead letter.
         let is_erased = |row: &usize| input.format.value(*row) == bronze::ERASED;
-        let erased: Vec<usize> = rejects.keys().copied().filter(is_erased).collect();
-        rejects.retain(|row, _| !is_erased(row));
-        let (json, as_received) = (texts.json, texts.as_received);
+        let erased: Vec<usize> = decoded.rejects.keys().copied().filter(is_erased).collect();
+        decoded.rejects.retain(|row, _| !is_erased(row));
+        let rejects = &decoded.rejects;
         let place = BatchOrigin {
             context: &self.context,
             pack: &self.pack,
@@ -334,43 +376,20 @@ impl Pipeline {
             checked_at,
         };
         let records = Records {
-            decoded: &columns,
             is_uniform: is_columnar,
-            json: &json,
-            pages: pages.filter(|_| as_received),
-            rejects: &rejects,
+            pages: pages.filter(|_| decoded.texts.as_received),
             erased: &erased,
-            marks: &texts.marks,
-            scans: &scans,
-            layout: &self.layout,
-            captures: &captures,
-            mismatches: &mismatches,
-            format: &input.format,
-            location: input.location.as_ref(),
-            keys: input.keys.as_ref(),
-            versions: input.versions.as_ref(),
-            operations: input.operations.as_deref(),
-            shard: input.shard,
-            offsets: &input.offsets,
-            ingested_at: &input.ingested_at,
+            ..Records::of(input, &decoded, &self.layout)
         };
         // Sum the lengths, because the rows may be a slice of a larger buffer.
         let bytes = input.payload.lengths().map(u64::from).sum();
         let mut counts = StreamCounts { read: n as u64, bytes, ..StreamCounts::default() };
         let mut quality = Vec::new();
-        let mut entities = Vec::new();
+        let (mut entities, mut children) = (Vec::new(), Vec::new());
         let mut dead = DeadLetters::default();
         let mut taken = vec![false; n];
         for target in &self.targets {
-            let checked = entity::check(
-                &target.entity,
-                &target.key,
-                &target.schema,
-                &self.context,
-                &self.pack,
-                &target.extra,
-                &records,
-            )?;
+            let checked = self.check_entity(target, &records)?;
             quality.push(verdict::outputs::quality(&place, target.entity.name(), &checked)?);
             add_dead_letters(&mut dead, &place, target.entity.name(), &checked, input);
             let c = &checked.batch.counts;
@@ -382,6 +401,15 @@ impl Pipeline {
             for (row, taken) in taken.iter_mut().enumerate() {
                 *taken |= !checked.state.is_absent(row);
             }
+            // The parent has counted the record as accepted.
+            for (child, list) in lists::check(&self.children, &checked, &records)? {
+                quality.push(verdict::outputs::quality(&place, child.name(), &list)?);
+                add_dead_letters(&mut dead, &place, child.name(), &list, input);
+                counts.rejected += list.batch.counts.rejected;
+                counts.flagged += list.batch.counts.flagged;
+                counts.warned += list.batch.counts.warned;
+                children.push(list.batch);
+            }
             entities.push(checked.batch);
         }
         counts.unmapped = erased.len() as u64;
@@ -390,7 +418,7 @@ impl Pipeline {
         }
         if self.targets.is_empty() {
             // Malformed records become dead letters even if no entity consumes the stream.
-            for (row, reject) in &rejects {
+            for (row, reject) in rejects {
                 dead.add(&place, None, *row, None, reject, &payload(input, *row));
             }
             counts.rejected = rejects.len() as u64;
@@ -398,62 +426,21 @@ impl Pipeline {
         }
         let quality = arrow::compute::concat_batches(&schemas::quality_results(), &quality)?;
         Ok(PipelineOutput {
-            null_words: texts.null_words,
+            null_words: decoded.texts.null_words,
             bronze,
             payload: pages.cloned(),
             entities,
+            lists: children,
             quality,
             dead_letters: dead.finish(&place)?,
             counts,
-            decoded: pages.map(|_| columns.clone()),
+            decoded: pages.is_some().then_some(decoded.columns),
             is_columnar,
             unchecked_keys: (0..self.targets.len())
                 .filter(|at| self.targets[*at].key.is_unchecked)
                 .collect(),
         })
     }
-}
-
-/// Returns every path that an entity reads.
-fn paths(entity: &Entity) -> Vec<&Path> {
-    let mut out = vec![entity.key()];
-    out.extend(entity.key_and());
-    if let KeyScope::Path(path) = entity.scope() {
-        out.push(path);
-    }
-    out.extend(entity.version().map(|v| v.0));
-    out.extend(entity.older());
-    out.extend(entity.then());
-    out.extend(entity.partition());
-    out.extend(entity.operation().map(|o| &o.path));
-    out.extend(entity.only().map(|o| &o.path));
-    out.extend(entity.fields().iter().filter_map(|f| match &f.source {
-        FieldSource::Path(path, _) if f.kind != FieldType::Json => Some(path),
-        _ => None,
-    }));
-    out.extend(entity.rules().iter().filter_map(|r| match &r.check {
-        RuleCheck::Matches(path, _) | RuleCheck::Absent(path, _) => Some(path),
-        _ => None,
-    }));
-    out
-}
-
-/// Returns the paths that have a custom number format.
-fn formatted_paths(entity: &Entity) -> impl Iterator<Item = &Path> {
-    entity.fields().iter().filter_map(|f| match &f.source {
-        FieldSource::Path(path, Transform { format: Some(Format::Number { .. }), .. }) => {
-            Some(path)
-        }
-        _ => None,
-    })
-}
-
-/// Returns the paths of JSON columns.
-fn json_paths(entity: &Entity) -> impl Iterator<Item = &Path> {
-    entity.fields().iter().filter_map(|f| match &f.source {
-        FieldSource::Path(path, _) if f.kind == FieldType::Json => Some(path),
-        _ => None,
-    })
 }
 
 fn payload(input: &Input, row: usize) -> Payload<'_> {

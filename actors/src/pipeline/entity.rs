@@ -20,18 +20,18 @@ use parking_lot::Mutex;
 use uuid::Uuid;
 use xxhash_rust::xxh3::xxh3_128;
 
-use super::bronze::csv_of;
+use super::Context;
+use super::bronze::{Input, csv_of};
 use super::keys::KeyRule;
 use super::scan::json_columns;
 use super::scan::layout::Layout;
-use super::scan::{Capture, Mismatch};
+use super::scan::{Capture, Decoded, Mismatch};
 use super::values::repeated::repeated;
 use super::values::unnamed_fields::Extra;
 use super::values::{content_hash, extract, money, parse, typed};
 use super::verdict::reject::{Reason, Reject};
 use super::verdict::row_state::RowState;
 use super::verdict::{ids, missing_columns, profile, record_identity, rules};
-use super::Context;
 
 /// Accepted rows of one entity, in offset order, ready for its merge.
 #[derive(Clone, Debug)]
@@ -144,6 +144,33 @@ pub struct Records<'a> {
     pub ingested_at: &'a TimestampMicrosecondArray,
 }
 
+impl<'a> Records<'a> {
+    /// Describes records that were parsed as JSON and include no stub.
+    pub(super) fn of(input: &'a Input, decoded: &'a Decoded, layout: &'a Layout) -> Self {
+        Self {
+            decoded: &decoded.columns,
+            is_uniform: false,
+            json: &decoded.texts.json,
+            pages: None,
+            rejects: &decoded.rejects,
+            erased: &[],
+            marks: &decoded.texts.marks,
+            scans: &decoded.scans,
+            layout,
+            captures: &decoded.captures,
+            mismatches: &decoded.mismatches,
+            format: &input.format,
+            location: input.location.as_ref(),
+            keys: input.keys.as_ref(),
+            versions: input.versions.as_ref(),
+            operations: input.operations.as_deref(),
+            shard: input.shard,
+            offsets: &input.offsets,
+            ingested_at: &input.ingested_at,
+        }
+    }
+}
+
 /// A batch after validation for one entity.
 pub struct ValidatedBatch {
     /// The accepted rows.
@@ -228,11 +255,7 @@ pub fn check(
     let whole = accepted.len() == len;
     let picks = UInt32Array::from(accepted);
     let pick = |array: &ArrayRef| -> Result<ArrayRef, ArrowError> {
-        if whole {
-            Ok(Arc::clone(array))
-        } else {
-            take(array, &picks, None)
-        }
+        if whole { Ok(Arc::clone(array)) } else { take(array, &picks, None) }
     };
     let partition = partition(entity, r)?;
     let n = picks.len();
@@ -393,6 +416,17 @@ fn extras(extra: &mut Extra, r: &Records<'_>, rows: &[u32]) -> StringArray {
     rows.iter().map(of).collect()
 }
 
+/// Formats row IDs as UUIDs.
+pub(super) fn id_texts(ids: &FixedSizeBinaryArray) -> ArrayRef {
+    let mut out = StringBuilder::with_capacity(ids.len(), ids.len() * 36);
+    let mut buffer = Uuid::encode_buffer();
+    for id in ids {
+        let id = id.and_then(|b| Uuid::from_slice(b).ok());
+        out.append_option(id.map(|u| &*u.hyphenated().encode_lower(&mut buffer)));
+    }
+    Arc::new(out.finish())
+}
+
 fn columns(
     entity: &Entity,
     schema: &SchemaRef,
@@ -406,15 +440,7 @@ fn columns(
     for def in entity.fields() {
         let field = schema.field_with_name(&def.name)?;
         columns.push(match &def.source {
-            FieldSource::Id => {
-                let mut out = StringBuilder::with_capacity(len, len * 36);
-                let mut buffer = Uuid::encode_buffer();
-                for id in ids.iter() {
-                    let id = id.and_then(|b| Uuid::from_slice(b).ok());
-                    out.append_option(id.map(|u| &*u.hyphenated().encode_lower(&mut buffer)));
-                }
-                Arc::new(out.finish())
-            }
+            FieldSource::Id => id_texts(ids),
             FieldSource::Tenant => {
                 let tenant = context.tenant.to_string();
                 Arc::new(repeated(tenant.as_str(), len))
@@ -430,7 +456,8 @@ fn columns(
                 typed::column(r.decoded, def, path, transform, field, rows)?
             }
             // `first_of` may use later columns, so it needs a second pass. The merge fills lookups.
-            FieldSource::FirstOf(_) | FieldSource::Lookup(..) => {
+            // A link is read as a path of an element's document.
+            FieldSource::FirstOf(_) | FieldSource::Lookup(..) | FieldSource::Link(_) => {
                 arrow_array::new_null_array(field.data_type(), len)
             }
         });

@@ -10,14 +10,16 @@
 //!
 //! [`Pipeline`] runs these steps for a batch, and [`entity`] for each entity. [`bronze`] builds the
 //! raw rows, and [`pack_cache`] caches compiled packs. [`subject`] recognizes erased people.
-//! [`keys`] gives equal key values one spelling.
+//! [`keys`] gives equal key values one spelling, and `lists` makes the rows of child tables.
 
 pub mod arrival;
 mod batch;
 pub mod bronze;
 pub mod entity;
 pub mod keys;
+mod lists;
 pub mod pack_cache;
+mod paths;
 pub mod scan;
 mod stored_csv;
 pub mod subject;

@@ -11,11 +11,11 @@ use lakewright_catalog::records::{
     BronzeCommit, Operation, OperationKind, OperationState, RecordSet, Revision, Table,
 };
 use lakewright_catalog::{Read as _, View};
-use lakewright_proto::{boxed, CommitSeq, RecordAddress, RecordOperation, ShardId};
+use lakewright_proto::{CommitSeq, Layer, RecordAddress, RecordOperation, ShardId, boxed};
 use lakewright_storage::pack::Pack;
 use lakewright_storage::parquet::FileReader;
-use lakewright_storage::silver::rebuild::carry::Retained;
 use lakewright_storage::silver::MergeBatch;
+use lakewright_storage::silver::rebuild::carry::Retained;
 
 use super::requirements::{require_readable, withdrawn_after};
 use crate::error::WorkError;
@@ -120,9 +120,19 @@ impl Selection {
         revision: Option<&Revision>,
         unreadable: Unreadable,
     ) -> Result<Self, WorkError> {
+        let entity = pack.entities().iter().find(|entity| entity.name() == table.subject);
         let (mut withdrawn, mut log, upto) = {
             let view = services.catalog.view();
-            let (first, last) = ((table.id, unreadable.operation), (table.id, u64::MAX));
+            // The loads of a child table are logged with its parent.
+            let (mut id, mut since) = (table.id, unreadable.operation);
+            if let Some(child) = entity.filter(|entity| entity.list().is_some()) {
+                let root = view.table_by_name(table.tenant_id, Layer::Silver, child.root().table());
+                if let Some(root) = root? {
+                    id = root.id;
+                    since = view.unreadable(&root, &view.withdrawn_from(&root)?)?.operation;
+                }
+            }
+            let (first, last) = ((id, since), (id, u64::MAX));
             let log = view.between::<Operations>(&first, &last, usize::MAX)?;
             let log: Vec<Operation> = log.into_iter().rev().map(|(_, of)| of).collect();
             (view.withdrawn_from(table)?, log, view.last_commit()?)
@@ -133,7 +143,6 @@ impl Selection {
             log.push(revision.operation.clone());
         }
         let mut selection = Self { withdrawn, upto, unreadable, versions: HashMap::new() };
-        let entity = pack.entities().iter().find(|entity| entity.name() == table.subject);
         if entity.is_some_and(|entity| !entity.is_rekeyed() && !entity.is_per_record()) {
             let last_undo = log.iter().map(|operation| operation.reversed).max().unwrap_or(0);
             let mut corrected = RecordSet::default();

@@ -3,9 +3,9 @@
 use std::cmp::Reverse;
 use std::collections::HashMap;
 
+use arrow_array::RecordBatch;
 use arrow_array::cast::AsArray as _;
 use arrow_array::types::Int64Type;
-use arrow_array::RecordBatch;
 use futures::stream::{self, BoxStream};
 use futures::{StreamExt as _, TryStreamExt as _};
 use lakewright_catalog::keyspace::{Connectors, Shards, Tables};
@@ -14,11 +14,11 @@ use lakewright_catalog::records::Connector;
 use lakewright_catalog::{Catalog, Read as _, SilverFile};
 use lakewright_connector::Rows;
 use lakewright_proto::{ConnectorId, Layer, RecordAddress, ShardId, TenantId};
+use lakewright_storage::StorageError;
 use lakewright_storage::error::Result;
 use lakewright_storage::object::Store;
 use lakewright_storage::silver::{live_keys, live_rows};
 use lakewright_storage::table::DataFile;
-use lakewright_storage::StorageError;
 use roaring::RoaringTreemap;
 
 /// The columns of dead letters that a scan reads.
@@ -65,7 +65,9 @@ impl LiveKeys {
         let (view, mut files, mut own) = (catalog.view(), Vec::new(), Vec::new());
         for (_, table) in view.scan::<Tables>(&(connector.0, Layer::Silver))? {
             let is_shared = table.streams.len() > 1;
-            let is_fed = table.streams.iter().any(|stream| stream == request.stream);
+            // The rows of a child table end with those of its parent.
+            let is_fed = table.parent.is_none()
+                && table.streams.iter().any(|stream| stream == request.stream);
             if is_fed && table.buckets > 0 && (!is_shared || request.only.is_some()) {
                 let snapshot = view.table_snapshot(&table, None)?;
                 files.extend(snapshot.files.into_iter().map(|file| (file, is_shared)));

@@ -8,15 +8,15 @@ use arrow_array::cast::AsArray as _;
 use arrow_array::types::Int64Type;
 use arrow_array::{Array as _, ArrayRef, RecordBatch};
 use lakewright_catalog::records::{BronzeCommit, OffsetSet, RecordSet, Table};
-use lakewright_proto::{boxed, Error};
+use lakewright_proto::{Error, boxed};
 use lakewright_storage::pack::{FieldDef, Pack};
 use roaring::RoaringTreemap;
 
 use crate::packs::tables::{entity_of, renamed_columns};
-use crate::pipeline::values::floats::round_trips_as_float;
 use crate::pipeline::PipelineOutput;
+use crate::pipeline::values::floats::round_trips_as_float;
 use crate::reprocess::commits::Commits;
-use crate::reprocess::scope::{read_differently, Addresses};
+use crate::reprocess::scope::{Addresses, read_differently};
 use crate::services::Services;
 use crate::supervision::merge::from_bronze::{offsets_of, ranges, revalidate_all};
 
@@ -136,19 +136,23 @@ async fn losses_among(
     while let Some(commit) = commits.next().await? {
         let compare = |outputs: Vec<PipelineOutput>| {
             let rows = |at: usize| {
-                outputs[at].entities.iter().find(|e| e.entity == table.subject).map(|e| &e.rows)
+                outputs[at].batches().find(|e| e.entity == table.subject).map(|e| &e.rows)
             };
             let Some(before) = rows(0) else { return };
             let kept = rows(1).map_or(&[][..], offsets);
+            // The elements of a record share its offset, and keep their order.
+            let find = |row: usize, offset: &i64| {
+                let first = |all: &[i64]| all.partition_point(|other| other < offset);
+                let at = first(kept) + row - first(offsets(before));
+                (kept.get(at) == Some(offset)).then_some(at)
+            };
             for (name, loss) in &mut found {
                 let Some(old) = before.column_by_name(&loss.column) else { continue };
                 let new = rows(1).and_then(|rows| rows.column_by_name(name));
                 for (row, offset) in
                     offsets(before).iter().enumerate().filter(|(row, _)| old.is_valid(*row))
                 {
-                    let read = new
-                        .zip(kept.binary_search(offset).ok())
-                        .filter(|(new, at)| new.is_valid(*at));
+                    let read = new.zip(find(row, offset)).filter(|(new, at)| new.is_valid(*at));
                     if read.is_none_or(|(new, _)| is_strict && loses_digits(old, row, new)) {
                         loss.add(old, row);
                     }
@@ -158,7 +162,7 @@ async fn losses_among(
         let wanted = skipped.exclude(commit.shard, &offsets_of(&commit));
         let wanted = match only {
             Some(only) => only.among(commit.shard, &wanted),
-            None if is_strict => wanted,
+            None if is_strict || table.parent.is_some() => wanted,
             None => lacking_values(services, table, &commit, &wanted, &packs[1], &columns).await?,
         };
         revalidate_all(services, &commit, &wanted, &packs, compare).await?;

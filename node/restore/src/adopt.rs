@@ -7,19 +7,19 @@ use std::sync::Arc;
 use futures::TryStreamExt as _;
 use lakewright_actors::error::WorkError;
 use lakewright_actors::maintenance::repack_bronze::follow;
-use lakewright_actors::pipeline::pack_cache;
 use lakewright_actors::pipeline::Pipeline;
+use lakewright_actors::pipeline::pack_cache;
 use lakewright_actors::runs::resolve_bronze_table;
 use lakewright_actors::services::Services;
 use lakewright_actors::supervision::shard::intake::siblings;
 use lakewright_catalog::command::{AdoptRun, Command, CommitBronze, Reply};
 use lakewright_catalog::keyspace::{Connectors, Packs, Runs, Shards};
 use lakewright_catalog::records::{Run, Shard};
-use lakewright_catalog::{written_at, Read as _};
+use lakewright_catalog::{Read as _, written_at};
 use lakewright_proto::{Error, ErrorCode, Layer, ShardEpoch, ShardId};
-use lakewright_server::backup::inventory::{shard_of, UnreferencedFile};
-use lakewright_storage::parquet::{FileReader, Footer, Origin, OriginRun};
+use lakewright_server::backup::inventory::{UnreferencedFile, shard_of};
 use lakewright_storage::StorageError;
+use lakewright_storage::parquet::{FileReader, Footer, Origin, OriginRun};
 
 use super::draft::{CommitBuilder, Target};
 use super::plan::Step;
@@ -279,7 +279,7 @@ impl Adopter {
         }
         let pack = self.services.packs.pack(&self.services.catalog, pack)?;
         let view = self.services.catalog.view();
-        for entity in pack.entities_for(&shard.stream) {
+        for entity in pack.readers_of(&shard.stream) {
             if view.table_by_name(shard.tenant_id, Layer::Silver, entity.table())?.is_none() {
                 return Ok(false);
             }

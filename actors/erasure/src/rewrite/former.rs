@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use lakewright_actors::pipeline::subject::FormerColumn;
 use lakewright_actors::pipeline::Pipeline;
+use lakewright_actors::pipeline::subject::FormerColumn;
 use lakewright_actors::services::Services;
-use lakewright_catalog::keyspace::{Offsets, Packs};
 use lakewright_catalog::Read as _;
+use lakewright_catalog::keyspace::{Offsets, Packs};
 use lakewright_proto::ShardId;
 use lakewright_storage::error::Result;
 
@@ -59,7 +59,7 @@ impl Former {
                 Err(_) if catalog.view().get::<Packs>(hash)?.is_none() => continue,
                 pack => pack.map_err(unavailable)?,
             };
-            for column in pack.entities_for(stream).flat_map(|old| current.former_columns(old)) {
+            for column in pack.readers_of(stream).flat_map(|old| current.former_columns(old)) {
                 if !columns.contains(&column) {
                     columns.push(column);
                 }

@@ -6,19 +6,19 @@ use std::sync::Arc;
 use arrow::array::{BooleanArray, Int64Array, RecordBatch, StringArray};
 use arrow::compute::filter_record_batch;
 use futures::TryStreamExt as _;
-use lakewright_actors::pipeline::subject::{cells, Subject};
+use lakewright_actors::pipeline::subject::{Subject, cells};
 use lakewright_catalog::records::Table;
 use lakewright_proto::ShardId;
 use lakewright_storage::error::Result;
-use lakewright_storage::keyindex::{record_id, Key};
-use lakewright_storage::silver::{conform, Copies};
+use lakewright_storage::keyindex::{Key, record_id};
+use lakewright_storage::silver::{Copies, conform, element_key, parent_key};
 use lakewright_storage::table::adapt::rename;
 use lakewright_storage::table::stored_schema::decode_schema;
 use lakewright_storage::table::{DataFile, DeletionVectorRef};
 use roaring::RoaringTreemap;
 
 use super::files::{self, blocking, column};
-use super::search::{addresses, key_of, project, Address, Addresses, Search};
+use super::search::{Address, Addresses, Search, addresses, key_of, project};
 use super::target::Target;
 
 /// Identifies both images of an update by key scope, source key, commit and time.
@@ -85,8 +85,13 @@ pub(super) async fn entity_file(
         let (subject, name) = (Arc::clone(&search.subject), target.table.name.clone());
         let own = project(&batch, |column| target.is_own(column))?;
         let mut hits = blocking(move || Ok(subject.rows(&name, &own)?)).await?;
+        let parents =
+            target.parent.as_deref().map(|of| Parents::of(search, of, &batch)).transpose()?;
         for (row, address) in addresses(&batch, "_address")?.into_iter().enumerate() {
             let position = first + row as u64;
+            // An element's record may be another version than that of its parent's row.
+            let expired = parents.as_ref().filter(|_| search.bronze_file(address).is_none());
+            hits[row] |= expired.is_some_and(|parents| parents.are_owned[row]);
             found.has_fillers |=
                 may_have_fillers && !seen.insert(address) && search.is_near(address);
             if hits[row] || search.records.contains(address) {
@@ -100,9 +105,24 @@ pub(super) async fn entity_file(
             if hits[row] && search.bronze_file(address).is_none() {
                 search.expired.insert(address);
             }
-            collect_key(search, target, (&batch, row, address), hits[row])?;
+            match expired {
+                _ if parents.is_none() => {
+                    collect_key(search, target, (&batch, row, address), hits[row])?
+                }
+                Some(parents) if hits[row] && !target.is_shared => {
+                    parents.collect_key(search, row, address)?
+                }
+                _ => {}
+            }
             hits[row] = found.rows.contains(position);
-            if hits[row] && search.owns_key(&target.table.name, &batch, row)? {
+            if let Some(parents) = parents.as_ref().filter(|of| hits[row] && of.are_owned[row]) {
+                let (scope, key) = key_of(&parents.keys, row)?;
+                let Table { tenant_id, subject, .. } = &target.table;
+                let head =
+                    record_id(*tenant_id, subject, scope, &element_key(key, None), &mut Vec::new());
+                found.keys.extend([head, id_of(target, &batch, row)?]);
+                search.entity_keys.insert((subject.clone(), key.to_owned()));
+            } else if hits[row] && search.owns_key(&target.table.name, &batch, row)? {
                 found.keys.insert(id_of(target, &batch, row)?);
                 let key = key_of(&batch, row)?.1.to_owned();
                 search.entity_keys.insert((target.table.subject.clone(), key));
@@ -123,6 +143,38 @@ pub(super) async fn entity_file(
         first += batch.num_rows() as u64;
     }
     Ok(finish(search, table, file, found))
+}
+
+/// The parents of a child table's rows.
+struct Parents<'a> {
+    table: &'a str,
+    /// The key of each one, with the address of its element.
+    keys: RecordBatch,
+    /// Whether that key is the subject's.
+    are_owned: Vec<bool>,
+}
+
+impl<'a> Parents<'a> {
+    fn of(search: &Search, table: &'a str, elements: &RecordBatch) -> Result<Self> {
+        let own = project(elements, |name| {
+            matches!(name, "_key_scope" | "_source_key" | "_address_shard" | "_address_offset")
+        })?;
+        let names =
+            column::<StringArray>(&own, "_source_key")?.iter().map(|key| key.map(parent_key));
+        let mut columns = own.columns().to_vec();
+        columns[own.schema_ref().index_of("_source_key")?] =
+            Arc::new(names.collect::<StringArray>());
+        let keys = RecordBatch::try_new(own.schema(), columns)?;
+        Ok(Self { table, are_owned: search.subject.rows(table, &keys)?, keys })
+    }
+
+    /// Adds the key of a parent whose element identifies the subject.
+    fn collect_key(&self, search: &mut Search, row: usize, address: Address) -> Result<()> {
+        match search.generation(self.table, address)?.filter(|_| search.request.is_none()) {
+            Some(generation) => search.add_key(self.table, (&self.keys, row), generation, false),
+            None => Ok(()),
+        }
+    }
 }
 
 fn id_of(target: &Target, rows: &RecordBatch, row: usize) -> Result<Key> {

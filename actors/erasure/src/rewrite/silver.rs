@@ -6,13 +6,13 @@ use std::sync::Arc;
 use lakewright_catalog::command::RewriteReceipt;
 use lakewright_proto::FileId;
 use lakewright_storage::error::Result;
-use lakewright_storage::keyindex::{scan_all, Entry, Key, KeyIndex, State};
+use lakewright_storage::keyindex::{Entry, Key, KeyIndex, State, scan_all};
 use lakewright_storage::silver::Copies;
 use lakewright_storage::table::BucketState;
 
-use super::bucket::{paused, BucketRewrite};
+use super::bucket::{BucketRewrite, paused};
 use super::files;
-use super::scan::{entity_file, FileHits};
+use super::scan::{FileHits, entity_file};
 use super::search::Search;
 use super::target::Target;
 
@@ -79,8 +79,10 @@ impl Visit<'_> {
     /// marker, which is kept.
     fn is_erased(&self, entry: &Entry) -> bool {
         let address = (entry.address.shard.0, entry.address.offset);
-        self.keys.contains(&entry.key)
-            || !entry.is_absent() && self.search.records.contains(address)
+        // An element is also absent after a record with a shorter list.
+        let is_marker = entry.is_absent()
+            && (self.target.parent.is_none() || self.search.markers.contains(address));
+        self.keys.contains(&entry.key) || !is_marker && self.search.records.contains(address)
     }
 
     async fn has_tombstones(&self, state: &BucketState) -> Result<bool> {

@@ -9,8 +9,8 @@ use lakewright_proto::ShardEpoch;
 use lakewright_storage::error::Result;
 use lakewright_storage::pack::{FieldSource, Path};
 use lakewright_storage::silver::Copies;
-use lakewright_storage::table::stored_schema::decode_schema;
 use lakewright_storage::table::BucketState;
+use lakewright_storage::table::stored_schema::decode_schema;
 
 use super::bucket::payloads;
 use super::files::{self, unavailable};
@@ -22,6 +22,8 @@ pub(super) struct Target {
     pub changes: Table,
     /// The paths of its key.
     pub key: Vec<String>,
+    /// For a child table, the table whose keys say whose rows these are.
+    pub parent: Option<String>,
     /// Its payload columns.
     pub payloads: Vec<String>,
     /// Its lookup columns, which describe the rows of other tables.
@@ -67,6 +69,10 @@ impl Target {
                 table: table.clone(),
                 changes: changes.clone(),
                 key,
+                parent: tables
+                    .iter()
+                    .find(|t| t.buckets > 0 && table.is_child_of(t))
+                    .map(|t| t.name.clone()),
                 payloads,
                 looked_up,
                 is_shared: false,

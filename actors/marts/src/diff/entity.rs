@@ -10,11 +10,11 @@ use lakewright_catalog::command::TableSpec;
 use lakewright_catalog::records::{BronzeCommit, BronzeSource};
 use lakewright_proto::CommitSeq;
 use lakewright_storage::pack::{Entity, Pack};
-use lakewright_storage::silver::rebuild::compare::Side;
-use lakewright_storage::silver::rebuild::differences::{write_differences, Differences};
-use lakewright_storage::silver::rebuild::samples::{Sampled, Samples};
-use lakewright_storage::silver::rebuild::Rebuild;
 use lakewright_storage::silver::MergeBatch;
+use lakewright_storage::silver::rebuild::Rebuild;
+use lakewright_storage::silver::rebuild::compare::Side;
+use lakewright_storage::silver::rebuild::differences::{Differences, write_differences};
+use lakewright_storage::silver::rebuild::samples::{Sampled, Samples};
 use lakewright_storage::table::BucketState;
 
 use super::rule_outcomes::RuleOutcomes;
@@ -226,5 +226,5 @@ impl TrialBuild<'_> {
 }
 
 fn batches(entity: &str, output: PipelineOutput) -> impl Iterator<Item = MergeBatch> + '_ {
-    output.entities.into_iter().filter(move |e| e.entity == entity).map(MergeBatch::from)
+    output.into_batches().filter(move |e| e.entity == entity).map(MergeBatch::from)
 }

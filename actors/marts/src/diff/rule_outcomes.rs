@@ -99,7 +99,7 @@ impl RuleOutcomes {
 fn add(to: &mut EntityCounts, output: Option<&PipelineOutput>, entity: &str) {
     output
         .iter()
-        .flat_map(|o| &o.entities)
+        .flat_map(|o| o.batches())
         .filter(|e| e.entity == entity)
         .for_each(|e| to.add(&e.counts));
 }
@@ -170,7 +170,7 @@ fn key(batch: &RecordBatch, row: usize) -> String {
 mod tests {
     //! Tests added, removed and changed rules.
 
-    use crate::testing::pipeline::{order, pipeline_of, run, SHOP};
+    use crate::testing::pipeline::{SHOP, order, pipeline_of, run};
 
     use super::*;
 

@@ -8,10 +8,10 @@ mod tests;
 mod types;
 
 pub use columns::Column;
-use lakewright_proto::{invalid, Error, Feature};
-use lakewright_storage::pack::edit::{edit, parse as parse_yaml, Value};
+use lakewright_proto::{Error, Feature, invalid};
+use lakewright_storage::pack::edit::{Value, edit, parse as parse_yaml};
 use lakewright_storage::pack::{
-    origin, Pack, FOLLOWED_RATES, KEY_REPAIRS, PLATINUM, RATES, SETTINGS,
+    Entity, FOLLOWED_RATES, KEY_REPAIRS, PLATINUM, Pack, RATES, SETTINGS, origin,
 };
 use references::Rename;
 pub use types::NewType;
@@ -91,6 +91,12 @@ pub fn users(files: &[File], table: &str, column: Option<&str>) -> Result<Vec<St
 /// Removes a table and its search indexes. Returns `None` if the pack defines nothing else.
 pub fn drop_table(files: &[File], table: &str) -> Result<Option<Files>, Error> {
     let old = parse(files)?;
+    let is_child = |of: &&Entity| of.list().is_some_and(|list| list.parent.table() == table);
+    let children = Vec::from_iter(old.entities().iter().filter(is_child).rev().map(Entity::table));
+    if !children.is_empty() {
+        let children = children.join(", ");
+        return Err(invalid(format!("first delete the child tables of {table}: {children}")));
+    }
     let is_own = |item: &Value| item["table"] == table;
     let files = rewrite(files.to_vec(), ENTITIES, |all| remove_items(all, "entities", is_own))?;
     let files = rewrite(files, PLATINUM, |all| remove_items(all, "search", is_own))?;

@@ -36,7 +36,7 @@ fn paths(def: &FieldDef) -> Vec<&Path> {
 impl Pipeline {
     /// Returns the columns of another version of an entity whose fields this pipeline does not read.
     pub fn former_columns(&self, old: &Entity) -> Vec<FormerColumn> {
-        let current = self.entities().find(|entity| entity.name() == old.name());
+        let current = self.readers().find(|entity| entity.name() == old.name());
         let is_dropped = |def: &FieldDef, path: &Path| {
             current.is_none_or(|now| {
                 // A column that only reads another field now was mapped by mistake.

@@ -8,7 +8,7 @@ use arrow::compute::cast;
 use arrow::compute::kernels::zip::zip;
 use arrow_array::cast::AsArray;
 use arrow_array::types::Int64Type;
-use arrow_array::{new_null_array, Array, BooleanArray, RecordBatch, Scalar, StringArray};
+use arrow_array::{Array, BooleanArray, RecordBatch, Scalar, StringArray, new_null_array};
 use arrow_schema::ArrowError;
 use lakewright_catalog::records::TermScope;
 use lakewright_proto::{Error, RecordOperation};
@@ -16,11 +16,11 @@ use lakewright_storage::pack::{Entity, FieldSource, Path};
 
 use super::claims::Claim;
 use super::generations::Place;
-use super::matcher::{column, stored, Subject};
+use super::matcher::{Subject, column, stored};
 use super::text::scalars;
-use crate::pipeline::batch::{internal_error, Pipeline, PipelineOutput};
+use crate::pipeline::batch::{Pipeline, PipelineOutput, internal_error};
 use crate::pipeline::scan::json_text;
-use crate::pipeline::{bronze, EntityBatch};
+use crate::pipeline::{EntityBatch, bronze};
 
 /// Stands for the fields of a record that are not read as a particular column.
 const ANY_FIELD: &str = "_extra";
@@ -137,7 +137,7 @@ impl Pipeline {
         let places: HashMap<i64, usize> = input.offsets.values().iter().copied().zip(0..).collect();
         let mut hits = vec![false; json.len()];
 
-        let mut tables: Vec<&str> = self.entities().map(Entity::table).collect();
+        let mut tables: Vec<&str> = self.readers().map(Entity::table).collect();
         if tables.is_empty() {
             tables.push("");
         }
@@ -171,6 +171,15 @@ impl Pipeline {
                 }
             }
         }
+        // Only the parent's row can tell the owners of a key apart.
+        for list in &output.lists {
+            let offsets = column(&list.rows, "_address_offset")?.as_primitive::<Int64Type>();
+            subject.visit_rows(&list.table, &list.rows, &mut |at, _| {
+                if let Some(&row) = places.get(&offsets.value(at)) {
+                    hits[row] = true;
+                }
+            })?;
+        }
 
         let addresses = stored(&output.bronze, "")?;
         let letters = &output.dead_letters;
@@ -184,7 +193,7 @@ impl Pipeline {
             let is_object = text.trim_start().starts_with('{')
                 && serde_json::from_str::<serde::de::IgnoredAny>(text).is_ok();
             hits[row] |= !is_object && subject.text(raw);
-            if let Some(entity) = self.entities().find(|entity| Some(entity.name()) == name) {
+            if let Some(entity) = self.readers().find(|entity| Some(entity.name()) == name) {
                 let text = if is_object { text.into() } else { String::from_utf8_lossy(raw) };
                 let place = incoming.unwrap_or(addresses[row]);
                 hits[row] |= self.is_rejected_hit(subject, entity, (key, place), &text)?;

@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use lakewright_catalog::records::{BronzeCommit, Table};
-use lakewright_proto::{boxed, CommitSeq};
+use lakewright_proto::{CommitSeq, boxed};
 use lakewright_storage::pack::Pack;
 use lakewright_storage::silver::MergeBatch;
 use roaring::RoaringTreemap;
@@ -123,7 +123,7 @@ async fn validate(
             if outcome.is_ok() {
                 outcome = rejected_in(&output, &entity, &mut rejected);
             }
-            let own = output.entities.into_iter().filter(|rows| rows.entity == entity);
+            let own = output.into_batches().filter(|rows| rows.entity == entity);
             batches.extend(own.map(MergeBatch::from));
         }
     };

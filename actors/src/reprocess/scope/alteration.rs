@@ -101,6 +101,7 @@ impl Alteration {
     pub fn between(old: &Entity, new: &Entity, successors: &Successors) -> Option<Self> {
         let change = EntityChange::between(old, new);
         let is_comparable = keeps_keys(old, new)
+            && new.list().is_none()
             && change.rules.is_empty()
             && change
                 .other

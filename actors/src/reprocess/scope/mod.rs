@@ -13,24 +13,24 @@ mod results;
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 
-use arrow_array::cast::AsArray as _;
 use arrow_array::Array as _;
+use arrow_array::cast::AsArray as _;
 use arrow_schema::Schema;
 use lakewright_catalog::records::{BronzeCommit, Table};
-use lakewright_proto::{boxed, CommitSeq, Feature, RecordAddress};
+use lakewright_proto::{CommitSeq, Feature, RecordAddress, boxed};
 use lakewright_storage::keyindex::Key;
 use lakewright_storage::pack::Pack;
 use lakewright_storage::silver::rebuild::patch::Patch;
 use lakewright_storage::silver::{MergeBatch, SilverContext};
+use lakewright_storage::table::BucketState;
 use lakewright_storage::table::adapt::{former_names, user_id};
 use lakewright_storage::table::stored_schema::decode_schema;
-use lakewright_storage::table::BucketState;
 
 pub(crate) use self::addresses::Addresses;
 use self::affected::{Affected, Version};
-use self::alteration::{keeps_keys, Alteration, Successors};
-use self::results::{results_of, Search, Wanted};
-use super::commits::{feeds, is_of, rebuild_pack, Commits};
+use self::alteration::{Alteration, Successors, keeps_keys};
+use self::results::{Search, Wanted, results_of};
+use super::commits::{Commits, feeds, is_of, rebuild_pack};
 use super::selection::Selection;
 use crate::error::WorkError;
 use crate::pipeline::PipelineOutput;
@@ -191,6 +191,8 @@ impl Change<'_> {
         Ok(!self.live.files.is_empty()
             && table.streams == streams
             && !new.entity().keeps_versions()
+            // An element's row also depends on the records that do not have its key.
+            && table.parent.is_none()
             && table.pending_rebuild.as_ref().is_none_or(|request| request.may_keep_rows)
             && view.supports(Feature::PartialRebuilds)?
             && view.retained_offsets(table)?.is_none()

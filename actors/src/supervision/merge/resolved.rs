@@ -8,12 +8,12 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use arrow_array::cast::AsArray as _;
 use arrow_array::types::Int64Type;
 use lakewright_catalog::records::Table;
-use lakewright_proto::{boxed, CommitSeq, RecordAddress};
+use lakewright_proto::{CommitSeq, RecordAddress, boxed};
 use lakewright_storage::keyindex::{Entry, Key, KeyIndex};
 
 use crate::error::WorkError;
 use crate::pipeline::entity::Identity;
-use crate::pipeline::EntityBatch;
+use crate::pipeline::{EntityBatch, PipelineOutput};
 use crate::services::Services;
 use crate::supervision::merge::from_bronze::{ranges, revalidate};
 
@@ -31,12 +31,14 @@ struct Rejected {
     address: RecordAddress,
     commit: CommitSeq,
     version: i64,
+    /// Whether it is in the index although an element of it is rejected.
+    is_partly_merged: bool,
 }
 
 impl Rejected {
     fn resolved_by(&self, current: &Entry) -> Option<Resolution> {
         if current.address == self.address {
-            return Some(Resolution::Accepted);
+            return (!self.is_partly_merged).then_some(Resolution::Accepted);
         }
         let is_later = if current.address.shard == self.address.shard {
             current.address.offset > self.address.offset
@@ -92,14 +94,21 @@ async fn by_key(
     for (first, commits) in groups.into_values() {
         let offsets: Vec<u64> = commits.keys().copied().collect();
         revalidate(services, &first, &ranges(&offsets), &packs, |outputs| {
-            let batches = outputs.into_iter().flat_map(|output| output.entities);
-            for record in batches.filter(|batch| batch.entity == table.subject).flat_map(identities)
-            {
-                let Identity { offset, key, version } = record;
-                let address = RecordAddress { shard: first.shard, offset };
-                let record =
-                    commits.get(&offset).map(|&commit| Rejected { address, commit, version });
-                rejected.entry(key).or_default().extend(record);
+            let batches = outputs.into_iter().flat_map(PipelineOutput::into_batches);
+            for batch in batches.filter(|batch| batch.entity == table.subject) {
+                let partial = batch.rejected.iter().filter(|_| table.parent.is_some());
+                let partial: BTreeSet<u64> = partial.map(|record| record.offset).collect();
+                for Identity { offset, key, version } in identities(batch) {
+                    let address = RecordAddress { shard: first.shard, offset };
+                    let is_partly_merged = partial.contains(&offset);
+                    let record = |&commit: &CommitSeq| Rejected {
+                        address,
+                        commit,
+                        version,
+                        is_partly_merged,
+                    };
+                    rejected.entry(key).or_default().extend(commits.get(&offset).map(record));
+                }
             }
         })
         .await?;

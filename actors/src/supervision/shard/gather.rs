@@ -8,27 +8,27 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Instant;
 
+use lakewright_catalog::Read as _;
 use lakewright_catalog::command::{Command, CommitBronze};
 use lakewright_catalog::keyspace::Histories;
 use lakewright_catalog::records::{Alert, EntityCounts, EntityProfile, FollowedPack, Shard};
-use lakewright_catalog::Read as _;
 use lakewright_connector::SourceShard;
 use lakewright_proto::{Error, Layer, RunId, ShardEpoch, SourcePosition, TableId};
 use lakewright_storage::parquet::{Origin, Profile};
 use lakewright_storage::paths::{Day, Key, Month};
 use lakewright_storage::silver::COLUMN_NAME_SEPARATOR;
-use lakewright_storage::table::{schemas, StreamCounts};
+use lakewright_storage::table::{StreamCounts, schemas};
 use tokio::sync::{mpsc, watch};
 use tokio::task::JoinHandle;
-use tokio_util::task::task_tracker::TaskTrackerToken;
 use tokio_util::task::AbortOnDropHandle;
+use tokio_util::task::task_tracker::TaskTrackerToken;
 
 use super::commit::PendingCommit;
 use super::deliveries::{self, Deliveries};
-use super::open_file::{append, packed_payload, OpenFile};
+use super::open_file::{OpenFile, append, packed_payload};
 use super::repeats::Repeats;
 use super::schema::{Checked, Mismatch, SchemaGuard, Validator};
-use super::state::{is_due, BufferStats, Pressure};
+use super::state::{BufferStats, Pressure, is_due};
 use crate::error::WorkError;
 use crate::handover::credit::Permit;
 use crate::pipeline::verdict::missing_columns;
@@ -276,7 +276,7 @@ impl CommitBuffer {
         };
         self.counts.add(&output.counts);
         let permit = Arc::new(permit);
-        for batch in output.entities {
+        for batch in output.entities.into_iter().chain(output.lists) {
             self.add_entity(batch)?;
         }
         self.permits.push(permit);

@@ -6,22 +6,22 @@ use std::time::{Duration, Instant};
 
 use lakewright_actors::packs::tables::shards;
 use lakewright_actors::pipeline::keys::uses_source_keys;
-use lakewright_actors::transaction::{preview, Transaction};
+use lakewright_actors::transaction::{Transaction, preview};
 use lakewright_api::admin as pb;
+use lakewright_catalog::Read as _;
 use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::{Connectors, Packs, Tables, Tenants};
-use lakewright_catalog::reads::lake::scopes::{source_scope, Feed};
+use lakewright_catalog::reads::lake::scopes::{Feed, source_scope};
 use lakewright_catalog::records::{Alert, Connector, OperationKind, Table, Tenant};
-use lakewright_catalog::Read as _;
-use lakewright_proto::{boxed, quote, ConnectorId, Error, ErrorCode, Feature, Layer, TableId};
-use lakewright_server::auth::{authorize, Action};
+use lakewright_proto::{ConnectorId, Error, ErrorCode, Feature, Layer, TableId, boxed, quote};
+use lakewright_server::auth::{Action, authorize};
 use lakewright_storage::pack::{Entity, FieldSource, FieldType, KeyOrigin, KeyRepair, Path};
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::Request;
 
-use crate::access::{not_found, Caller};
-use crate::follow::{failure, StreamItem};
+use crate::access::{Caller, not_found};
+use crate::follow::{StreamItem, failure};
 use crate::ingestion::connector_delete::{deleted_at, is_predecessor};
 use crate::service::AdminService;
 use crate::sql::Columns;
@@ -224,7 +224,7 @@ impl AdminService {
         let Some(hash) = &table.pack else { return Ok(report) };
         let pack = services.packs.pack(&services.catalog, hash);
         let pack = pack.map_err(|e| failure("verification", e))?;
-        let entity = pack.entities().iter().find(|e| e.table() == table.name && !e.is_per_record());
+        let entity = pack.roots().find(|e| e.table() == table.name && !e.is_per_record());
         let Some(entity) = entity else { return Ok(report) };
         let (connectors, columns) = (self.connectors_that_feed(table)?, key_columns(entity));
         let from = format!(

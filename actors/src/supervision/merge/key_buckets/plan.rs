@@ -1,12 +1,12 @@
 //! Chooses the number of key buckets and their nodes.
 
+use lakewright_catalog::Read as _;
 use lakewright_catalog::keyspace::Shards;
 use lakewright_catalog::records::Table;
-use lakewright_catalog::Read as _;
 use lakewright_proto::{Feature, NodeId, ShardId};
+use lakewright_storage::Result;
 use lakewright_storage::table::schemas::PAYLOAD;
 use lakewright_storage::table::stored_schema::decode_schema;
-use lakewright_storage::Result;
 
 use crate::handover::key_buckets::Reservation;
 use crate::placement::merging_nodes;
@@ -38,7 +38,8 @@ fn count(services: &Services, table: &Table, nodes: usize, limit: u64) -> Result
     let options = &services.options;
     let cores = nodes.saturating_mul(options.key_buckets_per_node) as u64;
     let count = doubled(table.rows, options.key_bucket_rows, limit.min(cores));
-    if count == 1 || !services.catalog.supports(Feature::IndexMerges)? {
+    // The elements of a list must be merged in the session of their head.
+    if count == 1 || table.parent.is_some() || !services.catalog.supports(Feature::IndexMerges)? {
         return Ok(1);
     }
     let schema = decode_schema(&table.name, &table.schema_ipc)?;
