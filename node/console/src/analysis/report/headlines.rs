@@ -32,7 +32,7 @@ async fn render(cx: &Context, tasks: Vec<Task>, place: Place) -> Result<String> 
     if tasks.is_empty() {
         return Ok(String::new());
     }
-    let runner = Runner::new(cx, Purpose::Headlines).await?;
+    let runner = Runner::new(cx, Purpose::Headlines, &tasks).await?;
     let mut done = runner.run(tasks).await?;
     // At the end of a month, an empty list is an answer too.
     let is_listed = |done: &Done| done.task.block.show == Show::List && done.answer().is_some();

@@ -70,8 +70,10 @@ async fn show(cx: Context) -> Result<Response> {
 
 pub(super) async fn show_named(cx: &Context, id: &str) -> Result<Response> {
     let (stored, report) = fetch(cx, id).await?;
-    let (runner, selection) = (Runner::new(cx, Purpose::Page).await?, selection(cx, &report));
-    let done = runner.run(Task::all(&stored, &report, &selection)).await?;
+    let selection = selection(cx, &report);
+    let tasks = Task::all(&stored, &report, &selection);
+    let runner = Runner::new(cx, Purpose::Page, &tasks).await?;
+    let done = runner.run(tasks).await?;
     let (blocks, controls, actions) = futures::try_join!(
         Box::pin(blocks(&runner, &report, &selection, &done)),
         Box::pin(Controls::new(&runner, &report, &selection, &done)),
@@ -88,10 +90,10 @@ pub(super) async fn show_named(cx: &Context, id: &str) -> Result<Response> {
 
 /// Renders the blocks of a report with its own period.
 pub(super) async fn blocks_html(cx: &Context, stored: &pb::Report) -> Result<String> {
-    let (report, runner) =
-        (Report::parse(&stored.definition)?, Runner::new(cx, Purpose::Page).await?);
-    let selection = report.selection();
-    let done = runner.run(Task::all(stored, &report, &selection)).await?;
+    let report = Report::parse(&stored.definition)?;
+    let tasks = Task::all(stored, &report, &report.selection());
+    let runner = Runner::new(cx, Purpose::Page, &tasks).await?;
+    let done = runner.run(tasks).await?;
     board::render(&runner, &done, Place::Report).await
 }
 

@@ -33,6 +33,7 @@ pub(super) struct Task {
     pub report: String,
     /// Whether the reader wrote it, and so must see its mistakes.
     is_own: bool,
+    calendar: Calendar,
     gap: Option<pb::ReportGap>,
 }
 
@@ -43,6 +44,10 @@ impl Task {
             selection: selection.clone(),
             report: stored.id.clone(),
             is_own: stored.editable,
+            calendar: Calendar {
+                zone: stored.zone.clone(),
+                fiscal_year_starts: stored.fiscal_year_starts,
+            },
             gap: stored.gaps.iter().find(|gap| gap.block == at).cloned(),
         };
         (0..).zip(&report.blocks).map(task).collect()
@@ -109,14 +114,11 @@ fn is_unavailable(e: &Error) -> bool {
 }
 
 impl<'a> Runner<'a> {
-    pub async fn new(cx: &'a Context, purpose: Purpose) -> Result<Self> {
+    pub async fn new(cx: &'a Context, purpose: Purpose, tasks: &[Task]) -> Result<Self> {
         cx.flight()?;
         // If the definitions are invalid, each block that needs them reports it.
         let defined = in_place(catalog::metrics(cx).await)?.0.unwrap_or_default();
-        let calendar = defined.models.first().map_or_else(Calendar::default, |model| Calendar {
-            zone: model.zone.clone(),
-            fiscal_year_starts: model.fiscal_year_starts,
-        });
+        let calendar = tasks.first().map(|task| task.calendar.clone()).unwrap_or_default();
         let mut tables = catalog::tables(cx, pb::Layer::Gold).await?;
         tables.extend(catalog::tables(cx, pb::Layer::Silver).await?);
         Ok(Self { cx, calendar, purpose, deadline: Instant::now() + PAGE_TIME, defined, tables })

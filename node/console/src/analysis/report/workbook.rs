@@ -69,7 +69,8 @@ fn describe(answer: &Answer) -> String {
 }
 
 pub(super) async fn send(cx: &Context, title: &str, mut tasks: Vec<Task>) -> Result<Response> {
-    let (runner, mut about) = (Runner::new(cx, Purpose::Download).await?, vec![title.to_owned()]);
+    let (runner, mut about) =
+        (Runner::new(cx, Purpose::Download, &tasks).await?, vec![title.to_owned()]);
     let selection = tasks.first().map(|task| task.selection.clone()).unwrap_or_default();
     let period = dates_in_words(&selection.dates, &runner.calendar);
     about.push(format!("Period: {}", if period.is_empty() { "All time" } else { &period }));
