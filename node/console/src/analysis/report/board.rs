@@ -154,7 +154,12 @@ impl Painter<'_> {
     fn fill(&self, card: &mut Card, done: &Done, answer: &Answer) {
         let (block, selection) = (&done.task.block, &done.task.selection);
         let dates = &answer.query.dates;
-        if self.place == Place::Home || *dates != selection.dates {
+        let today = self.calendar.today();
+        let period = answer.query.bound.as_ref().and_then(|ask| ask.period(today).ok()?);
+        let is_present = card.is_figure
+            && answer.is_balance
+            && period.is_some_and(|own| own.start() <= today && today < own.end());
+        if !is_present && (self.place == Place::Home || *dates != selection.dates) {
             card.period = dates_in_words(dates, self.calendar);
         }
         card.href =
@@ -163,7 +168,9 @@ impl Painter<'_> {
         card.notes = Vec::from_iter(
             answer.query.notices.iter().map(|text| format!("{}.", text.trim_end_matches('.'))),
         );
-        if answer.is_blank(block) && !card.is_figure {
+        if answer.is_blank(block) && card.is_figure {
+            card.blank.clone_from(&block.empty);
+        } else if answer.is_blank(block) {
             let text =
                 if block.empty.is_empty() { "There is nothing to show." } else { &block.empty };
             card.blank = text.to_owned();

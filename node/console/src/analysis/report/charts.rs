@@ -49,7 +49,7 @@ pub(super) fn bars(block: &Block, answer: &Answer) -> Result<Plot> {
     matrix.fold(MAX_SERIES);
     match matrix.axis.kind {
         DataType::Date32 => over_time(block, &matrix),
-        _ => by_group(block, matrix),
+        _ => by_group(block, answer, matrix),
     }
 }
 
@@ -98,13 +98,18 @@ fn over_time(block: &Block, matrix: &Matrix<'_>) -> Result<Plot> {
     Ok(plain(Columns::new(block.title.clone(), legend(matrix), columns, look).render()?))
 }
 
-fn by_group(block: &Block, mut matrix: Matrix<'_>) -> Result<Plot> {
-    let is_ranked = !matrix.axis.is_ordered() && block.order.is_empty();
+fn by_group(block: &Block, answer: &Answer, mut matrix: Matrix<'_>) -> Result<Plot> {
+    // An order by value would compare the parts of the stacks instead of their totals.
+    let is_by_name = block.order.first().is_some_and(|key| key.starts_with(&matrix.axis.name));
+    let is_ranked = !matrix.axis.is_ordered()
+        && !is_by_name
+        && (block.order.is_empty() || answer.keys().len() > 1);
     if is_ranked {
         matrix.lines.retain(|line| line.size() > 0.0);
         matrix.lines.sort_by(|a, b| b.size().total_cmp(&a.size()));
     }
-    let (most, unit) = (if is_ranked { TOP_LABELS } else { MAX_STEPS }, matrix.series[0].column);
+    let most = if matrix.axis.is_ordered() { MAX_STEPS } else { TOP_LABELS };
+    let unit = matrix.series[0].column;
     let mut bars = Vec::new();
     for line in matrix.lines.iter().take(most) {
         let (segments, first) = (segments(&matrix, line), bars.len());
