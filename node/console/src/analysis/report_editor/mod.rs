@@ -52,7 +52,8 @@ struct Actions<'a> {
     cx: &'a Context,
     report: &'a pb::Report,
     path: String,
-    state: pb::WatchStatus,
+    /// `None` for the report of another user.
+    status: Option<pb::WatchStatus>,
 }
 
 async fn list(cx: Context) -> Result<Response> {
@@ -80,8 +81,11 @@ pub(crate) async fn actions(cx: &Context, report: &pb::Report) -> Result<String>
     }
     let request =
         pb::BookmarkRequest { tenant: cx.tenant(), id: report.id.clone(), ..Default::default() };
-    let state = cx.admin().get_watch(request).await?.into_inner();
-    Ok(Actions { cx, report, path: address(&report.id), state }.render()?)
+    let status = match report.editable || !report.pack.is_empty() {
+        true => Some(cx.admin().get_watch(request).await?.into_inner()),
+        false => None,
+    };
+    Ok(Actions { cx, report, path: address(&report.id), status }.render()?)
 }
 
 async fn copy(cx: Context) -> Result<Response> {
