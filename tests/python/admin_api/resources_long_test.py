@@ -23,6 +23,10 @@ def api(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[Node, Api, A
             yield node, own, system
 
 
+def report(title: str, n: int) -> str:
+    return json.dumps({"title": title, "blocks": [{"title": "b", "sql": f"SELECT {n}"}]})
+
+
 def test_every_update_checks_its_etag(api: tuple[Node, Api, Api]) -> None:
     node, own, system = api
     config = {"url": str(node.source), "stream": "opportunity"}
@@ -45,6 +49,7 @@ def test_every_update_checks_its_etag(api: tuple[Node, Api, Api]) -> None:
                 "SetTokenLimit": {"seconds": n * 86_400},
                 "SetIdentityProvider": {"provider": {"issuer": provider.url, "client_id": f"c{n}"}},
                 "SaveBookmark": {"name": "b", "address": f"/sql?q={n}", "replace": True},
+                "SaveReport": {"definition": report("r", n), "replace": True},
                 "SetWatch": {"id": saved, "watch": {"webhook": "h", "above": f"{n}0"}},
                 "UpdateConnector": {
                     "connector": "c",
@@ -85,6 +90,7 @@ def test_pages_add_up_to_the_list(api: tuple[Node, Api, Api], tmp_path: Path) ->
     for n in range(3):
         own("ChangeAccess", sql=f"CREATE GROUP paged{n}")
         own("SaveBookmark", name=f"Paged {n}", address="/sql?q=1")
+        own("SaveReport", definition=report(f"Paged report {n}", n))
         own("CloseMonth", month=f"2020-0{n + 1}")
         system("CreateBackup")
         for table in ("deals", f"gone{n}"):
@@ -94,6 +100,7 @@ def test_pages_add_up_to_the_list(api: tuple[Node, Api, Api], tmp_path: Path) ->
     keys = {
         "ListAccessRules": ({}, str),
         "ListBookmarks": ({}, str),
+        "ListReports": ({}, lambda report: report["id"]),
         "ListClosings": ({}, lambda closing: closing["month"]),
         "ListBackups": ({}, str),
         "ListDeletedTables": ({}, str),

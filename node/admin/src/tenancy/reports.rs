@@ -258,8 +258,7 @@ impl AdminService {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
         let found = self.report(&caller, &request.get_ref().id)?;
         let key = found.owned(&caller)?;
-        let expected = Resource::Bookmark(key.clone()).at(&request.get_ref().etag);
-        self.propose_if(&caller.principal, "", expected, Command::SetBookmark(key, None)).await?;
+        self.propose(&caller.principal, "", Command::SetBookmark(key, None)).await?;
         self.whole_report(&caller, &found)
     }
 

@@ -42,6 +42,7 @@ calls:
   RunConnectors: VerifyConnector PauseConnector ResumeConnector ClearBroken StartRun CancelRun
     RebuildMart DismissAlerts SyncConnector
   RunQueries: SaveBookmark GetBookmark ListBookmarks DeleteBookmark SetWatch GetWatch
+    ListReports GetReport SaveReport DeleteReport
 
 # Encoded requests, for the calls whose permission an empty one does not determine.
 requests:

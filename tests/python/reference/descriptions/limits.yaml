@@ -347,6 +347,18 @@ Administration:
     Concurrent table verifications and pack diffs per node: <MAX_VERIFICATIONS>
   node/admin/src/cluster/mod.rs:
     Join token lifetime: <LONGEST_TTL_S|seconds>
+Reports:
+  storage/metrics/src/report/check.rs:
+    File size: <MAX_BYTES|bytes>
+  storage/metrics/src/report/mod.rs:
+    Blocks per report: <MAX_BLOCKS>
+    "`limit` of a block": <MAX_LIMIT>
+  storage/metrics/src/report/packs.rs:
+    Reports per pack: <MAX_REPORTS>
+  storage/catalog/src/records/bookmark.rs:
+    Saved questions and reports per user: <MAX_PER_USER>
+  node/admin/src/tenancy/bookmarks.rs:
+    Saved question or report, URL-encoded: <MAX_ADDRESS_BYTES|bytes>
 Metric definitions:
   storage/metrics/src/parse/yaml.rs:
     File size: <MAX_FILE_BYTES|bytes>
