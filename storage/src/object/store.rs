@@ -103,8 +103,9 @@ impl Store {
     pub async fn check_source(config: &StoreConfig) -> Result<()> {
         match StoreUrl::parse(&config.url)? {
             StoreUrl::Local(_) => Ok(()),
-            StoreUrl::S3 { bucket, .. } => {
-                s3::check_reachable(config, s3::build(config, &bucket)?.as_ref(), &bucket).await
+            StoreUrl::S3 { bucket, prefix } => {
+                let store = s3::build(config, &bucket)?;
+                s3::check_reachable(config, &store, &bucket, &prefix).await
             }
         }
     }

@@ -148,10 +148,18 @@ pub(crate) async fn client(
     Ok(aws_sdk_s3::Client::from_conf(b.http_client(policy.aws_client()).build()))
 }
 
-/// Checks that the bucket exists and is accessible.
-pub async fn check_reachable(config: &StoreConfig, store: &AmazonS3, bucket: &str) -> Result<()> {
+/// Checks that the bucket exists and that the prefix can be listed. `HeadBucket` would need
+/// permission to list the whole bucket.
+pub async fn check_reachable(
+    config: &StoreConfig,
+    store: &AmazonS3,
+    bucket: &str,
+    prefix: &str,
+) -> Result<()> {
     let client = client(config, bucket, store).await?;
-    if let Err(e) = client.head_bucket().bucket(bucket).send().await {
+    let folder = (!prefix.is_empty()).then(|| format!("{prefix}/"));
+    let listing = client.list_objects_v2().bucket(bucket).set_prefix(folder).max_keys(1);
+    if let Err(e) = listing.send().await {
         let status = e.raw_response().map(|r| r.status().as_u16());
         let region = e
             .raw_response()
@@ -170,7 +178,7 @@ pub async fn check_bucket(
     bucket: &str,
     prefix: &str,
 ) -> Result<Vec<String>> {
-    check_reachable(config, store, bucket).await?;
+    check_reachable(config, store, bucket, prefix).await?;
     let (client, lake) = (client(config, bucket, store).await?, Lake { bucket, prefix });
     let mut warnings = lifecycle::check(&client, &lake).await?;
     let versioning = lifecycle::versioning_warning(&client, &lake).await;
