@@ -201,3 +201,12 @@ def test_a_node_that_dies_loses_and_doubles_no_deal(node):
         sums = "SELECT count(*), count(DISTINCT deal_id), sum(amount)::bigint FROM crm_deal"
         wanted = (2_000, 2_000, sum(range(6, 2_000)) - sum(range(6)))
         wait_until("all deals are there once", lambda: node.sql(sums) == [wanted], 60)
+
+
+def test_the_age_of_formula_fields_is_reported(node):
+    with Salesforce() as org:
+        org.formulas = {"Industry"}
+        config = {"url": org.address, "client_id": "app", "client_secret": "a secret"}
+        assert connect(node, "salesforce", {**config, "reconcile_hours": 6}).returncode == 0
+        tested = node.cli("connector", "test", "--tenant", "acme", "crm").stdout
+        assert "(Account.Industry)" in tested and "up to 6 hours old" in tested

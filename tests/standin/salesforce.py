@@ -67,6 +67,7 @@ class Salesforce(Server):
     def __init__(self, page=2, key=None):
         self.page, self.key, self.tokens, self.jobs, self.logins = page, key, set(), {}, 0
         self.throttled, self.has_bulk = 0, True
+        self.formulas: set[str] = set()
         self.refresh_token, self.rotates = "a refresh token", False
         self.store = sqlite3.connect(":memory:", check_same_thread=False)
         self.store.row_factory = sqlite3.Row
@@ -138,6 +139,8 @@ class Salesforce(Server):
                 raise Refused(404, [{"errorCode": "NOT_FOUND", "message": "no such object"}])
             names = [*COMMON, *OBJECTS[describe[1]]]
             fields = [{"name": name, "type": TYPES.get(name, "string")} for name in names]
+            for field in fields:
+                field["calculated"] = field["name"] in self.formulas
             fields.append({"name": "BillingAddress", "type": "address"})
             return {"name": describe[1], "fields": fields}
         if call in ("query", "queryAll"):

@@ -14,6 +14,7 @@ use lakewright_connector::{
 };
 use lakewright_proto::{Error, ErrorCode, SourcePosition, TenantId};
 use lakewright_storage::network::NetworkPolicy;
+use lakewright_storage::silver::rebuild::samples::shortened;
 use serde_json::{json, Map, Value};
 
 use super::hubspot::HubSpot;
@@ -172,6 +173,9 @@ impl<V: Vendor> Configured for CrmConfig<V> {
     }
 }
 
+/// The maximum length of a list of fields, in characters.
+const MAX_LISTED_CHARS: usize = 300;
+
 struct CrmConnector {
     name: &'static str,
     key: &'static str,
@@ -182,6 +186,26 @@ struct CrmConnector {
 impl CrmConnector {
     fn stream(&self, object: &str) -> String {
         format!("{}_{}", self.name, object.to_ascii_lowercase())
+    }
+
+    /// Describes how old the values of the objects' formula fields can be, if they have any.
+    async fn formula_age(&self) -> Result<Option<String>, RequestError> {
+        let mut names = Vec::new();
+        for object in &self.common.objects {
+            let fields = self.crm.formulas(object).await?;
+            names.extend(fields.iter().map(|field| format!("{object}.{field}")));
+        }
+        let age = match self.common.reconcile {
+            Some(every) => format!("up to {} hours old; lower", every.as_secs_f64() / 3_600.0),
+            None => "of any age; set".to_owned(),
+        };
+        Ok((!names.is_empty()).then(|| {
+            format!(
+                "formula fields ({}) change without a modification time, so they can be {age} \
+                 reconcile_hours to read them sooner",
+                shortened(&names.join(", "), MAX_LISTED_CHARS)
+            )
+        }))
     }
 
     fn object(&self, stream: &str) -> Result<&str, SourceError> {
@@ -204,7 +228,10 @@ impl Connector for CrmConnector {
             result.map_err(RequestError::source_error)?;
             self.crm.probe(object).await.map_err(RequestError::source_error)?;
         }
-        Ok(format!("account {account} can be read: {}", self.common.objects.join(", ")))
+        let mut summary =
+            vec![format!("account {account} can be read: {}", self.common.objects.join(", "))];
+        summary.extend(self.formula_age().await.map_err(RequestError::source_error)?);
+        Ok(summary.join("; "))
     }
 
     async fn discover(&self) -> Result<Vec<StreamInfo>, SourceError> {

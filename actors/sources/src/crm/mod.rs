@@ -11,8 +11,8 @@ mod salesforce;
 use std::time::Duration;
 
 use async_trait::async_trait;
-use lakewright_connector::DeclaredColumn;
 use lakewright_connector::http::RequestError;
+use lakewright_connector::DeclaredColumn;
 
 pub use connector::{HubSpotKind, SalesforceKind};
 
@@ -92,6 +92,10 @@ pub trait Crm: Send + Sync + 'static {
     async fn probe(&self, object: &str) -> Result<(), RequestError>;
     /// Returns an object's fields, if they are at the top level of its records.
     async fn columns(&self, _object: &str) -> Result<Vec<DeclaredColumn>, RequestError> {
+        Ok(Vec::new())
+    }
+    /// Returns the fields whose values can change although the modification time does not.
+    async fn formulas(&self, _object: &str) -> Result<Vec<String>, RequestError> {
         Ok(Vec::new())
     }
     /// Returns the maximum delay before a change becomes visible.

@@ -234,6 +234,10 @@ impl Crm for Salesforce {
         Ok(self.object(object).await?.columns())
     }
 
+    async fn formulas(&self, object: &str) -> Result<Vec<String>, RequestError> {
+        Ok(self.object(object).await?.formulas.clone())
+    }
+
     fn lag(&self) -> Duration {
         LAG
     }

@@ -25,6 +25,8 @@ struct Field {
     name: String,
     #[serde(rename = "type")]
     kind: String,
+    #[serde(default)]
+    calculated: bool,
 }
 
 /// The schema of an object.
@@ -33,6 +35,8 @@ pub struct Object {
     name: String,
     /// The name and type of each field.
     fields: Vec<(String, DeclaredType)>,
+    /// The fields that Salesforce computes when they are read.
+    pub formulas: Vec<String>,
     stamp: &'static str,
     has_deleted: bool,
 }
@@ -43,13 +47,15 @@ impl Object {
         let found: Description = serde_json::from_slice(description).map_err(|e| e.to_string())?;
         // Skip file contents, and compound fields, whose parts are also separate fields.
         let is_wanted = |field: &Field| !matches!(&*field.kind, "address" | "location" | "base64");
+        let formulas =
+            found.fields.iter().filter(|f| f.calculated).map(|f| f.name.clone()).collect();
         let wanted = found.fields.into_iter().filter(is_wanted);
         let fields: Vec<_> = wanted.map(|f| (f.name, declared_type(&f.kind))).collect();
         let has = |name: &str| fields.iter().any(|(field, _)| field == name);
         let stamp = STAMPS.into_iter().find(|stamp| has(stamp));
         let stamp =
             stamp.ok_or_else(|| format!("{} has no modification time field", found.name))?;
-        Ok(Self { name: found.name, stamp, has_deleted: has("IsDeleted"), fields })
+        Ok(Self { name: found.name, stamp, has_deleted: has("IsDeleted"), formulas, fields })
     }
 
     /// Returns the fields with their types.
