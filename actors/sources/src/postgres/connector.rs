@@ -10,7 +10,7 @@ use lakewright_connector::access::SourceReach;
 use lakewright_connector::aws::identity::Identity;
 use lakewright_connector::aws::{self, Access};
 use lakewright_connector::kind::{Configured, Kind};
-use lakewright_connector::postgres::{self, postgres_error, Verify};
+use lakewright_connector::postgres::{self, Verify};
 use lakewright_connector::{
     Connector, DeclaredColumn, KeyPath, OpenShard, RunPlan, ShardReader, SourceError, SourceHost,
     SourceShard, StreamInfo, StreamPlan,
@@ -19,24 +19,12 @@ use lakewright_proto::{Error, Feature, SourceKind, SourcePosition, TenantId};
 use serde::Deserialize;
 use serde_json::Value;
 use tokio::sync::Mutex;
-use tokio_postgres::Client;
 
 use super::publication::Publication;
 use super::reader::TableReader;
+use super::server::Server;
 use super::session::Session;
 use super::table::Table;
-
-/// Session settings. They fix the output formats, fail if row security would hide rows, and cancel
-/// queries from a dead node so that the slot is released. Decoding has no time limit, but a locked
-/// table must not block the other tables.
-const SESSION: &str = "SET statement_timeout = 0; SET lock_timeout = '1s'; SET jit = off;
-    SET DateStyle = ISO; SET TimeZone = UTC; SET IntervalStyle = iso_8601;
-    SET extra_float_digits = 3; SET bytea_output = hex; SET standard_conforming_strings = on;
-    SET row_security = off; SET application_name = lakewright;
-    SET default_transaction_isolation = 'read committed';
-    SELECT set_config(name, wanted, false) FROM pg_settings JOIN (VALUES
-        ('client_connection_check_interval', '5s'), ('idle_session_timeout', '0'),
-        ('transaction_timeout', '0')) AS newer(name, wanted) USING (name)";
 
 /// Builds `postgres` connectors.
 pub type PostgresKind = Kind<Config>;
@@ -124,8 +112,11 @@ impl Configured for Config {
     }
 
     fn connect(self, host: Arc<dyn SourceHost>) -> Result<Box<dyn Connector>, Error> {
+        let reach = host.reach().network();
+        let iam = self.iam.clone().map(|access| Identity::new(access, reach));
+        let (config, verify) = (self.server.clone(), self.verify.clone());
         Ok(Box::new(Database {
-            iam: self.iam.clone().map(|access| Identity::new(access, host.reach().network())),
+            server: Arc::new(Server { config, verify, iam }),
             config: self,
             host,
             session: Mutex::default(),
@@ -136,7 +127,7 @@ impl Configured for Config {
 
 struct Database {
     config: Config,
-    iam: Option<Identity>,
+    server: Arc<Server>,
     host: Arc<dyn SourceHost>,
     /// The readers' connection, which closes with the last of them.
     session: Mutex<Weak<Session>>,
@@ -145,23 +136,14 @@ struct Database {
 }
 
 impl Database {
-    async fn client(&self) -> Result<Client, SourceError> {
-        let Config { server, verify, .. } = &self.config;
-        let client =
-            postgres::connect(server, verify, self.iam.as_ref(), self.host.reach().network())
-                .await?;
-        client.batch_execute(SESSION).await.map_err(postgres_error)?;
-        Ok(client)
-    }
-
     async fn session(&self) -> Result<Arc<Session>, SourceError> {
         let mut shared = self.session.lock().await;
         if let Some(session) = shared.upgrade().filter(|session| !session.client.is_closed()) {
             return Ok(session);
         }
         let (host, publication) = (Arc::clone(&self.host), self.config.publication.clone());
-        let avoids_copy = Arc::clone(&self.avoids_copy);
-        let session = Arc::new(Session::new(self.client().await?, host, publication, avoids_copy));
+        let (server, avoids_copy) = (Arc::clone(&self.server), Arc::clone(&self.avoids_copy));
+        let session = Arc::new(Session::open(server, host, publication, avoids_copy).await?);
         *shared = Arc::downgrade(&session);
         Ok(session)
     }

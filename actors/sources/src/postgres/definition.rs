@@ -26,6 +26,40 @@ struct Columns {
     version: u64,
 }
 
+/// The columns of a table when its rows were last known to be correct.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CheckedColumns {
+    pub count: usize,
+    /// Hashes what determines their values. Their list would be stored with every commit.
+    hash: u64,
+}
+
+impl CheckedColumns {
+    pub fn of(table: &Table) -> Self {
+        Self::first(table, table.columns.len())
+    }
+
+    fn first(table: &Table, count: usize) -> Self {
+        let form = |c: &Column| {
+            let is_text = [Type::VARCHAR.oid(), Type::TEXT.oid()].contains(&c.type_id);
+            let kind = (!is_text).then_some((c.type_id, c.modifier));
+            json!([c.name, c.number, kind, c.type_version])
+        };
+        let all: Vec<_> = table.columns.iter().take(count).map(form).collect();
+        // A column that was added and dropped again changes this number.
+        let unlisted = i64::from(table.last_column) - table.columns.len() as i64;
+        Self { count, hash: hash(&json!([all, unlisted])) }
+    }
+
+    /// Returns whether the only changes are to lengths of text, and new columns without a default.
+    /// That leaves every value as it is, unless the table was rewritten.
+    pub fn has_same_values(self, table: &Table) -> bool {
+        let added = table.columns.get(self.count..);
+        added.is_some_and(|added| added.iter().all(|column| !column.has_missing))
+            && self == Self::first(table, self.count)
+    }
+}
+
 /// The copy that brings the lake up to date.
 #[derive(Debug, PartialEq, Eq)]
 pub enum Repair {
@@ -74,6 +108,12 @@ impl Definition {
     /// Returns whether the table has another data file.
     pub fn is_rewritten(&self, table: &Table) -> bool {
         self.file != table.file
+    }
+
+    /// Returns whether the table has the same data files, also in its partitions.
+    pub fn has_same_files(&self, table: &Table) -> bool {
+        let now = Self::of(table);
+        (self.file, self.partitions) == (now.file, now.partitions)
     }
 
     /// Compares this definition and the hash of its columns with the current table.

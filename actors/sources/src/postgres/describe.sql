@@ -77,7 +77,10 @@ SELECT json_build_object(
       'money', CASE WHEN t.base = 'pg_catalog.money'::regtype THEN json_build_object(
         'places', scale(1::money::numeric),
         'million', 1000000::money::text, 'minus_million', (-1000000)::money::text) END,
-      'number', a.attnum, 'version', a.xmin::text, 'type_version', t.version)
+      'number', a.attnum, 'version', a.xmin::text, 'type_version', t.version,
+      'has_missing', a.atthasmissing OR c.relkind = 'p' AND EXISTS (
+        SELECT FROM pg_partition_tree(c.oid) p JOIN pg_attribute l ON l.attrelid = p.relid
+        WHERE l.attname = a.attname AND l.atthasmissing))
     FROM pg_attribute a JOIN types t ON t.id = a.atttypid
     WHERE a.attrelid = c.oid AND a.attnum > 0 AND NOT a.attisdropped
       AND (a.attgenerated = ''
@@ -105,8 +108,16 @@ CROSS JOIN LATERAL (
   SELECT array_agg(a.attname ORDER BY k.n) AS names, array_agg(s.nspname ORDER BY k.n) AS schemas
   FROM pg_index i, unnest(i.indkey::int2[], i.indclass::oid[]) WITH ORDINALITY k(attnum, class, n),
     pg_attribute a, pg_opclass o, pg_namespace s
-  WHERE i.indrelid = c.oid AND i.indimmediate AND k.n <= i.indnkeyatts
+  WHERE k.n <= i.indnkeyatts
     AND (a.attrelid, a.attnum) = (c.oid, k.attnum) AND o.oid = k.class AND s.oid = o.opcnamespace
-    AND CASE c.relreplident WHEN 'i' THEN i.indisreplident WHEN 'n' THEN false ELSE i.indisprimary END
+    AND i.indexrelid = (
+      SELECT u.indexrelid FROM pg_index u WHERE u.indrelid = c.oid AND u.indimmediate
+        AND CASE c.relreplident WHEN 'i' THEN u.indisreplident WHEN 'n' THEN false
+          WHEN 'd' THEN u.indisprimary
+          -- The log has all columns of the old row, so any unique ones identify it.
+          ELSE u.indisprimary OR u.indisunique AND u.indisvalid AND u.indpred IS NULL AND u.indnkeyatts = (
+            SELECT count(*) FROM pg_attribute v WHERE v.attrelid = c.oid AND v.attnotnull
+              AND v.attnum = ANY ((u.indkey::int2[])[0:u.indnkeyatts - 1])) END
+      ORDER BY u.indisprimary DESC, u.indexrelid LIMIT 1)
 ) k
 ORDER BY n.nspname, c.relname

@@ -3,7 +3,7 @@
 //! replication slot.
 //!
 //! - [`publication`] maps tables to streams, and [`table`] and [`page`] read a table's rows.
-//! - [`session`] is the shared connection. It decodes the [`wal`] once for all tables, and advances
+//! - [`session`] has the shared connections. It decodes the [`wal`] once for all tables, and advances
 //!   the slot only to the oldest committed [`position`].
 //! - [`definition`] detects DDL that changes rows without a WAL record.
 //! - [`reader`] sequences copies, changes and truncations, and [`records`] encodes rows as JSON.

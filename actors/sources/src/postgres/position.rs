@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use lakewright_connector::host::Streams;
 use serde::{Deserialize, Serialize};
 
-use super::definition::Definition;
+use super::definition::{CheckedColumns, Definition};
 use super::wal::changes::WalPosition;
 use super::wal::slot::Slot;
 use crate::common::positions;
@@ -29,6 +29,12 @@ pub struct Position {
     #[serde(default)]
     pub is_repair: bool,
     pub definition: Option<Definition>,
+    /// `None` if any change of the columns requires a copy.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub columns: Option<CheckedColumns>,
+    /// Whether the copy ends after one row, which tells the pack of the new columns.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub copies_one_row: bool,
     /// The oldest transaction that can have altered the table since `definition` was read.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub horizon: Option<u32>,

@@ -1,15 +1,49 @@
-//! Queries the server's WAL position and transactions, and recognizes when it is busy.
+//! Connects to the server, queries its WAL position and transactions, and recognizes when it is busy.
 
 use std::time::Duration;
 
-use lakewright_connector::postgres::{describe, postgres_error, retry};
+use lakewright_connector::aws::identity::Identity;
+use lakewright_connector::postgres::replication::Replication;
+use lakewright_connector::postgres::{connect, describe, postgres_error, retry, Verify};
 use lakewright_connector::SourceError;
+use lakewright_storage::network::NetworkPolicy;
 use tokio_postgres::error::SqlState;
 use tokio_postgres::types::PgLsn;
 use tokio_postgres::{Client, Row, SimpleQueryMessage};
 
 /// The delay after a lock timeout. Each attempt blocks the shared connection.
 const LOCK_RETRY: Duration = Duration::from_secs(3);
+
+/// Session settings. They fix the output formats, fail if row security would hide rows, and cancel
+/// queries from a dead node so that the slot is released. Decoding has no time limit, but a locked
+/// table must not block the other tables.
+pub const SESSION: &str = "SET statement_timeout = 0; SET lock_timeout = '1s'; SET jit = off;
+    SET DateStyle = ISO; SET TimeZone = UTC; SET IntervalStyle = iso_8601;
+    SET extra_float_digits = 3; SET bytea_output = hex; SET standard_conforming_strings = on;
+    SET row_security = off; SET application_name = lakewright;
+    SET default_transaction_isolation = 'read committed';
+    SELECT set_config(name, wanted, false) FROM pg_settings JOIN (VALUES
+        ('client_connection_check_interval', '5s'), ('idle_session_timeout', '0'),
+        ('transaction_timeout', '0')) AS newer(name, wanted) USING (name)";
+
+/// The address and credentials of a server.
+pub struct Server {
+    pub config: tokio_postgres::Config,
+    pub verify: Verify,
+    pub iam: Option<Identity>,
+}
+
+impl Server {
+    pub async fn client(&self, reach: NetworkPolicy) -> Result<Client, SourceError> {
+        let client = connect(&self.config, &self.verify, self.iam.as_ref(), reach).await?;
+        client.batch_execute(SESSION).await.map_err(postgres_error)?;
+        Ok(client)
+    }
+
+    pub async fn replication(&self, reach: NetworkPolicy) -> std::io::Result<Replication> {
+        Replication::connect(&self.config, &self.verify, self.iam.as_ref(), reach).await
+    }
+}
 
 /// Creates an error that makes a reader wait and try again without counting as a failure.
 pub fn wait(why: impl Into<String>) -> SourceError {
@@ -48,39 +82,55 @@ impl Snapshot {
     pub fn horizon(&self) -> u32 {
         self.running.iter().copied().fold(self.xmax, i64::min) as u32
     }
-
-    /// Returns whether all transactions below an ID have ended.
-    pub fn is_past(&self, below: i64) -> bool {
-        self.xmax >= below && self.running.iter().all(|xid| *xid >= below)
-    }
 }
 
 /// The server's state at one moment.
 #[derive(Clone, Debug, Default)]
 pub struct Now {
-    /// The WAL flush LSN.
+    /// The WAL flush LSN, or the replay LSN of a standby.
     pub lsn: u64,
     /// The time in Unix microseconds, read after the LSN.
     pub at: i64,
     /// When the server started, in Unix microseconds.
     pub started: i64,
     pub snapshot: Snapshot,
+    pub is_standby: bool,
+    /// Whether any replication connection can become the synchronous standby.
+    pub has_any_standby: bool,
 }
 
 pub async fn now(client: &Client) -> Result<Now, SourceError> {
-    let sql =
-        "SELECT pg_current_wal_flush_lsn(), (extract(epoch FROM clock_timestamp()) * 1e6)::int8,
+    let sql = "SELECT CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn()
+            ELSE pg_current_wal_flush_lsn() END,
+        (extract(epoch FROM clock_timestamp()) * 1e6)::int8,
         (extract(epoch FROM pg_postmaster_start_time()) * 1e6)::int8,
-        txid_snapshot_xmax(s), ARRAY(SELECT txid_snapshot_xip(s)) FROM txid_current_snapshot() s";
+        txid_snapshot_xmax(s), ARRAY(SELECT txid_snapshot_xip(s)), pg_is_in_recovery(),
+        strpos(current_setting('synchronous_standby_names'), '*') > 0
+        FROM txid_current_snapshot() s";
     let read = |row: Row| {
         Ok(Now {
             lsn: row.try_get::<_, PgLsn>(0)?.into(),
             at: row.try_get(1)?,
             started: row.try_get(2)?,
             snapshot: Snapshot { xmax: row.try_get(3)?, running: row.try_get(4)? },
+            is_standby: row.try_get(5)?,
+            has_any_standby: row.try_get(6)?,
         })
     };
     client.query_one(sql, &[]).await.and_then(read).map_err(query_error)
+}
+
+/// Returns whether all transactions below an ID have ended, apart from those of other databases.
+pub async fn has_settled(client: &Client, below: i64) -> Result<bool, SourceError> {
+    let sql = "SELECT txid_snapshot_xmax(s) >= $1::int8 AND NOT EXISTS (
+            SELECT FROM txid_snapshot_xip(s) id WHERE id < $1::int8 AND id % 4294967296 NOT IN (
+                SELECT backend_xid::text::int8 FROM pg_stat_activity
+                WHERE datname <> current_database() AND backend_xid IS NOT NULL
+                UNION ALL
+                SELECT transaction::text::int8 FROM pg_prepared_xacts
+                WHERE database <> current_database()))
+        FROM txid_current_snapshot() s";
+    client.query_one_scalar(sql, &[&below]).await.map_err(query_error)
 }
 
 /// Rolls back an empty transaction and returns its ID, which is greater than that of every

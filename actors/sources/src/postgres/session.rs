@@ -1,14 +1,14 @@
-//! The connection that a connector's readers share on one node, with the results that they reuse.
+//! The connections that a connector's readers share on one node, with the results that they reuse.
 //!
 //! Streams run at different times and on different nodes. The slot therefore advances by the
 //! positions in the catalog, never by what the local readers have seen.
 
-use std::collections::HashMap;
-use std::sync::atomic::AtomicBool;
+use std::collections::{HashMap, VecDeque};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
-use futures::TryStreamExt as _;
+use futures::future::OptionFuture;
 use lakewright_connector::gap::Recovery;
 use lakewright_connector::host::Streams;
 use lakewright_connector::{SourceError, SourceHost, SourceNotice};
@@ -17,29 +17,41 @@ use tokio_postgres::Client;
 
 use super::position::Position;
 use super::publication::Publication;
-use super::server::{self, query_error, wait, Snapshot};
+use super::server::{self, wait, Server, Snapshot};
 use super::survey::Survey;
-use super::wal::slot::{decoding_error, drop_slots, Slot, Slots};
-use super::wal::window::{Splitter, Window};
+use super::wal::feed::{stream_error, Feed};
+use super::wal::peek;
+use super::wal::slot::{drop_slots, Slot, Slots};
+use super::wal::window::{Window, Windows, MAX_REDECODED_BYTES};
 
-/// A window ends at the first transaction boundary after this many new messages.
-const WINDOW_MESSAGES: u64 = 200_000;
-/// A lower bound on the WAL size of one change.
-const MIN_CHANGE_BYTES: u64 = 8;
-/// If other streams keep the slot this far behind, decoding uses a temporary copy of it.
-const MAX_REDECODED_BYTES: u64 = 16 << 20;
+/// How long changes are read with SQL after a replication connection could not be opened.
+const FEED_RETRY: Duration = Duration::from_secs(60);
 /// A reader that is inactive for this long no longer delays the others.
 const STALLED: Duration = Duration::from_secs(30);
 /// How long a new table may be without a run before it is reported.
 const UNREAD_GRACE: Duration = Duration::from_secs(10);
 
-/// A reader's committed LSN and last activity, or `None` while it is not reading the WAL.
-pub type Follower = Mutex<Option<(u64, Instant)>>;
+/// What the session knows of a reader.
+pub struct Follower {
+    pub stream: String,
+    /// Whether it polls often enough to keep a replication connection open.
+    pub is_streaming: AtomicBool,
+    /// `None` while it is not reading the WAL.
+    pub progress: Mutex<Option<Progress>>,
+}
+
+#[derive(Clone, Copy)]
+pub struct Progress {
+    pub committed: u64,
+    pub read: u64,
+    pub at: Instant,
+}
 
 pub struct Session {
     pub client: Client,
     /// Whether tables are read with plain queries, because `COPY` has failed.
     pub avoids_copy: Arc<AtomicBool>,
+    server: Arc<Server>,
     host: Arc<dyn SourceHost>,
     publication: String,
     /// The name of this session's temporary slot.
@@ -55,7 +67,13 @@ struct Cache {
     surveyed_at: Option<Instant>,
     /// What the publication's description depends on.
     described: (Snapshot, Streams),
-    window: Arc<Window>,
+    windows: Windows,
+    /// The connection that continues the windows. It is taken out while in use, so that a
+    /// cancelled call closes it.
+    feed: Option<Feed>,
+    /// Whether this node may hold the slot.
+    may_stream: bool,
+    feed_failed_at: Option<Instant>,
     /// Consecutive attempts to create the slot, and when the last one failed.
     attempts: (u32, Option<Instant>),
     /// When each stream appeared, or `None` if it needs no report.
@@ -63,22 +81,23 @@ struct Cache {
 }
 
 impl Session {
-    pub fn new(
-        client: Client,
+    pub async fn open(
+        server: Arc<Server>,
         host: Arc<dyn SourceHost>,
         publication: String,
         avoids_copy: Arc<AtomicBool>,
-    ) -> Self {
-        Self {
-            client,
+    ) -> Result<Self, SourceError> {
+        Ok(Self {
+            client: server.client(host.reach().network()).await?,
             avoids_copy,
+            server,
             host,
             publication,
             temporary: format!("lakewright_temporary_{:016x}", rand::random::<u64>()),
             followers: Mutex::default(),
             notices: Mutex::default(),
             cache: tokio::sync::Mutex::default(),
-        }
+        })
     }
 
     pub fn slots(&self) -> Slots<'_> {
@@ -90,8 +109,10 @@ impl Session {
     }
 
     /// Registers a reader until the result is dropped.
-    pub fn follow(&self) -> Arc<Follower> {
-        let (follower, mut all) = (Arc::new(Follower::default()), self.followers.lock());
+    pub fn follow(&self, stream: &str) -> Arc<Follower> {
+        let (is_streaming, progress) = Default::default();
+        let follower = Arc::new(Follower { stream: stream.to_owned(), is_streaming, progress });
+        let mut all = self.followers.lock();
         all.retain(|other| other.strong_count() > 0);
         all.push(Arc::downgrade(&follower));
         follower
@@ -114,6 +135,9 @@ impl Session {
                 "older nodes cannot share the replication slot; upgrade all nodes of the cluster",
             ));
         }
+        if cache.surveyed_at.is_none() {
+            self.slots().check_standby().await?;
+        }
         let slot = match self.slots().adopt().await? {
             Some(slot) => slot,
             None => self.create_slot(&mut cache, since).await?,
@@ -127,6 +151,14 @@ impl Session {
             now = server::now(&self.client).await?;
         }
         self.report_unread(&mut cache, &publication, &streams);
+        // Commits would wait for a synchronous standby that confirms only what the lake has stored.
+        cache.may_stream = self.streams_alone(&streams) && !now.has_any_standby;
+        if let Some(mut feed) = cache.feed.take() {
+            match cache.may_stream && feed.slot == slot.name && feed.confirm(0).await.is_ok() {
+                true => cache.feed = Some(feed),
+                false => feed.close().await,
+            }
+        }
         cache.survey = Arc::new(Survey::new(now, slot, publication, snapshot.horizon(), &streams));
         cache.described = (snapshot, streams);
         cache.surveyed_at = Some(started);
@@ -179,75 +211,126 @@ impl Session {
                 return Ok(false);
             }
         }
+        let mut cache = self.cache.lock().await;
+        OptionFuture::from(cache.feed.take().map(Feed::close)).await;
         survey.slot.confirms(&self.client, &self.publication, of.place, history.reached_by).await
     }
 
     /// Advances the slot to the oldest position that any stream of the connector still needs.
     pub async fn advance(&self, survey: &Survey) -> Result<(), SourceError> {
+        self.advance_with(&mut self.cache.lock().await.feed, survey).await
+    }
+
+    async fn advance_with(
+        &self,
+        feed: &mut Option<Feed>,
+        survey: &Survey,
+    ) -> Result<(), SourceError> {
         let oldest = survey.needs(&self.host.streams()?).first().map(|need| need.0);
-        match oldest {
-            Some(to) if to > survey.slot.start => survey.slot.advance(&self.client, to).await,
-            _ => Ok(()),
+        let Some(to) = oldest.filter(|to| *to > survey.slot.start) else { return Ok(()) };
+        match feed.take_if(|own| own.slot == survey.slot.name) {
+            Some(mut own) => own.confirm(to).await.map(|()| *feed = Some(own)),
+            None => survey.slot.advance(&self.client, to).await,
         }
     }
 
-    /// Returns the lowest committed LSN of the readers that are following the WAL.
-    fn slowest_follower(&self) -> Option<u64> {
-        let followers: Vec<_> = self.followers.lock().iter().filter_map(Weak::upgrade).collect();
-        let states = followers.iter().filter_map(|follower| *follower.lock());
-        states.filter(|(_, active)| active.elapsed() < STALLED).map(|(lsn, _)| lsn).min()
+    fn followers(&self) -> Vec<Arc<Follower>> {
+        self.followers.lock().iter().filter_map(Weak::upgrade).collect()
     }
 
-    /// Returns a window in which a table can continue from `from`.
-    pub async fn window(&self, table: u32, from: u64) -> Result<Arc<Window>, SourceError> {
+    /// Returns whether a streaming run reads here, and no other node needs the slot.
+    fn streams_alone(&self, streams: &Streams) -> bool {
+        let own = self.followers();
+        own.iter().any(|follower| follower.is_streaming.load(Ordering::Relaxed))
+            && streams.running.iter().all(|name| own.iter().any(|of| of.stream == *name))
+    }
+
+    /// Returns the lowest LSN among `from` and those of the readers that are following the WAL.
+    fn slowest(&self, from: u64, lsn: fn(Progress) -> u64) -> u64 {
+        let all = self.followers().into_iter().filter_map(|follower| *follower.progress.lock());
+        all.filter(|progress| progress.at.elapsed() < STALLED).map(lsn).fold(from, u64::min)
+    }
+
+    /// Discards what has been decoded, so that the server describes each relation again.
+    pub async fn restart_feed(&self) {
         let mut cache = self.cache.lock().await;
-        let slowest = self.slowest_follower().map_or(from, |lsn| lsn.min(from));
-        // Within a backlog the readers move together, or each would decode it again.
-        let is_in_use = cache.window.is_partial
-            && cache.window.lsns.contains(&slowest)
-            && from >= cache.window.lsns.end;
-        if !cache.window.covers(table, from) && !is_in_use {
-            cache.window = Arc::default();
-            let window = self.decode(&cache.survey, slowest).await?;
-            cache.window = Arc::new(window);
-        }
-        match cache.window.covers(table, from) {
-            true => Ok(Arc::clone(&cache.window)),
-            false => Err(wait("other tables of the connector are still reading earlier changes")),
+        if let Some(feed) = cache.feed.take() {
+            cache.windows = Windows::default();
+            feed.close().await;
         }
     }
 
-    /// Decodes a window that starts at or before `from`.
-    async fn decode(&self, survey: &Survey, from: u64) -> Result<Window, SourceError> {
-        let client = &self.client;
-        self.advance(survey).await?;
-        let mut slot = survey.slot.reload(client).await?;
-        // Earlier changes are kept if there are few, for streams whose runs are about to start.
-        let mut start = slot.start;
-        if from.saturating_sub(start) > MAX_REDECODED_BYTES {
-            let copy = slot.copy_at(client, &self.temporary, from).await?;
-            (slot, start) = (copy.unwrap_or(slot), from);
-        } else {
-            drop_slots(client, &self.temporary, "").await?;
+    /// Returns the windows in which a table can continue from `from`.
+    pub async fn windows(
+        &self,
+        table: u32,
+        from: u64,
+    ) -> Result<VecDeque<Arc<Window>>, SourceError> {
+        let cache = &mut *self.cache.lock().await;
+        let slowest = self.slowest(from, |progress| progress.committed);
+        let is_missing = |cache: &Cache| cache.windows.after(table, from).is_empty();
+        if let Some(feed) = cache
+            .feed
+            .take_if(|feed| from < feed.lsn && cache.windows.after(table, from).is_empty())
+        {
+            cache.windows = Windows::default();
+            feed.close().await;
         }
-        // The server also counts the messages before `from`.
-        let limit = WINDOW_MESSAGES + from.saturating_sub(slot.start) / MIN_CHANGE_BYTES;
-        let limit = limit.min(i32::MAX as u64);
-        let mut splitter = Splitter::new(survey.publication.offered(), start);
-        let rows = slot.peek(client, &self.publication, survey.now.lsn, limit as i32).await?;
-        let mut rows = std::pin::pin!(rows);
-        while let Some(row) = rows.try_next().await.map_err(decoding_error)? {
-            let message: &[u8] = row.try_get(0).map_err(query_error)?;
-            splitter.push(message).await?;
+        // Within a backlog the readers move together, or each would decode it again.
+        if cache.feed.is_none() && is_missing(cache) && !cache.windows.is_ahead(from, slowest) {
+            cache.windows = Windows::default();
+            cache.feed = Box::pin(self.start_feed(cache, slowest)).await;
+            if cache.feed.is_none() {
+                self.advance_with(&mut None, &cache.survey).await?;
+                let names = (self.publication.as_str(), self.temporary.as_str());
+                let window = peek::window(&self.client, &cache.survey, names, slowest).await?;
+                cache.windows.push(window);
+            }
         }
-        let mut window = splitter.window;
-        window.is_partial = window.messages >= limit;
-        if !window.is_partial {
-            window.lsns.end = window.lsns.end.max(survey.now.lsn);
+        if cache.feed.is_some() {
+            if let Err(e) = Box::pin(self.read_feed(cache, from)).await {
+                // SQL reports a lasting error, with its code.
+                tracing::info!(error = %e, "the replication connection has ended");
+                cache.feed_failed_at = Some(Instant::now());
+                return Err(wait("the replication connection has ended"));
+            }
         }
-        // Another node may have advanced the slot just before the peek.
-        window.lsns.start = start.max(slot.reload(client).await?.start);
-        window.reached_by = survey.now.at;
-        Ok(window)
+        match is_missing(cache) {
+            true => Err(wait("other tables of the connector are still reading earlier changes")),
+            false => Ok(cache.windows.after(table, from)),
+        }
+    }
+
+    /// Returns `None` if the changes must be read with SQL.
+    async fn start_feed(&self, cache: &mut Cache, from: u64) -> Option<Feed> {
+        if !cache.may_stream || cache.feed_failed_at.is_some_and(|at| at.elapsed() < FEED_RETRY) {
+            return None;
+        }
+        let slot = &cache.survey.slot;
+        let is_near = from.saturating_sub(slot.start) <= MAX_REDECODED_BYTES;
+        let started = async {
+            drop_slots(&self.client, &self.temporary, "").await?;
+            let connection = self.server.replication(self.host.reach().network()).await;
+            let (names, from) =
+                ((slot, &*self.publication), if is_near { slot.start } else { from });
+            Feed::start(connection.map_err(stream_error)?, &self.client, names, from).await
+        };
+        let started = started.await.inspect_err(|e| {
+            tracing::info!(error = %e, "cannot stream the WAL; reading it with SQL instead");
+        });
+        cache.feed_failed_at = started.is_err().then(Instant::now);
+        started.ok()
+    }
+
+    /// Adds a window, unless the readers have yet to read too many earlier ones.
+    async fn read_feed(&self, cache: &mut Cache, from: u64) -> Result<(), SourceError> {
+        self.advance_with(&mut cache.feed, &cache.survey).await?;
+        let has_room = cache.windows.make_room(self.slowest(from, |progress| progress.read));
+        let end = cache.survey.now.lsn;
+        if let Some(mut feed) = cache.feed.take_if(|feed| has_room && feed.lsn < end) {
+            cache.windows.push(feed.window(&cache.survey, &self.client).await?);
+            cache.feed = Some(feed);
+        }
+        Ok(())
     }
 }

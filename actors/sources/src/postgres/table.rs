@@ -38,6 +38,8 @@ pub struct Column {
     pub version: String,
     /// Changes with the enum labels and composite attributes within the type.
     pub type_version: Option<String>,
+    /// Whether the rows that are older than the column have its default, without storing it.
+    pub has_missing: bool,
 }
 
 impl Column {
@@ -216,7 +218,7 @@ impl Table {
         }
         Err(SourceError::Fatal(format!(
             "table {} has no usable replica identity; add a primary key or REPLICA IDENTITY \
-             USING INDEX, and publish those columns",
+             USING INDEX, and publish those columns, or leave it out of `streams`",
             self.sql()
         )))
     }
@@ -336,16 +338,19 @@ impl Table {
         format!("{select} LIMIT {limit}")
     }
 
-    /// Reads selected columns of one row, or returns `None` if it was deleted.
-    pub async fn row(
-        &self,
-        client: &Client,
-        key: &[String],
-        columns: &[&str],
-    ) -> Result<Option<SimpleQueryRow>, SourceError> {
-        let condition = self.compare("=", &literals(key)).join(" AND ");
-        Ok(rows(client, &self.select(columns, &condition)).await?.pop())
+    /// Builds a query for selected columns of rows, which follow the position of the row's key.
+    pub fn rows_query(&self, keys: &[Vec<String>], columns: &[&str]) -> String {
+        let select = |(at, key): (usize, &Vec<String>)| {
+            let condition = self.compare("=", &literals(key)).join(" AND ");
+            format!("SELECT {at}, * FROM ({}) found", self.select(columns, &condition))
+        };
+        Vec::from_iter(keys.iter().enumerate().map(select)).join(" UNION ALL ")
     }
+}
+
+/// Returns the size of a row's values.
+pub fn size(row: &SimpleQueryRow) -> usize {
+    (0..row.len()).filter_map(|at| row.get(at)).map(str::len).sum()
 }
 
 /// Reads the rows of a query until they fill a page.
@@ -354,7 +359,7 @@ pub async fn rows(client: &Client, sql: &str) -> Result<Vec<SimpleQueryRow>, Sou
     let (mut rows, mut bytes) = (Vec::new(), 0);
     while let Some(message) = messages.try_next().await.map_err(query_error)? {
         let SimpleQueryMessage::Row(row) = message else { continue };
-        bytes += (0..row.len()).filter_map(|at| row.get(at)).map(str::len).sum::<usize>();
+        bytes += size(&row);
         rows.push(row);
         if bytes >= PAGE_BYTES {
             break;

@@ -7,7 +7,7 @@ use lakewright_proto::RecordOperation::Upsert;
 
 use super::{Step, TableReader};
 use crate::common::positions;
-use crate::postgres::definition::{Definition, Repair};
+use crate::postgres::definition::{CheckedColumns, Definition, Repair};
 use crate::postgres::page::Page;
 use crate::postgres::position::Position;
 use crate::postgres::records::Records;
@@ -29,6 +29,7 @@ impl TableReader {
             place: WalPosition { lsn: now.lsn, version, ..WalPosition::default() },
             shape: self.table.shape(),
             definition: Some(Definition::of(&self.table)),
+            columns: Some(CheckedColumns::of(&self.table)),
             horizon: Some(self.survey.horizon),
             routes: self.table.routes.clone(),
             copy: Some(Vec::new()),
@@ -38,6 +39,7 @@ impl TableReader {
             retention: self.position.retention,
             ..Position::default()
         };
+        self.has_followed = false;
         self.mark_verified(now.at);
         self.resume_copy().await?;
         self.exporting = self.has_rows.then(|| positions::encode(&self.position)).transpose()?;
@@ -54,9 +56,15 @@ impl TableReader {
         self.resume_copy().await?;
         self.exporting = Some(positions::encode(&self.position)?);
         self.accept_definition();
-        (self.position.shape, self.position.copy) = (self.table.shape(), Some(Vec::new()));
+        self.begin_copy(false);
         self.position.is_repair = true;
         self.progress(notice)
+    }
+
+    fn begin_copy(&mut self, is_one_row: bool) {
+        (self.position.shape, self.position.copy) = (self.table.shape(), Some(Vec::new()));
+        self.position.columns = Some(CheckedColumns::of(&self.table));
+        self.position.copies_one_row = is_one_row;
     }
 
     fn accept_definition(&mut self) {
@@ -104,13 +112,16 @@ impl TableReader {
                 (!is_explained).then(|| self.gap("it was rewritten and may have been unlogged"));
             return self.reconcile(notice).await.map(Some);
         }
+        let has_same_values = shape != 0
+            && definition.is_some_and(|old| old.has_same_files(&self.table))
+            && self.position.columns.is_some_and(|old| old.has_same_values(&self.table));
         self.accept_definition();
         let above = match repair {
             None => return Ok(None),
             Some(Repair::NewPartitions(above)) => Some(above),
             Some(_) => None,
         };
-        (self.position.shape, self.position.copy) = (self.table.shape(), Some(Vec::new()));
+        self.begin_copy(has_same_values);
         self.position.partitions_above = above;
         let was_attached =
             |above: u32| self.table.partitions.iter().any(|p| p.id > above && p.was_attached);
@@ -120,19 +131,26 @@ impl TableReader {
 
     pub(super) async fn resume_copy(&mut self) -> Result<Fetch, SourceError> {
         let client = &self.session.client;
-        self.position.place.next_version(server::now(client).await?.at);
-        let xid = server::abort_transaction(client).await?;
-        self.position.history.get_or_insert_default().aborted = Some(xid);
+        let now = server::now(client).await?;
+        self.position.place.next_version(now.at);
+        // A standby shows each transaction as soon as it has replayed the commit.
+        let xid = match now.is_standby {
+            true => None,
+            false => Some(server::abort_transaction(client).await?),
+        };
+        self.position.history.get_or_insert_default().aborted = xid;
         self.step = Step::Settle(xid);
         Ok(Fetch::Again)
     }
 
-    pub(super) async fn settle(&mut self, below: i64) -> Result<Fetch, SourceError> {
+    pub(super) async fn settle(&mut self, below: Option<i64>) -> Result<Fetch, SourceError> {
         let client = &self.session.client;
-        if !server::now(client).await?.snapshot.is_past(below) {
-            return Err(wait(
-                "transactions that were open when the copy started are still running",
-            ));
+        if let Some(below) = below {
+            if !server::has_settled(client, below).await? {
+                return Err(wait(
+                    "transactions that were open when the copy started are still running",
+                ));
+            }
         }
         self.step = Step::Copy(match self.position.partitions_above {
             Some(above) => self.table.in_partitions(client, above).await?,
@@ -143,7 +161,12 @@ impl TableReader {
 
     pub(super) async fn copy(&mut self, condition: &str) -> Result<Fetch, SourceError> {
         let after = self.position.copy.as_deref().unwrap_or_default();
-        let select = self.table.page_query(condition, after, self.page);
+        let rows = match self.position.copies_one_row {
+            true if !after.is_empty() => return self.end_copy(),
+            true => 1,
+            false => self.page,
+        };
+        let select = self.table.page_query(condition, after, rows);
         let (client, avoids_copy) = (&self.session.client, &self.session.avoids_copy);
         let page = Page::read(client, &select, self.table.columns.len(), avoids_copy).await?;
         if page.rows() == 0 {
@@ -170,7 +193,7 @@ impl TableReader {
 
     fn end_copy(&mut self) -> Result<Fetch, SourceError> {
         (self.position.copy, self.position.partitions_above) = (None, None);
-        self.stale_at = Instant::now();
+        (self.position.copies_one_row, self.stale_at) = (false, Instant::now());
         if self.exporting.take().is_some() {
             self.step = Step::EndExport(self.report_position()?);
             return Ok(Fetch::Again);

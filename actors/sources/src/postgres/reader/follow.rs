@@ -6,22 +6,18 @@ use std::time::{Duration, Instant};
 
 use lakewright_connector::{Fetch, SourceError};
 use lakewright_proto::RecordOperation::{Delete, Upsert};
-use pg_walstream::ColumnData;
 
+use super::toast::Fetched;
 use super::{Cursor, Step, TableReader};
 use crate::postgres::records::Records;
-use crate::postgres::server::{self, wait};
 use crate::postgres::table::PAGE_BYTES;
-use crate::postgres::wal::changes::{text, Change, Decoder};
+use crate::postgres::wal::changes::{text, Change, Decoder, Row};
 
 /// Without new records, the position is committed after this interval, this much WAL or a window
 /// with this many messages. Until then the table holds the slot, and those messages are repeated.
 const QUIET: Duration = Duration::from_secs(60);
 const QUIET_BYTES: u64 = 8 << 20;
 const QUIET_MESSAGES: u64 = 5_000;
-
-/// A row's key and values.
-type Row = (Vec<String>, Vec<ColumnData>);
 
 impl TableReader {
     pub(super) async fn open_window(&mut self) -> Result<Fetch, SourceError> {
@@ -30,33 +26,47 @@ impl TableReader {
         if from >= self.survey.now.lsn {
             return self.caught_up(0).await;
         }
-        let window = match self.session.window(self.table.id, from).await {
+        // A partition that no poll sees is recognized by its description.
+        if !std::mem::replace(&mut self.has_followed, true) && self.table.is_partitioned {
+            self.session.restart_feed().await;
+        }
+        let windows = match self.session.windows(self.table.id, from).await {
             // The next window may be waiting for this reader's own position.
             Err(SourceError::Retry { after: Some(_), .. }) if from != self.reported => {
                 return self.progress(None)
             }
-            window => window?,
+            windows => windows?,
         };
-        self.mark_verified(window.reached_by);
-        self.position.written.extend(window.partitions(self.table.id, from));
-        let decoder = Decoder::new(Arc::clone(&self.table));
-        let cursor = Cursor { window, decoder, messages: VecDeque::new(), next_chunk: 0 };
+        for window in &windows {
+            self.mark_verified(window.reached_by);
+            self.position.written.extend(window.partitions(self.table.id, from));
+        }
+        let copied = self.position.columns.map(|columns| columns.count);
+        let decoder = Decoder::new(Arc::clone(&self.table), copied);
+        let (messages, fetched) = (VecDeque::new(), Fetched::default());
+        let cursor = Cursor { windows, decoder, messages, next_chunk: 0, passed: 0, fetched };
         self.step = Step::Changes(Box::new(cursor));
         Ok(Fetch::Again)
     }
 
     pub(super) async fn changes(&mut self, mut cursor: Box<Cursor>) -> Result<Fetch, SourceError> {
-        if cursor.messages.is_empty() {
-            cursor.messages = cursor.window.chunk(self.table.id, cursor.next_chunk).await?;
-            cursor.next_chunk += 1;
-        }
-        if cursor.messages.is_empty() {
-            self.position.place.reach(cursor.window.lsns.end);
-            return match self.position.place.lsn >= self.survey.now.lsn {
-                true => self.caught_up(cursor.window.messages).await,
-                false if cursor.window.is_partial => self.progress(None),
-                false => Ok(Fetch::Again),
+        let mut is_partial = false;
+        while cursor.messages.is_empty() {
+            let Some(window) = cursor.windows.front().cloned() else {
+                return match self.position.place.lsn >= self.survey.now.lsn {
+                    true => self.caught_up(cursor.passed).await,
+                    false if is_partial => self.progress(None),
+                    false => Ok(Fetch::Again),
+                };
             };
+            cursor.messages = window.chunk(self.table.id, cursor.next_chunk).await?;
+            cursor.next_chunk += 1;
+            if cursor.messages.is_empty() {
+                self.position.place.reach(window.lsns.end);
+                cursor.windows.pop_front();
+                cursor.passed += window.messages;
+                (cursor.next_chunk, is_partial) = (0, window.is_partial);
+            }
         }
         let mut records = Records::new(&self.stream, self.record_bytes);
         while records.bytes() < PAGE_BYTES {
@@ -69,7 +79,10 @@ impl TableReader {
                         // A copy must follow even if the column has since got its name back.
                         self.position.shape = 0;
                     }
-                    match self.complete(&cursor.decoder, upserted).await {
+                    if !cursor.decoder.has_leading_columns() {
+                        self.position.columns = None;
+                    }
+                    match self.complete(&mut cursor, upserted).await {
                         Ok(row) => self.write(&cursor.decoder, deleted, row, &mut records),
                         Err(e) => {
                             // Deliver the earlier changes. The next poll retries this one.
@@ -101,37 +114,6 @@ impl TableReader {
         self.finish_batch(records)
     }
 
-    /// Fetches omitted TOAST values from the table. If the row has since changed or been deleted,
-    /// a later WAL record corrects it.
-    async fn complete(
-        &self,
-        decoder: &Decoder,
-        row: Option<Row>,
-    ) -> Result<Option<Row>, SourceError> {
-        let Some((key, mut row)) = row else { return Ok(None) };
-        let (client, columns) = (&self.session.client, decoder.columns());
-        let places: Vec<usize> = (0..row.len().min(columns.len()))
-            .filter(|at| row[*at].is_unchanged() && self.table.has_column(&columns[*at].name))
-            .collect();
-        if places.is_empty() {
-            return Ok(Some((key, row)));
-        }
-        // A commit is in the WAL before queries see it, and nothing would correct an older value.
-        let xid = decoder.xid;
-        if !self.survey.now.snapshot.sees(xid) && !server::now(client).await?.snapshot.sees(xid) {
-            return Err(wait(
-                "a committed transaction is not visible yet; it may be waiting for a synchronous \
-                 standby",
-            ));
-        }
-        let names: Vec<&str> = places.iter().map(|at| columns[*at].name.as_str()).collect();
-        let Some(now) = self.table.row(client, &key, &names).await? else { return Ok(None) };
-        for (from, at) in places.into_iter().enumerate() {
-            row[at] = now.get(from).map_or(ColumnData::null(), |v| ColumnData::text(v.into()));
-        }
-        Ok(Some((key, row)))
-    }
-
     fn write(
         &mut self,
         decoder: &Decoder,
@@ -151,7 +133,7 @@ impl TableReader {
         }
     }
 
-    /// Ends a poll whose last window had `messages` for all tables.
+    /// Ends a poll whose windows had `messages` for all tables.
     async fn caught_up(&mut self, messages: u64) -> Result<Fetch, SourceError> {
         let definition = self.position.definition;
         if let Some(fetch) = self.repair().await? {

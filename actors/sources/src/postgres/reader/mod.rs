@@ -2,8 +2,10 @@
 
 mod copy;
 mod follow;
+mod toast;
 
 use std::collections::VecDeque;
+use std::sync::atomic::Ordering;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -20,12 +22,14 @@ use xxhash_rust::xxh3::xxh3_64;
 use super::position::Position;
 use super::records::Records;
 use super::server::wait;
-use super::session::{Follower, Session};
+use super::session::{Follower, Progress, Session};
 use super::survey::Survey;
 use super::table::Table;
 use super::wal::changes::Decoder;
+use super::wal::feed::MAX_POLL;
 use super::wal::window::Window;
 use crate::common::positions;
+use toast::Fetched;
 
 /// The initial page size, before row sizes are known.
 const FIRST_ROWS: usize = 16;
@@ -41,7 +45,7 @@ enum Step {
     /// Starts a copy that was requested.
     Recopy,
     /// Waits for transactions below this ID, which may be in the WAL but not yet visible.
-    Settle(i64),
+    Settle(Option<i64>),
     /// Copies the rows that meet this condition.
     Copy(String),
     Changes(Box<Cursor>),
@@ -51,12 +55,15 @@ enum Step {
     Rest,
 }
 
-/// A reader's place in a window.
+/// A reader's place in the first of some windows.
 struct Cursor {
-    window: Arc<Window>,
+    windows: VecDeque<Arc<Window>>,
     decoder: Decoder,
     messages: VecDeque<Bytes>,
     next_chunk: usize,
+    /// The messages for all tables in the windows that it has passed.
+    passed: u64,
+    fetched: Fetched,
 }
 
 pub struct TableReader {
@@ -91,6 +98,10 @@ pub struct TableReader {
     page: usize,
     poll: Duration,
     record_bytes: usize,
+    /// Whether it has caught up before. Only a streaming run polls again.
+    has_rested: bool,
+    /// Whether it has read a window since it was opened or replaced the table.
+    has_followed: bool,
     /// Stays set if a call is cancelled, in which case the connection may still be busy.
     is_querying: bool,
 }
@@ -104,7 +115,7 @@ impl TableReader {
     ) -> Result<Self, SourceError> {
         let position: Position = positions::decode(open.position.as_ref())?;
         Ok(Self {
-            follower: session.follow(),
+            follower: session.follow(&open.stream),
             session,
             stream: open.stream.clone(),
             survey: Arc::default(),
@@ -124,6 +135,8 @@ impl TableReader {
             page: FIRST_ROWS,
             poll,
             record_bytes,
+            has_rested: false,
+            has_followed: false,
             is_querying: false,
             position,
         })
@@ -232,7 +245,10 @@ impl TableReader {
     /// Runs one step. A step that ends in a wait leaves the reader able to try again.
     async fn step(&mut self) -> Result<Fetch, SourceError> {
         let is_following = self.position.identity != 0 && self.position.copy.is_none();
-        *self.follower.lock() = is_following.then(|| (self.durable, Instant::now()));
+        let (committed, read, at) = (self.durable, self.position.place.lsn, Instant::now());
+        *self.follower.progress.lock() = is_following.then_some(Progress { committed, read, at });
+        let is_streaming = self.has_rested && self.poll <= MAX_POLL;
+        self.follower.is_streaming.store(is_streaming, Ordering::Relaxed);
         match std::mem::replace(&mut self.step, Step::Poll) {
             Step::Poll if self.is_sample => {
                 self.table = self.session.describe().await?.table(&self.stream)?;
@@ -258,7 +274,7 @@ impl TableReader {
                 Ok(Fetch::Idle(Duration::ZERO))
             }
             Step::Rest => {
-                self.stale_at = Instant::now();
+                (self.stale_at, self.has_rested) = (Instant::now(), true);
                 Ok(Fetch::Idle(self.poll))
             }
         }
@@ -325,7 +341,7 @@ impl ShardReader for TableReader {
 
     async fn acknowledge(&mut self, position: &SourcePosition) -> Result<(), SourceError> {
         self.durable = positions::decode::<Position>(Some(position))?.place.lsn;
-        // Advancing the slot decodes the WAL again, so wait until all batches are committed.
+        // Advancing the slot with SQL decodes the WAL again, so wait until all batches are committed.
         let is_settled = self.durable == self.reported && matches!(self.step, Step::Poll);
         if !is_settled || self.is_querying || self.released == self.durable {
             return Ok(());

@@ -44,27 +44,34 @@ impl WalPosition {
     }
 }
 
+/// A row's key and values.
+pub type Row = (Vec<String>, Vec<ColumnData>);
+
 /// A decoded change to the table.
 #[derive(Debug, PartialEq, Eq)]
 pub enum Change {
     /// A delete, an upsert, or both if the key changed.
     Row {
         deleted: Option<Vec<String>>,
-        upserted: Option<(Vec<String>, Vec<ColumnData>)>,
+        upserted: Option<Row>,
     },
     Truncate,
     /// The change lacks the key, because the key columns were different at the time.
     Unreadable,
 }
 
-/// Decodes one table's messages from one window.
+/// Decodes one table's messages from consecutive windows.
 pub struct Decoder {
     parser: LogicalReplicationParser,
     table: Arc<Table>,
     /// The columns of the table and of each partition, whose order may differ.
     relations: HashMap<u32, Vec<Column>>,
-    /// The relations that lack one of the table's current columns.
+    /// How many columns the table had when it was last checked. Changes may precede the others.
+    checked: Option<usize>,
+    /// The relations that lack a current column, other than those.
     altered: HashSet<u32>,
+    /// The relations whose columns are not the table's first ones.
+    reordered: HashSet<u32>,
     /// The relation and transaction of the last change.
     relation: u32,
     pub xid: u32,
@@ -80,17 +87,31 @@ pub fn text(value: &ColumnData) -> Option<&str> {
 }
 
 impl Decoder {
-    pub fn new(table: Arc<Table>) -> Self {
+    pub fn new(table: Arc<Table>, checked: Option<usize>) -> Self {
         Self {
             parser: LogicalReplicationParser::with_protocol_version(1),
             table,
             relations: HashMap::new(),
+            checked,
             altered: HashSet::new(),
+            reordered: HashSet::new(),
             relation: 0,
             xid: 0,
             commit_lsn: 0,
             committed_at: 0,
             seen: 0,
+        }
+    }
+
+    /// Returns a decoder in the same state, to look ahead with.
+    pub fn fork(&self) -> Self {
+        Self {
+            parser: LogicalReplicationParser::with_protocol_version(1),
+            table: Arc::clone(&self.table),
+            relations: self.relations.clone(),
+            altered: self.altered.clone(),
+            reordered: self.reordered.clone(),
+            ..*self
         }
     }
 
@@ -102,6 +123,11 @@ impl Decoder {
     /// Returns whether the last change lacks one of the table's current columns.
     pub fn is_altered(&self) -> bool {
         self.altered.contains(&self.relation)
+    }
+
+    /// Returns whether the columns of the last change are the table's first ones, in order.
+    pub fn has_leading_columns(&self) -> bool {
+        !self.reordered.contains(&self.relation)
     }
 
     fn column(&self, sent: &pg_walstream::ColumnInfo) -> Column {
@@ -189,7 +215,15 @@ impl Decoder {
                 let mut columns: Vec<Column> =
                     columns.iter().map(|sent| self.column(sent)).collect();
                 let is_sent = |own: &Column| columns.iter().any(|sent| sent.name == own.name);
-                match self.table.columns.iter().all(is_sent) {
+                let own = &self.table.columns;
+                let is_leading = columns.len() <= own.len()
+                    && columns.iter().zip(own).all(|(sent, own)| sent.name == own.name);
+                match is_leading {
+                    true => self.reordered.remove(&relation_id),
+                    false => self.reordered.insert(relation_id),
+                };
+                let is_earlier = is_leading && self.checked.is_some_and(|n| columns.len() >= n);
+                match is_earlier || own.iter().all(is_sent) {
                     true => self.altered.remove(&relation_id),
                     false => self.altered.insert(relation_id),
                 };
@@ -243,7 +277,7 @@ mod tests {
     /// Returns the key of each change after `place`, with the position that follows it.
     fn read(mut place: WalPosition) -> Vec<(String, WalPosition)> {
         let table = Table { id: 7, key: vec!["id".to_owned()], ..Table::default() };
-        let (mut decoder, mut found) = (Decoder::new(Arc::new(table)), Vec::new());
+        let (mut decoder, mut found) = (Decoder::new(Arc::new(table), None), Vec::new());
         // The second transaction commits exactly at the end LSN of the first.
         for message in [transaction(100, b"abc"), transaction(108, b"de")].concat() {
             let change = decoder.take(message.into(), &mut place).unwrap();

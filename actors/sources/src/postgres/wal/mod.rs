@@ -1,5 +1,7 @@
 //! Logical decoding: the replication slot, a decoded range of the WAL, and one table's changes.
 
 pub mod changes;
+pub mod feed;
+pub mod peek;
 pub mod slot;
 pub mod window;

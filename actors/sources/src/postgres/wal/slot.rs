@@ -1,4 +1,6 @@
-//! Manages a connector's replication slot through SQL, peeking at changes without consuming them.
+//! Manages a connector's replication slot through SQL.
+
+use std::time::Duration;
 
 use lakewright_connector::postgres::{describe, retry};
 use lakewright_connector::SourceError;
@@ -14,6 +16,8 @@ use crate::postgres::server::{now, query_error, wait};
 const PEEK: &str = "pg_logical_slot_peek_binary_changes($1, $2, $3,
     'proto_version', '1', 'publication_names', $4::text)";
 const IS_USABLE: &str = "(wal_status IS DISTINCT FROM 'lost' AND database = current_database())";
+/// How often, and how many times, the removal of a slot waits for its last user to leave.
+const RELEASE_CHECKS: (Duration, usize) = (Duration::from_millis(100), 50);
 
 #[derive(Clone, Debug, Default)]
 pub struct Slot {
@@ -71,13 +75,7 @@ impl<'a> Slots<'a> {
         if let Some(e) = refused.filter(|e| e.code() == Some(&SqlState::INSUFFICIENT_PRIVILEGE)) {
             return Err(query_error(e));
         }
-        let sql = "SELECT pg_is_in_recovery()";
-        let is_standby: bool = self.client.query_one_scalar(sql, &[]).await.map_err(query_error)?;
-        if is_standby {
-            // During a failover, the address can lead to a server that is not yet promoted.
-            let message = "the server is a standby; connect to the primary".to_owned();
-            return Err(SourceError::Retry { message, after: None });
-        }
+        self.check_standby().await?;
         let sql = "SELECT CASE
             WHEN current_setting('wal_level') <> 'logical' THEN format(
                 'the server''s wal_level is %s; set it to logical and restart the server',
@@ -88,6 +86,22 @@ impl<'a> Slots<'a> {
         let fault: Option<String> =
             self.client.query_one_scalar(sql, &[&self.prefix]).await.map_err(query_error)?;
         fault.map_or(Ok(()), |fault| Err(SourceError::Fatal(fault)))
+    }
+
+    /// Fails if the server is a standby on which the connector cannot decode.
+    pub async fn check_standby(&self) -> Result<(), SourceError> {
+        let sql = "SELECT CASE WHEN NOT pg_is_in_recovery() THEN NULL
+            WHEN current_setting('server_version_num')::int < 160000 THEN 'of a version before 16'
+            WHEN current_setting('hot_standby_feedback') = 'off' THEN 'without hot_standby_feedback'
+            WHEN EXISTS (SELECT FROM pg_replication_slots s WHERE starts_with(slot_name::text, $1)
+                AND to_jsonb(s) ->> 'synced' = 'true') THEN 'that synchronizes the connector''s slot'
+            END";
+        let fault: Option<String> =
+            self.client.query_one_scalar(sql, &[&self.prefix]).await.map_err(query_error)?;
+        // During a failover, the address can lead to a server that is not yet promoted.
+        fault.map_or(Ok(()), |fault| {
+            Err(retry(format!("the server is a standby {fault}; connect to the primary")))
+        })
     }
 
     /// Returns the connector's slot, and drops all its other slots.
@@ -108,21 +122,42 @@ impl<'a> Slots<'a> {
     /// slot can start before positions that belong to the lost one.
     pub async fn create(&self, seconds: u32) -> Result<Slot, SourceError> {
         self.check().await?;
-        let (prefix, suffix) = (&self.prefix, now(self.client).await?.started);
+        let (prefix, now) = (&self.prefix, now(self.client).await?);
+        let sql = "SELECT current_setting('server_version_num')::int >= 170000";
+        let has_failover: bool =
+            self.client.query_one_scalar(sql, &[]).await.map_err(query_error)?;
+        let failover = if has_failover && !now.is_standby { ", failover => true" } else { "" };
+        // A standby waits for the primary to log its running transactions, which takes no lock.
+        let (suffix, timeout) = (now.started, if now.is_standby { "statement" } else { "lock" });
         let lock = xxh3_64(prefix.as_bytes()) >> 1;
         let own = format!("pg_replication_slots WHERE starts_with(slot_name::text, '{prefix}')");
         let sql = format!(
-            "SELECT set_config('lock_timeout', '{seconds}s', true);
+            "SELECT set_config('{timeout}_timeout', '{seconds}s', true);
              SELECT pg_advisory_xact_lock({lock});
              SELECT pg_drop_replication_slot(slot_name) FROM {own} AND NOT {IS_USABLE};
-             SELECT pg_create_logical_replication_slot('{prefix}{suffix:x}', 'pgoutput')
+             SELECT pg_create_logical_replication_slot('{prefix}{suffix:x}', 'pgoutput'{failover})
              WHERE NOT EXISTS (SELECT FROM {own})"
         );
-        self.client.batch_execute(&sql).await.map_err(query_error)?;
+        self.client.batch_execute(&sql).await.map_err(|e| match e.code() {
+            Some(&SqlState::QUERY_CANCELED) if now.is_standby => wait(
+                "the replication slot waits for activity on the primary; run SELECT \
+                 pg_log_standby_snapshot() there",
+            ),
+            _ => query_error(e),
+        })?;
         self.adopt().await?.ok_or_else(|| wait("the replication slot is being created"))
     }
 
     pub async fn drop_all(&self) -> Result<(), SourceError> {
+        let (interval, checks) = RELEASE_CHECKS;
+        for _ in 0..checks {
+            match drop_slots(self.client, &self.prefix, "").await {
+                Err(SourceError::Retry { after: Some(_), .. }) => {
+                    tokio::time::sleep(interval).await
+                }
+                dropped => return dropped,
+            }
+        }
         drop_slots(self.client, &self.prefix, "").await
     }
 }

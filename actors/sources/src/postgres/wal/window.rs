@@ -3,6 +3,7 @@
 use std::collections::{HashMap, VecDeque};
 use std::io::{self, SeekFrom};
 use std::ops::Range;
+use std::sync::Arc;
 
 use bytes::{Buf as _, Bytes};
 use lakewright_connector::postgres::retry;
@@ -13,6 +14,14 @@ use tokio::sync::Mutex;
 
 use crate::postgres::table::Table;
 
+/// A window ends at the first transaction boundary after this many new messages.
+pub const WINDOW_MESSAGES: u64 = 200_000;
+/// Decoding starts at the slot if that is at most this far back, for runs that are about to start.
+pub const MAX_REDECODED_BYTES: u64 = 16 << 20;
+/// Consecutive windows are kept up to this size, for the tables that poll later.
+const KEPT_BYTES: u64 = 16 << 20;
+/// The approximate size of a table's log without messages.
+const LOG_BYTES: u64 = 256;
 /// Messages beyond this size are moved to an unnamed temporary file.
 const MEMORY_BYTES: usize = 4 << 20;
 /// The size limit of that file. The server never splits a transaction between windows.
@@ -40,9 +49,14 @@ pub struct Window {
     pub reached_by: i64,
     /// The number of messages that the server decoded.
     pub messages: u64,
+    bytes: u64,
     logs: HashMap<u32, Log>,
     file: Mutex<Option<File>>,
 }
+
+/// Consecutive windows, oldest first.
+#[derive(Default)]
+pub struct Windows(VecDeque<Arc<Window>>);
 
 /// Splits `pgoutput` messages by table, parsing only their headers.
 #[derive(Default)]
@@ -63,7 +77,7 @@ fn file_error(error: io::Error) -> SourceError {
     retry(format!("cannot buffer decoded changes in the node's temporary directory: {error}"))
 }
 
-fn field<const N: usize>(message: &[u8], at: usize) -> Result<[u8; N], SourceError> {
+pub fn field<const N: usize>(message: &[u8], at: usize) -> Result<[u8; N], SourceError> {
     let bytes = message.get(at..).and_then(|rest| rest.first_chunk::<N>());
     bytes.copied().ok_or_else(|| retry("pgoutput: a message is truncated".to_owned()))
 }
@@ -86,6 +100,18 @@ impl Splitter {
             new.routes.extend(table.partitions.iter().map(|partition| (partition.id, table.id)));
         }
         new
+    }
+
+    /// Repeats the Relation message of an earlier window.
+    pub fn describe(&mut self, relation: u32, message: &[u8]) {
+        if let Some(&table) = self.routes.get(&relation) {
+            self.add(table, message);
+        }
+    }
+
+    pub fn finish(self) -> Window {
+        let empty = LOG_BYTES * (1 + self.window.logs.len() as u64);
+        Window { bytes: empty + self.buffered as u64 + self.spilled, ..self.window }
     }
 
     pub async fn push(&mut self, message: &[u8]) -> Result<(), SourceError> {
@@ -171,12 +197,37 @@ impl Splitter {
     }
 }
 
-impl Window {
-    /// Returns whether a table can continue from `lsn` in this window.
-    pub fn covers(&self, table: u32, lsn: u64) -> bool {
-        self.lsns.contains(&lsn) && self.logs.contains_key(&table)
+impl Windows {
+    pub fn push(&mut self, window: Window) {
+        if !window.lsns.is_empty() {
+            self.0.push_back(Arc::new(window));
+        }
     }
 
+    /// Returns the windows in which a table continues from `lsn`.
+    pub fn after(&self, table: u32, lsn: u64) -> VecDeque<Arc<Window>> {
+        let later = self.0.iter().skip_while(|window| !window.lsns.contains(&lsn));
+        later.take_while(|window| window.logs.contains_key(&table)).cloned().collect()
+    }
+
+    /// Returns whether a reader at `lsn` has passed a backlog that the `slowest` is still reading.
+    pub fn is_ahead(&self, lsn: u64, slowest: u64) -> bool {
+        let last = self.0.back();
+        last.is_some_and(|w| w.is_partial && w.lsns.contains(&slowest) && lsn >= w.lsns.end)
+    }
+
+    /// Drops windows that end by `read` while there are too many. Returns whether another fits.
+    pub fn make_room(&mut self, read: u64) -> bool {
+        let mut bytes: u64 = self.0.iter().map(|window| window.bytes).sum();
+        while bytes > KEPT_BYTES {
+            let Some(first) = self.0.pop_front_if(|first| first.lsns.end <= read) else { break };
+            bytes -= first.bytes;
+        }
+        bytes <= KEPT_BYTES
+    }
+}
+
+impl Window {
     /// Returns the partitions that begin to publish changes through a table at or after `lsn`.
     pub fn partitions(&self, table: u32, lsn: u64) -> Vec<u32> {
         let all = self.logs.get(&table).into_iter().flat_map(|log| &log.partitions);

@@ -1,6 +1,8 @@
 //! Connections to a tenant's PostgreSQL server. They follow libpq's `sslmode` and the tenant's
 //! access policy.
 
+pub mod replication;
+
 use std::error::Error as _;
 use std::net::IpAddr;
 use std::sync::{Arc, LazyLock};
@@ -99,6 +101,45 @@ fn read_roots(pem: &str) -> Result<Arc<RootCertStore>, String> {
     Ok(Arc::new(roots))
 }
 
+/// The settings of one connection attempt.
+struct Login {
+    /// With the RDS token as the password.
+    config: Config,
+    host: String,
+    port: u16,
+    user: String,
+    tls: MakeRustlsConnect,
+}
+
+impl Login {
+    async fn new(
+        config: &Config,
+        verify: &Verify,
+        iam: Option<&Identity>,
+    ) -> Result<Self, SourceError> {
+        // Through a socket, or without a user, a tenant would log in as the node's own account.
+        let ([Host::Tcp(host)], [], Some(user)) =
+            (config.get_hosts(), config.get_hostaddrs(), config.get_user())
+        else {
+            let message =
+                "specify a user and exactly one host; sockets and hostaddr are not supported";
+            return Err(SourceError::Fatal(message.to_owned()));
+        };
+        let (port, mut config) = (config.get_ports().first().copied(), config.clone());
+        let port = port.unwrap_or(5432);
+        if let Some(identity) = iam {
+            let token = identity.signer().await?.database_token(host, port, user);
+            // The token is sent as a clear-text password.
+            config
+                .password(token.map_err(|e| SourceError::Fatal(e.message))?)
+                .ssl_mode(SslMode::Require);
+        }
+        let tls =
+            tls(verify).map_err(|e| SourceError::Fatal(format!("TLS cannot be set up: {e}")))?;
+        Ok(Self { config, host: host.clone(), port, user: user.to_owned(), tls })
+    }
+}
+
 /// Connects and authenticates, with an RDS token if `iam` is set. Dropping the client closes the
 /// connection.
 ///
@@ -111,25 +152,9 @@ pub async fn connect(
     iam: Option<&Identity>,
     reach: NetworkPolicy,
 ) -> Result<Client, SourceError> {
-    // Through a socket, or without a user, a tenant would log in as the node's own account.
-    let ([Host::Tcp(host)], [], Some(user)) =
-        (config.get_hosts(), config.get_hostaddrs(), config.get_user())
-    else {
-        let message = "specify a user and exactly one host; sockets and hostaddr are not supported";
-        return Err(SourceError::Fatal(message.to_owned()));
-    };
-    let mut config = config.clone();
-    if let Some(identity) = iam {
-        let port = config.get_ports().first().copied().unwrap_or(5432);
-        let token = identity.signer().await?.database_token(host, port, user);
-        // The token is sent as a clear-text password.
-        config
-            .password(token.map_err(|e| SourceError::Fatal(e.message))?)
-            .ssl_mode(SslMode::Require);
-    }
-    let tls = tls(verify).map_err(|e| SourceError::Fatal(format!("TLS cannot be set up: {e}")))?;
+    let Login { config, host, tls, .. } = Login::new(config, verify, iam).await?;
     let mut failure = SourceError::Fatal(format!("{host} is a private address; {ALLOW_PRIVATE}"));
-    for address in look_up(host, reach).await? {
+    for address in look_up(&host, reach).await? {
         // Connect to the validated address, because a second DNS lookup could return another.
         let mut config = config.clone();
         config.hostaddr(address).tcp_user_timeout(2 * KEEPALIVE);
