@@ -1,5 +1,6 @@
 models:
   - name: compliance
+    label: Compliance
     description: Actions, rule violations and approvals by UTC day
     table: compliance_mart
     time: day
@@ -86,3 +87,4 @@ metrics:
     model: compliance
     expression: SUM(review_seconds) / SUM(timed_reviews * 86400)
     missing: CASE WHEN area = 'review' THEN approvals + rejections - timed_reviews ELSE 0 END
+    missing_reason: for decisions whose submission no sync has seen

@@ -1,6 +1,7 @@
 # The model opportunities dates a win by its target close date, which is often not corrected.
 models:
   - name: opportunity_outcomes
+    label: Co-sell
     description: Won and lost opportunities, by the day of the launch or loss
     table: stage_visits
     where: won = 1 OR lost = 1

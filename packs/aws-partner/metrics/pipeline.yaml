@@ -1,5 +1,6 @@
 models:
   - name: pipeline
+    label: Co-sell
     description: The stages that current opportunities have visited, by target close date
     table: stage_visits
     time: close_date
@@ -37,6 +38,7 @@ metrics:
     model: pipeline
     expression: SUM(passed) / SUM(reached)
     missing: lost_unseen
+    missing_reason: for deals that were lost in an unknown stage
   - name: min_stage_conversion
     label: Lowest stage conversion
     hidden: true
@@ -53,6 +55,7 @@ metrics:
     model: pipeline
     expression: SUM(seconds_in_stage) / SUM((left_stage - left_censored) * 86400)
     missing: left_censored
+    missing_reason: for stages that began before the first sync
   - name: avg_days_to_win
     label: Time to win
     format: "#,##0.0 days"
@@ -60,3 +63,4 @@ metrics:
     model: pipeline
     expression: SUM(seconds_to_win) / SUM(timed_wins * 86400)
     missing: CASE WHEN timed_wins = 0 THEN won ELSE 0 END
+    missing_reason: for deals whose launch or creation no sync has seen

@@ -3,6 +3,7 @@ dates: [crm_deal.closes_at]
 
 models:
   - name: marketing
+    label: Marketing
     description: Leads, new customers and spend by month and channel
     table: marketing_mart
     time: month
@@ -35,6 +36,7 @@ metrics:
     model: marketing
     expression: SUM(new_customers)
     missing: unassigned_deals
+    missing_reason: for won deals without an account
   - name: new_customer_value
     label: New customer value
     format: usd
@@ -42,6 +44,7 @@ metrics:
     model: marketing
     expression: SUM(won_usd)
     missing: unpriced - unpriced_spend + unassigned_deals
+    missing_reason: for won deals without an amount, an exchange rate or an account
   - name: spend
     label: Spend
     format: usd
@@ -64,6 +67,7 @@ metrics:
     model: marketing
     expression: SUM(CASE WHEN spend_rows > unpriced_spend THEN spend_usd END) / SUM(new_customers)
     missing: unpriced_spend + customers_without_spend + unassigned_deals
+    missing_reason: for customers in months without uploaded spend, won deals without an account, or spend without an exchange rate
   - name: roi
     label: ROI
     default_by: [channel]
@@ -72,3 +76,4 @@ metrics:
     model: marketing
     expression: (SUM(won_usd) - SUM(spend_usd)) / SUM(spend_usd)
     missing: unpriced + customers_without_spend + unassigned_deals + unmatched_spend
+    missing_reason: for months without uploaded spend, channels that no lead has, or missing amounts, exchange rates or accounts
