@@ -7,19 +7,19 @@ pub(super) mod table;
 use askama::Template;
 use lakewright_api::admin as pb;
 use lakewright_metrics::question::{Bound, Filter, Measure, OVER_TIME};
-use lakewright_metrics::{SAVED_PACK, TableModelName};
-use lakewright_proto::{Action, quote};
+use lakewright_metrics::{TableModelName, SAVED_PACK};
+use lakewright_proto::{quote, Action};
 
 use self::form::Controls;
 use self::pivot::Pivot;
 use super::ask::{answer, bind, of_page};
-use super::chart::plot::{Dressing, Plot, dressed, has_time_axis};
-use super::chart::rank::{Ranking, rankings};
+use super::chart::plot::{dressed, has_time_axis, Dressing, Plot};
+use super::chart::rank::{rankings, Ranking};
 use super::look::Look;
 use super::result::grid::Grid;
 use super::result::passport::Passport;
-use super::result::{ResultSet, Row, in_place, select};
-use super::{Link, catalog, page};
+use super::result::{in_place, select, ResultSet, Row};
+use super::{catalog, page, Link};
 use crate::web::{Context, Response, Result};
 
 /// Further metrics are only in the table.
@@ -141,6 +141,11 @@ pub(super) async fn chart(cx: &Context, ask: &Bound, all: &ResultSet, at: usize)
     let mut rows: Vec<Row> =
         all.rows.iter().map(|row| columns.iter().map(|at| row[*at].clone()).collect()).collect();
     let has_bars = !has_time_axis(&all.schema);
+    let is_zero = |row: &Row| row[keys].as_deref().is_some_and(|value| value.parse() == Ok(0_f64));
+    // A model's groups can belong to its other totals, as the kinds of action do among violations.
+    let omits_zeros = has_bars && metric.aggregate == "sum" && !rows.iter().all(is_zero);
+    rows.retain(|row| !(omits_zeros && is_zero(row)));
+    let has_omitted = rows.len() < all.rows.len();
     let ranked = rankings(&rows, &[keys], keys == 2, has_bars);
     let labels: Vec<Option<String>> = match &ranked[0] {
         Some(ranking) => ranking.kept.clone(),
@@ -170,6 +175,9 @@ pub(super) async fn chart(cx: &Context, ask: &Bound, all: &ResultSet, at: usize)
             0,
             "The chart names the largest groups. Other is the metric over the rest. ",
         );
+    }
+    if has_omitted {
+        plot.note.push_str(" Groups with a total of zero are not drawn.");
     }
     if all.is_truncated {
         plot.note.push_str(&format!(" Only the first {} groups were ranked.", all.rows.len()));
