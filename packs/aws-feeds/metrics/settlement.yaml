@@ -1,10 +1,10 @@
 # Amounts are converted to USD, so that every grouping adds up. See docs/marts/settlement.md.
 models:
   - name: settlement
+    label: Cash
     description: Billing events by the day on which they happened
     table: gold.billing_ledger
     time: day
-    customer: {key: customer_id, name: customer_name}
     dimensions:
       - {name: customer_name, label: Customer, null_label: Unknown}
       - customer_id
@@ -21,10 +21,10 @@ models:
         amount * usd_rate: CASE WHEN usd_rate IS NULL THEN amount END
   # It has no time, because every payment would restate a closed month.
   - name: receivables
+    label: Receivables
     description: What is outstanding today
     table: gold.settlement_mart
     where: outstanding <> 0
-    customer: {key: customer_id, name: customer_name}
     dimensions:
       - {name: age, label: Age, null_label: No due date, order: [collected, not due, 1-30, 31-60, 61-90, over 90]}
       - {name: customer_name, label: Customer, null_label: Unknown}
@@ -43,6 +43,7 @@ models:
         awaiting_buyer * usd_rate: CASE WHEN usd_rate IS NULL THEN awaiting_buyer END
         awaiting_payout * usd_rate: CASE WHEN usd_rate IS NULL THEN awaiting_payout END
   - name: transfers
+    label: Cash
     description: Payouts to the bank
     table: gold.payouts
     time: day
@@ -52,10 +53,10 @@ models:
       amounts:
         amount * usd_rate: CASE WHEN usd_rate IS NULL THEN amount END
   - name: taxes
+    label: Cash
     description: Tax on invoices, by the day of the invoice
     table: gold.tax_ledger
     time: day
-    customer: {key: customer_id, name: customer_name}
     dimensions:
       - {name: jurisdiction, label: Jurisdiction, null_label: Not stated}
       - {name: liable_party, label: Remitted by, null_label: Not stated}

@@ -1,11 +1,11 @@
 # See docs/marts/retention.md.
 models:
   - name: retention
+    label: Retention
     description: "MRR plus usage by customer and complete month"
     table: gold.retention_mart
     time: month
     step: month
-    customer: {key: customer_id, name: customer_name}
     dimensions:
       - {name: cohort, label: Cohort, format: mmm yyyy, order: asc}
       - {name: cohort_quarter, label: Cohort quarter, format: yyyy Qq, order: asc, expression: "date_trunc('quarter', cohort)::date"}
@@ -16,6 +16,7 @@ models:
       - {name: product, label: Product, null_label: Unknown}
     detail: {table: gold.product_retention_mart, dimensions: [product]}
   - name: receivable_history
+    label: Receivables
     description: "what was outstanding at the end of each month"
     table: gold.receivable_months
     time: month
@@ -26,7 +27,6 @@ models:
       amounts:
         balance * usd_rate: CASE WHEN usd_rate IS NULL THEN balance END
         buyer_balance * usd_rate: CASE WHEN usd_rate IS NULL THEN buyer_balance END
-    customer: {key: customer_id, name: customer_name}
     dimensions:
       - {name: age, label: Age, null_label: No due date, order: [collected, not due, 1-30, 31-60, 61-90, over 90]}
       - {name: customer_name, label: Customer, null_label: Unknown}

@@ -1,12 +1,12 @@
 # See docs/marts/recognition.md.
 models:
   - name: recognition
+    label: Revenue
     description: "revenue as it is earned, compared with bookings and invoices"
     table: recognition_mart
     time: month
     step: month
     until: today
-    customer: {key: customer_id, name: customer_name}
     dimensions:
       - {name: customer_name, label: Customer, null_label: Unknown}
       - {name: customer_id, label: Customer ID}
@@ -37,6 +37,7 @@ metrics:
       what is not refunded after a cancellation counts at once, and an agreement without a value or term counts as invoiced
     model: recognition
     expression: SUM(recognized_usd)
+    missing_reason: without a value, a term or an exchange rate, or counts them as invoiced
   - name: deferred_revenue
     label: Deferred revenue
     format: usd

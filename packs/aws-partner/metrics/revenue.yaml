@@ -1,11 +1,11 @@
 # Recurring revenue from AWS Marketplace agreements. See docs/marts/revenue.md.
 models:
   - name: revenue
+    label: Revenue
     description: "the MRR bridge by customer and month"
     table: revenue_mart
     time: month
     step: month
-    customer: {key: customer_id, name: customer_name}
     dimensions:
       - {name: customer_name, label: Customer, null_label: Unknown}
       - {name: customer_id, label: Customer ID}
@@ -25,12 +25,12 @@ models:
         known_usage_usd: unconverted_usage
         billed_usd: unconverted_billed
   - name: contracts
+    label: Bookings
     description: "revenue by agreement and month, with its product and opportunity"
     table: contract_mart
     time: month
     step: month
     until: today
-    customer: {key: customer_id, name: customer_name}
     dimensions:
       - {name: customer_name, label: Customer, null_label: Unknown}
       - {name: customer_id, label: Customer ID}
@@ -60,10 +60,10 @@ models:
         backlog_usd: unconverted_backlog
         pending_arr_usd: unconverted_pending_arr
   - name: booking_entries
+    label: Bookings
     description: "bookings and their reversals by day"
     table: booking_ledger
     time: booked_on
-    customer: {key: customer_id, name: customer_name}
     dimensions:
       - {name: customer_name, label: Customer, null_label: Unknown}
       - {name: customer_id, label: Customer ID}
@@ -79,11 +79,11 @@ models:
       amounts:
         amount_usd: CASE WHEN amount_usd IS NULL THEN amount_local END
   - name: renewals
+    label: Renewals
     description: "agreements that await renewal, by the first day after their term"
     table: contract_mart
     where: is_current AND renewal_date IS NOT NULL
     time: renewal_date
-    customer: {key: customer_id, name: customer_name}
     dimensions:
       - {name: customer_name, label: Customer, null_label: Unknown}
       - {name: customer_id, label: Customer ID}

@@ -8,6 +8,7 @@ WITH terms AS (
   GROUP BY 1, 2
 ), agreements AS (
   SELECT v.chain_id, v.agreement_id, start_at, is_replacement, taken_over, reversed, source = 'resale' AS is_resold,
+         coalesce(status IN ('rolled_back', 'superseded'), false) AS is_void,
          has_schedule AND source <> 'invoice' AS has_schedule, CASE WHEN is_repriced THEN term_price - committed END AS overstated,
          concat_ws('/', customer_id, currency, CASE WHEN status IN ('rolled_back', 'superseded') THEN v.agreement_id WHEN is_service THEN 'services' END) AS track
   FROM gold.contract_versions v JOIN terms t ON t.chain_id = v.chain_id AND t.agreement_id = v.agreement_id
@@ -57,11 +58,11 @@ WITH terms AS (
   FROM months
   WINDOW so_far AS (PARTITION BY chain_id, agreement_id ORDER BY n ROWS UNBOUNDED PRECEDING)
 ), valued AS (
-  SELECT t.*, coalesce(contract_id, t.agreement_id) AS contract_id, coalesce(has_schedule, true) AS has_schedule,
+  SELECT t.*, is_void, coalesce(contract_id, t.agreement_id) AS contract_id, coalesce(has_schedule, true) AS has_schedule,
          -- The instalments that a replacement takes over move on its first day. The spans of a resale are net of refunds.
          (CASE WHEN has_schedule THEN all_entered + CASE WHEN in_force OR has_stopped THEN taken_over ELSE 0 END
                                       + CASE WHEN has_stopped THEN reversed ELSE 0 END + CASE WHEN is_resold THEN 0 ELSE all_refunded END
-               ELSE 0 END)::decimal(18, 2) AS value,
+               ELSE 0 END)::decimal(18, 2) AS owed,
          -- Backlog has the price of the current units, although those that were added later cost less.
          (CASE WHEN has_schedule IS NOT TRUE THEN 0
                WHEN in_force AND overstated > 0 AND all_entered > 0
@@ -74,8 +75,8 @@ WITH terms AS (
   FROM totals t LEFT JOIN contracts c ON c.chain_id = t.chain_id AND c.agreement_id = t.agreement_id
 ), earned AS (
   -- Invoices beyond everything else are revenue. Credits that were not invoiced again count once nothing is left to deliver.
-  SELECT *, (value - unearned)::decimal(18, 2) AS all_committed,
-         greatest(all_billed - billable - CASE WHEN has_schedule THEN greatest(value, all_booked) ELSE 0 END,
+  SELECT *, (CASE WHEN is_void THEN 0 ELSE owed - unearned END)::decimal(18, 2) AS all_committed,
+         greatest(all_billed - billable - CASE WHEN has_schedule THEN greatest(owed, all_booked) ELSE 0 END,
                   CASE WHEN unearned = 0 THEN least(all_credited, 0) ELSE 0 END)::decimal(18, 2) AS all_as_invoiced
   FROM valued
 ), changes AS (
