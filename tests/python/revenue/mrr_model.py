@@ -134,7 +134,7 @@ def customer_bridge(own: list[Contract], rates: Rates, today: date) -> Bridge:
         held_before, held = held, Counter()
         for c in (c for c in own if c.latest.start <= day < c.stop and c.mrr(day)):
             usd, later = (to_usd(rates, c.mrr(day), c.latest.currency, d) for d in (day, next_day))
-            row["unpriced"] += usd is None
+            row.update(unpriced=int(usd is None), unpriced_mrr=int(usd is None))
             row["is_active"] = next_row["was_active"] = 1
             held[c.latest.product] += later if usd else 0
             if usd:

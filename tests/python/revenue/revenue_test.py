@@ -13,6 +13,7 @@ import yaml
 from agreement_histories import Version, generate, midnight, record
 from lake import ROOT, Node
 from mrr_model import bridge, commitments
+from recognition_model import differences, tracks
 from revenue_seller import RATES, TODAY, Seller, serve
 
 JAN, FEB, MAR, APR, MAY, JUN, JUL = (date(2026, month, 1) for month in range(1, 8))
@@ -85,6 +86,9 @@ OTHERS = [
     *of("x-no-term", signed("a", JAN, None, 600, status="EXPIRED", early_end=APR)),
     *of("x-metered", RENEWED, signed("b", APR, None, 0)),
     *of("x-refund", replace(YEAR, status="CANCELLED", updated=FEB)),
+    *of("x-prepaid", YEAR, REPLACED, signed("b", APR, NEXT_YEAR, 900)),
+    *of("x-arrears", QUARTER),
+    *of("x-credit", QUARTER),
     *of("x-products", replace(QUARTER, product="search")),
     replace(
         signed("x-second", JAN, MAY, 200, product="vault"), customer="x-products", chain="x-second"
@@ -128,6 +132,16 @@ def usage(agreement: str, day: date, amount: str, **more: Any) -> dict[str, Any]
     } | more
 
 
+def invoice(agreement: str, day: date, dollars: int, kind: str = "INVOICE") -> dict[str, Any]:
+    return {
+        "agreementId": agreement,
+        "invoiceId": f"{agreement}-{day}",
+        "invoiceType": kind,
+        "issuedTime": midnight(day),
+        "pricingCurrencyAmount": {"amount": str(dollars)},
+    }
+
+
 @pytest.fixture(scope="module")
 def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
     yield from serve(tmp_path_factory.mktemp("revenue"))
@@ -166,8 +180,19 @@ def seller(node: Node) -> Seller:
     seller.ingest("marketplace_daily_usage", used)
     memo = {"agreementId": "x-refund-a", "invoiceId": "c1", "invoiceType": "CREDIT_MEMO"}
     memo |= {"issuedTime": midnight(MAR), "pricingCurrencyAmount": {"amount": "2500"}}
-    seller.ingest("marketplace_invoice", [memo])
+    invoices = [
+        invoice("x-prepaid-a", JAN, 2400),
+        invoice("x-prepaid-b", APR, 900),
+        invoice("x-arrears-a", APR, 600),
+        invoice("x-refund-a", JAN, 2400),
+        invoice("x-no-term-a", FEB, 600),
+        invoice("x-credit-a", JAN, 600),
+        invoice("x-credit-a", FEB, 90, "CREDIT_MEMO"),
+        invoice("x-metered-b", MAY, 3),
+    ]
+    seller.ingest("marketplace_invoice", [memo, *invoices])
     seller.build()
+    node.cli("mart", "rebuild", "recognition_mart", timeout=600)
     return seller
 
 
@@ -184,7 +209,7 @@ def test_mrr_of_a_named_history(node: Node, name: str) -> None:
 
 def test_bridge_equals_the_model(seller: Seller) -> None:
     expected = bridge(MODELLED, RATES, TODAY)
-    assert len({column for row in expected.values() for column in row}) == 14
+    assert len({column for row in expected.values() for column in row}) == 15
     found = {key: row for key, row in seller.bridge().items() if (key[0] or "x")[0] != "x"}
     assert found == expected
 
@@ -216,6 +241,57 @@ def test_every_row_adds_up(node: Node) -> None:
 )
 def test_contract_figures(node: Node, customer: str, column: str, expected: list[Any]) -> None:
     assert monthly(node, column, customer, "contract_mart") == expected
+
+
+@pytest.mark.parametrize(
+    ("customer", "column", "expected"),
+    [
+        ("x-prepaid", "recognized_usd", [200, 200, 200, 300, 300, 200]),
+        ("x-prepaid", "deferred_usd", [2200, 2000, 1800, 2400, 2100, 1900]),
+        ("x-arrears", "unbilled_usd", [200, 400, 600, 0, 0, 0]),
+        ("x-refund", "recognized_usd", [200, 2200, -2400, 0, 0, 0]),
+        ("x-credit", "recognized_usd", [200, 200, 110, 0, 0, 0]),
+        ("x-credit", "deferred_usd", [400, 110, 0, 0, 0, 0]),
+        ("x-no-term", "recognized_usd", [0, 600, 0, 0, 0, 0]),
+        ("x-no-term", "unpriced", [1, 1, 1, 0, 0, 0]),
+        ("x-metered", "recognized_usd", [200, 200, 200, 1, 2, 0]),
+        ("services", "recognized_usd", [200] * 5 + [Decimal("133.33")]),
+        ("superseded", "recognized_usd", [0] * 6),
+        ("euros", "recognized_usd", [220, 220, 240, 240, 240, 160]),
+        ("yen", "recognized_usd", [None] * 6),
+    ],
+)
+def test_recognition(node: Node, customer: str, column: str, expected: list[Any]) -> None:
+    assert monthly(node, column, customer, "recognition_mart") == expected
+
+
+def test_recognized_revenue_equals_the_model(node: Node) -> None:
+    rows = node.sql(
+        "SELECT chain_id, currency, month, (sum(recognized_local) * 100)::bigint "
+        "FROM recognition_mart GROUP BY 1, 2, 3"
+    )
+    found = {tuple(key): cents for *key, cents in rows}
+    assert differences(list(tracks(GENERATED)), found, TODAY) == []
+
+
+@pytest.mark.parametrize(
+    ("customer", "month", "expected"), [("x-no-term", FEB, (1, 0, 0)), ("x-usage", MAY, (0, 1, 0))]
+)
+def test_omitted_rows_are_counted_per_amount(
+    node: Node, customer: str, month: date, expected: tuple[int, ...]
+) -> None:
+    where = f"WHERE customer_id = '{customer}' AND month = '{month}'"
+    for model, names in {
+        "revenue": ("mrr", "usage_revenue", "billed_revenue"),
+        "contracts": ("contract_mrr", "contract_usage", "contract_billed"),
+    }.items():
+        counts = ", ".join(f"MEASURE({name}__missing)" for name in names)
+        assert node.sql(f"SELECT {counts} FROM metrics.{model} {where}") == [expected]
+
+
+def test_a_complete_total_has_no_warning(node: Node) -> None:
+    assert "omits" in node.cli("metric", "query", "mrr").stderr
+    assert "omits" not in node.cli("metric", "query", "billed_revenue").stderr
 
 
 def test_ledger_adds_up_to_what_buyers_owe(node: Node) -> None:
@@ -268,11 +344,13 @@ def test_one_renewal_does_not_hide_another_agreement_that_is_due(node: Node) -> 
 
 
 def test_manual_defines_every_column_and_metric(node: Node) -> None:
-    pages = ("marts/revenue", "marts/bookings", "reference/revenue-marts")
+    pages = ("marts/revenue", "marts/bookings", "marts/recognition", "reference/revenue-marts")
     text = "".join((ROOT / f"docs/{page}.md").read_text() for page in pages)
-    metrics = yaml.safe_load((ROOT / "packs/aws-partner/metrics/revenue.yaml").read_text())
-    names = {metric["name"] for metric in metrics["metrics"] if "name" in metric}
-    for mart in ("revenue_mart", "contract_mart", "booking_ledger"):
+    names = set()
+    for file in ("revenue", "recognition"):
+        metrics = yaml.safe_load((ROOT / f"packs/aws-partner/metrics/{file}.yaml").read_text())
+        names |= {metric["name"] for metric in metrics["metrics"] if "name" in metric}
+    for mart in ("revenue_mart", "contract_mart", "booking_ledger", "recognition_mart"):
         names |= {name for name, *_ in node.sql(f"DESCRIBE {mart}") if name[0] != "_"}
     assert names - set(re.findall(r"`(\w+)`", text)) <= {"as_of_date"}
     for example in re.findall(r"```sql\n(.*?)```", text, re.S):
@@ -322,7 +400,7 @@ def test_metrics_of_a_quarter(node: Node, seller: Seller) -> None:
     moves = ("new", "expansion", "reactivation", "contraction", "fx")
     expected = {f"{move}_mrr": usd(quarter, move) for move in moves} | {
         "mrr": usd(march, "mrr"),
-        "mrr__missing": sum(row["unpriced"] for row in march),
+        "mrr__missing": sum(row["unpriced_mrr"] for row in march),
         "arr": usd(march, "arr"),
         "opening_mrr": opening,
         "churned_mrr": usd(quarter, "churn"),

@@ -29,6 +29,7 @@ TYPES = {
     "aws_tax": "AWS_TAX_SHARE",
     "deducted_tax": "AWS_TAX_SHARE",
 }
+JURISDICTIONS = {"seller_tax": "Germany", "aws_tax": "Washington"}
 # Abbreviations in the header of `rows`.
 COLUMNS = {
     "id": "billing_event_id",
@@ -79,6 +80,16 @@ def write(root: Path, feeds: Feeds, until: date = date.max) -> None:
 
 
 @dataclass
+class Balance:
+    """The cents that an invoice has yet to bring."""
+
+    currency: str
+    age: str
+    outstanding: int = 0
+    uncollected: int = 0
+
+
+@dataclass
 class Payment:
     """Money that a buyer has paid and that AWS has yet to pay out."""
 
@@ -86,7 +97,7 @@ class Payment:
     charge: Row
     cents: int
     group: Group
-    age: str
+    invoice: Balance
 
 
 class History:
@@ -96,7 +107,8 @@ class History:
         self.feeds: Feeds = defaultdict(list)
         # The expected cents.
         self.totals: dict[Group, Counter[str]] = defaultdict(Counter)
-        self.by_age: Counter[tuple[str, str]] = Counter()
+        self.balances: list[Balance] = []
+        self.tax: Counter[tuple[str, str]] = Counter()
         self.booked: Counter[str] = Counter()
         self.bank: dict[tuple[str, str], int] = {}
         self.breakdown: Counter[tuple[str, str]] = Counter()
@@ -112,6 +124,13 @@ class History:
         for days in range(20, 325, 30):
             for currency in ("USD", "EUR"):
                 self.pay_out(self.start + timedelta(days), currency)
+
+    @property
+    def by_age(self) -> Counter[tuple[str, str]]:
+        cents: Counter[tuple[str, str]] = Counter()
+        for own in self.balances:
+            cents[own.currency, own.age if own.uncollected else "collected"] += own.outstanding
+        return cents
 
     def happens(self, percent: int) -> bool:
         return self.random.randrange(100) < percent
@@ -216,6 +235,7 @@ class History:
         }
         fate = self.random.choice(["whole", "whole", "parts", "parts", "unpaid", "forgiven"])
         totals, currency = self.totals[group], group[3]
+        self.balances.append(balance := Balance(currency, age))
         for line, cents in shares.items():
             row = sale | {
                 "transaction_type": TYPES[line] + suffix,
@@ -226,7 +246,9 @@ class History:
             if line in ("seller_tax", "aws_tax"):
                 item = {key: sale[key] for key in ("invoice_id", "product_id")}
                 item["tax_item_id"] = self.new_id("t")
+                item["taxed_jurisdiction"] = JURISDICTIONS[line]
                 self.revise("TaxItem", item, "tax_amount", money(cents))
+                self.tax[JURISDICTIONS[line], currency] += cents
             charge = self.event("INVOICED", day, cents, row)
             totals["refunded" if suffix and line == "invoiced" else line] += cents
             if fate == "forgiven":
@@ -238,14 +260,16 @@ class History:
             is_owed = line != "aws_tax"
             totals["payable"] += cents * is_owed
             totals["awaiting_buyer"] += cents * is_owed
-            self.by_age[currency, age] += cents * is_owed
+            balance.outstanding += cents * is_owed
+            balance.uncollected += cents * is_owed
             parts = {"whole": [cents], "parts": [cents // 3, cents - cents // 3], "unpaid": []}
             for nth, part in enumerate(parts[fate]):
                 if (paid := day + timedelta(15 + 60 * nth)) <= self.today:
                     self.event("COLLECTED", paid, part, self.child(charge))
                     if is_owed:
                         totals.update(collected=part, awaiting_buyer=-part, awaiting_payout=part)
-                        self.pending.append(Payment(paid, charge, part, group, age))
+                        balance.uncollected -= part
+                        self.pending.append(Payment(paid, charge, part, group, balance))
 
     def child(self, charge: Row) -> Row:
         """Returns an event that refers to a charge, with all or few of its columns."""
@@ -288,5 +312,5 @@ class History:
             self.totals[payment.group].update(
                 paid_out=payment.cents, awaiting_payout=-payment.cents
             )
-            self.by_age[payment.group[3], payment.age] -= payment.cents
+            payment.invoice.outstanding -= payment.cents
             self.breakdown[payout, payment.charge["invoice_id"]] += converted(payment)

@@ -62,7 +62,7 @@ class Seller:
         self.cli("run", "start", connector, "--follow")
 
     def build(self) -> None:
-        for mart in ("settlement_checks", "reconciliation"):
+        for mart in ("settlement_checks", "reconciliation", "tax_ledger"):
             self.cli("mart", "rebuild", mart)
 
     def cents(self, query: str) -> dict[tuple[Any, ...], Any]:
@@ -91,6 +91,7 @@ class Seller:
         }
         for query, expected in {
             "currency, age, sum(outstanding) FROM settlement_mart": history.by_age,
+            "jurisdiction, currency, sum(tax_local) FROM tax_ledger": history.tax,
             "bank_trace_id, currency, sum(received) FROM payouts": history.bank,
             "payout_id, invoice_id, sum(amount) FROM payout_invoices": history.breakdown,
         }.items():

@@ -7,7 +7,7 @@ from decimal import Decimal
 
 import pytest
 from feed_histories import History, Row, rows
-from feed_seller import TODAY, Seller, serve
+from feed_seller import TODAY, Seller, nonzero, serve
 from lake import Node, wait_until
 from tiers import SEED
 
@@ -148,6 +148,22 @@ def test_every_difference_has_a_name(seller: Seller) -> None:
     assert [lines[name] for name in names] == [-60, 7, -110, 90]
 
 
+def test_a_paid_invoice_is_not_overdue(node: Node) -> None:
+    table = f"""{COLUMNS}
+        a1 INVOICED  SELLER_REV_SHARE 100 paid   .  .
+        a2 COLLECTED SELLER_REV_SHARE 100 .      a1 .
+        b1 INVOICED  SELLER_REV_SHARE 70  partly .  .
+        b2 COLLECTED SELLER_REV_SHARE 30  .      b1 .
+    """
+    seller = Seller(node)
+    seller.ingest({"BillingEvent": events(table, "seller", "USD")})
+    seller.cli("mart", "rebuild", "settlement_mart")
+    assert seller.sql(
+        "SELECT invoice_id, age, MEASURE(outstanding), MEASURE(overdue) "
+        "FROM metrics.receivables GROUP BY 1, 2 ORDER BY 1"
+    ) == [("paid", "collected", 100, None), ("partly", "over 90", 70, 40)]
+
+
 def test_violated_identities_are_reported(seller: Seller) -> None:
     assert seller.sql(
         "SELECT rule, subject, expected, actual FROM settlement_checks ORDER BY 1, 2"
@@ -182,3 +198,6 @@ def test_a_generated_history_in_two_deliveries(node: Node) -> None:
     seller.ingest(history.feeds)
     seller.build()
     seller.check(history)
+    taxes = "SELECT jurisdiction, currency, MEASURE(invoiced_tax) FROM metrics.{} GROUP BY 1, 2"
+    found = seller.cents(taxes.format("taxes")) | seller.cents(taxes.format("taxes__unconverted"))
+    assert found == nonzero(history.tax)
