@@ -294,3 +294,9 @@
   reason: "The forecast expected payouts on days without one, and from a customer that had stopped paying."
   tests:
     "first_sync/outlook_test.py::test_the_forecast_keeps_contracted_and_estimated_amounts_apart": [1.0]
+
+- kind: wording
+  reason: "The explorer shows a dash for an empty figure, and a pivot without the list of the same figures."
+  tests:
+    "console/analysis/explore_test.py::test_an_analyst_explores_without_sql": [0.4, 1.0]
+    "console/one_question_test.py::test_generated_questions": [1.0]

@@ -41,7 +41,7 @@ def test_a_workbook_has_the_labels_and_formats(surfaces: Surfaces) -> None:
     ("address", "text", "count"),
     [
         ("/tables/silver.sale", "north", sum(sale["region"] == "north" for sale in SALES)),
-        ("/metrics?metric=takings&split=region", "mar 2025", 2),
+        ("/metrics?metric=takings&split=region&layout=list", "mar 2025", 2),
         (
             "/sql?q=" + quote("SELECT amount FROM sale"),
             "> 800",

@@ -102,8 +102,18 @@ class Surfaces:
     def agreed(self, question: Question, *caveats: str) -> Values:
         """Returns the answer, whose values, words and caveats must be the same everywhere."""
 
+        def as_list(page: str) -> str:
+            """Replaces a pivot with its list, which must have the same figures."""
+            if "Pivot of" not in page:
+                return page
+            listed = self.web.get(first('href="([^"]*)">Show as a list', page)).text
+            pivoted = re.findall('<td class="num" title="(.*?)"', page.partition("Pivot of")[2])
+            figures = [number(exact(row[2])) for row in cells(listed)]
+            assert sorted(map(number, pivoted)) == sorted(n for n in figures if n is not None)
+            return listed
+
         def of_page(page: str) -> Answer:
-            rows = [[*map(exact, row)] for row in cells(page)]
+            rows = [[*map(exact, row)] for row in cells(as_list(page))]
             return Answer(question.values(rows), text_of(page.partition('id="values"')[2]))
 
         page = self.web.get(question.address()).text
@@ -141,7 +151,7 @@ class Surfaces:
                 assert text in answer.text, surface
         lines = csv.reader(io.StringIO(self.download(page, "exact").text))
         assert question.values([*lines][1:]) == values
-        for row in cells(page)[-1:]:
+        for row in cells(as_list(page))[-1:]:
             cell = row[len(question.by)]
             assert self.traced(cell, *caveats) == number(exact(cell)), question
         return values

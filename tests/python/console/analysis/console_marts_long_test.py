@@ -51,7 +51,7 @@ def test_every_metric_has_values(client: Client) -> None:
     [
         {"metric": "mrr"},
         {"metric": "win_rate", "by": "(total)"},
-        {"metric": "opportunity_count", "by": "year", "split": "outcome"},
+        {"metric": "opportunity_count", "by": "year", "split": "outcome", "layout": "list"},
         {"metric": "won_value", "by": "quarter", "where": "outcome = 'won'"},
         {"metric": "mrr", "where": "month > '2000-01-01'"},
     ],

@@ -55,7 +55,7 @@ def test_an_analyst_explores_without_sql(site: Site, visit: Visit) -> None:
     review(page, "explore-ranked")
 
     page.locator(".chart a rect").first.click()
-    expect(cells).to_have_text([f"May {YEAR - 1}", "NULL", "1", f"May {YEAR}", "66.7%", "4"])
+    expect(cells).to_have_text([f"May {YEAR - 1}", "\N{EN DASH}", "1", f"May {YEAR}", "66.7%", "4"])
     page.get_by_label("Date range").select_option(label="Last year")
     press(page, "Apply")
     expect(labels).to_have_text([f"May {YEAR}"])

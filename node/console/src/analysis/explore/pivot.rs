@@ -5,14 +5,23 @@ use std::collections::{HashMap, HashSet};
 use askama::Template;
 use lakewright_metrics::question::{Bound, Question};
 
+use crate::analysis::clip;
 use crate::analysis::look::Look;
-use crate::analysis::result::{ResultSet, select};
-use crate::analysis::{Link, clip};
+use crate::analysis::result::{select, ResultSet};
 use crate::web::{Context, Result};
 
 const MAX_ROWS: usize = 100;
 const MAX_COLUMNS: usize = 36;
 const LABEL_CHARS: usize = 60;
+
+#[derive(Default)]
+struct Cell {
+    text: String,
+    /// The unformatted value.
+    exact: String,
+    /// Empty unless the cell can be traced.
+    href: String,
+}
 
 #[derive(Template)]
 #[template(path = "analysis/parts/pivot.html")]
@@ -23,8 +32,7 @@ pub(super) struct Pivot {
     /// The address of the same answer as a list.
     listed: String,
     heads: Vec<String>,
-    /// A cell without an address cannot be traced.
-    rows: Vec<Vec<Link>>,
+    rows: Vec<Vec<Cell>>,
     totals: Vec<String>,
     is_partial: bool,
 }
@@ -70,14 +78,15 @@ impl Pivot {
             .map(|row| ([row[0].as_deref(), row[1].as_deref()], row[2].as_deref()))
             .collect();
         let can_trace = answer.passport.can_trace_question(&ask.question);
-        let plain = |text: String| Link { text, href: String::new() };
+        let plain = |text: String| Cell { text, ..Cell::default() };
         let cell = |row: &Group<'_>, column: &Group<'_>| {
             let keys = [row.key, column.key];
             let value = cells.get(&keys).copied();
             let trace =
                 || ask.cell(metric, &keys.map(|key| key.map(str::to_owned))).trace_address();
             let href = (can_trace && value.is_some()).then(trace).unwrap_or_default();
-            Link { text: number(value.flatten()), href }
+            let exact = value.flatten().unwrap_or_default().to_owned();
+            Cell { text: number(value.flatten()), exact, href }
         };
         let line = |row: &Group<'_>| {
             let mut line = vec![plain(label(0, row))];
