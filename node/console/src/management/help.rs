@@ -50,6 +50,13 @@ const TASKS: &[Task] = &[
         needs: Action::RunQueries,
     },
     Task {
+        title: "Build your own report",
+        how: "Copy a report, or choose Add to report on a metric, query or table.",
+        action: "Open the reports",
+        href: "/reports",
+        needs: Action::RunQueries,
+    },
+    Task {
         title: "Get a message about a figure",
         how: "Save its chart, and choose Watch.",
         action: "Open your charts",
