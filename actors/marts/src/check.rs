@@ -3,12 +3,12 @@
 use std::sync::Arc;
 
 use lakewright_metrics::report;
-use lakewright_proto::{Behaviour, Error, Feature, Layer, boxed, invalid};
+use lakewright_proto::{boxed, invalid, Behaviour, Error, Feature, Layer};
 use lakewright_query::marts::VIEWS;
 use lakewright_query::{LoadedPack, QueryEngine, QuerySession};
 use lakewright_storage::pack::{Days, Mart};
 
-use crate::{Proposal, refresh, retyped};
+use crate::{refresh, retyped, Proposal};
 
 /// The result of a check.
 #[derive(Debug, Default)]

@@ -1,7 +1,7 @@
 //! Processes a batch: scans the records once, validates them for each entity and counts outcomes.
 
 use std::collections::BTreeMap;
-use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::panic::{catch_unwind, AssertUnwindSafe};
 use std::sync::Arc;
 
 use arrow_array::{Array, RecordBatch};
@@ -9,9 +9,9 @@ use arrow_schema::{ArrowError, SchemaRef};
 use lakewright_connector::RawBatch;
 use lakewright_proto::{ConnectorId, Error, ErrorCode, RunId, ShardId, TenantId};
 use lakewright_storage::pack::{Entity, FieldSource, KeyScope, Pack, Path};
-use lakewright_storage::parquet::{Pages, view_schema};
+use lakewright_storage::parquet::{view_schema, Pages};
 use lakewright_storage::table::schemas::PAYLOAD;
-use lakewright_storage::table::{StreamCounts, schemas};
+use lakewright_storage::table::{schemas, StreamCounts};
 use parking_lot::Mutex;
 
 use super::bronze::Input;
@@ -24,7 +24,7 @@ use super::scan::{Decoded, Scanner};
 use super::values::unnamed_fields::Extra;
 use super::verdict::outputs::{BatchOrigin, DeadLetters, Payload};
 use super::verdict::reject::{Reason, Reject};
-use super::{EntityBatch, bronze, entity, scan, verdict};
+use super::{bronze, entity, scan, verdict, EntityBatch};
 
 /// The origin of the records being validated.
 #[derive(Clone, Debug)]

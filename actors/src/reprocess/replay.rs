@@ -9,12 +9,12 @@ use lakewright_catalog::keyspace::{Connectors, OpenRuns, Runs, Shards};
 use lakewright_catalog::records::{EntityCounts, Run, RunMode, RunStatus, Shard};
 use lakewright_catalog::{ProposeError, Read as _};
 use lakewright_proto::{
-    Error, ErrorCode, FileId, Layer, NodeId, RecordAddress, RunId, ShardId, TenantId, boxed,
+    boxed, Error, ErrorCode, FileId, Layer, NodeId, RecordAddress, RunId, ShardId, TenantId,
 };
 use lakewright_storage::clock::now_us;
-use lakewright_storage::parquet::{Footer, Owner, Profile, Span, write_file};
+use lakewright_storage::parquet::{write_file, Footer, Owner, Profile, Span};
 use lakewright_storage::paths::{Key, Month};
-use lakewright_storage::table::{StreamCounts, schemas};
+use lakewright_storage::table::{schemas, StreamCounts};
 
 use crate::error::WorkError;
 use crate::runs::resolve_bronze_table;
@@ -331,11 +331,11 @@ mod tests {
 
     use std::sync::atomic::Ordering::Relaxed;
 
-    use lakewright_catalog::Read as _;
     use lakewright_catalog::records::RunScope;
+    use lakewright_catalog::Read as _;
 
     use super::*;
-    use crate::testing::node::{SHOP, World};
+    use crate::testing::node::{World, SHOP};
 
     /// Creates a run with one dead letter, then pins a pack that accepts it.
     async fn rejected() -> (World, RunId, RecordAddress) {

@@ -5,18 +5,18 @@ use std::sync::Arc;
 use arrow_array::cast::AsArray as _;
 use futures::TryStreamExt as _;
 use lakewright_catalog::records::{Effect, RecordSet, Revision, Table};
-use lakewright_proto::{CommitSeq, Error, ErrorCode, Layer, ShardEpoch, TableId, TenantId, boxed};
+use lakewright_proto::{boxed, CommitSeq, Error, ErrorCode, Layer, ShardEpoch, TableId, TenantId};
 use lakewright_storage::clock::now_us;
-use lakewright_storage::keyindex::{BlockCache, Key, KeyIndex, record_id};
+use lakewright_storage::keyindex::{record_id, BlockCache, Key, KeyIndex};
 use lakewright_storage::pack::{Entity, Pack};
 use lakewright_storage::silver::rebuild::carry::Carry;
 use lakewright_storage::silver::rebuild::{Rebuild, Scratch};
-use lakewright_storage::silver::{MergeBatch, SilverContext, live_keys};
+use lakewright_storage::silver::{live_keys, MergeBatch, SilverContext};
 use lakewright_storage::table::stored_schema::decode_schema;
 use lakewright_storage::table::{BucketState, OutcomeCounts};
 
 use crate::packs::tables::{plan_for, plan_revision};
-use crate::reprocess::rebuild::{Reader, differences, read, rebuild_context};
+use crate::reprocess::rebuild::{differences, read, rebuild_context, Reader};
 use crate::reprocess::repair::has_losses;
 use crate::reprocess::scope::{Change, Scope};
 use crate::reprocess::selection::Selection;
@@ -257,7 +257,7 @@ impl Trial {
     /// Merges rows as if they were the next commit.
     #[boxed]
     pub async fn apply(&mut self, batches: Vec<MergeBatch>) -> Result<(), Error> {
-        self.commits.1.0 += 1;
+        self.commits.1 .0 += 1;
         Ok(Box::pin(self.rebuild.apply(self.commits.1, batches)).await?)
     }
 

@@ -5,23 +5,23 @@ mod columns;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use lakewright_catalog::Read as _;
 use lakewright_catalog::command::{Command, OperationStep as Step};
 use lakewright_catalog::keyspace::Packs;
 use lakewright_catalog::records::{
     self, Delivery, Disposition, Effect, Operation, OperationState as State, PackFile, Revision,
     Table,
 };
-use lakewright_proto::{Error, ErrorCode, Feature, RecordAddress, boxed};
+use lakewright_catalog::Read as _;
+use lakewright_proto::{boxed, Error, ErrorCode, Feature, RecordAddress};
 use lakewright_storage::pack::{KeyRepair, Pack};
 
-use super::target::{self, Target, check_order, choose};
-use super::{Transaction, Trial, conflict, corrections, deliveries, revision};
+use super::target::{self, check_order, choose, Target};
+use super::{conflict, corrections, deliveries, revision, Transaction, Trial};
 use crate::packs::alter::rename_table;
 use crate::packs::tables::entity_of;
 use crate::reprocess::repair::Retry;
-use crate::services::Services;
 use crate::services::rebuilds::Correction;
+use crate::services::Services;
 
 /// A planned undo or redo.
 pub struct Undo {

@@ -15,14 +15,14 @@ mod table;
 
 pub use calendar::{Calendar, Grain, Span};
 pub use definitions::{
-    CURRENCY, Customer, Definitions, Detail, Fault, Join, KNOWN_AT, MISSING, Metric, Model, ORDER,
-    Origin, SCHEMA, UNCONVERTED,
+    Customer, Definitions, Detail, Fault, Join, Metric, Model, Origin, CURRENCY, KNOWN_AT, MISSING,
+    ORDER, SCHEMA, UNCONVERTED,
 };
 pub use formula::{Aggregate, At, Formula, Function, Joined, Operator, Part, Timing, Window};
 pub use load::{check, for_tenant, with_packs, with_table};
 pub use parse::is_metrics_file;
 pub use style::{Format, Order, Style};
-pub use table::{ColumnKind, ROW_COUNT, SAVED_PACK, TableFile, TableModelName};
+pub use table::{ColumnKind, TableFile, TableModelName, ROW_COUNT, SAVED_PACK};
 
 #[cfg(test)]
 mod tests;

@@ -9,14 +9,14 @@ use std::sync::{Arc, LazyLock};
 use lakewright_catalog::keyspace::{PackPins, Packs};
 use lakewright_catalog::levels::check_command;
 use lakewright_catalog::{Read as _, View};
-use lakewright_proto::{Behaviour, Error, ErrorCode, Feature, Release, TenantId, invalid};
+use lakewright_proto::{invalid, Behaviour, Error, ErrorCode, Feature, Release, TenantId};
 use lakewright_storage::cache::Cache;
 use lakewright_storage::error::{Result, StorageError};
 use lakewright_storage::pack::{Pack, PackFault};
 
 use crate::definitions::{Definitions, Fault, Model};
 use crate::formula::Formula;
-use crate::merge::{Source, merge};
+use crate::merge::{merge, Source};
 use crate::parse::is_metrics_file;
 use crate::table::TableFile;
 

@@ -22,25 +22,25 @@ mod rules;
 mod settings;
 mod types;
 
-pub use adaptation::{ADAPTATION, Adaptation};
+pub use adaptation::{Adaptation, ADAPTATION};
 pub use change::EntityChange;
 pub use definition::definition;
 pub use entity::{
-    Choice, Comparison, CurrencyRates, Entity, FLOAT_RULE_SCALE, FieldDef, FieldSource, FieldType,
-    FirstOf, KeyScope, Lookup, LookupStep, OF_RECORD, OnError, Only, Operation, Rule, RuleCheck,
-    RuleKind, Times, Transform, VersionType,
+    Choice, Comparison, CurrencyRates, Entity, FieldDef, FieldSource, FieldType, FirstOf, KeyScope,
+    Lookup, LookupStep, OnError, Only, Operation, Rule, RuleCheck, RuleKind, Times, Transform,
+    VersionType, FLOAT_RULE_SCALE, OF_RECORD,
 };
-pub use format::{ARRAY_FORMAT, FORMAT_SEPARATOR, Format, ISO_FORMAT};
-pub use key::{KEY_REPAIRS, KeyOrigin, KeyRepair};
-pub use lists::{Link, List, MAX_LIST_DEPTH, Nested, PARENT_KEY};
+pub use format::{Format, ARRAY_FORMAT, FORMAT_SEPARATOR, ISO_FORMAT};
+pub use key::{KeyOrigin, KeyRepair, KEY_REPAIRS};
+pub use lists::{Link, List, Nested, MAX_LIST_DEPTH, PARENT_KEY};
 pub use load::{Pack, PackFault, PackFaults};
-pub use marts::{Days, MARTS, Mart};
+pub use marts::{Days, Mart, MARTS};
 pub use origin::TypeOrigin;
-pub use path::{Path, Segment, step};
-pub use platinum::{Chunking, Clustering, Model, PLATINUM, SearchIndex, TextColumn};
-pub use rates::{FOLLOWED_RATES, RATES, RateSheet};
-pub use settings::{EMBEDDING_MODEL, SETTINGS, Settings};
-pub use types::{Element, field_type};
+pub use path::{step, Path, Segment};
+pub use platinum::{Chunking, Clustering, Model, SearchIndex, TextColumn, PLATINUM};
+pub use rates::{RateSheet, FOLLOWED_RATES, RATES};
+pub use settings::{Settings, EMBEDDING_MODEL, SETTINGS};
+pub use types::{field_type, Element};
 
 #[cfg(test)]
 mod tests;

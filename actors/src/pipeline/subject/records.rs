@@ -8,7 +8,7 @@ use arrow::compute::cast;
 use arrow::compute::kernels::zip::zip;
 use arrow_array::cast::AsArray;
 use arrow_array::types::Int64Type;
-use arrow_array::{Array, BooleanArray, RecordBatch, Scalar, StringArray, new_null_array};
+use arrow_array::{new_null_array, Array, BooleanArray, RecordBatch, Scalar, StringArray};
 use arrow_schema::ArrowError;
 use lakewright_catalog::records::TermScope;
 use lakewright_proto::{Error, RecordOperation};
@@ -16,11 +16,11 @@ use lakewright_storage::pack::{Entity, FieldSource, Path};
 
 use super::claims::Claim;
 use super::generations::Place;
-use super::matcher::{Subject, column, stored};
+use super::matcher::{column, stored, Subject};
 use super::text::scalars;
-use crate::pipeline::batch::{Pipeline, PipelineOutput, internal_error};
+use crate::pipeline::batch::{internal_error, Pipeline, PipelineOutput};
 use crate::pipeline::scan::json_text;
-use crate::pipeline::{EntityBatch, bronze};
+use crate::pipeline::{bronze, EntityBatch};
 
 /// Stands for the fields of a record that are not read as a particular column.
 const ANY_FIELD: &str = "_extra";

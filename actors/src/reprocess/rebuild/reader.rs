@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use lakewright_catalog::records::{BronzeCommit, Table};
-use lakewright_proto::{CommitSeq, boxed};
+use lakewright_proto::{boxed, CommitSeq};
 use lakewright_storage::pack::Pack;
 use lakewright_storage::silver::MergeBatch;
 use roaring::RoaringTreemap;

@@ -3,11 +3,11 @@
 use std::sync::Arc;
 
 use futures::{StreamExt as _, TryStreamExt as _};
-use lakewright_catalog::Read as _;
 use lakewright_catalog::keyspace::Shards;
 use lakewright_catalog::reads::lake::damage::lost_records;
 use lakewright_catalog::records::{BronzeCommit, BronzeSource, FileRange, RecordSet, Run, Shard};
-use lakewright_proto::{Error, TableId, TenantId, boxed};
+use lakewright_catalog::Read as _;
+use lakewright_proto::{boxed, Error, TableId, TenantId};
 use lakewright_storage::pack::Pack;
 use lakewright_storage::parquet::FileReader;
 use lakewright_storage::table::DataFile;

@@ -4,10 +4,10 @@ use arrow::util::display::array_value_to_string;
 use arrow_array::Array as _;
 use arrow_flight::sql::client::FlightSqlServiceClient;
 use futures::TryStreamExt as _;
-use lakewright_console::{Transport, with_amounts};
+use lakewright_console::{with_amounts, Transport};
 use lakewright_metrics::question::Bound;
 use lakewright_proto::Error;
-use serde_json::{Value, json};
+use serde_json::{json, Value};
 
 use super::sql::explain_flight;
 

@@ -18,11 +18,11 @@ use tokio::sync::{Semaphore, SemaphorePermit};
 
 use super::ask::{answer, bind, parse};
 use super::result::csv::to_csv;
-use super::result::passport::{HIDDEN, Passport};
+use super::result::passport::{Passport, HIDDEN};
 use super::result::script::Script;
-use super::result::{MAX_ROWS, Query, rows};
+use super::result::{rows, Query, MAX_ROWS};
 use crate::sheet::{Sheet, SheetCell, Workbook};
-use crate::web::{Context, Error, Form, Response, Result, fmt};
+use crate::web::{fmt, Context, Error, Form, Response, Result};
 
 pub(super) const XLSX: &str = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet";
 /// Maximum cells of a workbook, which is built in memory.

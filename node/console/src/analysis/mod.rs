@@ -23,8 +23,8 @@ mod sql;
 mod table;
 mod tables;
 
-use axum::Router;
 use axum::routing::{get, post};
+use axum::Router;
 
 pub use self::ask::{bind_question, compare_question, with_amounts};
 pub(crate) use self::customer::lookup::lookup;

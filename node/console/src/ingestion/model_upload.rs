@@ -2,7 +2,7 @@
 
 use axum::body::Body;
 use axum::http::HeaderMap;
-use futures::{StreamExt as _, stream};
+use futures::{stream, StreamExt as _};
 use lakewright_api::admin as pb;
 use lakewright_proto::Action;
 use tokio::io::{AsyncRead, AsyncReadExt as _};

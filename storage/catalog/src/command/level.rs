@@ -14,8 +14,8 @@ use lakewright_storage::table::IndexRun;
 use super::*;
 use crate::records::archive::ArchiveCommand;
 use crate::records::{
-    AccountDetail, Alert, CONDITIONS, Delivery, KEY_EXPORTED, KEY_NOT_EXPORTED, POLICY_BROKEN,
-    POLICY_RESTORED, ProviderOptions, Role, TokenKind, User, WebhookFormat,
+    AccountDetail, Alert, Delivery, ProviderOptions, Role, TokenKind, User, WebhookFormat,
+    CONDITIONS, KEY_EXPORTED, KEY_NOT_EXPORTED, POLICY_BROKEN, POLICY_RESTORED,
 };
 use crate::state::archive::spaces;
 

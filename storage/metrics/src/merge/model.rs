@@ -6,16 +6,16 @@ use std::sync::Arc;
 use lakewright_proto::quote;
 use lakewright_storage::nearest::suggestion;
 
-use super::source::{AS_OF_DATE, Dates, Shape, Source};
+use super::source::{Dates, Shape, Source, AS_OF_DATE};
 use super::words::{Vocabulary, Words};
 use crate::calendar::{Calendar, Grain, Span};
-use crate::definitions::{Customer, Detail, Join, KNOWN_AT, MISSING, Model, ORDER};
+use crate::definitions::{Customer, Detail, Join, Model, KNOWN_AT, MISSING, ORDER};
 use crate::formula::Joined;
 use crate::parse::sql::Sql;
 use crate::parse::yaml::{LineError, Located};
 use crate::parse::{
-    MAX_JOINS, RawDimension, RawExtension, RawJoin, RawMetric, RawModel, RawUnconverted,
-    SharedJoin, values,
+    values, RawDimension, RawExtension, RawJoin, RawMetric, RawModel, RawUnconverted, SharedJoin,
+    MAX_JOINS,
 };
 use crate::style::Order;
 

@@ -4,7 +4,7 @@ use std::fmt;
 
 use super::words::list;
 use super::{Bound, Measure, Outline, Question, Sort};
-use crate::{CURRENCY, Format, UNCONVERTED};
+use crate::{Format, CURRENCY, UNCONVERTED};
 
 /// The rows that one metric omits. It is displayed as a caveat.
 #[derive(Clone, Debug)]

@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use lakewright_proto::{Error, invalid};
+use lakewright_proto::{invalid, Error};
 
-use super::Report;
 use super::check::cached;
+use super::Report;
 use crate::question::address::{decode, encode};
 
 const PAGE: &str = "/report?";

@@ -3,8 +3,8 @@
 use lakewright_proto::Feature;
 
 use super::Pack;
-use crate::pack::Nested;
 use crate::pack::entity::*;
+use crate::pack::Nested;
 
 impl Pack {
     /// Returns the feature that every node needs to read the pack.

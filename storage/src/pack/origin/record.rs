@@ -3,9 +3,9 @@
 use serde_yaml_ng::{Mapping, Value};
 
 use super::comments::{
-    DECLARED_KEY, DECLARED_TYPE, FIELDS_LINE, FOLLOWS, KEY_LINE, POSITIONAL, column, marker,
+    column, marker, DECLARED_KEY, DECLARED_TYPE, FIELDS_LINE, FOLLOWS, KEY_LINE, POSITIONAL,
 };
-use super::{Decisions, KeyOrigin, RECORDED, TypeOrigin, checksum, is_recorded, key_paths, list};
+use super::{checksum, is_recorded, key_paths, list, Decisions, KeyOrigin, TypeOrigin, RECORDED};
 use crate::pack::edit::{edit, remove};
 use crate::pack::load::lines::Lines;
 use crate::pack::path::Path;

@@ -24,18 +24,18 @@ pub mod views;
 use std::sync::Arc;
 
 use lakewright_api::admin as pb;
-use lakewright_catalog::Read as _;
 use lakewright_catalog::command::{Command, Requester, Resource};
 use lakewright_catalog::keyspace::{PackPins, Packs, Tenants};
 use lakewright_catalog::records::{Pack as Record, PackFile};
+use lakewright_catalog::Read as _;
 use lakewright_marts::{Candidate, Proposal};
 use lakewright_metrics::report;
-use lakewright_proto::{Error, ErrorCode, TenantId, pages};
+use lakewright_proto::{pages, Error, ErrorCode, TenantId};
 use lakewright_query::LoadedPack;
 use lakewright_server::auth::{Action, Principal};
 use lakewright_server::packs::BUILTIN;
 use lakewright_storage::pack::{
-    ADAPTATION, FOLLOWED_RATES, KEY_REPAIRS, Pack, PackFault, PackFaults, RATES, SETTINGS,
+    Pack, PackFault, PackFaults, ADAPTATION, FOLLOWED_RATES, KEY_REPAIRS, RATES, SETTINGS,
 };
 use tonic::Request;
 

@@ -4,7 +4,7 @@ use futures::FutureExt as _;
 use lakewright_actors::packs::infer::table_name;
 use lakewright_actors::runs::mapped_streams;
 use lakewright_api::admin as pb;
-use lakewright_proto::{Error, invalid};
+use lakewright_proto::{invalid, Error};
 use lakewright_storage::pack::origin::edit_entity;
 use serde_yaml_ng::Value;
 

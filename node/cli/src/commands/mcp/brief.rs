@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use serde_json::{Value, json};
+use serde_json::{json, Value};
 
 /// An answer without an explicit limit has fewer characters than this.
 const MAX_ANSWER_CHARS: usize = 8_000;

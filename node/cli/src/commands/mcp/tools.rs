@@ -1,8 +1,8 @@
 //! The tools and their parameters, from which both the schemas and the validation derive.
 
+use lakewright_proto::{invalid, Error};
+use serde_json::{json, Value};
 use Kind::{Limit, List, Text};
-use lakewright_proto::{Error, invalid};
-use serde_json::{Value, json};
 
 /// Maximum rows of an answer.
 const MAX_ROWS: u64 = 1_000;
@@ -69,7 +69,8 @@ const TOOLS: [Tool; 9] = [
     },
     Tool {
         name: "compare_periods",
-        description: "Explains why a metric changed between two periods. The contributions, `other` \
+        description:
+            "Explains why a metric changed between two periods. The contributions, `other` \
             and `unattributed` add up to the change.",
         required: &[
             METRIC,

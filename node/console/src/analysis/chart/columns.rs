@@ -3,7 +3,7 @@
 use askama::Template;
 
 use super::axis::Axis;
-use super::{Look, Tick, add_unit, percent, ticks};
+use super::{add_unit, percent, ticks, Look, Tick};
 
 /// Further columns have no label.
 const MAX_LABELS: usize = 13;

@@ -7,14 +7,14 @@ use askama::Template;
 use chrono::{Datelike as _, NaiveDate};
 use lakewright_metrics::question::{Bound, Question};
 
-use super::directory::{Customer, Directory, ID, href};
+use super::directory::{href, Customer, Directory, ID};
 use super::parts::Parts;
 use crate::analysis::ask::bind;
-use crate::analysis::look::{DASH, Look};
+use crate::analysis::look::{Look, DASH};
 use crate::analysis::result::passport::HIDDEN;
-use crate::analysis::result::{ResultSet, in_place, select};
+use crate::analysis::result::{in_place, select, ResultSet};
 use crate::analysis::{catalog, page};
-use crate::web::{Context, PAGE_SIZE, Response, Result, fmt};
+use crate::web::{fmt, Context, Response, Result, PAGE_SIZE};
 
 /// The value of the parameter `sort` for the customers' names.
 const NAME: &str = "name";

@@ -1,11 +1,11 @@
 //! The won opportunities whose text is most like that of another.
 
-use lakewright_proto::Action;
 use lakewright_proto::quote::literal;
+use lakewright_proto::Action;
 
-use super::{Deal, ID, address};
+use super::{address, Deal, ID};
 use crate::analysis::result::{in_place, select};
-use crate::analysis::{Link, clip};
+use crate::analysis::{clip, Link};
 use crate::web::{Context, Result};
 
 const INDEX: &str = "opportunity_text";

@@ -5,13 +5,13 @@ use std::collections::HashSet;
 
 use arrow::datatypes::DataType;
 use lakewright_metrics::report::{self, Block, BlockQuery, Show};
-use lakewright_metrics::{Format, MISSING, Order};
+use lakewright_metrics::{Format, Order, MISSING};
 
 use crate::analysis::chart::plot::number;
 use crate::analysis::chart::{compact, in_unit};
 use crate::analysis::look::Look;
 use crate::analysis::result::{ResultSet, Row};
-use crate::web::{Error, Result, fmt};
+use crate::web::{fmt, Error, Result};
 
 const DATE: &str = "dd mmm yyyy";
 

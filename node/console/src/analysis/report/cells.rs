@@ -5,10 +5,10 @@ use lakewright_metrics::report::{Block, Link};
 
 use super::answer::{Answer, Column};
 use super::matrix::Matrix;
-use crate::analysis::chart::plot::{Plot, number};
+use crate::analysis::chart::plot::{number, Plot};
 use crate::analysis::clip;
 use crate::analysis::result::Row;
-use crate::web::{Result, url};
+use crate::web::{url, Result};
 
 /// The characters of a cell that are shown.
 const CELL_CHARS: usize = 300;

@@ -15,16 +15,16 @@ mod workbook;
 use std::collections::BTreeSet;
 
 use askama::Template;
-use axum::Router;
 use axum::routing::get;
+use axum::Router;
 use lakewright_api::admin as pb;
 use lakewright_metrics::report::{Report, Selection};
 
 use self::board::{Place, Remedy};
-use self::controls::{Controls, is_narrowed, selection};
+use self::controls::{is_narrowed, selection, Controls};
 use self::run::{Done, Outcome, Purpose, Runner, Task};
 use super::report_editor;
-use crate::web::{Context, Page, Response, Result, icon, segment};
+use crate::web::{icon, segment, Context, Page, Response, Result};
 
 pub(super) fn routes() -> Router {
     Router::new().route("/reports/{id}", get(show)).route("/reports/{id}/download", get(download))

@@ -3,19 +3,19 @@
 use std::time::Duration;
 
 use futures::future::BoxFuture;
-use futures::{FutureExt as _, StreamExt as _, stream};
+use futures::{stream, FutureExt as _, StreamExt as _};
 use lakewright_api::admin as pb;
-use lakewright_metrics::Calendar;
 use lakewright_metrics::question::{Outline, Sort};
-use lakewright_metrics::report::{Block, MAX_LIMIT, Report, Selection, Show};
+use lakewright_metrics::report::{Block, Report, Selection, Show, MAX_LIMIT};
+use lakewright_metrics::Calendar;
 use lakewright_proto::Action;
-use tokio::time::{Instant, timeout_at};
+use tokio::time::{timeout_at, Instant};
 use tonic::Code;
 
 use super::answer::Answer;
 use crate::analysis::ask::{bind, outline};
 use crate::analysis::catalog;
-use crate::analysis::result::{MAX_ROWS, Query, ResultSet, in_place, select};
+use crate::analysis::result::{in_place, select, Query, ResultSet, MAX_ROWS};
 use crate::web::{Context, Error, Result};
 
 /// The queries of one page that run at once.
@@ -185,7 +185,11 @@ impl<'a> Runner<'a> {
             Ok(answer) => Ok(Outcome::Answered(Box::new(answer))),
             Err(e) if !is_unavailable(&e) => Err(e),
             Err(e) => match Box::pin(self.unbuilt_mart(task, table)).await? {
-                Some(mart) => Ok(self.wait_for(mart)),
+                Some(mart) => {
+                    let waiting = self.wait_for(format!("gold.{}", mart.name));
+                    let failure = || Outcome::Failed(format!("the build of {} failed", mart.name));
+                    Ok(if mart.error.is_empty() { waiting } else { failure() })
+                }
                 // A viewer is not told which marts are built.
                 None if is_viewer && e.code == Code::NotFound && !table.is_empty() => {
                     Ok(self.wait_for(table.to_owned()))
@@ -204,14 +208,13 @@ impl<'a> Runner<'a> {
     }
 
     /// Returns a mart that a failed block names and that has never been built.
-    async fn unbuilt_mart(&self, task: &Task, table: &str) -> Result<Option<String>> {
+    async fn unbuilt_mart(&self, task: &Task, table: &str) -> Result<Option<pb::Mart>> {
         let marts = in_place(catalog::marts(self.cx).await)?.0.unwrap_or_default();
         let texts = [table, &task.block.table, &task.block.sql];
         let words =
             texts.iter().flat_map(|text| text.split(|c: char| !c.is_alphanumeric() && c != '_'));
         let words = Vec::from_iter(words);
-        let found = marts.iter().find(|m| m.built_at.is_none() && words.contains(&m.name.as_str()));
-        Ok(found.map(|mart| format!("gold.{}", mart.name)))
+        Ok(marts.into_iter().find(|m| m.built_at.is_none() && words.contains(&m.name.as_str())))
     }
 
     async fn answer(&self, task: &Task) -> Result<Answer> {

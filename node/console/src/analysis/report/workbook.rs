@@ -3,18 +3,18 @@
 use arrow::datatypes::DataType;
 use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use axum::response::IntoResponse as _;
-use lakewright_metrics::Grain;
 use lakewright_metrics::question::Period;
-use lakewright_metrics::report::{Block, MAX_LIMIT, Show};
+use lakewright_metrics::report::{Block, Show, MAX_LIMIT};
+use lakewright_metrics::Grain;
 
 use super::answer::{Answer, Column};
 use super::board::dates_in_words;
 use super::caveats::Caveats;
 use super::run::{Outcome, Purpose, Runner, Task};
-use crate::analysis::download::{Book, XLSX, cell, excel_pattern, file_name, number_format};
+use crate::analysis::download::{cell, excel_pattern, file_name, number_format, Book, XLSX};
 use crate::analysis::look::DASH;
 use crate::sheet::SheetCell;
-use crate::web::{Context, Error, Response, Result, fmt};
+use crate::web::{fmt, Context, Error, Response, Result};
 
 fn heading(column: &Column) -> (String, String) {
     let pattern =

@@ -6,15 +6,15 @@ mod forms;
 mod store;
 
 use askama::Template;
-use axum::Router;
 use axum::routing::{get, post};
+use axum::Router;
 use lakewright_api::admin as pb;
 use lakewright_metrics::report::Report;
 use lakewright_proto::Action;
 
 use self::store::address;
 use super::{page, saved};
-use crate::web::{Context, Form, Response, Result, icon};
+use crate::web::{icon, Context, Form, Response, Result};
 
 pub(super) fn routes() -> Router {
     Router::new()

@@ -3,7 +3,7 @@
 use askama::Template;
 
 use super::passport::HIDDEN;
-use super::{ResultSet, Row, fingerprint};
+use super::{fingerprint, ResultSet, Row};
 use crate::analysis::clip;
 use crate::analysis::look::Look;
 use crate::web::{segment, url};

@@ -7,15 +7,15 @@ use std::time::Instant;
 use arrow_array::{ArrayRef, Date32Array};
 use arrow_schema::Schema;
 use futures::{FutureExt as _, TryStreamExt as _};
-use lakewright_catalog::Read as _;
 use lakewright_catalog::command::{CommitGold, TableSpec};
 use lakewright_catalog::keyspace::{Holds, TableIds};
 use lakewright_catalog::records::{GoldBuild, GoldInput, HoldScope, Refresh, Table};
-use lakewright_proto::{Error, ErrorCode, Layer, TableId, boxed};
+use lakewright_catalog::Read as _;
+use lakewright_proto::{boxed, Error, ErrorCode, Layer, TableId};
 use lakewright_storage::paths::gold_root;
-use lakewright_storage::table::DataFile;
 use lakewright_storage::table::evolve::evolve;
 use lakewright_storage::table::stored_schema::{decode_schema, encode_schema};
+use lakewright_storage::table::DataFile;
 
 use super::constraints::{self, UNIQUE};
 use super::output::Output;
@@ -24,10 +24,10 @@ use crate::planning::planner::Planner;
 use crate::relations::marts::Part;
 use crate::relations::scope::Scope;
 use crate::relations::tables::definition::SavedTable;
-use crate::relations::tables::files::{Layout, conform, with_build_columns};
-use crate::relations::tables::rows::{Rows, today};
+use crate::relations::tables::files::{conform, with_build_columns, Layout};
+use crate::relations::tables::rows::{today, Rows};
 use crate::relations::tables::{conflict, numbering};
-use crate::relations::views::{DAY_COLUMN, SavedView, Views};
+use crate::relations::views::{SavedView, Views, DAY_COLUMN};
 
 /// An insert into a larger table does not copy it to a new day.
 const MAX_DAILY_COPY_BYTES: u64 = 64 << 20;
