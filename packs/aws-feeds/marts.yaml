@@ -98,6 +98,7 @@ marts:
   - name: tax_ledger
     description: "the tax on each invoice, by jurisdiction"
     sql: marts/tax_ledger.sql
+    explain: marts/tax_ledger.explain.sql
     requires: [billing_event, feed_tax_item]
     grain: [tax_item_id]
     by: tax_item_id

@@ -502,6 +502,7 @@ marts:
   - name: recognition_mart
     description: "recognized, deferred and unbilled revenue by contract and month"
     sql: marts/revenue/recognition_mart.sql
+    explain: marts/revenue/recognition_mart.explain.sql
     grain: [month, agreement_id]
     by: chain_id
     days: latest

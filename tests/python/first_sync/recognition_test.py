@@ -1,4 +1,4 @@
-"""Recognized and deferred revenue after a first sync equal what the seller delivered and invoiced."""
+"""Recognized and deferred revenue equal what the seller delivered and invoiced."""
 
 from collections import Counter
 from datetime import date, timedelta
