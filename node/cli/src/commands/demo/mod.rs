@@ -22,7 +22,7 @@ use crate::{local, Context};
 use ingest::Destination;
 
 /// Building these also builds the marts that they read.
-const MARTS: [&str; 11] = [
+const MARTS: [&str; 15] = [
     "pipeline_mart",
     "revenue_mart",
     "marketing_mart",
@@ -34,6 +34,10 @@ const MARTS: [&str; 11] = [
     "customer_features",
     "cash_forecast",
     "metered_usage",
+    "recognition_mart",
+    "receivable_months",
+    "retention_mart",
+    "tax_ledger",
 ];
 const INDEX_TIMEOUT: Duration = Duration::from_secs(300);
 
