@@ -300,3 +300,8 @@
   tests:
     "console/analysis/explore_test.py::test_an_analyst_explores_without_sql": [0.4, 1.0]
     "console/one_question_test.py::test_generated_questions": [1.0]
+
+- kind: wording
+  reason: "Home shows the headlines of reports, and no longer a fixed card for a mart named `pipeline_mart`."
+  tests:
+    "console/fix_failure_test.py::test_fixed_causes_leave_home_and_a_missing_chart_says_why": [0.4, 1.0]

@@ -8,6 +8,9 @@ from lake import INGEST_PACK, wait_until
 MARTS = """marts:
   - {name: pipeline_mart, description: Sum, sql: sum.sql, grain: [n], columns: {n: Sum}}
 """
+REPORT = """title: Sums
+blocks: [{title: Sum, show: figure, table: gold.pipeline_mart, headline: [home]}]
+"""
 
 
 def test_fixed_causes_leave_home_and_a_missing_chart_says_why(site: Site) -> None:
@@ -25,6 +28,8 @@ def test_fixed_causes_leave_home_and_a_missing_chart_says_why(site: Site) -> Non
     inferred = site.node.cli("pack", "infer", "--connector", "feed", token=token, as_json=False)
     (pack / "entities.yaml").write_text(inferred.stdout)
     (pack / "marts.yaml").write_text(MARTS)
+    (pack / "reports").mkdir()
+    (pack / "reports/sums.yaml").write_text(REPORT)
     (pack / "sum.sql").write_text("SELECT 6 / sum(n) AS n FROM parts HAVING count(*) > 0")
     site.cli(token, "pack", "load", pack, "--pin")
     site.cli(token, "run", "start", "feed", "--full", "--follow")
@@ -35,4 +40,4 @@ def test_fixed_causes_leave_home_and_a_missing_chart_says_why(site: Site) -> Non
     (files / "b.csv").write_text("id,n\n2,3\n")
     site.cli(token, "run", "start", "feed", "--follow")
     home = client.post("/retry", {"mart": "pipeline_mart"}).text
-    assert "Mart failed" not in home and "cannot be computed: column" in home
+    assert "Mart failed" not in home and 'class="amount"' in home

@@ -108,7 +108,7 @@ def test_close_the_month(page: Page) -> None:
     page.goto("/close")
     press(page, "Close the month")
     expect(page.get_by_label("Closed figures")).to_contain_text("MRR")
-    expect(page.get_by_text("MRR omits")).to_contain_text("20,000.00 EUR")
+    expect(page.locator(".caveat")).to_contain_text("20,000.00 EUR")
     inspect(page, "month-end")
     press(page, "Reopen")
 

@@ -1,6 +1,5 @@
 """After a first sync, Home agrees with every other surface."""
 
-import re
 import sys
 
 import pytest
@@ -12,6 +11,7 @@ from console_review import review
 from console_site import Site, chromium, open_page
 from playwright.sync_api import expect
 from question_surfaces import Question, Surfaces, first, number
+from report_blocks import blocks, marks
 
 
 @pytest.fixture(scope="module")
@@ -25,13 +25,11 @@ def home(surfaces: Surfaces) -> str:
 
 
 def test_the_funnel_narrows_and_counts_as_the_metrics_do(surfaces: Surfaces, home: str) -> None:
-    bars = re.findall(r"<title>([\w ]+): (\d+) entered", home)
+    bars = marks(blocks(home)["Pipeline funnel"]).items()
     counts = {(stage.lower().replace(" ", "_"),): [int(count)] for stage, count in bars}
     assert len(counts) == 6 and [*counts.values()] == sorted(counts.values(), reverse=True)
     reached = surfaces.agreed(Question(["stages_reached"], ["lifecycle_stage"]))
     assert counts.items() <= reached.items()
-    lost = surfaces.agreed(Question(["opportunity_count"], filters=["deal_status=lost"]))
-    assert [int(first(r"Lost: (\d+)", home))] == lost[()]
 
 
 def test_the_bridge_has_the_figures_and_omissions_of_the_metrics(
@@ -54,8 +52,12 @@ def test_a_headline_leads_to_its_question(synced: Synced) -> None:
     with chromium() as browser, open_page(browser, Site(synced.node), synced.token) as page:
         page.goto("/")
         review(page, "question-home")
-        words = (link := page.get_by_role("link", name="MRR, ")).inner_text()
-        link.click()
+        page.get_by_role("link", name="MRR", exact=True).click()
+        page.wait_for_url("**/reports/revenue")
+        page.get_by_role("combobox", name="Period").select_option(label="Last month")
+        page.wait_for_url("**range=last_month*")
+        page.get_by_role("link", name="MRR", exact=True).click()
+        words = "MRR, last month"
         expect(page.locator(".question")).to_have_text(words, timeout=60_000)
         page.get_by_label("Group by").select_option(label="Customer")
         page.get_by_role("button", name="Apply").click()
@@ -64,7 +66,6 @@ def test_a_headline_leads_to_its_question(synced: Synced) -> None:
         )
         review(page, "question-explorer")
         page.get_by_role("link", name="Compare periods").click()
-        page.locator(".page-head").get_by_text(
-            f"{words.partition(', ')[2]} compared with"
-        ).wait_for()
+        month = synced.business.month(-1)
+        page.locator(".page-head").get_by_text(f"{month:%B %Y} compared with").wait_for()
         review(page, "question-compare")

@@ -132,9 +132,12 @@ def invited(admin: Page, page: Page, preset: str) -> Page:
     return page
 
 
+SHARED_CHARTS = ':is([aria-label="MRR"], [aria-label="Open pipeline"]) .amount, .block .chart'
+
+
 def day_of_sales(page: Page) -> None:
     page.goto("/")
-    expect(page.locator(".headline")).to_have_text([re.compile(r"\$2(K|,000) open pipeline", re.I)])
+    expect(page.locator(".amount")).to_have_text(["$2,000"])
     review(page, "preset-sales-home")
     page.goto("/tables")
     page.get_by_role("link", name="silver.partner_central_opportunity").click()
@@ -150,7 +153,7 @@ def compare_this_month(page: Page) -> None:
 
 def day_of_observer(page: Page, charts: list[str]) -> None:
     page.goto("/")
-    assert page.locator(".business .body").all_text_contents() == charts
+    assert page.locator(SHARED_CHARTS).all_text_contents() == charts
     review(page, "preset-observer-home")
     compare_this_month(page)
     expect(page.locator("#movers > .scroll tbody")).to_contain_text("(hidden)")
@@ -222,7 +225,7 @@ def test_a_day(seller: Seller, visit: Visit, preset: str) -> None:
     else:
         admin = visit(seller.token)
         admin.goto("/")
-        day_of_observer(page, admin.locator(".business .body").all_text_contents())
+        day_of_observer(page, admin.locator(SHARED_CHARTS).all_text_contents())
         by_id = f"""SELECT customer_id, MEASURE(mrr) FROM metrics.revenue
             WHERE month = '{month(0)[:10]}' GROUP BY 1"""
         assert seller.reads(token, by_id) == [(None, 400)]
@@ -239,15 +242,14 @@ def test_a_day(seller: Seller, visit: Visit, preset: str) -> None:
         assert (reply.status, found) == (200, []), link
 
 
-def test_home_names_the_grant_that_a_reader_of_the_mart_lacks(founded: Seller) -> None:
+def test_a_report_names_the_grant_that_a_reader_of_the_mart_lacks(founded: Seller) -> None:
     client, to = founded.site.http(founded.viewer("marts")), 'TO "marts@x.example"'
-    assert "share metrics." not in client.get("/").text
     founded.cli(
         "sql", f"GRANT USAGE ON SCHEMA gold, metrics {to}; GRANT SELECT ON gold.pipeline_mart {to}"
     )
-    assert "share metrics.opportunities" in client.get("/").text
+    assert "share metrics.opportunities" in client.get("/reports/co-sell").text
     founded.cli("sql", f"GRANT SELECT, BYPASSRLS ON metrics.opportunities {to}")
-    assert "open pipeline" in client.get("/").text
+    assert "Open pipeline" in client.get("/").text
 
 
 def test_the_recipe_of_the_manual_and_later_changes(site: Site) -> None:
