@@ -3,13 +3,14 @@
 
 The node has default settings. Each step runs from the end of ingestion until the node is idle, and
 its CPU time is also given as a share of that of the first marts. The steps are repeated with four
-times the history, with which the cost of a change should stay level.
+times the history, with which the cost of a change should stay level. Last, each report is loaded.
 """
 
 import argparse
 import json
 import re
 import statistics
+import sys
 import tempfile
 import time
 import urllib.request
@@ -22,11 +23,15 @@ from lakewright import BINARY, lake
 from measure import Target, at_most, check, cpu_seconds, hold_to, say, table
 from seller_feeds import Feeds, add_months, agreement, opportunity, write_records
 
+sys.path.insert(0, str(lake.ROOT / "tests" / "python" / "console"))
+from console_site import Site  # noqa: E402
+
 # The node is idle when it has used less than this share of a core for this many seconds.
 IDLE_SHARE, IDLE_SECONDS = 0.1, 6
 PATIENCE = 3600
 FIRST, AGREEMENT, DAY = "first marts", "one agreement", "a day's feeds"
 LATE, RESTART, NEXT_DAY = "late record", "restart", "next day"
+REPORT = "slowest report"
 
 
 @dataclass
@@ -120,6 +125,21 @@ class Seller:
         write_records(self.node.source / "agreements", [record])
         self.run("agreements")
 
+    def time_reports(self) -> dict[str, float]:
+        """Returns the median seconds for the page of each report in the menu, and for Home."""
+        self.node.cli("pack", "load", "aws-outlook", "--pin")
+        self.wait("an idle node", lambda: self.is_idle() and self.is_current())
+        web, seconds = Site(self.node).http(self.node.token), {}
+        for path in ["/", *re.findall(r'class="report" href="(.*?)"', web.get("/").text)]:
+            times = []
+            for _ in range(3):
+                begun, reply = time.monotonic(), web.get(path)
+                times.append(time.monotonic() - begun)
+                check(path, (reply.status, "cannot be computed" in reply.text), (200, False))
+            seconds[path] = statistics.median(times)
+        table(["page", "seconds"], [[path, f"{own:.2f}"] for path, own in seconds.items()])
+        return seconds
+
     def one_agreement(self, customer: int) -> Cost:
         before = self.figure("revenue.mrr", self.today)
         return self.measure(
@@ -165,6 +185,8 @@ def steps(work: Path, args: argparse.Namespace, years: int) -> dict[str, Cost]:
             FIRST: seller.measure(lambda: seller.load(feeds, args.customers), seller.is_current)
         }
         seller.check_totals(feeds)
+        if args.reports:
+            return {REPORT: Cost(max(seller.time_reports().values()), 0, 0, 0)}
         signed = [seller.one_agreement(customer + 1) for customer in range(args.agreements)]
         typical = statistics.median_high(cost.seconds for cost in signed)
         costs[AGREEMENT] = next(cost for cost in signed if cost.seconds == typical)
@@ -174,10 +196,12 @@ def steps(work: Path, args: argparse.Namespace, years: int) -> dict[str, Cost]:
         costs[RESTART] = seller.restart(ahead)
         costs[NEXT_DAY] = seller.restart(ahead + 86_400)
         seller.check_totals(feeds)
+        costs[REPORT] = Cost(max(seller.time_reports().values()), 0, 0, 0)
     rows = [
         [step, f"{c.seconds:.1f}", f"{c.cpu:.2f}", f"{c.cpu / costs[FIRST].cpu:.2f}"]
         + [f"{c.scanned:,}", f"{c.written / 2**20:.2f}"]
         for step, c in costs.items()
+        if step != REPORT
     ]
     table(["", "seconds", "CPU seconds", "share", "rows scanned", "MiB written"], rows)
     return costs
@@ -201,12 +225,14 @@ def main() -> None:
     parser.add_argument("--years", type=int, default=3)
     parser.add_argument("--agreements", type=int, default=3, help="report the median of so many")
     parser.add_argument("--once", action="store_true", help="omit the longer history")
+    parser.add_argument("--reports", action="store_true", help="only load the reports")
     parser.add_argument("--binary", type=Path, default=BINARY)
     args = parser.parse_args()
     with tempfile.TemporaryDirectory(prefix="bench-seller-") as work:
         costs = steps(Path(work), args, args.years)
-        limits = targets(costs)
-        if not args.once:
+        limits = [at_most("seconds for the slowest report", costs[REPORT].seconds, 1)]
+        limits += [] if args.reports else targets(costs)
+        if not (args.once or args.reports):
             longer = steps(Path(work), args, 4 * args.years)
             for step in AGREEMENT, DAY:
                 growth = longer[step].cpu / costs[step].cpu

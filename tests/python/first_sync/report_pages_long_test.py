@@ -1,0 +1,88 @@
+"""The presets' users open the built-in reports in a browser, on the day of the first sync.
+
+The manual's pictures of reports come from here, through CONSOLE_SCREENSHOTS.
+"""
+
+import re
+from collections import Counter
+from collections.abc import Iterator
+
+import pytest
+from console_review import review
+from console_site import Site, chromium, open_page
+from playwright.sync_api import Browser, Page
+from report_blocks import amount, blocks, dollars
+from synced_seller import Synced
+
+MENUS = {
+    "finance": "Revenue Cash Receivables Renewals Offers Co-sell Customers Marketing",
+    "observer": "Revenue Renewals Co-sell Customers Marketing",
+    "sales": "Co-sell Compliance",
+    "admin": "Revenue Cash Receivables Renewals Offers Co-sell Customers Marketing Compliance",
+}
+PHONE = {"width": 390, "height": 664}
+
+
+@pytest.fixture(scope="module")
+def browser() -> Iterator[Browser]:
+    with chromium() as browser:
+        yield browser
+
+
+def token_of(synced: Synced, preset: str) -> str:
+    if preset == "admin":
+        return synced.token
+    email = f"{preset}@acme.example"
+    if email not in synced.cli("user", "list").stdout:
+        synced.cli("user", "invite", email, "--preset", preset)
+    return synced.json("token", "create", "--user", email)["secret"]
+
+
+def inspect(page: Page, name: str) -> None:
+    review(page, name)
+    text = page.locator("main").inner_text()
+    unwanted = r"NULL|[Pp]assport|[Ss]napshot|cannot be computed.*|offer-\w{8}|lakewright [a-z]+"
+    assert not re.findall(unwanted, text), name
+    figures = page.locator(".amount, .chart .value").all_text_contents()
+    repeated = Counter(figure for figure in figures if len(figure) > 4)
+    assert max(repeated.values(), default=0) < 3, (name, repeated)
+    if page.locator(".figure").count():
+        page.set_viewport_size(PHONE)
+        box = page.locator(".amount").first.bounding_box()
+        assert box and box["y"] + box["height"] < PHONE["height"], name
+        page.set_viewport_size({"width": 1280, "height": 800})
+
+
+@pytest.mark.parametrize("preset", MENUS)
+def test_a_user_opens_every_report_of_the_menu(
+    browser: Browser, synced: Synced, preset: str
+) -> None:
+    with open_page(browser, Site(synced.node), token_of(synced, preset)) as page:
+        page.set_default_timeout(180_000)
+        page.goto("/")
+        inspect(page, f"{preset}-home")
+        menu = page.locator("#main-menu .report")
+        assert menu.all_text_contents() == MENUS[preset].split()
+        # The finance preset has the same view of the others.
+        for title in ["Compliance"] if preset == "admin" else MENUS[preset].split():
+            with page.expect_navigation():
+                menu.get_by_text(title).click()
+            inspect(page, f"{preset}-{title.lower()}")
+
+
+def test_the_figures_are_those_of_the_business(synced: Synced) -> None:
+    web, business = Site(synced.node).http(token_of(synced, "finance")), synced.business
+    mrr = business.mrr(business.today)
+    in_dollars = sum(value for (_, currency), value in mrr.items() if currency == "USD")
+    for path in "/", "/reports/revenue":
+        page = web.get(path).text
+        assert amount(blocks(page)["MRR"]) == dollars(in_dollars)
+        warning = page.partition("This concerns")[2].partition("</p>")[0]
+        links = {name: href for href, name in re.findall('href="(.*?)">(.*?)</a>', warning)}
+        foreign = {name for name, currency in mrr if currency != "USD"}
+        assert foreign and foreign <= links.keys()
+    assert all(f"<h1>{name}</h1>" in web.get(links[name]).text for name in foreign)
+
+    name = "Juniper Retail"
+    page = web.get(f"/reports/revenue?f=customer_name%3D{name.replace(' ', '+')}").text
+    assert amount(blocks(page)["MRR"]) == dollars(mrr[name, "USD"])
