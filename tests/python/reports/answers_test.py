@@ -33,7 +33,8 @@ def test_blocks_equal_duckdb(shop: Shop, flags: list[str], period: str, buyers: 
     for title, query in {
         "Revenue": f"SELECT {total} {chosen}",
         "Orders": "SELECT count(*) FROM sale",
-        "Resellers": f"SELECT reseller, {total} FROM sale WHERE {buyers} GROUP BY 1 ORDER BY 2 DESC",
+        "Resellers": f"SELECT reseller, {total} FROM sale WHERE {buyers} "
+        "GROUP BY 1 ORDER BY 2 DESC",
         "Buyers": f"SELECT buyer, {total} {chosen} GROUP BY 1 "
         f"HAVING {total} IS DISTINCT FROM 0 ORDER BY 2",
         "Largest": f"SELECT amount, id {chosen} AND reseller IS NULL ORDER BY 1 DESC LIMIT 2",
@@ -105,6 +106,15 @@ def test_an_invalid_pack_is_refused_with_its_line(shop: Shop) -> None:
         done = shop.run("pack", "load", str(pack), "--pin", check=False)
         assert why in done.stdout + done.stderr
     assert shop.titles() == ["Shop"]
+
+
+def test_a_diff_names_the_reports_that_change(shop: Shop) -> None:
+    pack = shop.pack({"reports/other.yaml": REPORT})
+    changes = shop.json("pack", "diff", str(pack))["definitions"]
+    assert [(own["kind"], own["name"], own["action"]) for own in changes] == [
+        ("report", "other", "create"),
+        ("report", "shop", "remove"),
+    ]
 
 
 def test_a_viewer_and_their_assistant_read_only_what_is_granted(shop: Shop) -> None:

@@ -1,9 +1,9 @@
-//! Compares the definitions of marts, indexes, metrics, settings and rates, without reading rows.
+//! Compares the definitions of marts, indexes, metrics, reports, settings and rates.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use lakewright_metrics::{Definitions, Metric, Model};
+use lakewright_metrics::{report, Definitions, Metric, Model};
 use lakewright_proto::{boxed, Error};
 use lakewright_query::marts::{stored_table, VIEWS};
 use lakewright_query::{LoadedPack, QueryEngine, QuerySession};
@@ -32,7 +32,7 @@ pub enum Outcome {
 /// A definition that a proposal affects.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DefinitionChange {
-    /// `mart`, `view`, `index`, `metric`, `setting` or `rates`.
+    /// `mart`, `view`, `index`, `metric`, `report`, `setting` or `rates`.
     pub kind: &'static str,
     /// Its name. That of rates is their pack's.
     pub name: String,
@@ -108,6 +108,14 @@ fn of_pack(old: Option<&Pack>, new: &Pack) -> Vec<DefinitionChange> {
     all
 }
 
+fn of_reports(both: [Option<&LoadedPack>; 2]) -> Vec<DefinitionChange> {
+    let reports = both.map(|pack| {
+        let files = pack.into_iter().flat_map(|pack| &pack.files);
+        files.filter_map(|(path, text)| Some((report::name_of(path)?.to_owned(), text))).collect()
+    });
+    compare("report", reports, |old, new| (old != new).then(|| (Outcome::Change, String::new())))
+}
+
 fn of_metrics(both: [&Definitions; 2]) -> Vec<DefinitionChange> {
     let metrics = both.map(|all| {
         let named = |(model, metric): (&Arc<Model>, &Metric)| {
@@ -130,7 +138,9 @@ pub(super) fn of_packs(
     let pinned = before.packs()?;
     let changes = proposal.versions().flat_map(|new| {
         let old = pinned.iter().find(|old| old.pack.name() == new.pack.name());
-        of_pack(old.map(|old| &old.pack), &new.pack)
+        let mut all = of_pack(old.map(|old| &old.pack), &new.pack);
+        all.extend(of_reports([old.map(Arc::as_ref), Some(new.as_ref())]));
+        all
     });
     Ok(changes.collect())
 }

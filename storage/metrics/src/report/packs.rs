@@ -39,7 +39,8 @@ pub struct PackReport {
     pub report: Arc<Report>,
 }
 
-fn name_of(path: &str) -> Option<&str> {
+/// Returns the name of the report that a path within a pack contains, if any.
+pub fn name_of(path: &str) -> Option<&str> {
     let file = path.strip_prefix(FOLDER)?;
     file.strip_suffix(".yaml").or_else(|| file.strip_suffix(".yml"))
 }
