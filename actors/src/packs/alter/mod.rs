@@ -98,7 +98,18 @@ pub fn drop_table(files: &[File], table: &str) -> Result<Option<Files>, Error> {
         return Err(invalid(format!("first delete the child tables of {table}: {children}")));
     }
     let is_own = |item: &Value| item["table"] == table;
-    let files = rewrite(files.to_vec(), ENTITIES, |all| remove_items(all, "entities", is_own))?;
+    let mut files = rewrite(files.to_vec(), ENTITIES, |all| remove_items(all, "entities", is_own))?;
+    // Otherwise inference would add the child table again.
+    if let Some(list) = old.entities().iter().find(|of| of.table() == table).and_then(Entity::list)
+    {
+        let path = Value::from(list.each.primary_text().strip_suffix("[*]").unwrap_or_default());
+        files = edit_entity(&files, list.parent.table(), |parent| {
+            let mut known = parent["known"].as_sequence().cloned().unwrap_or_default();
+            known.retain(|other| *other != path);
+            known.push(path);
+            parent["known"] = known.into();
+        })?;
+    }
     let files = rewrite(files, PLATINUM, |all| remove_items(all, "search", is_own))?;
     let is_empty = old.entities().len() == 1
         && old.marts().is_empty()

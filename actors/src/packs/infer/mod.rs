@@ -3,6 +3,7 @@
 pub mod follow;
 pub mod keys;
 mod names;
+pub mod nested;
 pub mod source;
 pub mod stored;
 mod types;

@@ -58,6 +58,21 @@ pub fn column_name(name: &str) -> String {
     identifier(&plain(name), "column", "c")
 }
 
+/// Reduces a name to the letters and digits of its column's name, and the symbols that can be all
+/// that distinguishes two quantities, as in `Price ($)` and `Price (€)`.
+pub(super) fn essence(name: &str) -> String {
+    let is_punctuation = |c: char| matches!(c, '\u{300}'..='\u{36f}' | '\u{2000}'..='\u{206f}');
+    let is_symbol = |c: &char| match c.is_ascii() {
+        true => "$#+<=>".contains(*c),
+        false => !(c.is_alphanumeric() || c.is_whitespace() || is_punctuation(*c)),
+    };
+    let letters = plain(name).replace('_', "");
+    match letters.is_empty() {
+        true => name.to_owned(),
+        false => letters.chars().chain(name.chars().filter(is_symbol)).collect(),
+    }
+}
+
 /// Derives a table name from a file name.
 pub fn table_name(file: &str) -> String {
     let stem = file.rsplit('/').next().unwrap_or(file);

@@ -6,9 +6,11 @@ use std::time::Duration;
 use lakewright_catalog::records::RunScope;
 use lakewright_connector::{Connector, Fetch, OpenShard, SourceError};
 use lakewright_proto::boxed;
+use lakewright_storage::pack::Nested;
 use tokio::time::Instant;
 
 use super::names::{distinct, stream_table_name};
+use super::nested::Survey;
 use super::{Field, FormatHints, Inference, Table};
 
 /// The maximum sample size per stream.
@@ -19,10 +21,12 @@ const TIME: Duration = Duration::from_secs(60);
 const BATCH: usize = 4 << 20;
 
 /// The result of sampling a source.
-#[derive(Debug, Default)]
+#[derive(Default)]
 pub struct Sampled {
     /// A table for each stream that has records or declares columns.
     pub tables: Vec<Table>,
+    /// The nested data of each table.
+    pub surveys: Vec<Survey>,
     /// The other streams that are empty.
     pub empty: Vec<String>,
     /// A message for each other stream, which did not deliver a record in time.
@@ -31,15 +35,18 @@ pub struct Sampled {
     pub refusals: Vec<String>,
 }
 
-/// Infers the tables of these streams.
+/// Infers the tables of these streams, and surveys the nested data of each in its mode.
 ///
 /// # Errors
 /// Fails if the source cannot be read.
 #[boxed]
-pub async fn tables(source: &dyn Connector, streams: &[String]) -> Result<Sampled, SourceError> {
+pub async fn tables(
+    source: &dyn Connector,
+    streams: &[(String, Nested)],
+) -> Result<Sampled, SourceError> {
     let (mut sampled, mut taken) = (Sampled::default(), HashSet::new());
     let mut refusal = None;
-    for stream in streams {
+    for (stream, nested) in streams {
         let declared = match source.columns(stream).await {
             Err(SourceError::Fatal(why)) if !source.streams_share_fate() => {
                 sampled.refusals.push(format!("stream {stream} is omitted: {why}"));
@@ -51,7 +58,8 @@ pub async fn tables(source: &dyn Connector, streams: &[String]) -> Result<Sample
         let mut inference = Inference::default();
         inference.columns.declare(&declared);
         inference.sample.ignores_copies = source.redelivers();
-        let delay = sample_stream(source, stream, &mut inference).await?;
+        let mut survey = Survey::new(*nested);
+        let delay = sample_stream(source, stream, &mut inference, &mut survey).await?;
         if inference.is_empty() && declared.is_empty() {
             match delay {
                 Some(why) => sampled.delays.push(format!("cannot sample stream {stream}: {why}")),
@@ -69,6 +77,7 @@ pub async fn tables(source: &dyn Connector, streams: &[String]) -> Result<Sample
             table.version = None;
         }
         sampled.tables.push(table);
+        sampled.surveys.push(survey);
     }
     refusal.filter(|_| sampled.tables.is_empty()).map_or(Ok(sampled), Err)
 }
@@ -78,6 +87,7 @@ async fn sample_stream(
     source: &dyn Connector,
     stream: &str,
     inference: &mut Inference,
+    survey: &mut Survey,
 ) -> Result<Option<String>, SourceError> {
     let until = Instant::now() + TIME;
     let mut delay = None;
@@ -102,7 +112,10 @@ async fn sample_stream(
                 return Ok(Some(format!("the source did not respond within {} s", TIME.as_secs())));
             };
             match fetched? {
-                Fetch::Batch(batch) => inference.take(&batch),
+                Fetch::Batch(batch) => {
+                    inference.take(&batch);
+                    survey.take(&batch);
+                }
                 Fetch::Progress(..) | Fetch::Again => {}
                 Fetch::Wait(pause, _) if inference.is_empty() && Instant::now() + pause < until => {
                     tokio::time::sleep(pause).await;

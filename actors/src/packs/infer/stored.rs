@@ -18,7 +18,7 @@ pub use self::aliases::{alias_in_use, lost_aliases};
 pub use self::revise::Columns;
 use super::keys::naming::is_plausible;
 use super::keys::Identity;
-use super::names::column_name;
+use super::names::{column_name, essence};
 use super::types::{field_of, widen_columns};
 use super::{yaml, Field, Table};
 use crate::pipeline::scan::names::fold_name;
@@ -100,9 +100,10 @@ fn with_text(mut files: Files, text: String) -> Files {
     files
 }
 
-/// Reduces a column name so that `Close Date`, `close_date` and `CloseDate` are equal.
+/// Reduces a header so that those which would get the same column are equal, such as `Close Date`,
+/// `close/date` and `CloseDate`.
 pub fn spelling(name: &str) -> String {
-    fold_name(name).replace([' ', '_', '-', '.'], "")
+    essence(&fold_name(name).replace([' ', '_', '-', '.'], ""))
 }
 
 fn path_of(def: &FieldDef) -> Option<&Path> {
@@ -198,16 +199,28 @@ impl Stored {
         Ok(())
     }
 
+    /// Returns its `entities.yaml`.
+    pub fn text(&self) -> String {
+        text_of(&self.files)
+    }
+
+    /// Replaces its `entities.yaml`.
+    ///
+    /// # Errors
+    /// Fails if that does not define the table.
+    pub fn set_text(&mut self, text: String) -> Result<(), Error> {
+        if text == self.text() {
+            return Ok(());
+        }
+        self.update(with_text(self.files.clone(), text))
+    }
+
     /// Changes the table's entity as data.
     ///
     /// # Errors
     /// Fails, and changes nothing, if the resulting pack is invalid.
     pub fn edit(&mut self, change: impl FnOnce(&mut Value)) -> Result<(), Error> {
-        let before = text_of(&self.files);
-        match edit_entity(&before, self.entity.table(), change).map_err(invalid)? {
-            text if text == before => Ok(()),
-            text => self.update(with_text(self.files.clone(), text)),
-        }
+        self.set_text(edit_entity(&self.text(), self.entity.table(), change).map_err(invalid)?)
     }
 
     fn key_paths(&self) -> impl Iterator<Item = &Path> {
@@ -249,7 +262,9 @@ impl Stored {
 
     /// Returns the index and the field of `table` that a column reads.
     pub fn field_of<'a>(&self, def: &FieldDef, table: &'a Table) -> Option<(usize, &'a Field)> {
-        let found = field_of(def, table, &self.entity)?;
+        let is_flattened =
+            def.origin != TypeOrigin::Written && path_of(def).is_some_and(|path| path.0.len() > 1);
+        let found = field_of(def, table, &self.entity).filter(|_| !is_flattened)?;
         table.fields.iter().enumerate().find(|(_, field)| field.from == found.from)
     }
 

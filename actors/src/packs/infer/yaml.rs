@@ -176,6 +176,17 @@ pub(super) fn append_fields(entity: &mut Value, fields: &[Field]) {
     }
 }
 
+/// Appends columns whose `from` is already a path.
+pub(super) fn append_paths(entity: &mut Value, fields: &[Field]) {
+    if let Some(columns) = entity["fields"].as_sequence_mut() {
+        for own in fields {
+            let mut column = value(&field(own));
+            column["from"] = own.from.as_str().into();
+            columns.push(column);
+        }
+    }
+}
+
 /// Changes a column of an entity, if it has one with this name.
 pub(crate) fn edit_column(entity: &mut Value, name: &str, change: impl FnOnce(&mut Value)) {
     let mut columns = entity["fields"].as_sequence_mut().into_iter().flatten();

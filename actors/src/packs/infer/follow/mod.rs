@@ -21,6 +21,7 @@ use lakewright_storage::pack::{
 };
 
 pub use self::presence::Presence;
+use super::nested::Survey;
 use super::{yaml, Kind, Table};
 
 /// The pack file that defines the entities.
@@ -37,6 +38,8 @@ pub struct Evidence {
     is_of_stream: bool,
     /// The columns inferred from the values, if they were examined.
     observed: Option<Table>,
+    /// The values inside objects and lists, for each table that has columns for them.
+    nested: Vec<(String, Survey)>,
     /// The fields of JSON records without a schema.
     pub presence: Presence,
     /// The validation labels of values that could not be read.
@@ -93,6 +96,9 @@ pub fn review<'a>(
         let mut compared = subject.compare_declared();
         if compared.is_ok() && subject.draft == old {
             compared = subject.compare_observed();
+        }
+        if compared.is_ok() && subject.draft == old {
+            compared = subject.compare_nested();
         }
         subject.report_nulls();
         subject.report_ended();

@@ -1,6 +1,6 @@
 //! Compares an inferred entity with the values of a batch.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashSet};
 
 use arrow_array::cast::AsArray as _;
 use arrow_array::{Array as _, BinaryViewArray, RecordBatch};
@@ -11,6 +11,7 @@ use lakewright_storage::pack::origin::edit_entity;
 use lakewright_storage::pack::{Entity, FieldDef, FieldSource, FieldType, Path};
 
 use super::{path_of, sample, Evidence, Presence, Subject, FILE};
+use crate::packs::infer::nested::{Nesting, Survey};
 use crate::packs::infer::stored::Stored;
 use crate::packs::infer::types::{field_of, widen_columns};
 use crate::packs::infer::{yaml, Ambiguity, Field, FormatHints, Inference, Kind, Table};
@@ -74,10 +75,18 @@ impl Evidence {
         let is_schemaless = batch.format == PayloadFormat::Json && columns.is_empty();
         let presence =
             if is_schemaless { Presence::of(entities, output) } else { Presence::default() };
+        let survey = |entity: &&Entity| {
+            let mut survey = Survey::new(entity.decisions().nested);
+            (follows && entity.follows() && survey.is_needed()).then(|| {
+                survey.take(batch);
+                (entity.table().to_owned(), survey)
+            })
+        };
         Self {
             columns,
             is_of_stream,
             observed,
+            nested: entities.iter().filter_map(survey).collect(),
             presence,
             failures,
             has_accepted,
@@ -89,7 +98,7 @@ impl Evidence {
 
     /// Returns whether the batch shows nothing besides its declared columns and its fields.
     pub fn is_plain(&self) -> bool {
-        self.observed.is_none() && self.failures.is_empty()
+        self.observed.is_none() && self.failures.is_empty() && self.nested.is_empty()
     }
 
     /// Returns whether validation set some value of a column to null.
@@ -108,9 +117,15 @@ impl Evidence {
 
 fn failures(output: &PipelineOutput) -> BTreeSet<String> {
     let lists = output.quality.column_by_name("failed_rules").and_then(|c| c.as_list_opt::<i32>());
-    let labels = lists.and_then(|lists| lists.values().as_string_opt::<i32>());
-    let mut distinct = BTreeSet::new();
-    distinct.extend(labels.into_iter().flatten().flatten());
+    let Some(lists) = lists else { return BTreeSet::new() };
+    let (entities, ends) = (output.quality["entity"].as_string::<i32>(), lists.value_offsets());
+    let (labels, mut distinct) = (lists.values().as_string::<i32>(), BTreeSet::new());
+    for row in (0..lists.len()).filter(|row| ends[*row] < ends[row + 1]) {
+        // A child can have columns with the names of its parent's.
+        if output.lists.iter().all(|list| list.entity != entities.value(row)) {
+            distinct.extend((ends[row]..ends[row + 1]).map(|at| labels.value(at as usize)));
+        }
+    }
     let is_of_type = |label: &&str| {
         matches!(
             label.split_once(':'),
@@ -191,6 +206,18 @@ impl Subject<'_> {
             self.draft = Some(text);
             self.review.changes.append(&mut changes);
         }
+        Ok(())
+    }
+
+    /// Adapts the columns and child tables that hold the entity's nested data.
+    pub(super) fn compare_nested(&mut self) -> Result<(), String> {
+        let (table, evidence, mut taken) = (self.entity.table(), self.evidence, HashSet::new());
+        let survey = evidence.nested.iter().find(|own| own.0 == table && evidence.has_accepted);
+        let Some((draft, (_, survey))) = self.draft.clone().zip(survey) else { return Ok(()) };
+        let mut nesting = Nesting::new(draft, &mut taken, true);
+        nesting.apply(table, survey)?;
+        self.draft = Some(nesting.text);
+        self.review.changes.append(&mut nesting.notices);
         Ok(())
     }
 

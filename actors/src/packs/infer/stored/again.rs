@@ -3,7 +3,7 @@
 use lakewright_proto::{invalid, Error};
 use lakewright_storage::pack::edit::{edit, Value};
 use lakewright_storage::pack::origin::{follow_source, recorded_entity};
-use lakewright_storage::pack::{Entity, Path};
+use lakewright_storage::pack::{Entity, Pack, Path};
 
 use super::{column_name, field_of, path_of, sources, text_of, Stored};
 use crate::packs::infer::{yaml, Table};
@@ -14,7 +14,7 @@ use crate::packs::infer::{yaml, Table};
 /// # Errors
 /// Fails if a stored pack is invalid.
 pub fn source_pack(pack: &str, tables: &[Table], stored: &[Stored]) -> Result<String, Error> {
-    let mut kept = Vec::new();
+    let (mut kept, mut children) = (Vec::new(), Vec::new());
     for (at, table) in tables.iter().enumerate() {
         let readers = stored.iter().filter(|old| old.entity.streams() == [table.stream.as_str()]);
         let Some(old) = readers.min_by_key(|old| old.entity.name() != table.name) else { continue };
@@ -36,10 +36,19 @@ pub fn source_pack(pack: &str, tables: &[Table], stored: &[Stored]) -> Result<St
             yaml::declare_key(&mut entity, &key, false);
         }
         kept.push((at, entity));
+        let pack = Pack::parse(&old.files).map_err(|faults| invalid(faults.to_string()))?;
+        for child in pack.entities().iter().filter(|own| own.list().is_some()) {
+            if child.root().name() == old.entity.name() {
+                children.push(recorded_entity(&old.text(), child.table()).map_err(invalid)?);
+            }
+        }
     }
     let text = edit(&Table::pack(pack, tables), |document| {
         for (at, entity) in kept {
             document["entities"][at] = entity;
+        }
+        if let Some(all) = document["entities"].as_sequence_mut() {
+            all.extend(children);
         }
     });
     text.and_then(|text| follow_source(&text)).map_err(invalid)

@@ -59,11 +59,11 @@ fn has_own_description(def: &FieldDef) -> bool {
 }
 
 impl Stored {
-    /// Returns whether the pack has one entity, with inferred columns.
+    /// Returns whether the pack has one entity besides its children, with inferred columns.
     pub fn is_inferred(&self) -> bool {
         let mut origins = self.entity.fields().iter().map(|def| def.origin);
         (self.entity.is_inferred() || origins.any(|origin| origin == TypeOrigin::Inferred))
-            && super::Pack::parse(&self.files).is_ok_and(|pack| pack.entities().len() == 1)
+            && super::Pack::parse(&self.files).is_ok_and(|pack| pack.roots().count() == 1)
     }
 
     /// Returns whether `missing: null` is due to rows that are identified by position.

@@ -3,7 +3,7 @@
 use lakewright_connector::schema::NativeType;
 use lakewright_connector::DeclaredType;
 
-use super::numbers::Numbers;
+use super::numbers::{DecimalSeparator, Numbers};
 use super::times::Times;
 use crate::pipeline::scan::json_text::NullWords;
 use crate::pipeline::values::lenient;
@@ -55,6 +55,10 @@ pub struct Column {
     /// Whether some value cannot be a recent time in units since 1970.
     pub has_non_epoch: bool,
     pub numbers: Numbers,
+    /// Whether more than one value suggests that commas are decimal separators.
+    pub shows_comma: bool,
+    /// Until then, the only value with a comma.
+    comma: Option<String>,
     pub times: Times,
     /// One value per digit pattern, and each value that ruled out a date format.
     pub samples: Vec<(Origin, String)>,
@@ -147,6 +151,9 @@ impl Column {
         if origin == Origin::Untyped {
             self.numbers.take_spelling(text);
         }
+        if !self.shows_comma && !self.numbers.readings.is_empty() && text.contains(',') {
+            self.shows_comma = self.comma.get_or_insert_with(|| text.to_owned()).as_str() != text;
+        }
         let shape = shape(origin, text);
         let is_new = !self.shapes.contains(&shape);
         // The pattern of a short number determines its formats and size, unless it has an exponent.
@@ -163,6 +170,14 @@ impl Column {
         if is_kept || self.times.candidates() < candidates {
             self.samples.push((origin, text.to_owned()));
         }
+    }
+
+    /// Returns the one value, such as `2,2`, that alone would make the comma a decimal separator.
+    /// It may as well be a list.
+    pub fn lone_comma(&self) -> Option<&str> {
+        let is_bare = |text: &&str| text.bytes().all(|b| b.is_ascii_digit() || b == b',');
+        let is_decimal = self.numbers.separator() == Some(DecimalSeparator::Comma);
+        self.comma.as_deref().filter(is_bare).filter(|_| is_decimal && !self.shows_comma)
     }
 
     /// Returns whether the values are booleans. `NO` alone may be a country, `ja` beside `no` a

@@ -15,6 +15,7 @@ use super::declared::declared_kind;
 use super::field::{Ambiguity, Field, FormatHints};
 use super::guess::{guess, Guess};
 use super::kind::Kind;
+use super::numbers::DecimalSeparator;
 use super::rows::{with_all_digits, Values};
 use crate::packs::infer::names::{column_name, distinct};
 use crate::pipeline::scan::json_text::{csv_value, split_line};
@@ -55,6 +56,10 @@ impl Columns {
         let before: Vec<u64> = self.columns.iter().map(|column| column.values).collect();
         if let (PayloadFormat::Csv(dialect), Some(header)) = (batch.format, &batch.csv_header) {
             let places: Vec<_> = header.iter().map(|name| self.place(name)).collect();
+            // Files use semicolons because their numbers have commas.
+            for at in places.iter().flatten().filter(|_| dialect.delimiter == b';') {
+                self.columns[*at].shows_comma = true;
+            }
             let mut found = Vec::with_capacity(places.len());
             for line in batch.payload.iter().flatten() {
                 let Ok(line) = simdutf8::basic::from_utf8(line) else { continue };
@@ -122,7 +127,8 @@ impl Columns {
         Ok(())
     }
 
-    fn take_members(
+    /// Examines the fields of one record.
+    pub fn take_members(
         &mut self,
         members: &Members<'_>,
         is_sheet: bool,
@@ -169,17 +175,23 @@ impl Columns {
     /// Returns the fields, and the formats that the user has to choose.
     pub fn fields(&self, hints: FormatHints) -> (Vec<Field>, Vec<Ambiguity>) {
         // Assume that all columns of a file use the same conventions.
-        let untyped = || self.columns.iter().filter(|column| column.has_untyped);
+        let comma = Some(DecimalSeparator::Comma);
+        let commas =
+            self.columns.iter().filter(|c| c.has_untyped && c.numbers.separator() == comma);
+        let shows_comma = hints.points == comma || commas.count() > 1;
+        let mut columns = self.columns.clone();
+        columns.iter_mut().for_each(|column| column.shows_comma |= shows_comma);
+        let untyped = || columns.iter().filter(|column| column.has_untyped);
         let numeric = untyped().filter(|column| guess(column, hints).kind != Kind::Text);
         let hints = FormatHints {
             points: hints.points.or(unanimous(numeric.filter_map(|c| c.numbers.separator()))),
             days: hints.days.or(unanimous(untyped().filter_map(|c| c.times.order()))),
         };
         let (mut fields, mut ambiguities, mut taken) = (Vec::new(), Vec::new(), HashSet::new());
-        for column in &self.columns {
+        for column in columns {
             let name = distinct(column_name(&column.name), &mut taken);
             let Guess { kind, format, reason, ambiguity } =
-                declared_kind(column).map_or_else(|| guess(column, hints), Guess::of);
+                declared_kind(&column).map_or_else(|| guess(&column, hints), Guess::of);
             ambiguities.extend(ambiguity);
             let remark = match reason {
                 Some(reason) => Some(format!("column {name} is text because it has {reason}")),
@@ -196,7 +208,7 @@ impl Columns {
                 remark,
                 sql_type: None,
                 size: None,
-                column: Arc::new(column.clone()),
+                column: Arc::new(column),
                 hints,
                 may_add_format: false,
             });
@@ -211,11 +223,11 @@ pub(super) fn unanimous<T: PartialEq>(mut votes: impl Iterator<Item = T>) -> Opt
 }
 
 /// The members of an object in their order.
-struct Members<'a>(Vec<(String, &'a RawValue)>);
+pub struct Members<'a>(pub Vec<(String, &'a RawValue)>);
 
 impl Members<'_> {
     /// Calls `take` with the record's members if it is an object.
-    fn of(record: &[u8], take: impl FnOnce(Members<'_>)) {
+    pub fn of(record: &[u8], take: impl FnOnce(Members<'_>)) {
         if let Ok(members) = serde_json::from_slice(record) {
             take(members);
         } else if let Some(json) = python::as_json(record) {

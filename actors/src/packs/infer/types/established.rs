@@ -56,6 +56,10 @@ impl Table {
         let source = |def: &FieldDef| field_of(def, self, stored).map(|field| field.from.clone());
         let sources: Vec<Option<String>> = stored.fields().iter().map(source).collect();
         let key: Vec<&FieldDef> = stored.key_paths().filter_map(|p| stored.key_column(p)).collect();
+        let has_commas = stored.fields().iter().any(|def| {
+            matches!(&def.source, FieldSource::Path(_, how)
+                if matches!(how.format, Some(Format::Number { point: ',', .. })))
+        });
         for field in &mut self.fields {
             field.may_add_format = adds_formats;
             let reader = sources.iter().position(|source| source.as_ref() == Some(&field.from));
@@ -75,7 +79,10 @@ impl Table {
                 && field.column.has_untyped
                 && field.column.declared.is_empty()
                 && field.column.times.is_mixed();
-            if is_mixed {
+            let is_fraction = has_commas && field.column.lone_comma().is_some();
+            if is_fraction {
+                (Arc::make_mut(&mut field.column).shows_comma, field.remark) = (true, None);
+            } else if is_mixed {
                 let times = &mut Arc::make_mut(&mut field.column).times;
                 times.patterns.clone_from(&times.beside_iso);
             } else if !is_quantity && open.is_none() {

@@ -139,6 +139,12 @@ fn number(column: &Column, reading: &Reading, hints: FormatHints) -> Guess {
     if !numbers.has_quantity || column.has_untyped && is_code {
         return Guess::of(Kind::Text);
     }
+    let has_others = |comma: &&str| column.samples.iter().any(|(_, text)| text != comma);
+    if let Some(comma) = column.lone_comma().filter(has_others) {
+        return Guess::text(format!(
+            "{comma} among integers; for a fraction, pass --decimals comma"
+        ));
+    }
     if numbers.is_ambiguous() && hints.points.is_none() {
         let example = numbers.separated.clone().unwrap_or_default();
         return Guess::ambiguous(Ambiguity::DecimalSeparator(column.name.clone(), example));

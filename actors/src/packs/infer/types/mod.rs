@@ -16,11 +16,11 @@ mod rows;
 mod times;
 mod widen;
 
-pub use columns::Columns;
+pub use columns::{Columns, Members};
 pub use field::{Ambiguity, Field, FormatHints};
 pub use kind::Kind;
 pub use numbers::DecimalSeparator;
 pub use numeric_size::Sizes;
 pub use rows::{is_flat, text_lengths, Relevant};
 pub use times::DayPosition;
-pub use widen::{field_of, widen_columns};
+pub use widen::{field_of, widen_columns, widen_matching};

@@ -116,13 +116,27 @@ pub fn widen_columns(
     table: &Table,
     entity: &Entity,
 ) -> Result<(String, Vec<String>), (String, &'static str)> {
+    let is_top_level =
+        |def: &FieldDef| matches!(&def.source, FieldSource::Path(path, _) if path.0.len() == 1);
+    widen_matching(text, table, entity, &|def| {
+        field_of(def, table, entity).filter(|_| is_top_level(def))
+    })
+}
+
+/// Like [`widen_columns`], for the columns to which `source` gives a field of the table.
+pub fn widen_matching<'a>(
+    text: &str,
+    table: &'a Table,
+    entity: &Entity,
+    source: &dyn Fn(&FieldDef) -> Option<&'a Field>,
+) -> Result<(String, Vec<String>), (String, &'static str)> {
     let mut changes = Vec::new();
     for def in entity.fields() {
         let FieldSource::Path(path, transform) = &def.source else { continue };
-        let Some(field) = field_of(def, table, entity) else { continue };
+        let Some(field) = source(def) else { continue };
         let converts =
             transform.map.is_some() || transform.format.as_ref().is_some_and(Format::is_conversion);
-        if field.nulls >= table.records || path.0.len() > 1 || converts {
+        if field.nulls >= table.records || converts {
             continue;
         }
         let mismatch = |value: &str| {
@@ -188,6 +202,7 @@ impl Field {
     pub fn restricted(&self, keeps: impl Fn(&String) -> bool) -> Self {
         let mut column = Column::new(&self.column.name);
         column.is_from_sheet = self.column.is_from_sheet;
+        column.shows_comma = self.column.shows_comma;
         for (origin, text) in self.column.samples.iter().filter(|(_, text)| keeps(text)) {
             column.take(*origin, text);
         }
@@ -340,7 +355,8 @@ fn wider_number(def: &FieldDef, old: Option<&Format>, field: &Field) -> Widening
         // Older packs record no unit, but values with a unit always had a format.
         (None, new) => new == Some("%") && old.is_none(),
     };
-    let is_lossless = !is_other_unit && numeric_loss(column).is_none();
+    let may_be_list = def.kind == FieldType::Int && old.is_none() && column.lone_comma().is_some();
+    let is_lossless = !is_other_unit && !may_be_list && numeric_loss(column).is_none();
     let Some(reading) = column.numbers.reading(field.hints.points).filter(|_| is_lossless) else {
         return Ok(Some(Kind::Text));
     };

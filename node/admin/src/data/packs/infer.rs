@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use arrow_schema::DataType;
+use lakewright_actors::packs::infer::nested::Nesting;
 use lakewright_actors::packs::infer::stored::{source_pack, Stored};
 use lakewright_actors::packs::infer::{source, table_name, Kind, Table};
 use lakewright_actors::runs::source::build_source;
@@ -10,6 +11,7 @@ use lakewright_actors::runs::stream_names;
 use lakewright_api::admin as pb;
 use lakewright_proto::{Behaviour, Error, ErrorCode, Feature, Layer, TenantId};
 use lakewright_server::auth::Action;
+use lakewright_storage::pack::Nested;
 use lakewright_storage::table::evolve::widens;
 use lakewright_storage::table::stored_schema::decode_schema;
 use tokio_util::task::AbortOnDropHandle;
@@ -52,13 +54,22 @@ impl AdminService {
                 stream_names(self.services(), caller.tenant.id, &found)?
             }
         };
+        let (asked, packs) = (Nested::parse(&r.nested)?, self.engine().packs(caller.tenant.id)?);
+        self.services().catalog.require(Feature::NestedData.when(asked.is_some()))?;
+        let with_mode = |stream: String| {
+            let recorded = packs.iter().find_map(|of| of.pack.entities_for(&stream).next());
+            let mode = asked.or(recorded.map(|entity| entity.decisions().nested));
+            (stream, mode.unwrap_or_default())
+        };
+        let streams: Vec<_> = streams.into_iter().map(with_mode).collect();
         let looking = {
             let source = Arc::clone(&source);
             self.services().work.spawn(async move { source::tables(&*source, &streams).await })
         };
         let tables = AbortOnDropHandle::new(looking).await;
         let tables = tables.map_err(|e| Error::new(ErrorCode::Internal, e.to_string()))?;
-        let source::Sampled { mut tables, empty, delays, refusals } = tables.map_err(unreadable)?;
+        let source::Sampled { mut tables, surveys, empty, delays, refusals } =
+            tables.map_err(unreadable)?;
         if tables.is_empty() && !delays.is_empty() {
             let message = format!("connector {name} {}; try again later", delays.join("; "));
             return Err(Error::new(ErrorCode::Unavailable, message));
@@ -93,7 +104,21 @@ impl AdminService {
                 .flat_map(|f| f.remark.clone().into_iter().chain(f.null_notice()));
             remarks.extend(columns.map(|remark| format!("{}: {remark}", table.name)));
         }
-        let content = source_pack(&pack, &tables, &stored)?.into_bytes();
+        let text = source_pack(&pack, &tables, &stored)?;
+        // The tables of this pack keep their names.
+        let others = packs.iter().filter(|of| of.pack.name() != pack);
+        let mut taken =
+            others.flat_map(|of| of.pack.entities()).map(|of| of.table().to_owned()).collect();
+        let mut nesting = Nesting::new(text, &mut taken, true);
+        for (table, survey) in tables.iter().zip(&surveys) {
+            let old = stored.iter().find(|old| old.entity.streams() == [table.stream.as_str()]);
+            if survey.is_needed() || old.is_some() && asked.is_some() {
+                let name = old.map_or(table.name.as_str(), |old| old.entity.table());
+                nesting.apply(name, survey).map_err(lakewright_proto::invalid)?;
+            }
+        }
+        remarks.append(&mut nesting.notices);
+        let content = nesting.text.into_bytes();
         Ok(pb::InferPackResponse {
             files: vec![pb::PackFile { path: "entities.yaml".to_owned(), content }],
             remarks,
@@ -110,7 +135,7 @@ impl AdminService {
     ) -> Result<Vec<Stored>, Error> {
         let mut found = Vec::new();
         for pinned in self.engine().packs(tenant)?.iter() {
-            for entity in pinned.pack.entities().iter().filter(|entity| entity.is_inferred()) {
+            for entity in pinned.pack.roots().filter(|entity| entity.is_inferred()) {
                 let name = entity.table();
                 let is_sampled = sampled.iter().any(|of| entity.streams() == [of.stream.as_str()]);
                 let table =

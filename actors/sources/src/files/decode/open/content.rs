@@ -17,7 +17,7 @@ use crate::common::document;
 use crate::files::config::{extensions, Compression, FilesConfig, Format, StreamBy};
 use crate::files::decode::layout::footer;
 use crate::files::decode::layout::head::HEAD_ROWS;
-use crate::files::decode::records::form::form;
+use crate::files::decode::records::form::table_form;
 use crate::files::decode::records::framer::Framer;
 use crate::files::decode::records::header::header;
 use crate::files::decode::records::lists::Lists;
@@ -313,8 +313,7 @@ impl Content {
         let mut notices = Vec::new();
         if config.format != Format::Ndjson {
             let named = if self.format == Format::Json { Framing::Json } else { Framing::Line };
-            let path = config.records_path.as_deref();
-            let form = form(open_decoded(file, self.coding, 0)?, named, path)?;
+            let form = table_form(|| open_decoded(file, self.coding, 0), named, config)?;
             (framing, envelope) = (form.framing, form.envelope);
             notices.extend(form.notice);
             if form.has_lists {

@@ -1,7 +1,7 @@
 //! Names the data that a JSON document has outside its list of records. It takes the bytes before
 //! and after that list in pieces of any size, and its memory is bounded.
 
-use std::io::{self, Write};
+use std::io::{self, BufRead as _, BufReader, Read, Write};
 
 use lakewright_connector::SourceNotice;
 
@@ -46,6 +46,8 @@ const METADATA_BYTES: u64 = 8 << 10;
 const MAX_NAMED: usize = 20;
 /// The bytes that are kept of a member's name.
 const NAME_BYTES: usize = 100;
+/// The bytes that a search for a list reads at a time.
+const SEEK_BYTES: usize = 256 << 10;
 /// Deeper values count as part of the object at this depth.
 const MAX_OPEN: usize = 128;
 
@@ -111,6 +113,8 @@ pub struct Envelope {
     /// Where text follows the document.
     trailer: Option<u64>,
     has_more_documents: bool,
+    /// The paths of the lists that are not reported.
+    pub skipped: Vec<String>,
 }
 
 impl Envelope {
@@ -118,10 +122,60 @@ impl Envelope {
     pub fn new(head: &[u8]) -> Self {
         let mut own = Self::default();
         own.feed(head);
-        own.is_malformed = own.depth > 0 || own.open.last().is_none_or(|list| !list.is_list);
-        own.open.iter_mut().for_each(|container| container.is_read = true);
-        own.records = own.path(None);
-        own
+        own.begin_records()
+    }
+
+    fn begin_records(mut self) -> Self {
+        self.is_malformed = self.depth > 0 || self.open.last().is_none_or(|list| !list.is_list);
+        self.open.iter_mut().for_each(|container| container.is_read = true);
+        self.records = self.path(None);
+        self
+    }
+
+    /// Reads a document up to the first list that `is_wanted`, given its path and the first byte in
+    /// it. Returns that byte too. Lists within lists have no path.
+    pub fn seek(
+        read: impl Read,
+        mut is_wanted: impl FnMut(&str, u8) -> bool,
+    ) -> io::Result<Option<(Self, u8)>> {
+        let (mut own, mut read) = (Self::default(), BufReader::with_capacity(SEEK_BYTES, read));
+        // The white space after the bracket of a list that has just begun.
+        let mut blanks = None;
+        loop {
+            let block = read.fill_buf()?;
+            for &byte in block {
+                if let Some(count) = blanks.take() {
+                    if byte <= b' ' {
+                        blanks = Some(count + 1);
+                        continue;
+                    }
+                    if is_wanted(&own.path(None), byte) {
+                        return Ok(Some((own.begin_records(), byte)));
+                    }
+                    own.at += count;
+                }
+                let before = own.open.len();
+                own.feed(&[byte]);
+                if own.unread.is_some() || own.open.is_empty() && byte == b'[' {
+                    return Ok(None);
+                }
+                blanks = (byte == b'[' && own.open.len() > before).then_some(0);
+            }
+            match block.len() {
+                0 => return Ok(None),
+                length => read.consume(length),
+            }
+        }
+    }
+
+    /// Returns the path of the list of records.
+    pub fn records(&self) -> &str {
+        &self.records
+    }
+
+    /// Returns the number of bytes taken.
+    pub fn length(&self) -> u64 {
+        self.at
     }
 
     /// Notes that the bytes so far included the list of records and its end.
@@ -232,7 +286,7 @@ impl Envelope {
         parent.has_links |= own.has_links;
         if own.is_read {
             append(&mut parent.others, own.others);
-        } else if own.is_metadata(self.at) {
+        } else if own.is_metadata(self.at) || self.skipped.contains(&path) {
             return;
         } else if own.has_values && own.is_list {
             let entries = own.commas + 1;
@@ -259,8 +313,8 @@ impl Envelope {
                 *excess = "and others".to_owned();
             }
             let message = format!(
-                "read the list {records:?} and skipped {}; to read another list, name it in the \
-                 `records_path` of a files connector",
+                "read the list {records:?} and skipped {}; to give each list a table, pass \
+                 `--records-path '*'` to `load`, or set a files connector's `records_path`",
                 unread.join(", ")
             );
             notices.push(SourceNotice { kind: CONTENT_SKIPPED, message });

@@ -3,16 +3,18 @@
 
 use std::io::Read;
 
+use lakewright_connector::records_path::{ALL_LISTS, WHOLE_DOCUMENT};
 use lakewright_connector::SourceNotice;
 
 use super::envelope::Envelope;
-use super::sample::{Sample, SAMPLE};
+use super::sample::Sample;
 use super::scanner::{Framing, ScanResult, Scanner};
 use crate::common::BOM;
+use crate::files::config::FilesConfig;
 use crate::files::find::source::FileError;
 
-/// Maximum bytes searched for the first record.
-const MAX_SEARCH_BYTES: usize = 16 << 20;
+/// A search for all lists of a document ends after this many.
+const MAX_LISTS: usize = 1_000;
 /// Maximum nesting depth of the record array.
 const DEPTH: usize = 3;
 /// Keys that conventionally hold the record array.
@@ -73,40 +75,38 @@ pub struct Form {
     pub envelope: Option<Box<Envelope>>,
     /// A doubt about the layout.
     pub notice: Option<SourceNotice>,
+    /// Whether the file is one document, in which the records were searched for.
+    is_detected: bool,
 }
 
 impl Form {
     fn whole(framing: Framing) -> Self {
-        Self { framing, start: 0, has_lists: false, envelope: None, notice: None }
+        Self {
+            framing,
+            start: 0,
+            has_lists: false,
+            envelope: None,
+            notice: None,
+            is_detected: false,
+        }
     }
 
-    /// Describes the list that begins with the last byte of `head`.
-    fn list(head: &[u8]) -> Self {
-        let envelope = Some(Box::new(Envelope::new(head)));
-        Self { start: head.len() as u64, envelope, ..Self::whole(Framing::Elements) }
+    /// Describes the list at which an envelope has arrived.
+    fn list(envelope: Envelope) -> Self {
+        let (start, envelope) = (envelope.length(), Some(Box::new(envelope)));
+        Self { start, envelope, ..Self::whole(Framing::Elements) }
     }
 }
 
 /// Detects the layout, falling back to `named`, which the file name implies. `path` locates the
 /// record array; an empty path disables the search for one.
-pub fn form(
-    read: Box<dyn Read + Send>,
-    named: Framing,
-    path: Option<&str>,
-) -> Result<Form, FileError> {
-    let mut sample = Sample::new(read)?;
+fn form(read: Box<dyn Read + Send>, named: Framing, path: Option<&str>) -> Result<Form, FileError> {
     if let Some(path) = path.filter(|p| !p.is_empty()) {
-        loop {
-            let at = named_list(&sample.bytes, path);
-            if at.is_some() || sample.whole || sample.bytes.len() >= MAX_SEARCH_BYTES {
-                let wrong = || format!("no array of records found at {path:?}; check records_path");
-                let at = at.ok_or_else(|| FileError::Bad("no_records", wrong()))?;
-                let (head, rest) = sample.bytes.split_at(at);
-                return Ok(Form { has_lists: is_list(rest), ..Form::list(head) });
-            }
-            sample.fill(sample.bytes.len().max(SAMPLE) * 4)?;
-        }
+        let wrong = || format!("no array of records found at {path:?}; check records_path");
+        let found = list_at(read, path.trim_start_matches("$."), |_| true)?;
+        return found.ok_or_else(|| FileError::Bad("no_records", wrong()));
     }
+    let sample = Sample::new(read)?;
     let (bytes, whole) = (&sample.bytes[..], sample.whole);
     let begin = begin(bytes);
     let alone = |framing| Ok(Form::whole(framing));
@@ -126,13 +126,16 @@ pub fn form(
         // An NDJSON file may have only one line so far.
         let is_open = path.is_none() && named != Framing::Line;
         let object = if is_open { examine(bytes, begin, DEPTH) } else { Object::Record };
-        Ok(match object {
+        let found = match object {
             Object::Record => Form::whole(framing),
-            Object::Page(start) | Object::EmptyPage(start) => Form::list(&bytes[..start]),
+            Object::Page(start) | Object::EmptyPage(start) => {
+                Form::list(Envelope::new(&bytes[..start]))
+            }
             Object::Lists(keys) => {
                 Form { notice: Some(nested_notice(&keys)), ..Form::whole(framing) }
             }
-        })
+        };
+        Ok(Form { is_detected: is_open, ..found })
     };
     match Scanner::new(Framing::Json, false).scan(&bytes[begin..]) {
         ScanResult::End(n) => {
@@ -230,8 +233,9 @@ struct List<'a> {
 
 fn nested_notice(keys: &[&str]) -> SourceNotice {
     let message = format!(
-        "read the document as one record, because it has several lists, such as {:?}; to read the \
-         entries of one as rows, name it in the `records_path` of a files connector",
+        "read the document as one record, because it has several lists, such as {:?}; to give each \
+         list a table, pass `--records-path '*'` to `load`, or set a files connector's \
+         `records_path`",
         &keys[..keys.len().min(MAX_NAMED)]
     );
     SourceNotice { kind: LISTS_NESTED, message }
@@ -304,13 +308,54 @@ fn examine(bytes: &[u8], object: usize, depth: usize) -> Object<'_> {
     }
 }
 
-/// Finds the array at a path such as `result.items`.
-fn named_list(bytes: &[u8], path: &str) -> Option<usize> {
-    let mut at = begin(bytes);
-    for name in path.trim_start_matches("$.").split('.') {
-        at = Members { bytes, at }.find(|(key, _)| *key == name)?.1;
+/// Finds the array at a path such as `result.items`, if `starts` accepts the first byte in it.
+fn list_at(
+    read: Box<dyn Read + Send>,
+    path: &str,
+    starts: impl Fn(u8) -> bool,
+) -> Result<Option<Form>, FileError> {
+    let found = Envelope::seek(read, |own, first| own == path && starts(first));
+    let list = |(envelope, first): (Envelope, u8)| Form {
+        has_lists: first == b'[',
+        ..Form::list(envelope)
+    };
+    Ok(found.map_err(|e| FileError::of(&e))?.map(list))
+}
+
+/// Determines the layout by the connector's setting, the table's path or else detection.
+pub fn table_form(
+    open: impl Fn() -> Result<Box<dyn Read + Send>, FileError>,
+    named: Framing,
+    config: &FilesConfig,
+) -> Result<Form, FileError> {
+    let mut found = form(open()?, named, config.records_path.as_deref())?;
+    let path_of = |form: &Form| form.envelope.as_ref().map(|own| own.records().to_owned());
+    if let Some(shared) = config.table_path.as_ref().filter(|_| found.is_detected) {
+        let (detected, mut lists) = (path_of(&found), Vec::new());
+        match shared.get().table.as_deref() {
+            Some(ALL_LISTS) => {
+                let note = |path: &str, first: u8| {
+                    lists.extend((first == b'{').then(|| path.to_owned()));
+                    lists.len() > MAX_LISTS
+                };
+                Envelope::seek(open()?, note).map_err(|e| FileError::of(&e))?;
+            }
+            Some(WHOLE_DOCUMENT) => found = form(open()?, named, Some(""))?,
+            Some(path) if detected.as_deref() != Some(path) => {
+                found = list_at(open()?, path, |first| b"{[]".contains(&first))?.unwrap_or(found);
+            }
+            _ => {}
+        }
+        shared.update(|paths| {
+            (paths.read, paths.lists) = (path_of(&found), lists);
+            paths.is_overriding = paths.read != detected;
+            paths.table = paths.table.take().or(detected);
+        });
     }
-    (bytes.get(at) == Some(&b'[')).then_some(at + 1)
+    if let Some(envelope) = &mut found.envelope {
+        envelope.skipped.clone_from(&config.skip_lists);
+    }
+    Ok(found)
 }
 
 #[cfg(test)]

@@ -1,0 +1,53 @@
+//! Where the JSON documents of a table have their records, as its reader and its caller share it.
+
+use std::sync::Arc;
+
+use parking_lot::Mutex;
+
+/// The path of a document that is one record.
+pub const WHOLE_DOCUMENT: &str = "$";
+/// Asks for the paths of all lists of objects in a document.
+pub const ALL_LISTS: &str = "*";
+
+/// What is known about a table's documents.
+#[derive(Clone, Debug, Default)]
+pub struct Paths {
+    /// The table's path. A document that has a list there is read there, and any other as if the
+    /// table had no path. The first list that is detected sets it.
+    pub table: Option<String>,
+    /// The path at which the last document was read, unless that is the connector's own setting.
+    pub read: Option<String>,
+    /// Whether detection alone would have read that document differently.
+    pub is_overriding: bool,
+    /// The answer to [`ALL_LISTS`].
+    pub lists: Vec<String>,
+}
+
+/// A shared [`Paths`].
+#[derive(Clone, Debug, Default)]
+pub struct RecordsPath(Arc<Mutex<Paths>>);
+
+impl PartialEq for RecordsPath {
+    fn eq(&self, other: &Self) -> bool {
+        Arc::ptr_eq(&self.0, &other.0)
+    }
+}
+
+impl Eq for RecordsPath {}
+
+impl RecordsPath {
+    /// Starts with a table's path, if it has one.
+    pub fn new(table: Option<String>) -> Self {
+        Self(Arc::new(Mutex::new(Paths { table, ..Paths::default() })))
+    }
+
+    /// Returns the current state.
+    pub fn get(&self) -> Paths {
+        self.0.lock().clone()
+    }
+
+    /// Changes it.
+    pub fn update(&self, change: impl FnOnce(&mut Paths)) {
+        change(&mut self.0.lock());
+    }
+}
