@@ -4,7 +4,7 @@ use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
 use async_trait::async_trait;
-use lakewright_catalog::records::{QuotaGrant, QuotaRequest, Shard};
+use lakewright_catalog::records::{QuotaGrant, QuotaRequest, Shard, Slice};
 use lakewright_proto::{ConnectorId, Feature, Release, ShardId, SourcePosition, TenantId};
 use lakewright_storage::object::Store;
 use lakewright_storage::shares::TenantShare;
@@ -60,6 +60,18 @@ pub struct Streams {
     pub has_older_nodes: bool,
 }
 
+/// Whether the files of a stream form exports.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Slicing {
+    /// Each file is a delivery.
+    #[default]
+    Off,
+    /// Those that have a manifest do.
+    Undecided,
+    /// The table has this slice.
+    Recorded(Slice),
+}
+
 /// The node's interface to a source.
 #[async_trait]
 pub trait SourceHost: Send + Sync + 'static {
@@ -102,6 +114,10 @@ pub trait SourceHost: Send + Sync + 'static {
     /// Returns whether each delivery replaces the rows of a stream's table.
     fn is_replaced_by_files(&self, _stream: &str) -> Result<bool, SourceError> {
         Ok(false)
+    }
+    /// Returns whether a stream's files form exports, for a run or for a sample.
+    fn slicing(&self, _stream: &str, _is_sample: bool) -> Result<Slicing, SourceError> {
+        Ok(Slicing::Off)
     }
     /// Returns the store of the tenant's file ledgers, or `None` if some node cannot read them.
     fn ledgers(&self) -> Result<Option<Store>, SourceError> {

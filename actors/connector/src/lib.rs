@@ -36,7 +36,7 @@ use self::access::SourceReach;
 use self::csv::Dialect;
 
 pub use error::{config_error, SourceError};
-pub use host::{Known, Rows, SourceHost};
+pub use host::{Known, Rows, Slicing, SourceHost};
 pub use schema::{DeclaredColumn, DeclaredType};
 
 /// The member of a record that holds its message attributes or request headers.
@@ -353,6 +353,16 @@ pub trait ShardReader: Send {
     }
     /// Gives the reader what it needs to order those files and to decide what they mean.
     fn use_ledger(&mut self, _: delivery::Policy, _: delivery::Ledger) {}
+    /// Returns whether the reader has found exports that the ledger may not have.
+    fn has_found_exports(&self) -> bool {
+        false
+    }
+    /// Gives the reader what it needs to decide which of those exports are new.
+    fn judge_exports(&mut self, _: delivery::Ledger, _: delivery::exports::Door) {}
+    /// Returns an export once all of its records have been returned.
+    fn take_finished(&mut self) -> Option<delivery::exports::Finished> {
+        None
+    }
     /// Returns the files whose rows the finished snapshot replaces, if it covers only those.
     /// The flag is whether other files may have had the same name.
     fn rewritten_files(&self) -> Option<Vec<(String, bool)>> {

@@ -11,7 +11,7 @@ use lakewright_connector::access::SourceReach;
 use lakewright_connector::host::{SecretStore, Streams};
 use lakewright_connector::inbox::Inbox;
 use lakewright_connector::suspects::Suspects;
-use lakewright_connector::{Known, Rows, SourceError, SourceHost};
+use lakewright_connector::{Known, Rows, Slicing, SourceError, SourceHost};
 use lakewright_proto::{ConnectorId, Error, ErrorCode, Feature, Release, SourcePosition, TenantId};
 use lakewright_storage::clock::now_us;
 use lakewright_storage::object::Store;
@@ -118,6 +118,20 @@ impl SourceHost for NodeHost {
         let is_loaded = self.stored_shards(stream)?.iter().any(|shard| shard.is_loaded);
         let mut fed = tables.iter().filter(|table| table.streams.iter().any(|own| own == stream));
         Ok(!is_loaded && fed.any(|table| table.disposition == Some(Disposition::Replace)))
+    }
+
+    fn slicing(&self, stream: &str, is_sample: bool) -> Result<Slicing, SourceError> {
+        let is_loaded = self.stored_shards(stream)?.iter().any(|shard| shard.is_loaded);
+        if is_loaded || !self.supports(Feature::Slices)? {
+            return Ok(Slicing::Off);
+        }
+        let table = self.catalog.view().sliced_table(self.tenant, stream).map_err(read_error)?;
+        Ok(match table.map(|table| (table.slice, table.disposition)) {
+            Some((Some(slice), _)) => Slicing::Recorded(slice),
+            Some((None, None)) => Slicing::Undecided,
+            None if is_sample => Slicing::Undecided,
+            _ => Slicing::Off,
+        })
     }
 
     fn ledgers(&self) -> Result<Option<Store>, SourceError> {

@@ -22,6 +22,11 @@ pub fn find(view: &View<'_>, table: &Table, id: RunId) -> Result<Option<Delivery
     }
 }
 
+/// Returns whether an export is still being read, or was abandoned.
+pub(super) fn is_unfinished(of: &Delivery) -> bool {
+    of.is_staged && of.question.is_none()
+}
+
 /// Returns whether a later delivery of the same file is in effect.
 pub(super) fn has_successor(view: &View<'_>, of: &Delivery) -> Result<bool, Error> {
     let (from, withdrawn) = ((of.shard, of.number + 1), view.withdrawn(of.shard)?);
@@ -125,7 +130,7 @@ impl Log {
             operation.pack_after.clone_from(&load.pack_after);
         }
         operation.records = delivery.records();
-        if delivery.question.is_some() {
+        if delivery.is_pending() {
             operation.state = State::Undone;
         } else if self.is_in_effect(&operation) {
             // The file may have grown since an undo.
@@ -161,7 +166,7 @@ impl Log {
                 records = records.with(&part.records);
             }
         }
-        let held = self.deliveries.iter().filter(|of| of.question.is_some());
+        let held = self.deliveries.iter().filter(|of| of.is_pending());
         whole.records = held.fold(records, |rest, of| rest.without(&of.records()));
         !had_records || !whole.records.is_empty() || !whole.replaced.is_empty()
     }

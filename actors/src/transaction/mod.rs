@@ -12,6 +12,7 @@ mod losses;
 mod recovery;
 pub mod restore;
 mod revision;
+pub mod slices;
 mod target;
 mod text_key;
 mod trial;

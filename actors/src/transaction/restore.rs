@@ -304,8 +304,7 @@ async fn reinstate_table(
     }
     // Deliveries may have been held since the last operation.
     let deliveries = services.catalog.view().deliveries_to(table)?;
-    let is_held =
-        |own: &&Delivery| own.question.is_some() && log.iter().all(|of| of.id != own.id());
+    let is_held = |own: &&Delivery| own.is_pending() && log.iter().all(|of| of.id != own.id());
     let held = deliveries.iter().filter(is_held);
     let withdrawn = held.fold(withdrawn.with(&failed), |all, held| all.with(&held.records()));
     let pack = pack.filter(|hash| Some(hash) != table.pack.as_ref());

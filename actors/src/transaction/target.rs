@@ -11,6 +11,7 @@ use lakewright_storage::pack::Entity;
 
 use super::history::{find, history};
 use super::revision::withdrawn_after;
+use super::slices::has_exports;
 use super::{conflict, corrections, deliveries};
 use crate::services::Services;
 
@@ -31,6 +32,7 @@ pub enum Target {
 /// Returns the deliveries that a target names, oldest first.
 fn named(view: &View<'_>, table: &Table, target: &Target) -> Result<Vec<Delivery>, Error> {
     let mut all = view.deliveries_to(table)?;
+    all.retain(|of| !deliveries::is_unfinished(of));
     match target {
         Target::Default => {}
         Target::Id(id) => all.retain(|of| of.id() == *id),
@@ -94,6 +96,7 @@ pub(super) fn choose(
     let (candidates, what) = match target {
         Target::Id(id) => {
             let found = match deliveries::find(&view, table, *id)? {
+                Some(delivery) if deliveries::is_unfinished(&delivery) => None,
                 Some(delivery) => Some(log.describe(&delivery)),
                 None => find(&view, table, *id)?,
             };
@@ -157,7 +160,18 @@ pub(super) fn check_order(
                 later.id
             )));
         }
+        let is_sliced = later.state == State::Committed && has_exports(&later);
+        if is_sliced && later.id != id && own.without(&later.boundary) != *own {
+            return Err(conflict(format!(
+                "load {} has replaced the rows of {id}; undo that first",
+                later.id
+            )));
+        }
         let is_part = later.id != id && later.runs.iter().any(|run| operation.runs.contains(run));
+        if is_part && later.kind == Kind::Load && has_exports(&later) {
+            let why = format!("load {} has exports, so it can only be undone as a whole", later.id);
+            return Err(conflict(why));
+        }
         if is_part && later.kind == Kind::Load && !later.replaced.is_empty() {
             return Err(conflict(format!(
                 "load {} has withdrawn earlier records, so it can only be undone as a whole",
@@ -178,7 +192,10 @@ pub(super) fn check_order(
         }
     }
     corrections::check_order(view, table, operation)?;
+    let delivery = deliveries::find(view, table, id)?;
+    let is_export = has_exports(operation) || delivery.iter().any(|of| of.file.export.is_some());
     let corrects = operation.kind != Kind::Replace
+        && !is_export
         && !operation.boundary.is_empty()
         && corrections::corrected_by(operation).is_none();
     if corrects && operation.state == State::Undone {
@@ -188,7 +205,6 @@ pub(super) fn check_order(
             )));
         }
     }
-    let delivery = deliveries::find(view, table, id)?;
     if operation.state == State::Committed && delivery.is_some() {
         if own.without(&withdrawn).is_empty() {
             return Err(conflict(format!("the records of {id} are already withdrawn")));
@@ -205,7 +221,7 @@ pub(super) fn check_order(
         let is_loaded = view.operation_run(table.tenant_id, of.run)?.is_some();
         // Without a key, only a later version of the same file can depend on a delivery.
         let is_separate = of.question.is_some() || entity.is_per_record();
-        if is_loaded || is_separate && !deliveries::has_successor(view, of)? {
+        if is_loaded || is_export || is_separate && !deliveries::has_successor(view, of)? {
             return Ok(());
         }
     } else if !run.is_over() {

@@ -16,7 +16,7 @@ use lakewright_proto::{boxed, Error, ErrorCode, Feature, RecordAddress};
 use lakewright_storage::pack::{KeyRepair, Pack};
 
 use super::target::{self, check_order, choose, Target};
-use super::{conflict, corrections, deliveries, revision, Transaction, Trial};
+use super::{conflict, corrections, deliveries, revision, slices, Transaction, Trial};
 use crate::packs::alter::rename_table;
 use crate::packs::tables::entity_of;
 use crate::reprocess::repair::Retry;
@@ -54,7 +54,13 @@ impl Undo {
     /// last that was undone.
     #[boxed]
     pub async fn plan(tx: Transaction, target: &Target, redo: bool) -> Result<Self, Error> {
-        let operation = choose(&tx.services, &tx.state()?.0, target, redo)?;
+        let table = tx.state()?.0;
+        let mut operation = choose(&tx.services, &table, target, redo)?;
+        let delivery = deliveries::find(&tx.services.catalog.view(), &table, operation.id)?;
+        if let Some(of) = delivery.filter(|_| redo) {
+            let slice = Box::pin(slices::boundary(&tx.services, &table, &of, true)).await?;
+            operation.boundary = slice.unwrap_or(operation.boundary);
+        }
         let mut undo = Box::pin(Self::reverse(tx, operation, redo)).await?;
         if !redo {
             let view = undo.tx.services.catalog.view();
@@ -66,13 +72,19 @@ impl Undo {
     /// Plans to give one of the answers that a held delivery offers.
     #[boxed]
     pub async fn resolve(tx: Transaction, target: &Target, answer: &str) -> Result<Self, Error> {
-        let (table, open) = tx.state()?;
-        let held = target::held(&tx.services.catalog.view(), &table, target)?;
+        let held = target::held(&tx.services.catalog.view(), &tx.state()?.0, target)?;
         let answers = held.question.as_ref().map(records::Question::answers).unwrap_or_default();
         if answers.iter().all(|offered| *offered != answer) {
             let why = format!("the choices for {} are {}", held.file.name, answers.join(", "));
             return Err(Error::new(ErrorCode::InvalidArgument, why));
         }
+        Box::pin(Self::answer(tx, held, answer)).await
+    }
+
+    /// Plans what to do with a held or staged delivery.
+    async fn answer(tx: Transaction, held: Delivery, answer: &str) -> Result<Self, Error> {
+        let (table, open) = tx.state()?;
+        let answers = held.question.as_ref().map(records::Question::answers).unwrap_or_default();
         let log = deliveries::Log::read(&tx.services.catalog.view(), &table)?;
         let mut operation = log.describe(&held);
         if answer == records::Question::SKIP {
@@ -102,7 +114,11 @@ impl Undo {
         operation.pack_after = commit.map(|commit| commit.pack);
         operation.pack_before.clone_from(&operation.pack_after);
         if answer == Disposition::Replace.as_str() {
-            operation.boundary = deliveries::earlier(&tx.services.catalog.view(), &table, &held)?;
+            let slice = slices::boundary(&tx.services, &table, &held, held.question.is_some());
+            operation.boundary = match Box::pin(slice).await? {
+                Some(records) => records,
+                None => deliveries::earlier(&tx.services.catalog.view(), &table, &held)?,
+            };
         }
         if let Some(asked) = held.question.as_ref().filter(|_| answer == records::Question::CORRECT)
         {
@@ -210,14 +226,33 @@ impl Undo {
     }
 }
 
-/// Applies a correction that a shard has read.
+/// Applies a correction or an export that a shard has read.
 #[boxed]
 pub(super) async fn correct(services: &Arc<Services>, request: &Correction) -> Result<(), Error> {
-    let (kind, target) = (records::OperationKind::Undo, Target::Id(request.delivery));
-    let tx =
-        Transaction::begin(services, "node", request.tenant, &request.table, kind, String::new())
-            .await?;
-    Undo::resolve(tx, &target, records::Question::CORRECT).await?.apply().await.map(drop)
+    let (tenant, name, kind) = (request.tenant, &request.table, records::OperationKind::Undo);
+    let begin = || Transaction::begin(services, "node", tenant, name, kind, String::new());
+    let (tx, target) = (begin().await?, Target::Id(request.delivery));
+    let table = tx.state()?.0;
+    let found = deliveries::find(&services.catalog.view(), &table, request.delivery)?;
+    let Some(export) = found.filter(|of| of.is_staged) else {
+        return Undo::resolve(tx, &target, records::Question::CORRECT)
+            .await?
+            .apply()
+            .await
+            .map(drop);
+    };
+    Box::pin(Undo::answer(tx, export.clone(), Disposition::Replace.as_str()))
+        .await?
+        .apply()
+        .await?;
+    let all = services.catalog.view().deliveries_to(&table)?;
+    for held in all {
+        if held.question.is_some() && slices::settles(&table, &export, &held) {
+            let skip = Undo::answer(begin().await?, held, records::Question::SKIP);
+            Box::pin(skip).await?.apply().await?;
+        }
+    }
+    Ok(())
 }
 
 /// Stores a pack version with the name that its table has now.

@@ -2,10 +2,11 @@
 
 use std::collections::{HashMap, HashSet};
 
-use lakewright_catalog::records::{LoadedFile, RecordSet};
+use lakewright_catalog::records::{Export, LoadedFile, RecordSet};
 use sha2::{Digest as _, Sha256};
 
 use super::dates::Dated;
+use super::exports::share_series;
 use super::names::{file_name, is_same_series, kinship, natural_order, stem, without_number};
 use super::order::{order, Listed, Order, Readings};
 
@@ -35,6 +36,10 @@ pub struct Delivered {
     pub is_loaded: bool,
     /// Whether it is undone, held, skipped or replaced.
     pub is_withdrawn: bool,
+    /// Whether a later delivery has withdrawn it.
+    pub is_replaced: bool,
+    /// Whether it awaits a decision.
+    pub is_held: bool,
 }
 
 /// The place of a file that arrives after a later one of its series.
@@ -119,6 +124,10 @@ pub struct Ledger {
     by_location: HashMap<String, usize>,
     by_size: HashMap<u64, Vec<usize>>,
     by_record: HashMap<u32, Vec<usize>>,
+    /// The files of exports, by the last name in their series.
+    by_export: HashMap<String, Vec<Delivered>>,
+    /// The index in `inactive` of each name whose last version is there.
+    last_inactive: HashMap<String, usize>,
 }
 
 fn last<T>(all: Option<&Vec<T>>) -> impl Iterator<Item = &T> {
@@ -127,6 +136,10 @@ fn last<T>(all: Option<&Vec<T>>) -> impl Iterator<Item = &T> {
 
 fn own_name(name: &str) -> &str {
     file_name(without_number(name))
+}
+
+fn series_end(series: &str) -> &str {
+    series.trim_end_matches('/').rsplit('/').next().unwrap_or(series)
 }
 
 fn records(files: &[&Delivered]) -> RecordSet {
@@ -138,7 +151,13 @@ impl Ledger {
     pub fn new(files: Vec<Delivered>) -> Self {
         let mut ledger = Self::default();
         for own in files {
+            if let Some(export) = &own.file.export {
+                let versions = ledger.by_export.entry(series_end(&export.series).to_owned());
+                versions.or_default().push(own.clone());
+            }
+            ledger.last_inactive.remove(&own.name);
             if own.is_withdrawn {
+                ledger.last_inactive.insert(own.name.clone(), ledger.inactive.len());
                 ledger.withdrawn.insert(own.file.name.clone());
                 let date = Dated::of(&own.name);
                 ledger.inactive.push((own, date));
@@ -175,6 +194,18 @@ impl Ledger {
     /// Returns the last version of the file with this name.
     pub fn named(&self, name: &str) -> Option<&Delivered> {
         self.by_name.get(name).map(|at| &self.files[*at])
+    }
+
+    /// Like [`Self::named`], but the version need not be in effect.
+    pub(super) fn last_of(&self, name: &str) -> Option<&Delivered> {
+        self.last_inactive.get(name).map(|at| &self.inactive[*at].0).or_else(|| self.named(name))
+    }
+
+    /// Returns the files of all exports in a series, oldest first. Some may be withdrawn.
+    pub fn exports(&self, series: &str) -> Vec<(&Export, &Delivered)> {
+        let all = self.by_export.get(series_end(series)).into_iter().flatten();
+        let all = all.filter_map(|own| Some((own.file.export.as_deref()?, own)));
+        all.filter(|(export, _)| share_series(&export.series, series)).collect()
     }
 
     /// Returns a file unless it has a later version.

@@ -2,7 +2,9 @@
 //! [`Facts`] from the table's [`Ledger`], and act on the result of [`decide`]. Nothing here does I/O.
 
 mod dates;
+pub mod exports;
 mod ledger;
+pub mod manifest;
 pub mod names;
 mod order;
 
@@ -92,6 +94,8 @@ pub enum Doubt {
     Overwrites(String),
     /// It has no key, and differs in this way from the version that it would replace.
     Rewrites(String),
+    /// It shares no column with the table, or only the key. It would be applied in this way.
+    Foreign(Disposition),
 }
 
 impl Doubt {
@@ -101,6 +105,7 @@ impl Doubt {
         let choices = match self {
             Self::Equals(_) | Self::Namesake => vec![Append],
             Self::Rewrites(_) => vec![Merge],
+            Self::Foreign(mode) => vec![*mode],
             Self::Repeats(_) => vec![Append, Replace],
             Self::Outdated(_) => vec![Replace],
             Self::Order(_) => vec![Merge, Replace],
@@ -127,6 +132,7 @@ impl fmt::Display for Doubt {
             Self::Namesake => f.write_str(
                 "has the name of an earlier file, and may correct it or be a separate delivery",
             ),
+            Self::Foreign(_) => f.write_str("has none of the table's columns, apart from any key"),
             Self::Order(other) => write!(f, "may be earlier or later than {other}"),
             Self::Outdated(other) => write!(f, "would replace the later file {other}"),
             Self::Overwrites(how) | Self::Rewrites(how) => {

@@ -5,13 +5,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
-use lakewright_catalog::records::RunScope;
+use lakewright_catalog::records::{RunScope, Slice};
 use lakewright_connector::access::SourceReach;
 use lakewright_connector::aws;
 use lakewright_connector::suspects::{Watched, SET_ASIDE_REASON};
 use lakewright_connector::{
-    config_error, Connector, ConnectorKind, Fetch, OpenShard, RunPlan, ShardReader, SourceError,
-    SourceHost, SourceShard, StreamInfo, StreamPlan,
+    config_error, Connector, ConnectorKind, Fetch, OpenShard, RunPlan, ShardReader, Slicing,
+    SourceError, SourceHost, SourceShard, StreamInfo, StreamPlan,
 };
 use lakewright_proto::{Behaviour, Error, Feature, SourceKind, SourcePosition, TenantId};
 use lakewright_storage::object::StoreConfig;
@@ -22,7 +22,7 @@ use super::access::check_readable;
 use super::commit::engine::Engine;
 use super::commit::reader::FilesReader;
 use super::commit::suspects::input;
-use super::config::{FilesConfig, Mode};
+use super::config::{FilesConfig, Format, Mode};
 use super::decide::ledger::{LedgerStore, Siblings, BUDGET};
 use super::decide::position::Position;
 use super::decide::snapshot::mirrors;
@@ -31,7 +31,8 @@ use super::find::listing::{Extent, Listing};
 use super::find::source::SourceFile;
 
 /// The settings that nodes without a feature reject.
-const SETTING_FEATURES: [(&str, Feature); 11] = [
+const SETTING_FEATURES: [(&str, Feature); 12] = [
+    ("/manifests", Feature::Slices),
     ("/nodes", Feature::FolderReaders),
     ("/csv/quotes", Feature::FileOptions),
     ("/leading_zeros", Feature::FileOptions),
@@ -188,6 +189,20 @@ impl FilesConnector {
         Ok(())
     }
 
+    /// Returns whether the files form exports. The connector's own settings take precedence.
+    fn slicing(&self, config: &FilesConfig, open: &OpenShard) -> Result<Slicing, SourceError> {
+        let is_data = config.upload().is_none() && config.format != Format::Document;
+        if !is_data || config.mode != Mode::Changes {
+            return Ok(Slicing::Off);
+        }
+        Ok(match (config.manifests, self.host.slicing(&open.stream, open.is_sample())?) {
+            (Some(true), Slicing::Off) => Slicing::Undecided,
+            (Some(false), Slicing::Undecided | Slicing::Recorded(Slice::Manifest)) => Slicing::Off,
+            (None, _) if config.keep_rewritten => Slicing::Off,
+            (_, of_table) => of_table,
+        })
+    }
+
     /// Returns the file count and total size of each stream.
     async fn sums(&self, extent: Extent) -> Result<BTreeMap<String, Sum>, SourceError> {
         let (listing, config) = (self.listing()?, Arc::clone(&self.config));
@@ -332,6 +347,7 @@ impl Connector for FilesConnector {
         engine.has_partitions = self.host.supports(Feature::PartitionColumns)?;
         engine.suspects = self.host.suspects();
         self.attach_ledger(&mut engine, &open)?;
+        engine.slices.slicing = self.slicing(&engine.config, &open)?;
         Ok(Box::new(FilesReader::new(engine, Duration::from_millis(self.config.poll_ms))))
     }
 

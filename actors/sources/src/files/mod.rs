@@ -41,6 +41,5 @@ pub use decode::open::inspect::{archive_members, describe_place, parquet_metadat
 pub use decode::partitions::partition_prefix;
 pub use decode::records::envelope::{BAD_JSON, CONTENT_SKIPPED};
 pub use decode::records::form::LISTS_NESTED;
-pub use find::auxiliary::{is_manifest, Omission};
-pub use find::listing::delta_refusal;
+pub use find::auxiliary::{delta_refusal, is_manifest, Omission};
 pub use find::names::{is_month, is_other_delivery, natural_order};

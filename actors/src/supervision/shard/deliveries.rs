@@ -6,7 +6,9 @@ use std::ops::Range;
 use arrow_array::cast::AsArray as _;
 use arrow_array::{Array as _, StringArray};
 use lakewright_catalog::keyspace::{Connectors, Tables};
-use lakewright_catalog::records::{Delivery, FollowedPack, LoadedFile, Question, MAX_DELIVERIES};
+use lakewright_catalog::records::{
+    Delivery, Disposition, FollowedPack, LoadedFile, Question, MAX_DELIVERIES,
+};
 use lakewright_catalog::Read as _;
 use lakewright_connector::delivery::{is_dated, Arrival, Place};
 use lakewright_connector::SourceNotice;
@@ -36,6 +38,10 @@ pub(super) struct Deliveries {
     /// Whether other shards read files for the same rows, which no version orders.
     has_siblings: bool,
     is_loaded: bool,
+    /// Whether the run belongs to a load, which withholds its exports itself.
+    is_load: bool,
+    /// The number of the latest export.
+    export: u64,
     next: u64,
     /// The latest delivery of each file.
     open: HashMap<String, Open>,
@@ -66,6 +72,8 @@ impl Deliveries {
                 && by.pipeline.entities().any(|entity| entity.version().is_none())
                 && view.shards(shard.tenant_id, shard.connector_id, &shard.stream)?.len() > 1,
             is_loaded: shard.is_loaded,
+            is_load: by.is_load,
+            export: 0,
             shard: shard.id,
             run: by.run.id,
             has_file_keys,
@@ -77,6 +85,9 @@ impl Deliveries {
         let is_resumed = view.deliveries(shard, 1)?.iter().any(|last| last.run == own.run);
         if is_resumed || !view.withdrawn(shard.id)?.is_empty() {
             for of in view.deliveries(shard, usize::MAX)?.into_iter().rev() {
+                if of.file.export.is_some() {
+                    continue;
+                }
                 let (number, question) = (of.number, of.question);
                 own.open.remove(&of.file.name);
                 if question.is_some() || of.run == own.run {
@@ -96,6 +107,9 @@ impl Deliveries {
         begun: Begun,
         followed: Option<&FollowedPack>,
     ) {
+        if let Some(own) = begun.arrivals.iter().find(|own| own.file.export.is_some()) {
+            return self.add_export(own, first..first + output.counts.read, followed);
+        }
         let column = |name: &str| output.bronze.column_by_name(name)?.as_string_opt::<i32>();
         let Some((locations, keys)) = column("_location").zip(column("_source_key")) else {
             return;
@@ -139,9 +153,33 @@ impl Deliveries {
                 question,
                 yields_to: place.map(Place::yields_to).unwrap_or_default(),
                 compared: (self.has_siblings && is_dated(&self.last)).then(BTreeMap::new),
+                is_staged: false,
             };
             self.uncommitted.entry(number).and_modify(|own| own.extend(&part)).or_insert(part);
         }
+    }
+
+    /// Adds a batch of an export, all of whose files are one delivery.
+    fn add_export(&mut self, own: &Arrival, offsets: Range<u64>, followed: Option<&FollowedPack>) {
+        if own.is_new {
+            (self.export, self.next) = (self.next, self.next + 1);
+        }
+        let part = Delivery {
+            shard: self.shard,
+            number: self.export,
+            run: self.run,
+            file: own.file.clone(),
+            offsets: offsets.into(),
+            deletes: false,
+            at: 0,
+            version: 0,
+            followed: followed.cloned(),
+            question: None,
+            yields_to: Default::default(),
+            compared: None,
+            is_staged: !self.is_load,
+        };
+        self.uncommitted.entry(self.export).and_modify(|own| own.extend(&part)).or_insert(part);
     }
 
     /// Returns the parts for the next commit, except those that the ledger would drop at once.
@@ -186,11 +224,16 @@ pub(super) fn notice(by: &Validator, question: &Question) -> Result<SourceNotice
     let tables = by.services.catalog.view().scan::<Tables>(&(shard.tenant_id, Layer::Silver))?;
     let fed = tables.iter().find(|(_, of)| of.buckets > 0 && of.streams.contains(&shard.stream));
     let table = fed.map_or("TABLE", |(_, table)| table.name.as_str());
-    let message = format!(
+    let mut message = format!(
         "{file} is held in Bronze and has changed no row of {table}: {reason}; decide with \
          `lakewright resolve {table} {} --file '{}'`",
         question.answers().join("|"),
         file.replace('\'', r"'\''")
     );
+    if question.choices == [Disposition::Append, Disposition::Replace] {
+        message += &format!(
+            ", or for all files with `lakewright load --name {table} --slice table|folder|column:NAME`"
+        );
+    }
     Ok(SourceNotice { kind: "delivery_held", message })
 }

@@ -10,9 +10,9 @@ use std::time::Instant;
 
 use lakewright_catalog::command::{Command, CommitBronze};
 use lakewright_catalog::keyspace::Histories;
-use lakewright_catalog::records::{Alert, EntityCounts, EntityProfile, FollowedPack, Shard};
+use lakewright_catalog::records::{EntityCounts, EntityProfile, FollowedPack, Shard};
 use lakewright_catalog::Read as _;
-use lakewright_connector::SourceShard;
+use lakewright_connector::{SourceNotice, SourceShard};
 use lakewright_proto::{Error, Layer, RunId, ShardEpoch, SourcePosition, TableId};
 use lakewright_storage::parquet::{Origin, Profile};
 use lakewright_storage::paths::{Day, Key, Month};
@@ -123,6 +123,7 @@ pub(super) async fn commit_loop(
                     let first = open.first_offset + open.buffered.records;
                     ledger.add(&output, first, begun, followed.as_ref());
                 }
+                open.raise_missing_columns(&guard.validator, &output).await?;
                 open.gather(output, position, ingested_at, permit).await?;
                 open.commit_if_due(Pressure::Flowing).await?;
             }
@@ -226,7 +227,6 @@ impl CommitBuffer {
         if output.counts.read == 0 {
             return Ok(());
         }
-        self.raise_missing_columns(&output).await?;
         let store = &self.committer.services.store;
         let source = bronze_subject(&self.committer.services, &self.shard)?;
         let key = |file| Key::Bronze { tenant, source, day: Day::of_micros(ingested_at), file };
@@ -283,8 +283,12 @@ impl CommitBuffer {
         Ok(())
     }
 
-    /// Raises an alert for each file that lacks columns which earlier ones had.
-    async fn raise_missing_columns(&mut self, output: &PipelineOutput) -> Result<(), WorkError> {
+    /// Reports each file that lacks columns which earlier ones had.
+    async fn raise_missing_columns(
+        &mut self,
+        by: &Validator,
+        output: &PipelineOutput,
+    ) -> Result<(), WorkError> {
         for file in missing_columns::files(output) {
             if !self.missing.insert(file.clone()) {
                 continue;
@@ -307,13 +311,8 @@ impl CommitBuffer {
                 "{name} has no column {}; updated rows keep their values, and new rows have null",
                 known.join(", ")
             );
-            let subject = format!("{}/{}", self.shard.connector_id, self.shard.stream);
-            let alert = Alert {
-                run: Some(self.committer.run),
-                connector: Some(self.shard.connector_id),
-                ..Alert::new(self.shard.tenant_id, "column_missing", subject, message)
-            };
-            services.catalog.propose("node", Command::RaiseAlert(alert)).await?;
+            let notice = SourceNotice { kind: "column_missing", message };
+            by.alert_once(&notice, &known.join(", ")).await?;
         }
         Ok(())
     }

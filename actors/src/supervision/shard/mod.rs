@@ -10,6 +10,7 @@ mod gather;
 pub mod intake;
 mod message;
 mod midnights;
+mod notices;
 mod null_words;
 pub mod open_file;
 mod read;

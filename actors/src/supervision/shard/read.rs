@@ -4,6 +4,7 @@ mod corrections;
 mod exports;
 mod files;
 mod policies;
+mod slices;
 mod suspects;
 
 use std::sync::Arc;
@@ -159,6 +160,7 @@ async fn read_with_pack(
         checks: TaskTracker::new(),
         arrival: Arrival::default(),
         pass: None,
+        staged: None,
         may_have_corrections: shard.next_delivery > 0 && !shard.is_loaded,
         request: None,
         is_recopying: false,
@@ -221,6 +223,7 @@ struct ReadLoop {
     checks: TaskTracker,
     arrival: Arrival,
     pass: Option<files::Pass>,
+    staged: Option<slices::Staged>,
     /// Whether a held file may be waiting to take the place of another.
     may_have_corrections: bool,
     /// The request of `connector verify` in progress, and whether its copy is.
@@ -249,7 +252,12 @@ impl ReadLoop {
                 }
                 continue;
             }
-            if self.services.catalog.view().scan::<PackPins>(&self.shard.tenant_id)? != self.pins
+            if let Some(export) = self.reader.take_finished() {
+                Box::pin(self.apply_export(export, offset)).await?;
+            }
+            // An export would have to be read again from its start.
+            let pins = self.services.catalog.view().scan::<PackPins>(&self.shard.tenant_id)?;
+            if pins != self.pins && self.staged.is_none()
                 || files::disposition(&self.validator)? != disposition
             {
                 return Ok(None);
@@ -376,7 +384,9 @@ impl ReadLoop {
         if let Some(fetch) = ready {
             return Ok(Some((fetch, None)));
         }
-        if self.reader.wants_ledger() {
+        if self.reader.has_found_exports() {
+            Box::pin(self.judge_exports(offset)).await?;
+        } else if self.reader.wants_ledger() {
             Box::pin(self.supply_ledger(offset)).await?;
         }
         // Acquire credit first, so that fetched data is always within the budget.
@@ -415,6 +425,7 @@ impl ReadLoop {
             // The next fetch notices the stop.
             return Ok(offset);
         }
+        files::hold_foreign(&self.validator, self.reader.as_ref(), &mut batch)?;
         files::waive_doubts(&self.validator, &mut batch)?;
         self.raise_alerts(&batch.notices).await?;
         let begun = || batch.arrivals.iter().filter(|own| own.file.size > 0);
@@ -423,6 +434,7 @@ impl ReadLoop {
         if !Box::pin(self.protect_policies(&batch, offset, &mut questions)).await? {
             return Ok(offset);
         }
+        self.stage(&batch, offset, &mut questions)?;
         self.hold_corrections(&batch, &mut questions);
         self.export.has_held |= !questions.is_empty();
         let (validator, ingested_at) = (Arc::clone(&self.validator), now_us());
@@ -468,7 +480,7 @@ impl ReadLoop {
     /// Stores notices before their position can commit, so that none is lost.
     async fn raise_alerts(&mut self, notices: &[SourceNotice]) -> Result<(), WorkError> {
         for notice in notices {
-            self.validator.alert(notice).await?;
+            self.validator.report(notice).await?;
         }
         Ok(())
     }

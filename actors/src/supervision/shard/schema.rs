@@ -9,7 +9,7 @@ use cpu_time::ThreadTime;
 use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::{PackPins, Packs, StreamStates, Tables};
 use lakewright_catalog::records::{
-    Alert, Question, Run, RunMode, RunStatus, Shard, StreamChange, StreamKey, StreamState,
+    Question, Run, RunMode, RunStatus, Shard, StreamChange, StreamKey, StreamState,
 };
 use lakewright_catalog::Read as _;
 use lakewright_connector::delivery::Arrival;
@@ -95,7 +95,7 @@ pub(super) struct Validator {
     /// The pack's `entities.yaml` if an entity of the stream follows the source, or else empty.
     text: String,
     /// Whether the run belongs to a load, which has already fitted the pack to its files.
-    is_load: bool,
+    pub is_load: bool,
     dated: Vec<DatedColumn>,
     zoned: Vec<ZonedKey>,
 }
@@ -251,20 +251,6 @@ impl Validator {
                 self.alert(&SourceNotice { kind: "schema_changed", message }).await?;
             }
         }
-        Ok(())
-    }
-
-    /// Raises an alert about the stream.
-    pub async fn alert(&self, notice: &SourceNotice) -> Result<(), WorkError> {
-        let shard = &self.shard;
-        tracing::warn!(shard = %shard.id, stream = shard.stream, kind = notice.kind, message = notice.message, "source notice");
-        let subject = format!("{}/{}", shard.connector_id, shard.stream);
-        let alert = Alert {
-            run: Some(self.run.id),
-            connector: Some(shard.connector_id),
-            ..Alert::new(shard.tenant_id, notice.kind, subject, notice.message.clone())
-        };
-        self.services.catalog.propose("node", Command::RaiseAlert(alert)).await?;
         Ok(())
     }
 }

@@ -152,6 +152,7 @@ impl Engine {
     ) -> Result<(), SourceError> {
         let name = &listed.name;
         self.mark_unread(name);
+        self.slices.was_overtaken |= matches!(fault, FileError::Deleted | FileError::Changed);
         match fault {
             FileError::Transient(_) => {
                 // The error is transient, so retry the same step.

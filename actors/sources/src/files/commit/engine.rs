@@ -10,6 +10,7 @@ use lakewright_proto::SourcePosition;
 
 use super::ending::retry_error;
 use super::intake::Intake;
+use super::slices::Slices;
 use crate::common::batch::BatchBuilder;
 use crate::files::config::FilesConfig;
 use crate::files::decide::ledger::{LedgerStore, Tracker, Verdict};
@@ -50,6 +51,8 @@ pub struct Engine {
     /// The ledger, if the shard has one.
     pub tracker: Option<Tracker>,
     pub(super) intake: Intake,
+    /// The files that form exports, which the position and the tracker do not cover.
+    pub slices: Slices,
     /// The tenant's inputs that have crashed a node, if this is a node.
     pub suspects: Option<Suspects>,
     /// The open file as such an input.
@@ -101,6 +104,7 @@ impl Engine {
             state,
             tracker: None,
             intake: Intake::default(),
+            slices: Slices::default(),
             suspects: None,
             watched: None,
             may_repeat_exports: false,
@@ -130,8 +134,15 @@ impl Engine {
 
     /// Reads about `max_bytes` if any records are available.
     pub fn step(&mut self, max_bytes: usize) -> Result<Step, SourceError> {
+        if self.slices.is_busy() {
+            return self.read_exports(max_bytes);
+        }
         if let Some(step) = self.prepare()? {
             return Ok(step);
+        }
+        if self.slices.is_busy() {
+            // The shard first supplies the ledger.
+            return Ok(Step::Wait(Duration::ZERO));
         }
         self.order_queue();
         let (saved, reported) = (self.state.clone(), self.notices.len());
@@ -349,7 +360,8 @@ impl Engine {
             self.admit_upload(name);
             let file = SourceFile::open(&self.listing.root, listed)?;
             let entry = self.state.entries.get(name).filter(|_| !self.has_snapshots());
-            return open(file, name.clone(), &self.config, &self.stream, listed, entry).map(Some);
+            let label = format!("{name}{}", self.slices.suffix);
+            return open(file, label, &self.config, &self.stream, listed, entry).map(Some);
         };
         let (file, now) = SourceFile::open_hashed(&self.listing.root, listed)?;
         let Verdict { entry, label, replaces } = tracker.identify(&file, &now)?;

@@ -36,7 +36,7 @@ pub(super) struct Intake {
     policy: Option<Policy>,
     ledger: Ledger,
     is_unordered: bool,
-    /// Whether every file is new, and has an earlier date than one in the table.
+    /// Whether every file is new or part of a snapshot, and has an earlier date than one in the table.
     is_late: bool,
     rivals: HashMap<String, String>,
     /// The open file.
@@ -117,7 +117,15 @@ impl Engine {
             queue.iter().map(|f| Listed { name: &f.name, modified: f.modified }).collect();
         let mut order = intake.ledger.order(&listed);
         let revised = self.snapshot.revised;
-        order.files.sort_by_key(|at| revised.is_some_and(|time| queue[*at].time >= time));
+        let is_late = |name: &str| {
+            intake.ledger.place(name, false, now).is_some_and(|at| !at.later.is_empty())
+        };
+        // An earlier export that is saved again keeps its place.
+        order.files.sort_by_cached_key(|at| {
+            revised.is_some_and(|time| queue[*at].time >= time) && !is_late(&queue[*at].name)
+        });
+        let are_late = queue.iter().all(|f| is_late(&f.name));
+        let are_new = queue.iter().all(|f| intake.ledger.named(&f.name).is_none());
         let mut furthest = 0;
         for at in order.files {
             furthest = at.max(furthest);
@@ -128,10 +136,7 @@ impl Engine {
         }
         let name = |at: usize| queue[at].name.clone();
         intake.rivals = order.rivals.into_iter().map(|(a, b)| (name(a), name(b))).collect();
-        intake.is_late = queue.iter().all(|f| {
-            intake.ledger.named(&f.name).is_none()
-                && intake.ledger.place(&f.name, false, now).is_some_and(|at| !at.later.is_empty())
-        });
+        intake.is_late = are_late && (are_new || has_snapshots);
     }
 
     /// Finds the place of an uploaded file. Its load has settled everything else.

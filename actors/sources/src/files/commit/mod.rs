@@ -6,4 +6,5 @@ mod exports;
 mod intake;
 mod pass;
 pub mod reader;
+mod slices;
 pub mod suspects;

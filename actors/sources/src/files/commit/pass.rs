@@ -7,6 +7,7 @@ use lakewright_connector::SourceError;
 
 use super::ending::retry_error;
 use super::engine::{Engine, Step};
+use super::slices::MAX_PARTS;
 use crate::files::decide::ledger::Survey;
 use crate::files::decide::position::filter::{LateDetector, ListingFilter};
 use crate::files::decide::position::skip::OldNames;
@@ -58,21 +59,27 @@ impl Engine {
 
     /// Returns whether a file belongs to this stream and shard.
     fn is_assigned(&self, f: &FileInfo) -> bool {
-        in_shard(&f.name, self.shard) && self.config.feeds(&f.name, &self.stream)
+        in_shard(&f.name, self.shard)
+            && self.config.feeds(&f.name, &self.stream)
+            && !self.slices.claims(&f.name)
     }
 
     /// Refills the queue if needed. Returns `None` when files are ready to read.
     pub fn prepare(&mut self) -> Result<Option<Step>, SourceError> {
-        if self.current.is_some() || !self.queue.is_empty() {
+        if self.current.is_some() || !self.queue.is_empty() || self.slices.is_busy() {
             return Ok(None);
         }
-        self.refill()
+        match self.refill()? {
+            Some(Step::Idle) => Ok(self.find_exports()),
+            step => Ok(step),
+        }
     }
 
     /// Reports doubtful files once per cause, and unsupported ones once per extension.
     fn report_skipped(&mut self) {
         for (cause, (files, FileInfo { name, .. })) in self.listing.take_doubtful() {
-            if self.shard.0 == 0 && self.passed.insert(cause) {
+            let is_expected = cause.is_empty() && self.slices.expects(&name);
+            if self.shard.0 == 0 && !is_expected && self.passed.insert(cause) {
                 let others =
                     if files > 1 { format!(" and {} more", files - 1) } else { String::new() };
                 let text = format!(
@@ -83,7 +90,10 @@ impl Engine {
             }
         }
         for (ending, (files, first)) in self.listing.take_skipped() {
-            if self.shard.0 > 0 || !self.passed.insert(ending.clone()) {
+            if self.shard.0 > 0
+                || self.slices.expects(&first.name)
+                || !self.passed.insert(ending.clone())
+            {
                 continue;
             }
             let head = SourceFile::open(&self.listing.root, &first)
@@ -126,6 +136,7 @@ impl Engine {
 
     /// Fills the queue. Returns a step if there is nothing to read now.
     fn refill(&mut self) -> Result<Option<Step>, SourceError> {
+        self.slices.listed = None;
         if let Some(tracker) = &mut self.tracker {
             tracker.load(&self.state)?;
         }
@@ -156,7 +167,7 @@ impl Engine {
         let longest_upload =
             self.listing.is_bucket().then(|| i64::from(self.config.upload_hours) * 3_600_000_000);
         let old = longest_upload
-            .filter(|_| self.config.ascending_names)
+            .filter(|_| self.config.ascending_names && !self.slices.is_in_use())
             .map(|upload| self.state.bound(settled).min(settled).saturating_sub(upload));
         let extent = self.state.extent(|skip| old.is_none() || skip.is_over(settled));
         let mut old_names =
@@ -164,8 +175,13 @@ impl Engine {
         let mut census = Census::new(self.state.inventory);
         let mut survey = Survey::default();
         let mut sieve = ListingFilter::new(&self.state, settled, longest_upload);
+        let mut parts = Vec::new();
         self.listing.each(&extent, &mut |f| {
-            if self.is_assigned(&f) {
+            if self.slices.claims(&f.name) {
+                if self.config.feeds(&f.name, &self.stream) && parts.len() <= MAX_PARTS {
+                    parts.push(f);
+                }
+            } else if self.is_assigned(&f) {
                 if let Some(names) = &mut old_names {
                     names.observe(&f);
                 }
@@ -178,6 +194,10 @@ impl Engine {
             }
         })?;
         let listed = sieve.end();
+        if !self.take_listing(parts)? {
+            self.listing.take_skipped();
+            return self.refill();
+        }
         self.report_skipped();
         let now = now_micros();
         let is_fresh = listed.fresh <= now;

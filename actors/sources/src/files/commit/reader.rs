@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use async_trait::async_trait;
+use lakewright_connector::delivery::exports::{Door, Finished};
 use lakewright_connector::delivery::{Ledger, Policy};
 use lakewright_connector::{Fetch, ShardReader, SourceError};
 use lakewright_proto::SourcePosition;
@@ -109,6 +110,20 @@ impl ShardReader for FilesReader {
         if let Some(engine) = &mut self.engine {
             engine.use_ledger(policy, ledger);
         }
+    }
+
+    fn has_found_exports(&self) -> bool {
+        self.engine.as_ref().is_some_and(|engine| engine.slices.wants_ledger)
+    }
+
+    fn judge_exports(&mut self, ledger: Ledger, door: Door) {
+        if let Some(engine) = &mut self.engine {
+            engine.slices.use_ledger(ledger, door);
+        }
+    }
+
+    fn take_finished(&mut self) -> Option<Finished> {
+        self.engine.as_mut()?.slices.finished.take()
     }
 
     fn rewritten_files(&self) -> Option<Vec<(String, bool)>> {

@@ -168,6 +168,8 @@ pub struct FilesConfig {
     pub read_copies: bool,
     /// Whether a rewritten file without a key adds rows instead of replacing its earlier ones.
     pub keep_rewritten: bool,
+    /// Whether the manifests of AWS cost reports select the files. By default, the table decides.
+    pub manifests: Option<bool>,
     /// The partition folders of files that are no longer in them, such as uploads, by file name.
     pub folders: BTreeMap<String, String>,
     /// The nodes that have the files of a local directory, unless all do. The cluster maintains it.
@@ -212,6 +214,7 @@ impl Default for FilesConfig {
             ascending_names: false,
             read_copies: false,
             keep_rewritten: false,
+            manifests: None,
             folders: BTreeMap::new(),
             nodes: Vec::new(),
         }
@@ -267,6 +270,7 @@ const KEYS: &[&str] = &[
     "ascending_names",
     "read_copies",
     "keep_rewritten",
+    "manifests",
     "folders",
     "nodes",
 ];

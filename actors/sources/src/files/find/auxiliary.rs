@@ -61,6 +61,17 @@ const MAX_EXAMINED: usize = 200_000;
 /// Whether each version is a manifest, so that polls and runs do not fetch it again.
 static EXAMINED: LazyLock<Mutex<HashMap<u128, bool>>> = LazyLock::new(Mutex::default);
 
+/// The directory that marks a Delta Lake table.
+pub(super) const DELTA_LOG: &str = "_delta_log";
+
+/// Explains why the files of a Delta Lake table are not read.
+pub fn delta_refusal(folder: &str) -> String {
+    format!(
+        "{folder} is a Delta Lake table (it has a {DELTA_LOG} folder), and its files include \
+         deleted and outdated rows; export the table to plain Parquet files first"
+    )
+}
+
 /// Why a file is not read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Omission {
@@ -138,16 +149,21 @@ fn lists_files(text: &str, is_bare: bool) -> bool {
         || is_one_object && listed.split('"').any(is_file)
 }
 
+/// Identifies a version of a file among those of all sources.
+pub(super) fn version_of(root: &Root, file: &FileInfo) -> u128 {
+    let version = match root {
+        Root::Local(directory, _) => format!("{directory:?} {file:?}"),
+        Root::Remote(store, _) => format!("{store} {file:?}"),
+    };
+    xxh3_128(version.as_bytes())
+}
+
 /// Returns whether a listed file is a manifest.
 pub(super) fn is_listed_manifest(root: &Root, file: &FileInfo) -> Result<bool, FileError> {
     if !has_manifest_name(&file.name) {
         return Ok(false);
     }
-    let version = match root {
-        Root::Local(directory, _) => format!("{directory:?} {file:?}"),
-        Root::Remote(store, _) => format!("{store} {file:?}"),
-    };
-    let version = xxh3_128(version.as_bytes());
+    let version = version_of(root, file);
     if let Some(known) = EXAMINED.lock().get(&version) {
         return Ok(*known);
     }

@@ -10,6 +10,7 @@ use std::time::{SystemTime, UNIX_EPOCH};
 use cpu_time::ThreadTime;
 use futures::{StreamExt as _, TryStreamExt as _};
 use lakewright_connector::access::{lake_access_message, SourceReach};
+use lakewright_connector::delivery::manifest::Manifest;
 use lakewright_connector::wording::s3_reason;
 use lakewright_connector::SourceError;
 use lakewright_proto::ErrorCode;
@@ -19,7 +20,7 @@ use parking_lot::Mutex;
 use regex::{Regex, RegexBuilder};
 use tokio::runtime::Handle;
 
-use super::auxiliary::{has_manifest_name, is_listed_manifest, Omission};
+use super::auxiliary::{delta_refusal, has_manifest_name, is_listed_manifest, Omission, DELTA_LOG};
 use super::file::found;
 pub use super::file::{FileInfo, Root};
 use super::local::{is_policy_denial, CheckedPath};
@@ -45,16 +46,8 @@ type SkippedFiles = BTreeMap<String, (u64, FileInfo)>;
 const MAX_SKIPPED_EXTENSIONS: usize = 20;
 /// The number of files listed between CPU share checks.
 const STEP: usize = 512;
-/// The directory that marks a Delta Lake table.
-const DELTA_LOG: &str = "_delta_log";
-
-/// Explains why the files of a Delta Lake table are not read.
-pub fn delta_refusal(folder: &str) -> String {
-    format!(
-        "{folder} is a Delta Lake table (it has a {DELTA_LOG} folder), and its files include \
-         deleted and outdated rows; export the table to plain Parquet files first"
-    )
-}
+/// The most possible manifests that a listing keeps.
+const MAX_MANIFESTS: usize = 100_000;
 
 /// Lists the matching files under a root.
 #[derive(Clone)]
@@ -69,6 +62,8 @@ pub struct Listing {
     reads_manifests: bool,
     /// The doubtful files of the last listing.
     doubtful: Arc<Mutex<SkippedFiles>>,
+    /// The possible manifests of the last listing, even if the pattern excludes them.
+    pub manifests: Arc<Mutex<Vec<FileInfo>>>,
     /// Whether subdirectories are left out.
     is_flat: bool,
     /// Whether all supported files are included.
@@ -153,6 +148,7 @@ impl Listing {
                 .chain([&config.stream])
                 .any(|name| has_manifest_name(name)),
             doubtful: Arc::default(),
+            manifests: Arc::default(),
             is_flat: false,
             takes_all: config.takes_all(),
             passed: Arc::default(),
@@ -242,8 +238,18 @@ impl Listing {
             || self.takes_all && !name.contains('.') && !name.starts_with('_')
     }
 
+    fn record_manifest(&self, file: impl FnOnce() -> Option<FileInfo>) {
+        let mut all = self.manifests.lock();
+        if !self.reads_manifests && all.len() < MAX_MANIFESTS {
+            all.extend(file());
+        }
+    }
+
     /// Records an excluded file.
     fn record_skipped(&self, file: impl FnOnce() -> Option<FileInfo>, path: &str) {
+        if Manifest::is_named(path) {
+            return self.record_manifest(file);
+        }
         let is_reported = self.takes_all && !self.omits(path) && !path.ends_with(".crc");
         let Some((_, ending)) = path.rsplit_once('.').filter(|_| is_reported) else {
             return;
@@ -270,7 +276,11 @@ impl Listing {
         let (mut visited, mut since) = (0, ThreadTime::now());
         let is_selective = !self.is_one_file() && self.asked.is_some();
         let (mut failure, mut doubtful) = (None, SkippedFiles::new());
+        self.manifests.lock().clear();
         let visit = &mut |file: FileInfo| {
+            if is_selective && Manifest::is_named(&file.name) {
+                self.record_manifest(|| Some(file.clone()));
+            }
             match (is_selective && failure.is_none()).then(|| self.is_doubtful(&file)) {
                 Some(Ok(true)) => {
                     let part = file.name.split('/').find(|part| Omission::of(part).is_some());

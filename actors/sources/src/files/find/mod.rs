@@ -5,5 +5,6 @@ mod file;
 mod hash;
 pub mod listing;
 mod local;
+pub mod manifests;
 pub mod names;
 pub mod source;

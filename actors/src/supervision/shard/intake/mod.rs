@@ -1,6 +1,7 @@
 //! Gathers what [`lakewright_connector::delivery::decide`] needs to know about a table, for loads
 //! and for watched folders.
 
+pub mod foreign;
 pub(super) mod rows;
 pub mod siblings;
 mod unlisted;
@@ -42,6 +43,7 @@ pub fn mode(services: &Services, table: &Table) -> Result<Option<Disposition>, E
     let is_positional =
         loads.find_map(|of| of.row_keys).unwrap_or(entity.decisions().is_positional);
     Ok(Some(match table.disposition {
+        _ if table.slice.is_some() => Disposition::Replace,
         Some(Disposition::Replace) => Disposition::Replace,
         _ if entity.is_per_record() || is_positional && !entity.is_rekeyed() => Disposition::Append,
         _ => Disposition::Merge,
@@ -148,6 +150,8 @@ fn assemble(
     let uploads: HashSet<_> = uploads.map(|feed| feed.shard.id).collect();
     // A load describes its files when it commits.
     let (mut loads, mut loaded) = (HashMap::new(), HashMap::new());
+    let in_effect = log.iter().filter(|of| of.state == OperationState::Committed);
+    let replaced = in_effect.fold(RecordSet::default(), |all, of| all.with(&of.boundary));
     for load in log.into_iter().filter(|of| !of.files.is_empty()) {
         loads.extend(load.runs.iter().map(|run| (*run, load.id)));
         for file in load.files {
@@ -164,7 +168,8 @@ fn assemble(
         let first_kept =
             if is_loaded { 0 } else { feed.shard.next_delivery.saturating_sub(MAX_DELIVERIES) };
         // The file of an older entry may have a version that is forgotten.
-        if part.number < first_kept && part.question.is_none() {
+        let is_held = part.question.is_some();
+        if part.number < first_kept && !is_held && part.file.export.is_none() {
             continue;
         }
         if part.number == first_kept && first_kept > 0 {
@@ -172,7 +177,11 @@ fn assemble(
             forgotten.insert(part.shard, &(0..start).into());
             complete_from = part.at.max(complete_from);
         }
+        if part.is_staged && !is_held {
+            continue;
+        }
         let is_withdrawn = records.without(&withdrawn).is_empty();
+        let is_replaced = is_withdrawn && records.without(&replaced).is_empty();
         let mut file = part.file;
         if let Some(at) = latest.get(&file.name).filter(|_| !is_loaded && file.size == 0) {
             files[*at].records = records.with(&files[*at].records);
@@ -188,7 +197,16 @@ fn assemble(
         }
         let name = if is_loaded { uploaded_name(&file.name) } else { file.name.clone() };
         latest.insert(file.name.clone(), files.len());
-        files.push(Delivered { name, file, records, arrived: part.at, is_loaded, is_withdrawn });
+        files.push(Delivered {
+            name,
+            file,
+            records,
+            arrived: part.at,
+            is_loaded,
+            is_withdrawn,
+            is_replaced,
+            is_held,
+        });
     }
     let mut ledger = Ledger::new(files);
     ledger.forgotten = forgotten;

@@ -64,7 +64,12 @@ impl ReadLoop {
             Box::pin(self.export.end(&self.services, &self.shard, &self.run, position, claim))
                 .await?
         };
-        while let Some(batch) = ended.next().await? {
+        while let Some(mut batch) = ended.next().await? {
+            for notice in
+                Vec::from_iter(batch.notices.extract_if(.., |own| own.kind == "file_replaced"))
+            {
+                self.validator.alert_once(&notice, "deleted rows").await?;
+            }
             if batch.records() == 0 {
                 self.raise_alerts(&batch.notices).await?;
                 self.send(ReaderEvent::Moved(batch.position)).await?;

@@ -3,9 +3,9 @@
 use std::collections::HashSet;
 use std::sync::Arc;
 
-use lakewright_catalog::records::{Disposition, Table};
-use lakewright_connector::delivery::{Doubt, Policy};
-use lakewright_connector::{RawBatch, SourceNotice};
+use lakewright_catalog::records::{Disposition, Slice, Table};
+use lakewright_connector::delivery::{Arrival, Doubt, Policy};
+use lakewright_connector::{RawBatch, ShardReader, SourceNotice};
 use lakewright_proto::{Feature, Layer, RecordAddress, TableId};
 use lakewright_storage::clock::now_us;
 use lakewright_storage::pack::Entity;
@@ -14,6 +14,7 @@ use super::{committing_ended, shard_record, ReadLoop};
 use crate::error::WorkError;
 use crate::pipeline::PipelineOutput;
 use crate::supervision::shard::gather::ReaderEvent;
+use crate::supervision::shard::intake::foreign::Fields;
 use crate::supervision::shard::intake::rows::Comparison;
 use crate::supervision::shard::intake::unrelated::Signs;
 use crate::supervision::shard::intake::{keep_places, ledger, policy, stops_at_doubts};
@@ -41,14 +42,48 @@ pub(super) fn target(by: &Validator) -> Result<Option<(&Entity, Table)>, WorkErr
     Ok(table.map(|table| (entity, table)))
 }
 
-/// Returns the disposition that a person has chosen for a stream's table.
-pub(super) fn disposition(by: &Validator) -> Result<Option<Disposition>, WorkError> {
-    Ok(target(by)?.and_then(|(_, table)| table.disposition))
+/// Returns what a person has chosen for a stream's table.
+pub(super) fn disposition(
+    by: &Validator,
+) -> Result<(Option<Disposition>, Option<Slice>), WorkError> {
+    Ok(target(by)?.map(|(_, table)| (table.disposition, table.slice)).unwrap_or_default())
+}
+
+/// Doubts the new files of a batch that have other columns than their table.
+pub(super) fn hold_foreign(
+    by: &Validator,
+    reader: &dyn ShardReader,
+    batch: &mut RawBatch,
+) -> Result<(), WorkError> {
+    let is_examined = |own: &Arrival| own.is_new || own.file.export.is_some();
+    if by.is_load || !batch.arrivals.iter().any(is_examined) {
+        return Ok(());
+    }
+    let Some((entity, table)) = target(by)? else { return Ok(()) };
+    let is_keyed = !entity.is_per_record() && !by.pipeline.has_positional_keys;
+    // The records of a written pack are rejected without their key, and can be replayed.
+    let is_rejected = is_keyed && !entity.follows() && table.slice.is_none();
+    if table.rows == 0 || is_rejected {
+        return Ok(());
+    }
+    let fields = Fields::of(entity, is_keyed, table.disposition);
+    let files = Vec::from_iter(fields.foreign_files(batch).into_iter().map(str::to_owned));
+    let mode = match (reader.replaces() || is_keyed && reader.follows_exports(), is_keyed) {
+        (true, _) => Disposition::Replace,
+        (false, true) => Disposition::Merge,
+        (false, false) => Disposition::Append,
+    };
+    for own in batch.arrivals.iter_mut().filter(|own| is_examined(own)) {
+        if files.iter().any(|file| own.file.export.is_some() || *file == own.file.name) {
+            (own.doubt, own.corrects) = (Some(Doubt::Foreign(mode)), Default::default());
+        }
+    }
+    Ok(())
 }
 
 /// Turns a batch's doubts into alerts if its table does not hold files.
 pub(super) fn waive_doubts(by: &Validator, batch: &mut RawBatch) -> Result<(), WorkError> {
-    if batch.arrivals.iter().all(|own| own.doubt.is_none()) {
+    if batch.arrivals.iter().all(|own| own.doubt.is_none() || own.file.export.is_some()) {
         return Ok(());
     }
     let Some((_, table)) = target(by)? else { return Ok(()) };
@@ -137,7 +172,8 @@ impl ReadLoop {
         batch: &mut RawBatch,
         offset: u64,
     ) -> Result<bool, WorkError> {
-        let Some(pass) = &self.pass else { return Ok(true) };
+        let is_export = batch.arrivals.iter().any(|own| own.file.export.is_some());
+        let Some(pass) = self.pass.as_ref().filter(|_| !is_export) else { return Ok(true) };
         let has_rivals = pass.policy.disposition != Disposition::Append
             && batch.arrivals.iter().any(|own| own.is_new && own.rival.is_some());
         let may_ask = has_rivals || batch.arrivals.iter().any(|own| pass.signs.apply_to(own));

@@ -155,6 +155,7 @@ impl ReadLoop {
             let Some(table) = table.filter(|_| !needed.is_empty()) else { continue };
             let is_keyed = !entity.is_per_record() && !by.pipeline.has_positional_keys;
             let replaces = table.disposition == Some(Disposition::Replace)
+                || batch.arrivals.iter().any(|own| own.file.export.is_some())
                 || is_keyed && self.reader.follows_exports();
             let choice = match (replaces, is_keyed) {
                 (true, _) => Disposition::Replace,

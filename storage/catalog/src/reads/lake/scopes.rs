@@ -125,6 +125,16 @@ impl View<'_> {
         feeds(self, tenant, stream)
     }
 
+    /// Returns the table whose slice applies to a stream: the first that it feeds.
+    pub fn sliced_table(&self, tenant: TenantId, stream: &str) -> Result<Option<Table>> {
+        let all = self.scan::<Tables>(&(tenant, lakewright_proto::Layer::Silver))?;
+        let fed = all.into_iter().map(|(_, table)| table).filter(|table| {
+            let is_root = table.buckets > 0 && table.parent.is_none();
+            is_root && table.streams.iter().any(|own| own == stream)
+        });
+        Ok(fed.min_by_key(|table| table.slice.is_none()))
+    }
+
     /// Returns the key scope of a shard's records, before any repair of a table.
     pub fn key_scope(&self, shard: &Shard) -> Result<String> {
         let connector = self.get::<Connectors>(&(shard.tenant_id, shard.connector_id))?;

@@ -1,0 +1,76 @@
+//! Recognizes a file that belongs to another table, or is a saved error response, by its columns.
+
+use std::collections::{HashMap, HashSet};
+
+use lakewright_catalog::records::Disposition;
+use lakewright_connector::RawBatch;
+use lakewright_storage::pack::marks::source_path;
+use lakewright_storage::pack::{Entity, KeyOrigin, Path};
+
+use crate::packs::infer::stored::spelling;
+use crate::pipeline::verdict::missing_columns::names;
+
+/// The fields that a table reads.
+pub struct Fields {
+    /// The spellings of those of which one is enough to relate a file to the table.
+    telling: HashSet<String>,
+    /// The spellings of the others.
+    key: HashSet<String>,
+}
+
+fn spellings<'a>(paths: impl Iterator<Item = &'a Path>) -> HashSet<String> {
+    let ways = paths.flat_map(Path::alternatives);
+    ways.filter_map(|way| way.field_names().next().map(spelling)).collect()
+}
+
+impl Fields {
+    /// Returns those of an entity. A guessed key may also be that of another table, whereas a file
+    /// with a key that a person has declared or confirmed can add columns to its rows.
+    pub fn of(entity: &Entity, is_keyed: bool, mode: Option<Disposition>) -> Self {
+        let is_guessed = is_keyed
+            && entity.key_origin() == KeyOrigin::Guessed
+            && !entity.is_rekeyed()
+            && mode != Some(Disposition::Merge);
+        let read = entity.fields().iter().filter_map(source_path).chain(entity.known());
+        let key = spellings(entity.key_paths().filter(|_| is_guessed));
+        // A pack that selects records expects other kinds in the stream.
+        let mut read = spellings(read.filter(|_| entity.only().is_none()));
+        // A file may use the new name of a renamed column.
+        let is_telling =
+            |path: &Path| !read.is_empty() && spellings([path].into_iter()).is_disjoint(&key);
+        let columns = entity.fields().iter().filter(|def| source_path(def).is_some_and(is_telling));
+        let columns = Vec::from_iter(columns.map(|def| spelling(&def.name)));
+        read.extend(columns);
+        Self { telling: &read - &key, key }
+    }
+
+    /// Returns whether a record with these fields shows that its file is foreign, if it shows either.
+    fn judge<'a>(&self, names: impl Iterator<Item = &'a String>) -> Option<bool> {
+        let names: HashSet<String> = names.map(|name| spelling(name)).collect();
+        let is_related = self.telling.is_empty() || !names.is_disjoint(&self.telling);
+        (is_related || !names.is_subset(&self.key)).then_some(!is_related)
+    }
+
+    /// Returns whether a file with these columns has none of the table's but the key, and has others.
+    pub fn exclude(&self, columns: &[String]) -> bool {
+        self.judge(columns.iter()) == Some(true)
+    }
+
+    /// Returns such files among those that start in a batch.
+    pub fn foreign_files<'a>(&self, batch: &'a RawBatch) -> Vec<&'a str> {
+        let started = batch.started_files.iter().flatten().map(String::as_str);
+        if let Some(header) = &batch.csv_header {
+            return started.filter(|_| self.exclude(header)).collect();
+        }
+        let mut verdicts: HashMap<&str, Option<bool>> = started.map(|file| (file, None)).collect();
+        let locations = batch.location.iter().flatten();
+        for (location, record) in locations.zip(&batch.payload) {
+            let file = location.and_then(|own| own.rsplit_once('@')).map_or("", |(file, _)| file);
+            if let Some(verdict) = verdicts.get_mut(file).filter(|own| **own != Some(false)) {
+                let own = names("json", &String::from_utf8_lossy(record.unwrap_or_default()));
+                *verdict = self.judge(own.iter()).or(*verdict);
+            }
+        }
+        verdicts.into_iter().filter(|own| own.1 == Some(true)).map(|(file, _)| file).collect()
+    }
+}
