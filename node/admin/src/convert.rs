@@ -199,6 +199,7 @@ pub(super) fn run(r: &Run, connector: &str) -> pb::IngestionRun {
         waits_for: r.waits.as_ref().map(|w| w.why.clone()).unwrap_or_default(),
         waits_since: r.waits.as_ref().map(|w| time(w.since)),
         gaps: r.gaps.clone(),
+        events: r.events.clone(),
     }
 }
 

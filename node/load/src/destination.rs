@@ -11,7 +11,7 @@ use lakewright_actors::supervision::shard::intake;
 use lakewright_actors::transaction;
 use lakewright_catalog::keyspace::{Connectors, Packs};
 use lakewright_catalog::records::{
-    Connector, ConnectorStatus, Disposition, Operation, OperationState, RecordSet, Table,
+    Connector, ConnectorStatus, Disposition, Operation, OperationState, RecordSet, Slice, Table,
 };
 use lakewright_catalog::{Read as _, View};
 use lakewright_connector::delivery::{Ledger, Policy};
@@ -22,6 +22,7 @@ use serde_json::Value;
 
 use crate::host::Lake;
 use crate::invalid;
+use crate::options::Sliced;
 
 /// A table, which need not exist.
 #[derive(Clone, Default)]
@@ -47,6 +48,8 @@ pub(crate) struct Destination {
     last_row_keys: Option<bool>,
     /// The disposition that this load records.
     pub chosen: Option<Disposition>,
+    /// The slice that this load replaces and records.
+    pub slice: Option<Sliced>,
     /// Whether all of its records were withdrawn.
     pub is_blank: bool,
 }
@@ -219,7 +222,21 @@ impl Destination {
 
     /// Returns what a user has chosen that new files mean.
     pub fn disposition(&self) -> Option<Disposition> {
-        self.chosen.or(self.table.as_ref().and_then(|table| table.disposition))
+        let stored = self.table.as_ref().filter(|_| self.slice.is_none());
+        self.chosen.or(stored.and_then(|table| table.disposition))
+    }
+
+    /// Returns the table's current record, and the slice of this load in it.
+    pub fn resolve_slice(&self, lake: &Lake) -> Result<(Table, Option<Slice>), Error> {
+        let table =
+            lake.services.catalog.view().table_by_name(lake.tenant, Layer::Silver, &self.name)?;
+        let table = table.ok_or_else(|| invalid(format!("table {} does not exist", self.name)))?;
+        let slice = match &self.slice {
+            Some(Sliced::ByName(column)) => Some(transaction::slices::by_column(&table, column)?),
+            Some(Sliced::By(slice)) => Some(*slice),
+            None => None,
+        };
+        Ok((table, slice))
     }
 
     /// Returns how the table takes files whose rows have this identity.

@@ -1,5 +1,7 @@
 //! Serves one load: admits it, receives its files, and locks, plans and loads its tables.
 
+mod choices;
+
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::sync::{Arc, Weak};
 
@@ -11,9 +13,8 @@ use lakewright_actors::supervision::shard::intake;
 use lakewright_actors::transaction::Transaction;
 use lakewright_api::admin::load_files_response::Event;
 use lakewright_api::admin::{LoadFilesRequest, LoadOptions, LoadResult, LoadedTable};
-use lakewright_catalog::command::{Command, OperationCommand, OperationStep};
 use lakewright_catalog::records::{Disposition, OperationKind};
-use lakewright_proto::{Error, ErrorCode, Feature, RunId, TenantId};
+use lakewright_proto::{Error, ErrorCode, Feature, TenantId};
 use parking_lot::Mutex;
 use tokio::runtime::Handle;
 use tokio::sync::Semaphore;
@@ -168,7 +169,7 @@ impl Tables {
 }
 
 impl Job<'_> {
-    async fn run(self, spool: &Spool, files: Vec<LocalFile>) -> Result<LoadResult, Error> {
+    async fn run(self, spool: &Spool, mut files: Vec<LocalFile>) -> Result<LoadResult, Error> {
         let Self { lake, client, options, .. } = self;
         let mut result = LoadResult::default();
         if files.iter().any(|file| !file.origin.partitions.is_empty()) && !lake.is_upgraded()? {
@@ -176,20 +177,25 @@ impl Job<'_> {
         }
         lake.services.catalog.require(Feature::FileOptions.when(options.no_quotes))?;
         lake.services.catalog.require(Feature::BinaryHex.when(options.binary_hex))?;
-        if !options.mode.is_empty() {
+        lake.services.catalog.require(Feature::Slices.when(!options.slice.is_empty()))?;
+        if !options.mode.is_empty() || !options.slice.is_empty() {
             lake.services.catalog.require(Feature::Deliveries)?;
             if !lake.host.may_edit_packs() {
-                return Err(Error::new(
-                    ErrorCode::PermissionDenied,
-                    "--mode needs the role engineer",
-                ));
+                let option = if options.slice.is_empty() { "--mode" } else { "--slice" };
+                let why = format!("{option} needs the role engineer");
+                return Err(Error::new(ErrorCode::PermissionDenied, why));
             }
         }
         if files.is_empty() {
             result.tables.push(Box::pin(self.change_key()).await?);
         } else {
+            let mut skipped = self.follow_manifests(&mut files)?;
+            if let Some(why) = skipped.first().filter(|_| options.replace) {
+                return Err(invalid(format!("{why}; --replace needs records from every file")));
+            }
             let (collections, rest) = documents::separate(files, options)?;
-            let (groups, skipped) = groups::find(Some(lake), client, &rest, options).await?;
+            let (groups, unread) = groups::find(Some(lake), client, &rest, options).await?;
+            skipped.extend(unread);
             if groups.is_empty() && collections.is_empty() {
                 return Err(no_records(&rest, &skipped));
             }
@@ -331,31 +337,17 @@ impl Job<'_> {
         Ok(tables)
     }
 
-    /// Stores the mode that the user has chosen, once everything else has succeeded.
-    async fn record_mode(self, to: &Destination) -> Result<(), Error> {
-        let Some(mode) = to.chosen.filter(|_| !self.options.dry_run) else { return Ok(()) };
-        let (Lake { services, principal, tenant, .. }, step) =
-            (self.lake, OperationStep::SetDisposition(Some(mode)));
-        let command = OperationCommand {
-            tenant: *tenant,
-            table: to.name.clone(),
-            id: RunId::generate(),
-            step,
-        };
-        Box::pin(services.catalog.propose(principal, Command::Operation(command))).await?;
-        Ok(())
-    }
-
     /// Changes a table's mode, or changes its key and rebuilds it from Bronze.
     async fn change_key(self) -> Result<LoadedTable, Error> {
         let (lake, table) = (self.lake, &self.options.name);
         let has_flags = self.options.dry_run || self.options.replace;
-        let chosen = options::mode(self.options)?;
+        let (chosen, slice) = (options::mode(self.options)?, options::slice(self.options)?);
         let mut columns = match options::choice(self.options) {
             Choice::Key(columns) => Some(columns),
             _ => None,
         };
-        if table.is_empty() || has_flags || columns.is_none() && chosen.is_none() {
+        if table.is_empty() || has_flags || columns.is_none() && chosen.is_none() && slice.is_none()
+        {
             return Err(invalid("specify the files to load"));
         }
         let summary = match columns {
@@ -382,7 +374,8 @@ impl Job<'_> {
                 "table {table} belongs to pack {pack}; change its key there"
             )));
         }
-        to.chosen = chosen;
+        let recorded = to.table.as_ref().and_then(|own| own.slice).filter(|_| chosen.is_none());
+        (to.chosen, to.slice) = (chosen, slice.or(recorded.map(options::Sliced::By)));
         let Some(stored) = &to.stored else {
             return Err(invalid(format!(
                 "table {table} does not exist; specify the files to load"
@@ -409,8 +402,11 @@ impl Job<'_> {
             commit::alter(lake, transaction, table, target.files).await?;
             outcome.notices.push(crate::decide::REKEYED.to_owned());
         }
-        outcome.rows = Destination::find(lake, table, true)?.rows();
         self.record_mode(&to).await?;
+        if self.options.slice == "table" {
+            Box::pin(self.settle_held(&to)).await?;
+        }
+        outcome.rows = Destination::find(lake, table, true)?.rows();
         self.client.send(Event::Outcome(outcome.clone())).await;
         Ok(outcome)
     }

@@ -126,7 +126,15 @@ impl AdminService {
             };
         drop(view);
         let mode = intake::mode(self.services(), &table)?;
+        let slice = match table.slice {
+            Some(slice) => lakewright_actors::transaction::slices::name_of(Some(&table), slice)?,
+            None if mode == Some(lakewright_catalog::records::Disposition::Replace) => {
+                "table".to_owned()
+            }
+            None => String::new(),
+        };
         Ok(pb::DescribeTableResponse {
+            slice,
             mode: mode.map(|mode| mode.as_str().to_owned()).unwrap_or_default(),
             table: Some(self.table_message(&caller, &table)?),
             columns,

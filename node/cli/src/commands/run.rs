@@ -307,6 +307,8 @@ pub(crate) fn show(ctx: &Context, run: &api::IngestionRun) -> Result<(), Error> 
     let ledger = shown["ledger"].take();
     shown["stats_json"] = Value::Null;
     shown["gaps"] = Value::Null;
+    let events = run.events.iter().map(|(kind, count)| format!("{kind}: {count}"));
+    shown["events"] = events.reduce(|a, b| format!("{a}, {b}")).into();
     ctx.out.one(&shown)?;
     warn_of_gaps(ctx, run);
     let columns = [

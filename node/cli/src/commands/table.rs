@@ -282,6 +282,9 @@ fn describe(ctx: &Context, d: &api::DescribeTableResponse) -> Result<(), Error> 
     if !d.mode.is_empty() {
         shown["mode"] = json!(d.mode);
     }
+    if !d.slice.is_empty() {
+        shown["slice"] = json!(d.slice);
+    }
     if let Some(rebuild) = &d.rebuild {
         shown["rebuild"] = rebuild::shown(shown["table"].as_str().unwrap_or_default(), rebuild);
     }

@@ -106,7 +106,7 @@ pub(crate) fn run(r: &api::IngestionRun) -> Value {
         "read": c.read, "bytes": c.bytes, "accepted": c.accepted, "rejected": c.rejected, "unmapped": c.unmapped,
         "ledger": r.ledger.iter().map(ledger).collect::<Vec<_>>(),
         "replay_of": text(&r.replay_of), "error": text(&r.error), "stats_json": embedded(&r.stats_json),
-        "waits_for": text(&r.waits_for), "waits_since": time(&r.waits_since), "gaps": r.gaps,
+        "waits_for": text(&r.waits_for), "waits_since": time(&r.waits_since), "gaps": r.gaps, "events": r.events,
     })
 }
 

@@ -10,6 +10,7 @@ use std::time::Instant;
 use lakewright_actors::packs::infer::keys::Identity;
 use lakewright_actors::packs::infer::stored::Files;
 use lakewright_actors::repair::require_index;
+use lakewright_actors::transaction::slices::SlicedLoad;
 use lakewright_actors::transaction::Transaction;
 use lakewright_api::admin::{LoadProgress, LoadedTable};
 use lakewright_catalog::records::{Run, RunStatus};
@@ -22,7 +23,7 @@ use crate::client::{stage, PROGRESS};
 use crate::decide::{ledger, Job, Plan};
 use crate::decode::input::Input;
 use crate::host::Lake;
-use crate::internal;
+use crate::{internal, invalid};
 use summary::{Summary, MAX_KEYS, REASONS};
 
 /// The files of one run, whose configuration must fit in a catalog command.
@@ -148,8 +149,10 @@ impl Job<'_> {
             let is_same =
                 plan.to.stored.as_ref().is_some_and(|old| old.identity == plan.target.identity);
             // A rejected correction would be a second dead letter for the same record.
-            let replaces =
-                plan.replaces || overwrites_rows(plan) || !plan.displaced.records.is_empty();
+            let replaces = plan.replaces
+                || plan.slices.is_some()
+                || overwrites_rows(plan)
+                || !plan.displaced.records.is_empty();
             if is_same && !replaces && !plan.is_pack_changed() && summary.table.deleted == 0 {
                 Box::pin(transaction.commit(Vec::new())).await?;
             } else {
@@ -172,7 +175,20 @@ impl Job<'_> {
         let is_outdated = summary.leftovers > 0 || summary.has_stale_letters;
         let supersedes =
             is_outdated && self.lake.is_upgraded()? || !plan.displaced.records.is_empty();
-        if typed.is_some() || supersedes {
+        if let Some(earlier) = plan.slices.clone() {
+            let (_, slice) = plan.to.resolve_slice(self.lake)?;
+            let load = SlicedLoad {
+                slice: slice.ok_or_else(|| internal("the load has no slice"))?,
+                files: &ledger::entries(&plan.inputs),
+                entries: files,
+                earlier,
+                typed: typed.as_deref(),
+                overwrites: self.options.reload,
+            };
+            let (effect, superseded) = Box::pin(transaction.commit_exports(load)).await?;
+            summary.set_slice_effect(effect, superseded);
+            hash = typed.unwrap_or(hash);
+        } else if typed.is_some() || supersedes {
             let commit =
                 transaction.commit_rebuilt(files, typed.as_deref(), supersedes, &plan.displaced);
             let rebuilt = Box::pin(commit).await?;
@@ -220,6 +236,9 @@ impl Job<'_> {
             client.progress(LoadProgress { waits_for, ..start.clone() });
             Box::pin(transaction.pin(&hash, &connector)).await?;
         }
+        if plan.slices.is_some() {
+            transaction.withhold().await?;
+        }
         client.progress(start.clone());
         let mut earlier = 0;
         for (inputs, config) in &steps {
@@ -241,8 +260,18 @@ impl Job<'_> {
             earlier += run.counts.read;
             summary.add_run(&run);
             let mut alerts = lake.host.alerts(&run)?;
+            let is_damage = |kind: &str| {
+                kind.starts_with("bad_")
+                    || matches!(kind, "file_unreadable" | "file_limit_exceeded")
+            };
+            if let Some(fault) =
+                alerts.iter().find(|of| plan.slices.is_some() && is_damage(&of.kind))
+            {
+                return Err(invalid(format!("nothing was loaded, because {}", fault.message)));
+            }
             // This alert says that rows keep their values, but a replacement keeps none.
-            alerts.retain(|alert| !plan.replaces || alert.kind != "column_missing");
+            let replaces = plan.replaces || plan.slices.is_some();
+            alerts.retain(|alert| !replaces || alert.kind != "column_missing");
             alerts.iter().for_each(|alert| summary.alert(&alert.kind, &alert.message, inputs));
             if run.counts.rejected > 0 {
                 let limit = if plan.replaces || overwrites_rows(plan) { MAX_KEYS } else { REASONS };
@@ -282,7 +311,10 @@ impl Job<'_> {
                 // The upload is complete, so the files cannot change.
                 config["settle_ms"] = Value::from(0);
                 // These files apply in full, even if the table has later ones.
-                let overwrites = self.options.reload || self.options.keep_order || plan.replaces;
+                let overwrites = self.options.reload
+                    || self.options.keep_order
+                    || plan.replaces
+                    || plan.slices.is_some();
                 if overwrites && self.lake.is_upgraded()? {
                     config["read_copies"] = Value::from(true);
                 }
@@ -299,7 +331,7 @@ impl Job<'_> {
 
 /// Returns whether each file replaces its own earlier rows.
 fn rewrites_files(plan: &Plan) -> bool {
-    plan.target.identity == Identity::Position && !plan.replaces
+    plan.target.identity == Identity::Position && !plan.replaces && plan.slices.is_none()
 }
 
 /// Returns whether some file has such rows.
@@ -316,6 +348,9 @@ fn settings(plan: &Plan, inputs: &[Input]) -> Value {
     }
     for input in inputs.iter().filter(|input| !input.file.origin.partitions.is_empty()) {
         config["folders"][&input.name] = Value::from(input.file.origin.partitions.as_str());
+    }
+    if inputs[0].has_manifests {
+        config["manifests"] = Value::from(true);
     }
     config["row_keys"] =
         Value::from(matches!(plan.target.identity, Identity::Position | Identity::Appended));

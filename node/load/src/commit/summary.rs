@@ -101,6 +101,14 @@ impl<'a> Summary<'a> {
         table.unchanged = unchanged + self.plan.summary.unchanged;
     }
 
+    /// Like [`Self::set_effect`], but leaves out the rows of other slices.
+    pub fn set_slice_effect(&mut self, effect: Effect, superseded: u64) {
+        let other = self.plan.summary.read + self.table.rejected + self.unmapped + superseded;
+        let rest = self.table.read.saturating_sub(other + effect.inserted + effect.updated);
+        self.set_effect(Effect { unchanged: effect.unchanged.min(rest), ..effect });
+        self.table.stale = superseded;
+    }
+
     pub fn add_reason(&mut self, location: &str, detail: &str, key: &str, inputs: &[Input]) {
         if self.rejected_keys.len() < MAX_KEYS {
             self.rejected_keys.push(key.trim().to_owned());
@@ -127,7 +135,9 @@ impl<'a> Summary<'a> {
     /// Fails if a replacement has read fewer records than its files had when they were examined.
     pub fn require_all_records(&self) -> Result<(), Error> {
         let (read, total) = (self.ingested, self.plan.records);
-        if !self.plan.replaces || read >= total {
+        // A run skips the exports of a URL that are incomplete.
+        let is_uploaded = self.plan.inputs.iter().all(|input| input.file.path.is_some());
+        if !(self.plan.replaces || self.plan.slices.is_some() && is_uploaded) || read >= total {
             return Ok(());
         }
         let causes = self.table.notices[self.plan.summary.notices.len()..].join("; ");

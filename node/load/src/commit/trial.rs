@@ -14,7 +14,7 @@ use lakewright_actors::services::erased;
 use lakewright_actors::supervision::shard::intake::keep_places;
 use lakewright_actors::transaction::Trial;
 use lakewright_api::admin::{LoadProgress, LoadedTable};
-use lakewright_catalog::records::{Connector, RecordSet};
+use lakewright_catalog::records::{Connector, Effect, RecordSet};
 use lakewright_proto::{Error, RunId, ShardId};
 use lakewright_storage::clock::now_us;
 use lakewright_storage::pack::Pack;
@@ -128,7 +128,7 @@ impl Job<'_> {
             Some(table) => Some(
                 lake.services.catalog.view().scope_records(table, &connector)?.without(earlier),
             ),
-            None => None,
+            None => plan.slices.clone(),
         };
         let mut trial =
             Box::pin(Trial::start(&lake.services, lake.tenant, name, &pack, replaced.as_ref()))
@@ -184,6 +184,13 @@ impl Job<'_> {
         }
         summary.table.read += if plan.summary.documents > 0 { plan.records } else { done };
         summary.add_outcomes(Box::pin(trial.finish()).await?);
+        if plan.slices.is_some() {
+            let LoadedTable { inserted, updated, deleted, unchanged, .. } = summary.table;
+            summary.set_slice_effect(Effect { inserted, updated, deleted, unchanged }, 0);
+        }
+        if plan.slices.is_some() && summary.table.slice.starts_with("column:") {
+            summary.notice("the counts omit the rows that the values of the slice replace".into());
+        }
         summary.table.deleted += displaced_rows(lake, plan).await?;
         Ok(summary)
     }

@@ -33,7 +33,8 @@ impl Job<'_> {
             plan.displaced = Box::pin(original).await?;
             return Ok(());
         }
-        let Some(table) = plan.to.table.as_ref().filter(|_| !is_keyed && !plan.replaces) else {
+        let adds = !is_keyed && !plan.replaces && plan.slices.is_none();
+        let Some(table) = plan.to.table.as_ref().filter(|_| adds) else {
             return Ok(());
         };
         let tags: HashSet<&str> = plan.inputs.iter().map(|input| tag(&input.name)).collect();

@@ -7,7 +7,7 @@ use lakewright_actors::packs::infer::stored::{new_pack, Stored};
 use lakewright_catalog::records::{Disposition, LoadedFile, MAX_DELIVERIES};
 use lakewright_connector::delivery::names::uploaded_name;
 use lakewright_connector::delivery::{
-    decide, Decision, Delivered, Doubt, Facts, Ledger, Likeness, Listed, Policy,
+    decide, is_dated, Decision, Delivered, Doubt, Facts, Ledger, Likeness, Listed, Policy,
 };
 use lakewright_connector::RawBatch;
 use lakewright_proto::{Behaviour, Error};
@@ -38,9 +38,10 @@ async fn known_records(input: &Input, ledger: &Ledger) -> Result<HashSet<u32>, E
 fn remedy(doubt: &Doubt) -> &'static str {
     match doubt {
         Doubt::Order(_) => "load the files one at a time, oldest first",
-        Doubt::Equals(_) | Doubt::Outdated(_) => "pass --reload to load it",
+        Doubt::Equals(_) | Doubt::Outdated(_) | Doubt::Foreign(_) => "pass --reload to load it",
         Doubt::Namesake | Doubt::Repeats(_) | Doubt::Overwrites(_) | Doubt::Rewrites(_) => {
-            "pass --mode append if every file adds its records, --key COLUMNS to merge on a key, or \
+            "pass --mode append if every file adds its records, --slice table, folder or column:NAME \
+             if it replaces those rows, --key COLUMNS to merge on a key, or \
              --replace with only the latest file; `lakewright undo TABLE --list --files` lists the \
              files that can be taken back"
 }
@@ -209,7 +210,8 @@ impl Job<'_> {
     ) -> Result<Decision, Error> {
         let (what, remedy) = (format!("{} {doubt}", input.shown()), remedy(doubt));
         let is_equal = matches!(doubt, Doubt::Equals(_));
-
+        // Dated exports that repeat each other need a slice, because every later one does too.
+        let is_series = matches!(doubt, Doubt::Repeats(other) if is_dated(other) && is_dated(&uploaded_name(&input.name)));
         if self.options.interactive && !self.options.dry_run {
             let question = match doubt {
                 Doubt::Order(_) => "Is it the later one (y) or not (n)?",
@@ -223,7 +225,7 @@ impl Job<'_> {
                 (Doubt::Equals(_), false) => return Ok(Decision::Skip),
                 _ => {}
             }
-        } else if is_equal || to.disposition().is_none() || self.options.dry_run {
+        } else if is_equal || to.disposition().is_none() && !is_series || self.options.dry_run {
             notices.push(format!("warning: {what}; {remedy}"));
             return Ok(if is_equal { Decision::Skip } else { Decision::Apply });
         }

@@ -75,6 +75,7 @@ impl Job<'_> {
             ..LoadedTable::default()
         };
         let plan = Plan {
+            slices: None,
             stream: stream(&target.entity, None).to_owned(),
             inputs: vec![input],
             is_ordered: false,

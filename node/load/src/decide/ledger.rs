@@ -58,7 +58,7 @@ pub(super) fn may_share_path(input: &Input, old: &Delivered) -> bool {
     if !old.is_loaded && path.ends_with(without_number(&old.name)) {
         return true;
     }
-    let bare = format!("{:032x}", xxh3_128(file_name(path).as_bytes()));
+    let bare = hash_path(&file_name(path));
     let own = path_hash(input);
     old.is_loaded
         && !input.file.origin.path.is_empty()
@@ -94,12 +94,19 @@ pub(crate) fn has_binary_hex(to: &Destination) -> bool {
     to.loads.iter().flat_map(|load| &load.files).any(|file| file.digest.ends_with(HEX))
 }
 
+pub(super) fn hash_path(path: &str) -> String {
+    format!("{:032x}", xxh3_128(path.as_bytes()))
+}
+
 fn path_hash(input: &Input) -> String {
-    format!("{:032x}", xxh3_128(input.file.origin.real_path.as_bytes()))
+    hash_path(&input.file.origin.real_path)
 }
 
 fn fit_command(files: &[LoadedFile]) -> bool {
-    let size = |file: &LoadedFile| ENTRY_BYTES + file.name.len() + size_of_val(&file.sample[..]);
+    let size = |file: &LoadedFile| {
+        let export = file.export.as_ref().map_or(0, |own| ENTRY_BYTES + own.series.len());
+        ENTRY_BYTES + file.name.len() + size_of_val(&file.sample[..]) + export
+    };
     files.iter().map(size).sum::<usize>() <= MAX_BYTES
 }
 
@@ -134,7 +141,7 @@ pub(crate) async fn read(lake: &Lake, to: &mut Destination) -> Result<(), Error>
     to.find_unlisted(lake)
 }
 
-fn entries(inputs: &[Input]) -> Vec<LoadedFile> {
+pub(crate) fn entries(inputs: &[Input]) -> Vec<LoadedFile> {
     let mut entries: Vec<LoadedFile> = Vec::new();
     for input in inputs.iter().filter(|input| input.file.path.is_some()) {
         let (path, name) = (path_hash(input), input.name.clone());
@@ -146,6 +153,7 @@ fn entries(inputs: &[Input]) -> Vec<LoadedFile> {
             sample,
             content: input.content,
             size: input.content.and(input.file.path.as_deref()).map_or(0, crate::upload::size),
+            export: input.export.clone().map(Box::new),
         });
     }
     entries.dedup_by(|a, b| a.name == b.name);

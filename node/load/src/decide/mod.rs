@@ -11,6 +11,7 @@ pub(crate) mod ledger;
 pub(crate) mod mode;
 mod overwrite;
 mod policies;
+mod slices;
 mod stored_rows;
 mod types;
 mod values;
@@ -21,6 +22,7 @@ use lakewright_actors::packs::infer::keys::{Choice, Identity, Load};
 use lakewright_actors::packs::infer::stored::{extend_pack, new_pack, Files, Stored};
 use lakewright_actors::transaction::Displaced;
 use lakewright_api::admin::{LoadOptions, LoadedTable};
+use lakewright_catalog::records::RecordSet;
 use lakewright_connector::delivery::content_id;
 use lakewright_proto::{Behaviour, Error, ErrorCode, Feature};
 use lakewright_storage::pack::KeyScope;
@@ -73,6 +75,8 @@ pub(crate) struct Plan {
     pub replaces: bool,
     /// The earlier records that they take the place of otherwise.
     pub displaced: Displaced,
+    /// If they replace slices, the records that are already known to be in those.
+    pub slices: Option<RecordSet>,
     /// Why rows could be replaced without the user's intent.
     pub risk: Option<&'static str>,
     /// The pack that reads the records, if empty columns get their types when the load commits.
@@ -186,7 +190,8 @@ impl Job<'_> {
         let Self { lake, client, options, .. } = self;
         let (mut stored, choice) = (to.stored.clone(), options::choice(options));
         let respelled = stored.as_mut().map(|stored| respell(stored, &group)).transpose()?;
-        let replaces = stored.is_some() && (options.replace || revises && to.is_blank);
+        let replaces =
+            stored.is_some() && (options.replace || revises && to.is_blank && to.slice.is_none());
         let infers = revises && replaces;
         let basis = stored.as_ref().filter(|old| !(infers && self.starts_over(&group, &to, old)));
         let is_guarded = lake.has(Behaviour::GuardedIngestion)?;
@@ -211,7 +216,12 @@ impl Job<'_> {
             )));
         }
         found.notices.extend(respelled.into_iter().flatten());
-        let (inputs, repeated) = self.select(&mut group, &to, &mut found).await?;
+        let (inputs, repeated) = match &to.slice {
+            Some(slice) => {
+                Box::pin(self.select_exports(&mut group, &to, slice, &mut found)).await?
+            }
+            None => self.select(&mut group, &to, &mut found).await?,
+        };
         let strays = match inputs.is_empty() {
             true => types::Strays::default(),
             false => Box::pin(self.strays(&to, stored.as_mut(), &mut found, replaces)).await?,
@@ -235,7 +245,7 @@ impl Job<'_> {
             Some(mut stored) => {
                 let is_explicit = !options.name.is_empty() || replaces;
                 let merged = extend_pack(&found.table, stored.files.clone(), is_explicit)?;
-                if !replaces && to.rows() > 0 {
+                if !replaces && to.rows() > 0 && to.slice.is_none() {
                     let check = overwrite::check(lake, &to, &group, &found, &stored);
                     let notice = Box::pin(check).await?;
                     found.notices.extend(notice);
@@ -270,13 +280,15 @@ impl Job<'_> {
         let type_changes =
             strays.changes(to.stored.as_ref().filter(|_| !to.is_blank), &target, &found.table);
         let summary = describe::table(&to, &target, &found);
+        let slice = to.slice.as_ref().filter(|_| !inputs.is_empty());
         let mut plan = Plan {
             displaced: Displaced::default(),
+            slices: slice.map(|slice| slices::earlier_records(&to, slice, &inputs)),
             summary: LoadedTable { type_changes, read: repeated, unchanged: repeated, ..summary },
             stream: stream(&target.entity, group.sheet()).to_owned(),
             records: found.records.iter().sum::<u64>() - repeated,
             is_ordered: found.is_ordered(),
-            risk: describe::risk(&target, &found).filter(|_| !replaces),
+            risk: describe::risk(&target, &found).filter(|_| !replaces && to.slice.is_none()),
             to,
             target,
             inputs,
@@ -327,6 +339,7 @@ impl Job<'_> {
             return Ok(());
         }
         let (identity, mut inputs) = (likely_identity(group, load).await?, [input.clone()]);
+        let identity = if to.slice.is_some() { Identity::Appended } else { identity };
         Ledger::new(to, identity).name(self.lake, &mut inputs).await?;
         self.uploads.prepare(self.lake, &to.name, &inputs)
     }

@@ -1,21 +1,36 @@
 //! Applies a table's mode to a load: whether its files are merged, appended or replace the rows.
 
+use lakewright_actors::supervision::shard::intake::foreign::Fields;
+use lakewright_actors::transaction::slices;
 use lakewright_api::admin::{LoadOptions, LoadedTable};
-use lakewright_catalog::records::Disposition;
+use lakewright_catalog::records::{Disposition, Slice};
+use lakewright_connector::delivery::Doubt;
 use lakewright_proto::Error;
 
 use super::corrections::corrected;
 use super::{Job, Plan};
 use crate::decode::groups::Group;
 use crate::destination::Destination;
+use crate::options::Sliced;
 use crate::{invalid, options};
 
 /// Adds the mode to a table's summary. Fails if the chosen one does not fit its key.
 pub(crate) fn describe(to: &Destination, summary: &mut LoadedTable) -> Result<(), Error> {
+    if let Some(slice) = &to.slice {
+        summary.slice = match slice {
+            Sliced::By(slice) => slices::name_of(to.table.as_ref(), *slice)?,
+            Sliced::ByName(column) => format!("column:{column}"),
+        };
+        (summary.mode, summary.is_mode_set) = (Disposition::Replace.as_str().to_owned(), true);
+        return Ok(());
+    }
     let by_key = if summary.key.is_empty() { Disposition::Append } else { Disposition::Merge };
     let mode = to.disposition().filter(|own| *own == Disposition::Replace).unwrap_or(by_key);
     mode.as_str().clone_into(&mut summary.mode);
     summary.is_mode_set = to.disposition() == Some(mode);
+    if mode == Disposition::Replace {
+        "table".clone_into(&mut summary.slice);
+    }
     let table = &to.name;
     match to.chosen.filter(|chosen| *chosen != mode) {
         None => Ok(()),
@@ -33,12 +48,21 @@ impl Job<'_> {
     /// Plans a group in its table's mode. `unread` says why other files of the load were skipped.
     pub async fn plan_in_mode(
         self,
-        group: Group,
+        mut group: Group,
         mut to: Destination,
         unread: &[String],
     ) -> Result<Plan, Error> {
         to.chosen = options::mode(self.options)?;
+        self.choose_slice(&mut group, &mut to)?;
         let mut options = LoadOptions::clone(self.options);
+        if let Some(why) = options.unreadable.iter().chain(unread).next() {
+            if matches!(
+                to.slice,
+                Some(Sliced::By(Slice::Folder | Slice::Column(_)) | Sliced::ByName(_))
+            ) {
+                return Err(invalid(format!("{why}; a slice needs records from every file")));
+            }
+        }
         let is_default = !options.append
             && !options.replace
             && group.inputs.iter().all(|own| corrected(own).is_none());
@@ -68,7 +92,32 @@ impl Job<'_> {
             true => Box::pin(job.plan_append(group, to)).await?,
             false => Box::pin(job.plan(group, to)).await?,
         };
+        self.refuse_foreign(&plan)?;
+        if let Some(Sliced::ByName(column)) = &plan.to.slice {
+            if plan.target.entity.fields().iter().all(|def| def.name != *column) {
+                return Err(invalid(format!("{} has no column {column}", plan.to.name)));
+            }
+        }
         describe(&plan.to, &mut plan.summary)?;
         Ok(plan)
+    }
+
+    /// Fails if a file has other columns than the table, unless the user has asked for that.
+    fn refuse_foreign(self, plan: &Plan) -> Result<(), Error> {
+        let (to, options) = (&plan.to, self.options);
+        let is_confirmed = options.replace || options.reload || to.rows() == 0;
+        let Some(stored) = to.stored.as_ref().filter(|_| !is_confirmed) else { return Ok(()) };
+        let is_keyed = stored.identity.is_keyed() && options.key.is_empty();
+        let fields = Fields::of(&stored.entity, is_keyed, to.disposition());
+        match plan.inputs.iter().find(|input| fields.exclude(&input.columns)) {
+            Some(input) => Err(invalid(format!(
+                "nothing was loaded, because {} {}; choose another table with --name, or pass \
+                 --reload to add its columns to {}",
+                input.shown(),
+                Doubt::Foreign(Disposition::Merge),
+                to.name
+            ))),
+            None => Ok(()),
+        }
     }
 }

@@ -10,7 +10,8 @@ use crate::host::Lake;
 
 pub(super) async fn require_columns(lake: &Lake, plan: &Plan) -> Result<(), Error> {
     // Otherwise the stored rows keep their values.
-    if plan.to.rows() == 0 || !(plan.replaces || plan.target.entity.missing_is_null()) {
+    let replaces = plan.replaces || plan.slices.is_some();
+    if plan.to.rows() == 0 || !(replaces || plan.target.entity.missing_is_null()) {
         return Ok(());
     }
     let services = &lake.services;

@@ -10,7 +10,8 @@ use lakewright_actors::packs::infer::{
     distinct, stream_table_name, table_name, FormatHints, Inference,
 };
 use lakewright_api::admin::LoadOptions;
-use lakewright_proto::Error;
+use lakewright_connector::delivery::is_dated;
+use lakewright_proto::{Error, ErrorCode};
 use lakewright_sources::files::{archive_members, is_month, is_workbook, natural_order, Omission};
 use serde_json::{json, Value};
 
@@ -87,6 +88,7 @@ async fn inputs(
         }
         let mut input = Input { file: Arc::new(file.clone()), ..base.clone() };
         let path = file.path.as_deref();
+        input.has_manifests = path.is_none();
         if let Some(encoding) =
             path.filter(|_| options.encoding.is_empty()).and_then(legacy_encoding)
         {
@@ -124,9 +126,11 @@ impl Group {
     /// Creates the group of one input. Fails if it has no records.
     async fn of(mut input: Input) -> Result<Self, Error> {
         let (mut inference, mut is_json) = (Inference::default(), false);
+        let mut is_export = false;
         let notices = input
             .read(|batch| {
                 is_json = batch.format == lakewright_connector::PayloadFormat::Json;
+                is_export = batch.arrivals.iter().any(|own| own.file.export.is_some());
                 inference.take_with(&batch, |_, _, _| {});
                 Ok(inference.is_empty())
             })
@@ -136,6 +140,9 @@ impl Group {
             let member =
                 input.member.as_ref().map(|member| format!("/{member}")).unwrap_or_default();
             let empty = format!("no records found in {}{member}", input.shown());
+            if notices.is_empty() && input.file.listed.is_some() {
+                return Err(Error::new(ErrorCode::NotFound, empty));
+            }
             return Err(invalid(if notices.is_empty() { empty } else { notices.join("; ") }));
         }
         let fields = inference.finish("", FormatHints::default()).fields;
@@ -155,6 +162,7 @@ impl Group {
             .filter(|_| is_dotted || own_key(&name, &fields).is_some())
             .map(str::to_owned);
         input.is_json = is_json;
+        input.has_manifests &= is_export;
         input.columns = fields.into_iter().map(|field| field.from).collect();
         let columns = input.columns.iter().map(|name| spelling(name)).collect();
         Ok(Self { name, inputs: vec![input], folder, columns, subject, is_one_of_several: false })
@@ -240,7 +248,17 @@ impl Group {
         let is_nested =
             self.columns.is_subset(&other.columns) || other.columns.is_subset(&self.columns);
         self.columns == other.columns && (is_named || self.sheet().is_none())
-            || is_nested && self.series() == other.series()
+            || (is_nested || self.is_continued_by(other)) && self.series() == other.series()
+    }
+
+    /// Returns whether both are periods of one report or dated series, whose columns can be renamed.
+    fn is_continued_by(&self, other: &Self) -> bool {
+        let (own, next) = (&self.inputs[0], &other.inputs[0]);
+        let is_dated = |input: &Input| is_dated(&crate::find::file_name(&full_path(input)));
+        let is_series = own.file.listed.is_some() && next.file.listed.is_some()
+            || self.folder == other.folder && is_dated(own) && is_dated(next);
+        let shared = self.columns.intersection(&other.columns).count();
+        is_series && shared > 1 && 2 * shared >= other.columns.len()
     }
 }
 
@@ -321,9 +339,11 @@ pub(crate) async fn find(
     let mut unread: Vec<(PathBuf, String)> = Vec::new();
     for input in inputs(lake, client, files, options).await {
         let is_remote = input.file.path.is_none();
-        let path = full_path(&input);
+        let (path, is_listed) = (full_path(&input), input.file.listed.is_some());
         let found = match Box::pin(tables_of(input, &mut skipped)).await {
-            Err(e) if !is_remote => {
+            // An export may have empty parts, but no unreadable ones.
+            Err(e) if is_listed && e.code == ErrorCode::NotFound => continue,
+            Err(e) if !is_remote && !is_listed => {
                 unread.push((path, e.message.clone()));
                 skipped.push(e.message);
                 continue;

@@ -8,7 +8,7 @@ use async_trait::async_trait;
 use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
 use lakewright_actors::runs::source::build_source;
 use lakewright_catalog::command::Command;
-use lakewright_catalog::records::{Alert, RecordSet};
+use lakewright_catalog::records::{Alert, Export, RecordSet};
 use lakewright_catalog::records::{QuotaGrant, QuotaRequest, RunScope};
 use lakewright_connector::access::SourceReach;
 use lakewright_connector::delivery::{Ledger, Policy};
@@ -19,7 +19,7 @@ use lakewright_connector::{
     Connector, ConnectorKind as _, Fetch, Known, OpenShard, RawBatch, Rows, SourceError,
     SourceHost, SourceNotice, SourceShard,
 };
-use lakewright_proto::{ConnectorId, Error, ErrorCode, TenantId};
+use lakewright_proto::{ConnectorId, Error, ErrorCode, Feature, TenantId};
 use lakewright_sources::files::FilesKind;
 use lakewright_storage::object::Store;
 use serde_json::{json, Value};
@@ -55,6 +55,10 @@ pub(crate) struct Input {
     pub rival: Option<String>,
     /// The records of an earlier version that has another name in the table.
     pub corrects: RecordSet,
+    /// The export that it belongs to.
+    pub export: Option<Export>,
+    /// Whether manifests select the files below its URL.
+    pub has_manifests: bool,
     /// The path within the archive.
     pub member: Option<String>,
     /// The reader's settings.
@@ -90,6 +94,9 @@ impl Input {
         } else {
             config["url"] = Value::from(self.shown());
             if let Some(lake) = &self.lake {
+                if lake.services.catalog.supports(Feature::Slices)? {
+                    config["manifests"] = Value::from(self.has_manifests);
+                }
                 return build_source(&lake.services, &lake.unsaved_connector(&config));
             }
         }

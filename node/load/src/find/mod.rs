@@ -1,9 +1,11 @@
 //! Stage 1: finds the files of a load and receives them.
 
 pub(crate) mod arguments;
+pub(crate) mod exports;
 pub(crate) mod spool;
 
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use lakewright_api::admin::LoadFile;
 use lakewright_proto::Error;
@@ -24,6 +26,8 @@ pub struct LocalFile {
     pub(crate) hash: u64,
     /// The CRC-32 of the received content, which the keys of appended rows include.
     pub(crate) checksum: u32,
+    /// The export whose manifest lists it.
+    pub(crate) listed: Option<Arc<exports::Listed>>,
 }
 
 impl LocalFile {

@@ -149,6 +149,7 @@ impl Receiving {
             digest,
             hash: self.digest.digest(),
             checksum,
+            listed: None,
         }
     }
 }

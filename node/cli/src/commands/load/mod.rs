@@ -22,7 +22,7 @@ use progress::Progress;
 pub(crate) struct LoadArgs {
     /// Files, directories, s3://bucket/prefix, or - for standard input. Without files, --name and
     /// --key change a table's key and rebuild it from every record loaded so far.
-    #[arg(required_unless_present_all = ["name", "key"], required_unless_present = "mode", value_name = "FILE")]
+    #[arg(required_unless_present_all = ["name", "key"], required_unless_present_any = ["mode", "slice"], value_name = "FILE")]
     pub files: Vec<String>,
     #[command(flatten)]
     pub hints: Hints,
@@ -36,6 +36,10 @@ pub(crate) struct LoadArgs {
     /// Needs no files.
     #[arg(long, value_enum, conflicts_with_all = ["append", "replace"])]
     pub mode: Option<Mode>,
+    /// Record the rows that each delivery replaces, also in the watched folder: table, manifest,
+    /// folder, file or column:NAME. Needs no files.
+    #[arg(long, value_name = "SLICE", conflicts_with_all = ["append", "replace", "mode"])]
+    pub slice: Option<String>,
     /// Report what the load would do, without changing anything.
     #[arg(long, requires = "files")]
     pub dry_run: bool,
@@ -171,6 +175,7 @@ pub(crate) async fn run(ctx: &Context, args: LoadArgs) -> Result<(), Error> {
         replace: args.replace,
         unreadable: found.unreadable.iter().take(1).cloned().collect(),
         mode: value_name(args.mode),
+        slice: args.slice.unwrap_or_default(),
         dry_run: args.dry_run,
         reject_invalid: args.reject_invalid,
         reload: args.reload,

@@ -46,7 +46,9 @@ pub(super) fn plan(out: Output, table: &LoadedTable) -> Result<(), Error> {
         "record" => out.hint("records are appended as new rows"),
         _ => {}
     }
-    if !table.mode.is_empty() {
+    if !matches!(table.slice.as_str(), "" | "table") {
+        out.hint(&format!("slice: {}; change it with --slice or --mode", table.slice));
+    } else if !table.mode.is_empty() {
         out.hint(&format!("mode: {}; change it with --mode", table.mode));
     }
     table.notices.iter().for_each(|notice| out.remark(notice));
@@ -69,6 +71,9 @@ pub(super) fn outcome(out: Output, loaded: &LoadedTable, is_dry_run: bool) -> Re
         let shown = if key.is_empty() { "none".to_owned() } else { key.join(",") };
         if loaded.is_mode_set {
             out.line(&format!("{table}: mode {}", loaded.mode))?;
+        }
+        if !loaded.slice.is_empty() {
+            out.line(&format!("{table}: slice {}", loaded.slice))?;
         }
         return out.line(&format!("{table}: key {shown}, {rows} rows (previously {before})"));
     }
@@ -125,9 +130,12 @@ pub(super) fn to_json(t: &LoadedTable, skipped: &[String], is_dry_run: bool) -> 
         value["skipped"] = json!(skipped);
         value["type_changes"] = t.type_changes.iter().map(change).collect();
     }
-    for (name, text) in
-        [("mode", &t.mode), ("index", &t.index), ("similar_table", &t.similar_table)]
-    {
+    for (name, text) in [
+        ("mode", &t.mode),
+        ("slice", &t.slice),
+        ("index", &t.index),
+        ("similar_table", &t.similar_table),
+    ] {
         if !text.is_empty() {
             value[name] = json!(text);
         }

@@ -1,0 +1,75 @@
+//! Reduces the files of an AWS cost report to the current version of each period.
+
+use std::collections::{BTreeSet, HashMap};
+use std::path::Path;
+use std::sync::Arc;
+
+use lakewright_catalog::records::Slice;
+use lakewright_connector::delivery::exports::{covers, Candidate, Manifests, Part};
+use lakewright_connector::delivery::manifest::{Manifest, MAX_MANIFEST_BYTES};
+
+use super::LocalFile;
+
+/// The version of a period that a manifest lists.
+pub(crate) struct Listed {
+    pub export: Candidate,
+    /// The folders of the period's versions, with symbolic links resolved.
+    pub folders: BTreeSet<String>,
+}
+
+/// Describes a file that has this path.
+pub(crate) fn part(file: &LocalFile, name: &str) -> Part {
+    let size = file.path.as_deref().and_then(|path| path.metadata().ok()).map_or(0, |m| m.len());
+    Part { name: name.to_owned(), size, modified: file.origin.modified_us, mark: file.hash }
+}
+
+/// Returns a file's folder on the client, with a final `/`.
+pub(crate) fn folder_of(file: &LocalFile) -> &str {
+    let path = &file.origin.real_path;
+    &path[..path.rfind('/').map_or(0, |at| at + 1)]
+}
+
+fn manifest(file: &LocalFile) -> Option<Manifest> {
+    let is_small = |path: &&Path| path.metadata().is_ok_and(|m| m.len() <= MAX_MANIFEST_BYTES);
+    let path = file.path.as_deref().filter(|_| Manifest::is_named(&file.origin.path));
+    Manifest::parse(&file.origin.path, &std::fs::read(path.filter(is_small)?).ok()?)
+}
+
+/// Removes the manifests and the files that they do not list. Returns the warnings.
+pub(crate) fn select(files: &mut Vec<LocalFile>) -> Vec<String> {
+    let mut manifests = Manifests::default();
+    for file in files.iter() {
+        if let Some(own) = manifest(file) {
+            manifests.add(Arc::new(own), file.origin.modified_us);
+        }
+    }
+    let is_data = |file: &&LocalFile| {
+        manifests.governs(&file.origin.path) && !manifests.is_accompanied_by(&file.origin.path)
+    };
+    let data = Vec::from_iter(files.iter().filter(is_data));
+    let parts = Vec::from_iter(data.iter().map(|file| part(file, &file.origin.path)));
+    if parts.is_empty() {
+        return Vec::new();
+    }
+    let orphan = manifests.orphan(parts.iter());
+    let orphan =
+        orphan.map(|own| format!("warning: skipped {}: its period has no manifest", own.name));
+    let (mut warnings, mut current) = (Vec::from_iter(orphan), HashMap::new());
+    for export in manifests.exports(&parts) {
+        if let Some(why) = &export.awaits {
+            warnings.push(format!("warning: skipped the latest export of a period: {why}"));
+        }
+        let versions =
+            data.iter().filter(|of| covers(Slice::Manifest, &export.name, &of.origin.path));
+        let folders = versions.map(|file| folder_of(file).to_owned()).collect();
+        let listed = Arc::new(Listed { export, folders });
+        current
+            .extend(listed.export.parts.iter().map(|own| (own.name.clone(), Arc::clone(&listed))));
+    }
+    files.retain_mut(|file| {
+        let path = &file.origin.path;
+        file.listed = current.get(path).cloned();
+        file.listed.is_some() || !manifests.governs(path) && !manifests.is_accompanied_by(path)
+    });
+    warnings
+}
