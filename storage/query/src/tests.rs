@@ -261,6 +261,7 @@ async fn every_system_table_can_be_read() {
                 "removed_samples",
                 "alerts",
                 "damaged_objects",
+                "delivered_files",
                 "indexes",
                 "mart_builds",
                 "metric_dimensions",

@@ -32,7 +32,9 @@ fn check(
     let table = table(tx, c)?;
     check_pack(c, Some(&table), Some(&revision.from_pack))?;
     // A replacement of rows alone keeps their history, like any other load.
-    let mut is_guarded = open.operation.kind != OperationKind::Replace;
+    let delivery = Delivery::key_of(revision.operation.id).map(|key| tx.get::<Deliveries>(&key));
+    let is_export = delivery.transpose()?.flatten().is_some_and(|of| of.is_staged);
+    let mut is_guarded = !open.is_staged() && !is_export;
     if let Some(spec) = revision.tables.iter().find(|spec| spec.name == table.name) {
         let (old, new) =
             (columns(&table.name, &table.schema_ipc)?, columns(&spec.name, &spec.schema_ipc)?);

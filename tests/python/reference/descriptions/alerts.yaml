@@ -61,11 +61,11 @@ sections:
   Files:
     file_skipped: A file is skipped, for example because its format is unsupported or its upload exceeded `upload_hours`.
     file_unreadable: A file cannot be opened, for example because access is denied.
-    file_replaced: A previously read file has different content. It is read again from the start. A second alert counts any rows that this deletes.
+    file_replaced: A previously read file has different content. It is read again from the start. A second alert counts any rows that this deletes. A stream raises each only once.
     file_truncated: A previously read file is truncated. It is read again from the start.
     file_repeated: A file is skipped because [the same content](../guides/sources/file-changes.md) was read under another name.
     file_ambiguous: An [ambiguous file](../guides/deliveries.md#ambiguous-files) was applied instead of being held, or shards could not order their files.
-    file_outdated: A late or corrected file did not overwrite the rows of [later files](../guides/deliveries.md#order).
+    file_outdated: A late or corrected file did not overwrite the rows of [later files](../guides/deliveries.md#order), or an earlier version of an export was skipped.
     file_overlaps: A new file of a table without a key repeats many records of earlier files.
     file_ledger_full: The ledger reduced its oldest files to [fingerprints](../guides/sources/file-changes.md#the-ledger).
     file_ledger_lost: The ledger of the files that were read is missing or damaged, and is rebuilt from the current files.

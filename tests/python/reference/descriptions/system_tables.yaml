@@ -144,6 +144,15 @@ damaged_objects:
     loss: What a lost object held, or why it cannot be derived.
     failures: The repairs that have failed.
     found_at: When the damage was found.
+delivered_files:
+  about: The [deliveries](../guides/deliveries.md#find-the-file-of-a-row) in the ledger, with a row for each range of their Bronze records.
+  columns:
+    delivery_id: The ID that `undo --run` takes.
+    stream: The stream that received it.
+    file: Its file. For a folder's export, this is the first one.
+    status: "`applied`, `held`, or `withdrawn` if it is undone, replaced or incomplete."
+    delivered_at, run_id: When it arrived, and in which run.
+    shard, first_offset, last_offset: The range of its records.
 iceberg_tables:
   about: The state of each table's [Iceberg metadata](../guides/iceberg.md).
   columns:

@@ -5,6 +5,7 @@ mod access;
 mod audit_days;
 pub(crate) mod cells;
 mod damage;
+mod delivered_files;
 mod files;
 mod iceberg;
 mod lineage;
@@ -64,10 +65,11 @@ pub(crate) enum SystemTable {
     RunningQueries,
     DamagedObjects,
     RemovedSamples,
+    DeliveredFiles,
 }
 
 impl SystemTable {
-    pub(crate) const ALL: [Self; 24] = [
+    pub(crate) const ALL: [Self; 25] = [
         Self::Tenants,
         Self::Users,
         Self::Connectors,
@@ -92,6 +94,7 @@ impl SystemTable {
         Self::RunningQueries,
         Self::DamagedObjects,
         Self::RemovedSamples,
+        Self::DeliveredFiles,
     ];
 
     pub(crate) fn by_name(name: &str) -> Option<Self> {
@@ -122,6 +125,7 @@ impl SystemTable {
             Self::DamagedObjects => "damaged_objects",
             Self::AccessLog => "access_log",
             Self::AccessDays => "access_days",
+            Self::DeliveredFiles => "delivered_files",
             Self::RemovedSamples => "removed_samples",
             Self::RunningQueries => "running_queries",
         }
@@ -213,6 +217,7 @@ impl SystemTable {
             ],
             Self::IcebergTables => iceberg::COLUMNS,
             Self::DamagedObjects => damage::COLUMNS,
+            Self::DeliveredFiles => delivered_files::COLUMNS,
             Self::AccessLog => activity::COLUMNS,
             Self::AccessDays => access::DAY_COLUMNS,
             Self::RemovedSamples => samples::COLUMNS,
@@ -282,6 +287,7 @@ impl SystemTable {
             Self::MetricDimensions => metrics::dimensions(scope),
             Self::IcebergTables => iceberg::rows(scope),
             Self::DamagedObjects => damage::rows(scope),
+            Self::DeliveredFiles => delivered_files::rows(scope),
             Self::AccessDays => access::days(scope, None),
             Self::RemovedSamples => samples::rows(scope, i64::MAX),
             Self::RunningQueries => access::running(scope),

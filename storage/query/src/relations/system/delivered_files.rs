@@ -1,0 +1,54 @@
+//! `system.delivered_files`: the ledger of deliveries, with a row for each range of their records.
+
+use lakewright_catalog::keyspace::{Deliveries, Shards, SourceShards};
+use lakewright_catalog::Read as _;
+use lakewright_storage::error::Result;
+
+use super::cells::Kind::{Number, Text, Time};
+use super::cells::{number, text, Cell, Kind};
+use crate::relations::scope::Scope;
+
+pub(super) const COLUMNS: &[(&str, Kind)] = &[
+    ("delivery_id", Text),
+    ("stream", Text),
+    ("file", Text),
+    ("status", Text),
+    ("delivered_at", Time),
+    ("run_id", Text),
+    ("shard", Number),
+    ("first_offset", Number),
+    ("last_offset", Number),
+];
+
+pub(super) fn rows(scope: &Scope) -> Result<Vec<Vec<Cell>>> {
+    let (view, mut rows) = (scope.catalog.view(), Vec::new());
+    for (_, id) in view.scan::<SourceShards>(&scope.tenant)? {
+        let Some(shard) = view.get::<Shards>(&id)? else { continue };
+        let withdrawn = view.withdrawn(id)?;
+        for (_, delivery) in view.scan::<Deliveries>(&id)? {
+            let name = delivery.file.name.as_str();
+            // A load puts a hash before the name of each file that it uploads.
+            let is_tag = |tag: &str| tag.len() >= 8 && tag.bytes().all(|b| b.is_ascii_hexdigit());
+            let tagged = name.split_once('-').filter(|(tag, _)| shard.is_loaded && is_tag(tag));
+            let status = match delivery.offsets.without(&withdrawn).is_empty() {
+                _ if delivery.question.is_some() => "held",
+                true => "withdrawn",
+                false => "applied",
+            };
+            rows.extend(delivery.offsets.ranges().map(|range| {
+                vec![
+                    text(delivery.id()),
+                    text(&shard.stream),
+                    text(tagged.map_or(name, |(_, own)| own)),
+                    text(status),
+                    number(delivery.at),
+                    text(delivery.run),
+                    number(id.0),
+                    number(range.start),
+                    number(range.end - 1),
+                ]
+            }));
+        }
+    }
+    Ok(rows)
+}
