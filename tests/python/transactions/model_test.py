@@ -14,6 +14,7 @@ from tiers import SEED
 from .connected import Replicated, Watched
 from .lifetime import Lifetime
 from .loaded import Loaded
+from .reported import Reported
 from .server import Server
 
 KINDS = ["keyed", "keyless", "keyed-folder", "keyless-folder", "postgres"]
@@ -28,11 +29,17 @@ STEPS = int(os.environ.get("LAKEWRIGHT_MODEL_STEPS", "0"))
 def test_a_table_equals_its_model(
     kind: str, seed: int, tmp_path: Path, request: pytest.FixtureRequest
 ) -> None:
+    run_model(kind, seed, tmp_path, request)
+
+
+def run_model(kind: str, seed: int, tmp_path: Path, request: pytest.FixtureRequest) -> None:
     rng = random.Random(seed)
     # Most seeds archive runs and commits at once.
     with Server(tmp_path, f"catalog.keep_records={1 if seed % 3 else 500}") as node:
         if kind == "postgres":
             table = Replicated(node, rng, request.getfixturevalue("database").port)
+        elif kind.startswith("report"):
+            table = Reported(node, rng, is_watched="folder" in kind)
         else:
             table = (Watched if "folder" in kind else Loaded)(node, rng, kind.startswith("keyed"))
         node.set_clock(0)

@@ -1,0 +1,14 @@
+"""The model test for tables whose deliveries replace a slice."""
+
+from pathlib import Path
+
+import pytest
+
+from .model_test import FIRST, LAST, run_model
+
+
+@pytest.mark.parametrize("seed", range(FIRST, FIRST + max(2, (LAST - FIRST) // 4)))
+def test_a_report_equals_its_model(
+    seed: int, tmp_path: Path, request: pytest.FixtureRequest
+) -> None:
+    run_model("report-folder" if seed % 2 else "report", seed, tmp_path, request)
