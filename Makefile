@@ -168,7 +168,7 @@ soak-tables: ## Compare tables with a model through random loads, undos, kills a
 	@tests/tools/setup.sh test
 	@$(call pruned,cargo build -p lakewright-node --bin lakewright)
 	@LAKEWRIGHT_MODEL_SEEDS=$(or $(SEEDS),1-200) LAKEWRIGHT_MODEL_STEPS=$(or $(STEPS),25) \
-		$(VENV)/bin/python -m pytest -q -n $(TEST_JOBS) tests/python/transactions/{model,doors,restricted,statements_long}_test.py
+		$(VENV)/bin/python -m pytest -q -n $(TEST_JOBS) tests/python/transactions/{model,model_long,doors,restricted,statements_long}_test.py
 
 bench-tenants: ## Measure the memory and CPU usage of 10,000 idle tenants
 	@tests/tools/setup.sh python

@@ -3,7 +3,7 @@
 import json
 
 import pytest
-from lake import Moto
+from stores import Moto
 
 from .cost_reports import LAYOUTS, Report
 from .doors import Doors

@@ -34,6 +34,7 @@ pub(crate) const ADDED_TABLES: &[&str] = &[
     "customer_suggestions",
     "daily_usage",
     "daily_usage_revision",
+    "delivered_files",
     "feed_account",
     "feed_account_revisions",
     "feed_accounts",
