@@ -17,6 +17,7 @@ pub mod kind;
 pub mod names;
 pub mod postgres;
 pub mod python;
+pub mod records_path;
 pub mod schema;
 pub mod settings;
 pub mod suspects;
@@ -347,6 +348,8 @@ pub trait ShardReader: Send {
     }
     /// Signals, before the first read, that the pack identifies records by their location.
     fn use_location_keys(&mut self) {}
+    /// Gives the reader, before the first read, the path of its table's records in JSON documents.
+    fn use_records_path(&mut self, _: &records_path::RecordsPath) {}
     /// Returns whether the reader has found files since it was last given a ledger.
     fn wants_ledger(&self) -> bool {
         false

@@ -53,9 +53,11 @@ pub struct Transactions {
     deliveries: Vec<Delivery>,
     /// The tables whose older operations are lost, with the cause.
     incomplete: BTreeMap<TableId, String>,
-    /// The latest mode of each table.
-    modes: BTreeMap<TableId, Option<Disposition>>,
+    modes: Modes,
 }
+
+/// The latest mode and path of records of each table.
+type Modes = BTreeMap<TableId, (Option<Disposition>, Option<String>)>;
 
 impl Transactions {
     /// Adds those that hold a table. Call this after each entry of the catalog's journal.
@@ -75,7 +77,7 @@ impl Transactions {
     pub fn set_deliveries(&mut self, view: &View<'_>) -> Result<(), Error> {
         let live = view.all::<Tables>()?.into_iter().map(|(_, table)| (table.id, table));
         let tables = live.chain(view.all::<DroppedTables>()?);
-        self.modes.extend(tables.map(|(id, table)| (id, table.disposition)));
+        self.modes.extend(tables.map(|(id, table)| (id, (table.disposition, table.records_path))));
         self.deliveries =
             view.all::<Deliveries>()?.into_iter().map(|(_, delivery)| delivery).collect();
         Ok(())
@@ -191,15 +193,17 @@ pub async fn reinstate(
     Ok(packs)
 }
 
-async fn reinstate_modes(
-    services: &Services,
-    modes: &BTreeMap<TableId, Option<Disposition>>,
-) -> Result<(), Error> {
+async fn reinstate_modes(services: &Services, modes: &Modes) -> Result<(), Error> {
     let tables = services.catalog.view().all::<Tables>()?;
     for (_, table) in tables {
-        if let Some(mode) = modes.get(&table.id).filter(|mode| **mode != table.disposition) {
+        let Some((mode, path)) = modes.get(&table.id) else { continue };
+        let steps = [
+            (*mode != table.disposition).then_some(Step::SetDisposition(*mode)),
+            (*path != table.records_path).then(|| Step::SetRecordsPath(path.clone())),
+        ];
+        for step in steps.into_iter().flatten() {
             let key = (table.tenant_id, table.name.as_str(), RunId::generate());
-            services.propose_step("restore", key, Step::SetDisposition(*mode)).await?;
+            services.propose_step("restore", key, step).await?;
         }
     }
     Ok(())

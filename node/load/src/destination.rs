@@ -50,6 +50,8 @@ pub(crate) struct Destination {
     pub chosen: Option<Disposition>,
     /// The slice that this load replaces and records.
     pub slice: Option<Sliced>,
+    /// The path of records in JSON documents that this load records.
+    pub records_path: Option<String>,
     /// Whether all of its records were withdrawn.
     pub is_blank: bool,
 }
@@ -79,7 +81,7 @@ fn is_source(
 
 /// A pack has a number after its table's name if another pack had that name.
 fn is_named_after(pack: &Pack, table: &str) -> bool {
-    let numbered = pack.name().rsplit_once('_').filter(|_| pack.entities().len() == 1);
+    let numbered = pack.name().rsplit_once('_').filter(|_| pack.roots().count() == 1);
     pack.name() == table || numbered.is_some_and(|(own, n)| own == table && n.parse::<u8>().is_ok())
 }
 

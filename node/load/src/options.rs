@@ -5,6 +5,7 @@ use lakewright_actors::packs::infer::{DayPosition, DecimalSeparator, FormatHints
 use lakewright_api::admin::LoadOptions;
 use lakewright_catalog::records::{Disposition, Slice};
 use lakewright_proto::Error;
+use lakewright_storage::pack::Nested;
 use lakewright_storage::paths::validate_table;
 
 use crate::invalid;
@@ -23,6 +24,7 @@ pub(crate) fn validate(options: &LoadOptions) -> Result<(), Error> {
     if has_mode && !options.slice.is_empty() {
         return Err(invalid("--slice cannot be combined with --mode, --append or --replace"));
     }
+    Nested::parse(&options.nested)?;
     mode(options)?;
     slice(options)?;
     formats(options).map(drop)

@@ -186,7 +186,10 @@ impl Job<'_> {
                 return Err(Error::new(ErrorCode::PermissionDenied, why));
             }
         }
-        if files.is_empty() {
+        self.require_nested_options()?;
+        if files.is_empty() && !options.records_path.is_empty() {
+            result.tables.push(Box::pin(self.change_path()).await?);
+        } else if files.is_empty() {
             result.tables.push(Box::pin(self.change_key()).await?);
         } else {
             let mut skipped = self.follow_manifests(&mut files)?;
@@ -194,9 +197,13 @@ impl Job<'_> {
                 return Err(invalid(format!("{why}; --replace needs records from every file")));
             }
             let (collections, rest) = documents::separate(files, options)?;
-            let (groups, unread) = groups::find(Some(lake), client, &rest, options).await?;
+            let groups::Found { groups, skipped: unread, has_empty_page } =
+                groups::find(Some(lake), client, &rest, options).await?;
             skipped.extend(unread);
             if groups.is_empty() && collections.is_empty() {
+                if has_empty_page && skipped.is_empty() {
+                    return Ok(result);
+                }
                 return Err(no_records(&rest, &skipped));
             }
             for why in &skipped {
@@ -242,6 +249,7 @@ impl Job<'_> {
             };
             if outcome.error.is_empty() {
                 self.record_mode(&plan.to).await?;
+                self.record_path(&plan.to).await?;
             }
             self.client.send(Event::Outcome(outcome.clone())).await;
             loaded.push(outcome);
@@ -346,6 +354,7 @@ impl Job<'_> {
             Choice::Key(columns) => Some(columns),
             _ => None,
         };
+        let has_flags = has_flags || !self.options.nested.is_empty();
         if table.is_empty() || has_flags || columns.is_none() && chosen.is_none() && slice.is_none()
         {
             return Err(invalid("specify the files to load"));

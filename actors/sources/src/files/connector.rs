@@ -31,7 +31,8 @@ use super::find::listing::{Extent, Listing};
 use super::find::source::SourceFile;
 
 /// The settings that nodes without a feature reject.
-const SETTING_FEATURES: [(&str, Feature); 12] = [
+const SETTING_FEATURES: [(&str, Feature); 13] = [
+    ("/skip_lists", Feature::NestedData),
     ("/manifests", Feature::Slices),
     ("/nodes", Feature::FolderReaders),
     ("/csv/quotes", Feature::FileOptions),

@@ -222,7 +222,8 @@ pub(super) fn spans<'a>(
 pub(super) fn notice(by: &Validator, question: &Question) -> Result<SourceNotice, WorkError> {
     let (Question { file, reason, .. }, shard) = (question, &by.shard);
     let tables = by.services.catalog.view().scan::<Tables>(&(shard.tenant_id, Layer::Silver))?;
-    let fed = tables.iter().find(|(_, of)| of.buckets > 0 && of.streams.contains(&shard.stream));
+    let mut roots = tables.iter().filter(|(_, of)| of.buckets > 0 && of.parent.is_none());
+    let fed = roots.find(|(_, of)| of.streams.contains(&shard.stream));
     let table = fed.map_or("TABLE", |(_, table)| table.name.as_str());
     let mut message = format!(
         "{file} is held in Bronze and has changed no row of {table}: {reason}; decide with \

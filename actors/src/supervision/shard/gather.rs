@@ -276,8 +276,15 @@ impl CommitBuffer {
         };
         self.counts.add(&output.counts);
         let permit = Arc::new(permit);
-        for batch in output.entities.into_iter().chain(output.lists) {
+        for batch in output.entities {
             self.add_entity(batch)?;
+        }
+        for batch in output.lists {
+            // A replacement creates its child tables when it commits, and builds them from Bronze.
+            let catalog = &self.committer.services.catalog;
+            if catalog.view().table_by_name(tenant, Layer::Silver, &batch.table)?.is_some() {
+                self.add_entity(batch)?;
+            }
         }
         self.permits.push(permit);
         Ok(())

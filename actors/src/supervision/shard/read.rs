@@ -4,6 +4,7 @@ mod corrections;
 mod exports;
 mod files;
 mod policies;
+mod records_path;
 mod slices;
 mod suspects;
 
@@ -14,6 +15,7 @@ use lakewright_catalog::command::{Command, Reply};
 use lakewright_catalog::keyspace::{PackPins, Shards};
 use lakewright_catalog::records::{Recopy, Run, RunMode, Shard, ShardStatus};
 use lakewright_catalog::Read as _;
+use lakewright_connector::records_path::RecordsPath;
 use lakewright_connector::{
     Connector, Fetch, OpenShard, RawBatch, ShardReader, SourceNotice, SourceShard,
 };
@@ -161,6 +163,7 @@ async fn read_with_pack(
         arrival: Arrival::default(),
         pass: None,
         staged: None,
+        records_path: None,
         may_have_corrections: shard.next_delivery > 0 && !shard.is_loaded,
         request: None,
         is_recopying: false,
@@ -224,6 +227,7 @@ struct ReadLoop {
     arrival: Arrival,
     pass: Option<files::Pass>,
     staged: Option<slices::Staged>,
+    records_path: Option<RecordsPath>,
     /// Whether a held file may be waiting to take the place of another.
     may_have_corrections: bool,
     /// The request of `connector verify` in progress, and whether its copy is.
@@ -239,6 +243,7 @@ impl ReadLoop {
         if self.validator.pipeline.has_unchecked_keys() && !self.await_merge(offset).await? {
             return Ok(Some(ShardEnd::Stopped));
         }
+        Box::pin(self.share_records_path()).await?;
         let (mut progressed, mut waited) = (Instant::now(), false);
         loop {
             self.acknowledge().await?;
@@ -265,6 +270,7 @@ impl ReadLoop {
             let Some((fetched, permit)) = self.fetch(offset).await? else {
                 return Ok(Some(ShardEnd::Stopped));
             };
+            Box::pin(self.agree_on_records_path()).await?;
             let is_retry = std::mem::replace(&mut waited, matches!(fetched, Fetch::Wait(..)));
             match fetched {
                 Fetch::Wait(..) => {}

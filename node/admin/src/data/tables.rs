@@ -135,6 +135,7 @@ impl AdminService {
         };
         Ok(pb::DescribeTableResponse {
             slice,
+            records_path: table.records_path.clone().unwrap_or_default(),
             mode: mode.map(|mode| mode.as_str().to_owned()).unwrap_or_default(),
             table: Some(self.table_message(&caller, &table)?),
             columns,

@@ -5,7 +5,7 @@ use lakewright_api::admin as pb;
 use lakewright_proto::{invalid, Error};
 
 use super::connector::json_or_file;
-use super::progress;
+use super::{load, progress};
 use crate::client::explain;
 use crate::{local, Context};
 
@@ -25,6 +25,9 @@ pub(crate) struct ConnectArgs {
     /// Cron expression in UTC, or `none`. Defaults to hourly.
     #[arg(long)]
     schedule: Option<String>,
+    /// What objects and lists become in the tables that are inferred.
+    #[arg(long, value_enum)]
+    nested: Option<load::Nested>,
     /// Print what the AWS role needs, instead of connecting.
     #[arg(long, value_enum)]
     print: Option<Document>,
@@ -73,6 +76,7 @@ pub(crate) async fn run(ctx: &Context, args: ConnectArgs) -> Result<(), Error> {
         tenant: tenant.clone(),
         settings,
         name: args.name.unwrap_or_default(),
+        nested: load::value_name(args.nested),
         cron: args.schedule.map(|cron| if cron == "none" { String::new() } else { cron }),
         ..Default::default()
     };

@@ -42,7 +42,7 @@ pub(crate) enum Cmd {
         #[arg(required_unless_present = "connector", value_name = "FILE")]
         files: Vec<String>,
         /// Sample records from this connector instead of from files.
-        #[arg(long, conflicts_with_all = ["files", "key", "header"])]
+        #[arg(long, conflicts_with_all = ["files", "key", "header", "records_path"])]
         connector: Option<String>,
         /// Sample only this stream of the connector.
         #[arg(long, default_value = "", hide_default_value = true, requires = "connector")]
@@ -167,10 +167,14 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
     }
     let mut admin = ctx.admin().await?;
     match cmd {
-        Cmd::Infer { connector, stream, .. } => {
+        Cmd::Infer { connector, stream, hints, .. } => {
             let connector = connector.unwrap_or_default();
-            let request =
-                InferPackRequest { tenant: tenant.clone(), connector: connector.clone(), stream };
+            let request = InferPackRequest {
+                tenant: tenant.clone(),
+                connector: connector.clone(),
+                stream,
+                nested: load::value_name(hints.nested),
+            };
             match ctx.with_status("sampling records", admin.infer_pack(request)).await {
                 Ok(found) => {
                     let found = found.into_inner();

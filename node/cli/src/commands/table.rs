@@ -285,6 +285,9 @@ fn describe(ctx: &Context, d: &api::DescribeTableResponse) -> Result<(), Error> 
     if !d.slice.is_empty() {
         shown["slice"] = json!(d.slice);
     }
+    if !d.records_path.is_empty() {
+        shown["records_path"] = json!(d.records_path);
+    }
     if let Some(rebuild) = &d.rebuild {
         shown["rebuild"] = rebuild::shown(shown["table"].as_str().unwrap_or_default(), rebuild);
     }

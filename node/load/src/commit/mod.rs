@@ -15,6 +15,7 @@ use lakewright_actors::transaction::Transaction;
 use lakewright_api::admin::{LoadProgress, LoadedTable};
 use lakewright_catalog::records::{Run, RunStatus};
 use lakewright_catalog::Read as _;
+use lakewright_proto::quote::literal;
 use lakewright_proto::{Error, ErrorCode, RunId};
 use serde_json::Value;
 use tracing::{Instrument as _, Span};
@@ -65,12 +66,19 @@ async fn wait(lake: &Lake, id: RunId, mut show: impl FnMut(&Run)) -> Result<Run,
     }
 }
 
-/// Returns the location, reason and key of a run's first rejected records.
-async fn dead_letters(lake: &Lake, run: &Run, limit: usize) -> Result<Vec<Vec<String>>, Error> {
+/// Returns the location, reason and key of a run's first rejected records, by default for any entity.
+async fn dead_letters(
+    lake: &Lake,
+    run: &Run,
+    entity: Option<&str>,
+    limit: usize,
+) -> Result<Vec<Vec<String>>, Error> {
+    let own = entity.map(|name| format!("AND (entity IS NULL OR entity = {})", literal(name)));
+    let own = own.unwrap_or_default();
     let query = |filter: &str| {
         format!(
             "SELECT location, detail, source_key FROM system.dead_letters WHERE \
-             ingestion_run_id = '{}' {filter} ORDER BY address_offset LIMIT {limit}",
+             ingestion_run_id = '{}' {own} {filter} ORDER BY address_offset LIMIT {limit}",
             run.id
         )
     };
@@ -275,7 +283,7 @@ impl Job<'_> {
             alerts.iter().for_each(|alert| summary.alert(&alert.kind, &alert.message, inputs));
             if run.counts.rejected > 0 {
                 let limit = if plan.replaces || overwrites_rows(plan) { MAX_KEYS } else { REASONS };
-                for row in dead_letters(lake, &run, limit).await? {
+                for row in dead_letters(lake, &run, summary.parent_entity(), limit).await? {
                     summary.add_reason(&row[0], &row[1], &row[2], inputs);
                 }
             }

@@ -33,6 +33,8 @@ pub(super) struct Summary<'a> {
     ingested: u64,
     /// The number of records that became neither a row nor a dead letter.
     pub unmapped: u64,
+    /// The number of records with an invalid element, once for each child table.
+    pub incomplete: u64,
     /// The keys of rejected records, which are empty if they are unreadable.
     rejected_keys: Vec<String>,
     /// The rows that earlier versions of keyless files have at the positions of rejected records.
@@ -66,6 +68,7 @@ impl<'a> Summary<'a> {
             table: plan.summary.clone(),
             ingested: 0,
             unmapped: 0,
+            incomplete: 0,
             rejected_keys: Vec::new(),
             leftovers: 0,
             has_stale_letters: false,
@@ -74,13 +77,18 @@ impl<'a> Summary<'a> {
 
     pub fn add_run(&mut self, run: &Run) {
         // Another table may map the same stream.
-        let own = run.ledger.get(&self.plan.to.name).or(run.ledger.values().next());
+        let own = run.ledger.get(self.plan.target.entity.name()).or(run.ledger.values().next());
         let outcomes = own.map(|own| own.outcomes).unwrap_or_default();
         self.ingested += run.counts.read;
         self.unmapped += run.counts.unmapped;
         self.table.run = run.id.to_string();
         self.table.read += run.counts.read.saturating_sub(outcomes.deleted);
-        self.table.rejected += run.counts.rejected;
+        let incomplete = match own.filter(|_| !self.table.child_tables.is_empty()) {
+            Some(own) => run.counts.rejected.saturating_sub(own.checked.rejected),
+            None => 0,
+        };
+        self.incomplete += incomplete;
+        self.table.rejected += run.counts.rejected - incomplete;
         self.table.flagged += own.map_or(run.counts.flagged, |own| own.checked.flagged);
         self.add_outcomes(outcomes);
     }
@@ -107,6 +115,11 @@ impl<'a> Summary<'a> {
         let rest = self.table.read.saturating_sub(other + effect.inserted + effect.updated);
         self.set_effect(Effect { unchanged: effect.unchanged.min(rest), ..effect });
         self.table.stale = superseded;
+    }
+
+    /// Returns the table's entity, if child tables have dead letters of their own.
+    pub fn parent_entity(&self) -> Option<&'a str> {
+        (!self.table.child_tables.is_empty()).then_some(self.plan.target.entity.name())
     }
 
     pub fn add_reason(&mut self, location: &str, detail: &str, key: &str, inputs: &[Input]) {
@@ -296,6 +309,13 @@ impl<'a> Summary<'a> {
                 "skipped {} of the records, which an erasure suppresses or the pack excludes; see \
                  `lakewright erase list`",
                 self.unmapped
+            ));
+        }
+        if self.incomplete > 0 {
+            self.table.notices.push(format!(
+                "warning: {} lists have elements that their child tables rejected; see \
+                 `lakewright deadletter list`",
+                self.incomplete
             ));
         }
         if self.leftovers > 0 {

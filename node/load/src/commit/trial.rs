@@ -15,6 +15,7 @@ use lakewright_actors::supervision::shard::intake::keep_places;
 use lakewright_actors::transaction::Trial;
 use lakewright_api::admin::{LoadProgress, LoadedTable};
 use lakewright_catalog::records::{Connector, Effect, RecordSet};
+use lakewright_connector::records_path::RecordsPath;
 use lakewright_proto::{Error, RunId, ShardId};
 use lakewright_storage::clock::now_us;
 use lakewright_storage::pack::Pack;
@@ -63,9 +64,12 @@ fn pipeline(
 }
 
 fn add_reasons(summary: &mut Summary<'_>, letters: &RecordBatch, inputs: &[Input]) {
-    let [locations, details, keys] =
-        ["location", "detail", "source_key"].map(|name| letters[name].as_string::<i32>());
-    for ((location, detail), key) in locations.iter().zip(details).zip(keys).take(MAX_KEYS) {
+    let [locations, details, keys, entities] =
+        ["location", "detail", "source_key", "entity"].map(|name| letters[name].as_string::<i32>());
+    let parent = summary.parent_entity();
+    let all = locations.iter().zip(details).zip(keys).zip(entities);
+    let own = all.filter(|(_, entity)| parent.is_none() || entity.is_none() || *entity == parent);
+    for (((location, detail), key), _) in own.take(MAX_KEYS) {
         let [location, detail, key] = [location, detail, key].map(Option::unwrap_or_default);
         summary.add_reason(location, detail, key, inputs);
     }
@@ -146,7 +150,8 @@ impl Job<'_> {
             let source = build_source(&lake.services, &lake.unsaved_connector(&config))?;
             let policy = plan.to.policy(lake, &plan.target.entity, plan.target.identity)?;
             let table = Some((policy, (*plan.to.ledger).clone()));
-            let mut batches = Batches::open(&*source, &plan.stream, table).await?;
+            let path = RecordsPath::new(inputs[0].records_path.clone());
+            let mut batches = Batches::open(&*source, &plan.stream, table, &path).await?;
             while let Some(mut batch) = batches.next().await? {
                 if let Some(table) = plan.to.table.as_ref().filter(|_| !batch.arrivals.is_empty()) {
                     let rows = pipeline.normalise(&batch, SHARD, 0, now_us())?;
@@ -160,7 +165,9 @@ impl Job<'_> {
                 }
                 client.charge(begun)?;
                 done += batch.records();
-                summary.table.rejected += output.counts.rejected;
+                let incomplete: u64 = output.lists.iter().map(|own| own.counts.rejected).sum();
+                summary.incomplete += incomplete;
+                summary.table.rejected += output.counts.rejected.saturating_sub(incomplete);
                 summary.unmapped += output.counts.unmapped;
                 add_reasons(&mut summary, &output.dead_letters, inputs);
                 output.entities.retain(|rows| rows.table == *name);

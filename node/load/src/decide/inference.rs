@@ -1,6 +1,7 @@
 //! Infers a group's table and key, and resolves ambiguous formats with the user.
 
 use lakewright_actors::packs::infer::keys::{Choice, Evidence, FirstRows, Identity, Load};
+use lakewright_actors::packs::infer::nested::Nesting;
 use lakewright_actors::packs::infer::stored::source_pack;
 use lakewright_actors::packs::infer::{
     Ambiguity, DayPosition, DecimalSeparator, Field, FormatHints, Inference, Table,
@@ -8,12 +9,14 @@ use lakewright_actors::packs::infer::{
 use lakewright_api::admin::LoadOptions;
 use lakewright_connector::RawBatch;
 use lakewright_proto::Error;
+use lakewright_storage::pack::Nested;
 
+use super::nested;
 use crate::client::Client;
 use crate::decode::examine::{scan, Sample, Scan};
 use crate::decode::groups::{self, Group};
 use crate::find::{no_records, LocalFile};
-use crate::options;
+use crate::{invalid, options};
 
 /// The result of reading a group's files.
 pub(super) struct Examined {
@@ -145,7 +148,7 @@ pub async fn infer(
     files: &[LocalFile],
     options: &LoadOptions,
 ) -> Result<String, Error> {
-    let (groups, skipped) = groups::find(None, &client, files, options).await?;
+    let groups::Found { groups, skipped, .. } = groups::find(None, &client, files, options).await?;
     let Some(first) = groups.first() else { return Err(no_records(files, &skipped)) };
     let (choice, mut notices, mut tables) = (options::choice(options), skipped, Vec::new());
     for group in &groups {
@@ -159,8 +162,16 @@ pub async fn infer(
         }
         tables.push(found.table);
     }
-    for notice in notices {
+    let mut taken = tables.iter().map(|table| table.name.clone()).collect();
+    let mut nesting = Nesting::new(source_pack(&first.name, &tables, &[])?, &mut taken, false);
+    if let Some(mode) = Nested::parse(&options.nested)?.filter(|mode| *mode != Nested::Json) {
+        for (group, table) in groups.iter().zip(&tables) {
+            let survey = nested::survey(&client, group, mode).await?;
+            nesting.apply(&table.name, &survey).map_err(invalid)?;
+        }
+    }
+    for notice in notices.into_iter().chain(nesting.notices) {
         client.notice(notice).await;
     }
-    source_pack(&first.name, &tables, &[])
+    Ok(nesting.text)
 }

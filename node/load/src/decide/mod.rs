@@ -9,6 +9,7 @@ mod documents;
 mod inference;
 pub(crate) mod ledger;
 pub(crate) mod mode;
+mod nested;
 mod overwrite;
 mod policies;
 mod slices;
@@ -138,6 +139,7 @@ impl Job<'_> {
         to.check_source(first.file.path.is_none().then(|| first.shown()))?;
         ledger::read(self.lake, to).await?;
         self.order(group, to);
+        nested::choose_path(self, group, to);
         // This setting changes the text of keys, so a table has it always or never.
         let is_first = to.connector.is_none() && to.rows() == 0 && self.lake.is_upgraded()?;
         if is_first || to.settings()["leading_zeros"] == true {
@@ -268,6 +270,7 @@ impl Job<'_> {
         if is_fresh || !replaces && overwrite::moves_values(lake, &to, &target, &inputs).await? {
             target.clear_missing_columns()?;
         }
+        found.notices.extend(Box::pin(self.nest(&group, &to, &mut target)).await?);
         let mut untyped = None;
         if revises && !replaces && !inputs.is_empty() {
             untyped = Box::pin(self.type_empty_columns(&to, &mut target, &found.table)).await?;
@@ -279,7 +282,8 @@ impl Job<'_> {
         }
         let type_changes =
             strays.changes(to.stored.as_ref().filter(|_| !to.is_blank), &target, &found.table);
-        let summary = describe::table(&to, &target, &found);
+        let mut summary = describe::table(&to, &target, &found);
+        nested::describe(&to, &target, &mut summary)?;
         let slice = to.slice.as_ref().filter(|_| !inputs.is_empty());
         let mut plan = Plan {
             displaced: Displaced::default(),
@@ -365,7 +369,9 @@ impl Job<'_> {
         }
         let mut ledger = Ledger::new(to, found.identity);
         ledger.name(self.lake, &mut group.inputs).await?;
-        let reload = self.options.reload || !self.lake.has(Behaviour::FilesByContent)?;
+        // The same content has other records at another path.
+        let rereads = self.options.replace && !self.options.records_path.is_empty();
+        let reload = self.options.reload || rereads || !self.lake.has(Behaviour::FilesByContent)?;
         let mut repeats = match reload {
             true => vec![false; group.inputs.len()],
             false => ledger.repeats(&group.inputs, self.options, found.is_ordered()),

@@ -12,10 +12,13 @@ use lakewright_actors::packs::infer::{
 use lakewright_api::admin::LoadOptions;
 use lakewright_connector::delivery::is_dated;
 use lakewright_proto::{Error, ErrorCode};
-use lakewright_sources::files::{archive_members, is_month, is_workbook, natural_order, Omission};
+use lakewright_sources::files::{
+    archive_members, is_month, is_workbook, natural_order, Omission, CONTENT_SKIPPED,
+};
 use serde_json::{json, Value};
 
 use super::input::{legacy_encoding, Input};
+use super::json_lists::{self, table_of_list, Recorded};
 use crate::client::Client;
 use crate::find::arguments::may_have_records;
 use crate::find::LocalFile;
@@ -75,6 +78,9 @@ async fn inputs(
     if options.binary_hex {
         config["binary_hex"] = Value::from(true);
     }
+    if let Some(path) = json_lists::setting(options) {
+        config["records_path"] = Value::from(path);
+    }
     let base = Input { config, lake: lake.cloned(), ..Input::default() };
     let mut inputs = Vec::new();
     let has_data = !files.iter().all(LocalFile::is_auxiliary);
@@ -122,13 +128,27 @@ pub(crate) fn full_path(input: &Input) -> PathBuf {
     path
 }
 
+/// Names the table of a single input.
+fn own_name(input: &Input) -> String {
+    match input.file.path {
+        Some(_) => name_of(&full_path(input)),
+        None => table_name(input.shown().trim_end_matches('/')),
+    }
+}
+
+/// Returns a name without numbers and months.
+fn series(name: &str) -> Vec<&str> {
+    let words = name.split(|c: char| c == '_' || c.is_ascii_digit());
+    words.filter(|word| !word.is_empty() && !is_month(word)).collect()
+}
+
 impl Group {
     /// Creates the group of one input. Fails if it has no records.
     async fn of(mut input: Input) -> Result<Self, Error> {
         let (mut inference, mut is_json) = (Inference::default(), false);
         let mut is_export = false;
-        let notices = input
-            .read(|batch| {
+        let (notices, paths) = input
+            .read_with_paths(|batch| {
                 is_json = batch.format == lakewright_connector::PayloadFormat::Json;
                 is_export = batch.arrivals.iter().any(|own| own.file.export.is_some());
                 inference.take_with(&batch, |_, _, _| {});
@@ -136,21 +156,25 @@ impl Group {
             })
             .await?;
         if inference.is_empty() {
+            let is_whole = notices.iter().all(|own| own.kind == CONTENT_SKIPPED);
+            let read = paths.read.as_deref().or(input.config["records_path"].as_str());
+            let is_page = is_whole && read.is_some() && read == input.records_path.as_deref();
             let notices: Vec<String> = notices.into_iter().map(|n| n.message).collect();
             let member =
                 input.member.as_ref().map(|member| format!("/{member}")).unwrap_or_default();
             let empty = format!("no records found in {}{member}", input.shown());
-            if notices.is_empty() && input.file.listed.is_some() {
+            if is_page || notices.is_empty() && input.file.listed.is_some() {
+                let empty = [vec![empty], notices].concat().join("; ");
                 return Err(Error::new(ErrorCode::NotFound, empty));
             }
             return Err(invalid(if notices.is_empty() { empty } else { notices.join("; ") }));
         }
         let fields = inference.finish("", FormatHints::default()).fields;
-        let path = full_path(&input);
-        let name = match input.file.path {
-            Some(_) => name_of(&path),
-            None => table_name(input.shown().trim_end_matches('/')),
-        };
+        let (path, name) = (full_path(&input), own_name(&input));
+        if paths.is_overriding && input.file.path.is_some() {
+            input.config["records_path"] = Value::from(paths.read.clone().unwrap_or_default());
+        }
+        input.records_path = paths.read;
         let is_plain = |dir: &&Path| !crate::find::file_name(dir).contains('=');
         let folder = path.ancestors().skip(1).find(is_plain).unwrap_or(&path).to_owned();
         let context = format!("{}_{name}", name_of(&folder));
@@ -190,6 +214,12 @@ impl Group {
         self.inputs[0].config["sheet"].as_str().filter(|_| self.is_one_of_several)
     }
 
+    /// Returns the path of its list, if a document gives a table for each.
+    pub fn list(&self) -> Option<&str> {
+        let config = &self.inputs[0].config;
+        config["records_path"].as_str().filter(|_| config["skip_lists"].is_array())
+    }
+
     /// Returns the part before the first dot, if the table is named after a dotted file name.
     pub fn short_name(&self) -> Option<String> {
         let first = &self.inputs[0];
@@ -223,12 +253,6 @@ impl Group {
         Ok(!names.is_empty() && names.is_subset(&own))
     }
 
-    /// Returns the name without numbers and months.
-    fn series(&self) -> Vec<&str> {
-        let words = self.name.split(|c: char| c == '_' || c.is_ascii_digit());
-        words.filter(|word| !word.is_empty() && !is_month(word)).collect()
-    }
-
     /// Returns whether another group holds more rows of the same table.
     fn accepts(&self, other: &Self, is_named: bool) -> bool {
         let is_remote = |group: &Self| group.inputs[0].file.path.is_none();
@@ -241,14 +265,16 @@ impl Group {
                 let is_dotted = self.short_name().is_some() || other.short_name().is_some();
                 a != b && (is_dotted || !is_shared(a.as_str()) && !is_shared(b.as_str()))
             });
-        if is_remote(self) || is_remote(other) || self.sheet() != other.sheet() || is_unrelated {
+        let is_other_part = self.sheet() != other.sheet() || self.list() != other.list();
+        if is_remote(self) || is_remote(other) || is_other_part || is_unrelated {
             return false;
         }
         // A series of exports may gain or lose columns.
         let is_nested =
             self.columns.is_subset(&other.columns) || other.columns.is_subset(&self.columns);
         self.columns == other.columns && (is_named || self.sheet().is_none())
-            || (is_nested || self.is_continued_by(other)) && self.series() == other.series()
+            || (is_nested || self.is_continued_by(other))
+                && series(&self.name) == series(&other.name)
     }
 
     /// Returns whether both are periods of one report or dated series, whose columns can be renamed.
@@ -262,9 +288,16 @@ impl Group {
     }
 }
 
-/// Returns a group for each table of a workbook, or one group for any other input.
-async fn tables_of(input: Input, skipped: &mut Vec<String>) -> Result<Vec<Group>, Error> {
-    let mut sheets = Vec::new();
+/// Returns a group for each of a document's `lists` or a workbook's tables, or else one group.
+async fn tables_of(
+    input: Input,
+    lists: Vec<Input>,
+    skipped: &mut Vec<String>,
+) -> Result<Vec<Group>, Error> {
+    let (mut sheets, mut found) = (Vec::new(), Vec::new());
+    for list in lists {
+        found.push(Group::of(list).await?);
+    }
     if input.file.path.is_some() && is_workbook(&full_path(&input).to_string_lossy()) {
         let mut book = input.clone();
         book.config["stream_by"] = Value::from("sheet");
@@ -275,7 +308,6 @@ async fn tables_of(input: Input, skipped: &mut Vec<String>) -> Result<Vec<Group>
             sheets.push(sheet);
         }
     }
-    let mut found = Vec::new();
     if sheets.len() > 1 {
         for sheet in sheets {
             let title = format!("skipped sheet {} of {}", sheet.config["sheet"], sheet.shown());
@@ -307,11 +339,12 @@ fn name_tables(groups: &mut [Group], chosen: Option<&str>) {
             group.name = name_of(Path::new(first.shown()));
         }
         let own = chosen.unwrap_or(&group.name);
-        group.name = match group.sheet() {
-            Some(sheet) if sheet != own => {
+        group.name = match (group.list(), group.sheet()) {
+            (Some(path), _) => table_of_list(own, path),
+            (_, Some(sheet)) if sheet != own => {
                 stream_table_name(&format!("{own}_{}", table_name(sheet)))
             }
-            None if chosen.is_some() && at > 0 => {
+            (_, None) if chosen.is_some() && at > 0 => {
                 stream_table_name(&format!("{own}_{}", group.name))
             }
             _ => own.to_owned(),
@@ -327,22 +360,48 @@ fn name_tables(groups: &mut [Group], chosen: Option<&str>) {
     }
 }
 
-/// Groups the inputs by table. Also returns a message for each input that is skipped, which
-/// is an error if the load replaces tables and the input may hold some of their rows.
+/// The inputs of a load.
+#[derive(Default)]
+pub(crate) struct Found {
+    pub groups: Vec<Group>,
+    /// Why each of the others is skipped.
+    pub skipped: Vec<String>,
+    /// Whether a document had an empty list at its table's path, which is no fault.
+    pub has_empty_page: bool,
+}
+
+/// Groups the inputs by table. Fails if the load replaces tables and a skipped input may hold some
+/// of their rows.
 pub(crate) async fn find(
     lake: Option<&Lake>,
     client: &Client,
     files: &[LocalFile],
     options: &LoadOptions,
-) -> Result<(Vec<Group>, Vec<String>), Error> {
-    let (mut groups, mut skipped) = (Vec::<Group>::new(), Vec::new());
+) -> Result<Found, Error> {
+    let Found { mut groups, mut skipped, mut has_empty_page } = Found::default();
     let mut unread: Vec<(PathBuf, String)> = Vec::new();
-    for input in inputs(lake, client, files, options).await {
+    for mut input in inputs(lake, client, files, options).await {
+        let name = given(&options.name).map_or_else(|| own_name(&input), str::to_owned);
+        let recorded = Recorded::read(&input, &name)?;
+        let is_earlier = |group: &&Group| {
+            let is_series = !options.name.is_empty() || series(&group.name) == series(&name);
+            is_series && group.list().is_none()
+        };
+        let earlier = groups.iter().find(is_earlier).and_then(|g| g.inputs[0].records_path.clone());
+        input.records_path = recorded.path.clone().or(earlier);
+        let lists = Box::pin(recorded.split(&input, options)).await?;
         let is_remote = input.file.path.is_none();
         let (path, is_listed) = (full_path(&input), input.file.listed.is_some());
-        let found = match Box::pin(tables_of(input, &mut skipped)).await {
+        let found = match Box::pin(tables_of(input, lists, &mut skipped)).await {
             // An export may have empty parts, but no unreadable ones.
             Err(e) if is_listed && e.code == ErrorCode::NotFound => continue,
+            Err(e)
+                if e.code == ErrorCode::NotFound && !options.replace && !recorded.is_replaced =>
+            {
+                client.notice(e.message).await;
+                has_empty_page = true;
+                continue;
+            }
             Err(e) if !is_remote && !is_listed => {
                 unread.push((path, e.message.clone()));
                 skipped.push(e.message);
@@ -372,5 +431,5 @@ pub(crate) async fn find(
             group.inputs.sort_by_cached_key(|i| natural_order(&full_path(i).to_string_lossy()));
         }
     }
-    Ok((groups, skipped))
+    Ok(Found { groups, skipped, has_empty_page })
 }

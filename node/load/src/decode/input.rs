@@ -12,6 +12,7 @@ use lakewright_catalog::records::{Alert, Export, RecordSet};
 use lakewright_catalog::records::{QuotaGrant, QuotaRequest, RunScope};
 use lakewright_connector::access::SourceReach;
 use lakewright_connector::delivery::{Ledger, Policy};
+use lakewright_connector::records_path::{Paths, RecordsPath};
 use lakewright_connector::suspects::{
     file_input, Decoding, Suspects, FILE_SET_ASIDE, SET_ASIDE_REASON,
 };
@@ -67,6 +68,8 @@ pub(crate) struct Input {
     pub columns: Vec<String>,
     /// Whether its records are JSON, in which an omitted field is null.
     pub is_json: bool,
+    /// Where its table's JSON documents have their records.
+    pub records_path: Option<String>,
 }
 
 impl Input {
@@ -124,17 +127,26 @@ impl Input {
     /// Reads batches until `take` returns false, and returns the source's notices.
     pub async fn read(
         &self,
-        mut take: impl FnMut(RawBatch) -> Result<bool, Error>,
+        take: impl FnMut(RawBatch) -> Result<bool, Error>,
     ) -> Result<Vec<SourceNotice>, Error> {
+        Ok(self.read_with_paths(take).await?.0)
+    }
+
+    /// Like [`Self::read`], but also returns where a JSON document has its records.
+    pub async fn read_with_paths(
+        &self,
+        mut take: impl FnMut(RawBatch) -> Result<bool, Error>,
+    ) -> Result<(Vec<SourceNotice>, Paths), Error> {
+        let path = RecordsPath::new(self.records_path.clone());
         let _decoding = self.decode().await?;
         lakewright_storage::crash::on_input("load.examine", [self.shown().as_bytes()]);
-        let mut batches = Batches::open(&*self.connector()?, "records", None).await?;
+        let mut batches = Batches::open(&*self.connector()?, "records", None, &path).await?;
         while let Some(batch) = batches.next().await? {
             if !take(batch)? {
                 break;
             }
         }
-        Ok(batches.notices)
+        Ok((batches.notices, path.get()))
     }
 }
 
@@ -155,6 +167,7 @@ impl Batches {
         source: &dyn Connector,
         stream: &str,
         table: Option<(Policy, Ledger)>,
+        path: &RecordsPath,
     ) -> Result<Self, Error> {
         let open = OpenShard {
             stream: stream.to_owned(),
@@ -165,6 +178,7 @@ impl Batches {
             offset: 0,
         };
         let mut reader = source.open(open).await.map_err(to_error)?;
+        reader.use_records_path(path);
         if let Some((policy, ledger)) = table {
             reader.use_ledger(policy, ledger);
         }

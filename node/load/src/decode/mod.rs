@@ -4,3 +4,4 @@ pub(crate) mod documents;
 pub(crate) mod examine;
 pub(crate) mod groups;
 pub(crate) mod input;
+mod json_lists;

@@ -1,10 +1,12 @@
 //! The shard reader: runs the engine's steps on the blocking pool.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
 use lakewright_connector::delivery::exports::{Door, Finished};
 use lakewright_connector::delivery::{Ledger, Policy};
+use lakewright_connector::records_path::RecordsPath;
 use lakewright_connector::{Fetch, ShardReader, SourceError};
 use lakewright_proto::SourcePosition;
 
@@ -99,6 +101,12 @@ impl ShardReader for FilesReader {
     fn use_location_keys(&mut self) {
         if let Some(tracker) = self.tracker() {
             tracker.is_keyless = true;
+        }
+    }
+
+    fn use_records_path(&mut self, path: &RecordsPath) {
+        if let Some(engine) = &mut self.engine {
+            Arc::make_mut(&mut engine.config).table_path = Some(path.clone());
         }
     }
 

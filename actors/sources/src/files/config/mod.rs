@@ -10,6 +10,7 @@ use std::fmt;
 use encoding_rs::Encoding;
 use lakewright_connector::aws;
 use lakewright_connector::names::{is_stream_name, is_stream_of, is_upload_name, stream_name};
+use lakewright_connector::records_path::RecordsPath;
 use lakewright_storage::object::StoreUrl;
 use serde::Deserialize;
 use serde_json::Value;
@@ -130,6 +131,11 @@ pub struct FilesConfig {
     /// The path to the array of records in a JSON document, such as `result.items`. An empty string
     /// treats the document as one record. Detected by default.
     pub records_path: Option<String>,
+    /// The table's own path, which applies without `records_path`.
+    #[serde(skip)]
+    pub table_path: Option<RecordsPath>,
+    /// The paths of a document's other lists that are left unread without a warning.
+    pub skip_lists: Vec<String>,
     /// Whether files contain incremental changes or full snapshots.
     pub mode: Mode,
     /// Keys each record by its file and position, for data without a natural key.
@@ -195,6 +201,8 @@ impl Default for FilesConfig {
             compression: Compression::Auto,
             encoding: None,
             records_path: None,
+            table_path: None,
+            skip_lists: Vec::new(),
             mode: Mode::Changes,
             row_keys: false,
             stream: "records".to_owned(),
@@ -251,6 +259,7 @@ const KEYS: &[&str] = &[
     "compression",
     "encoding",
     "records_path",
+    "skip_lists",
     "mode",
     "row_keys",
     "stream",

@@ -25,7 +25,8 @@ use crate::services::Services;
 
 /// Returns what a new file means for a Silver table, if it takes files.
 pub fn mode(services: &Services, table: &Table) -> Result<Option<Disposition>, Error> {
-    let Some(hash) = table.pack.as_ref().filter(|_| table.buckets > 0) else { return Ok(None) };
+    let is_root = table.buckets > 0 && table.parent.is_none();
+    let Some(hash) = table.pack.as_ref().filter(|_| is_root) else { return Ok(None) };
     let mut feeds = Vec::new();
     for stream in &table.streams {
         feeds.extend(services.catalog.view().feeds(table.tenant_id, stream)?);

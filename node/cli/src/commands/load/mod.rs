@@ -22,7 +22,7 @@ use progress::Progress;
 pub(crate) struct LoadArgs {
     /// Files, directories, s3://bucket/prefix, or - for standard input. Without files, --name and
     /// --key change a table's key and rebuild it from every record loaded so far.
-    #[arg(required_unless_present_all = ["name", "key"], required_unless_present_any = ["mode", "slice"], value_name = "FILE")]
+    #[arg(required_unless_present_all = ["name", "key"], required_unless_present_any = ["mode", "slice", "records_path"], value_name = "FILE")]
     pub files: Vec<String>,
     #[command(flatten)]
     pub hints: Hints,
@@ -86,6 +86,23 @@ pub(crate) struct Hints {
     /// Read every binary value as hexadecimal, also in later loads into the table.
     #[arg(long)]
     pub binary_hex: bool,
+    /// Record where JSON documents have their records: a path such as result.items, $ for one
+    /// record, or * for a table for each list. Detected by default. Needs no files.
+    #[arg(long, value_name = "PATH")]
+    pub records_path: Option<String>,
+    /// What objects and lists become, also in later loads into the table.
+    #[arg(long, value_enum)]
+    pub nested: Option<Nested>,
+}
+
+#[derive(Clone, Copy, Debug, ValueEnum)]
+pub(crate) enum Nested {
+    /// Only jsonb columns, which is the default.
+    Json,
+    /// Also a column for each field of an object.
+    Columns,
+    /// Also those columns, and a child table for each list.
+    Tables,
 }
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
@@ -114,7 +131,7 @@ pub(crate) enum DecimalMark {
     Comma,
 }
 
-fn value_name(choice: Option<impl ValueEnum>) -> String {
+pub(super) fn value_name(choice: Option<impl ValueEnum>) -> String {
     let value = choice.and_then(|choice| choice.to_possible_value());
     value.map(|value| value.get_name().to_owned()).unwrap_or_default()
 }
@@ -130,6 +147,8 @@ impl Hints {
             encoding: self.encoding.clone().unwrap_or_default(),
             no_quotes: self.no_quotes,
             binary_hex: self.binary_hex,
+            records_path: self.records_path.clone().unwrap_or_default(),
+            nested: value_name(self.nested),
             keep_order: found.keep_order,
             ..LoadOptions::default()
         }

@@ -51,6 +51,12 @@ pub(super) fn plan(out: Output, table: &LoadedTable) -> Result<(), Error> {
     } else if !table.mode.is_empty() {
         out.hint(&format!("mode: {}; change it with --mode", table.mode));
     }
+    if !table.records_path.is_empty() {
+        out.hint(&format!("records path: {}; change it with --records-path", table.records_path));
+    }
+    if !table.child_tables.is_empty() {
+        out.hint(&format!("child tables: {}", table.child_tables.join(", ")));
+    }
     table.notices.iter().for_each(|notice| out.remark(notice));
     for LoadTypeChange { message, is_avoidable, .. } in &table.type_changes {
         out.remark(&format!("{}{message}", if *is_avoidable { "warning: " } else { "" }));
@@ -74,6 +80,9 @@ pub(super) fn outcome(out: Output, loaded: &LoadedTable, is_dry_run: bool) -> Re
         }
         if !loaded.slice.is_empty() {
             out.line(&format!("{table}: slice {}", loaded.slice))?;
+        }
+        if !loaded.records_path.is_empty() {
+            out.line(&format!("{table}: records path {}", loaded.records_path))?;
         }
         return out.line(&format!("{table}: key {shown}, {rows} rows (previously {before})"));
     }
@@ -133,12 +142,16 @@ pub(super) fn to_json(t: &LoadedTable, skipped: &[String], is_dry_run: bool) -> 
     for (name, text) in [
         ("mode", &t.mode),
         ("slice", &t.slice),
+        ("records_path", &t.records_path),
         ("index", &t.index),
         ("similar_table", &t.similar_table),
     ] {
         if !text.is_empty() {
             value[name] = json!(text);
         }
+    }
+    if !t.child_tables.is_empty() {
+        value["child_tables"] = json!(t.child_tables);
     }
     value
 }
