@@ -84,3 +84,25 @@ def test_the_time_of_one_attribute_is_not_the_version(loader: Loader) -> None:
     loader.load("rooms.csv", f"id,n,owner_updated_at / 31,1,{late}")
     loader.load("rooms.csv", f"id,n,owner_updated_at / 31,2,{early}")
     assert loader.values("rooms") == [2]
+
+
+def test_headers_match_by_the_name_of_their_column(loader: Loader) -> None:
+    loader.load("report_1.csv", "Country/Region,Fee ($),n / Norway,5,1", "--name=report")
+    loader.load("report_2.csv", "Country_Region,Fee (€),n / Italy,6,2", "--name=report")
+    rows = loader.node.sql("SELECT country_region, fee, fee_2 FROM report ORDER BY n")
+    assert rows == [("Norway", 5, None), ("Italy", None, 6)]
+
+
+def test_one_value_with_a_comma_is_not_a_fraction(loader: Loader) -> None:
+    loader.load("gates.csv", "id,n / 31,2 / 47,3")
+    loader.load("gates.csv", 'id,n / 58,"2,2"')
+    assert loader.values("gates") == ["2", "2,2", "3"]
+    loader.load("doors.csv", 'id,n / 31,2 / 58,"2,2"')
+    assert loader.values("doors") == ["2", "2,2"]
+    for name, lines, *options in [
+        ("semicolons", "id;n / 31;2 / 58;2,5"),
+        ("several", 'id,n / 31,"1,5" / 58,"2,5"'),
+        ("declared", 'id,n / 31,2 / 58,"2,5"', "--decimals=comma"),
+    ]:
+        loader.load(f"{name}.csv", lines, *options)
+        assert loader.node.sql(f"SELECT max(n) FROM {name}") == [(Decimal("2.5"),)]

@@ -14,6 +14,7 @@ from tiers import SEED
 from .connected import Replicated, Watched
 from .lifetime import Lifetime
 from .loaded import Loaded
+from .nested import Nested
 from .reported import Reported
 from .server import Server
 
@@ -40,6 +41,8 @@ def run_model(kind: str, seed: int, tmp_path: Path, request: pytest.FixtureReque
             table = Replicated(node, rng, request.getfixturevalue("database").port)
         elif kind.startswith("report"):
             table = Reported(node, rng, is_watched="folder" in kind)
+        elif kind.endswith("nested"):
+            table = Nested(node, rng, kind.startswith("keyed"))
         else:
             table = (Watched if "folder" in kind else Loaded)(node, rng, kind.startswith("keyed"))
         node.set_clock(0)
@@ -56,5 +59,7 @@ def run_model(kind: str, seed: int, tmp_path: Path, request: pytest.FixtureReque
             table.check_iceberg()
         node.cli("backup", "verify", token=node.admin)
         node.cli("table", "verify", table.name, "--from-bronze")
+        if isinstance(table, Nested):
+            table.verify_children()
         if isinstance(table, Replicated):
             table.db.close()

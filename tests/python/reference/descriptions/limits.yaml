@@ -155,6 +155,12 @@ Packs and tables:
   storage/src/paths/names.rs:
     Table or column name: <s.len() <= ? && s.starts_with> bytes
     Bronze source name (`kind.stream`): <s.len() <= ? && s.split_once> bytes
+  storage/src/pack/lists.rs:
+    Depth of child tables: <MAX_LIST_DEPTH>
+  actors/src/pipeline/lists/documents.rs:
+    Elements of one record for a child table: <MAX_EXPANDED_BYTES|bytes>, counting the parent's fields in each
+  actors/src/packs/infer/nested/survey.rs:
+    Nested data that is inferred for a table: <MAX_CHILD_TABLES> child tables, <MAX_PATHS> paths and a depth of <MAX_DEPTH>; the rest stays JSON
   storage/src/pack/types.rs:
     Decimal precision: <..=?).contains(&precision)> digits
   storage/query/src/planning/marts/shape.rs:
@@ -232,6 +238,8 @@ Search and sinks:
   actors/sinks/src/pinecone.rs:
     Pinecone metadata per record: <METADATA_BYTES|bytes>; above this, the text is omitted
 Ingestion:
+  node/load/src/decode/json_lists.rs:
+    Tables from one JSON document: <MAX_LISTS>
   node/load/src/session.rs:
     Running and queued loads per tenant and node: <MAX_ADMITTED>
   actors/src/pipeline/scan/mod.rs:

@@ -15,6 +15,8 @@ RawEntity:
   keys:
     name: Entity name, shown in ledgers and quality results.
     table: Silver table name.
+    parent: Makes this a [child table](../guides/packs.md#child-tables) of an earlier entity, from which it takes `streams`, `key`, `version`, `partition`, `operation`, `only` and `missing`.
+    each: The list whose elements are the rows of a child table, such as `$.lines[*]`.
     streams: The connector streams to map.
     key: Identifies the row to upsert.
     origin: Who chose the key, and whether the entity follows its source.
@@ -39,12 +41,13 @@ RawKey:
     scope: Path of a value, such as an account ID, within which keys are unique. Defaults to the connector's key scope, or its ID.
 RawOrigin:
   title: Origin
-  nested: {follows: String}
+  nested: {follows: String, nested: String}
   keys:
     guessed_key: The paths that inference chose. While the key has them, it is [checked](../concepts/keys.md#guessed-keys) in each file.
     declared_key: States that you or the source chose the key.
     positional: States that the guessed key is a placeholder for the connector's `row_keys`.
     follows: Whether the entity [follows its source](../guides/schema-changes.md). Use a boolean, or the checksum with which it follows until its mapping is edited.
+    nested: What inference adds for [objects and lists](../guides/load.md#nested-data), which is `json` (nothing), `columns` or `tables`.
 RawVersion:
   title: Version
   keys:
@@ -76,7 +79,7 @@ RawField:
     unit: The currency or percent sign of the numbers. Values with another unit widen the column to `string`.
     dates: States that midnight UTC in a `timestamp` stands for a date, which queries [keep on that day](sessions.md#dates-in-a-timestamp-column) in any time zone. It is true by default for a column that was widened from `date`.
     sql_type: The PostgreSQL type that queries assume. Use `smallint` or `integer` for `int64`, `numeric` for a decimal, `real` for `float64`, `char(n)`, `bpchar`, `varchar`, `uuid` or `enum('low', 'high')` for `string`, and `json` or `jsonb` for `jsonb`. It has no effect on another `type`. For a list, it describes the elements. `char(n)` is stored without trailing spaces, a `uuid` must be in lower case, and JSON keeps its whitespace.
-    from: A path, `$id` (a UUID derived from the key), `$tenant_id` or `$payload` (the entire record).
+    from: A path, `$id` (a UUID derived from the key), `$tenant_id` or `$payload` (the entire record). A child table also has `$position`, `$position(PATH)` and `$parent_key`.
     first_of: Computes a decimal from the first non-null amount. A failed currency conversion gives null and a warning.
     lookup: Copies `LOOKUP.COLUMN` from another table. A value read by `from` takes precedence.
     currency: For `first_of`, the column with the currency code. Without one, amounts are not converted.

@@ -1,0 +1,96 @@
+"""A loaded table whose records have lists within lists, and a plain model of its child tables."""
+
+import json
+import random
+from typing import Any
+
+from .loaded import HOURS, Load, Loaded, Row
+from .server import Server
+
+
+def lines_of(row: Row) -> list[dict[str, Any]]:
+    """Successive amounts give lists of all lengths, including none."""
+    _, note, amount = row
+    number = int(amount) if amount.isdigit() else 1
+    return [
+        {"label": f"{note}{at}", "taxes": [{"rate": number + n} for n in range((number + at) % 3)]}
+        for at in range(number % 4)
+    ]
+
+
+class Nested(Loaded):
+    def __init__(self, node: Server, rng: random.Random, is_keyed: bool) -> None:
+        self.children: list[str] = []
+        super().__init__(node, rng, is_keyed)
+
+    def create(self) -> None:
+        self.log = []
+        self.amount, self.is_text, self.has_note, self.changes = "amount", False, True, 0
+        first = self.draw()
+        first.rows.append((10, "red", "7"))
+        key = ["--key", "hour,slot"] if self.is_keyed else []
+        self.children = self.load(first, "--nested", "tables", *key)["child_tables"]
+
+    def command(self, load: Load, extra: str = "") -> list[str]:
+        hour = self.rng.choice(HOURS[1:]) if self.is_keyed else HOURS[1]
+        records = [
+            {"hour": hour, "slot": row[0], "note": row[1]}
+            | {"amount": int(row[2]) if row[2].isdigit() else row[2], "lines": lines_of(row)}
+            for row in load.rows
+        ]
+        path = self.node.source / f"{load.file}.ndjson"
+        path.write_text("".join(json.dumps(record) + "\n" for record in records) + extra)
+        return ["load", str(path), "--name", self.name, *(["--replace"] if load.replaces else [])]
+
+    def found(self) -> list[dict[str, Any]]:
+        return [{k: v for k, v in row.items() if k != "lines"} for row in super().found()]
+
+    def check(self) -> None:
+        super().check()
+        lines = [
+            (row[0], *line) for row in self.model().values() for line in enumerate(lines_of(row))
+        ]
+        labels = [(slot, at, line["label"]) for slot, at, line in lines]
+        rates = [(slot, at, tax["rate"]) for slot, at, line in lines for tax in line["taxes"]]
+        link = "USING (hour, slot)" if self.is_keyed else "ON parent_key = p._source_key"
+        for child, column, expected in zip(
+            self.children, ("label", "rate"), (labels, rates), strict=True
+        ):
+            self.node.settle(child)
+            query = f"SELECT p.slot, lines_position, {column} FROM {child} LEFT JOIN {self.name} p"
+            assert sorted(self.node.sql(f"{query} {link}")) == sorted(expected), child
+
+    def verify_children(self) -> None:
+        for child in self.children:
+            self.node.cli("table", "verify", child, "--from-bronze")
+
+    def step_verify(self) -> None:
+        super().step_verify()
+        self.verify_children()
+
+    def step_rebuild(self) -> None:
+        self.node.cli("table", "rebuild", self.rng.choice([self.name, *self.children]))
+
+    def step_copied_file(self) -> None:
+        self.load(load := self.draw())
+        self.node.cli(*self.command(load), "--reload")
+
+    def step_correct_rejected(self) -> None:
+        """The steps of the base class edit a CSV record. This one corrects the file instead."""
+        self.load(load := self.draw(), extra="{broken\n")
+        self.load(Load(load.file, [*load.rows, (99, "red", "7")], changes=self.changes))
+
+    def step_drop_table(self) -> None:
+        assert self.children[0] in self.node.error("table", "delete", self.name, "--yes")
+        for child in reversed(self.children):
+            self.node.cli("table", "delete", child, "--yes")
+        super().step_drop_table()
+
+    def step_undelete(self) -> None:
+        self.node.cli("table", "delete", self.children[-1], "--yes")
+        self.step_load()
+        self.node.cli("table", "undelete", self.children[-1])
+
+    def step_erase(self) -> None:
+        super().step_erase()
+        self.verify_children()
