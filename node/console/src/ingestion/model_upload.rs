@@ -2,12 +2,13 @@
 
 use axum::body::Body;
 use axum::http::HeaderMap;
-use futures::{stream, StreamExt as _};
+use futures::channel::mpsc;
+use futures::SinkExt as _;
 use lakewright_api::admin as pb;
 use lakewright_proto::Action;
 use tokio::io::{AsyncRead, AsyncReadExt as _};
 
-use super::multipart::Multipart;
+use super::multipart::{write_error, Multipart};
 use crate::web::{Context, Error, Response, Result};
 
 /// It marks a model as complete, so it is stored last.
@@ -76,7 +77,7 @@ async fn send(
     cx: &Context,
     model: &str,
     file: &str,
-    content: impl AsyncRead + Unpin + Send + 'static,
+    mut content: impl AsyncRead + Unpin,
 ) -> Result<()> {
     let first = pb::UploadFileRequest {
         tenant: cx.tenant(),
@@ -85,12 +86,20 @@ async fn send(
         model: true,
         ..Default::default()
     };
-    // Both sources are in memory, so reading cannot fail.
-    let rest = stream::unfold(content, |mut content| async move {
-        let mut data = Vec::with_capacity(CHUNK_BYTES);
-        content.read_buf(&mut data).await.ok().filter(|length| *length > 0)?;
-        Some((pb::UploadFileRequest { data, ..Default::default() }, content))
-    });
-    cx.admin().upload_file(stream::iter([first]).chain(rest).boxed()).await?;
-    Ok(())
+    let (mut sender, pieces) = mpsc::channel(1);
+    let feed = async move {
+        let mut piece = first;
+        // If the call has ended early, its result says why.
+        while sender.send(piece).await.is_ok() {
+            let mut data = Vec::with_capacity(CHUNK_BYTES);
+            if content.read_buf(&mut data).await.map_err(|e| write_error(&e))? == 0 {
+                break;
+            }
+            piece = pb::UploadFileRequest { data, ..Default::default() };
+        }
+        Ok::<(), Error>(())
+    };
+    let mut admin = cx.admin();
+    let call = async move { admin.upload_file(pieces).await.map_err(Error::from) };
+    tokio::try_join!(call, feed).map(drop)
 }

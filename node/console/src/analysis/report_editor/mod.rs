@@ -14,7 +14,7 @@ use lakewright_proto::Action;
 
 use self::store::address;
 use super::{page, saved};
-use crate::web::{icon, Context, Form, Response, Result};
+use crate::web::{icon, Context, Error, Form, Response, Result};
 
 pub(super) fn routes() -> Router {
     Router::new()
@@ -95,12 +95,12 @@ async fn copy(cx: Context) -> Result<Response> {
 }
 
 async fn delete(cx: Context, form: Form) -> Result<Response> {
-    let request = pb::ReportRequest {
-        tenant: cx.tenant(),
-        id: cx.path("id").to_owned(),
-        etag: form.get("etag").to_owned(),
-        ..Default::default()
-    };
+    let stored = store::get(&cx, cx.path("id")).await?;
+    if !["", stored.etag.as_str()].contains(&form.get("etag")) {
+        let message = "this report has changed since you opened it, so it was not deleted";
+        return Err(Error { code: tonic::Code::Aborted, message: message.to_owned() });
+    }
+    let request = pb::ReportRequest { tenant: cx.tenant(), id: stored.id, ..Default::default() };
     let report = cx.admin().delete_report(request).await?.into_inner();
     Ok(cx.redirect("/reports", &format!("Deleted {}.", report.title)))
 }
