@@ -248,8 +248,9 @@ impl<'a> Nesting<'a> {
             let is_leaf = survey.shape(&field.from).is_none_or(|shape| shape == Shape::Opaque);
             let is_read = entity.fields().iter().any(|def| conflicts(def, &path));
             if is_leaf && survey.leads_to(&path) && !is_read && !is_dropped(entity, &path) {
-                let name = distinct(column_name(&words(entity, &path)), &mut names);
-                added.push(Field { name, ..field.clone() });
+                let mut own = field.clone();
+                own.name = distinct(column_name(&words(entity, &path)), &mut names);
+                added.push(own);
             }
         }
         let room = MAX_COLUMNS.saturating_sub(entity.fields().len());
