@@ -85,7 +85,7 @@ fn folder_of(path: &str) -> &str {
 }
 
 fn listing(parts: &[Part]) -> u64 {
-    let name = |part: &Part| xxh3_64(part.name[folder_of(&part.name).len()..].as_bytes());
+    let name = |part: &Part| xxh3_64(&part.name.as_bytes()[folder_of(&part.name).len()..]);
     hash_of(parts.iter().flat_map(|part| [name(part), part.size, part.mark]))
 }
 

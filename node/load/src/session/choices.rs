@@ -3,7 +3,6 @@
 use lakewright_actors::transaction::{Target, Undo};
 use lakewright_catalog::command::{Command, OperationCommand, OperationStep};
 use lakewright_catalog::records::{Disposition, OperationKind, Question, Slice, Table};
-use lakewright_catalog::Read as _;
 use lakewright_proto::{Error, Feature, Layer, RunId};
 
 use crate::decide::Job;
