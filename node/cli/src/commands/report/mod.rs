@@ -119,7 +119,7 @@ async fn save(ctx: &Context, file: &Path, replace: bool) -> Result<(), Error> {
 
 async fn delete(ctx: &Context, id: String) -> Result<(), Error> {
     let (tenant, request_id) = (ctx.tenant(), request_id());
-    let request = pb::ReportRequest { tenant, id, request_id, ..Default::default() };
+    let request = pb::ReportRequest { tenant, id, request_id };
     let deleted = ctx.admin().await?.delete_report(request).await.map_err(|s| explain(&s))?;
     let deleted = deleted.into_inner();
     ctx.out.summary(&format!("deleted {}", deleted.title), &json!({ "deleted": deleted.id }))
