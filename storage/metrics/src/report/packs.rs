@@ -50,9 +50,13 @@ pub fn is_report_file(path: &str) -> bool {
     name_of(path).is_some()
 }
 
+fn is_name(name: &str) -> bool {
+    is_identifier(&name.replace('-', "_"))
+}
+
 /// Earlier releases stored any file, so an invalid one is not a report.
 fn valid(pack: &str, is_lent: bool, path: &str, text: &str) -> Option<PackReport> {
-    let name = name_of(path).filter(|name| is_identifier(name))?.to_owned();
+    let name = name_of(path).filter(|name| is_name(name))?.to_owned();
     let report = cached(text).ok()?;
     Some(PackReport { name, pack: pack.to_owned(), is_lent, text: text.to_owned(), report })
 }
@@ -151,9 +155,9 @@ pub fn check(
 /// Returns why a pack cannot have a report file after `count` others.
 fn refusal(file: &File, count: usize, others: &BTreeMap<String, Vec<File>>) -> Option<String> {
     let name = name_of(&file.0)?;
-    if !is_identifier(name) {
+    if !is_name(name) {
         return Some(
-            "a report's name must have only lower-case letters, digits and '_'".to_owned(),
+            "a report's name must have only lower-case letters, digits, '-' and '_'".to_owned(),
         );
     } else if std::str::from_utf8(&file.1).is_err() {
         return Some("the file is not valid UTF-8".to_owned());
