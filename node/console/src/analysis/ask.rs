@@ -5,11 +5,11 @@ use lakewright_metrics::question::{Bound, Measure, Omission, Outline, Question};
 use lakewright_metrics::{Calendar, Customer, Format, Order, Style};
 use lakewright_proto::quote::identifier;
 use lakewright_proto::{boxed, Action};
-use tonic::{Code, Status};
+use tonic::Status;
 
 use super::catalog;
 use super::result::passport::{Concerned, Omitted};
-use super::result::{select, Query, ResultSet, Row, MAX_ROWS};
+use super::result::{in_place, select, Query, ResultSet, Row, MAX_ROWS};
 use crate::web::{url, Admin, Context, Error, Flight, Result};
 
 /// Binds a question to the model of its first metric.
@@ -196,9 +196,9 @@ pub(super) async fn omitted_customers(cx: &Context, ask: &Bound) -> Result<Conce
         keys.join(", "),
         Vec::from_iter(ask.metrics.iter().map(omits)).join(" OR ")
     );
-    let found = match select(cx, &sql, MAX_ROWS).await {
-        Err(e) if e.code == Code::PermissionDenied => return Ok(Concerned::default()),
-        found => found?,
+    // Without the names, the answer and its warning are still correct.
+    let Some(found) = in_place(select(cx, &sql, MAX_ROWS).await)?.0 else {
+        return Ok(Concerned::default());
     };
     let has_pages = has_customer_pages(cx).await?;
     let named = |row: &Row| {
