@@ -1,7 +1,7 @@
 # See docs/marts/forecast.md.
 models:
   - name: forecast
-    label: Cash forecast
+    label: Forecast
     description: "expected invoices and payouts, by their expected day"
     table: gold.cash_forecast
     time: day
@@ -17,7 +17,7 @@ models:
       - {name: currency, label: Currency}
   # It has no time, because kept forecasts cannot be read at the instant of a closing.
   - name: forecast_accuracy
-    label: Forecast accuracy
+    label: Forecast
     description: "earlier forecasts compared with what happened"
     table: gold.forecast_errors
     dimensions:

@@ -1,7 +1,7 @@
 # See docs/marts/renewals.md.
 models:
   - name: renewal_risk
-    label: Renewals at risk
+    label: Renewals
     description: "agreements that end soon or have just lapsed and show a sign of risk, by the first day after their term or else today"
     table: gold.renewal_risks
     where: reasons IS NOT NULL
@@ -21,7 +21,7 @@ models:
       - {name: currency, label: Currency}
   # It has no time, because every acceptance would restate a closed month.
   - name: offers
-    label: Private offers
+    label: Offers
     description: "private offers by their status today"
     table: gold.private_offers
     unconverted: {currency: currency, amounts: {offered_usd: CASE WHEN offered_usd IS NULL THEN offered END}}
@@ -36,7 +36,7 @@ models:
       - {name: expires_on, label: Expires, order: asc, null_label: Never}
       - {name: currency, label: Currency}
   - name: offer_acceptances
-    label: Accepted offers
+    label: Offers
     description: "private offers by the day of their acceptance"
     table: gold.private_offers
     where: accepted_on IS NOT NULL
