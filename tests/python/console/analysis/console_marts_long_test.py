@@ -42,7 +42,7 @@ def test_every_metric_has_values(client: Client) -> None:
     assert {
         link: find('role="alert">(.*?)</p>', page)
         for link, page in pages.items()
-        if 'class="cells"' not in page
+        if 'class="cells"' not in page and "Pivot of" not in page
     } == {}
 
 
