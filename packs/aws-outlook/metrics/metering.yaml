@@ -1,7 +1,7 @@
 # See docs/marts/metering.md.
 models:
   - name: metering
-    label: Metering
+    label: Usage
     description: "metered and billed usage by month"
     table: gold.metered_usage
     time: month
