@@ -112,8 +112,8 @@ def test_a_diff_names_the_reports_that_change(shop: Shop) -> None:
     pack = shop.pack({"reports/other.yaml": REPORT})
     changes = shop.json("pack", "diff", str(pack))["definitions"]
     assert [(own["kind"], own["name"], own["action"]) for own in changes] == [
-        ("report", "other", "create"),
         ("report", "shop", "remove"),
+        ("report", "other", "create"),
     ]
 
 
