@@ -11,7 +11,7 @@ from .server import Server
 from .slices_test import BOTH, amounts, costs, follow_report
 
 
-@BOTH
+@pytest.mark.parametrize("door", ["load", "url", "watch"])
 @pytest.mark.parametrize("layout", LAYOUTS)
 def test_every_layout(node: Server, door: str, layout: str) -> None:
     follow_report(node, door, layout)
@@ -75,9 +75,14 @@ def test_a_later_file_of_a_load_replaces_the_values_of_an_earlier_one(node: Serv
 
 
 @BOTH
-def test_a_damaged_or_short_export_changes_nothing(node: Server, door: str) -> None:
+@pytest.mark.parametrize(
+    ("layout", "reason"), [("cur-new", "truncated"), ("export-new", "its manifest states 501")]
+)
+def test_a_damaged_or_short_export_changes_nothing(
+    node: Server, door: str, layout: str, reason: str
+) -> None:
     table = Doors(node)
-    report = Report(table.home / "in", "export-new")
+    report = Report(table.home / "in", layout)
 
     def deliver() -> str:
         if door == "watch":
@@ -87,11 +92,10 @@ def test_a_damaged_or_short_export_changes_nothing(node: Server, door: str) -> N
     report.publish(3, [[1]])
     deliver()
     files, manifests = report.version(3, [[2], list(range(500))])
-    last = list(files)[-1]
-    report.put(files | {last: files[last][:-200]}, manifests)
-    assert "truncated" in deliver() and amounts(table) == [1]
-    report.put({last: next(iter(files.values()))})
-    assert "its manifest states 501" in deliver() and amounts(table) == [1]
+    first, last = files
+    faulty = files[last][:-200] if layout == "cur-new" else files[first]
+    report.put(files | {last: faulty}, manifests)
+    assert reason in deliver() and amounts(table) == [1]
     report.publish(3, [[5], []])
     deliver()
     assert amounts(table) == [5] and not node.json("resolve", "items")
@@ -119,3 +123,11 @@ def test_a_report_in_a_bucket(node: Server, moto: Moto) -> None:
     report.publish(3, [[5]])
     table.watch({})
     assert amounts(table) == [5]
+
+
+def test_the_pack_follows_only_the_related_files_of_a_batch(node: Server) -> None:
+    table = Doors(node)
+    table.send("watch", {"a.json": '{"amount": 1}\n{"amount": 2}\n'})
+    table.watch({"b.json": '{"status": 429}\n', "c.json": '{"amount": 3, "unit": "kg"}\n'})
+    assert table.rows() == [(1, None), (2, None), (3, "kg")]
+    assert [held["summary"] for held in node.json("resolve", "items")] == ["b.json"]

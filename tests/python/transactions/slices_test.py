@@ -30,10 +30,11 @@ def follow_report(node: Server, door: str, layout: str) -> None:
     report = Report(table.home / "in", layout)
 
     def deliver() -> list[int]:
-        if door == "load":
-            node.cli("load", str(report.root), "--name", "items")
-        else:
+        if door == "watch":
             table.send("watch", {})
+        else:
+            source = report.root.as_uri() if door == "url" else str(report.root)
+            node.cli("load", source, "--name", "items")
         return amounts(table)
 
     report.publish(2, [[1]])
@@ -50,7 +51,9 @@ def follow_report(node: Server, door: str, layout: str) -> None:
     assert set(alerts(table)) <= {"schema_changed"}
     report.put(*first)
     assert deliver() == [1, 14], "the first version was saved again"
-    node.cli("undo", "items", "--yes")
+    # A URL's other periods were loaded again by the last command.
+    for _ in range(2 if door == "url" else 1):
+        node.cli("undo", "items", "--yes")
     assert amounts(table) == [1, 10, 10, 12, 13]
     node.cli("table", "verify", "items", "--from-bronze")
 
@@ -98,9 +101,10 @@ def test_full_exports_need_one_decision(node: Server) -> None:
 def test_a_file_with_other_columns_changes_no_row(node: Server, door: str) -> None:
     table = Doors(node)
     table.send(door, {"rates.json": json.dumps([{"pair": "x", "amount": n} for n in (1, 2)])})
-    response = json.dumps({"message": "Too many requests", "status": 429})
-    assert "none of the table's columns" in table.send(door, {"rates.json": response})
-    assert amounts(table) == [1, 2]
+    for status in 429, 503:
+        response = json.dumps({"message": "Try again later", "status": status})
+        assert "none of the table's columns" in table.send(door, {"rates.json": response})
+        assert table.rows() == [("x", 1), ("x", 2)]
     table = Doors(node)
     table.send(door, {"orders.csv": "id,amount\n101,1\n102,2\n"})
     report = table.send(door, {"firms.csv": "id,city\n102,Oslo\n103,Rome\n"})

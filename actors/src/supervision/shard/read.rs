@@ -163,6 +163,7 @@ async fn read_with_pack(
         arrival: Arrival::default(),
         pass: None,
         staged: None,
+        foreign: None,
         records_path: None,
         may_have_corrections: shard.next_delivery > 0 && !shard.is_loaded,
         request: None,
@@ -227,6 +228,8 @@ struct ReadLoop {
     arrival: Arrival,
     pass: Option<files::Pass>,
     staged: Option<slices::Staged>,
+    /// The doubt about the last file, if it has other columns than the table.
+    foreign: Option<lakewright_connector::delivery::Doubt>,
     records_path: Option<RecordsPath>,
     /// Whether a held file may be waiting to take the place of another.
     may_have_corrections: bool,
@@ -431,8 +434,7 @@ impl ReadLoop {
             // The next fetch notices the stop.
             return Ok(offset);
         }
-        files::hold_foreign(&self.validator, self.reader.as_ref(), &mut batch)?;
-        files::waive_doubts(&self.validator, &mut batch)?;
+        self.settle_doubts(&mut batch)?;
         self.raise_alerts(&batch.notices).await?;
         let begun = || batch.arrivals.iter().filter(|own| own.file.size > 0);
         let mut questions: Vec<_> =

@@ -1,4 +1,5 @@
-//! Reduces a requested copy to the key ranges that differ from Silver.
+//! Reduces a batch: that of a requested copy to the key ranges that differ from Silver, and that
+//! of a folder to the files that belong to its table.
 
 use std::sync::Arc;
 
@@ -7,6 +8,7 @@ use arrow_array::cast::AsArray as _;
 use arrow_array::types::Int64Type;
 use arrow_array::{Array, BooleanArray};
 use lakewright_catalog::records::Recopy;
+use lakewright_connector::delivery::{Arrival, Doubt};
 use lakewright_connector::RawBatch;
 
 use super::export::Export;
@@ -42,6 +44,21 @@ pub(super) async fn select(
         keep(batch, &BooleanArray::from(wanted))
     };
     tokio::task::spawn_blocking(work).await.map_err(|e| WorkError::Restart(e.to_string()))?
+}
+
+/// Returns the records of a batch that are not from foreign files, if it has such files.
+pub(super) fn without_foreign(batch: &RawBatch) -> Result<Option<RawBatch>, WorkError> {
+    let is_foreign = |own: &&Arrival| matches!(own.doubt, Some(Doubt::Foreign(_)));
+    let foreign = Vec::from_iter(batch.arrivals.iter().filter(is_foreign));
+    let Some(locations) = batch.location.as_ref().filter(|_| !foreign.is_empty()) else {
+        return Ok(None);
+    };
+    let is_related = |location: Option<&str>| {
+        let file = location.and_then(|own| own.rsplit_once('@')).map(|(file, _)| file);
+        Some(foreign.iter().all(|of| of.file.export.is_none() && file != Some(&of.file.name)))
+    };
+    let rows = RawBatch { oversize: Vec::new(), ..batch.clone() };
+    keep(rows, &locations.iter().map(is_related).collect()).map(Some)
 }
 
 fn keep(mut batch: RawBatch, wanted: &BooleanArray) -> Result<RawBatch, WorkError> {

@@ -24,6 +24,7 @@ use tokio_util::sync::CancellationToken;
 
 use super::midnights::{DatedColumn, Midnights};
 use super::null_words;
+use super::recopy::without_foreign;
 use super::repeats::{Needs, Repeats, KEY_REPEATED};
 use super::waits::WaitReporter;
 use super::zoned_keys::ZonedKey;
@@ -140,7 +141,10 @@ impl Validator {
             output = self.pipeline.suppress(&people, output)?;
             output.decoded = None;
         }
-        let evidence = match self.is_load {
+        // The pack must not follow a foreign file, or the next one would have the table's columns.
+        let related = without_foreign(batch)?;
+        let evidence = match self.is_load || related.as_ref().is_some_and(|own| own.records() == 0)
+        {
             true => Evidence::default(),
             false => {
                 let entities: Vec<_> = self.pack.entities_for(&self.shard.stream).collect();
@@ -149,7 +153,13 @@ impl Validator {
                 if !self.services.catalog.supports(Feature::SqlTypes)? {
                     columns.iter_mut().for_each(|of| of.column.native = NativeType::default());
                 }
-                Evidence::of(batch, columns, &output, decoded, &entities, follows)
+                match &related {
+                    None => Evidence::of(batch, columns, &output, decoded, &entities, follows),
+                    Some(own) => {
+                        let rows = self.pipeline.normalise(own, self.shard.id, 0, *ingested_at)?;
+                        Evidence::of(own, columns, &rows, None, &entities, follows)
+                    }
+                }
             }
         };
         self.services.work.charge_cpu(tenant, begun.elapsed());

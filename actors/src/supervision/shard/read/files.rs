@@ -50,7 +50,7 @@ pub(super) fn disposition(
 }
 
 /// Doubts the new files of a batch that have other columns than their table.
-pub(super) fn hold_foreign(
+fn hold_foreign(
     by: &Validator,
     reader: &dyn ShardReader,
     batch: &mut RawBatch,
@@ -82,7 +82,7 @@ pub(super) fn hold_foreign(
 }
 
 /// Turns a batch's doubts into alerts if its table does not hold files.
-pub(super) fn waive_doubts(by: &Validator, batch: &mut RawBatch) -> Result<(), WorkError> {
+fn waive_doubts(by: &Validator, batch: &mut RawBatch) -> Result<(), WorkError> {
     if batch.arrivals.iter().all(|own| own.doubt.is_none() || own.file.export.is_some()) {
         return Ok(());
     }
@@ -105,6 +105,20 @@ pub(super) fn waive_doubts(by: &Validator, batch: &mut RawBatch) -> Result<(), W
 }
 
 impl ReadLoop {
+    /// Completes the doubts about the files of a batch.
+    pub(super) fn settle_doubts(&mut self, batch: &mut RawBatch) -> Result<(), WorkError> {
+        hold_foreign(&self.validator, self.reader.as_ref(), batch)?;
+        waive_doubts(&self.validator, batch)?;
+        let started = batch.started_files.as_deref().unwrap_or_default();
+        let continues = |own: &&mut Arrival| !own.is_new && !started.contains(&own.file.name);
+        if let Some(own) = batch.arrivals.first_mut().filter(continues) {
+            own.doubt = own.doubt.take().or(self.foreign.take());
+        }
+        let last = batch.arrivals.last().and_then(|own| own.doubt.clone());
+        self.foreign = last.filter(|doubt| matches!(doubt, Doubt::Foreign(_)));
+        Ok(())
+    }
+
     /// Waits until Bronze has the records before `offset`. Returns false if stopped.
     pub(super) async fn await_commit(&mut self, offset: u64) -> Result<bool, WorkError> {
         let mut changed = self.services.catalog.store().subscribe();
