@@ -74,6 +74,8 @@ def seller(site: Site) -> Company:
     )
     summary = {"RelatedOpportunityId": "O1", "Catalog": "AWS", "OpportunityTeam": TEAM}
     seller.ingest("aws_opportunity_summary", summary)
+    # Customers are listed once a tenant has more than opportunities.
+    seller.ingest("customer_override", {"source": "opportunity", "source_id": "O1", "detach": True})
     for mart in ("stage_visits", "customer_mart", "compliance_mart"):
         seller.cli("mart", "rebuild", mart)
     ready = (

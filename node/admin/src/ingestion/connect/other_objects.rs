@@ -4,8 +4,9 @@ use futures::FutureExt as _;
 use lakewright_actors::packs::infer::table_name;
 use lakewright_actors::runs::mapped_streams;
 use lakewright_api::admin as pb;
-use lakewright_proto::{invalid, Error};
+use lakewright_proto::{invalid, Error, Feature, SourceKind};
 use lakewright_storage::pack::origin::edit_entity;
+use lakewright_storage::pack::Nested;
 use serde_yaml_ng::Value;
 
 use super::{Flow, Part};
@@ -37,11 +38,19 @@ impl Flow<'_> {
         if self.is_pinned(&name)? {
             return Err(invalid(format!("another pack named {name} is pinned")));
         }
+        let mut nested = self.request.get_ref().nested.clone();
+        // All of a HubSpot record's own fields are inside `properties`.
+        if nested.is_empty()
+            && part.kind == SourceKind::HubSpot
+            && self.admin.services().catalog.supports(Feature::NestedData)?
+        {
+            Nested::Columns.as_str().clone_into(&mut nested);
+        }
         let infer = pb::InferPackRequest {
             tenant: tenant.clone(),
             connector,
             stream: stream.to_owned(),
-            nested: self.request.get_ref().nested.clone(),
+            nested,
         };
         let mut inferred =
             self.admin.infer_named_pack(self.call(infer), Some(name)).boxed().await?;
