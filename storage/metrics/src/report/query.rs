@@ -156,7 +156,8 @@ impl Block {
         let bound = question.bind(own.outline)?;
         let values = bound.metrics.iter().map(|metric| metric.name.clone());
         let measures = Vec::from_iter(values.chain(bound.metrics.iter().map(Measure::missing)));
-        let mut sql = bound.select_groups(&measures, &self.having(&bound), &self.keys(&bound)?)?;
+        let keys = Vec::from_iter(self.zeros_last(&bound).into_iter().chain(self.keys(&bound)?));
+        let mut sql = bound.select_groups(&measures, &self.having(&bound), &keys)?;
         sql.extend(self.limit.map(|limit| format!("\nLIMIT {}", limit + 1)));
         let (trend, dates) = (self.trend_of(&bound, selection)?, bound.question.dates.clone());
         Ok(BlockQuery { sql, bound: Some(bound), trend, dates, limit: self.limit, notices })
@@ -239,6 +240,13 @@ impl Block {
             )
         };
         Vec::from_iter(bound.metrics.iter().filter(|_| self.omits_zeros).map(remains)).join(" OR ")
+    }
+
+    /// Returns the sort key that keeps those groups from displacing others under a limit.
+    fn zeros_last(&self, bound: &Bound) -> Option<String> {
+        let zeros = bound.metrics.iter().map(|metric| format!("{} = 0", metric.sql()));
+        let key = format!("CASE WHEN {} THEN 1 ELSE 0 END", Vec::from_iter(zeros).join(" AND "));
+        self.omits_zeros.then_some(key)
     }
 
     /// Returns the keys of `ORDER BY`. The dimensions follow, so that a limit is repeatable.

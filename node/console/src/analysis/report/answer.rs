@@ -24,7 +24,7 @@ pub(super) struct Column {
     /// The defined format.
     pub format: Option<Format>,
     /// The values that the dimension declares, in their order.
-    listed: Vec<String>,
+    pub listed: Vec<String>,
     is_masked: bool,
     pub link: Option<report::Link>,
     /// The columns that identify the linked page.
@@ -86,7 +86,7 @@ impl Column {
         !self.listed.is_empty() || self.kind.is_numeric() || self.kind.is_temporal()
     }
 
-    fn compare(&self, a: Option<&str>, b: Option<&str>) -> Ordering {
+    pub fn compare(&self, a: Option<&str>, b: Option<&str>) -> Ordering {
         let place = |value: Option<&str>| {
             let listed = self.listed.iter().position(|code| Some(code.as_str()) == value);
             (value.is_none(), listed.unwrap_or(usize::MAX))
@@ -114,6 +114,8 @@ pub(super) struct Answer {
     pub trend: Option<ResultSet>,
     /// Whether the first metric is read at the end of a period.
     pub is_balance: bool,
+    /// The number of rows that each metric omits.
+    pub omitted: Vec<f64>,
     columns: Vec<Column>,
     /// The positions of the dimensions, the values and the columns of a list.
     keys: Vec<usize>,
@@ -122,7 +124,7 @@ pub(super) struct Answer {
 }
 
 impl Answer {
-    pub fn new(block: &Block, query: BlockQuery, result: ResultSet) -> Result<Self> {
+    pub fn new(block: &Block, query: BlockQuery, mut result: ResultSet) -> Result<Self> {
         let outline = query.bound.as_ref().map(|ask| &ask.outline);
         let by = query.bound.as_ref().map_or(&block.by, |ask| &ask.question.by);
         let mut columns = Vec::new();
@@ -171,7 +173,25 @@ impl Answer {
         if shown.is_empty() {
             shown = all;
         }
-        Ok(Self { query, result, trend: None, is_balance: false, columns, keys, values, shown })
+        let metrics = query.bound.iter().flat_map(|ask| &ask.metrics);
+        let omitted = metrics.map(|metric| result.total(&metric.missing())).collect();
+        if block.omits_zeros && outline.is_some() {
+            // These groups come last, and are selected only for their counts of omitted rows.
+            let count = result.rows.len();
+            result.rows.retain(|row| values.iter().any(|at| columns[*at].number(row) != Some(0.0)));
+            result.is_truncated &= result.rows.len() == count;
+        }
+        Ok(Self {
+            query,
+            result,
+            trend: None,
+            is_balance: false,
+            omitted,
+            columns,
+            keys,
+            values,
+            shown,
+        })
     }
 
     fn at(&self, positions: &[usize]) -> Vec<&Column> {

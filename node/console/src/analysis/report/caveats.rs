@@ -32,7 +32,7 @@ pub(super) struct Caveats {
 /// Returns the question for the metric that omits the most rows, and their number.
 pub(super) fn worst_omission(answer: &Answer) -> Option<(Bound, f64)> {
     let ask = answer.query.bound.as_ref()?;
-    let counts = ask.metrics.iter().map(|metric| (metric, answer.result.total(&metric.missing())));
+    let counts = ask.metrics.iter().zip(answer.omitted.iter().copied());
     let (metric, rows) =
         counts.filter(|(_, rows)| *rows > 0.0).max_by(|a, b| a.1.total_cmp(&b.1))?;
     let metrics = vec![metric.name.clone()];
