@@ -121,6 +121,11 @@
     }
   }
 
+  // The menu can be longer than the window.
+  const current = document.querySelector(".entries [aria-current]");
+  const entries = current?.closest(".entries");
+  if (entries) entries.scrollTop = current.getBoundingClientRect().bottom + 40 - entries.getBoundingClientRect().bottom;
+
   // Name search.
   const palette = document.getElementById("palette");
   const input = palette.querySelector("input");

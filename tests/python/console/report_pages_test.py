@@ -53,15 +53,15 @@ blocks:
     show: waterfall
     sql: >-
       SELECT sum(amount) FILTER (WHERE amount > 0) AS sold,
-      sum(amount) FILTER (WHERE amount < 0) AS refunded, sum(amount) AS kept FROM sale
+      sum(amount) FILTER (WHERE amount < 0) AS refunded, sum(amount) AS kept FROM silver.sale
     totals: [kept]
     period: none
   - title: Largest
-    sql: SELECT id, customer_name, sold_on, amount FROM sale
+    sql: SELECT id, customer_name, sold_on, amount FROM silver.sale
     time: sold_on
     order: [amount desc, id]
     limit: 3
-  - {title: Broken, sql: "SELECT 1 / (count(*) - count(*)) AS n FROM sale", period: none}
+  - {title: Broken, sql: "SELECT 1 / (count(*) - count(*)) AS n FROM silver.sale", period: none}
 """
 EMPTY = """
 title: Later

@@ -176,7 +176,7 @@ impl Painter<'_> {
             card.blank = text.to_owned();
             return;
         }
-        match self.draw(block, answer) {
+        match self.draw(block, answer, period) {
             Ok(Plot { html, note }) => {
                 card.html = html;
                 card.notes.extend(Some(note).filter(|note| !note.is_empty()));
@@ -190,14 +190,14 @@ impl Painter<'_> {
         card.why = self.comparison(block, answer);
     }
 
-    fn draw(&self, block: &Block, answer: &Answer) -> Result<Plot> {
+    fn draw(&self, block: &Block, answer: &Answer, period: Option<Period>) -> Result<Plot> {
         match block.show {
             Show::Figure => {
                 let html = figure::draw(block, answer, self.calendar.today())?;
                 Ok(Plot { html, note: String::new() })
             }
             Show::Lines => charts::lines(answer),
-            Show::Bars => charts::bars(block, answer),
+            Show::Bars => charts::bars(block, answer, period),
             Show::Waterfall => charts::waterfall(block, answer),
             Show::Funnel => charts::funnel(block, answer),
             Show::Grid => cells::grid(block, answer),

@@ -2,8 +2,10 @@
 
 use arrow::datatypes::DataType;
 use askama::Template as _;
-use chrono::NaiveDate;
+use chrono::{Days, NaiveDate};
+use lakewright_metrics::question::Period;
 use lakewright_metrics::report::Block;
+use lakewright_metrics::Grain;
 
 use super::answer::{Answer, Column};
 use super::matrix::{Line, Matrix};
@@ -44,11 +46,11 @@ pub(super) fn lines(answer: &Answer) -> Result<Plot> {
     dressed(&result, "line", keys, &Dressing { looks, ..Dressing::default() })
 }
 
-pub(super) fn bars(block: &Block, answer: &Answer) -> Result<Plot> {
+pub(super) fn bars(block: &Block, answer: &Answer, period: Option<Period>) -> Result<Plot> {
     let mut matrix = Matrix::of(block, answer)?;
     matrix.fold(MAX_SERIES);
     match matrix.axis.kind {
-        DataType::Date32 => over_time(block, &matrix),
+        DataType::Date32 => over_time(block, &matrix, period),
         _ => by_group(block, answer, matrix),
     }
 }
@@ -72,9 +74,14 @@ fn segments(matrix: &Matrix<'_>, line: &Line<'_>) -> Vec<Segment> {
     all
 }
 
-fn over_time(block: &Block, matrix: &Matrix<'_>) -> Result<Plot> {
-    let days =
+fn over_time(block: &Block, matrix: &Matrix<'_>, period: Option<Period>) -> Result<Plot> {
+    let mut days =
         Vec::from_iter(matrix.lines.iter().filter_map(|line| line.key?.parse::<NaiveDate>().ok()));
+    // Months without rows at either end of the period are shown too.
+    if let Some(period) = period.filter(|_| matrix.axis.name == Grain::Month.name()) {
+        let ends = [period.start(), period.end() - Days::new(1)];
+        days.extend(ends.map(|day| Period::containing(Grain::Month, day).start()));
+    }
     let periods = all_periods(&matrix.axis.name, &days, MAX_PERIODS);
     let periods = periods.or(days.is_empty().then(Vec::new)).ok_or_else(|| {
         Error::invalid(format!("bars show at most {MAX_PERIODS} periods; choose fewer"))

@@ -2,10 +2,12 @@
 
 use std::collections::HashMap;
 
-use lakewright_metrics::report::Block;
+use lakewright_metrics::report::{Block, Show};
 
 use super::answer::{Answer, Column};
 use crate::analysis::chart::plot::number;
+use crate::analysis::chart::rank::MAX_SERIES;
+use crate::analysis::result::Row;
 use crate::web::{Error, Result};
 
 /// The values that have one key.
@@ -42,6 +44,19 @@ pub(super) struct Matrix<'a> {
 /// Bounds the memory of a matrix, most of whose cells can be empty.
 const MAX_CELLS: usize = 500_000;
 
+/// Returns the groups of the second dimension in an order that does not depend on the rows. Bars
+/// also get the declared groups that have no rows, so that each has one colour in all charts.
+fn groups<'a>(split: &'a Column, rows: &'a [Row], show: Show) -> Vec<Option<&'a str>> {
+    let mut groups = split.distinct(rows, true);
+    let declared = split.listed.iter().map(|code| Some(code.as_str()));
+    let absent = Vec::from_iter(declared.filter(|code| !groups.contains(code)));
+    if show == Show::Bars && groups.len() + absent.len() <= MAX_SERIES {
+        groups.extend(absent);
+    }
+    groups.sort_by(|a, b| split.compare(*a, *b));
+    groups
+}
+
 impl<'a> Matrix<'a> {
     pub fn of(block: &Block, answer: &'a Answer) -> Result<Self> {
         let (rows, first, values) = (&answer.result.rows, answer.first_value()?, answer.values());
@@ -50,7 +65,7 @@ impl<'a> Matrix<'a> {
             [axis, split] => (axis, Some(split)),
             _ => return Err(Error::invalid("this chart needs one or two dimensions")),
         };
-        let groups = split.map(|split| split.distinct(rows, false)).unwrap_or_default();
+        let groups = split.map(|split| groups(split, rows, block.show)).unwrap_or_default();
         let series = match split {
             Some(split) => Vec::from_iter(
                 groups.iter().map(|group| Series { name: split.show(*group), column: first }),
