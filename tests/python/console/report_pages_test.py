@@ -228,4 +228,4 @@ def test_an_open_report_follows_its_filter_and_its_table(shop: Shop, visit: Visi
     shop.load([*SALES, UNPRICED, sale(500) | {"reseller": "South", "amount": 5000}])
     expect(figure).to_have_attribute("title", dollars(total(reseller="South") + 5000))
     page.emulate_media(media="print")
-    expect(page.get_by_role("navigation", name="Main")).to_be_hidden()
+    expect(page.locator(":is(.sidebar, .topbar, .skip, button):visible")).to_have_count(0)

@@ -103,7 +103,7 @@ fn change(block: &Block, column: &Column, value: f64, earlier: (Period, f64)) ->
         ),
     };
     let since = match period.grain {
-        Grain::Month => period.start().format("%B").to_string(),
+        Grain::Month => period.start().format("%b").to_string(),
         _ => period.label(),
     };
     Some(Change { tone, amount, since })
