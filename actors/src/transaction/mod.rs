@@ -378,13 +378,31 @@ impl Transaction {
                 self.table, e.message
             );
             Error::new(ErrorCode::UnknownOutcome, message)
-        })
+        })?;
+        self.await_children().await
+    }
+
+    /// Waits until the table's child tables have followed it. A rebuild that fails has an alert.
+    #[boxed]
+    async fn await_children(&self) -> Result<(), Error> {
+        let (view, tenant) = (|| self.services.catalog.view(), self.tenant);
+        let Some(table) = view().table_by_name(tenant, Layer::Silver, &self.table)? else {
+            return Ok(());
+        };
+        let readers = revision::readers(&view(), &table)?;
+        for child in readers.iter().filter(|other| other.is_child_of(&table)) {
+            let is_done =
+                |view: &View<'_>| Ok(rebuilt(view, tenant, &child.name).unwrap_or(Some(())));
+            self.services.wait_for(is_done).await?;
+        }
+        Ok(())
     }
 
     /// Withdraws the load's records and its schema change.
     #[boxed]
     pub async fn rollback(self) -> Result<(), Error> {
-        Box::pin(conclude(&self.services, (self.tenant, &self.table, self.id))).await
+        Box::pin(conclude(&self.services, (self.tenant, &self.table, self.id))).await?;
+        self.await_children().await
     }
 
     /// Ends a transaction that only needed to hold the table.

@@ -114,7 +114,7 @@ pub struct Envelope {
     trailer: Option<u64>,
     has_more_documents: bool,
     /// The paths of the lists that are not reported.
-    pub skipped: Vec<String>,
+    skipped: Vec<String>,
 }
 
 impl Envelope {
@@ -133,12 +133,14 @@ impl Envelope {
     }
 
     /// Reads a document up to the first list that `is_wanted`, given its path and the first byte in
-    /// it. Returns that byte too. Lists within lists have no path.
+    /// it. Returns that byte too. Lists within lists have no path, and `skipped` ones no notice.
     pub fn seek(
         read: impl Read,
+        skipped: &[String],
         mut is_wanted: impl FnMut(&str, u8) -> bool,
     ) -> io::Result<Option<(Self, u8)>> {
-        let (mut own, mut read) = (Self::default(), BufReader::with_capacity(SEEK_BYTES, read));
+        let mut own = Self { skipped: skipped.to_vec(), ..Self::default() };
+        let mut read = BufReader::with_capacity(SEEK_BYTES, read);
         // The white space after the bracket of a list that has just begun.
         let mut blanks = None;
         loop {

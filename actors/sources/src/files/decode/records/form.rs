@@ -100,10 +100,15 @@ impl Form {
 
 /// Detects the layout, falling back to `named`, which the file name implies. `path` locates the
 /// record array; an empty path disables the search for one.
-fn form(read: Box<dyn Read + Send>, named: Framing, path: Option<&str>) -> Result<Form, FileError> {
+fn form(
+    read: Box<dyn Read + Send>,
+    named: Framing,
+    path: Option<&str>,
+    skipped: &[String],
+) -> Result<Form, FileError> {
     if let Some(path) = path.filter(|p| !p.is_empty()) {
         let wrong = || format!("no array of records found at {path:?}; check records_path");
-        let found = list_at(read, path.trim_start_matches("$."), |_| true)?;
+        let found = list_at(read, path.trim_start_matches("$."), skipped, |_| true)?;
         return found.ok_or_else(|| FileError::Bad("no_records", wrong()));
     }
     let sample = Sample::new(read)?;
@@ -312,9 +317,10 @@ fn examine(bytes: &[u8], object: usize, depth: usize) -> Object<'_> {
 fn list_at(
     read: Box<dyn Read + Send>,
     path: &str,
+    skipped: &[String],
     starts: impl Fn(u8) -> bool,
 ) -> Result<Option<Form>, FileError> {
-    let found = Envelope::seek(read, |own, first| own == path && starts(first));
+    let found = Envelope::seek(read, skipped, |own, first| own == path && starts(first));
     let list = |(envelope, first): (Envelope, u8)| Form {
         has_lists: first == b'[',
         ..Form::list(envelope)
@@ -328,7 +334,8 @@ pub fn table_form(
     named: Framing,
     config: &FilesConfig,
 ) -> Result<Form, FileError> {
-    let mut found = form(open()?, named, config.records_path.as_deref())?;
+    let skipped = &config.skip_lists;
+    let mut found = form(open()?, named, config.records_path.as_deref(), skipped)?;
     let path_of = |form: &Form| form.envelope.as_ref().map(|own| own.records().to_owned());
     if let Some(shared) = config.table_path.as_ref().filter(|_| found.is_detected) {
         let (detected, mut lists) = (path_of(&found), Vec::new());
@@ -338,11 +345,12 @@ pub fn table_form(
                     lists.extend((first == b'{').then(|| path.to_owned()));
                     lists.len() > MAX_LISTS
                 };
-                Envelope::seek(open()?, note).map_err(|e| FileError::of(&e))?;
+                Envelope::seek(open()?, skipped, note).map_err(|e| FileError::of(&e))?;
             }
-            Some(WHOLE_DOCUMENT) => found = form(open()?, named, Some(""))?,
+            Some(WHOLE_DOCUMENT) => found = form(open()?, named, Some(""), skipped)?,
             Some(path) if detected.as_deref() != Some(path) => {
-                found = list_at(open()?, path, |first| b"{[]".contains(&first))?.unwrap_or(found);
+                found = list_at(open()?, path, skipped, |first| b"{[]".contains(&first))?
+                    .unwrap_or(found);
             }
             _ => {}
         }
@@ -351,9 +359,6 @@ pub fn table_form(
             paths.is_overriding = paths.read != detected;
             paths.table = paths.table.take().or(detected);
         });
-    }
-    if let Some(envelope) = &mut found.envelope {
-        envelope.skipped.clone_from(&config.skip_lists);
     }
     Ok(found)
 }
@@ -364,7 +369,7 @@ mod tests {
     use super::*;
 
     fn of(text: &'static str, path: Option<&str>) -> (Framing, &'static str) {
-        let found = form(Box::new(text.as_bytes()), Framing::Json, path).unwrap();
+        let found = form(Box::new(text.as_bytes()), Framing::Json, path, &[]).unwrap();
         (found.framing, text[found.start as usize..].trim_start().split('\n').next().unwrap())
     }
 
@@ -399,6 +404,6 @@ mod tests {
         }
         let nested = "{\"id\":1,\"sold\":{\"lines\":[{\"a\":1}]}}";
         assert!(of(nested, Some("sold.lines")).1.starts_with("{\"a\":1}"));
-        assert!(form(Box::new(nested.as_bytes()), Framing::Json, Some("lines")).is_err());
+        assert!(form(Box::new(nested.as_bytes()), Framing::Json, Some("lines"), &[]).is_err());
     }
 }
