@@ -36,6 +36,9 @@ models:
       - agreement_id
       - invoice_id
       - {name: due_date, label: Due, order: asc}
+    missing:
+      CASE WHEN usd_rate IS NULL AND awaiting_buyer <> 0 THEN 1 ELSE 0 END: [awaiting_buyer]
+      CASE WHEN usd_rate IS NULL AND awaiting_payout <> 0 THEN 1 ELSE 0 END: [awaiting_payout]
     unconverted:
       currency: currency
       amounts:

@@ -7,6 +7,7 @@ needs:
   - {connect: aws, text: Connect AWS Marketplace with its seller data feeds to read your invoices and their payments.}
 blocks:
   - title: Outstanding
+    description: Not yet paid out to you.
     show: figure
     metrics: [receivables.outstanding]
     period: none
@@ -14,6 +15,7 @@ blocks:
     empty: Nothing is outstanding.
   # Earlier versions of the pack lack the metric overdue, and Home must work with them.
   - title: Overdue
+    description: Past due and unpaid today.
     show: figure
     metrics: [receivables.awaiting_buyer]
     filters: {age: [1-30, 31-60, 61-90, over 90]}
@@ -23,13 +25,15 @@ blocks:
     headline: [home]
     empty: Nothing is overdue.
   - title: Not yet due
+    description: Within the payment term.
     show: figure
     metrics: [receivables.awaiting_buyer]
     filters: {age: [not due]}
     period: none
     trend: none
     empty: No open invoice is within its term.
-  - title: Paid, awaiting payout
+  - title: Awaiting payout
+    description: Collected by AWS.
     show: figure
     metrics: [receivables.awaiting_payout]
     period: none
@@ -52,10 +56,10 @@ blocks:
     period: none
     empty: Buyers have paid every invoice.
   - title: Overdue invoices
-    description: The oldest comes first. A negative amount is a credit memo.
+    description: Your share, with your tax and after AWS's fees. A negative amount is a credit memo.
     sql: |
       SELECT customer_id, customer_name, product, reseller, invoice_id, coalesce(due_date, invoice_date) AS due_date, days_overdue,
-             currency, invoiced + refunded AS invoiced, awaiting_buyer
+             currency, awaiting_buyer
       FROM gold.settlement_mart
       WHERE awaiting_buyer <> 0 AND days_overdue > 0
     by: [customer_id, customer_name, product, reseller, invoice_id, due_date, currency]
@@ -71,12 +75,11 @@ blocks:
       - {name: due_date, label: Due}
       - {name: days_overdue, label: Days overdue, format: integer}
       - {name: invoice_id, label: Invoice}
-      - {name: invoiced, label: Invoiced, format: "#,##0.00"}
       - {name: product, label: Product}
   - title: Tax by jurisdiction
     description: Tax on the period's invoices, less refunds.
     metrics: [taxes.invoiced_tax]
-    by: [jurisdiction, liable_party]
+    by: [jurisdiction, liable_party, currency]
     order: [invoiced_tax desc]
     limit: 20
     empty: No invoice of this period had tax.
@@ -85,4 +88,5 @@ blocks:
     columns:
       - {name: jurisdiction}
       - {name: liable_party}
-      - {name: invoiced_tax, label: Tax}
+      - {name: currency, label: Charged in}
+      - {name: invoiced_tax, label: Tax in USD}

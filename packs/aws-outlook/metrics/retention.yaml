@@ -22,6 +22,8 @@ models:
     time: month
     step: month
     until: today
+    missing:
+      CASE WHEN usd_rate IS NULL AND buyer_balance <> 0 THEN 1 ELSE 0 END: [buyer_balance]
     unconverted:
       currency: currency
       amounts:

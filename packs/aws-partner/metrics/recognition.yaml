@@ -21,6 +21,7 @@ models:
       CASE WHEN usd_rate IS NULL AND booked_local <> 0 THEN 1 ELSE 0 END: [booked_usd]
       CASE WHEN usd_rate IS NULL AND billed_local <> 0 THEN 1 ELSE 0 END: [billed_usd]
       CASE WHEN usd_rate IS NULL AND backlog_local <> 0 THEN 1 ELSE 0 END: [backlog_usd]
+      CASE WHEN usd_rate IS NULL AND backlog_adjustment_local <> 0 THEN 1 ELSE 0 END: [backlog_adjustment_usd]
     unconverted:
       currency: currency
       amounts:
@@ -37,7 +38,7 @@ metrics:
       what is not refunded after a cancellation counts at once, and an agreement without a value or term counts as invoiced
     model: recognition
     expression: SUM(recognized_usd)
-    missing_reason: without a value, a term or an exchange rate, or counts them as invoiced
+    missing_reason: without a value, a term or an exchange rate
   - name: deferred_revenue
     label: Deferred revenue
     format: usd

@@ -43,7 +43,7 @@ blocks:
     by: [customer_name, customer_id]
     order: [mrr desc, billed_revenue desc, customer_name]
     omit_zeros: true
-    limit: 25
+    limit: 10
     columns:
       - &customer {name: customer_name, link: customer, key: [customer_id]}
       - {name: mrr}
@@ -55,7 +55,7 @@ blocks:
     by: [month, customer_name, customer_id]
     order: [month desc, churned_mrr]
     omit_zeros: true
-    limit: 15
+    limit: 10
     empty: No customer left in this period.
     columns:
       - *customer

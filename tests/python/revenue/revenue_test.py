@@ -89,6 +89,7 @@ OTHERS = [
     *of("x-prepaid", YEAR, REPLACED, signed("b", APR, NEXT_YEAR, 900)),
     *of("x-arrears", QUARTER),
     *of("x-credit", QUARTER),
+    *of("x-estimated", signed("a", APR, None, 0)),
     *of("x-products", replace(QUARTER, product="search")),
     replace(
         signed("x-second", JAN, MAY, 200, product="vault"), customer="x-products", chain="x-second"
@@ -175,6 +176,7 @@ def seller(node: Node) -> Seller:
         usage("x-usage-b", APR, "10", delete_date=midnight(MAY)),
         usage("x-usage-b", MAY, "10", pricing_currency="JPY"),
         usage("x-metered-b", APR, "1"),
+        usage("x-estimated-a", APR, "1"),
         usage("unknown", MAY, "7"),
     ]
     seller.ingest("marketplace_daily_usage", used)
@@ -188,7 +190,7 @@ def seller(node: Node) -> Seller:
         invoice("x-no-term-a", FEB, 600),
         invoice("x-credit-a", JAN, 600),
         invoice("x-credit-a", FEB, 90, "CREDIT_MEMO"),
-        invoice("x-metered-b", MAY, 3),
+        invoice("x-estimated-a", MAY, 3),
     ]
     seller.ingest("marketplace_invoice", [memo, *invoices])
     seller.build()
@@ -249,12 +251,13 @@ def test_contract_figures(node: Node, customer: str, column: str, expected: list
         ("x-prepaid", "recognized_usd", [200, 200, 200, 300, 300, 200]),
         ("x-prepaid", "deferred_usd", [2200, 2000, 1800, 2400, 2100, 1900]),
         ("x-arrears", "unbilled_usd", [200, 400, 600, 0, 0, 0]),
-        ("x-refund", "recognized_usd", [200, 2200, -2400, 0, 0, 0]),
+        ("x-refund", "recognized_usd", [200, 2200, -2500, 0, 0, 0]),
         ("x-credit", "recognized_usd", [200, 200, 110, 0, 0, 0]),
         ("x-credit", "deferred_usd", [400, 110, 0, 0, 0, 0]),
         ("x-no-term", "recognized_usd", [0, 600, 0, 0, 0, 0]),
         ("x-no-term", "unpriced", [1, 1, 1, 0, 0, 0]),
-        ("x-metered", "recognized_usd", [200, 200, 200, 1, 2, 0]),
+        ("x-estimated", "recognized_usd", [0, 0, 0, 1, 2, 0]),
+        ("x-estimated", "unbilled_usd", [0, 0, 0, 1, 0, 0]),
         ("services", "recognized_usd", [200] * 5 + [Decimal("133.33")]),
         ("superseded", "recognized_usd", [0] * 6),
         ("euros", "recognized_usd", [220, 220, 240, 240, 240, 160]),

@@ -282,6 +282,7 @@ class Feeds:
                 invoice_id=invoice.id,
                 product_id=deal.product,
                 tax_liable_party="Seller",
+                taxed_jurisdiction=deal.company.country,
                 tax_amount=invoice.tax,
                 tax_currency=deal.currency,
             )
