@@ -55,8 +55,11 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
     } else {
         return Err(Error::not_found(format!("model {wanted} does not exist")));
     }
-    // A pack defines its most important metrics first.
-    found.metrics.sort_by_key(|metric| (metric.pack.clone(), metric.file.clone(), metric.line));
+    // The model after which a subject is named comes first, and then the order of definition.
+    found.metrics.sort_by_cached_key(|metric| {
+        let is_other = !title(metric, &found.models).eq_ignore_ascii_case(&metric.model);
+        (is_other, metric.pack.clone(), metric.file.clone(), metric.line)
+    });
     let mut subjects: Vec<Subject> = Vec::new();
     for metric in &found.metrics {
         let title = title(metric, &found.models);
@@ -73,7 +76,11 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
             None => subjects.push(Subject { title, entries: vec![entry] }),
         }
     }
-    subjects.sort_by(|a, b| a.title.cmp(&b.title));
+    // Subjects that have a report follow the menu.
+    subjects.sort_by_cached_key(|subject| {
+        let place = cx.session.reports.iter().position(|report| report.title == subject.title);
+        (place.unwrap_or(usize::MAX), subject.title.clone())
+    });
     let is_restricted = !cx.can(Action::ReadTables) && cx.is_own_tenant();
     cx.render(
         page("metrics", "Metrics"),

@@ -158,12 +158,13 @@ fn sort(customers: &mut [Customer], by: Option<&Column>, descends: bool) {
         return;
     };
     let rank = |customer: &Customer| column.cells.get(&customer.id).and_then(|cell| cell.rank);
+    let is_empty = |customer: &Customer| !column.cells.contains_key(&customer.id);
     customers.sort_by(|a, b| match (rank(a), rank(b)) {
         (Some(a), Some(b)) if descends => b.total_cmp(&a),
         (Some(a), Some(b)) => a.total_cmp(&b),
         (Some(_), None) => Ordering::Less,
         (None, Some(_)) => Ordering::Greater,
-        (None, None) => Ordering::Equal,
+        (None, None) => is_empty(a).cmp(&is_empty(b)),
     });
 }
 
@@ -217,14 +218,14 @@ async fn amounts(cx: &Context, ask: &Bound, result: &ResultSet) -> Result<HashMa
     let (look, mut cells) = (Look::of(ask, &metric.name), HashMap::new());
     for row in &result.rows {
         let [Some(id), value, omitted] = row.as_slice() else { continue };
-        let mut rank = value.as_deref().and_then(|text| text.parse::<f64>().ok());
+        let rank = value.as_deref().and_then(|text| text.parse::<f64>().ok());
+        let rank = rank.filter(|amount| *amount != 0.0);
         let mut terms = unconverted.remove(id).unwrap_or_default();
         if result.passport.is_masked(&metric.name) {
             terms = vec![HIDDEN.to_owned()];
         } else if terms.is_empty() && omitted.as_deref().is_some_and(|rows| rows != "0") {
             terms.push("unknown".to_owned());
         }
-        rank = rank.filter(|amount| *amount != 0.0 || terms.is_empty());
         if let Some(value) = value.as_deref().filter(|_| rank.is_some()) {
             terms.insert(0, look.show(value));
         }

@@ -102,14 +102,14 @@ pub(super) async fn show(cx: &Context) -> Result<Response> {
 
 async fn values(cx: &Context, ask: &Bound) -> Result<Values> {
     let (mut result, keys) = (answer(cx, ask).await?, &ask.question.by);
-    let mut plots = Vec::new();
-    if (1..=2).contains(&keys.len()) && !result.rows.is_empty() {
+    let (mut plots, fits) = (Vec::new(), Pivot::fits(ask, &result));
+    let is_drawn = (1..=2).contains(&keys.len()) && !(fits && Pivot::is_shaded(&result));
+    if is_drawn && !result.rows.is_empty() {
         for (at, metric) in ask.metrics.iter().enumerate().take(MAX_CHARTS) {
             let plot = Box::pin(chart(cx, ask, &result, at)).await?;
             plots.push((Look::of(ask, &metric.name).label, plot));
         }
     }
-    let fits = Pivot::fits(ask, &result);
     let (table, pivot_href) = if fits && cx.param("layout") != "list" {
         (Box::pin(Pivot::of(cx, ask, &result)).await?.render()?, String::new())
     } else {

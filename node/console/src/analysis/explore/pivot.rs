@@ -13,6 +13,10 @@ use crate::web::{Context, Result};
 const MAX_ROWS: usize = 100;
 const MAX_COLUMNS: usize = 36;
 const LABEL_CHARS: usize = 60;
+/// A chart names no more series than this.
+const MAX_STEPS_DRAWN: usize = 6;
+/// The darkest shade.
+const SHADES: f64 = 4.0;
 
 #[derive(Default)]
 struct Cell {
@@ -21,6 +25,8 @@ struct Cell {
     exact: String,
     /// Empty unless the cell can be traced.
     href: String,
+    /// From 0, which is none, to [`SHADES`].
+    shade: u8,
 }
 
 #[derive(Template)]
@@ -53,6 +59,13 @@ impl Pivot {
             && !answer.is_truncated
     }
 
+    /// Returns whether shades replace the chart, because the columns are steps of a scale, such as
+    /// the months since a cohort's start.
+    pub fn is_shaded(answer: &ResultSet) -> bool {
+        let steps: HashSet<_> = answer.rows.iter().map(|row| &row[1]).collect();
+        answer.schema.field(1).data_type().is_numeric() && steps.len() > MAX_STEPS_DRAWN
+    }
+
     /// Lays out an answer that [fits](Self::fits).
     pub async fn of(cx: &Context, ask: &Bound, answer: &ResultSet) -> Result<Self> {
         let (by, metric) = (&ask.question.by, &ask.metrics[0].name);
@@ -77,6 +90,15 @@ impl Pivot {
             .iter()
             .map(|row| ([row[0].as_deref(), row[1].as_deref()], row[2].as_deref()))
             .collect();
+        let amount = |value: Option<&str>| value?.parse::<f64>().ok();
+        let amounts = || cells.values().filter_map(|value| amount(*value));
+        let (least, most) =
+            (amounts().fold(f64::MAX, f64::min), amounts().fold(f64::MIN, f64::max));
+        let is_shaded = Self::is_shaded(answer) && least < most;
+        let shade = |value: Option<&str>| match amount(value).filter(|_| is_shaded) {
+            Some(amount) => ((amount - least) / (most - least) * SHADES).round() as u8,
+            None => 0,
+        };
         let can_trace = answer.passport.can_trace_question(&ask.question);
         let plain = |text: String| Cell { text, ..Cell::default() };
         let cell = |row: &Group<'_>, column: &Group<'_>| {
@@ -86,7 +108,7 @@ impl Pivot {
                 || ask.cell(metric, &keys.map(|key| key.map(str::to_owned))).trace_address();
             let href = (can_trace && value.is_some()).then(trace).unwrap_or_default();
             let exact = value.flatten().unwrap_or_default().to_owned();
-            Cell { text: number(value.flatten()), exact, href }
+            Cell { text: number(value.flatten()), exact, href, shade: shade(value.flatten()) }
         };
         let line = |row: &Group<'_>| {
             let mut line = vec![plain(label(0, row))];
