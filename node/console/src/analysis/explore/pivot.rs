@@ -5,6 +5,7 @@ use std::collections::{HashMap, HashSet};
 use askama::Template;
 use lakewright_metrics::question::{Bound, Question};
 
+use crate::analysis::chart::rank::MAX_SERIES;
 use crate::analysis::clip;
 use crate::analysis::look::Look;
 use crate::analysis::result::{select, ResultSet};
@@ -13,8 +14,6 @@ use crate::web::{Context, Result};
 const MAX_ROWS: usize = 100;
 const MAX_COLUMNS: usize = 36;
 const LABEL_CHARS: usize = 60;
-/// A chart names no more series than this.
-const MAX_STEPS_DRAWN: usize = 6;
 /// The darkest shade.
 const SHADES: f64 = 4.0;
 
@@ -63,7 +62,7 @@ impl Pivot {
     /// the months since a cohort's start.
     pub fn is_shaded(answer: &ResultSet) -> bool {
         let steps: HashSet<_> = answer.rows.iter().map(|row| &row[1]).collect();
-        answer.schema.field(1).data_type().is_numeric() && steps.len() > MAX_STEPS_DRAWN
+        answer.schema.field(1).data_type().is_numeric() && steps.len() > MAX_SERIES
     }
 
     /// Lays out an answer that [fits](Self::fits).
