@@ -252,6 +252,43 @@ def test_a_report_names_the_grant_that_a_reader_of_the_mart_lacks(founded: Selle
     assert "Open pipeline" in client.get("/").text
 
 
+def test_go_to_and_the_customer_list_follow_rights_and_masks(founded: Seller) -> None:
+    founded.cli("mart", "rebuild", "revenue_mart")
+    clients = {name: founded.site.http(founded.viewer(name)) for name in ("cfo", "masked", "none")}
+    founded.cli("access", "preset", "finance", "--user=cfo@x.example")
+    to = 'TO "masked@x.example"'
+    tables = "gold.contract_details, silver.partner_central_opportunity"
+    founded.cli("sql", f"GRANT USAGE ON SCHEMA gold, silver {to}; GRANT SELECT ON {tables} {to}")
+
+    def found(name: str, text: str) -> list[str]:
+        page = clients[name].get(f"/find?q={text}").text
+        assert "search failed" not in page
+        return re.findall("<span>([^<]*)</span> <small>([^<]*)", page)
+
+    assert found("cfo", "ceda") == [("Cedar", "Customer")]
+    assert found("masked", "ceda") == found("none", "ceda") == found("cfo", "O0000002") == []
+    assert found("masked", "O0000002") == [("O0000002", "Opportunity")]
+    assert re.search(r"Cedar</a>.*?\$300.00", clients["cfo"].get("/customers").text)
+    for name in ("masked", "none"):
+        page = clients[name].get("/customers")
+        assert page.status == 200 and "Cedar" not in page.text and "300.00" not in page.text
+
+
+def test_every_shipped_report_is_copied_and_saved_unchanged(founded: Seller, visit: Visit) -> None:
+    page, reports = visit(founded.token), founded.cli("report", "list")
+    assert len(reports) > 3
+    for report in reports:
+        editor = founded.site.http(founded.token).post(f"/reports/{report['id']}/copy")
+        assert editor.status == 200, editor.text.partition("<main")[2]
+        page.goto(editor.path)
+        copied = page.locator("[name=definition]").input_value()
+        if report["id"] == "revenue":
+            review(page, "report-copy")
+        press(page, "Preview")
+        assert page.locator("[name=definition]").input_value() == copied, report["id"]
+        press(page, "Delete report")
+
+
 def test_the_recipe_of_the_manual_and_later_changes(site: Site) -> None:
     seller = Seller(site, "recipe")
     seller.add_pack("aws-partner")
