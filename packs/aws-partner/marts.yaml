@@ -62,6 +62,7 @@ marts:
       industry: "the opportunity's current industry"
       owner: "the opportunity's current owner_email"
       stage_since: "last_modified_at of the first version of the current visit, which dates a launch or loss; null in other stages"
+      catalog: "the opportunity's catalog"
 
   - name: compliance_mart
     description: "actions, rule violations and approvals by day"

@@ -4,7 +4,7 @@ WITH stacked AS (
   SELECT
     pc_opportunity_id, _key_scope AS key_scope, true AS is_current, _version,
     0 AS _change_commit, NULL AS _changed_at, _commit_seq, _address_offset, lifecycle_stage, created_at, last_modified_at,
-    partner_solution_id, close_date, expected_revenue_usd, aws_origin, industry, owner_email,
+    partner_solution_id, close_date, expected_revenue_usd, aws_origin, industry, owner_email, catalog,
     CASE WHEN outcome = 'won' THEN 'won' WHEN review_status = 'Rejected' THEN 'rejected' ELSE coalesce(outcome, 'open') END AS status
   FROM silver.partner_central_opportunity
   WHERE catalog IS DISTINCT FROM 'Sandbox'
@@ -12,7 +12,7 @@ WITH stacked AS (
   SELECT
     pc_opportunity_id, _key_scope, false, _version,
     _change_commit, _changed_at, _commit_seq, _address_offset, lifecycle_stage, created_at, last_modified_at,
-    NULL, NULL, NULL, NULL, NULL, NULL, NULL
+    NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL
   FROM silver.partner_central_opportunity__all_changes
   WHERE _change IN ('insert', 'update_after', 'version')
 ),
@@ -26,6 +26,7 @@ attributed AS (
     first_value(aws_origin) OVER w AS current_origin,
     first_value(industry) OVER w AS current_industry,
     first_value(owner_email) OVER w AS current_owner,
+    first_value(catalog) OVER w AS current_catalog,
     first_value(status) OVER w AS current_status,
     CASE lifecycle_stage
       WHEN 'prospect' THEN 1 WHEN 'qualified' THEN 2 WHEN 'technical_validation' THEN 3
@@ -99,6 +100,6 @@ SELECT
        ELSE max(CASE WHEN is_visit AND next_step > step THEN 1 ELSE 0 END) END AS passed,
   count(*) FILTER (WHERE NOT is_visit AND furthest IS NULL) AS lost_unseen,
   current_origin AS aws_origin, current_industry AS industry, current_owner AS owner,
-  min(last_modified_at) FILTER (WHERE is_visit AND left_at IS NULL) AS stage_since
+  min(last_modified_at) FILTER (WHERE is_visit AND left_at IS NULL) AS stage_since, current_catalog AS catalog
 FROM stages
-GROUP BY pc_opportunity_id, key_scope, stage, current_solution, current_close_date, current_origin, current_industry, current_owner
+GROUP BY pc_opportunity_id, key_scope, stage, current_solution, current_close_date, current_origin, current_industry, current_owner, current_catalog

@@ -5,7 +5,14 @@ models:
     table: compliance_mart
     time: day
     step: day
-    dimensions: [area, kind]
+    dimensions:
+      - area
+      - kind
+      - name: kind_name
+        label: Kind in words
+        expression: >-
+          CASE WHEN kind LIKE 'not_converted:%' THEN 'No exchange rate'
+          ELSE upper(left(kind, 1)) || lower(replace(replace(substr(kind, 2), '_', ' '), ':', ' ')) END
 
 metrics:
   - name: actions

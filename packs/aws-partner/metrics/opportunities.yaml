@@ -33,7 +33,7 @@ models:
           WHEN aws_monthly_revenue IS NOT NULL THEN 'aws_estimate' END
         order: [contract_value, software_revenue, aws_estimate]
       - {name: customer_company_name, label: Customer}
-      - {name: solution, label: Solution, null_label: No solution}
+      - {name: solution, label: Solution, null_label: No known solution}
     words:
       lifecycle_stage:
         # Null for a rejected opportunity, which is neither closed nor open.

@@ -11,10 +11,10 @@ models:
       - {name: aws_origin, label: Origin, null_label: Not reported}
       - {name: industry, label: Industry, null_label: No industry}
       - {name: owner, label: Owner, null_label: No owner}
-      - {name: solution, label: Solution, null_label: No solution}
+      - {name: solution, label: Solution, null_label: No known solution}
     joins:
       - table: partner_central_solution
-        on: {solution_id: partner_solution_id, catalog: key_scope}
+        on: {solution_id: partner_solution_id, catalog: catalog}
         take: {solution: title}
 
 metrics:

@@ -1,5 +1,5 @@
 title: Co-sell
-description: The pipeline that you share with AWS, what it won, and which deals need attention.
+description: Your pipeline with AWS, its wins, and the deals to act on.
 position: 60
 period: last_12_months
 filters: [aws_origin, industry]

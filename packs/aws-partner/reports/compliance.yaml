@@ -1,5 +1,5 @@
 title: Compliance
-description: Whether AWS approves your opportunities, which records break a rule, and what was refused.
+description: Broken rules, reviews by AWS and refused requests.
 position: 90
 period: last_12_months
 needs:
@@ -8,13 +8,12 @@ blocks:
   - title: Rule violations
     show: figure
     metrics: [compliance.violations]
-    good: down
+    trend: none
   - title: Rejected records
     show: figure
     metrics: [compliance.rejected_records]
-    good: down
-  - title: Approved by AWS
-    description: Of all reviewed opportunities.
+    trend: none
+  - title: Approved by AWS, all time
     show: figure
     metrics: [compliance.approval_rate]
     filters: {area: [review]}
@@ -24,24 +23,25 @@ blocks:
     show: figure
     metrics: [compliance.avg_review_days]
     good: down
-    empty: Known once a sync has seen an opportunity as submitted, and a later one as approved or rejected.
+    empty: Needs a sync before and after a decision.
   - title: Violations by kind
     description: Records that failed each rule.
     show: bars
     metrics: [compliance.violations]
-    by: [kind]
+    by: [kind_name]
     filters: {area: [quality]}
     order: [violations desc]
     omit_zeros: true
     empty: No record failed a rule in this period.
-  - title: Decisions by AWS
-    description: An approval before the first sync has no date, and is not shown.
+  - title: Decisions
+    description: AWS's reviews and your answers to its invitations, for all time.
     show: bars
     metrics: [compliance.approvals, rejections]
-    by: [(time)]
-    filters: {area: [review]}
+    by: [area]
+    filters: {area: [review, invitation]}
+    period: none
     omit_zeros: true
-    empty: No decision was seen in this period.
+    empty: Nothing was approved or rejected yet.
   - title: Opportunities that AWS returned
     description: Rejected opportunities, and those for which AWS asks for changes.
     sql: |
@@ -64,17 +64,19 @@ blocks:
   - title: Warnings and rejected records
     description: A rejected record counts in no figure until it is corrected.
     metrics: [compliance.rejected_records, warnings]
-    by: [kind]
+    by: [kind_name]
     filters: {area: [quality]}
     order: [rejected_records desc, warnings desc]
     omit_zeros: true
     width: half
     empty: No record was rejected or had a warning in this period.
+    columns: [{name: kind_name, label: Reason}, {name: rejected_records}, {name: warnings}]
   - title: Refused requests
     description: Actions, queries, exports and logins that were not allowed.
     metrics: [compliance.refused, refused_accesses]
-    by: [kind]
+    by: [kind_name]
     order: [refused desc, refused_accesses desc]
     omit_zeros: true
     width: half
     empty: Nothing was refused in this period.
+    columns: [{name: kind_name, label: Request}, {name: refused}, {name: refused_accesses}]

@@ -17,7 +17,8 @@ blocks:
   - title: Spend
     show: figure
     metrics: [marketing.spend]
-    needs: [*spend]
+    trend: none
+    empty: Needs an upload of spend.
   - title: Cost per new customer
     show: figure
     metrics: [marketing.cac]
@@ -30,14 +31,13 @@ blocks:
     metrics: [marketing.roi]
     trend: none
     empty: Needs spend.
-  - title: From lead to sales
-    description: The leads of the period, and how many of them qualified.
-    show: funnel
-    metrics: [marketing.leads, mqls, sqls]
-    columns:
-      - {name: leads}
-      - {name: mqls, label: Marketing qualified}
-      - {name: sqls, label: Sales qualified}
+  - title: Spend by channel
+    show: bars
+    metrics: [marketing.spend]
+    by: [(time), channel]
+    omit_zeros: true
+    empty: This period has no spend.
+    needs: [*spend]
   - title: Leads by channel
     show: bars
     metrics: [marketing.leads]
@@ -46,15 +46,15 @@ blocks:
     empty: No lead was created in this period.
   - title: Channels
     description: The largest spend comes first. A deal's own source gets all the credit.
-    metrics: [marketing.spend, leads, new_customers, new_customer_value, cac, roi]
+    metrics: [marketing.spend, leads, sqls, new_customers, new_customer_value, cac, roi]
     by: [channel]
     order: [spend desc, leads desc]
-    omit_zeros: true
     limit: 30
     columns:
       - {name: channel}
       - {name: spend}
       - {name: leads}
+      - {name: sqls, label: Sales qualified}
       - {name: new_customers}
       - {name: new_customer_value, label: First deals}
       - {name: cac, label: Cost per customer}

@@ -10,7 +10,7 @@ from access_company import Company
 from console_review import review
 from console_site import Reply, Site, Visit
 from lake import INGEST_PACK, wait_until
-from playwright.sync_api import expect
+from playwright.sync_api import Locator, expect
 
 TODAY = datetime.now(UTC).date()
 LAUNCH = TODAY - timedelta(40)
@@ -42,6 +42,7 @@ def deal(key: str, title: str, stage: str, age: int, **more: str) -> dict[str, A
             "ExpectedCustomerSpend": [spend],
         },
         "OpportunityTeam": [owner],
+        "RelatedEntityIdentifiers": {"Solutions": ["S-1"]},
     }
 
 
@@ -68,10 +69,12 @@ def seller(site: Site) -> Company:
         deal("O2", "Rollout", "Launched", 40),
         deal("O2", "Rollout", "Launched", 2),
         deal("O3", "Migration", "Launched", 100, owner="bo@x.example"),
-        deal("O4", "Archive", "Closed Lost", 10),
+        deal("O4", "Archive", "Closed Lost", 10)
+        | {"Customer": {"Account": {"CompanyName": "Elm"}, "Contacts": [{"Email": "nobody"}]}},
         deal("O5", "Chatbot", "Launched", 10, problem="Answer shoppers faster"),
         deal("O6", "Backup", "Prospect", 1, review="Action Required", owner="bo@x.example"),
     )
+    seller.ingest("solution", {"Id": "S-1", "Catalog": "AWS", "Name": "Gateway"})
     summary = {"RelatedOpportunityId": "O1", "Catalog": "AWS", "OpportunityTeam": TEAM}
     seller.ingest("aws_opportunity_summary", summary)
     # Customers are listed once a tenant has more than opportunities.
@@ -116,10 +119,36 @@ def test_sales_sees_only_its_own_deals(seller: Company, ann: str) -> None:
     own = client.get("/opportunity?id=O1")
     assert "sam@aws.example" in part(own, "team")
     assert "Rollout" in part(own, "similar") and "Migration" not in own.text
+    assert "masked" not in own.text
     for other in ("O3", "O9", "O1' OR '1'='1".replace(" ", "+"), ""):
         assert client.get(f"/opportunity?id={other}").status == 404
     report = client.get("/reports/co-sell").text
     assert "/opportunity?id=O1" in report and "Backup" not in report
+    assert "Gateway" in report and "masked" not in report
+
+
+def test_reports_list_what_to_act_on(seller: Company, visit: Visit) -> None:
+    page = visit(seller.token)
+
+    def block(title: str) -> Locator:
+        heading = page.get_by_role("heading", name=title, exact=True)
+        return page.locator("section").filter(has=heading).last
+
+    page.goto("/reports/co-sell")
+    expect(block("Deals that need action").locator("tbody tr")).to_have_text(
+        [re.compile("Backup.*Answer AWS", re.S)]
+    )
+    expect(block("Stalled deals").locator("tbody tr")).to_have_text(
+        [re.compile(r"Pilot.*Qualified.*45.*\$1,000", re.S)]
+    )
+    expect(block("Results by solution")).to_contain_text(re.compile(r"Gateway\s*3\s*1\s*\$10,000"))
+    page.goto("/reports/compliance")
+    violations = block("Violations by kind")
+    expect(violations).to_contain_text("Contact email")
+    expect(violations).not_to_contain_text(re.compile("Pin pack|Approved"))
+    expect(page.get_by_role("main")).to_contain_text("Needs a sync before and after a decision")
+    page.goto("/reports/marketing")
+    expect(page.get_by_role("main")).to_contain_text(re.compile("marketing_spend.*day, channel"))
 
 
 def test_personal_data_is_masked(seller: Company) -> None:

@@ -105,9 +105,9 @@ impl Overview {
         }
         let has_deals = self.events.iter().any(|event| event.kind == events::OPPORTUNITY);
         if has_deals && tables.contains(closed_deals::TABLE) {
-            let closed = closed_deals::read(cx, &self.events).await;
-            if let Some(closed) = self.parts.admit("The day of a launch", closed)? {
-                closed_deals::date(&mut self.events, &closed);
+            match closed_deals::read(cx, &self.events).await {
+                Ok(closed) => closed_deals::date(&mut self.events, &closed),
+                failed => drop(self.parts.admit("The day of a launch", failed)?),
             }
         }
         self.events.sort_by_key(|event| Reverse(event.day));

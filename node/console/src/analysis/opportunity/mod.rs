@@ -7,6 +7,7 @@ use askama::Template;
 use chrono::NaiveDate;
 use lakewright_api::admin as pb;
 use lakewright_proto::quote::literal;
+use lakewright_proto::Action;
 
 use self::similar::Similar;
 use self::team::Team;
@@ -39,6 +40,11 @@ const NOTES: [(&str, &str); 8] = [
     ("Reason for the review status", "review_status_reason"),
     ("Reason for the loss", "closed_lost_reason"),
 ];
+
+/// The other columns that the page reads.
+const COLUMNS: &str = "pc_opportunity_id catalog project_title customer_company_name outcome \
+    lifecycle_stage review_status close_date partner_solution_id created_at last_modified_at \
+    expected_revenue_usd total_contract_value total_contract_value_currency";
 
 /// Returns the address of an opportunity's page.
 pub(super) fn address(id: &str) -> String {
@@ -177,6 +183,26 @@ fn details(deal: Deal<'_>, related: Related) -> Vec<Fact> {
     first.into_iter().chain(stored).chain(dates).flatten().collect()
 }
 
+/// Reads the columns of the page that the pinned pack has. Reading all would give a viewer a notice
+/// about raw ones.
+async fn read(cx: &Context, id: &str) -> Result<ResultSet> {
+    let stored = select(cx, &format!("SELECT * FROM {TABLE} LIMIT 0"), 0).await?.schema;
+    let listed = DETAILS.iter().chain(&NOTES).map(|(_, column)| *column);
+    let mut columns = Vec::from_iter(COLUMNS.split(' ').chain(listed).chain([team::COLUMN]));
+    columns.retain(|column| stored.index_of(column).is_ok());
+    if cx.can(Action::QueryData) {
+        columns.push("_source_key AS __key, _key_scope AS __scope");
+    }
+    // The Sandbox catalog can repeat an ID.
+    let sql = format!(
+        "SELECT {} FROM {TABLE} WHERE {ID} = {} \
+         ORDER BY catalog IS NOT DISTINCT FROM 'Sandbox', last_modified_at DESC",
+        columns.join(", "),
+        literal(id)
+    );
+    select(cx, &sql, 1).await
+}
+
 pub(super) async fn show(cx: Context) -> Result<Response> {
     cx.flight()?;
     let mut readable = Vec::new();
@@ -187,13 +213,7 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
     if !readable.iter().any(|name| name == TABLE) {
         return Err(unknown());
     }
-    // The Sandbox catalog can repeat an ID.
-    let sql = format!(
-        "SELECT *, _source_key AS __key, _key_scope AS __scope FROM {TABLE} WHERE {ID} = {} \
-         ORDER BY catalog IS NOT DISTINCT FROM 'Sandbox', last_modified_at DESC",
-        literal(cx.param("id"))
-    );
-    let result = select(&cx, &sql, 1).await?;
+    let result = Box::pin(read(&cx, cx.param("id"))).await?;
     let deal = Deal { result: &result, row: result.rows.first().ok_or_else(unknown)? };
     let related = Box::pin(Related::read(&cx, deal, &readable)).await?;
     let record = super::result::grid::silver_link(&result, deal.row, TABLE, "");

@@ -1,7 +1,6 @@
 //! The won opportunities whose text is most like that of another.
 
 use lakewright_proto::quote::literal;
-use lakewright_proto::Action;
 
 use super::{address, Deal, ID};
 use crate::analysis::result::{in_place, select};
@@ -64,8 +63,8 @@ impl Similar {
             return Ok(Self::absent("The search index is being built. Reload in a minute."));
         }
         let text = Vec::from_iter(TEXT.into_iter().filter_map(|own| deal.get(own))).join("\n");
-        // `similar` takes a source key, which a viewer may not use.
-        let (function, query) = match deal.get("__key").filter(|_| cx.can(Action::QueryData)) {
+        // `similar` takes a source key, which a viewer's row lacks.
+        let (function, query) = match deal.get("__key") {
             Some(key) => ("similar", key.to_owned()),
             None if text.is_empty() => return Ok(Self::absent("It has no text to compare.")),
             None => ("search", clip(&text, QUERY_CHARS).replace('"', " ")),

@@ -4,7 +4,7 @@ use serde::Deserialize;
 
 use super::Deal;
 
-const COLUMN: &str = "aws_team";
+pub(super) const COLUMN: &str = "aws_team";
 
 #[derive(Deserialize)]
 #[serde(rename_all = "PascalCase")]
