@@ -16,6 +16,7 @@ SALES = """id,sold_on,buyer,reseller,amount
 5,2025-02-07,Cy,North,0.00
 6,2024-12-31,O'Neil,,7.00
 7,2025-02-08,Di,,
+8,2025-02-09,Cy,North,
 """
 METRICS = """
 models:

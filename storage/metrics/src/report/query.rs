@@ -189,6 +189,19 @@ impl Block {
         Ok(BlockQuery { sql, bound: None, trend: None, dates, limit: self.limit, notices })
     }
 
+    /// Removes the groups that are selected only for their counts of omitted rows. Returns whether
+    /// there were any. They come last, so no other row is then beyond the limit.
+    pub fn drop_zeros(&self, query: &BlockQuery, rows: &mut Vec<Vec<Option<String>>>) -> bool {
+        let Some(bound) = query.bound.as_ref().filter(|_| self.omits_zeros) else { return false };
+        let is_zero =
+            |value: &Option<String>| value.as_ref().is_some_and(|v| v.parse() == Ok(0.0_f64));
+        let (count, keys) = (rows.len(), bound.question.by.len());
+        rows.retain(|row| {
+            keys == 0 || !row.iter().skip(keys).take(bound.metrics.len()).all(is_zero)
+        });
+        rows.len() < count
+    }
+
     /// Returns `sql` without a final semicolon.
     pub(super) fn statement(&self) -> &str {
         self.sql.trim().trim_end_matches(';')

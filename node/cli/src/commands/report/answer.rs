@@ -143,13 +143,14 @@ async fn answer(
     if BTreeSet::from_iter(&found.columns).len() < found.columns.len() {
         return Err(invalid("several columns have the same name; rename them with AS"));
     }
-    let mut notices = query.notices;
+    let mut notices = query.notices.clone();
     let caveats = found.freshness["notices"].as_array().into_iter().flatten();
     notices.extend(caveats.filter_map(Value::as_str).map(str::to_owned));
     let ask = query.bound.as_ref();
     if let Some(ask) = ask {
         notices.extend(Box::pin(rows::omissions(&to.flight, ask, &found)).await?);
     }
+    found.is_truncated &= !block.drop_zeros(&query, &mut found.rows);
     let mut shown = Vec::from_iter(block.columns.iter().map(|column| column.name.clone()));
     if shown.is_empty() {
         let counts = ask.map_or(0, |ask| ask.metrics.len());

@@ -175,12 +175,7 @@ impl Answer {
         }
         let metrics = query.bound.iter().flat_map(|ask| &ask.metrics);
         let omitted = metrics.map(|metric| result.total(&metric.missing())).collect();
-        if block.omits_zeros && outline.is_some() {
-            // These groups come last, and are selected only for their counts of omitted rows.
-            let count = result.rows.len();
-            result.rows.retain(|row| values.iter().any(|at| columns[*at].number(row) != Some(0.0)));
-            result.is_truncated &= result.rows.len() == count;
-        }
+        result.is_truncated &= !block.drop_zeros(&query, &mut result.rows);
         Ok(Self {
             query,
             result,
