@@ -129,7 +129,7 @@ def test_a_viewer_and_their_assistant_read_only_what_is_granted(shop: Shop) -> N
     )
     assert [own["filters"] for own in listed["reports"]] == [["buyer"]]
     assert [(b["title"], b["rows"]) for b in read["blocks"] if not b["error"]] == [
-        ("Orders", [["7"]])
+        ("Orders", [["8"]])
     ]
     assert all("access" in b["error"] for b in read["blocks"] if b["title"] != "Orders")
     secret = shop.file(single("Mine", metrics=["revenue"]))

@@ -77,9 +77,9 @@ def test_watched_reports_send_their_figures_and_are_exported(shop: Shop) -> None
         assert inbox.next() == [
             "Shop",
             "Revenue (2025): $215.10",
-            "Orders: 7",
+            "Orders: 8",
             "Note: Orders: Not limited to the period",
-            "Note: Revenue omits 1 row without a price",
+            "Note: Revenue omits 2 rows without a price",
         ]
         shop.save(own | {"period": "2024"}, "--replace")
         files = shop.export()
