@@ -21,7 +21,7 @@ WITH builds AS (
   -- An agreement that was accepted later is a new sale, unless the forecast expected its chain to renew.
   SELECT k.made_on, a.flow, month, a.currency, actual, CASE WHEN accepted_on > k.made_on AND r.chain_id IS NULL THEN actual END AS new_sales
   FROM actuals a
-  JOIN (SELECT DISTINCT made_on, flow FROM kept) k ON k.flow = a.flow AND datediff(month, k.made_on, month) BETWEEN 1 AND 12
+  JOIN (SELECT DISTINCT made_on, flow FROM kept) k ON k.flow = a.flow
   LEFT JOIN gold.contract_details d ON d.agreement_id = a.agreement_id
   LEFT JOIN renewing r ON r.made_on = k.made_on AND r.chain_id = d.chain_id
 ), compared AS (
