@@ -36,13 +36,15 @@ WITH collections AS (
          (SELECT max(last_payout_on) FROM gold.payment_delays WHERE is_overall) AS last_payout_on
   FROM items i LEFT JOIN habits own ON own.customer_id = i.customer_id
   WHERE amount IS DISTINCT FROM 0
+), usual AS (
+  -- Older files have no collections. On average, those precede a monthly payout by half a month.
+  SELECT *, coalesce(collection_days, delay_days - CASE WHEN payday IS NULL THEN 0 ELSE 15 END, 0) AS usual_days FROM delayed
 ), collected AS (
   SELECT *, CASE WHEN basis = 'collected invoice' THEN day
                  WHEN basis = 'open invoice' THEN greatest(day + late_days, current_date)
                  ELSE day + greatest(terms_days + late_days, 0) END AS collected_on
-  -- Older files have no collections. On average, those precede a monthly payout by half a month.
-  FROM (SELECT *, greatest(coalesce(collection_days, delay_days - CASE WHEN payday IS NULL THEN 0 ELSE 15 END, 0), arrears_days) AS late_days
-        FROM delayed) AS late
+  -- A customer that has exceeded its usual delay is expected to exceed it by as much again.
+  FROM (SELECT *, greatest(usual_days, 2 * arrears_days - usual_days) AS late_days FROM usual) AS late
   -- Only the feeds report fees and payouts.
   WHERE flow = 'billing' OR invoice_id IS NOT NULL OR payable_share IS NOT NULL
 ), awaited AS (

@@ -108,7 +108,7 @@ def forecast(business: Business, api: bool = True, feeds: bool = True) -> Amount
         behind = arrears(business, billed)
         has_stopped = behind.days > 90
         if 0 < behind.days <= 90:
-            delay = max(delay, behind)
+            delay = max(delay, 2 * behind - delay)
         share = round(sum(i.payable for i in billed) / sum(i.amount for i in billed), 6)
         term = (api and deal.payment_term) or PAYMENT_TERM
         for charge in charges(business, deal, api, feeds):

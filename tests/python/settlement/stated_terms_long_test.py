@@ -157,8 +157,8 @@ def test_nothing_is_expected_from_a_customer_that_stopped_paying(seller: Seller)
 
 
 def test_a_customer_in_arrears_is_not_expected_on_time(seller: Seller) -> None:
-    # April's invoice is 50 days overdue, so August's is expected on 20 October.
-    assert expected(seller, "behind") == [(month(n, 7), "contracted", 300) for n in (7, 11)]
+    # April's invoice is 50 days overdue, so it and August's are expected 100 days late.
+    assert expected(seller, "behind") == [(month(n, 7), "contracted", 300) for n in (9, 13)]
 
 
 @pytest.mark.parametrize(
