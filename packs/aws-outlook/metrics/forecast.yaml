@@ -10,7 +10,9 @@ models:
       - {name: customer_name, label: Customer}
       - {name: customer_id, label: Customer ID}
       - {name: product, label: Product}
-      - {name: basis, label: Basis}
+      - name: basis
+        label: Basis
+        order: [collected invoice, open invoice, instalment, inferred instalment, amendment, monthly fee, usage, shortfall, renewal]
       - {name: certainty, label: Certainty, order: [contracted, estimated, doubtful]}
       - {name: agreement_id, label: Agreement, null_label: Usage}
       - {name: invoice_id, label: Invoice, null_label: Not yet issued}

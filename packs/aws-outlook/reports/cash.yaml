@@ -1,27 +1,28 @@
 title: Cash
-description: What AWS is expected to pay out for the agreements that exist today, after fees.
+description: What AWS is expected to pay you, after fees.
 position: 20
 filters: [customer_name, product]
 needs:
   - {connect: aws, text: "Connect AWS Marketplace with its seller data feeds, which report fees and payouts."}
 blocks:
-  - title: Payouts in 30 days
+  - title: Next payouts
     show: figure
     metrics: [forecast.expected_payouts]
     period: next_30_days
     trend: none
     headline: [home]
-  - title: Payouts in 90 days
+  - title: Payouts in a quarter
     show: figure
     metrics: [forecast.expected_payouts]
     period: next_90_days
     trend: none
-  - title: Payouts in 12 months
+  - title: Payouts in a year
     show: figure
     metrics: [forecast.expected_payouts]
     period: next_12_months
     trend: none
   - title: Doubtful
+    description: Left out of the forecast.
     show: figure
     metrics: [forecast.doubtful_payouts]
     period: none
@@ -41,22 +42,22 @@ blocks:
     metrics: [transfers.received]
     by: [month]
     period: last_12_months
-  - title: Payments to chase
-    description: Long overdue, or due from a customer that has stopped paying. The forecast leaves them out.
+  - title: Invoices to chase
+    description: Long overdue, or due from a customer that has stopped paying.
     metrics: [forecast.doubtful_payouts]
-    by: [customer_name, customer_id, basis, invoice_id]
-    filters: {certainty: [doubtful]}
+    by: [customer_name, customer_id, product, invoice_id]
+    filters: {certainty: [doubtful], basis: [open invoice]}
     period: none
     omit_zeros: true
     order: [doubtful_payouts desc]
     limit: 15
-    empty: No payment is doubtful.
+    empty: No invoice is doubtful.
     columns:
       - {name: customer_name, link: customer, key: [customer_id]}
-      - {name: basis}
+      - {name: product}
       - {name: invoice_id}
       - {name: doubtful_payouts, label: Amount}
-  - title: Largest payouts in 90 days
+  - title: Largest payouts
     metrics: [forecast.expected_payouts]
     by: [day, customer_name, customer_id, product, basis, certainty]
     period: next_90_days

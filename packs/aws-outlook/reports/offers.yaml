@@ -7,12 +7,14 @@ needs:
   - {connect: aws, text: Connect AWS Marketplace to read your private offers.}
 blocks:
   - title: Open offers
+    description: Value that can still be accepted.
     show: figure
     metrics: [offers.open_offer_value]
     period: none
     trend: none
     headline: [home]
   - title: Expiring soon
+    description: Open offers near their last day.
     show: figure
     metrics: [offers.expiring_offers]
     period: none
@@ -25,10 +27,12 @@ blocks:
     period: none
     trend: none
   - title: Days to acceptance
+    description: The median since release.
     show: figure
     metrics: [offer_acceptances.days_to_acceptance]
     trend: none
     good: down
+    columns: [{name: days_to_acceptance, format: integer}]
   - title: Offers to follow up
     description: Open offers, by the last day on which they can be accepted.
     metrics: [offers.open_offer_value]

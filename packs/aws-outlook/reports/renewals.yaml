@@ -6,6 +6,7 @@ needs:
   - {connect: aws, text: Connect AWS Marketplace to read your agreements and their renewal terms.}
 blocks:
   - title: ARR at risk
+    description: Of contracts that end soon or have just lapsed.
     show: figure
     metrics: [renewal_risk.arr_at_risk]
     period: none
@@ -13,12 +14,13 @@ blocks:
     good: down
     headline: [home]
   - title: Renewals at risk
+    description: Contracts with a sign of risk.
     show: figure
     metrics: [renewal_risk.renewals_at_risk]
     period: none
     trend: none
     good: down
-  - title: ARR due in 90 days
+  - title: ARR to renew
     show: figure
     packs: [aws-partner]
     metrics: [renewals.renewing_arr]
@@ -28,6 +30,7 @@ blocks:
     show: figure
     metrics: [retention.net_revenue_retention]
     period: last_month
+    trend: none
   - title: Renewals to act on
     description: Act before automatic renewal is locked, the term ends or the grace period is over.
     metrics: [renewal_risk.arr_at_risk]
