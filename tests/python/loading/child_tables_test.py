@@ -206,10 +206,12 @@ def test_masks_lineage_and_erasure_reach_the_elements(own_tenant: Node) -> None:
     assert json.loads(node.sql(source)[0][0]) == order(1, 2, lines=gift[:1])
 
     node.cli("backup", "release", token=admin)
-    node.cli("erase", "run", "--subject", "ann@example.com", "--yes", token=tokens["admin"])
+    node.cli("erase", "run", "--subject", "ann@example.com", "--yes")
     shop.deliver(order(1, 3, "again"), order(3, 1, lines=gift))
+    # The key has another owner now.
+    assert node.sql("SELECT id FROM orders ORDER BY 1") == [(1,), (2,)]
     for table in ("lines", "lines__changes"):
-        assert node.sql(f"SELECT sku FROM {table}") == [("c",)]
+        assert node.sql(f"SELECT sku FROM {table} ORDER BY 1") == [("again",), ("c",)]
     assert node.sql(TAXES) == []
     verify(node, "orders", "lines", "taxes")
 
@@ -226,11 +228,10 @@ def test_masks_lineage_and_erasure_reach_the_elements(own_tenant: Node) -> None:
     ],
 )
 def test_an_invalid_child_is_refused(
-    shared_node: Node, tmp_path: Path, old: str, new: str, message: str
+    own_tenant: Node, tmp_path: Path, old: str, new: str, message: str
 ) -> None:
     (tmp_path / "entities.yaml").write_text(PACK.replace("VERSION", "").replace(old, new))
-    admin = (shared_node.data / "admin.token").read_text().strip()
-    done = shared_node.cli("pack", "load", str(tmp_path), "--check", token=admin, check=False)
+    done = own_tenant.cli("pack", "load", str(tmp_path), "--check", check=False)
     assert done.returncode and message in done.stderr
 
 
@@ -263,6 +264,39 @@ def test_load_infers_child_tables_on_request_and_keeps_them(
     node.cli("undo", "orders", "--yes")
     assert len(node.sql(query)) == 2 and node.sql("SELECT text FROM orders_notes") == []
     verify(node, "orders", "orders_lines")
+
+
+def test_load_reports_invalid_elements_apart_from_records(own_tenant: Node, tmp_path: Path) -> None:
+    node, file = own_tenant, tmp_path / "orders.ndjson"
+    ndjson(file, order(11, 1, "a", ship={"city": "Oslo"}), order(12, 1, "b"))
+    assert "ship_city" in (text := node.cli("pack", "infer", str(file), "--nested=columns").stdout)
+    assert "each:" not in text
+    (planned,) = node.json("load", str(file), "--nested=tables", "--dry-run")
+    assert (planned["inserted"], planned["child_tables"]) == (2, ["orders_lines"])
+    node.cli("load", str(file), "--nested=tables")
+    ndjson(file, order(11, 2, lines="none"), order(12, 2, "c"))
+    file.write_text(file.read_text() + "{broken\n")
+    for flags in (["--dry-run"], []):
+        (loaded,) = node.json("load", str(file), *flags)
+        assert (loaded["updated"], loaded["rejected"], len(loaded["reasons"])) == (2, 1, 1)
+        assert "their child tables rejected" in str(loaded["notices"])
+    assert node.sql("SELECT sku FROM orders_lines") == [("c",)]
+
+
+def test_a_slice_is_replaced_with_its_elements(own_tenant: Node, tmp_path: Path) -> None:
+    node, flags = own_tenant, ["--name=usage", "--key=none"]
+
+    def deliver(name: str, month: str, *skus: str, more: tuple[str, ...] = ()) -> None:
+        records = [{"month": month, "lines": [{"sku": sku}]} for sku in skus]
+        node.cli("load", ndjson(tmp_path / f"{name}.ndjson", *records), *flags, *more)
+
+    deliver("1", "May", "a", "b", more=("--nested=tables", "--slice=column:month"))
+    deliver("2", "June", "c")
+    deliver("3", "May", "d")
+    assert node.sql("SELECT sku FROM usage_lines ORDER BY 1") == [("c",), ("d",)]
+    node.cli("undo", "usage", "--yes")
+    assert node.sql("SELECT sku FROM usage_lines ORDER BY 1") == [("a",), ("b",), ("c",)]
+    verify(node, "usage_lines")
 
 
 def test_a_parquet_file_without_the_list_keeps_it(own_tenant: Node, tmp_path: Path) -> None:

@@ -2,6 +2,7 @@
 
 import csv
 import io
+import json
 import random
 from decimal import Decimal
 from typing import Any
@@ -73,6 +74,22 @@ def test_floating_point_noise_fits_two_decimal_places(loader: Loader) -> None:
     loader.load("prices.csv", "id,n / 31,5.25 / 47,7.10")
     loader.load("prices.csv", "id,n / 58,19.989999999999998")
     assert loader.node.sql("SELECT max(n) FROM prices") == [(Decimal("19.99"),)]
+
+
+def test_a_double_printed_in_full_fits_a_written_decimal(loader: Loader) -> None:
+    node = loader.node
+    loader.write(
+        "pack/entities.yaml",
+        "pack: shop / entities: / - {name: Fare, table: fares, streams: [fares], key: {path: $.id},"
+        " fields: [{name: n, type: 'decimal(10,2)', from: $.n}]}",
+    )
+    node.cli("pack", "load", str(loader.directory / "pack"), "--pin")
+    (node.source / "a.csv").write_text("id,n\n1,19.989999999999998\n2,19.9899\n")
+    (node.source / "b.ndjson").write_text('{"id": 3, "n": 0.30000000000000004}\n')
+    config = json.dumps({"url": str(node.source), "stream": "fares", "settle_ms": 0})
+    node.cli("connector", "create", "--name=src", "--kind=files", "--config", config)
+    node.cli("sync", "src", check=False)
+    assert node.sql("SELECT n FROM fares ORDER BY 1") == [(Decimal("0.30"),), (Decimal("19.99"),)]
 
 
 def test_the_time_of_one_attribute_is_not_the_version(loader: Loader) -> None:

@@ -38,7 +38,7 @@ def test_later_pages_are_read_at_the_first_path(own_tenant: Node, tmp_path: Path
     # A file of another form is read as before.
     load(node, tmp_path / "usage_5.json", '[{"account": "d", "units": 1}]', name)
     assert accounts(node) == "abcd"
-    assert list(node.json("sql", "SELECT * FROM usage LIMIT 1")[0])[:2] == ["account", "units"]
+    assert set(node.json("sql", "SELECT * FROM usage")[0]) == {"account", "units", "_extra"}
 
     node.cli("load", name, "--records-path", "result.rows")
     moved = {"result": {"rows": [{"account": "e"}], "errors": [{"account": "?"}]}}

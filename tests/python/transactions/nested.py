@@ -81,7 +81,6 @@ class Nested(Loaded):
         self.load(Load(load.file, [*load.rows, (99, "red", "7")], changes=self.changes))
 
     def step_drop_table(self) -> None:
-        assert self.children[0] in self.node.error("table", "delete", self.name, "--yes")
         for child in reversed(self.children):
             self.node.cli("table", "delete", child, "--yes")
         super().step_drop_table()

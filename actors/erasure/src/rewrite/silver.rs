@@ -82,7 +82,10 @@ impl Visit<'_> {
         // An element is also absent after a record with a shorter list.
         let is_marker = entry.is_absent()
             && (self.target.parent.is_none() || self.search.markers.contains(address));
-        self.keys.contains(&entry.key) || !is_marker && self.search.records.contains(address)
+        // A head is a tombstone even if its key has a new owner, so its record decides if it can.
+        let is_by_key = self.target.parent.is_none() || self.search.bronze_file(address).is_none();
+        is_by_key && self.keys.contains(&entry.key)
+            || !is_marker && self.search.records.contains(address)
     }
 
     async fn has_tombstones(&self, state: &BucketState) -> Result<bool> {
