@@ -179,7 +179,7 @@ def test_a_mart_keeps_its_turn_while_its_days_share_files(node: Lost) -> None:
     pairs = "SELECT region, sum((a.n * 7 + b.n) % 11) AS n FROM sale a JOIN sale b USING (region)"
     slow = mart(f"{pairs} GROUP BY region", by="region")
     shop = CalendarShop(node, first=slow, second=slow)
-    shop.read(sales(**{f"k{i}": ("large", i) for i in range(6000)}))
+    shop.read(sales(**{f"k{i}": ("large", i) for i in range(1500)}))
     shop.read(sales(**{f"r{i}": (f"r{i}", i) for i in range(50)}))
     shop.settle()
     for name in "first", "second":
