@@ -87,7 +87,7 @@ def test_a_column_is_the_slice_at_every_door(node: Server) -> None:
 def test_full_exports_need_one_decision(node: Server) -> None:
     table = Doors(node)
     table.send("watch", {"all_2026-02-01.csv": costs("1:1 1:2 1:3")})
-    assert "--slice" in table.load({"all_2026-02-02.csv": costs("1:1 1:2 1:3 2:4")})
+    assert "--slice" in table.load({"all_2026-02-02.csv": costs("1:1 1:2 1:3 2:4")}, "--dry-run")
     table.watch({f"all_2026-02-0{n}.csv": costs(f"1:1 1:2 1:3 2:{n}") for n in (4, 5)})
     assert amounts(table) == [1, 2, 3]
     node.cli("load", "--name", "items", "--slice", "table")
@@ -108,7 +108,11 @@ def test_a_file_with_other_columns_changes_no_row(node: Server, door: str) -> No
     table = Doors(node)
     table.send(door, {"orders.csv": "id,amount\n101,1\n102,2\n"})
     report = table.send(door, {"firms.csv": "id,city\n102,Oslo\n103,Rome\n"})
-    assert "none of the table's columns" in report and amounts(table) == [1, 2]
+    assert "none of the table's columns" in report, "it may add a column, and is merged"
+    assert table.rows() == [(101, 1, None), (102, 2, "Oslo"), (103, None, "Rome")]
+    node.cli("load", "--name", "items", "--slice", "table")
+    table.send(door, {"people.csv": "id,age\n101,40\n"})
+    assert len(table.rows()) == 3
 
 
 def test_a_file_that_is_rewritten_daily_raises_one_alert(node: Server) -> None:

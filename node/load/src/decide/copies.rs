@@ -14,7 +14,8 @@ use lakewright_actors::supervision::merge::from_bronze::readable_files;
 use lakewright_catalog::keyspace::Shards;
 use lakewright_catalog::records::RecordSet;
 use lakewright_catalog::Read as _;
-use lakewright_connector::delivery::names::{uploaded_name, without_tag};
+use lakewright_connector::delivery::is_dated;
+use lakewright_connector::delivery::names::{is_other_delivery, uploaded_name, without_tag};
 use lakewright_connector::delivery::Delivered;
 use lakewright_connector::RawBatch;
 use lakewright_proto::{Error, RecordOperation, ShardId};
@@ -260,12 +261,19 @@ pub(super) async fn find(
     }
     let added = added.iter().map(|at| (inputs[*at].shown(), &found.samples[*at]));
     Ok(overlap(added, &earlier).map(|Overlap { name, what, more }| {
-        let warning = format!(
-            "warning: {what} {} under another path{more}; if a file was moved, run `lakewright \
-             undo {}` and load it from its old path, or load all files with --replace",
-            without_tag(name),
-            to.name
-        );
+        let (old, table) = (without_tag(name), &to.name);
+        let is_next = |input: &Input| is_other_delivery(old, without_tag(&input.name));
+        let remedy = match is_dated(old) && inputs.iter().all(is_next) {
+            true => format!(
+                "each file is a full export, run `lakewright undo {table}` and load the latest with \
+                 --slice table; to keep every export, pass --mode append"
+            ),
+            false => format!(
+                "a file was moved, run `lakewright undo {table}` and load it from its old path, or \
+                 load all files with --replace"
+            ),
+        };
+        let warning = format!("warning: {what} {old} under another path{more}; if {remedy}");
         Resemblance { file: uploaded_name(name), warning }
     }))
 }

@@ -7,7 +7,7 @@ use lakewright_actors::packs::infer::stored::{new_pack, Stored};
 use lakewright_catalog::records::{Disposition, LoadedFile, MAX_DELIVERIES};
 use lakewright_connector::delivery::names::uploaded_name;
 use lakewright_connector::delivery::{
-    decide, is_dated, Decision, Delivered, Doubt, Facts, Ledger, Likeness, Listed, Policy,
+    decide, Decision, Delivered, Doubt, Facts, Ledger, Likeness, Listed, Policy,
 };
 use lakewright_connector::RawBatch;
 use lakewright_proto::{Behaviour, Error};
@@ -210,8 +210,7 @@ impl Job<'_> {
     ) -> Result<Decision, Error> {
         let (what, remedy) = (format!("{} {doubt}", input.shown()), remedy(doubt));
         let is_equal = matches!(doubt, Doubt::Equals(_));
-        // Dated exports that repeat each other need a slice, because every later one does too.
-        let is_series = matches!(doubt, Doubt::Repeats(other) if is_dated(other) && is_dated(&uploaded_name(&input.name)));
+
         if self.options.interactive && !self.options.dry_run {
             let question = match doubt {
                 Doubt::Order(_) => "Is it the later one (y) or not (n)?",
@@ -225,7 +224,7 @@ impl Job<'_> {
                 (Doubt::Equals(_), false) => return Ok(Decision::Skip),
                 _ => {}
             }
-        } else if is_equal || to.disposition().is_none() && !is_series || self.options.dry_run {
+        } else if is_equal || to.disposition().is_none() || self.options.dry_run {
             notices.push(format!("warning: {what}; {remedy}"));
             return Ok(if is_equal { Decision::Skip } else { Decision::Apply });
         }

@@ -92,7 +92,7 @@ impl Job<'_> {
             true => Box::pin(job.plan_append(group, to)).await?,
             false => Box::pin(job.plan(group, to)).await?,
         };
-        self.refuse_foreign(&plan)?;
+        self.check_columns(&mut plan).await?;
         if let Some(Sliced::ByName(column)) = &plan.to.slice {
             if plan.target.entity.fields().iter().all(|def| def.name != *column) {
                 return Err(invalid(format!("{} has no column {column}", plan.to.name)));
@@ -102,22 +102,35 @@ impl Job<'_> {
         Ok(plan)
     }
 
-    /// Fails if a file has other columns than the table, unless the user has asked for that.
-    fn refuse_foreign(self, plan: &Plan) -> Result<(), Error> {
+    /// Fails if a file has other columns than the table, unless the user has asked for that. One that
+    /// shares the key may add columns to the rows, so a script only gets a warning.
+    async fn check_columns(self, plan: &mut Plan) -> Result<(), Error> {
         let (to, options) = (&plan.to, self.options);
-        let is_confirmed = options.replace || options.reload || to.rows() == 0;
+        let is_confirmed = options.append || options.replace || options.reload || to.rows() == 0;
         let Some(stored) = to.stored.as_ref().filter(|_| !is_confirmed) else { return Ok(()) };
         let is_keyed = stored.identity.is_keyed() && options.key.is_empty();
-        let fields = Fields::of(&stored.entity, is_keyed, to.disposition());
-        match plan.inputs.iter().find(|input| fields.exclude(&input.columns)) {
-            Some(input) => Err(invalid(format!(
-                "nothing was loaded, because {} {}; choose another table with --name, or pass \
-                 --reload to add its columns to {}",
-                input.shown(),
-                Doubt::Foreign(Disposition::Merge),
-                to.name
-            ))),
-            None => Ok(()),
+        let excluded = |is_keyed: bool| {
+            let fields = Fields::of(&stored.entity, is_keyed, to.disposition());
+            Vec::from_iter(plan.inputs.iter().filter(|input| fields.exclude(&input.columns)))
+        };
+        let (foreign, doubtful) = (excluded(false), excluded(is_keyed));
+        let Some(input) = foreign.first().or(doubtful.first()) else { return Ok(()) };
+        let what = format!("{} {}", input.shown(), Doubt::Foreign(Disposition::Merge));
+        let replaces = plan.replaces || plan.slices.is_some();
+        if foreign.is_empty() && !(replaces && doubtful.len() == plan.inputs.len()) {
+            if !options.interactive || options.dry_run {
+                let remedy = format!("if it belongs elsewhere, run `lakewright undo {}`", to.name);
+                plan.summary.notices.push(format!("warning: {what}; {remedy}"));
+                return Ok(());
+            }
+            if self.client.ask(format!("{what}. Load it (y) or not (n)?"), ["y", "n"]).await? {
+                return Ok(());
+            }
         }
+        Err(invalid(format!(
+            "nothing was loaded, because {what}; choose another table with --name, or pass --reload \
+             to add its columns to {}",
+            to.name
+        )))
     }
 }

@@ -66,9 +66,20 @@ fn hold_foreign(
     if table.rows == 0 || is_rejected {
         return Ok(());
     }
-    let fields = Fields::of(entity, is_keyed, table.disposition);
-    let files = Vec::from_iter(fields.foreign_files(batch).into_iter().map(str::to_owned));
-    let mode = match (reader.replaces() || is_keyed && reader.follows_exports(), is_keyed) {
+    let excluded = |is_keyed: bool| {
+        let fields = Fields::of(entity, is_keyed, table.disposition);
+        Vec::from_iter(fields.foreign_files(batch).into_iter().map(str::to_owned))
+    };
+    let replaces = reader.replaces()
+        || is_keyed && reader.follows_exports()
+        || batch.arrivals.iter().any(|own| own.file.export.is_some());
+    let doubtful = excluded(is_keyed);
+    // A merged file that shares the key may add columns to the rows.
+    let files = if replaces || doubtful.is_empty() { doubtful.clone() } else { excluded(false) };
+    for file in doubtful.iter().filter(|file| !files.contains(file)) {
+        batch.notices.push(applied_despite(file, &Doubt::Foreign(Disposition::Merge), &table));
+    }
+    let mode = match (replaces, is_keyed) {
         (true, _) => Disposition::Replace,
         (false, true) => Disposition::Merge,
         (false, false) => Disposition::Append,
@@ -79,6 +90,14 @@ fn hold_foreign(
         }
     }
     Ok(())
+}
+
+fn applied_despite(file: &str, doubt: &Doubt, table: &Table) -> SourceNotice {
+    let message = format!(
+        "{file} was applied, although it {doubt}; `lakewright undo {} --file NAME` takes it back",
+        table.name
+    );
+    SourceNotice { kind: "file_ambiguous", message }
 }
 
 /// Turns a batch's doubts into alerts if its table does not hold files.
@@ -94,11 +113,7 @@ fn waive_doubts(by: &Validator, batch: &mut RawBatch) -> Result<(), WorkError> {
         // An equal file has never added rows.
         if let Some(doubt) = own.doubt.take_if(|doubt| !matches!(doubt, Doubt::Equals(_))) {
             own.corrects = Default::default();
-            let message = format!(
-                "{} was applied, although it {doubt}; `lakewright undo {} --file NAME` takes it back",
-                own.file.name, table.name
-            );
-            batch.notices.push(SourceNotice { kind: "file_ambiguous", message });
+            batch.notices.push(applied_despite(&own.file.name, &doubt, &table));
         }
     }
     Ok(())
