@@ -166,7 +166,15 @@ async fn check_block(session: &QuerySession, block: &Block) -> Result<(), Error>
     }
     let definitions = session.definitions_for(block.metrics.first().map_or("", String::as_str))?;
     let query = block.resolve(&definitions, &report::Selection::default())?;
-    let schema = session.schema(&session.plan(&query.sql).await?).await?;
+    let schema = match session.plan(&query.sql).await {
+        Ok(planned) => session.schema(&planned).await?,
+        // A mart that has never been built has the columns of its query, which is slower to plan.
+        Err(_) => {
+            let session = session.with_empty_marts()?;
+            let planned = session.plan(&query.sql).await?;
+            session.schema(&planned).await?
+        }
+    };
     let names = Vec::from_iter(schema.fields().iter().map(|field| field.name().as_str()));
     let shown = block.columns.iter().flat_map(|own| own.key.iter().chain([&own.name]));
     let time = Some(&block.time).filter(|name| !name.is_empty());
