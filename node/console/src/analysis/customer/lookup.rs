@@ -86,7 +86,12 @@ pub(crate) async fn lookup(cx: &Context, text: &str, limit: usize) -> Result<Mat
             kind.sql,
             containing(&["name", "id"], text)
         );
-        match in_place(select(cx, &sql, limit).await)? {
+        let result = select(cx, &sql, limit).await;
+        // A table can be listed for a user whom the policies of its inputs exclude.
+        if result.as_ref().is_err_and(|e| e.code == tonic::Code::PermissionDenied) {
+            continue;
+        }
+        match in_place(result)? {
             (Some(found), _) => {
                 all.kinds.push(found.rows.iter().map(|row| kind.read(row)).collect())
             }

@@ -90,8 +90,23 @@ pub(crate) async fn actions(cx: &Context, report: &pb::Report) -> Result<String>
 
 async fn copy(cx: Context) -> Result<Response> {
     let original = store::get(&cx, cx.path("id")).await?;
-    let copy = store::save_copy(&cx, Report::parse(&original.definition)?).await?;
-    Ok(cx.redirect(&format!("{}/edit", address(&copy.id)), "Copied. This report is yours."))
+    let (mut report, mut omitted) = (Report::parse(&original.definition)?, Vec::new());
+    // A report is saved only if its owner can ask all of its questions.
+    for (at, block) in std::mem::take(&mut report.blocks).into_iter().enumerate() {
+        match original.gaps.iter().any(|gap| gap.block as usize == at) {
+            true => omitted.push(block.title),
+            false => report.blocks.push(block),
+        }
+    }
+    if report.blocks.is_empty() {
+        return Err(Error::invalid("this report has no block yet whose data you can read"));
+    }
+    let notice = match omitted.join(", ").as_str() {
+        "" => "Copied. This report is yours.".to_owned(),
+        titles => format!("Copied, without the blocks whose data you do not have: {titles}."),
+    };
+    let copy = store::save_copy(&cx, report).await?;
+    Ok(cx.redirect(&format!("{}/edit", address(&copy.id)), &notice))
 }
 
 async fn delete(cx: Context, form: Form) -> Result<Response> {
