@@ -26,7 +26,7 @@ attributed AS (
     first_value(aws_origin) OVER w AS current_origin,
     first_value(industry) OVER w AS current_industry,
     first_value(owner_email) OVER w AS current_owner,
-    first_value(catalog) OVER w AS current_catalog,
+    first_value(catalog) OVER w AS latest_catalog,
     first_value(status) OVER w AS current_status,
     CASE lifecycle_stage
       WHEN 'prospect' THEN 1 WHEN 'qualified' THEN 2 WHEN 'technical_validation' THEN 3
@@ -100,6 +100,6 @@ SELECT
        ELSE max(CASE WHEN is_visit AND next_step > step THEN 1 ELSE 0 END) END AS passed,
   count(*) FILTER (WHERE NOT is_visit AND furthest IS NULL) AS lost_unseen,
   current_origin AS aws_origin, current_industry AS industry, current_owner AS owner,
-  min(last_modified_at) FILTER (WHERE is_visit AND left_at IS NULL) AS stage_since, current_catalog AS catalog
+  min(last_modified_at) FILTER (WHERE is_visit AND left_at IS NULL) AS stage_since, latest_catalog AS catalog
 FROM stages
-GROUP BY pc_opportunity_id, key_scope, stage, current_solution, current_close_date, current_origin, current_industry, current_owner, current_catalog
+GROUP BY pc_opportunity_id, key_scope, stage, current_solution, current_close_date, current_origin, current_industry, current_owner, latest_catalog
