@@ -19,6 +19,7 @@ use axum::routing::get;
 use axum::Router;
 use lakewright_api::admin as pb;
 use lakewright_metrics::report::{Report, Selection};
+use lakewright_proto::Action;
 
 use self::board::{Place, Remedy};
 use self::controls::{is_narrowed, selection, Controls};
@@ -110,7 +111,14 @@ async fn blocks(
         let heading = "This report is not shared with you";
         return Ok(Absent { heading, remedies: Vec::new(), models }.render()?);
     }
-    if report.needs.is_empty()
+    // A row policy can hide all records of a source that is connected.
+    let may_be_hidden = !runner.cx.can(Action::QueryData)
+        && done
+            .iter()
+            .filter_map(Done::answer)
+            .any(|answer| answer.result.passport.overall().current_at().is_some());
+    if may_be_hidden
+        || report.needs.is_empty()
         || is_narrowed(report, selection)
         || done.iter().any(Done::has_content)
     {
