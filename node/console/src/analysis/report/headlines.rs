@@ -7,7 +7,7 @@ use lakewright_metrics::report::{Headline, Report, Show};
 use super::board::{self, Place};
 use super::run::{Done, Purpose, Runner, Task};
 use super::workbook;
-use crate::web::{all_pages, Context, Response, Result};
+use crate::web::{all_pages, Context, Error, Response, Result};
 
 /// Returns the blocks of a page, figures first. A month replaces their periods.
 async fn tasks(cx: &Context, page: Headline, month: Option<&str>) -> Result<Vec<Task>> {
@@ -55,5 +55,8 @@ pub(crate) async fn month_end(cx: &Context, month: &str) -> Result<String> {
 
 pub(crate) async fn download_month_end(cx: &Context, month: &str) -> Result<Response> {
     let tasks = tasks(cx, Headline::MonthEnd, Some(month)).await?;
+    if tasks.is_empty() {
+        return Err(Error::not_found("no report has figures for the end of a month"));
+    }
     workbook::send(cx, &format!("Month end {month}"), tasks).await
 }
