@@ -15,11 +15,13 @@ from report_blocks import amount, blocks, dollars
 from synced_seller import Synced
 
 MENUS = {
-    "finance": "Revenue Cash Receivables Renewals Offers Co-sell Customers Marketing",
-    "observer": "Revenue Renewals Co-sell Customers Marketing",
+    "finance": "Revenue Cash Receivables Renewals Offers Co-sell Customers",
+    "observer": "Revenue Renewals Co-sell Customers",
     "sales": "Co-sell Compliance",
-    "admin": "Revenue Cash Receivables Renewals Offers Co-sell Customers Marketing Compliance",
+    "engineer": "Revenue Cash Receivables Renewals Offers Co-sell Customers Marketing Compliance",
 }
+# The sales preset shows a user their own opportunities.
+OWNER = "alliance.lead@partner.example"
 PHONE = {"width": 390, "height": 664}
 
 
@@ -30,12 +32,13 @@ def browser() -> Iterator[Browser]:
 
 
 def token_of(synced: Synced, preset: str) -> str:
-    if preset == "admin":
+    if preset == "engineer":
         return synced.token
-    email = f"{preset}@acme.example"
-    if email not in synced.cli("user", "list").stdout:
-        synced.cli("user", "invite", email, "--preset", preset)
-    return synced.json("token", "create", "--user", email)["secret"]
+    site, email = Site(synced.node), OWNER if preset == "sales" else f"{preset}@acme.example"
+    admin = site.user("acme", "admin")
+    if email not in site.cli(admin, "user", "list"):
+        site.cli(admin, "user", "invite", email, "--preset", preset)
+    return synced.node.json("token", "create", "--user", email, token=admin)["secret"]
 
 
 def inspect(page: Page, name: str) -> None:
@@ -64,7 +67,7 @@ def test_a_user_opens_every_report_of_the_menu(
         menu = page.locator("#main-menu .report")
         assert menu.all_text_contents() == MENUS[preset].split()
         # The finance preset has the same view of the others.
-        for title in ["Compliance"] if preset == "admin" else MENUS[preset].split():
+        for title in ["Compliance"] if preset == "engineer" else MENUS[preset].split():
             with page.expect_navigation():
                 menu.get_by_text(title).click()
             inspect(page, f"{preset}-{title.lower()}")
