@@ -90,12 +90,16 @@ impl Pivot {
             .map(|row| ([row[0].as_deref(), row[1].as_deref()], row[2].as_deref()))
             .collect();
         let amount = |value: Option<&str>| value?.parse::<f64>().ok();
-        let amounts = || cells.values().filter_map(|value| amount(*value));
-        let (least, most) =
-            (amounts().fold(f64::MAX, f64::min), amounts().fold(f64::MIN, f64::max));
-        let is_shaded = Self::is_shaded(answer) && least < most;
+        let mut levels: Vec<f64> = cells.values().filter_map(|value| amount(*value)).collect();
+        levels.sort_by(f64::total_cmp);
+        levels.dedup();
+        let is_shaded = Self::is_shaded(answer) && levels.len() > 1;
+        // By rank, because an outlier would give all other cells the same shade.
         let shade = |value: Option<&str>| match amount(value).filter(|_| is_shaded) {
-            Some(amount) => ((amount - least) / (most - least) * SHADES).round() as u8,
+            Some(amount) => {
+                let rank = levels.partition_point(|level| *level < amount);
+                (rank as f64 / (levels.len() - 1) as f64 * SHADES).round() as u8
+            }
             None => 0,
         };
         let can_trace = answer.passport.can_trace_question(&ask.question);
