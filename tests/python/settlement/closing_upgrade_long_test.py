@@ -67,7 +67,7 @@ def test_a_closed_month_is_not_restated_by_the_update(node: Node, tmp_path: Path
 
     for pack in PACKS:
         [(updated_at,)] = seller.sql("SELECT now()")
-        seller.cli("pack", "load", str(ROOT / "packs" / pack), "--pin")
+        seller.cli("pack", "load", pack, "--pin")
     wait_until("the new definitions apply", lambda: seller.sql(COLLECTED) != [(0,)], 900)
     settle(seller)
     for name, value in values.items():
