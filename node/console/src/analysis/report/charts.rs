@@ -56,7 +56,11 @@ pub(super) fn bars(block: &Block, answer: &Answer, period: Option<Period>) -> Re
 }
 
 fn legend(matrix: &Matrix<'_>) -> Vec<String> {
-    matrix.series.iter().map(|series| series.name.clone()).collect()
+    match &matrix.series[..] {
+        // The title names an only value, but not an only group.
+        [only] if only.name == only.column.look.label => Vec::new(),
+        all => all.iter().map(|series| series.name.clone()).collect(),
+    }
 }
 
 /// Returns the parts of a stack that are not zero.
