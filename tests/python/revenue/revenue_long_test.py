@@ -32,8 +32,12 @@ def test_bridge_follows_late_and_repeated_records(node: Node) -> None:
         done, known[now] = end, node.sql(mrr.format(""))
     refreshes = [mart["refresh"] for mart in node.json("mart", "list") if mart["name"] in MARTS]
     assert len(refreshes) == len(MARTS) and "full" not in refreshes
+    recognized = "SELECT * FROM recognition_mart ORDER BY agreement_id, month"
+    refreshed = node.sql(recognized)
     node.cli("table", "rebuild", "silver.subscription")
     seller.build()
+    node.cli("mart", "rebuild", "recognition_mart", timeout=600)
+    assert node.sql(recognized) == refreshed
     assert seller.bridge() == bridge(arrivals, RATES, TODAY)
     for instant, figures in known.items():
         assert node.sql(mrr.format(f"WHERE known_at = '{instant.isoformat()}'")) == figures

@@ -35,6 +35,7 @@ MARTS = (
     "contract_mart",
     "product_revenue_mart",
     "revenue_mart",
+    "recognition_mart",
 )
 
 
