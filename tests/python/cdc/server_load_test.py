@@ -85,6 +85,12 @@ def test_ddl_that_keeps_every_value_copies_one_row(replicate: Replicate) -> None
         "ADD b int; UPDATE t SET b = 1 WHERE id = 9; ALTER TABLE t DROP b, ADD b int",
     ):
         db.apply(f"ALTER TABLE t {ddl}", "t", columns=f"id, coalesce({ddl[4]}, 0)")
+    db.apply(
+        """CREATE TYPE size AS ENUM ('s'); ALTER TABLE t ADD size size; UPDATE t SET size = 's';
+        ALTER TYPE size RENAME VALUE 's' TO 'small'""",
+        "t",
+        columns="id, size::text",
+    )
 
 
 def test_unchanged_large_values_are_fetched_in_batches(

@@ -55,7 +55,9 @@ impl CheckedColumns {
     /// That leaves every value as it is, unless the table was rewritten.
     pub fn has_same_values(self, table: &Table) -> bool {
         let added = table.columns.get(self.count..);
-        added.is_some_and(|added| added.iter().all(|column| !column.has_missing))
+        // An enum can have had other labels when the first values were written.
+        let is_plain = |column: &Column| !column.has_missing && column.type_version.is_none();
+        added.is_some_and(|added| added.iter().all(is_plain))
             && self == Self::first(table, self.count)
     }
 }

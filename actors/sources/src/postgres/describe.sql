@@ -118,6 +118,6 @@ CROSS JOIN LATERAL (
           ELSE u.indisprimary OR u.indisunique AND u.indisvalid AND u.indpred IS NULL AND u.indnkeyatts = (
             SELECT count(*) FROM pg_attribute v WHERE v.attrelid = c.oid AND v.attnotnull
               AND v.attnum = ANY ((u.indkey::int2[])[0:u.indnkeyatts - 1])) END
-      ORDER BY u.indisprimary DESC, u.indexrelid LIMIT 1)
+      ORDER BY u.indisprimary DESC, u.indkey::int2[], u.indexrelid LIMIT 1)
 ) k
 ORDER BY n.nspname, c.relname

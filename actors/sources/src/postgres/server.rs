@@ -66,7 +66,9 @@ pub fn query_error(error: tokio_postgres::Error) -> SourceError {
 /// The transactions that a query sees.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Snapshot {
+    xmin: i64,
     xmax: i64,
+    /// Always empty on a standby.
     running: Vec<i64>,
 }
 
@@ -80,7 +82,7 @@ impl Snapshot {
 
     /// Returns the low 32 bits of the oldest transaction ID that has not ended.
     pub fn horizon(&self) -> u32 {
-        self.running.iter().copied().fold(self.xmax, i64::min) as u32
+        self.xmin as u32
     }
 }
 
@@ -105,14 +107,18 @@ pub async fn now(client: &Client) -> Result<Now, SourceError> {
         (extract(epoch FROM clock_timestamp()) * 1e6)::int8,
         (extract(epoch FROM pg_postmaster_start_time()) * 1e6)::int8,
         txid_snapshot_xmax(s), ARRAY(SELECT txid_snapshot_xip(s)), pg_is_in_recovery(),
-        strpos(current_setting('synchronous_standby_names'), '*') > 0
+        strpos(current_setting('synchronous_standby_names'), '*') > 0, txid_snapshot_xmin(s)
         FROM txid_current_snapshot() s";
     let read = |row: Row| {
         Ok(Now {
             lsn: row.try_get::<_, PgLsn>(0)?.into(),
             at: row.try_get(1)?,
             started: row.try_get(2)?,
-            snapshot: Snapshot { xmax: row.try_get(3)?, running: row.try_get(4)? },
+            snapshot: Snapshot {
+                xmin: row.try_get(7)?,
+                xmax: row.try_get(3)?,
+                running: row.try_get(4)?,
+            },
             is_standby: row.try_get(5)?,
             has_any_standby: row.try_get(6)?,
         })
@@ -161,7 +167,7 @@ mod tests {
 
     #[test]
     fn visibility_survives_wraparound() {
-        let snapshot = Snapshot { xmax: (1 << 32) + 5, running: vec![(1 << 32) - 2] };
+        let snapshot = Snapshot { xmin: 0, xmax: (1 << 32) + 5, running: vec![(1 << 32) - 2] };
         let seen = [u32::MAX - 1, u32::MAX, 4, 5, 6].map(|xid| snapshot.sees(xid));
         assert_eq!(seen, [false, true, true, false, false]);
     }

@@ -67,6 +67,7 @@ struct Cache {
     surveyed_at: Option<Instant>,
     /// What the publication's description depends on.
     described: (Snapshot, Streams),
+    described_lsn: u64,
     windows: Windows,
     /// The connection that continues the windows. It is taken out while in use, so that a
     /// cancelled call closes it.
@@ -145,7 +146,13 @@ impl Session {
         let mut now = server::now(&self.client).await?;
         let (snapshot, mut publication) =
             (now.snapshot.clone(), Arc::clone(&cache.survey.publication));
-        if snapshot != cache.described.0 || streams.mapped != cache.described.1.mapped {
+        // A standby's snapshot does not show that an older transaction has ended.
+        let has_replayed = now.is_standby && now.lsn != cache.described_lsn;
+        let described_lsn = now.lsn;
+        if has_replayed
+            || snapshot != cache.described.0
+            || streams.mapped != cache.described.1.mapped
+        {
             publication =
                 Arc::new(Publication::read(&self.client, &self.publication, &streams).await?);
             now = server::now(&self.client).await?;
@@ -160,7 +167,7 @@ impl Session {
             }
         }
         cache.survey = Arc::new(Survey::new(now, slot, publication, snapshot.horizon(), &streams));
-        cache.described = (snapshot, streams);
+        (cache.described, cache.described_lsn) = ((snapshot, streams), described_lsn);
         cache.surveyed_at = Some(started);
         Ok(Arc::clone(&cache.survey))
     }
