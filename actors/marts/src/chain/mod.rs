@@ -255,11 +255,14 @@ impl Round {
         let (current, mut all) = (self.current(), marts.to_vec());
         let is_quick = |at: usize| {
             let node = &self.nodes[at];
+            let cost = node.last.as_ref().and_then(|last| last.refresh.as_ref()?.cost);
             node.mart.layer == Layer::Gold
                 && node.mart.checks.is_empty()
                 && !node.is_loading
                 && node.shape.is_ok()
                 && node.is_short(0, self.now)
+                // A refresh by key can turn into a full build.
+                && cost.is_none_or(|cost| cost.full_us <= schedule::SHORT)
         };
         loop {
             let known = all.len();
