@@ -105,6 +105,8 @@ def test_an_invalid_pack_is_refused_with_its_line(shop: Shop) -> None:
         pack = shop.pack({"metrics.yaml": METRICS.replace(old, new), "reports/shop.yaml": REPORT})
         done = shop.run("pack", "load", str(pack), "--pin", check=False)
         assert why in done.stdout + done.stderr
+    pack = shop.pack({"reports/shop.yaml": REPORT, "reports/notes.yaml": "owner: finance"})
+    shop.run("pack", "load", str(pack))
     assert shop.titles() == ["Shop"]
 
 

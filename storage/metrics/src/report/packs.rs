@@ -110,7 +110,11 @@ pub fn check(
         let mut shipped = builtin.iter().flat_map(|(_, files)| files.iter());
         shipped.any(|(own, text)| own == path && text.as_bytes() == content)
     };
-    let own = Vec::from_iter(files.iter().filter(|f| is_report_file(&f.0) && !is_shipped(f)));
+    // Earlier releases let a pack have any file in this folder.
+    let is_report = |(path, content): &File| {
+        is_report_file(path) && String::from_utf8_lossy(content).contains("blocks")
+    };
+    let own = Vec::from_iter(files.iter().filter(|f| is_report(f) && !is_shipped(f)));
     if own.is_empty() {
         return Ok(Vec::new());
     }
