@@ -286,7 +286,7 @@ Sources:
   actors/sources/src/files/connector.rs:
     Workbooks opened to discover streams: <WORKBOOKS>
   actors/sources/src/files/decode/records/form.rs:
-    Search for the record array in a JSON file: The first <MAX_SEARCH_BYTES|bytes>
+    Lists examined in a JSON document: <MAX_LISTS>
   actors/sources/src/files/decode/records/totals.rs:
     Subtotals in a CSV file: <MAX_SUBTOTALS>
     CSV footer: <FOOTER|bytes>; a longer one is read as records

@@ -1,4 +1,4 @@
-# One section per list of keys in storage/metrics/src/parse/mod.rs. Each key has a type and a text.
+# One section per list of keys in storage/metrics/src/parse/keys.rs. Each key has a type and a text.
 FILE_KEYS:
   title: metrics.yaml
   note: Files in `metrics/` have the same keys. See [Define metrics](../guides/metric-definitions.md).
@@ -31,6 +31,14 @@ MODEL_KEYS:
     joins: ["list of [Join](#join)", Left joins that add dimensions.]
     missing: [map of list of string, Maps a SQL count of omitted rows to the columns that it covers.]
     unconverted: ["[Unconverted amounts](#unconverted-amounts)", What its sums omit for lack of an exchange rate.]
+    customer: ["[Customer](#customer)", "Names the customers in warnings. Defaults to `customer_name` and `customer_id`."]
+    label: [string, The heading in the list of metrics.]
+CUSTOMER_KEYS:
+  title: Customer
+  required: [name]
+  keys:
+    name: [string, The dimension with a customer's name.]
+    key: [string, "The dimension with a customer's ID, for a link."]
 DIMENSION_KEYS:
   title: Dimension
   required: [name]
@@ -42,6 +50,7 @@ DIMENSION_KEYS:
     label: [string, The heading in reports.]
     format: [string, "`integer`, `number`, `percent`, `usd` or a pattern such as `0.00%`."]
     order: [string or list of string, "`asc`, `desc`, or the values that come first."]
+    null_label: [string, What reports show in place of null.]
 DETAIL_KEYS:
   title: Detail table
   required: [table, dimensions]
@@ -86,6 +95,9 @@ METRIC_KEYS:
     label: [string, The heading in reports.]
     format: [string, "`integer`, `number`, `percent`, `usd` or a pattern such as `0.00%`."]
     order: [string, "`asc` or `desc` ranks the groups of `metric query`."]
+    hidden: [boolean, Leaves it out of the console's lists. It can still be queried.]
+    default_by: [list of string, The dimensions with which the console opens it.]
+    missing_reason: [string, Ends the warning about omitted rows.]
 EXTENSION_KEYS:
   title: Metric extension
   required: [extends]
@@ -96,3 +108,5 @@ EXTENSION_KEYS:
     label: [string, The heading in reports.]
     format: [string, "`integer`, `number`, `percent`, `usd` or a pattern such as `0.00%`."]
     order: [string, "`asc` or `desc` ranks the groups of `metric query`."]
+    hidden: [boolean, Leaves it out of the console's lists. It can still be queried.]
+    default_by: [list of string, The dimensions with which the console opens it.]

@@ -13,7 +13,7 @@ HEADINGS = ("Key", "Type", "Description")
 INTRO = """# Pack keys
 
 A pack is a directory with [entities.yaml](#entitiesyaml) and, optionally, [marts.yaml](#martsyaml),
-[platinum.yaml](#platinumyaml) and [metrics.yaml](#metricsyaml). Booleans default to false. See
+[platinum.yaml](#platinumyaml), [metrics.yaml](#metricsyaml) and [reports](reports.md). Booleans default to false. See
 [Write a pack](../guides/packs.md) for examples and the [path syntax](../guides/packs.md#paths), and
 [Limits](limits.md#packs-and-tables) for sizes and ranges.
 """
@@ -86,7 +86,7 @@ def render() -> Iterator[str]:
 
 
 def metric_sections() -> Iterator[str]:
-    source = rust.source("storage/metrics/src/parse/mod.rs")
+    source = rust.source("storage/metrics/src/parse/keys.rs")
     declared = dict(re.findall(r"const (\w+_KEYS):([^;]+);", source))
     sections = descriptions.load(METRICS_FILE)
     descriptions.require_match(METRICS_FILE, declared, sections)
