@@ -40,6 +40,7 @@ def fill(node):
     appended(node)
     revised(node)
     delivered(node)
+    sliced_and_nested(node)
     written(node)
     assert node.cli("audit", check=False).returncode, "the audit log needs a denied call"
     node.cli("webhook", "create", "ops", f"http://127.0.0.1:{server.server_port}/", token=tokens["globex"])
@@ -198,6 +199,19 @@ def delivered(node):
     for week in (2, 1):
         (file := node.dir / f"week_{week}.csv").write_text(f"id,month,n\n71,2031-01,{week}\n")
         node.cli("load", str(file), "--name", "quotas")
+
+
+def sliced_and_nested(node):
+    """Stores a replaced slice, a child table with its records path, and a user's report."""
+    for day, rows in ("03", "2031-01,5\n2031-02,1\n"), ("20", "2031-02,7\n"):
+        (file := node.dir / f"spend_2031-02-{day}.csv").write_text("month,cost\n" + rows)
+        node.cli("load", str(file), "--name", "spend", "--slice", "column:month")
+    for lines in ["a", "b"], ["c"]:
+        orders = [{"id": 71, "lines": [{"sku": sku} for sku in lines]}, {"id": 84, "lines": [{"sku": "d"}]}]
+        (file := node.dir / "baskets.json").write_text(json.dumps({"orders": orders}))
+        node.cli("load", str(file), "--key", "id", "--nested", "tables", "--records-path", "$.orders")
+    (file := node.dir / "report.yaml").write_text("title: Spend\nblocks:\n  - {title: By month, table: spend}\n")
+    node.cli("report", "save", str(file))
 
 
 def written(node):

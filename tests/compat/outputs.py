@@ -9,7 +9,7 @@ QUESTIONS = {
               "access preset observer --dry-run --tenant acme", "access check 'CREATE GROUP audit' --tenant acme"],
     "initech": ["erase list", "table list --deleted", "table publish --status"],
     "acme": ["connector list", "connector show opportunities", "schedule list", "mart list", "pack list", "pack plan aws-partner", "pack drift", "model list", "sink list",
-             "table list", "table describe silver.partner_central_opportunity", "quality scores", "metric list", "metric closed",
+             "table list", "table describe silver.partner_central_opportunity", "quality scores", "metric list", "metric closed", "report list",
              "pack set aws-partner", "metric compare open_opportunities --to 2026-Q2 --by lifecycle_stage"],
     "globex": ["run list", "run show {run}", "webhook list", "quality results", "quality alerts", "deadletter list", "deadletter show {letter}",
                "explain row silver.deal D-2", "explain cell silver.deal amount D-2", "lineage walk silver.deal", "undo deal --list", "undo deal --dry-run",
