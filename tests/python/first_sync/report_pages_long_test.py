@@ -44,7 +44,8 @@ def token_of(synced: Synced, preset: str) -> str:
 def inspect(page: Page, name: str) -> None:
     review(page, name)
     text = page.locator("main").inner_text()
-    unwanted = r"NULL|[Pp]assport|[Ss]napshot|cannot be computed.*|is not shared|offer-\w{8}|lakewright [a-z]+"
+    unwanted = r"NULL|[Pp]assport|[Ss]napshot|offer-\w{8}|lakewright [a-z]+"
+    unwanted += "|cannot be computed.*|is not shared"
     assert not re.findall(unwanted, text), name
     figures = page.locator(".amount, .chart .value").all_text_contents()
     repeated = Counter(figure for figure in figures if len(figure) > 4)
