@@ -299,6 +299,17 @@ def test_a_slice_is_replaced_with_its_elements(own_tenant: Node, tmp_path: Path)
     verify(node, "usage_lines")
 
 
+def test_an_erasure_keeps_the_list_of_a_keys_next_owner(own_tenant: Node, tmp_path: Path) -> None:
+    node, file = own_tenant, tmp_path / "orders.ndjson"
+    ndjson(file, order(11, 1, "a", note="person-11"))
+    node.cli("load", str(file), "--nested=tables", "--key=id")
+    node.cli("load", ndjson(file, order(11, 1, "b", "c", note="red")), "--replace")
+    node.cli("backup", "release", token=(node.data / "admin.token").read_text().strip())
+    node.cli("erase", "run", "--subject", "person-11", "--yes")
+    assert node.sql("SELECT sku FROM orders_lines ORDER BY 1") == [("b",), ("c",)]
+    verify(node, "orders_lines")
+
+
 def test_a_parquet_file_without_the_list_keeps_it(own_tenant: Node, tmp_path: Path) -> None:
     node, file = own_tenant, tmp_path / "carts.parquet"
     carts = [{"id": 11, "state": "open", "items": [{"sku": "a"}, {"sku": "b"}]}]
