@@ -31,6 +31,8 @@ models:
   - {name: costs, table: sale, dimensions: [stage]}
 metrics:
   - {name: takings, model: sales, expression: SUM(amount), format: usd}
+  - {name: typical, model: sales, expression: AVG(amount)}
+  - {name: stock, model: sales, expression: SUM(amount), at: last}
   - {name: orders, model: sales, expression: COUNT(*), format: integer}
   - {name: all_orders, model: costs, expression: COUNT(*), format: integer}
 """
@@ -68,6 +70,14 @@ title: Later
 period: "2030"
 needs: [{upload: plan, columns: [day, amount], text: Upload your plan.}]
 blocks: [{title: Takings, show: figure, metrics: [sales.takings]}]
+"""
+STACKS = """
+title: Stacks
+blocks:
+  - {title: Averages, show: bars, metrics: [sales.typical], by: [reseller, stage]}
+  - {title: Balances, show: bars, metrics: [sales.stock], by: [reseller, month]}
+  - {title: Average, show: bars, metrics: [sales.typical], by: [reseller]}
+  - {title: Sums, show: bars, metrics: [sales.takings], by: [reseller, month]}
 """
 STAGES = {"first_call": "First call", "offer_sent": "Offer sent", "signed": "Signed"}
 Sale = dict[str, Any]
@@ -121,6 +131,7 @@ def shop(site: Site) -> Shop:
     shop = Shop(site, token, pack.parent, site.http(token))
     shop.load([*SALES, UNPRICED])
     files = {"metrics": METRICS, "reports/shop": REPORT, "reports/later": EMPTY}
+    files["reports/stacks"] = STACKS
     for name, text in files.items():
         (pack / f"{name}.yaml").write_text(text)
     site.cli(token, "pack", "load", pack, "--pin")
@@ -160,6 +171,12 @@ def test_each_kind_of_block(shop: Shop) -> None:
     ]
     assert "first 3 rows" in shown["Largest"] and "by zero" in shown["Broken"]
     assert PAYLOAD not in page and not re.findall("NULL|Passport|Snapshot", words(page))
+
+
+def test_bars_stack_only_what_adds_up(shop: Shop) -> None:
+    shown = blocks(shop.web.get("/reports/stacks").text)
+    refused = [title for title, body in shown.items() if "do not add up" in body]
+    assert refused == ["Averages", "Balances"] and marks(shown["Average"]) and marks(shown["Sums"])
 
 
 def test_a_warning_names_its_customer(shop: Shop) -> None:

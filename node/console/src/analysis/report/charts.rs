@@ -46,8 +46,21 @@ pub(super) fn lines(answer: &Answer) -> Result<Plot> {
     dressed(&result, "line", keys, &Dressing { looks, ..Dressing::default() })
 }
 
+/// Fails if a stack would add up ratios, or the values of a balance in several periods.
+fn check_stacks(answer: &Answer, matrix: &Matrix<'_>) -> Result<()> {
+    let Some(ask) = &answer.query.bound else { return Ok(()) };
+    let is_stacked = matrix.lines.iter().any(|line| line.cells.iter().flatten().count() > 1);
+    let has_periods = ask.question.by.get(1).is_some_and(|name| Grain::by_name(name).is_some());
+    let has_ratio = ask.metrics.iter().any(|metric| metric.aggregate != "sum");
+    if is_stacked && (has_ratio || (answer.is_balance && has_periods)) {
+        return Err(Error::invalid("these values do not add up to a bar; show them in a list"));
+    }
+    Ok(())
+}
+
 pub(super) fn bars(block: &Block, answer: &Answer, period: Option<Period>) -> Result<Plot> {
     let mut matrix = Matrix::of(block, answer)?;
+    check_stacks(answer, &matrix)?;
     matrix.fold(MAX_SERIES);
     match matrix.axis.kind {
         DataType::Date32 => over_time(block, &matrix, period),

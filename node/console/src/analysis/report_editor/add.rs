@@ -53,9 +53,12 @@ impl Proposal {
         if ask.grain().is_none() {
             NONE.clone_into(&mut block.period);
         }
+        let has_ratio = ask.metrics.iter().any(|metric| metric.aggregate != "sum");
         let preferred: &[Show] = match block.by.as_slice() {
             [] => &[Show::Figure],
             [first, ..] if is_period(first) => &[Show::Lines],
+            // Bars would stack them.
+            _ if has_ratio && ask.metrics.len() > 1 => &[Show::List],
             _ => &[Show::Grid, Show::Bars],
         };
         Ok(Self::new(block, ask.metrics.len(), preferred))
