@@ -67,12 +67,13 @@ def test_a_report_goes_with_its_owner_or_an_erased_person(shop: Shop) -> None:
 
 
 def test_watched_reports_send_their_figures_and_are_exported(shop: Shop) -> None:
-    own = {"title": "Board", "period": "2025-01", "blocks": [REVENUE]}
+    goal = {"title": "Goal", "show": "figure", "period": "none", "sql": "SELECT 'Q1' AS q, 42 AS n"}
+    own = {"title": "Board", "period": "2025-01", "blocks": [REVENUE, goal]}
     with receiving() as inbox:
         shop.run("webhook", "create", "team", inbox.url, "--kind=watch")
         shop.save(own)
         shop.run("report", "watch", "Board", "--webhook=team")
-        assert inbox.next() == ["Board", "Revenue (2025-01): $140.10"]
+        assert inbox.next() == ["Board", "Revenue (2025-01): $140.10", "Goal: 42"]
         shop.run("report", "watch", "shop", "--webhook=team")
         assert inbox.next() == [
             "Shop",

@@ -78,9 +78,14 @@ async fn figure(
     if let Some(ask) = &query.bound {
         caveats.extend(Box::pin(omissions(session, ask)).await?);
     }
-    let name = schema.fields().first().map(|field| field.name().clone()).unwrap_or_default();
+    // As on the report's page, the figure of a query is its first numeric column that is shown.
+    let fields = schema.fields();
+    let shown = block.columns.iter().filter_map(|column| schema.index_of(&column.name).ok());
+    let numeric = shown.chain(0..fields.len()).find(|at| fields[*at].data_type().is_numeric());
+    let at = numeric.filter(|_| query.bound.is_none()).unwrap_or_default();
+    let name = fields.get(at).map(|field| field.name().clone()).unwrap_or_default();
     let field = block.field(&name, query.bound.as_ref().map(|ask| &ask.outline));
-    let value = rows.first().and_then(|row| row.first()?.as_deref()).map(|text| field.show(text));
+    let value = rows.first().and_then(|row| row.get(at)?.as_deref()).map(|text| field.show(text));
     let period = match query.dates.range.as_str() {
         "" => String::new(),
         range => format!(" ({})", range.replace('_', " ")),
