@@ -9,8 +9,8 @@ WITH records AS (
   FROM silver.daily_usage
 )
 SELECT u.agreement_id, month, end_user_account, product_entity_id, currency, kind,
-       count(*) FILTER (WHERE deleted_at IS NULL AND c.key_scope IS NULL) AS records,
-       sum(estimated_revenue) FILTER (WHERE deleted_at IS NULL AND c.key_scope IS NULL) AS amount,
+       count(*) FILTER (WHERE deleted_at IS NULL AND c.correlation_id IS NULL) AS records,
+       sum(estimated_revenue) FILTER (WHERE deleted_at IS NULL AND c.correlation_id IS NULL) AS amount,
        min(usage_time) FILTER (WHERE deleted_at IS NULL) AS first_use, max(usage_time) FILTER (WHERE deleted_at IS NULL) AS last_use
 FROM gold.usage_copies c
 RIGHT JOIN records u ON u.correlation_id = c.correlation_id AND u.key_scope = c.key_scope
