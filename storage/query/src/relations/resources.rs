@@ -11,6 +11,7 @@ use lakewright_catalog::{Catalog, ManifestCache, Read, ReadCache};
 use lakewright_proto::{Error, ErrorCode, Layer, Release, TenantId};
 use lakewright_search::embed::Embedder;
 use lakewright_search::segments::Segments;
+use lakewright_storage::cache::Cache;
 use lakewright_storage::deletion_vector::DeletedRows;
 use object_store::ObjectStore;
 use parking_lot::Mutex;
@@ -24,7 +25,7 @@ use crate::execution::table::deletes::CachedDeletes;
 use crate::execution::table::disk_cache::DiskCache;
 use crate::execution::table::footers::Footers;
 use crate::execution::table::snapshots::Snapshots;
-use crate::relations::access::{Access, Rights};
+use crate::relations::access::{Access, Derivation, Rights};
 use crate::relations::activity::Activity;
 use crate::relations::client::session_settings::SessionSettings;
 use crate::relations::keys::KeyCache;
@@ -132,6 +133,8 @@ pub(crate) struct Resources {
     snapshots: Arc<Snapshots>,
     segments: Arc<Segments>,
     pub(crate) shapes: Arc<Shapes>,
+    /// The origins of marts' columns, by tenant, catalog version and a digest of the mart and its reader.
+    pub(crate) derivations: Arc<Cache<(TenantId, u64, u128), Derivation>>,
     pub(crate) cluster: Arc<Cluster>,
     /// Caches each tenant's slug and the oldest readable catalog version.
     known: Arc<ReadCache<TenantId, (String, u64, Release)>>,
@@ -174,6 +177,7 @@ impl Resources {
             catalog,
             store,
             shapes: Arc::new(Shapes::new(options.key_cache)),
+            derivations: Arc::new(Cache::new(options.key_cache)),
             options: Arc::new(options),
             deletes,
             manifests,

@@ -64,6 +64,31 @@ impl Deriver {
             .collect())
     }
 
+    /// Like [`Self::of_table`], for `builds` that were read at a catalog version. The queries of a
+    /// report share the result until the catalog changes.
+    pub(crate) async fn of_table_at(
+        &mut self,
+        version: u64,
+        (layer, name): (Layer, &str),
+        builds: Vec<GoldBuild>,
+        reader: Option<&Arc<LoadedPack>>,
+    ) -> Result<Derivation, Error> {
+        let scope = &self.planner.scope;
+        let pack = reader.map(|pack| pack.pack.hash());
+        let key = (scope.tenant, version, xxh3_128(format!("{pack:?} {layer}.{name}").as_bytes()));
+        let (cache, is_current) =
+            (Arc::clone(&scope.resources.derivations), scope.version == version);
+        if let Some(known) = cache.get(&key).filter(|_| is_current) {
+            return Ok(known);
+        }
+        let found = self.of_table(layer, name, builds, reader).await?;
+        if is_current && self.planner.scope.catalog.view().version()? == version {
+            let origins: usize = found.columns.values().map(|origins| 1 + origins.len()).sum();
+            cache.put(key, found.clone(), origins * ORIGIN_BYTES);
+        }
+        Ok(found)
+    }
+
     /// Combines every definition from which a table's rows can come, including that in the
     /// `reader`'s pack version.
     pub(crate) fn of_table<'a>(

@@ -81,9 +81,10 @@ pub(crate) fn guarded<'a>(
         if is_mart {
             let pack = scope.overlay.pack.as_ref();
             let mut deriver = Deriver::new(scope)?;
+            let version = scope.catalog.view().version()?;
             let builds = deriver.builds(layer, name)?;
             require_same_definition(scope, layer, name)?;
-            derivation = Some(deriver.of_table(layer, name, builds, pack).await?);
+            derivation = Some(deriver.of_table_at(version, (layer, name), builds, pack).await?);
         }
         let protection = protect(scope, rights, layer, address, &rows.schema(), derivation)?;
         let table = Guarded::new(free, Arc::clone(rights), (layer, stored), rows, protection);
