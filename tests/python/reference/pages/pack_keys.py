@@ -13,7 +13,8 @@ HEADINGS = ("Key", "Type", "Description")
 INTRO = """# Pack keys
 
 A pack is a directory with [entities.yaml](#entitiesyaml) and, optionally, [marts.yaml](#martsyaml),
-[platinum.yaml](#platinumyaml), [metrics.yaml](#metricsyaml) and [reports](reports.md). Booleans default to false. See
+[platinum.yaml](#platinumyaml), [metrics.yaml](#metricsyaml) and [reports](reports.md).
+Booleans default to false. See
 [Write a pack](../guides/packs.md) for examples and the [path syntax](../guides/packs.md#paths), and
 [Limits](limits.md#packs-and-tables) for sizes and ranges.
 """
