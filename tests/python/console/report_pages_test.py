@@ -33,6 +33,7 @@ metrics:
   - {name: takings, model: sales, expression: SUM(amount), format: usd}
   - {name: typical, model: sales, expression: AVG(amount)}
   - {name: stock, model: sales, expression: SUM(amount), at: last}
+  - {name: buyers, model: sales, expression: COUNT(DISTINCT customer_name)}
   - {name: orders, model: sales, expression: COUNT(*), format: integer}
   - {name: all_orders, model: costs, expression: COUNT(*), format: integer}
 """
@@ -78,6 +79,7 @@ blocks:
   - {title: Balances, show: bars, metrics: [sales.stock], by: [reseller, month]}
   - {title: Average, show: bars, metrics: [sales.typical], by: [reseller]}
   - {title: Sums, show: bars, metrics: [sales.takings], by: [reseller, month]}
+  - {title: Buyers, show: bars, metrics: [sales.buyers], by: [reseller, stage]}
 """
 STAGES = {"first_call": "First call", "offer_sent": "Offer sent", "signed": "Signed"}
 Sale = dict[str, Any]
@@ -177,6 +179,9 @@ def test_bars_stack_only_what_adds_up(shop: Shop) -> None:
     shown = blocks(shop.web.get("/reports/stacks").text)
     refused = [title for title, body in shown.items() if "do not add up" in body]
     assert refused == ["Averages", "Balances"] and marks(shown["Average"]) and marks(shown["Sums"])
+    labelled = re.compile('<text class="value"[^>]*>[^<]')
+    assert labelled.search(shown["Sums"])
+    assert marks(shown["Buyers"]) and not labelled.search(shown["Buyers"])
 
 
 def test_a_warning_names_its_customer(shop: Shop) -> None:

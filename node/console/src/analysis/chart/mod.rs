@@ -9,7 +9,7 @@ pub(super) mod periods;
 pub(super) mod plot;
 pub(super) mod rank;
 pub(super) mod spark;
-mod totals;
+pub(super) mod totals;
 
 use super::look::Look;
 

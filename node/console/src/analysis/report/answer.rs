@@ -114,6 +114,8 @@ pub(super) struct Answer {
     pub trend: Option<ResultSet>,
     /// Whether the first metric is read at the end of a period.
     pub is_balance: bool,
+    /// Whether the parts of each stacked bar are known to add up to its total.
+    pub adds_up: bool,
     /// The number of rows that each metric omits.
     pub omitted: Vec<f64>,
     columns: Vec<Column>,
@@ -181,6 +183,7 @@ impl Answer {
             result,
             trend: None,
             is_balance: false,
+            adds_up: false,
             omitted,
             columns,
             keys,

@@ -46,13 +46,16 @@ pub(super) fn lines(answer: &Answer) -> Result<Plot> {
     dressed(&result, "line", keys, &Dressing { looks, ..Dressing::default() })
 }
 
+fn is_stacked(matrix: &Matrix<'_>) -> bool {
+    matrix.lines.iter().any(|line| line.cells.iter().flatten().count() > 1)
+}
+
 /// Fails if a stack would add up ratios, or the values of a balance in several periods.
 fn check_stacks(answer: &Answer, matrix: &Matrix<'_>) -> Result<()> {
     let Some(ask) = &answer.query.bound else { return Ok(()) };
-    let is_stacked = matrix.lines.iter().any(|line| line.cells.iter().flatten().count() > 1);
     let has_periods = ask.question.by.get(1).is_some_and(|name| Grain::by_name(name).is_some());
     let has_ratio = ask.metrics.iter().any(|metric| metric.aggregate != "sum");
-    if is_stacked && (has_ratio || (answer.is_balance && has_periods)) {
+    if is_stacked(matrix) && (has_ratio || (answer.is_balance && has_periods)) {
         return Err(Error::invalid("these values do not add up to a bar; show them in a list"));
     }
     Ok(())
@@ -61,11 +64,25 @@ fn check_stacks(answer: &Answer, matrix: &Matrix<'_>) -> Result<()> {
 pub(super) fn bars(block: &Block, answer: &Answer, period: Option<Period>) -> Result<Plot> {
     let mut matrix = Matrix::of(block, answer)?;
     check_stacks(answer, &matrix)?;
+    let has_totals = answer.adds_up || !is_stacked(&matrix);
+    let omits_series = !has_totals && matrix.series.len() > MAX_SERIES;
     matrix.fold(MAX_SERIES);
-    match matrix.axis.kind {
-        DataType::Date32 => over_time(block, &matrix, period),
-        _ => by_group(block, answer, matrix),
+    if omits_series {
+        // The last series is the sum of the smallest.
+        matrix.series.truncate(MAX_SERIES - 1);
+        for line in &mut matrix.lines {
+            line.cells.truncate(MAX_SERIES - 1);
+        }
     }
+    let mut plot = match matrix.axis.kind {
+        DataType::Date32 => over_time(block, &matrix, period)?,
+        _ => by_group(block, answer, matrix, has_totals)?,
+    };
+    if omits_series {
+        let note = format!("This omits the smallest series, which may not add up. {}", plot.note);
+        note.trim_end().clone_into(&mut plot.note);
+    }
+    Ok(plot)
 }
 
 fn legend(matrix: &Matrix<'_>) -> Vec<String> {
@@ -122,7 +139,12 @@ fn over_time(block: &Block, matrix: &Matrix<'_>, period: Option<Period>) -> Resu
     Ok(plain(Columns::new(block.title.clone(), legend(matrix), columns, look).render()?))
 }
 
-fn by_group(block: &Block, answer: &Answer, mut matrix: Matrix<'_>) -> Result<Plot> {
+fn by_group(
+    block: &Block,
+    answer: &Answer,
+    mut matrix: Matrix<'_>,
+    has_totals: bool,
+) -> Result<Plot> {
     // An order by value would compare the parts of the stacks instead of their totals.
     let is_by_name = block.order.first().is_some_and(|key| key.starts_with(&matrix.axis.name));
     let is_ranked = !matrix.axis.is_ordered()
@@ -142,7 +164,8 @@ fn by_group(block: &Block, answer: &Answer, mut matrix: Matrix<'_>) -> Result<Pl
             let class = format!("series-{}", segment.series + 1);
             bars.push(Bar { from, to, class, title: segment.title, ..Bar::default() });
         }
-        let (label, value) = (matrix.axis.show(line.key), unit.brief(line.amounts().sum()));
+        let label = matrix.axis.show(line.key);
+        let value = if has_totals { unit.brief(line.amounts().sum()) } else { String::new() };
         if bars.len() == first {
             bars.push(Bar { title: format!("{label}: {value}"), ..Bar::default() });
         }

@@ -54,9 +54,8 @@ impl Trend {
         let days = all_periods(column, &Vec::from_iter(known.iter().map(|(day, _)| *day)), 1_000)?;
         // A total of no rows is zero, but a ratio has no value.
         let absent = (ask.metrics[0].aggregate == "sum").then_some(0.0);
-        let value = |day: &NaiveDate| {
-            known.iter().find(|own| own.0 == *day).and_then(|own| own.1).or(absent)
-        };
+        let value =
+            |day: &NaiveDate| known.iter().find(|own| own.0 == *day).map_or(absent, |own| own.1);
         Some(Self {
             grain: Grain::by_name(column)?,
             values: days.iter().map(value).collect(),

@@ -1,13 +1,15 @@
 //! Runs the blocks of a page concurrently, with the reader's rights.
 
+use std::collections::HashMap;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
 use futures::{stream, FutureExt as _, StreamExt as _};
 use lakewright_api::admin as pb;
-use lakewright_metrics::question::{Outline, Sort};
+use lakewright_metrics::question::{Bound, Outline, Question, Sort};
 use lakewright_metrics::report::{Block, Report, Selection, Show, MAX_LIMIT};
 use lakewright_metrics::Calendar;
+use lakewright_proto::quote::identifier;
 use lakewright_proto::Action;
 use tokio::time::{timeout_at, Instant};
 use tonic::Code;
@@ -15,6 +17,8 @@ use tonic::Code;
 use super::answer::Answer;
 use crate::analysis::ask::{bind, outline};
 use crate::analysis::catalog;
+use crate::analysis::chart::plot::number;
+use crate::analysis::chart::totals::additive_columns;
 use crate::analysis::result::{in_place, select, Query, ResultSet, MAX_ROWS};
 use crate::web::{Context, Error, Result};
 
@@ -63,6 +67,8 @@ pub(super) enum Outcome {
     Answered(Box<Answer>),
     /// The reader may not see it.
     Withheld,
+    /// The reader may read its model, but not the masked columns behind it.
+    Masked,
     /// Its table has not been filled yet.
     Waiting,
     /// The tenant's packs cannot answer it.
@@ -111,6 +117,38 @@ pub(super) struct Runner<'a> {
 /// Returns whether an error can mean that a viewer lacks a grant.
 fn is_unavailable(e: &Error) -> bool {
     matches!(e.code, Code::PermissionDenied | Code::NotFound | Code::InvalidArgument)
+}
+
+/// Returns the query for the groups in which a metric omits rows.
+fn omitting_groups(ask: &Bound) -> Result<String> {
+    let keys = Vec::from_iter(ask.question.by.iter().map(|name| identifier(name))).join(", ");
+    let (mut columns, mut conditions) = (vec![keys.clone()], Vec::new());
+    for metric in &ask.metrics {
+        let name = identifier(&metric.missing());
+        columns.push(format!("MEASURE({name}) AS {name}"));
+        conditions.push(format!("MEASURE({name}) > 0"));
+    }
+    let (columns, conditions) = (columns.join(", "), conditions.join(" OR "));
+    Ok(format!("SELECT {columns} {} GROUP BY {keys} HAVING {conditions}", ask.source()?))
+}
+
+/// Returns whether a metric by two dimensions adds up to its totals by the first.
+fn matches_totals(parts: &ResultSet, totals: &ResultSet) -> bool {
+    let amount = |cell: Option<&str>| cell.and_then(number).unwrap_or_default();
+    // The difference in each group, and the size that bounds its rounding error.
+    let mut groups = HashMap::<Option<&str>, (f64, f64)>::new();
+    for row in &parts.rows {
+        let (group, part) =
+            (groups.entry(row[0].as_deref()).or_default(), amount(row[2].as_deref()));
+        group.0 += part;
+        group.1 += part.abs();
+    }
+    for row in &totals.rows {
+        if let Some(group) = groups.get_mut(&row[0].as_deref()) {
+            group.0 -= amount(row[1].as_deref());
+        }
+    }
+    groups.into_values().all(|(difference, size)| difference.abs() <= size * 1e-6)
 }
 
 impl<'a> Runner<'a> {
@@ -184,6 +222,9 @@ impl<'a> Runner<'a> {
         match Box::pin(self.answer(task)).await {
             Ok(answer) => Ok(Outcome::Answered(Box::new(answer))),
             Err(e) if !is_unavailable(&e) => Err(e),
+            Err(e) if e.code == Code::PermissionDenied && e.message.contains("masked columns") => {
+                Ok(Outcome::Masked)
+            }
             Err(e) => match Box::pin(self.unbuilt_mart(task, table)).await? {
                 Some(mart) => {
                     let waiting = self.wait_for(format!("gold.{}", mart.name));
@@ -224,7 +265,18 @@ impl<'a> Runner<'a> {
         };
         let default_limit = if task.block.show == Show::List { MAX_ROWS } else { MAX_LIMIT };
         let result = self.select(&query.sql, query.limit.unwrap_or(default_limit)).await?;
+        let is_cut = result.is_truncated;
         let mut answer = Answer::new(&task.block, query, result)?;
+        if let Some(ask) = answer.query.bound.as_ref().filter(|_| is_cut) {
+            // The groups beyond the limit can omit rows too.
+            let sql = omitting_groups(ask)?;
+            let all = Box::pin(self.select(&sql, MAX_LIMIT)).await?;
+            answer.omitted = ask.metrics.iter().map(|own| all.total(&own.missing())).collect();
+        }
+        if task.block.show == Show::Bars && self.purpose != Purpose::Download {
+            let adds_up = Box::pin(self.adds_up(&task.block, &answer)).await;
+            answer.adds_up = in_place(adds_up)?.0.unwrap_or_default();
+        }
         if let Some(trend) = &answer.query.trend {
             let sql = trend.select(&[trend.metrics[0].name.clone()], Sort::Defined)?;
             answer.trend = Some(self.select(&sql, MAX_TREND_PERIODS).await?);
@@ -235,6 +287,20 @@ impl<'a> Runner<'a> {
             first == Some((&metric.model, &metric.name)) && metric.timing == "at: last"
         });
         Ok(answer)
+    }
+
+    /// Returns whether the parts of each stacked bar are known to add up.
+    async fn adds_up(&self, block: &Block, answer: &Answer) -> Result<bool> {
+        let Some(ask) = &answer.query.bound else {
+            let additive = additive_columns(&block.sql);
+            return Ok(answer.values().iter().all(|own| additive.get(own.at) == Some(&true)));
+        };
+        let [axis, _] = ask.question.by.as_slice() else { return Ok(false) };
+        // An outline does not tell a sum from a distinct count or a derived balance.
+        let whole = ask.with(|question| Question { by: vec![axis.clone()], ..question })?;
+        let sql = whole.select(std::slice::from_ref(&whole.metrics[0].name), Sort::Defined)?;
+        let totals = self.select(&sql, MAX_LIMIT).await?;
+        Ok(matches_totals(&answer.result, &totals))
     }
 
     async fn select(&self, sql: &str, limit: usize) -> Result<ResultSet> {
