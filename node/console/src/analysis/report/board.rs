@@ -136,9 +136,7 @@ impl Painter<'_> {
         };
         match &done.outcome {
             Outcome::Answered(answer) => self.fill(&mut card, done, answer),
-            Outcome::Waiting | Outcome::Withheld | Outcome::Masked => {
-                card.blank = "No data yet.".to_owned()
-            }
+            Outcome::Waiting | Outcome::Withheld => card.blank = "No data yet.".to_owned(),
             Outcome::Gap(gap) => {
                 card.remedies.push(Remedy::of_gap(self.cx, &gap.message, !gap.packs.is_empty()))
             }
@@ -231,10 +229,6 @@ pub(super) async fn render(runner: &Runner<'_>, done: &[Done], place: Place) -> 
     for done in done {
         if matches!(done.outcome, Outcome::Withheld) {
             withheld += 1;
-            continue;
-        }
-        // One warning covers all of these.
-        if matches!(done.outcome, Outcome::Masked) {
             continue;
         }
         let card = painter.card(done);

@@ -8,7 +8,7 @@ use lakewright_metrics::question::{Bound, Question};
 use lakewright_proto::Action;
 
 use super::answer::Answer;
-use super::run::{Done, Outcome, Runner};
+use super::run::{Done, Runner};
 use crate::analysis::ask::{omission, omitted_customers, rates_href};
 use crate::analysis::result::in_place;
 use crate::analysis::result::passport::{Concerned, Omitted, Passport};
@@ -55,11 +55,6 @@ async fn examine(cx: &Context, answer: &Answer, has_amounts: bool) -> Result<Opt
 impl Caveats {
     pub async fn of(runner: &Runner<'_>, done: &[Done]) -> Result<Self> {
         let mut all = Self { is_viewer: !runner.cx.can(Action::QueryData), ..Self::default() };
-        if done.iter().any(|done| matches!(done.outcome, Outcome::Masked)) {
-            let text = "Blocks that are computed from masked columns are not shown; ask an \
-                        administrator for UNMASK on their tables";
-            all.notices.insert(text.to_owned());
-        }
         let (mut jobs, mut texts, mut models) = (Vec::new(), Vec::new(), BTreeSet::new());
         for answer in done.iter().filter_map(Done::answer) {
             let passport = &answer.result.passport;

@@ -121,7 +121,6 @@ async fn blocks(
         || report.needs.is_empty()
         || is_narrowed(report, selection)
         || done.iter().any(Done::has_content)
-        || done.iter().any(|done| matches!(done.outcome, Outcome::Masked))
     {
         return board::render(runner, done, Place::Report).await;
     }

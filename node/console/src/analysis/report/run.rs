@@ -67,8 +67,6 @@ pub(super) enum Outcome {
     Answered(Box<Answer>),
     /// The reader may not see it.
     Withheld,
-    /// The reader may read its model, but not the masked columns behind it.
-    Masked,
     /// Its table has not been filled yet.
     Waiting,
     /// The tenant's packs cannot answer it.
@@ -222,9 +220,6 @@ impl<'a> Runner<'a> {
         match Box::pin(self.answer(task)).await {
             Ok(answer) => Ok(Outcome::Answered(Box::new(answer))),
             Err(e) if !is_unavailable(&e) => Err(e),
-            Err(e) if e.code == Code::PermissionDenied && e.message.contains("masked columns") => {
-                Ok(Outcome::Masked)
-            }
             Err(e) => match Box::pin(self.unbuilt_mart(task, table)).await? {
                 Some(mart) => {
                     let waiting = self.wait_for(format!("gold.{}", mart.name));

@@ -97,7 +97,7 @@ pub(super) async fn send(cx: &Context, title: &str, mut tasks: Vec<Task>) -> Res
                 is_incomplete |= answer.result.is_truncated;
                 describe(answer)
             }
-            Outcome::Withheld | Outcome::Masked => continue,
+            Outcome::Withheld => continue,
             Outcome::Waiting => "No data yet".to_owned(),
             Outcome::Gap(gap) => format!("Not available: {}", gap.message),
             Outcome::Failed(error) => {
