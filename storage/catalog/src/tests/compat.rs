@@ -47,6 +47,7 @@ const VERSIONS: &[(&str, u32)] = &[
     ("v021", 22),
     ("v022", 23),
     ("v023", 24),
+    ("v024", 25),
 ];
 
 fn dir(version: &str) -> PathBuf {
