@@ -58,10 +58,11 @@ pub(super) fn resolve(
         default_by = extension.default_by.as_ref().unwrap_or(default_by);
     }
     let applies = |name: &String| expansion.dimensions.contains(name);
-    if let Some(name) = raw.default_by.iter().find(|name| !applies(&name.value)) {
+    // Built-in metrics and extensions also apply to a replacement, which may have fewer dimensions.
+    let is_inherited = draft.replaces.is_some() && is_builtin(&raw.origin.pack);
+    if let Some(name) = raw.default_by.iter().find(|name| !is_inherited && !applies(&name.value)) {
         return Err(name.error(format!("`default_by`: it has no dimension {}", name.value)));
     }
-    // An extension also applies to a replacement, which may have fewer dimensions.
     let default_by = default_by.iter().map(|name| name.value.clone()).filter(applies).collect();
     Ok(Metric {
         name: raw.name.clone(),
