@@ -70,7 +70,11 @@ async fn serve(connection: TcpStream, requests: Arc<Mutex<Vec<String>>>, respond
         }
         connection.read_exact(&mut vec![0; length]).await.unwrap();
         let first = first.trim().to_owned();
-        let (status, body) = respond(&first);
+        let (status, mut body) = respond(&first);
+        // Opening a store lists one key.
+        if body.is_empty() && first.contains("list-type=2") {
+            body.push_str("<ListBucketResult></ListBucketResult>");
+        }
         requests.lock().push(first);
         let head =
             format!("HTTP/1.1 {status} Told\r\netag: \"e\"\r\ncontent-type: application/xml\r\ncontent-length: {}\r\n\r\n", body.len());
