@@ -32,7 +32,7 @@ pub struct Position {
     /// `None` if any change of the columns requires a copy.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub columns: Option<CheckedColumns>,
-    /// Whether the copy ends after one row, which tells the pack of the new columns.
+    /// Whether the copy ends after one row, which reports the new columns to the pack.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub copies_one_row: bool,
     /// The oldest transaction that can have altered the table since `definition` was read.

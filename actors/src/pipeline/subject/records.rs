@@ -171,7 +171,7 @@ impl Pipeline {
                 }
             }
         }
-        // Only the parent's row can tell the owners of a key apart.
+        // Only the parent's row distinguishes the owners of a key.
         for list in &output.lists {
             let offsets = column(&list.rows, "_address_offset")?.as_primitive::<Int64Type>();
             subject.visit_rows(&list.table, &list.rows, &mut |at, _| {

@@ -226,7 +226,7 @@ impl<'a> Runner<'a> {
                     let failure = || Outcome::Failed(format!("the build of {} failed", mart.name));
                     Ok(if mart.error.is_empty() { waiting } else { failure() })
                 }
-                // A viewer is not told which marts are built.
+                // A viewer cannot list the built marts.
                 None if is_viewer && e.code == Code::NotFound && !table.is_empty() => {
                     Ok(self.wait_for(table.to_owned()))
                 }
@@ -291,7 +291,7 @@ impl<'a> Runner<'a> {
             return Ok(answer.values().iter().all(|own| additive.get(own.at) == Some(&true)));
         };
         let [axis, _] = ask.question.by.as_slice() else { return Ok(false) };
-        // An outline does not tell a sum from a distinct count or a derived balance.
+        // An outline does not distinguish a sum from a distinct count or a derived balance.
         let whole = ask.with(|question| Question { by: vec![axis.clone()], ..question })?;
         let sql = whole.select(std::slice::from_ref(&whole.metrics[0].name), Sort::Defined)?;
         let totals = self.select(&sql, MAX_LIMIT).await?;
