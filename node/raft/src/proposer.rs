@@ -257,7 +257,13 @@ async fn run(
         let proposal = Proposal { commands, proposed_at_us: now_us() };
         // Submit here to preserve the queue order, and await the result in a task.
         let (responder, answer) = ProgressResponder::complete_only();
-        match raft.client_write_ff(proposal, Some(responder)).await {
+        // Raft reports a fatal error before it closes its queue, which would lose the answer.
+        let running = raft.metrics().borrow_watched().running_state.clone();
+        let submitted = match running {
+            Ok(()) => raft.client_write_ff(proposal, Some(responder)).await,
+            stopped => stopped,
+        };
+        match submitted {
             Err(e) => reply_all(
                 replies,
                 &Proposed::NotDone(Error::new(
