@@ -261,6 +261,12 @@ SELECT 123456789.12::float, 33554433::float(53), 0.1::float
 SELECT a, b FROM (VALUES (1, 10)) v(a, b) UNION ALL BY NAME SELECT b, a FROM (VALUES (2, 20)) v(a, b)
 = 1|10 2|20
 
+SELECT x FROM (SELECT 0 AS x, 0 AS y UNION ALL BY NAME SELECT b.x FROM (VALUES (1, 1), (2, 2)) a(k, x) JOIN (VALUES (1, 20), (2, 10)) b(k, x) ON a.k = b.k) t WHERE x IN (1, 10)
+= 10
+
+SELECT x, y FROM (SELECT 0 AS x, 0 AS y, 0 AS z UNION ALL BY NAME SELECT x, y FROM (VALUES (1), (5)) a(x) JOIN (VALUES (2), (3)) b(y) ON x < y) t WHERE x + y = 4
+= 1|3
+
 SELECT row_number() OVER (PARTITION BY a::int), row_number() OVER (PARTITION BY a) FROM (VALUES (1.5)) t(a)
 = 1|1
 

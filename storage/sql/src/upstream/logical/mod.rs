@@ -7,6 +7,7 @@ mod filters;
 mod grouping_keys;
 pub(crate) mod maps;
 pub(crate) mod opaque;
+mod qualified_columns;
 mod recursive_columns;
 mod short_circuit;
 mod simplify;
@@ -40,6 +41,7 @@ pub(crate) fn analyzer_rules() -> Vec<Arc<dyn AnalyzerRule + Send + Sync>> {
     // Must run before any rule rewrites and aliases an expression.
     rules.insert(0, Arc::new(grouping_keys::GroupingKeys));
     rules.push(Arc::new(recursive_columns::RecursiveColumns));
+    rules.push(Arc::new(qualified_columns::QualifiedColumns));
     rules.push(Arc::new(union_columns::UnionColumns));
     rules.push(Arc::new(evaluation::SafeEvaluation));
     rules
