@@ -186,9 +186,30 @@ impl fmt::Display for Error {
     }
 }
 
+/// Omits the middle of a message that would not fit the 8 KiB of trailers that gRPC's C library
+/// accepts. It and proxies would report a broken stream instead.
+fn fit_trailer(message: String) -> String {
+    const KEPT_AT_EACH_END: usize = 3_600;
+    let escaped = |c: char| if c.is_ascii_alphanumeric() { 1 } else { 3 * c.len_utf8() };
+    let limit = |chars: &mut dyn Iterator<Item = (usize, char)>| {
+        let mut bytes = 0;
+        for (at, c) in chars {
+            bytes += escaped(c);
+            if bytes > KEPT_AT_EACH_END {
+                return Some(at);
+            }
+        }
+        None
+    };
+    match limit(&mut message.char_indices()).zip(limit(&mut message.char_indices().rev())) {
+        Some((head, tail)) if head < tail => format!("{}…{}", &message[..head], &message[tail..]),
+        _ => message,
+    }
+}
+
 impl From<Error> for tonic::Status {
     fn from(e: Error) -> Self {
-        let mut status = tonic::Status::new(e.code.to_grpc(), e.message);
+        let mut status = tonic::Status::new(e.code.to_grpc(), fit_trailer(e.message));
         if let Some(name) = e.reason.and_then(|reason| reason.name.parse().ok()) {
             status.metadata_mut().insert(REASON_TRAILER, name);
         }

@@ -362,6 +362,14 @@ features! {
         Slices,
         /// Lists can be child tables, and a table records where JSON documents have its records.
         NestedData,
+        /// A search index can be on a Gold table, and can list the columns of its Lance dataset.
+        GoldIndexes,
+    }
+    26: {
+        /// A revision swaps a table together with its child tables, which the same node merges.
+        ChildSwaps,
+        /// A folder's export can replace the whole table in one swap.
+        TableSlices,
     }
 }
 

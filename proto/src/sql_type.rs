@@ -3,11 +3,13 @@
 use std::collections::HashMap;
 use std::fmt;
 
+use serde::{Deserialize, Serialize};
+
 /// PostgreSQL's limit on the length of `char(n)`.
 const MAX_LENGTH: u32 = 10_485_760;
 
 /// The type that queries give a stored column.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum SqlType {
     /// A 16-bit integer, stored in 64 bits.
     SmallInt,

@@ -202,7 +202,7 @@ def delivered(node):
 
 
 def sliced_and_nested(node):
-    """Stores a replaced slice, a child table with its records path, and a user's report."""
+    """Stores replaced slices, child tables, a records path and a user's report."""
     for day, rows in ("03", "2031-01,5\n2031-02,1\n"), ("20", "2031-02,7\n"):
         (file := node.dir / f"spend_2031-02-{day}.csv").write_text("month,cost\n" + rows)
         node.cli("load", str(file), "--name", "spend", "--slice", "column:month")
@@ -210,6 +210,10 @@ def sliced_and_nested(node):
         orders = [{"id": 71, "lines": [{"sku": sku} for sku in lines]}, {"id": 84, "lines": [{"sku": "d"}]}]
         (file := node.dir / "baskets.json").write_text(json.dumps({"orders": orders}))
         node.cli("load", str(file), "--key", "id", "--nested", "tables", "--records-path", "$.orders")
+    (file := node.dir / "crates.json").write_text(json.dumps([{"id": 71, "lines": [{"sku": "a"}]}]))
+    node.cli("load", str(file), "--key", "id", "--nested", "tables", "--slice", "table")
+    file.write_text(json.dumps([{"id": 84, "lines": [{"sku": "b"}, {"sku": "c"}]}]))
+    node.cli("load", str(file))
     (file := node.dir / "report.yaml").write_text("title: Spend\nblocks:\n  - {title: By month, table: spend}\n")
     node.cli("report", "save", str(file))
 

@@ -10,7 +10,7 @@ QUESTIONS = {
     "initech": ["erase list", "table list --deleted", "table publish --status"],
     "acme": ["connector list", "connector show opportunities", "schedule list", "mart list", "pack list", "pack plan aws-partner", "pack drift", "model list", "sink list",
              "table list", "table describe silver.partner_central_opportunity", "quality scores", "metric list", "metric closed", "report list",
-             "pack set aws-partner", "metric compare open_opportunities --to 2026-Q2 --by lifecycle_stage"],
+             "pack set aws-partner", "metric calendar", "metric compare open_opportunities --to 2026-Q2 --by lifecycle_stage"],
     "globex": ["run list", "run show {run}", "webhook list", "quality results", "quality alerts", "deadletter list", "deadletter show {letter}",
                "explain row silver.deal D-2", "explain cell silver.deal amount D-2", "lineage walk silver.deal", "undo deal --list", "undo deal --dry-run",
                "table rename deal deal2 --dry-run"],

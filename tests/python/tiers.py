@@ -39,6 +39,7 @@ INTERIM_BUILDS = [
     "b3e468c",
     "bd3261c",
     "c77c1c2",
+    "dd0f021",
     "dd63a8c",
     "ef0b43f",
     "ef5e456",

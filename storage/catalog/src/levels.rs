@@ -27,7 +27,7 @@ pub fn level() -> u32 {
 }
 
 /// Returns whether every member supports a feature.
-pub(super) fn all_support(catalog: &impl Read, feature: Feature) -> Result<bool> {
+pub(crate) fn all_support(catalog: &impl Read, feature: Feature) -> Result<bool> {
     let level = feature.level();
     Ok(catalog.all::<Nodes>()?.iter().all(|(_, n)| n.state == NodeState::Left || n.level >= level))
 }

@@ -7,6 +7,7 @@ mod appended;
 mod archive;
 mod audit;
 mod budget;
+mod child_swaps;
 mod clock;
 mod closings;
 mod commits;

@@ -4,6 +4,7 @@
 use std::collections::VecDeque;
 use std::sync::atomic::Ordering;
 
+use futures::future::try_join_all;
 use lakewright_catalog::archive::{self, Archiver};
 use lakewright_catalog::command::*;
 use lakewright_catalog::keyspace::SPACES;
@@ -160,9 +161,8 @@ pub async fn run(tables: usize, minutes: u64, every: u64) -> Fallible<()> {
     for second in 0..seconds {
         let (now, done) = (start.0 + second as i64 * SECOND_US, second + 1);
         simulation.log.now.store(now, Ordering::Relaxed);
-        for table in all.iter_mut().filter(|_| second.is_multiple_of(every)) {
-            table.commit(&stream, second / every, now).await?;
-        }
+        let due = all.iter_mut().filter(|_| second.is_multiple_of(every));
+        try_join_all(due.map(|table| table.commit(&stream, second / every, now))).await?;
         if done.is_multiple_of(60) {
             stream.repack(now).await?;
             archiver.pass(catalog).await?;
@@ -180,7 +180,7 @@ pub async fn run(tables: usize, minutes: u64, every: u64) -> Fallible<()> {
         if done.is_multiple_of(seconds.div_ceil(SAMPLES)) {
             let [snapshot, memory] = sizes(store, simulation.dir.path())?;
             let commands = store.clock()?.1 - start.1;
-            println!("{}\t{snapshot:.2}\t{memory:.0}\t{commands}", done / 60);
+            println!("{:.1}\t{snapshot:.2}\t{memory:.0}\t{commands}", done as f64 / 60.0);
             samples.push([snapshot, memory]);
         }
     }

@@ -10,6 +10,8 @@
 //! `SECONDS`. See [`busy`].
 #![expect(clippy::print_stdout, reason = "a benchmark")]
 
+#[path = "../../../node/src/allocator.rs"]
+mod allocator;
 mod busy;
 mod maintenance;
 mod reader;
@@ -23,10 +25,12 @@ use std::sync::Arc;
 
 use lakewright_catalog::archive::{self, Archiver};
 use lakewright_catalog::{Catalog, CatalogStore, Outcome, Proposer, Read as _, CACHE_BYTES};
-use lakewright_proto::{RecordAddress, ShardId};
+use lakewright_proto::{Error, ErrorCode, RecordAddress, ShardId};
 use lakewright_storage::object::Store;
+use parking_lot::Mutex;
 use stream::Stream;
 use tempfile::TempDir;
+use tokio::sync::oneshot;
 
 type Fallible<T> = Result<T, Box<dyn std::error::Error>>;
 
@@ -37,19 +41,37 @@ const SAMPLES: u64 = 10;
 const MEASURES: [(&str, f64); 3] =
     [("snapshot MiB", 1.05), ("memory MiB", 1.25), ("restart CPU s", 1.5)];
 
+/// The most commands in a log entry. About as many commits fill the bytes that a node allows for one.
+const ENTRY_COMMANDS: usize = 256;
+
+/// A command, and where its response goes.
+type Proposal = (Vec<u8>, oneshot::Sender<Vec<u8>>);
+
+/// A log in which, as in a node's, concurrent commands share an entry.
 struct Simulated {
     store: Arc<CatalogStore>,
     now: AtomicI64,
+    waiting: Mutex<Vec<Proposal>>,
 }
 
 #[tonic::async_trait]
 impl Proposer for Simulated {
     async fn propose(&self, command: Vec<u8>) -> Outcome {
-        let now = self.now.fetch_add(1, Ordering::Relaxed);
-        match self.store.apply_entry(&now.to_be_bytes(), None, now, &[command]) {
-            Ok(mut answers) => Outcome::Done(answers.remove(0)),
-            Err(e) => Outcome::Unknown(e.into()),
+        let (sender, answer) = oneshot::channel();
+        self.waiting.lock().push((command, sender));
+        tokio::task::yield_now().await;
+        let (commands, senders): (Vec<_>, Vec<_>) = self.waiting.lock().drain(..).unzip();
+        let mut senders = senders.into_iter();
+        for entry in commands.chunks(ENTRY_COMMANDS) {
+            let now = self.now.fetch_add(1, Ordering::Relaxed);
+            let answers = match self.store.apply_entry(&now.to_be_bytes(), None, now, entry) {
+                Ok(answers) => answers,
+                Err(e) => return Outcome::Unknown(e.into()),
+            };
+            answers.into_iter().zip(&mut senders).for_each(|(own, to)| drop(to.send(own)));
         }
+        let failed = || Error::new(ErrorCode::Internal, "its log entry was not applied");
+        answer.await.map_or_else(|_| Outcome::Unknown(failed()), Outcome::Done)
     }
 }
 
@@ -68,7 +90,7 @@ impl Simulation {
         let store = Arc::new(CatalogStore::open(&dir.path().join("state"), CACHE_BYTES)?.0);
         store.attach_lake(Store::local(lake.path())?);
         let now = AtomicI64::new(lakewright_storage::clock::now_us() - DAY_US - duration_us);
-        let log = Arc::new(Simulated { store: Arc::clone(&store), now });
+        let log = Arc::new(Simulated { store: Arc::clone(&store), now, waiting: Mutex::default() });
         let catalog = Catalog::new(store, Arc::clone(&log) as Arc<dyn Proposer>);
         Ok(Self { catalog, log, dir, lake })
     }

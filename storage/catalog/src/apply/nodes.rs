@@ -1,11 +1,14 @@
 //! Node registration, state changes and work assignment.
 
-use lakewright_proto::{ErrorCode, NodeId, ShardEpoch, ShardId, TableId, TenantId};
+use std::collections::btree_map::{BTreeMap, Entry};
+
+use lakewright_proto::{ErrorCode, Feature, NodeId, ShardEpoch, ShardId, TableId, TenantId};
 
 use super::ingest::next_epoch;
 use crate::command::Reply;
 use crate::keyspace::*;
 use crate::levels::check_build;
+use crate::reads::lake::children::child_tables;
 use crate::records::*;
 use crate::state::transaction::{refuse, ApplyError, Tx};
 use crate::state::view::Read as _;
@@ -128,16 +131,28 @@ pub(super) fn assign(
         tx.put::<Shards>(id, &shard)?;
         touch_tenant(tx, shard.tenant_id)?;
     }
+    // One command swaps a table and its children, under the locks of one node.
+    let (is_joint, mut known) = (tx.supports(Feature::ChildSwaps)?, BTreeMap::new());
     for (table, number, node) in buckets {
         require_active(tx, *node)?;
-        let key = (*table, *number);
-        let Some(mut bucket) = tx.get::<Buckets>(&key)? else { continue };
-        bucket.assigned = Some(*node);
-        if bucket.owner.is_some_and(|owner| owner != *node) {
-            (bucket.owner, bucket.epoch) = (None, next_epoch(tx)?);
+        if !tx.has::<Buckets>(&(*table, *number))? {
+            continue;
         }
-        tx.put::<Buckets>(&key, &bucket)?;
-        touch_tenant(tx, super::tables::table_by_id(tx, *table)?.tenant_id)?;
+        let table = super::tables::table_by_id(tx, *table)?;
+        let all = match known.entry(table.tenant_id) {
+            Entry::Occupied(own) => own.into_mut(),
+            Entry::Vacant(own) => own.insert(child_tables(tx, table.tenant_id)?),
+        };
+        let children = all.iter().filter(|own| is_joint && own.is_child_of(&table));
+        for key in [&table].into_iter().chain(children).map(|own| (own.id, *number)) {
+            let Some(mut bucket) = tx.get::<Buckets>(&key)? else { continue };
+            bucket.assigned = Some(*node);
+            if bucket.owner.is_some_and(|owner| owner != *node) {
+                (bucket.owner, bucket.epoch) = (None, next_epoch(tx)?);
+            }
+            tx.put::<Buckets>(&key, &bucket)?;
+        }
+        touch_tenant(tx, table.tenant_id)?;
     }
     Ok(Reply::Done)
 }

@@ -32,7 +32,10 @@ pub(super) fn apply(tx: &mut Tx<'_>, c: &OperationCommand) -> Result<Reply, Appl
             tx.put::<Tables>(&(c.tenant, Layer::Silver, c.table.clone()), &table)?;
         }
         (Step::SetSlice(slice), _) => {
-            let table = Table { slice: *slice, ..table(tx, c)? };
+            let mut table = Table { slice: *slice, ..table(tx, c)? };
+            if *slice == Some(Slice::Table) {
+                table.disposition = Some(Disposition::Replace);
+            }
             tx.put::<Tables>(&(c.tenant, Layer::Silver, c.table.clone()), &table)?;
         }
         (Step::Hold(question), _) => deliveries::hold(tx, c, question.as_ref())?,
@@ -94,7 +97,10 @@ fn advance(tx: &mut Tx<'_>, c: &OperationCommand, open: &mut OpenOperation) -> D
             open.failure = Some(why.clone());
             revisions::cancel(tx, c, open)?;
         }
-        Step::Swap(swap, effect) => revisions::swap(tx, c, open, swap, *effect)?,
+        Step::Swap(swap, effect) => revisions::swap(tx, c, open, swap, &[], *effect)?,
+        Step::SwapWithChildren(swap, effect, children) => {
+            revisions::swap(tx, c, open, swap, children, *effect)?
+        }
         Step::Settle(state) if is_failing => {
             operation.state = *state;
             if *state == OperationState::Failed {

@@ -8,6 +8,7 @@ use super::silver::{add_changes, apply_delta, fence};
 use super::tables::{table_by_id, touch};
 use crate::command::{CommitRebuild, RebuildCommand, RebuildStage, Reply, TableSpec};
 use crate::keyspace::*;
+use crate::reads::lake::children::awaits_parent;
 use crate::reads::lake::damage::repairing_since;
 use crate::records::*;
 use crate::state::transaction::{refuse, ApplyError, Tx};
@@ -220,7 +221,7 @@ pub(super) fn commit(tx: &mut Tx<'_>, c: &CommitRebuild) -> Result<Reply, ApplyE
         );
     };
     let open = tx.get::<OpenOperations>(&(table.tenant_id, table.name.clone()))?;
-    if open.is_some_and(|open| open.revision.is_some()) {
+    if open.is_some_and(|open| open.revision.is_some()) || awaits_parent(tx, &table)? {
         return refuse(ErrorCode::Conflict, format!("{} is being revised", table.name));
     }
     if c.made.watermark != c.watermark {

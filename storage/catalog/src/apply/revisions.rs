@@ -1,6 +1,6 @@
 //! Revisions, which change a table's records, pack, columns and rows in one command.
 
-use lakewright_proto::{ErrorCode, Layer};
+use lakewright_proto::{ErrorCode, Layer, TableId};
 use lakewright_storage::table::adapt::{is_lossless, preserves, source_of};
 use lakewright_storage::table::evolve::largest_id;
 use lakewright_storage::table::OutcomeCounts;
@@ -11,6 +11,7 @@ use super::rebuilds;
 use super::tables::{columns, pin_pack, table_by_id, touch};
 use crate::command::{OperationCommand, RebuildCommand};
 use crate::keyspace::*;
+use crate::reads::lake::children::{children_of, is_swapped_by};
 use crate::reads::lake::lifecycle::hold_on;
 use crate::records::*;
 use crate::state::transaction::{refuse, ApplyError, Tx};
@@ -41,8 +42,10 @@ fn check(
         is_guarded |= !preserves(&old, &new);
     }
     if is_guarded && open.failure.is_none() {
-        for id in table.changes.into_iter().chain([table.id]) {
-            check_hold(hold_on(tx, &table_by_id(tx, id)?, true)?)?;
+        for own in children_of(tx, &table)?.iter().chain([&table]) {
+            for id in own.changes.into_iter().chain([own.id]) {
+                check_hold(hold_on(tx, &table_by_id(tx, id)?, true)?)?;
+            }
         }
     }
     Ok(table)
@@ -58,21 +61,62 @@ pub(super) fn request(
     // A restore withdraws records before its revision, which it runs as the rollback of an undo.
     let is_restore = open.failure.is_some() && open.operation.kind == OperationKind::Undo;
     let may_keep_rows = !is_restore && rebuilds::may_keep_rows(tx, &table)?;
-    // An earlier request keeps its reason, so that it outlives a cancelled revision.
-    let reason = table.pending_rebuild.map_or_else(|| reason(open), |earlier| earlier.reason);
-    rebuilds::request_with(tx, c.tenant, table.id, &reason, may_keep_rows)?;
+    request_rebuild(tx, open, &table, may_keep_rows)?;
     open.revision = Some(revision.clone());
+    for child in children_of(tx, &table)? {
+        if is_swapped_by(tx, &child, open)? {
+            request_rebuild(tx, open, &child, false)?;
+        }
+    }
     Ok(())
 }
 
+fn request_rebuild(
+    tx: &mut Tx<'_>,
+    open: &OpenOperation,
+    table: &Table,
+    may_keep_rows: bool,
+) -> Done {
+    // An earlier request keeps its reason, so that it outlives a cancelled revision.
+    let earlier = table.pending_rebuild.as_ref();
+    let reason = earlier.map_or_else(|| reason(open), |earlier| earlier.reason.clone());
+    rebuilds::request_with(tx, table.tenant_id, table.id, &reason, may_keep_rows).map(drop)
+}
+
 pub(super) fn cancel(tx: &mut Tx<'_>, c: &OperationCommand, open: &mut OpenOperation) -> Done {
-    let (Some(_), Some(mut table)) = (open.revision.take(), find_table(tx, c)?) else {
+    let (Some(_), Some(table)) = (open.revision.take(), find_table(tx, c)?) else {
         return Ok(());
     };
-    let other = table.pending_rebuild.take().filter(|request| request.reason != reason(open));
-    table.pending_rebuild = other.map(|request| RebuildRequest { requested_at: tx.now, ..request });
-    rebuilds::discard_stages(tx, table.id)?;
-    Ok(tx.put::<Tables>(&(c.tenant, Layer::Silver, c.table.clone()), &table)?)
+    let is_own = |request: &RebuildRequest| request.reason == reason(open);
+    let mut children = children_of(tx, &table)?;
+    children.retain(|child| child.pending_rebuild.as_ref().is_some_and(is_own));
+    for mut table in children.into_iter().chain([table]) {
+        let other = table.pending_rebuild.take().filter(|request| !is_own(request));
+        table.pending_rebuild =
+            other.map(|request| RebuildRequest { requested_at: tx.now, ..request });
+        rebuilds::discard_stages(tx, table.id)?;
+        tx.put::<Tables>(&(c.tenant, Layer::Silver, table.name.clone()), &table)?;
+    }
+    Ok(())
+}
+
+/// Returns the tables that the swaps of a table's children replace.
+fn swapped_children(
+    tx: &Tx<'_>,
+    parent: &Table,
+    swaps: &[RebuildCommand],
+) -> Result<Vec<Table>, ApplyError> {
+    let all = children_of(tx, parent)?;
+    let child = |swap: &RebuildCommand| match swap {
+        RebuildCommand::Swap { commit, .. } => {
+            all.iter().find(|own| own.id == commit.table).cloned()
+        }
+        RebuildCommand::Stage(_) => None,
+    };
+    match swaps.iter().map(child).collect() {
+        Some(children) => Ok(children),
+        None => refuse(ErrorCode::Conflict, format!("the child tables of {} changed", parent.name)),
+    }
 }
 
 pub(super) fn swap(
@@ -80,6 +124,7 @@ pub(super) fn swap(
     c: &OperationCommand,
     open: &mut OpenOperation,
     swap: &RebuildCommand,
+    child_swaps: &[RebuildCommand],
     effect: Effect,
 ) -> Done {
     let (Some(revision), RebuildCommand::Swap { commit, .. }) = (open.revision.take(), swap) else {
@@ -89,17 +134,25 @@ pub(super) fn swap(
     if commit.table != table.id || commit.pack != revision.pack {
         return refuse(ErrorCode::Conflict, "the rebuild belongs to another revision");
     }
+    let children = swapped_children(tx, &table, child_swaps)?;
     tx.put::<OpenOperations>(&(c.tenant, c.table.clone()), open)?;
     if !revision.tables.is_empty() {
         for id in table.changes.into_iter().chain([table.id]) {
             let stored = table_by_id(tx, id)?;
             replace_columns(tx, stored, &revision)?;
         }
-        pin_pack(tx, c.tenant, &revision.pack, &revision.tables)?;
+        let mut specs = revision.tables.clone();
+        for spec in specs.iter_mut().filter(|spec| children.iter().any(|of| of.name == spec.name)) {
+            spec.rebuild = None;
+        }
+        pin_pack(tx, c.tenant, &revision.pack, &specs)?;
     }
     withdraw(tx, &revision.withdraw, &revision.release)?;
-    rebuilds::staged(tx, swap)?;
-    rebuild_other_readers(tx, &table, &revision)?;
+    for swap in [swap].into_iter().chain(child_swaps) {
+        rebuilds::staged(tx, swap)?;
+    }
+    let swapped = Vec::from_iter(children.iter().chain([&table]).map(|own| own.id));
+    rebuild_other_readers(tx, &table, &swapped, &revision)?;
     if open.is_staged() && open.failure.is_none() || open.operation.kind == OperationKind::Replace {
         count_outcomes(tx, &table, &revision.operation, effect)?;
     } else {
@@ -157,14 +210,19 @@ fn rename_in_events(tx: &mut Tx<'_>, table: &Table, old: &String, new: &str) -> 
     Ok(())
 }
 
-fn rebuild_other_readers(tx: &mut Tx<'_>, table: &Table, revision: &Revision) -> Done {
+fn rebuild_other_readers(
+    tx: &mut Tx<'_>,
+    table: &Table,
+    swapped: &[TableId],
+    revision: &Revision,
+) -> Done {
     let mut streams = Vec::new();
     for shard in revision.withdraw.shards().keys().chain(revision.release.shards().keys()) {
         streams.extend(tx.get::<Shards>(shard)?.map(|shard| shard.stream));
     }
     for (_, other) in tx.scan::<Tables>(&(table.tenant_id, Layer::Silver))? {
         let reads = other.streams.iter().any(|stream| streams.contains(stream));
-        if reads && other.buckets > 0 && other.id != table.id {
+        if reads && other.buckets > 0 && !swapped.contains(&other.id) {
             rebuilds::request(tx, table.tenant_id, other.id, RECORDS_CHANGED)?;
         }
     }

@@ -20,6 +20,10 @@ use crate::{is_orphan, Catalog, CatalogStore, ProposeError, Read as _, LATE_US};
 
 /// The conflicts after which a purge gives up.
 const MAX_CONFLICTS: usize = 16;
+/// The records that all growing groups keep together. Each also has those that await its next step.
+const KEPT_IN_ALL: usize = 100_000;
+/// The records that a group keeps regardless.
+const MIN_KEPT: usize = 16;
 /// Files forgotten by one command.
 const FORGET_BATCH: usize = 1_024;
 
@@ -43,14 +47,18 @@ impl Archiver {
         if !catalog.supports(Feature::Archive)? {
             return Ok(0);
         }
+        let growing = catalog.store().archive.writes.lock().len();
         let mut groups = match self.pending.take() {
             Some(groups) => groups,
             None => {
                 discard_expired(catalog).await?;
+                // Idle groups must not count as growing, and this pass examines all.
+                catalog.store().archive.writes.lock().clear();
                 blocking(catalog, plan::groups).await?.into_iter().collect()
             }
         };
         let batch = self.keep.div_ceil(2).min(1_024);
+        let keep = self.keep.min((KEPT_IN_ALL / growing.max(1)).max(MIN_KEPT));
         catalog.store().archive.writes.lock().retain(|group, writes| {
             groups.extend((*writes >= batch).then(|| group.clone()));
             *writes < batch
@@ -59,7 +67,7 @@ impl Archiver {
         let mut result = purge_under(catalog, Vec::new()).await;
         // A damaged file must not hold up the other groups.
         for group in groups {
-            match self.archive(catalog, &group, batch).await {
+            match archive(catalog, &group, keep, batch).await {
                 Ok(count) => moved += count,
                 Err(e) if e.code == ErrorCode::Unavailable => return Err(e),
                 Err(e) => {
@@ -71,25 +79,30 @@ impl Archiver {
         self.pending = Some(failed);
         result.map(|()| moved)
     }
+}
 
-    async fn archive(&self, catalog: &Catalog, group: &[u8], batch: usize) -> Result<usize, Error> {
-        if !catalog.supports(spaces::feature(group[0]))? {
-            return Ok(0);
+async fn archive(
+    catalog: &Catalog,
+    group: &[u8],
+    keep: usize,
+    batch: usize,
+) -> Result<usize, Error> {
+    if !catalog.supports(spaces::feature(group[0]))? {
+        return Ok(0);
+    }
+    let mut moved = 0;
+    loop {
+        let group = group.to_vec();
+        let mut due = blocking(catalog, move |store| plan::due(store, &group, keep)).await?;
+        if due.len() < batch && weight(&due) < MAX_WEIGHT {
+            return Ok(moved);
         }
-        let mut moved = 0;
-        loop {
-            let (group, keep) = (group.to_vec(), self.keep);
-            let mut due = blocking(catalog, move |store| plan::due(store, &group, keep)).await?;
-            if due.len() < batch && weight(&due) < MAX_WEIGHT {
-                return Ok(moved);
-            }
-            moved += due.len();
-            while !due.is_empty() {
-                let append = move |store: &CatalogStore| Ok((plan::append(store, &mut due)?, due));
-                let (built, rest) = blocking(catalog, append).await?;
-                commit(catalog, built).await?;
-                due = rest;
-            }
+        moved += due.len();
+        while !due.is_empty() {
+            let append = move |store: &CatalogStore| Ok((plan::append(store, &mut due)?, due));
+            let (built, rest) = blocking(catalog, append).await?;
+            commit(catalog, built).await?;
+            due = rest;
         }
     }
 }

@@ -13,6 +13,7 @@ use lakewright_storage::table::IndexRun;
 
 use super::*;
 use crate::records::archive::ArchiveCommand;
+use crate::records::Slice;
 use crate::records::{
     AccountDetail, Alert, Delivery, ProviderOptions, Role, TokenKind, User, WebhookFormat,
     CONDITIONS, KEY_EXPORTED, KEY_NOT_EXPORTED, POLICY_BROKEN, POLICY_RESTORED,
@@ -238,6 +239,8 @@ fn operation(step: &OperationStep) -> Feature {
         | Settle(..) | Release | Follow(..) | Reinstate(..) => Feature::Operations,
         Swap(c, _) => Feature::Operations.max(staged_rebuild(c)),
         Skip(..) | SetDisposition(..) => Feature::Deliveries,
+        SwapWithChildren(..) => Feature::ChildSwaps,
+        SetSlice(Some(Slice::Table)) => Feature::TableSlices,
         SetSlice(..) | Withhold | Hold(..) => Feature::Slices,
         SetRecordsPath(..) => Feature::NestedData,
         ReinstateDeliveries(all) => Feature::Deliveries.max(deliveries(all)),

@@ -40,7 +40,7 @@ impl Disposition {
     }
 }
 
-/// The rows of a table that each delivery replaces. [`Disposition::Replace`] stands for all of them.
+/// The rows of a table that each delivery replaces.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Slice {
@@ -52,6 +52,8 @@ pub enum Slice {
     File,
     /// Those that have one of its values in the column with this ID.
     Column(i32),
+    /// All of them. It implies [`Disposition::Replace`], which loads follow. Written from level 26.
+    Table,
 }
 
 /// A set of files that replaces a slice.
@@ -67,6 +69,17 @@ pub struct Export {
     pub time: i64,
     /// The latest modification time of its files, in microseconds since 1970.
     pub modified: i64,
+}
+
+/// A date in the path of a loaded file, by which full exports are ordered.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ExportDate {
+    /// A number that orders its day, for each way in which the date can be read.
+    pub days: Vec<Option<i64>>,
+    /// The digits of its time of day.
+    pub time: String,
+    /// Whether its year has two digits, so that it may be no date at all.
+    pub is_short: bool,
 }
 
 /// Why a delivery is held until a person decides.

@@ -59,6 +59,9 @@ pub struct LoadedFile {
     /// The export that it belongs to or stands for. Written from level 25.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub export: Option<Box<Export>>,
+    /// The dates in its path, if it is the last file of a load. Written from level 26.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub dates: Vec<super::ExportDate>,
 }
 
 pub(super) fn is_zero(number: &u64) -> bool {

@@ -48,6 +48,7 @@ const VERSIONS: &[(&str, u32)] = &[
     ("v022", 23),
     ("v023", 24),
     ("v024", 25),
+    ("v025", 26),
 ];
 
 fn dir(version: &str) -> PathBuf {

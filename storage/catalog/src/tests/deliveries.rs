@@ -76,6 +76,7 @@ pub(super) fn samples() -> Vec<(String, Vec<u8>)> {
     vec![
         step("Operation-staged-deliveries", OperationStep::ReinstateDeliveries(vec![staged])),
         step("Operation-slice", OperationStep::SetSlice(Some(Slice::Column(3)))),
+        step("Operation-table-slice", OperationStep::SetSlice(Some(Slice::Table))),
         step("Operation-records-path", OperationStep::SetRecordsPath(Some("data".into()))),
         step("Operation-withhold", OperationStep::Withhold),
         step("Operation-hold", OperationStep::Hold(delivery.question.clone())),

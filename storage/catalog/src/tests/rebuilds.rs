@@ -271,8 +271,12 @@ pub(super) fn samples() -> Vec<(String, Vec<u8>)> {
         revised: true,
         partial: Some(Box::new(partial)),
     });
-    let swap = Command::Rebuild(RebuildCommand::Swap { attempt: id(5), stages: 1, commit });
+    let swap = RebuildCommand::Swap { attempt: id(5), stages: 1, commit };
+    let step = OperationStep::SwapWithChildren(swap.clone(), Effect::default(), vec![swap.clone()]);
+    let both = OperationCommand { tenant: tenant(), table: "t".into(), id: RunId(id(6)), step };
+    let swap = Command::Rebuild(swap);
     vec![
+        super::compat_samples::command("Operation-child-swaps", Command::Operation(both)),
         ("space-tables-kept".to_owned(), Tables::encode(&table).unwrap()),
         super::compat_samples::command("Rebuild-partial", swap),
     ]

@@ -67,6 +67,8 @@ pub enum OperationStep {
     Hold(Option<Question>),
     /// Records where JSON documents have the table's records. It needs no transaction.
     SetRecordsPath(Option<String>),
+    /// Like `Swap`, but also swaps in the rebuilds of these child tables.
+    SwapWithChildren(RebuildCommand, Effect, Vec<RebuildCommand>),
 }
 
 impl OperationCommand {

@@ -1,5 +1,6 @@
 //! Reads for publishing, expiring and erasing stored data.
 
+pub(crate) mod children;
 pub mod damage;
 pub mod days;
 pub(crate) mod deleted;
