@@ -11,11 +11,14 @@ use futures::{FutureExt as _, Stream, StreamExt, TryFutureExt as _};
 use lakewright_proto::grpc::BoxedServer;
 use lakewright_proto::{Error, ErrorCode};
 use tokio::io::{AsyncRead, AsyncWrite};
+use tonic::body::Body;
+use tonic::codegen::http;
 use tonic::service::interceptor::InterceptedService;
 use tonic::service::Interceptor;
 use tonic::transport::server::Connected;
 use tonic::transport::Server;
 use tonic::{Request, Status};
+use tower::util::MapRequestLayer;
 
 use crate::session::connection::{Conn, Connection};
 use crate::sql::barrier::Current;
@@ -23,6 +26,7 @@ use crate::sql::calls::FlightSql;
 use crate::sql::gate::FlightGate;
 use crate::sql::routing::{Forwarded, RoutedServer, Router};
 use crate::state::SqlService;
+use crate::unread::linger;
 
 type Connections = BoxStream<'static, std::io::Result<Conn>>;
 
@@ -90,6 +94,7 @@ fn serve_boxed(
         .initial_stream_window_size(8 << 20)
         .initial_connection_window_size(32 << 20)
         .http2_keepalive_interval(Some(std::time::Duration::from_secs(30)))
+        .layer(MapRequestLayer::new(|request: http::Request<Body>| linger(request).map(Body::new)))
         .add_service(service)
         .serve_with_incoming_shutdown(connections, shutdown)
         .map_err(fault)

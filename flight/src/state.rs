@@ -152,6 +152,8 @@ pub(crate) struct FlightState {
     pub(crate) running: RunningQueries,
     pub(crate) sessions: Sessions,
     pub(crate) offers: Offers,
+    /// Microseconds since 1970. `offers` has nothing older.
+    pub(crate) started_at: i64,
     pub(crate) transactions: Transactions,
     pub(crate) transaction_timeout: Duration,
     pub(crate) returned: ReturnedRows,
@@ -200,6 +202,7 @@ impl From<FlightParts> for SqlService {
             running: RunningQueries::new(parts.limits, parts.in_progress),
             sessions: Sessions::default(),
             offers: Offers::default(),
+            started_at: crate::execution::ticket::now(),
             transactions: Transactions::default(),
             transaction_timeout: parts.limits.transaction_timeout,
             returned: ReturnedRows::default(),

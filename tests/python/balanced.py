@@ -20,10 +20,15 @@ LAG_MS = 60
 Addresses = dict[str, str]
 
 
-def free_addresses(count: int) -> list[Addresses]:
-    """Returns `count` sets of addresses for the client listeners."""
-    ports = iter(free_ports(count * len(PORTS)))
-    return [{name: f"127.0.0.1:{next(ports)}" for name in PORTS} for _ in range(count)]
+def free_addresses(count: int, is_one_host: bool) -> list[Addresses]:
+    """Returns `count` sets of addresses for the client listeners.
+
+    On separate hosts they have the same ports, as in the manual, so that links name the balancer.
+    """
+    if is_one_host:
+        return [own for _ in range(count) for own in free_addresses(1, False)]
+    ports = dict(zip(PORTS, free_ports(len(PORTS)), strict=True))
+    return [{name: f"127.0.0.{n + 1}:{port}" for name, port in ports.items()} for n in range(count)]
 
 
 class Balancer:
@@ -120,7 +125,8 @@ class BalancedCluster(Cluster):
         certificates: Path | None = None,
     ) -> None:
         super().__init__(directory, 3, settings, faulty=True, binary=binary, storage=storage)
-        own, *listeners = free_addresses(1 + len(self.nodes))
+        # The certificates name only 127.0.0.1.
+        own, *listeners = free_addresses(1 + len(self.nodes), certificates is not None)
         for node, addresses in zip(self.nodes, listeners, strict=True):
             node.settings += [f"{name}.listen={address}" for name, address in addresses.items()]
         self.lag_ms, self.lagging = lag_ms, self.nodes[-1]

@@ -26,7 +26,7 @@ from balanced import BalancedCluster
 from cluster import Cluster
 from flightwire import Raw
 from lake import Node
-from stores import Seaweed
+from stores import KEY, SECRET, Seaweed
 
 # The sample has one file of each group. Add only files that are quick and assert no timings.
 SAMPLE = [
@@ -44,6 +44,34 @@ def _store() -> Seaweed:
     server = Seaweed(_running.enter_context(tempfile.TemporaryDirectory()))
     _running.callback(server.stop)
     return server.start()
+
+
+def _direct_readers_to_store() -> None:
+    """Makes pyiceberg and DuckDB read `s3://` paths from that server instead of from AWS."""
+    import duckdb
+    from pyiceberg.io.pyarrow import PyArrowFileIO
+
+    create_io, load_extension = PyArrowFileIO.__init__, duckdb.DuckDBPyConnection.load_extension
+
+    def create_for_store(io: PyArrowFileIO, properties: dict[str, str] | None = None) -> None:
+        defaults = {
+            "s3.endpoint": f"http://127.0.0.1:{_store().port}",
+            "s3.region": "us-east-1",
+            "s3.access-key-id": KEY,
+            "s3.secret-access-key": SECRET,
+        }
+        create_io(io, defaults | (properties or {}))
+
+    def load_for_store(db: duckdb.DuckDBPyConnection, extension: str) -> None:
+        load_extension(db, extension)
+        if "httpfs" in extension:
+            db.execute(
+                f"CREATE SECRET (TYPE s3, KEY_ID '{KEY}', SECRET '{SECRET}', URL_STYLE 'path',"
+                f" ENDPOINT '127.0.0.1:{_store().port}', USE_SSL false, SCOPE 's3://lake/cluster')"
+            )
+
+    PyArrowFileIO.__init__ = create_for_store
+    duckdb.DuckDBPyConnection.load_extension = load_for_store
 
 
 class _Members(BalancedCluster):
@@ -191,6 +219,7 @@ def pytest_load_initial_conftests(early_config: pytest.Config) -> None:
     if is_enabled(early_config.known_args_namespace):
         lake.Node = Cluster.node_type = ClusterNode
         Raw.keeps_cookies = True
+        _direct_readers_to_store()
         early_config.add_cleanup(_running.close)
 
 

@@ -198,7 +198,8 @@ def test_columns_come_with_what_drivers_ask_beside_the_type(driver):
     # ODBC's SQLTables asks with kinds of tables, and lists catalogs, schemas and kinds by patterns.
     for kind in ("SYSTEM TABLE", "TABLE", "BASE TABLE"):
         assert set(driver.table("CommandGetTables", f4=kind).column("table_type").to_pylist()) == {kind}
-    assert driver.table("CommandGetTables", f4="BASE TABLE").num_rows == driver.table("CommandGetTables", f4="TABLE").num_rows
+    # Silver only: marts are still being created between the calls.
+    assert driver.table("CommandGetTables", f2="silver", f4="BASE TABLE").num_rows == driver.table("CommandGetTables", f2="silver", f4="TABLE").num_rows > 0
     assert driver.table("CommandGetTables", f4="VIEW").num_rows == 0
     assert driver.table("CommandGetDbSchemas", f2="%").num_rows == 6
     assert driver.table("CommandGetTables", f2="sil%", f3=TABLE.replace("_", "\\_")).num_rows == 1

@@ -28,15 +28,36 @@ TESTS = {
     "fills a limit that each node has for itself": [
         "activity/plans::limits_apply_to_open_connections",
         "activity/query_queue",
+        "console/passwords::failed_sign_ins_are_limited",
         "postgres_wire/wire_sessions::cursors_share_the_query_limit",
         "postgres_wire/wire_sessions::tenants_have_their_own_tables",
     ],
     "needs a direct connection, on which a session belongs to the connection": [
+        "bi_clients/bi_catalog::flight_declares_milliseconds_to_java",
         "jdbc_calls::a_connection_with_a_catalog",
         "routing/proxy",
     ],
     "repeats CreateToken, whose secret only the node that made it can return": [
         "tenants::a_request_that_comes_again_gets_the_first_answer",
+    ],
+    "opens a Lance dataset by its local path": [
+        "exports/lance",
+    ],
+    "reads or changes the lake's files": [
+        "iceberg_catalogs/glue::stale_update_is_retried",
+        "loading/typed_input::other_readers_decode_constant_columns",
+        "mishaps::a_lake_that_goes_away",
+    ],
+    "starts a node on the data directory of another": [
+        "compatibility/stored_tenants::a_lake_that_two_releases_have_used",
+        "iceberg_catalogs/rest_catalog::transaction_that_began_before",
+    ],
+    "expects one node's cache, member count or delay": [
+        "analytics/column_cache::lookups_follow_updates",
+        "console/management::a_backup_is_created_and_listed",
+        "console/sign_in::rotating_a_token_ends_only_its_sessions",
+        "scale/index_reclaim::a_deleted_backup_releases_its_runs",
+        "scale/index_reclaim::only_the_runs_of_a_backup_are_kept",
     ],
     "starts the manual's own cluster": [
         "operations::the_commands_of_the_page_bring_back_what_was_lost",

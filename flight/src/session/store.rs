@@ -45,6 +45,8 @@ pub(crate) struct Session {
     pub(crate) is_detached: bool,
     /// Whether its client has changed it, and so is offered a cookie.
     pub(crate) has_cookie: AtomicBool,
+    /// Whether the current call has run a session command, even one without effect.
+    pub(crate) has_new_command: AtomicBool,
     is_closed: AtomicBool,
 }
 
@@ -79,6 +81,7 @@ impl Session {
             ended_series: Mutex::default(),
             is_detached: false,
             has_cookie: AtomicBool::new(false),
+            has_new_command: AtomicBool::new(false),
             is_closed: AtomicBool::new(false),
         }
     }
@@ -104,6 +107,7 @@ impl Session {
     /// the call, the change is refused, so that it is never dropped silently.
     pub(crate) fn require_lasting(&self, before: &Options) -> Result<(), Error> {
         self.has_cookie.store(true, Ordering::Relaxed);
+        self.has_new_command.store(true, Ordering::Relaxed);
         if !self.is_detached || self.options() == *before {
             return Ok(());
         }

@@ -35,7 +35,10 @@ impl FlightState {
         };
         if claims.options.snapshot.is_some() && !claims.options.block.has_read {
             self.pin_snapshot(caller).await?;
+            // The call can have a zone of its own.
+            let zone = claims.options.zone.take();
             claims.options = caller.state.options();
+            claims.options.zone = zone;
         }
         let claims = &*claims;
         // A plan that reads uncommitted changes is not kept.

@@ -9,7 +9,7 @@ use bytes::Bytes;
 use futures::TryStreamExt as _;
 use lakewright_proto::{invalid, Error, ErrorCode};
 use lakewright_query::tables::Returned;
-use lakewright_query::Passport;
+use lakewright_query::{time_zone, Passport};
 use prost::Message;
 use tonic::{Request, Response, Status};
 use uuid::Uuid;
@@ -24,9 +24,13 @@ use crate::execution::result_stream::{self, with_metrics, DataStream};
 use crate::execution::ticket::{now, open, sign, system_time, Claims, Use, TICKET_LIFE};
 use crate::session::auth::SqlUser;
 use crate::session::command::{Command, SessionCommand};
+use crate::session::located::node_of;
 use crate::session::options;
 use crate::session::store::Caller;
 use crate::state::FlightState;
+
+/// The header that replaces the session's time zone for one query.
+const ZONE_HEADER: &str = "lakewright-timezone";
 
 /// Marks a call that only asks for the schema of a result.
 #[derive(Clone)]
@@ -50,11 +54,16 @@ impl FlightSql {
         if let Some(bound) = &parameters {
             parameters::note_unit(caller, request.metadata(), bound)?;
         }
+        let zone = request.metadata().get(ZONE_HEADER).cloned();
         let (descriptor, mut notices, mut count) = (request.into_inner(), Vec::new(), None);
         let command = self.classify(caller, &sql)?;
         let mut claims = parts.new_claims(caller, Use::Ticket, sql, None, None);
         let schema = match command {
             Command::Query => {
+                if let Some(name) = zone {
+                    let zone = time_zone(name.to_str().unwrap_or_default()).map_err(invalid)?;
+                    claims.options.zone = zone.map(|zone| zone.to_string());
+                }
                 let claims = Claims { parameters, ..claims };
                 return Ok(Response::new(
                     parts.query_info(caller, claims, handle, descriptor, may_run).await?,
@@ -197,6 +206,10 @@ impl FlightState {
         ticket: &[u8],
     ) -> Result<Response<DataStream>, Status> {
         let claims = open(self.keys.as_ref(), Use::Ticket, caller, ticket, now())?;
+        let is_foreign = node_of(claims.query) != self.node && caller.state.is_changed();
+        if let Some(cookieless) = caller.cookieless.as_ref().filter(|_| is_foreign) {
+            return Err(cookieless.abandon(&self.offers, caller.tenant_id, &caller.state).into());
+        }
         self.execute(&self.resume(caller, &claims), claims).await
     }
 

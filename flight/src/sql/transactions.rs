@@ -6,8 +6,6 @@ use std::time::Duration;
 
 use arrow_flight::sql::{ActionEndSavepointRequest, ActionEndTransactionRequest, EndTransaction};
 use bytes::Bytes;
-use lakewright_catalog::keyspace::Answers;
-use lakewright_catalog::Read as _;
 use lakewright_proto::{invalid, CommandId, Error, ErrorCode, NodeId};
 use tonic::{Request, Status};
 use uuid::Uuid;
@@ -75,9 +73,9 @@ impl FlightState {
     /// Fails if the caller's transaction had changes that this node does not have.
     pub(super) fn require_intact(&self, caller: &Caller) -> Result<(), Error> {
         let Origin::Unknown(id) = caller.transaction.origin else { return Ok(()) };
-        match self.engine.catalog().view().get::<Answers>(&CommandId(id.own))? {
-            Some(_) => Err(unknown_transaction()),
-            None => Ok(()),
+        match super::marks::exists(self, CommandId(id.own))? {
+            true => Err(unknown_transaction()),
+            false => Ok(()),
         }
     }
 

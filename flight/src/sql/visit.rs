@@ -4,9 +4,6 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use lakewright_catalog::command::{Command, Envelope};
-use lakewright_catalog::keyspace::Answers;
-use lakewright_catalog::Read as _;
 use lakewright_proto::{CommandId, Error, ErrorCode, TenantId};
 use parking_lot::Mutex;
 use sha2::{Digest as _, Sha256};
@@ -17,6 +14,7 @@ use tonic::Status;
 use uuid::Uuid;
 
 use super::cookie::{self, Presented, Saved};
+use super::marks;
 use super::transactions::MARK_LIFE;
 use crate::execution::ticket::now;
 use crate::session::auth::SqlUser;
@@ -33,8 +31,6 @@ const PROXY_HEADERS: [&str; 6] =
     ["forwarded", "via", "x-forwarded-for", "x-forwarded-host", "x-forwarded-proto", "x-real-ip"];
 /// The age at which a client's copy is signed again.
 const RENEW_AFTER: Duration = Duration::from_secs(3_600);
-/// How long a call waits for the catalog to record that its client's copy is outdated.
-const MARK_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// How a call came from another node.
 #[derive(Clone)]
@@ -64,8 +60,12 @@ pub(super) struct Visit {
     /// The outcome of the authentication that routing needed, for the handler.
     pub(super) login: Mutex<Option<Result<SqlUser, Status>>>,
     caller: Mutex<Option<Caller>>,
-    /// The offered session whose cookie this call is the first to return.
-    claimed: Mutex<Option<Uuid>>,
+    /// The offered session whose cookie this call is the first to return, and its client.
+    claimed: Mutex<Option<(ClientKey, Uuid)>>,
+}
+
+pub(crate) fn is_proxied(headers: &HeaderMap) -> bool {
+    PROXY_HEADERS.iter().any(|name| headers.contains_key(*name))
 }
 
 fn lost() -> Error {
@@ -84,7 +84,7 @@ impl Visit {
         let (headers, is_routed) = (&head.headers, state.is_routed());
         let agent = headers.get(USER_AGENT).and_then(|agent| agent.to_str().ok());
         let presented = Presented::read(headers);
-        let is_proxied = is_routed && PROXY_HEADERS.iter().any(|name| headers.contains_key(*name));
+        let is_proxied = is_routed && is_proxied(headers);
         let is_cookieless = is_proxied && presented.id.is_none() && !presented.keeps_copy;
         let description = is_cookieless.then(|| {
             let names = PROXY_HEADERS.into_iter().chain(["user-agent"]);
@@ -131,14 +131,15 @@ impl Visit {
                 (Arc::clone(&caller.state), caller.cookieless.clone())
             }
             (_, Some(description)) => {
-                let (session, cookieless) = self.offer(state, &who, description.clone());
+                let (session, cookieless) = self.offer(state, &who, description.clone())?;
                 (session, Some(Arc::new(cookieless)))
             }
             (_, None) => (self.find(state, &who)?, None),
         };
         let (tenant, id) = (who.tenant_id, self.presented.id);
-        if id.is_some_and(|id| state.offers.apply(tenant, News::Claimed(id), Weak::new())) {
-            *self.claimed.lock() = id;
+        if let Some((client, id)) = id.and_then(|id| state.offers.client_of(tenant, id)).zip(id) {
+            state.offers.apply(tenant, News::Claimed(id), Weak::new());
+            *self.claimed.lock() = Some((client, id));
         }
         let caller = known.insert(Caller { cookieless, ..Caller::new(who, session) });
         // A client that returns cookies has received some with its ticket.
@@ -153,33 +154,36 @@ impl Visit {
     }
 
     /// Returns what the other nodes must know before the client has its response.
-    pub(super) fn news(&self) -> Option<(TenantId, News)> {
+    pub(super) fn news(&self) -> Option<(TenantId, ClientKey, News)> {
         let known = self.caller.lock();
         let caller = known.as_ref()?;
-        let news = match &caller.cookieless {
-            Some(own) => *own.news.lock(),
-            None => self.claimed.lock().map(News::Claimed),
+        let (client, news) = match &caller.cookieless {
+            Some(own) => (own.client, (*own.news.lock())?),
+            None => self.claimed.lock().map(|(client, id)| (client, News::Claimed(id)))?,
         };
-        Some((caller.tenant_id, news?))
+        Some((caller.tenant_id, client, news))
     }
 
-    /// Returns the session of a proxied call without cookies. In a cluster, it is the offered one.
+    /// Returns the session of a proxied call without cookies.
     fn offer(
         &self,
         state: &FlightState,
         who: &SqlUser,
         description: Sha256,
-    ) -> (Arc<Session>, Cookieless) {
+    ) -> Result<(Arc<Session>, Cookieless), Error> {
         let token = who.client.token.map(|token| token.0).unwrap_or_default();
         let digest = description.chain_update(who.user_id.0).chain_update(token);
         let client = ClientKey(digest.finalize().into());
         let offered = Arc::new(Session::new(id_on(state.node), Options::default()));
         let (session, is_new) = match &self.connection {
-            Some(own) if state.other_nodes().is_none() => own.proxied_session(client, state.node),
-            _ => (Arc::clone(&offered), true),
+            Some(own) => own.proxied_session(client, state.node),
+            None => (Arc::clone(&offered), true),
         };
+        for mark in marks::missed(state, client)? {
+            state.offers.recall(who.tenant_id, client, mark.0);
+        }
         let loss = state.offers.loss(who.tenant_id, client, &session, is_new);
-        (session, Cookieless { client, offered, loss, news: Mutex::default() })
+        Ok((session, Cookieless { client, offered, loss, news: Mutex::default() }))
     }
 
     fn find(&self, state: &FlightState, who: &SqlUser) -> Result<Arc<Session>, Error> {
@@ -245,7 +249,8 @@ impl Visit {
             state.sessions.keep(&caller, copy);
         }
         if let Some(old) = outdated.filter(|_| is_put) {
-            let marked = Box::pin(mark_outdated(state, old)).await;
+            // The mark keeps the old copy from restoring the session, if the client misses the new one.
+            let marked = Box::pin(marks::record(state, old.mark())).await;
             // Other clients read the new copy.
             if let Some(cause) = marked.err().filter(|_| self.is_adbc || presented.has_suffix) {
                 let message = format!(
@@ -277,6 +282,7 @@ impl Visit {
         if self.is_stream() {
             return;
         }
+        let is_session_command = caller.state.has_new_command.swap(false, Ordering::Relaxed);
         let beside = caller.as_offered();
         let offered = beside.as_ref().unwrap_or(caller);
         let saved = Saved::of(state, offered);
@@ -288,6 +294,9 @@ impl Visit {
             let news = News::Offered(cookieless.client, saved.id);
             state.offers.apply(caller.tenant_id, news, shared.unwrap_or_default());
             *cookieless.news.lock() = Some(news);
+        } else if is_session_command && cookieless.loss == Loss::Likely {
+            // The call has reset an option, which another node must not go on applying.
+            cookieless.report(&state.offers, caller.tenant_id);
         }
         self.send(state, &saved, headers);
     }
@@ -319,10 +328,9 @@ fn restore(
     // An old copy cannot be checked, but a client that had set nothing loses nothing.
     let is_recent = sealed.is_verified && !is_older(saved, MARK_LIFE);
     let is_valid = is_recent || saved.options == Some(Options::default());
-    let is_marked = |id| state.engine.catalog().view().get::<Answers>(&id).map(|m| m.is_some());
     if (saved.id, saved.tenant, saved.user) != (id, who.tenant_id, who.user_id)
         || !is_valid
-        || is_marked(saved.mark())?
+        || marks::exists(state, saved.mark())?
     {
         return Err(lost());
     }
@@ -336,21 +344,9 @@ fn restore(
     if let Some(begun) = saved.begun.filter(|_| saved.is_begun_empty && is_recent && !who.is_stale)
     {
         // The client may have missed the response to its first write.
-        if !is_marked(CommandId(begun.own))? {
+        if !marks::exists(state, CommandId(begun.own))? {
             state.transactions.open(&caller, begun);
         }
     }
     Ok(if is_own { state.sessions.keep(&caller, ClientCopy::Complete) } else { caller.state })
-}
-
-/// Keeps a copy from restoring its session, in case its client misses the next one.
-async fn mark_outdated(state: &FlightState, old: &Saved) -> Result<(), Error> {
-    let catalog = state.engine.catalog();
-    if catalog.view().get::<Answers>(&old.mark())?.is_some() {
-        return Ok(());
-    }
-    let mark = Envelope { id: old.mark(), ..Envelope::new("node", Command::Tick) };
-    let marked = tokio::time::timeout(MARK_TIMEOUT, catalog.propose_envelope(&mark)).await;
-    marked.map_err(|_| Error::new(ErrorCode::Unavailable, "the catalog did not respond"))??;
-    Ok(())
 }

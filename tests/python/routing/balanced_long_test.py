@@ -23,6 +23,7 @@ from routing.clients import (
     TOKYO,
     adbc,
     append,
+    proxied,
     stream_metadata,
     update,
     value,
@@ -72,6 +73,59 @@ def test_a_first_call_sets_an_option_or_its_loss_is_reported(front: Node, change
     for _ in range(3):
         info = plain.info("CommandStatementQuery", f1=DAY)
         assert "does not apply to this query" in stream_metadata(plain, info)
+
+
+@pytest.mark.parametrize("change", CHANGES)
+def test_a_proxy_with_affinity_keeps_the_options_of_a_client_without_cookies(
+    cluster: BalancedCluster, change: str
+) -> None:
+    token = cluster.front.tenant(f"sticky-{change}")
+    here, there = cluster.nodes[:2]
+    calls, neighbour = proxied(Calls(here, token), 1), proxied(Calls(here, token), 2)
+    neighbour.client = calls.client
+    moved = proxied(Calls(there, token), 1)
+    assert moved.query(DAY) == [31]
+    CHANGES[change](calls)
+    assert [(calls.query(DAY), neighbour.query(DAY)) for _ in range(3)] == [([1], [31])] * 3
+    assert proxied(Calls(there, token), 2).query(DAY) == [31]
+    # Once the client has reached another node, neither node applies the option.
+    for client in moved, calls:
+        with pytest.raises(pa.ArrowInvalid, match="an earlier call is lost"):
+            client.query(DAY)
+    assert (moved.query(DAY), calls.query(DAY)) == ([31], [31])
+
+
+def test_a_ticket_from_another_node_does_not_drop_an_option(cluster: BalancedCluster) -> None:
+    token = cluster.front.tenant("alternating")
+    here, there = (proxied(Calls(node, token), 1) for node in cluster.nodes[:2])
+    here.update(TOKYO)
+    assert here.query(DAY) == [1]
+    with pytest.raises(pa.ArrowInvalid, match="an earlier call is lost"):
+        here.fetch(there.info("CommandStatementQuery", f1=DAY))
+    assert (here.query(DAY), there.query(DAY)) == ([31], [31])
+
+
+def test_a_reset_on_another_node_ends_an_option(cluster: BalancedCluster) -> None:
+    token = cluster.front.tenant("resetting")
+    here, there = (proxied(Calls(node, token), 1) for node in cluster.nodes[:2])
+    here.update(TOKYO)
+    there.update("RESET timezone")
+    assert here.query(DAY) == [31]
+
+
+def test_a_node_that_was_unreachable_reports_a_lost_option(cluster: BalancedCluster) -> None:
+    one, other = (node for node in cluster.nodes if node is not cluster.leader())
+    token = cluster.front.token
+    cluster.proxy.tell(f"cut {one.id}-{other.id}")
+    try:
+        proxied(Calls(one, token), 77).update(TOKYO)
+    finally:
+        cluster.proxy.tell("heal *")
+        cluster.lag(cluster.lag_ms)
+    calls = proxied(Calls(other, token), 77)
+    assert "does not apply" in stream_metadata(calls, calls.info("CommandStatementQuery", f1=DAY))
+    with pytest.raises(pa.ArrowInvalid, match="writing after SET or BEGIN"):
+        calls.update("CREATE TABLE refused (n int)")
 
 
 def test_a_write_never_leaves_its_block_silently(front: Node) -> None:

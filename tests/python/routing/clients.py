@@ -60,3 +60,13 @@ def with_cookies(node: Node, token: str, jar: Cookies) -> Calls:
     address = "grpc://" + node.addresses()["flight"]
     calls.client = pyarrow.flight.FlightClient(address, middleware=[jar])
     return calls
+
+
+def sending(calls: Calls, name: str, text: str) -> Calls:
+    headers = [*calls.options.headers, (name.encode(), text.encode())]
+    calls.options = pa.flight.FlightCallOptions(headers=headers)
+    return calls
+
+
+def proxied(calls: Calls, client: int = 7) -> Calls:
+    return sending(calls, "x-forwarded-for", f"192.0.2.{client}")

@@ -8,6 +8,7 @@ from pathlib import Path
 import adbc_driver_flightsql.dbapi as flight
 import pyarrow as pa
 import pytest
+from balanced import BalancedCluster
 from cluster import Cluster
 from flightwire import Cookies
 from lake import Node, wait_until
@@ -74,3 +75,11 @@ def test_a_change_that_its_node_cannot_record_is_reported(tmp_path: Path) -> Non
             with pytest.raises(flight.Error, match="run a query to save it"):
                 update(connection, TOKYO)
             assert value(connection, DAY) == 1
+
+
+def test_the_command_line_explains_a_balancer_without_nodes(tmp_path: Path) -> None:
+    with BalancedCluster(tmp_path) as cluster:
+        for node in cluster.nodes:
+            node.kill()
+        cluster.balancer.wait_for(0)
+        assert "no node that is ready" in cluster.front.cli("tenant", "list", check=False).stderr

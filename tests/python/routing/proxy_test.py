@@ -8,7 +8,7 @@ import pytest
 from flightwire import Cookies, command
 from lake import Node
 from listeners.clients import Calls, rows
-from pyarrow.flight import FlightCallOptions, FlightDescriptor
+from pyarrow.flight import FlightDescriptor
 
 from routing.clients import (
     CHANGES,
@@ -16,6 +16,8 @@ from routing.clients import (
     TOKYO,
     adbc,
     append,
+    proxied,
+    sending,
     stream_metadata,
     update,
     value,
@@ -28,16 +30,6 @@ def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
     with Node(tmp_path_factory.mktemp("proxy")) as node:
         node.token = node.tenant("acme")
         yield node
-
-
-def sending(calls: Calls, name: str, text: str) -> Calls:
-    headers = [*calls.options.headers, (name.encode(), text.encode())]
-    calls.options = FlightCallOptions(headers=headers)
-    return calls
-
-
-def proxied(calls: Calls, client: int = 7) -> Calls:
-    return sending(calls, "x-forwarded-for", f"192.0.2.{client}")
 
 
 @pytest.mark.parametrize("change", CHANGES)
@@ -67,6 +59,17 @@ def test_an_option_that_a_proxy_loses_is_reported(node: Node) -> None:
     with pytest.raises(pa.ArrowInvalid, match="an earlier call is lost"):
         call().fetch(info)
     assert "does not apply to this query" in stream_metadata(call(), info)
+
+
+def test_an_option_that_ends_with_the_proxys_connection_is_reported(node: Node) -> None:
+    calls = proxied(Calls(node, node.token), 9)
+    calls.update(TOKYO)
+    assert calls.query(DAY) == [1]
+    calls.client.close()
+    later = proxied(Calls(node, node.token), 9)
+    for _ in range(3):
+        info = later.info("CommandStatementQuery", f1=DAY)
+        assert "does not apply to this query" in stream_metadata(later, info)
 
 
 @pytest.mark.parametrize("change", CHANGES)
@@ -142,6 +145,24 @@ def test_a_read_only_call_changes_nothing(node: Node) -> None:
         writer.write_table(table)
         writer.close()
     assert calls.query("SELECT 1") == [1]
+
+
+def test_an_option_that_a_restart_loses_is_reported(node: Node) -> None:
+    Calls(node, node.token).update("CREATE TABLE zoned (at timestamptz)")
+    proxied(Calls(node, node.token), 10).update(TOKYO)
+    baker = proxied(with_cookies(node, node.token, Cookies()), 11)
+    baker.update(TOKYO)
+    assert baker.query(DAY) == [1]
+    node.kill()
+    node.start()
+    for address, has_notice in (10, True), (11, False):
+        calls = proxied(Calls(node, node.token), address)
+        metadata = stream_metadata(calls, calls.info("CommandStatementQuery", f1=DAY))
+        assert ("does not apply to this query" in metadata) == has_notice
+    insert = "INSERT INTO zoned VALUES ('2026-04-01 05:00')"
+    with pytest.raises(pa.ArrowInvalid, match="writing after SET or BEGIN"):
+        proxied(Calls(node, node.token), 10).update(insert)
+    proxied(Calls(node, node.token), 11).update(insert)
 
 
 def test_a_session_is_restored_or_reported_after_a_restart(node: Node) -> None:

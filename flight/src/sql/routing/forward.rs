@@ -3,7 +3,7 @@
 
 use std::convert::Infallible;
 use std::sync::atomic::Ordering;
-use std::sync::{Arc, Weak};
+use std::sync::Arc;
 use std::task::{Context, Poll};
 use std::time::Duration;
 
@@ -39,8 +39,8 @@ use crate::Work;
 
 /// The method that asks a node whether it takes a call.
 const PROBE: &str = "Probe";
-/// The method that tells a node about an offered session.
-const TELL: &str = "Tell";
+/// The method that announces an offered session to a node. Older nodes expect this name.
+const ANNOUNCE: &str = "Tell";
 /// The header with a [`Probe`], [`News`] or an [`Origin`].
 const HEADER: &str = "lakewright-forwarded";
 /// Maximum size of that header. A listener accepts 16 KiB of headers.
@@ -98,9 +98,9 @@ impl Link<'_> {
         self.ask(PROBE, probe).await
     }
 
-    /// Passes news on, unless the node cannot be reached.
-    pub(super) async fn tell(&self, tenant: TenantId, news: News) {
-        self.ask(TELL, (tenant, news)).await;
+    /// Sends a session change. Returns false if the node cannot be reached.
+    pub(super) async fn announce(&self, tenant: TenantId, news: News) -> bool {
+        self.ask(ANNOUNCE, (tenant, news)).await
     }
 
     async fn ask(&self, method: &str, content: impl Serialize) -> bool {
@@ -233,9 +233,9 @@ impl Forwarded {
             let accepts = self.read(&head.headers).is_some_and(|probe| self.accepts(probe));
             return Err(if accepts { Status::ok("") } else { refused() });
         }
-        if method == TELL {
+        if method == ANNOUNCE {
             let (tenant, news) = self.read(&head.headers).ok_or_else(refused)?;
-            self.state.offers.apply(tenant, news, Weak::new());
+            self.state.offers.receive(tenant, news);
             return Err(Status::ok(""));
         }
         let Origin { client, options } = self.read(&head.headers).ok_or_else(refused)?;

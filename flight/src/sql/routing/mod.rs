@@ -25,6 +25,7 @@ use tower::{Service, ServiceExt as _};
 
 use super::calls::FlightSql;
 use super::gate::FlightGate;
+use super::marks;
 use super::visit::{Hop, Visit};
 use crate::session::located::node_of;
 use crate::state::Nodes;
@@ -61,11 +62,23 @@ impl Router {
         let visit = Arc::new(Visit::new(&state, &head));
         let response = self.answer(&visit, head, body).await;
         // The client's next call may go to any node.
-        if let Some((tenant, news)) = visit.news() {
+        if let Some((tenant, client, news)) = visit.news() {
+            let mut unreachable = Vec::new();
             if let Some(nodes) = state.other_nodes() {
                 let link = |node| Link { state: &state, nodes, node };
                 let links: Vec<_> = nodes.others().into_iter().map(link).collect();
-                join_all(links.iter().map(|link| link.tell(tenant, news))).await;
+                let received = join_all(links.iter().map(|link| link.announce(tenant, news))).await;
+                unreachable.extend(
+                    links
+                        .iter()
+                        .zip(received)
+                        .filter_map(|(link, is_received)| (!is_received).then_some(link.node)),
+                );
+            }
+            // The call has taken effect, and must work without a leader.
+            if let Err(e) = Box::pin(marks::record_change(&state, client, news, &unreachable)).await
+            {
+                tracing::warn!(error = %e, "failed to record a session of a client without cookies");
             }
         }
         Ok(response.unwrap_or_else(Status::into_http))
@@ -151,6 +164,8 @@ impl Router {
             if caller.state.is_bound() || own.contains(&Some(series)));
         // The other node could not tell that a write lacks its client's options.
         let stays = stays || caller.is_in_doubt() && visit.method != "DoGet";
+        // Nor that its ticket does.
+        let stays = stays || caller.cookieless.is_some() && caller.state.is_changed();
         if stays || !link(node).accepts(&probe(interest)).await {
             return Ok(None);
         }

@@ -259,6 +259,12 @@ fn home_token_file() -> Option<PathBuf> {
 /// Converts a gRPC status to an error with a suggested remedy.
 pub(crate) fn explain(status: &Status) -> Error {
     let detail = status.message();
+    // tonic takes a proxy's error page for a damaged message, and has the HTTP status only as text.
+    if status.code() == Code::Internal && detail.ends_with("status: 503 Service Unavailable") {
+        let message = "the load balancer has no node that is ready; run `lakewright status` with \
+            a node's own address in --server";
+        return Error::new(ErrorCode::Unavailable, message);
+    }
     let (code, next) = match status.code() {
         Code::Unauthenticated => (
             ErrorCode::Unauthenticated,
