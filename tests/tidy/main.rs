@@ -48,10 +48,11 @@ fn sled_and_openraft_are_named_in_one_place_each() {
 }
 
 /// The files that may examine a message, because its source offers nothing else.
-const MESSAGE_READERS: [&str; 11] = [
+const MESSAGE_READERS: [&str; 12] = [
     // Services and Serde.
     "actors/connector/src/aws/clock.rs",
     "actors/connector/src/wording.rs",
+    "node/cli/src/client/mod.rs",
     "storage/src/pack/load/mod.rs",
     // DataFusion and Arrow.
     "flight/postgres/src/error.rs",

@@ -7,9 +7,10 @@
 use std::borrow::Cow;
 
 use memchr::{memchr, memchr2};
+use serde::{Deserialize, Serialize};
 
 /// The quoting style of a file.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Quotes {
     /// `""` inside quotes is a literal quote.
     #[default]
@@ -21,7 +22,7 @@ pub enum Quotes {
 }
 
 /// The delimiter and quoting style of a file.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Dialect {
     /// The ASCII character that separates cells.
     pub delimiter: u8,

@@ -23,6 +23,7 @@ pub mod settings;
 pub mod suspects;
 pub mod wording;
 
+use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -32,6 +33,7 @@ use arrow_array::{
 use async_trait::async_trait;
 use lakewright_catalog::records::RunScope;
 use lakewright_proto::{Error, Feature, RecordOperation, SourcePosition, TenantId};
+use serde::{Deserialize, Serialize};
 
 use self::access::SourceReach;
 use self::csv::Dialect;
@@ -77,7 +79,7 @@ impl SourceShard {
 }
 
 /// The encoding of a payload.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum PayloadFormat {
     /// One JSON value per record, as received.
     Json,
@@ -260,6 +262,9 @@ pub struct RunPlan {
     pub total: Option<StreamPlan>,
 }
 
+/// Ends the digest of a row's values, with which a source starts the key of a row that has none.
+pub const DIGEST_END: char = '-';
+
 /// A configured source that belongs to one tenant.
 #[async_trait]
 pub trait Connector: Send + Sync + 'static {
@@ -307,6 +312,10 @@ pub trait Connector: Send + Sync + 'static {
     fn can_recopy(&self) -> bool {
         false
     }
+    /// Returns whether the source keys the records of every stream, so that no key may be guessed.
+    fn keys_every_record(&self) -> bool {
+        false
+    }
     /// Returns whether delivery is at least once, so that equal records may be copies of one.
     fn redelivers(&self) -> bool {
         false
@@ -342,6 +351,24 @@ pub trait ShardReader: Send {
     }
     /// Makes an idle reader deliver a snapshot, and then continue from its current position.
     fn recopy(&mut self) {}
+    /// Returns whether its keys start with a [digest](DIGEST_END), and differ in every copy.
+    fn has_digest_keys(&self) -> bool {
+        false
+    }
+    /// Returns whether it is in a copy that a new reader would have to begin again.
+    fn is_scanning(&self) -> bool {
+        false
+    }
+    /// Returns whether it reads a file or a table's copy, whose records are all available at once.
+    fn is_bulk(&self) -> bool {
+        false
+    }
+    /// Returns how many stored keys the reader needs with each [digest](DIGEST_END), if any.
+    fn take_wanted_keys(&mut self) -> Option<HashMap<String, usize>> {
+        None
+    }
+    /// Gives the reader those keys.
+    fn use_keys(&mut self, _: HashMap<String, Vec<String>>) {}
     /// Returns whether keys are row positions in files.
     fn has_positional_keys(&self) -> bool {
         false

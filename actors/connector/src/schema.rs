@@ -5,9 +5,10 @@ use std::fmt;
 use arrow_schema::{DataType, FieldRef, Schema};
 use lakewright_proto::sql_type::SqlType;
 use lakewright_storage::pack::FieldType;
+use serde::{Deserialize, Serialize};
 
 /// A top-level column of a stream.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DeclaredColumn {
     /// The field's name in the records.
     pub name: String,
@@ -25,7 +26,7 @@ impl DeclaredColumn {
 }
 
 /// Refines a [`DeclaredType`] for new columns. A stored column keeps the type that it has.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NativeType {
     /// The column's type, if it is more exact. A list arrives as text such as `{a,b}`.
     pub kind: Option<FieldType>,
@@ -36,7 +37,7 @@ pub struct NativeType {
 }
 
 /// How a server writes amounts of money.
-#[derive(Clone, Debug, PartialEq, Eq, serde::Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Money {
     /// The number of decimal places.
     pub places: u8,
@@ -47,7 +48,7 @@ pub struct Money {
 }
 
 /// A column of the stream that a reader is reading.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SourceColumn {
     /// Its name and type.
     pub column: DeclaredColumn,
@@ -63,7 +64,7 @@ impl From<DeclaredColumn> for SourceColumn {
 }
 
 /// A source's type, reduced to the distinctions that a table can store.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum DeclaredType {
     /// A string, or a type whose only lossless representation is its text.
     Text,

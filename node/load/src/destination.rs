@@ -50,6 +50,8 @@ pub(crate) struct Destination {
     pub chosen: Option<Disposition>,
     /// The slice that this load replaces and records.
     pub slice: Option<Sliced>,
+    /// Whether the load is a full export that the dates in its paths must show to be the latest.
+    pub is_checked_export: bool,
     /// The path of records in JSON documents that this load records.
     pub records_path: Option<String>,
     /// Whether all of its records were withdrawn.

@@ -20,7 +20,7 @@ use lakewright_proto::{invalid, Error, ErrorCode};
 pub use client::{Client, Events};
 pub use commit::bulk::{Bulk, LoadedColumn};
 pub use decide::infer;
-pub use find::arguments::{find, Found};
+pub use find::arguments::{find, Documents, Found};
 pub use find::LocalFile;
 pub use host::{Host, Lake};
 pub use session::Loads;

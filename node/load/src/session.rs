@@ -1,6 +1,7 @@
 //! Serves one load: admits it, receives its files, and locks, plans and loads its tables.
 
 mod choices;
+mod empty_exports;
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::sync::{Arc, Weak};
@@ -197,10 +198,11 @@ impl Job<'_> {
                 return Err(invalid(format!("{why}; --replace needs records from every file")));
             }
             let (collections, rest) = documents::separate(files, options)?;
-            let groups::Found { groups, skipped: unread, has_empty_page } =
+            let groups::Found { groups, skipped: unread, has_empty_page, empty_parts } =
                 groups::find(Some(lake), client, &rest, options).await?;
             skipped.extend(unread);
-            if groups.is_empty() && collections.is_empty() {
+            let emptied = Box::pin(self.load_empty_exports(&empty_parts, &groups)).await?;
+            if groups.is_empty() && collections.is_empty() && emptied.is_empty() {
                 if has_empty_page && skipped.is_empty() {
                     return Ok(result);
                 }
@@ -215,6 +217,12 @@ impl Job<'_> {
                 tracing::warn!(error = %e, "a load's locks are released in the background");
             }
             result = LoadResult { tables: loaded?, skipped: tables.skipped };
+            for outcome in emptied {
+                match result.tables.iter_mut().find(|own| own.table == outcome.table) {
+                    Some(own) => own.deleted += outcome.deleted,
+                    None => result.tables.push(outcome),
+                }
+            }
         }
         if !options.dry_run {
             Box::pin(search::enable(lake, client, options, &mut result.tables)).await?;
@@ -383,8 +391,10 @@ impl Job<'_> {
                 "table {table} belongs to pack {pack}; change its key there"
             )));
         }
-        let recorded = to.table.as_ref().and_then(|own| own.slice).filter(|_| chosen.is_none());
+        let recorded =
+            to.table.as_ref().and_then(|own| own.partial_slice()).filter(|_| chosen.is_none());
         (to.chosen, to.slice) = (chosen, slice.or(recorded.map(options::Sliced::By)));
+        self.require_slice_kept(&to)?;
         let Some(stored) = &to.stored else {
             return Err(invalid(format!(
                 "table {table} does not exist; specify the files to load"

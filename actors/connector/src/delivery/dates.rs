@@ -1,6 +1,7 @@
 //! Finds the date in a file's name, in each way in which it can be read.
 
 use chrono::{DateTime, Datelike as _};
+use lakewright_catalog::records::ExportDate;
 
 use super::names::{month, runs, stem};
 
@@ -22,6 +23,8 @@ pub(super) struct Dated {
     pub time: String,
     /// Whether the year has two digits, which can also be a day or an hour.
     pub is_short: bool,
+    /// Whether it names a day with its full year, and not a month, quarter or week.
+    pub is_day: bool,
 }
 
 fn number(text: &str, last: i64) -> Option<i64> {
@@ -91,6 +94,9 @@ fn named_month(name: &str, other: &str) -> Days {
     month(name).map(|_| days).unwrap_or_default()
 }
 
+/// The number of forms that name a day with its full year.
+const DAY_FORMS: usize = 2;
+
 /// The more specific forms come first.
 const FORMS: [Form; 9] = [
     Form { words: 3, is_short: false, read: |w| triple(w, year) },
@@ -129,22 +135,92 @@ impl Dated {
         self.days.iter().flatten().all(|own| *own > day)
     }
 
+    /// Returns whether both are of one series and are written alike, so that a series orders them.
+    pub fn is_like(&self, other: &Self) -> bool {
+        self.series == other.series && self.shares_reading(other)
+    }
+
+    fn shares_reading(&self, other: &Self) -> bool {
+        self.days.iter().zip(other.days).any(|(a, b)| a.is_some() && b.is_some())
+    }
+
+    /// Returns whether it can be read as later than `other`. Both need a full year.
+    pub fn may_follow(&self, other: &Self) -> bool {
+        let is_later = |own: (i64, i64)| (own.0, &self.time) > (own.1, &other.time);
+        let is_alike = self.shares_reading(other);
+        let pairs = (0..WITHOUT_YEAR).flat_map(|a| (0..WITHOUT_YEAR).map(move |b| (a, b)));
+        let pairs = pairs.filter(|(a, b)| a == b || !is_alike);
+        let mut readings = pairs.filter_map(|(a, b)| self.days[a].zip(other.days[b]));
+        !self.is_short && !other.is_short && readings.any(is_later)
+    }
+
     pub fn of(path: &str) -> Option<Self> {
         let lower = stem(path).text.to_lowercase();
-        let words: Vec<&str> =
-            runs(&lower).filter(|run| run.starts_with(char::is_alphanumeric)).collect();
-        FORMS.iter().find_map(|form| {
+        Self::among(&words(&lower)).map(|(date, _)| date)
+    }
+
+    /// Returns all dates in a name. With `has_time`, the numbers after the last day are its time.
+    pub fn all(name: &str, has_time: bool) -> Vec<Self> {
+        let (lower, mut found) = (name.to_lowercase(), Vec::new());
+        let words = words(&lower);
+        let mut rest = words.as_slice();
+        while let Some((date, end)) = Self::among(rest) {
+            // After a date, `06-30-15` is a time.
+            if date.is_short && !found.is_empty() {
+                break;
+            }
+            found.push(date);
+            rest = &rest[end..];
+        }
+        if let Some(last) = found.last_mut().filter(|last| has_time && last.is_day) {
+            last.time.extend(rest.iter().copied().take_while(is_number));
+        }
+        found
+    }
+
+    /// Returns the most specific date, and the number of words up to its end.
+    fn among(words: &[&str]) -> Option<(Self, usize)> {
+        FORMS.iter().enumerate().find_map(|(rank, form)| {
             let mut found = words.windows(form.words).map(form.read).enumerate();
             let (at, days) = found.find(|(_, days)| *days != Days::default())?;
             let mut after = words[at + form.words..].to_vec();
-            let is_number = |word: &&str| word.starts_with(|c: char| c.is_ascii_digit());
             let time = match after.as_slice() {
                 ["t", rest @ ..] => rest.iter().copied().take_while(is_number).take(3).collect(),
                 _ => words[at].get(8..).filter(is_number).unwrap_or_default().to_owned(),
             };
             after.retain(|word| word.starts_with(char::is_alphabetic));
             let series = format!("{}/{}/{}", words[..at].join(" "), form.words, after.join(" "));
-            Some(Self { series, days, time, is_short: form.is_short })
+            let (is_short, is_day) = (form.is_short, rank < DAY_FORMS);
+            Some((Self { series, days, time, is_short, is_day }, at + form.words))
         })
     }
+
+    /// Reads a recorded date in these ways, or in all if none is given.
+    pub fn read(date: &ExportDate, readings: &[usize]) -> Self {
+        let is_read = |at: usize| readings.is_empty() || readings.contains(&at);
+        let days = std::array::from_fn(|at| *date.days.get(at).filter(|_| is_read(at))?);
+        let (time, is_short) = (date.time.clone(), date.is_short);
+        Self { series: String::new(), days, time, is_short, is_day: false }
+    }
+
+    /// Writes its day, unless there are several ways to read that.
+    pub fn day(&self) -> Option<String> {
+        let mut all = self.days[..WITHOUT_YEAR].iter().flatten();
+        let day = all.next().filter(|first| all.all(|other| other == *first))?;
+        Some(format!("{}-{:02}-{:02}", day / YEAR, day % YEAR / 31 + 1, day % 31 + 1))
+    }
+}
+
+impl From<Dated> for ExportDate {
+    fn from(Dated { days, time, is_short, .. }: Dated) -> Self {
+        Self { days: days.to_vec(), time, is_short }
+    }
+}
+
+fn words(text: &str) -> Vec<&str> {
+    runs(text).filter(|run| run.starts_with(char::is_alphanumeric)).collect()
+}
+
+fn is_number(word: &&str) -> bool {
+    word.starts_with(|c: char| c.is_ascii_digit())
 }

@@ -1,11 +1,16 @@
 //! Groups files into exports, each of which replaces a slice, and decides which of them are new.
 
+mod doubts;
+mod timeline;
+
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 
 use lakewright_catalog::records::{Export, Slice};
 use xxhash_rust::xxh3::xxh3_64;
 
+pub use self::doubts::{is_moved, is_part, out_of_order, Surroundings, SAME_DATE};
+pub use self::timeline::dates_of;
 use super::dates::Dated;
 use super::ledger::{Delivered, Ledger};
 use super::manifest::{is_within, share_period, Manifest};
@@ -25,6 +30,17 @@ pub struct Part {
     pub modified: i64,
     /// A hash that changes with its content.
     pub mark: u64,
+}
+
+impl Part {
+    /// Returns whether a folder has delivered it by itself, before the table had a slice.
+    fn precedes_slice(&self, ledger: &Ledger, door: Door) -> bool {
+        ledger.last_of(&self.name).is_some_and(|old| {
+            let is_same = old.file.size == self.size && self.modified < old.arrived;
+            let is_read = !old.is_loaded && !old.is_held && old.arrived >= door.repeats_before;
+            old.file.export.is_none() && is_same && is_read
+        })
+    }
 }
 
 /// An export that the ledger may not have.
@@ -69,6 +85,10 @@ pub struct Door {
 pub struct Finished {
     /// Its name.
     pub name: String,
+    /// Its entry in the ledger.
+    pub export: Export,
+    /// Whether a manifest lists its files.
+    pub is_listed: bool,
     /// Why it must not replace its slice without a decision.
     pub fault: Option<String>,
     /// Whether a file changed meanwhile, so that the records may be of two versions.
@@ -89,14 +109,19 @@ fn listing(parts: &[Part]) -> u64 {
     hash_of(parts.iter().flat_map(|part| [name(part), part.size, part.mark]))
 }
 
+/// Returns the path of a file, or of its archive if it is a member of one.
+pub fn without_member(file: &str) -> &str {
+    file.find(".zip/").map_or(file, |at| &file[..at + ".zip".len()])
+}
+
 /// Returns whether the export `name` replaces a file that has no series, from the same folder.
 pub fn covers(slice: Slice, name: &str, file: &str) -> bool {
-    // The members of an archive have its path before their own.
-    let file = file.find(".zip/").map_or(file, |at| &file[..at + ".zip".len()]);
+    let file = without_member(file);
     match slice {
         Slice::Manifest => share_period(name, without_number(file)),
         Slice::Folder => folder_of(name) == folder_of(file),
         Slice::File | Slice::Column(_) => name == without_number(file),
+        Slice::Table => true,
     }
 }
 
@@ -106,18 +131,61 @@ pub fn share_series(a: &str, b: &str) -> bool {
     !a.is_empty() && !b.is_empty() && (is_name_of(a, b) || is_name_of(b, a)) || a == b
 }
 
+/// Returns whether an export is a single file, which no date groups with others.
+pub fn is_undated(export: &Export, name: &str) -> bool {
+    share_series(&export.series, &name[folder_of(name).len()..])
+}
+
+/// Returns the date in a file's name, or else in that of its own folder.
+fn date_of(path: &str) -> Option<Dated> {
+    Dated::of(&path[folder_of(path).len()..]).or_else(|| Dated::of(own_folder(path)))
+}
+
+/// Returns the name of a file's folder. Nested folders such as `2026/02/04` are one name.
+pub fn own_folder(path: &str) -> &str {
+    let folder = folder_of(path).trim_end_matches('/');
+    let is_number = |name: &&str| !name.is_empty() && name.bytes().all(|b| b.is_ascii_digit());
+    let numbers = Vec::from_iter(folder.rsplit('/').take(3).take_while(is_number));
+    match numbers.iter().rposition(|name| name.len() == "2026".len()) {
+        Some(year) => &folder[folder.len() - numbers[..=year].join("/").len()..],
+        None => &folder[folder_of(folder).len()..],
+    }
+}
+
+/// Returns whether a path has a later date than another, in any way of reading them.
+pub fn may_be_later(path: &str, other: &str) -> bool {
+    let dates = date_outside_partitions(path).zip(date_outside_partitions(other));
+    dates.is_some_and(|(own, other)| own.may_follow(&other))
+}
+
+fn without_partitions(path: &str) -> String {
+    Vec::from_iter(path.split('/').filter(|name| !name.contains('='))).join("/")
+}
+
+/// Returns the date in a path. That of a partition folder describes records, and not the export.
+fn date_outside_partitions(path: &str) -> Option<Dated> {
+    Dated::of(&without_partitions(path))
+}
+
+/// Returns whether a file's name or that of its own folder has a date.
+pub fn has_date(path: &str) -> bool {
+    date_of(path).is_some()
+}
+
 /// Groups files that have no manifest. Their paths follow `root`.
 pub fn by_slice(slice: Slice, root: &str, mut parts: Vec<Part>) -> Vec<Candidate> {
     parts.sort_by_cached_key(|part| natural_order(&part.name));
     let mut all = BTreeMap::<String, Vec<Part>>::new();
     for part in parts {
         let folder = folder_of(&part.name);
-        let series = match (slice, Dated::of(&part.name)) {
+        let day = |date: Dated| format!("{:?}{}", date.days.iter().flatten().next(), date.time);
+        let series = match (slice, date_of(&part.name)) {
+            (Slice::Table, _) => {
+                format!("{root}{}", date_outside_partitions(&part.name).map_or("*".into(), day))
+            }
             (Slice::Folder, _) => format!("{root}{folder}"),
             // The parts of one export share values, and must not replace each other.
-            (Slice::Column(_), Some(date)) => {
-                format!("{root}{folder}{:?}{}", date.days.iter().flatten().next(), date.time)
-            }
+            (Slice::Column(_), Some(date)) => format!("{root}{folder}{}", day(date)),
             _ => format!("{root}{}", part.name),
         };
         all.entry(series).or_default().push(part);
@@ -137,6 +205,8 @@ pub struct Manifests {
     /// Each with its modification time.
     all: Vec<(Arc<Manifest>, i64)>,
     extents: BTreeSet<(String, String)>,
+    /// The paths of the files that are only named like manifests.
+    invalid: Vec<String>,
 }
 
 impl Manifests {
@@ -144,6 +214,19 @@ impl Manifests {
     pub fn add(&mut self, manifest: Arc<Manifest>, modified: i64) {
         self.extents.insert(manifest.extent());
         self.all.push((manifest, modified));
+    }
+
+    /// Adds a file that is named like one, but could not be parsed.
+    pub fn add_invalid(&mut self, path: &str) {
+        self.invalid.push(path.to_owned());
+    }
+
+    /// Returns a message about each period whose current manifest could not be parsed.
+    pub fn faults(&self) -> impl Iterator<Item = String> + '_ {
+        let is_current = |path: &&String| self.all.iter().any(|own| own.0.is_succeeded_by(path));
+        self.invalid.iter().filter(is_current).map(|path| {
+            format!("skipped {path}: it is damaged or lists no files, so its period keeps its rows")
+        })
     }
 
     /// Returns whether there are none.
@@ -213,6 +296,12 @@ fn version(manifest: &Arc<Manifest>, written: i64, listed: &HashMap<&str, &Part>
             None => drop(awaits.get_or_insert(format!("its manifest lists the missing {path}"))),
         }
     }
+    // An export that overwrites a longer one empties the files at its end, and no others.
+    let may_be_empty =
+        |at: usize| version.is_empty() && at > 0 && parts[at..].iter().all(|part| part.size == 0);
+    if let Some(at) = (0..parts.len()).find(|at| parts[*at].size == 0 && !may_be_empty(*at)) {
+        awaits.get_or_insert(format!("its manifest lists {}, which has no bytes", parts[at].name));
+    }
     let name = match parts.first().filter(|_| awaits.is_none()) {
         Some(first) => first.name.clone(),
         None => format!("{folder}{version}{}", manifest.files[0]),
@@ -250,13 +339,7 @@ impl Candidate {
 
     /// Returns whether its files were delivered one by one, before the table had a slice.
     fn precedes_slice(&self, ledger: &Ledger, door: Door) -> bool {
-        let is_delivered = |part: &Part| {
-            ledger.last_of(&part.name).is_some_and(|old| {
-                let is_same = old.file.size == part.size && part.modified < old.arrived;
-                let is_read = !old.is_loaded && !old.is_held && old.arrived >= door.repeats_before;
-                old.file.export.is_none() && is_same && is_read
-            })
-        };
+        let is_delivered = |part: &Part| part.precedes_slice(ledger, door);
         self.manifest.is_none() && !door.is_load && self.parts.iter().all(is_delivered)
     }
 
@@ -292,6 +375,7 @@ impl Candidate {
         // A file or folder may return to an earlier state, whereas a report only moves on.
         let is_unique = match &self.manifest {
             Some(manifest) => manifest.has_id,
+            None if slice == Slice::Table => date_outside_partitions(&self.name).is_some(),
             None => matches!(slice, Slice::Column(_)),
         };
         let was_replaced = |(own, old): &(&Export, &Delivered)| {

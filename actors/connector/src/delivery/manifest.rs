@@ -47,6 +47,8 @@ pub struct Manifest {
     pub(super) version: String,
     /// The names of the data files.
     pub(super) files: Vec<String>,
+    /// Its own name.
+    name: String,
     /// The folder that has all periods.
     root: String,
     /// The names of the scripts and other manifests that accompany the data.
@@ -152,12 +154,19 @@ impl Manifest {
             time: version.and_then(time_of),
             rows: document.additional_info["rowCount"].as_u64(),
             is_copy,
+            name: split(path).1.to_owned(),
             root: joined(&folder[..folder.len() - periods]),
             folder: joined(&folder),
             version: joined(version.as_slice()),
             files: keys.iter().map(|key| split(key).1.to_owned()).collect(),
             artifacts: artifacts.map(|key| split(key).1.to_owned()).collect(),
         })
+    }
+
+    /// Returns whether a file stands where the current manifest of some period would.
+    pub(super) fn is_succeeded_by(&self, path: &str) -> bool {
+        let (folders, name) = split(path);
+        name == self.name && folders.last().is_none_or(|folder| is_period(folder))
     }
 
     /// Returns whether a file accompanies the export's data.

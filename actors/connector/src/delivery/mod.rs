@@ -1,8 +1,11 @@
-//! Decides what a file means for its table. `load`, uploads and watched folders gather the same
-//! [`Facts`] from the table's [`Ledger`], and act on the result of [`decide`]. Nothing here does I/O.
+//! Decides what a file means for its table, from the table's [`Ledger`]. Nothing here does I/O.
+//!
+//! In a table with a slice, [`exports`] decides from the recorded choice. Other files are judged by
+//! [`heuristics`], which no other module here imports.
 
 mod dates;
 pub mod exports;
+pub mod heuristics;
 mod ledger;
 pub mod manifest;
 pub mod names;
@@ -13,8 +16,7 @@ use std::fmt;
 use lakewright_catalog::records::{Disposition, LoadedFile, Question, RecordSet};
 
 pub use self::dates::is_dated;
-pub use self::ledger::{content_id, Delivered, Ledger, Likeness, Namesake, Place, Unlisted};
-use self::names::{kinship, Kinship};
+pub use self::ledger::{content_id, Delivered, Ledger, Place, Unlisted};
 pub use self::order::{Listed, Order};
 
 /// How a table takes files.
@@ -30,51 +32,6 @@ pub struct Policy {
     pub has_dates: bool,
     /// Whether a new version of a keyless file takes the place of the earlier one.
     pub takes_corrections: bool,
-}
-
-impl Policy {
-    /// Returns whether [`decide`] needs a file's records compared with those of earlier files.
-    pub fn compares_records(self) -> bool {
-        self.checks_repeats() || self.disposition == Disposition::Append && self.takes_corrections
-    }
-
-    fn checks_repeats(self) -> bool {
-        self.disposition == Disposition::Append && !self.is_declared
-    }
-}
-
-/// What is known about a file.
-#[derive(Clone, Copy, Debug, Default)]
-pub struct Facts<'a> {
-    /// Its name.
-    pub name: &'a str,
-    /// An earlier file with the same content.
-    pub twin: Option<&'a str>,
-    /// An earlier file, most of whose records it repeats.
-    pub repeated: Option<&'a str>,
-    /// How it relates to its [`Namesake`].
-    pub namesake: Option<Likeness>,
-    /// Its place, if the table has a later file of its series.
-    pub place: Option<&'a Place>,
-    /// A file for the same rows that may be earlier or later.
-    pub rival: Option<&'a str>,
-    /// How it differs from the rows that it would overwrite, if those are unrelated to it.
-    pub unrelated: Option<&'a str>,
-}
-
-/// What a file does.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Decision {
-    /// It is merged, appended or replaces the rows, as the table's disposition says.
-    Apply,
-    /// It is merged, except where it would take back the changes of later files.
-    KeepPlace,
-    /// It takes the place of its namesake.
-    Correct,
-    /// It is a copy, and changes nothing.
-    Skip,
-    /// A person must choose.
-    Ask(Doubt),
 }
 
 /// Why a file is ambiguous. It is displayed after the file's name.
@@ -142,50 +99,6 @@ impl fmt::Display for Doubt {
     }
 }
 
-/// Decides what a file does. The first rule that matches applies.
-pub fn decide(table: Policy, file: &Facts<'_>) -> Decision {
-    let ask = |doubt: fn(String) -> Doubt, about: &str| Decision::Ask(doubt(about.to_owned()));
-    let twin = file.twin.map(|twin| (kinship(file.name, twin), twin));
-    let is_next = |other: &str| kinship(file.name, other) != Kinship::Copy;
-    match (table.disposition, twin, *file) {
-        (Disposition::Replace, _, Facts { rival: Some(other), .. }) => ask(Doubt::Order, other),
-        (Disposition::Replace, _, Facts { place: Some(at), .. }) if !at.later.is_empty() => {
-            ask(Doubt::Outdated, &at.before)
-        }
-        (Disposition::Replace, ..) => Decision::Apply,
-        (Disposition::Append, Some((Kinship::Sibling, other)), _) => ask(Doubt::Equals, other),
-        (_, Some((Kinship::Copy | Kinship::Sibling, _)), _) => Decision::Skip,
-        // Only a key can be confirmed. The position in a file is never chosen.
-        (Disposition::Append, _, Facts { unrelated: Some(how), .. }) => ask(Doubt::Rewrites, how),
-        (Disposition::Append, _, Facts { namesake: Some(likeness), .. })
-            if table.takes_corrections =>
-        {
-            match likeness {
-                Likeness::Edited => Decision::Correct,
-                Likeness::Outdated => Decision::Skip,
-                Likeness::Different if table.is_declared => Decision::Apply,
-                Likeness::Different => Decision::Ask(Doubt::Namesake),
-            }
-        }
-        (_, _, Facts { unrelated: Some(how), .. }) if !table.is_declared => {
-            ask(Doubt::Overwrites, how)
-        }
-        // If the records have no dates, only the file names distinguish daily deliveries.
-        (_, None, Facts { repeated: Some(other), .. })
-            if table.checks_repeats() && (table.has_dates || !is_next(other)) =>
-        {
-            ask(Doubt::Repeats, other)
-        }
-        (Disposition::Merge, _, Facts { rival: Some(other), .. }) if !table.has_version => {
-            ask(Doubt::Order, other)
-        }
-        (Disposition::Merge, _, Facts { place: Some(_), .. }) if !table.has_version => {
-            Decision::KeepPlace
-        }
-        _ => Decision::Apply,
-    }
-}
-
 /// What a reader has found out about a file in its batch. The shard adds the facts that depend on
 /// the table's rows.
 #[derive(Clone, Debug, Default)]
@@ -205,6 +118,3 @@ pub struct Arrival {
     /// The records of its namesake, which it corrects unless there is a doubt.
     pub corrects: RecordSet,
 }
-
-#[cfg(test)]
-mod tests;

@@ -97,6 +97,11 @@ impl Watched {
         self.crashes >= SET_ASIDE_AFTER
     }
 
+    /// Returns whether the input may have crashed a node.
+    pub fn is_suspect(&self) -> bool {
+        self.crashes > 0
+    }
+
     fn try_decode(&self, waiting_since: Instant) -> Option<Decoding> {
         let turn = if self.crashes > 0 { Turn::take() } else { None };
         let may_start =

@@ -145,7 +145,9 @@ impl FilesConnector {
             return Ok(());
         }
         let Some(store) = self.host.ledgers()? else { return Ok(()) };
-        let is_replaced = self.host.is_replaced_by_files(&open.stream)?;
+        // The slice `table` is replaced by swaps, and the mode alone by absence markers.
+        let is_replaced = self.host.is_replaced_by_files(&open.stream)?
+            && self.slicing(config, open)? != Slicing::Recorded(Slice::Table);
         match config.mode {
             Mode::Changes if is_replaced && config.shards > 1 => {
                 return Err(SourceError::Fatal(format!(

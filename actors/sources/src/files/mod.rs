@@ -42,4 +42,4 @@ pub use decode::partitions::partition_prefix;
 pub use decode::records::envelope::{BAD_JSON, CONTENT_SKIPPED};
 pub use decode::records::form::LISTS_NESTED;
 pub use find::auxiliary::{delta_refusal, is_manifest, Omission};
-pub use find::names::{is_month, is_other_delivery, natural_order};
+pub use find::names::{is_month, natural_order};

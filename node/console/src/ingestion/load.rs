@@ -173,6 +173,9 @@ pub(super) async fn act(cx: Context, form: Form) -> Result<Response> {
         decimals: form.get("decimals").to_owned(),
         encoding: form.get("encoding").to_owned(),
         search: form.get("search").to_owned(),
+        slice: form.get("slice").to_owned(),
+        nested: form.get("nested").to_owned(),
+        records_path: form.get("records_path").to_owned(),
         rejects_invalid: form.get("invalid") == "reject" || form.get("do") == "reject",
     };
     // A load must do what its preview showed.

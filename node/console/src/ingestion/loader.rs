@@ -41,6 +41,12 @@ pub(super) struct LoadOptions {
     pub search: String,
     #[prost(bool, tag = "10")]
     pub rejects_invalid: bool,
+    #[prost(string, tag = "11")]
+    pub slice: String,
+    #[prost(string, tag = "12")]
+    pub nested: String,
+    #[prost(string, tag = "13")]
+    pub records_path: String,
 }
 
 impl LoadOptions {
@@ -65,6 +71,9 @@ impl LoadOptions {
             reload: self.mode == "reload",
             reject_invalid: self.rejects_invalid,
             search: list(&self.search),
+            slice: self.slice.trim().to_owned(),
+            nested: self.nested.clone(),
+            records_path: self.records_path.trim().to_owned(),
             dry_run,
             ..Default::default()
         }

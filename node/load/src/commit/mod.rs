@@ -2,7 +2,7 @@
 
 pub(crate) mod bulk;
 mod summary;
-mod trial;
+pub(crate) mod trial;
 
 use std::future::Future;
 use std::time::Instant;
@@ -191,7 +191,7 @@ impl Job<'_> {
                 entries: files,
                 earlier,
                 typed: typed.as_deref(),
-                overwrites: self.options.reload,
+                is_confirmed: self.options.reload,
             };
             let (effect, superseded) = Box::pin(transaction.commit_exports(load)).await?;
             summary.set_slice_effect(effect, superseded);

@@ -26,7 +26,7 @@ use super::summary::{Summary, MAX_KEYS};
 use crate::client::stage;
 use crate::decide::{Job, Plan};
 use crate::decode::input::{Batches, Input};
-use crate::destination::parse;
+use crate::destination::{parse, Destination};
 use crate::host::Lake;
 use crate::internal;
 
@@ -75,10 +75,14 @@ fn add_reasons(summary: &mut Summary<'_>, letters: &RecordBatch, inputs: &[Input
     }
 }
 
-/// Counts the rows whose records a load withdraws.
-async fn displaced_rows(lake: &Lake, plan: &Plan) -> Result<u64, Error> {
+/// Counts the rows that come from some records.
+pub(crate) async fn count_rows(
+    lake: &Lake,
+    to: &Destination,
+    records: &RecordSet,
+) -> Result<u64, Error> {
     let (mut tests, mut count) = (Vec::new(), 0);
-    for (ShardId(shard), offsets) in plan.displaced.records.shards() {
+    for (ShardId(shard), offsets) in records.shards() {
         tests.extend(offsets.ranges().map(|own| {
             format!(
                 "_address_shard = {shard} AND _address_offset BETWEEN {} AND {}",
@@ -88,19 +92,10 @@ async fn displaced_rows(lake: &Lake, plan: &Plan) -> Result<u64, Error> {
         }));
     }
     for tests in tests.chunks(QUERY_RANGES) {
-        let query = format!(
-            "SELECT count(*) FROM silver.\"{}\" WHERE {}",
-            plan.to.name,
-            tests.join(" OR ")
-        );
-        count += plan
-            .to
-            .check(lake, &query)
-            .await?
-            .concat()
-            .concat()
-            .parse::<u64>()
-            .map_err(internal)?;
+        let query =
+            format!("SELECT count(*) FROM silver.\"{}\" WHERE {}", to.name, tests.join(" OR "));
+        count +=
+            to.check(lake, &query).await?.concat().concat().parse::<u64>().map_err(internal)?;
     }
     Ok(count)
 }
@@ -198,7 +193,7 @@ impl Job<'_> {
         if plan.slices.is_some() && summary.table.slice.starts_with("column:") {
             summary.notice("the counts omit the rows that the values of the slice replace".into());
         }
-        summary.table.deleted += displaced_rows(lake, plan).await?;
+        summary.table.deleted += count_rows(lake, &plan.to, &plan.displaced.records).await?;
         Ok(summary)
     }
 }

@@ -7,6 +7,7 @@ use std::time::Instant;
 use lakewright_actors::packs::infer::keys::Identity;
 use lakewright_api::admin::{LoadFile, LoadRejection, LoadedTable};
 use lakewright_proto::Error;
+use lakewright_sources::document::is_word;
 use serde_json::json;
 
 use super::{Job, Plan};
@@ -118,6 +119,18 @@ impl Job<'_> {
         let unlisted = stored.into_iter().filter(|key| !collection.files.contains_key(key));
         let (deleted, kept): (Vec<String>, Vec<String>) =
             unlisted.partition(|key| collection.covers(key));
+        // A load without `--word` omits files that still exist.
+        let lists_word = collection.lists_word();
+        let (deleted, word): (Vec<String>, Vec<String>) =
+            deleted.into_iter().partition(|key| lists_word || !is_word(key));
+        if !word.is_empty() {
+            let notice = format!(
+                "{table}: kept {} Word documents, because this load has none; use --replace to \
+                 delete them",
+                word.len()
+            );
+            self.client.notice(notice).await;
+        }
         if !kept.is_empty() && !collection.roots.is_empty() {
             let notice = format!(
                 "{table}: kept {} documents from other locations; use --replace to delete them",

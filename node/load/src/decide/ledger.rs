@@ -1,4 +1,4 @@
-//! Recognizes files that a table has loaded before, and names files in uploads.
+//! Reads and writes the entries of loaded files in the catalog's ledger, and names files in uploads.
 //!
 //! A row without a key is identified by its file's name in the upload. The name starts with a tag of
 //! the path, so that a rewritten file replaces its rows, or also with a checksum, so that it adds
@@ -8,13 +8,11 @@ use std::collections::{HashMap, HashSet};
 use std::path::Path;
 
 use lakewright_actors::packs::infer::keys::Identity;
+use lakewright_actors::packs::infer::stored::Stored;
 use lakewright_actors::supervision::shard::intake::{list_path, read_lists};
 use lakewright_actors::transaction;
-use lakewright_api::admin::LoadOptions;
 use lakewright_catalog::records::LoadedFile;
-use lakewright_connector::delivery::names::{
-    follows, is_other_delivery, without_number, without_tag,
-};
+use lakewright_connector::delivery::names::{without_number, without_tag};
 use lakewright_connector::delivery::Delivered;
 use lakewright_proto::{Error, Feature};
 use sha2::{Digest as _, Sha256};
@@ -38,11 +36,6 @@ const ENTRY_BYTES: usize = 128;
 
 pub(crate) fn tag(name: &str) -> &str {
     name.split_once('-').map_or(name, |(tag, _)| tag)
-}
-
-/// Returns whether two uploaded files with equal content are one delivery.
-pub(crate) fn is_copy(name: &str, other: &str) -> bool {
-    !is_other_delivery(without_tag(name), without_tag(other))
 }
 
 fn name_of(path: &str, checksum: Option<u32>) -> String {
@@ -105,7 +98,8 @@ fn path_hash(input: &Input) -> String {
 fn fit_command(files: &[LoadedFile]) -> bool {
     let size = |file: &LoadedFile| {
         let export = file.export.as_ref().map_or(0, |own| ENTRY_BYTES + own.series.len());
-        ENTRY_BYTES + file.name.len() + size_of_val(&file.sample[..]) + export
+        let dates = file.dates.len() * ENTRY_BYTES;
+        ENTRY_BYTES + file.name.len() + size_of_val(&file.sample[..]) + export + dates
     };
     files.iter().map(size).sum::<usize>() <= MAX_BYTES
 }
@@ -154,6 +148,7 @@ pub(crate) fn entries(inputs: &[Input]) -> Vec<LoadedFile> {
             content: input.content,
             size: input.content.and(input.file.path.as_deref()).map_or(0, crate::upload::size),
             export: input.export.clone().map(Box::new),
+            dates: input.dates.clone(),
         });
     }
     entries.dedup_by(|a, b| a.name == b.name);
@@ -176,137 +171,107 @@ pub(crate) fn rows_of<'a>(names: impl Iterator<Item = &'a String>) -> Option<Str
     Some(format!("({ranges}) AND split_part(_source_key, '-', 1) IN ('{tags}')"))
 }
 
-/// The files whose records are in a table.
-pub(crate) struct Ledger<'a> {
-    to: &'a Destination,
-    identity: Identity,
-    /// The last content of each name, oldest first.
-    files: Vec<&'a LoadedFile>,
-    /// The tags of the rows that files can replace by position.
-    owners: HashSet<String>,
+/// Returns the last entry of each name among a table's loads, oldest first.
+pub(super) fn last_versions(to: &Destination) -> Vec<&LoadedFile> {
+    let all = to.loads.iter().flat_map(|load| &load.files).rev();
+    let (listed, mut names) = (all.take_while(|file| !file.name.is_empty()), HashSet::new());
+    let mut files = Vec::from_iter(listed.filter(|file| names.insert(&file.name)));
+    files.reverse();
+    files
 }
 
-impl<'a> Ledger<'a> {
-    pub fn new(to: &'a Destination, identity: Identity) -> Self {
-        let mut names = HashSet::new();
-        let all = to
-            .loads
-            .iter()
-            .flat_map(|load| &load.files)
-            .rev()
-            .take_while(|file| !file.name.is_empty());
-        let mut files: Vec<_> = all.filter(|file| names.insert(file.name.clone())).collect();
-        files.reverse();
-        let tags = files.iter().map(|file| tag(&file.name)).filter(|tag| tag.len() == PATH_TAG);
-        let owners = tags.map(str::to_owned).collect();
-        Self { to, identity, files, owners }
+/// Gives each input the name that its file had before, or else a new one. Returns the tags of the
+/// rows that files can replace by position.
+pub(super) async fn name_inputs(
+    lake: &Lake,
+    to: &Destination,
+    identity: Identity,
+    inputs: &mut [Input],
+) -> Result<HashSet<String>, Error> {
+    let (files, by_path) = (last_versions(to), identity == Identity::Position);
+    let tags = files.iter().map(|file| tag(&file.name)).filter(|tag| tag.len() == PATH_TAG);
+    let mut owners: HashSet<String> = tags.map(str::to_owned).collect();
+    if by_path && to.rows() > 0 {
+        add_unlisted_owners(lake, to, inputs, &mut owners).await?;
     }
+    let mut earlier = HashMap::new();
+    for file in &files {
+        let content = (tag(&file.name).len() > PATH_TAG).then(|| file.digest.clone());
+        earlier.insert((file.path.clone(), content), file.name.clone());
+    }
+    let mut taken = HashMap::new();
+    for input in inputs {
+        input.is_rewritten = by_path && to.rows() > 0;
+        let (origin, Some(path)) = (&input.file.origin, &input.file.path) else { continue };
+        let content = (!by_path).then(|| digest(input));
+        let known = earlier.get(&(path_hash(input), content)).cloned();
+        let own = name_of(&origin.path, (!by_path).then_some(input.file.checksum));
+        let real = name_of(&origin.real_path, (!by_path).then_some(input.file.checksum));
+        let mut name = if origin.path.is_empty() {
+            content_name(path)?
+        } else if by_path {
+            let mut names = [Some(own.clone()), known, Some(real.clone())].into_iter().flatten();
+            names.find(|name| owners.contains(tag(name))).unwrap_or(own)
+        } else {
+            known.unwrap_or(own)
+        };
+        // A symbolic link and its former target can have the same earlier name.
+        if taken.get(&name).is_some_and(|other| other != path) {
+            name = real;
+        }
+        if taken.insert(name.clone(), path.clone()).is_some_and(|other| other != *path) {
+            return Err(crate::invalid(format!("{} is listed twice", origin.name)));
+        }
+        input.is_rewritten &= owners.contains(tag(&name));
+        input.name = name;
+    }
+    Ok(owners)
+}
 
-    /// Gives each input the name that its file had before, or else a new one.
-    pub async fn name(&mut self, lake: &Lake, inputs: &mut [Input]) -> Result<(), Error> {
-        let by_path = self.identity == Identity::Position;
-        if by_path && self.to.rows() > 0 {
-            self.find_unlisted_owners(lake, inputs).await?;
-        }
-        let mut earlier = HashMap::new();
-        for file in &self.files {
-            let content = (tag(&file.name).len() > PATH_TAG).then(|| file.digest.clone());
-            earlier.insert((file.path.clone(), content), file.name.clone());
-        }
-        let mut taken = HashMap::new();
-        for input in inputs {
-            input.is_rewritten = by_path && self.to.rows() > 0;
-            let (origin, Some(path)) = (&input.file.origin, &input.file.path) else { continue };
-            let content = (!by_path).then(|| digest(input));
-            let known = earlier.get(&(path_hash(input), content)).cloned();
-            let own = name_of(&origin.path, (!by_path).then_some(input.file.checksum));
-            let real = name_of(&origin.real_path, (!by_path).then_some(input.file.checksum));
-            let mut name = if origin.path.is_empty() {
-                content_name(path)?
-            } else if by_path {
-                let mut names =
-                    [Some(own.clone()), known, Some(real.clone())].into_iter().flatten();
-                names.find(|name| self.owners.contains(tag(name))).unwrap_or(own)
-            } else {
-                known.unwrap_or(own)
-            };
-            // A symbolic link and its former target can have the same earlier name.
-            if taken.get(&name).is_some_and(|other| other != path) {
-                name = real;
-            }
-            if taken.insert(name.clone(), path.clone()).is_some_and(|other| other != *path) {
-                return Err(crate::invalid(format!("{} is listed twice", origin.name)));
-            }
-            input.is_rewritten &= self.owners.contains(tag(&name));
-            input.name = name;
-        }
-        Ok(())
+/// Adds the tags of rows that were loaded before the table had a ledger.
+async fn add_unlisted_owners(
+    lake: &Lake,
+    to: &Destination,
+    inputs: &[Input],
+    owners: &mut HashSet<String>,
+) -> Result<(), Error> {
+    let origins = inputs.iter().map(|input| &input.file.origin).filter(|o| !o.path.is_empty());
+    let paths = origins.flat_map(|origin| [&origin.path, &origin.real_path]);
+    let mut names: HashSet<String> = paths.map(|path| name_of(path, None)).collect();
+    names.retain(|name| !owners.contains(tag(name)));
+    if let Some(rows) = rows_of(names.iter()) {
+        let table = &to.name;
+        let query = format!(
+            "SELECT DISTINCT split_part(_source_key, '-', 1) FROM silver.\"{table}\" WHERE {rows}"
+        );
+        owners.extend(to.check(lake, &query).await?.concat());
     }
+    Ok(())
+}
 
-    /// Adds the tags of rows that were loaded before the table had a ledger.
-    async fn find_unlisted_owners(&mut self, lake: &Lake, inputs: &[Input]) -> Result<(), Error> {
-        let origins = inputs.iter().map(|input| &input.file.origin).filter(|o| !o.path.is_empty());
-        let paths = origins.flat_map(|origin| [&origin.path, &origin.real_path]);
-        let mut names: HashSet<String> = paths.map(|path| name_of(path, None)).collect();
-        names.retain(|name| !self.owners.contains(tag(name)));
-        if let Some(rows) = rows_of(names.iter()) {
-            let table = &self.to.name;
-            let query = format!(
-                "SELECT DISTINCT split_part(_source_key, '-', 1) FROM silver.\"{table}\" WHERE {rows}"
-            );
-            self.owners.extend(self.to.check(lake, &query).await?.concat());
+/// Returns whether a record would inherit a value from the unrelated row that had its position.
+pub(super) async fn moves_values(
+    lake: &Lake,
+    to: &Destination,
+    target: &Stored,
+    inputs: &[Input],
+) -> Result<bool, Error> {
+    let Some(stored) = to.stored.as_ref().filter(|old| !old.entity.missing_is_null()) else {
+        return Ok(false);
+    };
+    for input in inputs.iter().filter(|input| input.is_rewritten) {
+        let lacking = target.lacking(&input.columns);
+        let columns = stored.entity.fields().iter().filter(|def| lacking.contains(&def.name));
+        let tests: Vec<_> = columns.map(|def| format!("\"{}\" IS NOT NULL", def.name)).collect();
+        if tests.is_empty() {
+            continue;
         }
-        Ok(())
+        let rows = rows_of([&input.name].into_iter()).unwrap_or_else(|| "true".to_owned());
+        let (table, tests) = (&to.name, tests.join(" OR "));
+        let query = format!("SELECT 1 FROM silver.\"{table}\" WHERE {rows} AND ({tests}) LIMIT 1");
+        if !to.check(lake, &query).await?.is_empty() {
+            return Ok(true);
+        }
     }
-
-    /// Returns whether each named input repeats loaded content, and must therefore be skipped.
-    /// `is_ordered` is true if the inputs share keys.
-    pub fn repeats(&self, inputs: &[Input], options: &LoadOptions, is_ordered: bool) -> Vec<bool> {
-        let now = entries(inputs);
-        // Repeating the last load cannot undo a later one, and may admit rejected records.
-        let is_retry = self.to.loads.last().is_some_and(|last| last.files == now);
-        if options.append || is_retry {
-            return vec![false; inputs.len()];
-        }
-        let is_keyed = self.identity.is_keyed();
-        let listed = self.to.loads[self.to.outdated..].iter().flat_map(|load| &load.files);
-        let listed: HashSet<_> =
-            listed.map(|file| &file.name).filter(|_| !options.replace).collect();
-        let files = || self.files.iter().copied().filter(|file| listed.contains(&file.name));
-        let latest: HashMap<_, _> = files().map(|file| (&file.path, &file.digest)).collect();
-        // Reading a file under its own name again only rewrites its rows.
-        let names: HashSet<_> = files().map(|file| &file.name).collect();
-        let is_own =
-            |name: &String| !is_keyed && (names.contains(name) || self.owners.contains(tag(name)));
-        let rewritten: HashSet<_> = now.iter().map(|f| &f.name).filter(|n| is_own(n)).collect();
-        let kept = files().filter(|file| !rewritten.contains(&file.name));
-        let all = kept.chain(now.iter().filter(|file| is_own(&file.name)));
-        let mut contents = HashMap::<&String, Vec<&String>>::new();
-        for file in all {
-            contents.entry(&file.digest).or_default().push(&file.name);
-        }
-        let (mut repeats, mut has_changes) = (HashSet::new(), false);
-        for file in &now {
-            // After a changed file, the later files of a series must override it again.
-            let is_needed = match latest.get(&file.path).filter(|_| is_keyed) {
-                Some(last) => **last != file.digest || has_changes && is_ordered,
-                None if is_keyed => self
-                    .files
-                    .last()
-                    .is_some_and(|last| follows(without_tag(&file.name), without_tag(&last.name))),
-                None => is_own(&file.name),
-            };
-            let equal = contents.entry(&file.digest).or_default();
-            if !is_needed && equal.iter().any(|other| is_copy(&file.name, other)) {
-                repeats.insert(&file.name);
-                continue;
-            }
-            has_changes = true;
-            // Within one keyed load, the order of the files decides.
-            if !is_keyed {
-                equal.push(&file.name);
-            }
-        }
-        inputs.iter().map(|input| repeats.contains(&input.name)).collect()
-    }
+    Ok(false)
 }

@@ -1,18 +1,17 @@
 //! Stage 3: reads a group's files in full and plans its table, before anything is changed.
 
 mod append;
-mod copies;
 mod corrections;
-mod deliveries;
 mod describe;
 mod documents;
+mod heuristics;
 mod inference;
 pub(crate) mod ledger;
 pub(crate) mod mode;
 mod nested;
-mod overwrite;
+mod order;
 mod policies;
-mod slices;
+pub(crate) mod slices;
 mod stored_rows;
 mod types;
 mod values;
@@ -24,7 +23,6 @@ use lakewright_actors::packs::infer::stored::{extend_pack, new_pack, Files, Stor
 use lakewright_actors::transaction::Displaced;
 use lakewright_api::admin::{LoadOptions, LoadedTable};
 use lakewright_catalog::records::RecordSet;
-use lakewright_connector::delivery::content_id;
 use lakewright_proto::{Behaviour, Error, ErrorCode, Feature};
 use lakewright_storage::pack::KeyScope;
 use serde_json::Value;
@@ -38,12 +36,10 @@ use crate::upload::{size, Uploads};
 use crate::{invalid, options};
 pub use inference::infer;
 use inference::{ambiguity_messages, examine, likely_identity, Examined};
-use ledger::{has_binary_hex, Ledger};
+use ledger::{has_binary_hex, moves_values, name_inputs};
 
 /// A smaller file is stored too quickly to benefit from an early start.
 const EARLY_BYTES: u64 = 16 << 20;
-/// The maximum number of repeated files that a notice names.
-const MAX_REPEATS: usize = 5;
 
 /// The notice of a new key.
 pub(crate) const REKEYED: &str =
@@ -139,6 +135,7 @@ impl Job<'_> {
         to.check_source(first.file.path.is_none().then(|| first.shown()))?;
         ledger::read(self.lake, to).await?;
         self.order(group, to);
+        self.check_dates(group, to)?;
         nested::choose_path(self, group, to);
         // This setting changes the text of keys, so a table has it always or never.
         let is_first = to.connector.is_none() && to.rows() == 0 && self.lake.is_upgraded()?;
@@ -248,7 +245,7 @@ impl Job<'_> {
                 let is_explicit = !options.name.is_empty() || replaces;
                 let merged = extend_pack(&found.table, stored.files.clone(), is_explicit)?;
                 if !replaces && to.rows() > 0 && to.slice.is_none() {
-                    let check = overwrite::check(lake, &to, &group, &found, &stored);
+                    let check = heuristics::overwrite::check(lake, &to, &group, &found, &stored);
                     let notice = Box::pin(check).await?;
                     found.notices.extend(notice);
                 }
@@ -267,7 +264,7 @@ impl Job<'_> {
         target.identity = identity;
         found.notices.extend(Box::pin(self.type_key(&to, &mut target, replaces)).await?);
         let is_fresh = identity == Identity::Position && (infers || to.table.is_none());
-        if is_fresh || !replaces && overwrite::moves_values(lake, &to, &target, &inputs).await? {
+        if is_fresh || !replaces && moves_values(lake, &to, &target, &inputs).await? {
             target.clear_missing_columns()?;
         }
         found.notices.extend(Box::pin(self.nest(&group, &to, &mut target)).await?);
@@ -344,80 +341,7 @@ impl Job<'_> {
         }
         let (identity, mut inputs) = (likely_identity(group, load).await?, [input.clone()]);
         let identity = if to.slice.is_some() { Identity::Appended } else { identity };
-        Ledger::new(to, identity).name(self.lake, &mut inputs).await?;
+        name_inputs(self.lake, to, identity, &mut inputs).await?;
         self.uploads.prepare(self.lake, &to.name, &inputs)
-    }
-
-    /// Names the inputs. Returns those to load, and the number of records in the others.
-    async fn select(
-        self,
-        group: &mut Group,
-        to: &Destination,
-        found: &mut Examined,
-    ) -> Result<(Vec<Input>, u64), Error> {
-        let is_keyless = found.identity == Identity::Position;
-        if self.lake.services.catalog.supports(Feature::Deliveries)? {
-            for input in group.inputs.iter_mut().filter(|input| input.file.path.is_some()) {
-                input.content = Some(content_id(input.file.hash, &input.file.origin.partitions));
-            }
-        }
-        let is_sampled = is_keyless || found.identity == Identity::Record;
-        if is_sampled && self.lake.services.catalog.supports(Feature::LoadSamples)? {
-            for (input, sample) in group.inputs.iter_mut().zip(&found.samples) {
-                input.sample = sample.0.iter().copied().take(ledger::SAMPLE).collect();
-            }
-        }
-        let mut ledger = Ledger::new(to, found.identity);
-        ledger.name(self.lake, &mut group.inputs).await?;
-        // The same content has other records at another path.
-        let rereads = self.options.replace && !self.options.records_path.is_empty();
-        let reload = self.options.reload || rereads || !self.lake.has(Behaviour::FilesByContent)?;
-        let mut repeats = match reload {
-            true => vec![false; group.inputs.len()],
-            false => ledger.repeats(&group.inputs, self.options, found.is_ordered()),
-        };
-        let mut doubts = Box::pin(self.judge(&mut group.inputs, to, found, &mut repeats)).await?;
-        let mut resemblance = None;
-        if is_keyless && to.rows() > 0 && !reload && !self.options.replace {
-            let compare = copies::find(self.lake, to, &group.inputs, found, &mut repeats);
-            resemblance = Box::pin(compare).await.map_err(|e| {
-                let why = format!("cannot compare the files with those loaded before: {e}");
-                Error::new(e.code, format!("{why}; pass --reload to load them regardless"))
-            })?;
-        }
-        let adds_all = matches!(found.identity, Identity::Appended | Identity::Record);
-        if adds_all && to.rows() > 0 && doubts.is_empty() && !self.options.replace {
-            let compare = copies::find_appended(self.lake, to, &group.inputs, found, &repeats);
-            doubts.extend(Box::pin(compare).await.unwrap_or_else(|e| {
-                Some(format!("warning: cannot compare the files with those loaded before: {e}"))
-            }));
-        }
-        found.repeated_file = resemblance.as_ref().map(|old| old.file.clone());
-        found.notices.extend(
-            resemblance
-                .map(|old| old.warning)
-                .into_iter()
-                .chain(doubts)
-                .reduce(|a, b| format!("{a}\n{b}")),
-        );
-        let (mut inputs, mut repeated, mut skipped) = (Vec::new(), 0, Vec::new());
-        for ((input, is_repeat), records) in group.inputs.iter().zip(repeats).zip(&found.records) {
-            if is_repeat {
-                repeated += records;
-                skipped.push(input.shown());
-            } else {
-                inputs.push(input.clone());
-            }
-        }
-        skipped.dedup();
-        if !skipped.is_empty() {
-            let more = skipped.split_off(skipped.len().min(MAX_REPEATS)).len();
-            found.notices.push(format!(
-                "skipped {}{}: the same content is already loaded; pass --reload to load it again",
-                skipped.join(", "),
-                if more > 0 { format!(" and {more} more files") } else { String::new() }
-            ));
-        }
-        Ok((inputs, repeated))
     }
 }

@@ -1,4 +1,4 @@
-//! Turns Markdown, HTML and PDF files into one record each.
+//! Turns Markdown, HTML, PDF and Word files into one record each.
 //!
 //! A row's key is the document's absolute path, so documents from different directories never
 //! overwrite each other.
@@ -76,7 +76,7 @@ impl Collection {
             ));
         }
         let bytes = std::fs::read(file).map_err(|e| e.to_string())?;
-        let fields = if document::is_pdf(&bytes) {
+        let fields = if document::is_binary(path, &bytes) {
             document::fields(path, &bytes)
         } else {
             let detected = || Encoding::for_label(legacy_encoding(file)?.as_bytes());
@@ -92,6 +92,11 @@ impl Collection {
         };
         let fields = fields.map_err(|e| e.to_string())?;
         Ok(fields.into_iter().chain([("file", key.to_owned())]).collect())
+    }
+
+    /// Returns whether the directories are known to have been listed with their Word files.
+    pub fn lists_word(&self) -> bool {
+        self.files.iter().any(|(key, file)| file.origin.is_listed && document::is_word(key))
     }
 
     /// Returns whether a document would have been sent if it still existed.

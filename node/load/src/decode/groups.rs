@@ -10,10 +10,12 @@ use lakewright_actors::packs::infer::{
     distinct, stream_table_name, table_name, FormatHints, Inference,
 };
 use lakewright_api::admin::LoadOptions;
+use lakewright_catalog::records::Slice;
 use lakewright_connector::delivery::is_dated;
+use lakewright_connector::RawBatch;
 use lakewright_proto::{Error, ErrorCode};
 use lakewright_sources::files::{
-    archive_members, is_month, is_workbook, natural_order, Omission, CONTENT_SKIPPED,
+    archive_members, is_month, is_workbook, natural_order, FilesConfig, Omission, CONTENT_SKIPPED,
 };
 use serde_json::{json, Value};
 
@@ -80,6 +82,10 @@ async fn inputs(
     }
     if let Some(path) = json_lists::setting(options) {
         config["records_path"] = Value::from(path);
+    }
+    let limit = lake.map(|lake| lake.services.reach.record_bytes);
+    if let Some(limit) = limit.filter(|limit| *limit < FilesConfig::default().max_record_bytes) {
+        config["max_record_bytes"] = Value::from(limit);
     }
     let base = Input { config, lake: lake.cloned(), ..Input::default() };
     let mut inputs = Vec::new();
@@ -368,6 +374,19 @@ pub(crate) struct Found {
     pub skipped: Vec<String>,
     /// Whether a document had an empty list at its table's path, which is no fault.
     pub has_empty_page: bool,
+    /// The parts of exports that have no records, each with the likely name of its table.
+    pub empty_parts: Vec<(String, Input)>,
+}
+
+/// Returns whether an input is undamaged and has no records.
+async fn is_empty(input: &Input) -> bool {
+    let mut records = 0;
+    let take = |batch: RawBatch| {
+        records += batch.records();
+        Ok(records == 0)
+    };
+    let notices = input.read(take).await;
+    records == 0 && notices.is_ok_and(|all| all.iter().all(|own| own.kind == CONTENT_SKIPPED))
 }
 
 /// Groups the inputs by table. Fails if the load replaces tables and a skipped input may hold some
@@ -378,7 +397,7 @@ pub(crate) async fn find(
     files: &[LocalFile],
     options: &LoadOptions,
 ) -> Result<Found, Error> {
-    let Found { mut groups, mut skipped, mut has_empty_page } = Found::default();
+    let Found { mut groups, mut skipped, mut has_empty_page, mut empty_parts } = Found::default();
     let mut unread: Vec<(PathBuf, String)> = Vec::new();
     for mut input in inputs(lake, client, files, options).await {
         let name = given(&options.name).map_or_else(|| own_name(&input), str::to_owned);
@@ -392,9 +411,26 @@ pub(crate) async fn find(
         let lists = Box::pin(recorded.split(&input, options)).await?;
         let is_remote = input.file.path.is_none();
         let (path, is_listed) = (full_path(&input), input.file.listed.is_some());
-        let found = match Box::pin(tables_of(input, lists, &mut skipped)).await {
-            // An export may have empty parts, but no unreadable ones.
-            Err(e) if is_listed && e.code == ErrorCode::NotFound => continue,
+        let has_mode = options.append || options.replace || !options.mode.is_empty();
+        let is_part = !is_remote
+            && match recorded.slice.filter(|_| !has_mode && options.slice.is_empty()) {
+                Some(Slice::File) => true,
+                // An empty file among those of a folder may be incomplete.
+                Some(Slice::Folder) => options.reload,
+                _ => false,
+            };
+        let found = Box::pin(tables_of(input.clone(), lists, &mut skipped)).await;
+        // An export may have empty parts, but no unreadable ones.
+        let is_empty_part = match &found {
+            Err(e) if is_listed => e.code == ErrorCode::NotFound,
+            Err(_) => is_part && Box::pin(is_empty(&input)).await,
+            Ok(_) => false,
+        };
+        if is_empty_part {
+            empty_parts.push((name, input));
+            continue;
+        }
+        let found = match found {
             Err(e)
                 if e.code == ErrorCode::NotFound && !options.replace && !recorded.is_replaced =>
             {
@@ -431,5 +467,5 @@ pub(crate) async fn find(
             group.inputs.sort_by_cached_key(|i| natural_order(&full_path(i).to_string_lossy()));
         }
     }
-    Ok(Found { groups, skipped, has_empty_page })
+    Ok(Found { groups, skipped, has_empty_page, empty_parts })
 }

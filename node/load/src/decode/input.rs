@@ -8,7 +8,7 @@ use async_trait::async_trait;
 use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
 use lakewright_actors::runs::source::build_source;
 use lakewright_catalog::command::Command;
-use lakewright_catalog::records::{Alert, Export, RecordSet};
+use lakewright_catalog::records::{Alert, Export, ExportDate, RecordSet};
 use lakewright_catalog::records::{QuotaGrant, QuotaRequest, RunScope};
 use lakewright_connector::access::SourceReach;
 use lakewright_connector::delivery::{Ledger, Policy};
@@ -58,6 +58,8 @@ pub(crate) struct Input {
     pub corrects: RecordSet,
     /// The export that it belongs to.
     pub export: Option<Export>,
+    /// The dates in its path, if it is the last file.
+    pub dates: Vec<ExportDate>,
     /// Whether manifests select the files below its URL.
     pub has_manifests: bool,
     /// The path within the archive.
@@ -124,6 +126,13 @@ impl Input {
         Err(invalid(message))
     }
 
+    /// Starts reading.
+    pub async fn open(&self, path: &RecordsPath) -> Result<(Batches, Option<Decoding>), Error> {
+        let decoding = self.decode().await?;
+        lakewright_storage::crash::on_input("load.examine", [self.shown().as_bytes()]);
+        Ok((Batches::open(&*self.connector()?, "records", None, path).await?, decoding))
+    }
+
     /// Reads batches until `take` returns false, and returns the source's notices.
     pub async fn read(
         &self,
@@ -138,9 +147,7 @@ impl Input {
         mut take: impl FnMut(RawBatch) -> Result<bool, Error>,
     ) -> Result<(Vec<SourceNotice>, Paths), Error> {
         let path = RecordsPath::new(self.records_path.clone());
-        let _decoding = self.decode().await?;
-        lakewright_storage::crash::on_input("load.examine", [self.shown().as_bytes()]);
-        let mut batches = Batches::open(&*self.connector()?, "records", None, &path).await?;
+        let (mut batches, _decoding) = self.open(&path).await?;
         while let Some(batch) = batches.next().await? {
             if !take(batch)? {
                 break;

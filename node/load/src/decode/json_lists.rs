@@ -3,7 +3,7 @@
 use lakewright_actors::packs::infer::stream_table_name;
 use lakewright_api::admin::LoadOptions;
 use lakewright_catalog::keyspace::Tables;
-use lakewright_catalog::records::Disposition;
+use lakewright_catalog::records::{Disposition, Slice};
 use lakewright_catalog::Read as _;
 use lakewright_connector::records_path::{ALL_LISTS, WHOLE_DOCUMENT};
 use lakewright_proto::{Error, Layer};
@@ -35,6 +35,8 @@ pub(super) struct Recorded {
     pub path: Option<String>,
     /// Whether its deliveries replace rows, so that an empty one is no mere page.
     pub is_replaced: bool,
+    /// Its slice.
+    pub slice: Option<Slice>,
     /// If there is no such table, the lists that have tables of their own.
     lists: Vec<String>,
 }
@@ -46,7 +48,8 @@ impl Recorded {
         if let Some(table) = view.table_by_name(lake.tenant, Layer::Silver, name)? {
             let is_replaced =
                 table.slice.is_some() || table.disposition == Some(Disposition::Replace);
-            return Ok(Self { path: table.records_path, is_replaced, lists: Vec::new() });
+            let (path, slice) = (table.records_path, table.slice);
+            return Ok(Self { path, is_replaced, slice, lists: Vec::new() });
         }
         let file = full_path(input);
         if file.extension().is_some() && !file.to_string_lossy().to_lowercase().contains(".json") {

@@ -6,13 +6,14 @@ use std::path::{Path, PathBuf};
 
 use lakewright_api::admin::LoadFile;
 use lakewright_proto::Error;
+use lakewright_sources::document::is_word;
 use lakewright_sources::files::{delta_refusal, partition_prefix, Omission};
 
 use super::spool::Spool;
 use super::{file_name, read_error, LocalFile};
 use crate::invalid;
 
-const DOCUMENTS: &[&str] = &["md", "markdown", "mdx", "html", "htm", "xhtml", "pdf"];
+const DOCUMENTS: &[&str] = &["md", "markdown", "mdx", "html", "htm", "xhtml", "pdf", "docx"];
 /// Directories that hold generated or third-party documents.
 const GENERATED: &[&str] = &["node_modules", "_build", "_site"];
 /// Documents that only accompany a data set.
@@ -22,6 +23,17 @@ const GENERIC_DATA: &[&str] = &["dat", "data", "log", "out"];
 const IMAGES: &[&str] = &["gif", "jpeg", "jpg", "png", "svg", "webp"];
 /// Bytes examined to distinguish a delimited `.txt` file from prose.
 const SAMPLE_BYTES: u64 = 64 << 10;
+
+/// Which files are documents.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Documents {
+    /// No file.
+    None,
+    /// All but the Word files in directories, which release 1.0 skips.
+    Default,
+    /// These too.
+    WithWord,
+}
 
 /// The files of a load.
 #[derive(Default)]
@@ -44,7 +56,9 @@ pub(crate) fn is_document(file: &Path) -> bool {
 
 /// Returns whether a listing of documents omits a file or directory.
 pub(crate) fn is_unlisted(path: &Path) -> bool {
-    file_name(path).starts_with('.') || is_one_of(path.file_name(), GENERATED)
+    // Word creates such a file beside each open document.
+    let is_lock = file_name(path).starts_with("~$") && is_word(&file_name(path));
+    file_name(path).starts_with('.') || is_lock || is_one_of(path.file_name(), GENERATED)
 }
 
 fn is_one_of(name: Option<&std::ffi::OsStr>, names: &[&str]) -> bool {
@@ -101,19 +115,31 @@ fn walk(root: &Path, mut admits: impl FnMut(&Path) -> bool) -> Result<Vec<PathBu
 /// Returns the relative paths of a directory's documents, and adds its other inputs to `rest`.
 fn split(
     dir: &Path,
+    wanted: Documents,
     rest: &mut Vec<String>,
     notices: &mut Vec<String>,
 ) -> Result<Vec<PathBuf>, Error> {
     // Unlike data files, documents may have names such as `_index.md`.
     let files = walk(dir, |path| !is_unlisted(path) && (path.is_dir() || path.is_file()))?;
-    let has_data = !files.iter().all(|f| is_document(f) || is_one_of(f.extension(), IMAGES));
-    if !files.iter().any(|f| is_document(f) && !(has_data && is_one_of(f.file_stem(), NOTICES))) {
+    let is_omitted = |file: &Path| wanted != Documents::WithWord && is_word(&file_name(file));
+    let is_read = |file: &Path| is_document(file) && !is_omitted(file);
+    let omitted: Vec<&PathBuf> = files.iter().filter(|file| is_omitted(file)).collect();
+    if let Some(first) = omitted.first() {
+        notices.push(format!(
+            "skipped Word files: {} ({} in total); pass --word to load them",
+            first.display(),
+            omitted.len()
+        ));
+    }
+    let has_data = !files.iter().all(|f| is_read(f) || is_one_of(f.extension(), IMAGES));
+    if !files.iter().any(|f| is_read(f) && !(has_data && is_one_of(f.file_stem(), NOTICES))) {
         rest.push(dir.display().to_string());
         return Ok(Vec::new());
     }
     let relative = |file: &PathBuf| file.strip_prefix(dir).unwrap_or(file).to_owned();
     let (documents, mut others): (Vec<_>, Vec<_>) =
-        files.into_iter().partition(|file| is_document(file) || is_prose(file));
+        files.into_iter().partition(|file| is_read(file) || is_prose(file));
+    others.retain(|file| !is_omitted(file));
     others.retain(|file| {
         // A folder such as `_static` is reported only if it has data.
         let mut own = Vec::new();
@@ -193,10 +219,15 @@ impl Found {
     }
 
     /// Adds the documents of an argument, and its other inputs to `rest`.
-    fn add_documents(&mut self, input: &str, rest: &mut Vec<String>) -> Result<(), Error> {
+    fn add_documents(
+        &mut self,
+        input: &str,
+        wanted: Documents,
+        rest: &mut Vec<String>,
+    ) -> Result<(), Error> {
         let path = Path::new(input);
         let (dir, documents) = if path.is_dir() {
-            (path.to_owned(), split(path, rest, &mut self.notices)?)
+            (path.to_owned(), split(path, wanted, rest, &mut self.notices)?)
         } else if path.is_file() && is_document(path) {
             (path.with_file_name("."), vec![PathBuf::from(file_name(path))])
         } else {
@@ -247,6 +278,7 @@ impl Found {
                 real_path: text(&real),
                 partitions: partitions(&root, &file),
                 modified_us: modified_us(&file).unwrap_or_default(),
+                is_listed: shown != input,
                 ..LoadFile::default()
             };
             if seen.insert(real) {
@@ -257,16 +289,16 @@ impl Found {
     }
 }
 
-/// Lists the files of these paths, URLs and `-`. Only `with_documents` are any files documents.
+/// Lists the files of these paths, URLs and `-`.
 ///
 /// # Errors
 /// Fails if a path cannot be listed, or if there are arguments but no files.
-pub fn find(inputs: &[String], with_documents: bool) -> Result<Found, Error> {
+pub fn find(inputs: &[String], wanted: Documents) -> Result<Found, Error> {
     let (mut found, mut rest, mut seen) = (Found::default(), Vec::new(), HashSet::new());
     for input in inputs {
-        match with_documents {
-            true => found.add_documents(input, &mut rest)?,
-            false => rest.push(input.clone()),
+        match wanted {
+            Documents::None => rest.push(input.clone()),
+            _ => found.add_documents(input, wanted, &mut rest)?,
         }
     }
     // A shell expands `*` in byte order. Any other order of the arguments is deliberate.

@@ -39,8 +39,12 @@ fn manifest(file: &LocalFile) -> Option<Manifest> {
 pub(crate) fn select(files: &mut Vec<LocalFile>) -> Vec<String> {
     let mut manifests = Manifests::default();
     for file in files.iter() {
-        if let Some(own) = manifest(file) {
-            manifests.add(Arc::new(own), file.origin.modified_us);
+        match manifest(file) {
+            Some(own) => manifests.add(Arc::new(own), file.origin.modified_us),
+            None if Manifest::is_named(&file.origin.path) => {
+                manifests.add_invalid(&file.origin.path)
+            }
+            None => {}
         }
     }
     let is_data = |file: &&LocalFile| {
@@ -55,6 +59,7 @@ pub(crate) fn select(files: &mut Vec<LocalFile>) -> Vec<String> {
     let orphan =
         orphan.map(|own| format!("warning: skipped {}: its period has no manifest", own.name));
     let (mut warnings, mut current) = (Vec::from_iter(orphan), HashMap::new());
+    warnings.extend(manifests.faults().map(|fault| format!("warning: {fault}")));
     for export in manifests.exports(&parts) {
         if let Some(why) = &export.awaits {
             warnings.push(format!("warning: skipped the latest export of a period: {why}"));

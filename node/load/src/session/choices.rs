@@ -16,7 +16,7 @@ impl Job<'_> {
     pub(super) fn follow_manifests(self, files: &mut Vec<LocalFile>) -> Result<Vec<String>, Error> {
         let (view, options) = (self.lake.services.catalog.view(), self.options);
         let table = view.table_by_name(self.lake.tenant, Layer::Silver, &options.name)?;
-        let replaces = |table: Table| match table.slice {
+        let replaces = |table: Table| match table.partial_slice() {
             Some(slice) => slice == Slice::Manifest,
             None => table.disposition.is_none_or(|mode| mode == Disposition::Replace),
         };
@@ -36,6 +36,9 @@ impl Job<'_> {
         }
         let (Lake { services, principal, tenant, .. }, mut steps) = (self.lake, Vec::new());
         let (table, slice) = to.resolve_slice(self.lake)?;
+        let is_whole =
+            self.options.slice == "table" && services.catalog.supports(Feature::TableSlices)?;
+        let slice = slice.or(is_whole.then_some(Slice::Table));
         steps.extend((table.slice != slice).then_some(OperationStep::SetSlice(slice)));
         if to.chosen.is_some() || table.disposition.is_some() {
             steps.push(OperationStep::SetDisposition(to.chosen));

@@ -58,7 +58,7 @@ impl Engine {
             }
         }
         self.report_doubt(&mut c);
-        self.report_envelope(&mut c, open_bytes);
+        self.report_envelope(&mut c);
         if let Body::Rows(rows) = &c.body {
             if !rows.non_finite.is_empty() {
                 let (name, columns) = (c.label.trim_end_matches('@'), &rows.non_finite);
@@ -109,13 +109,13 @@ impl Engine {
     }
 
     /// Reports what a JSON document has besides its list of records, and a list that is cut off.
-    fn report_envelope(&mut self, c: &mut OpenFile, open_bytes: u64) {
+    fn report_envelope(&mut self, c: &mut OpenFile) {
         let Body::Frames(frames) = &mut c.body else { return };
         let mut notices =
             frames.scanner.envelope.take().map(|own| own.finish()).unwrap_or_default();
-        // A watched array may still grow, and an incomplete record is rejected.
+        // A watched array may still grow.
         let is_final = self.has_snapshots() || self.tracker.is_none();
-        if frames.scanner.in_array && is_final && open_bytes == 0 {
+        if frames.scanner.in_array && is_final {
             let message =
                 "the file ends within its list of records, and may be incomplete".to_owned();
             notices.push(SourceNotice { kind: BAD_JSON, message });

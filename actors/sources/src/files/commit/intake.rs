@@ -3,11 +3,12 @@
 use std::collections::{BTreeSet, HashMap, HashSet};
 
 use lakewright_catalog::records::{Disposition, LoadedFile, RecordSet};
-use lakewright_connector::delivery::names::{
-    file_name, is_stamped, kinship, uploaded_name, without_tag, Kinship,
+use lakewright_connector::delivery::heuristics::{
+    decide, is_stamped, kinship, Decision, Facts, Kinship,
 };
+use lakewright_connector::delivery::names::{file_name, uploaded_name, without_tag};
 use lakewright_connector::delivery::{
-    content_id, decide, Arrival, Decision, Delivered, Doubt, Facts, Ledger, Listed, Place, Policy,
+    content_id, Arrival, Delivered, Doubt, Ledger, Listed, Place, Policy,
 };
 use lakewright_connector::SourceError;
 

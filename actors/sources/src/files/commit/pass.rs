@@ -128,8 +128,8 @@ impl Engine {
             [name, others @ ..] => format!("{name} and {} more", others.len()),
         };
         let text = format!(
-            "skipped {skipped}: the upload began more than `upload_hours` ago and the ledger has \
-             no record of it; if its rows are missing, start a run with --full"
+            "skipped {skipped}: the upload began more than `upload_hours` ago and the file history \
+             has no record of it; if its rows are missing, start a run with --full"
         );
         self.note(FILE_SKIPPED, text);
     }

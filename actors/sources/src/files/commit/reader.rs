@@ -94,6 +94,10 @@ impl ShardReader for FilesReader {
         }
     }
 
+    fn is_bulk(&self) -> bool {
+        true
+    }
+
     fn has_positional_keys(&self) -> bool {
         self.engine.as_ref().is_some_and(|engine| engine.has_positional_keys())
     }

@@ -9,10 +9,11 @@ use std::time::Duration;
 
 use lakewright_catalog::records::{LoadedFile, Slice};
 use lakewright_connector::delivery::exports::{
-    by_slice, hash_of, Candidate, Door, Finished, Manifests, Part, Standing,
+    by_slice, hash_of, out_of_order, Candidate, Door, Finished, Manifests, Part, Standing,
+    Surroundings,
 };
 use lakewright_connector::delivery::manifest::is_in_period;
-use lakewright_connector::delivery::{Arrival, Ledger, Listed};
+use lakewright_connector::delivery::{Arrival, Doubt, Ledger, Listed};
 use lakewright_connector::{Slicing, SourceError};
 use xxhash_rust::xxh3::xxh3_64;
 
@@ -28,6 +29,8 @@ use crate::files::find::source::{digest, FileError, SourceFile, FILE_SKIPPED};
 pub(super) const MAX_PARTS: usize = 250_000;
 /// An export is reported if it has been incomplete for this many microseconds.
 const OVERDUE: i64 = 86_400_000_000;
+/// This much of a file shows whether it is an error message.
+const HEAD_BYTES: usize = 64;
 
 /// The export that is being read.
 struct Open {
@@ -46,6 +49,9 @@ pub struct Slices {
     pub(super) listed: Option<Vec<FileInfo>>,
     files: HashMap<String, FileInfo>,
     due: VecDeque<Candidate>,
+    around: Surroundings,
+    /// The exports that would replace the table, each with one that may be later.
+    rivals: HashMap<String, String>,
     /// The states of exports that need no second look.
     seen: HashSet<u64>,
     has_waited: bool,
@@ -94,11 +100,25 @@ impl Slices {
         }
     }
 
+    /// Returns why an export needs confirmation.
+    fn doubt(&self, own: &Candidate) -> Option<String> {
+        match self.rivals.get(&own.name) {
+            Some(other) => Some(format!("it {}", Doubt::Order(other.clone()))),
+            None => own.doubt(self.slice(), &self.ledger, &self.around),
+        }
+    }
+
     pub(super) fn use_ledger(&mut self, ledger: Ledger, door: Door) {
         let listed =
             self.due.iter().map(|own| Listed { name: &own.name, modified: own.export.modified });
         let order = ledger.order(&Vec::from_iter(listed));
+        let name = |at: usize| self.due[at].name.clone();
+        let rivals = order.rivals.into_iter().filter(|_| self.slice() == Slice::Table);
+        self.rivals = rivals.map(|(own, other)| (name(own), name(other))).collect();
         self.due = order.files.into_iter().map(|at| self.due[at].clone()).collect();
+        if self.slice() == Slice::Table {
+            self.rivals.extend(out_of_order(self.due.iter()));
+        }
         (self.ledger, self.door, self.wants_ledger) = (ledger, door, false);
     }
 }
@@ -106,6 +126,16 @@ impl Slices {
 fn part(file: &FileInfo) -> Part {
     let mark = xxh3_64(format!("{} {}", file.id, file.modified).as_bytes());
     Part { name: file.name.clone(), size: file.size, modified: file.modified, mark }
+}
+
+/// Returns whether a file is a web page, or text in the place of JSON. Its records would only be
+/// rejected, and the rest of its export would replace the slice.
+fn is_message(name: &str, head: &[u8]) -> bool {
+    let (head, name) = (head.trim_ascii_start().to_ascii_lowercase(), name.to_ascii_lowercase());
+    let is_json = [".json", ".jsonl", ".ndjson"].iter().any(|end| name.ends_with(end));
+    [&b"<html"[..], b"<!doctype html"].iter().any(|start| head.starts_with(start))
+        || is_json
+            && head.first().is_some_and(|first| first.is_ascii_alphabetic() || *first == b'<')
 }
 
 fn is_overdue(candidate: &Candidate) -> bool {
@@ -158,6 +188,7 @@ impl Engine {
             true => self.listing.margin(),
             false => self.listing.margin().max(self.config.settle_ms as i64 * 1_000),
         };
+        self.slices.around = Surroundings::new(&found, Some(self.root_path()));
         let slices = &mut self.slices;
         let states: HashSet<u64> = found.iter().map(state_of).collect();
         slices.seen.retain(|state| states.contains(state));
@@ -186,6 +217,11 @@ impl Engine {
                 self.note(FILE_SKIPPED, format!("skipped {name}: its period has no manifest"));
             }
         }
+        for fault in Vec::from_iter(self.slices.manifests.faults()) {
+            if self.passed.insert(fault.clone()) {
+                self.note(FILE_SKIPPED, fault);
+            }
+        }
         let mut found = self.slices.manifests.exports(parts);
         found.retain(|own| self.listing.is_included(&own.name));
         found
@@ -210,6 +246,10 @@ impl Engine {
         let mut hashes = Vec::new();
         for part in &own.parts {
             let (file, _) = SourceFile::open(&self.listing.root, &files[&part.name])?;
+            if is_message(&part.name, &file.read_at(0, HEAD_BYTES)?) {
+                let why = format!("{} looks like an error message, not data", part.name);
+                return Err(FileError::Bad(FILE_SKIPPED, why));
+            }
             hashes.extend(own.manifest.is_none().then(|| digest(&file, file.size)).transpose()?);
         }
         if own.manifest.is_none() {
@@ -269,9 +309,11 @@ impl Engine {
         let has_changed = engine.slices.was_overtaken || !candidate.parts.iter().all(is_as_listed);
         let fault = match engine.export {
             Some(false) => Some("one of its files was not read completely".to_owned()),
-            _ => candidate.count_fault(records),
+            _ => candidate.count_fault(records).or_else(|| self.slices.doubt(&candidate)),
         };
-        self.slices.finished = Some(Finished { name: candidate.name, fault, has_changed });
+        let Candidate { name, export, manifest, .. } = candidate;
+        let is_listed = manifest.is_some();
+        self.slices.finished = Some(Finished { name, export, is_listed, fault, has_changed });
     }
 
     /// Does the next step of the queued exports.

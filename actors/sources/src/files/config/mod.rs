@@ -36,7 +36,7 @@ pub enum Format {
     Avro,
     /// Excel and OpenDocument workbooks.
     Sheet,
-    /// Markdown, HTML, PDF or plain text: each file is a record with its path, title and text.
+    /// Markdown, HTML, PDF, Word or plain text: each file is a record with its path, title and text.
     Document,
 }
 

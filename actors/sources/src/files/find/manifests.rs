@@ -41,7 +41,8 @@ pub fn read_all(root: &Root, files: &[FileInfo]) -> Result<Manifests, FileError>
     for file in files {
         match read(root, file) {
             Ok(Some(manifest)) => all.add(manifest, file.modified),
-            Ok(None) | Err(FileError::Deleted | FileError::Bad(..)) => {}
+            Ok(None) | Err(FileError::Bad(..)) => all.add_invalid(&file.name),
+            Err(FileError::Deleted) => {}
             Err(fault) => return Err(fault),
         }
     }

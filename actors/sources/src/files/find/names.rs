@@ -1,9 +1,7 @@
 //! What a file's name says about its shard and its rotation.
 
 use lakewright_connector::delivery::names::file_name;
-pub use lakewright_connector::delivery::names::{
-    family, is_month, is_other_delivery, is_same_series, is_stamped, natural_order,
-};
+pub use lakewright_connector::delivery::names::{family, is_month, natural_order};
 use xxhash_rust::xxh3::xxh3_64;
 
 /// Returns the numbers in a file's name.

@@ -4,6 +4,7 @@ use std::fs;
 
 use bytes::Bytes;
 use futures::TryStreamExt as _;
+use lakewright_connector::delivery::heuristics::is_other_delivery;
 use lakewright_storage::object::FaultStore;
 use object_store::memory::InMemory;
 use tokio::runtime::Handle;
@@ -14,7 +15,7 @@ use crate::files::commit::reader::FilesReader;
 use crate::files::decide::ledger::{LedgerStore, BUDGET};
 use crate::files::decide::position::Position;
 use crate::files::find::listing::{Listing, Root};
-use crate::files::{is_other_delivery, natural_order, FilesConfig};
+use crate::files::{natural_order, FilesConfig};
 
 fn memory() -> Store {
     Store::over(Arc::new(InMemory::new()), "memory")

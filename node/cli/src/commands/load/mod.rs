@@ -48,8 +48,11 @@ pub(crate) struct LoadArgs {
     #[arg(long, requires = "files")]
     pub reject_invalid: bool,
     /// Also load files that repeat earlier ones, or that are older than those in the table.
-    #[arg(long, requires = "files")]
+    #[arg(long)]
     pub reload: bool,
+    /// Read the Word files (.docx) in directories too. One that is an argument is always read.
+    #[arg(long)]
+    pub word: bool,
     /// Text columns to make searchable, as the index TABLE_text. Documents are indexed by default.
     #[arg(long = "search", value_name = "COLUMN", value_delimiter = ',')]
     pub search_columns: Vec<String>,
@@ -157,7 +160,7 @@ impl Hints {
 
 /// Prints an inferred pack without loading the files (`lakewright pack infer`).
 pub(crate) async fn infer(ctx: &Context, files: &[String], hints: &Hints) -> Result<(), Error> {
-    let found = lakewright_load::find(files, false)?;
+    let found = lakewright_load::find(files, lakewright_load::Documents::None)?;
     found.unreadable.iter().for_each(|why| ctx.out.remark(why));
     let (options, (client, mut events)) = (hints.options(&found), Client::local());
     let print = async {
@@ -177,7 +180,11 @@ pub(crate) async fn infer(ctx: &Context, files: &[String], hints: &Hints) -> Res
 /// `lakewright load`.
 pub(crate) async fn run(ctx: &Context, args: LoadArgs) -> Result<(), Error> {
     args.hints.name.as_deref().map(validate_table).transpose()?;
-    let found = lakewright_load::find(&args.files, true)?;
+    let documents = match args.word {
+        true => lakewright_load::Documents::WithWord,
+        false => lakewright_load::Documents::Default,
+    };
+    let found = lakewright_load::find(&args.files, documents)?;
     if let Some(why) = found.unreadable.first().filter(|_| args.replace) {
         return Err(invalid(format!("{why}; --replace needs records from every file")));
     }

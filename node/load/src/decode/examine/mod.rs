@@ -7,10 +7,12 @@ mod sample;
 use std::collections::{BTreeSet, HashMap};
 use std::time::Instant;
 
+use lakewright_actors::packs::infer::divided::Examination;
 use lakewright_actors::packs::infer::keys::naming::version;
 use lakewright_actors::packs::infer::keys::{Evidence, FirstRows, Identity, KeyCheck, Load};
 use lakewright_actors::packs::infer::stored::spelling;
 use lakewright_actors::packs::infer::{FormatHints, Inference, Relevant, Table};
+use lakewright_actors::tasks::examine::Examiner;
 use lakewright_api::admin::LoadProgress;
 use lakewright_connector::{RawBatch, SourceNotice};
 use lakewright_proto::Error;
@@ -19,7 +21,7 @@ use super::groups::Group;
 use super::input::Input;
 use crate::client::{stage, Client, PROGRESS};
 use crate::invalid;
-use parquet_rows::{read_records, Rest};
+use parquet_rows::{Records, Rest};
 pub(crate) use sample::Sample;
 
 /// The first spelling of each CSV column, so that all files contribute to one inferred column.
@@ -117,16 +119,10 @@ impl Pass<'_> {
         let (mut has_columns, mut projection) = (false, None);
         let is_sampled = self.load.stored.is_none_or(|old| old.identity != Identity::Declared);
         for (file, input) in self.inputs.iter().enumerate() {
-            let (mut start, before, mut sample) = (None, self.records, Sample::default());
-            let take = |batch: RawBatch| {
-                let (begun, records) = (Instant::now(), batch.records());
-                if is_sampled {
-                    batch.payload.iter().flatten().for_each(|record| sample.add(record));
-                }
-                self.take(file, &mut start, batch)?;
-                self.advance(records, begun).map(|()| true)
-            };
-            let (notices, rest) = read_records(input, depth != Depth::Records, take).await?;
+            let (before, mut sample) = (self.records, is_sampled.then(Sample::default));
+            let mut records = Records::open(input, depth != Depth::Records).await?;
+            Box::pin(self.take_file(file, &mut records, &mut sample)).await?;
+            let (notices, rest) = records.finish();
             // Unlike a damaged file, this one can be read in full with another option.
             if let Some(collision) = notices.iter().find(|notice| notice.kind == "bad_binary") {
                 return Err(crate::invalid(collision.message.clone()));
@@ -145,7 +141,7 @@ impl Pass<'_> {
                 }
             }
             self.check.end_file();
-            self.found.samples.push(sample);
+            self.found.samples.push(sample.unwrap_or_default());
             self.found.records.push(self.records - before);
         }
         self.found.evidence = std::mem::take(&mut self.check).finish().map_err(spill_error)?;
@@ -155,6 +151,46 @@ impl Pass<'_> {
         // The connector may reject a row for an unread column. That cannot break a key that holds
         // in all rows, but the row may be the one that breaks it.
         Ok(projection.filter(|columns| !self.holds(columns)).map(|_| Depth::Columns))
+    }
+
+    /// Examines the batches of a file. On a node, those after its beginning are divided among cores.
+    async fn take_file(
+        &mut self,
+        file: usize,
+        records: &mut Records<'_>,
+        sample: &mut Option<Sample>,
+    ) -> Result<(), Error> {
+        let lake = self.inputs[file].lake.as_ref();
+        let mut examiner = lake.map(|lake| Examiner::new(&lake.services, lake.tenant));
+        let (mut start, before) = (None, self.found.inference.records());
+        while let Some(batch) = records.next().await? {
+            let (mut begun, count) = (Instant::now(), batch.records());
+            if let Some(sample) = sample {
+                batch.payload.iter().flatten().for_each(|record| sample.add(record));
+            }
+            let batch = self.spellings.unify(batch);
+            let first = start.unwrap_or(before);
+            let has_begun = self.found.inference.records() - first >= FirstRows::LAST
+                && (start.is_some() || file >= self.found.beginnings.len());
+            match examiner.as_mut().filter(|_| has_begun) {
+                Some(examiner) => {
+                    examiner.take(&mut self.examination(), batch).await?;
+                    // The examiner has charged the tenant.
+                    begun = Instant::now();
+                }
+                None => self.take(file, &mut start, &batch)?,
+            }
+            self.check.end_batch().map_err(spill_error)?;
+            self.advance(count, begun)?;
+        }
+        match &mut examiner {
+            Some(examiner) => examiner.finish(&mut self.examination()).await,
+            None => Ok(()),
+        }
+    }
+
+    fn examination(&mut self) -> Examination<'_> {
+        Examination { inference: &mut self.found.inference, check: &mut self.check }
     }
 
     /// Counts examined records. Fails if the load was cancelled.
@@ -169,12 +205,16 @@ impl Pass<'_> {
     }
 
     /// Examines records. `start` is the number of the first record of their file.
-    fn take(&mut self, file: usize, start: &mut Option<u64>, batch: RawBatch) -> Result<(), Error> {
-        let batch = self.spellings.unify(batch);
+    fn take(
+        &mut self,
+        file: usize,
+        start: &mut Option<u64>,
+        batch: &RawBatch,
+    ) -> Result<(), Error> {
         let Scan { inference, key, beginnings, .. } = &mut self.found;
         if inference.is_empty() {
             let mut first = Inference::default();
-            first.take_with(&batch, |_, _, _| {});
+            first.take_with(batch, |_, _, _| {});
             if first.is_empty() {
                 return Ok(());
             }
@@ -189,7 +229,7 @@ impl Pass<'_> {
         }
         let is_beginning = start.is_none_or(|at| inference.records() - at < FirstRows::LAST);
         let mut beginning = beginnings.get_mut(file).filter(|_| is_beginning);
-        inference.take_with(&batch, |record, column, text| {
+        inference.take_with(batch, |record, column, text| {
             if self.check.reads(column) {
                 self.check.take(record, column, text);
             }
@@ -197,7 +237,7 @@ impl Pass<'_> {
                 rows.take(record + 1 - *start.get_or_insert(record), column, text);
             }
         });
-        self.check.end_batch().map_err(spill_error)
+        Ok(())
     }
 
     fn take_rest(&mut self, rest: Rest) -> bool {
@@ -265,14 +305,14 @@ pub(crate) async fn any_value(
     let mut is_found = false;
     for input in &group.inputs {
         for allows_columns in [true, false] {
-            let take = |batch: RawBatch| -> Result<bool, Error> {
+            let mut records = Records::open(input, allows_columns).await?;
+            while !is_found {
+                let Some(batch) = records.next().await? else { break };
                 inference.take_with(&spellings.unify(batch), |record, at, text| {
                     is_found = is_found || test(record, at, text);
                 });
-                Ok(!is_found)
-            };
-            let (_, rest) = Box::pin(read_records(input, allows_columns, take)).await?;
-            let Some(rest) = rest else { break };
+            }
+            let (_, Some(rest)) = records.finish() else { break };
             let is_read = rest.read(|rows| {
                 let each = |record: u64, at: usize, text: &str| {
                     is_found = is_found || test(record, at, text);

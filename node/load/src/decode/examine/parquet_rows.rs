@@ -8,13 +8,15 @@ use arrow_array::RecordBatch;
 use arrow_schema::{ArrowError, DataType, TimeUnit};
 use lakewright_actors::packs::infer::keys::FirstRows;
 use lakewright_actors::packs::infer::{is_flat, text_lengths};
+use lakewright_connector::records_path::RecordsPath;
+use lakewright_connector::suspects::Decoding;
 use lakewright_connector::{PayloadFormat, RawBatch, SourceNotice};
 use lakewright_proto::Error;
 use lakewright_sources::files::{parquet_metadata, FilesConfig};
 use parquet::arrow::arrow_reader::ParquetRecordBatchReaderBuilder;
 use parquet::arrow::ProjectionMask;
 
-use crate::decode::input::Input;
+use crate::decode::input::{Batches, Input};
 
 const BATCH_ROWS: usize = 1_024;
 /// JSON needs at most this many bytes for a byte of text.
@@ -23,28 +25,49 @@ const ESCAPED_BYTES: usize = 6;
 const MEMBER_BYTES: usize = 256;
 
 /// The unread rows of a Parquet file.
-pub(super) struct Rest(ParquetRecordBatchReaderBuilder<File>);
+pub(super) struct Rest {
+    rows: ParquetRecordBatchReaderBuilder<File>,
+    /// The size limit of a record.
+    limit: usize,
+}
 
-/// Like [`Input::read`]. If `may_stop`, it stops early in a file whose rest can be read as Arrow.
-pub(super) async fn read_records(
-    input: &Input,
-    mut may_stop: bool,
-    mut take: impl FnMut(RawBatch) -> Result<bool, Error>,
-) -> Result<(Vec<SourceNotice>, Option<Rest>), Error> {
-    let (mut rows, mut accepted, mut rest) = (0_u64, 0_u64, None);
-    let until_rest = |batch: RawBatch| -> Result<bool, Error> {
-        may_stop &= batch.format == PayloadFormat::ParquetJson;
-        rows += batch.records();
-        accepted += batch.records() - batch.oversize.len() as u64;
-        let wants_more = take(batch)?;
-        if wants_more && may_stop && accepted >= FirstRows::LAST {
-            may_stop = false;
-            rest = Rest::open(input, rows);
+/// The batches of an input, which end early if the rest can be read as Arrow.
+pub(super) struct Records<'a> {
+    input: &'a Input,
+    batches: Batches,
+    _decoding: Option<Decoding>,
+    may_stop: bool,
+    rows: u64,
+    accepted: u64,
+    rest: Option<Rest>,
+}
+
+impl<'a> Records<'a> {
+    pub async fn open(input: &'a Input, may_stop: bool) -> Result<Self, Error> {
+        let path = RecordsPath::new(input.records_path.clone());
+        let (batches, _decoding) = input.open(&path).await?;
+        Ok(Self { input, batches, _decoding, may_stop, rows: 0, accepted: 0, rest: None })
+    }
+
+    pub async fn next(&mut self) -> Result<Option<RawBatch>, Error> {
+        if self.may_stop && self.accepted >= FirstRows::LAST {
+            self.may_stop = false;
+            self.rest = Rest::open(self.input, self.rows);
         }
-        Ok(wants_more && rest.is_none())
-    };
-    let notices = input.read(until_rest).await?;
-    Ok((notices, rest))
+        if self.rest.is_some() {
+            return Ok(None);
+        }
+        let Some(batch) = self.batches.next().await? else { return Ok(None) };
+        self.may_stop &= batch.format == PayloadFormat::ParquetJson;
+        self.rows += batch.records();
+        self.accepted += batch.records() - batch.oversize.len() as u64;
+        Ok(Some(batch))
+    }
+
+    /// Returns the source's notices and the unread rows.
+    pub fn finish(self) -> (Vec<SourceNotice>, Option<Rest>) {
+        (self.batches.notices, self.rest)
+    }
 }
 
 impl Rest {
@@ -56,13 +79,17 @@ impl Rest {
         let builder =
             ParquetRecordBatchReaderBuilder::new_with_metadata(File::open(path).ok()?, metadata);
         let has_more = builder.metadata().file_metadata().num_rows() > offset as i64;
-        (has_more && is_flat(builder.schema()))
-            .then(|| Self(builder.with_batch_size(BATCH_ROWS).with_offset(offset as usize)))
+        let limit = input.config["max_record_bytes"].as_u64();
+        let limit = limit.map_or(FilesConfig::default().max_record_bytes, |own| own as usize);
+        (has_more && is_flat(builder.schema())).then(|| Self {
+            rows: builder.with_batch_size(BATCH_ROWS).with_offset(offset as usize),
+            limit,
+        })
     }
 
     /// Returns whether a column's values can be more precise than a table stores them.
     pub fn has_nanoseconds(&self) -> bool {
-        let mut kinds = self.0.schema().fields().iter().map(|field| field.data_type());
+        let mut kinds = self.rows.schema().fields().iter().map(|field| field.data_type());
         kinds.any(|kind| matches!(kind, DataType::Timestamp(TimeUnit::Nanosecond, _)))
     }
 
@@ -71,18 +98,17 @@ impl Rest {
         if columns.is_empty() {
             columns.push(0);
         }
-        let mask = ProjectionMask::roots(self.0.parquet_schema(), columns);
-        Self(self.0.with_projection(mask))
+        let mask = ProjectionMask::roots(self.rows.parquet_schema(), columns);
+        Self { rows: self.rows.with_projection(mask), ..self }
     }
 
     /// Reads batches until `take` returns false. Returns false if it fails, or if the connector may
     /// reject some rows, which only its own reader can determine.
     pub fn read(self, mut take: impl FnMut(&RecordBatch) -> Result<bool, ArrowError>) -> bool {
-        let limit = FilesConfig::default().max_record_bytes;
         let read = move || -> Result<(), ArrowError> {
-            for rows in self.0.build()? {
+            for rows in self.rows.build()? {
                 let rows = rows?;
-                if largest_record(&rows)? > limit {
+                if largest_record(&rows)? > self.limit {
                     return Err(ArrowError::JsonError("a record may be too large".to_owned()));
                 }
                 if !take(&rows)? {

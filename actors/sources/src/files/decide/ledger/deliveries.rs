@@ -1,12 +1,12 @@
 //! Distinguishes a new delivery of known content from a copy or a renamed file.
 
+use lakewright_connector::delivery::heuristics::{is_other_delivery, is_stamped};
 use lakewright_connector::delivery::names::without_number;
 
 use super::content::{tag, Content};
 use super::{Record, State, Term, Tracker};
 use crate::files::decode::entry::Entry;
 use crate::files::find::listing::FileInfo;
-use crate::files::find::names::{is_other_delivery, is_stamped};
 use crate::files::find::source::SourceFile;
 
 impl Record {

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use lakewright_connector::delivery::heuristics::is_same_series;
 use serde::{Deserialize, Serialize};
 
 use super::content::{tag, Content};
@@ -10,7 +11,7 @@ use super::siblings::FOREIGN;
 use super::{hash, Ledger, Record, State, Term, Tracker};
 use crate::files::decode::entry::Entry;
 use crate::files::find::listing::FileInfo;
-use crate::files::find::names::{is_same_series, natural_order};
+use crate::files::find::names::natural_order;
 use crate::files::find::source::{digest, FileError, SourceFile};
 
 /// The hash of a label, the size if the file of that name has the content or else 0, and the

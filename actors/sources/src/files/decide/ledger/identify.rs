@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use lakewright_connector::delivery::names::{kinship, Kinship};
+use lakewright_connector::delivery::heuristics::{kinship, Kinship};
 
 use super::content::{tag, Content};
 use super::siblings::FOREIGN;

@@ -4,6 +4,7 @@
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
+use lakewright_connector::delivery::heuristics::is_other_delivery;
 use lakewright_connector::{OpenShard, SourceError, SourceHost};
 use xxhash_rust::xxh3::xxh3_64;
 
@@ -13,7 +14,7 @@ use super::moves::usable;
 use super::{hash, Head, LedgerStore, Record, State, Term, Tracker};
 use crate::files::decide::position::Position;
 use crate::files::find::listing::FileInfo;
-use crate::files::find::names::{in_shard, is_other_delivery};
+use crate::files::find::names::in_shard;
 use crate::files::find::source::{digest, FileError, SourceFile, FINGERPRINT_BYTES};
 
 /// Stands for a record of another ledger, whose own IDs start at 1.

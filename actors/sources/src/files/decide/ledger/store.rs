@@ -76,7 +76,7 @@ pub struct LedgerStore {
 }
 
 fn retry(e: impl std::fmt::Display) -> SourceError {
-    let message = format!("cannot access the ledger of the files that were read: {e}");
+    let message = format!("cannot access the file history: {e}");
     SourceError::Retry { message, after: None }
 }
 

@@ -192,14 +192,15 @@ impl Tracker {
                 count => format!(" and {count} more"),
             };
             let text = format!(
-                "the new ledger counts {name}{others} as read, but an upload that took longer than \
-                 `upload_hours` may have been skipped; if rows are missing, start a run with --full"
+                "the new file history counts {name}{others} as read, but an upload that took \
+                 longer than `upload_hours` may have been skipped; if rows are missing, start a \
+                 run with --full"
             );
             self.note(FILE_SKIPPED, text);
         }
         if is_partial && !self.ledger.head.is_partial {
-            let text = "the new ledger cannot list all objects that were read, so an object whose \
-                        upload exceeds `upload_hours` needs a run with --full";
+            let text = "the new file history cannot list all objects that were read, so an object \
+                        whose upload exceeds `upload_hours` needs a run with --full";
             self.note("file_ledger_full", text.to_owned());
         }
     }

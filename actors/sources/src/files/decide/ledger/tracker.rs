@@ -82,7 +82,7 @@ pub struct Tracker {
 }
 
 fn invalid_head(e: serde_json::Error) -> SourceError {
-    SourceError::Fatal(format!("the ledger in the stream's position is invalid: {e}"))
+    SourceError::Fatal(format!("the file history in the stream's position is invalid: {e}"))
 }
 
 impl Tracker {
@@ -134,10 +134,10 @@ impl Tracker {
             Some(Some(ledger)) => self.ledger = ledger,
             stored => {
                 if stored.is_some() {
-                    let text = "the ledger of the files that were read is missing or damaged in \
-                                the object store, and is rebuilt from the current files; rows of \
-                                files that were renamed or removed may be added again, and an upload \
-                                that has exceeded `upload_hours` needs a run with --full";
+                    let text = "the file history is missing or damaged in the object store, and \
+                                is rebuilt from the current files; rows of files that were \
+                                renamed or removed may be added again, and an upload that has \
+                                exceeded `upload_hours` needs a run with --full";
                     self.note("file_ledger_lost", text.to_owned());
                 }
                 let mut head = Head::new(url, *from != Position::default());
@@ -182,8 +182,8 @@ impl Tracker {
         self.store.save(&mut self.ledger)?;
         if evicted > 0 {
             let mut text = format!(
-                "the ledger is full and keeps at most a fingerprint of its {evicted} oldest files; \
-                 after a rename, their rows can be added again, so move old files out of {}",
+                "the file history is full and keeps at most a fingerprint of its {evicted} oldest \
+                 files; after a rename, their rows can be added again, so move old files out of {}",
                 self.config.url
             );
             if self.listing.is_bucket() {

@@ -144,7 +144,7 @@ impl Content {
             Some(f) => f,
             None => return Err(skipped(stem, &plain)),
         };
-        if !is_table(format) && !document::is_pdf(&plain) {
+        if !is_table(format) && !document::is_binary(stem, &plain) {
             coding.encoding = encoding(&plain).or(config.encoding()).filter(|e| *e != UTF_8);
             // In compressed files, the decoder handles the byte order mark.
             if compression != Compression::None && Encoding::for_bom(&plain).is_some() {

@@ -12,6 +12,7 @@ use lakewright_connector::{PayloadFormat, SourceNotice};
 
 use super::entry::Entry;
 use super::partitions::Partitions;
+use crate::common::document;
 use crate::files::config::{FilesConfig, Format};
 use crate::files::find::auxiliary::Omission;
 use crate::files::find::listing::FileInfo;
@@ -266,7 +267,12 @@ pub fn open(
     entry: Option<&Entry>,
 ) -> Result<(OpenFile, Vec<SourceNotice>), FileError> {
     let fault = |e: io::Error| FileError::of(&e);
-    let members = archive::data_members(&file)?;
+    // Release 1.0 skips the Word files that a pattern such as `**/*` matches.
+    let is_named = |pattern: &String| pattern.to_ascii_lowercase().contains("docx");
+    let is_word = config.format == Format::Document
+        && document::is_word(&now.name)
+        && (config.upload().is_some() || config.pattern.as_ref().is_none_or(is_named));
+    let members = if is_word { None } else { archive::data_members(&file)? };
     let content = match &members {
         Some(_) => Content::of_archive(),
         None => Content::of(config, &now.name, &file, false)?,

@@ -3,6 +3,7 @@
 use lakewright_catalog::records::Disposition::{Append, Merge, Replace};
 
 use super::*;
+use crate::delivery::{Delivered, Ledger, Listed};
 
 const DAY: i64 = 86_400_000_000;
 

@@ -1,21 +1,19 @@
-//! Refuses files that would replace unrelated rows by position or by a guessed key, as when each
-//! month is exported under the same name.
-
-use std::collections::{HashMap, HashSet};
+//! Passes a load's files, and the rows that they would overwrite, to the check for unrelated files.
 
 use lakewright_actors::packs::infer::keys::naming::{is_identifier, is_period};
 use lakewright_actors::packs::infer::keys::{FirstRows, Identity, Overlap, Period};
 use lakewright_actors::packs::infer::stored::Stored;
-use lakewright_actors::packs::infer::Field;
-use lakewright_connector::delivery::{decide, Decision, Doubt, Facts, Policy};
+use lakewright_actors::packs::infer::{Field, Kind};
+use lakewright_actors::supervision::shard::intake::unrelated::Check;
+use lakewright_connector::delivery::heuristics::{decide, Decision, Facts};
+use lakewright_connector::delivery::{Doubt, Policy};
 use lakewright_proto::Error;
 use lakewright_storage::pack::{FieldDef, FieldType, KeyOrigin};
 
-use super::ledger::rows_of;
-use super::Examined;
+use crate::decide::ledger::rows_of;
+use crate::decide::Examined;
 use crate::decode::examine::any_value;
 use crate::decode::groups::Group;
-use crate::decode::input::Input;
 use crate::destination::Destination;
 use crate::host::Lake;
 use crate::invalid;
@@ -26,7 +24,7 @@ const SAMPLE_ROWS: usize = 1_000;
 const SAMPLE_VALUES: usize = 200_000;
 
 /// Fails if the files do not resemble the rows that they would overwrite. Returns any notice.
-pub(super) async fn check(
+pub(in crate::decide) async fn check(
     lake: &Lake,
     to: &Destination,
     group: &Group,
@@ -41,9 +39,12 @@ pub(super) async fn check(
     let comparison = Comparison { lake, to, group, table, columns: columns.collect() };
     let key: Vec<&Field> = found.table.key.iter().map(|at| &found.table.fields[*at]).collect();
     let is_doubtful = found.identity == Identity::Guessed && !stored.has_plausible_key(&key);
+    let is_declared = to.disposition().is_some();
+    if is_declared && found.identity.is_keyed() {
+        return Ok(None);
+    }
     let difference = Box::pin(comparison.difference(found, is_doubtful)).await?;
     let facts = Facts { unrelated: difference.as_deref(), ..Facts::default() };
-    let is_declared = to.disposition().is_some();
     let policy = Policy { is_declared, ..to.policy(lake, &stored.entity, found.identity)? };
     let Decision::Ask(Doubt::Overwrites(difference) | Doubt::Rewrites(difference)) =
         decide(policy, &facts)
@@ -56,33 +57,6 @@ pub(super) async fn check(
         group.inputs[0].shown(),
         group.name
     )))
-}
-
-/// Returns whether a record would inherit a value from the unrelated row that had its position.
-pub(super) async fn moves_values(
-    lake: &Lake,
-    to: &Destination,
-    target: &Stored,
-    inputs: &[Input],
-) -> Result<bool, Error> {
-    let Some(stored) = to.stored.as_ref().filter(|old| !old.entity.missing_is_null()) else {
-        return Ok(false);
-    };
-    for input in inputs.iter().filter(|input| input.is_rewritten) {
-        let lacking = target.lacking(&input.columns);
-        let columns = stored.entity.fields().iter().filter(|def| lacking.contains(&def.name));
-        let tests: Vec<_> = columns.map(|def| format!("\"{}\" IS NOT NULL", def.name)).collect();
-        if tests.is_empty() {
-            continue;
-        }
-        let rows = rows_of([&input.name].into_iter()).unwrap_or_else(|| "true".to_owned());
-        let (table, tests) = (&to.name, tests.join(" OR "));
-        let query = format!("SELECT 1 FROM silver.\"{table}\" WHERE {rows} AND ({tests}) LIMIT 1");
-        if !to.check(lake, &query).await?.is_empty() {
-            return Ok(true);
-        }
-    }
-    Ok(false)
 }
 
 struct Comparison<'a> {
@@ -134,34 +108,57 @@ impl Comparison<'_> {
         found: &Examined,
         is_doubtful: bool,
     ) -> Result<Option<String>, Error> {
-        let mut difference = None;
+        let mut check = Check::default();
         if let Some(condition) = self.rows_at_risk(found) {
             let rows = format!("{} WHERE {condition}", self.table);
-            difference = self.other_period(&rows).await?;
-            if difference.is_none() && found.identity == Identity::Position {
-                difference = self.lost_identifiers(&rows).await?;
-            } else if difference.is_none() {
-                difference = self.other_rows(found).await?;
+            self.sample_periods(&mut check, &rows).await?;
+            match found.identity {
+                Identity::Position => self.sample_identifiers(&mut check, &rows).await?,
+                _ => self.sample_first_rows(&mut check, found).await?,
             }
         }
-        if difference.is_some() || !self.is_guessed(found) || found.table.key.len() != 1 {
-            return Ok(difference);
+        let columns = check.columns();
+        if !columns.is_empty() {
+            any_value(self.group, &columns, |_, at, text| check.take(at, text)).await?;
         }
-        let key = found.table.key[0];
-        let is_compared = |name: &str| is_doubtful || is_period(name);
-        let (shared, identical) = self.overlap(key, is_compared, &self.table).await?;
-        // Successive exports have unchanged rows, and a single other period may be a correction.
-        let (is_unrelated, what) = if is_doubtful {
-            (identical * 3 < shared, "with other values")
-        } else {
-            (shared > 1 && identical == 0 && found.table.version.is_none(), "for another period")
-        };
-        let name = &found.table.fields[key].name;
-        Ok(is_unrelated.then(|| format!("repeats their guessed key {name} {what}")))
+        if let ([key], true) = (found.table.key.as_slice(), self.is_guessed(found)) {
+            let is_compared = |name: &str| is_doubtful || is_period(name);
+            let counts = self.overlap(*key, is_compared, &self.table).await?;
+            let key = format!("key {}", found.table.fields[*key].name);
+            if is_doubtful {
+                check.compare_values(&key, counts);
+            } else if found.table.version.is_none() {
+                check.compare_periods(&key, counts);
+            }
+        }
+        Ok(check.finish())
     }
 
-    /// Describes the difference if the files give the same row numbers to unrelated rows.
-    async fn other_rows(&self, found: &Examined) -> Result<Option<String>, Error> {
+    async fn sample_periods(&self, check: &mut Check, rows: &str) -> Result<(), Error> {
+        for &(def, at, field) in self.columns.iter().filter(|c| Period::is_dated(c.2)) {
+            let column = &def.name;
+            let day = |of: &str| format!("left(CAST({of}(\"{column}\") AS text), 10) AS {of}_day");
+            let query = format!("SELECT {}, {} FROM {rows}", day("min"), day("max"));
+            let range = self.to.check(self.lake, &query).await?.concat();
+            let [first, last] = range.as_slice() else { continue };
+            if let Some(period) = Period::new(field, first, last) {
+                let bounds = self.lake.host.may_query().then_some((first.as_str(), last.as_str()));
+                check.expect_period(at, column, period, bounds);
+            }
+        }
+        Ok(())
+    }
+
+    async fn sample_identifiers(&self, check: &mut Check, rows: &str) -> Result<(), Error> {
+        if let Some(&(def, at, _)) = self.columns.iter().find(|c| is_identifier(c.2)) {
+            let query = format!("SELECT \"{}\" FROM {rows} LIMIT {SAMPLE_ROWS}", def.name);
+            let values = self.to.check(self.lake, &query).await?.concat();
+            check.expect_identifiers(at, &def.name, &values);
+        }
+        Ok(())
+    }
+
+    async fn sample_first_rows(&self, check: &mut Check, found: &Examined) -> Result<(), Error> {
         let names: Vec<String> = self.columns.iter().map(|c| format!("\"{}\"", c.0.name)).collect();
         let query = format!(
             "SELECT {}, _source_key FROM {} WHERE {} BETWEEN 1 AND {}",
@@ -177,9 +174,11 @@ impl Comparison<'_> {
                 stored.take(number, column.1, value);
             }
         }
-        let is_unrelated =
-            stored.is_unrelated(&found.first_rows, &found.table.fields, &found.table.key);
-        Ok(is_unrelated.then(|| "repeats their IDs, counted from 1, for unrelated rows".to_owned()))
+        let fields = found.table.fields.iter().enumerate();
+        let others = fields.filter(|(at, _)| !found.table.key.contains(at));
+        let others = others.map(|(at, field)| (at, field.kind == Kind::Text));
+        check.compare_first_rows(&stored, &found.first_rows, others);
+        Ok(())
     }
 
     /// Returns a notice if the files look like a later export of rows that came from other files.
@@ -229,48 +228,5 @@ impl Comparison<'_> {
         let compared: Vec<usize> = columns.iter().map(|c| c.0).collect();
         any_value(self.group, &compared, take).await?;
         Ok(overlap.finish())
-    }
-
-    /// Describes the difference if no date in the files lies in the period of the rows.
-    async fn other_period(&self, rows: &str) -> Result<Option<String>, Error> {
-        let (mut periods, mut difference) = (HashMap::new(), String::new());
-        for &(def, at, field) in self.columns.iter().filter(|c| Period::is_dated(c.2)) {
-            let column = &def.name;
-            let day = |of: &str| format!("left(CAST({of}(\"{column}\") AS text), 10) AS {of}_day");
-            let query = format!("SELECT {}, {} FROM {rows}", day("min"), day("max"));
-            let range = self.to.check(self.lake, &query).await?.concat();
-            let [first, last] = range.as_slice() else { continue };
-            if let Some(period) = Period::new(field, first, last) {
-                periods.insert(at, period);
-                difference = format!("has no {column} in their period");
-                if self.lake.host.may_query() {
-                    difference += &format!(", {first} to {last}");
-                }
-            }
-        }
-        let is_within =
-            |_: u64, at: usize, text: &str| periods.get(&at).is_some_and(|p| p.contains(text));
-        let dated: Vec<usize> = periods.keys().copied().collect();
-        let is_other = !dated.is_empty() && !any_value(self.group, &dated, is_within).await?;
-        Ok(is_other.then_some(difference))
-    }
-
-    /// Describes the difference if the rows have distinct identifiers and the files lack most.
-    async fn lost_identifiers(&self, rows: &str) -> Result<Option<String>, Error> {
-        let Some(&(def, at, _)) = self.columns.iter().find(|c| is_identifier(c.2)) else {
-            return Ok(None);
-        };
-        let column = &def.name;
-        let query = format!("SELECT \"{column}\" FROM {rows} LIMIT {SAMPLE_ROWS}");
-        let values = self.to.check(self.lake, &query).await?.concat();
-        let mut missing: HashSet<&str> = values.iter().map(|value| value.trim()).collect();
-        if values.len() < 2 || missing.len() < values.len() {
-            return Ok(None);
-        }
-        let has_half = |_: u64, index: usize, text: &str| {
-            index == at && missing.remove(text.trim()) && missing.len() * 2 <= values.len()
-        };
-        let is_similar = any_value(self.group, &[at], has_half).await?;
-        Ok((!is_similar).then(|| format!("no longer has most of their {column} values")))
     }
 }

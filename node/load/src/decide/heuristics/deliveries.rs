@@ -1,25 +1,22 @@
-//! Orders the files of a load and decides what each means, by the ledger of their table.
+//! Decides what each file of a load means, by the ledger of its table.
 
 use std::collections::HashSet;
 
 use lakewright_actors::packs::infer::keys::Identity;
 use lakewright_actors::packs::infer::stored::{new_pack, Stored};
 use lakewright_catalog::records::{Disposition, LoadedFile, MAX_DELIVERIES};
+use lakewright_connector::delivery::heuristics::{decide, Decision, Facts, Likeness};
 use lakewright_connector::delivery::names::uploaded_name;
-use lakewright_connector::delivery::{
-    decide, Decision, Delivered, Doubt, Facts, Ledger, Likeness, Listed, Policy,
-};
+use lakewright_connector::delivery::{Delivered, Doubt, Ledger, Policy};
 use lakewright_connector::RawBatch;
 use lakewright_proto::{Behaviour, Error};
 use lakewright_storage::clock::now_us;
 use xxhash_rust::xxh3::xxh3_64;
 
-use super::ledger::may_share_path;
-use super::{Examined, Job};
-use crate::decode::groups::{full_path, Group};
+use crate::decide::ledger::may_share_path;
+use crate::decide::{Examined, Job};
 use crate::decode::input::Input;
 use crate::destination::Destination;
-use crate::find::file_name;
 use crate::invalid;
 use crate::upload::size;
 
@@ -44,37 +41,11 @@ fn remedy(doubt: &Doubt) -> &'static str {
              if it replaces those rows, --key COLUMNS to merge on a key, or \
              --replace with only the latest file; `lakewright undo TABLE --list --files` lists the \
              files that can be taken back"
-}
+        }
     }
 }
 
 impl Job<'_> {
-    /// Puts the inputs in the table's order, unless the user has chosen one.
-    pub(super) fn order(self, group: &mut Group, to: &Destination) {
-        if self.options.keep_order || group.inputs.len() < 2 {
-            return;
-        }
-        let paths: Vec<_> = group.inputs.iter().map(full_path).collect();
-        let top =
-            paths[0].ancestors().skip(1).find(|dir| paths.iter().all(|own| own.starts_with(dir)));
-        let names: Vec<String> = paths
-            .iter()
-            .map(|own| match top.and_then(|top| own.strip_prefix(top).ok()) {
-                Some(inner) => inner.to_string_lossy().into_owned(),
-                None => file_name(own),
-            })
-            .collect();
-        let listed = names.iter().zip(&group.inputs);
-        let listed =
-            listed.map(|(name, input)| Listed { name, modified: input.file.origin.modified_us });
-        let order = to.ledger.order(&listed.collect::<Vec<_>>());
-        let input = |at: &usize| {
-            let rival = order.rivals.get(at).map(|other| names[*other].clone());
-            Input { rival, ..group.inputs[*at].clone() }
-        };
-        group.inputs = order.files.iter().map(input).collect();
-    }
-
     fn policy(self, to: &Destination, found: &Examined) -> Result<Policy, Error> {
         let stored = match &to.stored {
             Some(stored) => stored.clone(),

@@ -1,0 +1,37 @@
+//! Orders the files of a load.
+
+use lakewright_connector::delivery::Listed;
+
+use super::Job;
+use crate::decode::groups::{full_path, Group};
+use crate::decode::input::Input;
+use crate::destination::Destination;
+use crate::find::file_name;
+
+impl Job<'_> {
+    /// Puts the inputs in the table's order, unless the user has chosen one.
+    pub(super) fn order(self, group: &mut Group, to: &Destination) {
+        if self.options.keep_order || group.inputs.len() < 2 {
+            return;
+        }
+        let paths: Vec<_> = group.inputs.iter().map(full_path).collect();
+        let top =
+            paths[0].ancestors().skip(1).find(|dir| paths.iter().all(|own| own.starts_with(dir)));
+        let names: Vec<String> = paths
+            .iter()
+            .map(|own| match top.and_then(|top| own.strip_prefix(top).ok()) {
+                Some(inner) => inner.to_string_lossy().into_owned(),
+                None => file_name(own),
+            })
+            .collect();
+        let listed = names.iter().zip(&group.inputs);
+        let listed =
+            listed.map(|(name, input)| Listed { name, modified: input.file.origin.modified_us });
+        let order = to.ledger.order(&listed.collect::<Vec<_>>());
+        let input = |at: &usize| {
+            let rival = order.rivals.get(at).map(|other| names[*other].clone());
+            Input { rival, ..group.inputs[*at].clone() }
+        };
+        group.inputs = order.files.iter().map(input).collect();
+    }
+}
