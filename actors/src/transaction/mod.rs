@@ -382,7 +382,8 @@ impl Transaction {
         self.await_children().await
     }
 
-    /// Waits until the table's child tables have followed it. A rebuild that fails has an alert.
+    /// Waits for the child tables that were not swapped with the table, as after a rollback or a
+    /// column change. A rebuild that fails has an alert.
     #[boxed]
     async fn await_children(&self) -> Result<(), Error> {
         let (view, tenant) = (|| self.services.catalog.view(), self.tenant);

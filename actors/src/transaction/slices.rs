@@ -3,23 +3,24 @@
 //! The records of an export stay withdrawn while it is read. One revision then releases them and
 //! withdraws those of its slice, so it is undone, restored and verified like any other.
 
+mod by_column;
+mod doubts;
+
 use std::collections::{BTreeMap, HashMap};
 
-use arrow::util::display::array_value_to_string;
 use arrow_array::cast::AsArray as _;
 use arrow_array::types::Int64Type;
-use arrow_array::Array as _;
 use lakewright_catalog::command::OperationStep as Step;
 use lakewright_catalog::keyspace::{Connectors, Shards};
 use lakewright_catalog::records::{
-    Delivery, Effect, LoadedFile, OffsetSet, Operation, OperationState, RecordSet, Slice, Table,
+    Delivery, Effect, Export, LoadedFile, OffsetSet, Operation, OperationState, RecordSet, Slice,
+    Table,
 };
 use lakewright_catalog::Read as _;
-use lakewright_connector::delivery::exports::{covers, share_series};
-use lakewright_connector::delivery::names::uploaded_name;
+use lakewright_connector::delivery::exports::{covers, may_be_later, share_series};
+use lakewright_connector::delivery::names::without_tag;
 use lakewright_connector::delivery::{Delivered, Ledger};
 use lakewright_proto::{boxed, Error, RecordAddress, ShardId};
-use lakewright_storage::clock::now_us;
 use lakewright_storage::crash;
 use lakewright_storage::table::evolve::id_of;
 use lakewright_storage::table::stored_schema::decode_schema;
@@ -27,24 +28,32 @@ use roaring::RoaringTreemap;
 
 use super::corrections::with_corrections;
 use super::{conflict, revision, Transaction};
-use crate::pipeline::PipelineOutput;
+use crate::pipeline::{EntityBatch, PipelineOutput};
 use crate::reprocess::commits::Commits;
 use crate::reprocess::selection::texts;
 use crate::services::Services;
 use crate::supervision::merge::from_bronze::{offsets_of, ranges, revalidate_all};
 use crate::supervision::shard::intake::ledger;
 
-/// The most values that the exports of one transaction may have in the column of a slice.
-const MAX_VALUES: usize = 100_000;
-/// The most runs of consecutive records that they may replace. The catalog stores each.
+/// The most runs of consecutive records that one transaction may replace. The catalog stores each.
 const MAX_RANGES: usize = 20_000;
 
 /// An export in Bronze.
 struct Staged {
     /// The name of its first file.
     name: String,
-    series: String,
+    /// The names of all of its files, if they were uploaded.
+    uploaded: Vec<String>,
+    export: Export,
     records: RecordSet,
+}
+
+/// What exports replace.
+struct Replaced {
+    /// The records, which may include those of one another.
+    records: RecordSet,
+    /// Why they may lose rows or count them twice.
+    doubt: Option<String>,
 }
 
 /// Collects records one at a time.
@@ -63,6 +72,14 @@ fn offset_set(ranges: &[(u64, u64)]) -> OffsetSet {
 impl Collected {
     fn add(&mut self, record: RecordAddress) {
         self.0.entry(record.shard).or_default().insert(record.offset);
+    }
+
+    fn has_any_of(&self, records: &RecordSet) -> bool {
+        records.shards().iter().any(|(shard, offsets)| {
+            let Some(own) = self.0.get(shard) else { return false };
+            let before = |end: u64| end.checked_sub(1).map_or(0, |last| own.rank(last));
+            offsets.ranges().any(|range| before(range.start) < before(range.end))
+        })
     }
 
     fn finish(self) -> Result<RecordSet, Error> {
@@ -100,6 +117,7 @@ pub fn name_of(table: Option<&Table>, slice: Slice) -> Result<String, Error> {
         Slice::Manifest => "manifest".to_owned(),
         Slice::Folder => "folder".to_owned(),
         Slice::File => "file".to_owned(),
+        Slice::Table => "table".to_owned(),
         Slice::Column(id) => {
             let name = table.map(|table| column_name(table, id)).transpose()?.flatten();
             format!("column:{}", name.unwrap_or_default())
@@ -121,86 +139,54 @@ struct Comparison<'a> {
 }
 
 impl Comparison<'_> {
-    /// Visits the value of a column in each accepted one of `records`.
-    async fn values(
+    /// Validates `records` with the table's pack, and visits each batch.
+    async fn validate(
         &self,
         records: &RecordSet,
-        column: &str,
-        mut visit: impl FnMut(RecordAddress, Option<String>),
+        mut visit: impl FnMut(ShardId, &PipelineOutput) -> Result<(), Error>,
     ) -> Result<(), Error> {
         let Self { services, table, .. } = *self;
         let pack = services.packs.pack(&services.catalog, table.pack.as_deref().unwrap_or(""))?;
         let skipped = services.catalog.view().all_records(table)?.without(records);
         let mut commits = Commits::of(services, table)?;
         while let Some(commit) = commits.next().await? {
+            let mut outcome = Ok(());
             let take = |outputs: Vec<PipelineOutput>| {
-                let all = outputs.iter().flat_map(|output| &output.entities);
-                for rows in all.filter(|own| own.entity == table.subject).map(|own| &own.rows) {
-                    let Some(values) = rows.column_by_name(column) else { continue };
-                    let offsets = rows["_address_offset"].as_primitive::<Int64Type>().values();
-                    for (row, offset) in offsets.iter().enumerate() {
-                        let value = array_value_to_string(values, row).ok();
-                        let address = RecordAddress { shard: commit.shard, offset: *offset as u64 };
-                        visit(address, value.filter(|_| values.is_valid(row)));
-                    }
+                if outcome.is_ok() {
+                    outcome = outputs.iter().try_for_each(|output| visit(commit.shard, output));
                 }
             };
             let wanted = skipped.exclude(commit.shard, &offsets_of(&commit));
             revalidate_all(services, &commit, &wanted, std::slice::from_ref(&pack), take).await?;
+            outcome?;
         }
         Ok(())
     }
 
-    /// Returns the records that share a value with a later export.
-    async fn by_values(&self, id: i32, overwrites: bool) -> Result<RecordSet, Error> {
-        let (table, exports) = (self.table, self.exports);
-        let column = column_name(table, id)?.ok_or_else(|| {
-            conflict(format!("the column of the slice of {} was dropped", table.name))
-        })?;
-        for (shard, offsets) in self.in_effect.shards() {
-            let retained = self.services.catalog.view().first_retained(*shard)?;
-            if offsets.ranges().any(|range| range.start < retained) {
-                let why =
-                    format!("the values of {column} in earlier records have expired from Bronze");
-                return Err(conflict(why));
-            }
-        }
-        let export_of = |record| exports.iter().position(|own| own.records.contains(record));
-        let own = exports.iter().fold(RecordSet::default(), |all, of| all.with(&of.records));
-        let mut last = HashMap::<Option<String>, Option<usize>>::new();
-        let note = |record, value| {
-            if last.len() <= MAX_VALUES {
-                let at = last.entry(value).or_default();
-                *at = export_of(record).max(*at);
-            }
-        };
-        Box::pin(self.values(&own, &column, note)).await?;
-        if last.len() > MAX_VALUES {
-            return Err(conflict(format!("it has over {MAX_VALUES} values of {column}")));
-        }
-        let later = exports.iter().map(|own| self.ledger.later_records(&own.name, now_us()));
-        let (later, mut found, mut late) = (Vec::from_iter(later), Collected::default(), None);
-        let compare = |record, value| {
-            if let Some(at) = last.get(&value).copied().flatten() {
-                if export_of(record) < Some(at) {
-                    found.add(record);
-                    late = late.or(later[at].contains(record).then_some(at));
-                }
-            }
-        };
-        Box::pin(self.values(&own.with(&self.in_effect), &column, compare)).await?;
-        if let Some(at) = late.filter(|_| !overwrites) {
-            let name = &exports[at].name;
-            return Err(conflict(format!("{name} would replace rows of a later file")));
-        }
-        let mut records = found.finish()?;
-        // Their values are unknown, so they must not be redone.
-        for operation in self.services.catalog.view().operations(table.id) {
-            if let Operation { state: OperationState::Undone, records: undone, .. } = operation? {
-                records = records.with(&undone.without(&self.in_effect));
-            }
-        }
-        Ok(records)
+    /// Returns the accepted records of a batch, each as a row of the table.
+    fn rows<'o>(
+        &'o self,
+        shard: ShardId,
+        output: &'o PipelineOutput,
+    ) -> impl Iterator<Item = (RecordAddress, &'o EntityBatch, usize)> + 'o {
+        let own = output.entities.iter().filter(|own| own.entity == self.table.subject);
+        own.flat_map(move |batch| {
+            let offsets = batch.rows["_address_offset"].as_primitive::<Int64Type>().values();
+            let row = move |(row, offset): (usize, &i64)| {
+                (RecordAddress { shard, offset: *offset as u64 }, batch, row)
+            };
+            offsets.iter().enumerate().map(row)
+        })
+    }
+
+    /// Returns the records of all exports.
+    fn own_records(&self) -> RecordSet {
+        self.exports.iter().fold(RecordSet::default(), |all, of| all.with(&of.records))
+    }
+
+    /// Returns the index of the export that has a record.
+    fn export_of(&self, record: RecordAddress) -> Option<usize> {
+        self.exports.iter().position(|own| own.records.contains(record))
     }
 
     /// Returns the records of the exports' earlier versions.
@@ -208,8 +194,8 @@ impl Comparison<'_> {
         let is_covered =
             |file: &str| self.exports.iter().any(|of| covers(self.slice, &of.name, file));
         let (mut records, mut unlisted) = (RecordSet::default(), self.in_effect.clone());
-        for export in self.exports {
-            let earlier = self.ledger.exports(&export.series).into_iter();
+        for own in self.exports {
+            let earlier = self.ledger.exports(&own.export.series).into_iter();
             records = earlier.fold(records, |all, (_, old)| all.with(&old.records));
         }
         if self.slice == Slice::File && !self.shards.is_empty() {
@@ -244,22 +230,28 @@ impl Comparison<'_> {
     }
 }
 
-/// Returns the records that exports replace, which may include those of one another. Unless it
-/// `overwrites`, an export must not replace the records of a later file.
+/// Finds what exports replace, besides the `earlier` records that the caller knows. There is no
+/// doubt about exports that a person has confirmed.
 async fn replaced_by(
     services: &Services,
     table: &Table,
     slice: Slice,
     exports: &[Staged],
-    overwrites: bool,
-) -> Result<RecordSet, Error> {
+    earlier: &RecordSet,
+    is_confirmed: bool,
+) -> Result<Replaced, Error> {
     let first = exports.iter().find_map(|own| own.records.shards().keys().next());
     let (stream, scope, in_effect, shards) = {
         let view = services.catalog.view();
         let shard = first.map(|id| view.get::<Shards>(id)).transpose()?.flatten();
-        let Some(shard) = shard else { return Ok(RecordSet::default()) };
+        let Some(shard) = shard else {
+            return Ok(Replaced { records: earlier.clone(), doubt: None });
+        };
         let connector = view.get::<Connectors>(&(shard.tenant_id, shard.connector_id))?;
         let connector = connector.ok_or_else(|| conflict("its connector no longer exists"))?;
+        if slice == Slice::Table {
+            return Ok(Replaced { records: view.scope_records(table, &connector)?, doubt: None });
+        }
         let own = view.records_of(table, connector.id)?;
         // The names in an upload have no folders.
         let shards = own.shards().keys().copied().filter(|_| !connector.reads_uploads());
@@ -269,13 +261,22 @@ async fn replaced_by(
     };
     let ledger = ledger(services, table, &stream, &scope).await?;
     let comparison = Comparison { services, table, slice, exports, ledger, in_effect, shards };
-    let records = match slice {
-        Slice::Column(id) => Box::pin(comparison.by_values(id, overwrites)).await?,
-        _ => Box::pin(comparison.by_series()).await?,
+    let Replaced { records, mut doubt } = match slice {
+        Slice::Column(id) => Box::pin(comparison.by_values(id)).await?,
+        _ => Replaced { records: Box::pin(comparison.by_series()).await?, doubt: None },
     };
+    let records = corrected(services, table, &records.with(earlier))?;
+    if doubt.is_none() && !is_confirmed {
+        doubt = Box::pin(comparison.doubt(&records)).await?;
+    }
+    Ok(Replaced { records, doubt: doubt.filter(|_| !is_confirmed) })
+}
+
+/// Returns records together with their corrections.
+fn corrected(services: &Services, table: &Table, records: &RecordSet) -> Result<RecordSet, Error> {
     let log: Vec<Operation> =
         services.catalog.view().operations(table.id).collect::<Result<_, _>>()?;
-    Ok(with_corrections(&log, &records))
+    Ok(with_corrections(&log, records))
 }
 
 /// Returns the records that a folder's export replaces, or `None` for any other delivery.
@@ -283,21 +284,25 @@ pub(super) async fn boundary(
     services: &Services,
     table: &Table,
     of: &Delivery,
-    overwrites: bool,
+    is_confirmed: bool,
 ) -> Result<Option<RecordSet>, Error> {
-    let Some(export) = &of.file.export else { return Ok(None) };
-    let (name, series) = (of.file.name.clone(), export.series.clone());
-    let own = [Staged { name, series, records: of.records() }];
-    let slice = table.slice.unwrap_or(Slice::Manifest);
-    let records = Box::pin(replaced_by(services, table, slice, &own, overwrites)).await?;
-    Ok(Some(records.without(&own[0].records)))
+    let Some(export) = of.file.export.as_deref().cloned() else { return Ok(None) };
+    let name = of.file.name.clone();
+    let own = [Staged { name, uploaded: Vec::new(), export, records: of.records() }];
+    let (slice, none) = (table.slice.unwrap_or(Slice::Manifest), RecordSet::default());
+    match Box::pin(replaced_by(services, table, slice, &own, &none, is_confirmed)).await? {
+        Replaced { doubt: Some(why), .. } => Err(conflict(why)),
+        Replaced { records, .. } => Ok(Some(records.without(&own[0].records))),
+    }
 }
 
 /// Returns whether an export makes it needless to decide about a held delivery.
 pub(super) fn settles(table: &Table, new: &Delivery, held: &Delivery) -> bool {
     let both = new.file.export.as_ref().zip(held.file.export.as_ref());
+    let (slice, name) = (table.slice.unwrap_or(Slice::Manifest), &new.file.name);
+    let is_later = slice == Slice::Table && may_be_later(&held.file.name, name);
     both.is_some_and(|(new, held)| share_series(&new.series, &held.series))
-        || covers(table.slice.unwrap_or(Slice::Manifest), &new.file.name, &held.file.name)
+        || covers(slice, name, &held.file.name) && !is_later
 }
 
 /// Returns whether an operation is a load of exports.
@@ -317,8 +322,8 @@ pub struct SlicedLoad<'a> {
     pub earlier: RecordSet,
     /// A pack version that gives types to empty columns.
     pub typed: Option<&'a str>,
-    /// Whether an export may replace the records of a later file.
-    pub overwrites: bool,
+    /// Whether the user wants the exports applied despite any doubt.
+    pub is_confirmed: bool,
 }
 
 impl Transaction {
@@ -345,16 +350,20 @@ impl Transaction {
         delivered.sort_by_key(place);
         let mut all = Vec::<Staged>::new();
         for of in &delivered {
-            let (export, name) = match place(of) {
-                Some(at) => (&files[at].export, uploaded_name(&of.file.name)),
-                None => (&of.file.export, of.file.name.clone()),
-            };
-            let Some(export) = export else { continue };
-            match all.iter_mut().find(|own| own.series == export.series) {
-                Some(own) => own.records.insert(of.shard, &of.offsets),
-                None => {
-                    all.push(Staged { name, series: export.series.clone(), records: of.records() })
+            let file = place(of).map(|at| &files[at]);
+            let Some(export) = file.unwrap_or(&of.file).export.as_deref() else { continue };
+            let uploaded = file.map(|file| without_tag(&file.name).to_owned());
+            match all.iter_mut().find(|own| own.export.series == export.series) {
+                Some(own) => {
+                    own.uploaded.extend(uploaded);
+                    own.records.insert(of.shard, &of.offsets);
                 }
+                None => all.push(Staged {
+                    name: uploaded.clone().unwrap_or_else(|| of.file.name.clone()),
+                    uploaded: Vec::from_iter(uploaded),
+                    export: export.clone(),
+                    records: of.records(),
+                }),
             }
         }
         Ok(all)
@@ -369,8 +378,19 @@ impl Transaction {
             let (table, open) = self.state()?;
             let exports = self.staged(&table, &open.operation, load.files)?;
             let (services, own) = (&self.services, open.operation.records.clone());
-            let replaced = replaced_by(services, &table, load.slice, &exports, load.overwrites);
-            let boundary = Box::pin(replaced).await?.with(&load.earlier);
+            let replaced = replaced_by(
+                services,
+                &table,
+                load.slice,
+                &exports,
+                &load.earlier,
+                load.is_confirmed,
+            );
+            let Replaced { records: boundary, doubt } = Box::pin(replaced).await?;
+            if let Some(why) = doubt {
+                let remedy = "to load it regardless, pass --reload";
+                return Err(conflict(format!("nothing was loaded, because {why}; {remedy}")));
+            }
             let (mut files, records) = (load.entries, own.without(&boundary));
             // The entry that stands for a long list, or for a URL, must also mark the load.
             files.resize(files.len().max(1), LoadedFile::default());
@@ -390,5 +410,20 @@ impl Transaction {
             Ok((revision, superseded)) => Ok((Box::pin(self.revise(revision)).await?, superseded)),
             Err(e) => self.rollback().await.and(Err(e)),
         }
+    }
+
+    /// Commits a load of an export without records, which withdraws its `earlier` versions.
+    #[boxed]
+    pub async fn commit_empty_export(
+        mut self,
+        file: LoadedFile,
+        earlier: &RecordSet,
+    ) -> Result<Effect, Error> {
+        self.withhold().await?;
+        let (table, open) = self.state()?;
+        let boundary = corrected(&self.services, &table, earlier)?;
+        let operation = Operation { files: vec![file], boundary, ..open.operation };
+        let revision = revision::of(&self.services, &table, operation, OperationState::Committed)?;
+        Box::pin(self.revise(revision)).await
     }
 }

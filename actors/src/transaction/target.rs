@@ -14,6 +14,7 @@ use super::revision::withdrawn_after;
 use super::slices::has_exports;
 use super::{conflict, corrections, deliveries};
 use crate::services::Services;
+use crate::supervision::shard::intake::is_empty_export;
 
 /// The recent operations among which the default is chosen.
 const RECENT: usize = 100;
@@ -157,6 +158,16 @@ pub(super) fn check_order(
         if later.is_boundary() && later.number > operation.number && covers {
             return Err(conflict(format!(
                 "operation {} has replaced the rows of {id}; undo that first",
+                later.id
+            )));
+        }
+        // No records of its own show whether a later export belongs to the same slice.
+        let may_follow =
+            later.is_boundary() || has_exports(&later) || Delivery::key_of(later.id).is_some();
+        let is_later = later.state == State::Committed && later.number > operation.number;
+        if is_empty_export(operation) && is_later && may_follow {
+            return Err(conflict(format!(
+                "operation {} may have replaced the slice that {id} emptied; undo that first",
                 later.id
             )));
         }

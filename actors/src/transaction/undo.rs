@@ -20,7 +20,7 @@ use super::{conflict, corrections, deliveries, revision, slices, Transaction, Tr
 use crate::packs::alter::rename_table;
 use crate::packs::tables::entity_of;
 use crate::reprocess::repair::Retry;
-use crate::services::rebuilds::Correction;
+use crate::services::rebuilds::{Correction, Successor};
 use crate::services::Services;
 
 /// A planned undo or redo.
@@ -231,9 +231,17 @@ impl Undo {
 pub(super) async fn correct(services: &Arc<Services>, request: &Correction) -> Result<(), Error> {
     let (tenant, name, kind) = (request.tenant, &request.table, records::OperationKind::Undo);
     let begin = || Transaction::begin(services, "node", tenant, name, kind, String::new());
-    let (tx, target) = (begin().await?, Target::Id(request.delivery));
+    let delivery = match &request.successor {
+        Successor::Delivery(id) => *id,
+        Successor::Empty(file, earlier) => {
+            let (kind, summary) = (records::OperationKind::Load, file.name.clone());
+            let tx = Transaction::begin(services, "node", tenant, name, kind, summary).await?;
+            return tx.commit_empty_export(file.clone(), earlier).await.map(drop);
+        }
+    };
+    let (tx, target) = (begin().await?, Target::Id(delivery));
     let table = tx.state()?.0;
-    let found = deliveries::find(&services.catalog.view(), &table, request.delivery)?;
+    let found = deliveries::find(&services.catalog.view(), &table, delivery)?;
     let Some(export) = found.filter(|of| of.is_staged) else {
         return Undo::resolve(tx, &target, records::Question::CORRECT)
             .await?

@@ -288,7 +288,7 @@ def test_a_slice_is_replaced_with_its_elements(own_tenant: Node, tmp_path: Path)
 
     def deliver(name: str, month: str, *skus: str, more: tuple[str, ...] = ()) -> None:
         records = [{"month": month, "lines": [{"sku": sku}]} for sku in skus]
-        node.cli("load", ndjson(tmp_path / f"{name}.ndjson", *records), *flags, *more)
+        node.cli("load", ndjson(tmp_path / f"2026-06-0{name}.ndjson", *records), *flags, *more)
 
     deliver("1", "May", "a", "b", more=("--nested=tables", "--slice=column:month"))
     deliver("2", "June", "c")

@@ -41,7 +41,7 @@ class Doors:
         )
         return done.stdout + done.stderr
 
-    def upload(self, files: Files) -> str:
+    def upload(self, files: Files, **options: str) -> str:
         client, body = Site(self.node).http(self.node.token), b""
         for name, content in files.items():
             head = (
@@ -61,7 +61,7 @@ class Doors:
 
         for action in ("preview", "load"):
             wait_until("the upload is examined", settled, 120)
-            client.post(path, {"do": action, "name": "items"})
+            client.post(path, {"do": action, "name": "items", **options})
         page = wait_until("the upload is loaded", settled, 120).text
         return " ".join(re.sub("<[^>]*>", " ", page[page.index("<main") :]).split())
 

@@ -19,3 +19,10 @@ def test_child_tables_equal_their_model(
     seed: int, tmp_path: Path, request: pytest.FixtureRequest
 ) -> None:
     run_model("keyless-nested" if seed % 2 else "keyed-nested", seed, tmp_path, request)
+
+
+@pytest.mark.parametrize("seed", range(FIRST, FIRST + max(1, (LAST - FIRST) // 8)))
+def test_full_exports_equal_their_model(
+    seed: int, tmp_path: Path, request: pytest.FixtureRequest
+) -> None:
+    run_model("restated", seed, tmp_path, request)

@@ -16,6 +16,7 @@ from .lifetime import Lifetime
 from .loaded import Loaded
 from .nested import Nested
 from .reported import Reported
+from .restated import Restated
 from .server import Server
 
 KINDS = ["keyed", "keyless", "keyed-folder", "keyless-folder", "postgres"]
@@ -36,11 +37,17 @@ def test_a_table_equals_its_model(
 def run_model(kind: str, seed: int, tmp_path: Path, request: pytest.FixtureRequest) -> None:
     rng = random.Random(seed)
     # Most seeds archive runs and commits at once.
-    with Server(tmp_path, f"catalog.keep_records={1 if seed % 3 else 500}") as node:
+    settings = [f"catalog.keep_records={1 if seed % 3 else 500}"]
+    if seed % 2:
+        # Every batch of a file or a copy is then a split.
+        settings += ["ingest.batch_rows=1", "ingest.splits_per_node=4"]
+    with Server(tmp_path, *settings) as node:
         if kind == "postgres":
             table = Replicated(node, rng, request.getfixturevalue("database").port)
         elif kind.startswith("report"):
             table = Reported(node, rng, is_watched="folder" in kind)
+        elif kind == "restated":
+            table = Restated(node, rng)
         elif kind.endswith("nested"):
             table = Nested(node, rng, kind.startswith("keyed"))
         else:

@@ -21,10 +21,13 @@ def lines_of(row: Row) -> list[dict[str, Any]]:
 class Nested(Loaded):
     def __init__(self, node: Server, rng: random.Random, is_keyed: bool) -> None:
         self.children: list[str] = []
+        email = "viewer@firm.example"
+        node.cli("user", "create", "--email", email, "--role", "viewer")
+        self.viewer = node.json("token", "create", "--user", email)["secret"]
         super().__init__(node, rng, is_keyed)
 
     def create(self) -> None:
-        self.log = []
+        self.log, self.is_masked = [], False
         self.amount, self.is_text, self.has_note, self.changes = "amount", False, True, 0
         first = self.draw()
         first.rows.append((10, "red", "7"))
@@ -59,6 +62,30 @@ class Nested(Loaded):
             self.node.settle(child)
             query = f"SELECT p.slot, lines_position, {column} FROM {child} LEFT JOIN {self.name} p"
             assert sorted(self.node.sql(f"{query} {link}")) == sorted(expected), child
+        if self.is_masked:
+            seen = f"SELECT count(*), count(label), (SELECT count(lines) FROM {self.name})"
+            query = f"{seen} FROM {self.children[0]}"
+            assert self.node.sql(query, self.viewer) == [(len(labels), 0, 0)]
+
+    def step_mask(self) -> None:
+        """The mask must outlast all later steps, and hide the parent's copy of the list too."""
+        child, self.is_masked = self.children[0], True
+        for statement in (
+            "GRANT USAGE ON SCHEMA silver TO PUBLIC",
+            f"GRANT SELECT ON {self.name}, {child} TO PUBLIC",
+            f"ALTER TABLE {child} ALTER COLUMN label SET MASK",
+        ):
+            self.node.cli("sql", statement)
+
+    def step_trace(self) -> None:
+        """The lineage of an element leads to a record that has it."""
+        (load := self.draw()).rows.append((next(self.numbers), "traced", "7"))
+        self.load(load)
+        child = self.children[0]
+        self.node.settle(child)
+        query = f"SELECT _source_key FROM {child} WHERE label = 'traced1' ORDER BY _commit_seq DESC"
+        traced = self.node.json("explain", "row", f"silver.{child}", self.node.sql(query)[0][0])
+        assert traced["origin"]["payload"]["lines"][1]["label"] == "traced1"
 
     def verify_children(self) -> None:
         for child in self.children:
@@ -73,7 +100,7 @@ class Nested(Loaded):
 
     def step_copied_file(self) -> None:
         self.load(load := self.draw())
-        self.node.cli(*self.command(load), "--reload")
+        self.load(Load(load.file, load.rows, changes=self.changes), "--reload")
 
     def step_correct_rejected(self) -> None:
         """The steps of the base class edit a CSV record. This one corrects the file instead."""

@@ -28,7 +28,9 @@ impl Rename<'_> {
         })?;
         let files = rewrite(files, PLATINUM, |document| {
             for index in items(document, "search") {
-                if self.in_keys(&text(index, "table"), index, &["text"]) || self.in_table(index) {
+                if self.in_keys(&text(index, "table"), index, &["text", "columns"])
+                    || self.in_table(index)
+                {
                     users.push(format!("index {}", text(index, "name")));
                 }
             }

@@ -1,5 +1,6 @@
 //! Infers a pack's columns, types, key and version from records.
 
+pub mod divided;
 pub mod follow;
 pub mod keys;
 mod names;

@@ -31,7 +31,7 @@ pub struct Sampled {
     pub empty: Vec<String>,
     /// A message for each other stream, which did not deliver a record in time.
     pub delays: Vec<String>,
-    /// A message for each stream that the source cannot deliver, such as a table without a key.
+    /// A message for each stream that the source cannot deliver.
     pub refusals: Vec<String>,
 }
 
@@ -72,6 +72,9 @@ pub async fn tables(
         table.fields.iter_mut().for_each(Field::allow_for_unsampled);
         table.stream.clone_from(stream);
         table.source_key = source.key(stream).await?;
+        if table.source_key.is_empty() && source.keys_every_record() {
+            table.key.clear();
+        }
         // Databases and taps deliver a row's current state, even if its timestamp is older.
         if !declared.is_empty() || !table.source_key.is_empty() {
             table.version = None;

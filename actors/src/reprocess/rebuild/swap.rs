@@ -5,8 +5,8 @@ use std::sync::Arc;
 use lakewright_catalog::command::{
     Command, CommitRebuild, OperationStep, PartialRebuild, RebuildCommand,
 };
-use lakewright_catalog::records::Table;
-use lakewright_proto::{Feature, RunId};
+use lakewright_catalog::records::{Effect, Table};
+use lakewright_proto::{boxed, Feature, RunId};
 use lakewright_storage::clock::now_us;
 use lakewright_storage::crash;
 use lakewright_storage::error::Result as StorageResult;
@@ -50,84 +50,159 @@ pub(crate) async fn differences(
     }
 }
 
-pub(super) struct Swap<'a> {
-    pub services: &'a Services,
-    pub table: &'a Table,
-    pub pack: &'a str,
-    pub context: &'a SilverContext,
-    /// The transaction whose revision the rebuild carries out.
-    pub transaction: Option<RunId>,
+/// A finished rebuild of a table whose lock is held.
+pub(super) struct Built {
+    pub table: Table,
+    pub pack: String,
+    pub context: SilverContext,
+    pub live: BucketState,
+    pub made: BucketState,
+    /// Set if only some keys were rebuilt.
+    pub patch: Option<Patch>,
+    pub rejected: RejectedRecords,
+    /// The number of records that were merged.
+    pub records: u64,
 }
 
-impl Swap<'_> {
-    pub async fn run(
-        &self,
-        (live, mut made): (&BucketState, BucketState),
-        patch: Option<Patch>,
-        rejected: RejectedRecords,
-        scratch: &Scratch,
-    ) -> Result<(), WorkError> {
-        let sorting = SilverContext { store: scratch.store()?, ..self.context.clone() };
-        let changes =
-            differences(Some(self.table), self.context, (live, &made), patch.as_ref(), &sorting)
-                .await?;
-        let mut partial = None;
-        if let Some(patch) = patch {
-            let emptied = patch.write(self.context, live, &mut made).await?;
-            partial = Some(PartialRebuild { emptied, kept_upto: self.context.kept_upto });
+/// A rebuild that one more command makes current.
+pub(super) struct Staged {
+    table: Table,
+    command: Last,
+    effect: Effect,
+    records: u64,
+    refused: u64,
+    is_partial: bool,
+}
+
+enum Last {
+    Swap(RebuildCommand),
+    /// The whole rebuild, while some node does not support stages.
+    Commit(Box<CommitRebuild>),
+}
+
+type Changes = (Differences, Vec<DataFile>);
+
+impl Built {
+    /// Writes the change rows, and stores the list of all files in the catalog.
+    #[boxed]
+    pub async fn stage(mut self, services: &Services) -> Result<Staged, WorkError> {
+        self.made.watermark = self.live.watermark;
+        let scratch = Scratch::new(&services.store, services.node);
+        let compared = Box::pin(self.compare(&scratch)).await;
+        if let Err(e) = scratch.clear().await {
+            tracing::warn!(error = %e, "failed to delete temporary sort files; will retry at the next startup");
         }
-        let Differences { inserted, updated, deleted } = changes.0;
+        let (partial, changes) = compared?;
         crash::point("rebuild.swap.before");
-        self.commit((live, made), partial, changes, rejected).await?;
-        crash::point("rebuild.swap.after");
-        tracing::info!(
-            table = self.table.name,
-            inserted,
-            updated,
-            deleted,
-            "rebuilt table swapped in"
-        );
-        Ok(())
+        self.stage_with(services, partial, changes).await
     }
 
-    pub async fn commit(
-        &self,
-        (live, made): (&BucketState, BucketState),
+    /// Swaps in the rebuild of a table whose live rows cannot be read.
+    pub async fn swap_without_changes(mut self, services: &Services) -> Result<(), WorkError> {
+        self.made.watermark = self.live.watermark;
+        let staged = self.stage_with(services, None, Changes::default()).await?;
+        staged.propose(services, None, &[]).await
+    }
+
+    async fn compare(
+        &mut self,
+        scratch: &Scratch,
+    ) -> Result<(Option<PartialRebuild>, Changes), WorkError> {
+        let Self { table, context, live, made, patch, .. } = self;
+        let sorting = SilverContext { store: scratch.store()?, ..context.clone() };
+        let changes =
+            differences(Some(table), context, (live, made), patch.as_ref(), &sorting).await?;
+        let Some(patch) = patch.take() else { return Ok((None, changes)) };
+        let emptied = patch.write(context, live, made).await?;
+        Ok((Some(PartialRebuild { emptied, kept_upto: context.kept_upto }), changes))
+    }
+
+    async fn stage_with(
+        self,
+        services: &Services,
         partial: Option<PartialRebuild>,
-        (differences, changes): (Differences, Vec<DataFile>),
-        rejected: RejectedRecords,
-    ) -> Result<(), WorkError> {
-        let Self { services, table, pack, .. } = *self;
-        let [quality, dead_letters] = rejected.finish(services, table, pack, live).await?;
+        (differences, changes): Changes,
+    ) -> Result<Staged, WorkError> {
+        let Self { table, pack, context, live, made, rejected, records, .. } = self;
+        let (refused, is_partial) = (rejected.records, partial.is_some());
+        let [quality, dead_letters] = rejected.finish(services, &table, &pack, &live).await?;
         let effect = differences.effect(made.live_rows);
-        let command = CommitRebuild {
+        let whole = CommitRebuild {
             table: table.id,
             bucket: live.bucket,
             epoch: live.epoch,
             watermark: live.watermark,
             version: table.version,
-            pack: pack.to_owned(),
+            pack,
             made,
             changes,
             quality,
             dead_letters,
-            revised: is_revised(self.context),
+            revised: is_revised(&context),
             partial: partial.map(Box::new),
         };
+        let staged = |command| Staged { table, command, effect, records, refused, is_partial };
         if !services.catalog.view().supports(Feature::StagedRebuilds)? {
-            services.catalog.propose("node", Command::CommitRebuild(command)).await?;
-            return Ok(());
+            return Ok(staged(Last::Commit(Box::new(whole))));
         }
-        for step in command.into_stages()? {
+        for step in whole.into_stages()? {
             crash::point("rebuild.stage.before");
-            match self.transaction.filter(|_| matches!(step, RebuildCommand::Swap { .. })) {
-                Some(id) => {
-                    let of = (table.tenant_id, table.name.as_str(), id);
-                    services.propose_step("node", of, OperationStep::Swap(step, effect)).await?;
-                }
-                None => drop(services.catalog.propose("node", Command::Rebuild(step)).await?),
+            if matches!(step, RebuildCommand::Swap { .. }) {
+                return Ok(staged(Last::Swap(step)));
+            }
+            services.catalog.propose("node", Command::Rebuild(step)).await?;
+        }
+        Err(WorkError::Restart("the stages of a rebuild do not end in a swap".into()))
+    }
+}
+
+impl Staged {
+    /// Makes the rebuild current, together with those of its `children` if it carries out the
+    /// revision of a transaction.
+    #[boxed]
+    pub async fn swap(
+        self,
+        services: &Services,
+        transaction: Option<RunId>,
+        children: Vec<Self>,
+    ) -> Result<(), WorkError> {
+        self.propose(services, transaction, &children).await?;
+        crash::point("rebuild.swap.after");
+        for own in [self].into_iter().chain(children) {
+            let Self { table, effect, records, refused, is_partial: partial, .. } = own;
+            let Effect { inserted, updated, deleted, unchanged, .. } = effect;
+            let (name, rows) = (&table.name, inserted + updated + unchanged);
+            tracing::info!(table = name, inserted, updated, deleted, "rebuilt table swapped in");
+            tracing::info!(table = name, records, refused, rows, partial, "table rebuilt");
+            if refused > 0 {
+                super::raise_rebuild_rejected(services, &table, refused).await;
             }
         }
         Ok(())
+    }
+
+    async fn propose(
+        &self,
+        services: &Services,
+        transaction: Option<RunId>,
+        children: &[Self],
+    ) -> Result<(), WorkError> {
+        let command = match (&self.command, transaction) {
+            (Last::Commit(whole), _) => Command::CommitRebuild(CommitRebuild::clone(whole)),
+            (Last::Swap(swap), None) => Command::Rebuild(swap.clone()),
+            (Last::Swap(swap), Some(id)) => {
+                let others = Vec::from_iter(children.iter().filter_map(|own| match &own.command {
+                    Last::Swap(swap) => Some(swap.clone()),
+                    Last::Commit(_) => None,
+                }));
+                let step = match others.is_empty() {
+                    true => OperationStep::Swap(swap.clone(), self.effect),
+                    false => OperationStep::SwapWithChildren(swap.clone(), self.effect, others),
+                };
+                let of = (self.table.tenant_id, self.table.name.as_str(), id);
+                return Ok(services.propose_step("node", of, step).await?);
+            }
+        };
+        Ok(services.catalog.propose("node", command).await.map(drop)?)
     }
 }

@@ -91,11 +91,37 @@ impl Undo {
                 }
             }
         }
+        if let Some(earlier) = own.as_deref().filter(|_| is_changed) {
+            let retyped = self.retyped_children(earlier, current)?;
+            self.notes.extend(retyped);
+        }
         self.column_notes = self.notes.len();
         match own.filter(|own| own.hash() != chosen.hash()) {
             Some(own) => self.check_restored([&own, &chosen], is_changed && !is_complete).await,
             None => Ok(()),
         }
+    }
+
+    /// Returns a note on each column of a child table that keeps another type than it had.
+    fn retyped_children(&self, earlier: &Pack, current: &Pack) -> Result<Vec<String>, Error> {
+        let (root, mut notes) = (entity_of(current, &self.table)?.name(), Vec::new());
+        let children = current.entities().iter().filter(|own| own.name() != root);
+        for child in children.filter(|own| own.root().name() == root) {
+            let old = earlier.entities().iter().filter(|old| old.name() == child.name());
+            for was in old.flat_map(|old| old.fields()) {
+                let is =
+                    child.fields().iter().find(|is| is.name == was.name && is.kind != was.kind);
+                notes.extend(is.map(|FieldDef { name, kind, .. }| {
+                    format!(
+                        "column {name} of the child table {} stays {kind}; `lakewright table \
+                         retype-column` changes it back to {}",
+                        child.table(),
+                        was.kind
+                    )
+                }));
+            }
+        }
+        Ok(notes)
     }
 
     /// Returns the reverted pack and adds to the `kept` columns, or returns why all of them stay.

@@ -4,9 +4,11 @@ use std::fs::{File, OpenOptions};
 use std::io::{self, BufWriter, Write as _};
 use std::os::unix::fs::{FileExt as _, OpenOptionsExt as _};
 
+use bytes::Bytes;
 use lakewright_connector::csv::trim;
 use lakewright_storage::pack::Entity;
 use lakewright_storage::table::{KeyKind, KeyType};
+use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 use crate::packs::infer::types::field_of;
@@ -61,22 +63,54 @@ struct Record {
     content: u64,
 }
 
-/// Collects the keys of records.
-#[derive(Default)]
-pub struct KeyCheck {
+/// How the key of a record is hashed.
+#[derive(Clone, Default, Serialize, Deserialize)]
+pub(crate) struct KeyColumns {
     /// Whether each column, up to the last one of the key, belongs to the key.
     in_key: Vec<bool>,
-    /// The canonical form of each typed key column.
-    forms: Vec<Option<KeyForm>>,
-    buffer: String,
+    /// The type of each typed key column, and whether the column has since become text.
+    types: Vec<Option<(KeyType, bool)>>,
     /// The key columns that may be empty.
     optional: Vec<usize>,
     /// The number of other key columns.
     parts: usize,
     compares_content: bool,
-    pub(super) run_records: usize,
+    /// The number of the current file.
     file: u32,
+}
+
+impl KeyColumns {
+    fn forms(&self) -> Vec<Option<KeyForm>> {
+        let form = |(of, is_text): &(KeyType, bool)| match is_text {
+            true => KeyForm::widened(of),
+            false => KeyForm::new(of),
+        };
+        self.types.iter().map(|own| own.as_ref().map(form)).collect()
+    }
+}
+
+/// The keys of a part of a file.
+#[derive(Serialize, Deserialize)]
+pub(crate) struct Keys {
+    /// Entries, in little-endian order.
+    entries: Bytes,
+    /// The number of key values, and the number before the first if they count up from it.
+    values: u64,
+    after: Option<u64>,
+}
+
+/// Collects the keys of records.
+#[derive(Default)]
+pub struct KeyCheck {
+    key: KeyColumns,
+    /// The canonical form of each typed key column.
+    forms: Vec<Option<KeyForm>>,
+    buffer: String,
+    pub(super) run_records: usize,
+    /// The number of key values in the file so far.
     in_file: u64,
+    /// The row number before the first value. In a part of a file, that value determines it.
+    after: Option<u64>,
     record: Record,
     entries: Vec<Entry>,
     spill: Option<File>,
@@ -90,20 +124,53 @@ impl KeyCheck {
     pub fn new(columns: &[usize], files: usize) -> Self {
         let end = columns.iter().max().map_or(0, |last| last + 1);
         Self {
-            in_key: (0..end).map(|at| columns.contains(&at)).collect(),
-            parts: (0..end).filter(|at| columns.contains(at)).count(),
-            compares_content: files > 1 && !columns.is_empty(),
+            key: KeyColumns {
+                in_key: (0..end).map(|at| columns.contains(&at)).collect(),
+                parts: (0..end).filter(|at| columns.contains(at)).count(),
+                compares_content: files > 1 && !columns.is_empty(),
+                ..KeyColumns::default()
+            },
+            after: Some(0),
             run_records: RUN_RECORDS,
             evidence: Evidence { is_row_number: columns.len() == 1, ..Evidence::default() },
             ..Self::default()
         }
     }
 
+    /// Returns what the check of a later part of the current file needs.
+    pub(crate) fn columns(&self) -> KeyColumns {
+        self.key.clone()
+    }
+
+    /// Creates the check of such a part.
+    pub(crate) fn of_part(key: &KeyColumns) -> Self {
+        let evidence = Evidence { is_row_number: true, ..Evidence::default() };
+        Self { key: key.clone(), forms: key.forms(), evidence, ..Self::default() }
+    }
+
+    /// Ends the check of a part.
+    pub(crate) fn into_keys(mut self) -> Keys {
+        self.end_record();
+        let entries = Vec::from_iter(self.entries.iter().map(|entry| entry.to_le_bytes()));
+        let after = self.after.filter(|_| self.evidence.is_row_number);
+        Keys { entries: entries.into_flattened().into(), values: self.in_file, after }
+    }
+
+    /// Adds the next part of the current file.
+    pub(crate) fn add(&mut self, keys: Keys) {
+        self.end_record();
+        let entries = keys.entries.as_chunks::<16>().0;
+        self.entries.extend(entries.iter().map(|bytes| Entry::from_le_bytes(*bytes)));
+        self.evidence.complete += entries.len() as u64;
+        self.evidence.is_row_number &= keys.values == 0 || keys.after == Some(self.in_file);
+        self.in_file += keys.values;
+    }
+
     /// Also checks the records in which these key columns are empty.
     #[must_use]
     pub fn with_optional(mut self, columns: Vec<usize>) -> Self {
-        self.parts -= (0..self.in_key.len()).filter(|at| columns.contains(at)).count();
-        self.optional = columns;
+        self.key.parts -= (0..self.key.in_key.len()).filter(|at| columns.contains(at)).count();
+        self.key.optional = columns;
         self
     }
 
@@ -120,26 +187,27 @@ impl KeyCheck {
                 Some(entity.key_types().iter().find(|of| of.path == path.primary_text()))
             });
             match (column, inferred_type(field)) {
-                (Some(stored), None) => stored.map(KeyForm::widened),
-                (Some(stored), Some(_)) => stored.map(KeyForm::new),
-                (None, inferred) => inferred.as_ref().map(KeyForm::new),
+                (Some(stored), None) => stored.map(|of| (of.clone(), true)),
+                (Some(stored), Some(_)) => stored.map(|of| (of.clone(), false)),
+                (None, inferred) => inferred.map(|of| (of, false)),
             }
         };
-        let columns = table.fields.iter().zip(&self.in_key);
-        self.forms = columns.map(|(field, in_key)| form(field).filter(|_| *in_key)).collect();
+        let columns = table.fields.iter().zip(&self.key.in_key);
+        self.key.types = columns.map(|(field, in_key)| form(field).filter(|_| *in_key)).collect();
+        self.forms = self.key.forms();
         self
     }
 
     /// Returns whether the check needs the values of a column.
     #[inline]
     pub fn reads(&self, column: usize) -> bool {
-        self.compares_content || self.in_key.get(column) == Some(&true)
+        self.key.compares_content || self.key.in_key.get(column) == Some(&true)
     }
 
     /// Examines a value.
     pub fn take(&mut self, record: u64, column: usize, text: &str) {
-        let is_key = self.in_key.get(column) == Some(&true);
-        if !is_key && !self.compares_content {
+        let is_key = self.key.in_key.get(column) == Some(&true);
+        if !is_key && !self.key.compares_content {
             return;
         }
         if record != self.record.number {
@@ -155,10 +223,13 @@ impl KeyCheck {
         self.record.content = self.record.content.wrapping_add(hash);
         if is_key && !text.is_empty() {
             self.record.key = self.record.key.wrapping_add(hash);
-            self.record.parts += usize::from(!self.optional.contains(&column));
+            self.record.parts += usize::from(!self.key.optional.contains(&column));
             self.in_file += 1;
-            self.evidence.is_row_number =
-                self.evidence.is_row_number && text.parse::<u64>() == Ok(self.in_file);
+            if self.evidence.is_row_number {
+                let after = text.parse::<u64>().ok().and_then(|n| n.checked_sub(self.in_file));
+                self.after = self.after.or(after);
+                self.evidence.is_row_number = after.is_some() && after == self.after;
+            }
         }
     }
 
@@ -169,9 +240,9 @@ impl KeyCheck {
 
     fn end_record(&mut self) {
         let Record { key, parts, content, .. } = std::mem::take(&mut self.record);
-        if parts > 0 && parts == self.parts {
+        if parts > 0 && parts == self.key.parts {
             self.evidence.complete += 1;
-            let rest = (u64::from(self.file) << 32) | (content >> 32);
+            let rest = (u64::from(self.key.file) << 32) | (content >> 32);
             self.entries.push((Entry::from(key) << 64) | Entry::from(rest));
         }
     }
@@ -191,7 +262,7 @@ impl KeyCheck {
     /// Ends the current file.
     pub fn end_file(&mut self) {
         self.end_record();
-        (self.file, self.in_file) = (self.file + 1, 0);
+        (self.key.file, self.in_file) = (self.key.file + 1, 0);
     }
 
     fn write_run(&mut self) -> io::Result<()> {

@@ -14,6 +14,7 @@ mod sample;
 use lakewright_proto::{Error, ErrorCode};
 
 pub use check::{Evidence, KeyCheck};
+pub(crate) use check::{KeyColumns, Keys};
 pub use numbered::FirstRows;
 pub use overlap::Overlap;
 pub use period::Period;

@@ -2,8 +2,9 @@
 
 use lakewright_connector::schema::NativeType;
 use lakewright_connector::DeclaredType;
+use serde::{Deserialize, Serialize};
 
-use super::numbers::{DecimalSeparator, Numbers};
+use super::numbers::{DecimalSeparator, Numbers, Spellings};
 use super::times::Times;
 use crate::pipeline::scan::json_text::NullWords;
 use crate::pipeline::values::lenient;
@@ -18,7 +19,7 @@ const TEXT_VALUES: u64 = 10_000;
 const LONGEST_SCALAR: usize = 400;
 
 /// What a record's format says about a value.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Origin {
     /// A CSV cell, which has no type.
     Untyped,
@@ -31,7 +32,7 @@ pub enum Origin {
 }
 
 /// The inference state of a column.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Column {
     pub name: String,
     pub example: String,
@@ -67,6 +68,14 @@ pub struct Column {
     answers: u16,
     /// A bit for each [`Layout`] whose further values cannot change the formats or sizes.
     settled: [u64; 32],
+}
+
+/// The effect of values that show nothing new about their column.
+#[derive(Serialize, Deserialize)]
+pub struct Counted {
+    values: u64,
+    markers: u64,
+    spellings: Spellings,
 }
 
 impl Column {
@@ -115,10 +124,7 @@ impl Column {
         }
         self.has_nested |= origin == Origin::Nested;
         self.has_untyped |= origin == Origin::Untyped;
-        let is_text = self.numbers.readings.is_empty()
-            && self.times.candidates() == 0
-            && self.answers >> ANSWERS.len() != 0;
-        if self.has_nested || is_text && self.values > TEXT_VALUES {
+        if self.has_nested || self.is_sampled(self.values) {
             return;
         }
         let text = raw.trim();
@@ -136,6 +142,46 @@ impl Column {
         } else {
             self.take_scalar(origin, text);
         }
+    }
+
+    /// Returns whether the column is text and has been sampled enough after this many values.
+    fn is_sampled(&self, values: u64) -> bool {
+        values > TEXT_VALUES
+            && self.numbers.readings.is_empty()
+            && self.times.candidates() == 0
+            && self.answers >> ANSWERS.len() != 0
+    }
+
+    /// Returns whether both columns treat every further value alike.
+    fn is_like(&self, other: &Self) -> bool {
+        let rules = |column: &Self| {
+            let mut rules = Self { values: 0, markers: 0, ..column.clone() };
+            rules.numbers.spellings = Spellings::default();
+            (rules, column.is_sampled(column.values))
+        };
+        rules(self) == rules(other)
+    }
+
+    /// Returns what was counted since an earlier state, or `None` if anything else has changed.
+    pub fn since(&self, earlier: &Self) -> Option<Counted> {
+        self.is_like(earlier).then(|| Counted {
+            values: self.values - earlier.values,
+            markers: self.markers - earlier.markers,
+            spellings: self.numbers.spellings.since(&earlier.numbers.spellings),
+        })
+    }
+
+    /// Returns whether the values that were counted after `earlier` would count the same here.
+    pub fn accepts(&self, earlier: &Self, counted: &Counted) -> bool {
+        self.is_like(earlier)
+            && self.is_sampled(self.values) == self.is_sampled(self.values + counted.values)
+            && self.numbers.spellings.accepts(&earlier.numbers.spellings, &counted.spellings)
+    }
+
+    pub fn add(&mut self, counted: Counted) {
+        self.values += counted.values;
+        self.markers += counted.markers;
+        self.numbers.spellings.add(counted.spellings);
     }
 
     fn take_scalar(&mut self, origin: Origin, text: &str) {

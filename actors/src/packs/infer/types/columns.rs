@@ -8,9 +8,10 @@ use arrow_array::RecordBatch;
 use arrow_schema::ArrowError;
 use lakewright_connector::schema::from_arrow;
 use lakewright_connector::{python, DeclaredColumn, PayloadFormat, RawBatch, METADATA_MEMBER};
+use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 
-use super::column::{Column, Origin};
+use super::column::{Column, Counted, Origin};
 use super::declared::declared_kind;
 use super::field::{Ambiguity, Field, FormatHints};
 use super::guess::{guess, Guess};
@@ -24,7 +25,7 @@ use crate::pipeline::scan::json_text::{csv_value, split_line};
 pub const COLUMNS: usize = 2_000;
 
 /// The columns of the records examined so far, in order of first appearance.
-#[derive(Default)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Columns {
     columns: Vec<Column>,
     by_name: HashMap<String, usize>,
@@ -33,7 +34,39 @@ pub struct Columns {
     records: u64,
 }
 
+/// The effect of records that show nothing new about their columns.
+#[derive(Serialize, Deserialize)]
+pub struct Growth {
+    records: u64,
+    columns: Vec<Counted>,
+}
+
 impl Columns {
+    /// Returns the number of columns.
+    pub fn count(&self) -> usize {
+        self.columns.len()
+    }
+
+    /// Returns what was counted since an earlier state, or `None` if anything else has changed.
+    pub fn since(&self, earlier: &Self) -> Option<Growth> {
+        let since = |(at, own): (usize, &Column)| own.since(earlier.columns.get(at)?);
+        let columns = self.columns.iter().enumerate().map(since).collect::<Option<_>>()?;
+        Some(Growth { records: self.records - earlier.records, columns })
+    }
+
+    /// Adds what was counted after `earlier`. Returns false if these columns might count otherwise.
+    pub fn grow(&mut self, earlier: &Self, growth: Growth) -> bool {
+        let mut columns = self.columns.iter().zip(&earlier.columns).zip(&growth.columns);
+        if self.count() != earlier.count()
+            || !columns.all(|((own, old), new)| own.accepts(old, new))
+        {
+            return false;
+        }
+        self.columns.iter_mut().zip(growth.columns).for_each(|(own, new)| own.add(new));
+        self.records += growth.records;
+        true
+    }
+
     /// Declares types for all records that follow.
     pub fn declare(&mut self, declared: &[DeclaredColumn]) {
         self.declared = self.add_declared(declared);

@@ -16,7 +16,7 @@ mod rows;
 mod times;
 mod widen;
 
-pub use columns::{Columns, Members};
+pub use columns::{Columns, Growth, Members};
 pub use field::{Ambiguity, Field, FormatHints};
 pub use kind::Kind;
 pub use numbers::DecimalSeparator;

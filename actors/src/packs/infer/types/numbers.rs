@@ -5,6 +5,7 @@ use std::hash::{BuildHasherDefault, Hasher};
 use std::net::Ipv4Addr;
 
 use lakewright_storage::pack::{FieldType, Format};
+use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 use super::numeric_size::Size;
@@ -33,8 +34,11 @@ const FORMATS: [(Option<&str>, DecimalSeparator); 6] = [
 const SPELLINGS: usize = 7_000;
 
 /// A format that reads every value so far.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(into = "Measures", try_from = "Measures")]
 pub struct Reading {
+    // Otherwise the derived code would borrow it from its input.
+    #[serde(skip)]
     pub pattern: Option<&'static str>,
     pub format: Option<Format>,
     pub separator: DecimalSeparator,
@@ -46,7 +50,51 @@ pub struct Reading {
     pub fits_float: bool,
 }
 
+/// The serialized form of a [`Reading`].
+#[derive(Serialize, Deserialize)]
+struct Measures {
+    pattern: Option<String>,
+    size: Size,
+    rounded: Size,
+    fits_int: bool,
+    fits_float: bool,
+}
+
+impl From<Reading> for Measures {
+    fn from(Reading { pattern, size, rounded, fits_int, fits_float, .. }: Reading) -> Self {
+        Self { pattern: pattern.map(str::to_owned), size, rounded, fits_int, fits_float }
+    }
+}
+
+impl TryFrom<Measures> for Reading {
+    type Error = &'static str;
+
+    fn try_from(own: Measures) -> Result<Self, Self::Error> {
+        let Measures { pattern, size, rounded, fits_int, fits_float } = own;
+        let format = FORMATS.into_iter().find(|format| format.0 == pattern.as_deref());
+        Ok(Self {
+            size,
+            rounded,
+            fits_int,
+            fits_float,
+            ..Self::new(format.ok_or("unknown format")?)
+        })
+    }
+}
+
 impl Reading {
+    fn new((pattern, separator): (Option<&'static str>, DecimalSeparator)) -> Self {
+        Self {
+            pattern,
+            format: Format::new(pattern, None, FieldType::Float).ok(),
+            separator,
+            size: Size::default(),
+            rounded: Size::default(),
+            fits_int: true,
+            fits_float: true,
+        }
+    }
+
     /// Measures a number in canonical form. Returns false if it is not a number.
     fn measure(&mut self, number: &str) -> bool {
         let number = number.strip_suffix('.').unwrap_or(number);
@@ -74,8 +122,30 @@ impl Hasher for FastHasher {
     }
 }
 
+/// The number of trailing zeros, by the digits and scale of a fraction.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Spellings(HashMap<u32, u8, BuildHasherDefault<FastHasher>>);
+
+impl Spellings {
+    /// Returns those that an earlier state lacks.
+    pub fn since(&self, earlier: &Self) -> Self {
+        let new = self.0.iter().filter(|(key, _)| !earlier.0.contains_key(key));
+        Self(new.map(|(key, zeros)| (*key, *zeros)).collect())
+    }
+
+    /// Returns whether the values that added `new` to `earlier` would add the same to these.
+    pub fn accepts(&self, earlier: &Self, new: &Self) -> bool {
+        let is_limit_alike = earlier.0.len() >= SPELLINGS || self.0.len() + new.0.len() < SPELLINGS;
+        is_limit_alike && new.0.iter().all(|(key, of)| self.0.get(key).is_none_or(|own| own == of))
+    }
+
+    pub fn add(&mut self, new: Self) {
+        self.0.extend(new.0);
+    }
+}
+
 /// Observations of a column's values as numbers.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Numbers {
     /// Empty if some value is not a number.
     pub readings: Vec<Reading>,
@@ -88,29 +158,19 @@ pub struct Numbers {
     /// The first two currencies or percent signs.
     units: Vec<String>,
     has_bare: bool,
-    /// The number of trailing zeros, by the digits and scale of a fraction.
-    spellings: HashMap<u32, u8, BuildHasherDefault<FastHasher>>,
+    pub spellings: Spellings,
 }
 
 impl Default for Numbers {
     fn default() -> Self {
-        let reading = |(pattern, separator)| Reading {
-            pattern,
-            format: Format::new(pattern, None, FieldType::Float).ok(),
-            separator,
-            size: Size::default(),
-            rounded: Size::default(),
-            fits_int: true,
-            fits_float: true,
-        };
         Self {
-            readings: FORMATS.into_iter().map(reading).collect(),
+            readings: FORMATS.into_iter().map(Reading::new).collect(),
             separated: None,
             has_quantity: false,
             synonyms: None,
             units: Vec::new(),
             has_bare: false,
-            spellings: HashMap::default(),
+            spellings: Spellings::default(),
         }
     }
 }
@@ -164,14 +224,14 @@ impl Numbers {
         let places = (short.len() - point - 1) as u32;
         let key = (whole * 10u32.pow(places) + fraction) * 10 + places;
         let zeros = (text.len() - short.len()) as u8;
-        match self.spellings.get(&key).copied() {
+        match self.spellings.0.get(&key).copied() {
             Some(other) if other != zeros => {
                 let earlier = format!("{short}{}", "0".repeat(usize::from(other)));
                 self.synonyms = Some((earlier, text.to_owned()));
             }
             // Few fractions are as short as a typical version number, so all of them fit.
-            None if self.spellings.len() < SPELLINGS || short.len() <= 4 => {
-                self.spellings.insert(key, zeros);
+            None if self.spellings.0.len() < SPELLINGS || short.len() <= 4 => {
+                self.spellings.0.insert(key, zeros);
             }
             _ => {}
         }

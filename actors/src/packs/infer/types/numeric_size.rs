@@ -12,11 +12,12 @@ use arrow_array::types::{
 use arrow_array::{Array as _, ArrayRef, ArrowPrimitiveType, RecordBatch};
 use arrow_schema::DataType;
 use lakewright_storage::pack::FieldType;
+use serde::{Deserialize, Serialize};
 
 use super::kind::{Kind, DIGITS};
 
 /// Digits before and after the decimal point.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Size {
     pub(super) whole: usize,
     pub(super) places: usize,

@@ -1,6 +1,7 @@
 //! Tracks the date and time formats that read all values of a column.
 
 use chrono::{Datelike as _, NaiveDate, NaiveDateTime};
+use serde::{Deserialize, Serialize};
 
 use crate::pipeline::values::parse;
 
@@ -44,7 +45,7 @@ const PATTERNS: [Pattern; 24] = [
 ];
 
 /// Observations of a column's values as dates and times.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Times {
     /// Whether all values are year-first dates or timestamps.
     pub is_iso: bool,
@@ -53,8 +54,10 @@ pub struct Times {
     /// Whether some value is more precise than a microsecond.
     pub has_nanoseconds: bool,
     /// The other patterns that read all values.
+    #[serde(with = "by_text")]
     pub patterns: Vec<Pattern>,
     /// Once a value is year-first, the patterns that read all values that are not.
+    #[serde(with = "by_text")]
     pub beside_iso: Vec<Pattern>,
 }
 
@@ -102,6 +105,26 @@ impl Times {
         let mut orders = self.patterns.iter().filter_map(|pattern| pattern.2);
         let first = orders.next()?;
         orders.all(|other| other == first).then_some(first)
+    }
+}
+
+/// Serializes patterns as their texts.
+mod by_text {
+    use serde::de::Error as _;
+    use serde::{Deserialize as _, Deserializer, Serializer};
+
+    use super::{Pattern, PATTERNS};
+
+    pub fn serialize<S: Serializer>(patterns: &[Pattern], to: S) -> Result<S::Ok, S::Error> {
+        to.collect_seq(patterns.iter().map(|pattern| pattern.0))
+    }
+
+    pub fn deserialize<'a, D: Deserializer<'a>>(from: D) -> Result<Vec<Pattern>, D::Error> {
+        let known = |text: String| {
+            let pattern = PATTERNS.into_iter().find(|pattern| pattern.0 == text);
+            pattern.ok_or_else(|| D::Error::custom(format!("unknown pattern {text}")))
+        };
+        Vec::deserialize(from)?.into_iter().map(known).collect()
     }
 }
 

@@ -9,6 +9,7 @@ use lakewright_connector::{RawBatch, SourceNotice};
 use super::files::target;
 use super::{shard_record, ReadLoop};
 use crate::error::WorkError;
+use crate::services::rebuilds::Successor;
 use crate::supervision::shard::deliveries;
 
 impl ReadLoop {
@@ -42,7 +43,7 @@ impl ReadLoop {
             let Some(question) = held.question.clone().filter(Question::is_settled) else {
                 continue;
             };
-            let outcome = self.services.rebuilds.correct(&table, held.id());
+            let outcome = self.services.rebuilds.correct(&table, Successor::Delivery(held.id()));
             let notice = match self.stop.run_until_cancelled(outcome).await {
                 None | Some(Err(_)) => return Ok(false),
                 Some(Ok(Ok(()))) => {

@@ -1,15 +1,27 @@
 //! Ends the exports and the requested copies of a read loop.
 
+use lakewright_catalog::keyspace::PackPins;
 use lakewright_catalog::records::StreamChange;
+use lakewright_catalog::Read as _;
 use lakewright_proto::SourcePosition;
 
 use super::{committing_ended, weight, ReadLoop, SLOW_MERGE};
 use crate::error::WorkError;
 use crate::packs::infer::follow::first_schema;
+use crate::supervision::shard::events::ReaderEvent;
 use crate::supervision::shard::export::{wait_until_merged, Claim};
-use crate::supervision::shard::gather::ReaderEvent;
 
 impl ReadLoop {
+    /// Returns whether to continue with the packs that are now pinned.
+    pub(super) fn has_new_pins(&self) -> Result<bool, WorkError> {
+        let pins = self.services.catalog.view().scan::<PackPins>(&self.shard.tenant_id)?;
+        // An export or a copy would have to be read again from its start.
+        if pins == self.pins || self.staged.is_some() {
+            return Ok(false);
+        }
+        Ok(!self.reader.is_scanning() || self.validator.is_replaced()?)
+    }
+
     /// Starts or completes a request when the reader is idle. Returns whether to poll again now.
     pub(super) async fn serve_request(&mut self, offset: u64) -> Result<bool, WorkError> {
         if let Some(served) = self.request.take() {

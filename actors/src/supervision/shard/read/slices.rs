@@ -3,14 +3,18 @@
 use std::sync::Arc;
 
 use lakewright_catalog::command::OperationStep as Step;
-use lakewright_catalog::records::{Disposition, Question, RunScope, Slice, Table};
+use lakewright_catalog::records::{
+    Disposition, LoadedFile, Question, RecordSet, RunScope, Slice, Table,
+};
 use lakewright_catalog::Read as _;
-use lakewright_connector::delivery::exports::{Door, Finished};
+use lakewright_connector::delivery::exports::{covers, Door, Finished};
+use lakewright_connector::delivery::{Delivered, Ledger};
 use lakewright_connector::{RawBatch, SourceNotice};
 use lakewright_proto::{ErrorCode, RunId};
 
 use super::{shard_record, ReadLoop};
 use crate::error::WorkError;
+use crate::services::rebuilds::Successor;
 use crate::supervision::shard::deliveries;
 use crate::supervision::shard::intake::ledger;
 
@@ -35,17 +39,21 @@ impl ReadLoop {
         Ok(run.map_or(0, |run| run.counts.rejected))
     }
 
+    async fn ledger_of(&mut self, table: &Table) -> Result<Ledger, WorkError> {
+        let scope = self.services.catalog.view().key_scope(&self.shard)?;
+        Ok(ledger(&self.services, table, &self.shard.stream, &scope).await?)
+    }
+
     /// Passes the ledger to a reader that has found exports.
     pub(super) async fn judge_exports(&mut self, offset: u64) -> Result<(), WorkError> {
         if !self.await_commit(offset).await? {
             return Ok(());
         }
-        let (services, table) = (Arc::clone(&self.services), self.sliced_table()?);
-        let scope = services.catalog.view().key_scope(&self.shard)?;
-        let ledger = ledger(&services, &table, &self.shard.stream, &scope).await?;
-        // With a column, an export that is read again would replace the rows of later ones.
-        let repeats =
-            self.run.scope == RunScope::Full && !matches!(table.slice, Some(Slice::Column(_)));
+        let table = self.sliced_table()?;
+        let ledger = self.ledger_of(&table).await?;
+        // With these slices, an export that is read again would replace the rows of later ones.
+        let repeats = self.run.scope == RunScope::Full
+            && !matches!(table.slice, Some(Slice::Column(_) | Slice::Table));
         let repeats_before = if repeats { self.run.started_at } else { 0 };
         self.reader.judge_exports(ledger, Door { is_load: self.validator.is_load, repeats_before });
         Ok(())
@@ -71,6 +79,46 @@ impl ReadLoop {
         Ok(())
     }
 
+    /// Empties the slice of an export without records, if a manifest vouches for it. Any other
+    /// such file may be a saved error message.
+    async fn apply_empty_export(&mut self, finished: Finished) -> Result<(), WorkError> {
+        let Finished { name, export, is_listed, fault, .. } = finished;
+        let (by, table) = (Arc::clone(&self.validator), self.sliced_table()?);
+        let (slice, ledger) =
+            (table.slice.unwrap_or(Slice::Manifest), self.ledger_of(&table).await?);
+        let is_covered = |old: &&Delivered| !old.is_loaded && covers(slice, &name, &old.name);
+        let versions = ledger.exports(&export.series).into_iter().map(|(_, old)| old);
+        let earlier = versions.chain(ledger.files().iter().filter(is_covered));
+        let earlier = earlier.fold(RecordSet::default(), |all, old| all.with(&old.records));
+        let withdrawn = by.services.catalog.view().withdrawn_from(&table)?;
+        let has_rows =
+            !matches!(slice, Slice::Column(_)) && !earlier.without(&withdrawn).is_empty();
+        let why = match fault {
+            Some(fault) => fault,
+            None if !has_rows => return Ok(()),
+            None if slice == Slice::Table => "it has no records, so the rows stay".to_owned(),
+            // A load already holds the table.
+            None if !is_listed || by.is_load => format!(
+                "it has no records, so its earlier rows stay; to delete them, load it with \
+                 `lakewright load PATH --name {} --reload`",
+                table.name
+            ),
+            None => {
+                let export = Some(Box::new(export));
+                let file = LoadedFile { name: name.clone(), export, ..LoadedFile::default() };
+                let outcome = by.services.rebuilds.correct(&table, Successor::Empty(file, earlier));
+                match self.stop.run_until_cancelled(outcome).await {
+                    None | Some(Err(_)) => return Ok(()),
+                    Some(Ok(Ok(()))) => return by.count("slice_replaced", None).await,
+                    Some(Ok(Err(e))) if e.code == ErrorCode::Conflict => e.message,
+                    Some(Ok(Err(e))) => return Err(e.into()),
+                }
+            }
+        };
+        let message = format!("skipped the export of {name}: {why}");
+        by.report(&SourceNotice { kind: "file_skipped", message }).await
+    }
+
     /// Applies or holds the export that ends at `offset`. The next fetch notices a stop.
     pub(super) async fn apply_export(
         &mut self,
@@ -78,28 +126,27 @@ impl ReadLoop {
         offset: u64,
     ) -> Result<(), WorkError> {
         let (by, staged) = (Arc::clone(&self.validator), self.staged.take());
-        let Finished { name, fault, has_changed } = export;
+        let is_faulty_load = by.is_load && export.fault.is_some();
+        if staged.is_none() && !export.has_changed && !is_faulty_load {
+            return Box::pin(self.apply_empty_export(export)).await;
+        }
+        let Finished { name, fault, has_changed, .. } = export;
         if by.is_load {
             let fault = fault.or(has_changed.then(|| "it changed while it was read".to_owned()));
             let refusal =
                 |why| WorkError::Broken(format!("cannot load the export of {name}: {why}"));
             return fault.map_or(Ok(()), |why| Err(refusal(why)));
         }
-        if has_changed {
-            // The next listing finds the new version.
-            return Ok(());
-        }
-        let Some(staged) = staged else {
-            let message = format!("skipped the export of {name}: it has no records");
-            return by.report(&SourceNotice { kind: "file_skipped", message }).await;
-        };
+        // If it has changed, the next listing finds the new version.
+        let Some(staged) = staged.filter(|_| !has_changed) else { return Ok(()) };
         if !self.await_commit(offset).await? {
             return Ok(());
         }
         let (table, shard) = (self.sliced_table()?, shard_record(&by.services, self.shard.id)?);
         let last = by.services.catalog.view().deliveries(&shard, 1)?.pop();
         let own = last.filter(|own| own.is_staged && own.offsets.contains(staged.first_offset));
-        let id = own.ok_or_else(|| WorkError::Restart(format!("the ledger lacks {name}")))?.id();
+        let id =
+            own.ok_or_else(|| WorkError::Restart(format!("the file history lacks {name}")))?.id();
         let step = |id: RunId, step: Step| {
             by.services.propose_step("node", (table.tenant_id, table.name.as_str(), id), step)
         };
@@ -111,7 +158,7 @@ impl ReadLoop {
         let reason = match fault.or(staged.fault).or(rejection) {
             Some(reason) => reason,
             None => {
-                let outcome = by.services.rebuilds.correct(&table, id);
+                let outcome = by.services.rebuilds.correct(&table, Successor::Delivery(id));
                 match self.stop.run_until_cancelled(outcome).await {
                     None | Some(Err(_)) => return Ok(()),
                     Some(Ok(Ok(()))) => return by.count("slice_replaced", None).await,

@@ -51,7 +51,8 @@ impl AdminService {
         Target { table, pack }: &Target,
     ) -> Result<Readers, Error> {
         let session = self.engine().session_without(table.tenant_id, None, &[])?;
-        let indexes = pack.pack.search().iter().filter(|index| index.table == table.name);
+        let indexes =
+            pack.pack.search().iter().filter(|index| index.is_on(table.layer, &table.name));
         let mut read: BTreeSet<String> =
             indexes.map(|index| format!("platinum.{}", index.name)).collect();
         read.insert(format!("silver.{}", table.name));

@@ -47,5 +47,5 @@ fn is_version_of(view: &View<'_>, hash: Option<&String>, pack: &Pack) -> Result<
 pub(crate) fn is_optional(pack: &Pack, table: &str) -> bool {
     let lookups = pack.entities().iter().flat_map(Entity::lookups);
     lookups.flat_map(|lookup| &lookup.steps).all(|step| step.table != table)
-        && pack.search().iter().all(|index| index.table != table)
+        && pack.search().iter().all(|index| !index.is_on(Layer::Silver, table))
 }

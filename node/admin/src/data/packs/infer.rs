@@ -97,7 +97,7 @@ impl AdminService {
                 ));
                 continue;
             }
-            remarks.extend(table.guessed_key());
+            remarks.extend(table.guessed_key().filter(|_| !source.keys_every_record()));
             let columns = table
                 .fields
                 .iter()

@@ -1,0 +1,78 @@
+//! Rebuilds the child tables of a revised table, so that one command can swap in all of them.
+
+use std::sync::Arc;
+
+use lakewright_catalog::records::{Revision, Table};
+use lakewright_proto::{boxed, TableId};
+use tokio::sync::OwnedMutexGuard;
+
+use super::job::{read_unchanged, Job};
+use super::swap::Staged;
+use crate::error::WorkError;
+use crate::services::Services;
+
+/// The rebuilds of a table's children. They run one at a time, and only the running one has rows in
+/// memory.
+pub(super) struct Children {
+    services: Arc<Services>,
+    tables: Vec<TableId>,
+    jobs: Vec<Job>,
+}
+
+impl Drop for Children {
+    fn drop(&mut self) {
+        self.tables.iter().for_each(|table| self.services.rebuilds.set_progress(*table, None));
+    }
+}
+
+impl Children {
+    /// Merges most commits of the children that a revision affects.
+    #[boxed]
+    pub async fn start(
+        services: &Arc<Services>,
+        parent: &Table,
+        revision: Option<&Revision>,
+    ) -> Result<Self, WorkError> {
+        let mut children =
+            Self { services: Arc::clone(services), tables: Vec::new(), jobs: Vec::new() };
+        let Some(revision) = revision else { return Ok(children) };
+        let all = services.catalog.view().revised_children(parent)?;
+        for child in all {
+            // This fails until the leader has assigned the child to its parent's node.
+            let (child, state) = read_unchanged(services, &child)?;
+            let own = child.pack.clone().filter(|_| revision.tables.is_empty());
+            let pack = own.as_ref().unwrap_or(&revision.pack);
+            children.tables.push(child.id);
+            let mut job = Job::start(services, child, state, pack, Some(revision)).await?;
+            job.flush().await?;
+            children.jobs.push(job);
+        }
+        Ok(children)
+    }
+
+    /// Returns whether [`Self::stage`] has consumed any rebuild.
+    pub fn are_used(&self) -> bool {
+        self.jobs.len() < self.tables.len()
+    }
+
+    /// Merges the commits that arrived while the parent was rebuilt.
+    pub async fn catch_up(&mut self) -> Result<(), WorkError> {
+        for job in &mut self.jobs {
+            job.catch_up().await?;
+            job.flush().await?;
+        }
+        Ok(())
+    }
+
+    /// Finishes and stages the rebuilds. Returns their locks, which must be held until the swap.
+    #[boxed]
+    pub async fn stage(&mut self) -> Result<(Vec<OwnedMutexGuard<()>>, Vec<Staged>), WorkError> {
+        let (mut locks, mut staged) = (Vec::new(), Vec::new());
+        for job in std::mem::take(&mut self.jobs) {
+            let (held, built) = job.finish().await?;
+            locks.push(held);
+            staged.push(built.stage(&self.services).await?);
+        }
+        Ok((locks, staged))
+    }
+}
