@@ -215,5 +215,6 @@ def test_what_cannot_be_followed_is_told(shop):
     assert "replication" in tested(url=shop.url.replace("postgres@", "plain@")).lower()
     shop.run("ALTER USER plain REPLICATION")
     assert "permission denied" in tested(url=shop.url.replace("postgres@", "plain@"))
-    shop.run("CREATE TABLE log (line text); ALTER PUBLICATION lakewright ADD TABLE log")
-    assert "add a primary key" in tested()
+    shop.run("CREATE TABLE log (id int PRIMARY KEY, line text)")
+    shop.run("ALTER PUBLICATION lakewright ADD TABLE log (line)")
+    assert "omits the key" in tested()

@@ -52,14 +52,16 @@ def test_a_table_is_copied_after_its_schema_was_unpublished(
     assert "left the publication" in db.gaps()[0]
 
 
-def test_inference_reads_money_and_omits_a_keyless_table(replicate: Callable[..., Replica]) -> None:
+def test_inference_reads_money_and_omits_a_refused_table(replicate: Callable[..., Replica]) -> None:
     db = replicate(
-        """CREATE TABLE log (line text); CREATE TABLE fee (id money PRIMARY KEY, net money);
+        """CREATE TABLE log (id int PRIMARY KEY, line text);
+        CREATE TABLE fee (id money PRIMARY KEY, net money);
         INSERT INTO fee VALUES (1, -1234.5), (2000, 92233720368547758.07), (3, NULL), (4, 0)""",
+        "FOR TABLE log (line), fee",
         copy=False,
     )
     inferred = db.node.cli("pack", "infer", "--connector", "db", as_json=False)
-    assert "stream log is omitted" in inferred.stderr and "primary key" in inferred.stderr
+    assert "stream log is omitted" in inferred.stderr and "omits the key" in inferred.stderr
     db.pin(inferred.stdout)
     db.run("--stream", "fee")
     db.execute("DELETE FROM fee WHERE id = 4::money; ALTER TABLE fee ADD tax money DEFAULT 0.07")

@@ -190,7 +190,11 @@ impl Connector for Database {
             description: match table.check() {
                 Ok(()) => {
                     let omission = table.omission().map(|o| format!("; {o}")).unwrap_or_default();
-                    format!("table {}, keyed by {}{omission}", table.sql(), table.key.join(", "))
+                    let key = match table.is_keyless() {
+                        true => "without a key".to_owned(),
+                        false => format!("keyed by {}", table.key.join(", ")),
+                    };
+                    format!("table {}, {key}{omission}", table.sql())
                 }
                 Err(why) => why.to_string(),
             },
@@ -249,6 +253,10 @@ impl Connector for Database {
     }
 
     fn can_recopy(&self) -> bool {
+        true
+    }
+
+    fn keys_every_record(&self) -> bool {
         true
     }
 

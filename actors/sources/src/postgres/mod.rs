@@ -8,7 +8,8 @@
 //! - [`definition`] detects DDL that changes rows without a WAL record.
 //! - [`reader`] sequences copies, changes and truncations, and [`records`] encodes rows as JSON.
 //!
-//! The copy needs no consistent snapshot, because all changes since its start are applied after it.
+//! The copy of a table with a key needs no consistent snapshot, because all changes since its start
+//! are applied after it.
 
 mod connector;
 mod definition;

@@ -6,6 +6,7 @@ use lakewright_connector::host::Streams;
 use serde::{Deserialize, Serialize};
 
 use super::definition::{CheckedColumns, Definition};
+use super::server::Snapshot;
 use super::wal::changes::WalPosition;
 use super::wal::slot::Slot;
 use crate::common::positions;
@@ -52,6 +53,17 @@ pub struct Position {
     /// The partitions that have delivered rows, and that `definition` may not cover.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub written: BTreeSet<u32>,
+    /// Set after the copy of a table without a key.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub copied: Option<Copied>,
+}
+
+/// The transactions that a copy has seen.
+#[derive(Clone, Serialize, Deserialize)]
+pub struct Copied {
+    pub snapshot: Snapshot,
+    /// They all committed before this LSN.
+    pub until: u64,
 }
 
 /// Identifies the server history in which an LSN is meaningful.

@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use arrow_array::builder::StringBuilder;
 use arrow_array::Int64Array;
 use lakewright_connector::csv::trim;
-use lakewright_connector::{RawBatch, SourceError, JSON_NULLS};
+use lakewright_connector::{RawBatch, SourceError, SourceNotice, JSON_NULLS};
 use lakewright_proto::{RecordOperation, SourcePosition};
 use serde::de::IgnoredAny;
 use tokio_postgres::types::Type;
@@ -38,6 +38,7 @@ pub struct Records {
     keys: StringBuilder,
     versions: Vec<i64>,
     operations: Vec<RecordOperation>,
+    notice: Option<SourceNotice>,
     /// Maximum record size in bytes.
     limit: usize,
 }
@@ -97,6 +98,7 @@ impl Records {
             keys: StringBuilder::new(),
             versions: Vec::new(),
             operations: Vec::new(),
+            notice: None,
             limit,
         }
     }
@@ -111,6 +113,11 @@ impl Records {
 
     pub fn bytes(&self) -> usize {
         self.block.len() + self.batch.bytes
+    }
+
+    /// Sets the batch's notice.
+    pub fn report(&mut self, notice: SourceNotice) {
+        self.notice = Some(notice);
     }
 
     /// Adds a record. `lsn` is where its transaction was committed, or where the copy began.
@@ -172,7 +179,7 @@ impl Records {
             key: Some(self.keys.finish()),
             version: Some(Int64Array::from(self.versions)),
             operation: Some(self.operations),
-            ..self.batch.finish(position, Vec::new())
+            ..self.batch.finish(position, Vec::from_iter(self.notice))
         }))
     }
 }

@@ -7,6 +7,7 @@ use lakewright_connector::postgres::replication::Replication;
 use lakewright_connector::postgres::{connect, describe, postgres_error, retry, Verify};
 use lakewright_connector::SourceError;
 use lakewright_storage::network::NetworkPolicy;
+use serde::{Deserialize, Serialize};
 use tokio_postgres::error::SqlState;
 use tokio_postgres::types::PgLsn;
 use tokio_postgres::{Client, Row, SimpleQueryMessage};
@@ -64,7 +65,7 @@ pub fn query_error(error: tokio_postgres::Error) -> SourceError {
 }
 
 /// The transactions that a query sees.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Snapshot {
     xmin: i64,
     xmax: i64,
@@ -124,6 +125,12 @@ pub async fn now(client: &Client) -> Result<Now, SourceError> {
         })
     };
     client.query_one(sql, &[]).await.and_then(read).map_err(query_error)
+}
+
+/// Returns an LSN after the commit of every visible transaction, even an asynchronous one.
+pub async fn insert_lsn(client: &Client) -> Result<u64, SourceError> {
+    let lsn = client.query_one_scalar("SELECT pg_current_wal_insert_lsn()", &[]).await;
+    lsn.map(|lsn: PgLsn| lsn.into()).map_err(query_error)
 }
 
 /// Returns whether all transactions below an ID have ended, apart from those of other databases.

@@ -101,6 +101,11 @@ impl Session {
         })
     }
 
+    /// Opens a connection that is not shared.
+    pub async fn connect(&self) -> Result<Client, SourceError> {
+        self.server.client(self.host.reach().network()).await
+    }
+
     pub fn slots(&self) -> Slots<'_> {
         Slots::new(&self.client, self.host.connector())
     }

@@ -188,6 +188,10 @@ impl Table {
         self.partitions.iter().any(|partition| partition.id == id)
     }
 
+    pub fn is_keyless(&self) -> bool {
+        self.key.is_empty()
+    }
+
     pub fn has_column(&self, name: &str) -> bool {
         self.columns.iter().any(|column| column.name == name)
     }
@@ -213,12 +217,12 @@ impl Table {
                  update, delete, truncate')";
             return Err(SourceError::Fatal(why.to_owned()));
         }
-        if !self.key.is_empty() && self.key.iter().all(|name| self.has_column(name)) {
+        if !self.columns.is_empty() && self.key.iter().all(|name| self.has_column(name)) {
             return Ok(());
         }
         Err(SourceError::Fatal(format!(
-            "table {} has no usable replica identity; add a primary key or REPLICA IDENTITY \
-             USING INDEX, and publish those columns, or leave it out of `streams`",
+            "the publication omits the key or all columns of table {}; publish them, or leave the \
+             table out of `streams`",
             self.sql()
         )))
     }
@@ -271,8 +275,17 @@ impl Table {
     /// Builds a query in key order.
     fn select(&self, columns: &[&str], condition: &str) -> String {
         let key = list(self.key.iter().map(|name| quote::identifier(name)));
+        format!("{} ORDER BY {key}", self.select_unordered(columns, condition))
+    }
+
+    /// Builds the query for all rows.
+    pub fn scan_query(&self) -> String {
+        self.select_unordered(&self.column_names(), "true")
+    }
+
+    fn select_unordered(&self, columns: &[&str], condition: &str) -> String {
         format!(
-            "SELECT {} FROM {} {} WHERE {condition} AND ({}) ORDER BY {key}",
+            "SELECT {} FROM {} {} WHERE {condition} AND ({})",
             list(columns.iter().map(|name| quote::identifier(name))),
             // Inheriting tables are published separately.
             if self.is_partitioned { "" } else { "ONLY" },
@@ -287,8 +300,11 @@ impl Table {
 
     /// Checks that the user may run the queries of a copy.
     pub async fn probe(&self, client: &Client) -> Result<(), SourceError> {
-        let after = self.after(&vec!["NULL".to_owned(); self.key.len()]);
-        let select = self.select(&self.column_names(), &after);
+        let nulls = vec!["NULL".to_owned(); self.key.len()];
+        let select = match self.is_keyless() {
+            true => self.scan_query(),
+            false => self.select(&self.column_names(), &self.after(&nulls)),
+        };
         rows(client, &format!("{select} LIMIT 0")).await.map(drop)
     }
 

@@ -24,7 +24,16 @@ impl TableReader {
         // A stream that cannot read its table must not get a position, which would hold the slot.
         self.table.probe(&self.session.client).await?;
         let now = server::now(&self.session.client).await?;
-        let version = self.position.place.version;
+        let (version, is_keyless) = (self.position.place.version, self.table.is_keyless());
+        if is_keyless && now.is_standby {
+            return Err(SourceError::Fatal(format!(
+                "table {} has no key, so it cannot be copied from a standby; add a primary key, \
+                 or connect to the primary",
+                self.table.sql()
+            )));
+        } else if is_keyless && self.has_rows {
+            return self.clear(notice);
+        }
         self.position = Position {
             place: WalPosition { lsn: now.lsn, version, ..WalPosition::default() },
             shape: self.table.shape(),
@@ -43,7 +52,9 @@ impl TableReader {
         self.mark_verified(now.at);
         self.resume_copy().await?;
         self.exporting = self.has_rows.then(|| positions::encode(&self.position)).transpose()?;
-        self.position.identity = self.table.identity();
+        if !is_keyless {
+            self.position.identity = self.table.identity();
+        }
         self.progress(notice)
     }
 
@@ -53,6 +64,9 @@ impl TableReader {
         &mut self,
         notice: Option<SourceNotice>,
     ) -> Result<Fetch, SourceError> {
+        if self.table.is_keyless() {
+            return self.replace(notice).await;
+        }
         self.resume_copy().await?;
         self.exporting = Some(positions::encode(&self.position)?);
         self.accept_definition();
@@ -97,6 +111,9 @@ impl TableReader {
         };
         if !matches!(repair, Some(Repair::Replace(_))) && self.has_lost_partition().await? {
             repair = Some(Repair::Replace("a partition was added and removed again"));
+        }
+        if self.table.is_keyless() && !matches!(repair, None | Some(Repair::Replace(_))) {
+            repair = Some(Repair::Replace("it has no key, and its columns or partitions changed"));
         }
         if let Some(Repair::Replace(why)) = repair {
             self.position.is_repair = true;
@@ -152,6 +169,9 @@ impl TableReader {
                 ));
             }
         }
+        if self.table.is_keyless() {
+            return self.begin_scan().await;
+        }
         self.step = Step::Copy(match self.position.partitions_above {
             Some(above) => self.table.in_partitions(client, above).await?,
             None => "true".to_owned(),
@@ -191,7 +211,7 @@ impl TableReader {
         self.finish_batch(records)
     }
 
-    fn end_copy(&mut self) -> Result<Fetch, SourceError> {
+    pub(super) fn end_copy(&mut self) -> Result<Fetch, SourceError> {
         (self.position.copy, self.position.partitions_above) = (None, None);
         (self.position.copies_one_row, self.stale_at) = (false, Instant::now());
         if self.exporting.take().is_some() {

@@ -1,6 +1,6 @@
 //! Converts a table's changes in the shared WAL windows to records.
 
-use std::collections::VecDeque;
+use std::collections::{HashMap, VecDeque};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -23,6 +23,7 @@ impl TableReader {
     pub(super) async fn open_window(&mut self) -> Result<Fetch, SourceError> {
         self.position.is_repair = false;
         let from = self.position.place.lsn;
+        self.position.copied.take_if(|copied| from >= copied.until);
         if from >= self.survey.now.lsn {
             return self.caught_up(0).await;
         }
@@ -66,6 +67,10 @@ impl TableReader {
                 cursor.windows.pop_front();
                 cursor.passed += window.messages;
                 (cursor.next_chunk, is_partial) = (0, window.is_partial);
+            } else if self.table.is_keyless() {
+                self.wanted_keys = Some(self.removed(&cursor)?).filter(|rows| !rows.is_empty());
+                (self.stored_keys, self.step) = (HashMap::new(), Step::Changes(cursor));
+                return Ok(Fetch::Again);
             }
         }
         let mut records = Records::new(&self.stream, self.record_bytes);
@@ -74,14 +79,13 @@ impl TableReader {
             let before = self.position.place;
             match cursor.decoder.take(message, &mut self.position.place)? {
                 None => {}
+                Some(_) if self.is_copied(cursor.decoder.xid, &self.position.place) => {}
+                Some(Change::Keyless { old, new }) => {
+                    self.note_columns(&cursor.decoder);
+                    self.write_keyless(&cursor, old, new, &mut records);
+                }
                 Some(Change::Row { deleted, upserted }) => {
-                    if cursor.decoder.is_altered() {
-                        // A copy must follow even if the column has since got its name back.
-                        self.position.shape = 0;
-                    }
-                    if !cursor.decoder.has_leading_columns() {
-                        self.position.columns = None;
-                    }
+                    self.note_columns(&cursor.decoder);
                     match self.complete(&mut cursor, upserted).await {
                         Ok(row) => self.write(&cursor.decoder, deleted, row, &mut records),
                         Err(e) => {
@@ -95,7 +99,13 @@ impl TableReader {
                 Some(Change::Unreadable) => {
                     // The new copy supersedes the records of this batch.
                     (self.position.identity, self.stale_at) = (0, Instant::now());
-                    let notice = self.gap("its key columns were different at the time");
+                    let notice = self.gap(match self.table.is_keyless() {
+                        true => {
+                            "it has no key, and a change lacks the old row; it and each of its \
+                                 partitions need REPLICA IDENTITY FULL"
+                        }
+                        false => "its key columns were different at the time",
+                    });
                     return self.progress([notice]);
                 }
                 Some(Change::Truncate) => {
@@ -112,6 +122,17 @@ impl TableReader {
         }
         self.step = Step::Changes(cursor);
         self.finish_batch(records)
+    }
+
+    /// Notes that the last change has other columns than the table.
+    fn note_columns(&mut self, decoder: &Decoder) {
+        if decoder.is_altered() {
+            // A copy must follow even if the column has since got its name back.
+            self.position.shape = 0;
+        }
+        if !decoder.has_leading_columns() {
+            self.position.columns = None;
+        }
     }
 
     fn write(

@@ -2,9 +2,10 @@
 
 mod copy;
 mod follow;
+mod keyless;
 mod toast;
 
-use std::collections::VecDeque;
+use std::collections::{HashMap, VecDeque};
 use std::sync::atomic::Ordering;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -29,6 +30,7 @@ use super::wal::changes::Decoder;
 use super::wal::feed::MAX_POLL;
 use super::wal::window::Window;
 use crate::common::positions;
+use keyless::Scan;
 use toast::Fetched;
 
 /// The initial page size, before row sizes are known.
@@ -48,6 +50,8 @@ enum Step {
     Settle(Option<i64>),
     /// Copies the rows that meet this condition.
     Copy(String),
+    /// Copies a table without a key.
+    Scan(Box<Scan>),
     Changes(Box<Cursor>),
     /// Deletes the rows missing from the snapshot, as of this position.
     EndExport(SourcePosition),
@@ -104,6 +108,9 @@ pub struct TableReader {
     has_followed: bool,
     /// Stays set if a call is cancelled, in which case the connection may still be busy.
     is_querying: bool,
+    /// For a table without a key: the rows that the next changes remove, and their keys, by digest.
+    wanted_keys: Option<HashMap<String, usize>>,
+    stored_keys: HashMap<String, Vec<String>>,
 }
 
 impl TableReader {
@@ -138,6 +145,8 @@ impl TableReader {
             has_rested: false,
             has_followed: false,
             is_querying: false,
+            wanted_keys: None,
+            stored_keys: HashMap::new(),
             position,
         })
     }
@@ -252,6 +261,9 @@ impl TableReader {
         match std::mem::replace(&mut self.step, Step::Poll) {
             Step::Poll if self.is_sample => {
                 self.table = self.session.describe().await?.table(&self.stream)?;
+                if self.table.is_keyless() {
+                    return self.begin_scan().await;
+                }
                 self.step = Step::Copy("true".to_owned());
                 Ok(Fetch::Again)
             }
@@ -268,6 +280,7 @@ impl TableReader {
                 self.step = Step::Copy(condition.clone());
                 self.copy(&condition).await
             }
+            Step::Scan(scan) => self.scan(scan).await,
             Step::Changes(cursor) => self.changes(cursor).await,
             Step::EndExport(position) => {
                 self.step = Step::EndExport(position);
@@ -288,20 +301,22 @@ impl ShardReader for TableReader {
         self.is_querying = true;
         let fetch = loop {
             match self.step().await {
+                Ok(Fetch::Again) if self.wanted_keys.is_some() => break None,
                 Ok(Fetch::Again) => tokio::task::yield_now().await,
                 Err(SourceError::Retry { message, after: Some(after) }) => {
                     self.stale_at = Instant::now();
                     let waited = self.waiting_since.get_or_insert(self.stale_at).elapsed();
-                    break Fetch::Wait((waited / 4).clamp(MIN_WAIT, MAX_WAIT).max(after), message);
+                    let delay = (waited / 4).clamp(MIN_WAIT, MAX_WAIT).max(after);
+                    break Some(Fetch::Wait(delay, message));
                 }
                 result => {
                     self.waiting_since = None;
-                    break result?;
+                    break Some(result?);
                 }
             }
         };
         self.is_querying = false;
-        Ok(Some(fetch))
+        Ok(fetch)
     }
 
     async fn next(&mut self, _: usize) -> Result<Fetch, SourceError> {
@@ -318,6 +333,26 @@ impl ShardReader for TableReader {
 
     fn recopy(&mut self) {
         self.step = Step::Recopy;
+    }
+
+    fn has_digest_keys(&self) -> bool {
+        self.table.is_keyless()
+    }
+
+    fn is_scanning(&self) -> bool {
+        matches!(self.step, Step::Scan(_))
+    }
+
+    fn is_bulk(&self) -> bool {
+        matches!(self.step, Step::Copy(_) | Step::Scan(_))
+    }
+
+    fn take_wanted_keys(&mut self) -> Option<HashMap<String, usize>> {
+        self.wanted_keys.take()
+    }
+
+    fn use_keys(&mut self, keys: HashMap<String, Vec<String>>) {
+        self.stored_keys = keys;
     }
 
     fn follows_exports(&self) -> bool {

@@ -55,6 +55,11 @@ pub enum Change {
         deleted: Option<Vec<String>>,
         upserted: Option<Row>,
     },
+    /// A delete, an insert or both, in a table without a key.
+    Keyless {
+        old: Option<Vec<ColumnData>>,
+        new: Option<Vec<ColumnData>>,
+    },
     Truncate,
     /// The change lacks the key, because the key columns were different at the time.
     Unreadable,
@@ -170,19 +175,24 @@ impl Decoder {
     }
 
     fn change(&self, old: Option<TupleData>, new: Option<TupleData>) -> Option<Change> {
-        let deleted = match &old {
-            Some(old) => Some(self.key_of(&old.columns)?),
-            None if new.is_none() => return Some(Change::Truncate),
-            None => None,
+        let (old, mut new) = match (old, new) {
+            (None, None) => return Some(Change::Truncate),
+            (old, new) => (old.map(|t| t.columns.into_vec()), new.map(|t| t.columns.into_vec())),
         };
-        let Some(new) = new else { return Some(Change::Row { deleted, upserted: None }) };
-        let mut row = new.columns.into_vec();
         // Unchanged TOAST values are omitted from the new row.
-        for (value, before) in row.iter_mut().zip(old.iter().flat_map(|old| &old.columns)) {
+        for (value, before) in new.iter_mut().flatten().zip(old.iter().flatten()) {
             if value.is_unchanged() && before.is_text() {
                 value.clone_from(before);
             }
         }
+        if self.table.is_keyless() {
+            return Some(Change::Keyless { old, new });
+        }
+        let deleted = match &old {
+            Some(old) => Some(self.key_of(old)?),
+            None => None,
+        };
+        let Some(row) = new else { return Some(Change::Row { deleted, upserted: None }) };
         let key = self.key_of(&row)?;
         Some(Change::Row {
             deleted: deleted.filter(|deleted| *deleted != key),
@@ -197,10 +207,14 @@ impl Decoder {
         place: &mut WalPosition,
     ) -> Result<Option<Change>, SourceError> {
         let parsed = self.parser.parse_wal_message_bytes(data);
-        let (relation, old, new) = match parsed
-            .map_err(|e| retry(format!("pgoutput: {e}")))?
-            .message
-        {
+        let message = parsed.map_err(|e| retry(format!("pgoutput: {e}")))?.message;
+        // `O` marks a complete old row, and `K` one that has only the key.
+        let lacks_old_row = match message {
+            Message::Update { key_type, .. } => key_type != Some('O'),
+            Message::Delete { key_type, .. } => key_type != 'O',
+            _ => false,
+        };
+        let (relation, old, new) = match message {
             Message::Begin { final_lsn, timestamp, xid } => {
                 self.xid = xid;
                 (self.commit_lsn, self.committed_at, self.seen) = (final_lsn, timestamp + EPOCH, 0);
@@ -251,7 +265,8 @@ impl Decoder {
         }
         self.relation = relation;
         (place.taken, place.last_commit) = (self.seen, Some((self.commit_lsn, self.committed_at)));
-        Ok(Some(self.change(old, new).unwrap_or(Change::Unreadable)))
+        let change = self.change(old, new).filter(|_| !(lacks_old_row && self.table.is_keyless()));
+        Ok(Some(change.unwrap_or(Change::Unreadable)))
     }
 }
 
