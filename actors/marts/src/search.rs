@@ -1,5 +1,7 @@
-//! Incrementally updates search indexes from Silver. Each build adds a segment of changed text and
-//! merges small older segments into it, which keeps both the segment count and reindexing low.
+//! Incrementally updates search indexes from their tables. Each build adds a segment of changed text
+//! and merges small older segments into it, which keeps both the segment count and reindexing low.
+
+mod gold;
 
 use std::collections::HashSet;
 use std::time::Instant;
@@ -15,7 +17,8 @@ use lakewright_catalog::keyspace::GoldBuilds;
 use lakewright_catalog::records::{GoldBuild, GoldInput, Table};
 use lakewright_catalog::{Read as _, View};
 use lakewright_proto::{CommitSeq, Error, ErrorCode, Feature, FileId, Layer, TableId, TenantId};
-use lakewright_query::{QueryEngine, QuerySession, SessionRequest};
+use lakewright_query::marts::Input;
+use lakewright_query::{IndexedRows, QueryEngine, QuerySession, SessionRequest};
 use lakewright_search::chunks::chunks;
 use lakewright_search::index::Index;
 use lakewright_search::segment::{blocking, row_id, Chunks, Format};
@@ -51,6 +54,25 @@ pub fn last(
     Ok(view.get::<GoldBuilds>(&(table.id, 0))?.map(|build| (table, build)))
 }
 
+/// What a build records in place of a Gold table that it has not read.
+fn no_input() -> GoldInput {
+    GoldInput::at_version(GoldInput::DEFINITIONS, 0)
+}
+
+/// Returns the state of an index's table. A Gold table that was dropped also has one, so that a
+/// build removes its text.
+pub fn input(
+    view: &View<'_>,
+    tenant: TenantId,
+    index: &SearchIndex,
+) -> Result<Option<Input>, Error> {
+    let input = Input::of_index(view, tenant, index)?;
+    if input.is_none() && index.layer == Layer::Gold && last(view, tenant, &index.name)?.is_some() {
+        return Ok(Some(Input { state: no_input(), changed_at: None, layer: index.layer }));
+    }
+    Ok(input)
+}
+
 /// Returns the newest segment format that every node can read.
 fn segment_format(view: &View<'_>) -> Result<Format, Error> {
     let is_upgraded = view.supports(Feature::TermSegments)?;
@@ -78,6 +100,17 @@ pub fn reusable(
     Ok(files.iter().all(|f| version_of(&f.file) == version).then_some((table, build)))
 }
 
+/// What a build indexes.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Extent {
+    /// The rows that have changed.
+    Changes,
+    /// All rows of a Gold table, without keeping a segment.
+    All,
+    /// No row of a Gold table, which empties the index.
+    Nothing,
+}
+
 /// The starting state of a build.
 struct Start {
     /// The catalog version to read.
@@ -86,7 +119,7 @@ struct Start {
     format: Format,
     /// The existing segments.
     files: Vec<DataFile>,
-    /// The last indexed commit, or `None` for a full rebuild.
+    /// The last indexed commit of a Silver table, or `None` for a full rebuild.
     since: Option<CommitSeq>,
 }
 
@@ -94,13 +127,25 @@ fn start(
     services: &Services,
     tenant: TenantId,
     index: &SearchIndex,
+    extent: Extent,
 ) -> Result<Option<Start>, Error> {
     let view = services.catalog.view();
+    let (snapshot, format) = (view.version()?, segment_format(&view)?);
+    let segments = |table: &Table| -> Result<Vec<DataFile>, Error> {
+        Ok(view.table_snapshot(table, None)?.files.into_iter().map(|f| f.file).collect())
+    };
+    if index.layer == Layer::Gold {
+        let input = input(&view, tenant, index)?.filter(|_| extent != Extent::Nothing);
+        let input = input.map_or_else(no_input, |input| input.state);
+        let kept = reusable(&view, tenant, index)?;
+        let kept = kept.filter(|_| extent == Extent::Changes && input != no_input());
+        let files = kept.map(|(table, _)| segments(&table)).transpose()?.unwrap_or_default();
+        return Ok(Some(Start { snapshot, input, format, files, since: None }));
+    }
     let Some(silver) = view.table_by_name(tenant, Layer::Silver, &index.table)? else {
         return Ok(None);
     };
-    let (snapshot, input) = (view.version()?, view.gold_input(&silver)?);
-    let format = segment_format(&view)?;
+    let input = view.gold_input(&silver)?;
     let full_build = Start { snapshot, input, format, files: Vec::new(), since: None };
     let Some((table, last)) = reusable(&view, tenant, index)? else {
         return Ok(Some(full_build));
@@ -124,8 +169,7 @@ fn start(
         GoldInput { watermark: read.watermark, ..full_build.input.clone() } == **read && is_same
     });
     let Some(read) = read else { return Ok(Some(full_build)) };
-    let files = view.table_snapshot(&table, None)?.files.into_iter().map(|f| f.file).collect();
-    Ok(Some(Start { files, since: Some(read.watermark), ..full_build }))
+    Ok(Some(Start { files: segments(&table)?, since: Some(read.watermark), ..full_build }))
 }
 
 /// An index build in progress.
@@ -143,36 +187,50 @@ struct Build<'a> {
     newest: Option<FileId>,
 }
 
+/// Returns the query of the scope, key, text and hash of the rows that meet a condition.
+fn texts_query(rows: &IndexedRows, condition: Option<&str>) -> String {
+    let texts = rows.select(&[format!("{} AS _text", rows.text)], condition);
+    format!("SELECT _key_scope, _source_key, _text, md5(_text) AS hash FROM ({texts}) AS t")
+}
+
 impl Build<'_> {
-    /// Indexes the rows written after `since`.
+    /// Indexes a row's text. Without any, a row that `may_be_indexed` gets a tombstone.
+    async fn take(
+        &mut self,
+        row: (&str, &str),
+        text: &str,
+        hash: &str,
+        may_be_indexed: bool,
+    ) -> Result<(), Error> {
+        self.rows.insert(row_id(row.0, row.1));
+        let parts = chunks(text, &self.index.chunking);
+        if parts.is_empty() && may_be_indexed {
+            self.chunks.push(row, 0, None, "");
+        }
+        for (part, text) in parts.into_iter().enumerate() {
+            self.chunks.push(row, part, Some(text), hash);
+        }
+        if self.chunks.bytes() > TEXT {
+            let chunks = self.chunks.take()?;
+            Box::pin(self.write(chunks)).await?;
+        }
+        Ok(())
+    }
+
+    /// Indexes the Silver rows written after `since`.
     async fn take_changed(
         &mut self,
         session: &QuerySession,
         since: Option<CommitSeq>,
     ) -> Result<(), Error> {
-        let (table, text) = (&self.index.table, self.index.sql("r"));
-        let newer =
-            since.map_or(String::new(), |seq| format!(" WHERE r.\"_commit_seq\" > {}", seq.0));
-        let sql = format!(
-            "SELECT scope, key, text, md5(text) AS hash FROM (SELECT r.\"_key_scope\" AS scope, r.\"_source_key\" AS key, {text} AS text FROM silver.\"{table}\" AS r{newer}) AS t"
-        );
+        let newer = since.map(|seq| format!("_commit_seq > {}", seq.0));
+        let sql = texts_query(&session.indexed_rows(self.index)?, newer.as_deref());
         let mut batches = session.run(session.plan(&sql).await?).await?;
         while let Some(batch) = batches.try_next().await? {
             let [scopes, keys, texts, hashes] = texts_of(&batch)?;
             for i in 0..batch.num_rows() {
                 let row = (scopes.value(i), keys.value(i));
-                self.rows.insert(row_id(row.0, row.1));
-                let parts = chunks(texts.value(i), &self.index.chunking);
-                if parts.is_empty() && since.is_some() {
-                    self.chunks.push(row, 0, None, "");
-                }
-                for (part, text) in parts.into_iter().enumerate() {
-                    self.chunks.push(row, part, Some(text), hashes.value(i));
-                }
-                if self.chunks.bytes() > TEXT {
-                    let chunks = self.chunks.take()?;
-                    self.write(chunks).await?;
-                }
+                self.take(row, texts.value(i), hashes.value(i), since.is_some()).await?;
             }
         }
         Ok(())
@@ -305,10 +363,12 @@ pub async fn build(
     tenant: TenantId,
     pack: &str,
     index: &SearchIndex,
+    extent: Extent,
 ) -> Result<Built, Error> {
     let begun = Instant::now();
     services.outages.check().map_err(|why| Error::new(ErrorCode::Unavailable, why))?;
-    let Some(Start { snapshot, input, format, files, since }) = start(services, tenant, index)?
+    let Some(Start { snapshot, input, format, files, since }) =
+        start(services, tenant, index, extent)?
     else {
         let message = format!("the source table of index {} does not exist", index.name);
         return Err(Error::new(ErrorCode::NotFound, message));
@@ -326,14 +386,23 @@ pub async fn build(
         new_segments: Vec::new(),
         newest: files.iter().map(|file| file.id).max(),
     };
-    build.take_changed(&session, since).await?;
-    if let Some(since) = since {
-        build.take_deleted(&session, since).await?;
-    }
     let store = services.store.inner().as_ref();
     let mut files = files;
     files.sort_by_key(|file| file.id);
     let before = engine.segments().open(store, files.clone(), Vec::new()).await?;
+    if index.layer == Layer::Silver {
+        build.take_changed(&session, since).await?;
+        if let Some(since) = since {
+            build.take_deleted(&session, since).await?;
+        }
+    } else if input != no_input() {
+        // As in Silver, a mask that is set later does not stop the index.
+        let last = last(&services.catalog.view(), tenant, &index.name)?;
+        if last.is_none_or(|(_, last)| last.pack != pack || last.inputs == [no_input()]) {
+            session.exposure(index).await?.check(index)?;
+        }
+        Box::pin(build.take_difference(&session, &before)).await?;
+    }
     let kept = build.finish(&before, files).await?;
     let new_segments = build.new_segments;
     crash::point("platinum.files.written");
@@ -351,13 +420,13 @@ pub async fn build(
         built_at: 0,
         refresh: None,
     };
-    let spec = spec(tenant, &index.name, &index.table, &search_chunks())?;
+    let spec = spec(tenant, &index.name, &index.subject(), &search_chunks())?;
     let commit = CommitGold { tenant, spec, build, files: new_segments, vectors: Vec::new() };
     services.catalog.propose("node", Command::CommitGold(commit)).await?;
     Ok(Built { rows, snapshot, took })
 }
 
-/// Builds the spec of a Platinum table derived from a Silver table.
+/// Builds the spec of a Platinum table derived from another table.
 pub fn spec(tenant: TenantId, name: &str, of: &str, columns: &Schema) -> Result<TableSpec, Error> {
     Ok(TableSpec {
         id: TableId::generate(),

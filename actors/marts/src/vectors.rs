@@ -282,7 +282,7 @@ pub async fn build(
     };
     files.retain(|file| build.known.iter().all(|known| known.id != file.id));
     lakewright_storage::crash::point("platinum.files.written");
-    let spec = spec(tenant, &name, &index.table, &search_vectors())?;
+    let spec = spec(tenant, &name, &index.subject(), &search_vectors())?;
     let commit = CommitGold { tenant, spec, build: record, files, vectors: Vec::new() };
     services.catalog.propose("node", Command::CommitGold(commit)).await?;
     outcome.map(|()| Built { rows, snapshot, took: begun.elapsed() })
@@ -326,7 +326,7 @@ pub async fn compact(
         }
     }
     let build = GoldBuild { snapshot, files: ids, rows: rows as u64, ..last };
-    let spec = spec(tenant, &name, &index.table, &search_vectors())?;
+    let spec = spec(tenant, &name, &index.subject(), &search_vectors())?;
     let commit = CommitGold { tenant, spec, build, files, vectors: Vec::new() };
     services.catalog.propose("node", Command::CommitGold(commit)).await?;
     Ok(())

@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use arrow_array::{ArrayRef, RecordBatch, StringArray};
-use arrow_schema::DataType;
+use arrow_schema::{DataType, Field};
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use lakewright_proto::{Error, ErrorCode};
@@ -24,6 +24,7 @@ use lance::table::format::Fragment;
 use lance::Dataset;
 
 use super::index::{Chunk, Index};
+use super::row_values::RowValues;
 use super::segment::{blocking, SegmentDir};
 use super::vectors;
 
@@ -80,11 +81,29 @@ fn failed(e: impl std::fmt::Display) -> StorageError {
 
 type RowId = [u8; 16];
 
-fn id_of(chunk: &Chunk) -> RowId {
-    (u128::from(chunk.row) << 64 | u128::from(chunk.text.cast_unsigned())).to_le_bytes()
+/// What a dataset is to contain.
+pub struct Content {
+    /// The passages and vectors.
+    pub index: Arc<Index>,
+    /// The further columns.
+    pub values: RowValues,
 }
 
-fn batch(index: &Index, chunks: &[Chunk], width: usize) -> Result<RecordBatch> {
+impl Content {
+    /// Returns an ID that changes with any value, or `None` for a chunk of a deleted row.
+    fn id_of(&self, chunk: &Chunk) -> Option<RowId> {
+        let row = chunk.row ^ self.values.hash(chunk.row)?;
+        Some((u128::from(row) << 64 | u128::from(chunk.text.cast_unsigned())).to_le_bytes())
+    }
+
+    fn embedded(&self) -> HashMap<RowId, Chunk> {
+        let chunks = self.index.live().filter(|chunk| self.index.vectors().has(chunk.text));
+        chunks.filter_map(|chunk| Some((self.id_of(&chunk)?, chunk))).collect()
+    }
+}
+
+fn batch(content: &Content, chunks: &[Chunk], width: usize) -> Result<RecordBatch> {
+    let Content { index, values } = content;
     let mut numbers = Vec::with_capacity(chunks.len() * width);
     for chunk in chunks {
         numbers.extend(index.vectors().of_text(chunk.text)?.unwrap_or_default());
@@ -92,20 +111,25 @@ fn batch(index: &Index, chunks: &[Chunk], width: usize) -> Result<RecordBatch> {
     let vectors = vectors::batch(chunks.iter().map(|c| c.text).collect(), numbers, width)?;
     let hits = index.passages(chunks)?;
     let text = |values: Vec<&str>| Arc::new(StringArray::from(values)) as ArrayRef;
-    Ok(RecordBatch::try_from_iter([
+    let passages = RecordBatch::try_from_iter([
         ("_key_scope", text(hits.iter().map(|hit| hit.row.0.as_str()).collect())),
         ("_source_key", text(hits.iter().map(|hit| hit.row.1.as_str()).collect())),
         ("text", text(hits.iter().map(|hit| hit.passage.as_str()).collect())),
         ("vector", Arc::clone(vectors.column(1))),
-    ])?)
+    ])?;
+    let own = passages.schema_ref().fields().iter().map(|field| field.as_ref().clone());
+    let fields: Vec<Field> = own.chain(values.fields().iter().cloned()).collect();
+    let mut columns = passages.columns().to_vec();
+    columns.extend(values.columns(chunks.iter().map(|chunk| chunk.row))?);
+    Ok(RecordBatch::try_new(Arc::new(arrow_schema::Schema::new(fields)), columns)?)
 }
 
-fn schema(index: &Index, width: usize) -> Result<Schema> {
-    Schema::try_from(batch(index, &[], width)?.schema().as_ref()).map_err(failed)
+fn schema(content: &Content, width: usize) -> Result<Schema> {
+    Schema::try_from(batch(content, &[], width)?.schema().as_ref()).map_err(failed)
 }
 
-fn columns(schema: &Schema) -> Vec<(i32, &str)> {
-    schema.fields.iter().map(|field| (field.id, field.name.as_str())).collect()
+fn columns(schema: &Schema) -> Vec<(i32, &str, DataType)> {
+    schema.fields.iter().map(|field| (field.id, field.name.as_str(), field.data_type())).collect()
 }
 
 fn width_of(dataset: &Dataset) -> Option<usize> {
@@ -183,13 +207,13 @@ impl Stage<'_> {
     /// Uploads rows as a new fragment.
     async fn write(
         &self,
-        index: &Arc<Index>,
+        content: &Arc<Content>,
         chunks: Vec<Chunk>,
         width: usize,
     ) -> Result<Fragment> {
-        let ids: Vec<u8> = chunks.iter().flat_map(id_of).collect();
-        let index = Arc::clone(index);
-        let rows = blocking(move || batch(&index, &chunks, width)).await?;
+        let ids: Vec<u8> = chunks.iter().filter_map(|c| content.id_of(c)).flatten().collect();
+        let content = Arc::clone(content);
+        let rows = blocking(move || batch(&content, &chunks, width)).await?;
         let exists = self.present.iter().any(|key| manifest_version(key).is_some());
         let params = WriteParams {
             mode: if exists { WriteMode::Overwrite } else { WriteMode::Create },
@@ -214,10 +238,10 @@ impl Stage<'_> {
     async fn change(
         &self,
         base: Option<&Dataset>,
-        index: &Arc<Index>,
+        content: &Arc<Content>,
         width: usize,
     ) -> Result<Operation> {
-        let mut missing = embedded(index);
+        let mut missing = content.embedded();
         let mut compared = Vec::new();
         for fragment in base.map(Dataset::get_fragments).unwrap_or_default() {
             compared.push(self.compare(fragment, &mut missing).await?);
@@ -241,7 +265,7 @@ impl Stage<'_> {
         }
         let mut new_fragments = Vec::new();
         for chunks in added.chunks(per_file) {
-            new_fragments.push(self.write(index, chunks.to_vec(), width).await?);
+            new_fragments.push(self.write(content, chunks.to_vec(), width).await?);
         }
         Ok(match base {
             Some(_) => Operation::Update {
@@ -257,7 +281,7 @@ impl Stage<'_> {
             },
             None => Operation::Overwrite {
                 fragments: new_fragments,
-                schema: schema(index, width)?,
+                schema: schema(content, width)?,
                 config_upsert_values: None,
                 initial_bases: None,
             },
@@ -292,27 +316,23 @@ impl Stage<'_> {
     }
 }
 
-fn embedded(index: &Index) -> HashMap<RowId, Chunk> {
-    index.live().filter(|c| index.vectors().has(c.text)).map(|c| (id_of(&c), c)).collect()
-}
-
 /// Commits a version with the index's embedded chunks to the dataset at the root of `store`, which
 /// holds the objects `present`. Temporary files are written under `parent_dir`.
 pub fn export<'a>(
     parent_dir: PathBuf,
     store: &'a Store,
     present: &'a BTreeSet<String>,
-    index: &'a Arc<Index>,
+    content: Content,
 ) -> BoxFuture<'a, Result<Exported>> {
     // Boxed to keep Lance's types out of the callers' futures.
-    Box::pin(write_version(parent_dir, store, present, index))
+    Box::pin(write_version(parent_dir, store, present, Arc::new(content)))
 }
 
 async fn write_version(
     parent_dir: PathBuf,
     store: &Store,
     present: &BTreeSet<String>,
-    index: &Arc<Index>,
+    content: Arc<Content>,
 ) -> Result<Exported> {
     let dir = blocking(move || SegmentDir::new(&parent_dir)).await?;
     let stage = Stage { store, present, uri: dir.uri() };
@@ -323,14 +343,14 @@ async fn write_version(
         base = Some(Box::pin(Dataset::open(&stage.uri)).await.map_err(failed)?);
     }
     let published = base.as_ref().and_then(width_of);
-    let width =
-        index.vectors().width().or(published).ok_or_else(|| failed("the index has no vectors"))?;
-    // Other dimensions, or columns that another writer has changed, require a full rewrite.
-    let schema = schema(index, width)?;
+    let width = content.index.vectors().width().or(published);
+    let width = width.ok_or_else(|| failed("the index has no vectors"))?;
+    // Other dimensions or columns require a full rewrite.
+    let schema = schema(&content, width)?;
     let base =
         base.filter(|base| published == Some(width) && columns(base.schema()) == columns(&schema));
     // So does another writer's index, because its files are deleted with the replaced versions.
     let base = base.filter(|base| base.manifest().index_section.is_none());
-    let change = Box::pin(stage.change(base.as_ref(), index, width)).await?;
+    let change = Box::pin(stage.change(base.as_ref(), &content, width)).await?;
     Box::pin(stage.commit(Transaction::new_from_version(latest.unwrap_or(0), change), width)).await
 }

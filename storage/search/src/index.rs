@@ -41,6 +41,22 @@ pub struct Hit {
     pub score: f32,
 }
 
+/// How many hits a search returns.
+#[derive(Clone, Copy, Debug)]
+pub struct Quota {
+    /// In total.
+    pub hits: usize,
+    /// For one row.
+    pub per_row: usize,
+}
+
+impl Quota {
+    /// Allows the best chunk of each of so many rows.
+    pub fn rows(hits: usize) -> Self {
+        Self { hits, per_row: 1 }
+    }
+}
+
 /// A live chunk.
 #[derive(Clone, Copy, Debug)]
 pub struct Chunk {
@@ -134,13 +150,13 @@ impl Index {
         sizes
     }
 
-    /// Searches by keywords, a vector or both. Returns one hit per row, best first.
+    /// Searches by keywords, a vector or both. Returns the best hits first.
     #[boxed]
     pub async fn find(
         &self,
         words: Option<&Keywords<'_>>,
         vector: Option<&[f32]>,
-        limit: usize,
+        limit: Quota,
     ) -> Result<Vec<Hit>> {
         self.read(&match (words, vector) {
             (Some(words), Some(vector)) => self.by_both(words, vector, limit).await?,
@@ -159,9 +175,9 @@ impl Index {
         &self,
         words: &Keywords<'_>,
         vector: &[f32],
-        limit: usize,
+        limit: Quota,
     ) -> Result<Vec<Found>> {
-        let depth = limit.max(FUSED);
+        let depth = Quota { hits: limit.hits.max(FUSED), ..limit };
         let matches = self.by_words(words, true, depth).await?;
         let mut cosines = HashMap::new();
         for (cosine, segment, at) in self.by_vector(vector, depth)? {
@@ -180,20 +196,32 @@ impl Index {
         Ok(self.best(ranking::fuse(&candidates.collect::<Vec<_>>()), limit))
     }
 
-    fn count_rows(&self, found: &[Found]) -> usize {
-        found.iter().map(|(_, segment, at)| self.row(*segment, *at)).collect::<HashSet<_>>().len()
+    /// Returns a test that admits the first `per_row` chunks of each row.
+    fn at_most(&self, per_row: usize) -> impl FnMut(&Found) -> bool + '_ {
+        let mut seen = HashMap::<u64, usize>::new();
+        move |(_, segment, at)| {
+            let count = seen.entry(self.row(*segment, *at)).or_default();
+            *count += 1;
+            *count <= per_row
+        }
+    }
+
+    fn count_hits(&self, found: &[Found], per_row: usize) -> usize {
+        found.iter().copied().filter(self.at_most(per_row)).count()
     }
 
     fn row(&self, segment: u32, at: u32) -> u64 {
         self.segments[segment as usize].0.rows[at as usize]
     }
 
-    /// Keeps the best chunk of each row, best first.
-    fn best(&self, mut found: Vec<Found>, limit: usize) -> Vec<Found> {
+    /// Keeps the best chunks of each row, best first.
+    fn best(&self, mut found: Vec<Found>, limit: Quota) -> Vec<Found> {
         found.sort_by(|a, b| b.0.total_cmp(&a.0).then_with(|| (a.1, a.2).cmp(&(b.1, b.2))));
+        // An exact match is also found by its words.
         let mut seen = HashSet::new();
-        found.retain(|(_, segment, at)| seen.insert(self.row(*segment, *at)));
-        found.truncate(limit);
+        found.retain(|(_, segment, at)| seen.insert((*segment, *at)));
+        found.retain(self.at_most(limit.per_row));
+        found.truncate(limit.hits);
         found
     }
 
@@ -202,7 +230,7 @@ impl Index {
         &self,
         words: &Keywords<'_>,
         is_hybrid: bool,
-        limit: usize,
+        limit: Quota,
     ) -> Result<Vec<Candidate>> {
         let has_terms = self.segments.iter().all(|(s, _)| Format::of(&s.dataset) == Format::Terms);
         let terms = if has_terms { words.terms.join(" ") } else { words.text.to_owned() };
@@ -242,7 +270,7 @@ impl Index {
             };
             let how = if terms.len() > 1 { Match::Phrase } else { Match::Any };
             let found = words::find(&self.segments, &terms.join(" "), how, limit).await?;
-            if self.count_rows(&found) <= max_rows {
+            if self.count_hits(&found, 1) <= max_rows {
                 for (_, segment, at) in found {
                     *counts.entry((segment, at)).or_insert(0) += 1;
                 }
@@ -251,17 +279,18 @@ impl Index {
         Ok(counts)
     }
 
-    /// Returns enough of the best chunks by BM25 to cover `limit` rows.
+    /// Returns enough of the best chunks by BM25 to fill the quota.
     async fn top_chunks(
         &self,
         segments: &[Masked],
         terms: &str,
-        limit: usize,
+        limit: Quota,
     ) -> Result<Vec<Found>> {
-        let mut chunks = limit * CHUNKS;
+        let mut chunks = limit.hits * CHUNKS;
         loop {
             let found = words::find(segments, terms, Match::Any, chunks).await?;
-            if found.len() < chunks || chunks >= MAX_CHUNKS || self.count_rows(&found) >= limit {
+            let is_all = found.len() < chunks || chunks >= MAX_CHUNKS;
+            if is_all || self.count_hits(&found, limit.per_row) >= limit.hits {
                 return Ok(found);
             }
             chunks *= CHUNKS;
@@ -269,17 +298,17 @@ impl Index {
     }
 
     /// Returns the nearest rows, scored by cosine similarity.
-    fn by_vector(&self, vector: &[f32], limit: usize) -> Result<Vec<Found>> {
-        let mut chunks = limit;
+    fn by_vector(&self, vector: &[f32], limit: Quota) -> Result<Vec<Found>> {
+        let mut chunks = limit.hits;
         loop {
             let near = self.vectors.nearest(vector, chunks)?;
             let is_all = near.len() < chunks || chunks >= MAX_CHUNKS;
             let chunks_of = |(cosine, text): (f32, i64)| {
-                let with = self.chunks_with(text).iter().take(limit);
+                let with = self.chunks_with(text).iter().take(limit.hits);
                 with.map(move |(_, segment, at)| (cosine, *segment, *at))
             };
             let best = self.best(near.into_iter().flat_map(chunks_of).collect(), limit);
-            if best.len() == limit || is_all {
+            if best.len() == limit.hits || is_all {
                 return Ok(best);
             }
             chunks *= CHUNKS;

@@ -7,11 +7,13 @@
 //!   on local disk.
 //! - [`index`] searches all segments together, with newer entries for a key superseding older ones.
 //!   `words` implements keyword search, [`vectors`] nearest-neighbour search, and `ranking`
-//!   combines their scores. [`analysis`] converts texts and queries to terms.
+//!   combines their scores. [`analysis`] converts texts and queries to terms, and [`excerpt`]
+//!   finds the matching part of a passage.
 //! - [`embed`] computes embeddings with a [`service`], or with a model that [`models`] loads and
 //!   [`encoder`] runs. Vectors are stored in separate segments by text ID, so unchanged text is
 //!   embedded only once.
-//! - [`export`] copies the live vectors to a dataset that other Lance tools can open.
+//! - [`export`] copies the live vectors to a dataset that other Lance tools can open, with the
+//!   [`row_values`] by which they filter it.
 //!
 //! `lakewright-query` checks hits against the session's snapshot, so a row never matches by
 //! outdated text.
@@ -20,12 +22,14 @@ pub mod analysis;
 pub mod chunks;
 pub mod embed;
 pub mod encoder;
+pub mod excerpt;
 pub mod export;
 mod flat;
 pub mod index;
 mod local_copy;
 pub mod models;
 mod ranking;
+pub mod row_values;
 pub mod segment;
 pub mod segments;
 pub mod service;

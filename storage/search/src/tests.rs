@@ -19,7 +19,7 @@ use rand::{Rng as _, SeedableRng as _};
 use super::analysis::Keywords;
 use super::embed::{Embedder, Embeddings};
 use super::encoder::{CONFIG, TOKENIZER, WEIGHTS};
-use super::index::Index;
+use super::index::{Index, Quota};
 use super::models::Models;
 use super::segment::{row_id, text_id, Chunks, Format};
 use super::segments::Segments;
@@ -85,7 +85,12 @@ impl Lake {
     }
 
     async fn find(&self, words: &str) -> Vec<String> {
-        let hits = self.index().await.find(Some(&Keywords::parse(words)), None, 10).await.unwrap();
+        let hits = self
+            .index()
+            .await
+            .find(Some(&Keywords::parse(words)), None, Quota::rows(10))
+            .await
+            .unwrap();
         hits.into_iter().map(|hit| hit.row.1).collect()
     }
 }
@@ -192,7 +197,10 @@ async fn hybrid_search_keeps_keyword_matches_whose_vectors_are_distant_or_missin
         ("valve rusty", "rusty old valve"),
         ("valve", "valve order 0"),
     ] {
-        let hits = index.find(Some(&Keywords::parse(query)), Some(&[1.0, 0.0]), 10).await.unwrap();
+        let hits = index
+            .find(Some(&Keywords::parse(query)), Some(&[1.0, 0.0]), Quota::rows(10))
+            .await
+            .unwrap();
         assert_eq!((hits[0].passage.as_str(), hits.len()), (passage, 10), "{query}");
     }
 }
@@ -267,7 +275,7 @@ async fn compare_with_an_exact_scan(width: usize) {
         for _ in 0..20 {
             let (query, mut exact) = (vector(), rows.iter().collect::<Vec<_>>());
             exact.sort_by(|a, b| dot(&b.1, &query).total_cmp(&dot(&a.1, &query)));
-            let hits = index.find(None, Some(&query), 10).await.unwrap();
+            let hits = index.find(None, Some(&query), Quota::rows(10)).await.unwrap();
             found += hits.iter().filter(|hit| exact[..10].iter().any(|e| e.0 == hit.row.1)).count();
         }
         assert!(found >= 198, "{found} of 200");

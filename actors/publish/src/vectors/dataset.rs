@@ -15,6 +15,8 @@ use serde::{Deserialize, Serialize};
 /// LanceDB opens this folder as the table `vectors`. No key in it is the name of a catalog file,
 /// so the orphan sweep ignores it.
 const FOLDER: &str = "vectors.lance";
+/// Lists the columns of the table that have been published.
+const COLUMNS: &str = "_lakewright/columns.json";
 /// The number of concurrent deletions.
 const CONCURRENCY: usize = 8;
 
@@ -28,6 +30,9 @@ pub(super) struct Receipt {
     pub rows: u64,
     pub width: usize,
     pub files: Vec<String>,
+    /// The columns of the table that it has. Release 1.0 published none.
+    #[serde(default)]
+    pub columns: Vec<String>,
 }
 
 fn receipt_key(version: u64) -> String {
@@ -117,6 +122,25 @@ impl Dataset {
         Ok(receipt.filter(|r| r.files.iter().all(|key| self.objects.contains_key(key))))
     }
 
+    /// Returns the columns of the table that any version may have.
+    pub async fn columns(&self) -> Result<Vec<String>, Error> {
+        if !self.objects.contains_key(COLUMNS) {
+            return Ok(Vec::new());
+        }
+        serde_json::from_slice(&self.store.get(COLUMNS).await?)
+            .map_err(|e| Error::new(ErrorCode::Internal, format!("{}/{COLUMNS}: {e}", self.store)))
+    }
+
+    /// Records columns before they are written, so that a crash leaves none unknown.
+    pub async fn add_columns(&self, new: &[String]) -> Result<(), Error> {
+        let known = self.columns().await?;
+        if new.iter().all(|name| known.contains(name)) {
+            return Ok(());
+        }
+        let all: BTreeSet<&String> = known.iter().chain(new).collect();
+        Ok(self.store.put(COLUMNS, serde_json::json!(all).to_string().into()).await?)
+    }
+
     pub async fn put_receipt(&self, version: u64, receipt: &Receipt) -> Result<(), Error> {
         let json = serde_json::to_vec(receipt)
             .map_err(|e| Error::new(ErrorCode::Internal, e.to_string()))?;
@@ -127,7 +151,7 @@ impl Dataset {
     /// version uses. Returns whether anything is left for a later call.
     pub async fn clean(&self, horizon: i64) -> Result<bool, Error> {
         let Some(latest) = self.latest_receipt().await? else { return Ok(true) };
-        let mut used = BTreeSet::new();
+        let mut used = BTreeSet::from([COLUMNS.to_owned()]);
         for (version, at) in self.versions().into_iter().rev() {
             // The files of a version without a receipt are unknown, so wait until it expires.
             let Some(receipt) = self.receipt(version).await? else { return Ok(true) };
@@ -138,7 +162,8 @@ impl Dataset {
             }
         }
         let deleted = self.delete(|key, at| at < horizon && !used.contains(key)).await?;
-        Ok(self.objects.len() - deleted > latest.files.len() + 1)
+        let own = 1 + usize::from(self.objects.contains_key(COLUMNS));
+        Ok(self.objects.len() - deleted > latest.files.len() + own)
     }
 
     /// Deletes the selected objects and returns their number.

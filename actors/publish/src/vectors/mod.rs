@@ -10,7 +10,7 @@ use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
 use std::time::Duration;
 
-use futures::FutureExt as _;
+use futures::{FutureExt as _, TryStreamExt as _};
 use lakewright_actors::runtime::background::panic_text;
 use lakewright_actors::services::jobs::{after, Cadence, TenantJob};
 use lakewright_actors::services::Services;
@@ -19,10 +19,13 @@ use lakewright_catalog::keyspace::{DroppedTables, Tables};
 use lakewright_catalog::records::Alert;
 use lakewright_catalog::Read as _;
 use lakewright_proto::{boxed, Error, ErrorCode, Layer, TableId, TenantId};
-use lakewright_query::QueryEngine;
-use lakewright_search::export::export;
+use lakewright_query::access::Exposure;
+use lakewright_query::{QueryEngine, QuerySession};
+use lakewright_search::export::{export, Content};
+use lakewright_search::row_values::RowValues;
 use lakewright_search::{index_of, vectors_of};
 use lakewright_storage::clock::cluster_us;
+use lakewright_storage::pack::SearchIndex;
 use tokio::sync::OwnedMutexGuard;
 use uuid::Uuid;
 
@@ -65,6 +68,62 @@ pub struct Publication {
     pub at: i64,
 }
 
+/// An index that is to be published.
+struct Wanted {
+    index: SearchIndex,
+    source: Source,
+}
+
+impl Wanted {
+    fn is_met_by(&self, receipt: &Receipt, exposure: &Exposure) -> bool {
+        receipt.source >= self.source && receipt.columns == exposure.columns
+    }
+
+    /// Reads the columns of the index's table.
+    async fn values(&self, session: &QuerySession, columns: &[String]) -> Result<RowValues, Error> {
+        if columns.is_empty() {
+            return Ok(RowValues::new(&arrow_schema::Schema::empty())?);
+        }
+        let rows = session.indexed_rows(&self.index)?;
+        let sql = rows.select(&Vec::from_iter(columns.iter().map(|name| rows.column(name))), None);
+        let mut batches = session.run(session.plan(&sql).await?).await?;
+        let mut values = RowValues::new(&batches.schema())?;
+        while let Some(batch) = batches.try_next().await? {
+            values.push(&batch)?;
+        }
+        Ok(values)
+    }
+}
+
+/// Deletes an index's datasets if they have values that a mask now protects, because their replaced
+/// versions would stay readable. Returns whether it did.
+async fn withdraw(
+    all: &[Dataset],
+    index: &SearchIndex,
+    exposure: &Exposure,
+) -> Result<bool, Error> {
+    let mut is_exposed = exposure.check(index).is_err();
+    for dataset in all.iter().filter(|dataset| dataset.index == index.name) {
+        // A column that is no longer published may be protected under another name.
+        let may_be_protected = |name: &String| {
+            exposure.protected.contains(name)
+                || !exposure.protected.is_empty() && !exposure.columns.contains(name)
+        };
+        is_exposed |= dataset.columns().await?.iter().any(may_be_protected);
+    }
+    if is_exposed {
+        delete_index(all, &index.name).await?;
+    }
+    Ok(is_exposed)
+}
+
+async fn delete_index(all: &[Dataset], index: &str) -> Result<(), Error> {
+    for dataset in all.iter().filter(|dataset| dataset.index == index) {
+        dataset.delete(|_, _| true).await?;
+    }
+    Ok(())
+}
+
 /// Serializes this node's changes to a tenant's datasets.
 async fn lock(services: &Services, tenant: TenantId) -> OwnedMutexGuard<()> {
     services.rebuilds.hold(TableId(Uuid::new_v5(&tenant.0, b"lance"))).await
@@ -89,17 +148,24 @@ pub async fn purge(services: &Services, tenant: TenantId) -> Result<u64, Error> 
 
 impl LancePublisher {
     /// Returns the indexes to publish. An index that no pinned pack defines is not updated any more.
-    fn wanted(&self, tenant: TenantId) -> Result<BTreeMap<String, Source>, Error> {
+    fn wanted(&self, tenant: TenantId) -> Result<BTreeMap<String, Wanted>, Error> {
         let (packs, mut wanted) = (self.engine.packs(tenant)?, BTreeMap::new());
         let view = self.services.catalog.view();
         let table = |name: &str| view.table_by_name(tenant, Layer::Platinum, name);
         let indexes = packs.iter().flat_map(|pinned| pinned.pack.search());
         for index in indexes.filter(|index| self.is_enabled && index.model.is_some()) {
+            // The masks of a dropped table are unknown.
+            if index.layer == Layer::Gold
+                && view.table_by_name(tenant, index.layer, &index.table)?.is_none()
+            {
+                continue;
+            }
             if let Some((chunks, vectors)) =
                 table(&index.name)?.zip(table(&vectors_of(&index.name))?)
             {
                 let version = chunks.version.max(vectors.version);
-                wanted.insert(index.name.clone(), (self.services.cluster.incarnation, version));
+                let source = (self.services.cluster.incarnation, version);
+                wanted.insert(index.name.clone(), Wanted { index: index.clone(), source });
             }
         }
         Ok(wanted)
@@ -116,10 +182,13 @@ impl LancePublisher {
     pub async fn list(&self, tenant: TenantId) -> Result<Vec<Publication>, Error> {
         let _held = lock(&self.services, tenant).await;
         let (all, mut found) = (Dataset::all(&self.services.store, tenant).await?, Vec::new());
-        for (index, source) in self.wanted(tenant)? {
+        for (index, wanted) in self.wanted(tenant)? {
             let Some((dataset, receipt)) = newest(&all, &index).await? else { continue };
             let (version, at) = dataset.latest().unwrap_or_default();
-            let (uri, is_current) = (dataset.store.to_string(), receipt.source >= source);
+            let session = self.engine.session(tenant, None)?;
+            let exposure = session.exposure(&wanted.index).await;
+            let is_current = exposure.is_ok_and(|exposure| wanted.is_met_by(&receipt, &exposure));
+            let uri = dataset.store.to_string();
             found.push(Publication {
                 index,
                 uri,
@@ -147,8 +216,8 @@ impl LancePublisher {
             }
         }
         let mut outcome = Ok(());
-        for (index, source) in wanted {
-            if let Err(e) = self.publish_index(tenant, &index, source, &all).boxed().await {
+        for (index, wanted) in wanted {
+            if let Err(e) = self.publish_index(tenant, &wanted, &all).boxed().await {
                 let why = format!("cannot publish index {index} as a Lance dataset: {}", e.message);
                 outcome = Err(Error::new(e.code, why));
             }
@@ -167,14 +236,30 @@ impl LancePublisher {
     async fn publish_index(
         &self,
         tenant: TenantId,
-        index: &str,
-        source: Source,
+        wanted: &Wanted,
         all: &[Dataset],
     ) -> Result<(), Error> {
-        if newest(all, index).await?.is_some_and(|(_, receipt)| receipt.source >= source) {
+        let (index, source) = (wanted.index.name.as_str(), wanted.source);
+        let session = self.engine.session(tenant, None)?;
+        let exposure = match session.exposure(&wanted.index).await {
+            // A published column that was renamed may have been masked since.
+            Err(e)
+                if matches!(
+                    e.code,
+                    ErrorCode::InvalidArgument | ErrorCode::NotFound | ErrorCode::Unmet
+                ) =>
+            {
+                delete_index(all, index).await?;
+                return Err(e);
+            }
+            exposure => exposure?,
+        };
+        let all = if withdraw(all, &wanted.index, &exposure).await? { &[] } else { all };
+        exposure.check(&wanted.index)?;
+        if newest(all, index).await?.is_some_and(|(_, last)| wanted.is_met_by(&last, &exposure)) {
             return Ok(());
         }
-        let open = self.engine.session(tenant, None)?.search_index(index).await?;
+        let open = session.search_index(index).await?;
         // An index that has lost all its rows has no model version, and its dataset becomes empty.
         let last = all.iter().rfind(|dataset| dataset.index == index && dataset.latest().is_some());
         let model = open.model.as_ref().map(|(_, version)| version).or(last.map(|d| &d.model));
@@ -182,15 +267,18 @@ impl LancePublisher {
         let dataset = Dataset::list(&self.services.store, tenant, index, model).await?;
         let present = dataset.objects.keys().cloned().collect();
         let dir = self.engine.options().temp_dir.join("segments");
+        dataset.add_columns(&exposure.columns).await?;
+        let values = wanted.values(&session, &exposure.columns).await?;
+        let content = Content { index: Arc::clone(&open.index), values };
         // Lance panics on some damaged manifests, which must not affect the other indexes.
-        let new = AssertUnwindSafe(export(dir, &dataset.store, &present, &open.index))
-            .catch_unwind()
-            .await;
+        let new =
+            AssertUnwindSafe(export(dir, &dataset.store, &present, content)).catch_unwind().await;
         let new = new.map_err(|panic| {
             let why = format!("{}; delete {} if it is damaged", panic_text(&panic), dataset.store);
             Error::new(ErrorCode::Internal, why)
         })??;
-        let receipt = Receipt { source, rows: new.rows, width: new.width, files: new.files };
+        let (rows, width, columns) = (new.rows, new.width, exposure.columns);
+        let receipt = Receipt { source, rows, width, files: new.files, columns };
         dataset.put_receipt(new.version, &receipt).await?;
         tracing::info!(%tenant, index, version = new.version, rows = new.rows, "published a Lance dataset");
         Ok(())

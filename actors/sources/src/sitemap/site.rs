@@ -148,7 +148,7 @@ fn record(url: &str, response: &Response, size_limit: usize) -> Result<Vec<u8>, 
     let (body, kind) = (&response.body, response.header("content-type").unwrap_or("text/html"));
     let fields = if body.len() as u64 > document::MAX_BYTES {
         Err(format!("the page exceeds {} MiB", document::MAX_BYTES >> 20))
-    } else if document::is_pdf(body) {
+    } else if document::is_binary(url, body) {
         document::fields(url, body).map_err(|e| e.to_string())
     } else {
         // Detect the encoding like a browser: byte order mark, header, HTML head, then content.

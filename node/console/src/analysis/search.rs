@@ -11,8 +11,8 @@ use crate::web::{Context, Error, Response, Result};
 const HITS: usize = 20;
 /// The characters of a passage that are shown.
 const EXCERPT: usize = 360;
-/// The words that are shown before the first match.
-const LEAD: usize = 16;
+/// The choices for the passages of one row.
+const PASSAGES: [&str; 3] = ["1", "3", "10"];
 
 struct Word {
     text: String,
@@ -32,12 +32,21 @@ struct Search {
     indexes: Vec<Choice>,
     /// Empty if the index has no vectors.
     modes: Vec<Choice>,
+    passages: Vec<Choice>,
     query: String,
     table: String,
     is_stale: bool,
     sql: String,
     hits: Option<Vec<Hit>>,
     error: String,
+}
+
+/// Returns the qualified name of an index's table, which has a schema only outside Silver.
+pub(super) fn indexed_table(subject: &str) -> String {
+    match subject.contains('.') {
+        true => subject.to_owned(),
+        false => format!("silver.{subject}"),
+    }
 }
 
 pub(super) async fn show(cx: Context) -> Result<Response> {
@@ -55,10 +64,11 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
     };
     let name = all.get(index, "name").unwrap_or_default();
     body.indexes = choices(all.rows.iter().filter_map(|row| all.get(row, "name")), name);
-    body.table = format!(
-        "silver.{}",
-        all.get(index, "table").unwrap_or_default().trim_start_matches("silver.")
-    );
+    body.table = indexed_table(all.get(index, "table").unwrap_or_default());
+    let passages = cx.param("passages").parse::<u8>().unwrap_or(1).max(1).to_string();
+    // A link can have another number.
+    let other = Some(passages.as_str()).filter(|own| !PASSAGES.contains(own));
+    body.passages = choices(PASSAGES.into_iter().chain(other), &passages);
     body.is_stale = all.get(index, "stale") == Some("true");
     if all.get(index, "vectors_stale").is_some() {
         body.modes = choices(["both", "words", "vectors"], cx.param("mode"));
@@ -69,16 +79,18 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
             .iter()
             .find(|mode| mode.is_selected)
             .map_or("both", |mode| mode.value.as_str());
-        let from = format!(
-            "FROM search({}, {}, {HITS}, mode => '{mode}')\nORDER BY rank",
-            quote::literal(name),
-            quote::literal(&body.query)
+        let (name, query) = (quote::literal(name), quote::literal(&body.query));
+        let mut call = format!("search({name}, {query}, {HITS}, mode => '{mode}'");
+        if passages != "1" {
+            call.push_str(&format!(", passages => {passages}"));
+        }
+        let shown = format!(
+            "SELECT *, _source_key AS __key FROM {call}, excerpt => {EXCERPT}) ORDER BY rank"
         );
-        let (result, error) =
-            in_place(select(&cx, &format!("SELECT *, _source_key AS __key {from}"), HITS).await)?;
+        let (result, error) = in_place(select(&cx, &shown, HITS).await)?;
         body.hits =
             result.map(|result| result.rows.iter().map(|row| hit(&body, &result, row)).collect());
-        (body.sql, body.error) = (format!("SELECT *\n{from}"), error);
+        (body.sql, body.error) = (format!("SELECT *\nFROM {call})\nORDER BY rank"), error);
     }
     cx.render(page("search", "Search"), &body)
 }
@@ -92,17 +104,19 @@ fn hit(body: &Search, result: &ResultSet, row: &Row) -> Hit {
     let passage = result.get(row, "passage").unwrap_or_default();
     let passage = passage.strip_prefix(format!("{title}\n").as_str()).unwrap_or(passage);
     let deal = result.get(row, opportunity::ID).filter(|_| body.table == opportunity::TABLE);
-    let href = deal.map(opportunity::address).or_else(|| silver_link(result, row, &body.table, ""));
+    let source = || silver_link(result, row, &body.table, "");
+    let href = deal.map(opportunity::address).or_else(source);
+    let href = href.filter(|_| body.table.starts_with("silver."));
     Hit {
         title,
         href: href.unwrap_or_default(),
         place: first(&["path", "url", "__key", opportunity::ID]),
-        words: excerpt(passage, &body.query),
+        words: marked(passage, &body.query),
     }
 }
 
-/// Returns the part of a passage around the longest word of the query that it contains.
-fn excerpt(passage: &str, query: &str) -> Vec<Word> {
+/// Splits an excerpt into words, and marks those of the query.
+fn marked(text: &str, query: &str) -> Vec<Word> {
     let is_break = |c: char| !c.is_alphanumeric();
     let query = query.to_lowercase();
     let mut terms: Vec<&str> = query.split(is_break).filter(|term| !term.is_empty()).collect();
@@ -110,12 +124,7 @@ fn excerpt(passage: &str, query: &str) -> Vec<Word> {
     // Short words are mostly stop words, which the search ignores.
     let shortest = terms.first().map_or(0, |term| term.len().min(4));
     terms.retain(|term| term.len() >= shortest);
-    let parts: Vec<&str> = passage.split_inclusive(is_break).collect();
     let has = |part: &str, term: &str| part.to_lowercase().starts_with(term);
-    let first = terms.iter().find_map(|term| parts.iter().position(|part| has(part, term)));
-    let start = first.unwrap_or_default().saturating_sub(LEAD);
-    let text =
-        clip(&format!("{}{}", if start > 0 { "…" } else { "" }, parts[start..].concat()), EXCERPT);
     let mut words = Vec::new();
     for part in text.split_inclusive(is_break) {
         let (word, rest) = part.split_at(part.trim_end_matches(is_break).len());

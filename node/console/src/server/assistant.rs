@@ -38,6 +38,6 @@ pub(super) async fn serve(State(backend): State<Arc<Backend>>, request: Request)
 }
 
 fn challenge(header: &'static str, message: &str) -> Response {
-    let error = Error { code: Code::Unauthenticated, message: message.to_owned() };
+    let error = Error::new(Code::Unauthenticated, message);
     ([(WWW_AUTHENTICATE, header)], error).into_response()
 }

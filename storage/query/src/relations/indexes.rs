@@ -25,7 +25,8 @@ pub struct OpenIndex {
     pub model: Option<(Model, String)>,
     /// The chunks and vectors.
     pub index: Arc<Index>,
-    /// Whether the chunks are up to date with the session's Silver rows.
+    /// Whether the chunks are up to date with the session's Silver rows. Never set for a Gold table,
+    /// which a transaction or a build can have changed without a commit.
     pub(crate) is_current: bool,
 }
 
@@ -125,6 +126,17 @@ impl Scope {
     pub(crate) async fn required_index(&self, name: &str) -> Result<OpenIndex, Error> {
         if let Some(open) = self.search_index(name).await? {
             return Ok(open);
+        }
+        let packs = self.packs()?;
+        let defined = packs.iter().flat_map(|own| own.pack.search()).find(|own| own.name == name);
+        if let Some(index) = defined.filter(|index| index.layer == Layer::Gold) {
+            let why = match self.is_granted(index.layer, &index.table) {
+                true => self.indexed_rows(index).err().map(|e| e.message),
+                false => None,
+            };
+            let why = why.as_deref().unwrap_or("system.alerts reports a failed build");
+            let message = format!("search index {name:?} is not built yet; {why}");
+            return Err(Error::new(ErrorCode::NotFound, message));
         }
         let known = match self.search_indexes()?.as_slice() {
             [] => "no indexes are available".to_owned(),

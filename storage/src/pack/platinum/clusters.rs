@@ -65,6 +65,9 @@ impl RawClusters {
         crate::paths::validate_table(&self.name).map_err(|e| e.message)?;
         let index = indexes.iter().find(|index| index.name == self.index);
         let index = index.ok_or_else(|| format!("the pack has no index {}", self.index))?.clone();
+        if index.layer != Layer::Silver {
+            return Err(format!("index {} must be on a Silver table", index.name));
+        }
         let (table, by) = (&index.table, &self.by);
         let fields = || entities.iter().filter(|e| e.table() == table).flat_map(Entity::fields);
         if fields().all(|field| field.name != *by) {

@@ -19,21 +19,32 @@ use super::marts::{self, Mart, RawMart};
 /// The file that defines the Platinum layer.
 pub const PLATINUM: &str = "platinum.yaml";
 
-/// A search index on one Silver table.
+/// The columns that every Lance dataset has, besides those that start with `_`.
+const DATASET_COLUMNS: [&str; 2] = ["text", "vector"];
+
+/// A search index on one Silver or Gold table.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SearchIndex {
     /// The name used in `search()` and for the table in `platinum`.
     pub name: String,
     /// The description shown to users.
     pub description: String,
-    /// The Silver table.
+    /// The layer of the table.
+    pub layer: Layer,
+    /// The table.
     pub table: String,
+    /// The columns that identify a row of a Gold table. Empty for Silver.
+    pub key: Vec<String>,
     /// The indexed columns, in concatenation order.
     pub text: Vec<TextColumn>,
     /// How long text is split.
     pub chunking: Chunking,
     /// The embedding model. Without one, only keyword search is available.
     pub model: Option<Model>,
+    /// The columns that its Lance dataset adds to the passages, unless it has the default ones.
+    pub columns: Option<Vec<String>>,
+    /// Whether the indexed columns may contain PII.
+    pub allows_pii: bool,
 }
 
 /// An embedding model.
@@ -95,7 +106,7 @@ fn fingerprint<'a>(lists: impl IntoIterator<Item = &'a [&'a String]>) -> String 
 pub struct TextColumn {
     /// Its name.
     pub name: String,
-    /// Whether it is a list of strings.
+    /// Whether it is a list of strings. A pack does not know this of a Gold column.
     pub is_list: bool,
 }
 
@@ -141,7 +152,9 @@ struct RawIndex {
     #[serde(default)]
     description: String,
     table: String,
+    key: Option<Vec<String>>,
     text: Vec<String>,
+    columns: Option<Vec<String>>,
     chunking: Option<Chunking>,
     model: Option<Model>,
     /// Allows PII columns.
@@ -157,7 +170,27 @@ impl SearchIndex {
         let columns: Vec<&String> = self.text.iter().map(|c| &c.name).collect();
         let numbers: Vec<&String> = numbers.iter().collect();
         let separators: Vec<&String> = separators.iter().collect();
-        fingerprint([&[&self.table], columns.as_slice(), &numbers, &separators])
+        let subject = self.subject();
+        let rows: Vec<&String> = [&subject].into_iter().chain(&self.key).collect();
+        fingerprint([rows.as_slice(), &columns, &numbers, &separators])
+    }
+
+    /// Returns the table as a pack and the catalog name it, with a schema unless it is in Silver.
+    pub fn subject(&self) -> String {
+        match self.layer {
+            Layer::Silver => self.table.clone(),
+            layer => format!("{layer}.{}", self.table),
+        }
+    }
+
+    /// Returns whether it indexes this table.
+    pub fn is_on(&self, layer: Layer, table: &str) -> bool {
+        self.layer == layer && self.table == table
+    }
+
+    /// Returns whether the definition has anything that nodes of release 1.0 reject.
+    pub(crate) fn has_level_25_keys(&self) -> bool {
+        self.layer != Layer::Silver || self.columns.is_some()
     }
 
     /// Returns the SQL expression for the indexed text. `row` is the table alias.
@@ -175,6 +208,7 @@ impl SearchIndex {
 pub(super) fn parse(
     files: &[(String, Vec<u8>)],
     entities: &[Entity],
+    gold: &[Mart],
     default_model: &str,
 ) -> Result<(Vec<SearchIndex>, Vec<Mart>), Vec<PackFault>> {
     let Some((_, content)) = files.iter().find(|(path, _)| path == PLATINUM) else {
@@ -196,7 +230,7 @@ pub(super) fn parse(
             index.model = Some(RawModel::Name(default_model.to_owned()).into());
         }
         let name = index.name.clone();
-        match validate(index, &raw.chunking, entities) {
+        match validate(index, &raw.chunking, entities, gold) {
             Ok(index) => indexes.push(index),
             Err(why) => errors.push(of("index", &name, &why)),
         }
@@ -230,17 +264,25 @@ pub(super) fn parse(
     }
 }
 
-fn validate(
-    raw: RawIndex,
-    default_chunking: &Chunking,
-    entities: &[Entity],
-) -> Result<SearchIndex, String> {
-    crate::paths::validate_table(&raw.name).map_err(|e| e.message)?;
-    let entity = entities.iter().find(|e| e.table() == raw.table);
-    let entity = entity.ok_or_else(|| format!("the pack has no table {}", raw.table))?;
-    let column = |name: &String| {
+/// Checks the columns of an index on a Silver table, and returns those with its text.
+fn silver_text(raw: &RawIndex, entities: &[Entity]) -> Result<Vec<TextColumn>, String> {
+    let entity = entities.iter().find(|e| e.table() == raw.table).ok_or_else(|| {
+        format!("the pack has no table {}; a Gold table is written as gold.NAME", raw.table)
+    })?;
+    if raw.key.is_some() {
+        return Err("`key` applies only to Gold tables".to_owned());
+    }
+    let field = |name: &String| {
         let field = entity.fields().iter().find(|f| f.name == *name);
-        let field = field.ok_or_else(|| format!("{} has no column {name}", raw.table))?;
+        field.ok_or_else(|| format!("{} has no column {name}", raw.table))
+    };
+    for name in raw.columns.iter().flatten() {
+        if field(name)?.pii {
+            return Err(format!("column {name} contains PII, so `columns` cannot list it"));
+        }
+    }
+    let column = |name: &String| {
+        let field = field(name)?;
         if field.pii && !raw.pii {
             return Err(format!("column {name} contains PII; set `pii: true` on the index"));
         }
@@ -250,7 +292,57 @@ fn validate(
             _ => Err(format!("column {name} must be a string or list<string>")),
         }
     };
-    let text: Vec<TextColumn> = raw.text.iter().map(column).collect::<Result<_, _>>()?;
+    raw.text.iter().map(column).collect()
+}
+
+/// Returns the key of an index on a Gold table. The types of its columns are checked by each build.
+fn gold_key(raw: &RawIndex, table: &str, gold: &[Mart]) -> Result<Vec<String>, String> {
+    crate::paths::validate_table(table).map_err(|e| e.message)?;
+    if table.ends_with("__days") {
+        return Err("an index has only the latest day of a mart; omit __days".to_owned());
+    }
+    let grain = || gold.iter().find(|mart| mart.name == table).map(|mart| mart.grain.clone());
+    let key = raw.key.clone().or_else(grain).filter(|key| !key.is_empty());
+    let key =
+        key.ok_or_else(|| format!("`key` must list the columns that identify a row of {table}"))?;
+    match key.iter().chain(&raw.text).find(|name| name.contains('"')) {
+        Some(name) => Err(format!("column {name} has a double quote in its name")),
+        None => Ok(key),
+    }
+}
+
+fn check_dataset_columns(columns: &[String]) -> Result<(), String> {
+    for (at, name) in columns.iter().enumerate() {
+        if columns[..at].contains(name) {
+            return Err(format!("`columns` lists {name} twice"));
+        } else if !is_dataset_column(name) {
+            return Err(format!("a Lance dataset cannot have a further column named {name}"));
+        }
+    }
+    Ok(())
+}
+
+/// Returns whether a Lance dataset can have a column of this name beside its own.
+pub fn is_dataset_column(name: &str) -> bool {
+    !(DATASET_COLUMNS.contains(&name) || name.starts_with('_') || name.contains(['.', '`']))
+}
+
+fn validate(
+    raw: RawIndex,
+    default_chunking: &Chunking,
+    entities: &[Entity],
+    gold: &[Mart],
+) -> Result<SearchIndex, String> {
+    crate::paths::validate_table(&raw.name).map_err(|e| e.message)?;
+    let (layer, table, key, text) = match raw.table.strip_prefix("gold.") {
+        Some(table) => {
+            let column = |name: &String| TextColumn { name: name.clone(), is_list: false };
+            let text = raw.text.iter().map(column).collect();
+            (Layer::Gold, table.to_owned(), gold_key(&raw, table, gold)?, text)
+        }
+        None => (Layer::Silver, raw.table.clone(), Vec::new(), silver_text(&raw, entities)?),
+    };
+    check_dataset_columns(raw.columns.as_deref().unwrap_or_default())?;
     if text.is_empty() {
         return Err("`text` must list at least one column".to_owned());
     }
@@ -267,10 +359,14 @@ fn validate(
     Ok(SearchIndex {
         name: raw.name,
         description: raw.description,
-        table: raw.table,
+        layer,
+        table,
+        key,
         text,
         chunking,
         model: raw.model,
+        columns: raw.columns,
+        allows_pii: raw.pii,
     })
 }
 
@@ -352,6 +448,11 @@ search:
             ("{name: A b, table: note, text: [body]}", "table name"),
             ("{name: a, table: note, text: [body], chunking: {max_tokens: 1}}", "max_tokens"),
             ("{name: a, table: note, txt: [body]}", "txt"),
+            ("{name: a, table: note, text: [body], key: [id]}", "only to Gold"),
+            ("{name: a, table: note, text: [body], columns: [author]}", "contains PII"),
+            ("{name: a, table: note, text: [body], columns: [id, id]}", "id twice"),
+            ("{name: a, table: gold.note, text: [body]}", "`key` must list"),
+            ("{name: a, table: gold.note, key: [id], text: [body], columns: [vector]}", "vector"),
         ] {
             let errors = parse(&format!("search:\n  - {index}\n")).unwrap_err();
             assert!(errors.contains(why) && errors.contains("platinum.yaml:2"), "{errors}");

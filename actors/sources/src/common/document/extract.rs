@@ -1,11 +1,11 @@
-//! Parses Markdown, HTML and PDF. Headings start with `#` in every format, so that search can split
-//! the text into chunks there.
+//! Parses Markdown, HTML, PDF and Word. Headings start with `#` in every format, so that search can
+//! split the text into chunks there.
 
 use std::path::Path;
 
 use pulldown_cmark::{Event, HeadingLevel, Options, Parser, Tag, TagEnd};
 
-use super::{is_pdf, pdf};
+use super::{is_pdf, is_word, pdf, word};
 
 /// Wide enough to prevent line wrapping.
 const WIDTH: usize = 100_000;
@@ -29,6 +29,10 @@ pub(super) fn title_and_text(name: &str, bytes: &[u8]) -> Result<(String, String
         bytes.trim_ascii_start().starts_with(b"<") && !ends(&["md", "markdown", "mdx", "txt"]);
     let extracted = match bytes {
         _ if is_pdf(bytes) => Extracted { title: None, text: pdf::text(bytes)? },
+        _ if is_word(name) && !is_page => {
+            let (title, text) = word::title_and_text(bytes)?;
+            Extracted { title: title.as_deref().and_then(one_line), text }
+        }
         _ if ends(&["pdf"]) && !is_page => return Err("the file is not a PDF".to_owned()),
         _ if is_page || ends(&["html", "htm", "xhtml"]) => html(bytes)?,
         _ => markdown(&String::from_utf8_lossy(bytes)),

@@ -5,6 +5,7 @@ mod child;
 mod extract;
 mod pdf;
 mod pool;
+mod word;
 
 use std::sync::Arc;
 
@@ -30,12 +31,21 @@ pub enum DocumentError {
     Unavailable(std::io::Error),
 }
 
-/// Returns whether a file is a PDF, which must not be decoded as text.
-pub fn is_pdf(head: &[u8]) -> bool {
+fn is_pdf(head: &[u8]) -> bool {
     head.starts_with(b"%PDF")
 }
 
-/// Converts a document to a record. `bytes` is a raw PDF or decoded text.
+/// Returns whether a file name or URL is that of a Word file.
+pub fn is_word(name: &str) -> bool {
+    name.rsplit_once('.').is_some_and(|(_, extension)| extension.eq_ignore_ascii_case("docx"))
+}
+
+/// Returns whether a document is a PDF or a Word file, which must not be decoded as text.
+pub fn is_binary(name: &str, head: &[u8]) -> bool {
+    is_pdf(head) || is_word(name) && !head.trim_ascii_start().starts_with(b"<")
+}
+
+/// Converts a document to a record. `bytes` is a binary document or decoded text.
 pub fn record(name: &str, bytes: &[u8]) -> Result<RecordBatch, DocumentError> {
     let column = |text: String| -> ArrayRef { Arc::new(StringArray::from(vec![text])) };
     let columns = fields(name, bytes)?.map(|(name, text)| (name, column(text)));

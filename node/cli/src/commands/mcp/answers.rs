@@ -6,7 +6,7 @@ use lakewright_metrics::question::{Bound, Comparison, Question, Sort};
 use lakewright_proto::{invalid, quote, Error, ErrorCode};
 use serde_json::{json, Value};
 
-use super::brief::brief;
+use super::brief::{brief, TEXT_CHARS};
 use super::tools::Arguments;
 use crate::client::explain;
 use crate::commands::metric::compare;
@@ -86,7 +86,7 @@ impl Assistant {
             reqwest::Url::parse_with_params(&format!("{base}{address}"), params).ok()
         });
         answer["console_url"] = json!(url.map(String::from));
-        let short = brief(answer.clone(), given["limit"].is_null());
+        let short = brief(answer.clone(), given["limit"].is_null(), given["query"].as_str());
         Ok((short.to_string(), if self.has_whole_data { answer } else { short }))
     }
 
@@ -97,7 +97,7 @@ impl Assistant {
         limit: u32,
         max_bytes: usize,
     ) -> Result<Rows, Error> {
-        rows::read(&self.to.flight, query, limit, max_bytes).await
+        rows::read(&self.to.flight, query, None, limit, max_bytes).await
     }
 
     async fn bind(&self, question: Question) -> Result<Bound, Error> {
@@ -221,9 +221,31 @@ impl Assistant {
             };
         }
         let (from, text) = (quote::literal(&index), quote::literal(&words));
-        let query = format!("SELECT * FROM search({from}, {text}, {limit}) ORDER BY rank");
-        let found = self.rows(&query, limit, MAX_BYTES).await?;
-        Ok((found.view(), "/search".to_owned(), vec![("index", index), ("q", words)]))
+        let mut params = vec![("index", index), ("q", words)];
+        let (mut call, mut columns) = (format!("search({from}, {text}, {limit})"), "*".to_owned());
+        if let Some(passages) = args.number("passages") {
+            call = format!(
+                "search({from}, {text}, {limit}, passages => {passages}, excerpt => {TEXT_CHARS})"
+            );
+            columns = self.unindexed_columns(&from, &call).await?;
+            params.push(("passages", passages.to_string()));
+        }
+        let query = format!("SELECT {columns} FROM {call} ORDER BY rank");
+        Ok((self.rows(&query, limit, MAX_BYTES).await?.view(), "/search".to_owned(), params))
+    }
+
+    /// Lists the columns of a search without those that its passages come from, except the title.
+    async fn unindexed_columns(&self, index_literal: &str, call: &str) -> Result<String, Error> {
+        let all = self.rows(&format!("SELECT * FROM {call}"), 0, 0).await?.columns;
+        let query = format!("SELECT text_columns FROM system.indexes WHERE name = {index_literal}");
+        let indexed = self.rows(&query, 1, MAX_BYTES).await?.rows.concat().pop().flatten();
+        let indexed = indexed.unwrap_or_default();
+        let is_kept = |name: &&String| {
+            ["rank", "score", "passage", "title"].contains(&name.as_str())
+                || indexed.split(", ").all(|own| own != name.as_str())
+        };
+        Ok(Vec::from_iter(all.iter().filter(is_kept).map(|name| quote::identifier(name)))
+            .join(", "))
     }
 
     async fn trace(&self, args: &Arguments<'_>) -> Result<Linked, Error> {

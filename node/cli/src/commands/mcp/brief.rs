@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use lakewright_search::analysis::Keywords;
+use lakewright_search::excerpt::Excerpts;
 use serde_json::{json, Value};
 
 /// An answer without an explicit limit has fewer characters than this.
@@ -9,7 +11,7 @@ const MAX_ANSWER_CHARS: usize = 8_000;
 /// The part of them that is reserved for the list of omissions.
 const RESERVED_CHARS: usize = 700;
 /// The characters that remain of a long text.
-const TEXT_CHARS: usize = 500;
+pub(super) const TEXT_CHARS: usize = 500;
 /// A longer link or question repeats very long arguments.
 const ECHO_CHARS: usize = 1_500;
 /// The lists that lose their last entries.
@@ -41,7 +43,8 @@ fn length(list: &Value) -> usize {
 }
 
 /// Returns the answer without the details of its passport and, if `is_bounded`, within the limit.
-pub(super) fn brief(mut answer: Value, is_bounded: bool) -> Value {
+/// `query` is that of a search.
+pub(super) fn brief(mut answer: Value, is_bounded: bool, query: Option<&str>) -> Value {
     let tables = answer.pointer_mut("/freshness/tables").and_then(Value::as_array_mut);
     for table in tables.into_iter().flatten().filter_map(Value::as_object_mut) {
         table.retain(|name, value| TABLE_FIELDS.contains(&name.as_str()) && !value.is_null());
@@ -51,6 +54,7 @@ pub(super) fn brief(mut answer: Value, is_bounded: bool) -> Value {
     );
     if is_bounded && excess(&answer) > 0 {
         answer["truncated"] = json!(true);
+        omitted.extend(query.and_then(|query| clip_passages(&mut answer, query)));
         let steps: [fn(&mut Value) -> Vec<String>; 7] = [
             drop_echoes,
             summarize_metrics,
@@ -105,6 +109,19 @@ fn summarize_metrics(answer: &mut Value) -> Vec<String> {
         metric.retain(|_, value| Some(&*value) != common.as_ref());
     }
     vec!["dimensions that equal those of the first metric".to_owned()]
+}
+
+/// Shortens the passages of a search to the part that matches.
+fn clip_passages(answer: &mut Value, query: &str) -> Option<String> {
+    let column = answer["columns"].as_array()?.iter().position(|name| name == "passage")?;
+    let (mut excerpts, mut is_clipped) = (Excerpts::new(Keywords::parse(query), TEXT_CHARS), false);
+    for row in answer["rows"].as_array_mut()? {
+        let Some(Value::String(passage)) = row.get_mut(column) else { continue };
+        if let Some(excerpt) = excerpts.of(passage, &[]).filter(|excerpt| excerpt != passage) {
+            (*passage, is_clipped) = (excerpt, true);
+        }
+    }
+    is_clipped.then(|| "the other parts of the passages, which `passages` can add".to_owned())
 }
 
 fn clip(value: &mut Value) -> usize {

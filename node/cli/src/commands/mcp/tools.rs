@@ -86,9 +86,17 @@ const TOOLS: [Tool; 9] = [
     },
     Tool {
         name: "search",
-        description: "Finds rows and documents by their text, best match first.",
+        description: "Finds rows and documents by their text, best match first. To answer a \
+            question from documents, pass `passages`, such as 3.",
         required: &[("query", Text, "Words or a question.")],
-        optional: &[("index", Text, "The search index, if there are several."), LIMIT],
+        optional: &[("index", Text, "The search index, if there are several."),
+            (
+                "passages",
+                Limit,
+                "Returns up to this many matching parts of each document, instead of its whole text.",
+            ),
+            LIMIT,
+        ],
     },
     Tool {
         name: "run_sql",
@@ -201,6 +209,10 @@ impl<'a> Arguments<'a> {
     }
 
     pub(super) fn limit(&self, default: u32) -> u32 {
-        self.0["limit"].as_u64().map_or(default, |limit| limit as u32)
+        self.number("limit").unwrap_or(default)
+    }
+
+    pub(super) fn number(&self, name: &str) -> Option<u32> {
+        self.0[name].as_u64().map(|number| number as u32)
     }
 }

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lakewright_catalog::records::RowPolicy;
+use lakewright_metrics::MASKED_INPUT;
 use lakewright_proto::Error;
 
 use super::guarded;
@@ -74,7 +75,8 @@ pub(crate) async fn require_unmasked(
         masked => Err(denied(
             &format!("table metrics.{model}"),
             &format!("the metric is computed from masked columns ({masked})"),
-        )),
+        )
+        .because(MASKED_INPUT, &[])),
     }
 }
 

@@ -1,8 +1,8 @@
 //! Follows the columns of a mart to Silver and `system` tables, through the queries that built its
 //! stored rows. The result is the same for every user.
 
-use std::collections::{BTreeMap, BTreeSet, HashSet};
-use std::sync::{Arc, LazyLock};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+use std::sync::{Arc, LazyLock, Weak};
 
 use futures::future::BoxFuture;
 use lakewright_catalog::keyspace::{GoldBuilds, Packs, TableIds};
@@ -11,6 +11,7 @@ use lakewright_catalog::Read as _;
 use lakewright_proto::{boxed, Error, ErrorCode, Layer};
 use lakewright_storage::cache::Cache;
 use lakewright_storage::pack::{Clustering, Mart};
+use parking_lot::Mutex;
 use xxhash_rust::xxh3::xxh3_128;
 
 use crate::planning::marts::columns::{self, Role, Trace};
@@ -31,6 +32,18 @@ const BUILD_COLUMNS: [&str; 3] = ["_built_at", "_snapshot", "as_of_date"];
 
 /// Traces by a digest of the mart and the pinned packs.
 static TRACES: LazyLock<Cache<u128, Arc<Trace>>> = LazyLock::new(|| Cache::new(TRACE_CACHE_BYTES));
+
+type Turn = tokio::sync::Mutex<()>;
+
+/// Returns the lock under which one query computes a trace for all that need it.
+fn turn(key: u128) -> Arc<Turn> {
+    static TURNS: LazyLock<Mutex<HashMap<u128, Weak<Turn>>>> = LazyLock::new(Mutex::default);
+    let mut all = TURNS.lock();
+    all.retain(|_, turn| turn.strong_count() > 0);
+    let turn = all.get(&key).and_then(Weak::upgrade).unwrap_or_default();
+    all.insert(key, Arc::downgrade(&turn));
+    turn
+}
 
 /// Derives the marts of one chain, each once.
 pub(crate) struct Deriver {
@@ -264,6 +277,7 @@ impl Deriver {
         let tables = Views::of(&all).definitions_version().filter(|_| !is_builtin);
         let key = format!("{tenant} {hash} {}.{} {pinned} {tables:?}", mart.layer, mart.name);
         let key = xxh3_128(key.as_bytes());
+        let _turn = turn(key).lock_owned().await;
         if let Some(known) = TRACES.get(&key) {
             return Ok(known);
         }

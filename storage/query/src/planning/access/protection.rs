@@ -11,7 +11,6 @@ use lakewright_catalog::keyspace::{Packs, TableIds, ViewVersions};
 use lakewright_catalog::records::{Privilege, RowPolicy};
 use lakewright_catalog::{written_at, Read as _};
 use lakewright_proto::{quote, Error, ErrorCode, Layer};
-use lakewright_storage::pack::SearchIndex;
 
 use super::deriver::Deriver;
 use super::guarded::Guarded;
@@ -92,7 +91,7 @@ pub(crate) fn guarded<'a>(
     })
 }
 
-fn protect(
+pub(super) fn protect(
     scope: &Scope,
     rights: &Rights,
     layer: Layer,
@@ -246,32 +245,4 @@ fn is_same_view(scope: &Scope, now: &Views, name: &str, since: i64) -> Result<bo
         }
     }
     Ok(false)
-}
-
-/// Authorizes a search. Returns the session in which it can look up rows by their keys, and
-/// whether policies hide some rows.
-pub(crate) fn for_search(
-    planner: &Planner,
-    index: &SearchIndex,
-    takes_key: bool,
-) -> Result<(Planner, bool), Error> {
-    let Some(rights) = planner.scope.access.rights.as_ref() else {
-        return Ok((planner.clone(), false));
-    };
-    planner.scope.access.require("silver", &index.table)?;
-    let (address, columns) = (
-        ("silver".to_owned(), index.table.clone()),
-        planner.scope.table_schema(Layer::Silver, &index.table)?,
-    );
-    let protection = protect(&planner.scope, rights, Layer::Silver, address, &columns, None)?;
-    let what = format!("index {}", index.name);
-    // Even without passages, the matches would reveal the text.
-    if let Some(cause) = index.text.iter().find_map(|text| protection.masked.get(&text.name)) {
-        return Err(denied(&what, &format!("it includes a masked column ({cause})")));
-    } else if takes_key && !rights.reads_raw() {
-        return Err(denied(&what, "similar() takes a source key, so it requires RAW"));
-    }
-    let mut scope = planner.scope.clone();
-    scope.access.sees_keys = true;
-    Ok((Planner::of(&scope)?, protection.policies.is_some()))
 }

@@ -1,5 +1,7 @@
 //! Parses search arguments, which are constants or parameters passed by position or name.
 
+use std::ops::RangeInclusive;
+
 use arrow::compute::cast;
 use arrow_array::cast::AsArray as _;
 use arrow_array::types::Float32Type;
@@ -21,8 +23,11 @@ const DEFAULT_RESULTS: usize = 10;
 const MAX_RESULTS: usize = 200;
 /// Maximum length of the query text in bytes.
 const MAX_QUERY_BYTES: usize = 64 << 10;
+/// The characters of an excerpt.
+const MIN_EXCERPT: usize = 40;
+const MAX_EXCERPT: usize = 100_000;
 /// The argument names in positional order.
-const NAMES: [&str; 5] = ["index", "query", "k", "filter", "mode"];
+const NAMES: [&str; 7] = ["index", "query", "k", "filter", "mode", "passages", "excerpt"];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Function {
@@ -123,6 +128,10 @@ pub struct Request {
     /// A SQL predicate that rows must satisfy.
     pub filter: Option<String>,
     pub mode: Mode,
+    /// Maximum results per row.
+    pub passages: usize,
+    /// If set, a passage is shortened to this many characters around its best match.
+    pub excerpt: Option<usize>,
 }
 
 /// A parsed call, which may contain parameters.
@@ -131,12 +140,12 @@ pub struct Call {
     pub function: Function,
     pub index: String,
     /// The arguments after the index name.
-    arguments: [Option<Argument>; 4],
+    arguments: [Option<Argument>; 6],
 }
 
 impl Call {
     pub fn read(function: Function, written: &[FunctionArg]) -> Result<Self, Error> {
-        let mut all: [Option<Argument>; 5] = Default::default();
+        let mut all: [Option<Argument>; 7] = Default::default();
         let named = |name: &str| NAMES.iter().position(|known| known.eq_ignore_ascii_case(name));
         for (position, argument) in written.iter().enumerate() {
             let (at, value) = match argument {
@@ -167,7 +176,8 @@ impl Call {
 
     /// Returns each parameter's number and, if it is fixed, its type.
     pub fn parameters(&self) -> impl Iterator<Item = (usize, Option<DataType>)> + '_ {
-        let types = [None, Some(DataType::Int64), Some(DataType::Utf8), Some(DataType::Utf8)];
+        let (number, text) = (|| Some(DataType::Int64), || Some(DataType::Utf8));
+        let types = [None, number(), text(), text(), number(), number()];
         self.arguments.iter().zip(types).filter_map(|(argument, of)| match argument {
             Some(Argument::Parameter(number)) => Some((*number, of)),
             _ => None,
@@ -188,22 +198,20 @@ impl Call {
 
     /// Returns whether the call has a filter or a filter parameter.
     pub fn has_filter(&self) -> bool {
-        let [_, _, filter, _] = &self.arguments;
+        let [_, _, filter, ..] = &self.arguments;
         filter.as_ref().is_some_and(|f| !matches!(f, Argument::Value(value) if value.is_null()))
     }
 
     /// Validates the bound arguments. Returns `None` for a NULL query, which matches nothing.
     pub fn request(&self) -> Result<Option<Request>, Error> {
-        let [query, limit, filter, mode] =
+        let [query, limit, filter, mode, passages, excerpt] =
             self.arguments.each_ref().map(|argument| match argument {
                 Some(Argument::Value(value)) if !value.is_null() => Some(value),
                 _ => None,
             });
-        let limit = limit.map_or(Some(DEFAULT_RESULTS), |limit| limit.to_string().parse().ok());
-        let limit = limit.filter(|limit| (1..=MAX_RESULTS).contains(limit));
-        let limit = limit.ok_or_else(|| {
-            invalid(format!("the result count k must be from 1 to {MAX_RESULTS}"))
-        })?;
+        let limit = count(limit, "the result count k", 1..=MAX_RESULTS)?.unwrap_or(DEFAULT_RESULTS);
+        let passages = count(passages, "passages", 1..=MAX_RESULTS)?.unwrap_or(1);
+        let excerpt = count(excerpt, "excerpt", MIN_EXCERPT..=MAX_EXCERPT)?;
         let filter = filter.map(|filter| condition(filter.to_string())).transpose()?;
         let mode = match mode.map(ToString::to_string).as_deref() {
             None | Some("both") => Mode::Both,
@@ -226,9 +234,22 @@ impl Call {
             Query::Text(text) if text.len() > MAX_QUERY_BYTES => {
                 Err(invalid(format!("the search text is longer than {MAX_QUERY_BYTES} bytes")))
             }
-            _ => Ok(Some(Request { query, limit, filter, mode })),
+            _ => Ok(Some(Request { query, limit, filter, mode, passages, excerpt })),
         }
     }
+}
+
+fn count(
+    value: Option<&ScalarValue>,
+    name: &str,
+    range: RangeInclusive<usize>,
+) -> Result<Option<usize>, Error> {
+    let read = |value: &ScalarValue| {
+        let count = value.to_string().parse().ok().filter(|count| range.contains(count));
+        let (low, high) = (range.start(), range.end());
+        count.ok_or_else(|| invalid(format!("{name} must be from {low} to {high}")))
+    };
+    value.map(read).transpose()
 }
 
 fn vector(values: &ArrayRef) -> Result<Query, Error> {

@@ -95,7 +95,7 @@ pub(super) async fn expand_searches(
     let (tables, own) = (MemorySchemaProvider::new(), MemoryCatalogProvider::new());
     for (number, call) in calls.0.into_iter().enumerate() {
         let index = planner.scope.required_index(&call.index).await?;
-        let table = Arc::new(SearchTable::new(planner, index, call)?);
+        let table = Arc::new(Box::pin(SearchTable::new(planner, index, call)).await?);
         tables.register_table(table_name(&view, number), table).map_err(|e| query_error(&e))?;
     }
     own.register_schema(SEARCH_CATALOG, Arc::new(tables)).map_err(|e| query_error(&e))?;

@@ -1,4 +1,4 @@
-//! Executes a search and joins the hits with the Silver rows whose text is unchanged.
+//! Executes a search and joins the hits with the rows whose text is unchanged.
 
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
@@ -12,10 +12,11 @@ use arrow_array::{
 use arrow_schema::{DataType, SchemaRef};
 use datafusion::common::ScalarValue;
 use futures::TryStreamExt as _;
-use lakewright_proto::{boxed, quote, Error, ErrorCode};
+use lakewright_proto::{boxed, Error, ErrorCode, Layer};
 use lakewright_search::analysis::Keywords;
 use lakewright_search::chunks::chunks;
-use lakewright_search::index::Hit;
+use lakewright_search::excerpt::Excerpts;
+use lakewright_search::index::{Hit, Quota};
 use lakewright_search::segment::{row_id, text_id};
 use lakewright_storage::error::{Result, StorageError};
 
@@ -23,6 +24,7 @@ use super::call::{Mode, Query, Request};
 use super::invalid;
 use crate::execution::log;
 use crate::planning::planner::Planner;
+use crate::relations::indexed_rows::IndexedRows;
 use crate::relations::indexes::OpenIndex;
 
 pub const RANK: &str = "rank";
@@ -41,15 +43,14 @@ const SIMILAR_QUERY_CHARS: usize = 2_000;
 
 /// Searches one index for one session.
 pub struct Searcher {
-    /// Reads source keys, so it must not run a restricted user's SQL.
+    /// Reads the keys of rows. It must not run the user's SQL if there is a `reader`.
     pub planner: Planner,
-    /// The user's own session, if it is restricted.
+    /// The user's own session, if it cannot read source keys in the same way.
     pub reader: Option<Planner>,
     /// Whether row policies apply.
     pub hides_rows: bool,
     pub open: OpenIndex,
-    /// The schema of the indexed Silver table.
-    pub rows: SchemaRef,
+    pub rows: IndexedRows,
 }
 
 fn texts(batch: &RecordBatch, column: usize) -> Result<StringArray> {
@@ -58,6 +59,18 @@ fn texts(batch: &RecordBatch, column: usize) -> Result<StringArray> {
 
 fn column<'a>(batch: &'a RecordBatch, name: &str) -> Result<&'a ArrayRef> {
     Ok(batch.column(batch.schema_ref().index_of(name)?))
+}
+
+/// Replaces passages by their excerpts, and drops those that repeat a better one of the same row.
+fn shorten(hits: &mut Vec<Hit>, excerpts: &mut Excerpts<'_>) {
+    let mut shown = HashMap::<u64, Vec<String>>::new();
+    hits.retain_mut(|hit| {
+        let shown = shown.entry(row_id(&hit.row.0, &hit.row.1)).or_default();
+        let Some(excerpt) = excerpts.of(&hit.passage, shown) else { return false };
+        hit.passage.clone_from(&excerpt);
+        shown.push(excerpt);
+        true
+    });
 }
 
 impl Searcher {
@@ -80,6 +93,8 @@ impl Searcher {
         }
         let (hits, rows) = self.find(request, like.as_ref(), &wanted).await?;
         let text = |of: fn(&Hit) -> &str| StringArray::from_iter_values(hits.iter().map(of));
+        let rights = self.reader.as_ref().and_then(|reader| reader.scope.access.rights.as_ref());
+        let hides_keys = rights.is_some_and(|rights| !rights.reads_raw());
         let values = |name: &str| -> Result<ArrayRef> {
             Ok(match (name, compared) {
                 (RANK, _) => Arc::new(Int64Array::from_iter_values(1..=hits.len() as i64)),
@@ -87,17 +102,7 @@ impl Searcher {
                     Arc::new(Float64Array::from_iter_values(hits.iter().map(|h| h.score.into())))
                 }
                 (PASSAGE, _) => Arc::new(text(|hit| &hit.passage)),
-                (KEY, _)
-                    if self
-                        .planner
-                        .scope
-                        .access
-                        .rights
-                        .as_ref()
-                        .is_some_and(|rights| !rights.reads_raw()) =>
-                {
-                    Arc::new(StringArray::new_null(hits.len()))
-                }
+                (KEY, _) if hides_keys => Arc::new(StringArray::new_null(hits.len())),
                 (KEY, _) => Arc::new(text(|hit| &hit.row.1)),
                 (ALIKE, Some(like)) => Arc::new(like.alike(&rows, hits.len())?),
                 _ => cast(column(&rows, name)?, schema.field_with_name(name)?.data_type())?,
@@ -125,22 +130,28 @@ impl Searcher {
         };
         let mut begun = Instant::now();
         let vector = self.vector(request, words, like).await?;
-        let words = words.filter(|_| request.mode != Mode::Vectors);
-        let words =
-            if like.is_some() { words.map(Keywords::plain) } else { words.map(Keywords::parse) };
+        let parse = if like.is_some() { Keywords::plain } else { Keywords::parse };
+        let mut excerpts =
+            request.excerpt.map(|chars| Excerpts::new(parse(words.unwrap_or_default()), chars));
+        let words = words.filter(|_| request.mode != Mode::Vectors).map(parse);
         let spare = if self.open.is_current { 0 } else { request.limit / 2 + 4 };
-        let mut limit = request.limit + usize::from(like.is_some()) + spare;
+        let mut limit = request.limit + like.map_or(0, |_| request.passages) + spare;
         loop {
-            let mut hits = index.find(words.as_ref(), vector.as_deref(), limit).await?;
-            // Operator metrics do not include this time.
-            self.planner.scope.options.shares.add(self.planner.scope.tenant, begun.elapsed());
+            let quota = Quota { hits: limit, per_row: request.passages };
+            let mut hits = index.find(words.as_ref(), vector.as_deref(), quota).await?;
             let is_all = hits.len() < limit || limit >= MAX_HITS;
             hits.retain(|hit| like.is_none_or(|like| like.row != hit.row));
-            if hits.is_empty() || self.open.is_current && columns.is_empty() {
-                hits.truncate(request.limit);
-                return Ok((hits, RecordBatch::new_empty(Arc::clone(&self.rows))));
+            if let Some(excerpts) = &mut excerpts {
+                shorten(&mut hits, excerpts);
             }
-            let (hits, rows) = self.current_hits(hits, columns, request.limit).await?;
+            // Operator metrics do not include this time.
+            self.planner.scope.options.shares.add(self.planner.scope.tenant, begun.elapsed());
+            let (hits, rows) = if hits.is_empty() || self.open.is_current && columns.is_empty() {
+                hits.truncate(request.limit);
+                (hits, RecordBatch::new_empty(Arc::clone(&self.rows.schema)))
+            } else {
+                self.current_hits(hits, columns, request.limit).await?
+            };
             if hits.len() == request.limit || is_all {
                 return Ok((hits, rows));
             }
@@ -207,14 +218,13 @@ impl Searcher {
     /// Returns the IDs of the rows that match a filter.
     async fn matching_rows(&self, filter: &str) -> Result<HashSet<u64>> {
         const ADDRESS: &str = "_address_shard, _address_offset";
-        let from = format!("FROM silver.\"{}\"", self.open.definition.table);
-        let matching = |columns: &str| format!("SELECT {columns} {from} WHERE (\n{filter}\n)");
         let Some(reader) = self.reader.as_ref().filter(|_| filter != "true") else {
-            return Self::row_ids(&self.planner, &matching(&format!("_key_scope, {KEY}")), None)
-                .await;
+            return Self::row_ids(&self.planner, &self.rows.select(&[], Some(filter)), None).await;
         };
-        let addresses = Self::row_ids(reader, &matching(ADDRESS), None).await?;
-        let keys = format!("SELECT _key_scope, {KEY}, {ADDRESS} {from}");
+        let table = &self.open.definition.table;
+        let matching = format!("SELECT {ADDRESS} FROM silver.\"{table}\" WHERE (\n{filter}\n)");
+        let addresses = Self::row_ids(reader, &matching, None).await?;
+        let keys = self.rows.select(&[ADDRESS.to_owned()], None);
         Self::row_ids(&self.planner, &keys, Some(&addresses)).await
     }
 
@@ -248,13 +258,9 @@ impl Searcher {
 
     /// Selects the scope, key, SQL expression `value` and `columns` of the rows with these keys.
     async fn look_up(&self, keys: &[&str], value: &str, columns: &[&str]) -> Result<RecordBatch> {
-        let keys: Vec<String> = keys.iter().map(|k| quote::literal(k)).collect();
-        let columns: String = columns.iter().map(|name| format!(", r.\"{name}\"")).collect();
-        let sql = format!(
-            "SELECT r._key_scope, r.{KEY}, {value} AS _value{columns} FROM silver.\"{}\" AS r WHERE r.{KEY} IN ({})",
-            self.open.definition.table,
-            keys.join(", ")
-        );
+        let mut items = vec![format!("{value} AS _value")];
+        items.extend(columns.iter().map(|name| self.rows.column(name)));
+        let sql = self.rows.select(&items, Some(&self.rows.with_keys(keys)));
         let batches = self.planner.run(self.planner.plan(&sql).await?).await?;
         let schema = batches.schema();
         Ok(concat_batches(&schema, &batches.try_collect::<Vec<_>>().await?)?)
@@ -269,7 +275,7 @@ impl Searcher {
     ) -> Result<(Vec<Hit>, RecordBatch)> {
         let hash = match self.open.is_current {
             true => "''".to_owned(),
-            false => format!("md5({})", self.open.definition.sql("r")),
+            false => format!("md5({})", self.rows.text),
         };
         let keys: Vec<&str> = hits.iter().map(|hit| hit.row.1.as_str()).collect();
         let rows = self.look_up(&keys, &hash, columns).await?;
@@ -287,13 +293,14 @@ impl Searcher {
     async fn row_like(&self, key: &str) -> Result<Like> {
         let (scope, index) = (&self.planner.scope, &self.open.definition);
         let mut columns = scope.keys.traits(&scope.catalog, scope.tenant, &index.table)?.words;
-        columns.retain(|name| self.rows.index_of(name).is_ok());
+        columns
+            .retain(|name| index.layer == Layer::Silver && self.rows.schema.index_of(name).is_ok());
         let names: Vec<&str> = columns.iter().map(String::as_str).collect();
-        let values = self.look_up(&[key], &index.sql("r"), &names).await?;
+        let values = self.look_up(&[key], &self.rows.text, &names).await?;
         let scopes = texts(&values, 0)?;
         // Several connectors may have this key, so choose one deterministically.
         let Some(at) = (0..values.num_rows()).min_by_key(|at| scopes.value(*at)) else {
-            let why = format!("silver.{} has no row with key {key:?}", index.table);
+            let why = format!("{}.{} has no row with key {key:?}", index.layer, index.table);
             return Err(Error::new(ErrorCode::NotFound, why).into());
         };
         Ok(Like {

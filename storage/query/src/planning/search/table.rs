@@ -21,7 +21,7 @@ use lakewright_sql::rewrite::names::star::is_hidden;
 use super::call::{Call, Function};
 use super::searcher::{Searcher, ALIKE, KEY, PASSAGE, RANK, SCORE};
 use crate::execution::failure::external;
-use crate::planning::access::protection;
+use crate::planning::access::indexes::for_search;
 use crate::planning::planner::Planner;
 use crate::relations::indexes::OpenIndex;
 
@@ -40,29 +40,30 @@ impl fmt::Debug for SearchTable {
 }
 
 impl SearchTable {
-    pub(super) fn new(planner: &Planner, open: OpenIndex, call: Call) -> Result<Self, Error> {
+    pub(super) async fn new(planner: &Planner, open: OpenIndex, call: Call) -> Result<Self, Error> {
         let own = [(RANK, DataType::Int64), (SCORE, DataType::Float64), (PASSAGE, DataType::Utf8)];
         let alike = (call.function == Function::Similar).then_some((ALIKE, DataType::Utf8));
         let mut fields: Vec<Field> =
             own.into_iter().chain(alike).map(|(name, of)| Field::new(name, of, true)).collect();
-        let rows = planner.scope.table_schema(Layer::Silver, &open.definition.table)?;
-        for field in rows.fields().iter().filter(|field| !is_hidden(field.name())) {
+        let index = &open.definition;
+        let (own, hides_rows) =
+            for_search(planner, index, call.function == Function::Similar).await?;
+        let rows = planner.scope.indexed_rows(index)?;
+        for field in rows.schema.fields().iter().filter(|field| !is_hidden(field.name())) {
             if fields.iter().all(|own| own.name() != field.name()) {
                 fields.push(field.as_ref().clone());
             }
         }
         fields.push(Field::new(KEY, DataType::Utf8, true));
-        let reader = planner.scope.access.rights.as_ref().map(|_| planner.clone());
-        let (planner, hides_rows) =
-            protection::for_search(planner, &open.definition, call.function == Function::Similar)?;
-        let searcher = Arc::new(Searcher { planner, reader, hides_rows, open, rows });
+        let reader = own.scope.access.sees_keys.then(|| planner.clone());
+        let searcher = Arc::new(Searcher { planner: own, reader, hides_rows, open, rows });
         Ok(Self { searcher, call, schema: Arc::new(Schema::new(fields)) })
     }
 
     /// Returns the stored tables that the search reads.
     pub(crate) fn reads(&self) -> [(Layer, String); 2] {
         let index = &self.searcher.open.definition;
-        [(Layer::Silver, index.table.clone()), (Layer::Platinum, index.name.clone())]
+        [(index.layer, index.table.clone()), (Layer::Platinum, index.name.clone())]
     }
 
     /// Runs the search and returns the projected columns. Boxed because a search runs queries

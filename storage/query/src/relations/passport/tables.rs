@@ -2,7 +2,8 @@
 
 use std::collections::HashSet;
 
-use crate::relations::marts::{days, input_of, last_build, pseudo_input};
+use crate::relations::marts::inputs::traced_build;
+use crate::relations::marts::{days, input_of, pseudo_input};
 use crate::relations::passport::{BuildPassport, TablePassport};
 use lakewright_catalog::keyspace::{
     BronzeCommits, PackPins, Runs, TableFreshness, TableIds, TableQuality,
@@ -74,7 +75,7 @@ fn of_silver(view: &View<'_>, tenant: TenantId, table: &Table) -> Result<TablePa
 /// Builds a mart's passport from the oldest and the lowest-quality input of its latest build.
 fn of_mart(view: &View<'_>, tenant: TenantId, table: &Table, at: i64) -> Result<TablePassport> {
     let mut out = of_table(table);
-    let Some(build) = last_build(view, table.id)? else { return Ok(out) };
+    let Some(build) = traced_build(view, table)? else { return Ok(out) };
     if build.is_latest_only() && !table.name.ends_with(days::SUFFIX) {
         out.rows = build.rows;
     }
@@ -148,7 +149,7 @@ impl Inputs {
                 self.found.made_of.push(up_to(view, &table, watermark)?);
             } else if is_new {
                 self.found.through.push(format!("{}.{}", table.layer, table.name));
-                if let Some(upstream) = last_build(view, table.id)? {
+                if let Some(upstream) = traced_build(view, &table)? {
                     self.add(view, table.layer, &upstream)?;
                 }
             }
