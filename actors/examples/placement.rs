@@ -50,6 +50,7 @@ fn unit(n: u64) -> PlacementUnit {
         tenant: TenantId(Uuid::from_u128(tenant)),
         load,
         at: None,
+        is_pinned: false,
         wants: BTreeMap::new(),
         refused_by: Default::default(),
     }

@@ -24,6 +24,8 @@ pub mod runs;
 pub mod runtime;
 pub mod services;
 pub mod supervision;
+pub mod task_server;
+pub mod tasks;
 pub mod transaction;
 
 pub use reprocess::repair;

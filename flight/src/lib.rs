@@ -10,6 +10,7 @@ mod server;
 pub mod session;
 pub mod sql;
 mod state;
+mod unread;
 
 pub use direct::{BoundQuery, Changed, Closed, Notice, SqlSession};
 pub use execution::result_stream::MeteredStream;
@@ -26,6 +27,7 @@ pub use sql::routing::Forwarded;
 pub use state::{
     BulkIngest, FlightParts, Ingested, Nodes, ReadBarrier, Rows, SqlService, ViewStore,
 };
+pub use unread::{linger, Lingering};
 
 #[cfg(test)]
 mod tests;

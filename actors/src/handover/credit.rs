@@ -22,8 +22,17 @@ pub struct Credit {
 /// The credit held by one batch, released on drop.
 #[derive(Debug)]
 pub struct Permit {
-    _node: OwnedSemaphorePermit,
-    _tenant: OwnedSemaphorePermit,
+    node: OwnedSemaphorePermit,
+    tenant: OwnedSemaphorePermit,
+}
+
+impl Permit {
+    /// Releases all but one of `parts` equal parts.
+    pub(crate) fn shrink(&mut self, parts: usize) {
+        for own in [&mut self.node, &mut self.tenant] {
+            drop(own.split(own.num_permits() - own.num_permits().div_ceil(parts.max(1))));
+        }
+    }
 }
 
 impl Credit {
@@ -45,7 +54,12 @@ impl Credit {
         let (share, n) = self.share(tenant, bytes);
         let t = share.try_acquire_many_owned(n).ok()?;
         let n = Arc::clone(&self.node).try_acquire_many_owned(n).ok()?;
-        Some(Permit { _node: n, _tenant: t })
+        Some(Permit { node: n, tenant: t })
+    }
+
+    /// Acquires credit for another node's work, which may use only half of the budget.
+    pub(crate) fn try_lend(&self, tenant: TenantId, bytes: usize) -> Option<Permit> {
+        self.try_acquire(tenant, bytes).filter(|_| self.in_use() <= self.limit() / 2)
     }
 
     /// Waits for the credit. A batch larger than the budget waits for all of it.
@@ -55,7 +69,7 @@ impl Credit {
         loop {
             if let Ok(tenant) = Arc::clone(&share).acquire_many_owned(n).await {
                 if let Ok(node) = Arc::clone(&self.node).acquire_many_owned(n).await {
-                    return Permit { _node: node, _tenant: tenant };
+                    return Permit { node, tenant };
                 }
             }
         }
@@ -110,6 +124,16 @@ mod tests {
         assert!(credit.try_acquire(b, 5 << 10).is_some());
         drop(other);
         assert_eq!(credit.in_use(), 0);
+    }
+
+    #[test]
+    fn other_nodes_borrow_at_most_half_and_keep_a_part() {
+        let (credit, tenant) = (Credit::new(100 << 10, 90 << 10), TenantId::generate());
+        let mut lent = credit.try_lend(tenant, 40 << 10).unwrap();
+        assert!(credit.try_lend(tenant, 20 << 10).is_none());
+        lent.shrink(4);
+        assert_eq!((credit.in_use(), credit.in_use_by(tenant)), (10 << 10, 10 << 10));
+        assert!(credit.try_lend(tenant, 20 << 10).is_some());
     }
 
     #[tokio::test]

@@ -7,10 +7,10 @@ use std::sync::Arc;
 use futures::future::BoxFuture;
 use lakewright_proto::{CommitSeq, NodeId, ShardId, TableId, TenantId};
 use lakewright_storage::silver::MergeBatch;
-use tokio::sync::oneshot;
+use tokio::sync::{mpsc, oneshot};
 
+use super::call::{Message, Messages};
 use super::credit::Permit;
-use super::key_buckets::{KeyBucketInputs, KeyBucketMerge, KeyBucketRequest};
 use crate::error::WorkError;
 
 /// One Silver table's rows, sent to another node while their Bronze commit is in progress.
@@ -53,13 +53,17 @@ pub trait RemoteHandover: Send + Sync + 'static {
     /// Sends a batch without blocking.
     fn post(&self, to: NodeId, outbound: RemoteBatch) -> CommitTicket;
 
-    /// Opens a key bucket's session on another node. It resolves once that node has accepted.
-    fn open_key_bucket(
+    /// Returns whether messages to a node leave this machine.
+    fn is_on_another_machine(&self, _node: NodeId) -> bool {
+        false
+    }
+
+    /// Starts the call of a [task](crate::tasks) on another node, and returns its responses.
+    fn call(
         &self,
         _to: NodeId,
-        _request: KeyBucketRequest,
-        _inputs: KeyBucketInputs,
-    ) -> BoxFuture<'static, Result<KeyBucketMerge, WorkError>> {
+        _sent: mpsc::Receiver<Message>,
+    ) -> BoxFuture<'static, Result<Messages, WorkError>> {
         Box::pin(async { Err(WorkError::Restart("this node has no peers".into())) })
     }
 }

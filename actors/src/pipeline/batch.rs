@@ -60,7 +60,8 @@ pub struct PipelineOutput {
     pub dead_letters: RecordBatch,
     /// Counted before anything is written.
     pub counts: StreamCounts,
-    /// The pack's fields as strings, until they are compared with their types.
+    /// The pack's fields as strings, until they are compared with their types. Rows from Bronze
+    /// have them only if one is rejected.
     pub decoded: Option<RecordBatch>,
     /// Whether the records were decoded without parsing JSON.
     pub is_columnar: bool,
@@ -213,6 +214,17 @@ impl Pipeline {
                 self.check(&input, rows, Some(&payload), ingested_at)
             }
         }
+    }
+
+    /// Returns the Bronze rows of a source batch without validating it.
+    pub(crate) fn bronze_rows(
+        &self,
+        batch: &RawBatch,
+        shard: ShardId,
+        first_offset: u64,
+    ) -> Result<RecordBatch, Error> {
+        let input = bronze::from_source(batch, shard.0, first_offset, 0);
+        bronze::to_rows(&input, &self.context).map_err(internal_error)
     }
 
     pub(super) fn decode_columns(&self, batch: &RawBatch) -> Result<Decoded, &'static str> {
@@ -434,7 +446,7 @@ impl Pipeline {
             quality,
             dead_letters: dead.finish(&place)?,
             counts,
-            decoded: pages.is_some().then_some(decoded.columns),
+            decoded: (pages.is_some() || counts.rejected > 0).then_some(decoded.columns),
             is_columnar,
             unchecked_keys: (0..self.targets.len())
                 .filter(|at| self.targets[*at].key.is_unchecked)

@@ -20,6 +20,7 @@ pub mod keys;
 mod lists;
 pub mod pack_cache;
 mod paths;
+mod rejected_values;
 pub mod scan;
 mod stored_csv;
 pub mod subject;

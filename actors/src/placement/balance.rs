@@ -31,7 +31,10 @@ pub(super) fn balance(plan: &mut Plan<'_>, limit: usize) -> bool {
     let mut held = vec![Vec::new(); plan.nodes.len()];
     for unit in 0..plan.units.len() {
         if let (Ok(pool), Some(node)) = (plan.pool[unit], plan.place[unit]) {
-            held[node].push((pool, plan.original[unit] == Some(node), plan.weight[unit], unit));
+            let is_unmoved = plan.original[unit] == Some(node);
+            if !(is_unmoved && plan.units[unit].is_pinned) {
+                held[node].push((pool, is_unmoved, plan.weight[unit], unit));
+            }
         }
     }
     let held = held.into_iter().map(Held::from_iter).collect();

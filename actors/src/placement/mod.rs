@@ -5,7 +5,7 @@
 //!
 //! 1. Each unit is on an eligible node (`rules.rs`) or is reported as unplaced, with the reason.
 //! 2. Units stay in place unless node loads differ by more than [`TOLERANCE`]. Then the minimum
-//!    load moves, with a limit on units per round.
+//!    load moves, with a limit on units per round. Pinned units never move for balance.
 //! 3. A round that evacuates an ineligible node makes no other moves.
 //! 4. Small tenants use few nodes, and large tenants are spread across nodes and zones.
 
@@ -83,6 +83,8 @@ pub struct PlacementUnit {
     pub load: f64,
     /// The current node.
     pub at: Option<NodeId>,
+    /// Whether it stays on its node as long as that is eligible.
+    pub is_pinned: bool,
     /// Required node labels and their exact values.
     pub wants: BTreeMap<String, String>,
     /// The nodes that cannot access the source.

@@ -124,6 +124,10 @@ impl Connector for OffloadedSource {
         self.source.last().is_some_and(|source| source.can_recopy())
     }
 
+    fn keys_every_record(&self) -> bool {
+        self.source.last().is_some_and(|source| source.keys_every_record())
+    }
+
     fn redelivers(&self) -> bool {
         self.source.last().is_some_and(|source| source.redelivers())
     }

@@ -28,6 +28,8 @@ pub const READ_AGAIN: &str = "lakewright_merge_read_again_total";
 pub const MERGE_SECONDS: &str = "lakewright_merge_seconds";
 /// Key buckets merged, by outcome.
 pub const KEY_BUCKETS: &str = "lakewright_key_bucket_merges_total";
+/// Splits of large inputs, by stage and outcome.
+pub const SPLITS: &str = "lakewright_splits_total";
 /// Silver commits.
 pub const SILVER_COMMITS: &str = "lakewright_silver_commits_total";
 /// Children restarted after a failure.
@@ -125,6 +127,11 @@ pub(crate) fn key_bucket(services: &Services, table: &Table, outcome: &'static s
     let mut labels = of_table(services, table);
     labels.push(Label::new("outcome", outcome));
     counter!(KEY_BUCKETS, labels).increment(1);
+}
+
+pub(crate) fn split(services: &Services, of: TenantId, stage: &'static str, outcome: &'static str) {
+    let labels = [tenant(services, of), Label::new("stage", stage), Label::new("outcome", outcome)];
+    counter!(SPLITS, labels.to_vec()).increment(1);
 }
 
 pub(crate) fn read_again(services: &Services, table: &Table) {

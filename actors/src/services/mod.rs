@@ -33,8 +33,8 @@ use tokio_util::sync::CancellationToken;
 use crate::error::WorkError;
 use crate::handover::buffer::HandoverBuffer;
 use crate::handover::credit::Credit;
-use crate::handover::key_buckets::KeyBucketBudget;
 use crate::handover::remote::{NoRemoteHandover, RemoteHandover};
+use crate::handover::task_state::{KeyBucketBudget, Tasks};
 use crate::pipeline::pack_cache::PackCache;
 use crate::placement::load_meter::Loads;
 use crate::placement::refusals::Refusals;
@@ -105,6 +105,8 @@ pub struct IngestOptions {
     pub key_bucket_rows: u64,
     /// The key buckets that this node merges at a time.
     pub key_buckets_per_node: usize,
+    /// The splits of one input that each node works on at a time.
+    pub splits_per_node: usize,
     /// The directory in which large listings are sorted.
     pub spill_dir: PathBuf,
     /// The restart policy.
@@ -113,6 +115,7 @@ pub struct IngestOptions {
 
 impl Default for IngestOptions {
     fn default() -> Self {
+        let cores = std::thread::available_parallelism().map_or(1, usize::from);
         Self {
             fetch_bytes: 4 << 20,
             commit_bytes: 32 << 20,
@@ -122,7 +125,8 @@ impl Default for IngestOptions {
             silver_bytes: 512 << 20,
             merge_idle: Duration::from_secs(20),
             key_bucket_rows: 1_000_000,
-            key_buckets_per_node: std::thread::available_parallelism().map_or(1, usize::from),
+            key_buckets_per_node: cores,
+            splits_per_node: cores,
             spill_dir: std::env::temp_dir(),
             restart: RestartPolicy::default(),
         }
@@ -158,6 +162,8 @@ pub struct Services {
     pub folder_peers: Option<Arc<dyn FolderPeers>>,
     /// The budget for the sessions of key buckets.
     pub key_buckets: KeyBucketBudget,
+    /// The rows that this node holds for key buckets, and the nodes that have failed a task.
+    pub tasks: Tasks,
     /// Limits the background merges of key indexes.
     pub index_merges: Semaphore,
     /// Shard and bucket load meters.
@@ -217,6 +223,7 @@ impl Services {
             remote_handover: Arc::new(NoRemoteHandover),
             folder_peers: None,
             key_buckets: KeyBucketBudget::default(),
+            tasks: Tasks::default(),
             index_merges: Semaphore::new(2),
             loads: Loads::default(),
             in_progress: Default::default(),

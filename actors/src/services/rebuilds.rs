@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 use std::sync::atomic::AtomicU64;
 
-use lakewright_catalog::records::Table;
+use lakewright_catalog::records::{LoadedFile, RecordSet, Table};
 use lakewright_proto::{CommitSeq, Error, RunId, TableId, TenantId};
 use parking_lot::Mutex;
 use tokio::sync::{oneshot, Notify, OwnedMutexGuard};
@@ -21,11 +21,19 @@ pub struct Progress {
     pub records: u64,
 }
 
-/// A shard's request to put a held delivery in the place of the file that it corrects.
+/// What takes the place of earlier records.
+pub(crate) enum Successor {
+    /// A held correction or a staged export.
+    Delivery(RunId),
+    /// An export without records, and the records of its earlier versions.
+    Empty(LoadedFile, RecordSet),
+}
+
+/// A shard's request to put what it has read in the place of earlier records.
 pub(crate) struct Correction {
     pub tenant: TenantId,
     pub table: String,
-    pub delivery: RunId,
+    pub successor: Successor,
     pub outcome: oneshot::Sender<Result<(), Error>>,
 }
 
@@ -58,13 +66,13 @@ impl Rebuilds {
     pub(crate) fn correct(
         &self,
         table: &Table,
-        delivery: RunId,
+        successor: Successor,
     ) -> oneshot::Receiver<Result<(), Error>> {
         let (outcome, receiver) = oneshot::channel();
         self.corrections.lock().push(Correction {
             tenant: table.tenant_id,
             table: table.name.clone(),
-            delivery,
+            successor,
             outcome,
         });
         self.due.notify_one();

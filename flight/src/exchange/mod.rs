@@ -10,21 +10,24 @@
 //! Bronze. After a connection failure, a transfer is retried unless the merge has passed its
 //! commit. Duplicates are ignored.
 //!
-//! The merging node can pass ranges of keys on to other nodes; see `key_buckets`.
+//! Large inputs and merges are divided into `tasks` instead.
 
 mod budget;
-mod columns;
-mod key_buckets;
 mod receive;
 pub(crate) mod resend;
 mod send;
+mod tasks;
 
+use lakewright_actors::handover::columns;
 use lakewright_proto::{CommitSeq, ShardId, TableId, TenantId};
 use serde::{Deserialize, Serialize};
 
 pub(crate) use budget::row_bytes;
 pub use receive::ExchangeService;
 pub use send::{FlightHandover, PeerChannels};
+
+/// The size limit of a message from another node.
+const MAX_MESSAGE: usize = 64 << 20;
 
 /// The header of a transfer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -23,7 +23,7 @@ use parking_lot::Mutex;
 use tonic::{Request, Response, Status, Streaming};
 
 use super::budget::{row_bytes, Budget};
-use super::{columns, FrameMetadata, TransferHeader, TransferResponse};
+use super::{columns, FrameMetadata, TransferHeader, TransferResponse, MAX_MESSAGE};
 
 /// How long a transfer waits for a stalled merge, which must not block shards on other nodes. It
 /// waits longer for a slow one, which would fall further behind by reading from Bronze.
@@ -56,7 +56,7 @@ impl ExchangeService {
     /// Returns the gRPC service for the peer server.
     #[inline(never)]
     pub fn server(self) -> BoxedServer<FlightServiceServer<Self>> {
-        BoxedServer::new(FlightServiceServer::new(self).max_decoding_message_size(64 << 20))
+        BoxedServer::new(FlightServiceServer::new(self).max_decoding_message_size(MAX_MESSAGE))
     }
 
     /// Reserves credit. Returns `None` on timeout or if this node does not need the rows.
@@ -96,7 +96,7 @@ impl ExchangeService {
             services.exchange.offer(
                 header.table,
                 seq,
-                CommittedBatch { batches, permits: budget.permits() },
+                CommittedBatch { batches, permits: budget.permits(), held: None },
             );
         }
         drop(coming);
@@ -277,9 +277,7 @@ impl FlightService for ExchangeService {
     ) -> Result<Response<Self::DoExchangeStream>, Status> {
         let services =
             self.services().ok_or_else(|| Status::unavailable("it is still starting"))?;
-        super::key_buckets::serve(Arc::clone(services), request.into_inner())
-            .await
-            .map(Response::new)
+        Ok(Response::new(super::tasks::serve(Arc::clone(services), request.into_inner())))
     }
 
     async fn do_action(

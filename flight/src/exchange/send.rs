@@ -13,13 +13,13 @@ use arrow_flight::{FlightData, FlightDescriptor};
 use futures::future::BoxFuture;
 use futures::{stream, Future, FutureExt as _, Stream, StreamExt as _, TryStreamExt as _};
 use lakewright_actors::error::WorkError;
-use lakewright_actors::handover::key_buckets::{KeyBucketInputs, KeyBucketMerge, KeyBucketRequest};
+use lakewright_actors::handover::call::{Message, Messages};
 use lakewright_actors::handover::remote::{CommitTicket, RemoteBatch, RemoteHandover};
 use lakewright_actors::runtime::workers::Workers;
 use lakewright_proto::{CommitSeq, Error, ErrorCode, NodeId};
 use lakewright_storage::parquet::WirePage;
 use lakewright_storage::silver::MergeBatch;
-use tokio::sync::oneshot;
+use tokio::sync::{mpsc, oneshot};
 use tonic::metadata::MetadataMap;
 use tonic::transport::Channel;
 use tonic::{Request, Status};
@@ -74,13 +74,16 @@ impl RemoteHandover for FlightHandover {
         posted
     }
 
-    fn open_key_bucket(
+    fn is_on_another_machine(&self, node: NodeId) -> bool {
+        self.channels.to(node).is_some_and(|(_, leaves)| leaves)
+    }
+
+    fn call(
         &self,
         to: NodeId,
-        request: KeyBucketRequest,
-        inputs: KeyBucketInputs,
-    ) -> BoxFuture<'static, Result<KeyBucketMerge, WorkError>> {
-        super::key_buckets::open(Arc::clone(&self.channels), to, request, inputs).boxed()
+        sent: mpsc::Receiver<Message>,
+    ) -> BoxFuture<'static, Result<Messages, WorkError>> {
+        super::tasks::call(Arc::clone(&self.channels), to, sent).boxed()
     }
 }
 

@@ -124,6 +124,10 @@ fn ingest_options(config: &Config) -> IngestOptions {
             0 => defaults.key_buckets_per_node,
             limit => limit as usize,
         },
+        splits_per_node: match ingest.splits_per_node {
+            0 => defaults.splits_per_node,
+            limit => limit as usize,
+        },
         spill_dir: config.spill_dir(),
         restart: RestartPolicy {
             max_restarts: restart.max_restarts,

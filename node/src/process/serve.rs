@@ -7,7 +7,7 @@ use lakewright_actors::services::outages::watch_lake;
 use lakewright_admin::{AdminService, Logins, NodeInfo, PushEndpoint};
 use lakewright_api::admin;
 use lakewright_api::admin::admin_server::AdminServer;
-use lakewright_flight::{SqlService, Work};
+use lakewright_flight::{linger, SqlService, Work};
 use lakewright_oidc::OidcClient;
 use lakewright_proto::Error;
 use lakewright_server::auth::directory::CatalogDirectory;
@@ -319,7 +319,7 @@ async fn admin_server(
     let proxies = parts.config.trusted_proxies()?;
     let routes = routes.layer(tower::util::MapRequestLayer::new(move |mut request| {
         attribute_to_client(&proxies, &mut request);
-        request
+        linger(request)
     }));
     let routes =
         routes.layer(tower::util::MapResponseLayer::new(lakewright_admin::add_error_details));

@@ -4,6 +4,8 @@
 //! eight layers of similar size become one. They proceed one key range at a time, so the sizes of
 //! layers are compared at one key and not in total.
 
+use serde::{Deserialize, Serialize};
+
 use crate::table::{BucketState, IndexRun};
 
 /// The layers of one tier that start a merge.
@@ -32,7 +34,7 @@ pub(super) struct Limits {
 pub(super) const LIMITS: Limits = Limits { run: 1 << 19, small: 1 << 16, step: 1 << 23 };
 
 /// One background merge. Its output can replace the inputs as long as the bucket has all of them.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MergePlan {
     /// The runs to replace, oldest first. The output takes the order of the last one.
     pub inputs: Vec<IndexRun>,

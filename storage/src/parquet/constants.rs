@@ -4,7 +4,7 @@
 use arrow::compute::{cast, take};
 use arrow_array::cast::AsArray as _;
 use arrow_array::types::{Int64Type, TimestampMicrosecondType};
-use arrow_array::{Array as _, ArrayRef, StringArray, UInt32Array};
+use arrow_array::{Array as _, ArrayRef, UInt32Array};
 use arrow_schema::{DataType, Field, TimeUnit};
 use parquet::arrow::arrow_writer::{compute_leaves, ArrowColumnWriter};
 use parquet::basic::{Compression, Encoding, PageType, Type};
@@ -50,10 +50,8 @@ impl Value {
         if column.null_count() > 0 {
             return (column.null_count() > rest && field.is_nullable()).then_some(Self::Absent(0));
         }
-        if let Some(lists) = column.as_list_opt::<i32>() {
-            let offsets = lists.value_offsets();
-            let level = u8::from(field.is_nullable());
-            return (offsets[0] == offsets[rest + 1]).then_some(Self::Absent(level));
+        if column.as_list_opt::<i32>().is_some() {
+            return repeats_first(column).then_some(Self::Absent(u8::from(field.is_nullable())));
         }
         let text = |text: &str| (text.len() <= MAX_TEXT).then(|| Self::Text(text.to_owned()));
         let first = match (field.data_type(), column.data_type()) {
@@ -65,11 +63,7 @@ impl Value {
             (DataType::Utf8, DataType::Utf8View) => text(column.as_string_view().value(0))?,
             _ => return None,
         };
-        let is_constant = match column.as_string_opt::<i32>() {
-            Some(texts) => repeats_first(texts),
-            None => column.slice(0, rest).to_data() == column.slice(1, rest).to_data(),
-        };
-        is_constant.then_some(first)
+        repeats_first(column).then_some(first)
     }
 
     fn is_present(&self) -> bool {
@@ -94,8 +88,27 @@ impl Value {
     }
 }
 
-/// Returns whether all texts equal the first, with one comparison of their buffer.
-fn repeats_first(texts: &StringArray) -> bool {
+/// Returns whether a column is long and has one value. A list counts only if it is empty.
+pub fn is_constant(column: &ArrayRef) -> bool {
+    let kind = column.data_type();
+    column.len() >= MIN_ROWS
+        && (kind.is_primitive() || matches!(kind, DataType::Utf8 | DataType::List(_)))
+        && match column.null_count() {
+            0 => repeats_first(column),
+            nulls => nulls == column.len(),
+        }
+}
+
+/// Returns whether all values of a column that has rows and no nulls equal the first.
+fn repeats_first(column: &ArrayRef) -> bool {
+    let rest = column.len() - 1;
+    if let Some(lists) = column.as_list_opt::<i32>() {
+        return lists.value_offsets()[0] == lists.value_offsets()[rest + 1];
+    }
+    let Some(texts) = column.as_string_opt::<i32>() else {
+        return column.slice(0, rest).to_data() == column.slice(1, rest).to_data();
+    };
+    // One comparison of the buffer is much faster than one for each row.
     let (offsets, length) = (texts.value_offsets(), texts.value_length(0));
     let bytes = &texts.value_data()[offsets[0] as usize..offsets[texts.len()] as usize];
     bytes.starts_with(&bytes[length as usize..])

@@ -17,6 +17,7 @@ mod writer;
 #[cfg(test)]
 mod tests;
 
+pub use constants::is_constant;
 pub use footer::{Footer, Owner, Span};
 pub use groups::{Chunk, GroupColumn};
 pub use input::Input;

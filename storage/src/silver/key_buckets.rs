@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use arrow::compute::{take, take_record_batch};
 use arrow_array::cast::AsArray as _;
 use arrow_array::types::{Int64Type, TimestampMicrosecondType};
-use arrow_array::{Array as _, UInt32Array};
+use arrow_array::{Array as _, ArrayRef, RecordBatch, UInt32Array};
 use lakewright_proto::{boxed, CommitSeq, FileId};
 use serde::{Deserialize, Serialize};
 
@@ -16,6 +16,7 @@ use super::merge::finish::{write_vectors, DeadRows, Ending};
 use super::merge::session::{column, key, MergeBatch, MergeSession};
 use crate::deletion_vector::{decode_blob, encode_blob};
 use crate::error::Result;
+use crate::parquet::is_constant;
 use crate::paths::Month;
 use crate::table::{BucketState, OutcomeCounts, SilverDelta};
 
@@ -27,14 +28,26 @@ impl MergeBatch {
         Ok(sample.map(|at| Month::of_micros(*at)).collect::<BTreeSet<_>>().len() as u64)
     }
 
-    /// Returns the row numbers of each of `count` key buckets. `count` must not be 0.
-    pub fn route(&self, count: usize) -> Result<Vec<UInt32Array>> {
+    /// Returns the rows of each of `count` key buckets. `count` must not be 0.
+    pub fn divide(self, count: usize) -> Result<Vec<Self>> {
         let mut rows = vec![Vec::<u32>::new(); count];
         for row in 0..self.keys.len() {
             let [prefix, ..] = key(&self.keys, row)?;
             rows[usize::from(prefix) * count / 256].push(row as u32);
         }
-        Ok(rows.into_iter().map(UInt32Array::from).collect())
+        let all = self.with_inline_payloads()?;
+        let constant = Vec::from_iter(all.rows.columns().iter().map(is_constant));
+        let share = |rows: Vec<u32>| {
+            let rows = UInt32Array::from(rows);
+            let pick = |(column, is_constant): (&ArrayRef, &bool)| match is_constant {
+                true => Ok(column.slice(0, rows.len())),
+                false => take(column, &rows, None),
+            };
+            let columns = all.rows.columns().iter().zip(&constant).map(pick);
+            let columns = columns.collect::<std::result::Result<_, _>>()?;
+            all.with_rows(RecordBatch::try_new(all.rows.schema(), columns)?, &rows)
+        };
+        rows.into_iter().map(share).collect()
     }
 
     /// Returns these rows. They cannot share the compressed payloads of the whole batch.
@@ -43,10 +56,15 @@ impl MergeBatch {
             Some(payload) => payload.fill(self.rows.clone())?,
             None => self.rows.clone(),
         };
+        self.with_rows(take_record_batch(&all, rows)?, rows)
+    }
+
+    /// Completes a selection of the rows, which have these numbers.
+    fn with_rows(&self, selected: RecordBatch, rows: &UInt32Array) -> Result<Self> {
         let numbers = || rows.values().iter().map(|row| *row as usize);
         let missing = self.missing.as_ref().map(|missing| take(missing, rows, None)).transpose()?;
         Ok(Self {
-            rows: take_record_batch(&all, rows)?,
+            rows: selected,
             keys: take(&self.keys, rows, None)?.as_fixed_size_binary().clone(),
             versions: take(&self.versions, rows, None)?.as_primitive::<Int64Type>().clone(),
             operations: numbers().map(|row| self.operations[row]).collect(),

@@ -82,23 +82,18 @@ def test_three_nodes_merge_updates_and_deletes(tmp_path: Path) -> None:
         cluster.close()
 
 
-@pytest.mark.parametrize("cores", [1, 2])
-def test_only_a_reader_with_one_core_leaves_the_merge_to_another_node(
-    tmp_path: Path, cores: int
-) -> None:
-    cluster = Cluster(tmp_path, 2, settings=[*SETTINGS, "ingest.key_buckets_per_node=1"])
+def test_one_core_nodes_merge_beside_the_reader_and_share_the_ranges(tmp_path: Path) -> None:
+    cluster = Cluster(tmp_path, 2, settings=SETTINGS)
     allowed = sorted(os.sched_getaffinity(0))
-    assert len(allowed) >= cores, "this test needs two cores"
-    for node, order in zip(cluster.nodes, (allowed, allowed[::-1]), strict=True):
-        node.wrap = ["taskset", "--cpu-list", ",".join(map(str, order[:cores]))]
+    for node, core in zip(cluster.nodes, (allowed[0], allowed[-1]), strict=True):
+        node.wrap = ["taskset", "--cpu-list", str(core)]
     try:
         table = start_cluster(cluster)
         table.load(range(500, 1500))
         table.check()
-        ((reader,),) = table.node.sql("SELECT owner FROM system.shards")
+        assert table.node.sql("SELECT owner FROM system.shards") == [(table.node.id,)]
         assert table.state()["key_buckets"] == 2
-        assert (reader != table.node.id) == ("taken" in cluster.parcels()) == (cores == 1)
-        # A node that runs one key bucket at a time gets none while it reads for another node.
-        assert (merged_key_buckets(table.node)["remote"] > 0) == (cores == 2)
+        assert "taken" not in cluster.parcels()
+        assert merged_key_buckets(table.node)["remote"] > 0
     finally:
         cluster.close()

@@ -176,6 +176,9 @@ impl Eraser {
                     .boxed()
                     .await?;
                 untraced.extend(marts.erase(number, gold::Days::Current, &rebuilt).boxed().await?);
+                lakewright_marts::erase::rebuild_gold_indexes(services, &self.engine, tenant)
+                    .boxed()
+                    .await?;
                 entry.findings.untraced = untraced;
                 entry.write(services, true).await?;
                 ErasureStep::Purge

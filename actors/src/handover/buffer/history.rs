@@ -96,7 +96,7 @@ impl World<'_> {
         self.exchange.offer(
             self.merges[table].table,
             CommitSeq(seq),
-            CommittedBatch { batches: Vec::new(), permits: vec![permit] },
+            CommittedBatch { permits: vec![permit], ..CommittedBatch::default() },
         );
     }
 

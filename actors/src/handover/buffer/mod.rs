@@ -18,6 +18,7 @@ use tokio::sync::Notify;
 use tokio::time::Instant;
 
 use super::credit::Permit;
+use super::held::{HeldRows, Shape};
 
 /// How long a merge waits for a committed batch before reading Bronze. The sender may be stalled or
 /// unreachable.
@@ -29,11 +30,25 @@ const ANNOUNCE_TIMEOUT: Duration = Duration::from_millis(500);
 const ACTIVE: Duration = Duration::from_secs(5);
 
 /// A committed batch on its way to a merge, with the credit it holds.
+#[derive(Default)]
 pub struct CommittedBatch {
     /// Accepted rows of one table, in offset order.
     pub batches: Vec<MergeBatch>,
     /// Released when the merge has consumed the rows.
     pub permits: Vec<Arc<Permit>>,
+    /// The rows instead, if they are on the node that validated them.
+    pub held: Option<HeldRows>,
+}
+
+impl CommittedBatch {
+    /// Wraps rows that hold no credit.
+    pub fn of(batches: Vec<MergeBatch>) -> Self {
+        Self { batches, ..Self::default() }
+    }
+
+    pub(crate) fn shape(&self) -> Result<Shape> {
+        self.held.as_ref().map_or_else(|| Shape::of(&self.batches), |held| Ok(held.shape))
+    }
 }
 
 /// Buffers batches for this node's merges, from local and remote ([`super::remote`]) shards.

@@ -33,7 +33,7 @@ pub(super) fn commit(seq: u64, shard: u64, first_offset: u64) -> BronzeCommit {
 }
 
 fn batch() -> CommittedBatch {
-    CommittedBatch { batches: Vec::new(), permits: Vec::new() }
+    CommittedBatch::default()
 }
 
 #[tokio::test]

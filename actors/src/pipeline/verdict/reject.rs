@@ -2,6 +2,7 @@
 
 use arrow_array::cast::AsArray as _;
 use arrow_array::RecordBatch;
+use serde::{Deserialize, Serialize};
 
 /// The closed set of reasons.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -49,7 +50,7 @@ impl Reason {
 }
 
 /// Numbers of dead letters, in the order of [`Reason::ALL`].
-#[derive(Clone, Copy, Debug, Default)]
+#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct ReasonCounts(pub [u64; Reason::ALL.len()]);
 
 impl ReasonCounts {

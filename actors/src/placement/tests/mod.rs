@@ -42,6 +42,7 @@ fn shard(id: u64, of: u64, load: f64) -> PlacementUnit {
         tenant: tenant(of),
         load,
         at: None,
+        is_pinned: false,
         wants: BTreeMap::new(),
         refused_by: Default::default(),
     }

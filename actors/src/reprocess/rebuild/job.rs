@@ -10,17 +10,18 @@ use lakewright_catalog::records::{Damage, OpenOperation, Revision, Table, RECORD
 use lakewright_catalog::View;
 use lakewright_proto::{boxed, CommitSeq, Error, Feature, RunId, TableId};
 use lakewright_storage::silver::rebuild::carry::Carry;
-use lakewright_storage::silver::rebuild::patch::Patch;
 use lakewright_storage::silver::rebuild::salvage::salvage;
-use lakewright_storage::silver::rebuild::{Rebuild, Scratch};
+use lakewright_storage::silver::rebuild::Rebuild;
 use lakewright_storage::silver::SilverContext;
 use lakewright_storage::table::stored_schema::decode_schema;
 use lakewright_storage::table::BucketState;
 use lakewright_storage::StorageError;
+use tokio::sync::OwnedMutexGuard;
 
+use super::children::Children;
 use super::reader::{Reader, Validated};
 use super::rejected::RejectedRecords;
-use super::swap::Swap;
+use super::swap::Built;
 use super::Progress;
 use crate::error::WorkError;
 use crate::reprocess::repair::{has_losses, require_index, review_sources};
@@ -32,10 +33,11 @@ use crate::supervision::merge::context::silver_context;
 /// The backlog, in commits, that is small enough to finish under the table lock.
 const MAX_LOCKED_COMMITS: usize = 16;
 
-struct Job<'a> {
-    services: &'a Arc<Services>,
+pub(super) struct Job {
+    services: Arc<Services>,
     table: Table,
     pack: String,
+    context: SilverContext,
     selection: Selection,
     /// The keys to rebuild, if not all.
     scope: Option<Scope>,
@@ -53,64 +55,37 @@ pub(super) async fn rebuild(services: &Arc<Services>, table: TableId) -> Result<
         return Err(WorkError::Broken(why));
     }
     let Some(wanted) = record.pending_rebuild.clone() else { return Ok(()) };
+    if services.catalog.view().awaits_parent(&record)? {
+        return Ok(());
+    }
     let pack = revision.map_or(&wanted.pack, |revision| &revision.pack);
     let transaction = revision.and(open.as_ref()).map(|open| open.id);
     review_sources(services, record.tenant_id).await?;
-    let damaged = services.catalog.view().damage_to(&record)?;
-    let lost = damaged.into_iter().find(Damage::is_lost_silver);
-    if wanted.may_keep_rows && lost.is_none() {
-        match rebuild_some_keys(services, &record, pack, revision, transaction).await {
+    let mut children = Children::start(services, &record, revision).await?;
+    if wanted.may_keep_rows && lost_file(services, &record)?.is_none() {
+        match rebuild_some_keys(services, &record, pack, revision, transaction, &mut children).await
+        {
             Ok(true) => return Ok(()),
             // A full rebuild can do without lost records and quality results.
-            Err(WorkError::Restart(_)) if has_losses(services, record.tenant_id)? => {}
+            Err(WorkError::Restart(_))
+                if !children.are_used() && has_losses(services, record.tenant_id)? => {}
             Ok(false) => {}
             Err(e) => return Err(e),
         }
     }
-    tracing::info!(
-        table = record.name,
-        reason = wanted.reason,
-        pack = wanted.pack,
-        "rebuilding table from Bronze"
-    );
-    let context = rebuild_context(services, &record, &state, revision)?;
-    let parsed = services.packs.pack(&services.catalog, pack)?;
-    let selection = Selection::readable(services, &record, &parsed, revision).await?;
-    let mut job = Job::new(services, record, pack, &context, selection)?;
+    let mut job = Job::start(services, record, state, pack, revision).await?;
     let is_incomplete = revision.is_none() && !job.selection.unreadable.offsets.is_empty();
-    if is_incomplete && wanted.reason == RECORDS_CHANGED {
-        return Err(WorkError::Broken(
-            "files of its records are lost; see system.damaged_objects".into(),
-        ));
-    }
-    // Nothing expires while a rebuild is pending.
-    let withdrawn = &job.selection.withdrawn;
-    let retained = job.selection.retained(&services.catalog.view(), &job.table)?;
-    if let Some(retained) = &retained {
-        if let Some(lost) = lost {
-            return Err(WorkError::Broken(lost.describe()));
-        }
-        job.rebuild.carry(Carry { live: &state, retained, withdrawn, verifies: false }).await?;
-    }
-    // Holding the state would keep replaced index runs from being deleted.
-    drop(state);
-    let watermark = || read(services, table).map(|(_, state)| state.watermark);
-    while job.follow(watermark()?).await? > MAX_LOCKED_COMMITS {}
-    job.rejected.write(services, &job.table, &job.pack).await?;
-    while job.follow(watermark()?).await? > MAX_LOCKED_COMMITS {}
-    // Block merges until the swap is complete.
-    let _held = services.rebuilds.hold(table).await;
-    let (record, state) = read_unchanged(services, &job.table)?;
-    if !is_revised(&context) && services.catalog.view().supports(Feature::RevisedMerges)? {
-        return Err(WorkError::Superseded("the cluster was upgraded during the rebuild".into()));
-    }
-    job.follow(state.watermark).await?;
-    let (made, _) = job.rebuild.finish().await?;
+    children.catch_up().await?;
+    job.catch_up().await?;
+    let (_held, built) = job.finish().await?;
     if is_incomplete {
-        super::raise_rebuild_incomplete(services, &record).await?;
+        super::raise_rebuild_incomplete(services, &built.table).await?;
     }
-    let swap = Swap { services, table: &record, pack, context: &context, transaction };
-    swap_in(&swap, (&state, made), None, job.rejected, job.progress.records).await
+    swap_in(services, built, transaction, &mut children).await
+}
+
+fn lost_file(services: &Services, table: &Table) -> Result<Option<Damage>, WorkError> {
+    Ok(services.catalog.view().damage_to(table)?.into_iter().find(Damage::is_lost_silver))
 }
 
 /// Rebuilds only the keys that the change affects. Returns false if all rows must be rebuilt.
@@ -121,6 +96,7 @@ async fn rebuild_some_keys(
     hash: &str,
     revision: Option<&Revision>,
     transaction: Option<RunId>,
+    children: &mut Children,
 ) -> Result<bool, WorkError> {
     let (table, live) = read_unchanged(services, requested)?;
     let schema = rebuild_context(services, &table, &live, revision)?.schema;
@@ -153,16 +129,17 @@ async fn rebuild_some_keys(
     context.kept_upto = scope.kept_upto;
     (job.rebuild, job.scope) = (Rebuild::new(context.clone()), Some(scope));
     job.follow(live.watermark).await?;
-    let Some(scope) = job.scope else { return Ok(false) };
+    let Some(scope) = job.scope.take() else { return Ok(false) };
     let (made, _) = job.rebuild.finish().await?;
     let Some(patch) = scope.patch(&context, &live, &made).await? else { return Ok(false) };
-    let swap = Swap { services, table: &table, pack: hash, context: &context, transaction };
-    swap_in(&swap, (&live, made), Some(patch), job.rejected, job.progress.records).await?;
+    let Job { pack, rejected, progress: Progress { records, .. }, .. } = job;
+    let built = Built { table, pack, context, live, made, patch: Some(patch), rejected, records };
+    swap_in(services, built, transaction, children).await?;
     Ok(true)
 }
 
 /// Reads a table under its lock, unless its owner or its request has changed.
-fn read_unchanged(
+pub(super) fn read_unchanged(
     services: &Services,
     requested: &Table,
 ) -> Result<(Table, BucketState), WorkError> {
@@ -181,40 +158,32 @@ fn read_unchanged(
     Ok((table, state))
 }
 
+/// Stages a rebuild and those of the table's children, and swaps them in with one command.
 async fn swap_in(
-    swap: &Swap<'_>,
-    (live, mut made): (&BucketState, BucketState),
-    patch: Option<Patch>,
-    rejected: RejectedRecords,
-    records: u64,
+    services: &Services,
+    built: Built,
+    transaction: Option<RunId>,
+    children: &mut Children,
 ) -> Result<(), WorkError> {
-    let Swap { services, table, .. } = *swap;
-    made.watermark = live.watermark;
-    let (refused, rows, partial) = (rejected.records, made.live_rows, patch.is_some());
-    let scratch = Scratch::new(&services.store, services.node);
-    let outcome = Box::pin(swap.run((live, made), patch, rejected, &scratch)).await;
-    if let Err(e) = scratch.clear().await {
-        tracing::warn!(error = %e, "failed to delete temporary sort files; will retry at the next startup");
-    }
-    outcome?;
-    tracing::info!(table = table.name, records, refused, rows, partial, "table rebuilt");
-    if refused > 0 {
-        super::raise_rebuild_rejected(services, table, refused).await;
-    }
-    Ok(())
+    let own = built.stage(services).await?;
+    let (_held, children) = children.stage().await?;
+    own.swap(services, transaction, children).await
 }
 
 /// A table, its bucket and its transaction.
 type Start = (Table, BucketState, Option<OpenOperation>);
 
-/// Reads a table once it is repaired and its watermark has passed the records of any revision.
+/// Reads a table once it and its revised children are repaired, and have merged the records of any
+/// revision.
 fn when_merged(view: &View<'_>, table: TableId) -> Result<Option<Start>, Error> {
     let record = view.table(table)?;
     let open = view.transaction_on(record.tenant_id, &record.name)?;
     let upto =
         open.as_ref().and_then(|open| Some(open.revision.as_ref()?.upto)).unwrap_or_default();
-    if view.previous::<Queue>(&table, &(table, upto))?.is_some() || view.is_repairing(&record)? {
-        return require_index(view, &record).map(|()| None);
+    for own in [&record].into_iter().chain(&view.revised_children(&record)?) {
+        if view.previous::<Queue>(&own.id, &(own.id, upto))?.is_some() || view.is_repairing(own)? {
+            return require_index(view, own).map(|()| None);
+        }
     }
     Ok(Some((record, read_from(view, table)?.1, open)))
 }
@@ -268,11 +237,10 @@ pub async fn rebuild_lost_table(
     }
     job.follow(state.watermark).await?;
     services.rebuilds.set_progress(job.table.id, None);
-    let (mut made, _) = job.rebuild.finish().await?;
-    made.watermark = state.watermark;
-    let swap =
-        Swap { services, table: &table, pack: &wanted.pack, context: &context, transaction: None };
-    swap.commit((&state, made), None, Default::default(), job.rejected).await
+    let (made, _) = job.rebuild.finish().await?;
+    let Job { pack, rejected, progress: Progress { records, .. }, .. } = job;
+    let built = Built { table, pack, context, live: state, made, patch: None, rejected, records };
+    built.swap_without_changes(services).await
 }
 
 /// Returns a context that applies the current merge rules to all commits, once every node can.
@@ -324,9 +292,9 @@ fn read_from(view: &View<'_>, table: TableId) -> Result<(Table, BucketState), Wo
     Ok((table, state))
 }
 
-impl<'a> Job<'a> {
+impl Job {
     fn new(
-        services: &'a Arc<Services>,
+        services: &Arc<Services>,
         table: Table,
         pack: &str,
         context: &SilverContext,
@@ -334,9 +302,10 @@ impl<'a> Job<'a> {
     ) -> Result<Self, WorkError> {
         let commit = selection.last_skipped(&services.catalog.view(), &table)?;
         Ok(Self {
-            services,
+            services: Arc::clone(services),
             table,
             pack: pack.to_owned(),
+            context: context.clone(),
             selection,
             scope: None,
             rebuild: Rebuild::new(context.clone()),
@@ -345,11 +314,79 @@ impl<'a> Job<'a> {
         })
     }
 
+    /// Begins a rebuild of all rows, and merges most commits while the table's own merges continue.
+    #[boxed]
+    pub async fn start(
+        services: &Arc<Services>,
+        table: Table,
+        state: BucketState,
+        pack: &str,
+        revision: Option<&Revision>,
+    ) -> Result<Self, WorkError> {
+        let reason =
+            table.pending_rebuild.as_ref().map(|own| own.reason.clone()).unwrap_or_default();
+        tracing::info!(table = table.name, reason, pack, "rebuilding table from Bronze");
+        let context = rebuild_context(services, &table, &state, revision)?;
+        let parsed = services.packs.pack(&services.catalog, pack)?;
+        let selection = Selection::readable(services, &table, &parsed, revision).await?;
+        let mut job = Job::new(services, table, pack, &context, selection)?;
+        let is_incomplete = revision.is_none() && !job.selection.unreadable.offsets.is_empty();
+        if is_incomplete && reason == RECORDS_CHANGED {
+            return Err(WorkError::Broken(
+                "files of its records are lost; see system.damaged_objects".into(),
+            ));
+        }
+        // Nothing expires while a rebuild is pending.
+        let withdrawn = &job.selection.withdrawn;
+        let retained = job.selection.retained(&services.catalog.view(), &job.table)?;
+        if let Some(retained) = &retained {
+            if let Some(lost) = lost_file(services, &job.table)? {
+                return Err(WorkError::Broken(lost.describe()));
+            }
+            job.rebuild.carry(Carry { live: &state, retained, withdrawn, verifies: false }).await?;
+        }
+        // Holding the state would keep replaced index runs from being deleted.
+        drop(state);
+        job.catch_up().await?;
+        job.rejected.write(services, &job.table, &job.pack).await?;
+        Ok(job)
+    }
+
+    /// Merges commits until the rest can be merged under the lock.
+    pub async fn catch_up(&mut self) -> Result<(), WorkError> {
+        let (services, table) = (Arc::clone(&self.services), self.table.id);
+        let watermark = || read(&services, table).map(|(_, state)| state.watermark);
+        while self.follow(watermark()?).await? > MAX_LOCKED_COMMITS {}
+        Ok(())
+    }
+
+    /// Writes the rows that are in memory, before the job waits for others.
+    pub async fn flush(&mut self) -> Result<(), WorkError> {
+        Ok(self.rebuild.checkpoint().await.map(drop)?)
+    }
+
+    /// Merges the last commits. Returns the table's lock, which must be held until the swap.
+    #[boxed]
+    pub async fn finish(mut self) -> Result<(OwnedMutexGuard<()>, Built), WorkError> {
+        let services = &Arc::clone(&self.services);
+        let held = services.rebuilds.hold(self.table.id).await;
+        let (table, live) = read_unchanged(services, &self.table)?;
+        if !is_revised(&self.context) && services.catalog.view().supports(Feature::RevisedMerges)? {
+            return Err(WorkError::Superseded(
+                "the cluster was upgraded during the rebuild".into(),
+            ));
+        }
+        self.follow(live.watermark).await?;
+        let (made, _) = self.rebuild.finish().await?;
+        let Self { pack, context, rejected, progress: Progress { records, .. }, .. } = self;
+        Ok((held, Built { table, pack, context, live, made, patch: None, rejected, records }))
+    }
+
     /// Merges all commits up to the watermark and returns their count. If the scope proves to be
     /// wrong, this removes it and stops.
     #[boxed]
     async fn follow(&mut self, watermark: CommitSeq) -> Result<usize, WorkError> {
-        let (services, table, from) = (self.services, &self.table, self.progress.commit);
+        let (services, table, from) = (&self.services, &self.table, self.progress.commit);
         let (pack, scope) =
             (services.packs.pack(&services.catalog, &self.pack)?, self.scope.take());
         let mut reader =

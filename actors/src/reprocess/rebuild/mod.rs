@@ -14,10 +14,13 @@
 //! If a revision or a new column affects only some keys, [`super::scope`] finds their records. The
 //! job then rebuilds just those keys, under the lock, and the command keeps all other rows.
 //!
+//! A revision of a table's records also rebuilds its [`children`], and swaps them in with it.
+//!
 //! [`rejected`] writes dead letters for the records that the rebuild removes.
 
+mod children;
 mod job;
-mod reader;
+pub(crate) mod reader;
 mod rejected;
 mod swap;
 
@@ -78,7 +81,8 @@ pub async fn watch(services: Arc<Services>) {
             let has_room = busy < if lane.0 { MAX_AWAITED } else { 1 }
                 && !running.values().any(|other| *other == lane);
             let is_due = failed.get(&table.id).is_none_or(|(at, _)| *at <= Instant::now());
-            if has_room && is_due && !running.contains_key(&table.id) {
+            let is_own = !services.catalog.view().awaits_parent(&table).unwrap_or(false);
+            if has_room && is_due && is_own && !running.contains_key(&table.id) {
                 running.insert(table.id, lane);
                 let is_reported = failed.contains_key(&table.id);
                 jobs.push(Box::pin(attempt(&services, table, is_reported)));

@@ -1,13 +1,15 @@
-//! Revalidates the commits of a rebuild in other tasks, ahead of their merge.
+//! Revalidates the commits of a rebuild ahead of their merge. A large one is a split, which any node
+//! reads from Bronze.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
 
 use lakewright_catalog::records::{BronzeCommit, Table};
-use lakewright_proto::{boxed, CommitSeq};
+use lakewright_proto::{boxed, CommitSeq, TenantId};
 use lakewright_storage::pack::Pack;
 use lakewright_storage::silver::MergeBatch;
 use roaring::RoaringTreemap;
+use serde::{Deserialize, Serialize};
 use tokio::task::JoinSet;
 
 use super::rejected::rejected_in;
@@ -18,10 +20,13 @@ use crate::reprocess::scope::Scope;
 use crate::reprocess::selection::Selection;
 use crate::services::Services;
 use crate::supervision::merge::from_bronze::revalidate_all;
+use crate::tasks::{failed, open, Answer, Call, Slots, Stage, Task};
 
 /// No further commit is started while this many are being read, or this many payload bytes.
 const AHEAD_COMMITS: usize = 4;
 const AHEAD_BYTES: u64 = 1 << 20;
+/// The commits that are read whatever their size, so that the merge does not wait for one.
+const MIN_AHEAD: usize = 2;
 
 /// A commit's records under the pack version of the rebuild.
 pub(crate) struct Validated {
@@ -29,6 +34,17 @@ pub(crate) struct Validated {
     pub batches: Vec<MergeBatch>,
     /// The offsets of the rejected records.
     pub rejected: RoaringTreemap,
+}
+
+/// The records of one commit that a rebuild needs.
+#[derive(Clone, Serialize, Deserialize)]
+pub(crate) struct Request {
+    commit: BronzeCommit,
+    offsets: Vec<(u64, u64)>,
+    pack: String,
+    entity: String,
+    /// The size of the payloads.
+    bytes: u64,
 }
 
 struct Started {
@@ -45,6 +61,7 @@ pub(crate) struct Reader<'a> {
     selection: &'a Selection,
     scope: Option<&'a Scope>,
     commits: Commits<'a>,
+    slots: Arc<Slots>,
     ahead: VecDeque<Started>,
 }
 
@@ -60,7 +77,8 @@ impl<'a> Reader<'a> {
         upto: CommitSeq,
     ) -> Self {
         let commits = Commits::between(services, table, CommitSeq(from.0 + 1), upto);
-        Self { services, table, pack, selection, scope, commits, ahead: VecDeque::new() }
+        let slots = Slots::new(services, table.tenant_id, Stage::Rebuild);
+        Self { services, table, pack, selection, scope, commits, slots, ahead: VecDeque::new() }
     }
 
     #[boxed]
@@ -78,7 +96,7 @@ impl<'a> Reader<'a> {
 
     fn has_room(&self) -> bool {
         let bytes: u64 = self.ahead.iter().map(|started| started.bytes).sum();
-        self.ahead.len() < AHEAD_COMMITS && bytes < AHEAD_BYTES
+        self.ahead.len() < MIN_AHEAD || self.ahead.len() < AHEAD_COMMITS && bytes < AHEAD_BYTES
     }
 
     async fn start_more(&mut self) -> Result<(), WorkError> {
@@ -101,8 +119,16 @@ impl<'a> Reader<'a> {
             if records > 0 {
                 let (bytes, mut task) =
                     (commit.counts.bytes / commit.counts.read.max(1) * records, JoinSet::new());
-                let (services, pack) = (Arc::clone(self.services), Arc::clone(self.pack));
-                task.spawn(validate(services, pack, self.table.subject.clone(), commit, offsets));
+                let (pack, entity) = (self.pack.hash().to_owned(), self.table.subject.clone());
+                let request = Request { commit, offsets, pack, entity, bytes };
+                let (slots, pack) = (Arc::clone(&self.slots), Arc::clone(self.pack));
+                let options = &self.services.options;
+                // The transfer of a small commit would take longer than its validation.
+                if records >= options.commit_rows / 4 || bytes >= options.commit_bytes as u64 / 4 {
+                    task.spawn(validate_anywhere(slots, pack, request));
+                } else {
+                    task.spawn(async move { validate(&slots.services, pack, request).await });
+                }
                 self.ahead.push_back(Started { bytes, task });
             }
         }
@@ -110,12 +136,47 @@ impl<'a> Reader<'a> {
     }
 }
 
-async fn validate(
-    services: Arc<Services>,
+async fn validate_anywhere(
+    slots: Arc<Slots>,
     pack: Arc<Pack>,
-    entity: String,
-    commit: BronzeCommit,
-    offsets: Vec<(u64, u64)>,
+    request: Request,
+) -> Result<Validated, WorkError> {
+    let (services, tenant, request) = (&slots.services, slots.tenant, &request);
+    let there = |node| async move {
+        let Some(mut call) = open(services, node, tenant, Task::Revalidate, request).await? else {
+            return Ok(None);
+        };
+        let rejected = call.receive::<Vec<u64>>().await?.into_iter().collect();
+        let batches = call.receive_rows().await?;
+        Ok(Some(Validated { commit: request.commit.clone(), batches, rejected }))
+    };
+    slots.run(true, there, validate(services, pack, request.clone())).await
+}
+
+/// Validates a commit for another node's rebuild.
+pub(crate) async fn serve(
+    services: Arc<Services>,
+    tenant: TenantId,
+    request: Request,
+    mut call: Call,
+) -> Result<(), WorkError> {
+    if request.commit.tenant_id != tenant {
+        return Err(failed("the request names another tenant's data"));
+    }
+    let Some(_credit) = services.credit.try_lend(tenant, request.bytes as usize) else {
+        return call.send(&Answer::Declined).await;
+    };
+    call.send(&Answer::Accepted).await?;
+    let pack = services.packs.pack(&services.catalog, &request.pack)?;
+    let Validated { batches, rejected, .. } = validate(&services, pack, request).await?;
+    call.send(&Vec::from_iter(rejected)).await?;
+    call.send_rows(batches).await
+}
+
+async fn validate(
+    services: &Services,
+    pack: Arc<Pack>,
+    Request { commit, offsets, entity, .. }: Request,
 ) -> Result<Validated, WorkError> {
     let (mut batches, mut rejected, mut outcome) = (Vec::new(), RoaringTreemap::new(), Ok(()));
     let take = |outputs: Vec<PipelineOutput>| {
@@ -127,6 +188,6 @@ async fn validate(
             batches.extend(own.map(MergeBatch::from));
         }
     };
-    revalidate_all(&services, &commit, &offsets, &[pack], take).await?;
+    revalidate_all(services, &commit, &offsets, &[pack], take).await?;
     outcome.map(|()| Validated { commit, batches, rejected })
 }

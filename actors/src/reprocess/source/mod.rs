@@ -53,6 +53,14 @@ impl Verification<'_> {
     /// Returns the differences of each table that the stream feeds, and how many remain.
     #[boxed]
     pub async fn run(&self, repairs: bool) -> Result<Vec<(Comparison, u64)>, Error> {
+        if self.source.key(self.stream).await.is_ok_and(|key| key.is_empty()) {
+            let why = format!(
+                "cannot verify stream {0}, because its table has no key; to copy it again, start a \
+                 run with --stream {0} --full",
+                self.stream
+            );
+            return Err(Error::new(ErrorCode::Unmet, why));
+        }
         let found = Box::pin(self.compare_after(Vec::new())).await?;
         let ranges: BTreeSet<u16> = found.iter().flat_map(|table| &table.ranges).copied().collect();
         let after = match repairs && !ranges.is_empty() {

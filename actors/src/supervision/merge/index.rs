@@ -1,5 +1,6 @@
 //! Merges the runs of a bucket's key index beside its merge loop, under the same epoch. It takes no
-//! table lock: the catalog refuses a merge whose inputs have been replaced.
+//! table lock: the catalog refuses a merge whose inputs have been replaced. Another node writes the
+//! output of a large one.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -12,14 +13,18 @@ use lakewright_catalog::{ProposeError, Read as _};
 use lakewright_proto::{ErrorCode, Feature, ShardEpoch, TableId, TenantId};
 use lakewright_storage::crash;
 use lakewright_storage::keyindex::{is_backlogged, plan_merge, run_merge, IndexTarget, MergePlan};
+use lakewright_storage::paths::belongs_to;
 use lakewright_storage::retry::Backoff;
 use lakewright_storage::table::{BucketState, IndexRun};
+use serde::{Deserialize, Serialize};
 use tokio::sync::{watch, Notify};
 use tokio_util::sync::{CancellationToken, DropGuard};
 
+use super::key_buckets::while_owned;
 use crate::error::WorkError;
 use crate::runtime::supervise::supervise;
 use crate::services::Services;
+use crate::tasks::{failed, open, Answer, Call, Slots, Stage, Task};
 
 /// A long series of compactions adds runs without waking the job.
 const POLL_INTERVAL: Duration = Duration::from_secs(5);
@@ -50,6 +55,7 @@ struct Job {
     table: TableId,
     bucket: u32,
     epoch: ShardEpoch,
+    slots: Arc<Slots>,
     wake: Notify,
     stop: CancellationToken,
 }
@@ -65,7 +71,8 @@ impl IndexMerger {
     ) -> Self {
         let (wake, stop) = (Notify::new(), services.stop_merging.child_token());
         let _stop = stop.clone().drop_guard();
-        let job = Job { services: Arc::clone(services), tenant, table, bucket, epoch, wake, stop };
+        let (slots, own) = (Slots::new(services, tenant, Stage::Index), Arc::clone(services));
+        let job = Job { services: own, tenant, table, bucket, epoch, slots, wake, stop };
         let (job, (sender, status)) = (Arc::new(job), watch::channel(Status::Idle));
         let shared = Arc::clone(&job);
         let mut has_panicked = false;
@@ -163,7 +170,7 @@ impl Job {
         let (state, mut written) = (self.state()?, Vec::new());
         let Some(plan) = plan_merge(&state) else { return Ok(()) };
         let outcome = match self.write(&plan, &mut written).await {
-            Ok(added) => match self.commit(&plan, added).await {
+            Ok(added) => match self.commit(&plan, added, &mut written).await {
                 Ok(()) => return Ok(()),
                 // The runs may be live. If they are not, the orphan sweep deletes them.
                 Err(e @ ProposeError::Unknown(_)) => return Err(e.into()),
@@ -187,19 +194,39 @@ impl Job {
         plan: &MergePlan,
         written: &mut Vec<String>,
     ) -> Result<Vec<IndexRun>, WorkError> {
-        let services = &self.services;
+        let (services, tenant) = (&self.services, self.tenant);
         services.outages.check().map_err(WorkError::Lake)?;
-        let table = services.catalog.view().table(self.table)?.name;
-        let (store, cache) = (services.store.clone(), Arc::clone(&services.blocks));
-        let target = IndexTarget { store, cache, tenant: self.tenant, table, is_compact: true };
+        let Self { table, bucket, epoch, .. } = *self;
+        let there = |node| async move {
+            let request = Request { table, bucket, epoch, plan: plan.clone() };
+            let Some(mut call) = open(services, node, tenant, Task::MergeIndex, &request).await?
+            else {
+                return Ok(None);
+            };
+            call.wait().await.map(Some)
+        };
+        let entries: u64 = plan.inputs.iter().map(|run| run.entries).sum();
+        let merged = async {
+            let here = write_here(services, table, plan, written);
+            match entries > services.options.key_bucket_rows {
+                true => self.slots.run(true, there, here).await,
+                false => here.await,
+            }
+        };
         tokio::select! {
             biased;
             e = self.superseded() => Err(e),
-            added = run_merge(&target, plan, written).boxed() => Ok(added?),
+            added = merged.boxed() => added,
         }
     }
 
-    async fn commit(&self, plan: &MergePlan, added: Vec<IndexRun>) -> Result<(), ProposeError> {
+    async fn commit(
+        &self,
+        plan: &MergePlan,
+        added: Vec<IndexRun>,
+        written: &mut Vec<String>,
+    ) -> Result<(), ProposeError> {
+        *written = added.iter().map(|run| run.path.clone()).collect();
         crash::point("index.files.written");
         let Self { table, bucket, epoch, .. } = *self;
         let removed = plan.inputs.iter().map(|run| run.id).collect();
@@ -234,4 +261,46 @@ impl Job {
         self.services.catalog.propose("node", Command::RaiseAlert(alert)).await?;
         Ok(())
     }
+}
+
+async fn write_here(
+    services: &Services,
+    table: TableId,
+    plan: &MergePlan,
+    written: &mut Vec<String>,
+) -> Result<Vec<IndexRun>, WorkError> {
+    let table = services.catalog.view().table(table)?;
+    let (store, cache) = (services.store.clone(), Arc::clone(&services.blocks));
+    let target =
+        IndexTarget { store, cache, tenant: table.tenant_id, table: table.name, is_compact: true };
+    Ok(run_merge(&target, plan, written).await?)
+}
+
+/// A merge for another node, which keeps its inputs readable.
+#[derive(Serialize, Deserialize)]
+pub(crate) struct Request {
+    table: TableId,
+    bucket: u32,
+    epoch: ShardEpoch,
+    plan: MergePlan,
+}
+
+/// Writes the output of another node's merge. If that is abandoned, the orphan sweep deletes it.
+pub(crate) async fn serve(
+    services: Arc<Services>,
+    tenant: TenantId,
+    Request { table, bucket, epoch, plan }: Request,
+    mut call: Call,
+) -> Result<(), WorkError> {
+    let is_own = services.catalog.view().table(table)?.tenant_id == tenant;
+    if !is_own || !plan.inputs.iter().all(|run| belongs_to(tenant, &run.path)) {
+        return Err(failed("the request names another tenant's data"));
+    }
+    let Ok(_turn) = services.index_merges.try_acquire() else {
+        return call.send(&Answer::Declined).await;
+    };
+    call.send(&Answer::Accepted).await?;
+    let mut written = Vec::new();
+    let merged = write_here(&services, table, &plan, &mut written).boxed();
+    call.send(&while_owned(&services, (table, bucket), epoch, merged).await?).await
 }

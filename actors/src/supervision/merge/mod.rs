@@ -6,7 +6,7 @@ mod actor;
 mod compact;
 pub mod context;
 pub mod from_bronze;
-mod index;
+pub(crate) mod index;
 pub mod key_buckets;
 mod lookups;
 mod message;

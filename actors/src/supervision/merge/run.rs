@@ -10,7 +10,6 @@ use lakewright_catalog::records::{BronzeCommit, Run, RunMode, RunStatus, Table};
 use lakewright_catalog::Read as _;
 use lakewright_proto::{CommitSeq, RunId, ShardEpoch, TableId, TenantId};
 use lakewright_storage::crash;
-use lakewright_storage::silver::MergeBatch;
 use lakewright_storage::table::BucketState;
 use tokio::sync::{watch, OwnedMutexGuard};
 
@@ -24,8 +23,10 @@ use super::message::MergeEnd;
 use super::state::{next, Next, Pending};
 use crate::error::WorkError;
 use crate::handover::buffer::CommittedBatch;
+use crate::handover::held::KeyRange;
 use crate::placement::UnitId;
 use crate::services::Services;
+use crate::tasks;
 
 /// Bronze commits read from the queue at a time.
 const QUEUE_PAGE: usize = 64;
@@ -201,8 +202,8 @@ impl Merge {
                     pending.began = pending.began.or_else(|| Some(Instant::now()));
                     runs.insert((commit.tenant_id, commit.run));
                     pending.commits += 1;
-                    pending.rows =
-                        t.session.most_rows().unwrap_or(pending.rows + commit.counts.accepted);
+                    // Keys are hashes, so each key bucket has an equal share of them.
+                    pending.rows += commit.counts.accepted.div_ceil(t.session.count());
                     pending.bytes += commit.counts.bytes / t.session.count();
                 }
                 Next::Commit => {
@@ -323,9 +324,8 @@ impl Merge {
         let context = silver_context(&self.services, &table, self.bucket, self.epoch)?;
         let revised_from = context.revised_from;
         let hand_over = self.take(&table, first).await?;
-        let months = hand_over.batches.first().map_or(Ok(1), MergeBatch::months)?;
-        let rows = rows / self.last_months.max(months);
-        let start = (first, hand_over.batches.as_slice());
+        let start = (first, hand_over.shape()?);
+        let rows = rows / self.last_months.max(start.1.months);
         let session = Sessions::open(&self.services, &table, context, state, rows, start).await?;
         self.held = Some((first.seq, hand_over));
         if session.count() > 1 {
@@ -340,8 +340,19 @@ impl Merge {
         taken: &mut OpenSession,
         commit: &BronzeCommit,
     ) -> Result<bool, WorkError> {
-        let hand_over = self.take(&taken.table, commit).await?;
-        if !taken.session.prepare(commit.seq, &hand_over.batches)? {
+        let mut hand_over = self.take(&taken.table, commit).await?;
+        if let Some(held) = hand_over.held.take_if(|_| taken.session.count() == 1) {
+            let rows =
+                tasks::rows::take(&self.services, commit.tenant_id, held.address, KeyRange::ALL);
+            hand_over = match Box::pin(rows).await {
+                Ok(batches) => CommittedBatch { batches, ..hand_over },
+                Err(error) => {
+                    tracing::info!(table = %self.table, %error, "reading a split from Bronze");
+                    self.read_again(&taken.table, commit, &commit.pack).await?
+                }
+            };
+        }
+        if !taken.session.prepare(commit.seq, &hand_over)? {
             self.held = Some((commit.seq, hand_over));
             return Ok(false);
         }
@@ -385,18 +396,24 @@ impl Merge {
             None => self.services.exchange.take(self.table, commit).await,
         };
         let revised = self.revised_pack(table, commit)?;
-        Ok(match rows.filter(|_| revised.is_none()) {
-            Some(hand_over) => hand_over,
-            None => {
-                crate::services::metrics::read_again(&self.services, table);
-                let pack = revised.unwrap_or(&commit.pack);
-                let read = from_bronze_by(&self.services, commit, self.table, pack).await?;
-                CommittedBatch {
-                    batches: read.into_iter().map(Into::into).collect(),
-                    permits: Vec::new(),
-                }
-            }
-        })
+        let is_reachable = |rows: &CommittedBatch| {
+            rows.held.as_ref().is_none_or(|held| !self.services.tasks.avoids(held.address.node))
+        };
+        match rows.filter(|rows| revised.is_none() && is_reachable(rows)) {
+            Some(hand_over) => Ok(hand_over),
+            None => self.read_again(table, commit, revised.unwrap_or(&commit.pack)).await,
+        }
+    }
+
+    async fn read_again(
+        &self,
+        table: &Table,
+        commit: &BronzeCommit,
+        pack: &str,
+    ) -> Result<CommittedBatch, WorkError> {
+        crate::services::metrics::read_again(&self.services, table);
+        let read = Box::pin(from_bronze_by(&self.services, commit, self.table, pack)).await?;
+        Ok(CommittedBatch::of(read.into_iter().map(Into::into).collect()))
     }
 
     async fn commit(&mut self, taken: OpenSession) -> Result<(), WorkError> {

@@ -17,7 +17,7 @@ pub(super) struct Pending {
     pub commits: usize,
     /// Payload bytes merged, per key bucket.
     pub bytes: u64,
-    /// Accepted rows merged by the fullest key bucket.
+    /// Accepted rows merged, per key bucket.
     pub rows: u64,
     /// When the first commit was merged.
     pub began: Option<Instant>,

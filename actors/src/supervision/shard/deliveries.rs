@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, HashMap};
 use std::ops::Range;
 
 use arrow_array::cast::AsArray as _;
-use arrow_array::{Array as _, StringArray};
+use arrow_array::{Array as _, RecordBatch, StringArray};
 use lakewright_catalog::keyspace::{Connectors, Tables};
 use lakewright_catalog::records::{
     Delivery, Disposition, FollowedPack, LoadedFile, Question, MAX_DELIVERIES,
@@ -14,10 +14,10 @@ use lakewright_connector::delivery::{is_dated, Arrival, Place};
 use lakewright_connector::SourceNotice;
 use lakewright_proto::{Feature, Layer, RunId, ShardId};
 
+use super::checked::Begun;
 use super::export::path_of;
-use super::schema::{Begun, Validator};
+use super::schema::Validator;
 use crate::error::WorkError;
-use crate::pipeline::PipelineOutput;
 
 /// A delivery that more records may belong to.
 #[derive(Clone)]
@@ -99,18 +99,18 @@ impl Deliveries {
         Ok(Some(own))
     }
 
-    /// Adds a batch whose records start at offset `first`.
+    /// Adds the Bronze rows of a batch, which start at offset `first`.
     pub fn add(
         &mut self,
-        output: &PipelineOutput,
+        bronze: &RecordBatch,
         first: u64,
         begun: Begun,
         followed: Option<&FollowedPack>,
     ) {
         if let Some(own) = begun.arrivals.iter().find(|own| own.file.export.is_some()) {
-            return self.add_export(own, first..first + output.counts.read, followed);
+            return self.add_export(own, first..first + bronze.num_rows() as u64, followed);
         }
-        let column = |name: &str| output.bronze.column_by_name(name)?.as_string_opt::<i32>();
+        let column = |name: &str| bronze.column_by_name(name)?.as_string_opt::<i32>();
         let Some((locations, keys)) = column("_location").zip(column("_source_key")) else {
             return;
         };
@@ -235,6 +235,9 @@ pub(super) fn notice(by: &Validator, question: &Question) -> Result<SourceNotice
         message += &format!(
             ", or for all files with `lakewright load --name {table} --slice table|folder|column:NAME`"
         );
+        if !is_dated(file) {
+            message += "; if each file is a full export, use `--mode replace` instead of `table`";
+        }
     }
     Ok(SourceNotice { kind: "delivery_held", message })
 }

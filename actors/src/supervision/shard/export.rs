@@ -12,7 +12,7 @@ use std::sync::Arc;
 
 use arrow_array::cast::AsArray as _;
 use arrow_array::types::Int64Type;
-use arrow_array::{BinaryViewArray, Int64Array, StringArray};
+use arrow_array::{BinaryViewArray, Int64Array, RecordBatch, StringArray};
 use lakewright_catalog::keyspace::{Queue, Shards, Tables};
 use lakewright_catalog::records::{Run, Shard};
 use lakewright_catalog::Read as _;
@@ -27,6 +27,7 @@ use crate::error::WorkError;
 use crate::pipeline::PipelineOutput;
 use crate::runs::live_keys::LiveKeys;
 use crate::services::Services;
+use crate::tasks::failed;
 
 /// The approximate size of a batch of deletes.
 const BATCH_BYTES: usize = 4 << 20;
@@ -124,11 +125,11 @@ struct Origins<'a> {
 }
 
 impl<'a> Origins<'a> {
-    fn of(output: &'a PipelineOutput) -> Option<Self> {
-        let all = output.bronze.column_by_name("_offset")?.as_primitive::<Int64Type>();
+    fn of(bronze: &'a RecordBatch, quality: &'a RecordBatch) -> Option<Self> {
+        let all = bronze.column_by_name("_offset")?.as_primitive::<Int64Type>();
         Some(Self {
-            locations: output.bronze.column_by_name("_location")?.as_string(),
-            offsets: output.quality.column_by_name("address_offset")?.as_primitive(),
+            locations: bronze.column_by_name("_location")?.as_string(),
+            offsets: quality.column_by_name("address_offset")?.as_primitive(),
             first: *all.values().first()?,
         })
     }
@@ -138,6 +139,12 @@ impl<'a> Origins<'a> {
         let location = self.locations.value((offset - self.first) as usize);
         (location.rsplit_once('@').map_or(location, |(file, _)| file), offset)
     }
+}
+
+/// Returns the columns of a batch's quality results that [`Export::add`] reads.
+pub(super) fn listed_keys(output: &PipelineOutput) -> Result<RecordBatch, WorkError> {
+    let column = |name| (name, Arc::clone(&output.quality[name]));
+    RecordBatch::try_from_iter(["source_key", "address_offset"].map(column)).map_err(failed)
 }
 
 /// The keys of an export, collected during validation.
@@ -181,11 +188,11 @@ impl Export {
     }
 
     /// Adds the keys of accepted and rejected records. Call this on the blocking pool.
-    pub fn add(&self, output: &PipelineOutput) {
-        let Some(keys) = output.quality.column_by_name("source_key") else { return };
+    pub fn add(&self, bronze: &RecordBatch, quality: &RecordBatch) {
+        let Some(keys) = quality.column_by_name("source_key") else { return };
         let keys = keys.as_string::<i32>();
         let mut own = self.listing.lock();
-        let origins = Origins::of(output).filter(|_| self.may_repeat);
+        let origins = Origins::of(bronze, quality).filter(|_| self.may_repeat);
         for (row, key) in keys.iter().enumerate() {
             match (key, origins.as_ref().map(|origins| origins.at(row))) {
                 (Some(key), Some((file, offset))) => own.add_from(key, file, offset),

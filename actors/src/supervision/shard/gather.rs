@@ -1,59 +1,40 @@
-//! Writes a shard's records to Bronze, quality and dead letter files until a commit is due.
+//! Admits a shard's batches in order, and buffers them until a commit is due.
 //!
-//! A batch arrives as a [`ReaderEvent`], accumulates per table in an [`EntityBuffer`], and is
-//! committed as part of a [`PendingCommit`]. It reaches its merge as a `CommittedBatch`, first
-//! travelling as a `RemoteBatch` if the merge is on another node.
+//! A batch arrives as a [`ReaderEvent`], is added to a [`Draft`], and is committed as part of a
+//! [`PendingCommit`]. It reaches its merge as a `CommittedBatch`, first travelling as a
+//! `RemoteBatch` if the merge is on another node. A split arrives with its own draft.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Instant;
 
+use arrow_array::RecordBatch;
 use lakewright_catalog::command::{Command, CommitBronze};
 use lakewright_catalog::keyspace::Histories;
-use lakewright_catalog::records::{EntityCounts, EntityProfile, FollowedPack, Shard};
+use lakewright_catalog::records::{FollowedPack, Shard};
 use lakewright_catalog::Read as _;
 use lakewright_connector::{SourceNotice, SourceShard};
-use lakewright_proto::{Error, Layer, RunId, ShardEpoch, SourcePosition, TableId};
-use lakewright_storage::parquet::{Origin, Profile};
-use lakewright_storage::paths::{Day, Key, Month};
+use lakewright_proto::{RunId, ShardEpoch, SourcePosition};
+use lakewright_storage::parquet::Origin;
 use lakewright_storage::silver::COLUMN_NAME_SEPARATOR;
-use lakewright_storage::table::{schemas, StreamCounts};
-use tokio::sync::{mpsc, watch};
-use tokio::task::JoinHandle;
-use tokio_util::task::task_tracker::TaskTrackerToken;
+use lakewright_storage::table::StreamCounts;
+use tokio::sync::watch;
 use tokio_util::task::AbortOnDropHandle;
 
+use super::checked::Begun;
 use super::commit::PendingCommit;
 use super::deliveries::{self, Deliveries};
-use super::open_file::{append, packed_payload, OpenFile};
+use super::draft::Draft;
+use super::events::{Checking, ReaderEvent, Receiver};
 use super::repeats::Repeats;
-use super::schema::{Checked, Mismatch, SchemaGuard, Validator};
+use super::schema::{Mismatch, SchemaGuard, Validator};
+use super::split::{Files, Prepared, Split};
 use super::state::{is_due, BufferStats, Pressure};
 use crate::error::WorkError;
 use crate::handover::credit::Permit;
 use crate::pipeline::verdict::missing_columns;
-use crate::pipeline::verdict::reject::ReasonCounts;
-use crate::pipeline::{EntityBatch, PipelineOutput};
 use crate::services::Services;
-
-/// An event from the reader to the committer.
-pub(super) enum ReaderEvent {
-    /// Records being validated, and the position after them.
-    Batch {
-        checking: JoinHandle<Result<Box<Checked>, Error>>,
-        /// Delays the end of an export until the pack is known to fit the batch.
-        unreviewed: TaskTrackerToken,
-        position: SourcePosition,
-        ingested_at: i64,
-        permit: Permit,
-    },
-    /// The position moved without records.
-    Moved(SourcePosition),
-    /// Commit the buffered records.
-    Flush,
-    /// The source closed the shard. Contains the stream's current shards.
-    End(Vec<SourceShard>),
-}
+use crate::tasks::blocking;
 
 /// The context shared by a shard's commits.
 pub(super) struct Committer {
@@ -82,50 +63,25 @@ impl Committer {
 /// Buffers and commits records until the reader closes the channel or the pack no longer fits.
 pub(super) async fn commit_loop(
     committer: Committer,
-    mut guard: SchemaGuard,
-    mut batches: mpsc::Receiver<ReaderEvent>,
+    guard: SchemaGuard,
+    mut events: Receiver,
 ) -> Result<Option<Mismatch>, WorkError> {
     let mut open = CommitBuffer::new(committer, guard.validator.shard.clone());
     open.deliveries = Deliveries::resume(&guard.validator)?;
-    let mut repeats = Repeats::default();
-    while repeats.needs.is_none() {
+    let mut own = Admission { open, guard, repeats: Repeats::default() };
+    let mut mismatch = None;
+    while mismatch.is_none() && own.repeats.needs.is_none() {
+        let Admission { open, guard, repeats } = &mut own;
         let deadline = open.deadline();
         let next = tokio::select! {
-            next = batches.recv() => next,
+            next = events.next() => next,
             () = tokio::time::sleep_until(deadline.into()) => Some(ReaderEvent::Flush),
         };
         match next {
-            Some(ReaderEvent::Batch { checking, unreviewed, position, ingested_at, permit }) => {
-                let checked = checking
-                    .await
-                    .map_err(|e| WorkError::Restart(format!("record validation failed: {e}")))??;
-                let begun = checked.begun();
-                let output = match Box::pin(guard.admit(checked, &mut repeats)).await? {
-                    Ok(output) => output,
-                    Err(mismatch) => return open.flush().await.map(|()| Some(mismatch)),
-                };
-                drop(unreviewed);
-                // A commit has one pack version.
-                let (before, after) = (&open.committer.pack, guard.validator.pipeline.pack_hash());
-                let followed = (before != after)
-                    .then(|| FollowedPack { before: before.clone(), after: after.to_owned() });
-                if followed.is_some() {
-                    open.flush().await?;
-                    let (epoch, durable) = (open.committer.epoch, open.committer.durable.clone());
-                    open.committer = Arc::new(Committer::new(&guard.validator, epoch, durable));
-                }
-                if let Some(ledger) = &mut open.deliveries {
-                    // The alert precedes the commit, so that no delivery is held without one.
-                    for question in begun.questions.iter().filter(|asked| !asked.is_settled()) {
-                        let notice = deliveries::notice(&guard.validator, question)?;
-                        guard.validator.alert(&notice).await?;
-                    }
-                    let first = open.first_offset + open.buffered.records;
-                    ledger.add(&output, first, begun, followed.as_ref());
-                }
-                open.raise_missing_columns(&guard.validator, &output).await?;
-                open.gather(output, position, ingested_at, permit).await?;
-                open.commit_if_due(Pressure::Flowing).await?;
+            Some(ReaderEvent::Batch(checking)) => mismatch = Box::pin(own.batch(checking)).await?,
+            Some(ReaderEvent::Split(task)) => {
+                let split = task.await.map_err(validation_failed)??;
+                mismatch = Box::pin(own.split(split)).await?;
             }
             Some(ReaderEvent::Moved(position)) => {
                 open.position = Some(position);
@@ -148,16 +104,101 @@ pub(super) async fn commit_loop(
             }
         }
     }
-    open.flush().await?;
-    Ok(repeats.needs.map(|needs| Mismatch { by: guard.validator, needs }))
+    own.open.flush().await?;
+    Ok(mismatch.or_else(|| own.repeated_key()))
 }
 
-/// One Silver table's validated rows, buffered until the Bronze commit.
-pub(super) struct EntityBuffer {
-    pub table: TableId,
-    pub counts: EntityCounts,
-    pub profile: EntityProfile,
-    pub batches: Vec<EntityBatch>,
+fn validation_failed(e: tokio::task::JoinError) -> WorkError {
+    WorkError::Restart(format!("record validation failed: {e}"))
+}
+
+/// The checks that depend on a shard's earlier records.
+struct Admission {
+    open: CommitBuffer,
+    guard: SchemaGuard,
+    repeats: Repeats,
+}
+
+impl Admission {
+    fn repeated_key(&mut self) -> Option<Mismatch> {
+        let by = Arc::clone(&self.guard.validator);
+        self.repeats.needs.take().map(|needs| Mismatch { by, needs })
+    }
+
+    async fn batch(&mut self, checking: Checking) -> Result<Option<Mismatch>, WorkError> {
+        let Self { open, guard, repeats } = self;
+        let checked = checking.task.await.map_err(validation_failed)??;
+        let (begun, ingested_at) = (checked.fetched.begun(), checked.fetched.ingested_at);
+        let position = checked.fetched.batch.position.clone();
+        let output = match Box::pin(guard.admit(checked, repeats)).await? {
+            Ok(output) => output,
+            Err(mismatch) => return Ok(Some(mismatch)),
+        };
+        drop(checking.unreviewed);
+        // A commit has one pack version.
+        let by = &guard.validator;
+        let (before, after) = (&open.committer.pack, by.pipeline.pack_hash());
+        let followed = (before != after)
+            .then(|| FollowedPack { before: before.clone(), after: after.to_owned() });
+        if followed.is_some() {
+            open.flush().await?;
+            let (epoch, durable) = (open.committer.epoch, open.committer.durable.clone());
+            open.committer = Arc::new(Committer::new(by, epoch, durable));
+        }
+        open.add_deliveries(by, &output.bronze, begun, followed.as_ref()).await?;
+        open.raise_missing_columns(by, missing_columns::files(&output)).await?;
+        let (records, bytes) = (output.counts.read, output.counts.bytes);
+        open.position = Some(position);
+        if records > 0 {
+            open.draft.add(&by.services, &open.shard, output, ingested_at).await?;
+            open.count(records, bytes, ingested_at, checking.permit);
+        }
+        open.commit_if_due(Pressure::Flowing).await.map(|()| None)
+    }
+
+    async fn split(&mut self, split: Split) -> Result<Option<Mismatch>, WorkError> {
+        let (Split { parts, mut prepared }, by) = (split, Arc::clone(&self.guard.validator));
+        let mut is_confirmed = true;
+        for outline in prepared.iter().flat_map(|own| &own.outlines) {
+            is_confirmed &= self.guard.confirms(&outline.summary.fit)?;
+        }
+        let Some(Prepared { outlines, files }) = prepared.take().filter(|_| is_confirmed) else {
+            for checking in Vec::from_iter(parts.into_iter().map(|part| part.check(&by))) {
+                if let Some(mismatch) = Box::pin(self.batch(checking)).await? {
+                    return Ok(Some(mismatch));
+                }
+            }
+            return Ok(None);
+        };
+        self.open.commit_if_due(Pressure::Flush).await?;
+        let mut records = Vec::with_capacity(parts.len());
+        for (part, outline) in parts.iter().zip(&outlines) {
+            let (batch, offset) = (&part.fetched.batch, part.fetched.offset);
+            let bronze = by.pipeline.bronze_rows(batch, by.shard.id, offset)?;
+            let started = batch.started_files.as_deref();
+            Box::pin(self.repeats.check(&by, &bronze, &outline.unchecked, started)).await?;
+            if let Some(mismatch) = self.repeated_key() {
+                return Ok(Some(mismatch));
+            }
+            records.push(bronze);
+        }
+        for ((part, outline), bronze) in parts.into_iter().zip(outlines).zip(records) {
+            let (fetched, open) = (part.fetched, &mut self.open);
+            open.add_deliveries(&by, &bronze, fetched.begun(), None).await?;
+            open.raise_missing_columns(&by, outline.summary.incomplete).await?;
+            if let Some((export, keys)) = part.export.zip(outline.listed) {
+                let list = move || {
+                    export.add(&bronze, &keys);
+                    Ok(())
+                };
+                blocking(list).await?;
+            }
+            let (records, bytes) = (fetched.batch.records(), outline.summary.bytes);
+            open.count(records, bytes, fetched.ingested_at, part.permit);
+            open.position = Some(fetched.batch.position);
+        }
+        self.open.start_commit(files).await.map(|()| None)
+    }
 }
 
 /// Files being written for the next commit.
@@ -166,12 +207,7 @@ struct CommitBuffer {
     shard: Shard,
     buffered: BufferStats,
     first_offset: u64,
-    bronze: Option<OpenFile>,
-    quality: Option<OpenFile>,
-    dead_letters: Option<OpenFile>,
-    rejected: ReasonCounts,
-    counts: StreamCounts,
-    entities: Vec<EntityBuffer>,
+    draft: Box<Draft>,
     deliveries: Option<Deliveries>,
     /// Files already checked for missing columns.
     missing: BTreeSet<(String, String, String)>,
@@ -190,12 +226,7 @@ impl CommitBuffer {
             committer: Arc::new(committer),
             shard,
             buffered: BufferStats::default(),
-            bronze: None,
-            quality: None,
-            dead_letters: None,
-            rejected: ReasonCounts::default(),
-            counts: StreamCounts::default(),
-            entities: Vec::new(),
+            draft: Box::default(),
             deliveries: None,
             missing: BTreeSet::new(),
             permits: Vec::new(),
@@ -212,81 +243,29 @@ impl CommitBuffer {
             .map_or_else(|| Instant::now() + interval * 120, |since| since + interval)
     }
 
-    async fn gather(
-        &mut self,
-        output: PipelineOutput,
-        position: SourcePosition,
-        ingested_at: i64,
-        permit: Permit,
-    ) -> Result<(), WorkError> {
-        let tenant = self.shard.tenant_id;
+    /// Counts a batch whose records are written.
+    fn count(&mut self, records: u64, bytes: u64, ingested_at: i64, permit: Permit) {
         if self.buffered.records == 0 {
-            self.ingested_at = ingested_at;
+            (self.ingested_at, self.buffered.since) = (ingested_at, Some(Instant::now()));
         }
-        self.position = Some(position);
-        if output.counts.read == 0 {
-            return Ok(());
+        self.buffered.records += records;
+        self.buffered.bytes += bytes as usize;
+        self.permits.push(Arc::new(permit));
+    }
+
+    async fn add_deliveries(
+        &mut self,
+        by: &Validator,
+        bronze: &RecordBatch,
+        begun: Begun,
+        followed: Option<&FollowedPack>,
+    ) -> Result<(), WorkError> {
+        let Some(ledger) = &mut self.deliveries else { return Ok(()) };
+        // The alert precedes the commit, so that no delivery is held without one.
+        for question in begun.questions.iter().filter(|asked| !asked.is_settled()) {
+            by.alert(&deliveries::notice(by, question)?).await?;
         }
-        let store = &self.committer.services.store;
-        let source = bronze_subject(&self.committer.services, &self.shard)?;
-        let key = |file| Key::Bronze { tenant, source, day: Day::of_micros(ingested_at), file };
-        let system = |name: &'static str| {
-            move |file| Key::System {
-                tenant,
-                table: name.to_owned(),
-                month: Month::of_micros(ingested_at),
-                file,
-            }
-        };
-        let at = |column: &str| Profile::System { time_column: column.to_owned() };
-        let (quality, dead) = (system("data_quality_results"), system("dead_letters"));
-        self.rejected.add(&output.dead_letters);
-        // Encoding dominates, so write the three files concurrently.
-        tokio::try_join!(
-            append(
-                &mut self.bronze,
-                store,
-                key,
-                (output.bronze, packed_payload(output.payload)?),
-                schemas::bronze(),
-                Profile::Bronze
-            ),
-            append(
-                &mut self.quality,
-                store,
-                quality,
-                (output.quality, Vec::new()),
-                schemas::quality_results(),
-                at("checked_at")
-            ),
-            append(
-                &mut self.dead_letters,
-                store,
-                dead,
-                (output.dead_letters, Vec::new()),
-                schemas::dead_letters(),
-                at("rejected_at")
-            ),
-        )?;
-        let since = self.buffered.since.or_else(|| Some(Instant::now()));
-        self.buffered = BufferStats {
-            records: self.buffered.records + output.counts.read,
-            bytes: self.buffered.bytes + output.counts.bytes as usize,
-            since,
-        };
-        self.counts.add(&output.counts);
-        let permit = Arc::new(permit);
-        for batch in output.entities {
-            self.add_entity(batch)?;
-        }
-        for batch in output.lists {
-            // A replacement creates its child tables when it commits, and builds them from Bronze.
-            let catalog = &self.committer.services.catalog;
-            if catalog.view().table_by_name(tenant, Layer::Silver, &batch.table)?.is_some() {
-                self.add_entity(batch)?;
-            }
-        }
-        self.permits.push(permit);
+        ledger.add(bronze, self.first_offset + self.buffered.records, begun, followed);
         Ok(())
     }
 
@@ -294,9 +273,9 @@ impl CommitBuffer {
     async fn raise_missing_columns(
         &mut self,
         by: &Validator,
-        output: &PipelineOutput,
+        files: BTreeSet<(String, String, String)>,
     ) -> Result<(), WorkError> {
-        for file in missing_columns::files(output) {
+        for file in files {
             if !self.missing.insert(file.clone()) {
                 continue;
             }
@@ -324,30 +303,6 @@ impl CommitBuffer {
         Ok(())
     }
 
-    fn add_entity(&mut self, batch: EntityBatch) -> Result<(), WorkError> {
-        let view = self.committer.services.catalog.view();
-        let table = view.table_by_name(self.shard.tenant_id, Layer::Silver, &batch.table)?;
-        let table = table
-            .ok_or_else(|| {
-                WorkError::Restart(format!("table silver.{} does not exist", batch.table))
-            })?
-            .id;
-        let at = match self.entities.iter().position(|f| f.table == table) {
-            Some(at) => at,
-            None => {
-                let (counts, profile) = (EntityCounts::default(), EntityProfile::default());
-                self.entities.push(EntityBuffer { table, counts, profile, batches: Vec::new() });
-                self.entities.len() - 1
-            }
-        };
-        let buffer = &mut self.entities[at];
-        buffer.counts.add(&batch.counts);
-        buffer.profile.add(&batch.profile);
-        buffer.batches.push(batch);
-        Ok(())
-    }
-
-    /// Starts a background commit if one is due, after waiting for the previous one to keep order.
     async fn commit_if_due(&mut self, pressure: Pressure) -> Result<(), WorkError> {
         let options = &self.committer.services.options;
         if !is_due(
@@ -360,6 +315,12 @@ impl CommitBuffer {
         ) {
             return Ok(());
         }
+        let draft = std::mem::take(&mut self.draft);
+        self.start_commit(Files::Local(draft)).await
+    }
+
+    /// Starts a background commit, after waiting for the previous one to keep order.
+    async fn start_commit(&mut self, files: Files) -> Result<(), WorkError> {
         self.await_commit().await?;
         let Some(position) = self.position.take() else {
             return Err(WorkError::Restart("buffered records have no source position".into()));
@@ -371,12 +332,6 @@ impl CommitBuffer {
             first_offset: self.first_offset,
             records: buffered.records,
             bytes: buffered.bytes as u64,
-            bronze: self.bronze.take(),
-            quality: self.quality.take(),
-            dead_letters: self.dead_letters.take(),
-            rejected: std::mem::take(&mut self.rejected),
-            counts: std::mem::take(&mut self.counts),
-            entities: std::mem::take(&mut self.entities),
             deliveries: self.deliveries.as_mut().map(Deliveries::take).unwrap_or_default(),
             permits: std::mem::take(&mut self.permits),
             ingested_at: self.ingested_at,
@@ -384,7 +339,7 @@ impl CommitBuffer {
         };
         self.first_offset += buffered.records;
         self.shard.position = Some(position);
-        self.in_flight = Some(AbortOnDropHandle::new(tokio::spawn(pending.commit())));
+        self.in_flight = Some(AbortOnDropHandle::new(tokio::spawn(pending.commit(files))));
         Ok(())
     }
 
@@ -442,9 +397,4 @@ impl CommitBuffer {
         catalog.propose("node", end).await?;
         Ok(())
     }
-}
-
-/// Returns the Bronze table's subject, such as `files.opportunity`.
-fn bronze_subject(services: &Services, shard: &Shard) -> Result<String, WorkError> {
-    Ok(services.catalog.view().table(shard.bronze_table)?.subject)
 }

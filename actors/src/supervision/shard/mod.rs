@@ -3,8 +3,11 @@
 //! rows to the merges.
 
 mod actor;
+mod checked;
 mod commit;
 mod deliveries;
+mod draft;
+mod events;
 mod export;
 mod gather;
 pub mod intake;
@@ -17,6 +20,7 @@ mod read;
 mod recopy;
 mod repeats;
 mod schema;
+pub(crate) mod split;
 mod state;
 mod waits;
 mod zoned_keys;

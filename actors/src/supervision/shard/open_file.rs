@@ -18,6 +18,13 @@ pub struct OpenFile {
     writer: FileWriter,
 }
 
+impl OpenFile {
+    /// Encodes the rows that are still buffered.
+    pub(super) async fn end_row_group(&mut self) -> Result<(), WorkError> {
+        Ok(self.writer.end_row_group().await?)
+    }
+}
+
 /// Precompressed columns, by index.
 pub type Packed = Vec<(usize, Arc<Pages>)>;
 

@@ -6,6 +6,8 @@ mod files;
 mod policies;
 mod records_path;
 mod slices;
+mod stored_keys;
+mod submit;
 mod suspects;
 
 use std::sync::Arc;
@@ -19,25 +21,23 @@ use lakewright_connector::records_path::RecordsPath;
 use lakewright_connector::{
     Connector, Fetch, OpenShard, RawBatch, ShardReader, SourceNotice, SourceShard,
 };
-use lakewright_proto::{RecordOperation, ShardEpoch, ShardId, SourcePosition, TenantId};
-use lakewright_storage::clock::now_us;
-use tokio::sync::{mpsc, watch};
+use lakewright_proto::{ShardEpoch, ShardId, SourcePosition, TenantId};
+use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
+use super::events::{self, ReaderEvent};
 use super::export::Export;
-use super::gather::{commit_loop, Committer, ReaderEvent};
+use super::gather::{commit_loop, Committer};
 use super::message::ShardEnd;
 use super::recopy;
-use super::schema::{Fetched, Mismatch, SchemaGuard, Validator};
+use super::schema::{Mismatch, SchemaGuard, Validator};
+use super::split::Splitter;
 use super::waits::{WaitReporter, SLOW_STEP};
 use crate::error::WorkError;
 use crate::handover::credit::Permit;
 use crate::pipeline::arrival::Arrival;
 use crate::services::Services;
-
-/// The maximum number of batches queued for the committer.
-const READ_AHEAD: usize = 2;
 
 /// The least credit for a record, because even a narrow one gets an ID and system columns.
 const RECORD_CREDIT: usize = 128;
@@ -139,7 +139,7 @@ async fn read_with_pack(
         reader.use_location_keys();
     }
 
-    let (events, batches) = mpsc::channel(READ_AHEAD);
+    let (events, batches) = events::channel();
     let (durable, acknowledged) = watch::channel(None);
     let guard = SchemaGuard::new(Arc::clone(&validator), stop.clone());
     let commits = commit_loop(Committer::new(&validator, epoch, durable), guard, batches);
@@ -151,6 +151,7 @@ async fn read_with_pack(
         source: Arc::clone(source),
         run: run.clone(),
         shard: shard.clone(),
+        splitter: Splitter::new(&validator),
         validator,
         pins,
         reader,
@@ -170,6 +171,7 @@ async fn read_with_pack(
         is_recopying: false,
     };
     let read = reading.run().await;
+    reading.splitter.cut();
     // Closing the channel makes the committer flush and exit.
     let ReadLoop { mut reader, acknowledged, events, validator, .. } = reading;
     drop(events);
@@ -195,7 +197,7 @@ async fn read_with_pack(
 }
 
 /// Returns the credit for a batch that is already fetched.
-fn weight(batch: &RawBatch) -> usize {
+pub(super) fn weight(batch: &RawBatch) -> usize {
     batch.bytes().max(batch.records() as usize * RECORD_CREDIT)
 }
 
@@ -217,7 +219,8 @@ struct ReadLoop {
     /// The pinned pack versions when the pipeline was created.
     pins: Vec<((TenantId, String), String)>,
     reader: Box<dyn ShardReader>,
-    events: mpsc::Sender<ReaderEvent>,
+    events: events::Sender,
+    splitter: Splitter,
     acknowledged: watch::Receiver<Option<SourcePosition>>,
     stop: CancellationToken,
     waits: WaitReporter,
@@ -263,16 +266,13 @@ impl ReadLoop {
             if let Some(export) = self.reader.take_finished() {
                 Box::pin(self.apply_export(export, offset)).await?;
             }
-            // An export would have to be read again from its start.
-            let pins = self.services.catalog.view().scan::<PackPins>(&self.shard.tenant_id)?;
-            if pins != self.pins && self.staged.is_none()
-                || files::disposition(&self.validator)? != disposition
-            {
+            if self.has_new_pins()? || files::disposition(&self.validator)? != disposition {
                 return Ok(None);
             }
             let Some((fetched, permit)) = self.fetch(offset).await? else {
                 return Ok(Some(ShardEnd::Stopped));
             };
+            self.require_stored_keys()?;
             Box::pin(self.agree_on_records_path()).await?;
             let is_retry = std::mem::replace(&mut waited, matches!(fetched, Fetch::Wait(..)));
             match fetched {
@@ -313,6 +313,7 @@ impl ReadLoop {
                 }
                 Fetch::Again => {}
                 Fetch::Idle(wait) => {
+                    self.splitter.rest();
                     if let Some(position) = self.reader.end_export() {
                         self.checks.close();
                         self.checks.wait().await;
@@ -393,7 +394,9 @@ impl ReadLoop {
         if let Some(fetch) = ready {
             return Ok(Some((fetch, None)));
         }
-        if self.reader.has_found_exports() {
+        if let Some(wanted) = self.reader.take_wanted_keys() {
+            Box::pin(self.supply_keys(wanted, offset)).await?;
+        } else if self.reader.has_found_exports() {
             Box::pin(self.judge_exports(offset)).await?;
         } else if self.reader.wants_ledger() {
             Box::pin(self.supply_ledger(offset)).await?;
@@ -420,61 +423,6 @@ impl ReadLoop {
             () = self.stop.cancelled() => Ok(None),
             permit = self.waits.during(SLOW_MERGE, permit) => Ok(Some(permit)),
         }
-    }
-
-    /// Starts validating a batch in the background and queues it for the committer.
-    async fn check(
-        &mut self,
-        mut batch: RawBatch,
-        offset: u64,
-        permit: Permit,
-    ) -> Result<u64, WorkError> {
-        self.arrival.stamp(&self.services.catalog.view(), &self.shard, &self.run, &mut batch)?;
-        if !Box::pin(self.compare_files(&mut batch, offset)).await? {
-            // The next fetch notices the stop.
-            return Ok(offset);
-        }
-        self.settle_doubts(&mut batch)?;
-        self.raise_alerts(&batch.notices).await?;
-        let begun = || batch.arrivals.iter().filter(|own| own.file.size > 0);
-        let mut questions: Vec<_> =
-            begun().filter_map(|own| Some(own.doubt.as_ref()?.question(&own.file.name))).collect();
-        if !Box::pin(self.protect_policies(&batch, offset, &mut questions)).await? {
-            return Ok(offset);
-        }
-        self.stage(&batch, offset, &mut questions)?;
-        self.hold_corrections(&batch, &mut questions);
-        self.export.has_held |= !questions.is_empty();
-        let (validator, ingested_at) = (Arc::clone(&self.validator), now_us());
-        let position = batch.position.clone();
-        let records = batch.records();
-        // Absence markers are not part of the export.
-        let absent = batch.operation.as_ref().is_some_and(|o| o.contains(&RecordOperation::Absent));
-        let is_of_export = self.reader.follows_exports() && !absent;
-        let (export, unreviewed) = (is_of_export.then(|| self.export.clone()), self.checks.token());
-        let (columns, was_altered) = (self.reader.columns(), self.reader.was_altered());
-        let fetched = Fetched { batch, columns, was_altered, offset, ingested_at, questions };
-        let watched = self.watch(offset, records).await?;
-        let checking = tokio::task::spawn_blocking(move || {
-            let _decoding = watched.decode_blocking();
-            lakewright_storage::crash::on_input("validate", fetched.batch.payload.iter().flatten());
-            let checked = validator.check(fetched)?;
-            export.iter().for_each(|export| export.add(&checked.output));
-            Ok(checked)
-        });
-        self.send(ReaderEvent::Batch { checking, unreviewed, position, ingested_at, permit })
-            .await?;
-        Ok(offset + records)
-    }
-
-    async fn send(&mut self, event: ReaderEvent) -> Result<(), WorkError> {
-        if let ReaderEvent::Batch { position, .. } | ReaderEvent::Moved(position) = &event {
-            self.export.follow(position);
-        }
-        self.waits
-            .during(SLOW_COMMIT, self.events.send(event))
-            .await
-            .map_err(|_| committing_ended())
     }
 
     async fn acknowledge(&mut self) -> Result<(), WorkError> {

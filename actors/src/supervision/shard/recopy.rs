@@ -11,8 +11,9 @@ use lakewright_catalog::records::Recopy;
 use lakewright_connector::delivery::{Arrival, Doubt};
 use lakewright_connector::RawBatch;
 
+use super::checked::Fetched;
 use super::export::Export;
-use super::schema::{Fetched, Validator};
+use super::schema::Validator;
 use crate::error::WorkError;
 
 /// Lists all keys of a batch in the export, and returns the records that the request covers.
@@ -30,11 +31,12 @@ pub(super) async fn select(
             batch: rows,
             columns: Vec::new(),
             was_altered: false,
+            is_listed: true,
             offset: 0,
             ingested_at: 0,
         };
         let output = validator.check(fetched)?.output;
-        export.add(&output);
+        export.add(&output.bronze, &output.quality);
         let mut wanted = vec![false; batch.payload.len()];
         let keys = output.quality["source_key"].as_string::<i32>();
         let offsets = output.quality["address_offset"].as_primitive::<Int64Type>();

@@ -6,25 +6,28 @@
 //! that was read earlier is compared through the table's key index.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use arrow_array::cast::AsArray as _;
 use arrow_array::types::Int64Type;
-use arrow_array::Array as _;
+use arrow_array::{Array as _, RecordBatch};
 use futures::TryStreamExt as _;
 use lakewright_connector::SourceNotice;
 use lakewright_proto::{Layer, RecordOperation};
 use lakewright_storage::keyindex::{Entry, Key, KeyIndex};
 use lakewright_storage::pack::Entity;
 use lakewright_storage::parquet::FileReader;
+use lakewright_storage::silver::MergeBatch;
 use xxhash_rust::xxh3::{xxh3_64, xxh3_64_with_seed};
 
 use super::schema::Validator;
 use crate::error::WorkError;
 use crate::packs::infer::keys::{KeyCheck, COMBINE};
 use crate::pipeline::keys::split_location;
-use crate::pipeline::{EntityBatch, PipelineOutput};
+use crate::pipeline::PipelineOutput;
 use crate::supervision::merge::from_bronze::{bronze_files, ranges};
+use crate::tasks::failed;
 
 /// The maximum number of keys in a table's hash table, in 16 MiB.
 const SLOTS: usize = 1 << 20;
@@ -40,6 +43,31 @@ pub(super) enum Needs {
     Pack(String),
     /// A file, for this reason.
     File(String),
+}
+
+/// The accepted records of a table whose keys must be checked.
+pub(super) struct UncheckedKeys {
+    pub table: String,
+    /// Its rows have only `_address_offset`.
+    pub keys: MergeBatch,
+}
+
+pub(super) fn unchecked_keys(output: &PipelineOutput) -> Result<Vec<UncheckedKeys>, WorkError> {
+    let of_entity = |at: &usize| {
+        let batch = &output.entities[*at];
+        let offsets = ("_address_offset", Arc::clone(&batch.rows["_address_offset"]));
+        let keys = MergeBatch {
+            rows: RecordBatch::try_from_iter([offsets]).map_err(failed)?,
+            keys: batch.keys.clone(),
+            versions: batch.versions.clone(),
+            operations: batch.operations.clone(),
+            content_hash: batch.content_hash.clone(),
+            payload: None,
+            missing: None,
+        };
+        Ok(UncheckedKeys { table: batch.table.clone(), keys })
+    };
+    output.unchecked_keys.iter().map(of_entity).collect()
 }
 
 /// Which records must not share a key.
@@ -189,11 +217,12 @@ impl Repeats {
     pub async fn check(
         &mut self,
         by: &Validator,
-        output: &PipelineOutput,
+        bronze: &RecordBatch,
+        tables: &[UncheckedKeys],
         started: Option<&[String]>,
     ) -> Result<(), WorkError> {
-        for at in &output.unchecked_keys {
-            self.check_table(by, output, &output.entities[*at], started).await?;
+        for keys in tables {
+            self.check_table(by, bronze, keys, started).await?;
         }
         Ok(())
     }
@@ -210,18 +239,18 @@ impl Repeats {
     async fn check_table(
         &mut self,
         by: &Validator,
-        output: &PipelineOutput,
-        batch: &EntityBatch,
+        bronze: &RecordBatch,
+        UncheckedKeys { table, keys: batch }: &UncheckedKeys,
         started: Option<&[String]>,
     ) -> Result<(), WorkError> {
-        let (is_unique, has_files) = (by.unique_entity(&batch.table).is_some(), started.is_some());
+        let (is_unique, has_files) = (by.unique_entity(table).is_some(), started.is_some());
         let mut started: HashSet<&str> =
             started.into_iter().flatten().map(String::as_str).collect();
         let [locations, source_keys] =
-            ["_location", "_source_key"].map(|name| output.bronze[name].as_string::<i32>());
-        let all = output.bronze["_offset"].as_primitive::<Int64Type>();
+            ["_location", "_source_key"].map(|name| bronze[name].as_string::<i32>());
+        let all = bronze["_offset"].as_primitive::<Int64Type>();
         let own = batch.rows["_address_offset"].as_primitive::<Int64Type>();
-        let mut file = self.by_table.remove(&batch.table).unwrap_or_default();
+        let mut file = self.by_table.remove(table).unwrap_or_default();
         for (row, offset) in own.values().iter().enumerate() {
             let at = (offset - all.value(0)) as usize;
             let location = locations.value(at);
@@ -238,7 +267,7 @@ impl Repeats {
             };
             let is_start = !started.is_empty() && started.remove(name);
             if is_start || rule != file.rule || name != file.name || position <= file.position {
-                self.settle(by, &batch.table, &mut file, true).await?;
+                self.settle(by, table, &mut file, true).await?;
                 let (name, is_resumed) = (name.to_owned(), !is_start && rule != Rule::Message);
                 file = File { name, rule, start: position, is_resumed, ..File::default() };
             }
@@ -258,11 +287,11 @@ impl Repeats {
             // Different versions are updates of one row.
             if file.conflicts(xxh3_64_with_seed(key, version as u64), hash as u64) {
                 file.is_reported = true;
-                self.report(by, &batch.table, rule, location).await?;
+                self.report(by, table, rule, location).await?;
             }
         }
-        self.settle(by, &batch.table, &mut file, false).await?;
-        self.by_table.insert(batch.table.clone(), file);
+        self.settle(by, table, &mut file, false).await?;
+        self.by_table.insert(table.clone(), file);
         Ok(())
     }
 

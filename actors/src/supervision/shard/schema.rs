@@ -5,16 +5,14 @@ use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use cpu_time::ThreadTime;
 use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::{PackPins, Packs, StreamStates, Tables};
 use lakewright_catalog::records::{
-    Question, Run, RunMode, RunStatus, Shard, StreamChange, StreamKey, StreamState,
+    Run, RunMode, RunStatus, Shard, StreamChange, StreamKey, StreamSchema, StreamState,
 };
 use lakewright_catalog::Read as _;
-use lakewright_connector::delivery::Arrival;
-use lakewright_connector::schema::{NativeType, SourceColumn};
-use lakewright_connector::{RawBatch, SourceNotice};
+use lakewright_connector::schema::SourceColumn;
+use lakewright_connector::SourceNotice;
 use lakewright_proto::{Behaviour, Error, ErrorCode, Feature, Layer};
 use lakewright_storage::pack::{Entity, Pack};
 use lakewright_storage::retry::Backoff;
@@ -22,14 +20,14 @@ use lakewright_storage::silver::rebuild::samples::shortened;
 use lakewright_storage::silver::COLUMN_NAME_SEPARATOR;
 use tokio_util::sync::CancellationToken;
 
+use super::checked::{Checked, Fit};
 use super::midnights::{DatedColumn, Midnights};
 use super::null_words;
-use super::recopy::without_foreign;
-use super::repeats::{Needs, Repeats, KEY_REPEATED};
+use super::repeats::{unchecked_keys, Needs, Repeats, KEY_REPEATED};
 use super::waits::WaitReporter;
 use super::zoned_keys::ZonedKey;
 use crate::error::WorkError;
-use crate::packs::infer::follow::{review, Evidence, Presence, Review, FILE};
+use crate::packs::infer::follow::{Presence, Review, FILE};
 use crate::packs::masks::Extension;
 use crate::pipeline::{Pipeline, PipelineOutput};
 use crate::services::pack_updates::PackUpdate;
@@ -47,58 +45,19 @@ const REBUILD_WAIT: Duration = Duration::from_secs(600);
 /// The maximum length of a list of changes, in characters.
 const MAX_LISTED_CHARS: usize = 4_000;
 
-/// A batch and what is needed to validate it again.
-pub(super) struct Fetched {
-    pub batch: RawBatch,
-    /// The columns that the reader declares.
-    pub columns: Vec<SourceColumn>,
-    pub was_altered: bool,
-    pub offset: u64,
-    pub ingested_at: i64,
-    /// The files that must be held.
-    pub questions: Vec<Question>,
-}
-
-/// The deliveries that begin in a batch.
-pub(super) struct Begun {
-    /// The locations of all of them, including members of archives.
-    pub locations: Vec<String>,
-    /// The examined files of the batch, including those that continue.
-    pub arrivals: Vec<Arrival>,
-    pub questions: Vec<Question>,
-}
-
-/// A validated batch.
-pub(super) struct Checked {
-    pub output: PipelineOutput,
-    fetched: Fetched,
-    evidence: Evidence,
-    midnights: Vec<Midnights>,
-    notices: Vec<SourceNotice>,
-    by: Arc<Validator>,
-}
-
-impl Checked {
-    pub fn begun(&self) -> Begun {
-        let Fetched { batch, questions, .. } = &self.fetched;
-        let locations = batch.started_files.clone().unwrap_or_default();
-        Begun { locations, arrivals: batch.arrivals.clone(), questions: questions.clone() }
-    }
-}
-
 /// Validates a shard's batches with one pack version.
 pub(super) struct Validator {
     pub services: Arc<Services>,
     pub shard: Shard,
     pub run: Run,
     pub pipeline: Pipeline,
-    pack: Arc<Pack>,
+    pub pack: Arc<Pack>,
     /// The pack's `entities.yaml` if an entity of the stream follows the source, or else empty.
-    text: String,
+    pub text: String,
     /// Whether the run belongs to a load, which has already fitted the pack to its files.
     pub is_load: bool,
-    dated: Vec<DatedColumn>,
-    zoned: Vec<ZonedKey>,
+    pub dated: Vec<DatedColumn>,
+    pub zoned: Vec<ZonedKey>,
 }
 
 impl Validator {
@@ -122,48 +81,6 @@ impl Validator {
     fn files(&self) -> Result<Vec<(String, Vec<u8>)>, WorkError> {
         let record = self.services.catalog.view().get::<Packs>(&self.pack.hash().to_owned())?;
         Ok(record.into_iter().flat_map(|pack| pack.files).map(|f| (f.path, f.content)).collect())
-    }
-
-    /// Validates a batch. Call this on the blocking pool.
-    pub fn check(self: Arc<Self>, fetched: Fetched) -> Result<Box<Checked>, Error> {
-        let (begun, tenant) = (ThreadTime::now(), self.shard.tenant_id);
-        let Fetched { batch, columns, offset, ingested_at, .. } = &fetched;
-        let mut output = self.pipeline.normalise(batch, self.shard.id, *offset, *ingested_at)?;
-        let decoded = output.decoded.take();
-        let midnights =
-            self.dated.iter().filter_map(|of| of.midnights(decoded.as_ref()?)).collect();
-        let mut notices: Vec<_> =
-            self.zoned.iter().filter_map(|key| key.check(decoded.as_ref()?)).collect();
-        if !self.is_load {
-            notices.extend(null_words::notices(&self.pipeline, &output.null_words));
-        }
-        if let Some(people) = crate::services::erased::people(&self.services, tenant)? {
-            output = self.pipeline.suppress(&people, output)?;
-            output.decoded = None;
-        }
-        // The pack must not follow a foreign file, or the next one would have the table's columns.
-        let related = without_foreign(batch)?;
-        let evidence = match self.is_load || related.as_ref().is_some_and(|own| own.records() == 0)
-        {
-            true => Evidence::default(),
-            false => {
-                let entities: Vec<_> = self.pack.entities_for(&self.shard.stream).collect();
-                let follows = !self.text.is_empty();
-                let mut columns = columns.clone();
-                if !self.services.catalog.supports(Feature::SqlTypes)? {
-                    columns.iter_mut().for_each(|of| of.column.native = NativeType::default());
-                }
-                match &related {
-                    None => Evidence::of(batch, columns, &output, decoded, &entities, follows),
-                    Some(own) => {
-                        let rows = self.pipeline.normalise(own, self.shard.id, 0, *ingested_at)?;
-                        Evidence::of(own, columns, &rows, None, &entities, follows)
-                    }
-                }
-            }
-        };
-        self.services.work.charge_cpu(tenant, begun.elapsed());
-        Ok(Box::new(Checked { output, fetched, evidence, midnights, notices, by: self }))
     }
 
     /// Returns whether a table's entity is inferred and has not been edited.
@@ -312,7 +229,7 @@ impl SchemaGuard {
                 checked = again
                     .map_err(|e| WorkError::Restart(format!("record validation failed: {e}")))??;
             }
-            let evidence = &mut checked.evidence;
+            let evidence = &checked.evidence;
             if evidence.is_plain()
                 && evidence.columns == self.admitted
                 && evidence.presence == self.presence
@@ -320,16 +237,10 @@ impl SchemaGuard {
                 break None;
             }
             let state = by.state()?;
-            // The position may already have the new columns when a stopped stream tries again.
-            evidence.was_altered = checked.fetched.was_altered || state.mismatch.is_some();
-            evidence.may_drop_columns = !by.is_guarded()?;
-            evidence.may_add_formats =
-                by.services.catalog.view().supports(Feature::ColumnOrigins)?;
-            let found =
-                review(&by.text, by.pack.entities_for(&by.shard.stream), evidence, &state.schema);
+            let found = checked.review(&state)?;
             if found.text.is_none() && found.mismatches.is_empty() {
-                self.admitted.clone_from(&evidence.columns);
-                self.presence.clone_from(&evidence.presence);
+                self.admitted.clone_from(&checked.evidence.columns);
+                self.presence.clone_from(&checked.evidence.presence);
                 break Some((found, state));
             }
             if !by.is_replaced()? {
@@ -368,8 +279,9 @@ impl SchemaGuard {
             }
             self.validator = Validator::new(&by.services, &by.shard, &by.run)?;
         };
-        let started = checked.fetched.batch.started_files.as_deref();
-        Box::pin(repeats.check(&self.validator, &checked.output, started)).await?;
+        let (started, output) = (checked.fetched.batch.started_files.as_deref(), &checked.output);
+        let keys = unchecked_keys(output)?;
+        Box::pin(repeats.check(&self.validator, &output.bronze, &keys, started)).await?;
         if let Some(needs) = repeats.needs.take() {
             return Ok(Err(Mismatch { by: Arc::clone(&self.validator), needs }));
         }
@@ -386,6 +298,17 @@ impl SchemaGuard {
             self.raise(&[notice]).await?;
         }
         Ok(Ok(checked.output))
+    }
+
+    /// Returns whether [`Self::admit`] would change and report nothing about a batch.
+    pub fn confirms(&self, fit: &Fit) -> Result<bool, WorkError> {
+        let is_current = |schema: &StreamSchema| -> Result<bool, WorkError> {
+            let state = self.validator.state()?;
+            Ok(state.mismatch.is_none() && state.schema == *schema)
+        };
+        Ok(fit.pack == self.validator.pack.hash()
+            && fit.notices.iter().all(|message| self.raised.contains(message))
+            && fit.schema.as_ref().map_or(Ok(true), is_current)?)
     }
 
     async fn pin(&self, files: Vec<(String, Vec<u8>)>) -> Result<(), Error> {

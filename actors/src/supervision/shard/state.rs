@@ -2,6 +2,10 @@
 
 use std::time::{Duration, Instant};
 
+use lakewright_connector::RawBatch;
+
+use crate::services::IngestOptions;
+
 /// The size and age of the buffered records.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct BufferStats {
@@ -11,6 +15,19 @@ pub(super) struct BufferStats {
     pub bytes: usize,
     /// When the first record arrived.
     pub since: Option<Instant>,
+}
+
+impl BufferStats {
+    /// Counts a batch that is not yet validated.
+    pub fn add(&mut self, batch: &RawBatch) {
+        self.records += batch.records();
+        self.bytes += batch.payload.lengths().map(|length| length as usize).sum::<usize>();
+    }
+}
+
+/// Returns whether the records fill a commit.
+pub(super) fn is_full(size: &BufferStats, options: &IngestOptions) -> bool {
+    size.bytes >= options.commit_bytes || size.records >= options.commit_rows
 }
 
 /// The reader's state after a step.

@@ -241,14 +241,15 @@ fn connect_for(class: TrafficClass, address: &str, tls: Option<PeerTls>) -> Resu
             format!("invalid node address {address:?} (expected HOST:PORT): {e}"),
         )
     };
+    let has_rows = matches!(class, TrafficClass::Query | TrafficClass::HandoverBuffer);
     let endpoint = Endpoint::from_shared(format!("http://{address}"))
         .map_err(wrong)?
         .tcp_nodelay(true)
         .http2_keep_alive_interval(KEEP_ALIVE)
         .keep_alive_timeout(KEEP_ALIVE)
         .keep_alive_while_idle(true)
-        // Query rows arrive in responses, which by default are cut into frames of 16 KiB.
-        .max_frame_size(matches!(class, TrafficClass::Query).then_some(stream_window / 4))
+        // Rows arrive in responses, which by default are cut into frames of 16 KiB.
+        .max_frame_size(has_rows.then_some(256 << 10))
         .initial_stream_window_size(stream_window)
         .initial_connection_window_size(connection_window);
     let address = address.to_owned();

@@ -294,7 +294,8 @@ sections! {
         /// Interval at which the leader runs `backup verify`. 0s disables the scheduled check.
         verify_every: Duration = "\"24h\"",
         /// Number of each tenant's newest runs, and of each table's newest commit records, that
-        /// stay in the catalog. Older ones move to the lake and remain readable.
+        /// stay in the catalog. Older ones move to the lake and remain readable. Fewer stay while
+        /// about 40 or more tables are written each hour.
         keep_records: u64 = "500",
     }
     /// Ingestion batching and backpressure.
@@ -316,6 +317,9 @@ sections! {
         key_bucket_rows: u64 = "1000000",
         /// Key buckets that this node merges at a time. If 0, the number of cores is used.
         key_buckets_per_node: u32 = "0",
+        /// Splits of one large input that each node works on at a time. If 0, the number of cores
+        /// of the node that reads it is used.
+        splits_per_node: u32 = "0",
         /// Upper limit for a connector's `max_record_bytes`. Larger records become dead letters
         /// that keep only the first 64 KiB.
         max_record_bytes: ByteSize = "\"16MiB\"",

@@ -46,6 +46,9 @@ metrics! {
     /// Key buckets of large merges, counted by the table's owner. Labels: tenant, table, outcome
     /// (local, remote, failed).
     KEY_BUCKET_MERGES = "lakewright_key_bucket_merges_total" Counter;
+    /// Splits of large inputs, counted by the node that reads them. Labels: tenant, stage
+    /// (examine, ingest, rebuild, index), outcome (local, remote, failed).
+    SPLITS = "lakewright_splits_total" Counter;
     /// Commits to Silver. Labels: tenant, table.
     SILVER_COMMITS = "lakewright_silver_commits_total" Counter;
     /// File entries moved from the catalog into manifests in the object store. Labels: tenant.

@@ -91,7 +91,8 @@ fn runs_span_pages_and_fall_back_when_they_are_too_many() {
 fn texts_repeat_only_with_equal_bytes_and_lengths() {
     let texts = StringArray::from(vec!["ab", "aa", "aa", "a", "aaa", "", ""]);
     let slices = [(0, 2), (1, 2), (1, 4), (5, 2)];
-    let found = slices.map(|(at, rows)| super::repeats_first(&texts.slice(at, rows)));
+    let found =
+        slices.map(|(at, rows)| super::repeats_first(&arrow_array::Array::slice(&texts, at, rows)));
     assert_eq!(found, [false, true, false, true]);
 }
 

@@ -23,9 +23,9 @@ async fn split(c: &SilverContext, state: &BucketState, commits: Commits, n: usiz
         let mut session = MergeSession::open(c.clone(), state.clone()).await.unwrap();
         for (seq, batch) in &commits {
             let Some(batch) = batch else { continue };
-            let rows = batch.route(n).unwrap().remove(number);
-            if !rows.is_empty() {
-                session.apply(*seq, batch.take(&rows).unwrap()).await.unwrap();
+            let rows = batch.clone().divide(n).unwrap().remove(number);
+            if rows.rows.num_rows() > 0 {
+                session.apply(*seq, rows).await.unwrap();
             }
         }
         outputs.push(session.finish_key_bucket(*numbers.last().unwrap()).await.unwrap());

@@ -1,11 +1,12 @@
-//! Runs a large merge on several cores and nodes. The table's owner routes rows to one session per
-//! key bucket (a range of keys) and commits their outputs together. The catalog does not record key
+//! Runs a large merge on several cores and nodes, with one session per key bucket (a range of
+//! keys). The table's owner commits their outputs together. The catalog does not record key
 //! buckets: its `bucket`, with the owner, epoch and watermark, covers the whole table.
 
 mod plan;
-mod split;
+mod sessions;
 mod worker;
 
 pub use plan::key_buckets;
-pub(super) use split::Sessions;
-pub use worker::accept;
+pub(super) use sessions::Sessions;
+pub(crate) use worker::serve;
+pub(super) use worker::while_owned;

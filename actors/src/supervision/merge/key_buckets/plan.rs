@@ -8,11 +8,12 @@ use lakewright_storage::table::schemas::PAYLOAD;
 use lakewright_storage::table::stored_schema::decode_schema;
 use lakewright_storage::Result;
 
-use crate::handover::key_buckets::Reservation;
+use crate::handover::task_state::Reservation;
 use crate::placement::merging_nodes;
 use crate::services::Services;
+use crate::tasks::other_nodes;
 
-/// The limit per table. All rows pass through the owner, and all files go into one command.
+/// The limit per table. All files go into one command.
 const MAX_KEY_BUCKETS: u64 = 16;
 /// Key buckets compress payloads again, and each scans the tables of the lookups. With fewer of
 /// them, that costs more than they gain.
@@ -71,9 +72,8 @@ pub(super) fn plan(
     if limit < 2 {
         return Ok(None);
     }
-    let mut all = merging_nodes(&services.catalog.view().members()?);
-    let avoided = services.outages.avoided();
-    all.retain(|node| *node != me && !avoided.contains(node) && !budget.avoids(*node));
+    let mut all = other_nodes(services)?;
+    all.retain(|node| !budget.busy.has(*node));
     if options.key_buckets_per_node == 1 {
         // Reading takes that node's only core, so a key bucket there would slow the whole load.
         let reader = services.catalog.view().get::<Shards>(&shard)?.and_then(|s| s.assigned);

@@ -244,6 +244,7 @@ impl Lake {
             tenant: tenant(),
             load: 1.0,
             at,
+            is_pinned: false,
             wants: BTreeMap::new(),
             refused_by: Default::default(),
         };

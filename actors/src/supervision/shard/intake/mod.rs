@@ -1,11 +1,12 @@
-//! Gathers what [`lakewright_connector::delivery::decide`] needs to know about a table, for loads
-//! and for watched folders.
+//! Gathers what [`lakewright_connector::delivery`] needs to know about a table, for loads and for
+//! watched folders.
 
 pub mod foreign;
 pub(super) mod rows;
 pub mod siblings;
+pub(super) mod signs;
 mod unlisted;
-pub(super) mod unrelated;
+pub mod unrelated;
 
 use std::collections::{HashMap, HashSet};
 
@@ -124,6 +125,23 @@ pub async fn read_lists(
     Ok(())
 }
 
+/// Returns whether an operation is an export without records, which therefore has no delivery.
+pub(crate) fn is_empty_export(operation: &Operation) -> bool {
+    operation.runs.is_empty() && operation.files.iter().any(|file| file.export.is_some())
+}
+
+/// Returns the exports without records in a log, each with its catalog version, newest first.
+fn empty_exports(log: &[Operation]) -> Vec<(u64, Delivered)> {
+    let entry = |of: &Operation| Delivered {
+        name: of.files[0].name.clone(),
+        file: of.files[0].clone(),
+        arrived: of.started_at,
+        is_withdrawn: of.state != OperationState::Committed,
+        ..Delivered::default()
+    };
+    log.iter().filter(|of| is_empty_export(of)).map(|of| (of.number, entry(of))).collect()
+}
+
 /// Reads the ledger of the files in one of a table's key scopes.
 #[boxed]
 pub async fn ledger(
@@ -149,6 +167,7 @@ fn assemble(
     feeds.retain(|feed| feed.scope() == scope);
     let uploads = feeds.iter().filter(|feed| feed.connector.reads_uploads());
     let uploads: HashSet<_> = uploads.map(|feed| feed.shard.id).collect();
+    let mut empty = empty_exports(&log);
     // A load describes its files when it commits.
     let (mut loads, mut loaded) = (HashMap::new(), HashMap::new());
     let in_effect = log.iter().filter(|of| of.state == OperationState::Committed);
@@ -164,6 +183,9 @@ fn assemble(
     let mut latest = HashMap::<String, usize>::new();
     let (mut forgotten, mut complete_from) = (RecordSet::default(), 0);
     for part in view.deliveries_to(table)? {
+        while let Some((_, earlier)) = empty.pop_if(|(version, _)| *version < part.version) {
+            files.push(earlier);
+        }
         let Some(feed) = feeds.iter().find(|feed| feed.shard.id == part.shard) else { continue };
         let (records, is_loaded) = (part.records(), uploads.contains(&part.shard));
         let first_kept =
@@ -209,6 +231,7 @@ fn assemble(
             is_held,
         });
     }
+    files.extend(empty.into_iter().rev().map(|(_, export)| export));
     let mut ledger = Ledger::new(files);
     ledger.forgotten = forgotten;
     ledger.complete_from = complete_from;

@@ -1,146 +1,107 @@
-//! Looks for signs that a folder's file has nothing to do with the rows that it would overwrite by
-//! a guessed key or by position. A load looks for the same signs before it starts.
+//! Decides whether files have nothing to do with the rows that they would overwrite by position or
+//! by a guessed key, as when each month is exported under the same name. A load and a watched folder
+//! differ only in how they sample those rows.
 
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 
-use arrow::util::display::array_value_to_string;
-use arrow_array::cast::AsArray as _;
-use lakewright_catalog::records::Disposition;
-use lakewright_connector::delivery::{Arrival, Policy};
-use lakewright_storage::pack::marks::source_path;
-use lakewright_storage::pack::{Entity, FieldType};
-
-use crate::packs::infer::keys::naming::{is_period, names_identifier};
 use crate::packs::infer::keys::{FirstRows, Period};
-use crate::pipeline::{EntityBatch, PipelineOutput};
 
-/// The values of a row as text, in which null is empty.
-pub type Row = Vec<String>;
-
-#[derive(Clone)]
-struct Column {
-    name: String,
-    is_text: bool,
+/// The distinct identifiers of the rows.
+struct Identifiers {
+    at: usize,
+    column: String,
+    count: usize,
+    /// Those that the files have not had so far.
+    missing: HashSet<String>,
 }
 
-/// What to compare in a table.
-#[derive(Clone)]
-pub struct Signs {
-    columns: Vec<Column>,
-    /// The columns that name a period, if the key is a guess.
-    periods: Vec<usize>,
-    /// The guessed key, if it is an integer.
-    number: Option<usize>,
-    is_positional: bool,
+/// Compares a sample of rows with the values of files. Columns are identified by an index.
+#[derive(Default)]
+pub struct Check {
+    /// Empty once a value lies in any of them.
+    periods: HashMap<usize, Period>,
+    /// The difference if none does.
+    other_period: String,
+    /// Unset once the files have had half of them.
+    identifiers: Option<Identifiers>,
+    /// The first difference between rows and records with the same key.
+    other_rows: Option<String>,
 }
 
-impl Signs {
-    pub fn of(entity: &Entity, policy: Policy) -> Self {
-        let is_guess = policy.disposition == Disposition::Merge && !policy.is_declared;
-        let fields = entity.fields();
-        let has_periods = is_guess && !policy.has_version;
-        let number = fields.iter().position(|def| {
-            def.kind == FieldType::Int
-                && source_path(def).is_some_and(|own| own.0 == entity.key().0)
+impl Check {
+    /// Expects a date within the rows' period, in this or another column. The message quotes `bounds`.
+    pub fn expect_period(
+        &mut self,
+        at: usize,
+        column: &str,
+        period: Period,
+        bounds: Option<(&str, &str)>,
+    ) {
+        self.periods.insert(at, period);
+        let bounds = bounds.map(|(first, last)| format!(", {first} to {last}")).unwrap_or_default();
+        self.other_period = format!("has no {column} in their period{bounds}");
+    }
+
+    /// Expects half of the rows' values in a column, if they are distinct.
+    pub fn expect_identifiers(&mut self, at: usize, column: &str, values: &[impl AsRef<str>]) {
+        let missing: HashSet<_> = values.iter().map(|own| own.as_ref().trim().to_owned()).collect();
+        let (column, count) = (column.to_owned(), values.len());
+        let are_distinct = count > 1 && missing.len() == count;
+        self.identifiers = are_distinct.then_some(Identifiers { at, column, count, missing });
+    }
+
+    /// Compares the rows and records whose IDs count from 1. `columns` has the index of each other
+    /// column, and whether it is text.
+    pub fn compare_first_rows(
+        &mut self,
+        rows: &FirstRows,
+        records: &FirstRows,
+        columns: impl Iterator<Item = (usize, bool)>,
+    ) {
+        let is_other = rows.differs_in(records, columns);
+        self.note(is_other, "repeats their IDs, counted from 1, for unrelated rows".to_owned());
+    }
+
+    /// Takes the number of rows that share a guessed key with a record, and of those that also have
+    /// its period. A single other period may be a correction.
+    pub fn compare_periods(&mut self, key: &str, (shared, equal): (u64, u64)) {
+        self.note(
+            shared > 1 && equal == 0,
+            format!("repeats their guessed {key} for another period"),
+        );
+    }
+
+    /// Like [`Self::compare_periods`], for all values. Successive exports have unchanged rows.
+    pub fn compare_values(&mut self, key: &str, (shared, equal): (u64, u64)) {
+        self.note(equal * 3 < shared, format!("repeats their guessed {key} with other values"));
+    }
+
+    fn note(&mut self, is_other: bool, difference: String) {
+        if is_other {
+            self.other_rows.get_or_insert(difference);
+        }
+    }
+
+    /// Returns the columns whose values [`Self::take`] needs.
+    pub fn columns(&self) -> Vec<usize> {
+        self.periods.keys().copied().chain(self.identifiers.as_ref().map(|own| own.at)).collect()
+    }
+
+    /// Examines a value of the files. Returns true once no further value can change the result.
+    pub fn take(&mut self, at: usize, text: &str) -> bool {
+        if self.periods.get(&at).is_some_and(|period| period.contains(text)) {
+            self.periods.clear();
+        }
+        self.identifiers.take_if(|own| {
+            own.at == at && own.missing.remove(text.trim()) && own.missing.len() * 2 <= own.count
         });
-        Self {
-            columns: fields
-                .iter()
-                .map(|def| Column { name: def.name.clone(), is_text: def.kind == FieldType::Text })
-                .collect(),
-            periods: (0..fields.len())
-                .filter(|at| has_periods && is_period(&fields[*at].name))
-                .collect(),
-            number: number.filter(|_| is_guess),
-            is_positional: policy.takes_corrections && !entity.is_per_record(),
-        }
+        self.periods.is_empty() && self.identifiers.is_none()
     }
 
-    /// Returns whether a file needs a comparison.
-    pub fn apply_to(&self, file: &Arrival) -> bool {
-        file.is_new
-            && (!self.periods.is_empty()
-                || self.number.is_some()
-                || self.is_positional && file.is_rewritten)
-    }
-
-    /// Returns false if a batch's own records rule out every sign, which saves reading the table.
-    pub fn may_show_in(&self, output: &PipelineOutput) -> bool {
-        let mut keys =
-            output.entities.iter().flat_map(|own| own.rows["_source_key"].as_string::<i32>());
-        self.is_positional || !self.periods.is_empty() || keys.any(|key| key == Some("1"))
-    }
-
-    fn value(&self, rows: &EntityBatch, row: usize, column: usize) -> String {
-        let values = rows.rows.column_by_name(&self.columns[column].name);
-        values.and_then(|values| array_value_to_string(values, row).ok()).unwrap_or_default()
-    }
-
-    pub fn row(&self, rows: &EntityBatch, row: usize) -> Row {
-        (0..self.columns.len()).map(|column| self.value(rows, row, column)).collect()
-    }
-
-    /// Describes how the `file` among `rows` differs from what it would overwrite, if that is
-    /// unrelated. `pairs` has a sample of the old rows, each with its new one.
-    pub fn difference(
-        &self,
-        rows: &EntityBatch,
-        file: &[usize],
-        pairs: &[(Row, Row)],
-    ) -> Option<String> {
-        if pairs.is_empty() {
-            return None;
-        }
-        let new = |column: usize| file.iter().map(move |row| self.value(rows, *row, column));
-        let old = |column: usize| Vec::from_iter(pairs.iter().map(|(old, _)| old[column].as_str()));
-        let is_numbered = file.len() as u64 >= FirstRows::MIN_RECORDS
-            && self.number.is_some_and(|key| new(key).eq((1..=file.len()).map(|n| n.to_string())));
-        let columns = || self.columns.iter().enumerate();
-        let dated: Vec<(usize, Period)> = columns()
-            .filter(|_| is_numbered || self.is_positional)
-            .filter_map(|(at, column)| Some((at, Period::of_values(&column.name, &old(at))?)))
-            .filter(|(at, _)| new(*at).any(|text| !text.is_empty()))
-            .collect();
-        let is_within =
-            dated.iter().any(|(at, period)| new(*at).any(|text| period.contains(&text)));
-        if let Some((at, _)) = dated.last().filter(|_| !is_within) {
-            return Some(format!("has no {} in their period", self.columns[*at].name));
-        }
-        if self.is_positional {
-            let (at, column) = columns().find(|(_, column)| names_identifier(&column.name))?;
-            let mut missing: HashSet<&str> = old(at).into_iter().collect();
-            let are_distinct = pairs.len() > 1 && missing.len() == pairs.len();
-            for text in new(at) {
-                missing.remove(text.as_str());
-            }
-            return (are_distinct && missing.len() * 2 > pairs.len())
-                .then(|| format!("no longer has most of their {} values", column.name));
-        }
-        if is_numbered && self.has_other_rows(pairs) {
-            return Some("repeats their IDs, counted from 1, for unrelated rows".to_owned());
-        }
-        self.has_other_period(pairs)
-            .then(|| "repeats their guessed key for another period".to_owned())
-    }
-
-    fn has_other_rows(&self, pairs: &[(Row, Row)]) -> bool {
-        let (mut before, mut after) = (FirstRows::default(), FirstRows::default());
-        for (number, (old, new)) in (1..).zip(pairs) {
-            for (column, (old, new)) in old.iter().zip(new).enumerate() {
-                before.take(number, column, old);
-                after.take(number, column, new);
-            }
-        }
-        let columns = self.columns.iter().map(|column| column.is_text).enumerate();
-        before.differs_in(&after, columns.filter(|(at, _)| Some(*at) != self.number))
-    }
-
-    fn has_other_period(&self, pairs: &[(Row, Row)]) -> bool {
-        let has_period = |row: &Row| self.periods.iter().any(|at| !row[*at].is_empty());
-        let dated = pairs.iter().filter(|(old, new)| has_period(old) && has_period(new));
-        let same: Vec<bool> =
-            dated.map(|(old, new)| self.periods.iter().all(|at| old[*at] == new[*at])).collect();
-        // A single other period may be a correction.
-        same.len() > 1 && !same.contains(&true)
+    /// Describes how the files differ from the rows, if they are unrelated.
+    pub fn finish(self) -> Option<String> {
+        let lost = |own: Identifiers| format!("no longer has most of their {} values", own.column);
+        let period = (!self.periods.is_empty()).then_some(self.other_period);
+        period.or(self.identifiers.map(lost)).or(self.other_rows)
     }
 }

@@ -13,10 +13,10 @@ use lakewright_storage::pack::Entity;
 use super::{committing_ended, shard_record, ReadLoop};
 use crate::error::WorkError;
 use crate::pipeline::PipelineOutput;
-use crate::supervision::shard::gather::ReaderEvent;
+use crate::supervision::shard::events::ReaderEvent;
 use crate::supervision::shard::intake::foreign::Fields;
 use crate::supervision::shard::intake::rows::Comparison;
-use crate::supervision::shard::intake::unrelated::Signs;
+use crate::supervision::shard::intake::signs::Signs;
 use crate::supervision::shard::intake::{keep_places, ledger, policy, stops_at_doubts};
 use crate::supervision::shard::schema::Validator;
 

@@ -1,7 +1,6 @@
 //! Stops a shard at records that have crashed a node twice. They cannot be skipped without loss.
 
-use lakewright_catalog::records::SourceInput;
-use lakewright_connector::suspects::{Suspects, Watched};
+use lakewright_connector::suspects::Watched;
 use lakewright_connector::SourceNotice;
 
 use super::ReadLoop;
@@ -10,9 +9,7 @@ use crate::error::WorkError;
 impl ReadLoop {
     /// Looks up the records that are about to be fetched or validated. Fails if they are set aside.
     pub(super) async fn watch(&mut self, from: u64, records: u64) -> Result<Watched, WorkError> {
-        let (catalog, tenant) = (self.services.catalog.clone(), self.shard.tenant_id);
-        let input = SourceInput::Records { shard: self.shard.id, from, until: from + records };
-        let watched = Suspects { catalog, tenant }.watch(input);
+        let watched = self.validator.watch(from, records);
         if !watched.is_set_aside() {
             return Ok(watched);
         }

@@ -12,7 +12,7 @@ use lakewright_actors::services::tenant_cache::ByTenant;
 use lakewright_actors::services::Services;
 use lakewright_actors::supervision::root::{work_of, Work};
 use lakewright_catalog::command::Command;
-use lakewright_catalog::keyspace::Nodes;
+use lakewright_catalog::keyspace::{Nodes, Runs};
 use lakewright_catalog::records::{NodeRecord, NodeState};
 use lakewright_catalog::{Read as _, View};
 use lakewright_proto::{boxed, ConnectorId, Error, NodeId, TenantId};
@@ -140,7 +140,7 @@ impl Duties {
         now: Instant,
     ) -> Result<Vec<Command>, Error> {
         self.work.refresh(view, |view, id, _| work_of(view, id))?;
-        let solution = self.place(nodes, heard, now);
+        let solution = self.place(nodes, heard, &self.begun_batches(view)?, now);
         self.publish_unplaced(&solution);
         let assign = |moves: &[(UnitId, NodeId)]| {
             let (mut shards, mut buckets) = (Vec::new(), Vec::new());
@@ -156,17 +156,35 @@ impl Duties {
         Ok(solution.moves.chunks(BATCH).map(assign).collect())
     }
 
+    /// Returns the units of the batch runs that have committed records. A move would discard the
+    /// rows on their way to Silver, and such a run ends by itself.
+    fn begun_batches(&self, view: &View<'_>) -> Result<HashSet<UnitId>, Error> {
+        let mut units = HashSet::new();
+        for (tenant, work) in self.work.all() {
+            units.extend(work.iter().filter(|w| w.is_settling).map(|w| w.unit));
+            for (unit, run) in work.iter().flat_map(|w| w.batch_runs.iter().map(|id| (w.unit, id)))
+            {
+                if view.get::<Runs>(&(*tenant, *run))?.is_some_and(|run| run.commits > 0) {
+                    units.insert(unit);
+                }
+            }
+        }
+        Ok(units)
+    }
+
     /// Computes one round of moves.
     fn place(
         &mut self,
         nodes: &[NodeRecord],
         heard: &HashMap<u64, Beat>,
+        pinned: &HashSet<UnitId>,
         now: Instant,
     ) -> Solution {
         let all = self.work.all();
         let solve = |limit| {
             let work = all.iter().flat_map(|(tenant, work)| work.iter().map(|w| (*tenant, w)));
-            let problem = problem(work, nodes, heard, &refusals(heard));
+            let mut problem = problem(work, nodes, heard, &refusals(heard));
+            problem.units.iter_mut().for_each(|unit| unit.is_pinned = pinned.contains(&unit.id));
             let feeds = feeds(all.values().flatten(), &problem);
             solve_colocated(problem, &feeds, limit)
         };
@@ -298,10 +316,10 @@ async fn membership(
     Ok(())
 }
 
-/// Lists the buckets that one shard feeds.
+/// Lists the units that follow a shard.
 fn feeds<'a>(work: impl Iterator<Item = &'a Work>, problem: &Problem) -> Vec<Feed> {
     let busy: HashSet<_> = problem.units.iter().filter(|u| u.load > IDLE).map(|u| u.id).collect();
-    let feed = |shard, bucket| Feed { shard, bucket, is_busy: busy.contains(&shard) };
+    let feed = |shard, follower| Feed { shard, follower, is_busy: busy.contains(&shard) };
     work.filter_map(|w| Some(feed(w.reader?, w.unit))).collect()
 }
 
@@ -365,6 +383,7 @@ fn problem<'a>(
         tenant,
         load: effective_load(loads.get(&w.unit).copied()),
         at: w.at,
+        is_pinned: false,
         wants: BTreeMap::new(),
         refused_by: w.source.map(refused_by).unwrap_or_default(),
     });
@@ -402,6 +421,7 @@ mod tests {
             tenant: TenantId(uuid::Uuid::from_u128(1)),
             load: weigh(bytes),
             at: Some(NodeId(1 + i / 2)),
+            is_pinned: false,
             wants: BTreeMap::new(),
             refused_by: Default::default(),
         };
@@ -428,6 +448,8 @@ mod tests {
                     at: Some(NodeId(if i <= has { 1 } else { 2 })),
                     source: None,
                     reader: None,
+                    batch_runs: Vec::new(),
+                    is_settling: false,
                 })
                 .collect();
             let units = work.iter().map(|w| (TenantId(uuid::Uuid::from_u128(1)), w));

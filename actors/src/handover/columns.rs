@@ -24,7 +24,7 @@ const MISSING: &str = "_exchange_missing";
 
 /// Encodes a batch and returns its compressed payloads separately. A batch larger than `message`
 /// bytes will be split, so its payloads are inlined instead.
-pub(super) fn join(
+pub fn join(
     batch: MergeBatch,
     message: usize,
 ) -> Result<(RecordBatch, Option<Arc<Pages>>), ArrowError> {
@@ -84,7 +84,7 @@ fn with_metadata_columns(
 }
 
 /// Decodes a merge batch. If its payloads were sent separately, takes the next item of `pages`.
-pub(super) fn decode(
+pub fn decode(
     batch: &RecordBatch,
     pages: &mut impl Iterator<Item = Pages>,
 ) -> Result<MergeBatch, ArrowError> {

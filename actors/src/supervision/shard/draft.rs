@@ -1,0 +1,177 @@
+//! The files and rows of a Bronze commit, from its first batch until they are durable.
+
+use lakewright_catalog::records::{Delivery, EntityCounts, EntityProfile, Shard};
+use lakewright_proto::{FileId, Layer, RunId, ShardEpoch, SourcePosition, TableId};
+use lakewright_storage::parquet::{Footer, Origin, Owner, Profile, Span};
+use lakewright_storage::paths::{Day, Key, Month};
+use lakewright_storage::silver::MergeBatch;
+use lakewright_storage::table::{schemas, DataFile, StreamCounts};
+use serde::{Deserialize, Serialize};
+
+use super::open_file::{append, finish, packed_payload, OpenFile};
+use crate::error::WorkError;
+use crate::pipeline::verdict::reject::ReasonCounts;
+use crate::pipeline::{EntityBatch, PipelineOutput};
+use crate::services::Services;
+
+/// What the footers of a commit's files state.
+#[derive(Serialize, Deserialize)]
+pub(super) struct Label {
+    pub run: RunId,
+    pub epoch: ShardEpoch,
+    pub pack: String,
+    pub origin: Origin,
+    pub span: Span,
+    pub previous: Option<SourcePosition>,
+    pub next: SourcePosition,
+    pub deliveries: Vec<Delivery>,
+}
+
+/// The outcomes of a commit's records for one Silver table.
+#[derive(Serialize, Deserialize)]
+pub(super) struct TableCounts {
+    pub table: TableId,
+    pub counts: EntityCounts,
+    pub profile: EntityProfile,
+}
+
+/// What the catalog records about a commit.
+#[derive(Default, Serialize, Deserialize)]
+pub(super) struct Written {
+    pub files: Vec<DataFile>,
+    pub quality: Vec<DataFile>,
+    pub dead_letters: Vec<DataFile>,
+    pub rejected: ReasonCounts,
+    pub counts: StreamCounts,
+    pub tables: Vec<TableCounts>,
+}
+
+/// Files that are still open, and so invisible.
+#[derive(Default)]
+pub(super) struct Draft {
+    bronze: Option<OpenFile>,
+    quality: Option<OpenFile>,
+    dead_letters: Option<OpenFile>,
+    written: Written,
+    /// The validated rows of each table, in the order of [`Written::tables`].
+    rows: Vec<Vec<MergeBatch>>,
+}
+
+impl Draft {
+    /// Adds a batch that has records.
+    pub async fn add(
+        &mut self,
+        services: &Services,
+        shard: &Shard,
+        output: PipelineOutput,
+        ingested_at: i64,
+    ) -> Result<(), WorkError> {
+        let (store, tenant) = (&services.store, shard.tenant_id);
+        let source = services.catalog.view().table(shard.bronze_table)?.subject;
+        let key = |file| Key::Bronze { tenant, source, day: Day::of_micros(ingested_at), file };
+        let system = |name: &'static str| {
+            move |file| Key::System {
+                tenant,
+                table: name.to_owned(),
+                month: Month::of_micros(ingested_at),
+                file,
+            }
+        };
+        let at = |column: &str| Profile::System { time_column: column.to_owned() };
+        let (quality, dead) = (system("data_quality_results"), system("dead_letters"));
+        self.written.rejected.add(&output.dead_letters);
+        // Encoding dominates, so write the three files concurrently.
+        tokio::try_join!(
+            append(
+                &mut self.bronze,
+                store,
+                key,
+                (output.bronze, packed_payload(output.payload)?),
+                schemas::bronze(),
+                Profile::Bronze
+            ),
+            append(
+                &mut self.quality,
+                store,
+                quality,
+                (output.quality, Vec::new()),
+                schemas::quality_results(),
+                at("checked_at")
+            ),
+            append(
+                &mut self.dead_letters,
+                store,
+                dead,
+                (output.dead_letters, Vec::new()),
+                schemas::dead_letters(),
+                at("rejected_at")
+            ),
+        )?;
+        self.written.counts.add(&output.counts);
+        let find = |name: &str| services.catalog.view().table_by_name(tenant, Layer::Silver, name);
+        for batch in output.entities {
+            let table = find(&batch.table)?.ok_or_else(|| {
+                WorkError::Restart(format!("table silver.{} does not exist", batch.table))
+            })?;
+            self.add_rows(table.id, batch);
+        }
+        for batch in output.lists {
+            // A replacement creates its child tables when it commits, and builds them from Bronze.
+            if let Some(table) = find(&batch.table)? {
+                self.add_rows(table.id, batch);
+            }
+        }
+        Ok(())
+    }
+
+    fn add_rows(&mut self, table: TableId, batch: EntityBatch) {
+        let tables = &mut self.written.tables;
+        let at = tables.iter().position(|own| own.table == table).unwrap_or_else(|| {
+            let (counts, profile) = (EntityCounts::default(), EntityProfile::default());
+            tables.push(TableCounts { table, counts, profile });
+            self.rows.push(Vec::new());
+            tables.len() - 1
+        });
+        tables[at].counts.add(&batch.counts);
+        tables[at].profile.add(&batch.profile);
+        self.rows[at].push(batch.into());
+    }
+
+    /// Completes the encoding, which would otherwise delay the commits that follow.
+    pub async fn seal(&mut self) -> Result<(), WorkError> {
+        for file in
+            [&mut self.bronze, &mut self.quality, &mut self.dead_letters].into_iter().flatten()
+        {
+            file.end_row_group().await?;
+        }
+        Ok(())
+    }
+
+    /// Makes the files durable, and returns the rows of each table. A restore relies on the
+    /// previous commit having succeeded.
+    pub async fn finish(
+        self,
+        services: &Services,
+        shard: &Shard,
+        label: &Label,
+    ) -> Result<(Written, Vec<Vec<MergeBatch>>), WorkError> {
+        let (tenant, table, owner) = (shard.tenant_id, shard.bronze_table, Owner::Shard(shard.id));
+        let footer = |file: FileId| Footer {
+            previous: label.previous.clone(),
+            next: Some(label.next.clone()),
+            run: Some(label.run),
+            pack: Some(label.pack.clone()),
+            origin: Some(label.origin.clone()),
+            ..services.footer(tenant, table, file, owner, label.epoch, label.span)
+        };
+        // A restore may adopt the file although its commit never reached the journal.
+        let origin = Delivery::record_in(label.origin.clone(), &label.deliveries);
+        let bronze_footer = |file: FileId| Footer { origin: Some(origin.clone()), ..footer(file) };
+        let (files, quality, dead_letters) = tokio::try_join!(
+            finish(self.bronze, &bronze_footer),
+            finish(self.quality, &footer),
+            finish(self.dead_letters, &footer)
+        )?;
+        Ok((Written { files, quality, dead_letters, ..self.written }, self.rows))
+    }
+}
