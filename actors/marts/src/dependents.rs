@@ -76,10 +76,10 @@ pub fn indexes(
     let mut goals = Vec::new();
     for pinned in engine.packs(tenant)?.iter() {
         for index in pinned.pack.search() {
-            if !tables.iter().any(|table| table.name == index.table) {
+            if !tables.iter().any(|table| index.is_on(table.layer, &table.name)) {
                 continue;
             }
-            let input = Input::of(&services.catalog.view(), tenant, Layer::Silver, &index.table)?;
+            let input = Input::of(&services.catalog.view(), tenant, index.layer, &index.table)?;
             let mut parts = vec![index.name.clone()];
             parts.extend(index.model.as_ref().map(|_| vectors_of(&index.name)));
             goals.extend(input.map(|input| IndexGoal { tenant, parts, input: input.state }));

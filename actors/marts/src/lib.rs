@@ -46,8 +46,8 @@ use std::time::Duration;
 use lakewright_catalog::keyspace::{BronzeCommits, OpenRuns, PackPins, Queue, Runs};
 use lakewright_catalog::records::{GoldBuild, GoldInput, RunMode};
 use lakewright_catalog::{Read as _, View};
-use lakewright_proto::{CommitSeq, Error, Layer, RunId, TableId, TenantId};
-use lakewright_query::marts::{last_build, Input};
+use lakewright_proto::{CommitSeq, Error, RunId, TableId, TenantId};
+use lakewright_query::marts::last_build;
 use lakewright_query::QueryEngine;
 use lakewright_search::vectors_of;
 use lakewright_storage::pack::{Mart, SearchIndex};
@@ -96,7 +96,15 @@ impl Product {
     ) -> Result<Built, Error> {
         match self {
             Self::Index(index) => {
-                Box::pin(search::build(services, engine, tenant, pack, index)).await
+                Box::pin(search::build(
+                    services,
+                    engine,
+                    tenant,
+                    pack,
+                    index,
+                    search::Extent::Changes,
+                ))
+                .await
             }
             Self::Vectors(index) => {
                 Box::pin(vectors::build(services, engine, tenant, pack, index)).await
@@ -116,7 +124,7 @@ impl Product {
             Self::Vectors(index) => vectors::state(services, engine, tenant, pack, index).await?,
             Self::Index(index) => {
                 let view = services.catalog.view();
-                let input = Input::of(&view, tenant, Layer::Silver, &index.table)?;
+                let input = search::input(&view, tenant, index)?;
                 State {
                     changed_at: input.as_ref().and_then(|i| i.changed_at).unwrap_or_default(),
                     loading: loading(&view, tenant, input.iter().map(|i| i.state.table))?,

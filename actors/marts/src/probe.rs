@@ -6,7 +6,7 @@ use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::IndexProbes;
 use lakewright_catalog::records::{GoldBuild, IndexProbe};
 use lakewright_catalog::{Read as _, View};
-use lakewright_proto::{CommitSeq, Error, Layer, TableId, TenantId};
+use lakewright_proto::{CommitSeq, Error, TableId, TenantId};
 use lakewright_query::QueryEngine;
 use lakewright_search::segment::blocking;
 use lakewright_search::vectors_of;
@@ -27,8 +27,9 @@ fn wanted(
     tenant: TenantId,
     index: &SearchIndex,
 ) -> Result<Option<PendingProbe>, Error> {
-    let silver = view.table_by_name(tenant, Layer::Silver, &index.table)?;
-    let Some((silver, (table, texts))) = silver.zip(last(view, tenant, &index.name)?) else {
+    // A Gold table has no watermark, so its index is never late.
+    let rows = view.table_by_name(tenant, index.layer, &index.table)?;
+    let Some((rows, (table, texts))) = rows.zip(last(view, tenant, &index.name)?) else {
         return Ok(None);
     };
     let vectors = last(view, tenant, &vectors_of(&index.name))?;
@@ -40,7 +41,7 @@ fn wanted(
     let before = view.get::<IndexProbes>(&table.id)?.unwrap_or_default();
     let probe = IndexProbe {
         snapshot: view.version()?,
-        watermark: view.gold_input(&silver)?.watermark,
+        watermark: view.gold_input(&rows)?.watermark,
         is_late: reached.unwrap_or_default() < before.watermark,
         ..IndexProbe::default()
     };

@@ -26,6 +26,7 @@ pub use crate::relations::client::session_settings::SessionSettings;
 pub use crate::relations::client::settings::{
     posix_zone, setting, Setting, COMPATIBILITY, POSTGRES_VERSION,
 };
+pub use crate::relations::indexed_rows::IndexedRows;
 pub use crate::relations::indexes::OpenIndex;
 pub use crate::relations::marts::{BuiltinPacks, LoadedPack, MartShape, Substitute};
 pub use crate::relations::options::QueryOptions;
@@ -50,6 +51,7 @@ pub use lakewright_sql::text;
 /// Grants, row policies and masks.
 pub mod access {
     pub use crate::planning::access::applied::TableAccess;
+    pub use crate::planning::access::indexes::Exposure;
     pub use crate::relations::access::{Derivation, Rights};
     pub use crate::statements::access::change::RuleChange;
     pub use crate::statements::access::declared::Transition;

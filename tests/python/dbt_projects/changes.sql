@@ -64,6 +64,14 @@ INSERT INTO t VALUES (19.49, 19.49, 'text', 5, '{0.125}')
 UPDATE t SET d = d / 8.0
 INSERT INTO t (b) VALUES (1000)
 
+-- padding
+CREATE TABLE t (id char(5) PRIMARY KEY, n int)
+INSERT INTO t VALUES ('a', 1), ('b    ', 2), ('c      ', 3)
+INSERT INTO t SELECT 'd' || '  ', 4
+UPDATE t SET id = 'e ' WHERE id = 'a'
+UPDATE t SET n = n + 10 WHERE id IN ('b', 'c', 'd', 'e')
+INSERT INTO t VALUES ('b', 5)
+
 -- values
 CREATE TABLE t (a bytea, b int[], c jsonb, d interval, e bool, f numeric, g timestamptz, h char(3), i uuid, j int2, k real, l timestamp)
 SET timezone = 'Asia/Tokyo'

@@ -1,7 +1,9 @@
 """Days that share files, and chains, with outside readers, expiry, crashes and old nodes."""
 
 import shutil
+import time
 from collections.abc import Iterator
+from datetime import UTC, datetime
 from pathlib import Path
 
 import pyarrow.parquet as pq
@@ -9,7 +11,7 @@ import pytest
 from backup_test import Lost
 from calendar_shop import MARTS, UNPUBLISHED, CalendarShop, start_on
 from iceberg_tables.readers import assert_reads
-from lake import wait_until
+from lake import clock, wait_until
 from shop import BY_REGION, counters, mart, sales
 
 COMMITS = "SELECT mart, built_at FROM system.mart_builds WHERE as_of_date = current_date"
@@ -193,3 +195,18 @@ def test_a_mart_keeps_its_turn_while_its_days_share_files(node: Lost) -> None:
         verified.append(sorted(name for name, rows in scanned.items() if rows))
     assert verified == [["first"], ["second"], []]
     assert shop.sql("SELECT message FROM system.alerts WHERE kind ~ '^mart_'") == []
+
+
+def test_a_reused_plan_follows_the_date_of_a_running_node(node: Lost) -> None:
+    days = "current_date::text AS a, 'today'::date::text AS b, now()::date::text AS c"
+    shop = CalendarShop(node, dated=mart(f"SELECT DISTINCT {days} FROM sale"))
+    node.stop(60)
+    node.env |= clock(int(datetime(2027, 1, 28, 23, 59, 20, tzinfo=UTC).timestamp() - time.time()))
+    node.start()
+    for _ in range(2):
+        shop.cli("mart", "rebuild", "dated")
+    assert counters(node, "lakewright_mart_plans_reused_total", "stage")["optimized"]
+    query = "SELECT as_of_date::text, a, b, c FROM dated"
+    assert shop.sql(query) == [("2027-01-28",) * 4]
+    wait_until("the day is built", lambda: shop.sql(query)[0][0] == "2027-01-29", 90)
+    assert shop.sql(query) == [("2027-01-29",) * 4]

@@ -222,18 +222,35 @@ impl Round {
         current
     }
 
-    /// Returns the Gold marts whose stored rows are those that their queries give at `self.now`,
-    /// which must not be later than the snapshot.
-    pub fn exact(&self) -> Vec<String> {
+    /// Returns the Gold marts whose rows, as `session` has them stored, are those that their queries
+    /// give at `instant`. That must be no later than `self.now`, nor that than the snapshot. Marts
+    /// that depend on the Silver table `except` are left out.
+    pub fn exact(
+        &self,
+        session: &QuerySession,
+        instant: i64,
+        except: Option<&str>,
+    ) -> Result<Vec<String>, Error> {
+        // A pack can return to an earlier version before any build has used the rates in between.
+        let has_other_rates = session.rates_differ(instant, session.present()?.max(instant))?;
+        let differs = |(layer, name): &(Layer, String)| match layer {
+            Layer::Silver => except
+                .and_then(|table| name.strip_prefix(table))
+                .is_some_and(|suffix| suffix.is_empty() || suffix.starts_with("__")),
+            Layer::System => has_other_rates && name == "rates",
+            _ => false,
+        };
+        let is_fixed = |shape: &MartShape| shape.is_repeatable && !shape.reads.iter().any(differs);
         let mut exact = self.current();
         for (at, node) in self.nodes.iter().enumerate() {
             exact[at] = exact[at]
-                && node.shape.as_ref().is_ok_and(|shape| shape.is_repeatable)
-                && node.last.as_ref().is_some_and(|last| last.built_at <= self.now)
+                && node.shape.as_deref().is_ok_and(is_fixed)
+                && node.last.as_ref().is_some_and(|last| last.built_at <= instant)
+                && node.output.as_ref().is_none_or(|own| own.looked_up <= session.version())
                 && node.upstream.iter().all(|i| exact[*i]);
         }
         let nodes = self.nodes.iter().zip(exact).filter(|(_, is_exact)| *is_exact);
-        nodes.map(|(node, _)| node.mart.name.clone()).collect()
+        Ok(nodes.map(|(node, _)| node.mart.name.clone()).collect())
     }
 
     /// Returns the marts that a mart reads directly or indirectly.

@@ -44,7 +44,7 @@ async fn explain_newest(
     let Some(closing) = closings.into_values().rfind(is_pending) else { return Ok(false) };
     let definitions = lakewright_metrics::for_tenant(&services.catalog.view(), tenant)?;
     let session = engine.session(tenant, None)?;
-    let period = session.present().and_then(|now| Period::new(&session, closing.known_at, now));
+    let period = Period::open(services, &session, closing.known_at, session.present()?).await;
     let mut restated = BTreeMap::new();
     for (name, figure) in closing.restated.iter().filter(|(_, figure)| figure.is_pending) {
         let why = match &period {

@@ -94,7 +94,10 @@ impl Check<'_> {
             let period =
                 match rows > EXPLAIN_FIRST_ROWS && catalog.supports(Feature::ClosingChecks)? {
                     true => None,
-                    false => Some(Period::new(&session, closing.known_at, session.present()?)?),
+                    false => {
+                        let (since, until) = (closing.known_at, session.present()?);
+                        Some(Period::open(self.services, &session, since, until).await?)
+                    }
                 };
             let check = Box::pin(report(period.as_ref(), &definitions, closing, changed)).await;
             catalog.propose("node", Command::NoteClosingCheck(check)).await?;

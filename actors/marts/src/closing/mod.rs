@@ -101,7 +101,7 @@ async fn exact_at(
     present: &QuerySession,
     at: i64,
 ) -> Result<QuerySession, Error> {
-    let current = Round::open(services, present, None, at).await?.exact();
+    let current = Round::open(services, present, None, at).await?.exact(present, at, None)?;
     present.known_at(at)?.with_current(current)
 }
 

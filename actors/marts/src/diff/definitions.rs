@@ -79,10 +79,14 @@ fn judge_mart(old: &Mart, new: &Mart) -> Verdict {
 }
 
 fn judge_index(old: &SearchIndex, new: &SearchIndex) -> Verdict {
-    if *old != (SearchIndex { description: old.description.clone(), ..new.clone() }) {
+    if (old.fingerprint(), &old.model) != (new.fingerprint(), &new.model) || old.text != new.text {
         return Some((Outcome::Rebuild, "its text or model changes".to_owned()));
     }
-    (old != new).then(|| (Outcome::Change, "its description changes".to_owned()))
+    if old.columns != new.columns {
+        return Some((Outcome::Change, "the columns of its Lance dataset change".to_owned()));
+    }
+    (old.description != new.description)
+        .then(|| (Outcome::Change, "its description changes".to_owned()))
 }
 
 fn of_pack(old: Option<&Pack>, new: &Pack) -> Vec<DefinitionChange> {

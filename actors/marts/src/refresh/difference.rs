@@ -172,7 +172,7 @@ impl<'a> Difference<'a> {
         key: Option<&[String]>,
     ) -> Self {
         let mart = job.mart;
-        // Half a batch is written faster than a file and a vector. A sorted file keeps its order.
+        // Released programs may read the newest file of a small mart. A sorted file keeps its order.
         let is_one_file = unmatched.as_ref().is_none_or(|stored| {
             mart.by.is_empty()
                 && (job.has_file_readers

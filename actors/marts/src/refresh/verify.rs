@@ -3,6 +3,7 @@
 //! Rows are summed into digests that do not depend on their order. A first pass sums by buckets of
 //! keys. If a bucket differs, a second pass sums by its keys to name one.
 
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use arrow::compute::cast;
@@ -57,7 +58,8 @@ pub(crate) fn due(builds: &[Option<&GoldBuild>], today: u32) -> Vec<usize> {
         let is_unverified = refresh.is_unverified || build.changed_keys() > Some(0);
         if is_done || is_unverified && build.date < today {
             let cost = refresh.cost.map_or(BUDGET_US, |cost| cost.full_us);
-            waiting.push((!is_done, refresh.verified_on, at, cost));
+            // A mart that cannot be built never takes its turn, so older builds come last.
+            waiting.push((!is_done, (Reverse(build.date), refresh.verified_on), at, cost));
         }
     }
     waiting.sort_unstable();

@@ -203,4 +203,6 @@ fn marts_are_verified_in_turn_within_a_budget() {
         |builds: &[GoldBuild]| verify::due(&builds.iter().map(Some).collect::<Vec<_>>(), today);
     assert_eq!(due(&[build(None, false), build(Some(9), true), build(Some(8), true)]), [2]);
     assert!(due(&[build(Some(9), true), build(Some(today), false)]).is_empty());
+    let failing = GoldBuild { date: today - 2, ..build(None, true) };
+    assert_eq!(due(&[failing, build(Some(9), true)]), [1]);
 }

@@ -117,8 +117,8 @@ impl TenantJob for Builder {
     }
 
     fn applies(&self, tenant: TenantId) -> Result<bool, Error> {
-        // A materialized view of SQL tables changes although its tenant has never had a run.
-        let has_views = self.care == JobKind::Tables && {
+        // A materialized view or an index of SQL tables changes although its tenant has had no run.
+        let has_views = !matches!(self.care, JobKind::Closings | JobKind::Restatements) && {
             let view = self.services.catalog.view();
             view.get::<ViewVersions>(&tenant)?.is_some()
                 && view.get::<Tenants>(&tenant)?.is_some_and(|own| own.status == Status::Active)

@@ -201,7 +201,7 @@ pub(super) async fn drop_bystanders(
         if !lines.iter().any(has_several_tables) {
             break;
         }
-        let held = period.session.known_at_except(period.until, &table, period.since)?;
+        let held = period.without_changes_of(&table)?;
         let mut without = Side::open(&held, subject, term).await?;
         for line in &mut *lines {
             let value = without.take(&line.id, term).await?.or_zero();

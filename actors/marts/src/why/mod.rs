@@ -18,13 +18,16 @@ pub use bigdecimal::BigDecimal;
 pub(crate) use figure::Figure;
 use futures::future::BoxFuture;
 use futures::{FutureExt as _, TryStreamExt as _};
+use lakewright_actors::services::Services;
 use lakewright_metrics::{Calendar, Definitions};
-use lakewright_proto::{Error, ErrorCode, Layer};
+use lakewright_proto::{boxed, Error, ErrorCode, Layer};
 use lakewright_query::QuerySession;
 pub(crate) use plans::Plans;
 use subject::Subject;
 use terms::Term;
 pub use text::difference;
+
+use crate::chain::Round;
 
 /// Why a row's contribution changed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -156,13 +159,17 @@ pub struct Change {
     pub notices: Vec<String>,
 }
 
-/// The lake at two instants. Its marts are computed once for all explanations.
+/// The lake at two instants. A mart is read if its stored rows are those of the instant, and is
+/// otherwise computed once for all explanations.
 pub struct Period {
     session: QuerySession,
+    marts: Round,
     since: i64,
     until: i64,
     before: QuerySession,
     pub(crate) after: QuerySession,
+    /// Like `after`, but its plans show the inputs of all marts.
+    unstored: QuerySession,
     /// The data of `before` with the clock of `after`, and then also with its rates.
     trials: Vec<(Cause, QuerySession)>,
     changes: QuerySession,
@@ -171,13 +178,21 @@ pub struct Period {
 
 impl Period {
     /// Opens the sessions for two instants, in microseconds since 1970.
-    pub fn new(session: &QuerySession, since: i64, until: i64) -> Result<Self, Error> {
+    #[boxed]
+    pub async fn open(
+        services: &Services,
+        session: &QuerySession,
+        since: i64,
+        until: i64,
+    ) -> Result<Self, Error> {
         let (before, after) = (session.known_at(since)?, session.known_at(until)?);
         if since > until {
             let message = "--since must not be later than --until, which defaults to now";
             return Err(Error::new(ErrorCode::InvalidArgument, message));
         }
-        let aged = session.known_at_with_clock(since, until)?;
+        let marts = Round::open(services, session, None, until).await?;
+        let unchanged = marts.exact(session, since, None)?;
+        let aged = session.known_at_with_clock(since, until)?.with_current(unchanged.clone())?;
         let mut trials = vec![(Cause::Time, aged.clone())];
         if session.rates_differ(since, until)? {
             trials.push((Cause::Rates, aged.with_rates_at(until)?));
@@ -186,8 +201,10 @@ impl Period {
             session: session.clone(),
             since,
             until,
-            before,
-            after,
+            before: before.with_current(unchanged)?,
+            after: after.with_current(marts.exact(session, until, None)?)?,
+            unstored: after,
+            marts,
             trials,
             changes: session.changes_between(since, until)?,
             plans: Plans::default(),
@@ -268,6 +285,12 @@ impl Period {
             }
         }
         Ok(Figure::default())
+    }
+
+    /// Returns the lake at the second instant, with one Silver table as it was at the first.
+    fn without_changes_of(&self, table: &str) -> Result<QuerySession, Error> {
+        let held = self.session.known_at_except(self.until, table, self.since)?;
+        held.with_current(self.marts.exact(&self.session, self.until, Some(table))?)
     }
 
     fn has_changes(&self, table: &str) -> bool {

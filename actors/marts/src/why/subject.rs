@@ -77,7 +77,7 @@ impl<'a> Subject<'a> {
         let filtered = filter.split('\'').step_by(2).flat_map(words).collect();
         let model =
             other.and_then(|name| definitions.model(name)).unwrap_or(model).reading(&filtered);
-        let session = &period.after;
+        let session = &period.unstored;
         let packs = session.packs()?;
         let session = match packs.iter().find(|p| p.pack.name() == model.origin.pack) {
             Some(pack) => session.for_pack(pack)?,

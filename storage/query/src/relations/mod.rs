@@ -8,6 +8,7 @@ pub(crate) mod activity;
 pub(crate) mod changes;
 pub(crate) mod chunks;
 pub(crate) mod client;
+pub(crate) mod indexed_rows;
 pub(crate) mod indexes;
 pub(crate) mod keys;
 pub(crate) mod marts;

@@ -90,6 +90,11 @@ impl QuerySession {
         self.planner.with_empty_marts().map(Self::new)
     }
 
+    /// Returns a session in the time zone with a valid name.
+    pub fn in_zone(&self, zone: &str) -> Result<Self, Error> {
+        self.planner.in_zone(zone).map(Self::new)
+    }
+
     /// Returns a session in which `pack` replaces the pinned version of the same name.
     pub fn with_pinned(&self, pack: &Arc<LoadedPack>) -> Result<Self, Error> {
         self.planner.with_pinned(pack).map(Self::new)

@@ -6,10 +6,13 @@ use arrow_array::RecordBatch;
 use arrow_schema::SchemaRef;
 use futures::future::BoxFuture;
 use lakewright_proto::{boxed, Behaviour, Error, Layer, Release, TenantId};
+use lakewright_storage::pack::SearchIndex;
 
 use crate::execution::stream::QueryStream;
+use crate::planning::access::indexes::{exposure, Exposure};
 use crate::planning::planned::Planned;
 use crate::planning::{catalog, result_types};
+use crate::relations::indexed_rows::IndexedRows;
 use crate::relations::indexes::OpenIndex;
 use crate::relations::passport::Passport;
 use crate::session::QuerySession;
@@ -56,6 +59,17 @@ impl QuerySession {
     #[boxed]
     pub async fn search_index(&self, name: &str) -> Result<OpenIndex, Error> {
         self.planner.scope.required_index(name).await
+    }
+
+    /// Returns the SQL that reads the rows of an index.
+    pub fn indexed_rows(&self, index: &SearchIndex) -> Result<IndexedRows, Error> {
+        self.planner.scope.indexed_rows(index)
+    }
+
+    /// Returns what of an index's table may be copied to where no mask applies.
+    #[boxed]
+    pub async fn exposure(&self, index: &SearchIndex) -> Result<Exposure, Error> {
+        exposure(&self.planner.scope, index).await
     }
 
     /// Returns the session's catalog version.

@@ -83,6 +83,11 @@ impl AdminService {
             Layer::Silver => self.explain_silver(caller.tenant.id, &table, &r).await,
             // Each chunk or vector derives from one Silver row.
             Layer::Platinum if self.mart(caller.tenant.id, &table.name).is_err() => {
+                if table.subject.starts_with("gold.") {
+                    let why =
+                        format!("{0} indexes {1}; explain a row of {1}", table.name, table.subject);
+                    return Err(Error::new(ErrorCode::InvalidArgument, why));
+                }
                 let rows = self.table(caller.tenant.id, &format!("silver.{}", table.subject))?;
                 reader.require_trace(rows.layer, &rows.name)?;
                 self.explain_silver(caller.tenant.id, &rows, &r).await

@@ -43,7 +43,7 @@ impl AdminService {
             "" => session.present()?,
             until => parse_instant(until, &definitions.calendar)?,
         };
-        let period = Box::new(Period::new(&session, since, until)?);
+        let period = Box::new(Period::open(services, &session, since, until).await?);
         let work = async move { period.explain(&definitions, &r.metric, &r.filters, limit).await };
         let mut change = services.work.clone().of_tenant(tenant, work).await?;
         for line in change.parts.iter_mut().flat_map(|part| &mut part.lines) {

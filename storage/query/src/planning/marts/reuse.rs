@@ -129,6 +129,7 @@ async fn inputs(
     let mut providers = Providers::new();
     for (layer, name) in &shape.reads {
         let table = provider(scope, *layer, name).await.ok().flatten();
+        // This excludes change tables. The expansion of `TABLE__history` depends on their expiry.
         let Some(table) = table.filter(|table| table.get_logical_plan().is_none()) else {
             return Ok(None);
         };

@@ -7,7 +7,7 @@ use datafusion::common::tree_node::{Transformed, TreeNode as _};
 use datafusion::common::{plan_datafusion_err, ScalarValue};
 use datafusion::error::Result as DfResult;
 use datafusion::execution::FunctionRegistry as _;
-use datafusion::functions::expr_fn::{abs, coalesce};
+use datafusion::functions::expr_fn::{abs, coalesce, nullif};
 use datafusion::logical_expr::expr::AggregateFunction;
 use datafusion::logical_expr::utils::conjunction;
 use datafusion::logical_expr::{
@@ -281,7 +281,9 @@ fn float(value: Expr) -> Expr {
 fn divide(left: Expr, right: Expr) -> DfResult<Expr> {
     let right = float(right);
     // Arrow does not consider -0 equal to 0.
-    when(abs(right.clone()).gt(lit(0.0_f64)), float(left) / right).end()
+    let divisor = when(abs(right.clone()).gt(lit(0.0_f64)), right).end()?;
+    // Without `nullif`, a condition on the metric would get the notice of a division by zero.
+    Ok(float(left) / nullif(divisor, lit(0.0_f64)))
 }
 
 /// Converts a number to an exact literal if possible.

@@ -40,6 +40,13 @@ impl Planner {
         self.derive(|overlay| overlay.now_us = now_us)
     }
 
+    /// Returns a session in the time zone with a valid name.
+    pub(crate) fn in_zone(&self, zone: &str) -> Result<Self, Error> {
+        let mut scope = self.scope.clone();
+        Arc::make_mut(&mut scope.session_settings).zone = (zone != "UTC").then(|| zone.into());
+        Planner::of(&scope)
+    }
+
     /// Returns a session that reads upstream marts at the versions in a build's inputs.
     pub(crate) fn with_inputs(&self, inputs: &[GoldInput]) -> Result<Self, Error> {
         self.derive(|overlay| overlay.inputs = inputs.to_vec())

@@ -7,7 +7,7 @@ use lakewright_catalog::records::{GoldBuild, GoldInput, Table};
 use lakewright_catalog::{Read as _, View};
 use lakewright_proto::{Error, Layer, TableId, TenantId};
 use lakewright_storage::error::Result as StorageResult;
-use lakewright_storage::pack::Mart;
+use lakewright_storage::pack::{Mart, SearchIndex};
 
 use super::packs::LoadedPack;
 use super::shapes::MartShape;
@@ -52,6 +52,36 @@ impl Input {
             _ => Ok(None),
         }
     }
+
+    /// Returns the state of an index's table.
+    pub fn of_index(
+        view: &View<'_>,
+        tenant: TenantId,
+        index: &SearchIndex,
+    ) -> Result<Option<Self>, Error> {
+        let input = Self::of(view, tenant, index.layer, &index.table)?;
+        Ok(input.map(|own| Self { state: recorded_by_index(own.layer, own.state), ..own }))
+    }
+}
+
+/// Returns what an index records of its table. Of a Gold table that is only the version, because the
+/// catalog refuses to drop a table that a build names, and a change of its columns replaces it.
+pub(crate) fn recorded_by_index(layer: Layer, input: GoldInput) -> GoldInput {
+    match layer {
+        Layer::Gold => GoldInput { table: GoldInput::DEFINITIONS, ..input },
+        _ => input,
+    }
+}
+
+/// Returns the newest build of a table, in which an index names its Gold table again.
+pub(crate) fn traced_build(view: &View<'_>, table: &Table) -> StorageResult<Option<GoldBuild>> {
+    let mut build = last_build(view, table.id)?;
+    let indexed = table.subject.strip_prefix("gold.").filter(|_| table.layer == Layer::Platinum);
+    let indexed = indexed.map(|name| view.table_by_name(table.tenant_id, Layer::Gold, name));
+    if let Some((build, indexed)) = build.as_mut().zip(indexed.transpose()?.flatten()) {
+        build.inputs.iter_mut().for_each(|input| input.table = indexed.id);
+    }
+    Ok(build)
 }
 
 impl MartShape {

@@ -3,6 +3,7 @@
 use lakewright_catalog::keyspace::{Deliveries, Shards, SourceShards};
 use lakewright_catalog::Read as _;
 use lakewright_storage::error::Result;
+use object_store::path::Path;
 
 use super::cells::Kind::{Number, Text, Time};
 use super::cells::{number, text, Cell, Kind};
@@ -30,6 +31,9 @@ pub(super) fn rows(scope: &Scope) -> Result<Vec<Vec<Cell>>> {
             // A load puts a hash before the name of each file that it uploads.
             let is_tag = |tag: &str| tag.len() >= 8 && tag.bytes().all(|b| b.is_ascii_hexdigit());
             let tagged = name.split_once('-').filter(|(tag, _)| shard.is_loaded && is_tag(tag));
+            // The store has percent-encoded that name.
+            let decoded = tagged.and_then(|(_, own)| Path::from_url_path(own).ok());
+            let name = decoded.as_ref().map_or(name, Path::as_ref);
             let status = match delivery.offsets.without(&withdrawn).is_empty() {
                 _ if delivery.question.is_some() => "held",
                 true => "withdrawn",
@@ -39,7 +43,7 @@ pub(super) fn rows(scope: &Scope) -> Result<Vec<Vec<Cell>>> {
                 vec![
                     text(delivery.id()),
                     text(&shard.stream),
-                    text(tagged.map_or(name, |(_, own)| own)),
+                    text(name),
                     text(status),
                     number(delivery.at),
                     text(delivery.run),

@@ -202,6 +202,7 @@ impl SystemTable {
                 ("vectors_stale", Flag),
                 ("recall", Real),
                 ("probed_at", Time),
+                ("text_columns", Text),
             ],
             Self::MartBuilds => &[
                 ("mart", Text),

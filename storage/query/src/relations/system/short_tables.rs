@@ -6,6 +6,7 @@ use lakewright_search::vectors_of;
 use lakewright_storage::error::Result;
 
 use super::cells::{maybe, maybe_number, number, text, word, Cell};
+use crate::relations::marts::inputs::{input_of, recorded_by_index};
 use crate::relations::passport;
 use crate::relations::scope::Scope;
 use lakewright_catalog::keyspace::*;
@@ -121,8 +122,9 @@ pub(crate) fn indexes(s: &Scope) -> Rows {
         let Some(build) = s.catalog.view().get::<GoldBuilds>(&(table.id, 0))? else { continue };
         let Some(index) = s.keys.search(&s.catalog, &build.pack, &table.name)? else { continue };
         let view = s.catalog.view();
-        let silver = view.table_by_name(s.tenant, Layer::Silver, &index.table)?;
-        let input = silver.map(|silver| view.gold_input(&silver)).transpose()?;
+        let indexed = view.table_by_name(s.tenant, index.layer, &index.table)?;
+        let input = indexed.map(|indexed| input_of(&view, &indexed)).transpose()?;
+        let input = input.map(|input| recorded_by_index(index.layer, input));
         let pins = view.scan::<PackPins>(&s.tenant)?;
         let is_pinned = pins.iter().any(|(_, hash)| *hash == build.pack);
         let is_stale =
@@ -145,6 +147,7 @@ pub(crate) fn indexes(s: &Scope) -> Rows {
             index.model.map_or(Cell::Null, |_| Cell::Flag(embedded.as_ref().is_none_or(is_stale))),
             probe.as_ref().and_then(IndexProbe::recall).map_or(Cell::Null, Cell::Real),
             maybe_number(probe.map(|probe| probe.at)),
+            text(Vec::from_iter(index.text.into_iter().map(|column| column.name)).join(", ")),
         ]);
     }
     Ok(rows)

@@ -108,6 +108,8 @@ impl SavedView {
         let value =
             if is_default(value) { self.default_of(column).unwrap_or("NULL") } else { value };
         match self.cast_type(column) {
+            // Comparisons expect stored values to have no padding.
+            Some(of) if of == "bpchar" => format!("CAST(rtrim(CAST({value} AS text)) AS bpchar)"),
             Some(of) => format!("CAST({value} AS {of})"),
             None => format!("({value})"),
         }
