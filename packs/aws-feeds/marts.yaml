@@ -1,4 +1,4 @@
-# Gold tables. docs/marts/settlement.md defines their columns and assumptions.
+# Gold tables. docs/marts/settlement.md defines their rules. docs/reference/mart-columns.md is generated from this file.
 marts:
   - name: settlement_mart
     description: "invoiced, refunded, fees, tax, collected, paid out and outstanding by invoice"
@@ -167,7 +167,7 @@ marts:
       is_payable: "whether it changes what AWS owes"
       is_matched: "whether its invoiced event is in the feed"
       usd_rate: *rate
-      invoice_id: "the invoice of the charge or, for a fee, that of its sale"
+      invoice_id: "the invoice of the charge; a fee or a reseller's cost has that of the sale with the same buyer_invoice_id, and its due_date"
       invoice_date: *invoice_date
       due_date: *due_date
       agreement_id: *agreement

@@ -10,6 +10,8 @@ settings:
   # An invoice that is overdue for longer is doubtful, and is left out of expected payouts.
   # So is everything that its customer owes, if the customer has paid nothing since it was due.
   doubtful_days: 90
+  # The same limit for a customer that has never paid.
+  first_payment_days: 30
   # The day of the month on which AWS pays out, or daily. With auto, the last three payouts decide.
   payday: auto
   # A renewal is examined if its first deadline is within this many days.

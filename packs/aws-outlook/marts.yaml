@@ -1,4 +1,4 @@
-# Gold tables. docs/marts defines their assumptions.
+# Gold tables. docs/marts defines their rules. docs/reference/mart-columns.md is generated from this file.
 marts:
   - name: cash_forecast
     description: "expected invoices and payouts, from today to the end of the twelfth month from now"
@@ -10,7 +10,7 @@ marts:
       flow: &flow "billing or payout; do not add the two"
       day: &day "the expected day"
       basis: "that of billing_schedule, or open invoice or collected invoice"
-      certainty: "contracted, estimated, or doubtful if the invoice is long overdue or the customer has stopped paying"
+      certainty: "contracted, estimated, or doubtful if the invoice is long overdue or the customer does not pay"
       agreement_id: &charged "the agreement; null for usage"
       invoice_id: "the invoice, if it has been issued"
       customer_id: &customer_id "matches customer_mart.customer_id"
@@ -36,7 +36,7 @@ marts:
       actual: "invoices less credits, or the lines of successful payouts"
       error: "contracted plus estimated, less actual"
       usd_rate: "USD per unit of the currency at the end of target_month"
-      new_sales: "the part of actual from agreements that were accepted after made_on, except for expected renewals"
+      new_sales: "the part of actual from agreements that were accepted after made_on, except for expected renewals and the replacements of expected billings"
       known_error: "error without new_sales"
 
   - name: billing_schedule
@@ -112,14 +112,14 @@ marts:
       customer_id: "the customer that accepted it, or else that of its lowest buyer account"
       customer_name: *customer
       product: *product
-      offer_status: "open, expiring, accepted, reissued or expired"
+      offer_status: "accepted if an agreement, a version of one or an invoice names the offer; else reissued if it expired and another for the customer and product followed within reissue_days; else expired; else expiring within expiring_days; else open"
       released_on: "day of its release, or of its first revision in the feeds"
       expires_on: "last day on which it can be accepted"
       accepted_on: "day of its first acceptance"
       agreement_id: "the agreement of that acceptance"
       days_to_accept: "days from released_on to accepted_on"
       currency: *currency
-      offered: "the accepted value, or else the offer's payment schedule, fixed price or only unit price; a resale has an accepted value once its term is invoiced"
+      offered: "the accepted value, or else the offer's payment schedule, fixed price or only unit price, counted as one unit; a resale has an accepted value once its term is invoiced"
       offered_usd: "offered at the rate of its acceptance, or today's"
       target_agreement_id: "the agreement that it renews, if AWS states one"
 
@@ -192,8 +192,8 @@ marts:
       billed: "quantity in the usage feed, from the first metering record to the last"
       not_compared: "quantity metered before or after the days of the usage feed"
       unbilled: "metered less billed"
-      unbilled_usd: "unbilled at the row's average price; null if nothing was billed, or without a rate or a resale's wholesale share"
-      comparison: "matched, underbilled, overbilled, not metered or not compared"
+      unbilled_usd: "unbilled at the row's average price and, for a resale, the wholesale share of its latest invoice; null if nothing was billed, or without a rate or that share"
+      comparison: "matched; underbilled or overbilled if AWS bills less or more than was metered; not metered if it bills usage without a record, such as instance hours; not compared if the usage feed lacks the days"
 
   - name: monthly_usage
     description: "usage by month, customer and product"

@@ -8,7 +8,7 @@ tables:
     columns:
       customer_id: "matches customer_mart.customer_id"
       segment: "the name of the customer's cluster"
-      segment_description: "the medians of the segment's customers, in words"
+      segment_description: "the median revenue of the segment's customers and their mean usage share, growth and tenure, in words"
       country: "the country of its first account in the feeds, or else of an opportunity"
 
   - name: segment_features
@@ -21,7 +21,7 @@ tables:
       monthly_usd: "MRR plus the average usage of the three preceding months"
       usage_share: "the part of monthly_usd that is usage"
       tenure_months: "months since the first active month"
-      growth: "mrr_trend and usage_trend, weighted by usage_share"
+      growth: "mrr_trend and usage_trend, weighted by usage_share; usage counts after the customer's first seven months"
       size_score: "the percentile of monthly_usd"
       usage_score: "usage_share as a percentage"
       growth_score: "growth, from 0 for -50% to 100 for +50%"

@@ -1,4 +1,4 @@
-# Gold tables. docs/marts defines their columns and assumptions.
+# Gold tables. docs/marts defines their rules. docs/reference/mart-columns.md is generated from this file.
 marts:
   - name: pipeline_mart
     description: "opportunity funnel with counts, value, conversion, time in stage and win rate"
@@ -10,23 +10,23 @@ marts:
     debounce_seconds: 0
     columns:
       lifecycle_stage: "lifecycle stage; null if AWS did not report one"
-      partner_solution_id: "the opportunity's current first solution"
-      close_quarter: "the first day of the quarter of the current close_date"
+      partner_solution_id: "the opportunity's current first solution, or null"
+      close_quarter: "the first day of the calendar quarter of the current close_date, or null"
       opportunities: "number of opportunities currently in the stage"
       open_opportunities: "number of opportunities in the stage that are not won, lost or rejected"
       won: "number of launched opportunities"
       lost: "number of opportunities closed as lost, except rejected ones"
       pipeline_value_usd: "expected revenue of open opportunities (total_pipeline_value); missing values count as zero"
-      without_value: "number of open opportunities without an expected revenue"
+      without_value: "number of open opportunities that lack an amount or an exchange rate"
       won_value_usd: "expected revenue of won opportunities"
       entered: "number of opportunities ever observed in the stage"
       moved_on: "number of opportunities that moved from this stage directly to a later one other than closed_lost"
-      stage_conversion: "share of the opportunities that reached this open stage that also reached a later one"
-      left_stage: "number of completed visits to the stage"
+      stage_conversion: "share of the opportunities that reached this open stage that also reached a later one; null for closed and unknown stages"
+      left_stage: "number of completed visits to the stage, in any direction; an opportunity can have several"
       left_censored: "number of completed visits of unknown duration, because they began before the first observation"
-      avg_days_in_stage: "stage velocity: average days per completed visit with a known start"
+      avg_days_in_stage: "stage velocity: average days per completed visit with a known start; null if there are none"
       win_rate: "won / (won + lost) across all stages of the solution and quarter; null if none are closed"
-      avg_days_to_win: "average days from created_at to launch, for opportunities whose change to launched was observed"
+      avg_days_to_win: "average days from created_at to launch, for opportunities whose change to launched was observed; null in other stages"
 
   - name: stage_visits
     description: "one row for each current opportunity and each stage that it has or may have visited"
@@ -55,9 +55,9 @@ marts:
       timed_wins: "number of observed changes to launched with a known creation time"
       seconds_to_win: "total time from creation to those changes"
       entered: "1 if the opportunity was observed in the stage"
-      reached: "1 if the stage is open and the opportunity was observed in it or a later one"
-      passed: "1 if it was observed in a later stage"
-      lost_unseen: "1 if the opportunity was lost in an unknown stage"
+      reached: "1 if the stage is open and the opportunity was observed in it or a later one; the denominator of stage_conversion"
+      passed: "1 if it was observed in a later stage; the numerator of stage_conversion"
+      lost_unseen: "1 if the opportunity was lost in an unknown stage; it counts in stage_conversion__missing"
       aws_origin: "the opportunity's current origin"
       industry: "the opportunity's current industry"
       owner: "the opportunity's current owner_email"
@@ -73,19 +73,19 @@ marts:
     days: latest
     debounce_seconds: 15
     columns:
-      day: "UTC day; null for invitations without a date"
-      area: "audit, access, quality, review or invitation"
-      kind: "the kind of action or access, the rule, the reason for rejection or the status"
-      actions: "number of actions by users, including refused ones"
-      refused: "number of actions that were refused"
+      day: "UTC day of the action, the end of the access, checked_at, rejected_at, last_modified_at or invitation_date; null if it is unknown"
+      area: "audit, access, quality, review or invitation; the counts of the other areas are 0"
+      kind: "an action such as create_user; query, export or login; a rule, a check such as unknown:lifecycle_stage or a reason such as parse; Submitted, Approved or Rejected; or an invitation's ACCEPTED or REJECTED"
+      actions: "number of actions by users, including refused ones; the node's own actions are excluded"
+      refused: "number of actions that were rejected, and of calls that the user's roles forbade"
       violations: "number of records that first failed the rule on the day"
       warnings: "number of records that first had the warning on the day"
-      rejected_records: "number of records that were first rejected on the day"
+      rejected_records: "number of records that were first rejected on the day, whether their dead letters are open or closed"
       submitted: "number of submissions of opportunities for review"
       approvals: "number of approved reviews and accepted invitations"
       rejections: "number of rejected reviews and invitations"
-      review_seconds: "total time from submission to decision of the timed reviews"
-      timed_reviews: "number of review decisions whose submission was observed"
+      review_seconds: "total time from the latest submission to the decision of the timed reviews"
+      timed_reviews: "number of review decisions for which a submission was observed since the previous decision"
       accesses: "number of queries, exports or logins, including refused ones"
       refused_accesses: "number of queries, exports or logins that were refused"
 
@@ -143,10 +143,10 @@ marts:
     debounce_seconds: 1
     columns:
       customer_id: "the customer's first AWS account or, without one, its oldest CRM account or opportunity as SOURCE:ID"
-      customer_name: "the customer's name, or its ID if it has none"
-      aws_accounts: "its AWS accounts"
-      opportunities: "its Partner Central opportunities"
-      crm_accounts: "its CRM accounts"
+      customer_name: "the name from an override, else the oldest CRM account, else the seller feeds, else the oldest opportunity, else the ID"
+      aws_accounts: "its AWS accounts; null if there are none"
+      opportunities: "its Partner Central opportunities; null if there are none"
+      crm_accounts: "its CRM accounts; null if there are none"
       customer_since: "day on which it accepted its first agreement; null for a prospect"
 
   - name: customer_suggestions
@@ -379,7 +379,7 @@ marts:
       revenue_type: "recurring, services, or no_term if the amount is missing from MRR"
 
   - name: contract_mart
-    description: "MRR, bookings, usage and invoices by agreement and month"
+    description: "MRR, bookings, usage and invoices by agreement, in each month from its acceptance until it stops and in each with a booking, usage or an invoice"
     sql: marts/revenue/contract_mart.sql
     explain: marts/revenue/contract_mart.explain.sql
     grain: [month, agreement_id]
@@ -452,7 +452,7 @@ marts:
       is_active: "whether the customer pays for the product on the reporting day"
 
   - name: revenue_mart
-    description: "MRR, ARR and their monthly movements by customer"
+    description: "MRR, ARR and their movements by customer, in each of its months in contract_mart and for 12 months after it was last active"
     sql: marts/revenue/revenue_mart.sql
     explain: marts/revenue/revenue_mart.explain.sql
     grain: [month, customer_id]
@@ -501,7 +501,7 @@ marts:
       has_invoices: "whether any source lists an invoice, in any month"
 
   - name: recognition_mart
-    description: "recognized, deferred and unbilled revenue by contract and month"
+    description: "recognized, deferred and unbilled revenue by contract, in each of its months in contract_mart and in later ones while it has a balance"
     sql: marts/revenue/recognition_mart.sql
     explain: marts/revenue/recognition_mart.explain.sql
     grain: [month, agreement_id]
@@ -535,9 +535,9 @@ marts:
       as_invoiced_usd: "invoices and credit memos that no commitment, fee or usage explains"
       recognized_usd: "the sum of the four preceding columns; null without a rate"
       backlog_adjustment_usd: "backlog_adjustment_local at usd_rate"
-      backlog_fx_usd: "the change in backlog_usd that exchange rates and rounding caused"
+      backlog_fx_usd: "the change in backlog_usd that exchange rates and rounding caused, including a balance that enters with its currency's first rate"
       backlog_usd: "as in contract_mart, or 0 if that is null"
-      deferred_fx_usd: "the change in deferred_usd less unbilled_usd that exchange rates and rounding caused"
+      deferred_fx_usd: "the same change in deferred_usd less unbilled_usd"
       deferred_usd: "deferred_local at usd_rate"
       unbilled_usd: "unbilled_local at usd_rate"
       unpriced: "number of agreements that lack a value or a term, or whose usage or invoices lack a value or a rate"

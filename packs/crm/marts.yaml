@@ -1,4 +1,4 @@
-# Gold tables. docs/marts/marketing.md defines their columns and assumptions.
+# Gold tables. docs/marts/marketing.md defines their rules. docs/reference/mart-columns.md is generated from this file.
 marts:
   - name: marketing_mart
     description: "leads, new customers and spend by month and channel"
@@ -10,19 +10,19 @@ marts:
     debounce_seconds: 0
     columns:
       month: "the first day of the UTC month; null for records without a date"
-      channel: "the source in lower case, aws for Partner Central leads, or unknown"
+      channel: "the record's current source or channel in lower case, aws for Partner Central leads, or unknown"
       leads: "number of leads created in the month"
       mqls: "number of those leads that have ever been marketing or sales qualified"
       sqls: "number of those leads that have ever been sales qualified"
-      new_customers: "number of accounts whose first won deal closed in the month"
+      new_customers: "number of accounts whose first won deal has its closes_at in the month"
       won_usd: "amount of those deals"
       spend_usd: "marketing spend"
-      unpriced: "number of those deals and spend rows that lack an amount or an exchange rate"
+      unpriced: "number of those deals and spend rows that lack an amount or an exchange rate; such a deal is still a new customer"
       unpriced_spend: "number of spend rows among the unpriced"
-      spend_rows: "number of spend rows"
+      spend_rows: "number of spend rows; without any, the spend is unknown"
       unassigned_deals: "number of won deals without an account, which may or may not be new customers"
       customers_without_spend: "new_customers if no channel has spend in the month, otherwise 0"
-      unmatched_spend: "number of spend rows whose channel no lead or counted deal has"
+      unmatched_spend: "number of spend rows whose channel no lead or counted deal has in any month"
 
   - name: marketing_events
     description: "one row for each lead, first won deal and spend row"
@@ -37,8 +37,8 @@ marts:
       event: "lead, customer, spend, or unassigned for a won deal without an account"
       day: "UTC day of the lead's creation, the deal's close or the spend"
       channel: "the source in lower case, aws for Partner Central leads, or unknown"
-      is_mql: "whether the lead has ever been marketing or sales qualified"
-      is_sql: "whether the lead has ever been sales qualified"
+      is_mql: "whether the lead has ever been marketing or sales qualified; false for other events"
+      is_sql: "whether the lead has ever been sales qualified; false for other events"
       amount_usd: "amount of the deal or spend; null for leads, and without an amount or an exchange rate"
 
   - name: marketing_assumptions

@@ -45,12 +45,14 @@ blocks:
     packs: [aws-outlook]
     metrics: [receivable_history.receivable_balance]
     by: [(time), age]
+    stacked: true
     empty: Nothing was outstanding in this period.
   - title: Ageing by customer
     description: Not yet paid by the buyer, by days overdue.
     show: bars
     metrics: [receivables.awaiting_buyer]
     by: [customer_name, age]
+    stacked: true
     order: [awaiting_buyer desc]
     omit_zeros: true
     period: none

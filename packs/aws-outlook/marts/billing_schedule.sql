@@ -6,16 +6,22 @@ WITH advances AS (
   FROM gold.sales_invoices
   WHERE usage_month IS NULL
   WINDOW earlier AS (PARTITION BY agreement_id, currency ORDER BY day)
+), histories AS (
+  SELECT agreement_id, count(CASE WHEN status = 'renewed' THEN 1 END) OVER (PARTITION BY chain_id, offer_id) AS past_renewals
+  FROM gold.contract_details
 ), terms AS (
   SELECT t.*, last_day, last_amount, invoiced, paid_until, coalesce(cardinality(instalment_days), 0) > 0 AS is_scheduled,
          coalesce(cardinality(renewal_offsets), 0) > 0 AS has_template,
          greatest(round((end_day - start_day) / 30.44), 1)::bigint AS term_months,
          start_day + ${invoice_lag_days} >= (SELECT min(day) FROM gold.sales_invoices) AS has_all_invoices,
          coalesce(invoiced >= committed - added, false) AS was_prepaid,
+         -- The limit includes earlier renewals, but AWS states whether there is a next one.
+         CASE WHEN max_renewals IS NOT NULL THEN greatest(max_renewals - past_renewals, 1) END AS renewals_left,
          -- The feeds have no payment schedule, so the invoices so far give the months between instalments.
          CASE WHEN NOT has_terms
               THEN nullif(round(CASE WHEN paid_until < end_day THEN paid_until - paid_from ELSE gap END / 30.44), 0)::bigint END AS pace
   FROM gold.billing_terms t
+  LEFT JOIN histories h ON h.agreement_id = t.agreement_id
   LEFT JOIN advances a ON a.agreement_id = t.agreement_id AND a.currency = t.currency AND is_last
 ), agreed AS (
   -- An agreement without instalments is charged once, at its start.
@@ -26,7 +32,7 @@ WITH advances AS (
 ), renewed AS (
   SELECT *, power(1 + increase_percent::double / 100, renewals)::decimal(18, 8) AS growth,
          (CASE WHEN is_scheduled THEN instalment::decimal(28, 8) ELSE (mrr - monthly_fee - round(usage_allowance / term_months, 2)) * cycle END)::decimal(18, 2) AS price
-  FROM (SELECT *, unnest(range(0, CASE WHEN renews THEN least(14 / cycle + 1, max_renewals) + 1 ELSE 1 END)) AS renewals FROM agreed) AS repeated
+  FROM (SELECT *, unnest(range(0, CASE WHEN renews THEN least(14 / cycle + 1, renewals_left) + 1 ELSE 1 END)) AS renewals FROM agreed) AS repeated
 ), templated AS (
   -- A renewal with its own schedule divides the price of the whole term anew.
   SELECT *, dateadd(month, (renewals - 1) * cycle, end_day)::date AS renewed_on,

@@ -33,6 +33,7 @@ blocks:
     show: bars
     metrics: [forecast.contracted_payouts, estimated_payouts]
     by: [month]
+    stacked: true
     period: next_12_months
     columns: [{name: month}, {name: contracted_payouts, label: Contracted}, {name: estimated_payouts, label: Estimated}]
   - title: Received payouts

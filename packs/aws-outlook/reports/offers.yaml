@@ -43,7 +43,7 @@ blocks:
     limit: 50
     empty: No offer is open.
     columns:
-      - {name: offer_name}
+      - {name: offer_name, link: offer, key: [offer_id]}
       - {name: open_offer_value, label: Value}
       - {name: expires_on}
       - {name: offer_status}
@@ -54,6 +54,7 @@ blocks:
     show: bars
     metrics: [offer_acceptances.accepted_offer_value]
     by: ["(time)", product]
+    stacked: true
     width: full
   - title: Lost offers
     description: They expired, and no other offer followed.
@@ -65,7 +66,7 @@ blocks:
     limit: 15
     empty: No offer was lost.
     columns:
-      - {name: offer_name}
+      - {name: offer_name, link: offer, key: [offer_id]}
       - {name: lost_offer_value, label: Value}
       - {name: expires_on, label: Expired}
       - {name: customer_name}

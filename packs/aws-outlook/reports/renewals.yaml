@@ -53,6 +53,7 @@ blocks:
     packs: [aws-partner]
     metrics: [renewals.renewing_arr]
     by: [month, product]
+    stacked: true
     period: next_12_months
     width: full
   - title: Next renewals

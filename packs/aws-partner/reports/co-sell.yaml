@@ -40,6 +40,7 @@ blocks:
     show: bars
     metrics: [opportunity_outcomes.launched_value]
     by: [(time), aws_origin]
+    stacked: true
     omit_zeros: true
     empty: No deal was launched in this period.
   - title: Deals that need action

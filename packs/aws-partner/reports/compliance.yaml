@@ -38,6 +38,7 @@ blocks:
     show: bars
     metrics: [compliance.approvals, rejections]
     by: [area]
+    stacked: true
     filters: {area: [review, invitation]}
     period: none
     omit_zeros: true

@@ -29,6 +29,7 @@ blocks:
     show: bars
     metrics: [revenue.mrr]
     by: [(time), product]
+    stacked: true
     omit_zeros: true
   - title: MRR bridge
     show: waterfall

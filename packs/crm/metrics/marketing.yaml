@@ -8,7 +8,12 @@ models:
     table: marketing_mart
     time: month
     step: month
-    dimensions: [{name: channel, label: Channel}]
+    dimensions:
+      - {name: channel, label: Channel}
+      - name: channel_name
+        label: Channel name
+        description: The channel as reports show it
+        expression: "CASE channel WHEN 'aws' THEN 'AWS' ELSE upper(left(channel, 1)) || replace(substr(channel, 2), '_', ' ') END"
 
 metrics:
   - name: leads

@@ -103,11 +103,11 @@ def forecast(business: Business, api: bool = True, feeds: bool = True) -> Amount
         company = deal.company
         key = (company.accounts[0].number if feeds else deal.account.number, deal.currency)
         own = [i for i in paid if i.agreement.company is company]
-        delay = median_days(i.collected - i.due for i in own or paid)
+        delay = median_days(i.collected - i.due for i in own)
         billed = [i for i in business.invoices if i.agreement.company is company]
         behind = arrears(business, billed)
         has_stopped = behind.days > 90
-        if 0 < behind.days <= 90:
+        if behind.days > 0 and not has_stopped:
             delay = max(delay, 2 * behind - delay)
         share = round(sum(i.payable for i in billed) / sum(i.amount for i in billed), 6)
         term = (api and deal.payment_term) or PAYMENT_TERM

@@ -8,10 +8,11 @@ from collections import Counter
 from collections.abc import Iterator
 
 import pytest
-from console_review import review
+from console_review import review, review_print
 from console_site import Site, chromium, open_page
+from marketing_year import MarketingYear
 from playwright.sync_api import Browser, Page
-from report_blocks import amount, blocks, dollars
+from report_blocks import amount, blocks, dollars, marks, rows
 from synced_seller import Synced
 
 MENUS = {
@@ -72,6 +73,50 @@ def test_a_user_opens_every_report_of_the_menu(
             with page.expect_navigation():
                 menu.get_by_text(title).click()
             inspect(page, f"{preset}-{title.lower()}")
+            if preset == "finance":
+                assert 1 <= review_print(page, title.lower()) <= 4, title
+
+
+def test_marketing_has_the_figures_of_leads_deals_and_spend(
+    browser: Browser, synced: Synced
+) -> None:
+    site = Site(synced.node)
+    seller = Synced(synced.business, synced.node, site.tenant("marketing"))
+    year = MarketingYear([synced.business.month(offset) for offset in range(-11, 1)])
+    year.load(seller)
+    email = "finance@marketing.example"
+    seller.cli("user", "invite", email, "--preset", "finance")
+    with open_page(
+        browser, site, seller.json("token", "create", "--user", email)["secret"]
+    ) as page:
+        page.goto("/reports/marketing")
+        inspect(page, "finance-marketing")
+        assert review_print(page, "marketing") == 1
+        shown = blocks(page.content())
+        legends = page.locator(".legend").all_inner_texts()
+    deals, spent = [own.won for own in year.leads if own.won], sum(own.amount for own in year.spend)
+    assert amount(shown["New customers"]) == str(len(deals))
+    assert amount(shown["Spend"]) == dollars(spent)
+    assert amount(shown["Cost per customer"]) == dollars(spent / len(deals))
+    assert amount(shown["Return on spend"]) == f"{sum(deals) / spent - 1:.1%}"
+    assert marks(shown["Spend by channel"]) == {
+        f"{own.day:%b %Y}, {own.channel.capitalize()}": dollars(own.amount) for own in year.spend
+    }
+    # A channel has the same colour in both charts.
+    assert len(legends) == 2 and legends[0] == legends[1]
+    listed, leads = rows(shown["Channels to review"]), Counter(own.channel for own in year.leads)
+    assert {row[0]: int(row[3]) for row in listed} == {k.capitalize(): n for k, n in leads.items()}
+    returns = [float(row[1].rstrip("%")) for row in listed[:-1]]
+    assert returns == sorted(returns) and listed[-1][0] == "Partner referral"
+
+
+def test_an_offer_in_a_list_links_to_its_page(synced: Synced) -> None:
+    web = Site(synced.node).http(token_of(synced, "finance"))
+    shown = blocks(web.get("/reports/offers").text)
+    for title in "Offers to follow up", "Lost offers":
+        links = re.findall(r'href="(/offer\?.*?)">(.*?)</a>', shown[title])
+        assert links and len(links) == len(rows(shown[title])), title
+        assert all(f"<h1>{name}</h1>" in web.get(href).text for href, name in links)
 
 
 def test_the_figures_are_those_of_the_business(synced: Synced) -> None:

@@ -15,6 +15,7 @@ from funnel_expected import DAY, Rows, ratio
 from funnel_histories import MQL_AT, SQL_AT, deliveries, generate
 from funnel_tenant import GRAINS, SETTINGS, Tenant, differences
 from lake import ROOT, Node
+from reference.manual import described
 
 sys.path.insert(0, str(ROOT / "tests" / "standin"))
 from hubspot import TOKEN, HubSpot
@@ -55,8 +56,7 @@ def assert_metrics(tenant: Tenant, model: str, **wanted: Any) -> None:
 
 
 def page(subject: str) -> str:
-    pages = (f"marts/{subject}", "reference/funnel-marts")
-    return "".join((ROOT / f"docs/{name}.md").read_text() for name in pages)
+    return (ROOT / f"docs/marts/{subject}.md").read_text()
 
 
 @pytest.mark.parametrize("mart", GRAINS)
@@ -164,9 +164,10 @@ def test_explain_lists_counted_rows(tenant: Tenant, mart: str, column: str, wher
 def test_manual_defines_every_column_and_metric(tenant: Tenant, subject: str, detail: str) -> None:
     (file,) = ROOT.glob(f"packs/*/metrics/{subject}.yaml")
     names = {metric["name"] for metric in yaml.safe_load(file.read_text())["metrics"]}
+    assert names == described("mart-metrics", subject)
     for mart in (f"{subject}_mart", detail):
-        names |= tenant.query(f"SELECT * FROM {mart} LIMIT 1")[0].keys()
-    assert names - set(re.findall(r"`(\w+)`", page(subject))) <= {"as_of_date"}
+        columns = tenant.query(f"SELECT * FROM {mart} LIMIT 1")[0].keys()
+        assert columns - {"as_of_date"} == described("mart-columns", mart)
     for example in re.findall(r"```sql\n(.*?)```", page(subject), re.S):
         assert tenant.query(example)
 

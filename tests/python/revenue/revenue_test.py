@@ -14,6 +14,7 @@ from agreement_histories import Version, generate, midnight, record
 from lake import ROOT, Node
 from mrr_model import bridge, commitments
 from recognition_model import differences, tracks
+from reference.manual import described
 from revenue_seller import RATES, TODAY, Seller, serve
 
 JAN, FEB, MAR, APR, MAY, JUN, JUL = (date(2026, month, 1) for month in range(1, 8))
@@ -347,15 +348,17 @@ def test_one_renewal_does_not_hide_another_agreement_that_is_due(node: Node) -> 
 
 
 def test_manual_defines_every_column_and_metric(node: Node) -> None:
-    pages = ("marts/revenue", "marts/bookings", "marts/recognition", "reference/revenue-marts")
+    pages = ("marts/revenue", "marts/bookings", "marts/recognition")
     text = "".join((ROOT / f"docs/{page}.md").read_text() for page in pages)
     names = set()
     for file in ("revenue", "recognition"):
         metrics = yaml.safe_load((ROOT / f"packs/aws-partner/metrics/{file}.yaml").read_text())
         names |= {metric["name"] for metric in metrics["metrics"] if "name" in metric}
+    models = ("revenue", "contracts", "booking_entries", "renewals", "recognition")
+    assert names == {name for model in models for name in described("mart-metrics", model)}
     for mart in ("revenue_mart", "contract_mart", "booking_ledger", "recognition_mart"):
-        names |= {name for name, *_ in node.sql(f"DESCRIBE {mart}") if name[0] != "_"}
-    assert names - set(re.findall(r"`(\w+)`", text)) <= {"as_of_date"}
+        columns = {name for name, *_ in node.sql(f"DESCRIBE {mart}") if name[0] != "_"}
+        assert columns - {"as_of_date"} == described("mart-columns", mart)
     for example in re.findall(r"```sql\n(.*?)```", text, re.S):
         assert node.sql(example)
 

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from console_site import Site
+from console_site import Client, Site
 from feed_histories import History
 from feed_seller import TODAY, Seller, serve
 from lake import ROOT, Node, wait_until
@@ -20,7 +20,8 @@ sys.path.insert(0, str(ROOT / "tests"))
 from compat.released import RELEASES, git
 
 PACKS = ("aws-partner", "aws-feeds", "aws-outlook")
-MONTH = "2026-03"
+# At its end, two invoices had been collected and not paid out.
+MONTH = "2026-02"
 COLLECTED = (
     f"SELECT count(*) FROM receivable_months WHERE month = '{MONTH}-01' AND age = 'collected'"
 )
@@ -41,8 +42,8 @@ def settle(seller: Seller) -> None:
     wait_until("the marts are current", is_current, 900)
 
 
-def is_checked_since(seller: Seller, instant: datetime) -> bool:
-    page = Site(seller.node).http(seller.token).get(f"/close?month={MONTH}").text
+def is_checked_since(console: Client, instant: datetime) -> bool:
+    page = console.get(f"/close?month={MONTH}").text
     found = re.search(r'Last compared with the current figures <time datetime="([^"]+)"', page)
     return bool(found and datetime.fromisoformat(found[1]) >= instant.replace(microsecond=0))
 
@@ -61,22 +62,25 @@ def test_a_closed_month_is_not_restated_by_the_update(node: Node, tmp_path: Path
         return json.loads(seller.cli("metric", "closed", MONTH))
 
     figures = closed()["figures"]
-    values = {figure["metric"]: figure["value"] for figure in figures}
-    assert all(values[name] for name in ("revenue.mrr", "receivable_history.overdue_balance"))
+    # An empty figure can come from a mart that was never built, and so cannot be queried.
+    values = {f["metric"]: value for f in figures if (value := float(f["value"] or 0))}
+    assert {"revenue.mrr", "receivable_history.overdue_balance"} <= set(values)
     assert seller.sql(COLLECTED) == [(0,)]
 
     for pack in PACKS:
-        [(updated_at,)] = seller.sql("SELECT now()")
         seller.cli("pack", "load", pack, "--pin")
-    wait_until("the new definitions apply", lambda: seller.sql(COLLECTED) != [(0,)], 900)
     settle(seller)
+    assert seller.sql(COLLECTED) == [(2,)]
     for name, value in values.items():
         model, metric = name.split(".")
         query = f"SELECT MEASURE({metric})::double FROM metrics.{model} WHERE month = '{MONTH}-01'"
-        assert seller.sql(query) == [(None if value is None else pytest.approx(float(value)),)], (
-            name
-        )
-    wait_until("the month is checked", lambda: is_checked_since(seller, updated_at), 900)
+        assert seller.sql(query) == [(pytest.approx(value),)], name
+    # A restart ends the pause after the last check, which lasts minutes in a debug build.
+    [(updated_at,)] = seller.sql("SELECT now()")
+    node.stop(60)
+    node.start()
+    console = Site(node).http(seller.token)
+    wait_until("the month is checked", lambda: is_checked_since(console, updated_at), 300)
     assert closed()["figures"] == figures
     alerts = "SELECT message FROM system.alerts WHERE kind LIKE 'metric%'"
     assert seller.sql(alerts) == []

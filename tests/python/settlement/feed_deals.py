@@ -131,10 +131,13 @@ class Deals:
         self.api["marketplace_agreement"].append(record | more)
 
     def deliver(self, seller: Seller) -> None:
-        (root := seller.dir / "feeds").mkdir(parents=True)
+        """Writes and reads everything. A later call appends what was added since."""
+        is_new = not (root := seller.dir / "feeds").exists()
+        root.mkdir(parents=True, exist_ok=True)
         for stream, records in self.api.items():
-            (root / stream).mkdir()
+            (root / stream).mkdir(exist_ok=True)
             lines = (json.dumps(record, default=stamp) + "\n" for record in records)
             (root / stream / "1.ndjson").write_text("".join(lines))
-        seller.connect("feeds", url=str(root))
+        if is_new:
+            seller.connect("feeds", url=str(root))
         seller.ingest(self.feeds)

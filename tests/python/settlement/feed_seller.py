@@ -5,7 +5,7 @@ import time
 import uuid
 from collections import Counter
 from collections.abc import Iterator
-from datetime import UTC, datetime
+from datetime import UTC, date, datetime
 from pathlib import Path
 from typing import Any
 
@@ -32,6 +32,12 @@ def serve(directory: Path) -> Iterator[Node]:
     node.env = clock(int(NOON.timestamp() - time.time()))
     with node:
         yield node
+
+
+def start_on(node: Node, today: date) -> None:
+    noon = datetime(today.year, today.month, today.day, 12, tzinfo=UTC)
+    node.env = clock(int(noon.timestamp() - time.time()))
+    node.start()
 
 
 def nonzero(amounts: dict[Any, Any]) -> dict[Any, Any]:

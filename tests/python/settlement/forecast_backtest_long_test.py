@@ -1,23 +1,24 @@
 """Forecasts each quarter of a generated year before it begins, and compares the monthly payouts."""
 
 import json
-import time
 from collections.abc import Iterator
 from dataclasses import dataclass, field
-from datetime import UTC, date, datetime
+from datetime import date
 from decimal import Decimal
 from statistics import mean
 
 import pytest
 from feed_deals import month
 from feed_histories import stamp
-from feed_seller import Seller
-from lake import Node, clock
+from feed_seller import Seller, start_on
+from lake import Node
 from paying_customers import PayingCustomers
 from untidy_outlook_long_test import with_outlook
 
 # No customer buys after the 28th, so a forecast knows every sale of its month.
 FORECAST_DAY = 29
+# With a few hundred, the payments that fall just before or after a payday move a month by a tenth.
+CUSTOMERS = 1000
 PAYOUTS = "SELECT month, MEASURE(expected_payouts) FROM metrics.forecast GROUP BY 1"
 
 
@@ -40,23 +41,17 @@ class Year:
         self.forecasts[today] = dict(self.seller.sql(PAYOUTS))
 
 
-def start(node: Node, today: date) -> None:
-    noon = datetime(today.year, today.month, today.day, 12, tzinfo=UTC)
-    node.env = clock(int(noon.timestamp() - time.time()))
-    node.start()
-
-
 @pytest.fixture(scope="module")
 def year(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Year]:
     node = Node(tmp_path_factory.mktemp("backtest"))
     first, *later = (month(number, FORECAST_DAY) for number in (0, 3, 6, 9))
     try:
-        start(node, first)
-        year = Year(PayingCustomers(seed=1, customers=160), with_outlook(node))
+        start_on(node, first)
+        year = Year(PayingCustomers(seed=1, customers=CUSTOMERS), with_outlook(node))
         year.forecast(first)
         for today in later:
             node.stop(60)
-            start(node, today)
+            start_on(node, today)
             node.accept_clock()
             year.forecast(today)
         yield year
@@ -64,15 +59,14 @@ def year(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Year]:
         node.kill()
 
 
-def test_the_average_monthly_error_on_known_agreements_is_below_a_tenth(year: Year) -> None:
+def test_the_monthly_error_on_known_agreements_is_below_a_tenth(year: Year) -> None:
     errors = {}
     for number in range(1, 13):
         made_on = month((number - 1) // 3 * 3, FORECAST_DAY)
         paid = year.customers.paid(month(number), sold_before=made_on)
         errors[f"{month(number):%b}"] = float(year.forecasts[made_on][month(number)] / paid - 1)
     print({name: f"{error:+.1%}" for name, error in errors.items()})
-    # A single month depends on whether a few payments arrive just before its payday.
-    assert mean(map(abs, errors.values())) < 0.1, errors
+    assert max(map(abs, errors.values())) < 0.1, errors
     assert abs(mean(errors.values())) < 0.03, errors
 
 

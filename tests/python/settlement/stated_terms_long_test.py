@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 from feed_deals import Deals, month
 from feed_histories import Row
-from feed_seller import TODAY, Seller, serve
+from feed_seller import TODAY, Seller, serve, start_on
 from untidy_outlook_long_test import with_outlook
 
 RENEWS = {"endTimeBehavior": {"type": "RENEW"}}
@@ -38,8 +38,14 @@ def payments(d: Deals) -> None:
                 d.settle(charge, charge["payment_due_date"], month(number + 1, 7))
     scheduled(d, "collected", [month(5)], 700)
     d.settle(invoice(d, "collected", 5, 700), month(6, 11))
-    scheduled(d, "behind", [month(4), month(8)], 300)
+    scheduled(d, "behind", [month(3), month(4), month(8)], 300)
+    d.settle(invoice(d, "behind", 3, 300), month(3, 31), month(4, 7))
     invoice(d, "behind", 4, 300)
+    for name, due in (("unproven", month(5, 20)), ("slow", month(5, 21))):
+        scheduled(d, name, [month(4), month(8)], 300)
+        d.bill(name, 4, 5, 300, payment_due_date=due)
+    scheduled(d, "tardy", [month(5, 16), month(8)], 100)
+    d.bill("tardy", 5, 6, 100, invoice_date=month(5, 16), payment_due_date=month(6, 15))
     terms = [{"netPaymentTerm": {"paymentDuePeriod": "P120D"}}]
     scheduled(d, "patient", [month(7, 6)], 2000, acceptedTerms=terms)
 
@@ -55,6 +61,8 @@ def renewals(d: Deals) -> None:
     limits = {"minValue": "1", "maxValue": "9", "defaultValue": "2.5"}
     renewing(d, "ranged", -2, 10, priceIncrease={"percentageRange": limits})
     renewing(d, "limited", 5, 8, priceIncrease=fixed, maxRenewals=2)
+    d.describe("repeated", 2, 5, 1200, status="RENEWED")
+    renewing(d, "repeated-2", 5, 8, maxRenewals=3)["initialAgreementId"] = "repeated"
     renewing(d, "divided", -1, 11, priceIncrease=fixed)["termSummary"]["renewalSchedule"] = [
         {"chargeDateOffset": "P0M", "chargePercentage": "25"},
         {"chargeDateOffset": "P3M", "chargePercentage": "75", "dayOfMonth": 31},
@@ -122,11 +130,17 @@ def offers(d: Deals) -> None:
 
 
 @pytest.fixture(scope="module")
-def seller(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Seller]:
+def deals() -> Deals:
+    deals = Deals()
+    for add in (payments, renewals, offers):
+        add(deals)
+    return deals
+
+
+@pytest.fixture(scope="module")
+def seller(tmp_path_factory: pytest.TempPathFactory, deals: Deals) -> Iterator[Seller]:
     for node in serve(tmp_path_factory.mktemp("terms")):
-        seller, deals = with_outlook(node), Deals()
-        for add in (payments, renewals, offers):
-            add(deals)
+        seller = with_outlook(node)
         deals.deliver(seller)
         for mart in ("cash_forecast", "renewal_risks"):
             seller.cli("mart", "rebuild", mart)
@@ -147,13 +161,26 @@ def test_a_collection_is_paid_out_on_the_next_payday(seller: Seller) -> None:
 
 
 def test_the_agreed_payment_term_delays_a_payout(seller: Seller) -> None:
-    assert expected(seller, "patient") == [(month(11, 7), "contracted", 2000)]
+    # It has no history. Three other customers pay on time, and one is 11 days late.
+    assert expected(seller, "patient") == [
+        (month(11, 7), "contracted", 1400),
+        (month(12, 7), "contracted", 600),
+    ]
+
+
+def test_a_new_customer_is_not_expected_at_a_delay_that_it_has_exceeded(seller: Seller) -> None:
+    assert expected(seller, "tardy") == [(month(n, 7), "contracted", 100) for n in (7, 10)]
 
 
 def test_nothing_is_expected_from_a_customer_that_stopped_paying(seller: Seller) -> None:
     assert {row[1] for row in expected(seller, "silent")} == {"doubtful"}
     assert {row[1] for row in expected(seller, "silent", "flow = 'billing'")} == {"contracted"}
     assert [row[2] for row in expected(seller, "disputing") if row[1] == "doubtful"] == [100]
+
+
+def test_a_first_payment_is_doubtful_after_thirty_days(seller: Seller) -> None:
+    assert {row[1] for row in expected(seller, "unproven")} == {"doubtful"}
+    assert {row[1] for row in expected(seller, "slow")} == {"contracted"}
 
 
 def test_a_customer_in_arrears_is_not_expected_on_time(seller: Seller) -> None:
@@ -167,6 +194,7 @@ def test_a_customer_in_arrears_is_not_expected_on_time(seller: Seller) -> None:
         ("fixed", {month(10): 1320}),
         ("ranged", {month(10): 1230}),
         ("limited", {month(8): 1320, month(11): 1452}),
+        ("repeated", {month(8): 1200, month(11): 1200}),
         ("divided", {month(11): 330, month(14, 28): 990}),
         ("daily", {month(12, 16): 1200}),
     ],
@@ -220,4 +248,23 @@ def test_a_daily_payout_follows_its_collection_by_the_usual_days(seller: Seller)
     seller.cli("pack", "set", "aws-outlook", "payday=daily")
     seller.cli("mart", "rebuild", "cash_forecast")
     assert seller.sql("SELECT transfer_days FROM payment_delays WHERE is_overall") == [(7,)]
-    assert expected(seller, "patient") == [(month(11, 10), "contracted", 2000)]
+    assert expected(seller, "patient") == [
+        (month(11, 10), "contracted", 1400),
+        (month(11, 21), "contracted", 600),
+    ]
+
+
+def test_a_replacement_is_not_a_new_sale(seller: Seller, deals: Deals) -> None:
+    deals.describe("punctual-2", 7, 19, 1440, initialAgreementId="punctual")
+    deals.describe("newcomer", 7, 19, 5000)
+    invoice(deals, "punctual-2", 7, 120)
+    invoice(deals, "newcomer", 7, 5000)
+    seller.node.stop(60)
+    start_on(seller.node, month(8, 20))
+    seller.node.accept_clock()
+    deals.deliver(seller)
+    seller.cli("mart", "rebuild", "forecast_errors")
+    assert seller.sql(
+        "SELECT made_on, target_month, actual, new_sales "
+        "FROM forecast_errors WHERE flow = 'billing'"
+    ) == [(TODAY, month(7), 5120, 5000)]

@@ -1,0 +1,85 @@
+"""A tenant that keeps the packs of 1.0.0 has a Home and a Month end with its business's figures."""
+
+import subprocess
+import sys
+from datetime import timedelta
+from decimal import Decimal
+
+import pytest
+from console_site import Client, Site
+from lake import ROOT
+from report_blocks import amount, blocks, dollars, marks, rows, words
+from synced_seller import Business, Synced, World
+
+sys.path.insert(0, str(ROOT / "tests"))
+
+from compat.released import RELEASES, git
+
+PACKS = ("aws-partner", "aws-usage", "aws-feeds", "aws-outlook")
+
+
+@pytest.fixture(scope="module")
+def seller(world: World, tmp_path_factory: pytest.TempPathFactory) -> Synced:
+    seller, folder = world.tenant("released"), tmp_path_factory.mktemp("released")
+    archive = git("archive", RELEASES["1.0"], "packs")
+    subprocess.run(["tar", "-x", "-C", folder], input=archive, check=True)
+    for pack in PACKS:
+        seller.cli("pack", "load", str(folder / "packs" / pack), "--pin")
+    seller.connect(world.aws)
+    seller.build()
+    assert "recognition_mart" not in [mart["name"] for mart in seller.json("mart", "list")]
+    return seller
+
+
+@pytest.fixture(scope="module", params=["engineer", "finance"])
+def web(seller: Synced, request: pytest.FixtureRequest) -> Client:
+    site, token = Site(seller.node), seller.token
+    if request.param == "finance":
+        admin, email = site.user("released", "admin"), "finance@released.example"
+        site.cli(admin, "user", "invite", email, "--preset", "finance")
+        token = seller.node.json("token", "create", "--user", email, token=admin)["secret"]
+    return site.http(token)
+
+
+def mrr(business: Business, offset: int) -> Decimal:
+    found = business.mrr(business.reporting_day(business.month(offset)))
+    return sum((own for (_, currency), own in found.items() if currency == "USD"), Decimal(0))
+
+
+def test_home(seller: Synced, web: Client) -> None:
+    page, business = web.get("/").text, seller.business
+    assert "cannot be computed" not in page
+    shown = blocks(page)
+    assert amount(shown["MRR"]) == dollars(mrr(business, 0))
+    bridge = marks(shown["MRR bridge"])
+    assert bridge["Opening"] == dollars(mrr(business, -12))
+    assert bridge["Closing"] == dollars(mrr(business, 0))
+    assert amount(shown["Open pipeline"]) == dollars(144_000)
+    unpaid = [own for own in business.invoices if own.collected is None]
+    late = [own for own in unpaid if own.due < business.today and own.agreement.currency == "USD"]
+    assert late and amount(shown["Overdue"]) == dollars(sum(own.payable for own in late))
+    last = business.today + timedelta(29)
+    for title, query in {
+        "Next payouts": f"expected_payouts) FROM metrics.forecast WHERE day <= '{last}'",
+        "ARR at risk": "arr_at_risk) FROM metrics.renewal_risk",
+        "Open offers": "open_offer_value) FROM metrics.offers",
+    }.items():
+        assert amount(shown[title]) == dollars(seller.sql(f"SELECT MEASURE({query}")[0][0]), title
+    assert marks(shown["Pipeline funnel"])
+
+
+def test_month_end(seller: Synced, web: Client) -> None:
+    business = seller.business
+    start, end = business.month(-1), business.month(0)
+    page = web.get(f"/close?month={start:%Y-%m}").text
+    assert "cannot be computed" not in page
+    shown = blocks(page)
+    assert amount(shown["MRR"]) == dollars(mrr(business, -1))
+    billed = [own for own in business.invoices if start <= own.day < end]
+    in_dollars = sum(own.amount for own in billed if own.agreement.currency == "USD")
+    assert amount(shown["Billed revenue"]) == dollars(in_dollars)
+    paid = {
+        (own.currency, f"{own.amount:,.2f}") for own in business.payouts if start <= own.day < end
+    }
+    assert paid and {(row[4], row[3]) for row in rows(shown["Payouts"])} == paid
+    assert "The feeds pass all checks" in words(shown["Failed checks"])
