@@ -25,6 +25,8 @@ pub const ORDER: &str = "__order";
 pub const UNCONVERTED: &str = "__unconverted";
 /// The dimension by which such a model must be grouped.
 pub const CURRENCY: &str = "currency";
+/// The reason of an error if a metric or a search needs a column that is masked for its reader.
+pub const MASKED_INPUT: &str = "masked_input";
 
 pub(crate) fn is_builtin(pack: &str) -> bool {
     lakewright_catalog::records::Pack::BUILTIN.contains(&pack)

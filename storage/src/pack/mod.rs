@@ -37,7 +37,9 @@ pub use load::{Pack, PackFault, PackFaults};
 pub use marts::{Days, Mart, MARTS};
 pub use origin::TypeOrigin;
 pub use path::{step, Path, Segment};
-pub use platinum::{Chunking, Clustering, Model, SearchIndex, TextColumn, PLATINUM};
+pub use platinum::{
+    is_dataset_column, Chunking, Clustering, Model, SearchIndex, TextColumn, PLATINUM,
+};
 pub use rates::{RateSheet, FOLLOWED_RATES, RATES};
 pub use settings::{Settings, EMBEDDING_MODEL, SETTINGS};
 pub use types::{field_type, Element};

@@ -3,11 +3,12 @@
 use std::sync::Arc;
 
 use arrow_schema::{DataType, IntervalUnit, TimeUnit};
+use serde::{Deserialize, Serialize};
 
 use crate::table::schemas::{column, text_list, timestamp_type};
 
 /// A field's type.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum FieldType {
     /// A string, enum or UUID.
     Text,
@@ -43,12 +44,30 @@ pub enum FieldType {
 }
 
 /// The type of a list's elements, which [`FieldType::element`] returns.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(into = "FieldType", try_from = "FieldType")]
 pub enum Element {
     /// A type without parameters.
     Plain(&'static FieldType),
     /// A decimal with this precision and scale.
     Decimal(u8, i8),
+}
+
+impl From<Element> for FieldType {
+    fn from(element: Element) -> Self {
+        Self::List(element).element()
+    }
+}
+
+impl TryFrom<FieldType> for Element {
+    type Error = &'static str;
+
+    fn try_from(kind: FieldType) -> Result<Self, Self::Error> {
+        match kind.list() {
+            Some(FieldType::List(element)) => Ok(element),
+            _ => Err("a list cannot have elements of this type"),
+        }
+    }
 }
 
 static PLAIN_ELEMENTS: [FieldType; 8] = {

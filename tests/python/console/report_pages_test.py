@@ -4,7 +4,7 @@ import csv
 import html
 import io
 import re
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import date
@@ -14,7 +14,7 @@ from typing import Any
 
 import openpyxl
 import pytest
-from console_review import review
+from console_review import review, review_print
 from console_site import PAYLOAD, Client, Site, Visit
 from playwright.sync_api import expect
 from report_blocks import amount, blocks, dollars, marks, rows, words
@@ -80,6 +80,26 @@ blocks:
   - {title: Average, show: bars, metrics: [sales.typical], by: [reseller]}
   - {title: Sums, show: bars, metrics: [sales.takings], by: [reseller, month]}
   - {title: Buyers, show: bars, metrics: [sales.buyers], by: [reseller, stage]}
+  - {title: Monthly, show: bars, metrics: [sales.buyers], by: [month, stage]}
+  - {title: Metrics, show: bars, metrics: [sales.takings, orders], by: [stage]}
+  - {title: Insisted, show: bars, metrics: [sales.typical], by: [reseller, stage], stacked: true}
+  - title: Ratios
+    show: bars
+    sql: >-
+      SELECT reseller, stage, sum(share) AS share
+      FROM (SELECT reseller, stage, amount / 900.0 AS share FROM silver.sale) AS own GROUP BY 1, 2
+    by: [reseller, stage]
+  - title: Declared
+    show: bars
+    sql: SELECT reseller, stage, sum(amount) AS amount FROM silver.sale GROUP BY 1, 2
+    by: [reseller, stage]
+    stacked: true
+"""
+LONG = """
+title: Long
+blocks:
+  - {title: All, sql: "SELECT id, sold_on, customer_name, reseller, stage, amount FROM silver.sale"}
+  - {title: Top, metrics: [sales.takings], by: [customer_name], order: [takings desc], limit: 2}
 """
 STAGES = {"first_call": "First call", "offer_sent": "Offer sent", "signed": "Signed"}
 Sale = dict[str, Any]
@@ -133,7 +153,7 @@ def shop(site: Site) -> Shop:
     shop = Shop(site, token, pack.parent, site.http(token))
     shop.load([*SALES, UNPRICED])
     files = {"metrics": METRICS, "reports/shop": REPORT, "reports/later": EMPTY}
-    files["reports/stacks"] = STACKS
+    files |= {"reports/stacks": STACKS, "reports/long": LONG}
     for name, text in files.items():
         (pack / f"{name}.yaml").write_text(text)
     site.cli(token, "pack", "load", pack, "--pin")
@@ -177,16 +197,32 @@ def test_each_kind_of_block(shop: Shop) -> None:
 
 def test_bars_stack_only_what_adds_up(shop: Shop) -> None:
     shown = blocks(shop.web.get("/reports/stacks").text)
-    refused = [title for title, body in shown.items() if "do not add up" in body]
-    assert refused == ["Averages", "Balances"] and marks(shown["Average"]) and marks(shown["Sums"])
-    labelled = re.compile('<text class="value"[^>]*>[^<]')
-    assert labelled.search(shown["Sums"])
-    assert marks(shown["Buyers"]) and not labelled.search(shown["Buyers"])
+    assert "cannot be computed" not in "".join(shown.values())
+    assert [title for title, body in shown.items() if "chart lines" in body] == ["Monthly"]
+    # The parts of a stack have one vertical position.
+    places = {title: re.findall(r'<svg y="(\d+)"', body) for title, body in shown.items()}
+    assert [title for title, own in places.items() if len(set(own)) < len(own)] == [
+        "Sums",
+        "Declared",
+    ]
+    buyers = defaultdict(set)
+    for one in [*SALES, UNPRICED]:
+        buyers[f"{one['reseller'] or 'Direct'}, {STAGES[one['stage']]}"].add(one["customer_name"])
+    assert marks(shown["Buyers"]) == {name: str(len(own)) for name, own in buyers.items()}
+    assert len(places["Averages"]) == len(places["Ratios"]) == len(buyers)
 
 
 def test_a_warning_names_its_customer(shop: Shop) -> None:
     for path in "/reports/shop", "/metrics?metric=sales.takings", "/":
         assert words(shop.web.get(path).text).count("This concerns Gorse.") == 1, path
+
+
+def test_a_limited_list_warns_of_the_rows_beyond_it(shop: Shop) -> None:
+    page = shop.web.get("/reports/long").text
+    top = blocks(page)["Top"]
+    largest = sorted({total(customer_name=one["customer_name"]) for one in SALES})[:-3:-1]
+    assert [row[1] for row in rows(top)] == [*map(dollars, largest)]
+    assert "first 2 rows" in top and "This concerns Gorse." in words(page)
 
 
 def test_the_filter_and_the_period_apply_to_all_blocks(shop: Shop) -> None:
@@ -238,6 +274,25 @@ def test_a_viewer_gets_only_the_granted_blocks(shop: Shop) -> None:
     assert "/reports/shop" in (home := viewer.get("/").text) and not blocks(home)
 
 
+def test_a_masked_input_is_not_a_missing_grant(shop: Shop) -> None:
+    token = shop.site.tenant("report-masks")
+    shop.site.cli(token, "load", shop.folder / "sale.csv", "--key", "id")
+    shop.site.cli(token, "pack", "load", shop.folder / "shop", "--pin")
+    viewer = shop.site.http(shop.site.user("report-masks", "viewer"))
+    to = 'TO "viewer@report-masks.example"'
+    grants = f"GRANT USAGE ON SCHEMA metrics {to}; GRANT SELECT ON metrics.sales {to}"
+    shop.site.cli(token, "sql", f"{grants}; ALTER TABLE silver.sale ALTER COLUMN amount SET MASK")
+    page = viewer.get("/reports/shop").text
+    shown = blocks(page)
+    assert "masked for you" in shown["Takings"] and marks(shown["Funnel"])
+    # The model costs and the table are not granted.
+    assert "Not shared with you: 4 of" in page
+    alone = words(viewer.get("/reports/later").text)
+    assert "masked for you" in alone and not re.search("not shared|to share|Upload your", alone)
+    book = openpyxl.load_workbook(io.BytesIO(viewer.get("/reports/shop/download").body))
+    assert "Takings: Hidden" in " ".join(line for (line,) in book["About"].values)
+
+
 def test_an_open_report_follows_its_filter_and_its_table(shop: Shop, visit: Visit) -> None:
     page = visit(shop.token)
     page.goto("/")
@@ -249,5 +304,9 @@ def test_an_open_report_follows_its_filter_and_its_table(shop: Shop, visit: Visi
     expect(figure).to_have_attribute("title", dollars(total(reseller="South")))
     shop.load([*SALES, UNPRICED, sale(500) | {"reseller": "South", "amount": 5000}])
     expect(figure).to_have_attribute("title", dollars(total(reseller="South") + 5000))
-    page.emulate_media(media="print")
-    expect(page.locator(":is(.sidebar, .topbar, .skip, button):visible")).to_have_count(0)
+
+
+def test_a_long_list_is_printed_in_full(shop: Shop, visit: Visit) -> None:
+    page = visit(shop.token)
+    page.goto("/reports/long")
+    assert 3 <= review_print(page, "report-long") <= 5

@@ -60,6 +60,14 @@ def test_what_does_not_apply_is_stated(shop: Shop) -> None:
         assert why in shop.run("report", "show", "shop", flag, check=False).stderr
 
 
+def test_a_ratio_without_zeros_has_no_notice_about_its_sql(shop: Shop) -> None:
+    ratio = single("Ratio", metrics=["sales.average"], by=["buyer"], omit_zeros=True)
+    block = shop.blocks(shop.save(ratio))["Only"]
+    shop.run("report", "delete", "Ratio")
+    assert block["rows"] == [["Ada", "65.05"], ["Bo", "42.5"], ["O'Neil", "7.0"], ["Di", None]]
+    assert block["notices"] == ["Average omits 2 rows without a value or an exchange rate"]
+
+
 def test_presentation_changes_no_value(shop: Shop) -> None:
     def printed(*args: str) -> str:
         return str(shop.node.cli(*args, token=shop.token, as_json=False).stdout)
@@ -70,7 +78,7 @@ def test_presentation_changes_no_value(shop: Shop) -> None:
     assert "Direct" not in printed("metric", "query", "turnover", "--by=reseller")
     with Api(shop.node, shop.token) as api:
         listed = api("ListMetrics", model="sales")
-    (model,), (revenue, turnover) = listed["models"], listed["metrics"]
+    (model,), (_, revenue, turnover) = listed["models"], listed["metrics"]
     assert (model["label"], model["customer_name"]) == ("Sales", "buyer")
     assert (revenue["default_by"], turnover["hidden"]) == (["buyer"], True)
 

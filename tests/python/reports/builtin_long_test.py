@@ -1,14 +1,18 @@
 """The reports of the built-in packs, with all, some and released versions of them."""
 
 import subprocess
+import sys
 from pathlib import Path
 from typing import Any
 
 import yaml
 from admin_api.client import Api
-from compat.released import git
 from configuration.tenant import Tenant
 from lake import ROOT, Node
+
+sys.path.insert(0, str(ROOT / "tests"))
+
+from compat.released import git
 
 PACKS = ("aws-partner", "aws-feeds", "aws-outlook", "crm")
 RELEASE = "781c629"

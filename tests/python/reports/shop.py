@@ -35,6 +35,7 @@ metrics:
     default_by: [buyer]
     missing_reason: without a price
   - {name: turnover, model: sales, expression: revenue, hidden: true}
+  - {name: average, model: sales, expression: AVG(amount)}
   - {name: order_count, model: orders, expression: COUNT(*)}
 """
 REVENUE = {"title": "Revenue", "show": "figure", "metrics": ["sales.revenue"]}

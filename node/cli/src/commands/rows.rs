@@ -48,12 +48,16 @@ fn reader(flight: &Transport) -> FlightSqlServiceClient<Transport> {
 pub(crate) async fn read(
     flight: &Transport,
     query: &str,
+    zone: Option<&str>,
     limit: u32,
     max_bytes: usize,
 ) -> Result<Rows, Error> {
     // Only a query can start with a parenthesis, so the server accepts no other statement.
     let query = format!("({query}\n)");
     let mut client = reader(flight);
+    if let Some(zone) = zone {
+        client.set_header("lakewright-timezone", zone);
+    }
     let info = client.execute(query, None).await.map_err(|e| explain_flight(&e))?;
     let schema = info.clone().try_decode_schema().map_err(|e| explain_flight(&e.into()))?;
     let mut found = Rows {
@@ -92,7 +96,7 @@ pub(crate) async fn omissions(
 ) -> Result<Vec<String>, Error> {
     let counted = if found.is_truncated {
         // The groups without a value come last.
-        let all = read(flight, &ask.statement()?, u32::MAX, MAX_COUNTED_BYTES).await?;
+        let all = read(flight, &ask.statement()?, None, u32::MAX, MAX_COUNTED_BYTES).await?;
         ask.omissions(|column| all.total(column))
     } else {
         ask.omissions(|column| found.total(column))

@@ -217,8 +217,11 @@ pub(super) async fn has_customer_pages(cx: &Context) -> Result<bool> {
     if cx.can(Action::QueryData) {
         return Ok(true);
     }
-    let tables = catalog::tables(cx, pb::Layer::Gold).await?;
-    Ok(tables
-        .iter()
-        .any(|table| ["customer_mart", "contract_details"].contains(&table.name.as_str())))
+    Ok(catalog::tables(cx, pb::Layer::Gold).await?.iter().any(lists_customers))
+}
+
+/// Returns whether a table lets its reader open the pages of customers.
+pub(super) fn lists_customers(table: &pb::Table) -> bool {
+    table.layer() == pb::Layer::Gold
+        && ["customer_mart", "contract_details"].contains(&table.name.as_str())
 }

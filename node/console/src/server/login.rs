@@ -113,7 +113,7 @@ impl<'a> Login<'a> {
                     }
                     _ => status.message(),
                 };
-                return self.fail(Error { code: status.code(), message: message.to_owned() });
+                return self.fail(Error::new(status.code(), message));
             }
         };
         let (cookies, seconds) = (self.cookies, SESSION_LIFETIME.as_secs());

@@ -123,8 +123,8 @@ async fn menu_reports(mut admin: Admin) -> Vec<pb::Report> {
 
 fn signed_out(parts: &Parts, cookies: &Cookies, wants_text: bool) -> Response {
     if wants_text {
-        let message = "your session has ended; reload the page to sign in".to_owned();
-        return Error { code: Code::Unauthenticated, message }.into_response();
+        let message = "your session has ended; reload the page to sign in";
+        return Error::new(Code::Unauthenticated, message).into_response();
     }
     if !cookies.get(PREVIEW).is_empty() {
         let mut response = Redirect::to("/").into_response();

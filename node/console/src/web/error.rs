@@ -4,6 +4,7 @@ use arrow::error::ArrowError;
 use arrow_flight::error::FlightError;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
+use lakewright_proto::error_code::reason_of;
 use tonic::{Code, Status};
 
 pub(crate) type Result<T, E = Error> = std::result::Result<T, E>;
@@ -13,23 +14,29 @@ pub(crate) type Result<T, E = Error> = std::result::Result<T, E>;
 pub(crate) struct Error {
     pub code: Code,
     pub message: String,
+    /// The name of its specific cause, if it has one.
+    pub reason: Option<String>,
 }
 
 impl Error {
+    pub fn new(code: Code, message: impl Into<String>) -> Self {
+        Self { code, message: message.into(), reason: None }
+    }
+
     pub fn invalid(message: impl Into<String>) -> Self {
-        Self { code: Code::InvalidArgument, message: message.into() }
+        Self::new(Code::InvalidArgument, message)
     }
 
     pub fn not_found(message: impl Into<String>) -> Self {
-        Self { code: Code::NotFound, message: message.into() }
+        Self::new(Code::NotFound, message)
     }
 
     pub fn denied(message: impl Into<String>) -> Self {
-        Self { code: Code::PermissionDenied, message: message.into() }
+        Self::new(Code::PermissionDenied, message)
     }
 
     pub fn internal(message: impl Into<String>) -> Self {
-        Self { code: Code::Internal, message: message.into() }
+        Self::new(Code::Internal, message)
     }
 
     pub fn http_status(&self) -> StatusCode {
@@ -74,13 +81,14 @@ impl IntoResponse for Error {
 
 impl From<Status> for Error {
     fn from(status: Status) -> Self {
-        Self { code: status.code(), message: status.message().to_owned() }
+        let reason = reason_of(&status).map(str::to_owned);
+        Self { code: status.code(), message: status.message().to_owned(), reason }
     }
 }
 
 impl From<lakewright_proto::Error> for Error {
     fn from(e: lakewright_proto::Error) -> Self {
-        Self { code: e.code.to_grpc(), message: e.message }
+        Self { code: e.code.to_grpc(), message: e.message, reason: e.reason.map(|own| own.name) }
     }
 }
 

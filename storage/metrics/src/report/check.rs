@@ -207,6 +207,7 @@ impl Block {
         require(fits, &format!("`show: {}` requires {needed}", self.show.name()))?;
         let has_trend = self.trend.is_empty() || self.show == Show::Figure;
         require(has_trend, "`trend` requires `show: figure`")?;
+        require(!self.is_stacked || self.show == Show::Bars, "`stacked` requires `show: bars`")?;
         let has_totals = self.totals.is_empty() || self.show == Show::Waterfall;
         require(has_totals, "`totals` requires `show: waterfall`")
     }

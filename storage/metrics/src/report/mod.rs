@@ -123,6 +123,9 @@ pub struct Block {
     /// The columns to show, or none for all.
     #[serde(skip_serializing_if = "is_default")]
     pub columns: Vec<Column>,
+    /// Whether the series of bars are parts of a whole.
+    #[serde(rename = "stacked", skip_serializing_if = "is_default")]
+    pub is_stacked: bool,
     /// The steps of a waterfall that are levels instead of changes.
     #[serde(skip_serializing_if = "is_default")]
     pub totals: Vec<String>,
@@ -157,7 +160,7 @@ pub enum Show {
     Figure,
     /// A line for each series.
     Lines,
-    /// Stacked bars.
+    /// Bars, which are stacked if they add up.
     Bars,
     /// Levels and the changes between them.
     Waterfall,
@@ -253,6 +256,8 @@ pub struct Column {
 pub enum Link {
     /// The key is the customer's ID.
     Customer,
+    /// The key is the private offer's ID.
+    Offer,
     /// The key is the opportunity's ID.
     Opportunity,
     /// The key is the seller, the payout's ID and the currency.

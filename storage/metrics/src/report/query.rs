@@ -28,6 +28,8 @@ pub struct Selection {
 pub struct BlockQuery {
     /// The query. That of a question has the columns of [`Bound::statement`].
     pub sql: String,
+    /// The time zone in which `sql` must run, unless any will do.
+    pub zone: Option<String>,
     /// The question, unless the block has `sql` or `table`.
     pub bound: Option<Bound>,
     /// A figure's first metric over time.
@@ -160,7 +162,15 @@ impl Block {
         let mut sql = bound.select_groups(&measures, &self.having(&bound), &keys)?;
         sql.extend(self.limit.map(|limit| format!("\nLIMIT {}", limit + 1)));
         let (trend, dates) = (self.trend_of(&bound, selection)?, bound.question.dates.clone());
-        Ok(BlockQuery { sql, bound: Some(bound), trend, dates, limit: self.limit, notices })
+        Ok(BlockQuery {
+            sql,
+            zone: None,
+            bound: Some(bound),
+            trend,
+            dates,
+            limit: self.limit,
+            notices,
+        })
     }
 
     /// Returns the query of a block that has `sql` or `table`.
@@ -185,8 +195,8 @@ impl Block {
         if !selection.known_at.is_empty() {
             notices.push("Shows the data as it is known now".to_owned());
         }
-        let sql = self.rows(&conditions);
-        Ok(BlockQuery { sql, bound: None, trend: None, dates, limit: self.limit, notices })
+        let (sql, zone) = (self.rows(&conditions), Some(calendar.zone.clone()));
+        Ok(BlockQuery { sql, zone, bound: None, trend: None, dates, limit: self.limit, notices })
     }
 
     /// Removes the groups that are selected only for their counts of omitted rows. Returns whether

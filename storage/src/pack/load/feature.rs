@@ -4,11 +4,14 @@ use lakewright_proto::Feature;
 
 use super::Pack;
 use crate::pack::entity::*;
-use crate::pack::Nested;
+use crate::pack::{Nested, SearchIndex};
 
 impl Pack {
     /// Returns the feature that every node needs to read the pack.
     pub fn feature(&self) -> Feature {
+        if self.search.iter().any(SearchIndex::has_level_25_keys) {
+            return Feature::GoldIndexes;
+        }
         let is_nested = |e: &Entity| e.list().is_some() || e.decisions().nested != Nested::Json;
         if self.entities.iter().any(is_nested) {
             return Feature::NestedData;

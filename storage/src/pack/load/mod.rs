@@ -127,7 +127,8 @@ impl Pack {
         let files = &settings.expand(files);
         let model = settings.value(EMBEDDING_MODEL).map(ToString::to_string).unwrap_or_default();
         let mut marts = marts::parse(files).map_err(PackFaults)?;
-        let (search, tables) = platinum::parse(files, &entities, &model).map_err(PackFaults)?;
+        let (search, tables) =
+            platinum::parse(files, &entities, &marts, &model).map_err(PackFaults)?;
         marts.extend(tables);
         Ok(Self {
             hash,

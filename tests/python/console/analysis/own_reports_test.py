@@ -204,3 +204,18 @@ def test_a_pivot_replaces_the_list_and_names_null(site: Site, token: str) -> Non
     [listed] = find('href="([^"]*)">Show as a list', page)
     assert rows(ok(client.get(listed)))[-1] == ["Jun 2025", "(none)", "10"]
     assert "NULL" not in words(client.get(listed))
+
+
+def test_the_author_of_a_query_decides_whether_its_bars_are_stacked(
+    site: Site, token: str, visit: Visit
+) -> None:
+    query = "SELECT region, min(amount) AS least, max(amount) AS most FROM orders GROUP BY 1"
+    form = {"q": query, "title": "Range", "show": "bars", "report_title": "Ranges"}
+    path, page = site.http(token).post("/add-to-report", form).path, visit(token)
+    page.goto(path)
+    review(page, "report-side-by-side")
+    expect(page.locator(".chart .value")).to_contain_text(["100", "300"])
+    page.goto(path + "/edit")
+    page.get_by_label("Series").select_option(label="Stacked")
+    press(page, "Save")
+    expect(page.locator(".chart .value").first).to_have_text("400")

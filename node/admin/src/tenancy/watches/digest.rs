@@ -67,6 +67,8 @@ async fn figure(
 ) -> Result<Figure, Error> {
     let definitions = session.definitions_for(block.metrics.first().map_or("", String::as_str))?;
     let query = block.resolve(&definitions, selection)?;
+    let zoned = query.zone.as_deref().map(|zone| session.in_zone(zone)).transpose()?;
+    let session = zoned.as_ref().unwrap_or(session);
     let planned = session.plan(&query.sql).await?;
     let schema = session.schema(&planned).await?;
     let mut caveats = session.passport(&planned).await?.notices;

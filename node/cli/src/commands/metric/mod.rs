@@ -1,5 +1,6 @@
 //! `lakewright metric`.
 
+mod calendar;
 mod close;
 pub(super) mod compare;
 mod definitions;
@@ -38,6 +39,8 @@ pub(crate) enum Cmd {
     Closed(close::ListArgs),
     /// Delete a month's stored figures and stop checking them.
     Reopen(close::ReopenArgs),
+    /// Show or change the time zone and fiscal year of all metrics and reports.
+    Calendar(calendar::Args),
 }
 
 /// Binds a question whose names may have spaces around them.
@@ -59,5 +62,6 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
         Cmd::Close(args) => close::run(ctx, args).await,
         Cmd::Closed(args) => close::list(ctx, args).await,
         Cmd::Reopen(args) => close::reopen(ctx, args).await,
+        Cmd::Calendar(args) => calendar::run(ctx, args).await,
     }
 }

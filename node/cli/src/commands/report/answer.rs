@@ -139,7 +139,8 @@ async fn answer(
         None => block.select(calendar, selection)?,
     };
     let limit = query.limit.map_or(reading.max_rows, |own| reading.max_rows.min(own as u32));
-    let mut found = rows::read(&to.flight, &query.sql, limit, reading.max_bytes).await?;
+    let zone = query.zone.as_deref();
+    let mut found = rows::read(&to.flight, &query.sql, zone, limit, reading.max_bytes).await?;
     if BTreeSet::from_iter(&found.columns).len() < found.columns.len() {
         return Err(invalid("several columns have the same name; rename them with AS"));
     }

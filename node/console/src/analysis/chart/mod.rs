@@ -9,7 +9,7 @@ pub(super) mod periods;
 pub(super) mod plot;
 pub(super) mod rank;
 pub(super) mod spark;
-pub(super) mod totals;
+mod totals;
 
 use super::look::Look;
 

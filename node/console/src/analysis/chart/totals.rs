@@ -14,7 +14,7 @@ use sqlparser::parser::Parser;
 const MAX_BYTES: usize = 4_096;
 
 /// Returns whether each column of the last statement can be added up. It can omit columns that cannot.
-pub(crate) fn additive_columns(sql: &str) -> Vec<bool> {
+pub(super) fn additive_columns(sql: &str) -> Vec<bool> {
     let parsed =
         (sql.len() <= MAX_BYTES).then(|| Parser::parse_sql(&PostgreSqlDialect {}, sql).ok());
     let Some(Statement::Query(query)) = parsed.flatten().and_then(|mut all| all.pop()) else {

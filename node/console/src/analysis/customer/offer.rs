@@ -11,7 +11,7 @@ use crate::analysis::result::passport::{Passport, HIDDEN};
 use crate::analysis::result::select;
 use crate::web::{fmt, Context, Error, Response, Result};
 
-pub(super) const TABLE: &str = "gold.private_offers";
+pub(crate) const TABLE: &str = "gold.private_offers";
 
 struct Fact {
     label: &'static str,

@@ -76,7 +76,7 @@ impl Graph {
             let is_stale = mart.is_some_and(|mart| mart.stale);
             graph.add(&name, &if is_stale { format!("{rows} · rebuild due") } else { rows });
             if table.layer() == pb::Layer::Platinum && mart.is_none() {
-                graph.edges.insert((format!("silver.{}", table.subject), name));
+                graph.edges.insert((super::search::indexed_table(&table.subject), name));
             }
         }
         for mart in &marts {

@@ -114,7 +114,7 @@ pub(super) struct Answer {
     pub trend: Option<ResultSet>,
     /// Whether the first metric is read at the end of a period.
     pub is_balance: bool,
-    /// Whether the parts of each stacked bar are known to add up to its total.
+    /// Whether the series of bars are known to add up.
     pub adds_up: bool,
     /// The number of rows that each metric omits.
     pub omitted: Vec<f64>,

@@ -8,9 +8,8 @@ use lakewright_proto::Action;
 
 use super::answer::Answer;
 use super::caveats::{worst_omission, Caveats};
-use super::run::{Done, Outcome, Runner};
+use super::run::{Done, Outcome, Runner, MASKED};
 use super::{cells, charts, figure};
-use crate::analysis::ask::has_customer_pages;
 use crate::analysis::chart::plot::Plot;
 use crate::analysis::look::Look;
 use crate::analysis::Link;
@@ -116,10 +115,10 @@ pub(super) fn dates_in_words(dates: &Dates, calendar: &Calendar) -> String {
 }
 
 struct Painter<'a> {
+    runner: &'a Runner<'a>,
     cx: &'a Context,
     calendar: &'a Calendar,
     place: Place,
-    has_customer_pages: bool,
 }
 
 impl Painter<'_> {
@@ -137,12 +136,13 @@ impl Painter<'_> {
         match &done.outcome {
             Outcome::Answered(answer) => self.fill(&mut card, done, answer),
             Outcome::Waiting | Outcome::Withheld => card.blank = "No data yet.".to_owned(),
+            Outcome::Masked => card.blank = format!("{MASKED}."),
             Outcome::Gap(gap) => {
                 card.remedies.push(Remedy::of_gap(self.cx, &gap.message, !gap.packs.is_empty()))
             }
             Outcome::Failed(error) => card.error.clone_from(error),
         }
-        if !done.has_content() {
+        if !done.has_content() && !matches!(done.outcome, Outcome::Masked) {
             card.remedies.extend(block.needs.iter().map(|need| Remedy::of(self.cx, need)));
         }
         if self.place == Place::Home {
@@ -201,7 +201,7 @@ impl Painter<'_> {
             Show::Waterfall => charts::waterfall(block, answer),
             Show::Funnel => charts::funnel(block, answer),
             Show::Grid => cells::grid(block, answer),
-            Show::List => cells::list(block, answer, self.has_customer_pages),
+            Show::List => cells::list(block, answer, self.runner),
         }
     }
 
@@ -223,8 +223,7 @@ impl Painter<'_> {
 
 /// Renders the blocks that the reader may see, with their warnings.
 pub(super) async fn render(runner: &Runner<'_>, done: &[Done], place: Place) -> Result<String> {
-    let has_customer_pages = has_customer_pages(runner.cx).await?;
-    let painter = Painter { cx: runner.cx, calendar: &runner.calendar, place, has_customer_pages };
+    let painter = Painter { runner, cx: runner.cx, calendar: &runner.calendar, place };
     let (mut sections, mut withheld) = (Vec::<Section>::new(), 0);
     for done in done {
         if matches!(done.outcome, Outcome::Withheld) {

@@ -5,6 +5,7 @@ use lakewright_metrics::report::{Block, Link};
 
 use super::answer::{Answer, Column};
 use super::matrix::Matrix;
+use super::run::Runner;
 use crate::analysis::chart::plot::{number, Plot};
 use crate::analysis::clip;
 use crate::analysis::result::Row;
@@ -48,10 +49,10 @@ struct Grid<'a> {
 }
 
 /// Returns the page of a cell, unless a part of its key is null.
-fn href(answer: &Answer, column: &Column, row: &Row, has_customer_pages: bool) -> Option<String> {
+fn href(answer: &Answer, column: &Column, row: &Row) -> Option<String> {
     let (path, names): (_, &[&str]) = match column.link? {
-        Link::Customer if !has_customer_pages => return None,
         Link::Customer => ("/customers", &["customer_id"]),
+        Link::Offer => ("/offer", &["id"]),
         Link::Opportunity => ("/opportunity", &["id"]),
         Link::Payout => ("/close/payout", &["seller", "id", "currency"]),
     };
@@ -60,8 +61,10 @@ fn href(answer: &Answer, column: &Column, row: &Row, has_customer_pages: bool) -
     Some(url(path, &Vec::from_iter(names.iter().copied().zip(values))))
 }
 
-pub(super) fn list(block: &Block, answer: &Answer, has_customer_pages: bool) -> Result<Plot> {
+pub(super) fn list(block: &Block, answer: &Answer, runner: &Runner<'_>) -> Result<Plot> {
     let columns = answer.shown();
+    let links = columns.iter().filter_map(|column| column.link);
+    let open = Vec::from_iter(links.filter(|link| runner.can_open(*link)));
     let class = |column: &Column, text: &str| match column.kind.is_numeric() {
         true => "num".to_owned(),
         false if text.chars().count() <= UNBROKEN_CHARS => "nowrap".to_owned(),
@@ -73,7 +76,9 @@ pub(super) fn list(block: &Block, answer: &Answer, has_customer_pages: bool) -> 
     for row in &answer.result.rows {
         let cell = |column: &&Column| {
             let text = clip(&column.text(row), CELL_CHARS);
-            let href = href(answer, column, row, has_customer_pages).filter(|_| !text.is_empty());
+            let is_linked =
+                column.link.is_some_and(|link| open.contains(&link)) && !text.is_empty();
+            let href = href(answer, column, row).filter(|_| is_linked);
             let tone = if row[column.at].is_none() { " muted" } else { "" };
             Cell {
                 class: class(column, &text) + tone,

@@ -1,4 +1,4 @@
-//! Draws an answer as lines, stacked bars, a waterfall or a funnel.
+//! Draws an answer as lines, bars, a waterfall or a funnel.
 
 use arrow::datatypes::DataType;
 use askama::Template as _;
@@ -46,26 +46,16 @@ pub(super) fn lines(answer: &Answer) -> Result<Plot> {
     dressed(&result, "line", keys, &Dressing { looks, ..Dressing::default() })
 }
 
-fn is_stacked(matrix: &Matrix<'_>) -> bool {
-    matrix.lines.iter().any(|line| line.cells.iter().flatten().count() > 1)
-}
-
-/// Fails if a stack would add up ratios, or the values of a balance in several periods.
-fn check_stacks(answer: &Answer, matrix: &Matrix<'_>) -> Result<()> {
-    let Some(ask) = &answer.query.bound else { return Ok(()) };
-    let has_periods = ask.question.by.get(1).is_some_and(|name| Grain::by_name(name).is_some());
-    let has_ratio = ask.metrics.iter().any(|metric| metric.aggregate != "sum");
-    if is_stacked(matrix) && (has_ratio || (answer.is_balance && has_periods)) {
-        return Err(Error::invalid("these values do not add up to a bar; show them in a list"));
-    }
-    Ok(())
-}
-
+/// Series that may not add up are drawn side by side, or over time as lines.
 pub(super) fn bars(block: &Block, answer: &Answer, period: Option<Period>) -> Result<Plot> {
     let mut matrix = Matrix::of(block, answer)?;
-    check_stacks(answer, &matrix)?;
-    let has_totals = answer.adds_up || !is_stacked(&matrix);
-    let omits_series = !has_totals && matrix.series.len() > MAX_SERIES;
+    let has_time = matrix.axis.kind == DataType::Date32;
+    let is_stacked =
+        answer.adds_up || matrix.lines.iter().all(|line| line.cells.iter().flatten().count() < 2);
+    if has_time && !is_stacked {
+        return lines(answer);
+    }
+    let omits_series = !is_stacked && matrix.series.len() > MAX_SERIES;
     matrix.fold(MAX_SERIES);
     if omits_series {
         // The last series is the sum of the smallest.
@@ -74,9 +64,9 @@ pub(super) fn bars(block: &Block, answer: &Answer, period: Option<Period>) -> Re
             line.cells.truncate(MAX_SERIES - 1);
         }
     }
-    let mut plot = match matrix.axis.kind {
-        DataType::Date32 => over_time(block, &matrix, period)?,
-        _ => by_group(block, answer, matrix, has_totals)?,
+    let mut plot = match has_time {
+        true => over_time(block, &matrix, period)?,
+        false => by_group(block, answer, matrix, is_stacked)?,
     };
     if omits_series {
         let note = format!("This omits the smallest series, which may not add up. {}", plot.note);
@@ -139,11 +129,37 @@ fn over_time(block: &Block, matrix: &Matrix<'_>, period: Option<Period>) -> Resu
     Ok(plain(Columns::new(block.title.clone(), legend(matrix), columns, look).render()?))
 }
 
+fn stack(matrix: &Matrix<'_>, line: &Line<'_>) -> Vec<Bar> {
+    let segments = segments(matrix, line);
+    let spans = stacked(segments.iter().map(|segment| segment.amount));
+    let bar = |(segment, [from, to]): (Segment, [f64; 2])| {
+        let class = format!("series-{}", segment.series + 1);
+        Bar { from, to, class, title: segment.title, ..Bar::default() }
+    };
+    segments.into_iter().zip(spans).map(bar).collect()
+}
+
+fn side_by_side(matrix: &Matrix<'_>, line: &Line<'_>) -> Vec<Bar> {
+    let (label, mut all) = (matrix.axis.show(line.key), Vec::new());
+    for (at, to) in line.amounts().enumerate().filter(|(at, _)| line.cells[*at].is_some()) {
+        let series = &matrix.series[at];
+        let exact = series.column.show(line.cells[at].as_deref());
+        all.push(Bar {
+            to,
+            value: series.column.brief(to),
+            class: format!("series-{}", at + 1),
+            title: format!("{label}, {}: {exact}", series.name),
+            ..Bar::default()
+        });
+    }
+    all
+}
+
 fn by_group(
     block: &Block,
     answer: &Answer,
     mut matrix: Matrix<'_>,
-    has_totals: bool,
+    is_stacked: bool,
 ) -> Result<Plot> {
     // An order by value would compare the parts of the stacks instead of their totals.
     let is_by_name = block.order.first().is_some_and(|key| key.starts_with(&matrix.axis.name));
@@ -158,22 +174,23 @@ fn by_group(
     let unit = matrix.series[0].column;
     let mut bars = Vec::new();
     for line in matrix.lines.iter().take(most) {
-        let (segments, first) = (segments(&matrix, line), bars.len());
-        let spans = stacked(segments.iter().map(|segment| segment.amount));
-        for (segment, [from, to]) in segments.into_iter().zip(spans) {
-            let class = format!("series-{}", segment.series + 1);
-            bars.push(Bar { from, to, class, title: segment.title, ..Bar::default() });
+        let mut own = if is_stacked { stack(&matrix, line) } else { side_by_side(&matrix, line) };
+        if own.is_empty() {
+            own.push(Bar::default());
         }
         let label = matrix.axis.show(line.key);
-        let value = if has_totals { unit.brief(line.amounts().sum()) } else { String::new() };
-        if bars.len() == first {
-            bars.push(Bar { title: format!("{label}: {value}"), ..Bar::default() });
+        if is_stacked {
+            own[0].value = unit.brief(line.amounts().sum());
+        }
+        if own[0].title.is_empty() {
+            own[0].title = format!("{label}: {}", own[0].value);
         }
         // A bar without a label would continue the previous row.
-        bars[first].label = if label.is_empty() { "(empty)".to_owned() } else { label };
-        bars[first].value = value;
+        own[0].label = if label.is_empty() { "(empty)".to_owned() } else { label };
+        bars.extend(own);
     }
-    let chart = Bars::new(block.title.clone(), Style::Stacked, legend(&matrix), bars);
+    let style = if is_stacked { Style::Stacked } else { Style::Plain };
+    let chart = Bars::new(block.title.clone(), style, legend(&matrix), bars);
     let note = match matrix.lines.len() {
         count if count > most => format!("These are the first {most} of {count} groups."),
         _ => String::new(),

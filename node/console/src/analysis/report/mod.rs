@@ -120,7 +120,7 @@ async fn blocks(
     if may_be_hidden
         || report.needs.is_empty()
         || is_narrowed(report, selection)
-        || done.iter().any(Done::has_content)
+        || done.iter().any(|done| done.has_content() || matches!(done.outcome, Outcome::Masked))
     {
         return board::render(runner, done, Place::Report).await;
     }

@@ -7,19 +7,19 @@ use futures::future::BoxFuture;
 use futures::{stream, FutureExt as _, StreamExt as _};
 use lakewright_api::admin as pb;
 use lakewright_metrics::question::{Bound, Outline, Question, Sort};
-use lakewright_metrics::report::{Block, Report, Selection, Show, MAX_LIMIT};
-use lakewright_metrics::Calendar;
+use lakewright_metrics::report::{Block, Link, Report, Selection, Show, MAX_LIMIT};
+use lakewright_metrics::{Calendar, MASKED_INPUT};
 use lakewright_proto::quote::identifier;
 use lakewright_proto::Action;
 use tokio::time::{timeout_at, Instant};
 use tonic::Code;
 
 use super::answer::Answer;
-use crate::analysis::ask::{bind, outline};
+use crate::analysis::ask::{bind, lists_customers, outline};
 use crate::analysis::catalog;
 use crate::analysis::chart::plot::number;
-use crate::analysis::chart::totals::additive_columns;
-use crate::analysis::result::{in_place, select, Query, ResultSet, MAX_ROWS};
+use crate::analysis::customer::offer;
+use crate::analysis::result::{in_place, Query, ResultSet, MAX_ROWS};
 use crate::web::{Context, Error, Result};
 
 /// The queries of one page that run at once.
@@ -63,10 +63,15 @@ impl Task {
     }
 }
 
+/// What is shown for [`Outcome::Masked`].
+pub(super) const MASKED: &str = "Hidden, because it needs a column that is masked for you";
+
 pub(super) enum Outcome {
     Answered(Box<Answer>),
     /// The reader may not see it.
     Withheld,
+    /// The reader may see it, but not a column from which it is computed.
+    Masked,
     /// Its table has not been filled yet.
     Waiting,
     /// The tenant's packs cannot answer it.
@@ -117,6 +122,13 @@ fn is_unavailable(e: &Error) -> bool {
     matches!(e.code, Code::PermissionDenied | Code::NotFound | Code::InvalidArgument)
 }
 
+/// Returns the query of a question's first metric. Unless it counts the omitted rows, the server
+/// runs a second query to look for them.
+fn first_metric(ask: &Bound) -> Result<String> {
+    let first = &ask.metrics[0];
+    Ok(ask.select(&[first.name.clone(), first.missing()], Sort::Defined)?)
+}
+
 /// Returns the query for the groups in which a metric omits rows.
 fn omitting_groups(ask: &Bound) -> Result<String> {
     let keys = Vec::from_iter(ask.question.by.iter().map(|name| identifier(name))).join(", ");
@@ -152,11 +164,15 @@ fn matches_totals(parts: &ResultSet, totals: &ResultSet) -> bool {
 impl<'a> Runner<'a> {
     pub async fn new(cx: &'a Context, purpose: Purpose, tasks: &[Task]) -> Result<Self> {
         cx.flight()?;
+        let (defined, gold, silver) = futures::join!(
+            catalog::metrics(cx),
+            catalog::tables(cx, pb::Layer::Gold),
+            catalog::tables(cx, pb::Layer::Silver),
+        );
         // If the definitions are invalid, each block that needs them reports it.
-        let defined = in_place(catalog::metrics(cx).await)?.0.unwrap_or_default();
+        let defined = in_place(defined)?.0.unwrap_or_default();
         let calendar = tasks.first().map(|task| task.calendar.clone()).unwrap_or_default();
-        let mut tables = catalog::tables(cx, pb::Layer::Gold).await?;
-        tables.extend(catalog::tables(cx, pb::Layer::Silver).await?);
+        let tables = Vec::from_iter(gold?.into_iter().chain(silver?));
         Ok(Self { cx, calendar, purpose, deadline: Instant::now() + PAGE_TIME, defined, tables })
     }
 
@@ -166,7 +182,7 @@ impl<'a> Runner<'a> {
         for (at, job) in jobs.into_iter().enumerate() {
             let late = || {
                 let message = format!("the report took more than {} seconds", PAGE_TIME.as_secs());
-                Err(Error { code: Code::DeadlineExceeded, message })
+                Err(Error::new(Code::DeadlineExceeded, message))
             };
             timed.push(
                 async move { (at, timeout_at(deadline, job).await.unwrap_or_else(|_| late())) }
@@ -188,6 +204,17 @@ impl<'a> Runner<'a> {
             done.push(Done { task, outcome: outcome.unwrap_or(Outcome::Failed(error)) });
         }
         Ok(done)
+    }
+
+    /// Returns whether the reader can open the pages to which a kind of link leads.
+    pub fn can_open(&self, link: Link) -> bool {
+        match link {
+            Link::Customer => {
+                self.cx.can(Action::QueryData) || self.tables.iter().any(lists_customers)
+            }
+            Link::Offer => self.tables.iter().any(|own| catalog::qualified(own) == offer::TABLE),
+            Link::Opportunity | Link::Payout => true,
+        }
     }
 
     fn model(&self, task: &Task) -> Option<&pb::MetricModel> {
@@ -219,6 +246,7 @@ impl<'a> Runner<'a> {
         }
         match Box::pin(self.answer(task)).await {
             Ok(answer) => Ok(Outcome::Answered(Box::new(answer))),
+            Err(e) if e.reason.as_deref() == Some(MASKED_INPUT) => Ok(Outcome::Masked),
             Err(e) if !is_unavailable(&e) => Err(e),
             Err(e) => match Box::pin(self.unbuilt_mart(task, table)).await? {
                 Some(mart) => {
@@ -254,27 +282,32 @@ impl<'a> Runner<'a> {
     }
 
     async fn answer(&self, task: &Task) -> Result<Answer> {
-        let query = match self.outline(task).await? {
-            Some(outline) => task.block.ask(outline, &task.selection)?,
-            None => task.block.select(&self.calendar, &task.selection)?,
-        };
         let default_limit = if task.block.show == Show::List { MAX_ROWS } else { MAX_LIMIT };
-        let result = self.select(&query.sql, query.limit.unwrap_or(default_limit)).await?;
+        let shown = task.block.limit.unwrap_or(default_limit);
+        let (query, read) = match self.outline(task).await? {
+            // The groups beyond the limit can omit rows too, and cost less than another query.
+            Some(outline) => {
+                let whole = Block { limit: None, ..task.block.clone() };
+                (whole.ask(outline, &task.selection)?, MAX_LIMIT)
+            }
+            None => (task.block.select(&self.calendar, &task.selection)?, shown),
+        };
+        let result = self.select_in(query.zone.as_deref(), &query.sql, read).await?;
         let is_cut = result.is_truncated;
         let mut answer = Answer::new(&task.block, query, result)?;
         if let Some(ask) = answer.query.bound.as_ref().filter(|_| is_cut) {
-            // The groups beyond the limit can omit rows too.
             let sql = omitting_groups(ask)?;
             let all = Box::pin(self.select(&sql, MAX_LIMIT)).await?;
             answer.omitted = ask.metrics.iter().map(|own| all.total(&own.missing())).collect();
         }
+        answer.result.is_truncated |= answer.result.rows.len() > shown;
+        answer.result.rows.truncate(shown);
         if task.block.show == Show::Bars && self.purpose != Purpose::Download {
             let adds_up = Box::pin(self.adds_up(&task.block, &answer)).await;
             answer.adds_up = in_place(adds_up)?.0.unwrap_or_default();
         }
         if let Some(trend) = &answer.query.trend {
-            let sql = trend.select(&[trend.metrics[0].name.clone()], Sort::Defined)?;
-            answer.trend = Some(self.select(&sql, MAX_TREND_PERIODS).await?);
+            answer.trend = Some(self.select(&first_metric(trend)?, MAX_TREND_PERIODS).await?);
         }
         let first =
             answer.query.bound.as_ref().map(|ask| (&ask.outline.model, &ask.metrics[0].name));
@@ -284,25 +317,33 @@ impl<'a> Runner<'a> {
         Ok(answer)
     }
 
-    /// Returns whether the parts of each stacked bar are known to add up.
+    /// Returns whether the series of bars are known to add up. A query does not reveal that, because
+    /// a stored number can be a ratio. Nor do several metrics, of which one can include another.
     async fn adds_up(&self, block: &Block, answer: &Answer) -> Result<bool> {
-        let Some(ask) = &answer.query.bound else {
-            let additive = additive_columns(&block.sql);
-            return Ok(answer.values().iter().all(|own| additive.get(own.at) == Some(&true)));
+        let Some(ask) = &answer.query.bound else { return Ok(block.is_stacked) };
+        let are_totals = ask.metrics.iter().all(|metric| metric.aggregate == "sum");
+        let axis = match ask.question.by.as_slice() {
+            [axis, _] if are_totals && !block.is_stacked => axis,
+            _ => return Ok(are_totals && block.is_stacked),
         };
-        let [axis, _] = ask.question.by.as_slice() else { return Ok(false) };
         // An outline does not distinguish a sum from a distinct count or a derived balance.
         let whole = ask.with(|question| Question { by: vec![axis.clone()], ..question })?;
-        let sql = whole.select(std::slice::from_ref(&whole.metrics[0].name), Sort::Defined)?;
-        let totals = self.select(&sql, MAX_LIMIT).await?;
+        let totals = self.select(&first_metric(&whole)?, MAX_LIMIT).await?;
         Ok(matches_totals(&answer.result, &totals))
     }
 
     async fn select(&self, sql: &str, limit: usize) -> Result<ResultSet> {
-        if self.purpose != Purpose::Download {
-            return select(self.cx, sql, limit).await;
-        }
+        self.select_in(None, sql, limit).await
+    }
+
+    async fn select_in(&self, zone: Option<&str>, sql: &str, limit: usize) -> Result<ResultSet> {
         let mut session = self.cx.flight()?;
+        if let Some(zone) = zone {
+            session.set_header("lakewright-timezone", zone);
+        }
+        if self.purpose != Purpose::Download {
+            return Query::plan(session, sql).await?.read_by(self.cx).fetch(limit).await;
+        }
         session.set_header("lakewright-export", "csv");
         Query::plan(session, sql).await?.fetch(limit).await
     }

@@ -10,7 +10,7 @@ use lakewright_metrics::Grain;
 use super::answer::{Answer, Column};
 use super::board::dates_in_words;
 use super::caveats::Caveats;
-use super::run::{Outcome, Purpose, Runner, Task};
+use super::run::{Outcome, Purpose, Runner, Task, MASKED};
 use crate::analysis::download::{cell, excel_pattern, file_name, number_format, Book, XLSX};
 use crate::analysis::look::DASH;
 use crate::sheet::SheetCell;
@@ -98,6 +98,10 @@ pub(super) async fn send(cx: &Context, title: &str, mut tasks: Vec<Task>) -> Res
                 describe(answer)
             }
             Outcome::Withheld => continue,
+            Outcome::Masked => {
+                is_incomplete = true;
+                MASKED.to_owned()
+            }
             Outcome::Waiting => "No data yet".to_owned(),
             Outcome::Gap(gap) => format!("Not available: {}", gap.message),
             Outcome::Failed(error) => {

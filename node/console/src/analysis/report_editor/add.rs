@@ -57,7 +57,7 @@ impl Proposal {
         let preferred: &[Show] = match block.by.as_slice() {
             [] => &[Show::Figure],
             [first, ..] if is_period(first) => &[Show::Lines],
-            // Bars would stack them.
+            // They can have different units.
             _ if has_ratio && ask.metrics.len() > 1 => &[Show::List],
             _ => &[Show::Grid, Show::Bars],
         };

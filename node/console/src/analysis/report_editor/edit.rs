@@ -20,6 +20,8 @@ use crate::analysis::report::{blocks_html, with_blocks};
 use crate::analysis::result::in_place;
 use crate::web::{fmt, url, Context, Error, Form, Params, Response, Result};
 
+const STACKED: &str = "stacked";
+
 struct Filter {
     name: String,
     label: String,
@@ -38,6 +40,8 @@ struct Controls {
     /// Only a list is sorted and limited.
     orders: Option<Options>,
     limit: String,
+    /// Only bars with several series can be stacked.
+    stacking: Option<Options>,
 }
 
 /// What a block offers to the editor. It is empty if the user cannot read the block.
@@ -128,8 +132,10 @@ async fn act(
         "save" => store::save(cx, cx.path("id"), &draft.etag, report).await.map(Some),
         "copy" => store::save_copy(cx, report.clone()).await.map(Some),
         "preview" => {
-            let (id, definition) = (cx.path("id").to_owned(), draft.definition.clone());
-            let unsaved = pb::Report { id, definition, ..Default::default() };
+            // The stored report has the tenant's calendar.
+            let (stored, definition) =
+                (store::get(cx, cx.path("id")).await?, draft.definition.clone());
+            let unsaved = pb::Report { definition, gaps: Vec::new(), ..stored };
             draft.preview = Box::pin(blocks_html(cx, &unsaved)).await?;
             Ok(None)
         }
@@ -164,6 +170,9 @@ fn fill(report: &mut Report, form: &Params) -> Result<()> {
         if let Some(rows) = field("limit") {
             let invalid = |_| Error::invalid(block.fault("its number of rows is not a number"));
             block.limit = (!rows.is_empty()).then(|| rows.parse()).transpose().map_err(invalid)?;
+        }
+        if let Some(choice) = field("stacked") {
+            block.is_stacked = !choice.is_empty();
         }
         if let Some(name) = field("show") {
             *block = forms::shown_as(block, name)?;
@@ -252,7 +261,11 @@ impl Controls {
             Options::new([item("", "Default")].into_iter().chain(keys), &block.order.join(", "));
         let has_times = !offered.times.is_empty();
         let times = [item("", "None")].into_iter().chain(offered.times);
+        let has_series = block.show == Show::Bars && (offered.values > 1 || block.by.len() > 1);
+        let choices = [item("", "Automatic"), item(STACKED, "Stacked")];
         Self {
+            stacking: has_series
+                .then(|| Options::new(choices, if block.is_stacked { STACKED } else { "" })),
             title: block.title.clone(),
             source,
             href,

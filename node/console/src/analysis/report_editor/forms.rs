@@ -62,6 +62,7 @@ fn shaped(old: &Block, show: Show) -> Block {
         return new;
     }
     (new.trend, new.totals, new.width) = (String::new(), Vec::new(), None);
+    new.is_stacked = false;
     let has_trend = matches!(old.by.as_slice(), [only] if is_period(only));
     // A figure draws its own trend, which is the same question over time.
     match (old.show, show) {

@@ -113,7 +113,7 @@ async fn delete(cx: Context, form: Form) -> Result<Response> {
     let stored = store::get(&cx, cx.path("id")).await?;
     if !["", stored.etag.as_str()].contains(&form.get("etag")) {
         let message = "this report has changed since you opened it, so it was not deleted";
-        return Err(Error { code: tonic::Code::Aborted, message: message.to_owned() });
+        return Err(Error::new(tonic::Code::Aborted, message));
     }
     let request = pb::ReportRequest { tenant: cx.tenant(), id: stored.id, ..Default::default() };
     let report = cx.admin().delete_report(request).await?.into_inner();

@@ -47,7 +47,8 @@ impl Query {
         Ok(Self { schema: Arc::new(info.try_decode_schema()?), passport, batches })
     }
 
-    fn read_by(mut self, cx: &Context) -> Self {
+    /// Makes the page follow the tables that the statement reads.
+    pub fn read_by(mut self, cx: &Context) -> Self {
         self.passport.is_restricted = !cx.can(Action::QueryData);
         for table in &self.passport.tables {
             cx.session.reads.add(self.passport.snapshot, table.name());
