@@ -216,7 +216,7 @@ else
 	@.venv-search/bin/python tests/bench/search.py $(SEARCH_ARGS)
 endif
 
-bench-sources: ## Measure latency from Kinesis to a query, and compare Singer ingestion with target-parquet
+bench-sources: ## Measure latency from Kinesis and PostgreSQL to a query, and compare Singer ingestion with target-parquet
 	@tests/tools/setup.sh sources
 	@$(call pruned,cargo build --release -p lakewright-node --bin lakewright)
 	@$(VENV)/bin/python tests/bench/sources.py $(SOURCES_ARGS)

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measures what a cluster costs and how soon it goes on, release build, all nodes on this machine.
 
-  cluster.py [placement] [ingest] [exchange] [commits] [failover]     all of them by default (about 10 minutes)
+  cluster.py [placement] [ingest] [exchange] [commits] [barrier] [failover]     all of them by default (about 10 minutes)
 
 ingest      CPU per record of three nodes against one on the same cores (limit: 1.25 times): the same 200,000 records in 12 shards,
             alternating runs; the counts of both are compared with the generator's truth before a ratio is printed
@@ -12,12 +12,15 @@ exchange    rows on their way from the node that checked them to the one that me
             that drops what it reads.
 commits     small catalog commands a second, and how long one takes, with one node and with three: proposed to the leader from
             another process, as other nodes propose theirs; each is answered when most nodes have it on disk and it is applied
+barrier     the time that the read barrier adds to `SELECT 1` over the PostgreSQL protocol, on a leader and on a follower, against a
+            single node, which has no barrier (limit: 1 ms)
 failover    from SIGKILL of a node to the first accepted commit of the new owner of its shards; the leader and another node in turn,
             20 kills while records keep coming (limits for the worst: 5 s, and 10 s for the last of its shards)
 placement   100,000 shards and buckets on 1,000 nodes, from nothing and after the death of 10 (limit: 1 s)
 """
 import argparse, json, os, pathlib, re, shutil, statistics, subprocess, sys, time
 
+import psycopg
 from bench import MIX, compare, generated
 from lakewright import BINARY, ROOT, read_back, sealed
 from measure import cpu_seconds, p99, say, settle_disk, spread, table, warm
@@ -184,6 +187,29 @@ def commits(a):
     judge("commits/s, three nodes : one, at once: 64", [b / a for a, b in zip(rates[1, 64], rates[3, 64])])
 
 
+def barrier(a: argparse.Namespace) -> None:
+    say(f"barrier: {a.runs} alternating runs of 1,000 statements")
+
+    def median_ms(session: psycopg.Connection) -> float:
+        times = []
+        for _ in range(1000):
+            begun = time.perf_counter()
+            assert session.execute("SELECT 1", prepare=False).fetchone() == (1,)
+            times.append(time.perf_counter() - begun)
+        return statistics.median(times) * 1e3
+
+    with Fresh(a, 1) as one, Fresh(a, 3) as three:
+        leader = three.leader()
+        follower = next(node for node in three.nodes if node is not leader)
+        alone, token = one.nodes[0], three.nodes[0].tenant("acme")
+        logins = {"single node": alone.postgres(alone.tenant("acme")), "leader": leader.postgres(token), "follower": follower.postgres(token)}
+        sessions = {where: psycopg.connect(**login, autocommit=True) for where, login in logins.items()}
+        runs = [{where: median_ms(session) for where, session in sessions.items()} for _ in range(a.runs)]
+    judge("SELECT 1 on a single node", [run["single node"] for run in runs], " ms")
+    for where in "leader", "follower":
+        judge(f"  added on the {where}", [run[where] - run["single node"] for run in runs], " ms", most=1)
+
+
 def failover(a):
     say(f"failover: {a.kills} kills of nodes that read shards, the leader and another in turn, while records keep coming")
     folder = a.dir / "failover"
@@ -211,7 +237,7 @@ def placement(a):
 
 
 def main():
-    jobs = {"placement": placement, "ingest": ingest, "exchange": exchange, "commits": commits, "failover": failover}
+    jobs = {"placement": placement, "ingest": ingest, "exchange": exchange, "commits": commits, "barrier": barrier, "failover": failover}
     ap = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     ap.add_argument("what", nargs="*", choices=[[], *jobs])
     ap.add_argument("--records", type=int, default=200_000)

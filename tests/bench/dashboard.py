@@ -2,18 +2,20 @@
 """Times seven dashboard queries and a lookup by key, beside PostgreSQL and DuckDB.
 
 Lakewright and PostgreSQL answer over the PostgreSQL protocol on TCP. PostgreSQL has primary keys
-and no other index. DuckDB reads its own tables in this process's memory. Every execution has a new
-constant, so a result cache would not help, and every answer is compared with PostgreSQL's.
+and no other index. DuckDB reads its own tables in this process's memory, and for its cold time
+opens a copy on disk. Every execution has a new constant, so a result cache would not help, and
+every answer is compared with PostgreSQL's. Sustained lookups of random keys follow the first few.
 """
 
 import argparse
+import random
 import sys
 import tempfile
 import time
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
-from statistics import geometric_mean, median
+from statistics import geometric_mean, mean, median
 
 import duckdb
 import psycopg
@@ -29,7 +31,8 @@ Times = dict[str, dict[str, float]]
 Engine = psycopg.Connection | duckdb.DuckDBPyConnection
 
 TIMEOUT = 3600
-COLD, WARM = "Lakewright, cold", "Lakewright"
+COLD, WARM, COLD_DUCKDB = "Lakewright, cold", "Lakewright", "DuckDB, cold"
+SUSTAINED = "sustained lookups"
 TABLES = {
     "accounts": (
         "account_id bigint PRIMARY KEY, name text, region text",
@@ -87,9 +90,28 @@ def loaded(rows: int, binary: Path) -> Iterator[tuple[lake.Node, dict[str, Engin
                         copy.write(block)
             server.execute(f"VACUUM ANALYZE {name}")
         server.execute("CHECKPOINT")
+        memory.execute(f"ATTACH '{duckdb_file(node)}' AS disk")
+        memory.execute("COPY FROM DATABASE memory TO disk; DETACH disk")
         quiet(lambda: len(node.objects()), limit=TIMEOUT)
         settle_disk()
         yield node, {"PostgreSQL": server, "DuckDB": memory}
+
+
+def duckdb_file(node: lake.Node) -> Path:
+    return node.source / "peer.duckdb"
+
+
+def cold_duckdb(node: lake.Node, server: Engine, sql: str) -> float:
+    with duckdb.connect(duckdb_file(node), read_only=True) as database:
+        database.execute("SELECT 1")
+        return run_on_each({"DuckDB": database, "PostgreSQL": server}, sql)["DuckDB"]
+
+
+def sustained(engines: dict[str, Engine], rows: int, count: int) -> dict[str, float]:
+    """Returns the mean time of lookups, so that the keys that miss a cache count in full."""
+    keys = random.Random(1).choices(range(rows), k=count)
+    turns = [run_on_each(engines, LOOKUP["lookup"].format(key=key)) for key in keys]
+    return {engine: mean(turn[engine] for turn in turns) for engine in engines}
 
 
 def connect(**parameters: object) -> psycopg.Connection:
@@ -123,21 +145,33 @@ def measure(rows: int, queries: dict[str, str], args: argparse.Namespace) -> Tim
                     run_on_each(engines, query.format(n=1000 + turn, key=turn * rows // count))
                     for turn in range(count)
                 )
+                if name in LOOKUP:
+                    pair = {WARM: ours, "PostgreSQL": peers["PostgreSQL"]}
+                    times[SUSTAINED] = sustained(pair, rows, args.lookups)
             warm = {engine: median(turn[engine] for turn in later) for engine in engines}
-            times[name] = {COLD: first[WARM], **warm}
+            theirs = cold_duckdb(node, peers["PostgreSQL"], query.format(n=1000, key=0))
+            times[name] = {COLD: first[WARM], COLD_DUCKDB: theirs, **warm}
     say(f"\n{rows:,} rows")
-    cells = [[name, *(f"{s * 1000:.2f} ms" for s in row.values())] for name, row in times.items()]
-    table(["query", COLD, WARM, *peers], cells)
+    engines = [COLD, COLD_DUCKDB, WARM, *peers]
+    cells = [
+        [name, *(f"{row[e] * 1000:.2f} ms" if e in row else "" for e in engines)]
+        for name, row in times.items()
+    ]
+    table(["query", *engines], cells)
     return times
 
 
 def compare(
     label: str, times: Times, queries: dict[str, str], peer: str, goal: float | None
 ) -> Iterator[Target]:
-    """Yields the cold and warm times relative to the peer's warm time. Only warm has a goal."""
-    for state, ours, limit in ("cold", COLD, None), ("warm", WARM, goal):
-        ratio = geometric_mean(times[name][ours] / times[name][peer] for name in queries)
-        name = f"{label}, {state} / {peer}"
+    """Yields the times relative to the peer's. Only warm has a goal. PostgreSQL is always warm."""
+    cold_peer = COLD_DUCKDB if peer == "DuckDB" else peer
+    pairs = [("cold", queries, COLD, cold_peer, None), ("warm", queries, WARM, peer, goal)]
+    if queries == LOOKUP:
+        pairs.append(("sustained", {SUSTAINED: ""}, WARM, peer, goal))
+    for state, names, ours, theirs, limit in pairs:
+        ratio = geometric_mean(times[name][ours] / times[name][theirs] for name in names)
+        name = f"{label}, {state} / {theirs}"
         yield at_most(name, ratio, limit) if limit else (name, f"{ratio:,.2f}", "", True)
 
 
@@ -159,10 +193,11 @@ def main() -> None:
     parser.add_argument("--rows", type=int, default=1_000_000, help="rows of the large table")
     parser.add_argument("--small-rows", type=int, default=20_000, help="rows of the small table")
     parser.add_argument("--turns", type=int, default=9, help="warm executions of each query")
+    parser.add_argument("--lookups", type=int, default=5_000, help="sustained lookups")
     parser.add_argument("--binary", type=Path, default=BINARY)
     args = parser.parse_args()
-    if min(args.rows, args.small_rows) < 100 or args.turns < 1:
-        parser.error("the tables need at least 100 rows, and --turns must be positive")
+    if min(args.rows, args.small_rows) < 100 or min(args.turns, args.lookups) < 1:
+        parser.error("the tables need at least 100 rows, and the counts must be positive")
     if not args.binary.exists():
         parser.error(f"{args.binary} is missing; `make bench-dashboard` builds it")
     hold_to(list(targets(args)))

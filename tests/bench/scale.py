@@ -4,8 +4,8 @@
 growth    Equal loads of narrow rows into one table, then scattered updates.
 files     One large CSV file, and the same rows as Parquet, compared with DuckDB.
 postgres  The initial copy of a table, compared with COPY TO alone.
-nodes     One load on two one-core nodes, compared with one such node.
-tenants   The same for eight tenants that load at once.
+nodes     One load on two one-core nodes, compared with one such node, and its spread over four.
+tenants   Eight tenants that load at once, on two nodes and on one.
 queries   The same for TPC-H.
 
 DuckDB's plain import only creates a table. For the same work, it also stores each record as JSON,
@@ -25,7 +25,9 @@ import timeit
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
+from dataclasses import dataclass
 from functools import partial
+from itertools import cycle
 from pathlib import Path
 from statistics import geometric_mean, median
 
@@ -142,7 +144,8 @@ def files(work: Path, args: argparse.Namespace) -> Iterator[Target]:
     duckdb.execute(f"COPY (FROM '{csv}') TO '{parquet}'")
     expected = duckdb.execute(DEAL_TOTALS.format(f"'{csv}'")).fetchall()
     check("the generated row count", expected[0][0], count)
-    for name, file in [(f"{args.mib:,} MiB of CSV", csv), ("the same rows as Parquet", parquet)]:
+    inputs = [(f"{args.mib:,} MiB of CSV", csv, 1.5), ("the same rows as Parquet", parquet, 1.2)]
+    for name, file, goal in inputs:
         with fresh_node(work, args.binary) as node:
             warm(file)
             ours = timed(node, "load", str(file))
@@ -151,7 +154,7 @@ def files(work: Path, args: argparse.Namespace) -> Iterator[Target]:
         say(f"{name}, {count:,} rows: Lakewright {ours:.1f} s")
         for way, seconds in [("plain import", plain), ("same work", same)]:
             say(f"  DuckDB, {way}: {seconds:.1f} s (Lakewright / DuckDB: {ours / seconds:.2f})")
-        yield at_most(f"{name} / DuckDB's plain import", ours / plain, 3)
+        yield at_most(f"{name} / DuckDB's plain import", ours / plain, goal)
 
 
 def postgres(work: Path, args: argparse.Namespace) -> Iterator[Target]:
@@ -180,17 +183,17 @@ def postgres(work: Path, args: argparse.Namespace) -> Iterator[Target]:
         ours = timed(node, "run", "start", "meter", "--follow")
         check("the snapshot", node.sql(EVENT_TOTALS.format("events")), expected)
     say(f"PostgreSQL, {args.postgres_rows:,} rows: snapshot {ours:.1f} s, COPY TO {copy:.1f} s")
-    yield at_most("PostgreSQL snapshot / COPY TO", ours / copy, 5)
+    yield at_most("PostgreSQL snapshot / COPY TO", ours / copy, 3)
 
 
 @contextmanager
 def pinned_cluster(work: Path, size: int, binary: Path) -> Iterator[Cluster]:
-    """Starts nodes that have one core each."""
+    """Starts nodes that have one core each, which they share if the machine has too few."""
     cores = sorted(os.sched_getaffinity(0))
-    if len(cores) < size:
-        sys.exit(f"bench: this part needs {size} cores")
+    if len(cores) < 2:
+        sys.exit("bench: this part needs two cores")
     cluster = Cluster(work / "cluster", size, binary=binary.resolve())
-    for node, core in zip(cluster.nodes, cores, strict=False):
+    for node, core in zip(cluster.nodes, cycle(cores), strict=False):
         node.wrap = ["taskset", "--cpu-list", str(core)]
     try:
         node = cluster.start().nodes[0]
@@ -214,7 +217,14 @@ def time_queries(suite: Suite, cluster: Cluster) -> float:
         )
 
 
-def time_loads(cluster: Cluster, file: Path, tokens: list[str]) -> float:
+@dataclass
+class Cost:
+    seconds: float
+    # The CPU seconds of each node.
+    cpu: list[float]
+
+
+def time_loads(cluster: Cluster, file: Path, tokens: list[str]) -> Cost:
     """Loads a file for all tenants at once. Their clients are spread over the nodes."""
 
     def load(number: int) -> None:
@@ -227,23 +237,24 @@ def time_loads(cluster: Cluster, file: Path, tokens: list[str]) -> float:
     with ThreadPoolExecutor(len(tokens)) as pool:
         list(pool.map(load, range(len(tokens))))
     seconds = time.perf_counter() - start
-    used = " + ".join(f"{cpu_seconds(pid) - earlier:.1f}" for pid, earlier in before.items())
+    cpu = [cpu_seconds(pid) - earlier for pid, earlier in before.items()]
+    used = " + ".join(f"{own:.1f}" for own in cpu)
     say(f"  loaded in {seconds:.1f} s with {used} s of CPU; transfers so far: {cluster.parcels()}")
-    return seconds
+    return Cost(seconds, cpu)
 
 
-def time_last_load(rows: int, count: int, loads: int, cluster: Cluster) -> float:
+def time_last_load(rows: int, count: int, loads: int, cluster: Cluster) -> Cost:
     """Gives each of `count` tenants several loads of new rows."""
     node, file = cluster.nodes[0], cluster.dir.parent / "events.csv"
     tokens = [node.tenant(f"tenant-{number}") for number in range(count)]
     for start in range(0, loads * rows, rows):
         duckdb.execute(f"COPY ({EVENTS.format(0, f'range({start}, {start + rows})')}) TO '{file}'")
-        seconds = time_loads(cluster, file, tokens)
+        cost = time_loads(cluster, file, tokens)
     totals = EVENT_TOTALS.format(f"({EVENTS.format(0, f'range({loads * rows})')})")
     expected = duckdb.execute(totals).fetchall()
     for token in tokens:
         check("events", node.sql(EVENT_TOTALS.format("events"), token), expected)
-    return seconds
+    return cost
 
 
 def speed_up(
@@ -259,12 +270,22 @@ def speed_up(
 
 
 def nodes(work: Path, args: argparse.Namespace) -> Iterator[Target]:
-    # The second load counts, because a table gains key buckets only as it grows.
-    yield speed_up("one load", 1.5, work, args.binary, partial(time_last_load, args.rows, 1, 2))
+    costs = {}
+    for size in (1, 2, 4):
+        with pinned_cluster(work, size, args.binary) as cluster:
+            # The second load counts, because a table gains key buckets only as it grows.
+            costs[size] = time_last_load(args.rows, 1, 2, cluster)
+    yield at_most("CPU per narrow row on one node, µs", costs[1].cpu[0] / args.rows * 1e6, 2)
+    ratio = costs[1].seconds / costs[2].seconds
+    yield "one load, speed of two nodes / one", f"{ratio:.2f}", "1.7", ratio >= 1.7
+    share = max(costs[4].cpu) / sum(costs[4].cpu)
+    yield at_most("busiest of four nodes, share of the CPU time", share, 0.35)
 
 
 def tenants(work: Path, args: argparse.Namespace) -> Iterator[Target]:
-    measure = partial(time_last_load, max(args.rows // TENANTS, 1), TENANTS, 1)
+    def measure(cluster: Cluster) -> float:
+        return time_last_load(max(args.rows // TENANTS, 1), TENANTS, 1, cluster).seconds
+
     yield speed_up(f"{TENANTS} tenants", 1.7, work, args.binary, measure)
 
 

@@ -16,15 +16,16 @@ import time
 import urllib.request
 from collections.abc import Callable
 from dataclasses import dataclass
-from datetime import UTC, date, datetime
+from datetime import UTC, date, datetime, timedelta
 from pathlib import Path
 
 from lakewright import BINARY, lake
 from measure import Target, at_most, check, cpu_seconds, hold_to, say, table
-from seller_feeds import Feeds, add_months, agreement, opportunity, write_records
+from seller_feeds import Feeds, add_months, agreement, offer, opportunity, write_records
 
 sys.path.insert(0, str(lake.ROOT / "tests" / "python" / "console"))
 from console_site import Site  # noqa: E402
+from report_blocks import blocks  # noqa: E402
 
 # The node is idle when it has used less than this share of a core for this many seconds.
 IDLE_SHARE, IDLE_SECONDS = 0.1, 6
@@ -32,6 +33,9 @@ PATIENCE = 3600
 FIRST, AGREEMENT, DAY = "first marts", "one agreement", "a day's feeds"
 LATE, RESTART, NEXT_DAY = "late record", "restart", "next day"
 REPORT = "slowest report"
+LOADS = 6
+# A page that lacks a block would be too fast.
+UNANSWERED = "cannot be computed.*|is not shared|No data .*yet|masked for you|this needs .*"
 
 
 @dataclass
@@ -125,19 +129,52 @@ class Seller:
         write_records(self.node.source / "agreements", [record])
         self.run("agreements")
 
-    def time_reports(self) -> dict[str, float]:
-        """Returns the median seconds for the page of each report in the menu, and for Home."""
-        self.node.cli("pack", "load", "aws-outlook", "--pin")
+    def viewer(self) -> str:
+        """Returns the token of a user with the preset finance."""
+        admin, email = Site(self.node).user("bench", "admin"), "finance@bench.example"
+        self.node.cli("user", "invite", email, "--preset", "finance", token=admin)
+        return str(self.node.json("token", "create", "--user", email, token=admin)["secret"])
+
+    def add_offers(self, feeds: Feeds, customers: int) -> None:
+        """Adds the offer of each agreement, and one for each customer that is open or lost."""
+        offers = [
+            offer(f"offer-{n}", n, self.today - timedelta(n % 90), 5000)
+            for n in range(1, customers + 1)
+        ]
+        for own in feeds.agreements:
+            name, buyer = own["proposalSummary"]["offerId"], int(own["acceptor"]["accountId"])
+            released = date.fromisoformat(own["startTime"][:10]) - timedelta(7)
+            offers.append(
+                offer(name, buyer, released, int(own["estimatedCharges"]["agreementValue"]))
+            )
+        write_records(self.node.source / "offers", offers)
+        self.connect("offers", stream="marketplace_offer")
+
+    def time_reports(self, feeds: Feeds, customers: int) -> dict[str, float]:
+        """Returns the median seconds for a viewer's Home and for each report of their menu.
+
+        A page is sent once all of its blocks are drawn. A viewer's first load also traces the
+        columns of the marts, which the node then keeps.
+        """
+        self.add_offers(feeds, customers)
+        self.node.cli("pack", "load", "aws-outlook", "--pin", timeout=PATIENCE)
+        web = Site(self.node).http(self.viewer())
         self.wait("an idle node", lambda: self.is_idle() and self.is_current())
-        web, seconds = Site(self.node).http(self.node.token), {}
-        for path in ["/", *re.findall(r'class="report" href="(.*?)"', web.get("/").text)]:
-            times = []
-            for _ in range(3):
+        menu = re.findall(r'class="report" href="(.*?)"', web.get("/help").text)
+        check("the first report", menu[:1], ["/reports/revenue"])
+        seconds, rows, faults = {}, [], []
+        for path in [*menu, "/"]:
+            times, cpu = [], self.cpu()
+            for _ in range(LOADS):
                 begun, reply = time.monotonic(), web.get(path)
                 times.append(time.monotonic() - begun)
-                check(path, (reply.status, "cannot be computed" in reply.text), (200, False))
-            seconds[path] = statistics.median(times)
-        table(["page", "seconds"], [[path, f"{own:.2f}"] for path, own in seconds.items()])
+                check(path, reply.status, 200)
+            faults += [(path, text) for text in re.findall(UNANSWERED, reply.text)]
+            seconds[path], cpu = statistics.median(times[1:]), (self.cpu() - cpu) / LOADS
+            figures = [f"{own:.2f}" for own in (times[0], seconds[path], cpu)]
+            rows.append([path, str(len(blocks(reply.text))), *figures])
+        table(["page", "blocks", "first load", "later loads", "CPU seconds"], rows)
+        check("the blocks without an answer", faults, [])
         return seconds
 
     def one_agreement(self, customer: int) -> Cost:
@@ -186,7 +223,7 @@ def steps(work: Path, args: argparse.Namespace, years: int) -> dict[str, Cost]:
         }
         seller.check_totals(feeds)
         if args.reports:
-            return {REPORT: Cost(max(seller.time_reports().values()), 0, 0, 0)}
+            return {REPORT: Cost(max(seller.time_reports(feeds, args.customers).values()), 0, 0, 0)}
         signed = [seller.one_agreement(customer + 1) for customer in range(args.agreements)]
         typical = statistics.median_high(cost.seconds for cost in signed)
         costs[AGREEMENT] = next(cost for cost in signed if cost.seconds == typical)
@@ -196,7 +233,7 @@ def steps(work: Path, args: argparse.Namespace, years: int) -> dict[str, Cost]:
         costs[RESTART] = seller.restart(ahead)
         costs[NEXT_DAY] = seller.restart(ahead + 86_400)
         seller.check_totals(feeds)
-        costs[REPORT] = Cost(max(seller.time_reports().values()), 0, 0, 0)
+        costs[REPORT] = Cost(max(seller.time_reports(feeds, args.customers).values()), 0, 0, 0)
     rows = [
         [step, f"{c.seconds:.1f}", f"{c.cpu:.2f}", f"{c.cpu / costs[FIRST].cpu:.2f}"]
         + [f"{c.scanned:,}", f"{c.written / 2**20:.2f}"]

@@ -75,6 +75,25 @@ def opportunity(customer: int, today: date) -> Row:
     }
 
 
+def offer(name: str, customer: int, released: date, price: int) -> Row:
+    """Returns a private offer that can be accepted for 30 days."""
+    summary = {
+        "ProductId": "prod-1",
+        "State": "Released",
+        "Targeting": ["BuyerAccounts"],
+        "BuyerAccounts": [f"{customer:012}"],
+        "ReleaseDate": stamp(released),
+        "AvailabilityEndDate": stamp(released + timedelta(30)),
+    }
+    term = {"Type": "FixedUpfrontPricingTerm", "Price": str(price), "CurrencyCode": "USD"}
+    return {
+        "EntityId": name,
+        "LastModifiedDate": stamp(released),
+        "Summary": {"Name": f"Gateway for customer {customer}", "OfferSummary": summary},
+        "DetailsDocument": {"Terms": [term]},
+    }
+
+
 def write_records(folder: Path, records: list[Row]) -> None:
     folder.mkdir(exist_ok=True)
     file = folder / f"{len(list(folder.iterdir()))}.ndjson"

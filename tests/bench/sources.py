@@ -1,8 +1,10 @@
 #!/usr/bin/env python3
-"""How soon records of Kinesis can be queried, and how fast those of a Singer tap are taken.
+"""How soon records of Kinesis and PostgreSQL can be queried, and how fast a Singer tap is read.
 
 kinesis: 2,000 records a second are put into four shards of kinesalite. A record is timed from
 before its put until a query by Flight SQL counts it.
+postgres: two clients of pgbench write as fast as they can. A table's lag is the age of its newest
+commit in Silver.
 singer: a tap prints 200,000 records by `singer-python`: to nobody, to Lakewright, and to
 target-parquet. Lakewright is timed until its tables have all of them. That tap is slower than
 Lakewright, so another one prints the same lines from a file: with it both readers show their speed.
@@ -19,10 +21,11 @@ import threading
 import time
 
 from lakewright import BINARY, ROOT, lake
-from measure import hold_to, p99, table
+from measure import Target, at_most, hold_to, p99, say, table
 
 # isort: split
 import servers
+from cdc.replica import Replica
 from streams_test import connected, follow
 
 RATE, PUT = 2_000, 200
@@ -95,6 +98,36 @@ def kinesis(a, folder):
     ]
 
 
+def postgres(a: argparse.Namespace, folder: pathlib.Path) -> list[Target]:
+    node, lags = lake.Node(folder, binary=a.binary), []
+    names = [f"pgbench_{name}" for name in ("accounts", "branches", "tellers", "history")]
+    newest = " UNION ALL ".join(f"SELECT coalesce(max(_version), 0) FROM {name}" for name in names)
+    with servers.logical() as server, node:
+        db = Replica(node, server.port, "SELECT")
+        subprocess.run(["pgbench", "-i", "-q", db.url], check=True, capture_output=True)
+        db.infer()
+        db.run()
+        node.cli("connector", "update", "db", "--config", json.dumps({"url": db.url}))
+        db.stream()
+        command = ["pgbench", "-n", "-c", "2", "-T", str(a.seconds), db.url]
+        with subprocess.Popen(command, stdout=subprocess.DEVNULL) as writers:
+            # The first commits have yet to arrive.
+            time.sleep(3)
+            while writers.poll() is None:
+                asked = time.time()
+                lags.append(asked - min(node.sql(newest))[0] / 1e6)
+                time.sleep(0.37)
+        for name in names[:3]:
+            db.converge(name, columns=f"count(*), sum({name[8]}balance)")
+        db.converge(names[3], columns="count(*), sum(delta)")
+        (written,) = db.execute("SELECT count(*) FROM pgbench_history")[0]
+    say(f"pgbench: {written / a.seconds:,.0f} transactions a second, each with four changes")
+    return [
+        at_most("PostgreSQL: lag of the slowest table, median, s", statistics.median(lags), 2),
+        at_most("maximum, s", max(lags), 2),
+    ]
+
+
 def rate(a, work):
     begun = time.perf_counter()
     work()
@@ -158,13 +191,13 @@ def singer(a, folder):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--only", choices=["kinesis", "singer"])
+    parser.add_argument("--only", choices=["kinesis", "postgres", "singer"])
     parser.add_argument("--seconds", type=int, default=40)
     parser.add_argument("--records", type=int, default=200_000)
     parser.add_argument("--turns", type=int, default=3, help="of Singer")
     parser.add_argument("--binary", type=pathlib.Path, default=BINARY)
     a, limits = parser.parse_args(), []
-    for part in (kinesis, singer):
+    for part in (kinesis, postgres, singer):
         if a.only in (None, part.__name__):
             with tempfile.TemporaryDirectory() as folder:
                 limits += part(a, pathlib.Path(folder))

@@ -3,7 +3,8 @@
 
 Lakewright answers over Flight SQL from tables created by `load`. DuckDB and DataFusion run in
 this process and read the source Parquet files; DuckDB also reads its own tables in memory. A cold
-query is the first after a restart of the node. These are not audited TPC results.
+query is the first after a restart of the node, or of a new DuckDB instance. These are not audited
+TPC results.
 """
 
 import argparse
@@ -32,6 +33,7 @@ Times = dict[int, dict[str, float]]
 RATIOS = [
     ("warm", "DuckDB", 1.0),
     ("cold", "DuckDB", 1.9),
+    ("cold", "DuckDB, cold", None),
     ("warm", "DuckDB's tables", None),
     ("warm", "DataFusion", 0.9),
     ("on S3", "warm", 1.2),
@@ -91,6 +93,13 @@ def cold_time(node: lake.Node, query: str) -> float:
     with node.connect() as connection:
         fetch(connection, "SELECT 1")
         return timed(partial(fetch, connection), query)
+
+
+def cold_duckdb(suite: Suite, query: str) -> float:
+    with offline_duckdb() as database:
+        for name, file in suite.files.items():
+            database.execute(f"CREATE VIEW {name} AS FROM '{file}'")
+        return timed(lambda sql: database.execute(sql).to_arrow_table(), query)
 
 
 def without_cache(suite: Suite, node: lake.Node, turns: int) -> Target:
@@ -159,9 +168,10 @@ def measure(name: str, args: argparse.Namespace) -> Iterator[Target]:
             }
             times = warm_times(suite, engines | peers(suite), args.turns)
         yield check(f"{name} from the column cache", suite, node)
-        yield from ratios(
-            {n: {"cold": cold_time(node, query), **times[n]} for n, query in suite.queries.items()}
-        )
+        for number, query in suite.queries.items():
+            cold = {"cold": cold_time(node, query), "DuckDB, cold": cold_duckdb(suite, query)}
+            times[number] = cold | times[number]
+        yield from ratios(times)
         yield without_cache(suite, node, args.turns)
         node.stop(60)
         node.settings.append("flight.query_memory_bytes=192MiB")
