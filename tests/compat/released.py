@@ -33,7 +33,7 @@ BEFORE_COMPATIBILITY_SETTING = ["0.4", "0.3", "0.2", "0.1"]
 FIRST_WITH_TIERS = RELEASES["0.3"]
 # These mocks lack calls that the real services answer, so a later release's replace them.
 LATER_MOCKS = {"0.2": [RELEASES["0.3"], "tests/standin/hubspot.py", "tests/standin/marketplace.py"]}
-KINDS = ["corrected result", "security fix", "wording", "accepted refusal"]
+KINDS = ["corrected result", "security fix", "wording", "accepted refusal", "placement"]
 # The links that setup.sh creates. They have every package that the releases pin.
 ENVIRONMENTS = [".venv*", ".node*", ".pgbouncer", ".prometheus"]
 

@@ -87,8 +87,8 @@
   tests:
     "reference/reference_test.py::test_page_is_current[cli]": [0.3, 0.4, 1.0]
     "reference/reference_test.py::test_page_is_current[settings]": [0.3, 0.4, 1.0]
-    "reference/reference_test.py::test_page_is_current[sql-functions]": [0.3, 0.4]
-    "reference/reference_test.py::test_page_is_current[system-tables]": [0.3, 0.4]
+    "reference/reference_test.py::test_page_is_current[sql-functions]": [0.3, 0.4, 1.0]
+    "reference/reference_test.py::test_page_is_current[system-tables]": [0.3, 0.4, 1.0]
 
 - kind: wording
   reason: "The listing has additional jobs, schemas, table types or column attributes."
@@ -305,3 +305,14 @@
   reason: "Home shows the headlines of reports, and no longer a fixed card for a mart named `pipeline_mart`."
   tests:
     "console/fix_failure_test.py::test_fixed_causes_leave_home_and_a_missing_chart_says_why": [0.4, 1.0]
+
+- kind: accepted refusal
+  reason: "A PostgreSQL table without a key is replicated."
+  tests:
+    "cdc/fidelity_test.py::test_inference_reads_money_and_omits_a_keyless_table": [1.0]
+    "postgres_test.py::test_what_cannot_be_followed_is_told": [0.3, 0.4, 1.0]
+
+- kind: placement
+  reason: "A table merges beside its reader on one-core nodes too, because splits use the other nodes."
+  tests:
+    "scale/key_buckets_test.py::test_only_a_reader_with_one_core_leaves_the_merge_to_another_node[1]": [1.0]
