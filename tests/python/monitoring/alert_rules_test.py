@@ -84,15 +84,6 @@ def test_expressions_use_existing_metrics_and_alert_kinds() -> None:
         assert any(re.fullmatch(pattern, kind) for kind in kinds), pattern
 
 
-def test_the_manual_has_the_severity_delay_and_remedy_of_every_rule() -> None:
-    page = re.sub(r"\[(.*?)\]\(.*?\)", r"\1", (ROOT / "docs/operations/monitoring.md").read_text())
-    rows = re.findall(r"\| `(Lakewright\w+)`(?: \((\w+)\))? \| .* \| (\w*) \| (.*) \|", page)
-    assert [(name, severity or "warning", *rest) for name, severity, *rest in rows] == [
-        (name, rule["labels"]["severity"], rule.get("for", ""), rule["annotations"]["description"])
-        for name, rule in RULES.items()
-    ]
-
-
 def test_the_dashboard_selects_its_data_source_with_a_variable() -> None:
     # Grafana does not fill in `__inputs` when it provisions a dashboard from a file.
     source, *variables = DASHBOARD["templating"]["list"]

@@ -36,6 +36,7 @@ def test_admin_page_has_everything_that_a_protobuf_compiler_finds() -> None:
         ("alerts", '"slot_lost"', '"new_kind"', "new_kind has no description; slot_lost is not"),
         ("alerts", '"mart_failed"', '"oneword"', "oneword has no description"),
         ("pack-keys", " seed: u64", " salt: u64", "salt has no description; seed is not"),
+        ("pack-keys", " trend: String", " slope: String", "slope has no description; trend is not"),
         ("limits", "const MAX_OPERATORS", "const RENAMED", "MAX_OPERATORS"),
     ],
 )

@@ -5,7 +5,7 @@ not_kinds: [access_log, source_recovery, access_key_id, access_token, address_of
   serde_bytes_vec, settle_ms, source_key, stream_by, type_mismatch, account_id, account_ids, api_key,
   binary_hex, credentials_json, customer_id, index_merge, instance_url, org_id, organization_id,
   private_key, project_id, realm_id, spreadsheet_id, sql_type, tenant_id, exchange_rates, is_valid,
-  made_by, other_groups, bulk_ingest, records_path, skip_lists, slice_replaced]
+  made_by, other_groups, bulk_ingest, records_path, skip_lists, slice_replaced, max_record_bytes]
 
 sections:
   Data quality:
@@ -22,7 +22,7 @@ sections:
     publish_stalled: An [Iceberg table](../guides/iceberg.md#monitor-publishing) has been out of date for an hour.
     publish_withdrawn: An Iceberg table was removed after 7 days without a new snapshot.
   Access:
-    policy_broken: A [row policy](access.md#schema-changes) names a table, column or group that is missing or has changed.
+    policy_broken: A [row policy](../operations/access.md#schema-changes) names a table, column or group that is missing or has changed.
     policy_restored: That policy has been repaired or dropped.
   Closed months:
     metric_restated: A figure of a [closed month](../guides/metric-history.md#restatements) changes. The message gives the amount and the causes.
@@ -43,7 +43,7 @@ sections:
     wal_retained: PostgreSQL [retains WAL](../guides/sources/postgres.md#load-on-the-server) for a stream that is not running.
     slot_lost: PostgreSQL no longer has a table's changes, so a new [snapshot](../guides/sources/postgres.md) is taken.
     key_scope_changed: A connector is [created again](../concepts/connectors.md#replacing-a-connector) and may read another account.
-    delivery_held: A file is ambiguous, and is [held](../guides/undo.md#held-deliveries) until a person decides.
+    delivery_held: A file is ambiguous, and is [held](../guides/deliveries.md#held-deliveries) until a person decides.
     names_missing: A HubSpot token cannot read the [names of owners or stages](../guides/sources/crm.md#names-and-currency). The records are read without them.
     page_skipped: A sitemap lists pages on another host.
   Source schemas:
@@ -63,12 +63,12 @@ sections:
     file_unreadable: A file cannot be opened, for example because access is denied.
     file_replaced: A previously read file has different content. It is read again from the start. A second alert counts any rows that this deletes. A stream raises each only once.
     file_truncated: A previously read file is truncated. It is read again from the start.
-    file_repeated: A file is skipped because [the same content](../guides/sources/file-changes.md) was read under another name.
+    file_repeated: A file is skipped because [the same content](../guides/sources/files.md#changes-to-files) was read under another name.
     file_ambiguous: An [ambiguous file](../guides/deliveries.md#ambiguous-files) was applied instead of being held, or shards could not order their files.
     file_outdated: A late or corrected file did not overwrite the rows of [later files](../guides/deliveries.md#order), or an earlier version of an export was skipped.
     file_overlaps: A new file of a table without a key repeats many records of earlier files.
-    file_ledger_full: The ledger reduced its oldest files to [fingerprints](../guides/sources/file-changes.md#the-ledger).
-    file_ledger_lost: The ledger of the files that were read is missing or damaged, and is rebuilt from the current files.
+    file_ledger_full: The file history reduced its oldest files to [fingerprints](../guides/sources/files.md#file-history).
+    file_ledger_lost: The file history is missing or damaged, and is rebuilt from the current files.
     export_ambiguous: Files of one snapshot share keys, but were taken for parts of the same export.
     export_superseded: A run read [several exports](../guides/sources/files.md#modes) and deleted the rows that the latest one lacks.
     file_vanished: A file is deleted before it is fully read.
@@ -120,7 +120,7 @@ sections:
     object_repaired: A missing or damaged object is replaced, intact again or no longer in use.
     deletions_forgotten: A lost key index is [rebuilt](../operations/repair.md) without the deletions that Bronze no longer has.
     index_merge_failed: The background merge of a table's key index fails three times in a row. It is retried at least every five minutes.
-    mart_differs: The [daily verification](marts.md#daily-verification) finds that a mart differs from a full build.
+    mart_differs: The [daily verification](../guides/incremental-marts.md#daily-verification) finds that a mart differs from a full build.
     mart_check_failed: A [check](../guides/marts.md#checks) has found more violations than before.
     mart_failed: A mart, a search index or its vectors cannot be built.
     embedding_refused: The [embedding service](../guides/search.md#embedding-models) refuses some texts.

@@ -204,6 +204,9 @@ Search and sinks:
   storage/query/src/planning/search/call.rs:
     Results per search (`k`): <MAX_RESULTS>
     Query text: <MAX_QUERY_BYTES|bytes>
+    Length of an `excerpt`: <MIN_EXCERPT> to <MAX_EXCERPT> characters
+  storage/search/src/row_values.rs:
+    Values of the `columns` of a Lance dataset: <MAX_BYTES|bytes>
   storage/query/src/planning/search/searcher.rs:
     Rows matched by `filter`: <MAX_FILTER_ROWS>
     Text that `similar` uses as keywords: <SIMILAR_QUERY_CHARS> characters
@@ -292,6 +295,8 @@ Sources:
     CSV footer: <FOOTER|bytes>; a longer one is read as records
   actors/sources/src/common/document/mod.rs:
     Document: <MAX_BYTES|bytes>
+  actors/sources/src/common/document/word.rs:
+    XML in one part of a Word file: <MAX_PART_BYTES|bytes>
   actors/sources/src/common/document/child.rs:
     Memory for parsing a document: <MEMORY_BYTES|bytes>
     CPU time for parsing a document: <BASE_TIME|seconds>, plus <TIME_PER_MIB|seconds> per MiB
@@ -363,6 +368,8 @@ Reports:
     "`limit` of a block": <MAX_LIMIT>
   storage/metrics/src/report/packs.rs:
     Reports per pack: <MAX_REPORTS>
+  node/console/src/analysis/report/run.rs:
+    Time for all queries of a console page: <PAGE_TIME|seconds>
   storage/catalog/src/records/bookmark.rs:
     Saved questions and reports per user: <MAX_PER_USER>
   node/admin/src/tenancy/bookmarks.rs:

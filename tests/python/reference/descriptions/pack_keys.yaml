@@ -166,8 +166,10 @@ RawIndex:
   keys:
     name: Index name.
     description: Index description.
-    table: The Silver table to index.
+    table: A Silver table of the pack, or any Gold table as `gold.NAME`.
+    key: The columns that identify a row of a Gold table. Defaults to the `grain` of a mart in the same pack.
     text: The string or `list<string>` columns to index.
+    columns: The columns by which its [Lance dataset](../guides/lance.md) can be filtered.
     chunking: Overrides the file's `chunking`.
     model: Enables semantic search.
     pii: Allows PII columns.

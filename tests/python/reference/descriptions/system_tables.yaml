@@ -112,7 +112,7 @@ files:
 indexes:
   about: Size, age and recall of [search indexes](../guides/search.md#freshness-and-recall).
   columns:
-    name, table: The index and its Silver table.
+    name, table: The index and its table, which is written as `gold.NAME` if it is not in Silver.
     segments, chunks, vectors: Numbers of segments, text chunks and embeddings.
     bytes: Stored size, including vectors.
     built_at: When the index last changed.
@@ -121,6 +121,7 @@ indexes:
     vectors_stale: Whether the vectors are behind the table or the pinned pack. Null without a model.
     recall: Fraction of the true nearest neighbours that the latest probe found.
     probed_at: Time of the latest probe.
+    text_columns: The indexed columns, separated by commas.
 lineage:
   about: Edges of the [lineage graph](../guides/lineage.md).
   note: To page through the edges, use `WHERE commit_seq < N ORDER BY commit_seq DESC LIMIT …`.
@@ -145,7 +146,7 @@ damaged_objects:
     failures: The repairs that have failed.
     found_at: When the damage was found.
 delivered_files:
-  about: The [deliveries](../guides/deliveries.md#find-the-file-of-a-row) in the ledger, with a row for each range of their Bronze records.
+  about: The [deliveries](../guides/deliveries.md#find-the-file-of-a-row) in the file history, with a row for each range of their Bronze records.
   columns:
     delivery_id: The ID that `undo --run` takes.
     stream: The stream that received it.

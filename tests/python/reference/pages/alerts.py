@@ -12,7 +12,7 @@ SELECTABLE = "node/admin/src/tenancy/alert_kinds.rs"
 INTRO = """# Alert kinds
 
 These kinds appear in `lakewright quality alerts`, `system.alerts` and webhook deliveries. See
-[Receive alerts](../guides/alerts.md) to set up a webhook.
+[Receive alerts](../guides/webhooks.md) to set up a webhook.
 """
 # Kinds are plain strings that often reach the constructor through a variable, so the search covers
 # the entire file. A kind without an underscore is found only where it is passed directly.

@@ -9,11 +9,12 @@ from reference.markdown import code, section_link, table
 
 FILE = "pack_keys.yaml"
 METRICS_FILE = "metric_keys.yaml"
+REPORTS_FILE = "report_keys.yaml"
 HEADINGS = ("Key", "Type", "Description")
 INTRO = """# Pack keys
 
 A pack is a directory with [entities.yaml](#entitiesyaml) and, optionally, [marts.yaml](#martsyaml),
-[platinum.yaml](#platinumyaml), [metrics.yaml](#metricsyaml) and [reports](reports.md).
+[platinum.yaml](#platinumyaml), [metrics.yaml](#metricsyaml) and [reports](#reportsnameyaml).
 Booleans default to false. See
 [Write a pack](../guides/packs.md) for examples and the [path syntax](../guides/packs.md#paths), and
 [Limits](limits.md#packs-and-tables) for sizes and ranges.
@@ -67,6 +68,8 @@ def render() -> Iterator[str]:
             declared[name] = found
     # The node writes these types to files that users neither see nor edit.
     del declared["KeyRepair"], declared["Adaptation"]
+    # Only nodes exchange these in that form.
+    del declared["FieldType"], aliases["Element"]
     sections = descriptions.load(FILE)
     descriptions.require_match(FILE, declared, sections)
     names = SCALARS | {name: section_link(section["title"]) for name, section in sections.items()}
@@ -83,18 +86,29 @@ def render() -> Iterator[str]:
             kind = type_name(nested.get(key.name, key.rust_type), names)
             rows.append(row(key.name, kind, about[key.name], is_required=key.required))
         yield table(HEADINGS, rows)
-    yield from metric_sections()
+    yield from typed_sections(METRICS_FILE, metric_keys())
+    yield from typed_sections(REPORTS_FILE, report_keys())
 
 
-def metric_sections() -> Iterator[str]:
+def metric_keys() -> dict[str, list[str]]:
     source = rust.source("storage/metrics/src/parse/keys.rs")
-    declared = dict(re.findall(r"const (\w+_KEYS):([^;]+);", source))
-    sections = descriptions.load(METRICS_FILE)
-    descriptions.require_match(METRICS_FILE, declared, sections)
+    lists = re.findall(r"const (\w+_KEYS):([^;]+);", source)
+    return {name: re.findall(r'"(\w+)"', body) for name, body in lists}
+
+
+def report_keys() -> dict[str, list[str]]:
+    types = re.findall(DECLARATION, rust.source("storage/metrics/src/report/mod.rs"), re.M | re.S)
+    declared = {name: [key.name for key in keys(attrs, body)] for attrs, name, body in types}
+    return {name: found for name, found in declared.items() if found}
+
+
+def typed_sections(file: str, declared: dict[str, list[str]]) -> Iterator[str]:
+    """Renders keys whose descriptions also give their types."""
+    sections = descriptions.load(file)
+    descriptions.require_match(file, declared, sections)
     for name, section in sections.items():
         title, about, required = section["title"], section["keys"], section.get("required", [])
-        accepted = re.findall(r'"(\w+)"', declared[name])
-        descriptions.require_match(f"{METRICS_FILE}: {name}", accepted, about)
+        descriptions.require_match(f"{file}: {name}", declared[name], about)
         yield f"## {title}" if title.endswith(".yaml") else f"### {title}"
         yield section.get("note", "")
         rows = [row(k, *about[k], is_required=k in required) for k in about]
