@@ -20,7 +20,14 @@ PACKAGING = Path(__file__).resolve().parent
 ROOT = PACKAGING.parent
 UNIT = PACKAGING / "lakewright.service"
 SUMMARY = "Self-hosted, multi-tenant ingestion lakehouse"
-DOCUMENTS = ["README.md", "CHANGELOG.md", "ARCHITECTURE.md", "docs/**/*.*"]
+DOCUMENTS = [
+    "README.md",
+    "CHANGELOG.md",
+    "ARCHITECTURE.md",
+    "CONTRIBUTING.md",
+    "UPGRADING-0.x.md",
+    "docs/**/*.*",
+]
 NOTICES, SBOM = "THIRD-PARTY-NOTICES.txt", "sbom.cdx.json"
 # Amazon Linux 2023 and RHEL 9 have glibc 2.34.
 GLIBC_MINOR = 34

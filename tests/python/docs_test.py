@@ -18,7 +18,8 @@ DOCS = ROOT / "docs"
 PAGES = sorted(str(p.relative_to(DOCS)) for p in DOCS.rglob("*.md") if "```python" in p.read_text())
 # iceberg_catalogs/embedded_lake_test.py runs this page against the lake that it describes.
 PAGES.remove("guides/iceberg-rest.md")
-NEEDED = {"guides/clients/dbapi.md": ["adbc-driver-flightsql"], "guides/clients/pandas.md": ["pandas"], "guides/clients/polars.md": ["polars"]}
+CLIENTS = "guides/clients/dbapi.md"
+NEEDED = {CLIENTS: ["adbc-driver-flightsql", "pandas", "polars"]}
 HARLEQUIN = ROOT / ".venv-harlequin" / "bin"
 
 
@@ -50,6 +51,9 @@ def test_the_code_of_a_page_runs(node, page):
     done = subprocess.run([sys.executable, "-c", code], env=environment(node), capture_output=True, text=True, timeout=120)
     assert done.returncode == 0, done.stderr
     assert done.stdout.strip()
+    if page == CLIENTS:
+        shown = re.findall(r"```text\n(.*?)```", (DOCS / page).read_text(), re.S)
+        assert shown and all(output in done.stdout for output in shown), done.stdout
 
 
 def test_the_pack_of_the_page_reads_its_file(node, tmp_path):
@@ -70,7 +74,7 @@ def test_the_pack_of_the_page_reads_its_file(node, tmp_path):
 
 
 def test_every_page_with_code_is_tried():
-    assert {"guides/clients/dbapi.md", "guides/clients/pandas.md", "guides/clients/polars.md"} <= set(PAGES)
+    assert CLIENTS in PAGES
 
 
 def test_links_lead_somewhere():
@@ -82,7 +86,7 @@ def test_links_lead_somewhere():
 def test_harlequin_starts_and_shows_the_tenant(node, tmp_path):
     if not (HARLEQUIN / "harlequin").exists():
         pytest.fail(f"{HARLEQUIN}/harlequin is missing; install it: tests/tools/setup.sh test")
-    command, = re.findall(r"```sh\n(.*?)\n```", (DOCS / "guides/clients/harlequin.md").read_text(), re.S)
+    command, = re.findall(r"```sh\n(.*?)\n```", (DOCS / CLIENTS).read_text(), re.S)
     env = dict(environment(node), TERM="xterm-256color", HOME=str(tmp_path), COLUMNS="160", LINES="50")
     env["PATH"] = str(HARLEQUIN) + os.pathsep + env["PATH"]
     pid, fd = pty.fork()

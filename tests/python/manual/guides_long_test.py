@@ -100,7 +100,7 @@ def test_an_example_for_administrators(node: Node, sales: Terminal, page: str) -
 
 
 def test_alerts_and_invitations(terminal: Terminal) -> None:
-    terminal.check("guides/alerts")
+    terminal.check("guides/webhooks")
     terminal.check("operations/sign-in", stderr=True)
     terminal.check("operations/presets", stderr=True)
 
@@ -110,14 +110,6 @@ def test_single_sign_on(terminal: Terminal) -> None:
         terminal.actual["https://id.example.com"] = provider.url
         terminal.write("client.secret", "secret")
         terminal.check("operations/identity-providers")
-
-
-def test_python_clients(terminal: Terminal) -> None:
-    for page in ("pandas", "polars"):
-        terminal.check(f"guides/clients/{page}")
-    # The later examples of this page continue its first.
-    code, output = (blocks("guides/clients/dbapi", kind)[0] for kind in ("python", "text"))
-    assert terminal.run(code, "python") == output
 
 
 def test_marts_and_metrics(node: Node, terminal: Terminal) -> None:
@@ -149,7 +141,7 @@ def test_repairs_and_changes(node: Node, terminal: Terminal) -> None:
     terminal.load_example_pack()
     (file,) = (node.lake / node.json("table", "describe", "deal")["root"]).glob("year=*/*/*")
     file.unlink()
-    for page in ("operations/repair", "guides/pack-changes", "guides/schedules"):
+    for page in ("operations/repair", "guides/pack-changes", "concepts/runs"):
         terminal.check(page)
 
 
@@ -237,7 +229,6 @@ def test_postgres(terminal: Terminal, database: servers.Database) -> None:
 
 def test_push(terminal: Terminal) -> None:
     terminal.check("guides/sources/push")
-    terminal.check("guides/sources/messages")
 
 
 def test_a_website(terminal: Terminal) -> None:

@@ -13,10 +13,9 @@ PAGES = [
     "guides/undo",
     "guides/table-changes",
     "guides/sources/files",
-    "guides/sources/file-changes",
     "guides/schema-changes",
     "operations/access-log",
-    "operations/retention",
+    "operations/data-retention",
 ]
 
 
