@@ -28,10 +28,13 @@ def scratch() -> Iterator[Path]:
         yield Path(directory)
 
 
-def readme_commands() -> list[str]:
-    """Returns the README's shell commands, except those that build, install or test."""
-    blocks = re.findall(r"```sh\n(.*?)```", (ROOT / "README.md").read_text(), re.S)
-    return re.findall(r"^(?:lakewright|printf) .*", "".join(blocks), re.M)
+def readme_section(heading: str) -> str:
+    return (ROOT / "README.md").read_text().split(f"\n## {heading}\n")[1].split("\n## ")[0]
+
+
+def readme_block(heading: str, language: str) -> str:
+    (block,) = re.findall(rf"```{language}\n(.*?)```", readme_section(heading), re.S)
+    return block
 
 
 def check_console(output: str) -> None:
@@ -54,7 +57,7 @@ def check_first_steps(binary: Path) -> None:
         options = {"cwd": home, "env": {"HOME": str(home), "PATH": str(home / "bin")}}
         output = ""
         try:
-            for command in readme_commands():
+            for command in readme_block("Your first table", "sh").splitlines():
                 printed = run("/bin/sh", "-c", command, **options)
                 if command.startswith("lakewright demo"):
                     check_console(printed)
