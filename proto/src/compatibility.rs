@@ -22,7 +22,7 @@ pub enum Release {
     /// 0.2 and 0.3.
     #[serde(rename = "d1d3a82")]
     V0_3,
-    /// 0.4 and 1.0.
+    /// 0.4, 1.0 and 1.1.
     #[default]
     #[serde(rename = "70f37cf")]
     V0_4,
@@ -116,10 +116,10 @@ impl FromStr for Release {
         match name {
             "0.1" | "c4870f5" => Ok(Self::V0_1),
             "0.2" | "46285a4" | "0.3" | "d1d3a82" => Ok(Self::V0_3),
-            "0.4" | "70f37cf" | "1.0" | "781c629" => Ok(Self::V0_4),
+            "0.4" | "70f37cf" | "1.0" | "781c629" | "1.1" => Ok(Self::V0_4),
             _ => Err(Error::new(
                 ErrorCode::InvalidArgument,
-                format!("unknown release {name:?}; use 0.1, 0.2, 0.3, 0.4 or 1.0"),
+                format!("unknown release {name:?}; use 0.1, 0.2, 0.3, 0.4, 1.0 or 1.1"),
             )),
         }
     }

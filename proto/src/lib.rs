@@ -36,6 +36,6 @@ pub use source_kind::SourceKind;
 #[macro_export]
 macro_rules! version {
     () => {
-        "1.0.0"
+        "1.1.0"
     };
 }

@@ -9,7 +9,7 @@ from lake import Node
 RELEASES = {
     ("0.1", "c4870f5"): ("c4870f5", "0.1"),
     ("0.2", "46285a4", "0.3", "d1d3a82"): ("d1d3a82", "0.3"),
-    ("0.4", "70f37cf", "1.0", "781c629"): ("70f37cf", "0.4"),
+    ("0.4", "70f37cf", "1.0", "781c629", "1.1"): ("70f37cf", "0.4"),
 }
 
 
@@ -36,7 +36,7 @@ def test_a_file_takes_a_name_with_or_without_quotes(
     (file := tmp_path / "cluster.toml").write_text(f"[node]\ndefault_compatibility = {value}\n")
     checked = shared_node.cli("check-config", "--config", str(file), check=False)
     assert (checked.returncode == 0) == is_valid
-    assert ("use 0.1, 0.2, 0.3, 0.4 or 1.0" in checked.stdout) != is_valid
+    assert ("use 0.1, 0.2, 0.3, 0.4, 1.0 or 1.1" in checked.stdout) != is_valid
 
 
 def test_the_environment_takes_a_name(tmp_path: Path) -> None:

@@ -29,7 +29,7 @@ pub(crate) enum Cmd {
         /// Plan: `standard`, `large` or a name from `plan list`.
         #[arg(long, default_value = "standard")]
         plan: String,
-        /// Release whose behaviour the tenant gets: 0.1, 0.2, 0.3, 0.4 or 1.0. Defaults to
+        /// Release whose behaviour the tenant gets: 0.1, 0.2, 0.3, 0.4, 1.0 or 1.1. Defaults to
         /// node.default_compatibility.
         #[arg(long, value_name = "RELEASE")]
         compatibility: Option<String>,
@@ -62,7 +62,7 @@ pub(crate) enum Cmd {
         #[arg(long, value_name = "on|off", value_parser = BoolishValueParser::new())]
         #[arg(hide_possible_values = true, conflicts_with_all = ["name", "plan"])]
         postgres_compatibility: Option<bool>,
-        /// Release whose behaviour the tenant keeps: 0.1, 0.2, 0.3, 0.4 or 1.0.
+        /// Release whose behaviour the tenant keeps: 0.1, 0.2, 0.3, 0.4, 1.0 or 1.1.
         #[arg(long, value_name = "RELEASE")]
         #[arg(conflicts_with_all = ["name", "plan", "postgres_compatibility"])]
         compatibility: Option<String>,

@@ -95,7 +95,7 @@ sections! {
         /// On machines with up to four cores, pause a tenant that saturates the CPU while other
         /// tenants run queries, for at most 75% of the time.
         pause_busy_tenants: bool = "true",
-        /// The release whose behaviour new tenants get: 0.1, 0.2, 0.3, 0.4 or 1.0 (see
+        /// The release whose behaviour new tenants get: 0.1, 0.2, 0.3, 0.4, 1.0 or 1.1 (see
         /// docs/operations/compatibility.md). The default is the commit of 0.4.
         default_compatibility: Release = "\"70f37cf\"",
         /// Time for which a stopping node reports that it is not ready but still accepts queries,
