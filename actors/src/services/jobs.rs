@@ -17,6 +17,9 @@ pub use lakewright_storage::jobs::schedule::{after, Cadence};
 use super::{metrics, Services};
 use crate::runtime::supervise::supervise;
 
+/// The cluster clock moves back by less than this when a node merely corrects its offset.
+const SETBACK_US: i64 = 60_000_000;
+
 /// Background work for one tenant at a time. Two nodes may briefly run it for the same tenant.
 pub trait TenantJob: Send + Sync + 'static {
     /// A tenant's in-memory state, kept while another run is scheduled.
@@ -62,6 +65,8 @@ struct OnNode<J: TenantJob> {
     seen: u64,
     /// Catalog time at that version.
     seen_at: i64,
+    /// The latest cluster time that the job's state may refer to.
+    latest: i64,
     /// The nodes that were avoided at the last check.
     avoided: BTreeSet<NodeId>,
 }
@@ -74,7 +79,7 @@ pub async fn run<J: TenantJob>(services: Arc<Services>, job: J) {
 
 async fn schedule<J: TenantJob>(services: Arc<Services>, job: Arc<J>) {
     let (name, cadence, stop) = (job.name(), job.cadence(), services.stop_fetching.clone());
-    let job = OnNode { services, job, seen: 0, seen_at: 0, avoided: BTreeSet::new() };
+    let job = OnNode { services, job, seen: 0, seen_at: 0, latest: 0, avoided: BTreeSet::new() };
     stop.run_until_cancelled(schedule::run(name, cadence, job)).await;
 }
 
@@ -86,11 +91,15 @@ impl<J: TenantJob> OnNode<J> {
         let catalog = &self.services.catalog;
         let avoided = self.services.outages.avoided();
         let has_same_homes = avoided == self.avoided;
-        if has_same_homes && catalog.store().published_version() == self.seen {
+        // A node's clock can still be ahead after the catalog's has been repaired.
+        let clock = cluster_us();
+        self.latest = self.latest.max(clock);
+        let is_set_back = clock < self.latest - SETBACK_US;
+        if has_same_homes && !is_set_back && catalog.store().published_version() == self.seen {
             return Ok(());
         }
         let (now, _) = catalog.store().clock()?;
-        if now < self.seen_at {
+        if now < self.seen_at || is_set_back {
             // A fast clock was repaired, so what the job remembers is dated in the future. This
             // repeats until no run from before the repair is left.
             entries.retain(|_, entry| entry.is_busy);
@@ -99,7 +108,7 @@ impl<J: TenantJob> OnNode<J> {
                 return Ok(());
             }
         }
-        self.seen_at = now;
+        (self.seen_at, self.latest) = (now, clock);
         let (version, changed) = {
             let view = catalog.view();
             (view.version()?, view.store().tenants_changed_after(self.seen))

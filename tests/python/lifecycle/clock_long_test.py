@@ -1,5 +1,6 @@
 """Clocks that jump while a node runs, witnesses, and catalogs from before level 14."""
 
+from contextlib import closing
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
@@ -89,6 +90,32 @@ def test_a_majority_overrules_the_leader(tmp_path: Path) -> None:
         cluster.ready(3)
     finally:
         cluster.close()
+
+
+def test_views_follow_when_nodes_learn_of_a_repair_late(tmp_path: Path) -> None:
+    """Until its next heartbeat, a node dates its builds and their retries in the future."""
+    with closing(Cluster(tmp_path)) as cluster:
+        for node in cluster.nodes:
+            set_clock(node, 0)
+        leader = cluster.start().leader()
+        # Enough tenants that a follower is the home of some.
+        shops = [Shop(leader, f"shop{n}") for n in range(5)]
+        for shop in shops:
+            shop.load(sale("first", 1))
+            shop.sql(VIEW)
+        for total, late in enumerate((node for node in cluster.nodes if node is not leader), 2):
+            for node in cluster.nodes:
+                set_clock(node, 3000)
+            reaches(leader, "jumped", 3000)
+            # The repair discards the builds of these rows.
+            for shop in shops:
+                shop.load(sale(str(total), 1))
+            for node in (node for node in cluster.nodes if node is not late):
+                set_clock(node, 0)
+            reaches(leader, "ok", 0)
+            set_clock(late, 0)
+            for shop in shops:
+                follows(shop, total)
 
 
 def test_the_store_confirms_a_long_downtime(aging: AgingNode, moto: Moto) -> None:
