@@ -62,6 +62,7 @@ def test_every_update_checks_its_etag(api: tuple[Node, Api, Api]) -> None:
                     "settings": [{"name": "grace_days", "value": str(n)}],
                 },
                 "ConfigureRates": {"set": [rate]},
+                "ConfigureCalendar": {"fiscal_year_starts": n + 1},
                 "UpdateLifecyclePolicy": {"change": {"gold_days": n * 100}},
                 "SetPlan": {"plan": {"name": "p", "max_users": n}},
                 "UpdateWebhook": {"name": "h", "url": f"{provider.url}/{n}"},
