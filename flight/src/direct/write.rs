@@ -138,13 +138,10 @@ impl SqlSession {
     }
 
     /// Returns whether invalid rows fail `COMMIT`, as released PostgreSQL clients expect in a block.
-    /// A client that sets a savepoint means to recover from the statement.
     fn defers_errors(&self, statement: &WriteStatement) -> bool {
         let chosen = self.options().settings.get("defer_write_errors").map(|value| value == "on");
-        let state = self.caller.transaction.state.lock();
         chosen.unwrap_or(!self.is_flight())
-            && state.status != Status::Idle
-            && !state.has_savepoint()
+            && self.status() != Status::Idle
             && !statement.returns_rows()
     }
 
