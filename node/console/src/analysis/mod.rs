@@ -75,11 +75,12 @@ pub(crate) fn routes() -> Router {
 }
 
 fn page(menu: &'static str, title: &str) -> Page {
-    Page::new(menu, title)
-        .asset("analysis.css")
-        .asset("analysis.js")
-        .asset("analysis-grid.js")
-        .asset("analysis-live.js")
+    static_page(menu, title).asset("analysis-grid.js").asset("analysis-live.js")
+}
+
+/// Returns a page without result grids or figures that update.
+fn static_page(menu: &'static str, title: &str) -> Page {
+    Page::new(menu, title).asset("analysis.css").asset("analysis.js")
 }
 
 /// An option of a `<select>`.

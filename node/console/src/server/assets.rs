@@ -54,7 +54,7 @@ pub(super) async fn serve(Path(name): Path<String>, request: HeaderMap) -> Resul
     if header(&request, "if-none-match") == file.etag {
         return Ok((StatusCode::NOT_MODIFIED, headers).into_response());
     }
-    let compressed = file.compressed.get_or_init(|| gzip(file.asset.bytes, 6).ok());
+    let compressed = file.compressed.get_or_init(|| gzip(file.asset.bytes).ok());
     Ok(match compressed.as_deref().filter(|_| accepts_gzip(&request)) {
         Some(bytes) => (headers, [(CONTENT_ENCODING, "gzip")], bytes).into_response(),
         None => (headers, file.asset.bytes).into_response(),
@@ -74,14 +74,14 @@ pub(super) async fn compress_page(response: Response) -> Result<Response> {
     let failed = |e: String| Error::internal(format!("cannot compress the page: {e}"));
     let (mut parts, body) = response.into_parts();
     let page = axum::body::to_bytes(body, usize::MAX).await.map_err(|e| failed(e.to_string()))?;
-    let compressed = gzip(&page, 4).map_err(|e| failed(e.to_string()))?;
+    let compressed = gzip(&page).map_err(|e| failed(e.to_string()))?;
     parts.headers.remove(CONTENT_LENGTH);
     parts.headers.insert(CONTENT_ENCODING, HeaderValue::from_static("gzip"));
     Ok(Response::from_parts(parts, Body::from(compressed)))
 }
 
-fn gzip(bytes: &[u8], level: u32) -> std::io::Result<Vec<u8>> {
-    let mut encoder = GzEncoder::new(Vec::new(), Compression::new(level));
+fn gzip(bytes: &[u8]) -> std::io::Result<Vec<u8>> {
+    let mut encoder = GzEncoder::new(Vec::new(), Compression::default());
     encoder.write_all(bytes)?;
     encoder.finish()
 }

@@ -15,7 +15,7 @@ use self::payload::Piece;
 use super::catalog::{link, relation};
 use super::result::grid::Grid;
 use super::result::{select, MAX_ROWS};
-use super::{clip, page, sql, Link};
+use super::{clip, page, sql, static_page, Link};
 use crate::web::{fmt, optional, url, Context, Error, Form, Markup, Response, Result};
 
 /// The sources that are listed at first, and on request.
@@ -129,7 +129,8 @@ pub(super) async fn stored(cx: Context) -> Result<Response> {
         body.own = Some(record(origin.clone(), &paths));
     }
     body.sources = sources(&cx, found.sources).await?;
-    cx.render(page("tables", &format!("Trace {}", body.title)).parent("Tables", "/tables"), &body)
+    let title = format!("Trace {}", body.title);
+    cx.render(static_page("tables", &title).parent("Tables", "/tables"), &body)
 }
 
 /// Lists the scopes of a key if it has several, and otherwise returns the error.
@@ -165,7 +166,7 @@ pub(super) async fn queried(cx: Context, form: Form) -> Result<Response> {
     let found = cx.admin().explain_query(request).await?.into_inner();
     let mut body = explanation(&cx, &found);
     body.sources = sources(&cx, found.sources).await?;
-    cx.render(page("sql", &format!("Trace {}", body.title)).parent("SQL", "/sql"), &body)
+    cx.render(static_page("sql", &format!("Trace {}", body.title)).parent("SQL", "/sql"), &body)
 }
 
 /// Formats a JSON value without parsing numbers, which keeps all their digits.
