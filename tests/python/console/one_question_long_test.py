@@ -111,7 +111,8 @@ def test_sample_figures_are_marked_and_traced_to_agreements(site: Site) -> None:
     surfaces = Surfaces(site, token := site.tenant("asked-demo"))
     site.cli(token, "demo")
     surfaces.agreed(Question(["won_value"]), "comes from sample data")
-    assert text_of(surfaces.web.get("/").text).count("comes from sample data") == 2
+    home = text_of(surfaces.web.get("/").text)
+    assert "Figures include made-up records" in home and home.count("comes from sample data") == 1
     traced = surfaces.tool("trace_figure", metric="mrr", period="last_month")
     assert "agmt-" in traced["sources"][0]["origin"]["payload"]["agreementId"]
     listed = surfaces.tool("list_metrics")

@@ -47,7 +47,7 @@ def test_find_out_why_mrr_fell(page: Page, synced: Synced) -> None:
     expect(cells).to_contain_text([CANCELLED, "-$7,500.00", f"cancelled on 1 {day:%B %Y}"])
     follow(page, CANCELLED)
     expect(page.locator("h1")).to_have_text(CANCELLED)
-    expect(page.locator("#timeline ~ * details.source[open]")).to_contain_text("agmt-harbor1")
+    expect(page.locator("#answer ~ * details.source[open]")).to_contain_text("agmt-harbor1")
     inspect(page, "mover")
 
 

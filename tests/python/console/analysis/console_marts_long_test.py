@@ -5,7 +5,8 @@ from decimal import Decimal
 from urllib.parse import urlencode
 
 import pytest
-from analysis_pages import click, exact, find, marks, ok, plotted, records, rows, run, traced_value
+import report_blocks
+from analysis_pages import click, exact, find, marks, ok, records, rows, run, traced_value
 from console_site import Client, Site, Visit, axe
 from playwright.sync_api import expect
 
@@ -23,16 +24,16 @@ def client(site: Site, token: str) -> Client:
 
 
 def test_the_home_charts_agree_with_the_metrics(client: Client) -> None:
-    page = ok(client.get("/"))
-    bars = dict(title.split(": ") for title in plotted(page))
+    charts = report_blocks.blocks(ok(client.get("/")))
     *steps, closing = (
         Decimal(text.translate(str.maketrans("\N{MINUS SIGN}", "-", "$,")))
-        for text in list(bars.values())[6:]
+        for text in report_blocks.marks(charts["MRR bridge"]).values()
     )
     [[mrr]] = rows(run(client, "SELECT MEASURE(mrr) FROM metrics.revenue"))
     assert sum(steps) == closing == Decimal(mrr) > 0
-    [link] = find('href="([^"]*)" aria-label="Qualified', page)
-    assert bars["Qualified"].startswith(f"{traced_value(ok(client.get(link)))} entered")
+    reached = "SELECT MEASURE(stages_reached) FROM metrics.pipeline WHERE lifecycle_stage = "
+    [[qualified]] = rows(run(client, reached + "'qualified'"))
+    assert report_blocks.marks(charts["Pipeline funnel"])["Qualified"] == qualified
 
 
 def test_every_metric_has_values(client: Client) -> None:
