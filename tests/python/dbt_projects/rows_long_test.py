@@ -109,7 +109,7 @@ def test_later_rows_have_higher_ctids(ours: Tenant) -> None:
 
 
 def test_a_ctid_has_postgresqls_type_and_order(ours: Tenant) -> None:
-    ours.sql("CREATE TABLE t AS SELECT n FROM generate_series(1, 50000) n")
+    ours.sql("CREATE TABLE t AS SELECT n FROM generate_series(1, 50000) n ORDER BY n")
     with ours.connect() as c:
         query = "SELECT ctid FROM t WHERE n = 30000"
         cursor = c.execute(query)
