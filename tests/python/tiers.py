@@ -262,6 +262,8 @@ DEFAULT_PORTS = [
     "iceberg_catalogs/embedded_lake",
     "operations",
     "distribution/packages_long",
+    "distribution/deployment_long",
+    "distribution/kubernetes_long",
 ]
 
 
