@@ -291,6 +291,7 @@ def test_a_cluster(tmp_path: Path) -> None:
         first = cluster.start().nodes[0]
         terminal = sign_in(first)
         administrator = as_administrator(first, terminal)
+        wait_until("all report", lambda: None not in [node["behind"] for node in cluster.status()])
         administrator.check("operations/cluster", numbers_vary=True)
         terminal.load_example_pack()
         terminal.check("operations/distributed-queries")
