@@ -49,9 +49,11 @@ impl Stored {
         only.vector.is_none().then_some(&only.file)
     }
 
-    /// Returns whether none of the files is known to be damaged.
+    /// Returns whether no file or deletion vector is known to be damaged.
     pub fn is_intact(&self, view: &View<'_>) -> bool {
-        self.files.iter().all(|of| matches!(view.is_damaged(&self.table, &of.file.path), Ok(false)))
+        let vectors = self.files.iter().filter_map(|of| Some(&of.vector.as_ref()?.path));
+        let mut paths = self.files.iter().map(|of| &of.file.path).chain(vectors);
+        paths.all(|path| matches!(view.is_damaged(&self.table, path), Ok(false)))
     }
 }
 
