@@ -82,12 +82,18 @@ impl LoadedPack {
     /// Like [`Self::is_builtin`], but also true of the built-in packs of earlier releases, which stay
     /// pinned after an upgrade.
     pub fn is_shipped(&self, builtin: BuiltinPacks) -> bool {
-        struct IsReleased(bool);
-        let is_released = |own: &Self| {
+        self.is_builtin(builtin) || self.has_builtin_name(builtin) && self.release().is_some()
+    }
+
+    /// Returns the name of the latest earlier release that had this pack built in.
+    pub fn release(&self) -> Option<&'static str> {
+        struct Release(Option<&'static str>);
+        let find = |own: &Self| {
             let hash = Pack::hash_of(&Vec::from_iter(own.definitions().cloned()));
-            IsReleased(RELEASED.lines().any(|line| line.starts_with(&hash)))
+            let line = RELEASED.lines().find(|line| line.starts_with(&hash));
+            Release(line.and_then(|line| line.rsplit(' ').next()))
         };
-        self.is_builtin(builtin) || self.has_builtin_name(builtin) && self.derived(is_released).0
+        self.derived(find).0
     }
 
     /// Returns the files, apart from the tenant's own.
