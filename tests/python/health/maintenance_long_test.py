@@ -24,7 +24,7 @@ ROWS = 30_000
 def start_load(pool: ThreadPoolExecutor, node: Node, table: str) -> Future:
     """Returns once the load holds its table, with many commits still to make."""
     path = node.dir / f"{table}.csv"
-    path.write_text("id,n\n" + "".join(f"{n},1\n" for n in range(ROWS)))
+    path.write_text("id,note\n" + "".join(f"{n},{'x' * 600}\n" for n in range(ROWS)))
     runs = "SELECT count(*) FROM system.runs"
     before = node.sql(runs)
     load = pool.submit(node.cli, "load", str(path), "--key", "id", timeout=600)
@@ -33,14 +33,14 @@ def start_load(pool: ThreadPoolExecutor, node: Node, table: str) -> Future:
 
 
 def test_a_load_outlasts_a_stall_a_drain_and_sigterm(tmp_path: Path) -> None:
-    cluster = Cluster(tmp_path, 2, ["ingest.batch_rows=100", "node.shutdown_timeout=10m"])
+    cluster = Cluster(tmp_path, 2, ["ingest.batch_bytes=64KiB", "node.shutdown_timeout=10m"])
     with ThreadPoolExecutor() as pool, closing(cluster):
         other, node = cluster.start().nodes
         node.token = token = other.tenant("acme")
 
         load = start_load(pool, node, "stalled")
         node.process.send_signal(signal.SIGSTOP)
-        (next_file := other.dir / "stalled.csv").write_text("id,n\n-1,1\n")
+        (next_file := other.dir / "stalled.csv").write_text("id,note\n-1,x\n")
         # It takes over the table as soon as the first load counts as abandoned.
         waiting = pool.submit(other.cli, "load", str(next_file), token=token, timeout=600)
         wait_until("the node is dead", lambda: cluster.status()[1]["state"] == "dead")
