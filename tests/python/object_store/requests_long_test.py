@@ -26,14 +26,18 @@ MINUTES = 10
 def cluster(
     store: Seaweed, meter: Meter, tmp_path_factory: pytest.TempPathFactory
 ) -> Iterator[Cluster]:
-    cluster = Cluster(tmp_path_factory.mktemp("budget"), storage=store.settings(meter.server_port))
+    # The first weekly scrub would start after ten minutes, and count as part of a short workload.
+    directory, storage = tmp_path_factory.mktemp("budget"), store.settings(meter.server_port)
+    cluster = Cluster(directory, settings=["scrub.every=0s"], storage=storage)
     try:
         first = cluster.start().nodes[0]
         token = first.tenant("acme")
         for node in cluster.nodes:
             node.token = token
         first.cli("demo", timeout=900)
-        start_push_stream(first, stream="opportunity")
+        with meter.recording() as calls:
+            start_push_stream(first, stream="opportunity")
+            wait_until("the stream has started", lambda: listings(calls, "inbox"))
         settle(first)
         yield cluster
     finally:
