@@ -33,6 +33,7 @@ def test_a_large_history_in_a_bucket(node: Node, moto: Moto, tmp_path: Path) -> 
 def test_violations_end_with_a_setting_or_a_correction(node: Node) -> None:
     seller, history = Seller(node), History(SEED + 2, 20, TODAY)
     del history.feeds["TaxItem"]
+    history.tax.clear()
     events = history.feeds["BillingEvent"]
     traces = {trace for trace, _ in history.bank}
     late = [event for event in events if event.get("bank_trace_id") in traces]
