@@ -47,8 +47,12 @@ def test_a_folder_is_the_slice(node: Server, door: str) -> None:
     assert amounts(table) == [1, 3, 4]
     next(table.home.glob("*/m/feb/a.csv")).unlink()
     table.send(door, {"m/jan/a.csv": costs("1:1")})
+    if door == "watch":
+        # An export that has only lost a file may be in the middle of an upload.
+        assert amounts(table) == [1, 3, 4]
+        node.cli("resolve", "items", "replace", "--yes")
     assert amounts(table) == [1, 4]
-    node.cli("load", "--name", "items", "--mode", "append")
+    node.cli("load", "--name", "items", "--mode", "append", *(["--reload"] * (door == "watch")))
     assert "slice" not in node.json("table", "describe", "items")
 
 

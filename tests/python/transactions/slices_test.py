@@ -48,7 +48,9 @@ def follow_report(node: Server, door: str, layout: str) -> None:
     assert deliver() == [1, 10, 10, 12, 13]
     report.publish(3, [[14]], invoice="A-7")
     assert deliver() == [1, 14], "the second part is no longer listed"
-    assert set(alerts(table)) <= {"schema_changed"}
+    # The warning about the incomplete export is an alert, because a connector reads a URL.
+    warnings = {"file_skipped"} if door == "url" else set()
+    assert set(alerts(table)) <= {"schema_changed", *warnings}
     report.put(*first)
     assert deliver() == [1, 14], "the first version was saved again"
     # A URL's other periods were loaded again by the last command.
