@@ -96,7 +96,7 @@ def panics(node, _):
     for number in itertools.count():
         drop(directory, f"{number}.pdf", broken)
         time.sleep(0.1)
-        if b"panicked" in (node.dir / "node.log").read_bytes()[-20_000:]:
+        if b"bad_document" in (node.dir / "node.log").read_bytes()[-20_000:]:
             yield
 
 
