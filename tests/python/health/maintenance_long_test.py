@@ -45,7 +45,8 @@ def test_a_load_outlasts_a_stall_a_drain_and_sigterm(tmp_path: Path) -> None:
         waiting = pool.submit(other.cli, "load", str(next_file), token=token, timeout=600)
         wait_until("the node is dead", lambda: cluster.status()[1]["state"] == "dead")
         time.sleep(4)
-        assert not load.done() and not waiting.done()
+        assert not load.done(), load.exception()
+        assert not waiting.done(), waiting.exception()
         node.process.send_signal(signal.SIGCONT)
         load.result(), waiting.result()
         assert other.sql("SELECT count(*) FROM stalled", token) == [(ROWS + 1,)]
