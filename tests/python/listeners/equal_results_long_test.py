@@ -102,6 +102,7 @@ def test_the_results_are_postgresqls(node: Node, name: str) -> None:
         return [own.sqlstate if isinstance(own, psycopg.Error) else own for own in outcomes]
 
     with Tenant(node).connect() as ours, postgres() as reference, reference() as theirs:
+        ours.execute("SET defer_write_errors = off")
         theirs.execute("CREATE SCHEMA silver")
         theirs.execute("CREATE TABLE silver.orders (id int8, customer_id int8, status text)")
         with theirs.cursor().copy("COPY silver.orders FROM STDIN CSV HEADER") as copy:
