@@ -71,7 +71,8 @@ def test_deals_get_names_and_the_currency_of_the_account(node: Node) -> None:
     node.cli("pack", "load", "crm", "--pin", "--rates", str(rates))
     (spend := node.dir / "spend.csv").write_text("day,channel,amount\n2026-03-01,Web,100\n")
     node.cli("load", str(spend), "--name", "marketing_spend")
-    node.cli("mart", "rebuild", "marketing_assumptions")
+    for mart in ("marketing_mart", "marketing_assumptions"):
+        node.cli("mart", "rebuild", mart)
     assert node.sql("SELECT sum(won_usd) FROM marketing_mart") == [(Decimal(1250),)]
     assert node.sql("SELECT assumption, records FROM marketing_assumptions") == [
         ("dollar_spend", 1)
