@@ -1,14 +1,9 @@
 """Loads and mixed traffic while nodes stall, drain and restart."""
 
-import itertools
-import json
 import signal
-import threading
 import time
-import urllib.request
-from collections.abc import Callable
 from concurrent.futures import Future, ThreadPoolExecutor
-from contextlib import closing
+from contextlib import closing, nullcontext
 from pathlib import Path
 
 import psycopg
@@ -16,6 +11,7 @@ import pyarrow as pa
 import pytest
 from balanced import BalancedCluster
 from cluster import Cluster
+from health.traffic import Traffic
 from lake import Node, wait_until
 
 ROWS = 30_000
@@ -84,88 +80,41 @@ def test_the_limit_rolls_back_a_transaction_and_a_reader_does_not_reach_it(tmp_p
         assert node.sql("SELECT * FROM t") == []
 
 
-class Traffic:
-    """Each call uses a new connection. Call n of a writer stores n in a table of its name."""
+class BalancedTraffic(Traffic):
+    """Adds Flight SQL writes and loads. Its transactions stay open while a node stops."""
+
+    transaction_seconds = 3
 
     def __init__(self, front: Node) -> None:
-        self.front, self.stop = front, threading.Event()
-        self.writers = [self.inserted, self.committed, self.driven, self.sent, self.loaded]
-        self.clients = [*self.writers, self.pushed, self.query, self.administer]
-        self.calls = {client.__name__: 0 for client in self.clients}
-        self.failures: list[str] = []
+        super().__init__(lambda: nullcontext(front))
+        self.writers += [self.driven, self.sent, self.loaded]
         with psycopg.connect(**front.postgres(), autocommit=True) as connection:
-            for table in ("inserted", "committed", "driven"):
-                connection.execute(f"CREATE TABLE {table} (id bigint)")
-        config = json.dumps({"stream": "events"})
-        front.cli("connector", "create", "--name", "hook", "--kind", "push", "--config", config)
-        front.cli("run", "start", "hook", "--mode", "streaming")
+            connection.execute("CREATE TABLE driven (id bigint)")
 
-    def repeat(self, client: Callable[[int], None]) -> None:
-        for n in itertools.count(1):
-            if self.stop.wait(0.2):
-                return
-            try:
-                client(n)
-            except Exception as error:
-                self.failures.append(f"{time.strftime('%X')} {client.__name__}: {error!s:.400}")
-            self.calls[client.__name__] = n
-
-    def await_calls(self) -> None:
-        before = dict(self.calls)
-        wait_until(
-            "every client calls", lambda: all(self.calls[c] > before[c] for c in before), 180
-        )
-
-    def inserted(self, n: int) -> None:
-        with psycopg.connect(**self.front.postgres(), autocommit=True) as connection:
-            connection.execute("INSERT INTO inserted VALUES (%s)", [n])
-
-    def committed(self, n: int) -> None:
-        with psycopg.connect(**self.front.postgres()) as connection:
-            connection.execute("INSERT INTO committed VALUES (0)")
-            time.sleep(3)
-            connection.execute("UPDATE committed SET id = %s WHERE id = 0", [n])
-
-    def driven(self, n: int) -> None:
-        with self.front.connect() as connection, connection.cursor() as cursor:
+    def driven(self, node: Node, n: int) -> None:
+        with node.connect() as connection, connection.cursor() as cursor:
             cursor.execute(f"INSERT INTO driven VALUES ({n})")
-            time.sleep(3)
+            time.sleep(self.transaction_seconds)
             connection.commit()
 
-    def sent(self, n: int) -> None:
-        with self.front.connect() as connection, connection.cursor() as cursor:
+    def sent(self, node: Node, n: int) -> None:
+        with node.connect() as connection, connection.cursor() as cursor:
             cursor.adbc_ingest("sent", pa.table({"id": [n]}), "create_append")
             connection.commit()
 
-    def loaded(self, n: int) -> None:
-        (path := self.front.dir / f"{n}.csv").write_text(f"id,note\n{n},x\n")
-        self.front.cli("load", str(path), "--name", "loaded", "--key", "id")
-
-    def pushed(self, n: int) -> None:
-        url = f"http://{self.front.addresses()['admin']}/push/acme/hook"
-        headers = {"Authorization": f"Bearer {self.front.token}"}
-        request = urllib.request.Request(url, json.dumps({"id": n}).encode(), headers)
-        urllib.request.urlopen(request, timeout=120).close()
-
-    def query(self, _: int) -> None:
-        with self.front.connect() as connection, connection.cursor() as cursor:
-            cursor.execute("SELECT count(*), count(DISTINCT id) FROM inserted")
-            rows, distinct = cursor.fetchone()
-            assert rows == distinct
-
-    def administer(self, _: int) -> None:
-        self.front.cli("token", "revoke", self.front.json("token", "create")["id"])
+    def loaded(self, node: Node, n: int) -> None:
+        (path := node.dir / f"{n}.csv").write_text(f"id,note\n{n},x\n")
+        node.cli("load", str(path), "--name", "loaded", "--key", "id")
 
 
 @pytest.mark.parametrize("drains", [True, False], ids=["drained", "only_sigterm"])
 def test_a_rolling_restart_fails_no_call(tmp_path: Path, drains: bool) -> None:
     settings = ["node.shutdown_delay=3s", "node.shutdown_timeout=2m"]
-    with BalancedCluster(tmp_path, settings) as cluster, ThreadPoolExecutor(8) as pool:
+    with BalancedCluster(tmp_path, settings) as cluster:
         front = cluster.front
         front.token = front.tenant("acme")
-        traffic = Traffic(front)
-        running = [pool.submit(traffic.repeat, client) for client in traffic.clients]
-        try:
+        traffic = BalancedTraffic(front)
+        with traffic.running():
             for node in cluster.nodes:
                 traffic.await_calls()
                 if drains:
@@ -179,14 +128,4 @@ def test_a_rolling_restart_fails_no_call(tmp_path: Path, drains: bool) -> None:
                 cluster.ready(3, seconds=120)
                 cluster.balancer.wait_for(3)
             traffic.await_calls()
-        finally:
-            traffic.stop.set()
-            print(*traffic.failures, sep="\n")
-        for client in running:
-            client.result()
-        assert not traffic.failures, "\n".join(traffic.failures)
-        for table in (writer.__name__ for writer in traffic.writers):
-            expected = [(n + 1,) for n in range(traffic.calls[table])]
-            assert front.sql(f"SELECT id FROM {table} ORDER BY id") == expected, table
-        pushed = "SELECT count(*) FROM bronze.push_events"
-        wait_until("pushes arrive", lambda: front.sql(pushed) == [(traffic.calls["pushed"],)], 60)
+        traffic.verify(front)
