@@ -1,5 +1,6 @@
 //! Finds the part of a passage that matches a query best.
 
+use std::fmt;
 use std::ops::Range;
 
 use super::analysis::{Analyzer, Keywords};
@@ -14,6 +15,34 @@ pub struct Excerpts<'a> {
     query: Keywords<'a>,
     analyzer: Analyzer,
     max_chars: usize,
+}
+
+/// A part of a passage. Its text marks where the passage continues.
+pub struct Excerpt {
+    passage: String,
+    part: Range<usize>,
+}
+
+impl Excerpt {
+    /// Returns whether this shows a sentence of another passage. Equal text is not enough, because
+    /// headings repeat: the passages must also agree around it, as overlapping ones do.
+    fn shows(&self, other: &str, sentence: Range<usize>) -> bool {
+        let (before, from) = other.split_at(sentence.start);
+        let mut places = self.passage[self.part.clone()].match_indices(other[sentence].trim_end());
+        places.any(|(at, _)| {
+            let (own_before, own_from) = self.passage.split_at(self.part.start + at);
+            (before.ends_with(own_before) || own_before.ends_with(before))
+                && (from.starts_with(own_from) || own_from.starts_with(from))
+        })
+    }
+}
+
+impl fmt::Display for Excerpt {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let mark = |is_cut: bool| if is_cut { ELLIPSIS } else { "" };
+        let (start, end) = (mark(self.part.start > 0), mark(self.part.end < self.passage.len()));
+        write!(f, "{start}{}{end}", self.passage[self.part.clone()].trim())
+    }
 }
 
 /// Splits a text into sentences and lines, and those into pieces of at most `max_chars`.
@@ -83,18 +112,20 @@ impl<'a> Excerpts<'a> {
     /// Returns the best sentence of a passage with as much context as fits, or the start of a
     /// passage that has none of the words. Returns `None` if the sentence is in one of the `shown`
     /// excerpts, which happens because consecutive passages overlap.
-    pub fn of(&mut self, passage: &str, shown: &[String]) -> Option<String> {
+    pub fn of(&mut self, passage: &str, shown: &[Excerpt]) -> Option<Excerpt> {
         let room = self.max_chars.saturating_sub(2).max(2);
         let places = sentences(passage, room / 2);
         let texts: Vec<&str> = places.iter().map(|place| &passage[place.clone()]).collect();
         let scores = self.scores(&texts);
-        let is_new = |at: usize| shown.iter().all(|other| !other.contains(texts[at].trim()));
+        let is_new =
+            |at: usize| !shown.iter().any(|other| other.shows(passage, places[at].clone()));
         let best = (0..texts.len()).rev().max_by(|a, b| {
             scores[*a].total_cmp(&scores[*b]).then_with(|| is_new(*a).cmp(&is_new(*b)))
         });
         let best = best.filter(|best| is_new(*best))?;
+        let excerpt = |part| Some(Excerpt { passage: passage.to_owned(), part });
         if passage.chars().nth(self.max_chars).is_none() {
-            return Some(passage.to_owned());
+            return excerpt(0..passage.len());
         }
         let mut left = room.saturating_sub(texts[best].chars().count());
         let mut take = |at: usize| {
@@ -111,9 +142,7 @@ impl<'a> Excerpts<'a> {
             }
             (first, last) = (first - usize::from(before), last + usize::from(after));
         }
-        let mark = |is_cut: bool| if is_cut { ELLIPSIS } else { "" };
-        let text = passage[places[first].start..places[last].end].trim();
-        Some([mark(first > 0), text, mark(last + 1 < texts.len())].concat())
+        excerpt(places[first].start..places[last].end)
     }
 }
 
@@ -124,7 +153,21 @@ mod tests {
     use super::*;
 
     fn excerpt(passage: &str, query: &str, max_chars: usize) -> String {
-        Excerpts::new(Keywords::parse(query), max_chars).of(passage, &[]).unwrap_or_default()
+        Excerpts::new(Keywords::parse(query), max_chars).of(passage, &[]).unwrap().to_string()
+    }
+
+    #[test]
+    fn an_overlap_is_dropped_but_a_repeated_heading_is_not() {
+        let mut excerpts = Excerpts::new(Keywords::parse("warranty"), 100);
+        let shown = [excerpts.of("An anvil.\nWarranty\nTwo years. Ask us.", &[]).unwrap()];
+        for (passage, is_new) in [
+            ("anvil.\nWarranty\nTwo years. Ask us. A crane.", false),
+            ("Tools. An anvil.\nWarranty", false),
+            ("A crane.\nWarranty\nTwo years. Ask us.", true),
+            ("Warranty\nNine years.", true),
+        ] {
+            assert_eq!(excerpts.of(passage, &shown).is_some(), is_new, "{passage:?}");
+        }
     }
 
     #[test]

@@ -117,19 +117,24 @@ fn clip_passages(answer: &mut Value, query: &str) -> Option<String> {
     let (mut excerpts, mut is_clipped) = (Excerpts::new(Keywords::parse(query), TEXT_CHARS), false);
     for row in answer["rows"].as_array_mut()? {
         let Some(Value::String(passage)) = row.get_mut(column) else { continue };
-        if let Some(excerpt) = excerpts.of(passage, &[]).filter(|excerpt| excerpt != passage) {
+        let excerpt = excerpts.of(passage, &[]).map(|excerpt| excerpt.to_string());
+        if let Some(excerpt) = excerpt.filter(|excerpt| excerpt != passage) {
             (*passage, is_clipped) = (excerpt, true);
         }
     }
     is_clipped.then(|| "the other parts of the passages, which `passages` can add".to_owned())
 }
 
+/// Shortens a long text, and returns whether it did.
+pub(super) fn clip_text(text: &mut String) -> bool {
+    let Some((end, _)) = text.char_indices().nth(TEXT_CHARS) else { return false };
+    text.replace_range(end.., "…");
+    true
+}
+
 fn clip(value: &mut Value) -> usize {
     match value {
-        Value::String(text) if text.chars().nth(TEXT_CHARS).is_some() => {
-            *text = text.chars().take(TEXT_CHARS).chain(['…']).collect();
-            1
-        }
+        Value::String(text) => usize::from(clip_text(text)),
         Value::Array(items) => items.iter_mut().map(clip).sum(),
         Value::Object(fields) => fields.values_mut().map(clip).sum(),
         _ => 0,

@@ -15,7 +15,7 @@ use futures::TryStreamExt as _;
 use lakewright_proto::{boxed, Error, ErrorCode, Layer};
 use lakewright_search::analysis::Keywords;
 use lakewright_search::chunks::chunks;
-use lakewright_search::excerpt::Excerpts;
+use lakewright_search::excerpt::{Excerpt, Excerpts};
 use lakewright_search::index::{Hit, Quota};
 use lakewright_search::segment::{row_id, text_id};
 use lakewright_storage::error::{Result, StorageError};
@@ -63,11 +63,11 @@ fn column<'a>(batch: &'a RecordBatch, name: &str) -> Result<&'a ArrayRef> {
 
 /// Replaces passages by their excerpts, and drops those that repeat a better one of the same row.
 fn shorten(hits: &mut Vec<Hit>, excerpts: &mut Excerpts<'_>) {
-    let mut shown = HashMap::<u64, Vec<String>>::new();
+    let mut shown = HashMap::<u64, Vec<Excerpt>>::new();
     hits.retain_mut(|hit| {
         let shown = shown.entry(row_id(&hit.row.0, &hit.row.1)).or_default();
         let Some(excerpt) = excerpts.of(&hit.passage, shown) else { return false };
-        hit.passage.clone_from(&excerpt);
+        hit.passage = excerpt.to_string();
         shown.push(excerpt);
         true
     });
