@@ -87,6 +87,31 @@ def test_an_assistant_receives_the_matching_sentences(node: Node) -> None:
     assert all(answer in json.dumps(several["rows"]) for answer in ANSWERS)
 
 
+def test_a_repeated_heading_is_not_an_overlap(node: Node, tmp_path: Path) -> None:
+    terms = [f"{tool} is covered for {len(tool)} years." for tool in ("Awl", "Anvil", "Bucket")]
+    (folder := tmp_path / "terms").mkdir()
+    sections = [f"## Tool\n\n{filler(term[:3]) * 3}\n\n### Warranty\n\n{term}" for term in terms]
+    (folder / "tools.md").write_text("\n\n".join(sections))
+    node.cli("load", str(folder))
+    (found,) = ask(node, ("search", {"index": "terms_text", "query": "warranty", "passages": 9}))
+    assert [json.dumps(found["rows"]).count(term) for term in terms] == [1, 1, 1]
+
+
+def test_a_document_beyond_the_size_limit_hides_no_hit(node: Node, tmp_path: Path) -> None:
+    (folder := tmp_path / "zoo").mkdir()
+    (folder / "long.md").write_text(filler("one") * 120 + "\n\nAn okapi meets an okapi.")
+    (folder / "short.md").write_text(short := f"{filler('two')[:900]} An okapi.")
+    node.cli("load", str(folder))
+    question = {"index": "zoo_text", "query": "okapi"}
+    default, limited = ask(node, ("search", question), ("search", question | {"limit": 5}))
+    for answer in (default, limited):
+        rows = [dict(zip(answer["columns"], row, strict=True)) for row in answer["rows"]]
+        hits = {row["path"]: row for row in rows}
+        assert "An okapi meets" in hits["long.md"]["passage"] and "short.md" in hits
+        assert answer["truncated"] and "`passages`" in answer["notices"][0]
+    assert hits["long.md"]["text"].endswith("…") and hits["short.md"]["text"] == short
+
+
 def test_the_console_shows_several_passages(node: Node) -> None:
     browser = Client(f"http://{node.addresses()['console']}")
     browser.post("/login", {"token": node.token})

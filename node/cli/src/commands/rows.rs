@@ -37,6 +37,10 @@ impl Rows {
     }
 }
 
+fn size(row: &[Option<String>]) -> usize {
+    json!(row).to_string().len()
+}
+
 /// Returns a client whose queries cannot change a sequence either.
 fn reader(flight: &Transport) -> FlightSqlServiceClient<Transport> {
     let mut client = flight.clone().flight();
@@ -51,6 +55,18 @@ pub(crate) async fn read(
     zone: Option<&str>,
     limit: u32,
     max_bytes: usize,
+) -> Result<Rows, Error> {
+    read_shortening(flight, query, zone, limit, max_bytes, |_, _| ()).await
+}
+
+/// Like [`read`], but passes each text of a row that does not fit to `shorten`, with its column.
+pub(crate) async fn read_shortening(
+    flight: &Transport,
+    query: &str,
+    zone: Option<&str>,
+    limit: u32,
+    max_bytes: usize,
+    mut shorten: impl FnMut(&str, &mut String),
 ) -> Result<Rows, Error> {
     // Only a query can start with a parenthesis, so the server accepts no other statement.
     let query = format!("({query}\n)");
@@ -75,9 +91,14 @@ pub(crate) async fn read(
                     let is_valid = column.logical_nulls().is_none_or(|nulls| nulls.is_valid(at));
                     is_valid.then(|| array_value_to_string(column, at)).transpose()
                 });
-                let row: Vec<_> =
+                let mut row: Vec<_> =
                     values.collect::<Result<_, _>>().map_err(|e| explain_flight(&e.into()))?;
-                bytes += json!(row).to_string().len();
+                if bytes + size(&row) > max_bytes {
+                    for (column, value) in found.columns.iter().zip(&mut row) {
+                        value.iter_mut().for_each(|text| shorten(column, text));
+                    }
+                }
+                bytes += size(&row);
                 if found.rows.len() == limit as usize || bytes > max_bytes {
                     return Ok(Rows { is_truncated: true, ..found });
                 }

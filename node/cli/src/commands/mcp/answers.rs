@@ -6,7 +6,7 @@ use lakewright_metrics::question::{Bound, Comparison, Question, Sort};
 use lakewright_proto::{invalid, quote, Error, ErrorCode};
 use serde_json::{json, Value};
 
-use super::brief::{brief, TEXT_CHARS};
+use super::brief::{brief, clip_text, TEXT_CHARS};
 use super::tools::Arguments;
 use crate::client::explain;
 use crate::commands::metric::compare;
@@ -21,6 +21,8 @@ const DEFAULT_ROWS: u32 = 100;
 const DEFAULT_ITEMS: u32 = 10;
 /// The default number of rows of each block of a report.
 const DEFAULT_BLOCK_ROWS: u32 = 25;
+const LONG_DOCUMENTS: &str =
+    "Documents that exceed the size limit end in …. Pass `passages` for their matching parts.";
 
 /// An answer, with the address of the console page that shows it and any further parameters.
 type Linked = (Value, String, Vec<(&'static str, String)>);
@@ -231,7 +233,17 @@ impl Assistant {
             params.push(("passages", passages.to_string()));
         }
         let query = format!("SELECT {columns} FROM {call} ORDER BY rank");
-        Ok((self.rows(&query, limit, MAX_BYTES).await?.view(), "/search".to_owned(), params))
+        let mut is_clipped = false;
+        let clip = |column: &str, text: &mut String| {
+            is_clipped |= column != "passage" && clip_text(text);
+        };
+        let found = rows::read_shortening(&self.to.flight, &query, None, limit, MAX_BYTES, clip);
+        let mut answer = found.await?.view();
+        if is_clipped {
+            answer["truncated"] = json!(true);
+            answer["notices"] = json!([LONG_DOCUMENTS]);
+        }
+        Ok((answer, "/search".to_owned(), params))
     }
 
     /// Lists the columns of a search without those that its passages come from, except the title.
