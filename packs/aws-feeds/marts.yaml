@@ -284,13 +284,13 @@ marts:
     debounce_seconds: 1
 
   - name: feed_agreements
-    description: "the current revision of each agreement in the feeds"
+    description: "the current version of each agreement in the feeds"
     sql: marts/feed_agreements.sql
     requires: [feed_agreement]
     grain: [agreement_id]
 
   - name: feed_agreement_revisions
-    description: "the revisions of each agreement that took effect"
+    description: "the versions of each agreement that took effect"
     sql: marts/feed_agreement_revisions.sql
     requires: [feed_agreement]
     grain: [agreement_id, valid_from]

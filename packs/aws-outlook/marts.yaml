@@ -113,7 +113,7 @@ marts:
       customer_name: *customer
       product: *product
       offer_status: "accepted if an agreement, a version of one or an invoice names the offer; else reissued if it expired and another for the customer and product followed within reissue_days; else expired; else expiring within expiring_days; else open"
-      released_on: "day of its release, or of its first revision in the feeds"
+      released_on: "day of its release, or of its first version in the feeds"
       expires_on: "last day on which it can be accepted"
       accepted_on: "day of its first acceptance"
       agreement_id: "the agreement of that acceptance"

@@ -29,7 +29,7 @@ pub(crate) enum Cmd {
         #[command(flatten)]
         limit: LimitArgs,
     },
-    /// Show a table's columns and buckets.
+    /// Show a table's columns and merge state.
     Describe {
         /// Qualified table name, such as silver.opportunity.
         table: String,

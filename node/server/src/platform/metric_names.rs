@@ -116,7 +116,7 @@ metrics! {
     /// Replication lag in catalog log entries. Always 0 on nodes other than the leader. Labels:
     /// node.
     CLUSTER_BEHIND = "lakewright_cluster_behind_entries" Gauge;
-    /// Shards and Silver buckets with no eligible node. Always 0 on nodes other than the leader.
+    /// Shards and Silver tables with no eligible node. Always 0 on nodes other than the leader.
     CLUSTER_UNPLACED = "lakewright_cluster_unplaced_units" Gauge;
     /// Batches sent to other nodes for merging. Batches that are not accepted are reread from
     /// Bronze. Labels: outcome (taken, refused, lost, late).

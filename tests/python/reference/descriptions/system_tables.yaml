@@ -133,7 +133,7 @@ lineage:
     from_position, to_position: Source positions before and after the commit, for edges from a source.
     commit_seq: Bronze commit number. Null for edges into marts.
     table: The output table, as `schema.name`. Null for edges into Bronze.
-    bucket, watermark: The Silver bucket and the last Bronze commit in its merge.
+    bucket, watermark: The key range of the Silver table, and the last Bronze commit in its merge.
     job: The job that wrote the output.
 damaged_objects:
   about: The missing and damaged objects that have not been [repaired](../operations/repair.md).
