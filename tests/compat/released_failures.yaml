@@ -213,11 +213,6 @@
     "analytics/joins_test.py::test_join_keys_filter_the_scan_below_an_aggregate[label]": [0.3]
 
 - kind: wording
-  reason: "The storage listing has no replaced bytes, because three files are not compacted."
-  tests:
-    "mishaps_test.py::test_what_a_tenant_takes_is_what_lies_on_the_disk": [0.2]
-
-- kind: wording
   reason: "`explain` also shows whether a column was inferred or declared."
   tests:
     "manual/tutorial_test.py::test_the_tutorial_shows_the_real_output": [0.3, 0.4]
