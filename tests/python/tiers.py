@@ -39,14 +39,13 @@ INTERIM_BUILDS = [
     "b3e468c",
     "bd3261c",
     "c77c1c2",
-    "dd0f021",
     "dd63a8c",
     "ef0b43f",
     "ef5e456",
     "f826c66",
     "fc43306",
 ]
-OLDER_RELEASES = ["0.1", "0.2", "0.3"]
+OLDER_RELEASES = ["0.1", "0.2", "0.3", "0.4"]
 
 LONG = [
     "repair/matrix::any_other_object",

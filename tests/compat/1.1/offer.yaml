@@ -1539,7 +1539,7 @@ settings:
   network: [proxy, no_proxy, trusted_proxies, ca, private_addresses, ecb_url]
   catalog: [snapshot_entries, snapshot_log_bytes, log_cache_bytes, state_cache_bytes, backup_every, backups_kept, verify_every, keep_records]
   ingest: [credit_bytes, tenant_credit_bytes, batch_bytes, batch_rows, commit_interval, silver_commit_interval, key_bucket_rows, key_buckets_per_node,
-    max_record_bytes]
+    splits_per_node, max_record_bytes]
   restart: [max_restarts, window, backoff_min, backoff_max]
   sources: [directories, own_credentials, node_role_arn, private_endpoints, taps]
   webhooks: [allow_private, lineage_progress_every]
@@ -1558,6 +1558,7 @@ metrics:
   lakewright_merge_read_again_total: [counter, tenant, table]
   lakewright_merge_seconds: [histogram, tenant, table]
   lakewright_key_bucket_merges_total: [counter, tenant, table, outcome]
+  lakewright_splits_total: [counter, tenant, stage, outcome]
   lakewright_silver_commits_total: [counter, tenant, table]
   lakewright_folded_files_total: [counter, tenant]
   lakewright_orphans_deleted_total: [counter, tenant, table]
