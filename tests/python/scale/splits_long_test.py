@@ -88,3 +88,20 @@ def test_concurrent_loads_are_not_moved(tmp_path: Path) -> None:
         for token in tokens:
             node.token = token
             assert rows_of(node) == last_of_each_key(export)
+
+
+def test_nodes_that_were_both_busy_work_for_each_other_again(tmp_path: Path) -> None:
+    export = Export.random(random.Random(1), 20_000)
+    path = export.write(tmp_path / "items.csv")
+    with closing(Cluster(tmp_path, 2, [*SETTINGS, "ingest.splits_per_node=1"])) as cluster:
+        nodes = cluster.start().nodes
+        for node in nodes:
+            node.token = node.tenant(f"t{node.id}")
+        with ThreadPoolExecutor(len(nodes)) as pool:
+            list(pool.map(lambda node: node.cli("load", path, "--key", "id"), nodes))
+        assert not splits(cluster, "ingest")["failed"], cluster.tails()
+        for node in nodes:
+            assert rows_of(node) == last_of_each_key(export)
+            before = splits(cluster, "ingest")
+            node.cli("load", path, "--name", "alone", "--key", "id")
+            assert (splits(cluster, "ingest") - before)["remote"] >= 2
