@@ -21,6 +21,9 @@ use crate::refresh::verify::{self, Verified};
 use crate::refresh::{compute, Start};
 use crate::task::{Mode, Task};
 
+/// The reason for a build in [`Mode::Unchecked`].
+const UNCHECKED: &str = "the query reads metrics or definitions of other packs";
+
 /// The result of a build.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Built {
@@ -123,7 +126,11 @@ fn start<'a>(
     stored: Option<&'a Stored>,
     verified: Verified,
 ) -> Result<Start<'a>, Error> {
-    let Some(last) = stored else { return Ok(Start::Full("the first build")) };
+    let Some(last) = stored else {
+        // That reason also applies to later builds, so it is the more useful one.
+        let is_unchecked = task.mode == Mode::Unchecked;
+        return Ok(Start::Full(if is_unchecked { UNCHECKED } else { "the first build" }));
+    };
     let (view, known) = (services.catalog.view(), &task.inputs_known);
     let is_new_day = task.begins_day(&last.build);
     let is_dated = known.has_date || !task.is_repeatable;
@@ -146,9 +153,7 @@ fn start<'a>(
         }
         _ if is_new_day && last.build.refresh.is_none() => Start::Full(FIRST_OF_DAY),
         _ if is_new_day && is_dated => Start::AllKeys(last, FIRST_OF_DAY),
-        Mode::Unchecked => {
-            Start::AllKeys(last, "the query reads metrics or definitions of other packs")
-        }
+        Mode::Unchecked => Start::AllKeys(last, UNCHECKED),
         Mode::Auto if is_dated && known.has_moved_day => {
             Start::AllKeys(last, "an input changed for the first time today")
         }

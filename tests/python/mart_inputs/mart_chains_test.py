@@ -185,10 +185,8 @@ def test_a_keyed_mart_of_metrics_reports_why_it_is_built_in_full(node: Node) -> 
     shop = Shop(node, regions=mart(BY_REGION))
     sql = "SELECT region, MEASURE(units) AS n FROM metrics.areas GROUP BY 1"
     shop.pin("pack: above", {"measured": mart(sql, by="region")}, METRICS)
-    # The first build has a reason of its own.
-    for amount in (1, 2):
-        shop.read(sales(a=("x", amount)))
-        shop.settle()
+    shop.read(sales(a=("x", 1)))
+    shop.settle()
     assert shop.marts()["measured"]["full_reason"].startswith("the query reads metrics")
 
 
