@@ -310,4 +310,4 @@
 - kind: placement
   reason: "A table merges beside its reader on one-core nodes too, because splits use the other nodes."
   tests:
-    "scale/key_buckets_test.py::test_only_a_reader_with_one_core_leaves_the_merge_to_another_node[1]": [1.0]
+    "scale/key_buckets_test.py::test_only_a_reader_with_one_core_leaves_the_merge_to_another_node[1]": [0.4, 1.0]
