@@ -6,9 +6,11 @@ use std::time::Duration;
 use futures::future::OptionFuture;
 use futures::FutureExt as _;
 use lakewright_actors::services::Services;
-use lakewright_catalog::command::{Command, CommitGold};
+use lakewright_catalog::command::{Command, CommitGold, Expected, Resource, Tagged as _};
+use lakewright_catalog::keyspace::Tenants;
 use lakewright_catalog::records::{GoldBuild, Refresh};
-use lakewright_proto::{Error, ErrorCode, Feature, Layer};
+use lakewright_catalog::Read as _;
+use lakewright_proto::{Error, ErrorCode, Feature, Layer, Release, TenantId};
 use lakewright_query::marts::StagedMart;
 use lakewright_query::QueryEngine;
 use lakewright_storage::pack::{Days, Mart};
@@ -237,14 +239,32 @@ async fn end_day(
     (merged, if task.verifies { Verified::Skipped } else { Verified::No })
 }
 
+/// Returns the condition for committing builds that began under `release`. A change of the tenant's
+/// compatibility outdates only the builds that are already committed.
+pub(crate) fn same_release(
+    services: &Services,
+    tenant: TenantId,
+    release: Release,
+) -> Result<Option<Expected>, Error> {
+    let view = services.catalog.view();
+    if view.compatibility(tenant)? != release {
+        let message = "the tenant's compatibility changed during the build";
+        return Err(Error::new(ErrorCode::Conflict, message));
+    }
+    Ok(Resource::Tenant(tenant).at(&view.get::<Tenants>(&tenant)?.etag()))
+}
+
 /// Commits a build. If another node already committed the same or a newer one, returns that.
 pub(crate) async fn commit(
     services: &Services,
     mart: &Mart,
+    release: Release,
     commit: CommitGold,
 ) -> Result<Built, Error> {
     let (tenant, own) = (commit.tenant, commit.build.clone());
-    let committed = services.catalog.propose("node", Command::CommitGold(commit)).await;
+    let expected = same_release(services, tenant, release)?;
+    let committed =
+        services.catalog.propose_if("node", Command::CommitGold(commit), expected).await;
     let build = match committed.map_err(Error::from) {
         Ok(_) => own,
         Err(e) if e.code == ErrorCode::Conflict => {

@@ -139,14 +139,23 @@ impl Catalog {
     /// Proposes a command. If the response is lost, retries idempotently with the same ID. The
     /// outcome is unknown only if the retries also fail.
     #[boxed]
-    pub async fn propose(
+    pub async fn propose(&self, principal: &str, command: Command) -> Result<Reply, ProposeError> {
+        self.propose_if(principal, command, None).await
+    }
+
+    /// Like [`Self::propose`], but returns `Conflict` if the condition does not hold.
+    #[boxed]
+    pub async fn propose_if(
         &self,
         principal: &str,
         mut command: Command,
+        expected: Option<Expected>,
     ) -> Result<Reply, ProposeError> {
+        let expected = self.condition(None, expected.as_ref()).map_err(ProposeError::NotDone)?;
         command.limit_statistics(|| self.supports(Feature::ColumnStatistics).unwrap_or(false));
         let stamp = self.stamp().map_err(ProposeError::NotDone)?;
-        self.propose_envelope(&Envelope { stamp, ..Envelope::new(principal, command) }).await
+        let envelope = Envelope { stamp, expected, ..Envelope::new(principal, command) };
+        self.propose_envelope(&envelope).await
     }
 
     /// Returns the stamp for a command that only this node retries. A node that may be far behind,

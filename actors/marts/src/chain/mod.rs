@@ -21,7 +21,7 @@ use lakewright_catalog::records::{
     BuildFact, GoldBuild, GoldInput, KeptFiles, LineageFact, LineageTable,
 };
 use lakewright_catalog::{Read as _, View};
-use lakewright_proto::{boxed, Error, ErrorCode, Feature, Layer, TableId, TenantId};
+use lakewright_proto::{boxed, Error, ErrorCode, Feature, Layer, Release, TableId, TenantId};
 use lakewright_query::marts::{stored_table, Input};
 use lakewright_query::{LoadedPack, MartShape, QueryEngine, QuerySession};
 use lakewright_storage::pack::Mart;
@@ -115,6 +115,8 @@ pub(crate) enum Outcome {
 /// A tenant's marts at one snapshot, in build order. Marts whose `requires` is not met are left out.
 pub(crate) struct Round {
     pub tenant: TenantId,
+    /// The tenant's compatibility when the round began.
+    pub release: Release,
     pub snapshot: u64,
     /// The value of `now()` in every build, in microseconds since 1970.
     pub now: i64,
@@ -131,7 +133,8 @@ impl Round {
         now: i64,
     ) -> Result<Self, Error> {
         let tenant = session.tenant();
-        let mut round = Self { tenant, snapshot: 0, now, nodes: Vec::new() };
+        let release = services.catalog.view().compatibility(tenant)?;
+        let mut round = Self { tenant, release, snapshot: 0, now, nodes: Vec::new() };
         // Concurrent rounds would each plan all marts.
         let _turn = match target {
             None => Some(services.rebuilds.hold(TableId(Uuid::new_v5(&tenant.0, b"marts"))).await),
