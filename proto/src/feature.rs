@@ -371,6 +371,10 @@ features! {
         /// A folder's export can replace the whole table in one swap.
         TableSlices,
     }
+    27: {
+        /// Everything that version 2.0 adds to the catalog and to the calls between nodes.
+        Version2,
+    }
 }
 
 impl Feature {
