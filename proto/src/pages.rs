@@ -5,28 +5,16 @@ use std::fmt::Display;
 
 use crate::{invalid, Error};
 
-/// Distinguishes a key from the offset that release 1.0 and earlier issue.
+/// Keeps the token of an empty key apart from that of the first page.
 const KEY_PREFIX: &str = "k";
 
-/// Where a page starts.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Start {
-    /// After this number of entries: 0 for the first page, or the token of an earlier release.
-    Offset(usize),
-    /// After the entry with this key, which may no longer exist.
-    After(String),
-}
-
-impl Start {
-    /// Parses a page token.
-    pub fn parse(token: &str) -> Result<Self, Error> {
-        let start = match token.strip_prefix(KEY_PREFIX) {
-            Some(hex) => from_hex(hex).map(Self::After),
-            None if token.is_empty() => Some(Self::Offset(0)),
-            None => token.parse::<u32>().ok().map(|offset| Self::Offset(offset as usize)),
-        };
-        start.ok_or_else(|| invalid_token(token))
+/// Returns the key after which a token resumes, or `None` for the first page. The entry with that
+/// key may no longer exist.
+pub fn last_key(token: &str) -> Result<Option<String>, Error> {
+    if token.is_empty() {
+        return Ok(None);
     }
+    token.strip_prefix(KEY_PREFIX).and_then(from_hex).map(Some).ok_or_else(|| invalid_token(token))
 }
 
 fn from_hex(hex: &str) -> Option<String> {
@@ -65,10 +53,7 @@ pub fn page<T>(
 ) -> Result<(Vec<T>, String), Error> {
     let mut keyed = Vec::from_iter(entries.into_iter().map(|entry| (key_of(&entry), entry)));
     keyed.sort_by(|a, b| a.0.cmp(&b.0));
-    let start = match Start::parse(token)? {
-        Start::Offset(offset) => offset,
-        Start::After(last) => keyed.partition_point(|(key, _)| *key <= last),
-    };
+    let start = last_key(token)?.map_or(0, |last| keyed.partition_point(|(key, _)| *key <= last));
     let end = start.saturating_add(size);
     let has_more = end < keyed.len();
     keyed.truncate(end);
@@ -98,15 +83,9 @@ mod tests {
     }
 
     #[test]
-    fn an_offset_is_accepted_and_followed_by_a_key() {
-        assert_eq!(two(&["a", "b", "c", "d"], "1"), (vec!["b", "c"], token_after("c")));
-        assert_eq!(two(&["a"], "7"), (vec![], String::new()));
-    }
-
-    #[test]
     fn other_tokens_are_refused() {
-        for token in ["next", "-1", "4294967296", "k6", "kzz", "kff", "kéé", "k6é6"] {
-            assert!(Start::parse(token).is_err(), "{token}");
+        for token in ["next", "-1", "1", "k6", "kzz", "kff", "kéé", "k6é6"] {
+            assert!(last_key(token).is_err(), "{token}");
         }
     }
 
