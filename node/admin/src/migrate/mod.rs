@@ -1,0 +1,109 @@
+//! Migrates what earlier releases stored, after an upgrade and after the restore of an older backup.
+//!
+//! A tenant's record says whether it has been migrated, so a restore brings back the need together
+//! with the data. The steps start once every node has been upgraded. Each step is a file with a
+//! function `run`, which proposes catalog commands and must be idempotent: a node can be killed
+//! between any two commands, and two nodes can migrate the same tenant at once. An error repeats
+//! all steps later, so a step raises an alert for whatever only a user can repair.
+
+use std::time::Duration;
+
+use futures::{FutureExt as _, StreamExt as _};
+use lakewright_actors::services::jobs::{Cadence, TenantJob};
+use lakewright_catalog::command::Command;
+use lakewright_catalog::keyspace::Tenants;
+use lakewright_catalog::records::{Alert, Tenant};
+use lakewright_catalog::Read as _;
+use lakewright_proto::{boxed, Error, Feature, TenantId};
+
+use crate::service::AdminService;
+
+/// Alert kind: something that an earlier release stored needs a change by a user.
+const UPGRADE_INCOMPLETE: &str = "upgrade_incomplete";
+/// The time for which migrations can delay the start of a node.
+const STARTUP_LIMIT: Duration = Duration::from_secs(60);
+/// The number of tenants that a node migrates at once.
+const MAX_TENANTS: usize = 4;
+
+/// Runs the steps in order.
+async fn run_steps(admin: &AdminService, tenant: &Tenant) -> Result<(), Error> {
+    Ok(())
+}
+
+/// Migrates a tenant, unless that has been done.
+async fn migrate(admin: &AdminService, tenant: TenantId) -> Result<(), Error> {
+    let Some(record) = unmigrated(admin, tenant)? else { return Ok(()) };
+    run_steps(admin, &record).boxed().await?;
+    let done = Command::NoteMigration(tenant, Feature::Version2.level());
+    admin.services().catalog.propose("node", done).await?;
+    tracing::info!(tenant = record.slug, "migrated the data of an earlier release");
+    Ok(())
+}
+
+/// Returns a tenant's record, if it exists and awaits its migration.
+fn unmigrated(admin: &AdminService, tenant: TenantId) -> Result<Option<Tenant>, Error> {
+    let record = admin.services().catalog.view().get::<Tenants>(&tenant)?;
+    Ok(record.filter(|record| !record.is_migrated()))
+}
+
+/// Tells a tenant what to change. `subject` names the object, as in `view deals`.
+async fn alert(
+    admin: &AdminService,
+    tenant: TenantId,
+    subject: &str,
+    message: &str,
+) -> Result<(), Error> {
+    let alert = Alert::new(tenant, UPGRADE_INCOMPLETE, subject, message);
+    admin.services().catalog.propose("node", Command::RaiseAlert(alert)).await?;
+    Ok(())
+}
+
+/// Migrates tenants on their home nodes.
+pub struct MigrationJob(pub AdminService);
+
+impl MigrationJob {
+    /// Migrates all tenants before the node serves. What fails or takes too long is left to the job.
+    #[boxed]
+    pub async fn run_at_startup(&self) -> Result<(), Error> {
+        let tenants = self.0.services().catalog.tenants()?;
+        let attempt = |tenant: TenantId| async move {
+            if !self.applies(tenant).unwrap_or(false) {
+                return;
+            }
+            if let Err(e) = self.run(tenant, &mut ()).await {
+                tracing::warn!(%tenant, error = %e, "cannot migrate a tenant; will retry");
+            }
+        };
+        let all = futures::stream::iter(tenants).for_each_concurrent(MAX_TENANTS, attempt);
+        if tokio::time::timeout(STARTUP_LIMIT, all).await.is_err() {
+            tracing::warn!("the migration continues while the node serves");
+        }
+        Ok(())
+    }
+}
+
+impl TenantJob for MigrationJob {
+    type State = ();
+
+    fn name(&self) -> &'static str {
+        "migrations"
+    }
+
+    fn cadence(&self) -> Cadence {
+        Cadence {
+            start_after: Duration::ZERO,
+            min_interval: Duration::from_secs(1),
+            max_tenants: MAX_TENANTS,
+        }
+    }
+
+    fn applies(&self, tenant: TenantId) -> Result<bool, Error> {
+        Ok(unmigrated(&self.0, tenant)?.is_some()
+            && self.0.services().catalog.supports(Feature::Version2)?)
+    }
+
+    #[boxed]
+    async fn run(&self, tenant: TenantId, _: &mut ()) -> Result<Option<i64>, Error> {
+        migrate(&self.0, tenant).await.map(|()| None)
+    }
+}
