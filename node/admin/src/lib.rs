@@ -20,6 +20,7 @@ mod ingest;
 pub mod ingestion;
 mod lake;
 mod logins;
+pub mod migrate;
 mod new_tokens;
 mod pages;
 mod push;

@@ -36,6 +36,7 @@ mod lifecycle;
 pub(super) mod limits;
 pub(super) mod lineage;
 mod lookups;
+mod migrations;
 mod nodes;
 mod operations;
 mod publish;
@@ -183,6 +184,10 @@ fn apply_command(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyError
         Command::CreateTenant { tenant, tables } => control::create_tenant(tx, tenant, tables),
         Command::UpdateTenant { tenant, name, plan, status } => {
             control::update_tenant(tx, *tenant, name, plan, *status)
+        }
+        Command::NoteMigration(id, level) => migrations::note_migration(tx, *id, *level),
+        Command::NoteBuiltinPack { tenant, name, digest } => {
+            migrations::note_builtin_pack(tx, *tenant, name, digest)
         }
         Command::CreateUser(u) => control::create_user(tx, u),
         Command::UpdateUser { tenant, user, display_name, roles, status } => {

@@ -122,6 +122,8 @@ impl fmt::Display for Command {
             Self::ReopenMonth(_, month) => write!(f, "reopen month {month}"),
             Self::NoteClosingCheck(c) => write!(f, "check month {}", c.month),
             Self::NoteCheckedMonths(..) => write!(f, "note the checks of closed months"),
+            Self::NoteMigration(tenant, _) => write!(f, "note the migration of tenant {tenant}"),
+            Self::NoteBuiltinPack { name, .. } => write!(f, "note that pack {name} is built in"),
             Self::ExplainRestatements(c) => write!(f, "explain the restatement of {}", c.month),
             Self::SettleSink(s) => write!(f, "settle sink {}", s.name),
             Self::NoteProbe(table, _) => write!(f, "note a probe of index {table}"),
@@ -252,6 +254,8 @@ impl Command {
                 | Self::Rebuild(_)
                 | Self::NoteClosingCheck(_)
                 | Self::NoteCheckedMonths(..)
+                | Self::NoteMigration(..)
+                | Self::NoteBuiltinPack { .. }
                 | Self::ExplainRestatements(_)
                 | Self::NoteProbe(..)
                 | Self::NoteStream(..)

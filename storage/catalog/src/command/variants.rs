@@ -493,6 +493,17 @@ pub enum Command {
     LockConfiguration(TenantId, uuid::Uuid),
     /// Releases that lock, if this is its holder.
     UnlockConfiguration(TenantId, uuid::Uuid),
+    /// Records that a tenant's stored data has been migrated to a catalog level.
+    NoteMigration(TenantId, u32),
+    /// Records that a tenant has pinned a built-in pack without edits.
+    NoteBuiltinPack {
+        /// The tenant.
+        tenant: TenantId,
+        /// The pack's name.
+        name: String,
+        /// The hash of the files that the release provides.
+        digest: String,
+    },
     /// Commits a chain of marts, or changes how a mart stores a day.
     Marts(MartCommand),
 }
