@@ -12,8 +12,9 @@ use crate::Context;
 
 pub(super) async fn list(ctx: &Context, model: String) -> Result<(), Error> {
     let request = ListMetricsRequest { tenant: ctx.tenant(), model, ..Default::default() };
-    let found =
-        ctx.admin().await?.list_metrics(request).await.map_err(|e| explain(&e))?.into_inner();
+    let found = lakewright_api::whole_list!(ctx.admin().await?, list_metrics, metrics, request)
+        .map_err(|e| explain(&e))?
+        .into_inner();
     let rows: Vec<Value> = found.metrics.iter().map(view).collect();
     let columns = [("METRIC", "name"), ("MODEL", "model"), ("DESCRIPTION", "description")];
     ctx.out.list(&rows, &columns, "no metrics; define them in a pack's metrics.yaml")?;
