@@ -90,7 +90,8 @@ fn request_id() -> String {
 
 async fn list(ctx: &Context) -> Result<(), Error> {
     let request = pb::ListReportsRequest { tenant: ctx.tenant(), ..Default::default() };
-    let found = ctx.admin().await?.list_reports(request).await.map_err(|s| explain(&s))?;
+    let found = lakewright_api::whole_list!(ctx.admin().await?, list_reports, reports, request)
+        .map_err(|s| explain(&s))?;
     let rows = found.get_ref().reports.iter().map(answer::summary);
     let columns = [("ID", "id"), ("TITLE", "title"), ("PACK", "pack"), ("OWNER", "owner")];
     ctx.out.list(&rows.collect::<Result<Vec<_>, _>>()?, &columns, "no reports")
