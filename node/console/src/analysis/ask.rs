@@ -32,7 +32,8 @@ pub async fn bind_question(
         model: model.name.clone(),
         ..Default::default()
     };
-    let outline = outline(model, admin.list_metrics(request).await?.into_inner().metrics);
+    let listed = lakewright_api::whole_list!(admin.clone(), list_metrics, metrics, request)?;
+    let outline = outline(model, listed.into_inner().metrics);
     let unknown = question.metrics.iter().find(|name| outline.metric(name).is_none());
     if let Some(name) = unknown {
         // Its error suggests the names of all models.
