@@ -7,7 +7,7 @@ use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::{Alerts, Conditions};
 use lakewright_catalog::records::{Alert, Run, CONDITIONS};
 use lakewright_catalog::{Catalog, Read as _};
-use lakewright_proto::pages::{token_after, Start};
+use lakewright_proto::pages::{last_key, token_after};
 use lakewright_proto::{invalid, ConnectorId, Error, RunId, TenantId};
 use lakewright_server::auth::Action;
 use tonic::Request;
@@ -166,11 +166,9 @@ impl AdminService {
             },
             run: if r.run_id.is_empty() { None } else { Some(r.run_id.parse()?) },
         };
-        let (skipped, before) = match Start::parse(&r.page_token)? {
-            Start::Offset(offset) => (offset, u64::MAX),
-            Start::After(at) => (0, token(&at)?),
-        };
-        let (end, mut alerts) = (skipped + limit(r.page_size), Vec::new());
+        let before = last_key(&r.page_token)?.map_or(Ok(u64::MAX), |at| token::<u64>(&at))?;
+        let end = limit(r.page_size);
+        let mut alerts = Vec::new();
         let (catalog, tenant) = (&self.services().catalog, caller.tenant.id);
         if wanted.kind.is_none() && wanted.connector.is_none() && wanted.run.is_none() {
             catalog.back::<Alerts>(&tenant, Some(&(tenant, before)), |(_, at), alert| {
@@ -188,7 +186,7 @@ impl AdminService {
         alerts.truncate(end);
         let last = alerts.last().filter(|_| has_more);
         let next_page_token = last.map(|(at, _)| token_after(&at.to_string())).unwrap_or_default();
-        let rows = alerts.iter().skip(skipped).map(|(_, alert)| convert::alert(alert));
+        let rows = alerts.iter().map(|(_, alert)| convert::alert(alert));
         Ok(pb::ListAlertsResponse {
             alerts: shown_to(&caller, rows.collect()),
             next_page_token,
