@@ -15,7 +15,7 @@ use tonic::Request;
 use super::resolved::LASTING;
 use crate::access::Caller;
 use crate::convert;
-use crate::pages::{limit, newest_first, page_or_all, token};
+use crate::pages::{limit, newest_first, page, token};
 use crate::service::AdminService;
 
 /// Maximum alerts in a run's final progress message.
@@ -141,7 +141,7 @@ impl AdminService {
             alerts.push(pb::Alert { at, kind, subject, message, ..Default::default() });
         }
         let r = request.get_ref();
-        let (alerts, next_page_token) = page_or_all(alerts, r.page_size, &r.page_token, |a| {
+        let (alerts, next_page_token) = page(alerts, r.page_size, &r.page_token, |a| {
             format!("{} {} {}", newest_first(a.at), a.kind, a.subject)
         })?;
         Ok(pb::ListAlertsResponse {
