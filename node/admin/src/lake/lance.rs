@@ -7,7 +7,7 @@ use lakewright_server::auth::Action;
 use tonic::Request;
 
 use crate::convert::time;
-use crate::pages::page_or_all;
+use crate::pages::page;
 use crate::service::AdminService;
 
 impl AdminService {
@@ -18,7 +18,7 @@ impl AdminService {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadTables)?;
         let (r, all) = (request.get_ref(), self.lance_datasets(caller.tenant.id).await?.datasets);
         let (datasets, next_page_token) =
-            page_or_all(all, r.page_size, &r.page_token, |dataset| dataset.index.clone())?;
+            page(all, r.page_size, &r.page_token, |dataset| dataset.index.clone())?;
         Ok(pb::ListLanceDatasetsResponse { datasets, next_page_token })
     }
 
