@@ -13,7 +13,7 @@ use tonic::Request;
 
 use crate::access::not_found;
 use crate::convert::time;
-use crate::pages::page_or_all;
+use crate::pages::page;
 use crate::service::AdminService;
 
 /// The longest period: 100 years.
@@ -163,7 +163,7 @@ impl AdminService {
         let holds = self.services().catalog.view().holds(caller.tenant.id)?;
         let r = request.get_ref();
         let (holds, next_page_token) =
-            page_or_all(holds, r.page_size, &r.page_token, |hold| hold.name.clone())?;
+            page(holds, r.page_size, &r.page_token, |hold| hold.name.clone())?;
         Ok(pb::ListHoldsResponse {
             holds: holds.into_iter().map(hold_message).collect(),
             next_page_token,
