@@ -49,9 +49,8 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             ctx.out.summary(&format!("placed legal hold {}", hold.name), &view(&hold))
         }
         Cmd::List => {
-            let found = admin
-                .list_holds(ListHoldsRequest { tenant, ..Default::default() })
-                .await
+            let request = ListHoldsRequest { tenant, ..Default::default() };
+            let found = lakewright_api::whole_list!(admin, list_holds, holds, request)
                 .map_err(|s| explain(&s))?;
             let rows: Vec<_> = found.get_ref().holds.iter().map(view).collect();
             let columns = [
