@@ -11,8 +11,6 @@ use tokio::time::timeout;
 
 use crate::election::lead::holds;
 use crate::proposer::RaftMetaLog;
-use crate::rpc::network::RaftTransport;
-use crate::rpc::older::Voters;
 use crate::types::Metrics;
 
 /// Timeout for in-flight commands to finish, and for a follower to catch up.
@@ -30,16 +28,11 @@ impl RaftMetaLog {
     /// Transfers leadership, if held, to a voter that `may_lead` and returns whether it succeeded.
     /// Afterwards this node accepts no commands and starts no elections.
     #[boxed]
-    pub async fn hand_over(
-        &self,
-        transport: &dyn RaftTransport,
-        may_lead: &(dyn Fn(u64) -> bool + Send + Sync),
-    ) -> bool {
+    pub async fn hand_over(&self, may_lead: &(dyn Fn(u64) -> bool + Send + Sync)) -> bool {
         let before = self.raft.metrics().borrow_watched().clone();
         if !next_exists(&before, may_lead) {
             return false;
         }
-        let is_mixed = Voters { transport, leader: &before }.include_older().await;
         let Ok(mut handed_over) = timeout(QUIET_WITHIN, self.handed_over.write()).await else {
             return false;
         };
@@ -48,11 +41,7 @@ impl RaftMetaLog {
         let now = self.raft.metrics().borrow_watched().clone();
         let Some(chosen) = next(&now, may_lead).filter(|_| leads(&now)) else { return false };
         *handed_over = true;
-        let begun = if is_mixed {
-            Voters { transport, leader: &now }.transfer(&self.raft, chosen).await
-        } else {
-            self.raft.trigger().transfer_leader(chosen).await.is_ok()
-        };
+        let begun = self.raft.trigger().transfer_leader(chosen).await.is_ok();
         drop(handed_over);
         begun && self.wait_for_new_leader(Some(now.id), ELECTED_WITHIN).await
     }
@@ -90,25 +79,21 @@ mod tests {
 
     #[tokio::test(flavor = "multi_thread")]
     async fn leadership_transfers_without_an_election_timeout() {
-        for (count, older) in [(2, None), (3, None), (5, None), (3, Some(2)), (5, Some(3))] {
+        for count in [2, 3, 5] {
             let (dir, wires) = (tempfile::tempdir().unwrap(), Arc::new(TestNetwork::default()));
             let nodes = voters(dir.path(), &wires, count).await;
-            older.into_iter().for_each(|node| wires.act_as_older(node));
             let first = nodes[0].meta_log();
             assert!(matches!(first.propose_local(b"before".to_vec()).await, Proposed::Done { .. }));
-            assert!(!first.hand_over(wires.as_ref(), &|_| false).await, "no voter is eligible");
+            assert!(!first.hand_over(&|_| false).await, "no voter is eligible");
             assert!(matches!(first.propose_local(b"still".to_vec()).await, Proposed::Done { .. }));
 
             // The transfer gives up before an election timeout could produce a leader.
-            assert!(first.hand_over(wires.as_ref(), &|id| id == 2).await, "{count}, {older:?}");
+            assert!(first.hand_over(&|id| id == 2).await, "{count}");
             assert_eq!(first.leader_id(), Some(2));
             assert_eq!(first.propose_local(b"late".to_vec()).await, Proposed::NotLeader);
             let next = nodes[1].meta_log();
             assert!(matches!(next.propose_local(b"after".to_vec()).await, Proposed::Done { .. }));
-            assert!(
-                !first.hand_over(wires.as_ref(), &|_| true).await,
-                "it is no longer the leader"
-            );
+            assert!(!first.hand_over(&|_| true).await, "it is no longer the leader");
         }
     }
 }

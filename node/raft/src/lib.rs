@@ -16,7 +16,7 @@
 //!
 //! # Releases
 //! Nodes of different releases form one cluster during an upgrade, so [`rpc::codec`] and [`codec`]
-//! fix the bytes of calls and files. `rpc/older.rs` has what only nodes up to release 1.0 need.
+//! fix the bytes of calls and files.
 //!
 //! # Invariants
 //! - Entries and votes are fsynced before they are acknowledged. A failed flush stops the node.

@@ -104,20 +104,6 @@ mod tests {
     }
 
     #[tokio::test(flavor = "multi_thread")]
-    async fn voters_that_cannot_answer_a_pre_vote_still_elect_a_leader() {
-        let (dir, wires) = (tempfile::tempdir().unwrap(), Arc::new(TestNetwork::default()));
-        let mut nodes = voters(dir.path(), &wires, 3).await;
-        let all = nodes[0].meta_log().read_position().await.unwrap();
-        for node in &nodes {
-            assert!(node.meta_log().applied(all, Duration::from_secs(20)).await);
-        }
-        wires.act_as_older(2);
-        wires.act_as_older(3);
-        nodes.remove(0).shutdown().await.unwrap();
-        assert!(nodes[0].meta_log().wait_for_new_leader(Some(1), Duration::from_secs(30)).await);
-    }
-
-    #[tokio::test(flavor = "multi_thread")]
     async fn candidates_do_not_retry_in_lockstep() {
         let (dir, wires) = (tempfile::tempdir().unwrap(), Arc::new(TestNetwork::default()));
         let nodes = voters(dir.path(), &wires, 3).await;

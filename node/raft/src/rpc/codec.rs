@@ -19,11 +19,9 @@ pub enum Call {
     Vote,
     /// A snapshot chunk.
     Snapshot,
-    /// A request to start an election, with which releases up to 1.0 transfer leadership.
-    Elect,
-    /// Asks whether a vote would be granted. Added after release 1.0.
+    /// Asks whether a vote would be granted.
     PreVote,
-    /// Announces the leader's successor. Added after release 1.0.
+    /// Announces the leader's successor.
     Transfer,
 }
 

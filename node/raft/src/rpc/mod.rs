@@ -2,6 +2,5 @@
 
 pub mod codec;
 pub mod network;
-pub(crate) mod older;
 pub mod port;
 mod snapshot;

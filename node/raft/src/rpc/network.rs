@@ -18,7 +18,7 @@ use serde::de::DeserializeOwned;
 use tokio::fs::File;
 
 use super::codec::{self, AppendAnswer, Call};
-use super::{older, snapshot};
+use super::snapshot;
 use crate::election::leadership::ElectionSignals;
 use crate::types::{RaftNode, Snapshot, TypeConfig, Vote};
 
@@ -37,12 +37,6 @@ pub enum TransportError {
         address: String,
         /// The connection error.
         why: String,
-    },
-    /// The peer runs a release that does not have this kind of call.
-    #[error("node {node} does not support the call")]
-    Unsupported {
-        /// The peer.
-        node: u64,
     },
     /// The request or response failed.
     #[error("the call to node {node} failed: {why}")]
@@ -173,11 +167,9 @@ impl RaftNetworkV2<TypeConfig> for Peer {
         rpc: VoteRequest<TypeConfig>,
         _: RPCOption,
     ) -> Result<VoteResponse<TypeConfig>, RPCError<TypeConfig>> {
-        match self.call(Call::PreVote, codec::encode(&rpc), CALL_WITHIN).await {
-            Err(TransportError::Unsupported { .. }) => Ok(older::presume_pre_vote(&rpc).await),
-            // Without a majority no vote follows, and the log would not show the timeout.
-            answer => Ok(answer.inspect_err(|_| self.note_campaign(&rpc))?),
-        }
+        let answer = self.call(Call::PreVote, codec::encode(&rpc), CALL_WITHIN).await;
+        // Without a majority no vote follows, and the log would not show the timeout.
+        Ok(answer.inspect_err(|_| self.note_campaign(&rpc))?)
     }
 
     async fn transfer_leader(

@@ -9,7 +9,6 @@ use openraft::async_runtime::WatchReceiver as _;
 use openraft::raft::{AppendEntriesRequest, AppendError};
 
 use super::codec::{self, AppendAnswer, Call, SnapshotAnswer, SnapshotChunk};
-use super::older;
 use super::snapshot::Receiver;
 use crate::election::leadership::ElectionSignals;
 use crate::election::vote_guard::VoteGuard;
@@ -58,14 +57,13 @@ impl RaftPort {
             Call::Transfer => {
                 codec::encode_answer(raft.handle_transfer_leader(codec::decode(&body)?).await)
             }
-            Call::Elect => older::campaign(raft, &self.signals).await.map(|()| Bytes::new()),
         }
     }
 
     async fn append(&self, rpc: AppendEntriesRequest<TypeConfig>) -> io::Result<AppendAnswer> {
         self.hear(&rpc.vote)?;
         if !rpc.vote.is_committed() {
-            return older::end_lease(&self.raft, rpc.vote).await.map(|_| AppendAnswer::Conflict);
+            return Err(io::Error::other("the sender of these entries was not elected"));
         }
         let last = rpc.last_log_id();
         Ok(match self.raft.append_entries(rpc).await.map_err(io::Error::other)? {

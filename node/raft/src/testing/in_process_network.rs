@@ -28,8 +28,6 @@ pub(crate) struct TestNetwork {
     pub(crate) cut: Notify,
     /// Unreachable nodes.
     disconnected: Mutex<HashSet<u64>>,
-    /// Nodes that lack the calls added after release 1.0.
-    older: Mutex<HashSet<u64>>,
     /// Whether pre-vote requests are dropped.
     no_votes: Mutex<bool>,
     /// The candidate and time of each election attempt.
@@ -51,11 +49,6 @@ impl TestNetwork {
     pub(crate) fn cut_off(&self, node: u64, is_disconnected: bool) {
         self.disconnected.lock().retain(|id| *id != node);
         self.disconnected.lock().extend(is_disconnected.then_some(node));
-    }
-
-    /// Makes a node reject the calls added after release 1.0.
-    pub(crate) fn act_as_older(&self, node: u64) {
-        self.older.lock().insert(node);
     }
 
     /// Drops all further pre-vote requests, so that no election starts.
@@ -113,9 +106,6 @@ impl RaftTransport for TestNetwork {
         let failed = |why: String| TransportError::Failed { node, why };
         let port = self.ports.lock().get(&node).cloned().filter(|_| self.passes(node, call, &body));
         let port = port.ok_or_else(|| failed("it is not there".into()))?;
-        if matches!(call, Call::PreVote | Call::Transfer) && self.older.lock().contains(&node) {
-            return Err(TransportError::Unsupported { node });
-        }
         port.handle(call, body).await.map_err(|e| failed(e.to_string()))
     }
 }

@@ -58,7 +58,7 @@ pub async fn hand_over(links: &links::Links) {
     let heard = links.beats.all().beats;
     let lives =
         |id: u64| heard.get(&id).is_some_and(|b| !b.leaving && b.at.elapsed() < MAX_HEARTBEAT_AGE);
-    if links.here.hand_over(links.peers.as_ref(), &lives).await {
+    if links.here.hand_over(&lives).await {
         tracing::info!(leader = links.here.leader_id(), "leadership transferred");
     }
 }

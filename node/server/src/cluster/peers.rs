@@ -289,7 +289,6 @@ impl RaftTransport for Peers {
             Call::Append => raft_call::Kind::Append,
             Call::Vote => raft_call::Kind::Vote,
             Call::Snapshot => raft_call::Kind::Snapshot,
-            Call::Elect => raft_call::Kind::Elect,
             Call::PreVote => raft_call::Kind::PreVote,
             Call::Transfer => raft_call::Kind::Transfer,
         };
@@ -299,12 +298,6 @@ impl RaftTransport for Peers {
             Ok(answer) => Ok(answer.into_inner().body),
             Err(status) if status.code() == Code::Unavailable => {
                 Err(unreachable(error_chain(&status)))
-            }
-            Err(status)
-                if status.code() == Code::InvalidArgument
-                    && matches!(call, Call::PreVote | Call::Transfer) =>
-            {
-                Err(TransportError::Unsupported { node })
             }
             Err(status) => {
                 self.proof.1.observe_rejection(&status);

@@ -64,14 +64,12 @@ impl Forwarder {
     async fn send_waiting(self: Arc<Self>) {
         let _turn = tokio::time::timeout(MAX_WAIT, self.calls.acquire()).await;
         let batch = next_batch(&mut self.waiting.lock());
-        // A leader of release 1.0 proposes only the first command of a call.
-        let ignored = self.send(batch).await;
-        join_all(ignored.into_iter().map(|waiting| self.send(vec![waiting]))).await;
+        self.send(batch).await;
     }
 
-    /// Makes one call, passes on its outcomes, and returns the commands that the leader ignored.
-    async fn send(&self, batch: Vec<Waiting>) -> Vec<Waiting> {
-        let Some((first, others)) = batch.split_first() else { return batch };
+    /// Makes one call and passes on its outcomes.
+    async fn send(&self, batch: Vec<Waiting>) {
+        let Some((first, others)) = batch.split_first() else { return };
         let request = pb::ProposeRequest {
             command: first.command.clone(),
             others: others.iter().map(|waiting| waiting.command.clone()).collect(),
@@ -83,12 +81,10 @@ impl Forwarder {
                 .collect(),
             Err(failure) => vec![failure; batch.len()],
         };
-        let mut rest = batch.into_iter();
-        for (outcome, waiting) in outcomes.into_iter().zip(&mut rest) {
+        for (outcome, waiting) in outcomes.into_iter().zip(batch) {
             // The caller may have stopped waiting.
             drop(waiting.reply.send(outcome));
         }
-        rest.collect()
     }
 
     async fn call(

@@ -168,7 +168,6 @@ impl Peer for PeerService {
             raft_call::Kind::Append => Call::Append,
             raft_call::Kind::Vote => Call::Vote,
             raft_call::Kind::Snapshot => Call::Snapshot,
-            raft_call::Kind::Elect => Call::Elect,
             raft_call::Kind::PreVote => Call::PreVote,
             raft_call::Kind::Transfer => Call::Transfer,
             raft_call::Kind::Unspecified => {

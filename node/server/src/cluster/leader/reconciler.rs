@@ -86,7 +86,7 @@ fn can_lead(beat: &Beat) -> bool {
 async fn step_down(links: &Links, successors: &BTreeSet<u64>, reason: &str) {
     let heard = links.beats.all().beats;
     let is_fit = |id: u64| successors.contains(&id) && heard.get(&id).is_some_and(can_lead);
-    if links.here.hand_over(links.peers.as_ref(), &is_fit).await {
+    if links.here.hand_over(&is_fit).await {
         tracing::warn!("leadership transferred because {reason}");
     }
     links.here.resume_candidacy().await;
