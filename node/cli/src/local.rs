@@ -17,6 +17,7 @@ use lakewright_api::admin::{
 use lakewright_proto::{Error, ErrorCode};
 use lakewright_server::config::admin_token_file;
 use lakewright_server::platform::lock::{is_locked, ADDRESSES, LOCK};
+use lakewright_server::platform::private::create_data_dir;
 use serde_json::Value;
 
 use super::client::args::{Globals, SERVER};
@@ -236,8 +237,7 @@ async fn start(ctx: &Context) -> Result<(), Error> {
     if let Some(other) = enclosing().filter(|_| !dir.exists()) {
         ctx.out.remark(&format!("its tables are separate from those in {}", other.display()));
     }
-    fs::create_dir_all(&dir)
-        .map_err(|e| io_error(&format!("cannot create {}", dir.display()), &e))?;
+    create_data_dir(&dir)?;
     // If the node is already starting, wait for it.
     let mut started = match process(&dir) {
         Some(_) => None,

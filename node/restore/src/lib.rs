@@ -38,7 +38,7 @@ pub use lakewright_catalog::command::SiteCommand;
 use lakewright_catalog::command::{Command, Restored};
 use lakewright_catalog::keyspace::{Connectors, Shards, Tenants};
 use lakewright_catalog::{Catalog, Read as _};
-use lakewright_proto::{boxed, Error, ErrorCode, Feature, FileId, ShardId};
+use lakewright_proto::{boxed, Error, ErrorCode, FileId, ShardId};
 use lakewright_raft::rescue::copy::bootstrap;
 use lakewright_raft::{RaftNode, RaftRuntime};
 use lakewright_server::backup::inventory::{self, shard_of, Inventory};
@@ -51,6 +51,7 @@ use lakewright_server::config::Config;
 use lakewright_server::options::{raft_options, services, store_config};
 use lakewright_server::platform::lock::lock;
 use lakewright_server::platform::own_user::refuse_root;
+use lakewright_server::platform::private::create_data_dir;
 use lakewright_server::platform::startup_error;
 use lakewright_server::secrets::{load_key_ring, KeyRing};
 use lakewright_server::startup::site;
@@ -115,9 +116,7 @@ impl Restore {
         accepts_new_key: bool,
     ) -> Result<Self, Error> {
         let data = &config.node.data_dir;
-        std::fs::create_dir_all(data).map_err(|e| {
-            startup_error(&format!("creating the data directory {}", data.display()), e)
-        })?;
+        create_data_dir(data)?;
         refuse_root(data, data)?;
         let lock = lock(data)?;
         let taken = ["catalog", "raft"].iter().any(|d| data.join(d).exists())
@@ -196,7 +195,7 @@ impl Restore {
         report.is_copy = is_copy;
         report.catalog_time = state.clock()?.0;
         report.journal_entries = replayed.index - self.backup.log_index;
-        report.journal_gap = self.gap(replayed, state.view().supports(Feature::Journal)?).await?;
+        report.journal_gap = self.gap(replayed, state.view().has_journal()?).await?;
         let replicated = Arc::new(CatalogState(Arc::clone(&state)));
         let (home, id) = (data.join("raft"), self.config.node.id);
         // The node registers its addresses at startup.

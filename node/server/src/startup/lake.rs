@@ -6,11 +6,12 @@ use std::path::{Path, PathBuf};
 use lakewright_catalog::records::ClusterRecord;
 use lakewright_proto::{Error, ErrorCode};
 use lakewright_raft::RaftRuntime;
-use lakewright_storage::object::{ClusterMarker, Store};
+use lakewright_storage::object::{ClusterMarker, Store, StoreUrl};
 
 use crate::cluster::startup_retry::wait_for;
 use crate::config::Config;
 use crate::options::store_config;
+use crate::platform::private;
 use crate::secrets::write_private;
 
 /// Returns the path of the file that exists until a new cluster has marked its store.
@@ -82,6 +83,9 @@ pub async fn open(
     let is_reached = !first_start
         || (!founds && ClusterMarker::find(&settings).await.map_err(Error::from)?.is_none());
     let store = if is_reached { wait_for(raft, "its store", open).await? } else { open().await? };
+    if let StoreUrl::Local(lake) = StoreUrl::parse(&settings.url)? {
+        private::restrict(&lake);
+    }
     if founds {
         std::fs::remove_file(founding(data)).map_err(|e| {
             Error::new(ErrorCode::Unavailable, format!("writing to {}: {e}", data.display()))

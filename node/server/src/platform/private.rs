@@ -1,0 +1,43 @@
+//! Keeps the data directory and a local lake from the machine's other users.
+
+use std::fs::{self, Permissions};
+use std::os::unix::fs::PermissionsExt as _;
+use std::path::Path;
+
+use lakewright_proto::Error;
+
+use super::startup_error;
+
+const OTHERS: u32 = 0o007;
+const GROUP: u32 = 0o070;
+const STICKY: u32 = 0o1000;
+
+/// Creates the data directory if it is missing, and restricts it.
+///
+/// # Errors
+/// Fails if it cannot be created.
+pub fn create_data_dir(data: &Path) -> Result<(), Error> {
+    fs::create_dir_all(data).map_err(|e| {
+        startup_error(&format!("creating the data directory {}", data.display()), e)
+    })?;
+    restrict(data);
+    Ok(())
+}
+
+/// Leaves a directory that is open to everyone to its owner alone.
+///
+/// One that is open only to its group stays so, because an operator has chosen that. A directory
+/// that is shared like `/tmp`, or another user's volume, is not the node's to change. The node's
+/// umask protects what it creates there.
+pub fn restrict(directory: &Path) {
+    let restricted = fs::metadata(directory).and_then(|metadata| {
+        let mode = metadata.permissions().mode();
+        if mode & OTHERS == 0 || mode & STICKY != 0 {
+            return Ok(());
+        }
+        fs::set_permissions(directory, Permissions::from_mode(mode & !(GROUP | OTHERS)))
+    });
+    if let Err(error) = restricted {
+        tracing::warn!(%error, directory = %directory.display(), "cannot make a directory private");
+    }
+}
