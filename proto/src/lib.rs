@@ -1,7 +1,6 @@
 //! Types that every crate shares: validated ids, layers, source positions and error codes.
 
 pub mod action;
-pub mod compatibility;
 pub mod error_code;
 pub mod feature;
 pub mod format;
@@ -19,7 +18,6 @@ pub mod sql_type;
 pub mod time;
 
 pub use action::Action;
-pub use compatibility::{Behaviour, Release};
 pub use error_code::{invalid, Error, ErrorCode};
 pub use feature::Feature;
 pub use ids::{

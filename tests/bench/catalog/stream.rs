@@ -70,16 +70,7 @@ fn init(tenant_id: TenantId) -> Command {
     Command::InitCluster {
         id: ClusterId::generate(),
         key_fingerprint: name(),
-        system: Tenant {
-            id: tenant_id,
-            slug: name(),
-            name: name(),
-            plan: name(),
-            status,
-            created_at: 0,
-            postgres_compatibility: false,
-            compatibility: None,
-        },
+        system: Tenant::new(tenant_id, name(), name(), name(), 0),
         admin: User {
             id: user_id,
             tenant_id,

@@ -6,7 +6,6 @@ use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use lakewright_proto::Release;
 use lakewright_storage::network::HostRule;
 
 use super::load::Reader;
@@ -95,9 +94,6 @@ sections! {
         /// On machines with up to four cores, pause a tenant that saturates the CPU while other
         /// tenants run queries, for at most 75% of the time.
         pause_busy_tenants: bool = "true",
-        /// The release whose behaviour new tenants get: 0.1, 0.2, 0.3, 0.4, 1.0 or 1.1 (see
-        /// docs/operations/compatibility.md). The default is the commit of 0.4.
-        default_compatibility: Release = "\"70f37cf\"",
         /// Time for which a stopping node reports that it is not ready but still accepts queries,
         /// so that a load balancer can remove it first.
         shutdown_delay: Duration = "\"0s\"",
@@ -200,9 +196,6 @@ sections! {
         remove_dead_after: Duration = "\"0s\"",
         /// Number of nodes that vote, if there are enough: 1, 3 or 5. Use one value on all nodes.
         voters: u64 = "5",
-        /// Time without a leader after which this node rejects requests, because it cannot learn of
-        /// revoked access. At least 5s, or 0s to serve indefinitely.
-        leaderless_timeout: Duration = "\"1m\"",
         /// Node certificate chain (PEM file), as created by `lakewright cluster issue`. If empty,
         /// traffic between nodes is encrypted only by cluster.auto_tls.
         cert: Option<PathBuf> = "\"\"",

@@ -206,7 +206,6 @@ fn inconsistent_settings_are_rejected() {
         (&[("storage.access_key_id", "a")], "storage.secret_access_key"),
         (&[("ingest.tenant_credit_bytes", "20MiB")], "ingest.tenant_credit_bytes"),
         (&[("cluster.voters", "2")], "cluster.voters"),
-        (&[("cluster.leaderless_timeout", "1s")], "cluster.leaderless_timeout"),
         (&[("restart.backoff_max", "1ms")], "restart.backoff_max"),
         (&[("log.filter", "a=b=c")], "log.filter"),
         (

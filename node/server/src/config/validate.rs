@@ -346,12 +346,6 @@ fn restart(c: &Config, fault: &mut dyn FnMut(&str, String)) {
     if ![1, 3, 5].contains(&c.cluster.voters) {
         fault("cluster.voters", "must be 1, 3 or 5".to_owned());
     }
-    if !c.cluster.leaderless_timeout.is_zero() && c.cluster.leaderless_timeout.as_secs() < 5 {
-        fault(
-            "cluster.leaderless_timeout",
-            "must be 0s, or at least 5s to allow for an election".to_owned(),
-        );
-    }
     if c.restart.window.is_zero() {
         fault("restart.window", "must be greater than zero".to_owned());
     }

@@ -7,7 +7,6 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use figment::value::{Num, Value};
-use lakewright_proto::Release;
 use zeroize::Zeroizing;
 
 use super::units::{parse_duration, ByteSize};
@@ -61,17 +60,6 @@ fn text(v: &Value) -> Result<&str, String> {
 impl Setting for String {
     fn from_value(v: &Value) -> Result<Self, String> {
         text(v).map(str::to_owned)
-    }
-}
-
-impl Setting for Release {
-    fn from_value(v: &Value) -> Result<Self, String> {
-        let name = match v {
-            // TOML reads an unquoted 0.3 as a float. This format keeps the zero of 1.0.
-            Value::Num(_, Num::F64(number)) => format!("{number:?}"),
-            v => text(v)?.to_owned(),
-        };
-        name.parse::<Self>().map_err(|e| e.message)
     }
 }
 

@@ -29,16 +29,13 @@ pub async fn cluster(
     super::lake::begin_founding(&config.node.data_dir)?;
     let secret = TokenSecret::generate();
     let now = now_us();
-    let system = Tenant {
-        id: TenantId::generate(),
-        slug: "system".into(),
-        name: "Administrators".into(),
-        plan: "standard".into(),
-        status: Status::Active,
-        created_at: now,
-        postgres_compatibility: false,
-        compatibility: None,
-    };
+    let system = Tenant::new(
+        TenantId::generate(),
+        "system".into(),
+        "Administrators".into(),
+        "standard".into(),
+        now,
+    );
     let admin = User {
         id: UserId::generate(),
         tenant_id: system.id,

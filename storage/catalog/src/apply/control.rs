@@ -1,8 +1,6 @@
 //! Cluster, tenants, users, tokens, connectors.
 
-use lakewright_proto::{
-    ConnectorId, ErrorCode, Feature, Release, RunId, TenantId, TokenId, UserId,
-};
+use lakewright_proto::{ConnectorId, ErrorCode, Feature, RunId, TenantId, TokenId, UserId};
 
 use super::tables::ensure_table;
 use crate::command::{Command, Reply, TableSpec};

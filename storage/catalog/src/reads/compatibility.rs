@@ -1,19 +1,10 @@
-//! Finds the release whose behaviour a tenant keeps.
+//! Finds the release that created a tenant. `apply` stores it for the migrations.
 
-use lakewright_proto::{Release, TenantId};
 use lakewright_storage::error::Result;
 
 use crate::keyspace::{Audit, Cluster, Tenants, TokenIds, Tokens};
-use crate::records::Tenant;
-use crate::state::view::{Read, View};
-
-impl View<'_> {
-    /// Returns a tenant's `compatibility` setting, or the default if there is no such tenant.
-    pub fn compatibility(&self, tenant: TenantId) -> Result<Release> {
-        let record = self.get::<Tenants>(&tenant)?;
-        record.map_or(Ok(Release::default()), |record| release_of(self, &record))
-    }
-}
+use crate::records::{Release, Tenant};
+use crate::state::view::Read;
 
 /// Returns the stored setting, or else the release that created the tenant.
 pub(crate) fn release_of(catalog: &impl Read, tenant: &Tenant) -> Result<Release> {

@@ -1,8 +1,9 @@
 //! Tenants, users, tokens, connectors, packs.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
 
-use lakewright_proto::{ConnectorId, Release, TenantId, TokenId, UserId};
+use lakewright_proto::{ConnectorId, Feature, TenantId, TokenId, UserId};
 use serde::{Deserialize, Serialize};
 
 use super::cluster::serde_bytes_vec;
@@ -32,13 +33,70 @@ pub struct Tenant {
     pub status: Status,
     /// Microseconds since 1970.
     pub created_at: i64,
-    /// The default of the session option of this name on the PostgreSQL listener.
+    /// A setting of versions before 2.0. Only their nodes and the migrations read it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub postgres_compatibility: bool,
-    /// The release whose behaviour it keeps. It is unset below `Feature::Compatibility`, so read it
-    /// with `View::compatibility`.
+    /// The release whose behaviour it had before 2.0. Only older nodes and the migrations read it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub compatibility: Option<Release>,
+    /// The catalog level to which its stored data has been migrated.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub migrated_to: u32,
+    /// By name, the digest of each built-in pack as it was last pinned without edits.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub builtin_packs: BTreeMap<String, String>,
+}
+
+impl Tenant {
+    /// Returns an active tenant, which also follows PostgreSQL on a node of the previous release.
+    pub fn new(id: TenantId, slug: String, name: String, plan: String, created_at: i64) -> Self {
+        Self {
+            id,
+            slug,
+            name,
+            plan,
+            status: Status::Active,
+            created_at,
+            postgres_compatibility: true,
+            compatibility: Some(Release::V0_4),
+            migrated_to: Feature::Version2.level(),
+            builtin_packs: BTreeMap::new(),
+        }
+    }
+
+    /// Returns whether its stored definitions have the meaning that this build gives them.
+    pub fn is_migrated(&self) -> bool {
+        self.migrated_to >= Feature::Version2.level()
+    }
+}
+
+fn is_zero(level: &u32) -> bool {
+    *level == 0
+}
+
+/// A value of the setting `compatibility` of versions before 2.0. Oldest first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub enum Release {
+    /// 0.1.
+    #[serde(rename = "c4870f5")]
+    V0_1,
+    /// 0.2 and 0.3.
+    #[serde(rename = "d1d3a82")]
+    V0_3,
+    /// 0.4, 1.0 and 1.1.
+    #[serde(rename = "70f37cf")]
+    V0_4,
+}
+
+/// Writes the release's commit, as stored audit entries have it.
+impl fmt::Display for Release {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::V0_1 => "c4870f5",
+            Self::V0_3 => "d1d3a82",
+            Self::V0_4 => "70f37cf",
+        })
+    }
 }
 
 /// A deleted tenant and its cleanup progress.
@@ -113,7 +171,7 @@ pub struct Token {
     pub expires_at: Option<i64>,
     /// Microseconds since 1970, once it is revoked.
     pub revoked_at: Option<i64>,
-    /// Absent if the token was created below `Feature::Scram`.
+    /// Absent if the token was created by a release before 0.4.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub scram: Option<Box<ScramKeys>>,
 }

@@ -51,8 +51,8 @@ pub use cluster::{
 };
 pub use configuration::ConfigurationLock;
 pub use control::{
-    Connector, ConnectorStatus, Erasure, Pack, PackFile, Role, ScramKeys, Status, Tenant, Token,
-    User,
+    Connector, ConnectorStatus, Erasure, Pack, PackFile, Release, Role, ScramKeys, Status, Tenant,
+    Token, User,
 };
 pub use damage::*;
 pub use deleted_table::{DeletedTable, SqlTable};

@@ -1,6 +1,6 @@
 //! Samples of the records and commands of levels 10 to 17, for the tests in `compat`.
 
-use lakewright_proto::{CommandId, CommitSeq, FileId, NodeId, Release, RunId, ShardEpoch, ShardId};
+use lakewright_proto::{CommandId, CommitSeq, FileId, NodeId, RunId, ShardEpoch, ShardId};
 use lakewright_storage::table::{BucketState, DataFile, SilverDelta};
 
 use super::world::*;

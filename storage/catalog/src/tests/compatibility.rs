@@ -1,15 +1,21 @@
 //! How the tenants of earlier releases get their `compatibility`.
 
-use lakewright_proto::{Feature, NodeId, Release};
+use lakewright_proto::{NodeId, TenantId};
 
 use super::world::*;
 use crate::command::Command;
 use crate::keyspace::{Audit, Tenants};
+use crate::reads::compatibility::release_of;
 use crate::records::*;
 use crate::Read as _;
 
 fn register(w: &mut World, node: u64, level: u32) {
     w.done(Command::PutNode(NodeRecord { level, ..a_node(node) }));
+}
+
+fn release(w: &World, id: TenantId) -> Release {
+    let view = w.store.view();
+    release_of(&view, &view.get::<Tenants>(&id).unwrap().unwrap()).unwrap()
 }
 
 #[test]
@@ -21,10 +27,10 @@ fn the_release_is_stored_when_the_last_older_node_leaves() {
     };
     register(&mut w, 1, 16);
     w.done(Command::CreateTenant { tenant: later, tables: vec![] });
-    register(&mut w, 2, Feature::Compatibility.level());
+    register(&mut w, 2, 17);
     let expected = [Release::V0_3, Release::V0_4];
     assert_eq!(stored(&w), [None, None]);
-    assert_eq!(ids.map(|id| w.store.view().compatibility(id).unwrap()), expected);
+    assert_eq!(ids.map(|id| release(&w, id)), expected);
     w.done(Command::SetNodeState { node: NodeId(1), state: NodeState::Left });
     assert_eq!(stored(&w), expected.map(Some));
 }
@@ -42,16 +48,17 @@ fn the_oldest_token_decides_after_the_audit_entry_has_expired() {
         let view = w.store.view();
         let created_at = view.get::<Tenants>(&tenant()).unwrap().unwrap().created_at;
         assert_eq!(view.get::<Audit>(&(created_at as u64)).unwrap(), None);
-        assert_eq!(view.compatibility(tenant()).unwrap(), expected);
+        drop(view);
+        assert_eq!(release(&w, tenant()), expected);
     }
 }
 
 #[test]
-fn an_upgrade_from_the_first_release_keeps_its_behaviour() {
+fn an_upgrade_from_the_first_release_is_recognized() {
     for (level, expected) in [(4, Release::V0_1), (8, Release::V0_3)] {
         let mut w = World::new();
         register(&mut w, 1, level);
         register(&mut w, 1, crate::levels::LEVEL);
-        assert_eq!(w.store.view().compatibility(tenant()).unwrap(), expected);
+        assert_eq!(release(&w, tenant()), expected);
     }
 }

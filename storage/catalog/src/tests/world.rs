@@ -335,6 +335,8 @@ pub fn a_tenant(n: u128, slug: &str) -> Tenant {
         created_at: 0,
         postgres_compatibility: false,
         compatibility: None,
+        migrated_to: 0,
+        builtin_packs: Default::default(),
     }
 }
 pub fn secret() -> SealedSecret {

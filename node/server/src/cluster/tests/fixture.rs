@@ -23,16 +23,7 @@ pub fn catalog_time(now: u64) -> i64 {
 }
 
 fn tenant_record(id: TenantId, slug: String) -> Tenant {
-    Tenant {
-        id,
-        name: slug.clone(),
-        slug,
-        plan: "standard".into(),
-        status: Status::Active,
-        created_at: 0,
-        postgres_compatibility: false,
-        compatibility: Some(Default::default()),
-    }
+    Tenant::new(id, slug.clone(), slug, "standard".into(), 0)
 }
 
 pub fn init_cluster() -> Command {
