@@ -18,7 +18,7 @@ use lakewright_catalog::Read as _;
 use lakewright_erasure::journal::ErasedRows;
 use lakewright_lifecycle::retention::{self, Mode};
 use lakewright_lifecycle::Pass;
-use lakewright_proto::{Error, Feature, FileId, Layer, ShardId, TableId};
+use lakewright_proto::{Error, FileId, Layer, ShardId, TableId};
 use lakewright_server::backup::inventory::{
     lost_archives, shard_of, Inventory, Missing, UnreferencedFile,
 };
@@ -167,9 +167,6 @@ async fn expire_lost(
     table: &Table,
     files: HashSet<FileId>,
 ) -> Result<(), Error> {
-    if !services.catalog.view().supports(Feature::Lifecycle)? {
-        return Ok(());
-    }
     let tenant = table.tenant_id;
     let mut pass = Pass::open(services, tenant)?;
     let original = pass.policy;

@@ -14,6 +14,9 @@ use super::state::view::{Read, View};
 /// The level of this build's commands and `apply` behaviour.
 pub const LEVEL: u32 = Feature::NEWEST.level();
 
+/// The level of the previous release, the oldest whose nodes can serve beside this build.
+pub const PREVIOUS_LEVEL: u32 = 26;
+
 /// Returns this build's level. With debug assertions, `LAKEWRIGHT_CATALOG_LEVEL` overrides it so
 /// that tests can simulate an upgrade with one binary.
 pub fn level() -> u32 {
@@ -75,6 +78,21 @@ impl View<'_> {
     /// Returns whether every member supports a feature.
     pub fn supports(&self, feature: Feature) -> Result<bool> {
         all_support(self, feature)
+    }
+
+    /// Returns the cluster's level, which is unknown until a node has registered.
+    pub fn lowest_level(&self) -> Result<Option<u32>> {
+        Ok(self.members()?.iter().map(|node| node.level).min())
+    }
+
+    /// Returns whether the release that stored this state wrote a journal.
+    pub fn has_journal(&self) -> Result<bool> {
+        self.supports(Feature::Journal)
+    }
+
+    /// Returns whether the next command would record a jump of the clock.
+    pub fn records_clock_jumps(&self) -> Result<bool> {
+        self.supports(Feature::ClockJumps)
     }
 }
 

@@ -12,7 +12,7 @@ use tokio::time::Instant;
 use super::command::durability::Durability;
 use super::command::{Command, Envelope, Expected, Reply, Requester};
 use super::keyspace::Answers;
-use super::levels::check_command;
+use super::levels::{check_command, PREVIOUS_LEVEL};
 use super::records::CreatedObject;
 use super::state::journal::Journal;
 use super::wording::display_rejection;
@@ -152,7 +152,7 @@ impl Catalog {
         expected: Option<Expected>,
     ) -> Result<Reply, ProposeError> {
         let expected = self.condition(None, expected.as_ref()).map_err(ProposeError::NotDone)?;
-        command.limit_statistics(|| self.supports(Feature::ColumnStatistics).unwrap_or(false));
+        command.limit_statistics();
         let stamp = self.stamp().map_err(ProposeError::NotDone)?;
         let envelope = Envelope { stamp, expected, ..Envelope::new(principal, command) };
         self.propose_envelope(&envelope).await
@@ -165,9 +165,8 @@ impl Catalog {
             return Ok(None);
         }
         let view = self.view();
-        // The cluster's level is unknown until a node has registered.
-        let level = view.members()?.iter().map(|node| node.level).min();
-        let is_supported = level.is_some_and(|level| level >= Feature::ExpiringCommands.level());
+        // The commands with which the nodes of an older cluster register must be readable by all.
+        let is_supported = view.lowest_level()?.is_some_and(|level| level >= PREVIOUS_LEVEL);
         Ok(is_supported.then_some(view.version()?))
     }
 
@@ -177,7 +176,7 @@ impl Catalog {
         let durability = envelope.durability();
         let journal = self.journal.get().and_then(Weak::upgrade);
         let Some(journal) = journal.filter(|_| durability != Durability::Deferred) else {
-            return self.propose_at(envelope.feature(), envelope).await;
+            return self.propose_at(envelope.command.feature(), envelope).await;
         };
         if durability == Durability::Required {
             journal.check(REQUIRED_WITHIN).await.map_err(|e| {
@@ -188,7 +187,7 @@ impl Catalog {
                 ProposeError::NotDone(Error::new(ErrorCode::Unavailable, why))
             })?;
         }
-        let reply = self.propose_at(envelope.feature(), envelope).await?;
+        let reply = self.propose_at(envelope.command.feature(), envelope).await?;
         if durability == Durability::Preferred {
             let within = PREFERRED_WITHIN / if journal.is_failing() { 5 } else { 1 };
             // The journal reports an outage and retries, but no retry helps after a restore.
@@ -216,10 +215,7 @@ impl Catalog {
             self.condition(by.id(), by.expected.as_ref()).map_err(ProposeError::NotDone)?;
         if let Some((id, mark)) = by.request {
             envelope.id = id;
-            envelope.request = self
-                .supports(Feature::RequestFingerprints)
-                .map_err(ProposeError::NotDone)?
-                .then_some(mark);
+            envelope.request = Some(mark);
         } else {
             envelope.stamp = self.stamp().map_err(ProposeError::NotDone)?;
         }
@@ -232,7 +228,7 @@ impl Catalog {
     }
 
     /// Checks a request's etag on this node, unless the request is a retry. Returns the condition
-    /// for its command, which repeats the check in the log once every node can.
+    /// for its command, which repeats the check in the log.
     pub fn condition(
         &self,
         request: Option<CommandId>,
@@ -247,7 +243,7 @@ impl Catalog {
         if !is_retry && !expected.holds(&view)? {
             return Err(Expected::conflict());
         }
-        Ok(view.supports(Feature::Etags)?.then(|| expected.clone()))
+        Ok(Some(expected.clone()))
     }
 
     /// Returns the result of an earlier attempt of the request, if any.

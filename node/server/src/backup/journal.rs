@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use lakewright_catalog::journal::{Entry, Journal};
-use lakewright_proto::{async_impl, boxed, Error, ErrorCode, Feature};
+use lakewright_proto::{async_impl, boxed, Error, ErrorCode};
 use tokio::sync::Mutex;
 use tokio::time::Instant;
 
@@ -125,10 +125,9 @@ impl Backups {
         }
         entries.retain(|entry| entry.index > end);
         end = entries.last().map_or(end, |last| last.index);
-        let has_head = services.catalog.supports(Feature::JournalHead)?;
         let written =
             segment::write(&services.store, services.cluster.incarnation, entries).await?;
-        let head = segment::set_head(&services.store, written.filter(|_| has_head));
+        let head = segment::set_head(&services.store, written);
         // A restore changes the marker before it reads the journal, so it will see the segment.
         futures::future::try_join(services.check_store(), head).await?;
         self.journal.stored.fetch_max(end, Ordering::Relaxed);

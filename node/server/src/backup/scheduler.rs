@@ -78,9 +78,6 @@ impl Backups {
     async fn pin_index(&self, backup: FileId, version: Option<u64>) {
         let command = Command::Index(IndexCommand::PinBackup(backup, version));
         let catalog = &self.services.catalog;
-        if !catalog.supports(command.feature()).unwrap_or(false) {
-            return;
-        }
         let pinned = tokio::time::timeout(PIN_TIMEOUT, Box::pin(catalog.propose("node", command)));
         let error = match pinned.await {
             Ok(Ok(_)) => return,

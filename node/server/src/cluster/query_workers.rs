@@ -12,7 +12,7 @@ use lakewright_actors::placement::labelled;
 use lakewright_actors::services::Services;
 use lakewright_api::cluster::ActivityMessage;
 use lakewright_catalog::records::{NodeRecord, NodeState};
-use lakewright_proto::{Error, ErrorCode, Feature, NodeId};
+use lakewright_proto::{Error, ErrorCode, NodeId};
 use lakewright_query::activity::{Activity, Peers, Reply};
 use lakewright_query::{QueryEngine, WorkerService, Workers};
 use lakewright_raft::RaftMetaLog;
@@ -94,9 +94,6 @@ struct ClusterWorkers {
 
 impl ClusterWorkers {
     fn eligible(&self) -> Result<Vec<NodeId>, Error> {
-        if !self.services.catalog.supports(Feature::QueryStages)? {
-            return Ok(Vec::new());
-        }
         let members = self.services.catalog.view().members()?;
         let avoided = self.services.outages.avoided();
         let workers = members.into_iter().filter(is_worker).map(|node| node.id);
@@ -135,10 +132,9 @@ impl Workers for ClusterWorkers {
 
 impl Peers for ClusterWorkers {
     fn broadcast(&self, body: Bytes) -> Result<Vec<Reply>, Error> {
-        let unavailable =
-            || Error::new(ErrorCode::Unavailable, "the node is down or runs an earlier release");
+        let unavailable = || Error::new(ErrorCode::Unavailable, "the node is down");
         let send = |node: NodeRecord| {
-            let can_answer = node.state != NodeState::Dead && node.level >= Feature::Usage.level();
+            let can_answer = node.state != NodeState::Dead;
             let address = self.log.address_of(node.id.0).filter(|_| can_answer);
             let (peers, body) = (Arc::clone(&self.peers), body.clone());
             let call = self.network.spawn(async move {

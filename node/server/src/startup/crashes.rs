@@ -6,7 +6,7 @@ use std::path::Path;
 use lakewright_catalog::command::Command;
 use lakewright_catalog::Catalog;
 use lakewright_connector::suspects::trail::{self, Crash};
-use lakewright_proto::{Error, Feature};
+use lakewright_proto::Error;
 
 use crate::platform::startup_error;
 
@@ -15,10 +15,8 @@ pub(super) async fn report(data_dir: &Path, catalog: &Catalog) -> Result<(), Err
     if let Some(Crash { process, inputs }) = trail::last_crash(data_dir) {
         tracing::warn!(?inputs, "the previous process crashed while decoding these inputs");
         let mut by_tenant = BTreeMap::<_, Vec<_>>::new();
-        if catalog.supports(Feature::SuspectInputs)? {
-            for (tenant, input) in inputs {
-                by_tenant.entry(tenant).or_default().push(input);
-            }
+        for (tenant, input) in inputs {
+            by_tenant.entry(tenant).or_default().push(input);
         }
         for (tenant, inputs) in by_tenant {
             catalog.propose("node", Command::RecordCrash { tenant, process, inputs }).await?;

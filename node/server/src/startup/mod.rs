@@ -7,6 +7,7 @@ pub mod lake;
 pub mod loops;
 pub mod register;
 pub mod site;
+mod upgrade;
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -30,7 +31,7 @@ use crate::cluster::startup_retry::wait_for;
 use crate::config::Config;
 use crate::options::{raft_options, services};
 use crate::platform::lock::lock;
-use crate::platform::startup_error;
+use crate::platform::{private, startup_error};
 use crate::secrets::{load_key_ring, KeyRing};
 
 /// A started node that is not yet serving clients.
@@ -61,9 +62,7 @@ pub async fn start(
     threads: Lanes,
 ) -> Result<RunningNode, Error> {
     let data = &config.node.data_dir.clone();
-    std::fs::create_dir_all(data).map_err(|e| {
-        startup_error(&format!("creating the data directory {}", data.display()), e)
-    })?;
+    private::create_data_dir(data)?;
     let lock = lock(data)?;
     refuse_half_restored(data)?;
     let catalog_dir = data.join("catalog");
@@ -100,6 +99,7 @@ pub async fn start(
     let (raft, catalog, links) =
         links::open(&config, &state, options, &keys, listener, flight, renews).await?;
     crate::cluster::clock::start(config.node.id, &catalog, &links).await?;
+    upgrade::await_members(NodeId(config.node.id), &raft, &catalog).await?;
     let cluster = first_start::cluster(&config, &catalog, &keys).await?;
     links.incarnation.set(cluster.incarnation)?;
 
@@ -135,7 +135,6 @@ pub async fn start(
         .await
         .map_err(|e| startup_error("starting the actors", e))?;
     loops::start(&config, &services)?;
-    tokio::spawn(site::record_after_upgrade(Arc::clone(&services), links.store.place()?));
     if config.has_join_secret() {
         let (members, after) = (links.members.clone(), config.cluster.remove_dead_after);
         loops::spawn_loop(&services, "members", move |services| {

@@ -51,6 +51,5 @@ pub async fn register(
         };
         startup_retry::wait_for(&parts.raft, "its cluster", put).await?;
     }
-    let record = || crate::cluster::clock::record_jump(&parts.services.catalog);
-    startup_retry::wait_for(&parts.raft, "its cluster", record).await
+    Ok(())
 }

@@ -2,14 +2,13 @@
 //! other, the catalog pauses the integrations until the lake is declared moved or cloned.
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
 
 use lakewright_actors::services::Services;
 use lakewright_catalog::command::{Command, SiteCommand};
-use lakewright_catalog::keyspace::{Nodes, Publications};
-use lakewright_catalog::records::{NodeRecord, Place, Site};
-use lakewright_catalog::{levels, Catalog, CatalogStore, Read as _, Rejection};
-use lakewright_proto::{boxed, ClusterId, Error, ErrorCode, Feature, NodeId};
+use lakewright_catalog::keyspace::Publications;
+use lakewright_catalog::records::{Place, Site};
+use lakewright_catalog::{Catalog, CatalogStore, Read as _, Rejection};
+use lakewright_proto::{boxed, ClusterId, Error, ErrorCode, NodeId};
 use lakewright_raft::{MetaLog as _, RaftRuntime};
 use lakewright_storage::object::Store;
 use lakewright_storage::paths;
@@ -109,23 +108,14 @@ pub(super) async fn settle(
         );
         return Err(Error::new(ErrorCode::Unavailable, message));
     }
-    if levels::level() < Feature::Sites.level() {
-        return Ok(());
-    }
     let here = links.store.place()?;
     if is_known {
         if let Some(copy) = site.copy {
             mark(store, copy).await?;
         }
-        return record(catalog, &here).await.map(drop);
+        return record(catalog, &here).await;
     }
     refuse_outdated(config, raft, catalog, store, &site).await?;
-    // The node otherwise registers its level after the actors have started.
-    let registered = catalog.view().get::<Nodes>(&NodeId(config.node.id))?;
-    if let Some(node) = registered.filter(|node| node.level < Feature::Sites.level()) {
-        let upgraded = NodeRecord { level: levels::level(), ..node };
-        catalog.propose("node", Command::PutNode(upgraded)).await?;
-    }
     let is_back = site.origin.iter().flatten().any(|place| *place == here);
     poll.places.push(here);
     open_copy(config, catalog, store, poll.places).await?;
@@ -187,26 +177,13 @@ async fn open_copy(
     Ok(())
 }
 
-/// Records a way to reach the current store. Returns false if a node is too old for that.
-async fn record(catalog: &Catalog, place: &Place) -> Result<bool, Error> {
-    let is_supported =
-        levels::level() >= Feature::Sites.level() && catalog.supports(Feature::Sites)?;
+/// Records a way to reach the current store.
+async fn record(catalog: &Catalog, place: &Place) -> Result<(), Error> {
     let is_new = !catalog.view().site()?.places.contains(place);
-    if is_supported && is_new {
+    if is_new {
         catalog.propose("node", Command::Site(SiteCommand::AddPlace(place.clone()))).await?;
     }
-    Ok(is_supported)
-}
-
-/// Records this node's place once the last node is upgraded.
-pub(super) async fn record_after_upgrade(services: Arc<Services>, place: Place) {
-    let mut changed = services.catalog.store().subscribe();
-    while !record(&services.catalog, &place).await.unwrap_or(false) {
-        tokio::select! {
-            Ok(()) = changed.changed() => {}
-            () = services.stop_fetching.cancelled() => return,
-        }
-    }
+    Ok(())
 }
 
 /// Returns whether a restore is on a copy of the catalog's lake. It changes nothing, so a refusal
@@ -228,7 +205,7 @@ pub async fn restores_copy(
         }
         Relation::Same => Ok(false),
         Relation::Unknown => Ok(wants_clone),
-        Relation::Other | Relation::Elsewhere => Ok(levels::level() >= Feature::Sites.level()),
+        Relation::Other | Relation::Elsewhere => Ok(true),
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use lakewright_proto::{Feature, FileId, RunId, TableId, TenantId};
+use lakewright_proto::{FileId, RunId, TableId, TenantId};
 use lakewright_storage::error::Result;
 
 use super::{RawKey, Recalled};
@@ -48,7 +48,7 @@ impl CatalogStore {
         }
         let recalled =
             Recalled { records, erasable: erasable.into_iter().map(RawKey::from).collect() };
-        if recalled.is_empty() || !view.supports(Feature::Archive)? {
+        if recalled.is_empty() {
             return Ok(Cow::Borrowed(envelope));
         }
         Ok(Cow::Owned(Envelope { recalled, ..envelope.clone() }))

@@ -5,7 +5,7 @@ use std::collections::{BTreeSet, HashSet};
 use std::sync::Arc;
 
 use futures::{FutureExt as _, TryStreamExt as _};
-use lakewright_proto::{boxed, Error, ErrorCode, Feature, FileId, TenantId};
+use lakewright_proto::{boxed, Error, ErrorCode, FileId, TenantId};
 use lakewright_storage::error::Result;
 
 use super::plan::{self, Built};
@@ -15,7 +15,6 @@ use crate::command::Command;
 use crate::keyspace::{prefix_key, ArchiveFiles, PastRuns, ReplacedArchiveFiles, Runs};
 use crate::records::ArchiveReplacement;
 use crate::state::archive::files::{weight, MAX_WEIGHT};
-use crate::state::archive::spaces;
 use crate::{is_orphan, Catalog, CatalogStore, ProposeError, Read as _, LATE_US};
 
 /// The conflicts after which a purge gives up.
@@ -44,9 +43,6 @@ impl Archiver {
     /// Runs one pass and returns the number of records moved.
     #[boxed]
     pub async fn pass(&mut self, catalog: &Catalog) -> Result<usize, Error> {
-        if !catalog.supports(Feature::Archive)? {
-            return Ok(0);
-        }
         let growing = catalog.store().archive.writes.lock().len();
         let mut groups = match self.pending.take() {
             Some(groups) => groups,
@@ -87,9 +83,6 @@ async fn archive(
     keep: usize,
     batch: usize,
 ) -> Result<usize, Error> {
-    if !catalog.supports(spaces::feature(group[0]))? {
-        return Ok(0);
-    }
     let mut moved = 0;
     loop {
         let group = group.to_vec();

@@ -1,6 +1,6 @@
 //! Idempotent client requests. A retry returns the original response.
 
-use lakewright_proto::{CommandId, Feature};
+use lakewright_proto::CommandId;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 use uuid::Uuid;
@@ -21,7 +21,7 @@ pub struct Envelope {
     pub request: Option<[u8; 32]>,
     /// The command.
     pub command: Command,
-    /// The old records that the command needs, from level 14 on. They are added when it is proposed.
+    /// The old records that the command needs. They are added when it is proposed.
     #[serde(default, skip_serializing_if = "Recalled::is_empty")]
     pub recalled: Recalled,
     /// The catalog version that a node had reached before it first proposed its own command. Such
@@ -45,15 +45,6 @@ impl Envelope {
             stamp: None,
             expected: None,
         }
-    }
-
-    /// The feature that every node must support before this may be proposed.
-    pub fn feature(&self) -> Feature {
-        self.command
-            .feature()
-            .max(Feature::RequestFingerprints.when(self.request.is_some()))
-            .max(Feature::ExpiringCommands.when(self.stamp.is_some()))
-            .max(Feature::Etags.when(self.expected.is_some()))
     }
 }
 

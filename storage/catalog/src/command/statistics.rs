@@ -8,8 +8,8 @@ use super::Command;
 const MAX_SUMMARIES: usize = 4_096;
 
 impl Command {
-    /// Removes the statistics that exceed the limit, or all of them if they are not supported.
-    pub(crate) fn limit_statistics(&mut self, is_supported: impl FnOnce() -> bool) {
+    /// Removes the statistics that exceed the limit.
+    pub(crate) fn limit_statistics(&mut self) {
         let files: Vec<&mut DataFile> = match self {
             Self::CommitSilver(c) => c.delta.added.iter_mut().collect(),
             Self::CommitCompaction(c) => c.delta.added.iter_mut().collect(),
@@ -21,8 +21,7 @@ impl Command {
             }
             _ => return,
         };
-        let is_kept = files.iter().any(|f| !f.statistics.is_empty()) && is_supported();
-        let mut room = if is_kept { MAX_SUMMARIES } else { 0 };
+        let mut room = MAX_SUMMARIES;
         for file in files {
             file.statistics.truncate(room);
             room -= file.statistics.len();

@@ -5,7 +5,7 @@
 
 use std::ops::Range;
 
-use lakewright_proto::{Feature, FileId, TenantId};
+use lakewright_proto::{FileId, TenantId};
 use lakewright_storage::error::Result;
 use lakewright_storage::table::DataFile;
 use uuid::Uuid;
@@ -52,16 +52,13 @@ pub fn file_from(first: Option<u64>) -> FileId {
 
 impl View<'_> {
     /// Returns the number above all that a table with this name has had, given the [`end`] of its
-    /// files. Returns `None` if the numbers are used up, or an older node keeps no record of them.
+    /// files. Returns `None` if the numbers are used up.
     pub fn unused_row_number(
         &self,
         tenant: TenantId,
         name: &str,
         end: Option<u64>,
     ) -> Result<Option<u64>> {
-        if !self.supports(Feature::RowNumbers)? {
-            return Ok(None);
-        }
         let (skipped, end) =
             (skipped(self.cluster()?.map_or(1, |own| own.incarnation)), end.unwrap_or(0));
         let recorded = self.get::<RowNumbers>(&slot(tenant, name))?.unwrap_or(0);

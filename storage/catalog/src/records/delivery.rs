@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lakewright_proto::{Feature, RunId, ShardId};
+use lakewright_proto::{RunId, ShardId};
 use lakewright_storage::error::{Result, StorageError};
 use lakewright_storage::parquet::Origin;
 use serde::{Deserialize, Serialize};
@@ -176,17 +176,6 @@ impl Delivery {
     /// Returns whether it outlasts [`MAX_DELIVERIES`]. The first shows where the ledger began.
     pub fn is_permanent(&self) -> bool {
         self.number == 0 || self.affects_rows() || self.file.export.is_some()
-    }
-
-    pub(crate) fn feature(&self) -> Feature {
-        if self.file.export.is_some() {
-            return Feature::Slices;
-        }
-        let corrects = self.question.as_ref().is_some_and(|asked| !asked.corrects.is_empty());
-        match corrects || !self.yields_to.is_empty() || self.compared.is_some() {
-            true => Feature::Precedence,
-            false => Feature::Deliveries,
-        }
     }
 
     /// Returns the ID under which it is undone.

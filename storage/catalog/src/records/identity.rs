@@ -105,7 +105,7 @@ pub struct IdentityProvider {
     pub options: ProviderOptions,
 }
 
-/// The settings of a provider that need `Feature::Accounts`.
+/// The optional settings of a provider.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ProviderOptions {
     /// The domains whose addresses receive the default roles. Empty means all.
@@ -154,7 +154,7 @@ pub struct ExternalAccount {
     pub detail: AccountDetail,
 }
 
-/// The facts about an account that need `Feature::Accounts`.
+/// The optional facts about an account.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AccountDetail {
     /// Entra ID's claim `oid`, which is the same for all clients.

@@ -73,7 +73,7 @@ pub struct Inherited {
     pub is_cloned: bool,
 }
 
-/// The lake's place and identity. Empty until every node supports `Feature::Sites`.
+/// The lake's place and identity. Empty in the state of a release before 1.0.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Site {
     /// The ways in which nodes reach the store.

@@ -426,11 +426,6 @@ fn a_retried_request_creates_nothing() {
     drop(view);
     let (_, other) = asked(&mut w, 2);
     assert_eq!(w.send(&other).unwrap_err().code, ErrorCode::Conflict);
-    assert_eq!(
-        (e.feature().level(), Envelope { request: None, ..e }.feature().level()),
-        (5, 0),
-        "older nodes do not support request fingerprints"
-    );
 }
 
 #[test]

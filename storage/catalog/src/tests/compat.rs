@@ -335,8 +335,8 @@ fn newer_commands_require_their_level() {
         for path in commands {
             let frozen = hex::decode(std::fs::read_to_string(&path).unwrap().trim()).unwrap();
             assert_eq!(
-                decode_command(&frozen).unwrap().feature().level(),
-                *level,
+                decode_command(&frozen).unwrap().command.feature().level(),
+                if *level > crate::levels::PREVIOUS_LEVEL { *level } else { 0 },
                 "{}: see `command::level`",
                 path.display()
             );

@@ -1,6 +1,6 @@
 //! Access rules: concurrent changes, memberships and deleted users.
 
-use lakewright_proto::{ErrorCode, Feature, UserId};
+use lakewright_proto::{ErrorCode, UserId};
 use proptest::prelude::*;
 
 use super::compat_samples::command;
@@ -149,7 +149,6 @@ fn a_change_of_outdated_rules_is_refused() {
 fn a_deleted_user_loses_memberships_grants_and_policies() {
     let (mut w, ann) = (World::new(), UserId(id(7)));
     let create = Command::CreateUser(viewer(0));
-    assert_eq!(create.feature(), Feature::AccessRules);
     for command in [create, replace(), provide()] {
         w.done(command);
     }

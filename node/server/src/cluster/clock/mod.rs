@@ -6,7 +6,6 @@
 
 mod witnesses;
 
-use std::sync::atomic::{AtomicI64, Ordering};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -17,7 +16,7 @@ use lakewright_catalog::keyspace::{Conditions, Schedules};
 use lakewright_catalog::records::{Alert, ClockJump, CLOCK_JUMPED, CLOCK_SETTLED};
 use lakewright_catalog::{Catalog, Read as _};
 use lakewright_proto::time::Rewinding;
-use lakewright_proto::{boxed, ConnectorId, Error, Feature, TenantId};
+use lakewright_proto::{boxed, ConnectorId, Error, TenantId};
 use lakewright_storage::clock::{cluster_us, now_us};
 
 use super::links::Links;
@@ -32,9 +31,6 @@ const HOUR_US: i64 = 3_600 * 1_000_000;
 /// A larger jump needs an operator, because nodes and store can share a wrong time source.
 const MAX_WITNESSED_US: i64 = 180 * 24 * HOUR_US;
 const SUBJECT: &str = "clock";
-
-/// The size of a jump at startup that the catalog cannot record until it has been upgraded, or 0.
-static UNRECORDED: AtomicI64 = AtomicI64::new(0);
 
 /// The cluster's clock compared with the catalog, in microseconds since 1970.
 #[derive(Clone, Copy, Debug)]
@@ -126,21 +122,14 @@ pub async fn start(node: u64, catalog: &Catalog, links: &Links) -> Result<(), Er
             tracing::warn!(error = %e, "cannot repair the catalog's clock; will retry");
         }
     }
-    let gap = now_us() - Reading::take(catalog)?.catalog;
-    if gap > ClockJump::MAX_DOWNTIME && !catalog.supports(Feature::ClockJumps)? {
-        UNRECORDED.store(gap, Ordering::Relaxed);
-    }
     Ok(())
 }
 
-/// Records a jump that preceded the upgrade, once the cluster's level allows it.
-pub async fn record_jump(catalog: &Catalog) -> Result<(), Error> {
-    let by = UNRECORDED.load(Ordering::Relaxed);
-    if by > 0 && catalog.supports(Feature::ClockJumps)? {
-        catalog.propose("node", Command::Clock(ClockCommand::Note(by))).await?;
-        UNRECORDED.store(0, Ordering::Relaxed);
-    }
-    Ok(())
+/// Returns the size of a jump that the stored state's release would not record.
+pub fn unrecorded_jump(catalog: &Catalog) -> Result<Option<i64>, Error> {
+    let gap = now_us() - Reading::take(catalog)?.catalog;
+    let is_recorded = catalog.view().records_clock_jumps()?;
+    Ok((gap > ClockJump::MAX_DOWNTIME && !is_recorded).then_some(gap))
 }
 
 /// Checks the clock until the node stops.
@@ -153,9 +142,6 @@ pub async fn watch(services: Arc<Services>, links: Links) {
             if let Err(e) = watcher.settle(has_majority).await {
                 tracing::warn!(error = %e, "cannot check the clock; will retry");
             }
-        }
-        if let Err(e) = record_jump(&services.catalog).await {
-            tracing::warn!(error = %e, "cannot record a jump of the clock; will retry");
         }
         tokio::select! {
             () = tokio::time::sleep(INTERVAL) => {}
@@ -174,7 +160,7 @@ impl Watcher<'_> {
     async fn settle(&mut self, has_majority: bool) -> Result<(), Error> {
         let catalog = &self.services.catalog;
         let is_registered = !catalog.view().members()?.is_empty();
-        if !is_registered || !catalog.supports(Feature::ClockJumps)? {
+        if !is_registered {
             return Ok(());
         }
         undo_jump(catalog).await?;

@@ -21,8 +21,6 @@ pub(super) async fn report(services: &Services, health: &Health) -> Result<(), E
         (None, true) => Alert::new(tenant, KEY_EXPORTED, SUBJECT, "the cluster key has a copy"),
         _ => return Ok(()),
     });
-    if catalog.supports(command.feature())? {
-        catalog.propose("leader", command).await?;
-    }
+    catalog.propose("leader", command).await?;
     Ok(())
 }

@@ -28,14 +28,6 @@ pub(crate) fn group_length(space: u8) -> Option<usize> {
     }
 }
 
-/// Returns the feature from which a space is archived.
-pub(crate) fn feature(space: u8) -> Feature {
-    match space {
-        Dropped::PREFIX | EndedFiles::PREFIX | EndedVectors::PREFIX => Feature::ExpiringCommands,
-        _ => Feature::Archive,
-    }
-}
-
 /// Returns whether a key or a key prefix belongs to an archived space.
 pub(crate) fn is_archived(key: &[u8]) -> bool {
     key.first().is_some_and(|space| group_length(*space).is_some())
