@@ -97,7 +97,6 @@ async fn open(
         user: caller.user.unwrap_or_default(),
         tenant: caller.tenant.unwrap_or_default(),
         permissions: caller.permissions,
-        has_sample_data: caller.has_sample_data,
         is_update: is_from_script(parts) && !parts.headers.contains_key("x-console-figures"),
         reads: Reads::default(),
         uri: parts.uri.clone(),
@@ -105,7 +104,7 @@ async fn open(
     }))
 }
 
-/// Accepts this node's copy of the catalog if there is no leader, so that the cluster page works.
+/// Also works while an operator lets the node serve without a leader, as the cluster page does.
 /// The calls that a page then makes are authenticated again.
 async fn identify(mut admin: Admin, tenant: &str) -> Result<pb::GetCallerResponse> {
     let mut request = tonic::Request::new(pb::GetCallerRequest { tenant: tenant.to_owned() });
@@ -115,10 +114,20 @@ async fn identify(mut admin: Admin, tenant: &str) -> Result<pb::GetCallerRespons
 
 /// A failure leaves the reports out of the menu, because other pages must still work.
 async fn menu_reports(mut admin: Admin) -> Vec<pb::Report> {
-    let request = pb::ListReportsRequest { menu: true, ..Default::default() };
-    let mut request = tonic::Request::new(request);
-    request.metadata_mut().insert("lakewright-stale", MetadataValue::from_static("1"));
-    admin.list_reports(request).await.map(|found| found.into_inner().reports).unwrap_or_default()
+    let mut reports = Vec::new();
+    let mut page_token = String::new();
+    loop {
+        let request = pb::ListReportsRequest { menu: true, page_token, ..Default::default() };
+        let mut request = tonic::Request::new(request);
+        request.metadata_mut().insert("lakewright-stale", MetadataValue::from_static("1"));
+        let page = admin.list_reports(request).await.map(tonic::Response::into_inner);
+        let page = page.unwrap_or_default();
+        reports.extend(page.reports);
+        if page.next_page_token.is_empty() {
+            return reports;
+        }
+        page_token = page.next_page_token;
+    }
 }
 
 fn signed_out(parts: &Parts, cookies: &Cookies, wants_text: bool) -> Response {
