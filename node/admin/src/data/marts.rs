@@ -14,7 +14,7 @@ use tonic::Request;
 
 use crate::access::not_found;
 use crate::convert;
-use crate::pages::page_or_all;
+use crate::pages::page;
 use crate::service::AdminService;
 
 impl AdminService {
@@ -36,7 +36,7 @@ impl AdminService {
         marts.sort_by(|a, b| a.name.cmp(&b.name));
         let r = request.get_ref();
         let (marts, next_page_token) =
-            page_or_all(marts, r.page_size, &r.page_token, |mart| mart.name.clone())?;
+            page(marts, r.page_size, &r.page_token, |mart| mart.name.clone())?;
         Ok(pb::ListMartsResponse { marts, next_page_token })
     }
 
