@@ -80,11 +80,8 @@ async fn serve(config: Config, threads: Threads) -> Result<(), Error> {
     let mut witness = witness(&parts).await?;
     let engine = Arc::new(query_server::engine(&parts, addresses.flight, &threads)?);
     let tasks = Tasks { links: parts.links.clone(), stop: stop.clone() };
-    // `Fresh` guards the admin API, so that an isolated node still reports its status.
-    let admin_authenticator =
+    let authenticator =
         Authenticator::new(Arc::new(CatalogDirectory::new(parts.services.catalog.clone())));
-    let state = Arc::clone(&parts.links.health);
-    let authenticator = admin_authenticator.guarded(move || state.check_serving());
 
     let facts = facts(&parts, &addresses);
     let backups = Arc::new(Backups::new(
@@ -106,7 +103,7 @@ async fn serve(config: Config, threads: Threads) -> Result<(), Error> {
     let admin_server = admin_server(
         (service.clone(), push, iceberg),
         &parts,
-        admin_authenticator,
+        authenticator.clone(),
         tls.clone(),
         listeners.admin,
         &tasks,
