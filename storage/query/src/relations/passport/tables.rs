@@ -76,7 +76,7 @@ fn of_silver(view: &View<'_>, tenant: TenantId, table: &Table) -> Result<TablePa
 fn of_mart(view: &View<'_>, tenant: TenantId, table: &Table, at: i64) -> Result<TablePassport> {
     let mut out = of_table(table);
     let Some(build) = traced_build(view, table)? else { return Ok(out) };
-    if build.is_latest_only() && !table.name.ends_with(days::SUFFIX) {
+    if table.layer == Layer::Gold && !table.name.ends_with(days::SUFFIX) {
         out.rows = build.rows;
     }
     let mut inputs = Inputs {
