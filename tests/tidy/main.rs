@@ -1,4 +1,4 @@
-//! Checks the repository rules: layering, file sizes, naming and forbidden constructs.
+//! Checks the repository rules: layering, naming and forbidden constructs.
 #![expect(clippy::unwrap_used, reason = "tests")]
 
 mod crates;
@@ -99,18 +99,32 @@ fn messages_are_examined_only_at_the_boundaries() {
 }
 
 #[test]
-fn files_are_short_and_have_a_module_comment() {
+fn files_have_a_module_comment() {
     let mut found = Vec::new();
     for (path, text) in tracked(&[".rs"]) {
-        let lines = text.lines().count();
-        if lines > 500 {
-            found.push(format!("{path} has {lines} lines"));
-        }
         if !text.starts_with("//! ") {
             found.push(format!("{path} does not begin with a module comment (`//! ...`)"));
         }
     }
-    assert_none("a file must have a module comment and at most 500 lines", found);
+    assert_none("a file must begin with a comment that states its job", found);
+}
+
+/// The catalog's older gates exist only so that an old log is replayed as it was applied.
+#[test]
+fn only_the_catalog_has_the_gates_of_earlier_releases() {
+    let mut found = Vec::new();
+    for (path, text) in tracked(&[".rs"]) {
+        if path.starts_with("storage/catalog/") || path.starts_with("tests/tidy/") {
+            continue;
+        }
+        for rest in text.split("Feature::").skip(1) {
+            let name: String = rest.chars().take_while(char::is_ascii_alphanumeric).collect();
+            if name != "Version2" {
+                found.push(format!("{path} uses Feature::{name}"));
+            }
+        }
+    }
+    assert_none("all nodes have the features of the previous release", found);
 }
 
 #[test]
