@@ -34,6 +34,6 @@ pub use source_kind::SourceKind;
 #[macro_export]
 macro_rules! version {
     () => {
-        "1.1.0"
+        "2.0.0"
     };
 }
