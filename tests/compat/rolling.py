@@ -27,7 +27,7 @@ from scale.splits import SETTINGS, Export, last_of_each_key, rows_of
 CALLS_PER_STEP = 3
 FILE_RECORDS = 20
 # The first statement that an earlier node prevents.
-NEW_FEATURE = "CREATE SEQUENCE numbers"
+NEW_FEATURE = "CREATE VIEW numbers AS SELECT 1 AS n"
 
 
 class Client(Node):

@@ -4,15 +4,10 @@ import json, re, shutil, signal, threading, time
 import pytest
 
 from cluster import Cluster
-from lake import INGEST_PACK, ROOT, cut, free_ports, generate, run_id, wait_until
+from lake import INGEST_PACK, cut, free_ports, generate, run_id, wait_until
 from oracle import compare
 
 FAST = ["ingest.silver_commit_interval=200ms", "ingest.commit_interval=100ms", "ingest.batch_rows=200"]
-FLOATS = """
-pack: probes
-entities:
-  - {name: Probe, table: probe, streams: [probes], key: {path: $.id}, fields: [{name: x, type: float64, from: $.x}]}
-"""
 
 
 @pytest.fixture
@@ -135,22 +130,15 @@ def test_a_cluster_grows_drains_and_shrinks(cluster):
 
 
 def test_a_rolling_upgrade_under_load(tmp_path):
-    """The old version of this test is the same program, which says that it knows no command of after the first level."""
+    """The old version is the same program, which registers the level of the previous release."""
     cluster = Cluster(tmp_path, settings=FAST)
     over = threading.Event()
     try:
         for node in cluster.nodes:
-            node.env = {"LAKEWRIGHT_CATALOG_LEVEL": "0"}
+            node.env = {"LAKEWRIGHT_CATALOG_LEVEL": "26"}
         cluster.start()
-        # Older nodes do not support these keys or the marts.
-        entities = shutil.copytree(ROOT / "packs" / "aws-partner", tmp_path / "pack", ignore=shutil.ignore_patterns("marts*", "metrics*")) / "entities.yaml"
-        entities.write_text(re.sub(r"reads: .*|settings:(\n .*)+|versions: all|, rekey: true", "", entities.read_text()).replace("round_and_flag", "null_and_flag"))
-        platinum = entities.with_name("platinum.yaml")
-        platinum.write_text(platinum.read_text().partition("  - name: customer_features")[0])
-        cluster.setup(pack=entities.parent, shards=3, poll_ms=100)
+        cluster.setup(pack=INGEST_PACK, shards=3, poll_ms=100)
         one = cluster.nodes[0]
-        one.cli("connector", "create", "--tenant", "acme", "--name", "old", "--kind", "files", "--config",
-                json.dumps({"url": str(cluster.source), "stream": "opportunity"}))
         run = run_id(one.cli("run", "start", "--tenant", "acme", "opps", "--mode", "streaming").stdout)
         truth_file = cluster.dir / "truth.ndjson"
         # Each record once: the order in which shards are read does not matter.
@@ -165,19 +153,13 @@ def test_a_rolling_upgrade_under_load(tmp_path):
         feeding.start()
         wait_until("records come", lambda: one.sql("SELECT COUNT(*) FROM partner_central_opportunity") > [(0,)])
 
-        def delete():
-            return cluster.any().cli("connector", "delete", "--tenant", "acme", "old", "--yes", check=False)
-
-        (floats := cluster.dir / "floats").mkdir()
-        (floats / "entities.yaml").write_text(FLOATS)
-
-        def load_floats():
-            return cluster.any().cli("pack", "load", str(floats), "--tenant", "acme", check=False)
+        def define():
+            return cluster.any().cli("sql", "CREATE VIEW numbers AS SELECT 1 AS n", check=False)
         timeouts = election_timeouts(cluster)
         for node in cluster.nodes:
-            for refused in (delete(), load_floats()):
-                named = [n.id for n in cluster.nodes if f"node {n.id} (" in refused.stderr]
-                assert refused.returncode and named == [n.id for n in cluster.nodes if n.env], refused.stderr
+            refused = define()
+            named = [n.id for n in cluster.nodes if f"node {n.id} (" in refused.stderr]
+            assert refused.returncode and named == [n.id for n in cluster.nodes if n.env], refused.stderr
             one.cli("cluster", "drain", str(node.id), token=cluster.admin())
             # Ingestion waits neither for failure detection nor for an election.
             shards = spread(cluster)
@@ -186,7 +168,7 @@ def test_a_rolling_upgrade_under_load(tmp_path):
             node.env = {}
             node.start()
             cluster.ready(3)
-        assert delete().returncode == load_floats().returncode == 0
+        wait_until("definitions can change", lambda: define().returncode == 0)
         over.set()
         feeding.join()
         every = "SELECT COUNT(*) FROM partner_central_opportunity"
@@ -200,7 +182,7 @@ def test_a_rolling_upgrade_under_load(tmp_path):
 
         # There is no way back: the old version might lose what the new one has done.
         one.stop()
-        one.env = {"LAKEWRIGHT_CATALOG_LEVEL": "0"}
+        one.env = {"LAKEWRIGHT_CATALOG_LEVEL": "26"}
         one.start(wait=False)
         wait_until("the old version is refused", lambda: not one.alive(), 60)
         assert "this lakewright is older than the cluster" in one.tail()
