@@ -1,11 +1,11 @@
 //! Process-level facilities: memory usage, logging, metrics, user checks and locks.
 
 pub mod lock;
-mod log_filter;
 pub mod log_throttle;
 pub mod memory;
 pub mod metric_names;
 pub mod own_user;
+pub mod private;
 pub mod telemetry;
 pub mod terminal;
 
