@@ -69,9 +69,9 @@ pub(crate) enum Cmd {
         #[arg(long)]
         no_wait: bool,
         /// Fail if clients' statements, transactions, loads or uploads are still in progress after
-        /// this time. Without it, drain waits for them for 5m, then lists them and succeeds.
-        #[arg(long, value_parser = parse_duration, conflicts_with = "no_wait")]
-        timeout: Option<Duration>,
+        /// this time.
+        #[arg(long, value_parser = parse_duration, default_value = "5m", conflicts_with = "no_wait")]
+        timeout: Duration,
     },
     /// Allow a drained node to accept work again.
     Resume {
@@ -81,7 +81,7 @@ pub(crate) enum Cmd {
     /// Let a node answer queries without a leader, although it cannot learn of revoked access. Run
     /// this on the node's machine, as the user that runs the node.
     ServeWithoutLeader {
-        /// How long to lift cluster.leaderless_timeout. 0s enforces it again.
+        /// How long to answer queries without a leader. 0s ends the period.
         #[arg(long = "for", value_name = "DURATION", default_value = "1h", value_parser = parse_duration)]
         period: Duration,
         #[command(flatten)]
