@@ -7,15 +7,14 @@ use lakewright_catalog::records::{
     Alert, Connector, ConnectorStatus, EntityLedger, Role, Run, RunMode, RunScope, RunStatus,
     Shard, Status, Table, Tenant, User,
 };
-use lakewright_proto::{Layer, Release, SourceKind};
+use lakewright_proto::{Layer, SourceKind};
 use lakewright_storage::table::OutcomeCounts;
 
-pub(super) fn tenant(t: &Tenant, pack: String, compatibility: Release) -> pb::Tenant {
+pub(super) fn tenant(t: &Tenant, pack: String) -> pb::Tenant {
     pb::Tenant {
         id: t.id.to_string(),
         slug: t.slug.clone(),
         name: t.name.clone(),
-        plan: plan_code(&t.plan) as i32,
         plan_name: t.plan.clone(),
         status: match t.status {
             Status::Active => pb::TenantStatus::Active,
@@ -23,23 +22,7 @@ pub(super) fn tenant(t: &Tenant, pack: String, compatibility: Release) -> pb::Te
         } as i32,
         created_at: Some(time(t.created_at)),
         pack,
-        postgres_compatibility: t.postgres_compatibility,
-        compatibility: compatibility.to_string(),
         etag: t.etag(),
-    }
-}
-
-fn plan_code(plan: &str) -> pb::TenantPlan {
-    match plan {
-        "large" => pb::TenantPlan::Large,
-        _ => pb::TenantPlan::Standard,
-    }
-}
-
-pub(super) fn plan_name(plan: pb::TenantPlan) -> &'static str {
-    match plan {
-        pb::TenantPlan::Large => "large",
-        _ => "standard",
     }
 }
 

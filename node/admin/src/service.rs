@@ -109,7 +109,6 @@ pub struct AdminService {
     denials: Arc<DenialLog>,
     run_indexes: RunIndexes,
     loads: Arc<lakewright_load::Loads>,
-    pub(crate) default_compatibility: lakewright_proto::Release,
 }
 
 impl AdminService {
@@ -127,7 +126,6 @@ impl AdminService {
         let options = Options { enabled: publish.enabled, interval: publish.interval };
         let mirror = lakewright_server::options::glue(&parts.config, &services)?;
         Ok(Self {
-            default_compatibility: parts.config.node.default_compatibility,
             publisher: Publisher::new(Arc::clone(&services), Arc::clone(&engine), options, mirror),
             denials: Arc::new(DenialLog::new(services.catalog.clone())),
             lance: LancePublisher {

@@ -16,7 +16,6 @@ use lakewright_server::auth::Action;
 use lakewright_storage::clock::cluster_us;
 use tonic::Request;
 
-use crate::convert::plan_name;
 use crate::pages::page;
 use crate::service::AdminService;
 use crate::sql::Columns;
@@ -41,8 +40,8 @@ fn parse_month(text: &str) -> Option<Range<NaiveDate>> {
 
 impl AdminService {
     /// Returns the plan that a request selects. Only `standard` and `large` need no definition.
-    pub(super) fn chosen_plan(&self, name: &str, code: pb::TenantPlan) -> Result<String, Error> {
-        let name = if name.is_empty() { plan_name(code) } else { name }.to_owned();
+    pub(super) fn chosen_plan(&self, name: &str) -> Result<String, Error> {
+        let name = if name.is_empty() { "standard" } else { name }.to_owned();
         if !matches!(name.as_str(), "standard" | "large")
             && self.services().catalog.view().get::<Plans>(&name)?.is_none()
         {

@@ -4,11 +4,11 @@ use lakewright_actors::runs::system_tables;
 use lakewright_api::admin as pb;
 use lakewright_catalog::command::{Command, Resource};
 use lakewright_catalog::keyspace::{PackPins, Tenants};
-use lakewright_catalog::records::{Role, Status, Tenant};
+use lakewright_catalog::records::{Status, Tenant};
 use lakewright_catalog::usage::Usage;
 use lakewright_catalog::Read as _;
 use lakewright_proto::ids::validate_slug;
-use lakewright_proto::{Error, ErrorCode, Feature, Release, TenantId};
+use lakewright_proto::{Error, ErrorCode, Feature, TenantId};
 use lakewright_server::auth::{Action, Principal};
 use tonic::Request;
 
@@ -16,10 +16,6 @@ use crate::access::{not_found, principal};
 use crate::convert;
 use crate::pages::page;
 use crate::service::AdminService;
-
-fn changes_name_or_plan(r: &pb::UpdateTenantRequest) -> bool {
-    r.name.is_some() || !r.plan_name.is_empty() || r.plan() != pb::TenantPlan::Unspecified
-}
 
 impl AdminService {
     pub(crate) async fn create_tenant(
@@ -31,18 +27,13 @@ impl AdminService {
         let by = self.requester(&caller, &r.request_id, &r)?;
         validate_slug("tenant slug", &r.slug)?;
         let id = TenantId::generate();
-        let plan = self.chosen_plan(&r.plan_name, r.plan())?;
+        let plan = self.chosen_plan(&r.plan_name)?;
         let name = if r.name.is_empty() { r.slug.clone() } else { r.name };
-        let tenant = Tenant {
-            id,
-            slug: r.slug,
-            name,
-            plan,
-            status: Status::Active,
-            created_at: 0,
-            postgres_compatibility: false,
-            compatibility: self.chosen_compatibility(&r.compatibility)?,
-        };
+        let mut tenant = Tenant::new(id, r.slug, name, plan, 0);
+        // A node of 1.1 cannot decode the field.
+        if !self.services().catalog.supports(Feature::Version2)? {
+            tenant.migrated_to = 0;
+        }
         let created =
             self.make(&by, Command::CreateTenant { tables: system_tables(id)?, tenant }).await?;
         let created = self
@@ -54,19 +45,10 @@ impl AdminService {
         self.tenant_message(&created.ok_or_else(|| not_found("the new tenant"))?)
     }
 
-    /// During an upgrade, a tenant without a choice gets the behaviour of the oldest node.
-    fn chosen_compatibility(&self, name: &str) -> Result<Option<Release>, Error> {
-        if !name.is_empty() {
-            return name.parse().map(Some);
-        }
-        let can_store = self.services().catalog.view().supports(Feature::Compatibility)?;
-        Ok(can_store.then_some(self.default_compatibility))
-    }
-
     pub(crate) fn tenant_message(&self, tenant: &Tenant) -> Result<pb::Tenant, Error> {
         let view = self.services().catalog.view();
         let pack = view.scan::<PackPins>(&tenant.id)?.into_iter().map(|(_, hash)| hash).next();
-        Ok(convert::tenant(tenant, pack.unwrap_or_default(), view.compatibility(tenant.id)?))
+        Ok(convert::tenant(tenant, pack.unwrap_or_default()))
     }
 
     pub(crate) async fn get_tenant(
@@ -126,16 +108,9 @@ impl AdminService {
         &self,
         request: Request<pb::UpdateTenantRequest>,
     ) -> Result<pb::Tenant, Error> {
-        if !request.get_ref().compatibility.is_empty() {
-            return self.set_compatibility(request).await;
-        }
-        if let Some(is_on) = request.get_ref().postgres_compatibility {
-            return self.set_postgres_compatibility(request, is_on).await;
-        }
         let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageTenants)?;
         let r = request.into_inner();
-        let has_plan = r.plan() != pb::TenantPlan::Unspecified || !r.plan_name.is_empty();
-        let plan = has_plan.then(|| self.chosen_plan(&r.plan_name, r.plan())).transpose()?;
+        let plan = (!r.plan_name.is_empty()).then(|| self.chosen_plan(&r.plan_name)).transpose()?;
         let id = caller.tenant.id;
         self.change_tenant(
             &caller.principal,
@@ -145,37 +120,6 @@ impl AdminService {
             id,
         )
         .await
-    }
-
-    async fn set_compatibility(
-        &self,
-        request: Request<pb::UpdateTenantRequest>,
-    ) -> Result<pb::Tenant, Error> {
-        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageUsers)?;
-        let (r, id) = (request.into_inner(), caller.tenant.id);
-        if changes_name_or_plan(&r) || r.postgres_compatibility.is_some() {
-            let message = "change compatibility separately from the tenant's other settings";
-            return Err(Error::new(ErrorCode::InvalidArgument, message));
-        }
-        let change = Command::SetCompatibility(id, r.compatibility.parse()?);
-        self.change_tenant(&caller.principal, &r.request_id, &r.etag, change, id).await
-    }
-
-    async fn set_postgres_compatibility(
-        &self,
-        request: Request<pb::UpdateTenantRequest>,
-        is_on: bool,
-    ) -> Result<pb::Tenant, Error> {
-        let is_admin = principal(&request)?.roles.contains(&Role::Admin);
-        let action = if is_admin { Action::ManageUsers } else { Action::ManagePacks };
-        let caller = self.caller(&request, &request.get_ref().tenant, action)?;
-        let (r, id) = (request.into_inner(), caller.tenant.id);
-        if changes_name_or_plan(&r) {
-            let message = "change postgres_compatibility separately from the name and the plan";
-            return Err(Error::new(ErrorCode::InvalidArgument, message));
-        }
-        let change = Command::SetPostgresCompatibility(id, is_on);
-        self.change_tenant(&caller.principal, &r.request_id, &r.etag, change, id).await
     }
 
     pub(crate) async fn suspend_tenant(

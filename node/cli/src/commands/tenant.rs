@@ -1,10 +1,9 @@
 //! `lakewright tenant`.
 
-use clap::builder::BoolishValueParser;
 use clap::Subcommand;
 use lakewright_api::admin::delete_request::What as DeleteTarget;
 use lakewright_api::admin::{
-    self as api, CreateTenantRequest, GetTenantRequest, GetTenantStorageRequest, LayerStorage,
+    CreateTenantRequest, GetTenantRequest, GetTenantStorageRequest, LayerStorage,
     ListTenantsRequest, SuspendTenantRequest, UpdateTenantRequest,
 };
 use lakewright_proto::Error;
@@ -29,10 +28,6 @@ pub(crate) enum Cmd {
         /// Plan: `standard`, `large` or a name from `plan list`.
         #[arg(long, default_value = "standard")]
         plan: String,
-        /// Release whose behaviour the tenant gets: 0.1, 0.2, 0.3, 0.4, 1.0 or 1.1. Defaults to
-        /// node.default_compatibility.
-        #[arg(long, value_name = "RELEASE")]
-        compatibility: Option<String>,
     },
     /// List tenants.
     List(LimitArgs),
@@ -48,7 +43,7 @@ pub(crate) enum Cmd {
     },
     /// Show each tenant's size against its plan, and its ingestion and queries in a month.
     Usage(super::plan::UsageArgs),
-    /// Change a tenant's name, plan, SQL default or compatibility.
+    /// Change a tenant's name or plan.
     Update {
         /// Tenant slug or ID.
         slug: String,
@@ -58,14 +53,6 @@ pub(crate) enum Cmd {
         /// Plan: `standard`, `large` or a name from `plan list`.
         #[arg(long)]
         plan: Option<String>,
-        /// Whether new PostgreSQL connections use PostgreSQL's result types and READ COMMITTED.
-        #[arg(long, value_name = "on|off", value_parser = BoolishValueParser::new())]
-        #[arg(hide_possible_values = true, conflicts_with_all = ["name", "plan"])]
-        postgres_compatibility: Option<bool>,
-        /// Release whose behaviour the tenant keeps: 0.1, 0.2, 0.3, 0.4, 1.0 or 1.1.
-        #[arg(long, value_name = "RELEASE")]
-        #[arg(conflicts_with_all = ["name", "plan", "postgres_compatibility"])]
-        compatibility: Option<String>,
     },
     /// Suspend a tenant, disabling its tokens and connectors. Its data is kept.
     Suspend {
@@ -87,27 +74,15 @@ pub(crate) enum Cmd {
     },
 }
 
-/// Returns the fields `plan` and `plan_name`. Servers of earlier releases read only the first.
-fn plan_fields(name: String) -> (i32, String) {
-    match name.as_str() {
-        "standard" => (api::TenantPlan::Standard.into(), String::new()),
-        "large" => (api::TenantPlan::Large.into(), String::new()),
-        _ => (0, name),
-    }
-}
-
 pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
     let mut admin = ctx.admin().await?;
     let (slug, response) = match cmd {
-        Cmd::Create { slug, name, plan, compatibility } => {
-            let (plan, plan_name) = plan_fields(plan);
+        Cmd::Create { slug, name, plan } => {
             let created = admin
                 .create_tenant(CreateTenantRequest {
                     slug,
                     name,
-                    plan,
-                    plan_name,
-                    compatibility: compatibility.unwrap_or_default(),
+                    plan_name: plan,
                     ..Default::default()
                 })
                 .await
@@ -157,16 +132,12 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             let response = admin.get_tenant(GetTenantRequest { tenant: slug.clone() }).await;
             (slug, response)
         }
-        Cmd::Update { slug, name, plan, postgres_compatibility, compatibility } => {
-            let (plan, plan_name) = plan_fields(plan.unwrap_or_default());
+        Cmd::Update { slug, name, plan } => {
             let response = admin
                 .update_tenant(UpdateTenantRequest {
                     tenant: slug.clone(),
                     name,
-                    plan,
-                    plan_name,
-                    postgres_compatibility,
-                    compatibility: compatibility.unwrap_or_default(),
+                    plan_name: plan.unwrap_or_default(),
                     ..Default::default()
                 })
                 .await;

@@ -1,7 +1,6 @@
 //! Converts admin API responses to the JSON values used by all output formats.
 
 use lakewright_api::admin as api;
-use lakewright_proto::Release;
 use prost_types::Timestamp;
 use serde_json::{json, Value};
 
@@ -32,15 +31,11 @@ fn embedded(s: &str) -> Value {
 }
 
 pub(crate) fn tenant(t: &api::Tenant) -> Value {
-    let code = word(t.plan().as_str_name(), "TENANT_PLAN_");
     json!({
         "id": t.id, "slug": t.slug, "name": t.name,
-        "plan": if t.plan_name.is_empty() { json!(code) } else { json!(t.plan_name) },
+        "plan": t.plan_name,
         "status": word(t.status().as_str_name(), "TENANT_STATUS_"),
         "created_at": time(&t.created_at), "pack": text(&t.pack),
-        "postgres_compatibility": t.postgres_compatibility,
-        "compatibility": text(&t.compatibility),
-        "compatibility_name": t.compatibility.parse().ok().map(Release::name),
     })
 }
 

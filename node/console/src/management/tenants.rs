@@ -46,14 +46,10 @@ pub(super) async fn list(cx: Context) -> Result<Response> {
 }
 
 pub(super) async fn create(cx: Context, form: Form) -> Result<Response> {
-    let plan = match form.get("plan") {
-        "large" => pb::TenantPlan::Large,
-        _ => pb::TenantPlan::Standard,
-    };
     let request = pb::CreateTenantRequest {
         slug: form.get("slug").trim().to_owned(),
         name: form.get("name").trim().to_owned(),
-        plan: plan as i32,
+        plan_name: form.get("plan").to_owned(),
         ..Default::default()
     };
     let tenant = cx.admin().create_tenant(request).await?.into_inner();

@@ -3,7 +3,7 @@
 use lakewright_api::admin as pb;
 use lakewright_catalog::keyspace::TokenLimits;
 use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, Release};
+use lakewright_proto::Error;
 use lakewright_server::auth::Action;
 use serde::{Deserialize, Serialize};
 
@@ -17,20 +17,13 @@ const FILE: &str = "tenant.yaml";
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Settings {
-    compatibility: Option<String>,
-    postgres_compatibility: Option<bool>,
     /// 0 means no limit.
     token_lifetime_seconds: Option<u64>,
 }
 
 fn read(cx: Context<'_>) -> Result<Settings, Error> {
-    let tenant = cx.admin.tenant(&cx.caller.principal, &cx.tenant())?;
     let view = cx.admin.services().catalog.view();
-    Ok(Settings {
-        compatibility: Some(view.compatibility(tenant.id)?.to_string()),
-        postgres_compatibility: Some(tenant.postgres_compatibility),
-        token_lifetime_seconds: Some(view.get::<TokenLimits>(&tenant.id)?.unwrap_or(0)),
-    })
+    Ok(Settings { token_lifetime_seconds: Some(view.get::<TokenLimits>(&cx.id())?.unwrap_or(0)) })
 }
 
 pub(crate) fn export(cx: Context<'_>, files: &mut Files) -> Result<(), Error> {
@@ -52,23 +45,6 @@ pub(crate) fn plan<'a>(
 ) -> Result<(), Error> {
     let Some(new) = files.take_yaml::<Settings>(FILE)? else { return Ok(()) };
     let old = read(cx)?;
-    let unchanged = || pb::UpdateTenantRequest { tenant: cx.tenant(), ..Default::default() };
-    let release = new.compatibility.as_deref().map(str::parse::<Release>).transpose();
-    let release = release.map_err(|e| within(FILE, e))?.map(|own| own.to_string());
-    if let Some(change) = changed("compatibility", &old.compatibility, &release)? {
-        cx.permit(Action::ManageUsers)?;
-        let r =
-            pb::UpdateTenantRequest { compatibility: release.unwrap_or_default(), ..unchanged() };
-        steps.add(Phase::Before, change, cx.admin.update_tenant(cx.request(r)));
-    }
-    let postgres_compatibility = new.postgres_compatibility;
-    if let Some(change) =
-        changed("postgres_compatibility", &old.postgres_compatibility, &postgres_compatibility)?
-    {
-        cx.permit(Action::ManageUsers).or_else(|_| cx.permit(Action::ManagePacks))?;
-        let r = pb::UpdateTenantRequest { postgres_compatibility, ..unchanged() };
-        steps.add(Phase::Before, change, cx.admin.update_tenant(cx.request(r)));
-    }
     let seconds = new.token_lifetime_seconds;
     if let Some(change) = changed("token_lifetime_seconds", &old.token_lifetime_seconds, &seconds)?
     {
