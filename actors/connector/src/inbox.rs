@@ -25,6 +25,9 @@ const CONCURRENCY: usize = 16;
 /// a plain body.
 const PREFIX: usize = MARK.len() + 16;
 
+/// The content of a key whose request's digest is not known, as version 1.1 stored every key.
+const UNKNOWN_DIGEST: &[u8] = b"read";
+
 /// The connectors that have a reader in this process.
 static WATCHED: LazyLock<Mutex<HashMap<ConnectorId, Weak<Arrivals>>>> =
     LazyLock::new(Mutex::default);
@@ -86,6 +89,30 @@ impl Request {
     }
 }
 
+/// Returns the digest of a stored request's body. Headers may differ between attempts.
+fn digest(object: Bytes) -> Bytes {
+    format!("{:x}", Sha256::digest(Request::decode(object).body)).into()
+}
+
+/// Reads an object, unless it is missing.
+async fn find(store: &Store, name: &str) -> Result<Option<Bytes>, StorageError> {
+    match store.get(name).await {
+        Err(StorageError::ObjectStore(object_store::Error::NotFound { .. })) => Ok(None),
+        read => read.map(Some),
+    }
+}
+
+/// The outcome of adding a request.
+#[derive(Debug, PartialEq, Eq)]
+pub enum Added {
+    /// It is stored under this name.
+    New(String),
+    /// A request with its key and body was stored before.
+    Repeated,
+    /// Its key belongs to a request with another body, so it is not stored.
+    KeyReused,
+}
+
 /// A pending request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Waiting {
@@ -106,7 +133,7 @@ pub fn name(id: &str) -> &str {
 #[derive(Clone, Debug)]
 pub struct Inbox {
     waiting: Store,
-    /// Idempotency keys of ingested requests. They expire after a day.
+    /// Idempotency keys of ingested requests, with their digests. They expire after a day.
     keys: Store,
     /// The names of waiting requests, by which the scrub notices the loss of one.
     receipts: Store,
@@ -128,29 +155,39 @@ impl Inbox {
         Ok(Self { waiting, receipts, keys: lake.below(&keys)? })
     }
 
-    /// Stores a non-empty request. Returns its name, unless its key was used within the last day.
+    /// Stores a non-empty request, unless its key was used within the last day.
     ///
     /// # Errors
     /// Returns object store errors. The request may have been stored, and can be retried.
     #[boxed]
-    pub async fn add(
-        &self,
-        key: Option<&str>,
-        body: Bytes,
-    ) -> Result<Option<String>, StorageError> {
+    pub async fn add(&self, key: Option<&str>, object: Bytes) -> Result<Added, StorageError> {
         let Some(key) = key else {
             let name = Uuid::now_v7().to_string();
-            self.waiting.put(&name, body).await?;
-            return Ok(Some(name));
+            self.waiting.put(&name, object).await?;
+            return Ok(Added::New(name));
         };
         let name = format!("{:x}", Sha256::digest(key));
-        match self.keys.inner().head(&Path::from(name.as_str())).await {
-            Ok(_) => Ok(None),
-            Err(object_store::Error::NotFound { .. }) => {
-                let is_new = self.waiting.put_if_absent(&name, body).await?;
-                Ok(is_new.then_some(name))
+        let earlier = match find(&self.keys, &name).await? {
+            Some(earlier) => earlier,
+            None if self.waiting.put_if_absent(&name, object.clone()).await? => {
+                return Ok(Added::New(name));
             }
-            Err(e) => Err(e.into()),
+            None => match self.waiting_digest(&name).await? {
+                Some(earlier) => earlier,
+                // A reader has taken the request since, and stored its key first.
+                None => self.keys.get(&name).await?,
+            },
+        };
+        let is_same = earlier == UNKNOWN_DIGEST || earlier == digest(object);
+        Ok(if is_same { Added::Repeated } else { Added::KeyReused })
+    }
+
+    /// Returns the digest of a request that is still waiting. That of a damaged one matches no
+    /// body, so that no retry is told that it is stored.
+    async fn waiting_digest(&self, name: &str) -> Result<Option<Bytes>, StorageError> {
+        match find(&self.waiting, name).await {
+            Err(StorageError::Corrupt { .. }) => Ok(Some(Bytes::from_static(b"damaged"))),
+            found => Ok(found?.map(digest)),
         }
     }
 
@@ -298,7 +335,10 @@ impl Inbox {
 
     async fn forget_one(&self, name: &str) -> Result<(), StorageError> {
         if name.parse::<Uuid>().is_err() {
-            self.keys.put(name, Bytes::from_static(b"read")).await?;
+            // A missing request has been forgotten before, or is lost and may be sent again.
+            if let Some(digest) = self.waiting_digest(name).await? {
+                self.keys.put(name, digest).await?;
+            }
         }
         self.waiting.delete(name).await?;
         self.forget_receipt(name).await

@@ -20,9 +20,9 @@ use lakewright_catalog::records::{Connector, Status};
 use lakewright_catalog::Read as _;
 use lakewright_connector::aws::secrets;
 use lakewright_connector::config_error;
-use lakewright_connector::inbox::{Arrivals, Inbox, Request as StoredRequest};
+use lakewright_connector::inbox::{Added, Arrivals, Inbox, Request as StoredRequest};
 use lakewright_flight::ReadBarrier as _;
-use lakewright_proto::{invalid, ConnectorId, Error, ErrorCode, Feature};
+use lakewright_proto::{invalid, ConnectorId, Error, ErrorCode};
 use lakewright_query::activity::Client;
 use lakewright_server::auth::{authorize, client_of, Action, Authenticator, LoginLog};
 use lakewright_server::cluster::barrier::Barrier;
@@ -261,10 +261,18 @@ impl PushEndpoint {
         let inbox = Inbox::new(store, connector.tenant_id, connector.id).map_err(Error::from)?;
         self.count(connector.id, &inbox, body.len() as u64).await?;
         let key = text(&parts.headers, &config.key_header);
-        let object = self.encode(&config, &parts.headers, body.into())?;
+        let object = encode(&config, &parts.headers, body.into())?;
         let needs_receipt = self.needs_receipt(&connector, &config.stream)?;
         let added = inbox.add(key, object).await.map_err(Error::from)?;
-        if let (Some(name), true) = (&added, needs_receipt) {
+        if added == Added::KeyReused {
+            let message = format!(
+                "the request is not stored, because its {} was sent with another body within the \
+                 last day; send it with a new key",
+                config.key_header
+            );
+            return Err(Refusal(StatusCode::UNPROCESSABLE_ENTITY, message));
+        }
+        if let (Added::New(name), true) = (&added, needs_receipt) {
             // An error would make the sender repeat a request that is stored.
             if let Err(e) = inbox.add_receipt(name).await {
                 tracing::warn!(error = %e, "cannot store the receipt of a pushed request");
@@ -275,14 +283,14 @@ impl PushEndpoint {
         if let Err(e) = self.notify(&connector, &config.stream) {
             tracing::debug!(error = %e, "cannot notify the reader of a pushed request");
         }
-        Ok(added.is_some())
+        Ok(added != Added::Repeated)
     }
 
     /// A receipt doubles the cost of a request, so only one that must wait for a run gets it.
     fn needs_receipt(&self, connector: &Connector, stream: &str) -> Result<bool, Error> {
         let view = self.admin.services().catalog.view();
         let run = view.get::<OpenRuns>(&(connector.tenant_id, connector.id, stream.to_owned()))?;
-        Ok(run.is_none() && view.supports(Feature::PushReceipts)?)
+        Ok(run.is_none())
     }
 
     /// Notifies the connector's reader. If that fails, it finds the request in its next listing.
@@ -300,15 +308,12 @@ impl PushEndpoint {
         }
         Ok(())
     }
+}
 
-    /// Returns the object to store. During a rolling upgrade, that is the body alone.
-    fn encode(&self, config: &Config, headers: &HeaderMap, body: Bytes) -> Result<Bytes, Error> {
-        if !self.admin.services().catalog.view().supports(Feature::PushRequests)? {
-            return Ok(body);
-        }
-        let headers = headers.iter().map(|(name, value)| (name.as_str(), value.as_bytes()));
-        Ok(StoredRequest { metadata: metadata(config, headers), body }.encode()?)
-    }
+/// Returns the object to store.
+fn encode(config: &Config, headers: &HeaderMap, body: Bytes) -> Result<Bytes, Error> {
+    let headers = headers.iter().map(|(name, value)| (name.as_str(), value.as_bytes()));
+    Ok(StoredRequest { metadata: metadata(config, headers), body }.encode()?)
 }
 
 fn respond(taken: Result<bool, Refusal>) -> Response<Body> {
