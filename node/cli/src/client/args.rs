@@ -17,7 +17,7 @@ const SHARED: &str = "Global options";
 /// Connection and output options.
 #[derive(Clone, Debug, Args)]
 pub(crate) struct Globals {
-    /// Address of the admin API.
+    /// Address of the admin API. Beyond loopback, it uses TLS unless it starts with http://.
     #[arg(long, global = true, help_heading = SHARED, hide_short_help = true, env = "LAKEWRIGHT_SERVER", default_value = SERVER, value_name = "URL")]
     pub server: String,
     /// Flight SQL address. Defaults to the address reported by the node at --server.

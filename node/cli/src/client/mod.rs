@@ -1,11 +1,13 @@
 //! Client connections: addresses, TLS, authentication and error conversion.
 
+mod address;
 pub(crate) mod args;
 pub(crate) mod confirm;
 pub(crate) mod cookies;
 pub(crate) mod lists;
 pub(crate) mod session;
 pub(crate) mod suggestions;
+pub(crate) mod tenant_token;
 
 use std::error::Error as _;
 use std::future::Future;
@@ -30,6 +32,7 @@ use tonic::{Code, Request, Status};
 use zeroize::Zeroizing;
 
 use super::Context;
+use address::{is_loopback, url_of, without_scheme};
 use args::{Globals, SERVER};
 pub(crate) use lists::pages;
 
@@ -141,13 +144,19 @@ impl Context {
 }
 
 fn flight_address(server: &str, node: &Node) -> String {
-    listener_url(server, node, &node.flight_address)
+    let url = listener_url(server, node, &node.flight_address);
+    // A plain connection on loopback is no consent to one beyond it.
+    match is_loopback(server) && !is_loopback(&url) {
+        true => without_scheme(&url).to_owned(),
+        false => url,
+    }
 }
 
 /// Returns the URL of one of the node's listeners. Uses the host of `server` unless the listener
 /// has a different external IP address from the admin API.
 pub(crate) fn listener_url(server: &str, node: &Node, address: &str) -> String {
-    let (scheme, rest) = server.split_once("://").unwrap_or(("http", server));
+    let server = url_of(server);
+    let (scheme, rest) = server.split_once("://").unwrap_or_default();
     let authority = rest.split('/').next().unwrap_or_default();
     let host = authority
         .rsplit_once(':')
@@ -167,8 +176,7 @@ pub(crate) fn listener_url(server: &str, node: &Node, address: &str) -> String {
 }
 
 async fn connect(globals: &Globals, address: &str, option: &str) -> Result<Channel, Error> {
-    let url =
-        if address.contains("://") { address.to_owned() } else { format!("http://{address}") };
+    let url = url_of(address);
     // The node of a copied directory's original would accept its tokens.
     if let Some(dir) = &globals.unserved {
         let message = format!(
@@ -203,7 +211,15 @@ async fn connect(globals: &Globals, address: &str, option: &str) -> Result<Chann
                  address with {option}"
             ),
         };
-        let message = format!("cannot connect to {url}{by_proxy}: {}; {remedy}", root_cause(&e));
+        let mut message =
+            format!("cannot connect to {url}{by_proxy}: {}; {remedy}", root_cause(&e));
+        if url.starts_with("https://") && url != address {
+            message += &format!(
+                "; an address beyond loopback uses TLS, so if the node has none, write http://{}, \
+                 which sends the token unencrypted",
+                without_scheme(address)
+            );
+        }
         Error::new(ErrorCode::Unavailable, message)
     })
 }

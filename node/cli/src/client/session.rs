@@ -10,7 +10,8 @@ use sha2::{Digest as _, Sha256};
 
 /// Returns the file for a server's session, which may not exist.
 pub(crate) fn file(server: &str) -> Option<PathBuf> {
-    let digest = Sha256::digest(server.trim_start_matches("http://").trim_end_matches('/'));
+    let url = super::url_of(server);
+    let digest = Sha256::digest(url.trim_start_matches("http://").trim_end_matches('/'));
     Some(super::home_token_file()?.with_file_name("sessions").join(hex::encode(&digest[..8])))
 }
 
