@@ -13,7 +13,7 @@ use lakewright_catalog::command::{Command, Resource, Tagged as _};
 use lakewright_catalog::keyspace::Nodes;
 use lakewright_catalog::records::{JoinToken, NodeRecord, NodeState};
 use lakewright_catalog::{Catalog, Read as _};
-use lakewright_proto::{Error, ErrorCode, Feature, NodeId, TenantId};
+use lakewright_proto::{Error, ErrorCode, NodeId, TenantId};
 use lakewright_server::auth::Action;
 use lakewright_server::cluster::leader::health::seen;
 use lakewright_server::cluster::leader::reconciler::unplaced;
@@ -51,9 +51,6 @@ impl AdminService {
         Ok(pb::Cluster {
             id: id.to_string(),
             leader,
-            leader_keeps_votes: members
-                .iter()
-                .any(|n| n.id.0 == leader && n.level < Feature::DrainingVotes.level()),
             members: members.iter().map(checked).collect(),
             unplaced: unplaced(&work, &members, &links.news.refusals()),
         })

@@ -31,15 +31,13 @@ const KINDS: &str = "\
     stream_unknown text_read_as_null title_passed total_kept values_unreadable wal_retained \
     watch webhook_gone webhook_test zeros_dropped";
 
-/// Returns a message for each kind that no alert has, other than those that are `stored`.
-pub(super) fn unknown(kinds: &[String], stored: &[String]) -> Vec<String> {
-    let known: Vec<&str> = KINDS.split(' ').collect();
-    let unknown =
-        kinds.iter().filter(|kind| !known.contains(&kind.as_str()) && !stored.contains(kind));
-    unknown.map(|kind| format!("unknown alert kind {kind:?}{}", suggestion(kind, &known))).collect()
-}
-
 /// Fails for a kind that no alert has, unless it is among those that are `stored`.
 pub(crate) fn require_known(kinds: &[String], stored: &[String]) -> Result<(), Error> {
-    unknown(kinds, stored).into_iter().next().map_or(Ok(()), |message| Err(invalid(message)))
+    let known: Vec<&str> = KINDS.split(' ').collect();
+    match kinds.iter().find(|kind| !known.contains(&kind.as_str()) && !stored.contains(kind)) {
+        Some(kind) => {
+            Err(invalid(format!("unknown alert kind {kind:?}{}", suggestion(kind, &known))))
+        }
+        None => Ok(()),
+    }
 }

@@ -72,10 +72,7 @@ impl AdminService {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageWebhooks)?;
         let r = request.into_inner();
         let by = self.requester(&caller, &r.request_id, &r)?;
-        // Released programs create webhooks with unknown kinds, but none of the format Teams.
-        let tolerated = if r.format() == pb::WebhookFormat::Teams { &[][..] } else { &r.kinds[..] };
-        let Checked { url, format, secret } = self.check_webhook(&caller.tenant, &r, tolerated)?;
-        let notices = alert_kinds::unknown(&r.kinds, &[]);
+        let Checked { url, format, secret } = self.check_webhook(&caller.tenant, &r, &[])?;
         let tenant = caller.tenant.id;
         let sealed =
             self.seal_for(Purpose::Webhook { tenant, name: &r.name, version: 1 }, &secret)?;
@@ -108,7 +105,7 @@ impl AdminService {
                 String::new()
             }
         };
-        Ok(pb::CreateWebhookResponse { webhook: Some(message(&created)), secret, notices })
+        Ok(pb::CreateWebhookResponse { webhook: Some(message(&created)), secret })
     }
 
     pub(crate) async fn update_webhook(

@@ -117,7 +117,6 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             };
             let created =
                 admin.create_webhook(request).await.map_err(|s| explain(&s))?.into_inner();
-            created.notices.iter().for_each(|notice| ctx.out.remark(&format!("warning: {notice}")));
             let mut shown = created.webhook.as_ref().map_or_else(|| json!({}), views::webhook);
             if created.secret.is_empty() {
                 return ctx.out.summary(&done, &shown);

@@ -12,8 +12,6 @@ use crate::Context;
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// Time for the vote of a node to move after its work has, which allows for an election.
 const VOTE_TIMEOUT: Duration = Duration::from_secs(30);
-/// Time for clients to finish. Released scripts expect success, so its end is not an error.
-const DEFAULT_TIMEOUT: Duration = Duration::from_secs(300);
 /// The least time between reports of the clients' work, which can change at every poll.
 const REPORT_INTERVAL: Duration = Duration::from_secs(5);
 
@@ -30,34 +28,24 @@ pub(super) fn in_progress(member: &Member) -> Option<String> {
 }
 
 /// Waits until a node has no work and the quorum does not need it, and reports the outcome.
-pub(super) async fn wait(ctx: &Context, node: u64, timeout: Option<Duration>) -> Result<(), Error> {
-    let member = poll(ctx, node, timeout.unwrap_or(DEFAULT_TIMEOUT)).await?;
-    let mut text = match in_progress(&member) {
-        Some(work) => format!("node {node} still has {work} in progress"),
-        None if member.report_pending => format!("node {node} has not reported its work"),
-        None => format!("node {node} has no work left"),
+pub(super) async fn wait(ctx: &Context, node: u64, timeout: Duration) -> Result<(), Error> {
+    let member = poll(ctx, node, timeout).await?;
+    let left = match in_progress(&member) {
+        Some(work) => Some(format!("still has {work} in progress")),
+        None => member.report_pending.then(|| "has not reported its work".to_owned()),
     };
-    let is_busy = member.report_pending || !member.in_progress.is_empty();
-    if is_busy && timeout.is_some() {
-        let message = format!("{text}; it remains draining, so drain it again to keep waiting");
+    if let Some(left) = left {
+        let message =
+            format!("node {node} {left}; it remains draining, so drain it again to keep waiting");
         return Err(Error::new(ErrorCode::Unavailable, message));
     }
-    // An older leader leaves the node needed, which must not prevent that leader's upgrade.
-    text += match (member.needed_for_quorum, is_busy) {
-        (true, _) => {
-            ", but writes will pause while it is stopped, because the leader's older version \
-             cannot move its vote"
-        }
-        (false, true) => "; stopping it cancels what outlasts node.shutdown_timeout",
-        (false, false) => " and can be stopped",
-    };
     let outcome = json!({
         "node": node,
         "drained": true,
         "needed_for_quorum": member.needed_for_quorum,
         "in_progress": counts(&member),
     });
-    ctx.out.summary(&text, &outcome)
+    ctx.out.summary(&format!("node {node} has no work left and can be stopped"), &outcome)
 }
 
 /// Returns the member's last state. `limit` applies only to the work of its clients.
@@ -78,7 +66,7 @@ async fn poll(ctx: &Context, node: u64, limit: Duration) -> Result<Member, Error
             if reported.replace(left) != Some(left) {
                 ctx.out.hint(&format!("node {node} has {left} shards and buckets left"));
             }
-        } else if member.needed_for_quorum && !found.leader_keeps_votes {
+        } else if member.needed_for_quorum {
             if needed_since.get_or_insert_with(Instant::now).elapsed() > VOTE_TIMEOUT {
                 let message = format!(
                     "do not stop node {node}: the quorum needs its vote, and no other node can \
