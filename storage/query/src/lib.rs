@@ -23,9 +23,7 @@ pub use crate::planning::metrics::MetricCell;
 pub use crate::planning::planned::Planned;
 pub use crate::relations::client::backend::{Backend, Control, Effects};
 pub use crate::relations::client::session_settings::SessionSettings;
-pub use crate::relations::client::settings::{
-    posix_zone, setting, Setting, COMPATIBILITY, POSTGRES_VERSION,
-};
+pub use crate::relations::client::settings::{posix_zone, setting, Setting, POSTGRES_VERSION};
 pub use crate::relations::indexed_rows::IndexedRows;
 pub use crate::relations::indexes::OpenIndex;
 pub use crate::relations::marts::{BuiltinPacks, LoadedPack, MartShape, Substitute};
@@ -44,7 +42,6 @@ pub use crate::statements::listing::TableListing;
 pub use crate::statements::origins::{is_padded, origin};
 pub use crate::statements::short::{Pattern, ShortPlan, ShortQuery, ShortText};
 pub use crate::statements::trace::found::Traced;
-pub use lakewright_sql::notices::of_setting as setting_notice;
 pub use lakewright_sql::rewrite::limits::check_text as check_statement_text;
 pub use lakewright_sql::text;
 

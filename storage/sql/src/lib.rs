@@ -17,7 +17,6 @@ pub mod codec;
 pub mod declared;
 pub mod dialect;
 pub mod functions;
-pub mod notices;
 pub mod relations;
 pub mod rewrite;
 pub mod rules;
@@ -63,24 +62,19 @@ pub fn prepare(plan: LogicalPlan) -> DfResult<LogicalPlan> {
 }
 
 /// Rewrites a statement so that DataFusion plans it with PostgreSQL's semantics.
-///
-/// With `is_strict`, `*` lists the keys of every USING join first, and the difference of
-/// `date + interval` and a date is an interval. A cast to `char(n)` is then padded.
-pub fn normalize(statement: &mut Statement, tables: &Tables, is_strict: bool) -> DfResult<()> {
+pub fn normalize(statement: &mut Statement, tables: &Tables) -> DfResult<()> {
     // Syntax is expanded first, so that the name passes see the final expressions.
     shadowing::rename(statement);
     queries::expand(statement)?;
-    if is_strict {
-        let _: ControlFlow<()> = walk::visit_expressions_mut(statement, |expr| {
-            functions::syntax::subtract_as_timestamps(expr);
-            ControlFlow::Continue(())
-        });
-    }
-    functions::rewrite(statement, tables, is_strict)?;
+    let _: ControlFlow<()> = walk::visit_expressions_mut(statement, |expr| {
+        functions::syntax::subtract_as_timestamps(expr);
+        ControlFlow::Continue(())
+    });
+    functions::rewrite(statement, tables)?;
     row_values::expand(statement);
 
     if Tables::are_needed(statement) {
-        using::resolve(statement, tables, is_strict)?;
+        using::resolve(statement, tables)?;
         // The key of a full join is now an alias, which can shadow a sort key.
         functions::sorted::rewrite(statement);
     }
@@ -93,6 +87,6 @@ pub fn normalize(statement: &mut Statement, tables: &Tables, is_strict: bool) ->
     constant_keys::remove(statement);
     precedence::normalize(statement);
     star::strip_passport_call(statement);
-    dialect::literals::add_notes(statement, is_strict);
+    dialect::literals::add_notes(statement);
     Ok(())
 }

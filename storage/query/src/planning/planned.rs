@@ -149,11 +149,6 @@ impl Planned {
         Ok(self.optimized.get_or_init(|| Opaque::new(typed)))
     }
 
-    /// Returns whether the query truncates a quotient of aggregates, once its schema is known.
-    pub(crate) fn truncates_aggregate(&self) -> bool {
-        self.optimized.get().is_some_and(|typed| typed.truncates_aggregate)
-    }
-
     /// Returns the number of executions, or `None` for a single one.
     pub(crate) fn runs(&self) -> Option<usize> {
         self.each.as_ref().map(|e| e.rows.num_rows())

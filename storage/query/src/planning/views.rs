@@ -19,7 +19,6 @@ use datafusion::sql::parser::Statement;
 use datafusion::sql::sqlparser::ast::ObjectName;
 use lakewright_proto::{async_impl, reasons, Error, ErrorCode, Layer};
 use lakewright_sql::rewrite::limits;
-use lakewright_sql::typing::earlier;
 use lakewright_storage::table::schemas::gold_columns;
 use lakewright_storage::table::stored_schema::query_schema;
 
@@ -28,7 +27,6 @@ use crate::execution::opaque::Opaque;
 use crate::planning::catalog::TenantCatalog;
 use crate::planning::client::sequences::sequence_rows;
 use crate::planning::planner::Planner;
-use crate::planning::result_types;
 use crate::relations::names::normalized;
 use crate::relations::scope::{search, Scope};
 use crate::relations::tables::scan::{hidden_columns, ADDRESS};
@@ -172,13 +170,7 @@ async fn expand_view(
     let columns = positions(view, plan.schema())?.into_iter().zip(view.names()).map(column);
     let columns: Vec<Expr> = columns.collect();
     let plan = Projection::try_new(columns, Arc::new(plan)).map_err(|e| query_error(&e))?;
-    let mut plan = LogicalPlan::Projection(plan);
-    let is_newer = result_types::has_postgres_expressions(&inner.scope)?
-        || !planner.scope.compatibility().has(lakewright_proto::Behaviour::PostgresText);
-    if is_newer && !result_types::has_postgres_expressions(&planner.scope)? {
-        plan = earlier::exempt(plan).map_err(|e| query_error(&e))?;
-    }
-    Ok(Arc::new(ViewTable::new(plan, None)))
+    Ok(Arc::new(ViewTable::new(LogicalPlan::Projection(plan), None)))
 }
 
 /// Returns the session that plans a view's query, which uses the default search path.
@@ -261,15 +253,24 @@ pub(crate) fn positions(view: &SavedView, output: &DFSchema) -> Result<Vec<usize
     if fields.iter().map(|f| f.name()).eq(view.names().map(|(own, _)| own)) {
         return Ok((0..fields.len()).collect());
     }
-    let position = |(own, _): (&String, &String)| {
+    let has_same_width = view.names().count() == fields.len();
+    let position = |(place, (own, _)): (usize, (&String, &String))| {
         let mut same = (0..fields.len()).filter(|at| fields[*at].name() == own);
         match (same.next(), same.next()) {
             (Some(at), None) => Ok(at),
+            // The name of an expression shows how it was rewritten, which varies by release.
+            (None, _)
+                if has_same_width
+                    && own.contains(['(', '['])
+                    && output.qualified_field(place).0.is_none() =>
+            {
+                Ok(place)
+            }
             (None, _) => Err(invalid(format!("its query no longer returns column {own}"))),
             _ => Err(invalid(format!("its query now returns column {own} more than once"))),
         }
     };
-    view.names().map(position).collect()
+    view.names().enumerate().map(position).collect()
 }
 
 /// Applies the limits of one statement to a view together with the views that it expands.

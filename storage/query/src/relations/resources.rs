@@ -8,7 +8,7 @@ use datafusion::execution::SessionState;
 use lakewright_catalog::keyspace::Tenants;
 use lakewright_catalog::records::AccessRules;
 use lakewright_catalog::{Catalog, ManifestCache, Read, ReadCache};
-use lakewright_proto::{Error, ErrorCode, Layer, Release, TenantId};
+use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
 use lakewright_search::embed::Embedder;
 use lakewright_search::segments::Segments;
 use lakewright_storage::cache::Cache;
@@ -137,7 +137,7 @@ pub(crate) struct Resources {
     pub(crate) derivations: Arc<Cache<(TenantId, u64, u128), Derivation>>,
     pub(crate) cluster: Arc<Cluster>,
     /// Caches each tenant's slug and the oldest readable catalog version.
-    known: Arc<ReadCache<TenantId, (String, u64, Release)>>,
+    known: Arc<ReadCache<TenantId, (String, u64)>>,
     pub(crate) rules: Arc<ReadCache<(TenantId, u64), Arc<AccessRules>>>,
     pub(crate) node: Arc<Node>,
     /// The templates of recently active tenants.
@@ -293,10 +293,10 @@ impl Resources {
             let Some(record) = view.get::<Tenants>(&tenant)? else { return Ok(None) };
             let oldest = view.cluster()?.map_or(0, |c| c.oldest_readable);
             let oldest = oldest.max(view.erasure_floor(&tenant)?);
-            Ok::<_, Error>(Some((record.slug, oldest, view.compatibility(tenant)?)))
+            Ok::<_, Error>(Some((record.slug, oldest)))
         };
         let known = self.known.get(self.catalog.store(), tenant, read)?;
-        let (slug, oldest, compatibility) =
+        let (slug, oldest) =
             known.ok_or_else(|| Error::new(ErrorCode::NotFound, "the tenant does not exist"))?;
         // Read last, so that the current version is never older than the oldest readable one.
         let current = self.version()?;
@@ -325,7 +325,6 @@ impl Resources {
             options: self.options.within(session_settings.timeout),
             tenant,
             slug,
-            compatibility,
             resources: self.clone(),
             views: ViewScope::default(),
             definitions: None,

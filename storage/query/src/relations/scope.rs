@@ -9,7 +9,7 @@ use arrow_schema::SchemaRef;
 use datafusion::catalog::TableProvider;
 use lakewright_catalog::records::Table;
 use lakewright_catalog::{Catalog, ManifestCache, TableSnapshot};
-use lakewright_proto::{Behaviour, Error, ErrorCode, Layer, Release, TenantId};
+use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
 use lakewright_search::segments::Segments;
 use lakewright_sql::rewrite::names::star::is_hidden;
 use lakewright_storage::deletion_vector::DeletedRows;
@@ -59,8 +59,6 @@ pub(crate) struct Scope {
     pub(crate) tenant: TenantId,
     /// The tenant's slug, which is the SQL catalog name.
     pub(crate) slug: String,
-    /// The tenant's setting when the session was opened.
-    pub(crate) compatibility: Release,
     /// The user and their session settings.
     pub(crate) session_settings: Arc<SessionSettings>,
     pub(crate) version: u64,
@@ -92,9 +90,9 @@ impl fmt::Debug for Scope {
 }
 
 impl Scope {
-    /// Returns whether the client gets a behaviour of PostgreSQL, by its tenant or its own option.
-    pub(crate) fn follows_postgres(&self, behaviour: Behaviour) -> bool {
-        self.compatibility.has(behaviour) || self.session_settings.has_postgres_types()
+    /// Returns whether the result goes to a client of the PostgreSQL listener, even from inside a view.
+    pub(crate) fn answers_listener(&self) -> bool {
+        self.session_settings.backend.is_some() && !self.views.is_writing
     }
 
     /// Looks up a table in one schema.
@@ -345,11 +343,6 @@ impl Scope {
         }
         let all = self.keys.business(&self.catalog, self.tenant)?;
         Ok(all.get(table).cloned().unwrap_or_default())
-    }
-
-    /// Returns the tenant's `compatibility` setting.
-    pub(crate) fn compatibility(&self) -> Release {
-        self.compatibility
     }
 
     /// Returns the first schema on the search path that has a table.

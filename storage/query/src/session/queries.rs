@@ -5,13 +5,13 @@ use std::sync::Arc;
 use arrow_array::RecordBatch;
 use arrow_schema::SchemaRef;
 use futures::future::BoxFuture;
-use lakewright_proto::{boxed, Behaviour, Error, Layer, Release, TenantId};
+use lakewright_proto::{boxed, Error, Layer, TenantId};
 use lakewright_storage::pack::SearchIndex;
 
 use crate::execution::stream::QueryStream;
 use crate::planning::access::indexes::{exposure, Exposure};
+use crate::planning::catalog;
 use crate::planning::planned::Planned;
-use crate::planning::{catalog, result_types};
 use crate::relations::indexed_rows::IndexedRows;
 use crate::relations::indexes::OpenIndex;
 use crate::relations::passport::Passport;
@@ -45,11 +45,6 @@ impl QuerySession {
     #[boxed]
     pub async fn passport(&self, planned: &Planned) -> Result<Passport, Error> {
         passport::passport(&self.planner, planned).await
-    }
-
-    /// Returns whether the client gets a behaviour of PostgreSQL, by its tenant or its own option.
-    pub fn follows_postgres(&self, behaviour: Behaviour) -> bool {
-        result_types::follows_postgres(&self.planner.scope, behaviour)
     }
 
     /// Opens an index at the session's version.
@@ -131,11 +126,6 @@ impl QuerySession {
     /// Returns the columns that hold the source's key. Empty unless they identify a row.
     pub fn business_key(&self, layer: Layer, table: &str) -> Result<Vec<String>, Error> {
         self.planner.scope.business_key(layer, table)
-    }
-
-    /// Returns the tenant's `compatibility` setting.
-    pub fn compatibility(&self) -> Release {
-        self.planner.scope.compatibility()
     }
 
     /// Returns the first schema on the search path that has a table.

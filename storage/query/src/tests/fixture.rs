@@ -143,10 +143,7 @@ impl Lake {
     }
 
     fn tenant_record(&self, id: TenantId, slug: &str) -> Tenant {
-        let (slug, name, plan) = (slug.into(), slug.into(), "standard".into());
-        let (status, created_at) = (Status::Active, 0);
-        let (postgres_compatibility, compatibility) = (false, Some(Default::default()));
-        Tenant { id, slug, name, plan, status, created_at, postgres_compatibility, compatibility }
+        Tenant::new(id, slug.into(), slug.into(), "standard".into(), 0)
     }
 
     pub async fn propose(&self, command: Command) -> Reply {

@@ -1,8 +1,9 @@
-//! Gives PostgreSQL's meaning to the forms that Lakewright otherwise reads differently.
+//! Gives PostgreSQL's meaning to the forms for which DataFusion and Rust's regular expressions have
+//! their own.
 //!
 //! ```text
-//! Before: tags[n], at AT TIME ZONE '+02:00'
-//! After:  tags[greatest(n, 0)], at AT TIME ZONE '-02:00'
+//! Before: tags[n], note ~ '\b'
+//! After:  tags[greatest(n, 0)], note ~ '\x08'
 //! ```
 
 use std::ops::ControlFlow;
@@ -47,7 +48,6 @@ impl VisitorMut for Strict {
             Expr::Cast { data_type: DataType::Char(length @ None), .. } => {
                 *length = Some(CharacterLength::IntegerLength { length: 1, unit: None });
             }
-            Expr::AtTimeZone { time_zone, .. } => invert(time_zone),
             Expr::BinaryOp {
                 op:
                     BinaryOperator::PGRegexMatch
@@ -62,7 +62,6 @@ impl VisitorMut for Strict {
                 let name = f.name.to_string().to_ascii_lowercase();
                 let args = arguments(f).unwrap_or_default();
                 match name.as_str() {
-                    "timezone" => args.into_iter().take(1).for_each(invert),
                     "unnest" => args.into_iter().for_each(flatten),
                     "array_dims" => {
                         if let Some(bounds) = from_template(DIMENSIONS, vec![expr.clone()]) {
@@ -107,13 +106,5 @@ fn bound(access: &mut AccessExpr) {
     for position in positions.into_iter().filter(|position| !matches!(position, Expr::Value(_))) {
         let zero = Expr::value(Value::Number("0".to_owned(), false));
         *position = call("greatest", vec![take_expr(position), zero]);
-    }
-}
-
-fn invert(zone: &mut Expr) {
-    match literal(zone).and_then(|offset| offset.split_at_checked(1)) {
-        Some(("+", rest)) => *zone = text(&format!("-{rest}")),
-        Some(("-", rest)) => *zone = text(&format!("+{rest}")),
-        _ => {}
     }
 }

@@ -9,7 +9,7 @@
 use std::collections::HashMap;
 
 use arrow_schema::DataType;
-use datafusion::common::tree_node::{Transformed, TreeNode as _};
+use datafusion::common::tree_node::Transformed;
 use datafusion::common::ScalarValue;
 use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::expr::ScalarFunction;
@@ -27,8 +27,8 @@ use crate::walk::{Rewrite as _, RewritePlan as _};
 
 /// Aggregate and window functions that return values of their first argument.
 const SELECTING: [&str; 6] = ["array_agg", "first_value", "lag", "last_value", "lead", "nth_value"];
-/// The functions whose documents released clients receive as `text`.
-const RELEASED: [&str; 6] =
+/// The functions whose result is `text` if the catalog lists their source as that.
+const LIKE_SOURCE: [&str; 6] =
     ["json_at", "json_build_object", "json_element", "json_get_json", "json_in", "jsonb_in"];
 
 /// Returns the default that marks a `jsonb` column whose stored schema says only that it is text.
@@ -36,14 +36,14 @@ pub fn unlisted_marker() -> Expr {
     lit("jsonb")
 }
 
-/// Returns `json` or `jsonb` for such a column, and whether clients get that type in every session.
-pub fn type_of(plan: &LogicalPlan, at: usize) -> Option<(&'static str, bool)> {
+/// Returns `json` or `jsonb` for such a column.
+pub fn type_of(plan: &LogicalPlan, at: usize) -> Option<&'static str> {
     let mut search = Search::default();
     match search.output(plan, at) {
         _ if !plan.schema().field(at).data_type().is_string() => None,
         _ if search.is_unlisted && !search.is_always_typed => None,
-        Shape::Json => Some(("json", search.is_always_typed)),
-        Shape::Jsonb => Some(("jsonb", search.is_always_typed)),
+        Shape::Json => Some("json"),
+        Shape::Jsonb => Some("jsonb"),
         _ => None,
     }
 }
@@ -69,6 +69,7 @@ pub(crate) fn resolve(plan: LogicalPlan) -> DfResult<LogicalPlan> {
 #[derive(Default)]
 struct Search {
     known: HashMap<(*const LogicalPlan, usize), Shape>,
+    /// Whether a function makes a document of the value, whatever its source.
     is_always_typed: bool,
     /// Whether the catalog lists a source of the value as `text`.
     is_unlisted: bool,
@@ -169,15 +170,6 @@ impl Search {
                 let known = std::mem::take(&mut self.known);
                 let shape = self.output(&query.subquery, 0);
                 self.known = known;
-                // SQLAlchemy reads an identity column's options in this way, and needs a document.
-                // The table was empty in the releases that sent text.
-                let is_sequences = |plan: &LogicalPlan| {
-                    Ok(
-                        matches!(plan, LogicalPlan::TableScan(scan) if scan.table_name.table() == "pg_sequence"),
-                    )
-                };
-                self.is_always_typed |=
-                    shape != Shape::Plain && query.subquery.exists(is_sequences).unwrap_or(false);
                 shape
             }
             Expr::Alias(e) => self.expression(&e.expr, inputs),
@@ -224,12 +216,11 @@ impl Search {
             "json_in" | "json_object" | "json_strip_nulls" => Shape::Json,
             _ if ENCODERS.iter().any(|f| f.name == name) => {
                 self.row(args.iter(), inputs);
-                self.is_always_typed |= args.iter().any(describes_sequence);
                 Shape::Json
             }
             _ => return Shape::Plain,
         };
-        self.is_always_typed |= !RELEASED.contains(&name);
+        self.is_always_typed |= !LIKE_SOURCE.contains(&name);
         shape
     }
 
@@ -265,13 +256,6 @@ impl Search {
         self.known.insert(key, shape.clone());
         shape
     }
-}
-
-/// Returns whether a value is a column of `pg_sequence`, from which SQLAlchemy builds a document.
-/// That table was empty in the releases that sent such documents as text.
-fn describes_sequence(value: &Expr) -> bool {
-    let table = value.try_as_col().and_then(|column| column.relation.as_ref());
-    table.is_some_and(|name| name.table() == "pg_sequence")
 }
 
 fn use_sort_key(value: &mut Expr) {

@@ -57,7 +57,7 @@ pub(super) fn keep_digits(statement: &mut Statement) {
 }
 
 /// Adds the notes for the typing pass. Must be the last rewrite, because they hide literals.
-pub(crate) fn add_notes(statement: &mut Statement, is_strict: bool) {
+pub(crate) fn add_notes(statement: &mut Statement) {
     let mut spellings = HashMap::new();
     let _: ControlFlow<()> = visit_expressions(&*statement, |expr| {
         if let Some((bits, written)) = number(expr).and_then(|n| Some((fraction(n)?.to_bits(), n)))
@@ -68,14 +68,12 @@ pub(crate) fn add_notes(statement: &mut Statement, is_strict: bool) {
         ControlFlow::Continue(())
     });
     let _: ControlFlow<()> = statement.walk_mut(&mut Notes { spellings, calls: 0 });
-    if is_strict {
-        let _: ControlFlow<()> = visit_expressions_mut(statement, |expr| {
-            if let Some(name) = varchar_name(expr) {
-                add_note(expr, &name);
-            }
-            ControlFlow::Continue(())
-        });
-    }
+    let _: ControlFlow<()> = visit_expressions_mut(statement, |expr| {
+        if let Some(name) = varchar_name(expr) {
+            add_note(expr, &name);
+        }
+        ControlFlow::Continue(())
+    });
 }
 
 /// Returns the type of a cast to `varchar`. One with a length is by now inside a call of `left`.
@@ -130,13 +128,21 @@ impl Notes {
     fn rows(&self, body: &mut SetExpr) {
         match body {
             SetExpr::Values(values) => {
+                let has_several = values.rows.len() > 1;
                 for value in values.rows.iter_mut().flat_map(|row| row.iter_mut()) {
-                    match value {
+                    let is_cast =
+                        matches!(value, Expr::Cast { .. } | Expr::Nested(_) | Expr::TypedString(_));
+                    let is_computed = matches!(
+                        value,
+                        Expr::Function(_) | Expr::Case { .. } | Expr::BinaryOp { .. }
+                    );
+                    match is_cast {
                         // This tells a written cast from the one that the planner adds.
-                        Expr::Cast { .. } | Expr::Nested(_) | Expr::TypedString(_) => {
-                            add_note(value, notes::IMPLICIT);
-                        }
-                        _ => self.literal(value),
+                        true => add_note(value, notes::IMPLICIT),
+                        false => self.literal(value),
+                    }
+                    if has_several && (is_cast || is_computed) {
+                        add_note(value, notes::CELL);
                     }
                 }
             }

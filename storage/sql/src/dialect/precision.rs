@@ -34,7 +34,10 @@ pub(super) fn widen(mut expr: Expr, schema: &DFSchema) -> Transformed<Expr> {
             results.extend(case.else_expr.as_deref_mut());
             align(tests, schema) | align(results, schema)
         }
-        Expr::ScalarFunction(call) if UNIFORM.contains(&call.func.name()) => {
+        Expr::ScalarFunction(call)
+            if UNIFORM.contains(&call.func.name())
+                || matches!(call.name(), "make_array" | "nvl") =>
+        {
             align(call.args.iter_mut().collect(), schema)
         }
         _ => false,

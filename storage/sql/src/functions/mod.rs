@@ -83,7 +83,7 @@ pub(crate) fn unregistered() -> [Arc<ScalarUDF>; 9] {
 }
 
 /// Rewrites syntax that DataFusion cannot plan.
-pub(super) fn rewrite(statement: &mut Statement, tables: &Tables, is_strict: bool) -> DfResult<()> {
+pub(super) fn rewrite(statement: &mut Statement, tables: &Tables) -> DfResult<()> {
     sets::rewrite(statement);
     if series::names::rewrite(statement) {
         relations::series::resolve(statement, tables)?;
@@ -93,6 +93,6 @@ pub(super) fn rewrite(statement: &mut Statement, tables: &Tables, is_strict: boo
     forms::rewrite(statement);
     extras::rewrite(statement);
     sorted::rewrite(statement);
-    postgres::rewrite(statement, is_strict);
+    postgres::rewrite(statement);
     Ok(())
 }

@@ -56,9 +56,14 @@ impl ExprPlanner for Operands {
         match (&e.op, &left, &right) {
             (BinaryOperator::Custom(name), ..) if name == notes::OPERATOR => {
                 let note = e.right.as_literal().map(ToString::to_string).unwrap_or_default();
-                return Ok(PlannerResult::Planned(match left.is_null() {
-                    true => e.left,
-                    false => noted(e.left, left, &note),
+                return Ok(PlannerResult::Planned(match (note.as_str(), left.clone()) {
+                    (notes::CELL, DataType::Timestamp(unit, zone))
+                        if unit < TimeUnit::Microsecond =>
+                    {
+                        noted(e.left, DataType::Timestamp(TimeUnit::Microsecond, zone), IMPLICIT)
+                    }
+                    (notes::CELL, _) | (_, DataType::Null) => e.left,
+                    (note, own) => noted(e.left, own, note),
                 }));
             }
             (Multiply, DataType::Decimal128(_, a), DataType::Decimal128(_, b)) if a + b > 38 => {

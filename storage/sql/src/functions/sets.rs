@@ -52,7 +52,7 @@ fn list(function: &str, (column, lister): (&str, &str), mut args: Vec<Expr>) -> 
 fn called(expr: &Expr) -> Option<String> {
     let Expr::Function(function) = expr else { return None };
     let name = function.name.to_string().to_ascii_lowercase();
-    // Outside FROM, `json_object_keys` returns a list.
+    // Outside FROM, the client rewrites unnest the list of `json_object_keys`, like that of a series.
     (columns(&name).is_some() && name != "json_object_keys").then_some(name)
 }
 

@@ -261,7 +261,11 @@ fn rewrite_call(function: &mut Function) -> Option<Expr> {
             "(make_time($1, $2, 0) + make_interval(0, 0, 0, 0, 0, 0, $3))"
         }
         ("make_timestamptz", 6) => "CAST(make_timestamp($1, $2, $3, $4, $5, $6) AS TIMESTAMPTZ)",
-        ("make_timestamptz", 7) => "timezone($7, make_timestamp($1, $2, $3, $4, $5, $6))",
+        // Unlike that of AT TIME ZONE, this offset counts east of Greenwich.
+        ("make_timestamptz", 7) => {
+            "timezone(CASE WHEN left($7, 1) IN ('+', '-') THEN translate($7, '+-', '-+') ELSE $7 END, \
+             make_timestamp($1, $2, $3, $4, $5, $6))"
+        }
         ("regexp_replace", 4) if has_start => "regexp_substitute($1, $2, $3, '', $4)",
         ("regexp_replace", 5) if literal(args[4]).is_some() => {
             "regexp_substitute($1, $2, $3, $5, $4)"

@@ -23,7 +23,7 @@ use datafusion::logical_expr::{
 use datafusion::optimizer::{ApplyOrder, OptimizerConfig, OptimizerRule};
 use datafusion::physical_expr_common::datum::apply;
 
-use crate::functions::numeric::{floats, tolerate_zero, NEGATE};
+use crate::functions::numeric::{floats, NEGATE};
 use crate::functions::time::midnight;
 use crate::walk::Rewrite as _;
 
@@ -72,33 +72,11 @@ impl OptimizerRule for Checked {
             }
             plan => merge_schema(&plan.inputs()),
         };
-        // Another condition may exclude the rows with a zero divisor, also from above a join.
-        let is_guarded = matches!(
-            plan,
-            LogicalPlan::Filter(_) | LogicalPlan::Join(_) | LogicalPlan::TableScan(_)
-        );
         let names = NamePreserver::new(&plan);
         plan.map_expressions(|expr| {
             let name = names.save(&expr);
-            Ok(expr
-                .rewrite_up(|e| match e {
-                    Expr::ScalarFunction(_) if is_guarded => Ok(tolerate_zero(e)),
-                    _ if is_conditional(&e) && !is_guarded => {
-                        e.rewrite_up(|e| Ok(tolerate_zero(e)))
-                    }
-                    _ => Ok(self.checked(e, &schema)),
-                })?
-                .update_data(|e| name.restore(e)))
+            Ok(expr.rewrite_up(|e| Ok(self.checked(e, &schema)))?.update_data(|e| name.restore(e)))
         })
-    }
-}
-
-/// Returns whether DataFusion may evaluate operands for rows that the expression excludes.
-fn is_conditional(e: &Expr) -> bool {
-    match e {
-        Expr::BinaryExpr(both) => both.op.is_logic_operator(),
-        Expr::AggregateFunction(call) => call.params.filter.is_some(),
-        _ => false,
     }
 }
 

@@ -130,7 +130,7 @@ impl Pass {
             Expr::Cast(cast) => note.is_none() && cast.field.data_type().is_floating(),
             other => matches!(other, Expr::BinaryExpr(_) | Expr::Between(_)),
         };
-        if self.is_strict && computes && all.iter().all(|value| value.of.is_scalar_number()) {
+        if computes && all.iter().all(|value| value.of.is_scalar_number()) {
             let has_real = all.iter().any(|value| value.of.kind == Kind::Float4);
             for value in &mut all {
                 if value.of.kind == Kind::Float4 || has_real && value.of.origin == Origin::Quoted {
@@ -154,7 +154,7 @@ impl Pass {
                     return apply_note(take(value), &note, to);
                 } else if involves_numbers(&value.of, to) {
                     return written_cast(take(value), to);
-                } else if self.is_strict && *to == DataType::Binary && value.of.held.is_string() {
+                } else if *to == DataType::Binary && value.of.held.is_string() {
                     value.expr = PARSE_BYTES.udf().call(vec![take(&mut value.expr)]);
                 }
             }
@@ -231,8 +231,6 @@ impl Pass {
                 value.of.kind = of.kind;
             }
             if both.iter().all(|value| value.of.is_scalar_number()) {
-                self.has_integer_division |=
-                    op == Operator::Divide && both.iter().all(|value| value.of.kind.is_integer());
                 return arithmetic(take(&mut both[0]), op, take(&mut both[1]));
             }
         }

@@ -8,7 +8,7 @@ use datafusion::functions::math::expr_fn as builtin;
 use datafusion::logical_expr::{cast, lit, Operator};
 
 use super::operators::arithmetic;
-use super::types::{decimal, Kind, Origin, UNCONSTRAINED};
+use super::types::{decimal, Kind, UNCONSTRAINED};
 use super::values::Value;
 use crate::functions::numeric::number::MAX_SCALE;
 use crate::functions::numeric::{decimals, floats};
@@ -81,11 +81,7 @@ pub(super) fn round(name: &str, mut value: Value, places: Option<Value>) -> DfRe
     };
     let held = decimal(value.whole() + 1, scale, value.of.is_wide() && value.whole() > 38);
     let expr = function.returning(&held, vec![value.expr, places.into_expr(&Int64)?])?;
-    let mut result = Value::new(expr, kind, held);
-    if value.of.kind == Kind::Numeric && kind == Kind::Decimal {
-        result.of.origin = Origin::Rounded;
-    }
-    Ok(result)
+    Ok(Value::new(expr, kind, held))
 }
 
 fn power(base: Value, exponent: Value) -> DfResult<Value> {

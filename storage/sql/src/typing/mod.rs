@@ -11,7 +11,6 @@
 
 mod branches;
 mod calls;
-pub mod earlier;
 mod expressions;
 mod math;
 mod operators;
@@ -20,7 +19,6 @@ mod parameters;
 mod plans;
 mod stored;
 mod times;
-mod truncation;
 mod types;
 mod values;
 
@@ -53,9 +51,7 @@ pub enum ResultTypes {
     Stored,
     /// The declared types, for a Flight SQL client.
     Arrow,
-    /// The declared types, for a protocol in which the scale is not part of a decimal's type.
-    Listener,
-    /// PostgreSQL's types.
+    /// PostgreSQL's types, for a client of that protocol.
     Postgres,
     /// PostgreSQL's types as far as a table can store them, for the models of a project.
     Model,
@@ -68,8 +64,6 @@ pub struct Typed {
     pub plan: LogicalPlan,
     /// For each column, the name of a PostgreSQL type that its Arrow type does not imply.
     pub type_names: Vec<Option<String>>,
-    /// Whether an integer division drops the fraction of a count or a sum.
-    pub truncates_aggregate: bool,
 }
 
 #[derive(Default)]
@@ -87,10 +81,6 @@ struct Pass {
     times: times::Times,
     /// Grows whenever a schema may have changed.
     changes: usize,
-    has_integer_division: bool,
-    /// Follows PostgreSQL where released programs may rely on another outcome: a zero divisor in a
-    /// condition is an error, and a stored `real` has single precision.
-    is_strict: bool,
 }
 
 impl Pass {
@@ -106,14 +96,13 @@ impl Pass {
 
 /// Types a plan. It must be applied once, before [`crate::prepare`].
 pub fn assign(plan: &LogicalPlan, state: &SessionState, to: ResultTypes) -> DfResult<Typed> {
-    let is_strict = matches!(to, ResultTypes::Postgres | ResultTypes::Model);
-    let mut pass = Pass { is_strict, ..Pass::default() };
+    let mut pass = Pass::default();
     let typed = pass.query(plan)?;
     let schema = LazyCell::new(|| output::declared(plan, state));
     let (mut columns, mut type_names) = (typed.columns(), vec![None; typed.types.len()]);
     for (at, column) in columns.iter_mut().enumerate() {
         if to == ResultTypes::Model {
-            let json = json::type_of(&typed.plan, at).map(|(name, _)| name.to_owned());
+            let json = json::type_of(&typed.plan, at).map(str::to_owned);
             type_names[at] =
                 json.or(output::to_model(column, || declared::modifiers::of_column(plan, at))?);
             continue;
@@ -122,24 +111,13 @@ pub fn assign(plan: &LogicalPlan, state: &SessionState, to: ResultTypes) -> DfRe
             type_names[at] = output::to_postgres(column)?;
             if column.of.kind == Kind::Int8 && declared::is_named(plan, at, declared::OID) {
                 type_names[at] = Some(declared::OID.to_owned());
+            } else if let Some(name) = json::type_of(&typed.plan, at) {
+                type_names[at] = Some(name.to_owned());
             }
         } else if pass.times.has_changes && column.of.element().is_temporal() {
             times::to_declared(column, schema.field(at).data_type(), to);
         } else if pass.changes > 0 && output::may_differ(&column.of) {
-            output::to_declared(column, schema.field(at).data_type(), to)?;
-        }
-        if matches!(to, ResultTypes::Listener | ResultTypes::Postgres)
-            && column.of.origin != Origin::View
-        {
-            let json = json::type_of(&typed.plan, at);
-            if let Some((name, _)) =
-                json.filter(|(_, always)| *always || to == ResultTypes::Postgres)
-            {
-                type_names[at] = Some(name.to_owned());
-            } else if column.of.kind == Kind::Named("tid") && column.of.held.is_string() {
-                // No released program has read this type as text.
-                type_names[at] = Some("tid".to_owned());
-            }
+            output::to_declared(column, schema.field(at).data_type())?;
         }
         if to != ResultTypes::Stored && column.of.kind == Kind::Named("bpchar") {
             if let Some(SqlType::Char(length)) = declared::of_column(plan, at) {
@@ -147,9 +125,7 @@ pub fn assign(plan: &LogicalPlan, state: &SessionState, to: ResultTypes) -> DfRe
             }
         }
     }
-    let truncates_aggregate =
-        pass.has_integer_division && truncation::truncates_aggregate(&typed.plan)?;
-    Ok(Typed { plan: typed.with_columns(columns)?.plan, type_names, truncates_aggregate })
+    Ok(Typed { plan: typed.with_columns(columns)?.plan, type_names })
 }
 
 /// Makes the columns of a view keep their declared types under [`ResultTypes::Postgres`] when they

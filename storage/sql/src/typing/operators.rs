@@ -5,7 +5,6 @@ use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::type_coercion::binary::BinaryTypeCoercer;
 use datafusion::logical_expr::{binary_expr, cast, lit, try_cast, when, Operator};
 
-use super::earlier;
 use super::types::{decimal, element, with_element, Kind, Origin, Type, UNCONSTRAINED};
 use super::values::Value;
 use crate::functions::numeric::convert::PARSE;
@@ -118,7 +117,6 @@ pub(super) fn apply_note(mut value: Value, note: &str, declared: &DataType) -> D
         notes::BIGINT if value.of.held.is_integer() => value.of.kind = Kind::Int8,
         notes::NUMERIC if value.of.kind.is_integer() => value.of.kind = Kind::Decimal,
         notes::BIGINT | notes::NUMERIC => {}
-        _ if earlier::NOTES.contains(&note) => return earlier::apply_note(value, note, declared),
         _ => match (Kind::named(note), value.as_text()) {
             (Some(kind), _) => value.of.kind = kind,
             (None, Some(_)) => {

@@ -8,7 +8,6 @@ use datafusion::logical_expr::LogicalPlan;
 
 use super::types::{decimal, element, with_element, Kind, Origin, Type};
 use super::values::Value;
-use super::ResultTypes;
 use crate::declared::UNIFORM_NUMERIC;
 use crate::functions::numeric::convert::parts;
 use crate::functions::numeric::decimals::dimensions;
@@ -17,6 +16,8 @@ use crate::functions::operands::PRODUCT;
 
 /// From this scale on, 128 bits leave too few digits before the point.
 const CRAMPED_SCALE: i8 = 30;
+/// The places of a `numeric` whose scale varies, in 128 bits.
+const STORED_SCALE: i32 = 20;
 
 /// Returns whether a column's declared type can differ from the one that holds it.
 pub(super) fn may_differ(of: &Type) -> bool {
@@ -38,7 +39,7 @@ pub(super) fn declared(plan: &LogicalPlan, state: &SessionState) -> DFSchemaRef 
 }
 
 /// Converts a column to its declared type, unless that cannot represent the result.
-pub(super) fn to_declared(value: &mut Value, declared: &DataType, to: ResultTypes) -> DfResult<()> {
+pub(super) fn to_declared(value: &mut Value, declared: &DataType) -> DfResult<()> {
     let (of, wanted) = (&value.of, element(declared));
     if of.element().is_nested() && wanted.is_nested() {
         return value.convert(declared.clone());
@@ -57,13 +58,11 @@ pub(super) fn to_declared(value: &mut Value, declared: &DataType, to: ResultType
         {
             DataType::Float64
         }
-        (_, Some(scale))
-            if to == ResultTypes::Listener
-                && of.origin == Origin::Rounded
-                && of.scale() > scale =>
-        {
-            return Ok(())
+        // The declared scale would round `0.40 / 1000000` to zero.
+        (DataType::Decimal128(..), Some(scale)) if scale < of.scale().min(STORED_SCALE) => {
+            DataType::Decimal128(38, of.scale().min(STORED_SCALE) as i8)
         }
+        (DataType::Decimal256(..), Some(scale)) if scale < of.scale() => of.element().clone(),
         (DataType::Decimal128(38, CRAMPED_SCALE..), _) if of.is_wide() => PRODUCT,
         (other, _) => other.clone(),
     };

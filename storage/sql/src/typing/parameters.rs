@@ -1,5 +1,5 @@
-//! Infers the types of parameters. Released clients know some as `text` or as another number, so
-//! the rules in this module apply only with `postgres_compatibility`.
+//! Infers the types of parameters. The rules in this module name PostgreSQL's types, so they apply
+//! only to the clients of that protocol.
 
 use std::collections::HashMap;
 use std::mem::take;

@@ -17,7 +17,6 @@ use super::types::{Kind, Origin, Type};
 use super::values::{Purpose, Value};
 use super::{stored, with_stack, Pass};
 use crate::declared;
-use crate::functions::numeric::reject_zero;
 use crate::rules::set_operations::is_set_operation;
 use crate::walk::columns::{sources, Source};
 use crate::walk::failures::CALL_PART;
@@ -221,17 +220,14 @@ impl Pass {
     }
 
     pub(super) fn whole_expression(&mut self, expr: &Expr, scope: &Scope) -> DfResult<Value> {
-        let mut value = self.expression(expr.clone(), scope).or_else(|error| {
-            // PostgreSQL rejects `make_date(2026, extract(month FROM d) / 3, 1)`, but released
-            // programs rely on the quotient being an integer.
+        let value = self.expression(expr.clone(), scope).or_else(|error| {
+            // PostgreSQL rejects `make_date(2026, extract(month FROM d) / 3, 1)`, where only
+            // an integer quotient has a meaning.
             match stored::truncate(expr.clone(), &scope.schema) {
                 Ok(new) if new.transformed => self.expression(new.data, scope).map_err(|_| error),
                 _ => Err(error),
             }
         })?;
-        if self.is_strict {
-            value.expr = value.expr.rewrite_up(|part| Ok(reject_zero(part)))?.data;
-        }
         self.changes += usize::from(value.expr != *expr);
         Ok(value)
     }

@@ -16,8 +16,7 @@ pub fn keep_fractions(plan: LogicalPlan) -> DfResult<LogicalPlan> {
     Ok(plan.rewrite_all_up(|node| rewrite_expressions(node, |e, _| e.rewrite_up(operand)))?.data)
 }
 
-/// The step of [`keep_fractions`] for one operand.
-pub(super) fn keep_fraction(operand: Expr) -> Transformed<Expr> {
+fn keep_fraction(operand: Expr) -> Transformed<Expr> {
     match notes::split(&operand) {
         (Some(notes::SHARE), value) => {
             Transformed::yes(noted(value.clone(), DataType::Float64, notes::NUMERIC))

@@ -79,8 +79,6 @@ pub(super) enum Origin {
     Literal,
     /// A quoted number beside a float, whose precision it takes.
     Quoted,
-    /// A quotient or the like that was rounded to a stated scale.
-    Rounded,
     Other,
 }
 

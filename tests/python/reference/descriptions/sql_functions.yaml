@@ -1,5 +1,5 @@
 # Functions that only the planner's rewrites call.
-internal: [bits_to_integer, bpchar, is_among, json_at, json_element, json_element_list, json_element_text, json_from_items, json_from_pairs, json_in, json_key_list, json_text_at, json_value_list, jsonb_concat, jsonb_contains, jsonb_delete, jsonb_delete_at, jsonb_delete_path, jsonb_in, jsonb_sort_key, percentile_position, regexp_match_list, regexp_substitute, similar_to_escape, like_any, like_escape, longest_run, parse_time, regclass, regnamespace, regtype, uuid_in, whole_seconds, "||", tid_in, tid_key]
+internal: [bits_to_integer, bpchar, is_among, json_at, json_element, json_element_list, json_element_text, json_from_items, json_from_pairs, json_or_null, json_in, json_key_list, json_text_at, json_value_list, jsonb_concat, jsonb_contains, jsonb_delete, jsonb_delete_at, jsonb_delete_path, jsonb_in, jsonb_sort_key, percentile_position, regexp_match_list, regexp_substitute, similar_to_escape, like_any, like_escape, longest_run, parse_time, regclass, regnamespace, regtype, uuid_in, whole_seconds, "||", tid_in, tid_key]
 
 # Lakewright's own functions. A key lists one or more calls, separated by semicolons.
 sections:

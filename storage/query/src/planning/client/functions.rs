@@ -144,9 +144,7 @@ pub(super) fn session_functions() -> Vec<Function> {
             let name = as_string(first(args)).unwrap_or_default();
             match super::setting_value(a.scope, &name) {
                 Some(value) => match settings::setting(&name) {
-                    Some(known) => {
-                        text(known.display(value, a.scope.session_settings.has_postgres_types()))
-                    }
+                    Some(known) => text(known.display(value)),
                     None => text(value),
                 },
                 None if is_true(args, 1) => maybe(None::<String>),
@@ -157,13 +155,7 @@ pub(super) fn session_functions() -> Vec<Function> {
                 }
             }
         }),
-        one("pg_is_in_recovery", 0..=0, Boolean, |a, _| {
-            let session = &a.scope.session_settings;
-            let read_only = session.settings.get("default_transaction_read_only");
-            flag(Some(
-                read_only.is_some_and(|value| value == "on") && !session.has_postgres_types(),
-            ))
-        }),
+        one("pg_is_in_recovery", 0..=0, Boolean, |_, _| flag(Some(false))),
         one("pg_encoding_to_char", 1..=1, Utf8, |_, _| text("UTF8")),
         one("pg_get_userbyid", 1..=1, Utf8, |a, args| match as_integer(first(args)) {
             Some(pg_catalog::OWNER) => user(a, args),

@@ -130,9 +130,8 @@ pub(super) fn setting_value(scope: &Scope, name: &str) -> Option<String> {
         "session_authorization" => Some(session.user.clone()),
         "ssl" => session.backend.as_ref().filter(|b| b.is_encrypted).map(|_| "on".to_owned()),
         "port" => session.backend.as_ref().map(|backend| backend.server.port().to_string()),
-        "timezone" if session.has_postgres_types() => session.zone.as_deref().map(posix_zone),
+        "timezone" => session.zone.as_deref().map(posix_zone),
         "server_version" if scope.session_settings.is_postgres => Some(POSTGRES_VERSION.to_owned()),
-        "timezone" => scope.session_settings.zone.as_ref().map(|z| z.to_string()),
         name => scope.session_settings.settings.get(name).cloned(),
     };
     Some(now.unwrap_or_else(|| known.default.to_owned()))

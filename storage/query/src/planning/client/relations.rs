@@ -7,7 +7,7 @@ use arrow_schema::{DataType, Field, Fields, Schema, SchemaRef};
 use datafusion::catalog::CatalogProvider as _;
 use lakewright_catalog::records::Table;
 use lakewright_proto::sql_type::SqlType;
-use lakewright_proto::{Behaviour, Error, Layer};
+use lakewright_proto::{Error, Layer};
 use lakewright_storage::error::Result;
 use lakewright_storage::table::stored_schema::{decode_schema, user_columns_first};
 
@@ -90,13 +90,7 @@ impl Relation {
 
     /// Returns the OID and modifier of a column's type.
     pub(super) fn type_of(&self, scope: &Scope, column: &Field) -> (i64, i64) {
-        let settings = &scope.session_settings;
-        types::of_column(
-            column,
-            settings.is_postgres && self.view.is_some(),
-            // A dump is text, and must create the columns as they were declared.
-            settings.has_postgres_types() || self.sql_table().is_some() && is_dump(scope),
-        )
+        types::of_column(column, scope.answers_listener())
     }
 
     /// Returns the key, if it is a SQL table.
@@ -172,9 +166,6 @@ pub(crate) fn visible(
 ) -> Result<SchemaRef> {
     let mut hidden = match stored {
         _ if !scope.session_settings.is_postgres => return Ok(Arc::clone(all)),
-        _ if !scope.follows_postgres(Behaviour::PostgresListener) => {
-            return Ok(stored.map_or_else(|| Arc::clone(all), |_| Arc::new(user_columns_first(all))))
-        }
         Some((layer, name)) => scope.hidden_columns(&[*layer], name)?.unwrap_or_default(),
         None => Vec::new(),
     };

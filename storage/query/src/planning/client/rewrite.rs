@@ -43,8 +43,8 @@ const OID_TYPES: [&str; 3] = [REGCLASS, REGTYPE, REGNAMESPACE];
 /// column if the query has a table.
 const BARE: [&str; 2] = ["current_schema", "current_role"];
 
-/// Applies the client compatibility rewrites to a statement. `is_postgres` adds those that would
-/// change the result of a valid Flight SQL query.
+/// Applies the client compatibility rewrites to a statement. `is_postgres` reserves the names
+/// `user` and `localtimestamp`, which can be columns in Flight SQL.
 pub(crate) fn rewrite(
     statement: &mut Statement,
     state: &SessionState,
@@ -54,8 +54,7 @@ pub(crate) fn rewrite(
         *statement = query;
     }
     let types = CatalogTypes::of(statement);
-    let mut functions =
-        system::SystemFunctions { types: &types, is_postgres, assigned: Vec::new(), depth: 0 };
+    let mut functions = system::SystemFunctions { types: &types, assigned: Vec::new(), depth: 0 };
     if let ControlFlow::Break(message) = statement.walk_mut(&mut functions) {
         return plan_err!("{message}");
     }
@@ -74,7 +73,7 @@ impl VisitorMut for Rewrite<'_> {
 
     fn pre_visit_select(&mut self, select: &mut Select) -> ControlFlow<()> {
         alias_wildcard_duplicates(select);
-        sets::rewrite_series(select, self.is_postgres);
+        sets::rewrite_series(select);
         let has_table = !select.from.is_empty();
         for item in select.projection.iter_mut().filter(|_| !has_table) {
             if matches!(item, SelectItem::UnnamedExpr(Expr::Function(call)) if call.args == FunctionArguments::None && last(&call.name) == "user")

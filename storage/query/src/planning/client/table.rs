@@ -78,7 +78,7 @@ impl TableProvider for MetaProvider {
     }
 
     fn get_column_default(&self, column: &str) -> Option<&Expr> {
-        self.table.narrow.get(column).filter(|_| self.scope.session_settings.has_postgres_types())
+        self.table.narrow.get(column).filter(|_| self.scope.answers_listener())
     }
 
     fn supports_filters_pushdown(

@@ -117,25 +117,21 @@ pub fn pg_field_type(field: &Field) -> (u32, i32) {
     named.map_or_else(|| pg_type(field.data_type()), |oid| (oid, -1))
 }
 
-/// Returns the OID and modifier of a column as it was declared. Without `has_postgres_types`,
-/// results have the stored types, so only a view's declaration of the same format counts.
-pub(super) fn of_column(field: &Field, is_view: bool, has_postgres_types: bool) -> (i64, i64) {
+/// Returns the OID and modifier of a column. The results of the PostgreSQL listener have its declared
+/// type, and others its stored type.
+pub(super) fn of_column(field: &Field, is_listener: bool) -> (i64, i64) {
     let stored = of(field.data_type());
-    let Some(name) = field.metadata().get(SqlType::KEY) else { return stored };
+    let Some(name) = field.metadata().get(SqlType::KEY).filter(|_| is_listener) else {
+        return stored;
+    };
     let Some(oid) = by_name(SqlType::parse(name).map_or(name.as_str(), |own| own.pg_name())) else {
         return stored;
     };
     let modifier = name.strip_suffix(')').and_then(|name| name.split_once('('));
     let length = modifier.and_then(|(_, length)| length.parse::<i64>().ok());
-    let declared = match by_oid(oid) {
+    match by_oid(oid) {
         Some(element) if field.data_type().is_nested() => (element.list, -1),
         _ => (oid, length.map_or(-1, |length| length + 4)),
-    };
-    let has_same_format = declared.0 == stored.0 || is_string(declared.0);
-    if has_postgres_types || is_view && has_same_format {
-        declared
-    } else {
-        stored
     }
 }
 

@@ -170,9 +170,6 @@ impl Planner {
             refuse_updates(s)?;
             locks::note_locks(&self.scope, s);
             client::sequences::remove_casts(s, sql);
-            if !result_types::has_postgres_expressions(&self.scope)? {
-                lakewright_sql::typing::earlier::keep_syntax(s);
-            }
             if is_result {
                 client::qualify(s, &self.scope)?;
             }
@@ -186,18 +183,13 @@ impl Planner {
             let is_model = self.scope.is_in_model()?;
             client::rewrite(s, &self.state, is_postgres || is_model)
                 .map_err(|e| query_error(&e))?;
-            let is_strict =
-                is_model || is_postgres && self.scope.session_settings.has_postgres_types();
-            if is_strict {
-                dialect::disable_extensions(s);
-            }
+            dialect::disable_extensions(s);
             let resolved = DfStatement::Statement(s.clone());
             state = views::with_views(self, &resolved, with_searches).await?;
             let hides_extra =
                 is_model || is_result && !self.scope.session_settings.is_on("select_extra");
-            tables = self
-                .rewrite(s, sql, state.as_ref().unwrap_or(&self.state), hides_extra, is_strict)
-                .await?;
+            tables =
+                self.rewrite(s, sql, state.as_ref().unwrap_or(&self.state), hides_extra).await?;
         }
         let plan = plan_statement(state.as_ref().unwrap_or(&self.state), statement)
             .await
@@ -209,14 +201,13 @@ impl Planner {
         columns.apply(plan, &self.state).map_err(|e| query_error(&e))
     }
 
-    /// Applies the compatibility rewrites. `EXPLAIN` uses the same path.
+    /// Applies the rewrites that give a statement PostgreSQL's meaning. `EXPLAIN` uses the same path.
     async fn rewrite(
         &self,
         statement: &mut Statement,
         sql: &str,
         state: &SessionState,
         hides_extra: bool,
-        is_strict: bool,
     ) -> Result<Tables, Error> {
         let tables = match Tables::are_needed(statement) {
             true => Tables::of(statement, state, &self.hidden(statement, hides_extra)?).await,
@@ -231,7 +222,7 @@ impl Planner {
             keep_name(statement, EXTRA);
         }
         dialect::rewrite(statement).map_err(|e| query_error(&e))?;
-        lakewright_sql::normalize(statement, &tables, is_strict).map_err(|e| query_error(&e))?;
+        lakewright_sql::normalize(statement, &tables).map_err(|e| query_error(&e))?;
         self.omit_hidden(statement, sql, hides_extra)?;
         Ok(tables)
     }

@@ -16,7 +16,7 @@ use lakewright_catalog::keyspace::{AccessDays, Holds, LifecyclePolicies, Nodes, 
 use lakewright_catalog::records::{AccessCounts, NodeState};
 use lakewright_catalog::Read as _;
 use lakewright_proto::time::DAY_US;
-use lakewright_proto::{boxed, Error, Feature, TenantId};
+use lakewright_proto::{boxed, Error, TenantId};
 use lakewright_storage::clock::cluster_us;
 use lakewright_storage::error::{Result, StorageError};
 use lakewright_storage::integrity::embedded::Format;
@@ -76,11 +76,10 @@ impl Activity {
         let _turn = spool.turn.lock().await;
         *spool.file.lock() = None;
         let exists = self.catalog.view().get::<Tenants>(&tenant)?.is_some();
-        let can_count = self.catalog.supports(Feature::Usage)?;
         let (is_due, periods) = {
             let mut periods = spool.periods.lock();
             let age = |p: &Period| Duration::from_micros(cluster_us().abs_diff(p.opened_at));
-            let is_due = !exists || can_count && periods.iter().any(|p| age(p) >= count_after);
+            let is_due = !exists || periods.iter().any(|p| age(p) >= count_after);
             if is_due {
                 periods.iter_mut().for_each(|period| period.current = None);
             }

@@ -10,7 +10,6 @@ use datafusion::error::Result as DfResult;
 use lakewright_proto::Layer;
 
 use super::backend::Backend;
-use super::settings::COMPATIBILITY;
 use crate::relations::reads::Reads;
 use crate::relations::scope::{search, Scope, SEARCH};
 use crate::relations::tables::sequences::session::SequenceAccess;
@@ -31,8 +30,6 @@ pub struct SessionSettings {
     pub is_postgres: bool,
     /// The connection, on the PostgreSQL listener.
     pub backend: Option<Arc<Backend>>,
-    /// Whether the transaction reads one snapshot although the client did not ask for that.
-    pub has_implicit_snapshot: bool,
     /// Whether an administrator previews the user's access.
     pub is_preview: bool,
     /// What the transaction has read, if it has one snapshot.
@@ -42,12 +39,6 @@ pub struct SessionSettings {
 }
 
 impl SessionSettings {
-    /// Returns whether `postgres_compatibility` is on.
-    pub fn has_postgres_types(&self) -> bool {
-        self.backend.is_some()
-            && self.settings.get(COMPATIBILITY).is_some_and(|value| value == "on")
-    }
-
     /// Returns the schemas that `search_path` lists, which need not exist.
     pub(crate) fn listed_schemas(&self) -> impl Iterator<Item = &str> {
         self.settings.get("search_path").into_iter().flat_map(|path| path.split(", "))

@@ -12,8 +12,6 @@ use Accepts::{Anything, Choice, IsoDates, Nothing, OnlyDefault, Own, Switch, Typ
 
 use standard::{switch, Standard, STANDARD};
 
-/// The option that selects PostgreSQL's result types and `READ COMMITTED`.
-pub const COMPATIBILITY: &str = "postgres_compatibility";
 /// The version that the PostgreSQL listener reports. Clients choose their catalog queries by it.
 pub const POSTGRES_VERSION: &str = "15.0";
 
@@ -95,17 +93,11 @@ static SPECIFIC: &[Setting] = &[
     one("default_table_access_method", "heap", OnlyDefault, "The nominal access method of tables."),
     one(
         "default_transaction_isolation",
-        "repeatable read",
+        "read committed",
         Own,
         "Whether new transactions read one snapshot or a new snapshot per query.",
     ),
     one("default_transaction_read_only", "off", Switch, "Whether new transactions reject writes."),
-    one(
-        "defer_write_errors",
-        "on",
-        Switch,
-        "Whether invalid rows in a transaction block fail `COMMIT` instead of their statement.",
-    ),
     one(
         "distributed_queries",
         "auto",
@@ -159,12 +151,6 @@ static SPECIFIC: &[Setting] = &[
         Switch,
         "Whether the planner applies the optimizations that queries can run without.",
     ),
-    one(
-        COMPATIBILITY,
-        "off",
-        Switch,
-        "Whether the session uses PostgreSQL's result types and `READ COMMITTED`.",
-    ),
     one("quote_all_identifiers", "off", OnlyDefault, "Identifiers are quoted only if necessary."),
     one("restrict_nonsystem_relation_kind", "", Typed, "`view` rejects queries that read a view."),
     one("role", "none", Words(&["none"]), "A session cannot change its user."),
@@ -208,7 +194,7 @@ static SPECIFIC: &[Setting] = &[
     one("transaction_deferrable", "off", Anything, "Has no effect; transactions never wait."),
     one(
         "transaction_isolation",
-        "repeatable read",
+        "read committed",
         Own,
         "Whether the transaction reads one snapshot or a new snapshot per query.",
     ),
@@ -251,11 +237,9 @@ pub fn posix_zone(zone: &str) -> String {
 }
 
 impl Setting {
-    /// Formats a stored value for `SHOW`. Timeouts have a unit only with [`COMPATIBILITY`].
-    pub fn display(&self, value: String, is_compatible: bool) -> String {
-        let standard =
-            self.standard.filter(|_| is_compatible || matches!(self.accepts, Typed | Nothing));
-        standard.and_then(|standard| standard.with_unit(&value)).unwrap_or(value)
+    /// Formats a stored value for `SHOW`, with its unit.
+    pub fn display(&self, value: String) -> String {
+        self.standard.and_then(|standard| standard.with_unit(&value)).unwrap_or(value)
     }
 
     /// Returns whether the setting is read-only.

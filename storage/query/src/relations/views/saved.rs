@@ -43,9 +43,9 @@ pub struct SavedView {
     pub(crate) renamed_from: Vec<String>,
     /// The relations that the query reads, as `schema.name`.
     pub(crate) reads: BTreeSet<String>,
-    /// Whether the tenant had `Behaviour::PostgresExpressions` when the view was created.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub postgres_division: bool,
+    /// The keys that only earlier releases and their migration read.
+    #[serde(flatten)]
+    pub earlier: BTreeMap<String, serde_json::Value>,
     /// The schema and name, if a write transaction created it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) model: Option<(String, String)>,
@@ -245,7 +245,7 @@ impl Views {
     pub(crate) fn defines_alike(&self, other: &Self, key: &str) -> bool {
         let [a, b] = [self, other].map(|views| {
             let v = views.all.get(key)?;
-            let kind = (v.materialized, v.is_table(), v.postgres_division);
+            let kind = (v.materialized, v.is_table(), &v.earlier);
             Some((kind, &v.sql, &v.columns, &v.type_names, &v.renamed_from, &v.reads))
         });
         a == b

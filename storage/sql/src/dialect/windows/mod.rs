@@ -31,8 +31,6 @@ use datafusion::logical_expr::{
 
 use super::aggregates::Variant;
 use super::expressions::string_literal;
-use crate::functions::numeric::tolerate_zero;
-use crate::walk::Rewrite as _;
 use evaluator::{Call, Kind};
 use exclusion::Exclusion;
 
@@ -82,11 +80,6 @@ pub(super) fn choose_evaluator(expr: Expr, schema: &DFSchema) -> DfResult<Transf
         exclusion = found.unwrap_or(exclusion);
         found.is_none()
     });
-    if call.params.filter.is_some() {
-        for arg in &mut call.params.args {
-            *arg = std::mem::take(arg).rewrite_up(|e| Ok(tolerate_zero(e)))?.data;
-        }
-    }
     let offsets = evaluator::local::Offsets::take(&mut call, schema);
     let excludes = exclusion != Exclusion::NoOthers || offsets.is_some();
     let kind = match call.fun.clone() {

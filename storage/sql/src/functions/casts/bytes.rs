@@ -40,11 +40,7 @@ pub(crate) const OCTET_LENGTH: Scalar = Scalar {
 fn read(text: &str) -> DfResult<Vec<u8>> {
     match parse_bytea(text) {
         Some(bytes) => Ok(bytes),
-        None if text.starts_with("\\x") => {
-            exec_err!("invalid input syntax for type bytea: {text:?}")
-        }
-        // Released programs cast any text in order to hash it.
-        None => Ok(text.into()),
+        None => exec_err!("invalid input syntax for type bytea: {text:?}"),
     }
 }
 

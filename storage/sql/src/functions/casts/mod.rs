@@ -164,15 +164,11 @@ fn parse(texts: &ArrayRef, to: &DataType) -> DfResult<ArrayRef> {
             normalize_interval_literal(&text).unwrap_or(text)
         }),
         List(_) => {
-            let lists = map_rows::<Texts>(columns, texts.len(), &mut |row| {
-                match array_elements(row.text(0)) {
-                    None if row.text(0).starts_with('{') => {
-                        exec_err!("malformed or multidimensional array literal: {:?}", row.text(0))
-                    }
-                    // Released clients cast a single value to an array.
-                    None => Ok(Some(vec![Some(row.text(0).to_owned())])),
-                    items => Ok(items),
-                }
+            let lists = map_rows::<Texts>(columns, texts.len(), &mut |row| match array_elements(
+                row.text(0),
+            ) {
+                None => exec_err!("malformed or multidimensional array literal: {:?}", row.text(0)),
+                items => Ok(items),
             });
             convert(&lists?, to)
         }

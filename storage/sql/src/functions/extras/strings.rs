@@ -200,7 +200,7 @@ fn substitute(row: Row<'_>, pattern: &Pattern) -> DfResult<Option<String>> {
         copied = whole.end;
         let mut rest = row.text(2).chars().peekable();
         while let Some(next) = rest.next() {
-            match rest.next_if(|c| next == '\\' && matches!(c, '0'..='9' | '&' | '\\')) {
+            match rest.next_if(|c| next == '\\' && matches!(c, '1'..='9' | '&' | '\\')) {
                 None | Some('\\') => out.push(next),
                 Some(group) => out.extend(
                     found.get(group.to_digit(10).unwrap_or(0) as usize).map(|own| own.as_str()),

@@ -6,7 +6,7 @@
 //! ```
 
 use datafusion::sql::sqlparser::ast::{
-    AccessExpr, BinaryOperator, DataType, Expr, Function, FunctionArg, FunctionArgExpr,
+    AccessExpr, BinaryOperator, CastKind, DataType, Expr, Function, FunctionArg, FunctionArgExpr,
     FunctionArguments, Ident, ObjectName, Subscript,
 };
 
@@ -16,8 +16,13 @@ use crate::rewrite::precedence::{call, take_expr};
 /// Returns the replacement for an expression whose operands are already rewritten.
 pub(in crate::functions) fn rewrite(expr: &mut Expr) -> Option<Expr> {
     match expr {
-        Expr::Cast { expr: value, data_type, .. } => {
-            Some(call(input_function(data_type)?, vec![take_expr(value)]))
+        Expr::Cast { kind, expr: value, data_type, .. } => {
+            let function = input_function(data_type)?;
+            let mut value = take_expr(value);
+            if matches!(kind, CastKind::TryCast | CastKind::SafeCast) {
+                value = call("json_or_null", vec![value]);
+            }
+            Some(call(function, vec![value]))
         }
         Expr::TypedString(typed) => {
             Some(call(input_function(&typed.data_type)?, vec![Expr::Value(typed.value.clone())]))

@@ -12,9 +12,9 @@ fn texts() -> DataType {
     DataType::new_list(Utf8, true)
 }
 
-/// The cast to `jsonb`. Released clients rely on it to pass invalid text through.
-const JSONB_IN: Scalar = by_row!("jsonb_in", Fails::Never, 1, [Utf8], String, |row| {
-    Node::read(row.text(0)).map_or_else(|_| Ok(row.text(0).into()), |n| n.to_jsonb()).map(Some)
+/// The cast to `jsonb`.
+const JSONB_IN: Scalar = by_row!("jsonb_in", Fails::ForAny, 1, [Utf8], String, |row| {
+    Node::read(row.text(0))?.to_jsonb().map(Some)
 });
 pub(crate) const CONCAT: Scalar =
     by_row!("jsonb_concat", Fails::ForAny, 2, [Utf8, Utf8], String, concat);
@@ -41,7 +41,7 @@ pub(super) const ELEMENT_TEXT: Scalar =
         Ok(element(row)?.as_deref().and_then(unquote))
     });
 
-pub(super) const FUNCTIONS: [Scalar; 23] = [
+pub(super) const FUNCTIONS: [Scalar; 24] = [
     JSONB_IN,
     CONCAT,
     SORT_KEY,
@@ -50,7 +50,12 @@ pub(super) const FUNCTIONS: [Scalar; 23] = [
     DELETE_AT,
     ELEMENT,
     ELEMENT_TEXT,
-    by_row!("json_in", Fails::Never, 1, [Utf8], String, |row| Ok(Some(row.text(0).to_owned()))),
+    by_row!("json_in", Fails::ForAny, 1, [Utf8], String, |row| {
+        Node::read(row.text(0)).map(|_| Some(row.text(0).to_owned()))
+    }),
+    by_row!("json_or_null", Fails::Never, 1, [Utf8], String, |row| {
+        Ok(Node::read(row.text(0)).is_ok().then(|| row.text(0).to_owned()))
+    }),
     by_row!("json_at", Fails::Never, 2, [Utf8, texts()], String, at_path),
     by_row!("json_text_at", Fails::Never, 2, [Utf8, texts()], String, |row| {
         Ok(at_path(row)?.as_deref().and_then(unquote))

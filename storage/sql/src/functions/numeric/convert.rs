@@ -24,10 +24,6 @@ pub(crate) const CONVERT: Kernel =
 pub(crate) const APPROXIMATE: Kernel =
     Kernel("float_to_decimal", Fails::ForAny, |c, _| convert(&c[1], c[0].data_type(), true));
 
-/// Arrow's own cast, which no later rule replaces with PostgreSQL's.
-pub(crate) const ARROW_CAST: Kernel =
-    Kernel("plain_cast", Fails::ForAny, |c, _| cast(&c[1], c[0].data_type()));
-
 /// Reads text as a decimal. Arrow's cast rejects `1e2`, and reads an empty string as 0.
 pub(crate) const PARSE: Kernel =
     Kernel("parse_decimal", Fails::ForAny, |columns, _| {

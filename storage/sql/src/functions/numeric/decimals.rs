@@ -218,7 +218,7 @@ fn divide(
 ) -> DfResult<ArrayRef> {
     let (a, b) = (Numbers::new(&columns[1])?, Numbers::new(&columns[2])?);
     collect(columns[0].data_type(), rows, &|row| match a.at(row).zip(b.at(row)) {
-        Some((_, b)) if b.is_zero() => divided_by_zero(columns),
+        Some((_, b)) if b.is_zero() => divided_by_zero(),
         both => Ok(both.map(|(a, b)| compute(a, b))),
     })
 }
@@ -244,7 +244,7 @@ fn power(columns: &[ArrayRef], rows: usize) -> DfResult<ArrayRef> {
     // A very small power has lost digits that a float keeps.
     let nearest = |both| match exact(both).filter(|n| n.scale < MAX_SCALE || n.length() > 24) {
         Some(number) => Ok(number.to_float()),
-        None => floats::power(both.0.to_float(), both.1, super::is_lenient(columns)),
+        None => floats::power(both.0.to_float(), both.1),
     };
     let powers = (0..rows).map(|row| operands(row).map(nearest).transpose());
     Ok(Arc::new(powers.collect::<DfResult<Float64Array>>()?))

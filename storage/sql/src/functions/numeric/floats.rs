@@ -13,7 +13,7 @@ use datafusion::common::exec_err;
 use datafusion::error::Result as DfResult;
 
 use super::number::Number;
-use super::{divided_by_zero, is_lenient, Kernel};
+use super::{divided_by_zero, Kernel};
 use crate::scalar::{Fails, RowValues};
 
 pub(crate) const ADD: Kernel =
@@ -26,13 +26,7 @@ pub(crate) const DIVIDE: Kernel =
     Kernel("float_divide", Fails::ForLast, |c, n| divide(c, n, |a, b| a / b));
 pub(crate) const REMAINDER: Kernel =
     Kernel("float_remainder", Fails::ForLast, |c, n| divide(c, n, |a, b| a % b));
-pub(crate) const POWER: Kernel = Kernel("float_power", Fails::ForAny, |c, n| {
-    by_row(c, n, |a, b| power(a, b, is_lenient(c)).map(Some))
-});
-/// The logarithm to a base, which is NaN or an infinity outside its domain.
-pub(crate) const UNCHECKED_LOG: Kernel = Kernel("float_unchecked_log", Fails::Never, |c, n| {
-    by_row(c, n, |base, value| Ok(Some(shorten(value.log(base)) + 0.0)))
-});
+pub(crate) const POWER: Kernel = Kernel("float_power", Fails::ForAny, |c, n| by_row(c, n, power));
 
 macro_rules! unary {
     ($name:literal, $fails:expr, $compute:path) => {
@@ -42,12 +36,8 @@ macro_rules! unary {
 
 /// Rounds to the digits that a computed float gets right.
 pub(crate) const SHORTEN: Kernel = unary!("shorten", Fails::Never, shorten);
-/// Rounds ties away from zero.
-pub(crate) const ROUND_AWAY: Kernel = unary!("round_away", Fails::Never, f64::round);
 
-pub(super) const ALL: [Kernel; 21] = [
-    UNCHECKED_LOG,
-    ROUND_AWAY,
+pub(super) const ALL: [Kernel; 19] = [
     SHORTEN,
     ADD,
     SUBTRACT,
@@ -75,10 +65,8 @@ pub(crate) fn function(name: &str) -> Option<Kernel> {
 }
 
 fn unary(name: &str, columns: &[ArrayRef], compute: fn(f64) -> f64) -> DfResult<ArrayRef> {
-    let (values, is_unchecked) = (&columns[0], is_lenient(columns));
     let results: Float64Array =
-        values.as_primitive::<Float64Type>().try_unary(|x| match compute(x) {
-            y if is_unchecked => Ok(y + 0.0),
+        columns[0].as_primitive::<Float64Type>().try_unary(|x| match compute(x) {
             y if y.is_nan() && !x.is_nan()
                 || y.is_infinite() && x.is_finite() && name != "atanh" =>
             {
@@ -100,12 +88,9 @@ fn checked(a: f64, b: f64, result: f64) -> DfResult<f64> {
     }
 }
 
-pub(super) fn power(base: f64, exponent: f64, is_unchecked: bool) -> DfResult<f64> {
+pub(super) fn power(base: f64, exponent: f64) -> DfResult<f64> {
     if base == 0.0 && exponent < 0.0 {
         return exec_err!("zero raised to the negative power {exponent} is undefined");
-    }
-    if is_unchecked {
-        return Ok(base.powf(exponent) + 0.0);
     }
     if base < 0.0 && exponent.fract().abs() > 0.0 {
         return exec_err!("a negative number raised to the power {exponent} is undefined");
@@ -135,17 +120,17 @@ fn divide(
     compute: impl Fn(f64, f64) -> f64,
 ) -> DfResult<ArrayRef> {
     by_row(columns, rows, |a, b| match b == 0.0 {
-        true => divided_by_zero(columns),
-        false => checked(a, b, compute(a, b)).map(Some),
+        true => divided_by_zero(),
+        false => checked(a, b, compute(a, b)),
     })
 }
 
 fn by_row(
     columns: &[ArrayRef],
     rows: usize,
-    compute: impl Fn(f64, f64) -> DfResult<Option<f64>>,
+    compute: impl Fn(f64, f64) -> DfResult<f64>,
 ) -> DfResult<ArrayRef> {
     let [a, b] = [&columns[0], &columns[1]].map(RowValues::<Float64Type>::new);
-    let value = |row| a.at(row).zip(b.at(row)).map_or(Ok(None), |(a, b)| compute(a, b));
+    let value = |row| a.at(row).zip(b.at(row)).map(|(a, b)| compute(a, b)).transpose();
     Ok(Arc::new((0..rows).map(value).collect::<DfResult<Float64Array>>()?))
 }

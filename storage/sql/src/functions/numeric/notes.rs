@@ -12,6 +12,9 @@ use datafusion::logical_expr::{Cast, Expr};
 pub(crate) const IMPLICIT: &str = "implicit";
 /// Like [`IMPLICIT`], for the operands of a quotient that involves a sum of integers.
 pub(crate) const SHARE: &str = "share";
+/// The value shares a column of VALUES, to which the planner would give the lowest precision of its
+/// timestamps.
+pub(crate) const CELL: &str = "cell";
 /// An integer counts as `bigint`, so dividing it truncates.
 pub(crate) const BIGINT: &str = "bigint";
 /// An integer counts as `numeric`, so dividing it does not truncate.

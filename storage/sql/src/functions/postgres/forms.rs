@@ -61,22 +61,18 @@ pub(super) const POSITION: Scalar =
     });
 
 /// Rewrites the function calls and casts in a statement.
-pub(super) fn rewrite(statement: &mut Statement, is_strict: bool) {
-    let _: ControlFlow<()> = statement.walk_mut(&mut RewriteCalls { is_strict });
+pub(super) fn rewrite(statement: &mut Statement) {
+    let _: ControlFlow<()> = statement.walk_mut(&mut RewriteCalls);
 }
 
-struct RewriteCalls {
-    is_strict: bool,
-}
+struct RewriteCalls;
 
 impl VisitorMut for RewriteCalls {
     type Break = ();
 
     fn post_visit_expr(&mut self, expr: &mut Expr) -> ControlFlow<()> {
         let replacement = match expr {
-            Expr::Cast { expr: value, data_type, .. } => {
-                truncate_cast(value, data_type, self.is_strict)
-            }
+            Expr::Cast { expr: value, data_type, .. } => truncate_cast(value, data_type),
 
             Expr::SimilarTo { negated, expr: value, pattern, escape_char } => {
                 let escape = match escape_char.as_ref().map(|escape| &escape.value) {
@@ -126,8 +122,8 @@ impl VisitorMut for RewriteCalls {
 }
 
 /// Rewrites a cast to a string type so that it truncates to the declared length.
-fn truncate_cast(value: &mut Expr, data_type: &mut DataType, is_strict: bool) -> Option<Expr> {
-    let pads = is_strict && matches!(data_type, DataType::Char(_) | DataType::Character(_));
+fn truncate_cast(value: &mut Expr, data_type: &mut DataType) -> Option<Expr> {
+    let pads = matches!(data_type, DataType::Char(_) | DataType::Character(_));
     let function = if pads { BPCHAR.name } else { "left" };
     let length = match data_type {
         DataType::Varchar(length)
@@ -140,7 +136,7 @@ fn truncate_cast(value: &mut Expr, data_type: &mut DataType, is_strict: bool) ->
     };
     let Some(CharacterLength::IntegerLength { length, .. }) = length else { return None };
     // The inner cast only keeps the length for a note.
-    let of = if is_strict && !pads { format!("VARCHAR({length})") } else { "VARCHAR".to_owned() };
+    let of = if pads { "VARCHAR".to_owned() } else { format!("VARCHAR({length})") };
     from_template(&format!("{function}(CAST($1 AS {of}), {length})"), vec![take_expr(value)])
 }
 

@@ -20,9 +20,9 @@ use datafusion::execution::{FunctionRegistry as _, SessionState};
 use datafusion::sql::sqlparser::ast::Statement;
 
 /// Rewrites PostgreSQL syntax that DataFusion cannot plan.
-pub(crate) fn rewrite(statement: &mut Statement, is_strict: bool) {
+pub(crate) fn rewrite(statement: &mut Statement) {
     column_names::name_columns(statement);
-    forms::rewrite(statement, is_strict);
+    forms::rewrite(statement);
 }
 
 /// Adds the functions and operators to a session.

@@ -4,8 +4,6 @@
 //!   available as `value`. `rewrite::relations::series` resolves these references.
 //! - `generate_series((SELECT min(day) FROM t), …)` becomes a subquery, because DataFusion's table
 //!   functions accept only constants.
-//! - `SELECT generate_series(…)::date` returns rows. Without the cast it returns a list, as in
-//!   DuckDB.
 //!
 //! ```text
 //! Before: FROM generate_series(1, (SELECT max(n) FROM t)) AS d
@@ -16,14 +14,14 @@ use std::collections::HashSet;
 use std::ops::ControlFlow;
 
 use datafusion::sql::sqlparser::ast::{
-    DataType, Expr, Function, FunctionArg, FunctionArgExpr, FunctionArguments, Ident, Query,
-    Select, SelectItem, SetExpr, Statement, TableAliasColumnDef, TableFactor, TableFunctionArgs,
+    Expr, Function, FunctionArg, FunctionArgExpr, FunctionArguments, Ident, Query, Select,
+    SelectItem, SetExpr, Statement, TableAliasColumnDef, TableFactor, TableFunctionArgs,
     VisitorMut,
 };
 use datafusion::sql::sqlparser::dialect::GenericDialect;
 use datafusion::sql::sqlparser::parser::Parser;
 
-use crate::functions::forms::{arguments, column, from_template, literal, text};
+use crate::functions::forms::{arguments, column, literal, text};
 use crate::rewrite::precedence::{call, take_expr};
 use crate::rewrite::relations::series::{classify_args, is_series, value_alias, VALUE};
 use crate::rewrite::relations::{has_natural_join, table_alias, using_columns};
@@ -119,12 +117,6 @@ impl VisitorMut for Series {
         }
         self.named.push(without_column_alias(select));
         for item in &mut select.projection {
-            let (SelectItem::UnnamedExpr(expr) | SelectItem::ExprWithAlias { expr, .. }) =
-                &mut *item
-            else {
-                continue;
-            };
-            unnest_cast_series(expr);
             let SelectItem::UnnamedExpr(expr) = &mut *item else { continue };
             let Some((alias, _)) = column(expr) else { continue };
             let name = normalize_ident(&alias);
@@ -245,18 +237,4 @@ fn fill(unnest: &mut Function, args: &[FunctionArg]) -> Option<()> {
     let FunctionArguments::List(list) = &mut series.args else { return None };
     list.args = args.to_vec();
     Some(())
-}
-
-/// Rewrites `generate_series(…)::date` to return rows.
-fn unnest_cast_series(expr: &mut Expr) {
-    let Expr::Cast { expr: series, data_type: DataType::Date | DataType::Timestamp(..), .. } = expr
-    else {
-        return;
-    };
-    if matches!(series.as_ref(), Expr::Function(call) if call.name.to_string().eq_ignore_ascii_case("generate_series"))
-    {
-        if let Some(rows) = from_template("unnest($1)", vec![take_expr(series)]) {
-            **series = rows;
-        }
-    }
 }

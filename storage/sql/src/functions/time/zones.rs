@@ -1,8 +1,8 @@
 //! `AT TIME ZONE`, which converts between absolute and local timestamps.
 //!
 //! - As in PostgreSQL, a zone is a case-insensitive IANA name, an abbreviation, or a POSIX
-//!   specification such as `UTC+2`, which is west of Greenwich. A bare offset follows ISO 8601 and
-//!   Athena, so `+02:00` is east.
+//!   specification such as `UTC+2`, which is west of Greenwich, and so is `+02:00`. Only the offset
+//!   of a timestamp or of its type follows ISO 8601.
 //! - A local time in a daylight saving gap uses the offset before the transition. An ambiguous
 //!   local time resolves to the later timestamp.
 
@@ -86,10 +86,7 @@ impl Zone {
     /// Parses a time zone.
     pub(crate) fn named(text: &str) -> DfResult<Self> {
         let unknown = || {
-            exec_datafusion_err!(
-                "unknown time zone {text:?}; use a name such as 'Europe/Berlin' or an offset such \
-                 as '+02:00'"
-            )
+            exec_datafusion_err!("unknown time zone {text:?}; use a name such as 'Europe/Berlin'")
         };
         let known = ABBREVIATIONS.iter().find(|(name, _)| name.eq_ignore_ascii_case(text));
         if let Some((_, minutes)) = known {
@@ -109,6 +106,16 @@ impl Zone {
             .filter(|n| *n >= 3)
             .ok_or_else(unknown)?;
         offset(&text[letters..]).map(|west| Self::Fixed(-west)).ok_or_else(unknown)
+    }
+
+    /// Parses the operand of `AT TIME ZONE`, in which an offset counts west of Greenwich.
+    fn posix(text: &str) -> DfResult<Self> {
+        // The session's zone is shown with a label, as in `<+02>-02`.
+        let labelled = text.strip_prefix('<').and_then(|rest| rest.split_once('>'));
+        match offset(labelled.map_or(text, |(_, rest)| rest)) {
+            Some(west) => Ok(Self::Fixed(-west)),
+            None => Self::named(text),
+        }
     }
 
     /// Returns the zone of a timestamp type, unless it is UTC. There, `CET` is not an abbreviation.
@@ -313,10 +320,10 @@ fn zones_of(zones: &ArrayRef) -> DfResult<ZoneAt<'_>> {
     }
     let texts = RowStrings::new(zones);
     if zones.len() == 1 {
-        let zone = texts.at(0).map(Zone::named).transpose()?;
+        let zone = texts.at(0).map(Zone::posix).transpose()?;
         return Ok(Box::new(move |_| Ok(zone)));
     }
-    Ok(Box::new(move |row| texts.at(row).map(Zone::named).transpose()))
+    Ok(Box::new(move |row| texts.at(row).map(Zone::posix).transpose()))
 }
 
 /// Converts timestamps to the local time of their zone.

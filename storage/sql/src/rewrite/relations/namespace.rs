@@ -80,8 +80,6 @@ enum Part {
         name: String,
         value: Box<Expr>,
         width: Option<Width>,
-        /// Whether `*` lists the key here, instead of among the columns of its table.
-        is_listed: bool,
     },
 }
 
@@ -241,7 +239,6 @@ impl Namespace {
         mut right: Self,
         constraint: &mut JoinConstraint,
         side: Side,
-        is_strict: bool,
     ) -> DfResult<()> {
         let names = match &*constraint {
             JoinConstraint::Using(names) => Some(names.iter().map(last_name).collect()),
@@ -252,17 +249,12 @@ impl Namespace {
             self.extend(right);
             return Ok(());
         };
-        // Inner and left joins with USING keep the column order of their first table.
-        let keys_lead = is_strict
-            || side != Side::Left
-            || *constraint == JoinConstraint::Natural
-            || self.0.iter().any(|part| matches!(part, Part::Key { is_listed: true, .. }));
         let (mut keys, mut conditions) = (Vec::new(), Vec::new());
         for name in names {
             let widths = (self.width(None, &name), right.width(None, &name));
             let width = widths.0.zip(widths.1).map(|(a, b)| a.max(b));
             let widen = |value, own| match width {
-                Some(wider) if is_strict && own != width => wider.cast(value),
+                Some(wider) if own != width => wider.cast(value),
                 _ => value,
             };
             let (a, b) = (self.take(&name, "left")?, right.take(&name, "right")?);
@@ -272,15 +264,10 @@ impl Namespace {
                 Side::Right => widen(b, widths.1),
                 Side::Either => call("coalesce", vec![a, b]),
             });
-            keys.push(Part::Key { name, value, width, is_listed: false });
+            keys.push(Part::Key { name, value, width });
         }
         self.0.splice(0..0, keys);
         self.extend(right);
-        for part in &mut self.0 {
-            if let Part::Key { is_listed, .. } = part {
-                *is_listed |= keys_lead;
-            }
-        }
         let all = conditions.into_iter().reduce(|a, b| binary(a, BinaryOperator::And, b));
         *constraint = JoinConstraint::On(all.unwrap_or_else(|| Expr::value(Value::Boolean(true))));
         Ok(())
@@ -293,30 +280,17 @@ impl Namespace {
         (!left.is_partial && !right.is_partial).then_some(left.names)
     }
 
-    /// Returns the merged columns of a table that `*` does not list with that table.
-    fn omitted<'a>(&self, qualifier: &[Ident], merged: &'a [String]) -> Vec<&'a String> {
-        let stays = |name: &str| {
-            let own = column(qualifier, name);
-            self.0
-                .iter()
-                .any(|p| matches!(p, Part::Key { value, is_listed: false, .. } if **value == own))
-        };
-        merged.iter().filter(|name| !stays(name)).collect()
-    }
-
     /// Returns the columns of `*` or `table.*`.
     pub(super) fn columns(&self, table: Option<&str>) -> Columns {
         let mut all = Columns::default();
         for part in &self.0 {
             match part {
-                Part::Key { name, is_listed: true, .. } if table.is_none() => {
-                    all.names.push(name.clone())
-                }
+                Part::Key { name, .. } if table.is_none() => all.names.push(name.clone()),
                 Part::Key { .. } => {}
                 Part::Table { qualifier, columns, merged } => {
-                    let omitted = match table {
-                        None => self.omitted(qualifier, merged),
-                        _ if qualifier.last().map(folded).as_deref() == table => Vec::new(),
+                    let omitted: &[String] = match table {
+                        None => merged,
+                        _ if qualifier.last().map(folded).as_deref() == table => &[],
                         _ => continue,
                     };
                     all.names
@@ -339,7 +313,7 @@ impl Namespace {
         let mut items = Vec::new();
         for (at, part) in self.0.iter().enumerate() {
             match part {
-                Part::Key { name, value, is_listed: true, .. } if !excluded.contains(name) => {
+                Part::Key { name, value, .. } if !excluded.contains(name) => {
                     let mut replaced = options.opt_replace.iter().flat_map(|list| &list.items);
                     let replaced = replaced.find(|item| folded(&item.column_name) == *name);
                     let expr = replaced.map_or(value.as_ref(), |item| &item.expr).clone();
@@ -350,7 +324,7 @@ impl Namespace {
                     let is_own = |name: &&String| {
                         merged.contains(name) || self.providers(name).contains(&at)
                     };
-                    let mut omitted = self.omitted(qualifier, merged);
+                    let mut omitted: Vec<&String> = merged.iter().collect();
                     omitted.retain(|name| !excluded.contains(name));
                     omitted.extend(excluded.iter().filter(is_own));
                     items.push(wildcard(qualifier, &omitted, options));

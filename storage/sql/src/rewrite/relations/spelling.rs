@@ -38,8 +38,8 @@ pub(super) fn unfolded_names(item: &mut SelectItem) -> Vec<&mut Ident> {
     names
 }
 
-/// Folds those names, which DataFusion takes as they are written. Released programs can name a
-/// column "Total" without quotes there, so an exact match comes first.
+/// Folds those names, which DataFusion takes as they are written. An exact match comes first, so
+/// a column "Total" needs no quotes there.
 pub(super) fn fold_wildcard_names(item: &mut SelectItem, scope: &Namespace) {
     for name in unfolded_names(item) {
         if !scope.has_column(&name.value) && scope.has_column(&folded(name)) {

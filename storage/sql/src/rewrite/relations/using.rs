@@ -29,10 +29,10 @@ use super::{series, spelling};
 use crate::rewrite::precedence::{call, take_expr};
 use crate::walk::Walk;
 
-/// Rewrites a statement. With `is_strict`, `*` always lists the keys of a join first, and a
-/// numeric key has the wider type of its columns.
-pub(crate) fn resolve(statement: &mut Statement, tables: &Tables, is_strict: bool) -> DfResult<()> {
-    Resolver::new(tables, Pass::Joins { is_strict }).references(statement)?;
+/// Rewrites a statement. `*` lists the keys of a join first, and a numeric key has the wider type
+/// of its columns.
+pub(crate) fn resolve(statement: &mut Statement, tables: &Tables) -> DfResult<()> {
+    Resolver::new(tables, Pass::Joins).references(statement)?;
     Ok(())
 }
 
@@ -42,7 +42,7 @@ pub(super) enum Pass {
     /// Only the aliases of series, as [`super::series`] describes.
     Series,
     /// Join keys and whole rows.
-    Joins { is_strict: bool },
+    Joins,
 }
 
 /// Visits each expression with the FROM clauses that are visible to it.
@@ -229,15 +229,15 @@ impl<'a> Resolver<'a> {
             let mut both = left.clone();
             both.extend(right.clone());
             self.within(&both, |this| this.references(&mut join.join_operator))?;
-            let Pass::Joins { is_strict } = self.pass else {
+            if self.pass != Pass::Joins {
                 left = both;
                 continue;
-            };
+            }
             match &mut join.join_operator {
                 JoinOperator::LeftSemi(_) | JoinOperator::LeftAnti(_) => {}
                 JoinOperator::RightSemi(_) | JoinOperator::RightAnti(_) => left = right,
                 other => match constraint_of(other) {
-                    Some((constraint, side)) => left.join(right, constraint, side, is_strict)?,
+                    Some((constraint, side)) => left.join(right, constraint, side)?,
                     None => left = both,
                 },
             }

@@ -4,7 +4,7 @@
 use std::collections::{HashMap, HashSet};
 use std::slice::from_ref;
 
-use lakewright_proto::{quote, Behaviour};
+use lakewright_proto::quote;
 use lakewright_sql::rewrite::names::star::is_hidden;
 use lakewright_storage::error::Result;
 
@@ -122,8 +122,7 @@ impl Key {
 /// listed columns.
 pub(crate) fn own_keys(known: &Metadata<'_>) -> Result<Vec<Key>> {
     let (scope, mut out) = (known.scope, Vec::new());
-    let is_postgres =
-        scope.session_settings.is_postgres && scope.follows_postgres(Behaviour::PostgresListener);
+    let is_postgres = scope.session_settings.is_postgres;
     let business =
         is_postgres.then(|| scope.keys.business(&scope.catalog, scope.tenant)).transpose()?;
     for r in known.relations.iter().filter(|r| r.schema == SILVER) {

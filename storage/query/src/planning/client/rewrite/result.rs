@@ -18,7 +18,6 @@ use lakewright_sql::rewrite::names::duplicates::shown_name;
 use super::catalog_types::CatalogTypes;
 use super::{as_call, last, OID_TYPES};
 use crate::planning::client::types;
-use crate::relations::client::session_settings::SessionExtension;
 use crate::relations::names::normalized;
 
 /// Functions whose result is unsigned in DataFusion, and would be sent as `numeric`.
@@ -106,9 +105,6 @@ impl Column {
         state: &SessionState,
     ) -> DfResult<logical_expr::Expr> {
         let source = self.source.as_deref().unwrap_or_default().trim_start_matches("to_");
-        let session = state.config_options().extensions.get::<SessionExtension>();
-        let has_postgres_types =
-            session.is_some_and(|own| own.0.session_settings.has_postgres_types());
         let vector = |element| DataType::List(Arc::new(Field::new(source, element, true)));
         Ok(match from {
             DataType::List(_) if source == "int2vector" => cast(value, vector(DataType::Int16)),
@@ -117,9 +113,7 @@ impl Column {
             _ if base_type(from) == DataType::Int64 && OID_TYPES.contains(&source) => {
                 state.udf(source)?.call(vec![value])
             }
-            DataType::Int64 if source == OID && has_postgres_types => {
-                noted(value, DataType::Int64, source)
-            }
+            DataType::Int64 if source == OID => noted(value, DataType::Int64, source),
             DataType::Utf8 if matches!(source, "uuid" | "varchar") => {
                 noted(value, DataType::Utf8, source)
             }

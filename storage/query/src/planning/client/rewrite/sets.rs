@@ -16,21 +16,7 @@ use super::{as_call, last, operands, without_catalog};
 use crate::planning::client::table::KEYWORDS;
 
 const SERIES: &str = "generate_series";
-/// Common functions that do not accept a list.
-const OF_VALUES: [&str; 12] = [
-    "abs",
-    "chr",
-    "date",
-    "date_part",
-    "date_trunc",
-    "lpad",
-    "make_date",
-    "md5",
-    "power",
-    "round",
-    "sqrt",
-    "to_char",
-];
+const KEYS: &str = "json_object_keys";
 
 /// Returns the list of the rows that a set-returning function produces.
 fn as_list(name: &str, args: Vec<Expr>, types: &CatalogTypes) -> Option<Expr> {
@@ -62,48 +48,70 @@ pub(super) fn expand(expr: &Expr, types: &CatalogTypes) -> Option<Expr> {
     }
 }
 
-/// Lets the first FROM item be a series over outer columns. With `returns_rows`, a series in the
-/// select list returns rows instead of a list.
-pub(super) fn rewrite_series(select: &mut Select, returns_rows: bool) {
+/// Lets the first FROM item be a series over outer columns. A series in the select list returns
+/// rows instead of a list.
+pub(super) fn rewrite_series(select: &mut Select) {
     if let Some(from) = select.from.first_mut() {
         if let Some(series) = correlated_series(&from.relation) {
             from.relation = series;
         }
     }
-    for item in select.projection.iter_mut().filter(|_| returns_rows) {
+    for item in &mut select.projection {
         let (expr, alias) = match item {
-            SelectItem::UnnamedExpr(expr) => (expr, Ident::new(SERIES)),
+            SelectItem::UnnamedExpr(expr) => {
+                let name = as_call(expr).map_or_else(|| SERIES.to_owned(), |(name, _)| name);
+                (expr, Ident::new(name))
+            }
             SelectItem::ExprWithAlias { expr, alias } => (expr, alias.clone()),
             _ => continue,
         };
-        if let Some(series) = series_operand(expr) {
-            *series = call("unnest", vec![take_expr(series)]);
+        if unnest_series(expr) {
             *item = SelectItem::ExprWithAlias { expr: take_expr(expr), alias };
         }
     }
 }
 
-/// Finds a series under casts, functions, arithmetic and concatenation.
-fn series_operand(expr: &mut Expr) -> Option<&mut Expr> {
-    use BinaryOperator::{Divide, Minus, Modulo, Multiply, Plus, StringConcat};
-    if as_call(expr).is_some_and(|(name, _)| name == SERIES || name == "json_object_keys") {
-        return Some(expr);
+/// Makes the series of an expression return rows, except where a list is expected. Returns whether
+/// there were any.
+fn unnest_series(expr: &mut Expr) -> bool {
+    use BinaryOperator::{ArrowAt, AtArrow, PGOverlap};
+    if as_call(expr).is_some_and(|(name, _)| name == SERIES || name == KEYS) {
+        *expr = call("unnest", vec![take_expr(expr)]);
+        return true;
     }
-    match expr {
-        Expr::Cast { data_type: DataType::Array(_), .. } => None,
+    let operands: Vec<&mut Expr> = match expr {
+        Expr::Cast { data_type: DataType::Array(_), .. }
+        | Expr::BinaryOp { op: ArrowAt | AtArrow | PGOverlap, .. } => Vec::new(),
         Expr::Nested(inner)
+        | Expr::AtTimeZone { timestamp: inner, .. }
         | Expr::Cast { expr: inner, .. }
-        | Expr::Extract { expr: inner, .. } => series_operand(inner),
-        Expr::Function(f) if OF_VALUES.contains(&last(&f.name).as_str()) => {
-            arguments(f)?.into_iter().find_map(series_operand)
+        | Expr::Ceil { expr: inner, .. }
+        | Expr::Extract { expr: inner, .. }
+        | Expr::Floor { expr: inner, .. }
+        | Expr::InList { expr: inner, .. }
+        | Expr::IsNotNull(inner)
+        | Expr::IsNull(inner)
+        | Expr::UnaryOp { expr: inner, .. } => vec![inner.as_mut()],
+        Expr::Array(array) => array.elem.iter_mut().collect(),
+        Expr::Between { expr: value, low, high, .. } => {
+            vec![value.as_mut(), low.as_mut(), high.as_mut()]
         }
-        Expr::BinaryOp {
-            left,
-            op: Divide | Minus | Modulo | Multiply | Plus | StringConcat,
-            right,
-        } => series_operand(left).or(series_operand(right)),
-        _ => None,
-    }
+        Expr::BinaryOp { left, right, .. } => vec![left.as_mut(), right.as_mut()],
+        Expr::Function(f) if !takes_list(&last(&f.name)) => arguments(f).unwrap_or_default(),
+        Expr::Substring { expr: value, substring_from, substring_for, .. } => {
+            let bounds = [substring_from, substring_for].into_iter().flatten();
+            bounds.chain([value]).map(|operand| &mut **operand).collect()
+        }
+        _ => Vec::new(),
+    };
+    operands.into_iter().fold(false, |any, operand| any | unnest_series(operand))
+}
+
+/// Returns whether a function needs a list, so that a series as its argument cannot mean rows.
+fn takes_list(function: &str) -> bool {
+    function.starts_with("array_")
+        || function.starts_with("list_")
+        || ["cardinality", "empty", "flatten", "generate_subscripts", "unnest"].contains(&function)
 }
 
 fn correlated_series(factor: &TableFactor) -> Option<TableFactor> {

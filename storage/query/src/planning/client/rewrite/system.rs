@@ -76,7 +76,6 @@ fn is_counter(name: &str) -> bool {
 
 pub(crate) struct SystemFunctions<'a> {
     pub(crate) types: &'a CatalogTypes,
-    pub(crate) is_postgres: bool,
     /// The names that the statement has passed to `set_config` so far.
     pub(crate) assigned: Vec<String>,
     /// The number of enclosing queries.
@@ -88,10 +87,8 @@ impl SystemFunctions<'_> {
         let (name, args) = as_call(expr)?;
         let template = match (name.as_str(), args) {
             ("age", [_]) if self.is_xid(&operands(args)?[0]) => "(txid_current() - $1)",
-            // `now()` can be the start of the transaction.
-            ("clock_timestamp" | "statement_timestamp", []) if self.is_postgres => {
-                "pg_stat_get_snapshot_timestamp()"
-            }
+            // `now()` is the start of the transaction.
+            ("clock_timestamp" | "statement_timestamp", []) => "pg_stat_get_snapshot_timestamp()",
             // The first argument is a row of `pg_attribute`. There are no domains to resolve.
             ("_pg_truetypid" | "_pg_truetypmod", [row, _]) => {
                 let column = name.replace("_pg_true", "att");
