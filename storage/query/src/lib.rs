@@ -90,11 +90,6 @@ pub mod marts {
     pub use crate::statements::trace::largest::Largest;
 }
 
-/// The sample records of `lakewright demo`.
-pub mod sample {
-    pub use crate::relations::sample::connectors;
-}
-
 /// Transactions that write SQL tables.
 pub mod tables {
     pub use crate::planning::client::sequences::may_use_sequences;
