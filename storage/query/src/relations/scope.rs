@@ -200,7 +200,7 @@ impl Scope {
         };
         let mut names = Vec::new();
         for table in tables.into_iter().filter(|t| t.layer == layer) {
-            if view.is_latest_only(&table)? {
+            if layer == Layer::Gold {
                 names.push(format!("{}{}", table.name, days::SUFFIX));
             }
             names.push(table.name);
@@ -220,8 +220,8 @@ impl Scope {
         Ok(names)
     }
 
-    /// Returns a table's files, and whether a query of the table reads only its newest day.
-    pub(crate) fn snapshot(
+    /// Returns the files of all of a table's days, and whether its newest day has none.
+    fn snapshot(
         &self,
         layer: Layer,
         name: &str,
@@ -234,12 +234,12 @@ impl Scope {
         let Some(table) = view.table_by_name(self.tenant, layer, name)? else { return Ok(None) };
         let mut snapshot = view.daily_snapshot(&table, version)?;
         let Some(staged) = self.overlay.staged(&table) else {
-            return Ok(Some((snapshot, view.is_latest_only(&table)?)));
+            return Ok(Some((snapshot, view.is_newest_day_unfiled(&table, version)?)));
         };
         snapshot.table = staged.table.clone();
         snapshot.files.retain(|file| file.day() < Some(staged.date));
         snapshot.files.extend(staged.files.iter().map(|file| file.clone().listed_on(staged.date)));
-        Ok(Some((snapshot, staged.is_latest_only)))
+        Ok(Some((snapshot, staged.files.is_empty())))
     }
 
     /// Returns the `jsonb` columns of a Silver table.
@@ -277,14 +277,17 @@ impl Scope {
         }
         let scope = self.clone();
         let snapshot = in_catalog(move || scope.snapshot(layer, &base, version)).await?;
-        let Some((snapshot, is_latest_only)) = snapshot else { return Ok(None) };
+        let Some((snapshot, is_unfiled)) = snapshot else { return Ok(None) };
         let is_segment = |path: &str| matches!(path.parse(), Ok(Key::Segment { .. }));
         if snapshot.files.first().is_some_and(|f| is_segment(&f.file.path)) {
             return Ok(Some(Arc::new(SegmentTable::open(self, snapshot).await?)));
         }
         let mut snapshot = snapshot.with_folded(self.store.as_ref(), &self.manifests).await?;
-        if is_latest_only && !is_days {
-            snapshot.keep_newest_day();
+        if layer == Layer::Gold && !is_days {
+            match is_unfiled {
+                true => snapshot.files.clear(),
+                false => snapshot.keep_newest_day(),
+            }
         }
         let documents = self.documents(&snapshot.table)?;
         let loss = self.catalog.view().unindexed_loss(&snapshot.table)?;
