@@ -26,17 +26,16 @@ impl AdminService {
         request: Request<pb::DeleteRequest>,
     ) -> Result<pb::DeleteResponse, Error> {
         let r = request.get_ref().clone();
-        let what =
-            r.what.clone().filter(|what| *what != What::SampleData(false)).ok_or_else(|| {
-                Error::new(ErrorCode::InvalidArgument, "specify a resource to delete")
-            })?;
+        let what = r.what.clone().ok_or_else(|| {
+            Error::new(ErrorCode::InvalidArgument, "specify a resource to delete")
+        })?;
         let may = |action| self.caller(&request, &r.tenant, action);
         let mut caller = match &what {
             What::Token(_) => may(Action::ManageOwnTokens).or_else(|_| may(Action::ManageTokens)),
             What::User(_) => may(Action::ManageUsers),
             What::Runs(_) => may(Action::ManageConnectors),
             What::Pack(_) => may(Action::ManagePacks),
-            What::Table(_) | What::SampleData(_) => may(Action::MaintainTables),
+            What::Table(_) | What::ConnectorRecords(_) => may(Action::MaintainTables),
             What::WholeTenant(_) => self.caller(&request, "", Action::ManageTenants),
         }?;
         if let What::WholeTenant(name) = &what {
@@ -64,7 +63,9 @@ impl AdminService {
                 }
                 self.plan_table_deletion(&caller, &table)
             }
-            What::SampleData(_) => return Box::pin(self.remove_samples(&caller, r.plan)).await,
+            What::ConnectorRecords(name) => {
+                return Box::pin(self.remove_connector_records(&caller, &name, r.plan)).await;
+            }
             What::WholeTenant(_) => self.plan_tenant_deletion(&caller.tenant),
         }?;
         // The last step uses the request's ID, so its completion implies that all steps completed.

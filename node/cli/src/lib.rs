@@ -92,9 +92,15 @@ fn run(cli: Cli, serve_mcp: commands::mcp::Serve) -> Result<(), Error> {
     // These commands manage the node of the working directory.
     if !matches!(
         cli.command,
-        Command::Load(_) | Command::Demo(_) | Command::Console(_) | Command::Start | Command::Stop
+        Command::Load(_) | Command::Demo | Command::Console(_) | Command::Start | Command::Stop
     ) {
         local::adopt_enclosing(&mut globals);
+    }
+    // The demo issues the tenant's token, so it starts as the node's owner.
+    if !matches!(cli.command, Command::Demo) {
+        let directory = local::own_directory(&globals);
+        let saved = directory.and_then(|dir| client::tenant_token::read(&dir, &globals.tenant));
+        globals.token = saved.or(globals.token);
     }
     let ctx = Context { globals, out };
     let command = match cli.command {
@@ -126,7 +132,7 @@ async fn dispatch(
         Command::Load(args) => commands::load::run(ctx, args).await,
         Command::Undo(args) => Box::pin(commands::undo::run(ctx, args)).await,
         Command::Resolve(args) => Box::pin(commands::undo::resolve(ctx, args)).await,
-        Command::Demo(args) => Box::pin(commands::demo::run(ctx, args)).await,
+        Command::Demo => Box::pin(commands::demo::run(ctx)).await,
         Command::Console(args) => Box::pin(commands::console::run(ctx, args)).await,
         Command::Monitoring(c) => commands::monitoring::run(ctx, c),
         Command::Start => local::start_and_report(ctx).await,

@@ -59,3 +59,38 @@ pub(crate) async fn run(ctx: &Context, name: &str, yes: bool) -> Result<(), Erro
         &json!({ "id": id, "name": name, "deleted": true, "warning": warning }),
     )
 }
+
+/// Deletes a connector, unless it is deleted already, and then its records.
+pub(crate) async fn with_records(ctx: &Context, name: String, yes: bool) -> Result<(), Error> {
+    let mut admin = ctx.admin().await?;
+    let what = api::delete_request::What::ConnectorRecords;
+    let preview = api::DeleteRequest {
+        tenant: ctx.tenant(),
+        what: Some(what(name)),
+        plan: true,
+        ..Default::default()
+    };
+    let planned = admin.delete(preview).await.map_err(|s| explain(&s))?.into_inner();
+    if !yes {
+        let notes = planned.notes.join(" ");
+        confirm(
+            &format!("The connector and {} will be deleted. {notes}", planned.what),
+            "Delete?",
+        )?;
+    }
+    let request = GetConnectorRequest { tenant: ctx.tenant(), connector: planned.id.clone() };
+    let found = admin.get_connector(request).await.map_err(|s| explain(&s))?.into_inner();
+    if found.status() != api::ConnectorStatus::Deleted {
+        let request = DeleteConnectorRequest {
+            tenant: ctx.tenant(),
+            connector: planned.id.clone(),
+            request_id: String::new(),
+        };
+        let warning =
+            admin.delete_connector(request).await.map_err(|s| explain(&s))?.into_inner().warning;
+        if !warning.is_empty() {
+            ctx.out.remark(&format!("warning: {warning}"));
+        }
+    }
+    super::delete::run(ctx, what(planned.id), true).await
+}

@@ -57,7 +57,8 @@ fn by_id(what: What, id: &str) -> What {
     match what {
         What::Token(_) => What::Token(id.to_owned()),
         What::User(_) => What::User(id.to_owned()),
-        What::Runs(_) | What::SampleData(_) => what,
+        What::Runs(_) => what,
+        What::ConnectorRecords(_) => What::ConnectorRecords(id.to_owned()),
         What::Pack(_) => What::Pack(id.to_owned()),
         What::Table(_) => What::Table(id.to_owned()),
         What::WholeTenant(_) => What::WholeTenant(id.to_owned()),

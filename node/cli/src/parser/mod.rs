@@ -23,8 +23,8 @@ pub struct Cli {
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum Command {
-    /// Load sample data, and show its marts, a search and a link to the console.
-    Demo(crate::commands::demo::DemoArgs),
+    /// Load sample data into its own tenant, and show its marts and a link to the console.
+    Demo,
     /// Load files into tables, starting a local node if necessary.
     Load(load::LoadArgs),
     /// Take back a load, a run or a column change of a table.

@@ -3,18 +3,17 @@
 use chrono::{DateTime, Utc};
 use futures::stream;
 use lakewright_api::admin::{
-    Connector, ConnectorKind, CreateConnectorRequest, DescribeTableRequest, GetConnectorRequest,
-    GetPackRequest, IngestionRun, ListPacksRequest, ListRunsRequest, LoadPackRequest, PackFile,
-    RunStatus, StartRunRequest, UploadFileRequest,
+    Connector, ConnectorKind, CreateConnectorRequest, GetConnectorRequest, IngestionRun,
+    ListPacksRequest, ListRunsRequest, LoadPackRequest, PackFile, RunStatus, StartRunRequest,
+    UploadFileRequest,
 };
 use lakewright_proto::{Error, ErrorCode};
 use lakewright_server::packs::BUILTIN;
-use lakewright_storage::pack::Pack;
 use serde_json::json;
 use tonic::{Code, Response, Status};
 
 use super::records;
-use super::streams::{Stream, CONNECTORS, STREAMS};
+use super::streams::{Stream, CONNECTORS};
 use crate::client::{self, explain, pages, Admin};
 use crate::commands::progress;
 use crate::Context;
@@ -38,10 +37,6 @@ fn optional<T>(response: Result<Response<T>, Status>) -> Result<Option<T>, Error
         Err(s) if s.code() == Code::NotFound => Ok(None),
         Err(s) => Err(explain(&s)),
     }
-}
-
-fn parse(files: &PackFiles) -> Result<Pack, Error> {
-    Pack::parse(files).map_err(|e| Error::new(ErrorCode::Internal, format!("invalid pack: {e}")))
 }
 
 impl Destination<'_> {
@@ -73,75 +68,20 @@ impl Destination<'_> {
         Ok(finished)
     }
 
-    /// Returns the packs to pin. Fails if sample records would end up in the user's own tables.
+    /// Returns the built-in packs that are not pinned yet.
     async fn missing_packs(&self) -> Result<Vec<PackFiles>, Error> {
-        let is_repeated = self.connector(CONNECTORS[0]).await?.is_some();
-        let mut missing = Vec::new();
-        let has_run = is_repeated && self.earlier_run(STREAMS[0]).await?.is_some();
-        for (_, files) in
-            PACKS.iter().filter_map(|pack| BUILTIN.iter().find(|(name, _)| name == pack))
-        {
-            let files: PackFiles =
-                files.iter().map(|(path, text)| ((*path).to_owned(), Vec::from(*text))).collect();
-            match self.existing_table(&files).await? {
-                // A pack without tables builds on the others, which may be older or edited by now.
-                None if has_run && parse(&files)?.entities().is_empty() => {}
-                None => missing.push(files),
-                Some(_) if is_repeated => {}
-                Some(table) => return Err(self.conflict(&table)),
-            }
-        }
-        if !is_repeated {
-            Box::pin(self.check_pinned_packs()).await?;
-        }
-        Ok(missing)
-    }
-
-    /// Fails if a pinned pack would be replaced, or reads a stream of the sample records.
-    async fn check_pinned_packs(&self) -> Result<(), Error> {
         let tenant = self.tenant.to_owned();
-        let packs =
+        let stored =
             pages!(self.admin, None, list_packs, ListPacksRequest { tenant: tenant }, packs);
-        let mut pinned = packs.map_err(|s| explain(&s))?.to_vec();
-        pinned.retain(|pack| pack.pinned_by.contains(&tenant));
-        for pack in pinned {
-            if PACKS.contains(&pack.name.as_str()) {
-                return Err(self.conflict(&format!("a pack named {}", pack.name)));
-            }
-            let request =
-                GetPackRequest { tenant: tenant.clone(), pack: pack.hash, prefer_pinned: false };
-            let found = self.admin.clone().get_pack(request).await.map_err(|s| explain(&s))?;
-            let files: PackFiles =
-                found.into_inner().files.into_iter().map(|f| (f.path, f.content)).collect();
-            let pack = parse(&files)?;
-            for (_, stream) in STREAMS {
-                if let Some(entity) = pack.entities_for(stream).next() {
-                    return Err(self.conflict(&format!("silver.{}", entity.table())));
-                }
-            }
-        }
-        Ok(())
-    }
-
-    fn conflict(&self, object: &str) -> Error {
-        let message = format!(
-            "tenant {} already has {object}, and the demo does not mix sample records with your \
-             data; run it in an empty directory or with a new tenant",
-            self.tenant
-        );
-        Error::new(ErrorCode::AlreadyExists, message)
-    }
-
-    async fn existing_table(&self, files: &PackFiles) -> Result<Option<String>, Error> {
-        let pack = parse(files)?;
-        for entity in pack.entities() {
-            let table = format!("silver.{}", entity.table());
-            let request = DescribeTableRequest { tenant: self.tenant.into(), table: table.clone() };
-            if optional(self.admin.clone().describe_table(request).await)?.is_some() {
-                return Ok(Some(table));
-            }
-        }
-        Ok(None)
+        let stored = stored.map_err(|s| explain(&s))?;
+        let is_pinned = |name: &str| {
+            stored.iter().any(|pack| pack.name == name && pack.pinned_by.contains(&tenant))
+        };
+        let missing = PACKS.iter().filter(|pack| !is_pinned(pack));
+        let found = missing.filter_map(|pack| BUILTIN.iter().find(|(name, _)| name == pack));
+        Ok(Vec::from_iter(found.map(|(_, files)| {
+            files.iter().map(|(path, text)| ((*path).to_owned(), Vec::from(*text))).collect()
+        })))
     }
 
     async fn pin(&self, files: PackFiles) -> Result<(), Error> {

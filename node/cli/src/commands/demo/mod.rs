@@ -1,21 +1,19 @@
-//! `lakewright demo`: loads sample data and shows what the built-in packs make of it.
+//! `lakewright demo`: loads sample data into its own tenant, and shows what the built-in packs make of it.
 
 mod billing;
 mod ingest;
 mod records;
 mod streams;
+mod tenant;
 mod vocabulary;
 
 use std::time::{Duration, Instant};
 
-use lakewright_api::admin::delete_request::What;
-use lakewright_api::admin::{
-    GetTenantRequest, IngestionRun, ListMartsRequest, RebuildMartRequest, UpdateTenantRequest,
-};
+use lakewright_api::admin::{IngestionRun, ListMartsRequest, RebuildMartRequest};
 use lakewright_proto::{Error, ErrorCode};
 use serde_json::{json, Value};
 
-use super::{console, delete, sql};
+use super::{console, sql};
 use crate::client::{explain, Admin};
 use crate::output::Format;
 use crate::{local, Context};
@@ -111,33 +109,22 @@ const TOUR: [(&str, &str); 10] = [
     ),
 ];
 
-const NEXT_STEPS: &str = "
-Try next:
-  lakewright sql \"SELECT year, MEASURE(mrr) AS mrr FROM metrics.revenue GROUP BY 1 ORDER BY 1\"
-  lakewright explain cell silver.partner_central_opportunity expected_revenue_usd O1000001
-  lakewright sql \"SELECT age, MEASURE(outstanding) AS usd FROM metrics.receivables GROUP BY 1\"
-  lakewright sql \"SELECT * FROM platinum.customer_features LIMIT 5\"
-  lakewright deadletter list
+/// Commands to suggest, without the program's name.
+const NEXT_STEPS: [&str; 5] = [
+    "sql \"SELECT year, MEASURE(mrr) AS mrr FROM metrics.revenue GROUP BY 1 ORDER BY 1\"",
+    "explain cell silver.partner_central_opportunity expected_revenue_usd O1000001",
+    "sql \"SELECT age, MEASURE(outstanding) AS usd FROM metrics.receivables GROUP BY 1\"",
+    "sql \"SELECT * FROM platinum.customer_features LIMIT 5\"",
+    "deadletter list",
+];
 
-Before you connect your own sources, run `lakewright demo --remove`.";
-
-#[derive(Debug, clap::Args)]
-pub(crate) struct DemoArgs {
-    /// Remove the sample records and their connectors. Your own records are kept.
-    #[arg(long)]
-    remove: bool,
-}
-
-pub(crate) async fn run(ctx: &Context, args: DemoArgs) -> Result<(), Error> {
+pub(crate) async fn run(ctx: &Context) -> Result<(), Error> {
     let (ctx, is_new) = Box::pin(local::ready(ctx)).await?;
-    if args.remove {
-        return Box::pin(delete::run(&ctx, What::SampleData(true), true)).await;
-    }
-    let (ctx, admin) = (&ctx, &ctx.admin().await?);
-    let tenant = &tenant(ctx, admin).await?;
+    let sample = Box::pin(tenant::open(&ctx)).await?;
+    let ctx = &sample.ctx;
+    let admin = &ctx.admin().await?;
+    let tenant = &ctx.tenant();
     let mut client = sql::connect_to_tenant(ctx).await?;
-    // A token that cannot query should fail before anything is changed.
-    sql::begin(&mut client, "SELECT 1".to_owned()).await?;
 
     ctx.out.hint("ingesting three years of sample Partner Central, Marketplace and CRM records");
     let destination = Destination { admin, tenant };
@@ -147,7 +134,6 @@ pub(crate) async fn run(ctx: &Context, args: DemoArgs) -> Result<(), Error> {
         ctx.out.list(&runs, &columns, "")?;
     }
 
-    enable_compatibility(ctx, admin, tenant).await;
     ctx.out.hint("building the marts and the search index");
     Box::pin(build_marts(admin, tenant)).await?;
     Box::pin(wait_for_index(ctx)).await?;
@@ -166,7 +152,9 @@ pub(crate) async fn run(ctx: &Context, args: DemoArgs) -> Result<(), Error> {
             }
         }
     }
-    ctx.out.hint(NEXT_STEPS);
+    let steps = NEXT_STEPS.map(|step| format!("  lakewright --tenant {tenant} {step}\n")).concat();
+    let advice = &sample.advice;
+    ctx.out.hint(&format!("\nThe sample data is in tenant {tenant}. Try next:\n{steps}\n{advice}"));
     if is_new {
         ctx.out.hint("\nThe node is running in the background; stop it with `lakewright stop`.");
     }
@@ -176,7 +164,7 @@ pub(crate) async fn run(ctx: &Context, args: DemoArgs) -> Result<(), Error> {
             ctx.out.json(&json!({ "tenant": tenant, "runs": runs, "console": link.ok() }))
         }
         (Format::Table, Ok(link)) => ctx.out.line(&format!(
-            "\nOpen the console with this one-time link (`lakewright console` prints another):\n  {link}"
+            "\nOpen the console with this one-time link (`lakewright --tenant {tenant} console` prints another):\n  {link}"
         )),
         (Format::Table, Err(e)) => ctx.out.line(&format!("\nThe console is not available: {e}")),
         (Format::Csv | Format::SafeCsv, _) => Ok(()),
@@ -187,10 +175,8 @@ pub(crate) async fn run(ctx: &Context, args: DemoArgs) -> Result<(), Error> {
 /// outdate ours, so a mart may need a second one.
 async fn build_marts(admin: &Admin, tenant: &str) -> Result<(), Error> {
     for name in MARTS.repeat(2) {
-        let listed = admin
-            .clone()
-            .list_marts(ListMartsRequest { tenant: tenant.to_owned(), ..Default::default() })
-            .await;
+        let request = ListMartsRequest { tenant: tenant.to_owned(), ..Default::default() };
+        let listed = lakewright_api::whole_list!(admin.clone(), list_marts, marts, request);
         let marts = listed.map_err(|s| explain(&s))?.into_inner().marts;
         if marts.iter().any(|mart| mart.name == name && mart.stale) {
             let request = RebuildMartRequest {
@@ -202,32 +188,6 @@ async fn build_marts(admin: &Admin, tenant: &str) -> Result<(), Error> {
         }
     }
     Ok(())
-}
-
-async fn tenant(ctx: &Context, admin: &Admin) -> Result<String, Error> {
-    let request = GetTenantRequest { tenant: ctx.tenant() };
-    let slug = admin.clone().get_tenant(request).await.map_err(|s| explain(&s))?.into_inner().slug;
-    if slug == "system" {
-        let message = "the demo cannot run in the system tenant; use the token of another \
-                       tenant's user, or no token to start a local node";
-        return Err(Error::new(ErrorCode::InvalidArgument, message));
-    }
-    Ok(slug)
-}
-
-/// The demo also works without the option, which a cluster lacks during an upgrade.
-async fn enable_compatibility(ctx: &Context, admin: &Admin, tenant: &str) {
-    let request = UpdateTenantRequest {
-        tenant: tenant.to_owned(),
-        postgres_compatibility: Some(true),
-        ..Default::default()
-    };
-    match admin.clone().update_tenant(request).await {
-        Ok(_) => ctx.out.hint(&format!("turned on postgres_compatibility for tenant {tenant}")),
-        Err(status) => {
-            ctx.out.remark(&format!("cannot turn on postgres_compatibility: {}", status.message()))
-        }
-    }
 }
 
 fn summary(run: &IngestionRun) -> Value {

@@ -33,26 +33,6 @@ pub(super) const FEED_PRODUCTS: Stream = (MARKETPLACE, "productfeed_v1");
 pub(super) const TAX_ITEMS: Stream = (MARKETPLACE, "taxitemfeed_v1");
 pub(super) const FEED_ADDRESSES: Stream = (MARKETPLACE, "addressfeed_v1");
 pub(super) const OFFERS: Stream = (MARKETPLACE, "marketplace_offer");
-pub(super) const STREAMS: [Stream; 18] = [
-    OPPORTUNITIES,
-    SOLUTIONS,
-    LISTINGS,
-    AGREEMENTS,
-    SPEND,
-    ACCOUNTS,
-    LEADS,
-    DEALS,
-    SUMMARIES,
-    USAGE,
-    METERING,
-    BILLING,
-    FEED_ACCOUNTS,
-    FEED_AGREEMENTS,
-    FEED_PRODUCTS,
-    TAX_ITEMS,
-    FEED_ADDRESSES,
-    OFFERS,
-];
 
 /// The newline-delimited JSON of each stream.
 #[derive(Default)]

@@ -1,21 +1,58 @@
 //! `system.removed_samples`, with which marts omit the checks of sample records that were removed.
+//! Before version 2.0, `lakewright demo` stored them in the user's own tenant.
 
 use arrow_array::RecordBatch;
-use lakewright_proto::Error;
+use lakewright_catalog::keyspace::{Connectors, Shards, SourceShards};
+use lakewright_catalog::records::{Connector, ConnectorStatus, OffsetSet};
+use lakewright_catalog::{Read as _, View};
+use lakewright_proto::{Error, ShardId, TenantId};
 use lakewright_storage::error::Result;
 
 use super::cells::{batch, number, Cell, Kind};
-use crate::relations::sample;
 use crate::relations::scope::Scope;
+
+/// The connectors that the demo creates.
+const CONNECTORS: [&str; 3] = ["demo-partner-central", "demo-marketplace", "demo-crm"];
 
 pub(super) const COLUMNS: &[(&str, Kind)] = &[("address_shard", Kind::Number)];
 
 pub(super) fn rows(scope: &Scope, at: i64) -> Result<Vec<Vec<Cell>>> {
-    let shards = sample::removed_shards(&scope.catalog.view(), scope.tenant, at)?;
+    let shards = removed_shards(&scope.catalog.view(), scope.tenant, at)?;
     Ok(shards.into_iter().map(|shard| vec![number(shard.0)]).collect())
 }
 
 /// Returns the rows that the table had at an instant.
 pub(crate) fn removed_samples_at(scope: &Scope, at: i64) -> Result<RecordBatch, Error> {
     Ok(batch(COLUMNS, &rows(scope, at)?)?)
+}
+
+fn is_sample(connector: &Connector) -> bool {
+    if !CONNECTORS.contains(&connector.name.as_str()) {
+        return false;
+    }
+    let config: serde_json::Value =
+        serde_json::from_str(&connector.config_json).unwrap_or_default();
+    config["url"].as_str().and_then(|url| url.strip_prefix("upload:"))
+        == Some(connector.name.as_str())
+}
+
+/// Returns the shards whose sample records had been removed by an instant.
+fn removed_shards(view: &View<'_>, tenant: TenantId, by: i64) -> Result<Vec<ShardId>> {
+    let mut removed = Vec::new();
+    for (_, connector) in view.scan::<Connectors>(&tenant)? {
+        if matches!(connector.status, ConnectorStatus::Deleted { at } if at <= by)
+            && is_sample(&connector)
+        {
+            for (_, shard) in view.scan::<SourceShards>(&(tenant, connector.id))? {
+                removed.extend((!has_records(view, shard)?).then_some(shard));
+            }
+        }
+    }
+    Ok(removed)
+}
+
+/// Returns whether a shard has records that are not withdrawn.
+fn has_records(view: &View<'_>, shard: ShardId) -> Result<bool> {
+    let end = view.get::<Shards>(&shard)?.map_or(0, |shard| shard.next_offset);
+    Ok(!OffsetSet::from(0..end).without(&view.withdrawn(shard)?).is_empty())
 }
