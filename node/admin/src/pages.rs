@@ -14,20 +14,6 @@ pub(super) fn page<T>(
     pages::page(all, limit(size), token, key_of)
 }
 
-/// Like [`page`], for a list that had no pages in release 1.0. A request without a size or token
-/// gets all entries, in the given order.
-pub(super) fn page_or_all<T>(
-    all: Vec<T>,
-    size: u32,
-    token: &str,
-    key_of: impl Fn(&T) -> String,
-) -> Result<(Vec<T>, String), Error> {
-    match (size, token) {
-        (0, "") => Ok((all, String::new())),
-        _ => page(all, size, token, key_of),
-    }
-}
-
 /// Returns a key that sorts later times first.
 pub(super) fn newest_first(time: Option<prost_types::Timestamp>) -> String {
     let time = time.unwrap_or_default();

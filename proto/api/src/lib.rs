@@ -1,5 +1,6 @@
 //! The gRPC messages, clients and servers generated from `proto/v1`.
 
+mod pages;
 pub mod rpc;
 
 /// The admin API, `lakewright.admin.v1`, and its descriptors for server reflection.

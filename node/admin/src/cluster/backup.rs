@@ -14,7 +14,7 @@ use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Status};
 
 use crate::convert::time;
-use crate::pages::{newest_first, page_or_all};
+use crate::pages::{newest_first, page};
 use crate::service::AdminService;
 
 /// Bytes per streamed message.
@@ -53,7 +53,7 @@ impl AdminService {
             .and_then(|c| c.held_until);
         let (r, all) = (request.get_ref(), Vec::from_iter(listing.backups.iter().map(message)));
         let (backups, next_page_token) =
-            page_or_all(all, r.page_size, &r.page_token, |b| newest_first(b.created_at) + &b.id)?;
+            page(all, r.page_size, &r.page_token, |b| newest_first(b.created_at) + &b.id)?;
         Ok(pb::ListBackupsResponse {
             backups,
             unreadable: listing.unreadable.iter().map(|(id, e)| format!("{id}: {e}")).collect(),

@@ -1,6 +1,7 @@
 //! Packs, tables, marts, metrics, lineage and explanations.
 
 pub(crate) mod alter;
+mod connector_records;
 pub(crate) mod delete_table;
 pub(crate) mod explain;
 pub(crate) mod lineage;
@@ -9,7 +10,6 @@ pub(crate) mod metrics;
 pub(crate) mod models;
 pub mod packs;
 pub(crate) mod rebuild;
-mod sample;
 pub(crate) mod sinks;
 pub(crate) mod tables;
 mod undo;

@@ -12,7 +12,7 @@ use tonic::Request;
 
 use crate::access::not_found;
 use crate::convert::time;
-use crate::pages::page_or_all;
+use crate::pages::page;
 use crate::service::AdminService;
 
 /// Maximum bytes in a URL or secret.
@@ -51,7 +51,7 @@ impl AdminService {
         let all = self.services().catalog.view().scan::<Sinks>(&caller.tenant.id)?;
         let r = request.get_ref();
         let (sinks, next_page_token) =
-            page_or_all(all, r.page_size, &r.page_token, |(_, sink)| sink.name.clone())?;
+            page(all, r.page_size, &r.page_token, |(_, sink)| sink.name.clone())?;
         let sinks = sinks.into_iter().map(|(_, sink)| message(sink)).collect();
         Ok(pb::ListSinksResponse { sinks, next_page_token })
     }

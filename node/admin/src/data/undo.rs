@@ -4,17 +4,16 @@ use lakewright_actors::repair::Retry;
 use lakewright_actors::transaction::{find_delivery, history, Effect, Target, Transaction, Undo};
 use lakewright_api::admin as pb;
 use lakewright_catalog::records::{Delivery, Operation, OperationKind, OperationState, Table};
-use lakewright_proto::{Error, ErrorCode, Feature, TenantId};
+use lakewright_proto::{Error, ErrorCode, TenantId};
 use lakewright_server::auth::{authorize, Action};
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Status};
 
 use crate::convert;
-use crate::pages::{newest_first, page_or_all};
+use crate::pages::{newest_first, page};
 use crate::service::AdminService;
 
-const DEFAULT_LISTED: u32 = 100;
 const MAX_LISTED: u32 = 10_000;
 
 fn message(operation: &Operation, withdrawn: bool) -> pb::TableOperation {
@@ -33,6 +32,18 @@ fn message(operation: &Operation, withdrawn: bool) -> pb::TableOperation {
         run_ids: operation.runs.iter().map(ToString::to_string).collect(),
         ..Default::default()
     }
+}
+
+/// Adds page keys that put held deliveries first, and keep the order of the files of one instant.
+fn with_keys(operations: Vec<pb::TableOperation>) -> Vec<(String, pb::TableOperation)> {
+    let mut ranks = std::collections::HashMap::<String, u32>::new();
+    let keyed = operations.into_iter().map(|of| {
+        let instant = format!("{}{}", u8::from(of.state != "held"), newest_first(of.started_at));
+        let rank = ranks.entry(instant.clone()).or_default();
+        *rank += 1;
+        (format!("{instant}{rank:010}"), of)
+    });
+    keyed.collect()
 }
 
 impl AdminService {
@@ -61,8 +72,7 @@ impl AdminService {
             .filter(|of| of.state == OperationState::Open && !of.runs.is_empty());
         let r = request.get_ref();
         let limit = match r.limit {
-            0 if r.page_size > 0 || !r.page_token.is_empty() => MAX_LISTED,
-            0 => DEFAULT_LISTED,
+            0 => MAX_LISTED,
             limit if limit <= MAX_LISTED => limit,
             _ => {
                 let message = format!("the limit is at most {MAX_LISTED}");
@@ -84,12 +94,10 @@ impl AdminService {
         let end = limit + operations.iter().filter(|of| of.state == "held").count();
         let truncated = operations.len() > end;
         operations.truncate(end);
-        let has_deliveries = view.supports(Feature::Deliveries)?;
-        let (operations, next_page_token) =
-            page_or_all(operations, r.page_size, &r.page_token, |of| {
-                newest_first(of.started_at) + &of.id
-            })?;
-        Ok(pb::ListOperationsResponse { operations, has_deliveries, truncated, next_page_token })
+        let (found, next_page_token) =
+            page(with_keys(operations), r.page_size, &r.page_token, |(key, _)| key.clone())?;
+        let operations = found.into_iter().map(|(_, operation)| operation).collect();
+        Ok(pb::ListOperationsResponse { operations, truncated, next_page_token })
     }
 
     pub(crate) async fn undo_operation(

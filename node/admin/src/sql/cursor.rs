@@ -2,7 +2,7 @@
 
 use chrono::{DateTime, SecondsFormat};
 use lakewright_catalog::records::Tenant;
-use lakewright_proto::pages::{invalid_token, token_after, Start};
+use lakewright_proto::pages::{invalid_token, last_key, token_after};
 use lakewright_proto::{quote, Error};
 use serde_json::Value;
 
@@ -71,8 +71,6 @@ pub(crate) type Key = Vec<Value>;
 /// A position in the sorted rows of a query.
 pub(crate) struct Cursor {
     order: &'static [Sort],
-    /// The rows to skip, if an earlier release issued the token.
-    offset: usize,
     /// Empty before the first row.
     last: Key,
     /// The rows passed that have this key. A rebuild can store a record's verdict again.
@@ -82,26 +80,24 @@ pub(crate) struct Cursor {
 impl Cursor {
     /// Returns the position before the first row.
     pub fn new(order: &'static [Sort]) -> Self {
-        Self { order, offset: 0, last: Key::new(), repeats: 0 }
+        Self { order, last: Key::new(), repeats: 0 }
     }
 
     /// Returns the position of a page token.
     pub fn parse(order: &'static [Sort], token: &str) -> Result<Self, Error> {
-        match Start::parse(token)? {
-            Start::Offset(offset) => Ok(Self { offset, ..Self::new(order) }),
-            Start::After(key) => serde_json::from_str::<(Key, u16)>(&key)
-                .ok()
-                .map(|(last, repeats)| Self { order, offset: 0, last, repeats })
-                .filter(|cursor| cursor.last.len() == order.len() && cursor.condition().is_some())
-                .ok_or_else(|| invalid_token(token)),
-        }
+        let Some(key) = last_key(token)? else { return Ok(Self::new(order)) };
+        serde_json::from_str::<(Key, u16)>(&key)
+            .ok()
+            .map(|(last, repeats)| Self { order, last, repeats })
+            .filter(|cursor| cursor.last.len() == order.len() && cursor.condition().is_some())
+            .ok_or_else(|| invalid_token(token))
     }
 
     /// Moves past the rows that have these keys.
     pub fn advance(&mut self, keys: impl IntoIterator<Item = Key>) {
         for key in keys {
             self.repeats = if key == self.last { self.repeats.saturating_add(1) } else { 1 };
-            (self.last, self.offset) = (key, 0);
+            self.last = key;
         }
     }
 
@@ -145,11 +141,10 @@ impl AdminService {
     ) -> Result<Rows<T>, Error> {
         let mut repeats = usize::from(cursor.repeats);
         let sql = format!(
-            "SELECT * FROM ({select}) AS listed WHERE {} ORDER BY {} LIMIT {} OFFSET {}",
+            "SELECT * FROM ({select}) AS listed WHERE {} ORDER BY {} LIMIT {}",
             cursor.condition().ok_or_else(|| invalid_token(&cursor.token()))?,
             Vec::from_iter(cursor.order.iter().map(|sort| sort.clause())).join(", "),
-            repeats + count + 1,
-            cursor.offset
+            repeats + count + 1
         );
         let batches = self.rows(tenant, &sql).await?;
         let mut rows = Rows { entries: Vec::new(), keys: Vec::new(), has_more: false };

@@ -11,7 +11,7 @@ use lakewright_server::auth::Action;
 use tonic::Request;
 
 use crate::access::{not_found, Caller};
-use crate::pages::page_or_all;
+use crate::pages::page;
 use crate::service::AdminService;
 
 const MAX_NAME_CHARACTERS: usize = 100;
@@ -88,8 +88,7 @@ impl AdminService {
             all.into_iter().map(|(key, found)| describe(&key, found, &caller.principal.email));
         let (r, key) =
             (request.get_ref(), |b: &pb::Bookmark| pages::key(&[&b.name.to_lowercase(), &b.id]));
-        let (bookmarks, next_page_token) =
-            page_or_all(all.collect(), r.page_size, &r.page_token, key)?;
+        let (bookmarks, next_page_token) = page(all.collect(), r.page_size, &r.page_token, key)?;
         Ok(pb::ListBookmarksResponse { bookmarks, next_page_token })
     }
 

@@ -12,7 +12,7 @@ use tonic::Request;
 
 use crate::access::Caller;
 use crate::convert;
-use crate::pages::page_or_all;
+use crate::pages::page;
 use crate::service::AdminService;
 
 /// Attempts of a change that other changes overtake.
@@ -145,7 +145,7 @@ impl AdminService {
             return Err(Error::new(ErrorCode::Conflict, text));
         }
         let all = Vec::from_iter(session.access_rules()?.into_iter().enumerate());
-        let (found, next) = page_or_all(all, r.page_size, token, |(at, _)| format!("{at:010}"))?;
+        let (found, next) = page(all, r.page_size, token, |(at, _)| format!("{at:010}"))?;
         Ok(pb::ListAccessRulesResponse {
             statements: found.into_iter().map(|(_, statement)| statement).collect(),
             next_page_token: if next.is_empty() { next } else { format!("{etag}.{next}") },

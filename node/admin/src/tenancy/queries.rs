@@ -8,7 +8,7 @@ use tonic::Request;
 
 use crate::access::Caller;
 use crate::convert::time;
-use crate::pages::page_or_all;
+use crate::pages::page;
 use crate::service::AdminService;
 
 /// Returns the only user whose queries the caller may see and cancel, or `None` for all.
@@ -36,10 +36,9 @@ impl AdminService {
             state: q.state.name().to_owned(),
         };
         let r = request.get_ref();
-        let (queries, next_page_token) =
-            page_or_all(found.queries, r.page_size, &r.page_token, |q| {
-                format!("{:020} {}", q.started_at, q.id)
-            })?;
+        let (queries, next_page_token) = page(found.queries, r.page_size, &r.page_token, |q| {
+            format!("{:020} {}", q.started_at, q.id)
+        })?;
         Ok(pb::ListQueriesResponse {
             queries: queries.into_iter().map(message).collect(),
             unreachable_nodes: found.unreachable,

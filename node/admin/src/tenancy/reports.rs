@@ -17,7 +17,7 @@ use tonic::Request;
 
 use super::bookmarks::{id_of, new_key, MAX_ADDRESS_BYTES};
 use crate::access::{not_found, Caller};
-use crate::pages::page_or_all;
+use crate::pages::page;
 use crate::service::AdminService;
 
 /// Where a report is defined.
@@ -200,8 +200,7 @@ impl AdminService {
             let mut all = admin.listed_reports(&caller, &reader, !r.menu)?;
             all.retain(|found| !r.menu || found.report.position.is_some());
             all.sort_by_cached_key(Found::sort_key);
-            let (all, next_page_token) =
-                page_or_all(all, r.page_size, &r.page_token, Found::sort_key)?;
+            let (all, next_page_token) = page(all, r.page_size, &r.page_token, Found::sort_key)?;
             let reader = Some(&reader).filter(|_| !r.menu);
             let reports = all.iter().map(|found| admin.report_message(&caller, found, reader));
             let reports = reports.collect::<Result<_, _>>()?;

@@ -58,10 +58,7 @@ impl AdminService {
         let token = self.stored_token(principal.tenant_id, principal.token_id)?;
         let permitted =
             Action::ALL.iter().filter(|a| self.permit(&principal, **a, tenant.id).is_ok());
-        let samples =
-            lakewright_query::sample::connectors(&self.services().catalog.view(), tenant.id)?;
         Ok(pb::GetCallerResponse {
-            has_sample_data: !samples.is_empty(),
             user: Some(convert::user(&user)),
             token: Some(self.describe_token(&token)?),
             permissions: permitted.map(|action| action.name().to_owned()).collect(),

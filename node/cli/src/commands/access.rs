@@ -82,9 +82,9 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
 }
 
 async fn list(ctx: &Context) -> Result<(), Error> {
-    let (mut admin, tenant) = (ctx.admin().await?, ctx.tenant());
+    let request = ListAccessRulesRequest { tenant: ctx.tenant(), ..Default::default() };
     let found =
-        admin.list_access_rules(ListAccessRulesRequest { tenant, ..Default::default() }).await;
+        lakewright_api::whole_list!(ctx.admin().await?, list_access_rules, statements, request);
     let all = found.map_err(|s| explain(&s))?.into_inner().statements;
     match ctx.out.format() {
         Format::Json => ctx.out.json(&json!({ "statements": all })),

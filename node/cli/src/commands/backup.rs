@@ -136,13 +136,11 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             list(ctx, &found.backups.iter().map(backup_message).collect::<Vec<_>>(), unreadable)
         }
         Cmd::List { .. } => {
-            let found = ctx
-                .admin()
-                .await?
-                .list_backups(ListBackupsRequest::default())
-                .await
-                .map_err(|s| explain(&s))?
-                .into_inner();
+            let request = ListBackupsRequest::default();
+            let found =
+                lakewright_api::whole_list!(ctx.admin().await?, list_backups, backups, request)
+                    .map_err(|s| explain(&s))?
+                    .into_inner();
             if let Some(until) = views::time(&found.held_until).as_str() {
                 ctx.out.remark(&format!(
                     "garbage collection is paused until {until} after the restore; resume it \

@@ -127,6 +127,9 @@ pub(crate) enum Cmd {
     Delete {
         /// Connector name or ID.
         name: String,
+        /// Also undo its runs in every table, even if the connector is already deleted.
+        #[arg(long)]
+        with_records: bool,
         /// Skip the confirmation prompt.
         #[arg(long)]
         yes: bool,
@@ -414,7 +417,12 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
         Cmd::Verify { name, stream, check } => {
             return super::connector_verify::run(ctx, &name, stream, check).await
         }
-        Cmd::Delete { name, yes } => return super::connector_delete::run(ctx, &name, yes).await,
+        Cmd::Delete { name, with_records: true, yes } => {
+            return Box::pin(super::connector_delete::with_records(ctx, name, yes)).await
+        }
+        Cmd::Delete { name, yes, .. } => {
+            return super::connector_delete::run(ctx, &name, yes).await
+        }
     };
     match response {
         Ok(c) => {

@@ -38,8 +38,7 @@ pub(super) async fn address(ctx: &Context, given: Option<String>) -> Result<Stri
     if node.console_address.is_empty() {
         return Err(Error::new(
             ErrorCode::Unavailable,
-            "this node does not serve the console; set console.enabled = true, or restart the \
-             node if it runs an older version",
+            "this node does not serve the console; set console.enabled = true",
         ));
     }
     Ok(listener_url(&ctx.globals.server, &node, &node.console_address))

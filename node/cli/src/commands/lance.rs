@@ -20,9 +20,8 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
     let (mut admin, tenant) = (ctx.admin().await?, ctx.tenant());
     let response = match cmd {
         Cmd::List => {
-            admin
-                .list_lance_datasets(ListLanceDatasetsRequest { tenant, ..Default::default() })
-                .await
+            let request = ListLanceDatasetsRequest { tenant, ..Default::default() };
+            lakewright_api::whole_list!(admin, list_lance_datasets, datasets, request)
         }
         Cmd::Publish => {
             admin

@@ -24,10 +24,12 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
     let mut admin = ctx.admin().await?;
     let tenant = ctx.tenant();
     match cmd {
-        Cmd::List => match admin
-            .list_marts(ListMartsRequest { tenant: tenant.clone(), ..Default::default() })
-            .await
-        {
+        Cmd::List => match lakewright_api::whole_list!(
+            admin.clone(),
+            list_marts,
+            marts,
+            ListMartsRequest { tenant: tenant.clone(), ..Default::default() }
+        ) {
             Ok(found) => {
                 let marts = found.into_inner().marts;
                 let rows: Vec<_> = marts.iter().map(views::mart).collect();

@@ -35,9 +35,8 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
         admin.cancel_query(request).await.map_err(|s| explain(&s))?;
         return ctx.out.summary(&format!("cancelled query {id}"), &json!({ "id": id }));
     }
-    let found = admin
-        .list_queries(ListQueriesRequest { tenant, ..Default::default() })
-        .await
+    let request = ListQueriesRequest { tenant, ..Default::default() };
+    let found = lakewright_api::whole_list!(admin, list_queries, queries, request)
         .map_err(|s| explain(&s))?
         .into_inner();
     for node in found.unreachable_nodes {

@@ -87,9 +87,8 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             ctx.out.summary(&text, &views::sink(&sink))
         }
         Cmd::List => {
-            let found = admin
-                .list_sinks(ListSinksRequest { tenant, ..Default::default() })
-                .await
+            let request = ListSinksRequest { tenant, ..Default::default() };
+            let found = lakewright_api::whole_list!(admin, list_sinks, sinks, request)
                 .map_err(|s| explain(&s))?;
             let rows: Vec<_> = found.get_ref().sinks.iter().map(views::sink).collect();
             let columns = [

@@ -117,9 +117,8 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
     let tenant = ctx.tenant();
     let (table, status) = match cmd {
         Cmd::List { deleted: true, .. } => {
-            let found = admin
-                .list_deleted_tables(api::ListDeletedTablesRequest { tenant, ..Default::default() })
-                .await;
+            let request = api::ListDeletedTablesRequest { tenant, ..Default::default() };
+            let found = lakewright_api::whole_list!(admin, list_deleted_tables, tables, request);
             let found = found.map_err(|status| explain(&status))?.into_inner().tables;
             let rows: Vec<_> = found.iter().map(deleted_json).collect();
             let columns = [

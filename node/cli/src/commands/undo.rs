@@ -5,7 +5,7 @@ use clap::Args;
 use lakewright_api::admin::{
     ListOperationsRequest, TableOperation, UndoOperationRequest, UndoOperationResponse,
 };
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::Error;
 use serde_json::{json, Value};
 
 use crate::client::confirm::confirm;
@@ -76,17 +76,12 @@ fn view(of: &TableOperation) -> Value {
 
 pub(crate) async fn run(ctx: &Context, args: UndoArgs) -> Result<(), Error> {
     let UndoArgs { table, run, file, redo, list, files, limit, dry_run, yes } = args;
-    let (mut admin, tenant) = (ctx.admin().await?, ctx.tenant());
+    let admin = ctx.admin().await?;
+    let tenant = ctx.tenant();
     if list {
-        let found = admin
-            .list_operations(ListOperationsRequest {
-                tenant,
-                table,
-                files,
-                limit: limit.unwrap_or(0),
-                ..Default::default()
-            })
-            .await
+        let limit = limit.unwrap_or(100);
+        let request = ListOperationsRequest { tenant, table, files, limit, ..Default::default() };
+        let found = lakewright_api::whole_list!(admin, list_operations, operations, request)
             .map_err(|s| explain(&s))?;
         let rows: Vec<Value> = found.get_ref().operations.iter().map(view).collect();
         let columns = [
@@ -120,10 +115,14 @@ pub(crate) async fn run(ctx: &Context, args: UndoArgs) -> Result<(), Error> {
 
 pub(crate) async fn resolve(ctx: &Context, args: ResolveArgs) -> Result<(), Error> {
     let ResolveArgs { table, choice, file, delivery, dry_run, yes } = args;
-    let (mut admin, tenant) = (ctx.admin().await?, ctx.tenant());
+    let admin = ctx.admin().await?;
+    let tenant = ctx.tenant();
     let Some(choice) = choice else {
-        let request = ListOperationsRequest { tenant, table, ..Default::default() };
-        let found = admin.list_operations(request).await.map_err(|s| explain(&s))?.into_inner();
+        // The limit does not apply to held deliveries.
+        let request = ListOperationsRequest { tenant, table, limit: 1, ..Default::default() };
+        let found = lakewright_api::whole_list!(admin, list_operations, operations, request)
+            .map_err(|s| explain(&s))?
+            .into_inner();
         let rows: Vec<Value> =
             found.operations.iter().filter(|of| of.state == "held").map(view).collect();
         let columns = [
@@ -156,16 +155,6 @@ async fn apply(
     yes: bool,
 ) -> Result<(), Error> {
     let dry_run = request.dry_run;
-    // An older node ignores these fields, and would undo the last operation.
-    if request.id.is_empty() && !(request.file.is_empty() && request.choice.is_empty()) {
-        let (tenant, table) = (request.tenant.clone(), request.table.clone());
-        let listed =
-            admin.list_operations(ListOperationsRequest { tenant, table, ..Default::default() });
-        if !listed.await.map_err(|s| explain(&s))?.get_ref().has_deliveries {
-            let message = "the cluster does not record deliveries yet; finish its upgrade";
-            return Err(Error::new(ErrorCode::Unavailable, message));
-        }
-    }
     request.dry_run |= !yes;
     let mut done = call(ctx, &mut admin, &request).await?;
     if request.dry_run && !dry_run {

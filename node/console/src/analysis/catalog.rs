@@ -14,13 +14,13 @@ pub(crate) async fn tables(cx: &Context, layer: pb::Layer) -> Result<Vec<pb::Tab
 
 pub(super) async fn marts(cx: &Context) -> Result<Vec<pb::Mart>> {
     let request = pb::ListMartsRequest { tenant: cx.tenant(), ..Default::default() };
-    Ok(cx.admin().list_marts(request).await?.into_inner().marts)
+    Ok(lakewright_api::whole_list!(cx.admin(), list_marts, marts, request)?.into_inner().marts)
 }
 
 pub(super) async fn metrics(cx: &Context) -> Result<pb::ListMetricsResponse> {
     let request =
         pb::ListMetricsRequest { tenant: cx.tenant(), model: String::new(), ..Default::default() };
-    Ok(cx.admin().list_metrics(request).await?.into_inner())
+    Ok(lakewright_api::whole_list!(cx.admin(), list_metrics, metrics, request)?.into_inner())
 }
 
 pub(super) fn layer(table: &pb::Table) -> &'static str {

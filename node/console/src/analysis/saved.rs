@@ -45,7 +45,9 @@ struct Naming<'a> {
 
 async fn own(cx: &Context) -> Result<Vec<pb::Bookmark>> {
     let request = pb::ListBookmarksRequest { tenant: cx.tenant(), ..Default::default() };
-    Ok(cx.admin().list_bookmarks(request).await?.into_inner().bookmarks)
+    Ok(lakewright_api::whole_list!(cx.admin(), list_bookmarks, bookmarks, request)?
+        .into_inner()
+        .bookmarks)
 }
 
 fn named(cx: &Context) -> pb::BookmarkRequest {

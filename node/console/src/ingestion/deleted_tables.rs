@@ -14,7 +14,9 @@ struct Deleted {
 
 pub(super) async fn list(cx: Context) -> Result<Response> {
     let request = pb::ListDeletedTablesRequest { tenant: cx.tenant(), ..Default::default() };
-    let tables = cx.admin().list_deleted_tables(request).await?.into_inner().tables;
+    let tables = lakewright_api::whole_list!(cx.admin(), list_deleted_tables, tables, request)?
+        .into_inner()
+        .tables;
     let page = view::page("tables", "Deleted tables").parent("Tables", "/tables");
     cx.render(page, &Deleted { tables })
 }

@@ -101,12 +101,9 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
 
 /// Builds the home page's marts now, because background builds are paced.
 async fn finish(cx: &Context) -> Result<Response> {
-    let marts = cx
-        .admin()
-        .list_marts(pb::ListMartsRequest { tenant: cx.tenant(), ..Default::default() })
-        .await?
-        .into_inner()
-        .marts;
+    let request = pb::ListMartsRequest { tenant: cx.tenant(), ..Default::default() };
+    let marts =
+        lakewright_api::whole_list!(cx.admin(), list_marts, marts, request)?.into_inner().marts;
     let (mut to, mut problems) =
         (if cx.can(Action::RunQueries) { "/tables" } else { "/" }, Vec::new());
     for mart in marts.into_iter().filter(|mart| HOME_MARTS.contains(&mart.name.as_str())) {

@@ -68,10 +68,11 @@ async fn render(cx: &Context, form: &Params, error: Option<Error>) -> Result<Res
     let request = pb::ListOperationsRequest {
         tenant: cx.tenant(),
         table: table.clone(),
+        limit: 100,
         ..Default::default()
     };
     let pb::ListOperationsResponse { operations, truncated, .. } =
-        cx.admin().list_operations(request).await?.into_inner();
+        lakewright_api::whole_list!(cx.admin(), list_operations, operations, request)?.into_inner();
     let request = pb::DescribeTableRequest { tenant: cx.tenant(), table };
     let described = cx.admin().describe_table(request).await?.into_inner();
     let choice = |field: &str, value: &str, label: String| Choice {

@@ -181,7 +181,7 @@ pub(super) async fn of_alerts(cx: &Context) -> Result<Vec<Problem>> {
         ..Default::default()
     };
     let pb::ListAlertsResponse { alerts, dismissible_kinds, .. } =
-        cx.admin().list_open_alerts(request).await?.into_inner();
+        lakewright_api::whole_list!(cx.admin(), list_open_alerts, alerts, request)?.into_inner();
     let mut groups: BTreeMap<(String, String), Vec<pb::Alert>> = BTreeMap::new();
     for alert in alerts.into_iter().filter(|a| !NOT_PROBLEMS.contains(&a.kind.as_str())) {
         // Each mart has its own query, and so its own cause.

@@ -55,7 +55,9 @@ struct Backups {
 
 /// Backups have a separate page because listing them needs a leader and the object store.
 pub(super) async fn backups(cx: Context) -> Result<Response> {
-    let mut list = cx.admin().list_backups(pb::ListBackupsRequest::default()).await?.into_inner();
+    let request = pb::ListBackupsRequest::default();
+    let mut list =
+        lakewright_api::whole_list!(cx.admin(), list_backups, backups, request)?.into_inner();
     list.backups.sort_by_key(|b| Reverse(b.created_at.map(|at| (at.seconds, at.nanos))));
     cx.render(Page::new("cluster", "Backups").parent("Cluster", "/cluster"), &Backups { list })
 }

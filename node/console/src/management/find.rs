@@ -151,7 +151,9 @@ async fn runs(cx: &Context, id: &str) -> Result<Vec<Hit>> {
 
 async fn reports(cx: &Context) -> Result<Vec<Hit>> {
     let request = pb::ListReportsRequest { tenant: cx.tenant(), ..Default::default() };
-    let all = optional(cx.admin().list_reports(request).await)?.unwrap_or_default().reports;
+    let all = optional(lakewright_api::whole_list!(cx.admin(), list_reports, reports, request))?
+        .unwrap_or_default()
+        .reports;
     let path = |id: &str| format!("/reports/{}", segment(id));
     Ok(all.iter().map(|report| hit("chart", &report.title, "Report", path(&report.id))).collect())
 }
@@ -159,7 +161,9 @@ async fn reports(cx: &Context) -> Result<Vec<Hit>> {
 /// A hidden metric is found only by its exact name.
 async fn metrics(cx: &Context, wanted: &str) -> Result<Vec<Hit>> {
     let request = pb::ListMetricsRequest { tenant: cx.tenant(), ..Default::default() };
-    let all = optional(cx.admin().list_metrics(request).await)?.unwrap_or_default().metrics;
+    let all = optional(lakewright_api::whole_list!(cx.admin(), list_metrics, metrics, request))?
+        .unwrap_or_default()
+        .metrics;
     let hits = all.iter().filter(|metric| !metric.hidden || metric.name == wanted).map(|metric| {
         let label = Look::new(&metric.name, metric.style.as_ref()).label;
         Hit { alias: metric.name.clone(), ..hit("chart", &label, "Metric", metric_address(metric)) }

@@ -13,7 +13,6 @@ mod logs;
 mod presets;
 mod preview;
 mod retry;
-mod sample;
 mod tenants;
 mod tokens;
 mod users;
@@ -34,7 +33,6 @@ pub(crate) fn routes() -> Router {
         .route("/cluster", get(cluster::show))
         .route("/cluster/nodes/{id}", post(cluster::set_state))
         .route("/cluster/backups", get(cluster::backups).post(cluster::back_up))
-        .route("/sample-data/remove", post(sample::remove))
         .route("/tenants", get(tenants::list).post(tenants::create))
         .route("/tenants/{slug}", post(tenants::set_status))
         .route("/select-tenant", post(tenants::select))

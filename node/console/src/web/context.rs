@@ -34,7 +34,6 @@ pub(crate) struct Session {
     /// The selected tenant, which differs from the user's only for system administrators.
     pub tenant: pb::Tenant,
     pub permissions: Vec<String>,
-    pub has_sample_data: bool,
     /// The reports in the menu, without their definitions.
     pub reports: Vec<pb::Report>,
     pub uri: Uri,

@@ -21,7 +21,6 @@ use tracing_subscriber::field::MakeExt as _;
 use tracing_subscriber::fmt::format::{debug_fn, Writer};
 use tracing_subscriber::EnvFilter;
 
-use super::log_filter::with_moved_targets;
 use super::metric_names::{Kind, METRICS};
 use crate::config::{LogFormat, LogSection};
 use crate::platform::terminal::printable;
@@ -57,7 +56,7 @@ fn write_field(
 
 /// Initializes logging. Call once per process.
 pub fn init_logs(config: &LogSection) -> Result<(), Error> {
-    let filter = EnvFilter::try_new(with_moved_targets(&config.filter))
+    let filter = EnvFilter::try_new(&config.filter)
         .map_err(|e| Error::new(ErrorCode::InvalidArgument, format!("log.filter: {e}")))?;
     let colours = io::stderr().is_terminal();
     let builder = tracing_subscriber::fmt()

@@ -18,7 +18,6 @@ pub(crate) mod passport;
 pub(crate) mod reads;
 pub(crate) mod relation;
 pub(crate) mod resources;
-pub(crate) mod sample;
 pub(crate) mod scope;
 pub(crate) mod system;
 pub(crate) mod tables;

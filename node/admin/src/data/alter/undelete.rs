@@ -18,7 +18,7 @@ use tonic::Request;
 use super::conflict;
 use super::tables::record_of;
 use crate::access::Caller;
-use crate::pages::{newest_first, page_or_all};
+use crate::pages::{newest_first, page};
 use crate::service::AdminService;
 
 fn message(deleted: &DeletedTable) -> pb::DeletedTable {
@@ -40,7 +40,7 @@ impl AdminService {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::MaintainTables)?;
         let all = self.services().catalog.view().deleted_tables(caller.tenant.id)?;
         let r = request.get_ref();
-        let (tables, next_page_token) = page_or_all(
+        let (tables, next_page_token) = page(
             all.iter().map(message).collect(),
             r.page_size,
             &r.page_token,

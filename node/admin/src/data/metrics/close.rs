@@ -15,7 +15,7 @@ use tonic::Request;
 use super::why::plain;
 use crate::access::Caller;
 use crate::convert::time;
-use crate::pages::page_or_all;
+use crate::pages::page;
 use crate::service::AdminService;
 
 impl AdminService {
@@ -86,9 +86,8 @@ impl AdminService {
         if has_month && all.is_empty() {
             return Err(not_closed(&r.month));
         }
-        let (found, next_page_token) = page_or_all(all, r.page_size, &r.page_token, |c| {
-            format!("{} {:010}", c.month, c.revision)
-        })?;
+        let (found, next_page_token) =
+            page(all, r.page_size, &r.page_token, |c| format!("{} {:010}", c.month, c.revision))?;
         let closings = found
             .into_iter()
             .map(|closing| self.with_check(granted(&reader, closing), has_month))

@@ -10,7 +10,7 @@ use lakewright_storage::nearest::suggestion;
 use tonic::Request;
 
 use crate::access::Caller;
-use crate::pages::page_or_all;
+use crate::pages::page;
 use crate::service::AdminService;
 
 impl AdminService {
@@ -39,7 +39,7 @@ impl AdminService {
         let errors = definitions.faults.iter().map(ToString::to_string).collect();
         let r = request.get_ref();
         let (metrics, next_page_token) =
-            page_or_all(metrics, r.page_size, &r.page_token, |m| pages::key(&[&m.model, &m.name]))?;
+            page(metrics, r.page_size, &r.page_token, |m| pages::key(&[&m.model, &m.name]))?;
         Ok(pb::ListMetricsResponse { metrics, models, errors, next_page_token })
     }
 

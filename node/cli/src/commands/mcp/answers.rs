@@ -126,7 +126,8 @@ impl Assistant {
             model: args.text("model"),
             ..Default::default()
         };
-        let found = self.to.admin.clone().admin().list_metrics(request).await;
+        let admin = self.to.admin.clone().admin();
+        let found = lakewright_api::whole_list!(admin, list_metrics, metrics, request);
         let mut found = found.map_err(|s| explain(&s))?.into_inner();
         let freshness = self.freshness("SELECT 1").await?;
         let (wanted, limit) =
@@ -186,8 +187,9 @@ impl Assistant {
     }
 
     async fn list_reports(&self) -> Result<Linked, Error> {
-        let found =
-            self.to.admin.clone().admin().list_reports(pb::ListReportsRequest::default()).await;
+        let admin = self.to.admin.clone().admin();
+        let request = pb::ListReportsRequest::default();
+        let found = lakewright_api::whole_list!(admin, list_reports, reports, request);
         let found = found.map_err(|s| explain(&s))?.into_inner().reports;
         let reports = found.iter().map(answer::summary).collect::<Result<Value, _>>()?;
         let answer = json!({ "reports": reports, "freshness": self.freshness("SELECT 1").await? });

@@ -86,12 +86,16 @@ async fn closings(cx: &Context, month: &str) -> Result<Vec<pb::Closing>> {
         month: month.to_owned(),
         ..Default::default()
     };
-    Ok(cx.admin().list_closings(request).await?.into_inner().closings)
+    Ok(lakewright_api::whole_list!(cx.admin(), list_closings, closings, request)?
+        .into_inner()
+        .closings)
 }
 
 async fn metrics(cx: &Context) -> Result<Vec<pb::Metric>> {
     let request = pb::ListMetricsRequest { tenant: cx.tenant(), ..Default::default() };
-    Ok(optional(cx.admin().list_metrics(request).await)?.unwrap_or_default().metrics)
+    Ok(optional(lakewright_api::whole_list!(cx.admin(), list_metrics, metrics, request))?
+        .unwrap_or_default()
+        .metrics)
 }
 
 fn shown(look: &Look, value: &str) -> String {

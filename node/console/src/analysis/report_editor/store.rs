@@ -15,7 +15,9 @@ pub(super) fn address(id: &str) -> String {
 
 pub(super) async fn list(cx: &Context) -> Result<Vec<pb::Report>> {
     let request = pb::ListReportsRequest { tenant: cx.tenant(), ..Default::default() };
-    Ok(cx.admin().list_reports(request).await?.into_inner().reports)
+    Ok(lakewright_api::whole_list!(cx.admin(), list_reports, reports, request)?
+        .into_inner()
+        .reports)
 }
 
 pub(super) async fn get(cx: &Context, id: &str) -> Result<pb::Report> {

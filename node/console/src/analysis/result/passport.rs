@@ -28,8 +28,6 @@ pub(crate) struct Passport {
     /// The columns whose values are hidden from them.
     pub masked: Vec<String>,
     pub notices: Vec<String>,
-    /// Whether sample records count in the result.
-    pub sample: bool,
     pub sources: Vec<Source>,
     #[serde(skip)]
     pub omissions: Vec<Omitted>,
