@@ -6,14 +6,12 @@ use std::time::Duration;
 use futures::future::OptionFuture;
 use futures::FutureExt as _;
 use lakewright_actors::services::Services;
-use lakewright_catalog::command::{Command, CommitGold, Expected, Resource, Tagged as _};
-use lakewright_catalog::keyspace::Tenants;
+use lakewright_catalog::command::{Command, CommitGold};
 use lakewright_catalog::records::{GoldBuild, Refresh};
-use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, ErrorCode, Feature, Layer, Release, TenantId};
+use lakewright_proto::{Error, ErrorCode, Layer};
 use lakewright_query::marts::StagedMart;
 use lakewright_query::QueryEngine;
-use lakewright_storage::pack::{Days, Mart};
+use lakewright_storage::pack::Mart;
 
 use crate::refresh::days::{self, FIRST_OF_DAY};
 use crate::refresh::job::Job;
@@ -83,9 +81,7 @@ async fn write(services: &Services, engine: &QueryEngine, task: &Task) -> Result
         Start::Changes(last) if task.inputs_known.are_unchanged => unchanged(task, last),
         _ => query(services, engine, task, stored.as_ref(), verified).boxed().await?,
     };
-    if services.catalog.supports(Feature::SharedDays)? {
-        verify::note(&mut commit.build, stored.as_ref().map(|last| &last.build), verified);
-    }
+    verify::note(&mut commit.build, stored.as_ref().map(|last| &last.build), verified);
     let Some(last) = stored.filter(|_| commit.build.supersedes().is_none()) else {
         let scratch = Vec::new();
         return Ok(Prepared {
@@ -107,10 +103,9 @@ async fn write(services: &Services, engine: &QueryEngine, task: &Task) -> Result
         table,
         version: services.catalog.view().version()?,
         date: commit.build.date,
-        is_latest_only: commit.build.is_latest_only(),
         files: files.clone(),
     };
-    let scratch = days::place(services, mart, &last, &files, &mut commit).boxed().await?;
+    let scratch = days::place(services, &last, &files, &mut commit).boxed().await?;
     Ok(Prepared {
         ended,
         commit,
@@ -149,10 +144,11 @@ fn start<'a>(
         _ if last.build.refresh.as_ref().is_some_and(|refresh| refresh.now == 0) => {
             Start::Full("the first build after a restore")
         }
-        // No reader of such a mart could use its difference from the previous day.
-        _ if is_new_day && (task.has_own_day || is_dated && task.mart.days == Days::All) => {
-            Start::Full(FIRST_OF_DAY)
+        _ if task.mart.layer == Layer::Gold && last.files.is_empty() => {
+            Start::Full("the last build has no file")
         }
+        // Shared files would give the rows the wrong day.
+        _ if is_new_day && task.has_own_day => Start::Full(FIRST_OF_DAY),
         _ if is_new_day && last.build.refresh.is_none() => Start::Full(FIRST_OF_DAY),
         _ if is_new_day && is_dated => Start::AllKeys(last, FIRST_OF_DAY),
         Mode::Unchecked => Start::AllKeys(last, UNCHECKED),
@@ -239,32 +235,15 @@ async fn end_day(
     (merged, if task.verifies { Verified::Skipped } else { Verified::No })
 }
 
-/// Returns the condition for committing builds that began under `release`. A change of the tenant's
-/// compatibility outdates only the builds that are already committed.
-pub(crate) fn same_release(
-    services: &Services,
-    tenant: TenantId,
-    release: Release,
-) -> Result<Option<Expected>, Error> {
-    let view = services.catalog.view();
-    if view.compatibility(tenant)? != release {
-        let message = "the tenant's compatibility changed during the build";
-        return Err(Error::new(ErrorCode::Conflict, message));
-    }
-    Ok(Resource::Tenant(tenant).at(&view.get::<Tenants>(&tenant)?.etag()))
-}
-
 /// Commits a build. If another node already committed the same or a newer one, returns that.
 pub(crate) async fn commit(
     services: &Services,
     mart: &Mart,
-    release: Release,
     commit: CommitGold,
 ) -> Result<Built, Error> {
-    let (tenant, own) = (commit.tenant, commit.build.clone());
-    let expected = same_release(services, tenant, release)?;
-    let committed =
-        services.catalog.propose_if("node", Command::CommitGold(commit), expected).await;
+    let tenant = commit.tenant;
+    let own = commit.build.clone();
+    let committed = services.catalog.propose("node", Command::CommitGold(commit)).await;
     let build = match committed.map_err(Error::from) {
         Ok(_) => own,
         Err(e) if e.code == ErrorCode::Conflict => {

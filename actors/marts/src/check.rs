@@ -3,10 +3,10 @@
 use std::sync::Arc;
 
 use lakewright_metrics::report;
-use lakewright_proto::{boxed, invalid, Behaviour, Error, Feature, Layer};
+use lakewright_proto::{boxed, invalid, Error, Layer};
 use lakewright_query::marts::VIEWS;
 use lakewright_query::{LoadedPack, QueryEngine, QuerySession};
-use lakewright_storage::pack::{Days, Mart};
+use lakewright_storage::pack::Mart;
 
 use crate::{refresh, retyped, Proposal};
 
@@ -31,7 +31,6 @@ pub async fn check(
     let mut checked = Checked::default();
     let beside = rest.pinned_in(engine, engine.session(tenant, None)?)?;
     check_names(engine, &beside, pack, &mut checked)?;
-    checked.notices.extend(day_notices(engine, &pinned, pack)?);
     // Tests prove the built-in packs, which saves planning them for each tenant.
     // That does not hold beside another version of a pack that they read.
     let is_foreign_to = |reader: &LoadedPack, lender: &LoadedPack| {
@@ -52,9 +51,7 @@ pub async fn check(
     for mart in if is_builtin { &[][..] } else { pack.pack.marts() } {
         let subject = format!("mart {}", mart.name);
         match check_mart(&trial, pack, mart).await {
-            Ok(notices) => {
-                checked.notices.extend(notices.iter().map(|text| format!("{subject}: {text}")))
-            }
+            Ok(()) => {}
             Err(e) if pack.is_builtin(builtin) => {
                 let hint =
                     format!("load this release's version of {} first", lenders.join(" and "));
@@ -94,38 +91,10 @@ pub async fn check(
             faults.into_iter().map(|f| (format!("{}:{}", f.file, f.line), invalid(f.message))),
         );
     }
-    let release = engine.catalog().view().compatibility(tenant)?;
-    if checked.refused.is_empty() && release.has(Behaviour::GuardedIngestion) {
+    if checked.refused.is_empty() {
         checked.refused = Box::pin(retyped::conflicts(&pinned, &pack.pack, builtin)).await?;
     }
     Ok(checked)
-}
-
-/// Returns the warnings about marts that will lose days, or that return all days by default.
-fn day_notices(
-    engine: &QueryEngine,
-    pinned: &QuerySession,
-    pack: &LoadedPack,
-) -> Result<Vec<String>, Error> {
-    let mut notices = Vec::new();
-    let is_own = !pack.has_builtin_name(engine.options().builtin) && pack.pack.name() != VIEWS;
-    for mart in pack.pack.marts().iter().filter(|mart| mart.layer == Layer::Gold) {
-        let name = &mart.name;
-        let last = crate::last(&engine.catalog().view(), pinned.tenant(), mart)?;
-        let had_all_days = last.map(|last| !last.is_latest_only() && !last.is_frozen());
-        if mart.days == Days::Latest && had_all_days == Some(true) {
-            notices.push(format!(
-                "gold.{name} changes to `days: latest`. From the next UTC day, its days older \
-                 than 35 are deleted, except the last of each month; set `days: all` to keep them"
-            ));
-        } else if is_own && !mart.has_level_10_keys && had_all_days != Some(true) {
-            notices.push(format!(
-                "gold.{name} has no `days`, so it will return each row once per day, and a sum \
-                 will count every day; set `days: latest`, or `days: all` if that is intended"
-            ));
-        }
-    }
-    Ok(notices)
 }
 
 /// Returns the warnings about a pack's metrics, including failures that depend on the rows.
@@ -201,11 +170,16 @@ fn check_names(
         let Some((owner, other)) = pinned.mart(mart.layer, &mart.name)? else {
             let writer =
                 table.and_then(|t| t.pack).map(|hash| engine.pack(&hash)).transpose()?.flatten();
-            if let Some(writer) = writer.filter(|w| {
-                mart.feature() > Feature::Base
-                    && mart.layer == Layer::Gold
-                    && w.pack.name() != pack.pack.name()
-            }) {
+            // A mart that moves to another pack continues its table.
+            let is_unrelated = |writer: &Arc<LoadedPack>| {
+                writer.pack.name() != pack.pack.name()
+                    && !writer
+                        .pack
+                        .marts()
+                        .iter()
+                        .any(|old| old.name == mart.name && old.sql == mart.sql)
+            };
+            if let Some(writer) = writer.filter(|w| mart.layer == Layer::Gold && is_unrelated(w)) {
                 let message = format!(
                     "{name} still has the rows of pack {}; remove them with `lakewright table delete {name}`",
                     writer.pack.name()
@@ -241,17 +215,14 @@ fn check_names(
     Ok(())
 }
 
-/// Plans a mart and returns its warnings.
+/// Fails unless a mart can be planned and stored.
 async fn check_mart(
     trial: &QuerySession,
     pack: &Arc<LoadedPack>,
     mart: &Mart,
-) -> Result<Vec<String>, Error> {
+) -> Result<(), Error> {
     let shape = trial.mart_shape(pack, mart).await?;
-    // Without the newer keys, invalid columns fail the build, so that such a pack can still be pinned.
-    if mart.feature() > Feature::Base {
-        refresh::schema::columns(mart, &shape.schema)?;
-    }
+    refresh::schema::columns(mart, &shape.schema)?;
     let session = trial.for_mart(pack, mart)?;
     for name in &mart.requires {
         if !session.can_require(name)? {
@@ -263,5 +234,5 @@ async fn check_mart(
     if let Some(name) = mart.by.iter().find(|name| shape.schema.index_of(name).is_err()) {
         return Err(invalid(format!("`by` names {name}, which the query does not return")));
     }
-    Ok(shape.notices.clone())
+    Ok(())
 }

@@ -98,7 +98,7 @@ pub async fn adopt(
             let copy = newest.get(&(table.id, last.stored_on()));
             let copy = copy.map(|(at, file)| commit(file, &table, last.date, *at, None));
             let file = copy.transpose()?.and_then(|mut copy| copy.files.pop());
-            if file.is_none() && !last.is_latest_only() {
+            if file.is_none() && !last.expires_days() {
                 let why = "the files of an earlier day were deleted, so that day has no rows";
                 refused.push((table.root.clone(), why.to_owned()));
             }

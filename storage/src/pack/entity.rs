@@ -284,8 +284,6 @@ pub struct Entity {
     pub(super) key_and: Vec<Path>,
     pub(super) key_details: super::key::KeyDetails,
     pub(super) decisions: Decisions,
-    /// Whether it has settings that need `Feature::ColumnOrigins`.
-    pub(super) is_recorded: bool,
     pub(super) is_version_optional: bool,
     pub(super) is_per_record: bool,
     pub(super) is_rekeyed: bool,

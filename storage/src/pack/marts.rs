@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use lakewright_proto::{Feature, Layer};
+use lakewright_proto::Layer;
 use serde::Deserialize;
 use sqlparser::dialect::GenericDialect;
 use sqlparser::parser::Parser;
@@ -16,13 +16,14 @@ pub const MARTS: &str = "marts.yaml";
 /// The maximum size of a mart's SQL, in bytes.
 const MAX_SQL: usize = 64 << 10;
 
-/// The days that a query of a Gold mart reads.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
+/// The earlier days that a Gold mart keeps in `MART__days`.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Days {
-    /// One set of rows for each day on which the mart was built.
+    /// Every day on which the mart was built.
+    #[default]
     All,
-    /// The newest build. `MART__days` has the earlier days.
+    /// The last 35 days, and the last day of each earlier month.
     Latest,
 }
 
@@ -51,7 +52,7 @@ pub struct Mart {
     pub clustering: Option<Box<Clustering>>,
     /// The columns by which the mart is refreshed incrementally, if any.
     pub by: Vec<String>,
-    /// The days that a query reads.
+    /// The earlier days that it keeps.
     pub days: Days,
     /// The mart is not built until one of these tables has had rows.
     pub requires: Vec<String>,
@@ -59,8 +60,6 @@ pub struct Mart {
     pub checks: Vec<String>,
     /// What readers of the checked marts are shown while this one has rows. It replaces the alert.
     pub notice: Option<String>,
-    /// Whether the definition uses `by`, `days`, `requires` or `checks`, which older nodes reject.
-    pub has_level_10_keys: bool,
     /// Whether it is in a pack of views with [`Self::PROJECT_FILE`], which allows more names.
     pub is_in_project: bool,
 }
@@ -87,24 +86,7 @@ impl Mart {
             requires: Vec::new(),
             checks: Vec::new(),
             notice: None,
-            has_level_10_keys: false,
             is_in_project: false,
-        }
-    }
-
-    /// Returns the feature that every node needs to read the definition.
-    pub fn feature(&self) -> Feature {
-        match self.has_level_10_keys {
-            _ if self.freshness.is_some()
-                || self.sql.to_ascii_lowercase().contains("system.removed_samples") =>
-            {
-                Feature::MartFreshness
-            }
-            _ if self.notice.is_some() => Feature::MartFreshness,
-            _ if !self.checks.is_empty() => Feature::PackSettings,
-            _ if self.is_in_project => Feature::SqlTables,
-            true => Feature::IncrementalMarts,
-            false => Feature::Base,
         }
     }
 
@@ -237,12 +219,6 @@ pub(super) fn validate(
         if m.notice.is_some() && checks.is_empty() {
             error(format!("mart {}: `notice` requires `checks`", m.name));
         }
-        let has_level_10_keys =
-            !checks.is_empty() || m.by.is_some() || m.days.is_some() || m.requires.is_some();
-        let days = m.days.unwrap_or(match has_level_10_keys && layer == Layer::Gold {
-            true => Days::Latest,
-            false => Days::All,
-        });
         let mut read = |path: &str| match sql(files, path) {
             Ok(text) => text,
             Err(why) => {
@@ -264,11 +240,10 @@ pub(super) fn validate(
             freshness: m.freshness_seconds.map(|seconds| Duration::from_secs(seconds.into())),
             clustering: None,
             by: names(m.by),
-            days,
+            days: m.days.unwrap_or_default(),
             requires: names(m.requires),
             checks,
             notice: m.notice,
-            has_level_10_keys,
             is_in_project,
         });
     }
@@ -327,17 +302,17 @@ mod tests {
     }
 
     #[test]
-    fn only_a_mart_without_newer_keys_defaults_to_all_days() {
-        for (keys, days, level) in [
-            ("", Days::All, 0),
-            ("days: all", Days::All, 10),
-            ("by: k", Days::Latest, 10),
-            ("by: [k, l], days: all", Days::All, 10),
-            ("requires: [t]", Days::Latest, 10),
+    fn only_the_key_days_decides_which_days_are_kept() {
+        for (keys, days) in [
+            ("", Days::All),
+            ("by: k", Days::All),
+            ("requires: [t]", Days::All),
+            ("days: latest", Days::Latest),
+            ("by: [k, l], days: latest", Days::Latest),
         ] {
             let yaml = format!("marts: [{{name: a, description: d, sql: marts/a.sql, {keys}}}]");
             let mart = parse(&files(&yaml, "SELECT 1")).unwrap().remove(0);
-            assert_eq!((mart.days, mart.feature().level()), (days, level), "{keys}");
+            assert_eq!(mart.days, days, "{keys}");
         }
     }
 

@@ -78,8 +78,8 @@ impl fmt::Display for Setting {
 pub struct Settings {
     defaults: BTreeMap<String, Setting>,
     chosen: BTreeMap<String, Setting>,
-    /// Whether the pack declares or overrides any, which older nodes do not understand.
-    pub(super) is_used: bool,
+    /// Whether the pack declares or overrides any.
+    is_used: bool,
 }
 
 impl Settings {
@@ -202,7 +202,6 @@ mod tests {
     fn values_are_quoted_and_expanded_once() {
         let pack = pack(r#"kinds: ["it's", "${days}"]"#).unwrap();
         assert_eq!(pack.marts()[0].sql, "SELECT 3, '${other}' IN ('it''s', '${days}')");
-        assert_eq!(pack.feature().level(), 16);
     }
 
     #[test]

@@ -8,7 +8,7 @@ use lakewright_actors::services::Services;
 use lakewright_catalog::command::{Command, MartCommand};
 use lakewright_catalog::records::{Alert, GoldBuild, GoldInput};
 use lakewright_catalog::ProposeError;
-use lakewright_proto::{Error, ErrorCode, Feature};
+use lakewright_proto::{Error, ErrorCode};
 use lakewright_query::marts::StagedMart;
 use lakewright_storage::crash;
 use tokio::sync::{watch, OwnedMutexGuard};
@@ -106,7 +106,7 @@ impl<'a> Results<'a> {
         }
         chain.sort_by_key(|(done, _)| done.at);
         crash::point("gold.files.written");
-        let together = self.propose_together(round, &chain).await;
+        let together = self.propose_together(&chain).await;
         if together.as_ref().is_some_and(Result::is_ok) {
             crash::point("gold.commit.after");
         }
@@ -143,20 +143,15 @@ impl<'a> Results<'a> {
 
     /// Returns `None` if the builds must be committed one by one: a node is too old for the command,
     /// or the catalog rejects a build, which must not block the others.
-    async fn propose_together(
-        &self,
-        round: &Round,
-        chain: &[(Done, u64)],
-    ) -> Option<Result<(), Error>> {
+    async fn propose_together(&self, chain: &[(Done, u64)]) -> Option<Result<(), Error>> {
         let catalog = &self.services.catalog;
-        if chain.len() == 1 || !catalog.supports(Feature::MartChains).unwrap_or(false) {
+        if chain.len() == 1 {
             return None;
         }
-        let expected = build::same_release(self.services, round.tenant, round.release).ok()?;
         let builds = chain.iter().map(|(done, _)| &done.prepared);
         let commits = builds.flat_map(|of| of.ended.iter().chain([&of.commit])).cloned().collect();
         let command = Command::Marts(MartCommand::CommitChain(commits));
-        match catalog.propose_if("node", command, expected).await {
+        match catalog.propose("node", command).await {
             Ok(_) => Some(Ok(())),
             Err(ProposeError::NotDone(e)) if e.code != ErrorCode::Unavailable => {
                 tracing::info!(error = %e, "committing a chain of marts one by one");
@@ -174,11 +169,11 @@ impl<'a> Results<'a> {
     ) -> Result<Outcome, Error> {
         let (services, mart) = (self.services, &round.nodes[at].mart);
         if let Some(ended) = prepared.ended {
-            if let Err(e) = build::commit(services, mart, round.release, ended).await {
+            if let Err(e) = build::commit(services, mart, ended).await {
                 tracing::warn!(mart = mart.name, error = %e, "cannot end the mart's previous day");
             }
         }
-        match build::commit(services, mart, round.release, prepared.commit).await {
+        match build::commit(services, mart, prepared.commit).await {
             Ok(built) => {
                 crash::point("gold.commit.after");
                 Ok(Outcome::Built(built))

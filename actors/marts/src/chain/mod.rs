@@ -21,7 +21,7 @@ use lakewright_catalog::records::{
     BuildFact, GoldBuild, GoldInput, KeptFiles, LineageFact, LineageTable,
 };
 use lakewright_catalog::{Read as _, View};
-use lakewright_proto::{boxed, Error, ErrorCode, Feature, Layer, Release, TableId, TenantId};
+use lakewright_proto::{boxed, Error, ErrorCode, Layer, TableId, TenantId};
 use lakewright_query::marts::{stored_table, Input};
 use lakewright_query::{LoadedPack, MartShape, QueryEngine, QuerySession};
 use lakewright_storage::pack::Mart;
@@ -115,8 +115,6 @@ pub(crate) enum Outcome {
 /// A tenant's marts at one snapshot, in build order. Marts whose `requires` is not met are left out.
 pub(crate) struct Round {
     pub tenant: TenantId,
-    /// The tenant's compatibility when the round began.
-    pub release: Release,
     pub snapshot: u64,
     /// The value of `now()` in every build, in microseconds since 1970.
     pub now: i64,
@@ -133,8 +131,7 @@ impl Round {
         now: i64,
     ) -> Result<Self, Error> {
         let tenant = session.tenant();
-        let release = services.catalog.view().compatibility(tenant)?;
-        let mut round = Self { tenant, release, snapshot: 0, now, nodes: Vec::new() };
+        let mut round = Self { tenant, snapshot: 0, now, nodes: Vec::new() };
         // Concurrent rounds would each plan all marts.
         let _turn = match target {
             None => Some(services.rebuilds.hold(TableId(Uuid::new_v5(&tenant.0, b"marts"))).await),
@@ -308,8 +305,7 @@ impl Round {
     pub fn is_idle(&self, at: usize) -> bool {
         let node = &self.nodes[at];
         let is_constant = node.shape.as_ref().is_ok_and(|shape| shape.is_constant());
-        let is_maintained = node.mart.feature() > Feature::Base && node.last.is_some();
-        self.inputs(at).is_empty() && !is_constant && !is_maintained
+        self.inputs(at).is_empty() && !is_constant && node.last.is_none()
     }
 
     /// Queues a lineage event. For a successful build, its commit does that.

@@ -8,7 +8,6 @@ use std::time::Duration;
 
 use lakewright_catalog::command::CommitGold;
 use lakewright_catalog::records::Cost;
-use lakewright_proto::{Error, Feature};
 use lakewright_query::keyed::KeyedQuery;
 
 use super::job::{Fallback, Job};
@@ -89,10 +88,9 @@ pub(super) fn with_failed_attempt(mut commit: CommitGold, took: Duration) -> Com
     commit
 }
 
-/// Keeps the measurements with a build, if all nodes know of them.
-pub(super) fn record(job: &Job<'_>, commit: &mut CommitGold, cost: Cost) -> Result<(), Error> {
+/// Keeps the measurements with a build.
+pub(super) fn record(commit: &mut CommitGold, cost: Cost) {
     if let Some(refresh) = &mut commit.build.refresh {
-        refresh.cost = job.services.catalog.supports(Feature::RefreshCosts)?.then_some(cost);
+        refresh.cost = Some(cost);
     }
-    Ok(())
 }

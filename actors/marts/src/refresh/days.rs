@@ -12,9 +12,9 @@ use lakewright_catalog::reads::lake::days::COLUMN;
 use lakewright_catalog::records::{GoldBuild, KeptFiles, Table};
 use lakewright_catalog::{Read as _, SilverFile};
 use lakewright_proto::time::DAY_US;
-use lakewright_proto::{boxed, CommitSeq, Error, Feature, FileId, Layer, ShardEpoch, TenantId};
+use lakewright_proto::{boxed, CommitSeq, Error, FileId, Layer, ShardEpoch, TenantId};
 use lakewright_storage::error::Result as StorageResult;
-use lakewright_storage::pack::{Days, Mart};
+use lakewright_storage::pack::Mart;
 use lakewright_storage::parquet::{FileWriter, Owner, Profile, Span};
 use lakewright_storage::paths::{Day, Key};
 use lakewright_storage::table::stored_schema::decode_schema;
@@ -26,12 +26,10 @@ use super::stored::{conform, Part, Stored};
 /// The reason for which a mart that depends on the date computes all rows.
 pub(crate) const FIRST_OF_DAY: &str = "the first build of the day";
 
-/// Returns whether only Lakewright reads a mart's files. Iceberg readers take `as_of_date` from
-/// them, and the folders of a mart with `days: all` are its archive.
-pub(crate) fn may_share(services: &Services, mart: &Mart) -> Result<bool, Error> {
-    Ok(!services.publishes
-        && mart.days == Days::Latest
-        && services.catalog.supports(Feature::SharedDays)?)
+/// Returns whether only Lakewright reads the files of marts. Iceberg readers take `as_of_date` from
+/// them.
+pub(crate) fn may_share(services: &Services) -> bool {
+    !services.publishes
 }
 
 /// Returns whether a build is the empty difference from `last`.
@@ -57,7 +55,6 @@ pub(crate) fn files_of(commit: &CommitGold, last: &Stored) -> Vec<SilverFile> {
 /// objects that the commit then no longer refers to.
 pub(crate) async fn place(
     services: &Services,
-    mart: &Mart,
     last: &Stored,
     files: &[SilverFile],
     commit: &mut CommitGold,
@@ -69,15 +66,11 @@ pub(crate) async fn place(
     if last.build.stored_on() >= date || !is_difference {
         return Ok(Vec::new());
     }
-    if is_kept && may_share(services, mart)? {
+    if is_kept && may_share(services) {
         refresh.base = Some(last.table.version);
         refresh.kept = Some(KeptFiles { day: last.build.stored_on(), ..KeptFiles::default() });
         commit.build.files.clone_from(&last.build.files);
         return Ok(Vec::new());
-    }
-    if !services.catalog.supports(Feature::SharedDays)? {
-        refresh.base = None;
-        FIRST_OF_DAY.clone_into(&mut refresh.reason);
     }
     if files.len() == commit.files.len() {
         return Ok(Vec::new());
@@ -101,7 +94,7 @@ pub(crate) async fn merge(
         && last.whole_file().is_none()
         && !last.build.is_shared()
         && !last.build.is_frozen()
-        && !may_share(services, mart)?
+        && !may_share(services)
         && last.build.snapshot >= services.catalog.view().erasure_floor(&tenant)?;
     if !is_needed {
         return Ok(None);

@@ -9,7 +9,7 @@ use arrow_array::{BooleanArray, RecordBatch};
 use futures::TryStreamExt as _;
 use lakewright_catalog::command::CommitGold;
 use lakewright_catalog::records::Refresh;
-use lakewright_proto::Error;
+use lakewright_proto::{Error, Layer};
 use lakewright_query::keyed::{KeySet, KeyedQuery};
 use lakewright_storage::error::{Result as StorageResult, StorageError};
 use lakewright_storage::silver::rows_at;
@@ -140,12 +140,12 @@ impl Unmatched<'_> {
 }
 
 /// Returns the commit of a build that changes no row.
-pub(super) fn none(job: &Job<'_>, last: &Stored) -> Result<CommitGold, Error> {
+pub(super) fn none(job: &Job<'_>, last: &Stored) -> CommitGold {
     let tenant = last.table.tenant_id;
     let refresh = Refresh { base: Some(last.table.version), ..Refresh::default() };
-    let build = job.record(last.files.iter().map(|of| &of.file), last.build.rows, refresh)?;
+    let build = job.record(last.files.iter().map(|of| &of.file), last.build.rows, refresh);
     let spec = spec_of(tenant, job.mart, last.table.schema_ipc.clone());
-    Ok(CommitGold { tenant, spec, build, files: Vec::new(), vectors: Vec::new() })
+    CommitGold { tenant, spec, build, files: Vec::new(), vectors: Vec::new() }
 }
 
 /// The writer of a build.
@@ -172,10 +172,11 @@ impl<'a> Difference<'a> {
         key: Option<&[String]>,
     ) -> Self {
         let mart = job.mart;
-        // Released programs may read the newest file of a small mart. A sorted file keeps its order.
+        // A small mart is rewritten faster than it is read from several files. A sorted file keeps
+        // its order.
         let is_one_file = unmatched.as_ref().is_none_or(|stored| {
             mart.by.is_empty()
-                && (job.has_file_readers
+                && (mart.layer != Layer::Gold
                     || stored.last.build.rows < job.batch_rows / 2
                     || job.keyed.as_ref().is_ok_and(KeyedQuery::is_sorted))
         });
@@ -238,7 +239,7 @@ impl<'a> Difference<'a> {
             if !has_new_rows && unmatched.first.is_empty() {
                 let refresh = Refresh { base: Some(last.table.version), ..refresh };
                 let files = last.files.iter().map(|of| &of.file);
-                let build = job.record(files, last.build.rows, refresh)?;
+                let build = job.record(files, last.build.rows, refresh);
                 let spec = output.discard().await;
                 return Ok(CommitGold { tenant, spec, build, files: Vec::new(), vectors });
             }
@@ -265,7 +266,7 @@ impl<'a> Difference<'a> {
             check_grain(store, mart, &parts).await?;
         }
         let refresh = Refresh { base: continued.map(|last| last.table.version), ..refresh };
-        let build = job.record(parts.iter().map(|part| &part.file), rows, refresh)?;
+        let build = job.record(parts.iter().map(|part| &part.file), rows, refresh);
         Ok(CommitGold { tenant, spec, build, files: Vec::from_iter(file), vectors })
     }
 }

@@ -4,10 +4,11 @@ use std::time::Instant;
 
 use arrow_schema::ArrowError;
 use lakewright_actors::services::Services;
+use lakewright_catalog::keyspace::GoldBuilds;
 use lakewright_catalog::records::{GoldBuild, GoldInput, Refresh, Table};
-use lakewright_proto::{Error, ErrorCode, Feature, Layer, TableId};
+use lakewright_catalog::Read as _;
+use lakewright_proto::{Error, Layer, TableId};
 use lakewright_query::keyed::KeyedQuery;
-use lakewright_query::marts::VIEWS;
 use lakewright_query::{Planned, QueryEngine, QuerySession, QueryStream, SessionRequest};
 use lakewright_storage::error::StorageError;
 use lakewright_storage::pack::{Days, Mart};
@@ -56,6 +57,22 @@ fn retained_sql(services: &Services, task: &Task) -> Result<String, Error> {
     })
 }
 
+/// Returns whether a mart's earlier days expire. Only a user can ask for that, so a new version of a
+/// built-in pack keeps the days of a table that has kept all of them.
+fn expires_days(engine: &QueryEngine, task: &Task) -> Result<bool, Error> {
+    if task.mart.days == Days::All {
+        return Ok(false);
+    }
+    if !task.pack.is_builtin(engine.options().builtin) {
+        return Ok(true);
+    }
+    let view = engine.catalog().view();
+    let table = view.table_by_name(task.tenant, task.mart.layer, &task.mart.name)?;
+    let Some(table) = table else { return Ok(true) };
+    let builds = view.scan::<GoldBuilds>(&table.id)?;
+    Ok(builds.len() < 2 || builds.iter().any(|(_, build)| build.expires_days()))
+}
+
 /// A planned build.
 pub(crate) struct Job<'a> {
     pub(super) services: &'a Services,
@@ -68,9 +85,8 @@ pub(crate) struct Job<'a> {
     pub(super) planned: Planned,
     /// An error if no change can be traced through the query.
     pub(super) keyed: Result<KeyedQuery, Error>,
-    /// Whether other programs may read the mart's newest file directly, as they could in earlier
-    /// releases. It must then have all rows.
-    pub(super) has_file_readers: bool,
+    /// Whether the mart's earlier days expire.
+    expires_days: bool,
     /// The rows that a query processes at a time.
     pub(super) batch_rows: u64,
     /// Whether the mart's table is dropped when the build commits.
@@ -124,8 +140,7 @@ impl<'a> Job<'a> {
         let begun = Instant::now();
         let planned =
             session.plan_mart(&task.pack, &task.mart, &retained_sql(services, task)?).await?;
-        let (pack, options) = (&task.pack, engine.options());
-        let is_internal = pack.is_shipped(options.builtin) || pack.pack.name() == VIEWS;
+        let options = engine.options();
         Ok(Self {
             services,
             mart: &task.mart,
@@ -137,9 +152,7 @@ impl<'a> Job<'a> {
             keyed: session.keyed(&planned),
             session,
             planned,
-            has_file_readers: !is_internal
-                || task.mart.days != Days::Latest
-                || task.mart.layer != Layer::Gold,
+            expires_days: expires_days(engine, task)?,
             batch_rows: options.batch_rows as u64,
             replaces_table: false,
             begun,
@@ -180,23 +193,15 @@ impl<'a> Job<'a> {
         files: impl Iterator<Item = &'f DataFile>,
         rows: u64,
         refresh: Refresh,
-    ) -> Result<GoldBuild, Error> {
-        let release = self.services.catalog.view().compatibility(self.session.tenant())?;
-        if release != self.session.compatibility() {
-            let message = "the tenant's compatibility changed during the build";
-            return Err(Error::new(ErrorCode::Conflict, message));
-        }
-        let latest = self.mart.days == Days::Latest;
+    ) -> GoldBuild {
         let refresh = Refresh {
-            latest,
+            latest: self.expires_days,
             now: self.now,
             definition: self.definition(),
             supersedes: self.supersedes,
             ..refresh
         };
-        let is_recorded = self.mart.layer == Layer::Gold
-            && self.services.catalog.view().supports(Feature::IncrementalMarts)?;
-        Ok(GoldBuild {
+        GoldBuild {
             date: self.date(),
             snapshot: self.snapshot,
             inputs: self.inputs.to_vec(),
@@ -205,7 +210,7 @@ impl<'a> Job<'a> {
             pack: self.pack.to_owned(),
             took_us: i64::try_from(self.begun.elapsed().as_micros()).unwrap_or(i64::MAX),
             built_at: 0,
-            refresh: is_recorded.then(|| Box::new(refresh)),
-        })
+            refresh: (self.mart.layer == Layer::Gold).then(|| Box::new(refresh)),
+        }
     }
 }

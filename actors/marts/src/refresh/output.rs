@@ -7,7 +7,7 @@ use lakewright_catalog::command::TableSpec;
 use lakewright_catalog::reads::lake::days::COLUMN as DAY;
 use lakewright_proto::{CommitSeq, Error, ErrorCode, FileId, Layer, ShardEpoch};
 use lakewright_storage::error::{Result as StorageResult, StorageError};
-use lakewright_storage::pack::{Days, Mart};
+use lakewright_storage::pack::Mart;
 use lakewright_storage::parquet::{FileWriter, Owner, Profile, Span};
 use lakewright_storage::paths::{Day, Key};
 use lakewright_storage::table::stored_schema::decode_schema;
@@ -138,7 +138,7 @@ impl<'a> Output<'a> {
     ) -> Result<(TableSpec, Option<DataFile>), Error> {
         let Self { job, spec, file, writer, .. } = self;
         // Readers find the latest day by its files, so that day needs one even without rows.
-        if writer.rows() == 0 && (extends.is_some() || job.mart.days != Days::Latest) {
+        if writer.rows() == 0 && (extends.is_some() || job.mart.layer != Layer::Gold) {
             return Ok((spec, None));
         }
         let tenant = job.session.tenant();

@@ -6,7 +6,7 @@ use arrow::compute::filter_record_batch;
 use futures::{FutureExt as _, StreamExt as _, TryFutureExt as _, TryStreamExt as _};
 use lakewright_catalog::command::CommitGold;
 use lakewright_catalog::records::Refresh;
-use lakewright_proto::{Error, Feature, Layer};
+use lakewright_proto::{Error, Layer};
 use lakewright_query::keyed::{KeyedQuery, Search};
 
 use super::difference::{self, Difference, Replaced};
@@ -64,10 +64,9 @@ async fn all_keys(job: &Job<'_>, last: Option<&Stored>, reason: &str) -> Result<
         }
     };
     let output = Output::new(job, &schema)?;
-    let can_keep = job.services.catalog.supports(Feature::KeptBuilds)?;
     let last = last.filter(|last| {
         let is_recorded = last.build.refresh.is_some() || mart.layer == Layer::Platinum;
-        can_keep && is_recorded && last.build.rows <= ROWS_PER_PASS
+        is_recorded && last.build.rows <= ROWS_PER_PASS
     });
     let mut unmatched = None;
     if let Some(stored) = last {
@@ -86,7 +85,7 @@ async fn all_keys(job: &Job<'_>, last: Option<&Stored>, reason: &str) -> Result<
     let mut commit =
         difference.finish(Refresh { reason: reason.to_owned(), ..Refresh::default() }).await?;
     let measured = cost::of_all_keys(last, commit.build.rows, begun.elapsed());
-    cost::record(job, &mut commit, measured)?;
+    cost::record(&mut commit, measured);
     Ok(commit)
 }
 
@@ -95,9 +94,9 @@ async fn affected_keys(job: &Job<'_>, last: &Stored) -> Result<CommitGold, Fallb
     let query = continued(job, last)?;
     let changed = changes::read(job, query, &last.build).boxed().await?;
     if changed.is_empty() {
-        let mut commit = difference::none(job, last)?;
+        let mut commit = difference::none(job, last);
         commit.build.took_us = 0;
-        cost::record(job, &mut commit, cost::known(last))?;
+        cost::record(&mut commit, cost::known(last));
         return Ok(commit);
     }
     cost::check_inputs(job, query, last)?;
@@ -124,7 +123,7 @@ async fn affected_keys(job: &Job<'_>, last: &Stored) -> Result<CommitGold, Fallb
     }
     let refresh = Refresh { changed_keys: values.count(), ..Refresh::default() };
     let mut commit = difference.finish(refresh).await?;
-    cost::record(job, &mut commit, cost::of_keys(last, touched, begun.elapsed()))?;
+    cost::record(&mut commit, cost::of_keys(last, touched, begun.elapsed()));
     Ok(commit)
 }
 

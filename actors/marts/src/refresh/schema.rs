@@ -10,7 +10,7 @@ use arrow_schema::{ArrowError, DataType, Field, Schema, SchemaRef};
 use lakewright_catalog::command::TableSpec;
 use lakewright_catalog::records::Table;
 use lakewright_proto::sql_type::SqlType;
-use lakewright_proto::{Error, ErrorCode, Feature, Layer, TableId, TenantId};
+use lakewright_proto::{Error, ErrorCode, Layer, TableId, TenantId};
 use lakewright_storage::pack::Mart;
 use lakewright_storage::paths::{gold_root, platinum_root};
 use lakewright_storage::table::evolve::{evolve, widens, with_dates};
@@ -91,9 +91,6 @@ pub(super) fn with_sql_types(
     old: Option<&Table>,
     schema: Schema,
 ) -> Result<Schema, Error> {
-    if !job.services.catalog.supports(Feature::SqlTypes)? {
-        return Ok(schema);
-    }
     let old = old.filter(|_| !job.mart.is_in_project);
     let before = old.map(|table| decode_schema(&table.name, &table.schema_ipc)).transpose()?;
     let typed = |field: &Arc<Field>| {
@@ -133,7 +130,13 @@ pub(crate) fn spec(
         }
         None => (Schema::empty(), 0, true),
     };
-    let new = evolve(&before, last_id, wanted, empty);
+    // The files of earlier days lack an added column, and may have nulls in a changed one.
+    let allow_nulls = |field: &Arc<Field>| {
+        let had_nulls = before.field_with_name(field.name()).ok().is_none_or(Field::is_nullable);
+        field.as_ref().clone().with_nullable(field.is_nullable() || !empty && had_nulls)
+    };
+    let wanted = Schema::new(wanted.fields().iter().map(allow_nulls).collect::<Vec<_>>());
+    let new = evolve(&before, last_id, &wanted, empty);
     if let Some(r) = new.refused.first() {
         let message = format!(
             "mart {}: cannot change column {} from {} to {}, because earlier days keep their \

@@ -102,7 +102,7 @@ pub(crate) async fn last_day(
         services.catalog.propose("node", Command::RaiseAlert(alert)).await?;
         return Ok((Some(whole), Verified::Different));
     }
-    if !days::may_share(services, &task.mart)? {
+    if !days::may_share(services) {
         return Ok((Some(whole), Verified::Equal));
     }
     for file in &whole.files {

@@ -10,13 +10,13 @@ use lakewright_catalog::keyspace::Alerts;
 use lakewright_catalog::records::{ErasureStep, GoldBuild, Refresh, SubjectErasure};
 use lakewright_catalog::Read as _;
 use lakewright_proto::time::DAY_US;
-use lakewright_proto::{Error, ErrorCode, Layer, Release, TenantId};
+use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
 use lakewright_query::{LoadedPack, QueryEngine, QueryOptions};
 use lakewright_storage::clock::now_us;
-use lakewright_storage::pack::{Days, Mart, Pack};
+use lakewright_storage::pack::{Mart, Pack};
 use lakewright_storage::table::stored_schema::decode_schema;
 
-use crate::build::{commit, prepare, same_release, Built};
+use crate::build::{commit, prepare, Built};
 use crate::last;
 use crate::refresh::schema::spec;
 use crate::refresh::stored::Stored;
@@ -61,9 +61,9 @@ async fn build(
 ) -> Result<Built, Error> {
     let prepared = prepare(services, engine, &task(engine, tenant, mart, now)).await?;
     if let Some(ended) = prepared.ended {
-        commit(services, mart, Release::default(), ended).await?;
+        commit(services, mart, ended).await?;
     }
-    commit(services, mart, Release::default(), prepared.commit).await
+    commit(services, mart, prepared.commit).await
 }
 
 #[tokio::test]
@@ -151,32 +151,11 @@ async fn build_locks_its_table_and_yields_to_a_newer_build() {
         commit(
             services,
             &mart,
-            Release::default(),
             CommitGold { tenant, spec, build, files: Vec::new(), vectors: Vec::new() },
         )
     };
     assert_eq!(late(&older.pack).await.unwrap(), newer);
     assert_eq!(late("another pack").await.unwrap_err().code, ErrorCode::Conflict);
-}
-
-#[tokio::test]
-async fn build_is_rejected_if_the_compatibility_changes_before_its_commit() {
-    let lake = Lake::new().await;
-    let (tenant, engine) = (lake.stream("acme").await.tenant, lake.engine());
-    let (services, mart) = (&lake.services, mart("SELECT 1 AS k"));
-    let release = services.catalog.view().compatibility(tenant).unwrap();
-    let task = task(&engine, tenant, &mart, now_us());
-    let prepared = prepare(services, &engine, &task).boxed().await.unwrap();
-    let condition = same_release(services, tenant, release).unwrap();
-    let change = Command::SetCompatibility(tenant, Release::V0_3);
-    services.catalog.propose("node", change).await.unwrap();
-
-    let error = commit(services, &mart, release, prepared.commit.clone()).await.unwrap_err();
-    assert!(error.message.contains("compatibility changed"), "{error}");
-    // The change can also come after that check.
-    let late = services.catalog.propose_if("node", Command::CommitGold(prepared.commit), condition);
-    assert_eq!(Error::from(late.await.unwrap_err()).code, ErrorCode::Conflict);
-    assert!(last(&services.catalog.view(), tenant, &mart).unwrap().is_none());
 }
 
 #[tokio::test]
@@ -297,7 +276,7 @@ async fn daily_verification_reports_and_replaces_wrong_rows() {
         files: Vec::new(),
         vectors: Vec::new(),
     };
-    commit(services, &right, Release::default(), faulty).await.unwrap();
+    commit(services, &right, faulty).await.unwrap();
 
     build(services, &engine, tenant, &right, now).await.unwrap();
     let alerts = services.catalog.view().all::<Alerts>().unwrap();
@@ -311,14 +290,11 @@ async fn unkeyed_mart_that_stored_only_changes_ends_its_day_as_one_file() {
     let lake = Lake::new().await;
     let (stream, services) = (lake.stream("acme").await, &lake.services);
     let (tenant, now) = (stream.tenant, now_us());
-    let engine = lake.engine_with(QueryOptions {
-        builtin: &[("p", &[("entities.yaml", ENTITIES)])],
-        ..QueryOptions::default()
-    });
+    let engine = lake.engine();
     // The rows depend on the hour, so the first day must be repeated at its own time.
     let sql = "SELECT k, CASE WHEN k = 1 THEN extract(hour FROM now())::bigint ELSE 1 END AS n \
                FROM generate_series(1, 5000) AS series (k)";
-    let mart = Mart { days: Days::Latest, ..mart(sql) };
+    let mart = mart(sql);
     let build_at = async |hour: i64| {
         let at = now - now % DAY_US - 2 * DAY_US + hour * (DAY_US / 24);
         build(services, &engine, tenant, &mart, at).await.unwrap();

@@ -7,7 +7,7 @@ use std::time::Duration;
 use arrow_schema::Schema;
 use lakewright_catalog::records::{GoldBuild, GoldInput, Refresh};
 use lakewright_proto::time::DAY_US;
-use lakewright_proto::{Layer, Release, TableId, TenantId};
+use lakewright_proto::{Layer, TableId, TenantId};
 use lakewright_query::marts::Input;
 use lakewright_query::{LoadedPack, MartShape};
 use lakewright_storage::pack::{Mart, Pack};
@@ -30,21 +30,13 @@ fn round(marts: &[(u64, &[usize])]) -> Round {
         vec![("entities.yaml".into(), "pack: p".into()), ("marts.yaml".into(), "marts: []".into())];
     let pack = LoadedPack::new(Pack::parse(&files).unwrap(), files);
     let state = |id: usize| GoldInput::at_version(TableId(Uuid::from_u128(id as u128 + 1)), 1);
-    let mut round = Round {
-        tenant: TenantId::generate(),
-        release: Release::default(),
-        snapshot: 1,
-        now: T,
-        nodes: Vec::new(),
-    };
+    let mut round = Round { tenant: TenantId::generate(), snapshot: 1, now: T, nodes: Vec::new() };
     for (at, (seconds, upstream)) in marts.iter().enumerate() {
         let shape = MartShape {
-            same_day: Vec::new(),
             frozen: Vec::new(),
             schema: Arc::new(Schema::empty()),
             reads: vec![(Layer::Silver, "t".to_owned())],
             lent: Vec::new(),
-            notices: Vec::new(),
             uses_definitions: false,
             is_repeatable: true,
             is_dated: false,

@@ -9,7 +9,7 @@ use lakewright_actors::services::jobs::{after, Cadence, TenantJob};
 use lakewright_catalog::keyspace::Erasures;
 use lakewright_catalog::records::TableName;
 use lakewright_catalog::Read as _;
-use lakewright_proto::{boxed, Error, Feature, TenantId};
+use lakewright_proto::{boxed, Error, TenantId};
 use lakewright_storage::clock::cluster_us;
 
 use super::publisher::Publisher;
@@ -57,7 +57,7 @@ impl TenantJob for PublishJob {
     }
 
     fn applies(&self, _tenant: TenantId) -> Result<bool, Error> {
-        self.0.services.catalog.supports(Feature::Publications)
+        Ok(true)
     }
 
     #[boxed]

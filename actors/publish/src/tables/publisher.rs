@@ -14,7 +14,7 @@ use lakewright_catalog::records::{
     IcebergMetadata, Integration, Publication, TableName, SNAPSHOT_GRACE_US,
 };
 use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, ErrorCode, Feature, Layer, TenantId};
+use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
 use lakewright_query::QueryEngine;
 use lakewright_storage::clock::cluster_us;
 use tokio::sync::{Mutex, Semaphore};
@@ -145,11 +145,7 @@ impl Publisher {
     /// Returns the notice for a table's metadata file. A mart that only awaits its next build has
     /// none, because each build would otherwise be published twice.
     pub(super) fn lasting_notice(&self, name: &TableName) -> Result<String, Error> {
-        let notices = self.engine.lasting_mart_notices(name)?;
-        if notices.is_empty() || !self.services.catalog.supports(Feature::PublicationNotices)? {
-            return Ok(String::new());
-        }
-        Ok(notices.join("\n"))
+        Ok(self.engine.lasting_mart_notices(name)?.join("\n"))
     }
 
     /// Returns when a table needs new metadata, either for a change or to expire snapshots.

@@ -7,7 +7,7 @@ use futures::future::join_all;
 use lakewright_catalog::records::{Table, TableName};
 use lakewright_catalog::View;
 use lakewright_iceberg::{delete_all, delete_unused, write_hint, NOTICE};
-use lakewright_proto::{boxed, Error, Feature, TenantId};
+use lakewright_proto::{boxed, Error, TenantId};
 use lakewright_storage::clock::cluster_us;
 use lakewright_storage::error::Result as StorageResult;
 use serde_json::Value;
@@ -87,7 +87,7 @@ impl Publisher {
         if !self.options.enabled {
             return Err(disabled());
         }
-        self.services.catalog.require(Feature::Publications)
+        Ok(())
     }
 
     async fn request(self: &Arc<Self>, name: &TableName, interval: Duration) -> Result<(), Error> {

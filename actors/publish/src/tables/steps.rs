@@ -121,9 +121,12 @@ impl Publisher {
             let view = services.catalog.view();
             let target = view.publishable(name)?.ok_or_else(|| not_found(name))?;
             let (at, version) = view.store().clock()?;
-            let snapshot = view.table_snapshot(&target.table, Some(version))?;
+            let mut snapshot = view.table_snapshot(&target.table, Some(version))?;
             let is_newest_day =
-                name.name == target.table.name && view.is_latest_only(&target.table)?;
+                name.name == target.table.name && view.publishes_days_apart(&target.table)?;
+            if is_newest_day && view.is_newest_day_unfiled(&target.table, version)? {
+                snapshot.files.clear();
+            }
             let content = content(&view, &snapshot)?;
             (target, snapshot, SnapshotPin { version, at }, is_newest_day, content)
         };

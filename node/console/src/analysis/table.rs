@@ -74,10 +74,9 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
         };
         body.notices.push(error);
         body.preview = result.map(|result| preview(&body, &sql, result));
-        // The totals of a mart that repeats its rows for every day would add up all days.
+        // The totals of a mart's history would add up all days.
         let has_model = matches!(body.name.split_once('.'), Some((schema, _)) if !["bronze", "system"].contains(&schema))
-            && !body.name.ends_with("__days")
-            && body.mart.as_ref().is_none_or(|mart| mart.days != "all");
+            && !body.name.ends_with("__days");
         if has_model && body.preview.is_some() {
             body.actions.push(Link {
                 text: "Explore".to_owned(),
@@ -166,15 +165,10 @@ fn is_keyed(body: &Table) -> bool {
 fn preview_sql(body: &Table) -> String {
     let key = if is_keyed(body) { format!(", {SILVER_KEY}") } else { String::new() };
     let mut sql = format!("SELECT *{key} FROM {}", relation(&body.name));
-    if let Some(mart) = &body.mart {
-        if mart.days == "all" && !mart.as_of_date.is_empty() {
-            sql.push_str(&format!(" WHERE as_of_date = {}", quote::literal(&mart.as_of_date)));
-        }
-        if !mart.grain.is_empty() {
-            let grain: Vec<String> =
-                mart.grain.iter().map(|column| quote::identifier(column)).collect();
-            sql.push_str(&format!(" ORDER BY {}", grain.join(", ")));
-        }
+    if let Some(mart) = body.mart.as_ref().filter(|mart| !mart.grain.is_empty()) {
+        let grain: Vec<String> =
+            mart.grain.iter().map(|column| quote::identifier(column)).collect();
+        sql.push_str(&format!(" ORDER BY {}", grain.join(", ")));
     }
     let rows = (PREVIEW_CELLS / body.columns.len().max(1)).clamp(MIN_PREVIEW_ROWS, PREVIEW_ROWS);
     format!("{sql} LIMIT {rows}")
@@ -185,8 +179,7 @@ fn preview(body: &Table, sql: &str, result: ResultSet) -> Preview {
     let mut grid = Grid::new(&result, hidden, Some(sql), &|row, column| match &body.mart {
         Some(mart) if mart.grain.is_empty() => None,
         Some(mart) => {
-            let date = if mart.days == "all" { mart.as_of_date.as_str() } else { "" };
-            let href = url("/explain", &[("table", name), ("column", column), ("date", date)]);
+            let href = url("/explain", &[("table", name), ("column", column)]);
             grain_link(&result, row, href, &mart.grain)
         }
         // The columns of a search index are not those of its Silver row.

@@ -122,7 +122,7 @@ pub(super) fn expire(
     table: &mut Table,
     first: &GoldBuild,
 ) -> Result<(), ApplyError> {
-    if !first.is_latest_only()
+    if !first.expires_days()
         || hold_on(tx, table, true)?.is_some()
         || super::clock::is_in_doubt(tx)?
     {

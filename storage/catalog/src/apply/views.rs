@@ -7,7 +7,7 @@ use super::{
 };
 use crate::command::{Command, CommitGold, PinViews, Reply, TableBuild};
 use crate::keyspace::{DeletedTables, GoldBuilds, PackPins, Packs, Tables, ViewVersions};
-use crate::records::{ClockJump, Pack};
+use crate::records::{ClockJump, Pack, Table};
 use crate::state::transaction::{refuse, ApplyError, Tx};
 use crate::state::view::Read;
 use crate::Rejection;
@@ -70,6 +70,23 @@ pub(super) fn pin(tx: &mut Tx<'_>, c: &PinViews) -> Result<Reply, ApplyError> {
         }
     }
     Ok(Reply::Done)
+}
+
+/// Returns whether `reader` keeps its table and its days when that of `input` is dropped. The pack
+/// of views tracks the dependencies among its relations, and a reader is built again.
+pub(super) fn outlasts_input(
+    tx: &Tx<'_>,
+    reader: &Table,
+    input: &Table,
+) -> Result<bool, ApplyError> {
+    let is_of_views = |table: &Table| -> Result<bool, ApplyError> {
+        let Some(hash) = &table.pack else { return Ok(false) };
+        Ok(tx.get::<Packs>(hash)?.is_some_and(|pack| pack.name == PinViews::PACK))
+    };
+    Ok(tx.supports(Feature::Version2)?
+        && input.layer == Layer::Gold
+        && is_of_views(reader)?
+        && is_of_views(input)?)
 }
 
 /// Returns whether a view supersedes a mart of this pack version that has the same name.

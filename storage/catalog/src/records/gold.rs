@@ -84,7 +84,7 @@ pub struct GoldBuild {
 /// How a build was computed, and what the next build needs to continue from it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Refresh {
-    /// Whether the mart has `days: latest`, so that its earlier days expire.
+    /// Whether the mart's earlier days expire.
     pub latest: bool,
     /// The query's `now()`, in microseconds since 1970.
     pub now: i64,
@@ -172,8 +172,8 @@ impl GoldBuild {
         self.refresh.as_ref().is_some_and(|r| r.base.is_some())
     }
 
-    /// Returns whether the mart had `days: latest`.
-    pub fn is_latest_only(&self) -> bool {
+    /// Returns whether the mart's earlier days expire.
+    pub fn expires_days(&self) -> bool {
         self.refresh.as_ref().is_some_and(|r| r.latest)
     }
 

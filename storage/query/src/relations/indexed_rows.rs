@@ -2,12 +2,10 @@
 //! identify a row in the same way.
 
 use arrow_schema::{DataType, SchemaRef};
-use lakewright_proto::time::DAY_US;
 use lakewright_proto::{invalid, quote, Error, Layer};
 use lakewright_storage::pack::SearchIndex;
 
 use crate::execution::stream::client_schema;
-use crate::relations::marts::{days, last_build};
 use crate::relations::scope::Scope;
 
 /// Stands for null in the key of a Gold row.
@@ -33,8 +31,6 @@ pub struct IndexedRows {
     scope: String,
     key: String,
     plain_key: Option<PlainKey>,
-    /// Selects the latest day of a mart that shows all days.
-    day: Option<String>,
 }
 
 impl IndexedRows {
@@ -42,12 +38,9 @@ impl IndexedRows {
     pub fn select(&self, items: &[String], condition: Option<&str>) -> String {
         let Self { layer, table, scope, key, .. } = self;
         let items: String = items.iter().map(|item| format!(", {item}")).collect();
-        let conditions = self.day.as_deref().into_iter().chain(condition);
-        let conditions: Vec<String> = conditions.map(|own| format!("(\n{own}\n)")).collect();
-        let filter = if conditions.is_empty() { "" } else { " WHERE " };
+        let filter = condition.map(|own| format!(" WHERE (\n{own}\n)")).unwrap_or_default();
         format!(
-            "SELECT {scope} AS _key_scope, {key} AS _source_key{items} FROM {layer}.{table}{filter}{}",
-            conditions.join(" AND ")
+            "SELECT {scope} AS _key_scope, {key} AS _source_key{items} FROM {layer}.{table}{filter}"
         )
     }
 
@@ -131,35 +124,13 @@ impl Scope {
             key: format!("{table}._source_key"),
             table,
             plain_key: None,
-            day: None,
         };
         if index.layer == Layer::Silver {
             return Ok(rows);
         }
-        match self.saved_views()?.all.get(&index.table) {
-            Some(view) => rows.schema = client_schema(&view.schema()),
-            None => {
-                let day = self.latest_day(&index.table)?;
-                rows.day = day.map(|day| format!("{} = {day}", rows.column(days::COLUMN)));
-            }
+        if let Some(view) = self.saved_views()?.all.get(&index.table) {
+            rows.schema = client_schema(&view.schema());
         }
         rows.of_gold(index)
-    }
-
-    /// Returns the expression of a mart's latest day, unless queries read only that day.
-    fn latest_day(&self, mart: &str) -> Result<Option<String>, Error> {
-        let Some(table) = self.find(Layer::Gold, mart)? else { return Ok(None) };
-        let Some(build) = last_build(&self.catalog.view(), table.id)? else { return Ok(None) };
-        if build.is_latest_only() {
-            return Ok(None);
-        }
-        // The record also knows of a day without rows, but it may be newer than the snapshot.
-        let is_visible = table.version <= self.overlay.version_of(&table, self.version)
-            && self.overlay.staged(&table).is_none();
-        let day = chrono::DateTime::from_timestamp_micros(i64::from(build.date) * DAY_US);
-        Ok(Some(match day.filter(|_| is_visible) {
-            Some(day) => format!("DATE '{}'", day.date_naive()),
-            None => format!("(SELECT max({}) FROM gold.{})", days::COLUMN, quote::identifier(mart)),
-        }))
     }
 }

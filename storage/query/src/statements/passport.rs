@@ -3,26 +3,19 @@
 
 use std::collections::HashSet;
 
-use datafusion::logical_expr::LogicalPlan;
-use lakewright_catalog::keyspace::GoldBuilds;
 use lakewright_catalog::records::Table;
-use lakewright_catalog::{Read, View};
-use lakewright_proto::{boxed, Error, ErrorCode, Layer, TenantId};
+use lakewright_proto::{boxed, Error, ErrorCode, Layer};
 use lakewright_storage::error::Result;
 
 use crate::planning::catalog::tables_read;
-use crate::planning::marts::{day_reads, shape};
+use crate::planning::marts::shape;
 use crate::planning::planned::Planned;
 use crate::planning::planner::Planner;
 use crate::relations::marts::{self, last_build, Input};
-use crate::relations::passport::{open_loads, sources, Passport, TablePassport};
-use crate::relations::sample::{self, notice, REMOVED};
+use crate::relations::passport::{sources, Passport, TablePassport};
 use crate::relations::scope::Scope;
 use crate::relations::views;
 use crate::statements::access::report;
-
-const TRUNCATION: &str = "an integer division of a count or a sum drops the fraction; cast one \
-    operand to numeric to keep it, or use div(a, b) to truncate without this notice";
 
 /// Builds a query's passport from the catalog without running it.
 #[boxed]
@@ -31,26 +24,13 @@ pub(crate) async fn passport(
     planned: &Planned,
 ) -> std::result::Result<Passport, Error> {
     let tables = tables_read(planned.plan())?;
-    // Running the query reports any error.
-    let mut notices = Vec::new();
-    if planner.schema(planned).await.is_ok() {
-        notices =
-            lakewright_sql::notices::of_plan(planned.plan(), planned.optimized(&planner.state)?);
-        notices.extend(planned.truncates_aggregate().then_some(TRUNCATION));
-    }
-    let notices: Vec<String> = notices.into_iter().map(str::to_owned).collect();
     if tables.is_empty() {
-        return Ok(Passport { notices, ..read_passport(&planner.scope, &tables, &[])? });
+        return Ok(read_passport(&planner.scope, &tables)?);
     }
-    let summed = match tables.iter().any(|(layer, _)| *layer == Layer::Gold) {
-        true => day_reads::summed_over_days(planned.plan()),
-        false => Vec::new(),
-    };
     let scope = planner.scope.clone();
-    let read = move || read_passport(&scope, &tables, &summed).map_err(Error::from);
+    let read = move || read_passport(&scope, &tables).map_err(Error::from);
     let failed = |e| Error::new(ErrorCode::Internal, format!("reading the catalog: {e}"));
     let mut passport = tokio::task::spawn_blocking(read).await.map_err(failed)??;
-    passport.notices.extend(notices);
     if planner.scope.access.rights.is_some() {
         Box::pin(report::add_limits(planner, planned, &mut passport)).await?;
     }
@@ -66,11 +46,6 @@ pub(crate) async fn passport(
         if let Some(build) = table.build.as_mut().filter(|build| !build.stale) {
             build.stale = Box::pin(has_new_input(&planner.scope, &table.table)).await?;
         }
-    }
-    if passport.tables.iter().any(|table| table.build.is_some()) {
-        let view = planner.scope.catalog.view();
-        let past = in_past_days(&view, planner.scope.tenant, planned.plan(), &passport.tables)?;
-        passport.notices.extend(past);
     }
     passport.notices.extend(planner.scope.mart_notices(&passport.tables)?);
     Ok(passport)
@@ -106,7 +81,7 @@ async fn has_new_input(scope: &Scope, name: &str) -> std::result::Result<bool, E
 }
 
 /// Builds the passport for a result from these tables.
-fn read_passport(scope: &Scope, tables: &[(Layer, String)], summed: &[String]) -> Result<Passport> {
+fn read_passport(scope: &Scope, tables: &[(Layer, String)]) -> Result<Passport> {
     let view = scope.catalog.view();
     let clock = view.store().clock()?.0;
     let wall = std::time::SystemTime::now()
@@ -122,59 +97,10 @@ fn read_passport(scope: &Scope, tables: &[(Layer, String)], summed: &[String]) -
         let base = marts::days::base(*layer, name);
         let Some(table) = view.table_by_name(scope.tenant, *layer, base)? else { continue };
         let table = Table { name: name.clone(), ..table };
-        if summed.contains(name) && marts::days::reads_several(&view, &table)? {
-            out.notices.push(marts::days::notice(name));
-        }
-        if scope.session_settings.has_implicit_snapshot && table.version > scope.version {
-            out.notices.push(format!(
-                "{layer}.{name} has changed since this transaction's snapshot; to read the latest \
-                 data, end the transaction or turn on postgres_compatibility"
-            ));
-        }
         out.tables.push(TablePassport::read(&view, &table, out.at)?);
     }
     if !out.tables.is_empty() {
-        open_loads::add(&view, scope.tenant, &mut out)?;
         sources::add(&view, scope.tenant, &mut out)?;
-        let builds = out.tables.iter().flat_map(|table| &table.build);
-        let stale_since =
-            builds.clone().filter(|build| build.stale).map(|build| build.built_at).min();
-        let inputs = builds.flat_map(|build| &build.made_of);
-        let silver = out.tables.iter().chain(inputs).filter(|table| table.layer == Layer::Silver);
-        let samples =
-            sample::notice(&view, scope.tenant, silver.map(|t| t.table.as_str()), stale_since)?;
-        out.has_samples = samples.is_some();
-        out.notices.extend(samples.map(str::to_owned));
     }
     Ok(out)
-}
-
-/// Returns a warning for each mart of which a query reads days that were built from samples that
-/// have since been removed.
-pub(crate) fn in_past_days(
-    view: &View<'_>,
-    tenant: TenantId,
-    plan: &LogicalPlan,
-    tables: &[TablePassport],
-) -> Result<Vec<String>> {
-    let mut notices = Vec::new();
-    for read in tables.iter().filter(|read| read.layer == Layer::Gold) {
-        let (name, base) = (&read.table, marts::days::base(Layer::Gold, &read.table));
-        let Some(table) = view.table_by_name(tenant, Layer::Gold, base)? else { continue };
-        let reads_past =
-            || day_reads::read_over_days(plan).contains(name) || day_reads::names_day(plan);
-        if name == base && (view.is_latest_only(&table)? || !reads_past()) {
-            continue;
-        }
-        let builds = view.between::<GoldBuilds>(&(table.id, 0), &(table.id, u32::MAX), 2)?;
-        let [(_, first), _] = builds.as_slice() else { continue };
-        let inputs = read.build.iter().flat_map(|build| &build.made_of);
-        let inputs = inputs.map(|input| input.table.as_str());
-        if notice(view, tenant, inputs, Some(first.built_at))? == Some(REMOVED) {
-            notices.push(format!(
-                "gold.{name} still includes the sample data on the days before its removal"
-            ));
-        }
-    }
-    Ok(notices)
 }

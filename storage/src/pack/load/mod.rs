@@ -1,6 +1,5 @@
 //! Parses and validates a pack, reporting every error with its file and line.
 
-mod feature;
 pub(crate) mod lines;
 mod nesting;
 pub(crate) mod raw;
@@ -62,7 +61,6 @@ pub struct Pack {
     name: String,
     entities: Vec<Entity>,
     omitted: Vec<Entity>,
-    is_adapted: bool,
     reads: Vec<String>,
     rates: Arc<CurrencyRates>,
     settings: Settings,
@@ -135,7 +133,6 @@ impl Pack {
             name: raw.pack,
             entities,
             omitted,
-            is_adapted: !adapted.is_empty(),
             reads: raw.reads,
             rates,
             settings,
@@ -441,7 +438,6 @@ impl Validator<'_> {
             key_and,
             key_details: KeyDetails::default(),
             decisions: Decisions::default(),
-            is_recorded: false,
             is_version_optional: raw.version.as_ref().is_some_and(|version| version.optional),
             is_per_record: raw.key.per_record,
             is_rekeyed: raw.key.rekey,

@@ -4,13 +4,12 @@
 mod comments;
 mod record;
 
-pub use record::{as_comments, edit_entity, follow_source, inherit, recorded_entity};
+pub use record::{edit_entity, follow_source, inherit, recorded_entity};
 use serde::Deserialize;
 use serde_yaml_ng::Value;
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::entity::{Entity, FieldSource};
-use super::format::Format;
 use super::key::KeyOrigin;
 use super::lists::Nested;
 use super::path::Path;
@@ -23,7 +22,7 @@ pub const UNIT_PREFIX: &str = "Unit: ";
 const MAPPING: [&str; 7] = ["streams", "key", "version", "known", "only", "operation", "fields"];
 /// The settings of a column that do not affect its values.
 const ANNOTATIONS: [&str; 5] = ["description", "pii", "personal", "references", "origin"];
-/// The settings of a column that need `Feature::ColumnOrigins`.
+/// The settings of a column that record a decision.
 const RECORDED: [&str; 4] = ["origin", "aliases", "unit", "dates"];
 
 /// Who chose a column's type.
@@ -130,7 +129,7 @@ fn checksum(entity: &Value) -> String {
     format!("c{:07x}", xxh3_64(mapping.as_bytes()) >> 36)
 }
 
-/// Returns whether an entity needs `Feature::ColumnOrigins` for more than its formats.
+/// Returns whether an entity records its decisions in settings.
 fn is_recorded(entity: &Value) -> bool {
     let has_own = |field: &Value| RECORDED.iter().any(|key| field.get(*key).is_some());
     entity.get("origin").or(entity["version"].get("optional")).is_some()
@@ -161,15 +160,13 @@ impl Entity {
     /// Adds the decisions that its `value`, which is written on these lines, states.
     pub(super) fn with_decisions(mut self, value: &Value, lines: &[&str]) -> Self {
         self.decisions = Decisions::read(value, lines);
-        self.is_recorded = is_recorded(value);
         let is_implicit = self.decisions.is_inferred && value.get("origin").is_none();
         for (field, origin) in self.fields.iter_mut().zip(&self.decisions.types) {
             field.origin = *origin;
-            let FieldSource::Path(path, how) = &field.source else { continue };
+            let FieldSource::Path(path, _) = &field.source else { continue };
             if is_implicit && *origin != TypeOrigin::Written && path.falls_back_to(&field.name) {
                 field.aliases = vec![field.name.clone()];
             }
-            self.is_recorded |= matches!(how.format, Some(Format::Any(_)));
         }
         self
     }

@@ -5,8 +5,8 @@ use serde_yaml_ng::{Mapping, Value};
 use super::comments::{
     column, marker, DECLARED_KEY, DECLARED_TYPE, FIELDS_LINE, FOLLOWS, KEY_LINE, POSITIONAL,
 };
-use super::{checksum, is_recorded, key_paths, list, Decisions, KeyOrigin, TypeOrigin, RECORDED};
-use crate::pack::edit::{edit, remove};
+use super::{checksum, is_recorded, key_paths, list, Decisions, KeyOrigin, TypeOrigin};
+use crate::pack::edit::edit;
 use crate::pack::load::lines::Lines;
 use crate::pack::path::Path;
 
@@ -213,18 +213,4 @@ pub fn inherit(pinned: &str, text: &str) -> Result<String, String> {
         }
     }
     write(text, &changed)
-}
-
-/// States the decisions in comments, for a cluster that is below `Feature::ColumnOrigins`.
-pub fn as_comments(text: &str) -> Result<String, String> {
-    let mut all = entities(text)?;
-    all.retain(|found| is_recorded(&found.value));
-    for Found { value, .. } in &mut all {
-        remove(value, &["origin"]);
-        if let Some(version) = value.get_mut("version") {
-            remove(version, &["optional"]);
-        }
-        fields(value).for_each(|field| remove(field, &RECORDED));
-    }
-    write(text, &all)
 }

@@ -188,11 +188,6 @@ impl SearchIndex {
         self.layer == layer && self.table == table
     }
 
-    /// Returns whether the definition has anything that nodes of release 1.0 reject.
-    pub(crate) fn has_level_25_keys(&self) -> bool {
-        self.layer != Layer::Silver || self.columns.is_some()
-    }
-
     /// Returns the SQL expression for the indexed text. `row` is the table alias.
     pub fn sql(&self, row: &str) -> String {
         let column = |c: &TextColumn| match c.is_list {

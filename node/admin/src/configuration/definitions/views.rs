@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use futures::FutureExt as _;
 use lakewright_marts::Proposal;
-use lakewright_proto::{boxed, invalid, Error, ErrorCode, Feature};
+use lakewright_proto::{boxed, invalid, Error};
 use lakewright_query::views::{Author, Declarations, DeclaredView, ViewChange, Views};
 use lakewright_query::{QuerySession, SessionRequest};
 use lakewright_server::auth::{authorize, Action};
@@ -26,7 +26,7 @@ fn author(cx: Context<'_>) -> Author {
         Ok(()) => Vec::new(),
         Err(_) => SessionRequest::default().hidden.to_vec(),
     };
-    Author { user: by.user_id, may_change_all: true, hidden, first: None, postgres_division: true }
+    Author { user: by.user_id, may_change_all: true, hidden, first: None }
 }
 
 #[boxed]
@@ -92,9 +92,6 @@ async fn round(
         return Ok(Round { change: None, is_last: true });
     }
     cx.admin.require_views_allowed(cx.id(), &new)?;
-    if new.project.is_some() || new.all.values().any(|view| view.postgres_division) {
-        cx.admin.services().catalog.require(Feature::SqlTables)?;
-    }
     match session.check_views(old, new).await {
         Ok(change) => Ok(Round { change: Some(change), is_last }),
         // A view that has failed may be the cause.
@@ -127,19 +124,13 @@ pub(super) async fn plan(
     wanted: &Declarations,
 ) -> Result<Vec<Change>, Error> {
     let (admin, tenant) = (cx.admin, proposal.tenant);
-    let (old, history) = (admin.views(tenant)?, admin.with_history(tenant)?);
+    let old = admin.views(tenant)?;
     let (mut views, mut waiting) = (Views::clone(&old), usize::MAX);
     loop {
         let session = proposal.session(admin.engine())?.without_restrictions()?;
         let Round { change, is_last } = round(cx, &session, &views, wanted, &mut waiting).await?;
         if let Some(change) = change {
-            if let Some(key) = change.drops.iter().find(|key| history.contains_key(*key)) {
-                let message = format!(
-                    "the changes would delete the earlier days in {key}__days, because the view \
-                     is removed or gets other columns; run `DROP MATERIALIZED VIEW {key}` first"
-                );
-                return Err(Error::new(ErrorCode::Conflict, message));
-            }
+            admin.require_days_kept(tenant, &change)?;
             views = change.views;
             proposal.views = Some(unsaved(&views)?);
         }

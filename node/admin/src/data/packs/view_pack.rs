@@ -9,7 +9,7 @@ use lakewright_catalog::command::{Command, CommitGold, PinViews, Requester, Tabl
 use lakewright_catalog::keyspace::TenantRules;
 use lakewright_catalog::Read as _;
 use lakewright_marts::{Proposal, Staging};
-use lakewright_proto::{boxed, Error, ErrorCode, Feature, Layer, TenantId};
+use lakewright_proto::{boxed, Error, ErrorCode, Layer, TenantId};
 use lakewright_query::tables::Draft;
 use lakewright_query::views::{base, ViewChange, Views};
 use lakewright_query::{LoadedPack, QuerySession};
@@ -115,11 +115,9 @@ impl AdminService {
         action: String,
     ) -> Result<PinViews, Error> {
         self.require_views_allowed(tenant, &change.views)?;
-        let (pack, records) = match self.services().catalog.supports(Feature::TableRecords)? {
-            true => (change.pack_beside_records(), Some(Box::new(change.records()?))),
-            false => (Some(change.views.clone()), None),
-        };
-        let pack = pack.as_ref().map(load).transpose()?;
+        self.require_days_kept(tenant, change)?;
+        let pack = change.pack_beside_records().as_ref().map(load).transpose()?;
+        let records = Some(Box::new(change.records()?));
         // A view can read a table's new rows only once they have committed.
         let later = change
             .views
@@ -132,10 +130,7 @@ impl AdminService {
             None => Vec::new(),
         };
         let names = self.view_session(tenant)?.name_changes(change, &tables)?;
-        let mut deleted = self.views(tenant)?.deleted_by(change);
-        if !self.services().catalog.supports(Feature::Undelete)? {
-            deleted.clear();
-        }
+        let deleted = self.views(tenant)?.deleted_by(change);
         Ok(PinViews {
             deleted,
             names,
@@ -189,8 +184,7 @@ impl AdminService {
                 Error { message, ..e }
             })?);
         }
-        let is_supported = self.services().catalog.supports(Feature::ViewBuilds)?;
-        builds.truncate(if is_supported { MAX_STAGED } else { 0 });
+        builds.truncate(MAX_STAGED);
         Ok(builds)
     }
 
@@ -245,7 +239,6 @@ impl AdminService {
         old.all.extend(current.all.clone().into_iter().filter(|(_, view)| view.is_table()));
         let mut views = Views { all: old.all, ..Views::clone(&current) };
         if old.project.is_some() {
-            self.services().catalog.require(Feature::SqlTables)?;
             views = Draft::default().apply(&views)?;
         }
         let session = self.view_session(tenant)?;

@@ -1,6 +1,5 @@
 //! Executes the statements that change views and tables.
 
-use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::Arc;
 use std::time::Duration;
@@ -10,11 +9,9 @@ use futures::FutureExt as _;
 use lakewright_catalog::keyspace::{GoldBuilds, Users};
 use lakewright_catalog::{Read as _, Rejection};
 use lakewright_flight::{SqlUser, ViewStore};
-use lakewright_proto::{
-    async_impl, reasons, Behaviour, Error, ErrorCode, Feature, Layer, TableId, TenantId, TokenId,
-};
+use lakewright_proto::{async_impl, Error, ErrorCode, Layer, TenantId, TokenId};
 use lakewright_query::tables::{Draft, WriteStatement, Written};
-use lakewright_query::views::{Author, ViewStatement, Views};
+use lakewright_query::views::{Author, ViewChange, ViewStatement, Views};
 use lakewright_query::QuerySession;
 use lakewright_server::auth::{authorize, authorize_as, Action, Principal};
 use uuid::Uuid;
@@ -49,7 +46,7 @@ impl ViewStore for ViewEndpoint {
         statement: &ViewStatement,
     ) -> Result<Vec<String>, Error> {
         let by = self.principal(user)?;
-        let author = self.author(&by, user, first)?;
+        let author = author(&by, user, first);
         let call = match statement {
             ViewStatement::Create(_) => "create_view",
             ViewStatement::Drop(_) => "drop_view",
@@ -58,10 +55,9 @@ impl ViewStore for ViewEndpoint {
                 return self.admin.commit_access(&self.writer(user, true)?, first, all).await
             }
         };
-        let history = self.admin.with_history(by.tenant_id)?;
         let result = self.execute(&by, &author, statement).await;
         self.admin.denials().audit(&by, call, result)?;
-        self.lost_history(by.tenant_id, history)
+        Ok(Vec::new())
     }
 
     async fn write(
@@ -72,7 +68,7 @@ impl ViewStore for ViewEndpoint {
         statement: &WriteStatement,
     ) -> Result<Written, Error> {
         let by = self.writer(user, statement.changes_access())?;
-        let author = self.author(&by.principal, user, first)?;
+        let author = author(&by.principal, user, first);
         let host = self.admin.write_host(user.tenant_id);
         let written = self
             .admin
@@ -81,15 +77,6 @@ impl ViewStore for ViewEndpoint {
             .await?;
         let new = &written.draft;
         if let Some((table, edit)) = new.silver.as_ref().filter(|_| draft.silver.is_none()) {
-            if !reader.follows_postgres(Behaviour::PostgresListener) {
-                let message = format!(
-                    "silver.{table} is read-only in SQL with compatibility {}; use `lakewright \
-                     table`, or turn on postgres_compatibility",
-                    reader.compatibility().name()
-                );
-                let error = Error::new(ErrorCode::InvalidArgument, message);
-                return Err(error.because(reasons::READ_ONLY, &[]));
-            }
             self.admin.edit_table(&by, table, edit, true).boxed().await?;
         }
         // A later statement can drop what an earlier one has granted.
@@ -115,13 +102,11 @@ impl ViewStore for ViewEndpoint {
         let mut notices = Vec::new();
         if !draft.is_empty() {
             // No row may be visible before its masks and policies apply.
-            if restricts && self.admin.services().catalog.supports(Feature::TableRecords)? {
+            if restricts {
                 draft.access = std::mem::take(&mut access);
             }
-            let history = self.admin.with_history(user.tenant_id)?;
             notices =
                 self.commit_draft(&self.writer(user, false)?, draft, is_final).boxed().await?;
-            notices.extend(self.lost_history(user.tenant_id, history)?);
         }
         let Some(by) = grantor.filter(|_| !access.is_empty()) else { return Ok(notices) };
         is_final.store(true, Ordering::Relaxed);
@@ -130,27 +115,19 @@ impl ViewStore for ViewEndpoint {
     }
 }
 
+fn author(by: &Principal, user: &SqlUser, first: Option<Layer>) -> Author {
+    Author {
+        user: by.user_id,
+        may_change_all: authorize(by, Action::ManagePacks, by.tenant_id).is_ok(),
+        hidden: user.hidden.clone(),
+        first,
+    }
+}
+
 impl ViewEndpoint {
     /// Creates the endpoint.
     pub fn new(admin: AdminService) -> Self {
         Self { admin, turns: Turns::default() }
-    }
-
-    fn author(
-        &self,
-        by: &Principal,
-        user: &SqlUser,
-        first: Option<Layer>,
-    ) -> Result<Author, Error> {
-        let view = self.admin.services().catalog.view();
-        Ok(Author {
-            user: by.user_id,
-            may_change_all: authorize(by, Action::ManagePacks, by.tenant_id).is_ok(),
-            hidden: user.hidden.clone(),
-            first,
-            postgres_division: view.supports(Feature::SqlTables)?
-                && view.compatibility(by.tenant_id)?.has(Behaviour::PostgresExpressions),
-        })
     }
 
     /// Authorizes a write transaction.
@@ -165,7 +142,6 @@ impl ViewEndpoint {
             false => authorize_as(&principal, action, principal.tenant_id, "write tables"),
         };
         self.admin.denials().audit(&principal, call, allowed)?;
-        self.admin.services().catalog.require(Feature::SqlTables)?;
         Ok(Caller { tenant: self.admin.tenant(&principal, "")?, principal })
     }
 
@@ -205,20 +181,6 @@ impl ViewEndpoint {
         }
         let save = |before| self.save(by, author, statement, before).boxed();
         self.in_turn(by.tenant_id, &Claim::default(), save).await
-    }
-
-    /// Returns a notice for each view of `before` that still exists, but without its earlier days.
-    fn lost_history(
-        &self,
-        tenant: TenantId,
-        mut before: BTreeMap<String, TableId>,
-    ) -> Result<Vec<String>, Error> {
-        let (views, after) = (self.admin.views(tenant)?, self.admin.with_history(tenant)?);
-        before.retain(|name, id| views.all.contains_key(name) && after.get(name) != Some(&*id));
-        let notice = |name: String| {
-            format!("the earlier days in {name}__days were deleted, because the view or one that it reads changed its columns")
-        };
-        Ok(before.into_keys().map(notice).collect())
     }
 
     /// Runs a change of the current views, and repeats it if what it depends on changes meanwhile.
@@ -271,31 +233,40 @@ impl ViewEndpoint {
             }
             ViewStatement::Refresh(_) | ViewStatement::Access(_) => return Ok(()),
         };
-        let change = session.check_views(&before, views).await?;
+        let mut change = session.check_views(&before, views).await?;
         if change.views.all == before.all {
             return Ok(());
         }
         let is_drop = matches!(statement, ViewStatement::Drop(_));
         let dropped = before.all.keys().filter(|_| is_drop).cloned().collect();
         session.check_policies(&change.views, &dropped).await?;
+        change.discarded = dropped;
         self.admin.pin_views(&by.email.as_str().into(), by.tenant_id, &change, action).await
     }
 }
 
 impl AdminService {
-    /// Returns the table of each materialized view that has earlier days.
-    pub(crate) fn with_history(
+    /// Fails if a change would delete the earlier days of a materialized view that no statement has
+    /// dropped. Nothing can compute them again.
+    pub(crate) fn require_days_kept(
         &self,
         tenant: TenantId,
-    ) -> Result<BTreeMap<String, TableId>, Error> {
-        let (views, mut found) = (self.views(tenant)?, BTreeMap::new());
-        let view = self.services().catalog.view();
-        for (name, _) in views.all.iter().filter(|(_, saved)| saved.is_mart()) {
-            let Some(table) = view.table_by_name(tenant, Layer::Gold, name)? else { continue };
-            if view.between::<GoldBuilds>(&(table.id, 0), &(table.id, u32::MAX), 2)?.len() > 1 {
-                found.insert(name.clone(), table.id);
+        change: &ViewChange,
+    ) -> Result<(), Error> {
+        let views = self.views(tenant)?;
+        let catalog = self.services().catalog.view();
+        for name in change.drops.iter().filter(|name| !change.discarded.contains(*name)) {
+            let is_mart = views.all.get(name).is_some_and(|view| view.is_mart());
+            let table = catalog.table_by_name(tenant, Layer::Gold, name)?.filter(|_| is_mart);
+            let Some(table) = table else { continue };
+            if catalog.between::<GoldBuilds>(&(table.id, 0), &(table.id, u32::MAX), 2)?.len() > 1 {
+                let message = format!(
+                    "the change would delete the earlier days in {name}__days; keep the view with \
+                     its columns and their types, or run `DROP MATERIALIZED VIEW {name}` first"
+                );
+                return Err(Error::new(ErrorCode::Conflict, message));
             }
         }
-        Ok(found)
+        Ok(())
     }
 }

@@ -59,6 +59,16 @@ impl TableSnapshot {
 }
 
 impl View<'_> {
+    /// Returns whether the newest build of a mart at a version has no file, so that its files do not
+    /// show the newest day. Releases before 2.0 wrote none for an empty mart that keeps all days.
+    pub fn is_newest_day_unfiled(&self, table: &Table, version: u64) -> Result<bool> {
+        if table.layer != Layer::Gold || table.version > version {
+            return Ok(false);
+        }
+        let last = self.previous::<GoldBuilds>(&table.id, &(table.id, u32::MAX))?;
+        Ok(last.is_some_and(|(_, build)| build.files.is_empty() && !build.expires_days()))
+    }
+
     /// Returns a table as queries see it at a version.
     pub fn daily_snapshot(&self, table: &Table, version: u64) -> Result<TableSnapshot> {
         let mut snapshot = self.table_snapshot(table, Some(version))?;

@@ -1,6 +1,6 @@
 //! Lists the tables that are published as Iceberg, and selects the files that each name shows.
 
-use lakewright_proto::{Layer, TableId, TenantId};
+use lakewright_proto::{Feature, Layer, TableId, TenantId};
 use lakewright_storage::error::Result;
 use lakewright_storage::table::stored_schema::decode_schema;
 
@@ -52,10 +52,15 @@ impl Publishable {
 }
 
 impl View<'_> {
-    /// Returns whether a table is a mart that was built with `days: latest`.
-    pub fn is_latest_only(&self, table: &Table) -> Result<bool> {
+    /// Returns whether a table is published as its newest day, and as all days under another name.
+    pub fn publishes_days_apart(&self, table: &Table) -> Result<bool> {
+        if table.layer != Layer::Gold {
+            return Ok(false);
+        }
+        // Nodes of 1.1 would withdraw the second name of a mart that keeps all days.
         let last = || self.previous::<GoldBuilds>(&table.id, &(table.id, u32::MAX));
-        Ok(table.layer == Layer::Gold && last()?.is_some_and(|(_, build)| build.is_latest_only()))
+        Ok(self.supports(Feature::Version2)?
+            || last()?.is_some_and(|(_, build)| build.expires_days()))
     }
 
     /// Returns all of a tenant's tables that can be published.
@@ -94,7 +99,8 @@ impl View<'_> {
         {
             return Ok(Vec::new());
         }
-        let days = self.is_latest_only(table)?.then(|| format!("{}{DAYS_SUFFIX}", table.name));
+        let days =
+            self.publishes_days_apart(table)?.then(|| format!("{}{DAYS_SUFFIX}", table.name));
         let named = |name: String| -> Result<Publishable> {
             let name = TableName { tenant_id: table.tenant_id, layer: table.layer, name };
             let publication =

@@ -64,7 +64,7 @@ impl Deriver {
         let (scope, base) = (&self.planner.scope, days::base(layer, name));
         let Some(table) = scope.find(layer, base)? else { return Ok(Vec::new()) };
         let view = scope.catalog.view();
-        if base == name && view.is_latest_only(&table)? {
+        if base == name && layer == Layer::Gold {
             return Ok(Vec::from_iter(last_build(&view, table.id)?));
         }
         let (all, mut seen) = (view.scan::<GoldBuilds>(&table.id)?, HashSet::new());

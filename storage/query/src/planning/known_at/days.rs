@@ -1,11 +1,11 @@
-//! The earlier days of a mart with `days: all`. They are final, so they are read as stored.
+//! The earlier days of a mart that keeps all of them. They are final, so they are read as stored.
 
 use datafusion::common::ScalarValue;
 use datafusion::logical_expr::{ident, lit, LogicalPlanBuilder};
 use lakewright_catalog::keyspace::GoldBuilds;
 use lakewright_proto::time::DAY_US;
-use lakewright_proto::{Error, Layer};
-use lakewright_storage::pack::{Days, Mart};
+use lakewright_proto::Error;
+use lakewright_storage::pack::Mart;
 
 use super::{require_retained, silver};
 use crate::execution::failure::query_error;
@@ -19,8 +19,7 @@ pub(crate) async fn with_earlier_days(
     mart: &Mart,
     computed: Planned,
 ) -> Result<Planned, Error> {
-    let keeps_days = mart.layer == Layer::Gold && mart.days == Days::All;
-    let Some(at) = scope.overlay.known_at.filter(|_| keeps_days) else { return Ok(computed) };
+    let Some(at) = scope.overlay.known_at else { return Ok(computed) };
     let table = scope.catalog.view().table_by_name(scope.tenant, mart.layer, &mart.name)?;
     let Some((table, eve)) = table.zip(u32::try_from(at.div_euclid(DAY_US) - 1).ok()) else {
         return Ok(computed);

@@ -3,9 +3,8 @@
 
 pub(crate) mod columns;
 mod dated;
-pub(crate) mod day_reads;
+mod day_use;
 pub(crate) mod replay;
 pub(crate) mod reuse;
-pub(crate) mod same_day;
 pub(crate) mod shape;
 pub(crate) mod unbuilt;

@@ -12,7 +12,7 @@ use futures::future::BoxFuture;
 use lakewright_catalog::records::GoldBuild;
 use lakewright_proto::time::DAY_US;
 use lakewright_proto::{boxed, Error, Layer};
-use lakewright_storage::pack::Mart;
+use lakewright_storage::pack::{Days, Mart};
 
 use super::shape;
 use crate::execution::failure::query_error;
@@ -65,7 +65,8 @@ fn state_of<'a>(
             (now, scope.overlay.known_version).hash(&mut digest);
         }
         for (layer, name) in &shape.reads {
-            let upstream = scope.definition(*layer, name)?;
+            let upstream = scope.definition(*layer, days::base(*layer, name))?;
+            let upstream = upstream.filter(|(_, of)| of.name == *name || of.days == Days::All);
             match (*layer, upstream) {
                 (Layer::Silver, _) => {
                     silver_state(&replay.silver, &scope, name, at).await?.hash(&mut digest)

@@ -9,14 +9,13 @@ use datafusion::common::ScalarValue;
 use datafusion::logical_expr::{lit, Expr, LogicalPlan, Projection};
 use futures::future::BoxFuture;
 use lakewright_proto::time::DAY_US;
-use lakewright_proto::{boxed, Behaviour, Error, ErrorCode, Layer};
+use lakewright_proto::{boxed, Error, ErrorCode, Layer};
 use lakewright_storage::pack::{Clustering, Days, Mart};
 use lakewright_storage::table::schemas::gold_columns;
 use lakewright_storage::table::stored_schema::query_schema;
 
 use super::replay::{self, Slot};
-use super::same_day::{self, DayUse};
-use super::{dated, day_reads, unbuilt};
+use super::{dated, unbuilt};
 use crate::execution::failure::query_error;
 use crate::planning::planned::Planned;
 use crate::planning::planner::Planner;
@@ -65,7 +64,6 @@ pub(super) fn shape<'a>(
 pub(super) fn digest(caller: &Scope, pack: &LoadedPack, mart: &Mart) -> Result<u64, Error> {
     let mut digest = std::hash::DefaultHasher::new();
     (pack.pack.hash(), mart.layer, &mart.name, caller.overlay.trial).hash(&mut digest);
-    caller.compatibility.hash(&mut digest);
     // Views change often, and affect built-in marts only by superseding them.
     let views = Views::of(&caller.packs()?);
     let is_builtin = pack.is_builtin(caller.options.builtin);
@@ -79,10 +77,6 @@ pub(super) fn digest(caller: &Scope, pack: &LoadedPack, mart: &Mart) -> Result<u
         }
     }
     Ok(digest.finish())
-}
-
-pub(super) fn marts_read_one_day(scope: &Scope) -> bool {
-    scope.compatibility.has(Behaviour::MartsReadOneDay)
 }
 
 /// Returns the scope of a mart that the SQL being planned reads.
@@ -111,10 +105,11 @@ async fn plan_shape(scope: &Scope, mart: &Mart, is_builtin: bool) -> Result<Mart
             reads.push((layer, name));
         }
     }
-    let (mut same_day, mut reads_days) = (Vec::new(), false);
-    let summed = day_reads::summed_over_days(planned.plan());
-    let (mut lent, mut notices, mut depth) = (Vec::new(), Vec::new(), 1);
-    let (views, mut frozen) = (scope.saved_views()?, Vec::new());
+    let views = scope.saved_views()?;
+    let mut lent = Vec::new();
+    let mut frozen = Vec::new();
+    let mut depth = 1;
+    let mut reads_days = false;
     for (layer, name) in &reads {
         let saved = views.all.get(days::base(*layer, name)).filter(|_| *layer == Layer::Gold);
         if saved.is_some_and(|view| view.is_table()) {
@@ -133,30 +128,7 @@ async fn plan_shape(scope: &Scope, mart: &Mart, is_builtin: bool) -> Result<Mart
             )));
         };
         depth = depth.max(self::shape(scope, &pack, &upstream).await?.depth + 1);
-        let is_daily = upstream.is(Layer::Gold, name) && upstream.days == Days::All;
-        let day_use = match is_daily {
-            true => Box::pin(same_day::day_use(&planner, &mart.sql, &planned, &upstream)).await?,
-            false => DayUse::Chosen,
-        };
-        let has_days = is_daily || upstream.name != *name;
-        reads_days |= has_days;
-        // With any of these keys, `days` defaults to `latest`.
-        let is_explicit = upstream.has_level_10_keys;
-        match day_use {
-            DayUse::Ignored if !is_explicit => same_day.push(name.clone()),
-            DayUse::Ignored if marts_read_one_day(scope) => {
-                same_day.push(name.clone());
-                notices.push(days::one_day(name));
-            }
-            DayUse::Mixed if !is_explicit && marts_read_one_day(scope) => {
-                return Err(invalid(days::mixed(&mart.name, name)))
-            }
-            _ if has_days && summed.contains(name) => notices.push(days::notice(name)),
-            DayUse::Ignored | DayUse::Mixed => notices.push(days::repeated(name)),
-            // The author of the upstream mart may not know that it keeps its days.
-            DayUse::Merged if !is_explicit => notices.push(days::merged(name)),
-            _ => {}
-        }
+        reads_days |= upstream.name != *name;
     }
     if depth > MAX_CHAIN {
         return Err(invalid(format!(
@@ -175,18 +147,7 @@ async fn plan_shape(scope: &Scope, mart: &Mart, is_builtin: bool) -> Result<Mart
         && (is_builtin || !uses_definitions)
         && is_repeatable(planned.plan(), is_builtin);
     let is_dated = !is_repeatable || reads_days || dated::uses_date(&planned, &reads)?;
-    Ok(MartShape {
-        is_dated,
-        schema,
-        reads,
-        lent,
-        frozen,
-        same_day,
-        notices,
-        uses_definitions,
-        is_repeatable,
-        depth,
-    })
+    Ok(MartShape { is_dated, schema, reads, lent, frozen, uses_definitions, is_repeatable, depth })
 }
 
 /// Returns the rows of a mart that the session does not read from its table.
@@ -224,12 +185,7 @@ pub(crate) async fn unstored_mart(
         MartRows::Stored if is_redefined => {
             return computed(scope, &pack, &mart, base).await.map(Some);
         }
-        MartRows::Stored if is_built => {
-            return match same_day::reads_same_day(scope, &mart, name).await? {
-                true => Ok(Box::pin(same_day::stored_day(scope, name)).await?),
-                false => Ok(None),
-            };
-        }
+        MartRows::Stored if is_built => return Ok(None),
         MartRows::Stored if !scope.overlay.is_in_mart() && !scope.views.is_writing => {
             let why = unbuilt::why_unbuilt(scope, &pack, &mart).await?;
             return Err(invalid(format!("mart {layer}.{base} has never been built: {why}")));
@@ -263,13 +219,12 @@ async fn computed(
     mart: &Mart,
     name: &str,
 ) -> Result<Relation, Error> {
-    if mart.name != name || mart.clustering.is_some() {
+    let is_one_day = mart.name == name;
+    // Days that expire cannot be read as they were at an instant.
+    let has_earlier_days = scope.overlay.known_at.is_some() && mart.days == Days::All;
+    if !is_one_day && !has_earlier_days || mart.clustering.is_some() {
         return Err(invalid(format!("{}.{name} depends on earlier builds, so it cannot be computed from other rows than those stored", mart.layer)));
     }
-    let is_one_day = scope.overlay.known_at.is_none()
-        || mart.layer != Layer::Gold
-        || mart.days != Days::All
-        || same_day::reads_same_day(scope, mart, name).await?;
     computed_days(scope, pack, mart, is_one_day).await
 }
 

@@ -40,8 +40,6 @@ pub struct StagedMart {
     pub version: u64,
     /// The day of the build.
     pub date: u32,
-    /// Whether it has `days: latest`.
-    pub is_latest_only: bool,
     /// The files of the build.
     pub files: Vec<SilverFile>,
 }
@@ -79,8 +77,6 @@ pub(crate) struct Overlay {
     pub(crate) redefined: Vec<String>,
     /// Gold marts that need not be computed, because their stored rows are the result.
     pub(crate) current: Vec<String>,
-    /// The daily marts of which a statement reads only today's rows.
-    pub(crate) same_day: Vec<String>,
     pub(crate) substitutes: Vec<Arc<dyn Substitute>>,
     pub(crate) inputs: Vec<GoldInput>,
     pub(crate) staged: Vec<Arc<StagedMart>>,

@@ -8,9 +8,7 @@ use arrow_schema::Schema;
 use lakewright_catalog::records::Table;
 use lakewright_proto::{Error, Layer, TableId, TenantId};
 use lakewright_storage::error::Result as StorageResult;
-use lakewright_storage::pack::{
-    Days, Entity, Mart, Pack, ADAPTATION, FOLLOWED_RATES, RATES, SETTINGS,
-};
+use lakewright_storage::pack::{Entity, Mart, Pack, ADAPTATION, FOLLOWED_RATES, RATES, SETTINGS};
 use lakewright_storage::table::schemas::gold_columns;
 use lakewright_storage::table::stored_schema::{decode_schema, encode_schema};
 use parking_lot::Mutex;
@@ -192,8 +190,8 @@ impl Scope {
         if hides_source || self.overlay.is_in(layer, name) {
             return Ok(true);
         }
-        Ok(self.definition(layer, name)?.is_some_and(|(pack, mart)| {
-            mart.days == Days::Latest && pack.has_builtin_name(self.options.builtin)
+        Ok(self.definition(layer, name)?.is_some_and(|(pack, _)| {
+            layer == Layer::Gold && pack.has_builtin_name(self.options.builtin)
         }))
     }
 
@@ -278,7 +276,7 @@ impl Scope {
         let in_view = self.overlay.pack.as_ref().is_some_and(|own| own.pack.name() == VIEWS);
         let omits_date = self.overlay.is_in_mart() && !in_view || pack.pack.name() == VIEWS;
         if omits_date
-            && mart.days == Days::Latest
+            && layer == Layer::Gold
             && mart.name == name
             && !self.saved_views()?.has_own_day(name)
         {

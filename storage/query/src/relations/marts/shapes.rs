@@ -42,10 +42,6 @@ pub struct MartShape {
     pub lent: Vec<String>,
     /// The Gold tables among them that only SQL statements change.
     pub frozen: Vec<String>,
-    /// The marts with `days: all` among them of which it reads only the day of its own build.
-    pub same_day: Vec<String>,
-    /// Likely mistakes in its query.
-    pub notices: Vec<String>,
     /// Whether its rows depend on the metrics or rates of other packs.
     pub uses_definitions: bool,
     /// Whether its rows depend only on the UTC day and on the inputs that a build records.

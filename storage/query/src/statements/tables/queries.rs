@@ -14,7 +14,6 @@ use lakewright_sql::dialect;
 use super::columns::{numbered, select_list};
 use crate::planning::catalog;
 use crate::planning::client::visit_tables;
-use crate::planning::marts::same_day;
 use crate::planning::planned::Planned;
 use crate::planning::planner::Planner;
 use crate::relations::client::settings::COMPATIBILITY;
@@ -124,8 +123,7 @@ pub(super) async fn plan_stored(
         (caller.scope.saved_views()?, check::relations_in(caller, sql, None).await?);
     let mut planner = caller.clone();
     if marts_read::may_be_among(&caller.scope, &reads)? {
-        let empty = caller.with_empty_marts()?;
-        let planned = empty.plan(sql).await?;
+        let planned = caller.with_empty_marts()?.plan(sql).await?;
         for (layer, name) in catalog::tables_read(planned.plan())? {
             let is_table = views.all.get(&name).is_some_and(|view| view.is_table());
             let found =
@@ -133,11 +131,6 @@ pub(super) async fn plan_stored(
             let Some((pack, mart)) = found else { continue };
             if caller.scope.is_required(&pack, &mart)? {
                 host.refresh(layer, &mart.name).await?;
-            }
-            if mart.name == name
-                && same_day::ignores_days(&empty, sql, &planned, &mart).boxed().await?
-            {
-                planner.scope.overlay.same_day.push(name);
             }
         }
         planner.scope.version = caller.scope.latest_consistent_version()?;

@@ -3,12 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use arrow_schema::Schema;
+use arrow_schema::{Field, Schema};
 use datafusion::sql::parser::Statement as DfStatement;
 use datafusion::sql::sqlparser::ast::Statement;
 use futures::future::BoxFuture;
 use futures::FutureExt as _;
-use lakewright_proto::{boxed, Error, ErrorCode, Feature, Layer};
+use lakewright_proto::{boxed, Error, ErrorCode, Layer};
 use lakewright_sql::rewrite::limits;
 use lakewright_sql::rewrite::names::duplicates::shown_name;
 use lakewright_sql::typing::PG_TYPE;
@@ -26,7 +26,7 @@ use crate::planning::views::{self, check_size, check_text, positions, system_sou
 use crate::relations::resources::SessionRequest;
 use crate::relations::scope::{search, Scope, SEARCH};
 use crate::relations::views::names::key;
-use crate::relations::views::{base, invalid, SavedView, Views, DAY_COLUMN};
+use crate::relations::views::{base, invalid, SavedView, Views};
 use crate::statements::access::dependents::{self, BrokenPolicy};
 
 /// Maximum plain views per tenant.
@@ -44,6 +44,8 @@ pub struct ViewChange {
     pub drops: Vec<String>,
     /// The materialized views that must be built, each after those that it reads.
     pub builds: Vec<String>,
+    /// The relations that statements have dropped, or replaced as dbt does, with their earlier days.
+    pub discarded: BTreeSet<String>,
     /// The former key of each renamed relation, by its new key.
     pub(crate) renamed: BTreeMap<String, String>,
     /// Whether the relations that disappear only read replaced models, so dbt creates them again.
@@ -83,8 +85,7 @@ pub(crate) async fn check_views(
     }
     check_metrics_of(planner, &views, &affected).boxed().await?;
     let reshaped = affected.iter().filter(|name| old.drops_table(&views, name));
-    let mut drops = old.in_order(with_readers(old, &reshaped.cloned().collect()));
-    drops.retain(|name| old.all.get(name).is_some_and(|view| view.materialized));
+    let mut drops = old.in_order(reshaped.cloned());
     drops.reverse();
     for name in changed.iter().filter(|name| !old.all.contains_key(*name)) {
         if planner.scope.has_builtin_mart(name)? {
@@ -97,6 +98,7 @@ pub(crate) async fn check_views(
         views,
         drops,
         builds,
+        discarded: BTreeSet::new(),
         renamed: BTreeMap::new(),
         only_replaces: false,
         old: old.clone(),
@@ -282,14 +284,9 @@ fn checking(planner: &Planner, views: Views, name: &str) -> Result<Planner, Erro
         )));
     }
     let columns = views.all.get(name).into_iter().flat_map(|view| &view.columns);
-    let may_own_day = views.all.get(name).is_some_and(|view| view.is_model() || !view.reads_days())
-        && planner.scope.catalog.supports(Feature::OwnDayColumn)?;
-    let mut reserved = columns.filter(|(column, _)| {
-        column == DAY_COLUMN && !may_own_day
-            || match views.project {
-                Some(_) => gold_columns().iter().any(|own| own.name() == column),
-                None => column.starts_with('_') && column != "_extra",
-            }
+    let mut reserved = columns.filter(|(column, _)| match views.project {
+        Some(_) => gold_columns().iter().any(|own| own.name() == column),
+        None => column.starts_with('_') && column != "_extra",
     });
     if let Some((column, _)) = reserved.next().filter(|_| is_materialized) {
         return Err(invalid(format!(
@@ -363,14 +360,25 @@ pub(super) fn require_free_name(scope: &Scope, name: &str) -> Result<(), Error> 
     Err(Error::new(ErrorCode::AlreadyExists, message))
 }
 
-/// Returns whether a materialized view's table, with its earlier days, can take the new columns.
+/// Returns whether the stored values of a column can be read as those of `new`.
+fn continues(old: &Field, new: &Field) -> bool {
+    let from = old.data_type();
+    let to = new.data_type();
+    // A mart would convert floats to the column's decimal type.
+    old.name() == new.name() && (from == to || widens(from, to) && !to.is_floating())
+}
+
+/// Returns whether a SQL table, with its earlier days, can take the new columns.
 fn keeps_table(old: &Schema, new: &Schema) -> bool {
     old.fields().len() == new.fields().len()
-        && old.fields().iter().zip(new.fields()).all(|(old, new)| {
-            let (from, to) = (old.data_type(), new.data_type());
-            // A mart would convert floats to the column's decimal type.
-            old.name() == new.name() && (from == to || widens(from, to) && !to.is_floating())
-        })
+        && old.fields().iter().zip(new.fields()).all(|(old, new)| continues(old, new))
+}
+
+/// Returns whether a materialized view keeps its table. Added columns are null on earlier days.
+fn keeps_mart(old: &SavedView, new: &SavedView) -> bool {
+    let columns = new.schema();
+    let is_kept = |had: &Arc<Field>| columns.fields().iter().any(|has| continues(had, has));
+    old.has_own_day() == new.has_own_day() && old.schema().fields().iter().all(is_kept)
 }
 
 impl Views {
@@ -379,8 +387,10 @@ impl Views {
         let [old, new] =
             [self, new].map(|views| views.all.get(name).filter(|view| view.materialized));
         old.is_some_and(|old| {
-            new.is_none_or(|new| {
-                old.is_table() != new.is_table() || !keeps_table(&old.schema(), &new.schema())
+            new.is_none_or(|new| match (old.is_table(), new.is_table()) {
+                (true, true) => !keeps_table(&old.schema(), &new.schema()),
+                (false, false) => !keeps_mart(old, new),
+                _ => true,
             })
         })
     }

@@ -25,9 +25,6 @@ pub struct DeclaredView {
     pub name: String,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     materialized: bool,
-    /// Whether the query has the operators of releases without `Behaviour::PostgresExpressions`.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    legacy_division: bool,
     #[serde(default, skip_serializing_if = "String::is_empty")]
     description: String,
     /// The column list of `CREATE VIEW`.
@@ -61,7 +58,6 @@ impl DeclaredView {
             schema: view.model.as_ref().map(|(schema, _)| schema.clone()),
             name: view.address(key).1.to_owned(),
             materialized: view.materialized,
-            legacy_division: !view.postgres_division,
             description: view.description.clone(),
             columns: view.columns.iter().map(|(name, _)| name.clone()).collect(),
             query_columns: view.renamed_from.clone(),
@@ -95,7 +91,6 @@ impl DeclaredView {
         Ok(SavedView {
             materialized: self.materialized,
             owner: old.map_or(by.user, |old| old.owner),
-            postgres_division: !self.legacy_division,
             model: self.schema.clone().map(|schema| (schema, self.name.clone())),
             description: self.description.clone(),
             comments: self.comments.clone(),

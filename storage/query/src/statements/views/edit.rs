@@ -4,7 +4,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use lakewright_proto::{boxed, Error, ErrorCode, Layer, UserId};
-use lakewright_storage::pack::Days;
 
 use super::check;
 use super::statement::{CreateView, DropViews};
@@ -24,8 +23,6 @@ pub struct Author {
     pub hidden: Vec<&'static str>,
     /// The first schema on the user's search path.
     pub first: Option<Layer>,
-    /// The [`SavedView::postgres_division`] of new views.
-    pub postgres_division: bool,
 }
 
 impl Author {
@@ -119,13 +116,13 @@ pub(crate) async fn define(
     Ok(())
 }
 
-/// Returns whether `as_of_date` can only be the day of a mart that shows its newest build.
+/// Returns whether `as_of_date` can only be the day of a mart's newest build.
 fn reads_one_day(scope: &Scope, views: &Views, name: &str) -> Result<bool, Error> {
     let Some(view) = views.all.get(name) else { return Ok(false) };
     for read in &view.reads {
         let key = read.strip_prefix("gold.").unwrap_or_default();
         let mart = scope.definition(Layer::Gold, key)?.filter(|_| !views.has_own_day(key));
-        if mart.is_none_or(|(_, mart)| mart.days != Days::Latest) {
+        if mart.is_none() {
             return Ok(false);
         }
     }
@@ -171,7 +168,6 @@ impl SavedView {
             columns: Vec::new(),
             renamed_from: Vec::new(),
             reads: BTreeSet::new(),
-            postgres_division: by.postgres_division,
             model: None,
             table: None,
             description: String::new(),
@@ -183,7 +179,7 @@ impl SavedView {
     }
 
     /// Returns whether the query may read the earlier days of a mart.
-    pub(super) fn reads_days(&self) -> bool {
+    fn reads_days(&self) -> bool {
         self.sql.to_ascii_lowercase().contains("__days")
     }
 

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use lakewright_catalog::command::TableBuild;
 use lakewright_catalog::records::{Exposure, NameChange};
-use lakewright_proto::{Error, Feature, Layer};
+use lakewright_proto::{Error, Layer};
 
 use super::check::ViewChange;
 use crate::relations::scope::Scope;
@@ -47,9 +47,6 @@ pub(crate) fn name_changes(
     tables: &[TableBuild],
 ) -> Result<Vec<NameChange>, Error> {
     let (old, new, mut all) = (scope.saved_views()?, &change.views, Vec::new());
-    if !scope.catalog.supports(Feature::Succession)? {
-        return Ok(all);
-    }
     let is_in = |views: &Views, key: &String, view: &SavedView| {
         views.all.get(key).is_some_and(|other| other.address(key) == view.address(key))
     };
