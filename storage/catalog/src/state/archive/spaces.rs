@@ -20,7 +20,7 @@ pub(crate) fn group_length(space: u8) -> Option<usize> {
         // By tenant.
         Runs::PREFIX | PastRuns::PREFIX | OperationRuns::PREFIX => Some(17),
         // By table.
-        Operations::PREFIX | TableEvents::PREFIX => Some(17),
+        Operations::PREFIX | TableEvents::PREFIX | LoadSpans::PREFIX => Some(17),
         EndedFiles::PREFIX | EndedVectors::PREFIX => Some(17),
         // By table and bucket.
         SilverCommits::PREFIX | LookupCommits::PREFIX => Some(21),
