@@ -22,7 +22,7 @@ DEMO_ENV = $(if $(LAKEWRIGHT),LAKEWRIGHT_BINARY="$(LAKEWRIGHT)")
 pruned = $(1); status=$$?; tests/tools/prune_target.py; exit $$status
 
 .NOTPARALLEL:
-.PHONY: help setup demo demo-cluster demo-binary check test test-build test-rust test-python test-long test-cluster test-released dist test-dist test-install manual reference sql-compare lint lint-types bench bench-stream bench-lineage bench-gold bench-seller bench-sql bench-dashboard bench-publish bench-copy bench-catalog bench-cluster bench-tenants bench-noisy bench-load bench-scale bench-search bench-sources soak-sources soak-catalog soak-crash soak-tables chaos container
+.PHONY: help setup demo demo-cluster demo-binary check test test-build test-rust test-python test-long test-cluster dist test-dist test-install manual reference sql-compare lint lint-types bench bench-stream bench-lineage bench-gold bench-seller bench-sql bench-dashboard bench-publish bench-copy bench-catalog bench-cluster bench-tenants bench-noisy bench-load bench-scale bench-search bench-sources soak-sources soak-catalog soak-crash soak-tables chaos container
 
 help: ## List the targets
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /  \1\t/' | expand -t 16
@@ -74,9 +74,6 @@ test-long: ## Run all other tests: kill matrices, chaos, source conformance, vec
 
 test-cluster: test-build ## Run the short tier on three nodes behind a load balancer, as `make test-long` does
 	@$(PYTEST_CLUSTER)
-
-test-released: test-build ## Run the short tier of each release against this build (RELEASES="0.3" TESTS="gold_test.py" selects a part)
-	@$(VENV)/bin/python tests/compat/released.py --jobs $(TEST_JOBS) $(addprefix --release=,$(RELEASES)) $(TESTS)
 
 dist: ## Build a tarball, a wheel and a .deb in dist/ (DIST_BINARY=FILE skips the release build; DIST_ARGS=--fast)
 	@tests/tools/setup.sh

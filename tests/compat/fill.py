@@ -246,7 +246,6 @@ def lifecycle(node, tokens, admin):
     node.cli("load", str(file))
     node.cli("table", "delete", "drafts", "--yes")
     node.cli("table", "publish")
-    node.cli("tenant", "create", "earlier", "--compatibility", "0.3", token=admin)
     node.cli("hold", "create", "audit", "--table", "silver.members", "--tenant", "initech", token=admin)
     node.cli("plan", "set", "large", "--max-users", "1000", token=admin)
     # A stored lake must not expire as it ages.

@@ -1,4 +1,4 @@
-"""What earlier releases stored opens whole and goes on, and nothing of what they offered is gone. tests/compat/README.md tells how a release is kept."""
+"""What earlier releases stored opens whole and goes on, and only the listed breaks are gone from the latest one's interface. tests/compat/README.md tells how a release is kept."""
 import json, sys
 
 import pytest
@@ -52,6 +52,15 @@ def without_build_stamps(lake: dict) -> dict:
     return lake
 
 
+def with_history_by_name(lake: dict) -> dict:
+    """Before 2.0, the name of `pipeline_mart` returned all of its days."""
+    for tenant in lake.values():
+        tables = tenant["tables"]
+        if "gold.pipeline_mart" in tables:
+            tables["gold.pipeline_mart__days"] = tables.pop("gold.pipeline_mart")
+    return lake
+
+
 def holds(release, before, now):
     missing = gone(before, now)
     assert not missing, f"a promise of {release} is broken:\n  " + "\n  ".join(missing)
@@ -60,7 +69,7 @@ def holds(release, before, now):
 @pytest.mark.parametrize("end", ENDS)
 def test_a_stored_lake_opens_whole_and_goes_on(release, open_lake, end):
     node, made = open_lake(end)
-    before = without_build_stamps(recorded(release, "lake"))
+    before = without_build_stamps(with_history_by_name(recorded(release, "lake")))
     holds(release, before, content(node, made["tokens"], made["made"]))
     if searched := made["tokens"].get("initech"):
         for asked in ("'cars', 1, mode => 'words'", "[0, 1, 0, 1], 1"):
@@ -90,13 +99,14 @@ def test_a_stored_lake_opens_whole_and_goes_on(release, open_lake, end):
     assert node.json("mart", "rebuild", "pipeline_mart")["rows"] > 0
 
 
-def test_nothing_that_was_offered_is_gone(release, open_lake):
+@pytest.mark.parametrize("release", RELEASES[-1:])
+def test_only_the_listed_breaks_are_gone(release, open_lake):
     node, made = open_lake("stopped")
     promised = recorded(release, "offer")
     # The keys of this map are the kinds of work that a node was doing during the recording.
     for names in promised.get("outputs", {}).values():
         names[:] = [name for name in names if not name.startswith("in_progress.")]
-    holds(release, promised, offer(node, made["tokens"]))
+    assert gone(promised, offer(node, made["tokens"])) == (COMPAT / "breaks.txt").read_text().splitlines()
 
 
 def test_the_comparison_names_what_is_gone_and_welcomes_what_is_new():

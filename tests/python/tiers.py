@@ -21,31 +21,7 @@ from xdist.scheduler import LoadFileScheduling
 
 SEED = int(os.environ.get("LAKEWRIGHT_TEST_SEED", "1"))
 
-# Builds in tests/compat that were recorded between releases.
-INTERIM_BUILDS = [
-    "27c92d4",
-    "2e064e2",
-    "370e019",
-    "44ba709",
-    "545bd76",
-    "559c0cc",
-    "64a0cad",
-    "7247b40",
-    "86a5476",
-    "968c4f5",
-    "a34d65a",
-    "a4621c4",
-    "a4b26f8",
-    "b3e468c",
-    "bd3261c",
-    "c77c1c2",
-    "dd63a8c",
-    "ef0b43f",
-    "ef5e456",
-    "f826c66",
-    "fc43306",
-]
-OLDER_RELEASES = ["0.1", "0.2", "0.3", "0.4"]
+OLDER_RELEASES = ["0.1", "0.2", "0.3", "0.4", "1.0"]
 
 LONG = [
     "repair/matrix::any_other_object",
@@ -74,7 +50,6 @@ LONG = [
     "backup::a_cluster_comes_back",
     "backup::a_cluster_goes_on_from_the_one_node",
     "backup::an_older_backup",
-    *(f"compat::nothing_that_was_offered*[{release}" for release in INTERIM_BUILDS),
     "console/month_end",
     *(f"distribution/demo_command::{test}" for test in ("a_", "mixed", "revenue", "the_")),
     "file_formats/file_ledger::an_upgrade",
@@ -144,8 +119,6 @@ SAMPLED: list[tuple[int, list[str]]] = [
             "partner_central::refused_records",
         ],
     ),
-    # Upgrades from interim builds.
-    (1, [f"compat::a_stored_lake*[{release}" for release in INTERIM_BUILDS]),
     # Older releases. The latest is always tested.
     (1, [f"compat::a_stored_lake*[{release}" for release in OLDER_RELEASES]),
     (2, ["transactions/model"]),

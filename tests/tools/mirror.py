@@ -72,7 +72,7 @@ def main(command: list[str]) -> int:
             "CLIPPY_CONF_DIR": str(MIRROR),
             # If `CI` is set, Cargo's default changes, and with it the names of the output.
             "CARGO_INCREMENTAL": "1",
-            # `make test-released` reads the history, which the mirror lacks.
+            # `make check` reads the history, which the mirror lacks.
             "LAKEWRIGHT_CHECKOUT": str(CHECKOUT),
             "PWD": str(MIRROR),
         }
