@@ -118,7 +118,9 @@ fn point_at(globals: &mut Globals, dir: &Path) {
     match address(dir, "admin") {
         // The directory may be untrusted, so nothing is sent to another machine.
         Some(server) if LOOPBACK.iter().any(|own| server.starts_with(own)) => {
-            (globals.server, globals.flight) = (server, address(dir, "flight"))
+            globals.server = server;
+            globals.flight = address(dir, "flight")
+                .filter(|flight| LOOPBACK.iter().any(|own| flight.starts_with(own)));
         }
         _ => globals.unserved = Some(dir.to_owned()),
     }
@@ -140,6 +142,18 @@ pub(super) fn adopt_enclosing(globals: &mut Globals) {
             adopt_in(globals, &dir);
         }
     }
+}
+
+/// Returns the data directory whose node and default user the options select, if any.
+pub(super) fn own_directory(globals: &Globals) -> Option<PathBuf> {
+    let token = globals.token.as_deref()?.trim();
+    [PathBuf::from(DATA)].into_iter().chain(enclosing()).find(|dir| {
+        let is_selected = globals.unserved.as_ref() == Some(dir)
+            || address(dir, "admin").as_ref() == Some(&globals.server);
+        is_selected
+            && is_own(&dir.join(TOKEN))
+            && fs::read_to_string(dir.join(TOKEN)).is_ok_and(|own| own.trim() == token)
+    })
 }
 
 /// Converts the error of a command that needs the cluster's administrator.
@@ -205,14 +219,14 @@ pub(super) async fn ready(ctx: &Context) -> Result<(Context, bool), Error> {
 
 /// Publishes the local node's tables as Iceberg, since it may be stopped before they are due.
 pub(super) async fn publish(ctx: &Context, mut admin: Admin) {
-    use tonic::Code::{InvalidArgument, PermissionDenied, Unimplemented};
+    use tonic::Code::{InvalidArgument, PermissionDenied};
     if address(Path::new(DATA), "admin").as_ref() != Some(&ctx.globals.server) {
         return;
     }
     let request = PublishTablesRequest { tenant: ctx.tenant(), ..Default::default() };
     let Err(status) = admin.publish_tables(request).await else { return };
-    // Publishing may be turned off, not permitted to this user or unknown to an older node.
-    if !matches!(status.code(), InvalidArgument | PermissionDenied | Unimplemented) {
+    // Publishing may be turned off, or not permitted to this user.
+    if !matches!(status.code(), InvalidArgument | PermissionDenied) {
         ctx.out.remark(&format!("the Iceberg tables are out of date: {}", status.message()));
     }
 }
