@@ -115,7 +115,10 @@ pub(crate) fn check_draft<'a>(
         let is_gone =
             |key: &String| old.all.contains_key(key) && !change.views.all.contains_key(key);
         change.only_replaces = !draft.dropped.iter().any(is_gone);
-        change.builds.retain(|key| !readers.contains(key) || change.drops.contains(key));
+        change.discarded = dropped.iter().chain(draft.backups.keys()).cloned().collect();
+        let drops: BTreeSet<String> = change.drops.iter().cloned().collect();
+        let outdated = &drops | &change.views.readers_of(&drops);
+        change.builds.retain(|key| !readers.contains(key) || outdated.contains(key));
         refreshed.extend(change.builds.drain(..));
         change.builds = change.views.in_order(refreshed);
         let action = describe(old, &change.views, draft);
