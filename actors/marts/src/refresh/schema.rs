@@ -74,6 +74,10 @@ pub(super) fn keep_numeric_types(old: Option<&Table>, schema: Schema) -> Result<
         let keeps = match (&had, field.data_type()) {
             (DataType::Float64, DataType::Decimal128(..))
             | (DataType::Decimal128(..), DataType::Float64) => true,
+            // A quotient that an earlier release stored, with four more places than its dividend.
+            (DataType::Decimal128(_, had @ 4..), DataType::Decimal128(38, has)) if has > had => {
+                true
+            }
             // The product of two decimals with many places.
             (DataType::Decimal128(38, 30..), DataType::Decimal128(38, 20)) => true,
             (DataType::Decimal128(..), has @ DataType::Decimal128(..)) => widens(has, &had),
