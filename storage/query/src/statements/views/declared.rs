@@ -91,6 +91,7 @@ impl DeclaredView {
         Ok(SavedView {
             materialized: self.materialized,
             owner: old.map_or(by.user, |old| old.owner),
+            earlier: BTreeMap::new(),
             model: self.schema.clone().map(|schema| (schema, self.name.clone())),
             description: self.description.clone(),
             comments: self.comments.clone(),

@@ -168,6 +168,7 @@ impl SavedView {
             columns: Vec::new(),
             renamed_from: Vec::new(),
             reads: BTreeSet::new(),
+            earlier: BTreeMap::new(),
             model: None,
             table: None,
             description: String::new(),
