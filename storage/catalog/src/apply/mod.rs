@@ -35,6 +35,7 @@ mod keys;
 mod lifecycle;
 pub(super) mod limits;
 pub(super) mod lineage;
+mod loading;
 mod lookups;
 mod migrations;
 mod nodes;
