@@ -269,7 +269,9 @@ impl Scope {
         let version = self.overlay.version_of(&table, self.version);
         let base = marts::days::base(layer, name).to_owned();
         let is_days = base != name;
-        let is_committed = self.overlay.staged(&table).is_none();
+        // An override can have the same record as the stored table.
+        let is_committed =
+            self.overlay.staged(&table).is_none() && self.overrides(layer, name).is_none();
         if let Some(known) =
             self.snapshots.get(&table, version).filter(|_| is_committed && !is_days)
         {
@@ -297,8 +299,7 @@ impl Scope {
         if is_days {
             return Ok(Some(Arc::new(Named::new(layer, name, table))));
         }
-        // An empty override can have the same record as the stored table.
-        if is_committed && self.overrides(layer, name).is_none() {
+        if is_committed {
             self.snapshots.keep(&table, version);
         }
         Ok(Some(table))
