@@ -71,6 +71,7 @@ impl View<'_> {
 
     /// Returns a table as queries see it at a version.
     pub fn daily_snapshot(&self, table: &Table, version: u64) -> Result<TableSnapshot> {
+        let version = self.readable_version(table, version)?;
         let mut snapshot = self.table_snapshot(table, Some(version))?;
         if table.layer != Layer::Gold {
             return Ok(snapshot);
