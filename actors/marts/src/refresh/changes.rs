@@ -155,7 +155,11 @@ impl<'a> ChangedRows<'a> {
         changes: TableId,
         last: &GoldBuild,
     ) -> Result<Option<Moment>, Fallback> {
-        let (services, versions) = (self.job.services, last.snapshot + 1..=self.job.snapshot);
+        let services = self.job.services;
+        // The changes of a load count from its commit.
+        let since = services.catalog.view().committed_version(self.table, last.snapshot)?;
+        let until = services.catalog.view().committed_version(self.table, self.job.snapshot)?;
+        let versions = since + 1..=until;
         let files = added_files(&services.catalog, &services.store, changes, &versions).await?;
         if files.is_empty() {
             return Ok(None);
@@ -187,7 +191,7 @@ impl<'a> ChangedRows<'a> {
             }
         }
         let oldest = services.catalog.view().cluster()?.map_or(0, |c| c.oldest_readable);
-        Ok((last.snapshot >= oldest).then(|| moment(last, last.snapshot)))
+        Ok((since >= oldest).then(|| moment(last, last.snapshot)))
     }
 
     /// Returns a moment at which the mart had the rows that the last build read.
