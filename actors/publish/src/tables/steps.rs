@@ -81,7 +81,7 @@ impl Publisher {
                 }
             }
         }
-        let Some(target) = target else { return Ok(()) };
+        let Some(target) = target.filter(|target| !self.is_loading(target)) else { return Ok(()) };
         let is_due = self.write_due(&target, interval).is_some_and(|at| at <= cluster_us());
         if is_due || self.needs_repair(&target).await? {
             if let Err(e) = Box::pin(self.commit(name, false)).await {
@@ -120,6 +120,10 @@ impl Publisher {
         let (target, snapshot, read, is_newest_day, content) = {
             let view = services.catalog.view();
             let target = view.publishable(name)?.ok_or_else(|| not_found(name))?;
+            if view.loading(&target.table)?.is_some() {
+                let message = format!("table {} has an unfinished load", name.qualified());
+                return Err(Error::new(ErrorCode::Conflict, message));
+            }
             let (at, version) = view.store().clock()?;
             let mut snapshot = view.table_snapshot(&target.table, Some(version))?;
             let is_newest_day =
