@@ -150,6 +150,9 @@ impl Publisher {
 
     /// Returns when a table needs new metadata, either for a change or to expire snapshots.
     pub(super) fn write_due(&self, target: &Publishable, interval: Duration) -> Option<i64> {
+        if self.is_loading(target) {
+            return None;
+        }
         let Some(metadata) = self.usable(target) else { return Some(0) };
         // Readers ignore a snapshot that a wrong clock has dated in the future.
         if self.options.enabled
@@ -167,6 +170,11 @@ impl Publisher {
         }
         let has_history = self.options.enabled && metadata.oldest != metadata.snapshot;
         has_history.then_some(metadata.published_at + SNAPSHOT_GRACE_US)
+    }
+
+    /// Returns whether the table must keep its published snapshot until a load has ended.
+    pub(super) fn is_loading(&self, target: &Publishable) -> bool {
+        self.services.catalog.view().loading(&target.table).is_ok_and(|of| of.is_some())
     }
 
     pub(super) fn mirror_id(&self) -> Option<String> {
