@@ -12,7 +12,7 @@ use lakewright_catalog::command::Command;
 use lakewright_catalog::records::{Alert, Connector, Role};
 use lakewright_flight::{BulkIngest, Ingested, Rows};
 use lakewright_load::{delete_upload, Bulk, Lake};
-use lakewright_proto::{async_impl, invalid, Error, ErrorCode, Feature, Layer, TenantId};
+use lakewright_proto::{async_impl, invalid, Error, ErrorCode, Layer, TenantId};
 use lakewright_query::tables::{IfExists, Seed, Target};
 use lakewright_server::auth::{authorize, Action, Authenticator, Principal};
 use lakewright_storage::paths;
@@ -28,8 +28,6 @@ use staging::{unfit, Upload};
 
 /// The system tenant, whose packs are shared with all tenants.
 const SYSTEM: &str = "system";
-/// Maximum rows in replace mode below that level.
-const MAX_REPLACE_ROWS: u64 = 5_000_000;
 /// Permissions required for bulk ingestion.
 const ACTIONS: [Action; 3] = [Action::ManagePacks, Action::ManageConnectors, Action::RunConnectors];
 
@@ -86,8 +84,7 @@ impl Loader {
         let upload_name = format!("{name}-{}", Uuid::new_v4().simple());
         let place =
             self.admin.services().store.below(&paths::uploads(by.tenant_id, &upload_name))?;
-        let allows_parquet = self.admin.services().catalog.supports(Feature::ColumnarIngest)?;
-        let upload = Upload::new(place, allows_parquet);
+        let upload = Upload::new(place);
         let caller = Caller { tenant: self.admin.tenant(&by, "")?, principal: by.clone() };
         let lake = load::lake(&self.admin, caller);
         let written = self.write(&by, &lake, &to, &upload_name, upload, rows).await;
@@ -145,13 +142,6 @@ impl Loader {
             losses.observe(&batch).map_err(unfit)?;
         }
         let (table, sent) = upload.finish(&to.table).await?;
-        let is_limited = !self.admin.services().catalog.supports(Feature::ColumnarIngest)?;
-        if to.existing == IfExists::Replace && is_limited && sent > MAX_REPLACE_ROWS {
-            let message = format!(
-                "replace mode is limited to {MAX_REPLACE_ROWS} rows until all nodes are upgraded"
-            );
-            return Err(invalid(message));
-        }
         // Another client may have created the table during the upload.
         let check =
             || self.upload_connector(by.tenant_id, &to.table).and_then(|_| self.check(by, to));

@@ -6,7 +6,7 @@ use std::time::Duration;
 use lakewright_catalog::command::Command;
 use lakewright_catalog::records::ConfigurationLock;
 use lakewright_catalog::Catalog;
-use lakewright_proto::{Error, ErrorCode, Feature, TenantId};
+use lakewright_proto::{Error, ErrorCode, TenantId};
 use tokio::time::{sleep, sleep_until, timeout_at, Instant};
 use uuid::Uuid;
 
@@ -21,7 +21,6 @@ pub(super) async fn holding<T>(
     tenant: TenantId,
     work: impl Future<Output = Result<T, Error>>,
 ) -> Result<T, Error> {
-    catalog.require(Feature::ConfigurationLocks)?;
     let holder = Uuid::from_u128(rand::random());
     let take = || async move {
         let asked = Instant::now();

@@ -72,7 +72,7 @@ impl AdminService {
         if self.services().catalog.view().retained_offsets(table)?.is_some() {
             notes.push("Rows whose source records have expired cannot be recreated.".to_owned());
         }
-        notes.extend(self.undelete_note(table)?);
+        notes.push(super::alter::undelete::undelete_note(table));
         let response = pb::DeleteResponse {
             what: format!("table {shown}"),
             id: table.id.to_string(),

@@ -6,7 +6,7 @@ use lakewright_actors::reprocess::source::{Comparison, Verification};
 use lakewright_actors::runs::source::build_source;
 use lakewright_api::admin as pb;
 use lakewright_catalog::records::ConnectorStatus;
-use lakewright_proto::{Error, ErrorCode, Feature, Layer};
+use lakewright_proto::{Error, ErrorCode, Layer};
 use lakewright_server::auth::Action;
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
@@ -38,7 +38,6 @@ impl AdminService {
                 format!("connector {name:?} is paused; run `lakewright connector resume {name}`");
             return Err(Error::new(ErrorCode::Conflict, why));
         }
-        services.catalog.require(Feature::StreamStates)?;
         let found = source.discover().await.map_err(|e| {
             Error::new(ErrorCode::Unavailable, format!("cannot read from connector {name:?}: {e}"))
         })?;

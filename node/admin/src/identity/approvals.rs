@@ -11,7 +11,7 @@ use lakewright_catalog::keyspace::{IdentityProviders, Tokens, Users};
 use lakewright_catalog::reads::tokens;
 use lakewright_catalog::records::{Tenant, TokenKind};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{invalid, Error, Feature, TenantId};
+use lakewright_proto::{invalid, Error, TenantId};
 use lakewright_query::activity::Actor;
 use lakewright_server::auth::Action;
 use lakewright_server::secrets::Purpose;
@@ -96,16 +96,16 @@ impl AdminService {
     ) -> Result<pb::ApproveSignInResponse, Error> {
         let by = self.caller(&request, "", Action::ManageOwnTokens)?.principal;
         let r = request.into_inner();
-        self.services().catalog.require(Feature::Identity)?;
         let is_part = |part: &str| part.len() == 4 && part.bytes().all(|b| ALPHABET.contains(&b));
         if !r.code.split('-').map(is_part).eq([true; 3]) {
             return Err(invalid("this is not a code from `lakewright login`"));
         }
         let user = self.user(by.tenant_id, &by.user_id.to_string())?;
         let ends = by.cap_expiry(Some(now_us() + FLOW_LIFETIME_US));
-        let (token, _) = self.new_token(&user, "approved sign-in".to_owned(), ends)?;
+        let (token, _) = super::tokens::new_token(&user, "approved sign-in".to_owned(), ends);
         let parent = Some(Credential::Token((by.tenant_id, by.token_id)));
-        let issue = self.issue(&token, hash(&r.code, r.ttl_seconds), TokenKind::Session, parent)?;
+        let issue =
+            super::tokens::issue(&token, hash(&r.code, r.ttl_seconds), TokenKind::Session, parent);
         self.propose(&by, "", issue).await?;
         Ok(pb::ApproveSignInResponse {})
     }

@@ -11,7 +11,7 @@ use lakewright_catalog::command::{Command, Credential, IdentityCommand};
 use lakewright_catalog::keyspace::{IdentityProviders, Passwords, Tokens, Users};
 use lakewright_catalog::records::{is_same_address, Password, TokenKind, User};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{invalid, Error, ErrorCode, Feature, TenantId};
+use lakewright_proto::{invalid, Error, ErrorCode, TenantId};
 use lakewright_query::activity::Actor;
 use lakewright_server::auth::{password, Action};
 use lakewright_storage::clock::now_us;
@@ -35,7 +35,6 @@ impl AdminService {
     ) -> Result<pb::CreateTokenResponse, Error> {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageUsers)?;
         let (r, tenant, principal) = (request.into_inner(), caller.tenant.id, caller.principal);
-        self.services().catalog.require(Feature::Identity)?;
         self.require_lasting_access(&principal, "create an invitation")?;
         self.check_passwords_allowed(tenant)?;
         let user = self.user(tenant, &r.user)?;
@@ -50,10 +49,10 @@ impl AdminService {
             self.propose(&principal, "", Command::Identity(remove)).await?;
         }
         let ends = requested_expiry(INVITATION_SECONDS, now_us());
-        let (token, _) = self.new_token(&user, "invitation".to_owned(), ends)?;
+        let (token, _) = super::tokens::new_token(&user, "invitation".to_owned(), ends);
         let secret = format!("{INVITATION_PREFIX}{}", hex::encode(rand::random::<[u8; 32]>()));
         let issue =
-            self.issue(&token, Sha256::digest(&secret).into(), TokenKind::Invitation, by)?;
+            super::tokens::issue(&token, Sha256::digest(&secret).into(), TokenKind::Invitation, by);
         self.propose(&principal, "", issue).await?;
         Ok(pb::CreateTokenResponse { token: Some(self.describe_token(&token)?), secret })
     }

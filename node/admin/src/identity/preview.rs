@@ -35,7 +35,7 @@ impl AdminService {
             }
         }
         let ends = by.cap_expiry(requested_expiry(PREVIEW_SECONDS, now_us()));
-        let (token, secret) = self.new_token(&user, "preview".to_owned(), ends)?;
+        let (token, secret) = super::tokens::new_token(&user, "preview".to_owned(), ends);
         let origin = (by.tenant_id, by.token_id);
         let issue = IdentityCommand::Issue {
             token: token.clone(),

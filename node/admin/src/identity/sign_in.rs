@@ -132,7 +132,7 @@ impl AdminService {
             _ => earlier(limit, ends),
         };
         let ends = earlier(requested_expiry(ttl, now_us()), latest);
-        let (token, secret) = self.new_token(&user, r.name.clone(), ends)?;
+        let (token, secret) = super::tokens::new_token(&user, r.name.clone(), ends);
         if let Some(link) = link {
             // Only one deletion succeeds, even if several nodes receive the link at once.
             self.delete_own_token(&user, &link).await?;
@@ -140,7 +140,7 @@ impl AdminService {
         if let Err(e) = self.delete_expired_sessions(&user).await {
             tracing::debug!(error = %e, "cannot delete the tokens of past sessions");
         }
-        let issue = self.issue(&token, secret.hash(), kind, by)?;
+        let issue = super::tokens::issue(&token, secret.hash(), kind, by);
         self.services().catalog.propose(&user.email, issue).await?;
         actor.client.token.get_or_insert(token.id);
         Ok(pb::SignInResponse {

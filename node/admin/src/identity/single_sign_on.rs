@@ -12,7 +12,7 @@ use lakewright_catalog::records::{
     is_same_address, AccountDetail, ExternalAccount, IdentityProvider, Role, Tenant, User,
 };
 use lakewright_catalog::{Read as _, Rejection};
-use lakewright_proto::{invalid, Error, ErrorCode, Feature, TenantId};
+use lakewright_proto::{invalid, Error, ErrorCode, TenantId};
 use lakewright_query::activity::Actor;
 use lakewright_server::auth::oidc::{Grant, Person, Progress};
 use lakewright_storage::clock::now_us;
@@ -130,12 +130,9 @@ impl AdminService {
         let (catalog, tenant) = (&self.services().catalog, actor.tenant);
         actor.user.clone_from(&person.email);
         let roles = mapped_roles(provider, &person);
-        let has_accounts = catalog.supports(Feature::Accounts)?;
         let mut detail = AccountDetail::default();
-        if has_accounts {
-            detail.object_id.clone_from(&person.object_id);
-            detail.groups.extend(person.groups.iter().cloned());
-        }
+        detail.object_id.clone_from(&person.object_id);
+        detail.groups.extend(person.groups.iter().cloned());
         let (issuer, subject) = (provider.issuer.clone(), person.subject.clone());
         let account = ExternalAccount { issuer, subject, detail };
         let denied = || {
@@ -185,10 +182,8 @@ impl AdminService {
             let link = IdentityCommand::Link(tenant, user.id, account);
             catalog.propose(PRINCIPAL, Command::Identity(link)).await?;
         }
-        if has_accounts {
-            self.follow_address(&mut user, &person.email).await?;
-            actor.user.clone_from(&user.email);
-        }
+        self.follow_address(&mut user, &person.email).await?;
+        actor.user.clone_from(&user.email);
         // Losing every group also takes the rights of the user's existing tokens.
         if let Some(roles) = roles.filter(|roles| *roles != user.roles) {
             user.roles.clone_from(&roles);

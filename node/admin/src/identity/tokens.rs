@@ -8,7 +8,7 @@ use lakewright_catalog::keyspace::{TokenIds, Tokens, Users};
 use lakewright_catalog::reads::tokens;
 use lakewright_catalog::records::{Token, TokenKind, User};
 use lakewright_catalog::{Read as _, View};
-use lakewright_proto::{Error, ErrorCode, Feature, TenantId, TokenId};
+use lakewright_proto::{Error, ErrorCode, TenantId, TokenId};
 use lakewright_server::auth::{Action, Principal, TokenSecret, LINK_TOKEN_NAME};
 use lakewright_storage::clock::now_us;
 use tonic::Request;
@@ -17,6 +17,36 @@ use super::lifetimes::{earlier, origin, requested_expiry};
 use crate::access::{not_found, token_owner_filter};
 use crate::pages::page;
 use crate::service::AdminService;
+
+/// Generates a token without storing it.
+pub(super) fn new_token(
+    user: &User,
+    name: String,
+    expires_at: Option<i64>,
+) -> (Token, TokenSecret) {
+    let secret = TokenSecret::generate();
+    let token = Token {
+        id: TokenId::generate(),
+        tenant_id: user.tenant_id,
+        user_id: user.id,
+        name,
+        created_at: now_us(),
+        expires_at,
+        revoked_at: None,
+        scram: Some(Box::new(secret.scram_keys())),
+    };
+    (token, secret)
+}
+
+/// Returns the command that stores a token.
+pub(super) fn issue(
+    token: &Token,
+    hash: [u8; 32],
+    kind: TokenKind,
+    by: Option<Credential>,
+) -> Command {
+    Command::Identity(IdentityCommand::Issue { token: token.clone(), hash, kind, by })
+}
 
 impl AdminService {
     pub(crate) fn stored_token(&self, tenant: TenantId, id: TokenId) -> Result<Token, Error> {
@@ -81,43 +111,6 @@ impl AdminService {
         Err(Error::new(ErrorCode::PermissionDenied, message))
     }
 
-    /// Generates a token without storing it.
-    pub(super) fn new_token(
-        &self,
-        user: &User,
-        name: String,
-        expires_at: Option<i64>,
-    ) -> Result<(Token, TokenSecret), Error> {
-        let secret = TokenSecret::generate();
-        let has_scram = self.services().catalog.supports(Feature::Scram)?;
-        let token = Token {
-            id: TokenId::generate(),
-            tenant_id: user.tenant_id,
-            user_id: user.id,
-            name,
-            created_at: now_us(),
-            expires_at,
-            revoked_at: None,
-            scram: has_scram.then(|| Box::new(secret.scram_keys())),
-        };
-        Ok((token, secret))
-    }
-
-    /// Returns the command that stores a token, without its origin during a rolling upgrade.
-    pub(super) fn issue(
-        &self,
-        token: &Token,
-        hash: [u8; 32],
-        kind: TokenKind,
-        by: Option<Credential>,
-    ) -> Result<Command, Error> {
-        let token = token.clone();
-        Ok(match self.services().catalog.supports(Feature::Identity)? {
-            true => Command::Identity(IdentityCommand::Issue { token, hash, kind, by }),
-            false => Command::CreateToken { token, hash },
-        })
-    }
-
     pub(crate) async fn create_token(
         &self,
         request: Request<pb::CreateTokenRequest>,
@@ -135,13 +128,13 @@ impl AdminService {
         let latest = self.latest_expiry(&caller, &r)?;
         let expires_at = earlier(requested_expiry(r.ttl_seconds, now_us()), latest);
         let kind = if r.name == LINK_TOKEN_NAME { TokenKind::Session } else { TokenKind::Api };
-        let (token, secret) = self.new_token(&user, r.name, expires_at)?;
+        let (token, secret) = new_token(&user, r.name, expires_at);
         if by.request.is_some() && self.services().catalog.previous_result(&by)?.is_none() {
             // Cache the secret first, because the caller may disconnect during the command.
             self.new_tokens().keep(token.clone(), secret.clone(), Instant::now());
         }
         let parent = Credential::Token((caller.principal.tenant_id, caller.principal.token_id));
-        let create = self.issue(&token, secret.hash(), kind, Some(parent))?;
+        let create = issue(&token, secret.hash(), kind, Some(parent));
         let created = self.make(&by, create).await?.id;
         let issued = match created == token.id.to_string() {
             true => Some((token, secret)),

@@ -36,8 +36,6 @@ pub(super) fn unfit(e: impl std::fmt::Display) -> Error {
 /// Rows being staged: as Parquet if their schema is flat, and otherwise as NDJSON.
 pub(super) struct Upload {
     place: Store,
-    /// Whether every node reads staged Parquet files as it would read their JSON.
-    allows_parquet: bool,
     inference: Inference,
     sizes: Sizes,
     schema: Option<SchemaRef>,
@@ -49,10 +47,9 @@ pub(super) struct Upload {
 }
 
 impl Upload {
-    pub fn new(place: Store, allows_parquet: bool) -> Self {
+    pub fn new(place: Store) -> Self {
         Self {
             place,
-            allows_parquet,
             inference: Inference::default(),
             sizes: Sizes::default(),
             schema: None,
@@ -95,7 +92,7 @@ impl Upload {
 
     fn add(&mut self, batch: &RecordBatch) -> Result<(), Error> {
         self.sizes.take(batch).map_err(invalid)?;
-        let is_columnar = self.allows_parquet && is_flat(batch.schema_ref());
+        let is_columnar = is_flat(batch.schema_ref());
         let added = if is_columnar { self.add_columns(batch) } else { self.add_lines(batch) };
         let bytes = added.map_err(unfit)?;
         self.rows += batch.num_rows() as u64;

@@ -4,7 +4,7 @@ use lakewright_api::admin as pb;
 use lakewright_catalog::command::{Command, Expected, GrantCommand, Tagged as _};
 use lakewright_catalog::records::{AccessRules, Status};
 use lakewright_catalog::Rejection;
-use lakewright_proto::{invalid, Error, ErrorCode, Feature, Layer};
+use lakewright_proto::{invalid, Error, ErrorCode, Layer};
 use lakewright_query::access::{AccessStatement, PresetChoice, RuleChange};
 use lakewright_query::{QuerySession, SessionRequest};
 use lakewright_server::auth::{allowed, Action};
@@ -77,7 +77,6 @@ impl AdminService {
         is_dry_run: bool,
         etag: &str,
     ) -> Result<pb::ChangeAccessResponse, Error> {
-        self.services().catalog.require(Feature::AccessRules)?;
         for _ in 0..MAX_RULE_ATTEMPTS {
             let request = SessionRequest { first, ..SessionRequest::default() };
             let session = self.engine().open(by.tenant.id, request)?;
@@ -94,7 +93,6 @@ impl AdminService {
             let Some(change) = change else {
                 return Ok(pb::ChangeAccessResponse { etag: current, ..Default::default() });
             };
-            self.services().catalog.require(change.rules.feature())?;
             if change.rules.revision != old.revision {
                 continue;
             } else if !is_dry_run {

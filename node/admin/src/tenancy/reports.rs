@@ -9,7 +9,7 @@ use lakewright_catalog::records::{Bookmark, BookmarkKey};
 use lakewright_catalog::Read as _;
 use lakewright_metrics::report::{self, Block, PackReport, Report, Saved};
 use lakewright_metrics::{Definitions, TableModelName, SCHEMA};
-use lakewright_proto::{invalid, pages, Error, ErrorCode, Feature, Layer};
+use lakewright_proto::{invalid, pages, Error, ErrorCode, Layer};
 use lakewright_query::{LoadedPack, QuerySession};
 use lakewright_server::auth::Action;
 use lakewright_server::packs::BUILTIN;
@@ -224,7 +224,6 @@ impl AdminService {
     ) -> Result<pb::Report, Error> {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
         let r = request.into_inner();
-        self.services().catalog.require(Feature::Reports)?;
         let mut report = Report::parse(&r.definition)?;
         report.title = report.title.trim().to_owned();
         let old = match r.id.as_str() {

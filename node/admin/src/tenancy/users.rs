@@ -6,7 +6,7 @@ use lakewright_catalog::keyspace::Users;
 use lakewright_catalog::reads::users;
 use lakewright_catalog::records::{Role, Status, User};
 use lakewright_catalog::{Read as _, Rejection};
-use lakewright_proto::{pages, Error, ErrorCode, Feature, TenantId, UserId};
+use lakewright_proto::{pages, Error, ErrorCode, TenantId, UserId};
 use lakewright_server::auth::Action;
 use tonic::Request;
 
@@ -112,9 +112,6 @@ impl AdminService {
                 return Err(Rejection::AddressTaken.error(&[&other.email]));
             }
             further.push(IdentityCommand::SetAddress(tenant, user, r.email.clone()));
-        }
-        if !further.is_empty() {
-            self.services().catalog.require(Feature::Accounts)?;
         }
         let status = match r.status() {
             pb::UserStatus::Active => Some(Status::Active),

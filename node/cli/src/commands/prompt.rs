@@ -38,11 +38,7 @@ type Line = Editor<Input, FileHistory>;
 /// Reads and runs statements until the end of input.
 pub(crate) async fn run(mut client: Client, out: Output, max_rows: usize) -> Result<(), Error> {
     let tables = names(&mut client).await?;
-    match begin(&mut client, "SET select_extra = off".to_owned()).await {
-        // Older servers do not have the option.
-        Err(e) if e.code != ErrorCode::InvalidArgument => return Err(e),
-        _ => {}
-    }
+    begin(&mut client, "SET select_extra = off".to_owned()).await?;
     let mut line = editor(tables)?;
     let history = history_file();
     if let Some(file) = &history {

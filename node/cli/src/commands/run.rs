@@ -220,10 +220,6 @@ async fn runs_to_follow(
     started: api::StartRunResponse,
 ) -> Result<Vec<String>, Error> {
     let mut ids: Vec<String> = started.runs.into_iter().map(|run| run.id).collect();
-    // A node of release 1.0 does not name the runs.
-    if started.active_runs.len() < started.still_read.len() {
-        started.still_read.iter().for_each(|why| ctx.out.remark(&format!("not started: {why}")));
-    }
     for active in started.active_runs {
         let (id, stream) = (&active.id, &active.entity);
         if active.mode() == api::RunMode::Streaming {

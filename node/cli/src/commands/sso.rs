@@ -137,12 +137,8 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
     let provider = response.map_err(|s| explain(&s))?.into_inner();
     let tenant = admin.get_tenant(pb::GetTenantRequest { tenant: ctx.tenant() }).await;
     let slug = tenant.map_err(|s| explain(&s))?.into_inner().slug;
-    // An older node lacks this call.
-    if let Ok(limit) =
-        admin.get_token_limit(pb::GetTokenLimitRequest { tenant: ctx.tenant() }).await
-    {
-        super::token::remark_exceeding(ctx, &limit.into_inner().exceeding);
-    }
+    let limit = admin.get_token_limit(pb::GetTokenLimitRequest { tenant: ctx.tenant() }).await;
+    super::token::remark_exceeding(ctx, &limit.map_err(|s| explain(&s))?.into_inner().exceeding);
     let name = |role: pb::Role| word(role.as_str_name(), "ROLE_");
     let groups = provider
         .mappings

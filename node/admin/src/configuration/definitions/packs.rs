@@ -186,7 +186,6 @@ pub(super) fn plan(
             change.notes.push("its tables stay; `lakewright table delete` removes them".to_owned());
         }
         let pack = adapted(&pack, &all)?;
-        admin.services().catalog.require(pack.pack.feature())?;
         let candidate = Candidate::new(admin.services(), tenant, &pack)?;
         steps.push(PackStep { change, candidate, replaces, folder });
     }
@@ -234,7 +233,6 @@ impl PackStep {
                 Command::PinPack { tenant, hash, tables }
             }
         };
-        admin.services().catalog.require(command.feature())?;
         admin.propose(by, "", command).await.map(drop)
     }
 }

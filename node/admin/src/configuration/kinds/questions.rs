@@ -9,7 +9,7 @@ use lakewright_catalog::keyspace::{Bookmarks, Watches};
 use lakewright_catalog::records::{Bookmark, BookmarkKey, Watch};
 use lakewright_catalog::Read as _;
 use lakewright_metrics::report::{Report, Saved};
-use lakewright_proto::{invalid, Error, Feature};
+use lakewright_proto::{invalid, Error};
 use lakewright_server::auth::Action;
 use serde::{Deserialize, Serialize};
 
@@ -149,8 +149,6 @@ pub(crate) async fn plan<'a>(
             continue;
         };
         cx.permit(Action::RunQueries)?;
-        let is_report = Saved::is_address(&bookmark.address);
-        cx.admin.services().catalog.require(Feature::Reports.when(is_report))?;
         // A new address ends the stored watch.
         let keeps_watch = old
             .as_ref()

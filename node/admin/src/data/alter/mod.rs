@@ -3,7 +3,7 @@
 mod columns;
 mod dependents;
 mod tables;
-mod undelete;
+pub(super) mod undelete;
 mod values;
 
 use std::sync::Arc;
@@ -13,7 +13,7 @@ use lakewright_api::admin as pb;
 use lakewright_api::admin::alter_table_request::Change;
 use lakewright_catalog::command::{AlterTable, Command, TableChange};
 use lakewright_catalog::records::{HoldScope, OperationKind, Table};
-use lakewright_proto::{invalid, Error, ErrorCode, Feature};
+use lakewright_proto::{invalid, Error, ErrorCode};
 use lakewright_query::tables::TableEdit;
 use lakewright_query::LoadedPack;
 use lakewright_server::auth::Action;
@@ -129,7 +129,6 @@ impl AdminService {
     /// Reads a table again, and checks that it can be changed.
     fn target(&self, known: &Table) -> Result<Target, Error> {
         let catalog = &self.services().catalog;
-        catalog.require(Feature::AlterTable)?;
         let (table, shown) =
             (catalog.view().table(known.id)?, format!("{}.{}", known.layer, known.name));
         if table.name != known.name {

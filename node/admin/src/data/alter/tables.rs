@@ -74,7 +74,7 @@ impl AdminService {
                 .await?;
             lock.finish().await?;
         }
-        plan.notes.extend(self.undelete_note(table)?);
+        plan.notes.push(super::undelete::undelete_note(table));
         Ok(pb::DeleteResponse { what, id: table.id.to_string(), notes: plan.notes, is_gone: false })
     }
 

@@ -9,7 +9,7 @@ use lakewright_catalog::command::{AlterTable, Command, PackReturn, Requester, Ta
 use lakewright_catalog::keyspace::{DroppedTables, PackPins, Packs};
 use lakewright_catalog::records::{DeletedTable, OperationKind, Pack, SqlTable, Table};
 use lakewright_catalog::{Read as _, Rejection};
-use lakewright_proto::{Error, ErrorCode, Feature, Layer};
+use lakewright_proto::{Error, ErrorCode, Layer};
 use lakewright_query::views::Views;
 use lakewright_server::auth::Action;
 use lakewright_storage::pack::EntityChange;
@@ -30,6 +30,11 @@ fn message(deleted: &DeletedTable) -> pb::DeletedTable {
         deleted_at: Some(time(deleted.deleted_at)),
         kept_until: Some(time(deleted.deleted_at + KEPT_US)),
     }
+}
+
+/// Returns the note that says how a deletion is undone.
+pub(crate) fn undelete_note(table: &Table) -> String {
+    format!("For a day, `lakewright table undelete {}` brings it back.", table.name)
 }
 
 impl AdminService {
@@ -139,12 +144,6 @@ impl AdminService {
         let pin =
             PackReturn { old: views.hash.clone(), new: record.hash.clone(), tables: Vec::new() };
         Ok((record, pin))
-    }
-
-    /// Returns the note that says how a deletion is undone, if all nodes support that.
-    pub(crate) fn undelete_note(&self, table: &Table) -> Result<Option<String>, Error> {
-        let note = format!("For a day, `lakewright table undelete {}` brings it back.", table.name);
-        Ok(self.services().catalog.supports(Feature::Undelete)?.then_some(note))
     }
 
     /// Plans the pack version that defines a deleted table again.

@@ -11,7 +11,7 @@ use lakewright_actors::packs::infer::stored::Stored;
 use lakewright_actors::transaction::{compare_as_text, losses, preview, Loss, MAX_SAMPLES};
 use lakewright_api::admin as pb;
 use lakewright_catalog::records::Table;
-use lakewright_proto::{Error, ErrorCode, Feature};
+use lakewright_proto::{Error, ErrorCode};
 use lakewright_storage::pack::FieldType;
 
 use super::columns::Edit;
@@ -48,8 +48,7 @@ impl AdminService {
             return Err(invalid("--round needs a decimal type, such as decimal(18,0)".to_owned()));
         }
         (new.is_fixed, new.rounds) = (change.null_invalid, change.round);
-        let is_upgraded = self.services().catalog.supports(Feature::Conversions)?;
-        let conversion = column.conversion_to(new.kind).filter(|_| is_upgraded && format.is_none());
+        let conversion = column.conversion_to(new.kind).filter(|_| format.is_none());
         new.format = conversion.map(str::to_owned).or(new.format);
         let mut edit = Edit { files: column.retyped(&new, true)?, ..Edit::default() };
         // The caller reports the definitions that do not allow the type.

@@ -11,7 +11,7 @@ use lakewright_catalog::keyspace::{Bookmarks, Watches, Webhooks};
 use lakewright_catalog::records::{Bookmark, BookmarkKey, Integration, Watch, WatchState, Webhook};
 use lakewright_catalog::Read as _;
 use lakewright_metrics::report::{Report, Saved};
-use lakewright_proto::{invalid, Error, ErrorCode, Feature};
+use lakewright_proto::{invalid, Error, ErrorCode};
 use lakewright_query::QuerySession;
 use lakewright_server::auth::Action;
 use lakewright_storage::clock::now_us;
@@ -117,7 +117,6 @@ impl AdminService {
             None if is_reference => Command::SetBookmark(key.clone(), None),
             watch => {
                 if is_reference {
-                    self.services().catalog.require(Feature::Reports)?;
                     self.propose(by, "", Command::SetBookmark(key.clone(), Some(bookmark))).await?;
                 }
                 Command::SetWatch(key.clone(), watch)
