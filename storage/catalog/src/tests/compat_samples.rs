@@ -383,6 +383,7 @@ fn of_level_14() -> Vec<(String, Vec<u8>)> {
         ia_days: 5,
         glacier_days: 6,
         current_rows: None,
+        expires_undecided: false,
     };
     let new = LifecyclePolicy { current_rows: Some(false), ..old };
     vec![
