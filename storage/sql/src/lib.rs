@@ -71,6 +71,7 @@ pub fn normalize(statement: &mut Statement, tables: &Tables) -> DfResult<()> {
         ControlFlow::Continue(())
     });
     functions::rewrite(statement, tables)?;
+    dialect::bound_subscripts(statement);
     row_values::expand(statement);
 
     if Tables::are_needed(statement) {

@@ -15,7 +15,7 @@ use datafusion::sql::sqlparser::ast::{
 
 use crate::functions::forms::{arguments, from_template, literal, text};
 use crate::rewrite::precedence::{call, take_expr};
-use crate::walk::Walk as _;
+use crate::walk::{visit_expressions_mut, Walk as _};
 
 /// An internal operator that returns the elements of its left operand as a one-dimensional array.
 pub(super) const FLATTENED: &str = "FLATTENED";
@@ -41,9 +41,6 @@ impl VisitorMut for Strict {
 
     fn post_visit_expr(&mut self, expr: &mut Expr) -> ControlFlow<()> {
         match expr {
-            Expr::CompoundFieldAccess { access_chain, .. } => {
-                access_chain.iter_mut().for_each(bound)
-            }
             // `char` means `char(1)`.
             Expr::Cast { data_type: DataType::Char(length @ None), .. } => {
                 *length = Some(CharacterLength::IntegerLength { length: 1, unit: None });
@@ -93,6 +90,17 @@ fn read_escapes(pattern: &mut Expr) {
     let Some(written) = literal(pattern) else { return };
     *pattern =
         text(&written.replace(r"\\", r"\x5c").replace(r"\B", r"\x5c").replace(r"\b", r"\x08"));
+}
+
+/// Keeps negative subscripts from counting from the end. Those of documents and maps, which may be
+/// negative, must have been rewritten.
+pub(crate) fn bound_subscripts(statement: &mut Statement) {
+    let _: ControlFlow<()> = visit_expressions_mut(statement, |expr| {
+        if let Expr::CompoundFieldAccess { access_chain, .. } = expr {
+            access_chain.iter_mut().for_each(bound);
+        }
+        ControlFlow::Continue(())
+    });
 }
 
 fn bound(access: &mut AccessExpr) {

@@ -51,7 +51,10 @@ pub(in crate::functions) fn rewrite(expr: &mut Expr) -> Option<Expr> {
             }
             rest.iter().enumerate().try_fold(value, |value, (at, access)| match access {
                 AccessExpr::Subscript(Subscript::Index { index })
-                    if at > 0 || literal(index).is_some() || is_document(&value) =>
+                    if at > 0
+                        || !matches!(index, Expr::Value(_))
+                        || literal(index).is_some()
+                        || is_document(&value) =>
                 {
                     Some(Expr::BinaryOp {
                         left: Box::new(value),

@@ -12,16 +12,17 @@ use arrow_schema::DataType;
 use datafusion::common::DFSchema;
 use datafusion::error::Result as DfResult;
 use datafusion::execution::{FunctionRegistry as _, SessionState};
+use datafusion::functions::core::expr_fn::greatest;
 use datafusion::functions::core::get_field;
 use datafusion::functions_nested::expr_fn::{array_element, make_array};
 use datafusion::logical_expr::planner::{ExprPlanner, PlannerResult, RawBinaryExpr};
-use datafusion::logical_expr::{when, ExprSchemable as _, ScalarUDF};
+use datafusion::logical_expr::{lit, when, Expr, ExprSchemable as _, ScalarUDF};
 use datafusion::sql::sqlparser::ast::BinaryOperator;
 use datafusion_functions_json::udfs;
 
 use operations::{CONTAINS, DELETE, DELETE_AT, ELEMENT, ELEMENT_TEXT};
 
-/// An internal operator for `value['key']`, which reads a document, a struct or a map.
+/// An internal operator for `value[key]`, which reads a document, a struct, a map or an array.
 const SUBSCRIPT: &str = "SUBSCRIPT";
 
 /// Registers the JSON functions and operators.
@@ -48,6 +49,15 @@ pub fn register(state: &mut SessionState) -> DfResult<()> {
     state.register_expr_planner(Arc::new(Arrows))
 }
 
+/// Keeps a negative subscript of an array from counting from its end.
+fn position(index: Expr) -> Expr {
+    match &index {
+        Expr::Placeholder(_) => index,
+        Expr::Literal(value, _) if !value.to_string().starts_with('-') => index,
+        _ => greatest(vec![index, lit(0_i64)]),
+    }
+}
+
 /// Plans the operators to return strings, because clients handle Arrow union types poorly.
 #[derive(Debug)]
 struct Arrows;
@@ -65,7 +75,7 @@ impl ExprPlanner for Arrows {
                 DataType::Map(..) | DataType::Struct(_) => {
                     return Ok(PlannerResult::Planned(get_field().call(vec![e.left, e.right])))
                 }
-                _ => return Ok(PlannerResult::Planned(array_element(e.left, e.right))),
+                _ => return Ok(PlannerResult::Planned(array_element(e.left, position(e.right)))),
             }
         }
         if !matches!(e.op, Arrow | ArrowAt | AtArrow | LongArrow | Minus) {
