@@ -104,6 +104,11 @@ pub mod tables {
     };
 }
 
+/// Stored SQL whose meaning may have changed since it was written.
+pub mod stored_text {
+    pub use crate::relations::stored_text::{Kind, PlanText, StoredText, Upgrade, REVIEW_COMMENT};
+}
+
 /// Views that users save with SQL.
 pub mod views {
     pub use crate::relations::tables::records::Records;
