@@ -137,7 +137,7 @@ pub(crate) struct Resources {
     pub(crate) derivations: Arc<Cache<(TenantId, u64, u128), Derivation>>,
     pub(crate) cluster: Arc<Cluster>,
     /// Caches each tenant's slug and the oldest readable catalog version.
-    known: Arc<ReadCache<TenantId, (String, u64)>>,
+    known: Arc<ReadCache<TenantId, (String, u64, bool)>>,
     pub(crate) rules: Arc<ReadCache<(TenantId, u64), Arc<AccessRules>>>,
     pub(crate) node: Arc<Node>,
     /// The templates of recently active tenants.
@@ -293,10 +293,11 @@ impl Resources {
             let Some(record) = view.get::<Tenants>(&tenant)? else { return Ok(None) };
             let oldest = view.cluster()?.map_or(0, |c| c.oldest_readable);
             let oldest = oldest.max(view.erasure_floor(&tenant)?);
-            Ok::<_, Error>(Some((record.slug, oldest)))
+            let is_migrated = record.is_migrated();
+            Ok::<_, Error>(Some((record.slug, oldest, is_migrated)))
         };
         let known = self.known.get(self.catalog.store(), tenant, read)?;
-        let (slug, oldest) =
+        let (slug, oldest, is_migrated) =
             known.ok_or_else(|| Error::new(ErrorCode::NotFound, "the tenant does not exist"))?;
         // Read last, so that the current version is never older than the oldest readable one.
         let current = self.version()?;
@@ -325,6 +326,7 @@ impl Resources {
             options: self.options.within(session_settings.timeout),
             tenant,
             slug,
+            is_migrated,
             resources: self.clone(),
             views: ViewScope::default(),
             definitions: None,
