@@ -59,6 +59,8 @@ pub(crate) struct Scope {
     pub(crate) tenant: TenantId,
     /// The tenant's slug, which is the SQL catalog name.
     pub(crate) slug: String,
+    /// Whether the tenant's stored SQL had been rewritten for this release when the session opened.
+    pub(crate) is_migrated: bool,
     /// The user and their session settings.
     pub(crate) session_settings: Arc<SessionSettings>,
     pub(crate) version: u64,
