@@ -33,7 +33,7 @@ use crate::execution::stream::timeout_error;
 use crate::planning::metrics::guard::refusal;
 use crate::planning::planned::Planned;
 use crate::planning::{
-    client, estimates, history, locks, metrics, public, result_types, search, views,
+    client, estimates, history, locks, metrics, public, result_types, search, stored_text, views,
 };
 use crate::relations::names::normalized;
 use crate::relations::scope::{Scope, SEARCH};
@@ -131,6 +131,8 @@ impl Planner {
 
     /// `is_result` is false for views and models, whose columns must not depend on the session.
     async fn resolve_sql(&self, sql: &str, is_result: bool) -> Result<LogicalPlan, Error> {
+        let upgraded = stored_text::upgraded(self, sql).await?;
+        let sql = upgraded.as_deref().unwrap_or(sql);
         if self.scope.views.shows_ctid || !ctid::is_named(sql) {
             return self.resolve_text(sql, is_result).boxed().await;
         }
