@@ -74,7 +74,7 @@ fn replaceable(pass: &Pass, table: &Table, files: &[FileEntry]) -> Result<HashSe
     let mut ids = HashSet::new();
     let builds = view.scan::<GoldBuilds>(&table.id)?;
     // A mart with `days: latest` keeps only the last build of each month for long.
-    let is_thinned = builds.last().is_some_and(|(_, build)| build.is_latest_only());
+    let is_thinned = builds.last().is_some_and(|(_, build)| build.expires_days());
     let mut next = None;
     for (_, build) in builds.into_iter().rev() {
         let month = Some(Month::of_micros(i64::from(build.date) * DAY_US));
