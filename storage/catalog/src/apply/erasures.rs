@@ -113,8 +113,9 @@ pub(super) fn begin_table(
         let newest =
             tx.between::<GoldBuilds>(&(other.id, 0), &(other.id, u32::MAX), usize::MAX)?.pop();
         let newest = newest.filter(|(_, build)| !build.is_frozen());
-        let reads =
-            newest.is_some_and(|(_, build)| build.inputs.iter().any(|input| input.table == id));
+        let reads = newest
+            .is_some_and(|(_, build)| build.inputs.iter().any(|input| input.table == id))
+            && !super::views::outlasts_input(tx, &other, &table)?;
         if reads
             || other
                 .lookups
