@@ -1,5 +1,4 @@
-//! Binds the row policies of earlier releases, reports the broken ones, and extends presets to
-//! newly pinned packs.
+//! Reports broken row policies, and extends presets to newly pinned packs.
 
 use std::collections::BTreeSet;
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
@@ -13,7 +12,7 @@ use lakewright_catalog::command::{Command, GrantCommand};
 use lakewright_catalog::keyspace::{Conditions, PackPins, TenantRules, Tenants};
 use lakewright_catalog::records::{Alert, Status, POLICY_BROKEN, POLICY_RESTORED};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{boxed, Error, Feature, TenantId};
+use lakewright_proto::{boxed, Error, TenantId};
 use lakewright_query::access::{BrokenPolicy, PolicyReview, PresetChoice};
 use lakewright_query::QueryEngine;
 use lakewright_storage::clock::cluster_us;
@@ -60,12 +59,7 @@ impl PolicyJob {
 
     async fn review(&self, tenant: TenantId) -> Result<(), Error> {
         let (catalog, session) = (self.0.catalog(), self.0.session(tenant, None)?);
-        let stored = session.stored_rules()?;
-        let PolicyReview { rules, broken } = session.review_policies().await?;
-        if rules.revision == stored.revision && rules != stored {
-            let change = GrantCommand::Replace { rules, action: "bind row policies".to_owned() };
-            catalog.propose("node", Command::Grants(tenant, change)).await?;
-        }
+        let PolicyReview { broken, .. } = session.review_policies().await?;
         let (mut reported, mut alerts) = (self.reported(tenant)?, Vec::new());
         for BrokenPolicy { title, cause, .. } in broken {
             if !reported.remove(&title) {
@@ -122,10 +116,6 @@ impl TenantJob for PolicyJob {
 
     #[boxed]
     async fn run(&self, tenant: TenantId, seen: &mut Self::State) -> Result<Option<i64>, Error> {
-        // The end of a rolling upgrade is no change of the tenant, so it is polled.
-        if !self.0.catalog().supports(Feature::PolicyBindings)? {
-            return Ok(Some(cluster_us()));
-        }
         let current = Some(self.fingerprint(tenant)?);
         if *seen != current {
             self.review(tenant).await?;
