@@ -54,7 +54,12 @@ pub(super) fn edit(
     Ok(tx.put::<TenantRules>(&tenant, &rules)?)
 }
 
-/// Moves the rules of a Silver table to its new name, or drops them.
+fn parsed(pack: &Pack) -> Option<lakewright_storage::pack::Pack> {
+    lakewright_storage::pack::Pack::parse(&pack.contents()).ok()
+}
+
+/// Moves the rules of a Silver table to its new name. If it is dropped, its grants end, and its
+/// restrictions wait under its name.
 pub(super) fn follow(tx: &mut Tx<'_>, table: &Table, name: Option<&str>) -> Result<(), ApplyError> {
     if table.layer != Layer::Silver {
         return Ok(());
@@ -62,6 +67,14 @@ pub(super) fn follow(tx: &mut Tx<'_>, table: &Table, name: Option<&str>) -> Resu
     let named = |name: &str| Securable::Table("silver".to_owned(), name.to_owned());
     let mut kept = tx.scan::<Tables>(&(table.tenant_id, Layer::Silver))?;
     kept.retain(|(_, other)| other.buckets > 0 && (name.is_some() || other.id != table.id));
+    let keeps_restrictions = tx.supports(Feature::Version2)?;
+    if keeps_restrictions && name.is_none() {
+        let pack = table.pack.as_ref().map(|hash| tx.get::<Packs>(hash)).transpose()?.flatten();
+        let pack = pack.as_ref().and_then(parsed);
+        let mut entities = pack.iter().flat_map(|pack| pack.entities());
+        let entity = entities.find(|entity| entity.table() == table.name);
+        amend(tx, table.tenant_id, |rules| rules.vacate_masks(table, entity))?;
+    }
     edit(tx, table.tenant_id, |rules| {
         rules.masks.retain(|mask| kept.iter().any(|(_, other)| mask.concerns(other)));
         let old = named(&table.name);
@@ -70,17 +83,57 @@ pub(super) fn follow(tx: &mut Tx<'_>, table: &Table, name: Option<&str>) -> Resu
         rules.grants.retain(|grant| grant.on != old);
         let security = rules.row_security.remove(&format!("silver.{}", table.name));
         let Some(name) = name else {
-            return suspend_presets(
-                rules,
-                &format!("silver.{}", table.name),
-                &security.unwrap_or_default(),
-            );
+            let key = format!("silver.{}", table.name);
+            suspend_presets(rules, &key, &security.clone().unwrap_or_default());
+            if keeps_restrictions {
+                rules.row_security.extend(security.map(|security| (key, security)));
+                keep_revocations(rules, &old, own);
+            }
+            return;
         };
-        rules.row_security.extend(security.map(|security| (format!("silver.{name}"), security)));
+        let key = format!("silver.{name}");
+        // Only enabled row security takes the place of a dropped table's.
+        let is_waiting = keeps_restrictions && rules.row_security.contains_key(&key);
+        let security = security.filter(|own| own.is_enabled || !is_waiting);
+        rules.row_security.extend(security.map(|security| (key, security)));
         for (to, privileges) in own {
             *rules.entry(&to, &named(name)) = privileges;
         }
     })
+}
+
+/// Withholds from a table's successor the default privileges that the table did not have.
+fn keep_revocations(
+    rules: &mut AccessRules,
+    table: &Securable,
+    grants: Vec<(Grantee, BTreeSet<Privilege>)>,
+) {
+    for (to, held) in grants {
+        if rules.grant(&to, table).is_some_and(|default| !default.privileges.is_subset(&held)) {
+            rules.entry(&to, table).retain(|privilege| held.contains(privilege));
+        }
+    }
+}
+
+/// Gives the Silver tables of a newly pinned pack the masks of dropped tables with their names.
+pub(super) fn adopt_masks(
+    tx: &mut Tx<'_>,
+    tenant: TenantId,
+    pack: &Pack,
+) -> Result<(), ApplyError> {
+    let rules = tx.get::<TenantRules>(&tenant)?.unwrap_or_default();
+    let is_waiting = rules.table_masks.iter().any(|mask| mask.schema == "silver");
+    if !(is_waiting && tx.supports(Feature::Version2)?) {
+        return Ok(());
+    }
+    let Some(pack) = parsed(pack) else { return Ok(()) };
+    for entity in pack.entities() {
+        let table = tx.get::<Tables>(&(tenant, Layer::Silver, entity.table().to_owned()))?;
+        if let Some(table) = table {
+            amend(tx, tenant, |rules| rules.adopt_masks(&table, entity))?;
+        }
+    }
+    Ok(())
 }
 
 /// Lets presets grant a dropped table again when it returns. A group that its policies limited also

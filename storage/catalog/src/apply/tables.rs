@@ -48,6 +48,7 @@ pub(super) fn pin_pack(
     for spec in tables.iter().filter(|s| s.changes.is_some()) {
         silver.push(ensure_table(tx, tenant, spec, Some(hash))?);
     }
+    super::grants::adopt_masks(tx, tenant, &pack)?;
     keep_replaced_rates(tx, tenant, &pack)?;
     tx.put::<PackPins>(&(tenant, pack.name), &hash.to_owned())?;
     Ok(Reply::Tables(silver))

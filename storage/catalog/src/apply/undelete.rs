@@ -128,9 +128,11 @@ fn return_rules(deleted: &DeletedTable, all: &mut AccessRules) {
             *all.entry(&to, &on) = own;
         }
     }
-    if deleted.sql.is_some() {
+    if deleted.sql.is_some() || deleted.table.layer == Layer::Silver {
         all.vacated.remove(&name);
     }
+    // A Silver table returns with its own masks, in place of those that waited under its name.
+    all.table_masks.retain(|mask| mask.schema != "silver" || mask.address() != deleted.address());
     let security = deleted.rules.row_security.get(&name);
     if let Some(own) =
         security.filter(|own| own.is_enabled || !all.row_security.contains_key(&name))

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lakewright_proto::{Feature, UserId};
+use lakewright_proto::UserId;
 use serde::{Deserialize, Serialize};
 
 use super::{ColumnMask, ColumnName, FormerHolder};
@@ -91,7 +91,7 @@ pub struct RowPolicy {
     pub is_restrictive: bool,
     /// The SQL condition.
     pub condition: String,
-    /// `None` until a policy from before [`Feature::PolicyBindings`] has been bound.
+    /// `None` until a policy of an earlier release has been bound.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub binding: Option<PolicyBinding>,
 }
@@ -186,7 +186,7 @@ pub struct AccessRules {
     /// The masks that apply besides those of the pinned packs.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub masks: BTreeSet<ColumnMask>,
-    /// The masked columns of SQL tables.
+    /// The masked columns of SQL tables, and of dropped Silver tables until others take their names.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub table_masks: BTreeSet<ColumnName>,
     /// The last holder of each `schema.name` whose rules await a successor.
@@ -198,31 +198,6 @@ impl AccessRules {
     /// Returns whether a group follows a preset.
     pub fn has_presets(&self) -> bool {
         self.groups.values().any(|group| group.preset.is_some())
-    }
-
-    /// Returns the newest feature that these rules use.
-    pub fn feature(&self) -> Feature {
-        if !self.table_masks.is_empty() {
-            return Feature::TableRecords;
-        }
-        if self.vacated.values().any(|holder| holder.exposure.query.is_some())
-            || self.grants.iter().any(|grant| grant.privileges.contains(&Privilege::Totals))
-        {
-            return Feature::QueryExposure;
-        }
-        let strict = self.policies_where(|_, names| names.is_strict);
-        if !(self.masks.is_empty() && self.vacated.is_empty() && strict.is_empty()) {
-            return Feature::Succession;
-        }
-        let mut granted = self.grants.iter().flat_map(|grant| &grant.privileges);
-        if self.has_presets() || granted.any(|privilege| *privilege > Privilege::Raw) {
-            return Feature::AccessPresets;
-        }
-        let mut policies = self.row_security.values().flat_map(|own| own.policies.values());
-        match policies.any(|policy| policy.binding.is_some()) {
-            true => Feature::PolicyBindings,
-            false => Feature::AccessRules,
-        }
     }
 
     /// Returns the titles of the bound policies that match, given their table and their names.

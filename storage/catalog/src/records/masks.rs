@@ -8,7 +8,7 @@ use lakewright_storage::table::evolve::id_of;
 use lakewright_storage::table::stored_schema::decode_schema;
 use serde::{Deserialize, Serialize};
 
-use super::Table;
+use super::{AccessRules, ColumnName, Exposure, FormerHolder, Table};
 
 /// A mask that an administrator set, or that an earlier pack version had. It lasts until it is
 /// dropped.
@@ -142,5 +142,53 @@ impl ColumnMask {
     pub fn overlaps(&self, path: &Path) -> bool {
         let own = self.path.as_deref().map(Path::parse);
         own.is_some_and(|own| own.map_or(true, |own| marks::overlap(&own, path)))
+    }
+}
+
+/// Returns the fields that are columns for users.
+fn columns(entity: &Entity) -> impl Iterator<Item = &FieldDef> {
+    entity.fields().iter().filter(|field| field.name == field.display_name())
+}
+
+impl AccessRules {
+    /// Keeps the masks of a Silver table that is dropped, and the marks of its pack, under its name.
+    pub(crate) fn vacate_masks(&mut self, table: &Table, entity: Option<&Entity>) {
+        let own = self.masks.iter().filter(|mask| mask.table == Some(table.id));
+        let mut masked: BTreeSet<String> = own.map(|mask| mask.column.clone()).collect();
+        let mut known = BTreeSet::new();
+        for field in entity.into_iter().flat_map(columns) {
+            let is_copy = marks::source_path(field).is_some_and(|path| {
+                self.masks.iter().any(|mask| mask.concerns(table) && mask.overlaps(path))
+            });
+            masked.extend((field.pii || is_copy).then(|| field.name.clone()));
+            known.insert(field.name.clone());
+        }
+        let address = ("silver", table.name.as_str());
+        self.table_masks.extend(masked.iter().map(|column| ColumnName::new(address, column)));
+        if !masked.is_disjoint(&known) {
+            let exposure = Exposure { columns: known, ..Exposure::default() };
+            let holder = FormerHolder { exposure, renamed_to: None };
+            self.vacated.insert(format!("silver.{}", table.name), holder);
+        }
+    }
+
+    /// Gives a Silver table the masks that wait under its name. If it lacks a column that its
+    /// predecessor masked, it may have that under another name, so its new columns are masked too.
+    pub(crate) fn adopt_masks(&mut self, table: &Table, entity: &Entity) {
+        let address = ("silver", table.name.as_str());
+        let waiting = self.masks_on(address).into_iter().map(|mask| mask.column.clone());
+        let waiting: BTreeSet<String> = waiting.collect();
+        let former = self.vacated.remove(&format!("silver.{}", table.name));
+        let known = former.map(|former| former.exposure.columns).unwrap_or_default();
+        let has_lost =
+            waiting.intersection(&known).any(|name| columns(entity).all(|own| own.name != *name));
+        for field in columns(entity) {
+            let is_named = self.table_masks.remove(&ColumnName::new(address, &field.name));
+            let may_be_renamed = has_lost && !known.contains(&field.name);
+            // The pack's own mark lasts as long as a mask.
+            if (is_named || may_be_renamed) && !field.pii {
+                self.masks.insert(ColumnMask::new(Some(table), entity, field));
+            }
+        }
     }
 }

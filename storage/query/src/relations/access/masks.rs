@@ -5,9 +5,9 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 use std::sync::Arc;
 
 use lakewright_catalog::keyspace::TableIds;
-use lakewright_catalog::records::{AccessRules, ColumnMask, Privilege};
+use lakewright_catalog::records::{AccessRules, ColumnMask, ColumnName, Privilege};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{invalid, Error, Feature, Layer, TableId};
+use lakewright_proto::{invalid, Error, Layer, TableId};
 use lakewright_storage::pack::marks::{inputs, lost, marked_paths, overlap, source_path};
 use lakewright_storage::pack::{Entity, FieldSource, Link, Pack, Path};
 use lakewright_storage::table::evolve::id_of;
@@ -64,6 +64,10 @@ impl Marks {
                 .flat_map(|of| marked_paths(&of.pack, own))
                 .any(|marked| overlap(path, marked))
     }
+
+    fn has_pii_key(&self, entity: &Entity) -> bool {
+        entity.key_and().iter().chain([entity.key()]).any(|key| self.reads_pii(entity, key))
+    }
 }
 
 impl Scope {
@@ -102,12 +106,17 @@ impl Scope {
         column: &str,
         is_masked: bool,
     ) -> Result<(), Error> {
-        self.catalog.require(Feature::Succession)?;
         if schema != "silver" {
             return self.set_table_mask(rules, address, column, is_masked);
         }
+        // The masks of a dropped table wait under its name.
+        let has_dropped =
+            !is_masked && rules.table_masks.remove(&ColumnName::new((schema, name), column));
         let table = self.find(Layer::Silver, name)?;
         let Some((table, pack)) = table.zip(self.marking_pack(name)?) else {
+            if has_dropped {
+                return Ok(());
+            }
             return Err(invalid(format!(
                 "{schema}.{name} has the masks of the Silver tables that it reads"
             )));
@@ -116,7 +125,8 @@ impl Scope {
             .and_then(|own| Some((own, own.fields().iter().find(|field| field.name == column)?)));
         let Some((entity, field)) = found else {
             // A dropped column can still mask its copies.
-            if is_masked || !rules.masks.iter().any(|mask| mask.is_on(table.id, column, None)) {
+            let has_mask = rules.masks.iter().any(|mask| mask.is_on(table.id, column, None));
+            if is_masked || !(has_mask || has_dropped) {
                 return Err(invalid(format!("column {column} of {name} does not exist")));
             }
             rules.masks.retain(|mask| !mask.is_on(table.id, column, None));
@@ -185,20 +195,19 @@ impl Scope {
 
     /// Describes the masks that the tables keep although a new version of their pack lacks them.
     pub(crate) fn kept_masks(&self, new: &Pack) -> Result<Vec<String>, Error> {
-        let (packs, catalog) = (self.packs()?, &self.catalog);
+        let packs = self.packs()?;
         let Some(old) = packs.iter().find(|old| old.pack.name() == new.name()) else {
             return Ok(Vec::new());
         };
-        let is_kept = catalog.supports(Feature::Succession)?;
         let mut notices = Vec::new();
         for was in old.pack.entities() {
             let table = was.table();
             for column in lost(&old.pack, was, new, table).iter().map(|field| field.display_name())
             {
-                notices.push(match is_kept {
-                    true => format!("The values of {table}.{column} stay masked until an administrator runs `ALTER TABLE {table} ALTER COLUMN {column} DROP MASK`."),
-                    false => format!("The values of {table}.{column} are no longer masked."),
-                });
+                notices.push(format!(
+                    "The values of {table}.{column} stay masked until an administrator runs \
+                     `ALTER TABLE {table} ALTER COLUMN {column} DROP MASK`."
+                ));
             }
         }
         notices.dedup();
@@ -232,6 +241,12 @@ impl<'a> Masks<'a> {
         let marks = self.scope.marks(&self.rights.rules, table)?.map(Arc::new);
         self.tables.insert(table.to_owned(), marks.clone());
         Ok(marks)
+    }
+
+    /// Returns whether the source keys of a Silver table may have masked values.
+    pub(crate) fn covers_key(&mut self, table: &str) -> Result<bool, Error> {
+        let Some(marks) = self.marks(table)? else { return Ok(true) };
+        Ok(entity(&marks.pack, table).is_none_or(|entity| marks.has_pii_key(entity)))
     }
 
     /// Returns why a column is masked, if it is.
@@ -297,11 +312,7 @@ impl<'a> Masks<'a> {
             | FieldSource::Link(Link::Position(_)) => {}
             // The ID is a hash of the key, so it would confirm a guess.
             FieldSource::Id | FieldSource::Link(Link::ParentKey) => {
-                is_pii |= entity
-                    .key_and()
-                    .iter()
-                    .chain([entity.key()])
-                    .any(|key| marks.reads_pii(entity, key))
+                is_pii |= marks.has_pii_key(entity)
             }
             FieldSource::Path(path, _) => is_pii |= marks.reads_pii(entity, path),
             FieldSource::Lookup(name, _) => {

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lakewright_catalog::records::{AccessRules, ColumnName, Privilege};
-use lakewright_proto::{invalid, Error, Feature, Layer};
+use lakewright_proto::{invalid, Error, Layer};
 
 use super::derivation::{Source, ANY_COLUMN, ANY_TABLE};
 use super::{denied, Access, Address, Privileges, Rights};
@@ -21,7 +21,10 @@ impl<'a> TableMasks<'a> {
     pub(crate) fn new(rights: &'a Rights, own: &Privileges) -> Self {
         let mut all = BTreeMap::<_, Vec<_>>::new();
         for mask in rights.rules.table_masks.iter().filter(|_| !own.contains(&Privilege::Unmask)) {
-            if !rights.on_table(&mask.schema, &mask.table).contains(&Privilege::Unmask) {
+            // The mask of a dropped Silver table covers nothing until a table takes its name.
+            if mask.schema != "silver"
+                && !rights.on_table(&mask.schema, &mask.table).contains(&Privilege::Unmask)
+            {
                 all.entry(key(Some(&mask.schema), &mask.table)).or_default().push(mask);
             }
         }
@@ -117,7 +120,6 @@ impl Scope {
                 "column {column} has no mask of its own; {schema}.{table} {inherited}"
             )));
         }
-        self.catalog.require(Feature::TableRecords)?;
         rules.table_masks.extend(former.into_iter().chain([name]));
         Ok(())
     }

@@ -11,7 +11,7 @@ use lakewright_catalog::records::{
     User, UserGroup,
 };
 use lakewright_metrics::SCHEMA as METRICS;
-use lakewright_proto::{invalid, quote, reasons, Error, ErrorCode, Feature, Layer};
+use lakewright_proto::{invalid, quote, reasons, Error, ErrorCode, Layer};
 
 use super::effects::void_policies;
 use super::report::keywords;
@@ -172,7 +172,9 @@ fn remove_empty(rules: &mut AccessRules) {
         _ => !grant.privileges.is_empty(),
     });
     rules.row_security.retain(|_, own| *own != RowSecurity::default());
-    let ruled = rules.relations();
+    let mut ruled = rules.relations();
+    let waiting = rules.table_masks.iter().filter(|mask| mask.schema == "silver");
+    ruled.extend(waiting.map(|mask| format!("silver.{}", mask.table)));
     rules.vacated.retain(|table, _| ruled.contains(table));
 }
 
@@ -481,9 +483,6 @@ impl<'a> Editor<'a> {
         if matches!(edit, PolicyEdit::Create { .. } | PolicyEdit::Alter { condition: Some(_), .. })
         {
             policy = binding::bind_policy(self.planner, &table, policy).await?;
-            if !self.planner.scope.catalog.supports(Feature::PolicyBindings)? {
-                policy.binding = None;
-            }
         }
         match self.security(&table).policies.insert(name.to_owned(), policy) {
             Some(_) => Err(exists("policy", name)),

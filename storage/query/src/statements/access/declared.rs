@@ -236,7 +236,10 @@ impl Builder<'_> {
                 let name = ColumnName::new((&own.0, &own.1), column);
                 if present.contains(&name) {
                     continue;
-                } else if is_awaited && own.0 != "silver" {
+                } else if is_awaited {
+                    if own.0 == "silver" {
+                        scope.catalog.require(lakewright_proto::Feature::Version2)?;
+                    }
                     self.editor.rules.table_masks.insert(name);
                     continue;
                 }

@@ -115,10 +115,14 @@ pub(super) fn silver_masks<'a>(
     Ok(all)
 }
 
-/// Returns the masks of SQL tables, without those of renamed and dropped columns.
+/// Returns the masks of SQL tables and of dropped tables, without those of renamed and dropped columns.
 pub(super) fn table_masks(scope: &Scope, rules: &AccessRules) -> Result<Vec<ColumnName>, Error> {
     let views = scope.saved_views()?;
+    let tables = scope.catalog.view().tables(scope.tenant)?;
     let is_named = |mask: &&ColumnName| {
+        if mask.schema == "silver" {
+            return tables.iter().all(|table| table.buckets == 0 || table.name != mask.table);
+        }
         views.has_column(mask) || !views.knows_key(&key(Some(&mask.schema), &mask.table))
     };
     Ok(rules.table_masks.iter().filter(is_named).cloned().collect())

@@ -92,6 +92,9 @@ pub(crate) fn access_rules(scope: &Scope) -> Result<Vec<String>, Error> {
             [&mask.schema, &mask.table, &mask.column].map(|own| name(own));
         all.push(match views.has_column(mask) {
             true => format!("ALTER TABLE {schema}.{table} ALTER COLUMN {column} SET MASK"),
+            false if mask.schema == "silver" => {
+                format!("-- Column {schema}.{table}.{column} will be masked when it exists again")
+            }
             false => format!("-- Copies of the former column {schema}.{table}.{column} are masked"),
         });
     }
