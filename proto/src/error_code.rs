@@ -162,6 +162,15 @@ impl Error {
         Self { code, message: message.into(), reason: None, cause: None }
     }
 
+    /// Describes the error of a query for the log. Only a fault of the node has its message, because
+    /// any other can quote a masked value or a hidden row.
+    pub fn redacted(&self) -> String {
+        match self.code.is_fault() {
+            true => crate::quote::redact(&self.message, &[]),
+            false => format!("{:?}", self.code),
+        }
+    }
+
     /// Sets the reason.
     #[must_use]
     pub fn because(self, name: &str, arguments: &[&dyn fmt::Display]) -> Self {

@@ -269,7 +269,7 @@ impl Builder {
         now: i64,
     ) {
         let table = format!("{layer}.{name}");
-        tracing::warn!(%tenant, table, error = %e, cause = e.causes(), "cannot build derived table; will retry");
+        tracing::warn!(%tenant, table, error = e.redacted(), "cannot build derived table; will retry");
         let first = kept.pace.failure.is_none();
         // Do not back off on `NotFound`, because a missing model can appear without an input
         // change.

@@ -71,6 +71,7 @@ impl Event {
     }
 
     pub fn set_error(&mut self, message: &str) {
+        let message = lakewright_proto::quote::redact(message, &[]);
         let error = json!({ "message": message, "programmingLanguage": "Rust" });
         Facet::ERROR.add(&mut self.run["facets"], error);
     }

@@ -145,7 +145,7 @@ async fn serve(
             // The stored attempt count applies only to the first pending alert.
             let attempts = if from == webhook.next { webhook.attempts } else { 0 };
             let sender = sender.of_tenant(services, tenant)?;
-            let sent = sender.send_to(&webhook, secret, at, &alert, clock()).await;
+            let sent = sender.send_to(&webhook, secret, at, &alert.redacted(), clock()).await;
             delivery_of(sent, name, attempts, at, clock())
         } else {
             WebhookOutcome::Passed

@@ -13,7 +13,8 @@ impl Validator {
     /// Raises an alert about the stream.
     pub async fn alert(&self, notice: &SourceNotice) -> Result<(), WorkError> {
         let shard = &self.shard;
-        tracing::warn!(shard = %shard.id, stream = shard.stream, kind = notice.kind, message = notice.message, "source notice");
+        let message = lakewright_proto::quote::redact(&notice.message, &[]);
+        tracing::warn!(shard = %shard.id, stream = shard.stream, kind = notice.kind, message, "source notice");
         let subject = format!("{}/{}", shard.connector_id, shard.stream);
         let alert = Alert {
             run: Some(self.run.id),

@@ -35,12 +35,8 @@ const RECOVERIES: [(&str, &str); 5] = [
     ("sink_failed", "sink_restored"),
 ];
 
-/// Kinds whose messages can quote stored rows. Operators may see the totals of a restatement.
-const QUOTING: [&str; 4] =
-    ["embedding_refused", "mart_differs", "mart_failed", "metric_check_failed"];
-
 fn shown_to(caller: &Caller, mut alerts: Vec<pb::Alert>) -> Vec<pb::Alert> {
-    for alert in alerts.iter_mut().filter(|alert| QUOTING.contains(&alert.kind.as_str())) {
+    for alert in alerts.iter_mut().filter(|alert| Alert::QUOTING.contains(&alert.kind.as_str())) {
         caller.withhold(&mut alert.message);
     }
     alerts

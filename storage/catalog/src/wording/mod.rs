@@ -4,6 +4,7 @@
 //! the replicated state, so every release must produce the same bytes. To reword one, add it to
 //! [`templates`]. The audit log shows their stored text.
 
+mod redacted;
 pub(crate) mod rejections;
 mod templates;
 
@@ -35,7 +36,7 @@ impl AuditEntry {
 }
 
 impl Alert {
-    /// Returns the message as it is shown to users and sent to webhooks.
+    /// Returns the message as it is shown to users.
     pub fn display_message(&self) -> String {
         reword(templates::ALERTS, &self.message)
     }

@@ -1,0 +1,49 @@
+//! The form of an alert for readers to whom no mask or row policy applies, such as webhooks.
+
+use lakewright_proto::quote;
+
+use crate::records::Alert;
+
+impl Alert {
+    /// The kinds whose messages can have the values of stored rows in any form.
+    pub const QUOTING: [&str; 4] =
+        ["embedding_refused", "mart_differs", "mart_failed", "metric_check_failed"];
+
+    /// Returns the alert without the values of records and the figures of metrics.
+    #[must_use]
+    pub fn redacted(&self) -> Self {
+        let kind = self.kind.as_str();
+        let message = if Self::QUOTING.contains(&kind) || kind == "metric_restated" {
+            "the details may quote data; an analyst or engineer can read them with `lakewright \
+             quality alerts`"
+                .to_owned()
+        } else {
+            quote::redact(&self.display_message(), &Vec::from_iter(self.subject.split('/')))
+        };
+        Self { message, ..self.clone() }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use lakewright_proto::TenantId;
+
+    use super::*;
+
+    fn redacted(kind: &str, message: &str) -> String {
+        Alert::new(TenantId::generate(), kind, "hr/pay", message).redacted().message
+    }
+
+    #[test]
+    fn the_error_of_a_query_is_withheld_entirely() {
+        assert!(!redacted("mart_failed", "cannot cast 91000 gross").contains("91000"));
+    }
+
+    #[test]
+    fn other_kinds_keep_only_the_quoted_names_of_their_subject() {
+        assert_eq!(
+            redacted("anomaly_values", r#"stream "pay" has grade = "B2""#),
+            r#"stream "pay" has grade = "...""#
+        );
+    }
+}
