@@ -16,7 +16,7 @@ use lakewright_catalog::command::{Command, CommitGold, TableSpec};
 use lakewright_catalog::keyspace::GoldBuilds;
 use lakewright_catalog::records::{GoldBuild, GoldInput, Table};
 use lakewright_catalog::{Read as _, View};
-use lakewright_proto::{CommitSeq, Error, ErrorCode, Feature, FileId, Layer, TableId, TenantId};
+use lakewright_proto::{CommitSeq, Error, ErrorCode, FileId, Layer, TableId, TenantId};
 use lakewright_query::marts::Input;
 use lakewright_query::{IndexedRows, QueryEngine, QuerySession, SessionRequest};
 use lakewright_search::chunks::chunks;
@@ -38,6 +38,8 @@ use super::build::Built;
 const TEXT: usize = 32 << 20;
 /// Maximum total size in bytes of the older segments in a merge.
 const LARGE: u64 = 64 << 20;
+/// The format of new segments.
+const FORMAT: Format = Format::Terms;
 
 fn chunk_error(e: ArrowError) -> Error {
     Error::new(ErrorCode::Internal, format!("cannot process search index chunks: {e}"))
@@ -73,12 +75,6 @@ pub fn input(
     Ok(input)
 }
 
-/// Returns the newest segment format that every node can read.
-fn segment_format(view: &View<'_>) -> Result<Format, Error> {
-    let is_upgraded = view.supports(Feature::TermSegments)?;
-    Ok(if is_upgraded { Format::Terms } else { Format::Text })
-}
-
 /// Returns an index's table and latest build, unless its segments must all be rebuilt because
 /// one is damaged, or their format or definition is outdated.
 pub fn reusable(
@@ -90,7 +86,7 @@ pub fn reusable(
     if build.snapshot < view.erasure_floor(&tenant)? {
         return Ok(None);
     }
-    let version = segment_format(view)?.version(&index.fingerprint());
+    let version = FORMAT.version(&index.fingerprint());
     let files = view.table_snapshot(&table, None)?.files;
     for segment in &files {
         if view.is_damaged(&table, &segment.file.path)? {
@@ -116,7 +112,6 @@ struct Start {
     /// The catalog version to read.
     snapshot: u64,
     input: GoldInput,
-    format: Format,
     /// The existing segments.
     files: Vec<DataFile>,
     /// The last indexed commit of a Silver table, or `None` for a full rebuild.
@@ -130,7 +125,7 @@ fn start(
     extent: Extent,
 ) -> Result<Option<Start>, Error> {
     let view = services.catalog.view();
-    let (snapshot, format) = (view.version()?, segment_format(&view)?);
+    let snapshot = view.version()?;
     let segments = |table: &Table| -> Result<Vec<DataFile>, Error> {
         Ok(view.table_snapshot(table, None)?.files.into_iter().map(|f| f.file).collect())
     };
@@ -140,13 +135,13 @@ fn start(
         let kept = reusable(&view, tenant, index)?;
         let kept = kept.filter(|_| extent == Extent::Changes && input != no_input());
         let files = kept.map(|(table, _)| segments(&table)).transpose()?.unwrap_or_default();
-        return Ok(Some(Start { snapshot, input, format, files, since: None }));
+        return Ok(Some(Start { snapshot, input, files, since: None }));
     }
     let Some(silver) = view.table_by_name(tenant, Layer::Silver, &index.table)? else {
         return Ok(None);
     };
     let input = view.gold_input(&silver)?;
-    let full_build = Start { snapshot, input, format, files: Vec::new(), since: None };
+    let full_build = Start { snapshot, input, files: Vec::new(), since: None };
     let Some((table, last)) = reusable(&view, tenant, index)? else {
         return Ok(Some(full_build));
     };
@@ -178,7 +173,6 @@ struct Build<'a> {
     engine: &'a QueryEngine,
     tenant: TenantId,
     index: &'a SearchIndex,
-    format: Format,
     chunks: Chunks,
     /// The rows updated or deleted by this build.
     rows: HashSet<u64>,
@@ -305,8 +299,8 @@ impl Build<'_> {
     }
 
     async fn write(&mut self, chunks: RecordBatch) -> Result<(), Error> {
-        let (format, version) = (self.format, self.format.version(&self.index.fingerprint()));
-        let chunks = blocking(move || format.prepare(chunks)).await?;
+        let version = FORMAT.version(&self.index.fingerprint());
+        let chunks = blocking(move || FORMAT.prepare(chunks)).await?;
         let place = (self.index.name.as_str(), version.as_str());
         let file = put(self.services, self.engine, self.tenant, place, self.newest, chunks).await?;
         self.newest = Some(file.id);
@@ -367,8 +361,7 @@ pub async fn build(
 ) -> Result<Built, Error> {
     let begun = Instant::now();
     services.outages.check().map_err(|why| Error::new(ErrorCode::Unavailable, why))?;
-    let Some(Start { snapshot, input, format, files, since }) =
-        start(services, tenant, index, extent)?
+    let Some(Start { snapshot, input, files, since }) = start(services, tenant, index, extent)?
     else {
         let message = format!("the source table of index {} does not exist", index.name);
         return Err(Error::new(ErrorCode::NotFound, message));
@@ -380,7 +373,6 @@ pub async fn build(
         engine,
         tenant,
         index,
-        format,
         chunks: Chunks::default(),
         rows: HashSet::new(),
         new_segments: Vec::new(),
@@ -396,7 +388,7 @@ pub async fn build(
             build.take_deleted(&session, since).await?;
         }
     } else if input != no_input() {
-        // As in Silver, a mask that is set later does not stop the index.
+        // As in Silver, a mask that is set later stops only the copies outside the lake.
         let last = last(&services.catalog.view(), tenant, &index.name)?;
         if last.is_none_or(|(_, last)| last.pack != pack || last.inputs == [no_input()]) {
             session.exposure(index).await?.check(index)?;

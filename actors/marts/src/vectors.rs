@@ -103,6 +103,7 @@ struct Build<'a> {
     services: &'a Services,
     engine: &'a QueryEngine,
     tenant: TenantId,
+    index: &'a SearchIndex,
     name: &'a str,
     chunks: Vec<DataFile>,
     /// The segments of all models.
@@ -121,6 +122,14 @@ impl Build<'_> {
     ) -> Result<Embedded, Error> {
         let (begun, mut new) = (Instant::now(), Embedded::default());
         let embedder = self.engine.segments().embedder();
+        // The chunks were read first, so none is newer than a mask that this misses.
+        if !missing.is_empty()
+            && !self.index.allows_pii
+            && embedder.is_remote(self.tenant, model).await?
+        {
+            let session = self.engine.session(self.tenant, None)?;
+            session.exposure(self.index).await?.check_text(self.index)?;
+        }
         let mut unreported = Vec::new();
         for some in missing.chunks(BATCH_SIZE) {
             let passages = open.passages(some)?;
@@ -247,7 +256,7 @@ pub async fn build(
     // The texts of a damaged segment are embedded again.
     let damaged = services.catalog.view().damage_for(tenant)?;
     known.retain(|file| damaged.iter().all(|damage| damage.path != file.path));
-    let build = Build { services, engine, tenant, name: &name, chunks, known };
+    let build = Build { services, engine, tenant, index, name: &name, chunks, known };
     let wanted = build.extend(model_of(index)?).await;
     let outgoing = match &last {
         Some(last) if !wanted.as_ref().is_ok_and(|wanted| wanted.is_whole) => {

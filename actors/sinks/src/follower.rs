@@ -16,7 +16,7 @@ use lakewright_search::vectors_of;
 use lakewright_storage::retry::Backoff;
 use xxhash_rust::xxh3::{xxh3_64, xxh3_64_with_seed};
 
-use super::{check_index, open, unavailable, with_timeout, Row, Store};
+use super::{index_of, open, refusal, unavailable, with_timeout, Row, Store};
 
 const SECOND: i64 = 1_000_000;
 const BACKOFF: Backoff = Backoff::new(Duration::from_secs(1), Duration::from_secs(300));
@@ -45,8 +45,8 @@ pub struct Follower {
     cursor: Option<String>,
     /// When the listing was complete.
     listed_at: Option<i64>,
-    /// The index version that the store matches.
-    synced: Option<u64>,
+    /// The index version that the store matches, and whether a mask has emptied it instead.
+    synced: Option<(u64, bool)>,
     /// The consecutive failure count, followed by the retry time.
     failures: u32,
     retry_at: i64,
@@ -55,7 +55,7 @@ pub struct Follower {
 }
 
 impl Follower {
-    /// Lists a sink again and returns when it equals its index.
+    /// Lists a sink again and returns when it has no row that its index lacks.
     #[boxed]
     pub async fn synchronize(
         services: &Services,
@@ -109,14 +109,25 @@ impl Follower {
         if self.listed_at.is_some_and(|at| now >= at + LISTING_TTL) {
             *self = self.unlisted();
         }
-        check_index(services, sink)?;
+        let definition = index_of(services, sink)?;
         let idle = self.listed_at.unwrap_or(now) + LISTING_TTL;
-        let Some(version) = version(services, sink)?.filter(|v| self.synced != Some(*v)) else {
+        let Some(version) = version(services, sink)? else { return Ok(idle) };
+        // The session is opened first, so none of its rows is newer than a mask that this misses.
+        let session = engine.session(sink.tenant_id, None)?;
+        let checked = refusal(&session, &definition).await;
+        let wanted_state = (version, matches!(checked, Ok(Some(_))));
+        if self.synced == Some(wanted_state) {
             return Ok(idle);
-        };
+        }
+        self.synced = None;
         // Stop if the cluster was restored elsewhere, because that cluster writes to the same sink.
         services.check_store().await?;
-        let index = engine.session(sink.tenant_id, None)?.search_index(&sink.index).await?;
+        let index = session.search_index(&sink.index).await?;
+        let forbidden = match checked {
+            // The masks of a dropped table are unknown, but its rows must leave the store.
+            Err(_) if index.index.live().next().is_none() => None,
+            checked => checked?,
+        };
         let (secret, reach) = (secret(services, sink)?, services.reach_of(sink.tenant_id)?);
         // A failure discards the listing, and may have been caused by a rotated secret.
         let max_age = self.listed_at.map_or(Duration::ZERO, |_| secrets::MAX_AGE);
@@ -128,6 +139,15 @@ impl Follower {
             if Instant::now() > until {
                 return Ok(now);
             }
+        }
+        if let Some(cause) = forbidden {
+            let all = self.present.iter().copied().collect();
+            if !self.delete(store.as_ref(), &prefix, all, until).await? {
+                return Ok(now);
+            }
+            settle(services, sink, Err(format!("it was emptied, because {cause}"))).await?;
+            self.synced = Some(wanted_state);
+            return Ok(idle);
         }
         let model = index.model.as_ref().map(|(_, version)| version.clone()).unwrap_or_default();
         let vectors = (sink.tenant_id, vectors_of(&sink.index), model);
@@ -143,7 +163,8 @@ impl Follower {
             self.is_checked = true;
         }
         settle(services, sink, Ok(self.present.len() as u64)).await?;
-        (self.synced, self.failures) = (Some(version), 0);
+        self.synced = Some(wanted_state);
+        self.failures = 0;
         Ok(idle)
     }
 
@@ -168,14 +189,13 @@ impl Follower {
     ) -> Result<bool, Error> {
         let (wanted, waiting) = wanted(open, refused);
         within_limit(wanted.len())?;
-        let name = |id: &u128| format!("{prefix}{id:032x}");
         let missing = wanted.iter().filter(|(id, _)| !self.present.contains(id));
         let (ids, chunks): (Vec<u128>, Vec<Chunk>) = missing.map(|(id, c)| (*id, *c)).unzip();
         if let Some(width) = open.index.vectors().width().filter(|_| self.present.is_empty()) {
             with_timeout(store.prepare(width)).await?;
         }
         for (ids, chunks) in ids.chunks(INSERTS).zip(chunks.chunks(INSERTS)) {
-            let rows = rows(&open.index, ids.iter().map(name), chunks)?;
+            let rows = rows(&open.index, ids.iter().map(|id| row_name(prefix, *id)), chunks)?;
             with_timeout(store.insert(&rows)).await?;
             self.present.extend(ids);
             if Instant::now() > until {
@@ -185,8 +205,19 @@ impl Follower {
         let is_gone =
             |id: &u128| !wanted.contains_key(id) && !waiting.contains(&((id >> 64) as u64));
         let gone: Vec<u128> = self.present.iter().copied().filter(is_gone).collect();
+        self.delete(store, prefix, gone, until).await
+    }
+
+    /// Deletes rows, and returns whether it finished before `until`.
+    async fn delete(
+        &mut self,
+        store: &dyn Store,
+        prefix: &str,
+        gone: Vec<u128>,
+        until: Instant,
+    ) -> Result<bool, Error> {
         for ids in gone.chunks(DELETES) {
-            let names: Vec<String> = ids.iter().map(name).collect();
+            let names: Vec<String> = ids.iter().map(|id| row_name(prefix, *id)).collect();
             with_timeout(store.delete(&names)).await?;
             for id in ids {
                 self.present.remove(id);
@@ -197,6 +228,10 @@ impl Follower {
         }
         Ok(true)
     }
+}
+
+fn row_name(prefix: &str, id: u128) -> String {
+    format!("{prefix}{id:032x}")
 }
 
 fn within_limit(rows: usize) -> Result<(), Error> {

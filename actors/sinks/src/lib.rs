@@ -20,7 +20,9 @@ use async_trait::async_trait;
 use lakewright_catalog::keyspace::PackPins;
 use lakewright_catalog::records::{Sink, SinkKind};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{boxed, invalid, Error, ErrorCode, Feature};
+use lakewright_proto::{boxed, invalid, Error, ErrorCode};
+use lakewright_query::{QueryEngine, QuerySession};
+use lakewright_storage::pack::SearchIndex;
 use serde::Serialize;
 
 pub use follower::Follower;
@@ -100,18 +102,19 @@ async fn open(sink: &Sink, secret: &str, reach: &SourceReach) -> Result<Box<dyn 
     })
 }
 
-/// Checks that an active pack defines the sink's index, which is otherwise no longer updated.
-fn check_index(services: &Services, sink: &Sink) -> Result<(), Error> {
+/// Returns the sink's index. One that no active pack defines is no longer updated.
+fn index_of(services: &Services, sink: &Sink) -> Result<SearchIndex, Error> {
     let (pins, mut known) =
         (services.catalog.view().scan::<PackPins>(&sink.tenant_id)?, Vec::new());
     for (_, hash) in pins {
         let pack = services.packs.pack(&services.catalog, &hash);
         let pack = pack.map_err(|e| unavailable(e.to_string()))?;
-        known.extend(pack.search().iter().filter(|i| i.model.is_some()).map(|i| i.name.clone()));
+        known.extend(pack.search().iter().filter(|i| i.model.is_some()).cloned());
     }
-    if known.contains(&sink.index) {
-        return Ok(());
+    if let Some(index) = known.iter().find(|index| index.name == sink.index) {
+        return Ok(index.clone());
     }
+    let known: Vec<&str> = known.iter().map(|index| index.name.as_str()).collect();
     let known = if known.is_empty() { "none".to_owned() } else { known.join(", ") };
     let why = format!(
         "no pack in use has a search index {:?} with a model (available: {known})",
@@ -120,13 +123,32 @@ fn check_index(services: &Services, sink: &Sink) -> Result<(), Error> {
     Err(Error::new(ErrorCode::NotFound, why))
 }
 
-/// Checks that a sink's index exists and that its store is allowed and reachable.
+/// Returns why a mask forbids the export of an index, if one does.
+async fn refusal(session: &QuerySession, index: &SearchIndex) -> Result<Option<Error>, Error> {
+    if index.allows_pii {
+        return Ok(None);
+    }
+    Ok(session.exposure(index).await?.check(index).err())
+}
+
+/// Checks that a sink's index exists and may be exported, and that its store is allowed and reachable.
 ///
 /// # Errors
-/// Returns `NotFound` if the index is missing, or `InvalidArgument` for a setting or store error.
+/// Returns `NotFound` if the index is missing, or `InvalidArgument` for a mask, a setting or a store
+/// error.
 #[boxed]
-pub async fn check(services: &Services, sink: &Sink, secret: &str) -> Result<(), Error> {
-    check_index(services, sink)?;
+pub async fn check(
+    services: &Services,
+    engine: &QueryEngine,
+    sink: &Sink,
+    secret: &str,
+) -> Result<(), Error> {
+    let index = index_of(services, sink)?;
+    let session = engine.session(sink.tenant_id, None)?;
+    // The index's table need not exist yet, and each synchronization checks again.
+    if let Ok(Some(refusal)) = refusal(&session, &index).await {
+        return Err(refusal);
+    }
     check_store(services, sink, secret).await
 }
 
@@ -134,11 +156,6 @@ pub async fn check(services: &Services, sink: &Sink, secret: &str) -> Result<(),
 #[boxed]
 pub async fn check_store(services: &Services, sink: &Sink, secret: &str) -> Result<(), Error> {
     let reach = &services.reach_of(sink.tenant_id)?;
-    if secrets::is_reference(secret)
-        || (sink.kind == SinkKind::Pgvector && pgvector::uses_iam(secret))
-    {
-        services.catalog.require(Feature::AwsIdentity)?;
-    }
     let secret = &secrets::resolve(secret, sink.tenant_id, reach, Duration::ZERO).await?;
     let listed =
         async { open(sink, secret, reach).await?.list(&follower::prefix(sink), None).await };

@@ -26,7 +26,7 @@ fn postgres_error(e: tokio_postgres::Error) -> Error {
 }
 
 /// Returns whether a secret holds AWS settings instead of a password.
-pub fn uses_iam(secret: &str) -> bool {
+fn uses_iam(secret: &str) -> bool {
     let settings: serde_json::Value = serde_json::from_str(secret).unwrap_or_default();
     SETTINGS.iter().any(|key| settings.get(*key).is_some())
 }

@@ -74,6 +74,12 @@ impl Embedder {
         }
     }
 
+    /// Returns whether texts are sent to the embedding service, because the lake lacks the model.
+    #[boxed]
+    pub async fn is_remote(&self, tenant: TenantId, model: &Model) -> Result<bool, Error> {
+        Ok(self.models.hash(tenant, &model.name).await?.is_none())
+    }
+
     fn service(&self, model: &Model) -> Result<&Service, Error> {
         self.service.as_ref().ok_or_else(|| {
             let message = format!(

@@ -12,7 +12,8 @@ use lakewright_storage::pack::{is_dataset_column, SearchIndex};
 use super::guarded::Guarded;
 use super::protection::{guarded, protect};
 use crate::planning::planner::Planner;
-use crate::relations::access::{denied, Access, Rights};
+use crate::relations::access::masks::Masks;
+use crate::relations::access::{denied, Access, Privileges, Rights};
 use crate::relations::scope::Scope;
 
 /// What one user cannot read of an index's table.
@@ -77,20 +78,40 @@ pub struct Exposure {
     pub protected: BTreeSet<String>,
     /// The columns that the Lance dataset adds to the passages.
     pub columns: Vec<String>,
+    /// Whether the source keys of a Silver table are made of a protected value.
+    has_protected_key: bool,
 }
 
 impl Exposure {
-    /// Fails if an index on a Gold table has a protected column that its definition does not allow.
-    /// For Silver, the pack's validation checks this.
+    /// Fails if the passages have a protected value that the index's definition does not allow.
+    pub fn check_text(&self, index: &SearchIndex) -> Result<(), Error> {
+        self.check_columns(index, index.text.iter().map(|column| &column.name))
+    }
+
+    /// Like [`Self::check_text`], for a copy that also has the keys of the rows.
     pub fn check(&self, index: &SearchIndex) -> Result<(), Error> {
-        let is_checked = index.layer == Layer::Gold && !index.allows_pii;
-        match stored_columns(index).find(|name| is_checked && self.protected.contains(*name)) {
-            Some(name) => Err(invalid(format!(
-                "column {name} is masked or cannot be traced; set `pii: true` on the index"
-            ))),
+        if self.has_protected_key && !index.allows_pii {
+            return Err(refusal(index, &format!("the key of {} is masked", index.table)));
+        }
+        self.check_columns(index, stored_columns(index))
+    }
+
+    fn check_columns<'a>(
+        &self,
+        index: &SearchIndex,
+        mut columns: impl Iterator<Item = &'a String>,
+    ) -> Result<(), Error> {
+        match columns.find(|name| !index.allows_pii && self.protected.contains(*name)) {
+            Some(name) => {
+                Err(refusal(index, &format!("column {name} is masked or cannot be traced")))
+            }
             None => Ok(()),
         }
     }
+}
+
+fn refusal(index: &SearchIndex, cause: &str) -> Error {
+    invalid(format!("{cause}; set `pii: true` on the index {}, or drop the mask", index.name))
 }
 
 /// Returns the columns of a dataset whose index lists none. Other datasets keep those of release 1.0.
@@ -134,5 +155,7 @@ pub(crate) async fn exposure(scope: &Scope, index: &SearchIndex) -> Result<Expos
         None => default_columns(scope, index, &all)?,
     };
     columns.retain(|name| !protected.contains(name));
-    Ok(Exposure { protected, columns })
+    let has_protected_key = index.layer == Layer::Silver
+        && Masks::new(&restricted, &nobody, &Privileges::new()).covers_key(&index.table)?;
+    Ok(Exposure { protected, columns, has_protected_key })
 }
