@@ -9,7 +9,7 @@ use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::{Alerts, Conditions, Connectors, OpenRuns, Runs};
 use lakewright_catalog::records::{Alert, Run};
 use lakewright_catalog::{Read as _, View};
-use lakewright_proto::{boxed, Error, Feature, RunId, TenantId};
+use lakewright_proto::{boxed, Error, RunId, TenantId};
 use lakewright_storage::clock::cluster_us;
 use lakewright_storage::silver::rebuild::samples::shortened;
 
@@ -43,11 +43,9 @@ pub(crate) async fn report_failure(
     is_frequent: bool,
 ) {
     let raise = async {
-        if services.catalog.supports(Feature::SourceAlerts)? {
-            let alert = due_alert(&services.catalog.view(), run, why, is_frequent)?;
-            if let Some(alert) = alert {
-                services.catalog.propose("node", Command::RaiseAlert(alert)).await?;
-            }
+        let alert = due_alert(&services.catalog.view(), run, why, is_frequent)?;
+        if let Some(alert) = alert {
+            services.catalog.propose("node", Command::RaiseAlert(alert)).await?;
         }
         Ok::<_, Error>(())
     };

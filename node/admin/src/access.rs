@@ -166,16 +166,10 @@ impl AdminService {
         Ok(self.services().catalog.make(by, command).await?)
     }
 
-    /// Audits a privileged read before it happens. Falls back to the node's log while the cluster
-    /// has nodes too old for the command.
+    /// Audits a privileged read before it happens.
     pub(super) async fn audit_read(&self, principal: &Principal, what: &str) -> Result<(), Error> {
         let command = Command::NoteRead { what: what.to_owned() };
-        if self.services().catalog.supports(command.feature())? {
-            self.propose(principal, "", command).await?;
-        } else {
-            tracing::warn!(principal = principal.email, what, "privileged read");
-        }
-        Ok(())
+        self.propose(principal, "", command).await.map(drop)
     }
 }
 

@@ -11,7 +11,7 @@ use lakewright_actors::services::Services;
 use lakewright_catalog::command::SubjectCommand;
 use lakewright_catalog::keyspace::Dropped;
 use lakewright_catalog::reads::manifests;
-use lakewright_proto::{Error, ErrorCode, Feature, FileId, TenantId};
+use lakewright_proto::{Error, ErrorCode, FileId, TenantId};
 use lakewright_storage::clock::cluster_us;
 use lakewright_storage::paths::{belongs_to, tenant_roots, Key};
 use lakewright_storage::StorageError;
@@ -36,14 +36,12 @@ pub async fn obsolete(
     subject: &Subject,
 ) -> Result<Vec<String>, Error> {
     let mut orphans = Listing::new();
-    // Older nodes would commit a banned run.
-    let bans_runs = services.catalog.supports(Feature::IndexMerges)?;
     for root in tenant_roots(tenant) {
         let mut objects = services.store.list(&root);
         while let Some(object) = objects.try_next().await? {
             let path = object.location.to_string();
             let kind = extension(&path);
-            let is_wanted = matches!(kind, "parquet" | "zip") || bans_runs && kind == "run";
+            let is_wanted = matches!(kind, "parquet" | "run" | "zip");
             if let (Ok(key), true) = (path.parse::<Key>(), is_wanted) {
                 orphans.insert(path, (key.file(), object.size));
             }

@@ -7,7 +7,7 @@ use lakewright_actors::services::Services;
 use lakewright_catalog::keyspace::{Connectors, Shards, SourceShards};
 use lakewright_catalog::records::TermScope;
 use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, ErrorCode, Feature, TenantId};
+use lakewright_proto::{Error, ErrorCode, TenantId};
 use lakewright_storage::Result;
 
 use crate::rewrite::{Found, RowKey};
@@ -18,8 +18,6 @@ const MAX_KEYS: usize = 250_000;
 /// Hashes the keys of one tenant.
 pub(super) struct Keys {
     key: ErasureKey,
-    pub has_claims: bool,
-    has_names: bool,
     /// The key scopes that use positions in files.
     positional: Vec<String>,
     /// The tables whose loads have used them.
@@ -51,9 +49,7 @@ impl Keys {
                 }
             }
         }
-        let has_claims = services.catalog.supports(Feature::KeyClaims)?;
-        let has_names = services.catalog.supports(Feature::OwnerNames)?;
-        Ok(Self { key: key.clone(), has_claims, has_names, positional, keyless })
+        Ok(Self { key: key.clone(), positional, keyless })
     }
 
     /// A later version of the file has someone else at the same position.
@@ -63,8 +59,8 @@ impl Keys {
     }
 
     /// No export renumbers UUIDs or email addresses.
-    fn is_permanent(&self, of: &RowKey) -> bool {
-        !self.has_claims || is_email(&of.key) || of.key.parse::<Generation>().is_ok()
+    fn is_permanent(of: &RowKey) -> bool {
+        is_email(&of.key) || of.key.parse::<Generation>().is_ok()
     }
 
     /// Returns the hashes that select every version of the keys, except those that are `contested`.
@@ -80,7 +76,7 @@ impl Keys {
         let mut hashes = Vec::new();
         for of in keys {
             let row = self.key.row(&of.table, &of.scope, &of.key);
-            if self.is_permanent(of) {
+            if Self::is_permanent(of) {
                 hashes.push(row);
             } else {
                 hashes.push(ErasureKey::seen(row));
@@ -96,8 +92,7 @@ impl Keys {
     pub fn reusable(&self, found: &Found) -> Vec<[u8; 32]> {
         let mut hashes = Vec::new();
         for (of, identities) in &found.keys {
-            let is_understood = self.has_names || of.key.parse::<u64>().is_ok();
-            if !is_understood || self.is_permanent(of) || self.is_position(of) {
+            if Self::is_permanent(of) || self.is_position(of) {
                 continue;
             }
             let claim = self.key.claim(self.key.row(&of.table, &of.scope, &of.key), of.generation);
@@ -106,11 +101,11 @@ impl Keys {
                 let emails = identity.cells.iter().filter(|(_, value)| is_email(value));
                 let terms = emails.filter_map(|(_, e)| self.key.term(TermScope::Mention, e));
                 hashes.extend(terms.map(|term| term.hmac));
-                if let Some(name) = self.key.name(identity).filter(|_| self.has_names) {
+                if let Some(name) = self.key.name(identity) {
                     hashes.extend([name, self.key.named(claim)]);
                 }
             }
-            if let Some(first) = identities.first().filter(|_| self.has_names) {
+            if let Some(first) = identities.first() {
                 for column in first.other_columns() {
                     if identities.iter().all(|other| other.other_columns().any(|c| c == column)) {
                         hashes.push(self.key.column(claim, column));

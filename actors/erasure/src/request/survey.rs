@@ -116,7 +116,7 @@ impl<'a> Person<'a> {
         }
         let (subject, findings) = (self.subject(), &mut self.findings);
         traces::find(services, tenant, &self.key, &subject, &found, findings).await?;
-        if keys.has_claims && !findings.keys.is_empty() {
+        if !findings.keys.is_empty() {
             let texts = findings.traces.iter().filter(|term| term.scope == TermScope::Mention);
             findings.keys.extend(texts.map(|term| term.hmac).chain(keys.reusable(&found)));
         }

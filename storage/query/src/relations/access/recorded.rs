@@ -4,7 +4,7 @@
 use lakewright_catalog::keyspace::{TableEvents, TableIds, TenantRules};
 use lakewright_catalog::records::{GoldBuild, Table, TableEvent};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, Feature, Layer, TableId};
+use lakewright_proto::{Error, Layer, TableId};
 use lakewright_storage::pack::{marks, Path};
 use lakewright_storage::table::evolve::id_of;
 use lakewright_storage::table::stored_schema::decode_schema;
@@ -92,7 +92,7 @@ impl Scope {
         else {
             return Ok(None);
         };
-        if !traces_tables && self.catalog.supports(Feature::TableRecords)? {
+        if !traces_tables {
             self.assume_any_column(&mut found, builds.as_ref())?;
         }
         for id in found.silver_tables() {
@@ -185,13 +185,8 @@ impl Scope {
     ) -> Result<(), Error> {
         let scope = self;
         found.remove_untraced(key);
-        project.traces_tables = scope.catalog.supports(Feature::TableRecords)?;
-        for origins in found.columns.values_mut().filter(|_| !project.traces_tables) {
-            origins.retain(|(source, _)| !matches!(source, Source::Table(_)));
-        }
-        // Below that level, the mark of a dropped column is not kept.
-        let is_kept = scope.catalog.supports(Feature::Succession)?;
-        for id in found.silver_tables().into_iter().filter(|_| is_kept) {
+        project.traces_tables = true;
+        for id in found.silver_tables() {
             let Some(table) = scope.table_with_id(id)? else { continue };
             let pack = scope.marking_pack(&table.name)?;
             let entity = pack.as_ref().and_then(|pack| entity(pack, &table.name));
