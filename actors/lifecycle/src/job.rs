@@ -9,18 +9,23 @@ use lakewright_catalog::keyspace::Tenants;
 use lakewright_catalog::records::{ClockJump, LifecyclePolicy};
 use lakewright_catalog::Read as _;
 use lakewright_proto::time::DAY_US;
-use lakewright_proto::{boxed, Error, Feature, TenantId};
+use lakewright_proto::{boxed, Error, TenantId};
 use lakewright_storage::clock::cluster_us;
 
 use crate::pass::Pass;
-use crate::retention::{self, Mode};
+use crate::retention::{self, DeadLetters, Mode};
 use crate::tiers;
 
 /// The delay after a failed or postponed pass.
 const RETRY_US: i64 = DAY_US / 24;
 
 /// Expires data and moves files between storage classes.
-pub struct LifecycleJob(pub Arc<Services>);
+pub struct LifecycleJob {
+    /// The node's shared state.
+    pub services: Arc<Services>,
+    /// Finds the open dead letters, which do not expire.
+    pub dead_letters: Arc<dyn DeadLetters>,
+}
 
 /// What the job remembers about a tenant.
 #[derive(Default)]
@@ -58,22 +63,21 @@ impl TenantJob for LifecycleJob {
     }
 
     fn applies(&self, tenant: TenantId) -> Result<bool, Error> {
-        let view = self.0.catalog.view();
+        let view = self.services.catalog.view();
         Ok(view.get::<Tenants>(&tenant)?.is_some()
-            && (self.0.store.has_classes() || view.lifecycle_policy(tenant)?.retention)
-            && view.supports(Feature::Lifecycle)?)
+            && (self.services.store.has_classes() || view.lifecycle_policy(tenant)?.retention))
     }
 
     #[boxed]
     async fn run(&self, tenant: TenantId, state: &mut Self::State) -> Result<Option<i64>, Error> {
-        let jump = self.0.catalog.view().cluster()?.and_then(|cluster| cluster.clock_jump);
+        let jump = self.services.catalog.view().cluster()?.and_then(|cluster| cluster.clock_jump);
         if jump.is_some_and(ClockJump::is_in_doubt) {
             *state = State::default();
             return Ok(Some(cluster_us()));
         }
         let now = state.trusted(cluster_us(), Instant::now());
         let (settings, created_at, is_restored) = {
-            let view = self.0.catalog.view();
+            let view = self.services.catalog.view();
             (
                 Some((view.lifecycle_policy(tenant)?, view.holds(tenant)?.len())),
                 view.get::<Tenants>(&tenant)?.map_or(now, |tenant| tenant.created_at),
@@ -93,8 +97,9 @@ impl TenantJob for LifecycleJob {
         (state.next, state.settings) = (now + RETRY_US, settings);
         // A restored catalog may lack recent holds, which an operator needs time to place again.
         if !is_restored {
-            let mut pass = Pass::open(&self.0, tenant)?;
+            let mut pass = Pass::open(&self.services, tenant)?;
             pass.now = now.min(pass.now - jump.map_or(0, |jump| jump.discount(pass.now)));
+            pass.keep_undecided(self.dead_letters.as_ref()).await?;
             let expired = Box::pin(retention::run(&pass, Mode::Scheduled)).await;
             expired.and(Box::pin(tiers::run(&pass)).await)?;
             state.next = now + DAY_US;

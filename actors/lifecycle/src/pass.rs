@@ -19,6 +19,8 @@ use lakewright_storage::table::stored_schema::decode_schema;
 use lakewright_storage::table::DataFile;
 use roaring::RoaringTreemap;
 
+use crate::retention::Undecided;
+
 /// The system table that records each delivery of a key.
 pub(crate) const QUALITY_RESULTS: &str = "data_quality_results";
 /// The catalog checks each cutoff against the leader's clock, which may be slightly behind.
@@ -34,6 +36,7 @@ pub struct Pass {
     pub missing: Option<HashSet<FileId>>,
     pub(crate) services: Arc<Services>,
     pub(crate) tenant: TenantId,
+    pub(crate) undecided: Undecided,
     holds_seen: i64,
     /// The holds on subjects by name.
     subjects: Arc<Vec<(String, Subject)>>,
@@ -59,6 +62,7 @@ impl Pass {
             policy,
             now: cluster_us() - CLOCK_MARGIN_US,
             missing: None,
+            undecided: Undecided::default(),
             services: Arc::clone(services),
             tenant,
             holds_seen: holds.iter().map(|hold| hold.placed_at).max().unwrap_or_default(),

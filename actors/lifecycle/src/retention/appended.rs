@@ -35,6 +35,10 @@ pub(super) async fn expire(pass: &Pass, table: &Table, before: i64, removes: boo
             if newest >= before || due.spares(pass, table, &entry.file).await? {
                 break;
             }
+            if let Some(cause) = undecided(pass, table, entry) {
+                due.undecided = Some(cause);
+                break;
+            }
             if can_end_after(pass, entry, before)? {
                 ends.push(at + 1);
             }
@@ -66,6 +70,15 @@ fn end_of(entry: &FileEntry) -> Option<(ShardId, u64)> {
         FileRange::Offsets { shard, first, count } => Some((shard, first + count)),
         _ => None,
     }
+}
+
+/// Returns what kind of undecided records a file may have.
+fn undecided(pass: &Pass, table: &Table, entry: &FileEntry) -> Option<&'static str> {
+    if table.layer == Layer::System && table.name == "dead_letters" {
+        return pass.undecided.in_letters(entry.file.time_range.1);
+    }
+    let (shard, end) = end_of(entry)?;
+    pass.undecided.in_shard(shard, end)
 }
 
 /// Returns false for a Bronze file that ends within a commit or that a table has yet to read.

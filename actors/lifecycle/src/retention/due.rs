@@ -18,6 +18,8 @@ pub struct Due {
     pub rows: u64,
     /// The name of a legal hold that keeps other data past its period.
     pub hold: Option<String>,
+    /// The undecided records that keep other data past its period.
+    pub undecided: Option<&'static str>,
 }
 
 impl Due {

@@ -6,6 +6,7 @@ mod derived;
 mod due;
 mod notice;
 mod silver;
+mod undecided;
 
 use std::collections::HashSet;
 
@@ -15,6 +16,8 @@ use lakewright_proto::{boxed, ErrorCode, FileId, Layer};
 use lakewright_storage::error::Result;
 
 pub use self::due::Due;
+pub(crate) use self::undecided::Undecided;
+pub use self::undecided::{DeadLetters, OpenLetters};
 use crate::pass::Pass;
 
 /// Attempts per table. Repacking, folding or another pass can invalidate a plan.
@@ -85,9 +88,6 @@ pub async fn of_table(pass: &Pass, table: &Table, mode: Mode) -> Result<Due> {
     if table.is_append_only() {
         Box::pin(appended::expire(pass, table, before, removes)).await
     } else if table.buckets > 0 {
-        if removes {
-            Box::pin(notice::report_kept(pass, table, before)).await?;
-        }
         Box::pin(silver::expire(pass, table, before, removes)).await
     } else {
         Box::pin(derived::expire(pass, table, before, removes)).await

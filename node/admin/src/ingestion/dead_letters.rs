@@ -4,6 +4,7 @@ mod cells;
 mod counts;
 mod dismiss;
 mod redelivered;
+mod retained;
 
 use std::collections::{BTreeMap, BTreeSet};
 

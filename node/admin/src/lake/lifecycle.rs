@@ -39,6 +39,9 @@ impl AdminService {
         let old = self.services().catalog.view().lifecycle_policy(tenant)?;
         let r = request.into_inner();
         let new = changed(old, r.change)?;
+        if new.expires_undecided {
+            self.services().catalog.require(Feature::Version2)?;
+        }
         let command = Command::Lifecycle(LifecycleCommand::SetPolicy { tenant, old, new });
         let expected = Resource::LifecyclePolicy(tenant).at(&r.etag);
         self.propose_if(&caller.principal, "", expected, command).await?;
@@ -46,7 +49,7 @@ impl AdminService {
             |p: LifecyclePolicy| (p.retention && p.expires_current_rows()).then_some(p.silver_days);
         if let Some(days) = period(new).filter(|days| period(old) != Some(*days)) {
             let message = format!(
-                "current rows now expire when no source has delivered them for {days} days; to \
+                "current rows expire when no source has delivered them for {days} days; to \
                  expire only history, run `lakewright retention set --current-rows keep`"
             );
             let alert = Alert::new(tenant, ROWS_EXPIRING, "silver", message);
@@ -68,7 +71,7 @@ impl AdminService {
         if !r.dry_run && (r.change.is_some() || r.after_days > 0) {
             return Err(invalid("change and after_days require dry_run"));
         }
-        let pass = self.lifecycle_pass(caller.tenant.id, r.change.clone(), r.after_days)?;
+        let pass = self.lifecycle_pass(caller.tenant.id, r.change.clone(), r.after_days).await?;
         if !r.dry_run && !pass.policy.retention {
             return Err(invalid("retention is off; turn it on with `lakewright retention enable`"));
         }
@@ -79,6 +82,7 @@ impl AdminService {
             rows: due.rows,
             bytes: due.files.values().sum(),
             hold: due.hold.unwrap_or_default(),
+            undecided: due.undecided.unwrap_or_default().to_owned(),
         });
         Ok(pb::ExpireDataResponse { tables: tables.collect() })
     }
@@ -91,7 +95,6 @@ impl AdminService {
         if !self.services().store.has_classes() {
             return Err(invalid("the lake is a local directory; only S3 has storage classes"));
         }
-        self.services().catalog.require(Feature::Lifecycle)?;
         let pass = Pass::open(self.services(), caller.tenant.id)?;
         let (files, bytes) = Box::pin(tiers::run(&pass)).await?;
         Ok(pb::TierFilesResponse { files, bytes })
@@ -108,7 +111,7 @@ impl AdminService {
             [a, b, c] if r.prices.iter().all(|p| p.is_finite() && *p >= 0.0) => [a, b, c],
             _ => return Err(invalid("expected three prices, for Standard, IA and Glacier IR")),
         };
-        let pass = self.lifecycle_pass(caller.tenant.id, r.change.clone(), r.after_days)?;
+        let pass = self.lifecycle_pass(caller.tenant.id, r.change.clone(), r.after_days).await?;
         let report = Box::pin(cost::report(&pass, prices)).await?;
         let lines = report.lines.into_iter().map(|((layer, class), (now, then))| pb::StorageLine {
             layer,
@@ -181,7 +184,7 @@ impl AdminService {
         Ok(pb::ReleaseHoldResponse {})
     }
 
-    fn lifecycle_pass(
+    async fn lifecycle_pass(
         &self,
         tenant: TenantId,
         change: Option<pb::LifecyclePolicy>,
@@ -190,6 +193,7 @@ impl AdminService {
         let mut pass = Pass::open(self.services(), tenant)?;
         pass.policy = changed(pass.policy, change)?;
         pass.now += i64::from(days(after_days)?) * DAY_US;
+        pass.keep_undecided(self).await?;
         Ok(pass)
     }
 }
@@ -206,13 +210,9 @@ fn changed(
     change: Option<pb::LifecyclePolicy>,
 ) -> Result<LifecyclePolicy, Error> {
     let change = change.unwrap_or_default();
-    // A chosen period applies to current rows, even if it equals the default.
-    let is_default = change.silver_days == Some(LifecyclePolicy::default().silver_days);
     Ok(LifecyclePolicy {
-        current_rows: change
-            .expire_current_rows
-            .or(old.current_rows)
-            .or(is_default.then_some(true)),
+        current_rows: change.expire_current_rows.or(old.current_rows),
+        expires_undecided: change.expire_undecided.unwrap_or(old.expires_undecided),
         retention: change.retention.unwrap_or(old.retention),
         bronze_days: days(change.bronze_days.unwrap_or(old.bronze_days))?,
         silver_days: days(change.silver_days.unwrap_or(old.silver_days))?,
@@ -227,6 +227,7 @@ fn policy_message(policy: LifecyclePolicy) -> pb::LifecyclePolicy {
     pb::LifecyclePolicy {
         retention: Some(policy.retention),
         expire_current_rows: Some(policy.expires_current_rows()),
+        expire_undecided: Some(policy.expires_undecided),
         bronze_days: Some(policy.bronze_days),
         silver_days: Some(policy.silver_days),
         gold_days: Some(policy.gold_days),

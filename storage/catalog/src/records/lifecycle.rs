@@ -23,9 +23,12 @@ pub struct LifecyclePolicy {
     pub ia_days: u32,
     /// The age at which data moves to Glacier Instant Retrieval.
     pub glacier_days: u32,
-    /// Whether the Silver period applies to current rows. See [`Self::expires_current_rows`].
+    /// Whether the Silver period applies to current rows, if a user has said so.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub current_rows: Option<bool>,
+    /// Whether the Bronze period applies to held files, open dead letters and unmapped streams.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub expires_undecided: bool,
 }
 
 impl Default for LifecyclePolicy {
@@ -40,16 +43,15 @@ impl Default for LifecyclePolicy {
             ia_days: 30,
             glacier_days: 90,
             current_rows: None,
+            expires_undecided: false,
         }
     }
 }
 
 impl LifecyclePolicy {
-    /// Returns whether the Silver period applies to current rows. Unless the policy says, it does
-    /// if a user has chosen the period.
+    /// Returns whether the Silver period applies to current rows.
     pub fn expires_current_rows(&self) -> bool {
-        self.silver_days > 0
-            && self.current_rows.unwrap_or(self.silver_days != Self::default().silver_days)
+        self.silver_days > 0 && self.current_rows == Some(true)
     }
 
     /// Returns the instant before which a layer's data has expired at `now`, if it ever expires.

@@ -135,8 +135,7 @@ sections:
   Storage:
     lake_away: The lake is full or unavailable. Runs wait until it is writable.
     lake_back: The lake is writable again.
-    rows_expiring: Retention now applies to current rows, or some rows of a table are about to expire.
-    rows_kept: Current rows of a table have outlived the default Silver period, and the policy does not say whether they expire.
+    rows_expiring: A user has applied retention to current rows, or some rows of a table are about to expire.
   Webhooks:
     lineage_dropped: An OpenLineage event is rejected, cannot be delivered for a day, or leaves a full queue.
     webhook_gone: A webhook returns HTTP 410. It receives no further alerts.

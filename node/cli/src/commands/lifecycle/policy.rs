@@ -1,17 +1,15 @@
 //! The options and the output of a tenant's retention and tiering policy.
 
 use clap::{Args, ValueEnum};
-use lakewright_api::admin::{
-    GetLifecyclePolicyRequest, LifecyclePolicy, UpdateLifecyclePolicyRequest,
-};
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_api::admin::{LifecyclePolicy, UpdateLifecyclePolicyRequest};
+use lakewright_proto::Error;
 use serde_json::json;
 
 use crate::client::explain;
 use crate::Context;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-enum CurrentRows {
+enum Fate {
     Keep,
     Expire,
 }
@@ -21,12 +19,15 @@ pub(crate) struct Periods {
     /// Period of Bronze and dead letters, such as 90d, 2y or forever.
     #[arg(long, value_parser = days, value_name = "PERIOD")]
     bronze: Option<u32>,
-    /// Period of Silver's history and, without `--current-rows keep`, of its current rows.
+    /// What happens to held files, open dead letters and unmapped streams after the Bronze period.
+    #[arg(long, value_enum, value_name = "ACTION")]
+    undecided: Option<Fate>,
+    /// Period of Silver's history and, with `--current-rows expire`, of its current rows.
     #[arg(long, value_parser = days, value_name = "PERIOD")]
     silver: Option<u32>,
     /// What happens to current rows that no source has delivered within the Silver period.
     #[arg(long, value_enum, value_name = "ACTION")]
-    current_rows: Option<CurrentRows>,
+    current_rows: Option<Fate>,
     /// Period of the daily builds of marts.
     #[arg(long, value_parser = days, value_name = "PERIOD")]
     gold: Option<u32>,
@@ -40,8 +41,9 @@ impl Periods {
         LifecyclePolicy {
             retention,
             bronze_days: self.bronze,
+            expire_undecided: self.undecided.map(|records| records == Fate::Expire),
             silver_days: self.silver,
-            expire_current_rows: self.current_rows.map(|rows| rows == CurrentRows::Expire),
+            expire_current_rows: self.current_rows.map(|rows| rows == Fate::Expire),
             gold_days: self.gold,
             platinum_days: self.platinum,
             ..LifecyclePolicy::default()
@@ -61,40 +63,25 @@ pub(super) fn days(text: &str) -> Result<u32, String> {
 }
 
 pub(super) async fn update(ctx: &Context, change: LifecyclePolicy) -> Result<(), Error> {
-    if change.expire_current_rows.is_some() {
-        // An older server would ignore the choice, and apply the period to current rows.
-        let request = GetLifecyclePolicyRequest { tenant: ctx.tenant() };
-        let policy = ctx.admin().await?.get_lifecycle_policy(request).await;
-        if policy.map_err(|s| explain(&s))?.get_ref().expire_current_rows.is_none() {
-            return Err(Error::new(ErrorCode::Unmet, "--current-rows needs a newer server"));
-        }
-    }
     let request = UpdateLifecyclePolicyRequest {
         tenant: ctx.tenant(),
-        change: Some(change.clone()),
+        change: Some(change),
         ..Default::default()
     };
     let updated = ctx.admin().await?.update_lifecycle_policy(request).await;
     let policy = updated.map_err(|s| explain(&s))?.into_inner();
-    let is_implied = change.expire_current_rows.is_none()
-        && (change.silver_days.is_some() || change.retention());
-    if is_implied && policy.expire_current_rows != Some(false) && policy.silver_days() > 0 {
-        ctx.out.notice(&format!(
-            "this policy also deletes the current rows that no source has delivered for {} days; \
-             to expire only history, run `lakewright retention set --current-rows keep`",
-            policy.silver_days()
-        ));
-    }
     print(ctx, &policy)
 }
 
 pub(super) fn print(ctx: &Context, policy: &LifecyclePolicy) -> Result<(), Error> {
     let limit = |days: Option<u32>| days.filter(|days| *days > 0);
+    let fate = |expires: bool| if expires { "expire" } else { "keep" };
     ctx.out.one(&json!({
         "retention": if policy.retention() { "on" } else { "off" },
         "bronze_days": limit(policy.bronze_days),
         "silver_days": limit(policy.silver_days),
-        "current_rows": if policy.expire_current_rows == Some(false) { "keep" } else { "expire" },
+        "current_rows": fate(policy.expire_current_rows()),
+        "undecided": fate(policy.expire_undecided()),
         "gold_days": limit(policy.gold_days),
         "platinum_days": limit(policy.platinum_days),
         "ia_days": limit(policy.ia_days),

@@ -68,6 +68,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
     let row = |t: &ExpiredData| {
         json!({
             "table": t.table, "rows": t.rows, "files": t.files, "bytes": t.bytes, "hold": t.hold,
+            "undecided": t.undecided,
         })
     };
     let rows: Vec<_> = expire(ctx, request).await?.iter().map(row).collect();
@@ -77,6 +78,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
         ("FILES", "files"),
         ("BYTES", "bytes"),
         ("HOLD", "hold"),
+        ("KEPT FOR", "undecided"),
     ];
     ctx.out.list(&rows, &columns, "no data is past its retention period")
 }

@@ -122,7 +122,7 @@ impl fmt::Display for LifecycleCommand {
             Self::SetPolicy { new, .. } => write!(
                 f,
                 "set retention {} (days: bronze {}, silver {}, gold {}, platinum {}, IA {}, \
-                 Glacier IR {}){}",
+                 Glacier IR {}){}{}",
                 if new.retention { "on" } else { "off" },
                 new.bronze_days,
                 new.silver_days,
@@ -134,7 +134,8 @@ impl fmt::Display for LifecycleCommand {
                     Some(true) => "; expire current rows",
                     Some(false) => "; keep current rows",
                     None => "",
-                }
+                },
+                if new.expires_undecided { "; expire undecided records" } else { "" }
             ),
             Self::PlaceHold(_, hold) => {
                 write!(f, "place hold {} on ", hold.name)?;
