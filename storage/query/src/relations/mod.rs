@@ -19,6 +19,7 @@ pub(crate) mod reads;
 pub(crate) mod relation;
 pub(crate) mod resources;
 pub(crate) mod scope;
+pub(crate) mod stored_text;
 pub(crate) mod system;
 pub(crate) mod tables;
 pub(crate) mod views;
