@@ -32,7 +32,8 @@ impl AdminService {
             Some(created) => created,
             None => {
                 let sink = record(tenant, &r)?;
-                Box::pin(lakewright_sinks::check(services, &sink, &r.secret)).await?;
+                Box::pin(lakewright_sinks::check(services, self.engine(), &sink, &r.secret))
+                    .await?;
                 let seal = || self.seal(tenant, sink.id, Sink::SECRET, 1, &r.secret);
                 let secret = (!r.secret.is_empty()).then(seal).transpose()?;
                 self.make(&by, Command::CreateSink(sink, secret)).await?
