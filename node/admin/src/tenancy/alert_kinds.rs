@@ -25,7 +25,7 @@ const KINDS: &str = "\
     object_repaired object_unreadable page_skipped policy_broken policy_restored \
     publish_stalled publish_withdrawn quoted_lines rates_outdated rates_restored \
     rebuild_failed rebuild_incomplete rebuild_rejected record_refused records_misrouted \
-    records_set_aside restore_incomplete rollback_failed rows_expiring rows_kept run_failed \
+    records_set_aside restore_incomplete rollback_failed rows_expiring run_failed \
     schedule_failed schema_changed schema_mismatch sheets_passed sink_failed sink_restored \
     sink_unindexed slot_lost source_gap source_refused source_restored source_unavailable \
     stream_unknown text_read_as_null title_passed total_kept values_unreadable wal_retained \
