@@ -116,7 +116,7 @@ impl AdminService {
     ) -> Result<PinViews, Error> {
         self.require_views_allowed(tenant, &change.views)?;
         self.require_days_kept(tenant, change)?;
-        let pack = change.pack_beside_records().as_ref().map(load).transpose()?;
+        let pack = self.changed_view_pack(tenant, change)?;
         let records = Some(Box::new(change.records()?));
         // A view can read a table's new rows only once they have committed.
         let later = change
