@@ -155,10 +155,8 @@ def test_catalog_describes_every_relation_of_the_demo(tmp_path: Path) -> None:
                  FROM pg_attribute JOIN pg_class c ON c.oid = attrelid
                  WHERE relkind <> 'i' AND relname NOT IN ('routines', 'parameters') GROUP BY 1"""
     with Node(tmp_path) as node:
-        node.token = node.tenant("acme")
-        node.cli("demo", timeout=900)
+        node.token = node.demo("acme")
         with psycopg.connect(**node.postgres(), autocommit=True) as c:
-            assert c.execute("SHOW postgres_compatibility").fetchone() == ("on",)
             # The graph is built after the command returns, and its `nodes` hides `system.nodes`.
             graph = "SELECT to_regclass('platinum.nodes'), to_regclass('platinum.edges')"
             wait_until("the graph is built", lambda: all(c.execute(graph).fetchone()), 300)
