@@ -43,11 +43,10 @@ def test_wide_rows_and_an_erased_one(own_tenant: Node) -> None:
         assert paths.compare(query, [1500]) == [[]]
 
 
-@pytest.mark.parametrize("compatibility", ["on", "off"])
-def test_declared_types_views_and_uncommitted_rows(own_tenant: Node, compatibility: str) -> None:
+def test_declared_types_views_and_uncommitted_rows(own_tenant: Node) -> None:
     uuid = "0b7e52c1-5f0c-4c0e-9d5e-3a1f0c2b9a7d"
     with Paths(own_tenant) as paths:
-        paths.execute(f"SET postgres_compatibility = {compatibility}; SET timezone = 'Asia/Tokyo'")
+        paths.execute("SET timezone = 'Asia/Tokyo'")
         paths.short.execute(f"""
             CREATE TABLE t (id int, n smallint, code char(4), name varchar(9), ref uuid,
                             doc jsonb, at timestamptz, local timestamp, share real, sum numeric);

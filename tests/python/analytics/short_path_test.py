@@ -25,22 +25,18 @@ def test_rows_and_types(shop: Node) -> None:
         paths.compare("SELECT d.id AS n, id FROM deals d WHERE d.code = 'O''{}'", [3, 4, "x"])
         paths.compare("SELECT code FROM deals WHERE code = 'O''{}' LIMIT 1", [3])
         paths.compare("SELECT id FROM deals WHERE (stage = 'won' AND id = {})", [2, 3, 4])
-        for compatibility in ("off", "on"):
-            paths.execute(f"SET postgres_compatibility = {compatibility}")
-            paths.compare("SELECT {}", [1, 40_000, 2**31, "1.50, 'a', NULL, 1 < 2"])
+        paths.compare("SELECT {}", [1, 40_000, 2**31, "1.50, 'a', NULL, 1 < 2"])
         prepared = [paths.short.execute(LOOKUP.format("%s"), [n], prepare=True) for n in (1, 2)]
         assert [cursor.fetchall() for cursor in prepared] == [[("open",)], [("won",)]]
     assert [shop.sql(LOOKUP.format(n)) for n in (1, 2, 3)] == [[("open",)], [("won",)], [(None,)]]
 
 
-def test_snapshots_notices_and_requirements(shop: Node) -> None:
+def test_snapshots_and_requirements(shop: Node) -> None:
     with Paths(shop) as paths:
-        paths.execute("SET postgres_compatibility = off")
-        paths.execute("BEGIN")
+        paths.execute("BEGIN ISOLATION LEVEL REPEATABLE READ")
         assert paths.compare(LOOKUP, [10]) == [[("open",)]]
         load(shop, "SELECT 10 AS id, 'new' AS code, 1.25 AS amount, 'lost' AS stage")
         assert paths.compare(LOOKUP, [10]) == [[("open",)]]
-        assert "has changed" in answer(paths.short, LOOKUP.format(10)).notices[0]
         paths.execute("COMMIT")
         assert paths.compare(LOOKUP, [10]) == [[("lost",)]]
         paths.execute("SET require_freshness = '1ms'")

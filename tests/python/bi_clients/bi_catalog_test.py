@@ -54,7 +54,7 @@ def test_library_reads_a_table(shop: Shop, library: str) -> None:
 
 
 def test_node_postgres(shop: Shop) -> None:
-    urls = f"{url(shop.lake)}?options=--postgres_compatibility%3Don", url(shop.postgres)
+    urls = url(shop.lake), url(shop.postgres)
     modules = str(ROOT / ".node-postgres/node_modules")
     actual, expected = output("node", HERE / "read_sales.js", *urls, NODE_PATH=modules).splitlines()
     assert actual == expected

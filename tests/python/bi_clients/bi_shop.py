@@ -72,12 +72,7 @@ class Shop:
 
     def compare(self, query: str) -> None:
         """Asserts that a query has PostgreSQL's column names and rows."""
-        lake = self.lake
-        if "pg_is_in_recovery" in query:
-            # By default, the listener reports itself as a standby.
-            assert result(lake, query)[0] == result(self.postgres, query)[0]
-            lake = {**lake, "options": "-c postgres_compatibility=on"}
-        assert result(lake, query) == result(self.postgres, query)
+        assert result(self.lake, query) == result(self.postgres, query)
 
 
 def load(node: Node) -> None:

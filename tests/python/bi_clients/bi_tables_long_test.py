@@ -12,14 +12,11 @@ from lake import ROOT
 
 HERE = Path(__file__).parent
 SETUP, *PARAMETERS = (HERE / "parameters.sql").read_text().splitlines()[1:]
-# Numbers and intervals need no option. A function that also accepts a string keeps taking one.
 ASYNCPG = """
 import asyncio, asyncpg, datetime, sys, uuid
 async def main(url):
     c = await asyncpg.connect(url)
     print(await c.fetchval("SELECT span * $1 FROM (SELECT interval '1 day' AS span) t", 1.5))
-    print(await c.fetchval("SELECT to_timestamp($1)", "2026-01-31T22:30:00Z"))
-    c = await asyncpg.connect(url, server_settings={"postgres_compatibility": "on"})
     print(await c.fetchval("SELECT to_timestamp($1)", 1769898600))
     token = uuid.UUID("00000000-0000-4000-8000-000000000007")
     print(await c.fetchval('SELECT sale FROM shop."Refund" WHERE token = $1', token))
@@ -68,8 +65,7 @@ def test_parameter_types(twins: Twins) -> None:
                 found[sql] = [described.param_type(at) for at in range(described.nparams)]
         return found
 
-    compatible = {**twins.lake, "options": "-c postgres_compatibility=on"}
-    assert types(compatible) == types(twins.postgres)
+    assert types(twins.lake) == types(twins.postgres)
 
 
 @pytest.mark.parametrize(
@@ -94,25 +90,9 @@ def test_inferred_parameters_take_values(twins: Twins, sql: str, values: list[st
             columns = range(rows.nfields)
             return [[rows.get_value(row, at) for at in columns] for row in range(rows.ntuples)]
 
-    compatible = {**twins.lake, "options": "-c postgres_compatibility=on"}
-    assert result(compatible) == result(twins.postgres)
-
-
-def test_released_descriptions_stay_by_default(twins: Twins) -> None:
-    released = {
-        "SELECT n FROM t UNION SELECT $1": "text",
-        "SELECT * FROM (VALUES (1), ($1)) v": "text",
-        "SELECT 1 FROM t a JOIN t b ON $1": "text",
-        "SELECT doc @> $1 FROM t": "text",
-        "SELECT power(price, $1) FROM t": "float8",
-        "SELECT 1 FROM pg_class WHERE oid = $1": "int8",
-    }
-    with psycopg.connect(**twins.lake, autocommit=True) as c:
-        for sql, name in released.items():
-            c.pgconn.prepare(b"", sql.encode())
-            assert c.pgconn.describe_prepared(b"").param_type(0) == c.adapters.types[name].oid, sql
+    assert result(twins.lake) == result(twins.postgres)
 
 
 def test_asyncpg_binds_by_the_described_types(twins: Twins) -> None:
     lines = output(ROOT / ".venv-drivers/bin/python", "-c", ASYNCPG, url(twins.lake)).splitlines()
-    assert lines == ["1 day, 12:00:00", *["2026-01-31 22:30:00+00:00"] * 2, "10"]
+    assert lines == ["1 day, 12:00:00", "2026-01-31 22:30:00+00:00", "10"]

@@ -11,7 +11,6 @@ from bi_tables import Twins, open_twins, run_script
 
 QUERIES = statements("constraints")
 NO_LAYERS = "--exclude-schema=bronze|silver|gold|platinum|metrics|system"
-COMPATIBLE = {"options": "-c postgres_compatibility=on"}
 
 
 @pytest.fixture(scope="module")
@@ -62,7 +61,7 @@ def test_a_dump_of_postgresql_restores(twins: Twins, tmp_path: Path) -> None:
             c.execute("INSERT INTO shop.sale (line, customer) VALUES (1, 9)")
 
 
-def test_oids_have_their_type_with_the_option(twins: Twins) -> None:
+def test_oids_have_their_type(twins: Twins) -> None:
     def types(login: Login) -> list[int]:
         query = """SELECT t.*, 25::oid, n::int8 FROM (SELECT oid AS n, typelem FROM pg_type) t
                    WHERE n IN (25, 1009) ORDER BY 1"""
@@ -71,8 +70,7 @@ def test_oids_have_their_type_with_the_option(twins: Twins) -> None:
             assert cursor.fetchall() == [(25, 0, 25, 25), (1009, 25, 25, 1009)]
             return [column.type_code for column in cursor.description or []]
 
-    assert types(twins.lake | COMPATIBLE) == types(twins.postgres)
-    assert types(twins.lake) == [20] * 4
+    assert types(twins.lake) == types(twins.postgres)
 
 
 def test_a_plain_numeric_is_not_padded(twins: Twins) -> None:

@@ -20,14 +20,6 @@ AS_WRITTEN = {
     "SELECT purchase.customer_id, max(purchase.amount)": "SELECT customer_id, max(amount)",
     "GROUP BY purchase.customer_id": "GROUP BY customer_id",
 }
-# Without postgres_compatibility, JSON is listed as text.
-JSON_AS_TEXT = {f"{{'seats': {n}}}": repr(f'{{"seats": {n}}}') for n in (1, 3)}
-BY_DEFAULT = {
-    "drizzle_kit": {"jsonb()": "text()", " jsonb,": ""},
-    "pgcli": {"'jsonb'": "'text'"},
-    "postgres_fdw": JSON_AS_TEXT,
-    "postgres_fdw_estimates": JSON_AS_TEXT,
-}
 
 
 @pytest.fixture(scope="module")
@@ -52,34 +44,28 @@ def expected(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Callable[[str
         yield run
 
 
-def new_shop(node: Node, directory: Path, compatibility: str) -> Shop:
+def new_shop(node: Node, directory: Path) -> Shop:
     slug = f"t{uuid.uuid4().hex[:8]}"
-    token, admin = node.tenant(slug), (node.data / "admin.token").read_text().strip()
-    node.cli("tenant", "update", slug, "--postgres-compatibility", compatibility, token=admin)
+    token = node.tenant(slug)
     return Shop(node.postgres(token, dbname=slug), directory / "home")
 
 
-@pytest.mark.parametrize("compatibility", ["off", "on"])
 @pytest.mark.parametrize("tool", JOBS)
 def test_first_job(
-    node: Node, expected: Callable[[str], list[str]], tmp_path: Path, tool: str, compatibility: str
+    node: Node, expected: Callable[[str], list[str]], tmp_path: Path, tool: str
 ) -> None:
-    shop = new_shop(node, tmp_path, compatibility)
+    shop = new_shop(node, tmp_path)
     owner = "user@{dbname}.example".format(**shop.login)
     found = [line.replace(owner, "postgres") for line in JOBS[tool](shop)]
     assert len(found) > 5
-    if (tool, compatibility) == ("drizzle_kit", "off"):
-        # It gets a `bigint` as a string, and then misses that these indexes belong to keys.
-        found = [line.replace(" uniqueIndex,", "") for line in found if "uniqueIndex(" not in line]
     wanted = expected(tool)
-    differences = AS_WRITTEN | (BY_DEFAULT.get(tool, {}) if compatibility == "off" else {})
-    for old, new in differences.items():
+    for old, new in AS_WRITTEN.items():
         wanted = [line.replace(old, new) for line in wanted]
     assert found == wanted, "\n".join(difflib.unified_diff(wanted, found, n=0))
 
 
 def test_postgres_fdw_plans_with_the_size_of_a_table(node: Node, tmp_path: Path) -> None:
-    shop = new_shop(node, tmp_path, "off")
+    shop = new_shop(node, tmp_path)
     with psycopg.connect(shop.url) as remote:
         remote.execute("CREATE TABLE large AS SELECT n FROM generate_series(1, 20000) n")
     with foreign_tables(shop, use_remote_estimate=True) as local:

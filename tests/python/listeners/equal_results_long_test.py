@@ -82,9 +82,9 @@ def run(connection: Any, line: str) -> list[object]:
 def test_the_listeners_agree(node: Node, name: str) -> None:
     first, second = Tenant(node), Tenant(node)
     with first.connect() as wire, connect(node, second.token) as arrow:
-        # The listeners have different defaults for these.
+        # The listeners have different defaults for this.
         for connection in wire, arrow:
-            assert not any(run(connection, "SET defer_write_errors = off; SET select_extra = off"))
+            assert not any(run(connection, "SET select_extra = off"))
         for line in SCENARIOS[name]:
             # In Flight SQL, an error does not abort a transaction that has only read.
             checks = [] if line.startswith("BEGIN READ ONLY") else ["SELECT * FROM t"]
@@ -102,7 +102,6 @@ def test_the_results_are_postgresqls(node: Node, name: str) -> None:
         return [own.sqlstate if isinstance(own, psycopg.Error) else own for own in outcomes]
 
     with Tenant(node).connect() as ours, postgres() as reference, reference() as theirs:
-        ours.execute("SET defer_write_errors = off")
         theirs.execute("CREATE SCHEMA silver")
         theirs.execute("CREATE TABLE silver.orders (id int8, customer_id int8, status text)")
         with theirs.cursor().copy("COPY silver.orders FROM STDIN CSV HEADER") as copy:

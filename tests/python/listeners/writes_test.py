@@ -92,9 +92,6 @@ def test_a_driver_keeps_its_statements_between_transactions(node: Node, tenant: 
 def test_a_savepoint_recovers_from_an_invalid_row(tenant: Tenant) -> None:
     with tenant.connect() as connection, connection.transaction():
         connection.execute("CREATE TABLE tag (id int PRIMARY KEY); INSERT INTO tag VALUES (1)")
-        # By default, the error waits for the commit, so the rollback discards it.
-        connection.execute("SAVEPOINT s; INSERT INTO tag VALUES (1); ROLLBACK TO s")
-        connection.execute("SET defer_write_errors = off")
         with pytest.raises(psycopg.errors.UniqueViolation), connection.transaction():
             connection.execute("INSERT INTO tag VALUES (1)")
         added = connection.execute("INSERT INTO tag VALUES (%s) RETURNING id", (2,), prepare=True)

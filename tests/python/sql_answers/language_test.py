@@ -175,8 +175,7 @@ def test_the_date_style_orders_day_and_month(pair: list[psycopg.Connection]) -> 
         assert_same_text(pair, [f"SELECT {columns} FROM item"])
 
 
-def test_forms_that_need_the_compatibility_option(pair: list[psycopg.Connection]) -> None:
-    pair[1].execute("SET postgres_compatibility = on")
+def test_forms_that_other_databases_read_differently(pair: list[psycopg.Connection]) -> None:
     queries = [
         "SELECT * FROM item JOIN (SELECT 3 AS n) t USING (n)",
         "SELECT kind::char, (day + interval '1 month') - day FROM item",
@@ -259,8 +258,8 @@ def test_result_types(cursor: flight.Cursor) -> None:
         "n * 0.1": pa.float64(),
         "price / id": pa.float64(),
         "price * 0.19": pa.decimal128(23, 4),
-        "price / 3": pa.decimal128(24, 6),
-        "avg(price) OVER ()": pa.decimal128(24, 6),
+        "price / 3": pa.decimal128(38, 20),
+        "avg(price) OVER ()": pa.decimal128(38, 20),
         "lag(price, 1, 0.5) OVER ()": pa.decimal128(20, 2),
         "CASE WHEN ok THEN n ELSE 'none' END": pa.string(),
         "array_upper(ARRAY[n], 1)": pa.int64(),
@@ -275,22 +274,28 @@ def test_result_types(cursor: flight.Cursor) -> None:
     assert fetch(cursor, f"SELECT {', '.join(types)} FROM item").schema.types == [*types.values()]
 
 
-def test_a_dollar_sign_refers_to_a_group_that_exists(cursor: flight.Cursor) -> None:
-    cases = [
-        ("(b)(o)", "$2$1", "oblt"),
-        ("(b)o", "$2", "$2lt"),
-        ("(b)o", "$$${1}x", "$bxlt"),
-        ("(b)o", "$$1", "$1lt"),
-        ("(?<head>b)o", "$head-", "b-lt"),
-        ("bo", "[$0]", "[bo]lt"),
-        ("bo", r"[\0]", "[bo]lt"),
-    ]
-    expected = [result for _, _, result in cases]
-    calls = ", ".join(f"regexp_replace(kind, '{old}', '{new}')" for old, new, _ in cases)
-    assert fetch(cursor, f"SELECT ARRAY[{calls}] FROM item WHERE id = 1")[0][0].as_py() == expected
-    rows = ", ".join(f"('{old}', '{new}')" for old, new, _ in cases)
-    by_row = f"SELECT regexp_replace('bolt', p, r) FROM (VALUES {rows}) t (p, r)"
-    assert fetch(cursor, by_row)[0].to_pylist() == expected
+@pytest.mark.parametrize("kind", ["VIEW", "MATERIALIZED VIEW", "TABLE"])
+def test_a_stored_quotient_keeps_its_digits(node: Node, kind: str) -> None:
+    name = kind.lower().replace(" ", "_") + "_of_units"
+    query = "SELECT avg(price / 100000000) AS unit FROM item WHERE id = 3"
+    node.cli("sql", f"CREATE {kind} {name} AS {query}")
+    expected = [(Decimal("7e-10"),)]
+    assert node.sql(f"SELECT unit FROM {name}") == expected
+    with psycopg.connect(**node.postgres()) as connection:
+        assert connection.execute(f"SELECT unit FROM {name}").fetchall() == expected
+
+
+def test_a_view_has_the_meaning_of_its_query(cursor: flight.Cursor) -> None:
+    fetch(cursor, "CREATE VIEW steps AS SELECT generate_series(1, 3) AS step")
+    assert fetch(cursor, "SELECT sum(step) FROM steps")[0][0].as_py() == 6
+    fetch(cursor, "CREATE VIEW dear AS SELECT id FROM item WHERE price / n > 1")
+    with pytest.raises((flight.Error, pa.ArrowException, OSError), match="division by zero"):
+        fetch(cursor, "SELECT count(*) FROM dear")
+
+
+def test_an_attempted_cast_of_invalid_json_is_null(cursor: flight.Cursor) -> None:
+    sql = "SELECT TRY_CAST(doc AS jsonb) FROM (VALUES ('[1,2]'), ('[1')) t (doc)"
+    assert fetch(cursor, sql)[0].to_pylist() == ["[1, 2]", None]
 
 
 def test_decimal_columns_are_compared_without_a_cast(cursor: flight.Cursor) -> None:

@@ -60,7 +60,7 @@ class ListenerSides(Sides):
         options = {"autocommit": True, "options": f"-c statement_timeout={SECONDS}s"}
         self.postgres = psycopg.connect(replica.url, **options)
         self.node = psycopg.connect(**replica.node.postgres(), **options)
-        self.node.execute("SET postgres_compatibility = on; SET select_extra = off")
+        self.node.execute("SET select_extra = off")
         self.set_mode(PARALLEL)
         self.others = {}
         self.types: dict[psycopg.Connection, list[str]] = {}

@@ -89,7 +89,7 @@ fn is_equal(column: &ArrayRef, row: usize, expected: &str, is_float: bool) -> bo
         number if number.is_floating() || (number.is_numeric() && is_float) => {
             is_close(actual.parse().unwrap(), expected)
         }
-        // A quotient has at least six decimal places, and PostgreSQL's has more.
+        // A quotient has 20 decimal places, and PostgreSQL's can have more.
         DataType::Decimal128(_, scale) | DataType::Decimal256(_, scale) if *scale >= 6 => {
             is_within(i256::from_i128(10).wrapping_pow((SCALE - scale) as u32))
         }

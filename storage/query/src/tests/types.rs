@@ -180,7 +180,9 @@ async fn decimal_products_are_exact_and_ratios_are_floats() {
         .await;
     for (expression, expected) in [
         ("a * 0.19", "2.3446"),
-        ("a / 4", "3.085000"),
+        ("a / 4", "3.08500000000000000000"),
+        ("a / 100000000", "0.00000012340000000000"),
+        ("round(a / 100000000, 8)::text", "0.00000012"),
         ("1000.0 * a / (a + a)", "500.0"),
         ("coalesce(share / nullif(nothing, 0), 0)", "0.0"),
         ("share / (1000000 * a)", "5e-7"),

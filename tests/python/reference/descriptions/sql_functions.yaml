@@ -60,7 +60,7 @@ sections:
     json_get_array(json, key, ...): An array's elements, as a list of JSON strings.
     json_contains(json, key, ...): Whether the path exists.
     json_length(json [, key, ...]); json_len(json [, key, ...]): The number of elements or fields.
-    json_object_keys(json [, key, ...]); json_keys(json [, key, ...]): An object's field names, as a list. `json_object_keys` returns rows in `FROM` and on the PostgreSQL listener.
+    json_object_keys(json [, key, ...]); json_keys(json [, key, ...]): An object's field names, as rows, or with `json_keys` as a list.
   Other scalar functions:
     array_lower(array, dimension): 1, or null for an empty array.
     scale(number): The number of decimal places.
@@ -138,7 +138,7 @@ sections:
     pg_indexes_size(table); pg_is_other_temp_schema(oid); pg_relation_is_publishable(oid); pg_partition_ancestors(oid): Zero, false or no rows. Provided for PostgreSQL clients.
     pg_get_function_arguments(oid); pg_get_function_identity_arguments(oid); pg_get_function_result(oid); pg_get_function_sqlbody(oid); pg_get_functiondef(oid); pg_get_ruledef(oid); pg_get_statisticsobjdef_columns(oid); pg_get_triggerdef(oid); pg_tablespace_location(oid); pg_collation_is_visible(oid); pg_conversion_is_visible(oid); pg_opclass_is_visible(oid); pg_operator_is_visible(oid); pg_opfamily_is_visible(oid); pg_statistics_obj_is_visible(oid); pg_ts_config_is_visible(oid): Null, because these objects cannot be created.
     pg_encoding_to_char(encoding): Always `UTF8`.
-    pg_is_in_recovery(): True if `default_transaction_read_only` is on and `postgres_compatibility` is off.
+    pg_is_in_recovery(): Always false.
     set_config(name, value, is_local): Like `SET [LOCAL]`, from the next statement on. Only on the PostgreSQL listener.
     pg_sleep(seconds): Delays the result. Only on the PostgreSQL listener.
     pg_cancel_backend(pid): Cancels a query that `pg_stat_activity` shows, on any node.
