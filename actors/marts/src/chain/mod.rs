@@ -325,7 +325,7 @@ impl Round {
             table: LineageTable { layer: mart.layer, name: mart.name.clone(), version: 0, pack },
             inputs: Vec::new(),
             took_us: i64::try_from(begun.elapsed().as_micros()).unwrap_or_default(),
-            outcome: Err(cause.message.chars().take(MAX_ERROR).collect()),
+            outcome: Err(cause.redacted().chars().take(MAX_ERROR).collect()),
         };
         let command = Command::NoteLineage(self.tenant, LineageFact::Build(Box::new(fact)));
         services.catalog.propose("node", command).await?;
