@@ -180,7 +180,7 @@ impl SavedView {
     }
 
     /// Returns a query with exactly the view's columns, even if `*` later includes more.
-    pub(crate) fn mart_query(&self) -> String {
+    pub fn mart_query(&self) -> String {
         if self.renamed_from.is_empty() && !self.sql.contains('*') {
             return self.sql.clone();
         }
