@@ -13,12 +13,12 @@ use serde_json::json;
 
 use super::invalid;
 use super::names::TEMPORARY;
+use crate::relations::access;
 use crate::relations::tables::definition::SavedTable;
 use crate::relations::tables::origins::{SourceQuery, Supply};
 use crate::relations::tables::records::Records;
 use crate::relations::tables::rows::Rows;
 use crate::relations::tables::sequences::Placed;
-use crate::relations::{access, marts};
 
 /// The pack file that holds the definitions.
 const VIEWS_FILE: &str = "views.json";
@@ -126,7 +126,7 @@ impl SavedView {
     }
 
     /// Returns whether only engineers can change it.
-    pub(crate) fn is_model(&self) -> bool {
+    pub fn is_model(&self) -> bool {
         self.model.is_some()
     }
 
@@ -174,7 +174,7 @@ impl SavedView {
     }
 
     /// Returns each column's name in the query and in the view.
-    pub(crate) fn names(&self) -> impl Iterator<Item = (&String, &String)> {
+    pub fn names(&self) -> impl Iterator<Item = (&String, &String)> {
         let columns = self.columns.iter().enumerate();
         columns.map(|(at, (name, _))| (self.renamed_from.get(at).unwrap_or(name), name))
     }
@@ -264,10 +264,6 @@ impl Views {
         for (name, view) in &self.all {
             let text = serde_json::to_string(view.as_ref()).map_err(|e| invalid(e.to_string()))?;
             lines.push(format!("  {}: {text}", json!(name)));
-            // With this file, the catalog rejects late builds of a superseded built-in mart.
-            if !view.is_mart() && marts::ADDED_TABLES.contains(&name.as_str()) {
-                files.push((PinViews::query_path(name), String::new()));
-            }
             if view.is_mart() {
                 let path = PinViews::query_path(name);
                 let is_table = self.project.as_ref().is_some_and(|p| p.builds.is_some());
