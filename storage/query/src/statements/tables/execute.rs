@@ -12,7 +12,6 @@ use super::definition::{Alteration, CreateTable, TableEdit};
 use super::parse::{Write, WriteStatement};
 use super::{grants, queries, references, Draft, Returned};
 use crate::planning::planner::Planner;
-use crate::relations::passport::open_loads;
 use crate::relations::scope::Scope;
 use crate::relations::tables::definition::SavedTable;
 use crate::relations::tables::files::WriteHost;
@@ -96,11 +95,6 @@ pub(crate) fn write<'a>(
             reader.scope.version = planner.scope.resources.version()?;
         }
         let reader = reader.with_draft(before.clone())?;
-        let loading = open_loads::tables(
-            &planner.scope.catalog.view(),
-            planner.scope.tenant,
-            reader.scope.version,
-        )?;
         let mut execution = Execution {
             reader,
             checker: planner,
@@ -130,7 +124,6 @@ pub(crate) fn write<'a>(
             return_to_snapshot(&reader.scope, snapshot, &before, &mut views)?;
         }
         draft.record(&before, &views);
-        draft.loading.extend(loading.intersection(&sources).cloned());
         let changes = draft.edits.len() + draft.schemas.len() + draft.sequences.len();
         if changes + draft.temporary.len() + draft.access.len() > MAX_CHANGES {
             let message = format!("a transaction can change at most {MAX_CHANGES} relations");
