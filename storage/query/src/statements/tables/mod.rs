@@ -90,8 +90,6 @@ pub struct Draft {
     cascaded: BTreeSet<String>,
     /// The keys of the other relations that statements have dropped.
     dropped: BTreeSet<String>,
-    /// The tables that statements have read during a load.
-    loading: BTreeSet<String>,
     /// A change to a Silver table, which is then the only one.
     pub silver: Option<(String, TableEdit)>,
     /// Changes to the access rules, which apply to the result of the others.
@@ -134,9 +132,6 @@ impl Draft {
                 ));
             }
         }
-        warnings.extend(self.loading.iter().map(|table| {
-            format!("the statement read part of a load into {table} that has not committed")
-        }));
         warnings.extend(self.failure().map(|e| format!("COMMIT will fail: {}", e.message)));
         warnings
     }
