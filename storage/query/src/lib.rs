@@ -96,6 +96,7 @@ pub mod tables {
     pub use crate::relations::tables::ctid::parse_tid;
     pub use crate::relations::tables::files::{in_utc, WriteHost};
     pub use crate::relations::tables::origins::Supply;
+    pub use crate::relations::tables::sequences::default_name as sequence_name;
     pub use crate::relations::tables::sequences::session::{SequenceAccess, SequenceValues};
     pub use crate::relations::views::LOAD_COLUMN;
     pub use crate::statements::tables::{
