@@ -10,6 +10,7 @@ mod names;
 mod pg_catalog;
 pub(crate) mod relations;
 mod rewrite;
+pub(crate) mod row_order;
 pub(crate) mod sequences;
 mod show;
 pub(crate) mod table;
