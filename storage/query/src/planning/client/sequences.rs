@@ -52,6 +52,11 @@ const FUNCTIONS: [(&str, Kind); 4] = [
     ("setval", Kind::Set),
 ];
 
+/// The functions that return the value that the session has last taken or set.
+pub(super) const READERS: [&str; 2] = ["currval", "lastval"];
+/// The functions that change that value.
+pub(super) const CHANGERS: [&str; 2] = ["nextval", "setval"];
+
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct SequenceFunction {
     name: &'static str,
@@ -77,6 +82,14 @@ pub(crate) fn register(state: &mut SessionState) -> DfResult<()> {
 pub fn may_use_sequences(sql: &str) -> bool {
     let sql = sql.to_ascii_lowercase();
     FUNCTIONS.iter().any(|(name, _)| sql.contains(name))
+}
+
+/// Returns whether a text may call `currval` or `lastval`, without parsing it.
+pub(crate) fn may_read_sequences(sql: &str) -> bool {
+    let has = |name: &&str| {
+        sql.as_bytes().windows(name.len()).any(|part| part.eq_ignore_ascii_case(name.as_bytes()))
+    };
+    READERS.iter().any(has)
 }
 
 /// Leaves the names of sequences to the functions. A cast to `regclass` would list all relations,
@@ -234,7 +247,7 @@ impl ScalarUDFImpl for SequenceFunction {
         mut args: Vec<LogicalExpr>,
         _: &SimplifyContext,
     ) -> DfResult<ExprSimplifyResult> {
-        if self.kind != Kind::Next || self.has_marker {
+        if !matches!(self.kind, Kind::Next | Kind::Current) || self.has_marker {
             return Ok(ExprSimplifyResult::Original(args));
         }
         args.push(random());

@@ -27,6 +27,7 @@ use crate::execution::stream::{
     client_batch, client_schema, coalesce_batches, spawn_stream, QueryStream,
 };
 use crate::execution::{kernels, physical_plan, verify, Plan};
+use crate::planning::client::row_order::reads_sequence;
 use crate::planning::distributed::coordinator;
 use crate::planning::planned::Planned;
 use crate::planning::search::table;
@@ -44,7 +45,7 @@ impl Planner {
             let schema = row.schema();
             return Ok(Box::pin(RecordBatchStreamAdapter::new(schema, stream::iter([Ok(row)]))));
         }
-        let physical = match self.is_small(&plan)? {
+        let physical = match self.is_small(&plan)? || reads_sequence(&plan)? {
             true => physical_plan(&plan, &self.on_one_core()).await?,
             false => physical_plan(&plan, &self.state).await?,
         };

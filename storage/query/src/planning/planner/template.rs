@@ -78,6 +78,8 @@ fn template(
     let runtime = runtime(resources, &share).map_err(|e| query_error(&e))?;
     let disk = resources.node.disk.share(&runtime.disk_manager);
     let config = config(resources, slug);
+    let mut physical = physical_rules(resources.options.memory_per_tenant);
+    physical.insert(0, Arc::new(client::row_order::SequencesByRow));
     let mut state = SessionStateBuilder::new()
         .with_config(config)
         .with_runtime_env(runtime)
@@ -85,7 +87,7 @@ fn template(
         .with_query_planner(Arc::new(lakewright_sql::relations::Planner))
         .with_analyzer_rules(rules::analysis())
         .with_optimizer_rules(rules::logical())
-        .with_physical_optimizer_rules(physical_rules(resources.options.memory_per_tenant))
+        .with_physical_optimizer_rules(physical)
         .build();
     state.register_udaf(Arc::new(functions::total::sum())).map_err(|e| query_error(&e))?;
     for function in functions::time::microseconds::functions() {

@@ -23,7 +23,7 @@ pub(crate) struct SavedTable {
     /// The expressions of `DEFAULT`, by column.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub defaults: BTreeMap<String, String>,
-    /// The last value of each `serial` column that has no sequence yet.
+    /// The last value of each `serial` column of release 1.0, until a migration gives it a sequence.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub sequences: BTreeMap<String, i64>,
     /// The sequences that end with their columns.
@@ -98,7 +98,7 @@ impl ConstraintOptions {
         *self == Self::default()
     }
 
-    /// Returns the options as release 1.0 stores them, which reads `RESTRICT` as `NO ACTION`.
+    /// Returns the options with `NO ACTION` in place of `RESTRICT`.
     pub fn without_restrict(self) -> Self {
         let [on_delete, on_update] = [self.on_delete, self.on_update].map(|action| match action {
             ReferentialAction::Restrict => ReferentialAction::NoAction,

@@ -3,8 +3,8 @@
 //! Each table has a catalog record. A version of the pack of views has only an outline of the tables
 //! that its views read, so that it can be planned after they have changed.
 //!
-//! Before `Feature::TableRecords`, the pack had the whole definitions. Such a tenant's [`Views`] have
-//! no [`Records`], and its first change at that level moves all its tables to records.
+//! In the lakes of early releases, the pack has the whole definitions. Such a tenant's [`Views`] have
+//! no [`Records`] until its migration or its next change.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

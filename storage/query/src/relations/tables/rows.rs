@@ -1,6 +1,6 @@
 //! The rows of a table as a transaction sees them: the committed ones that it keeps, and its own.
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::HashMap;
 use std::fmt;
 use std::sync::Arc;
 
@@ -56,10 +56,6 @@ pub(crate) struct Rows {
     pub(crate) lineage: Lineage,
     /// Whether the new rows belong to a seed, because all come from constants in `INSERT`.
     pub(crate) is_seed: bool,
-    /// The error of a statement that left the rows invalid. Reading or committing them returns it.
-    pub(crate) failure: Option<Error>,
-    /// The plain `numeric` columns that were given more places than they store.
-    pub(crate) rounded: BTreeSet<String>,
     /// The tenant's last erasure before the first of these rows was read.
     floor: u64,
     /// The files to which the addresses of the running statement refer.
@@ -162,8 +158,6 @@ impl Rows {
             counted: Counted::default(),
             lineage: Lineage::default(),
             is_seed: false,
-            failure: None,
-            rounded: BTreeSet::new(),
             floor: scope.settled_floor(key)?,
             addressed: None,
             only_keys: None,

@@ -98,8 +98,8 @@ pub(crate) async fn with_ctid(
 
 impl Rows {
     fn source(self: &Arc<Self>, parts: Vec<Part>) -> Opaque<Source> {
-        let (store, failure) = (self.host.store().clone(), self.failure.clone());
-        Opaque::new(Source { store, parts, failure, changed: Some(Arc::clone(self)) })
+        let store = self.host.store().clone();
+        Opaque::new(Source { store, parts, failure: None, changed: Some(Arc::clone(self)) })
     }
 
     pub(crate) async fn provider(

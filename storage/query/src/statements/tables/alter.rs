@@ -80,7 +80,7 @@ impl Execution<'_> {
     /// The lineage of a row does not include its defaults.
     async fn check_defaults(&self, view: &SavedView) -> Result<(), Error> {
         let values: Vec<_> =
-            view.defaulted(&[]).iter().map(|name| view.assigned(name, "DEFAULT")).collect();
+            view.defaulted(&[], false).iter().map(|name| view.assigned(name, "DEFAULT")).collect();
         let sql = format!("SELECT {}", select_list(&values));
         match values.is_empty()
             || queries::writing(&self.reader.scope)?.plan(&sql).await?.reads_nothing()?

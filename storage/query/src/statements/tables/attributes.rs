@@ -1,7 +1,7 @@
 //! Changes the comments and the owner of a relation.
 
 use lakewright_catalog::reads::users;
-use lakewright_proto::{Error, ErrorCode, Feature, UserId};
+use lakewright_proto::{Error, ErrorCode, UserId};
 
 use super::columns::no_column;
 use super::definition::{Commented, Owner};
@@ -39,7 +39,6 @@ impl Execution<'_> {
     }
 
     fn remark(&mut self, key: &str, name: &str, text: &str) -> Result<(), Error> {
-        self.reader.scope.catalog.require(Feature::TableDefinitions)?;
         let remarks = &mut self.definition_mut(key).remarks;
         remarks.remove(name);
         remarks.extend((!text.is_empty()).then(|| (name.to_owned(), text.to_owned())));

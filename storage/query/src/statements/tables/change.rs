@@ -157,13 +157,6 @@ impl Change {
         Self { with: With::default(), main: Main::Table(Box::new(change)) }
     }
 
-    /// Returns whether the statement only adds rows.
-    pub fn is_plain_insert(&self) -> bool {
-        !self.with.changes_rows()
-            && matches!(&self.main, Main::Table(own)
-                if matches!(own.action, Action::Insert { conflict: None, .. }))
-    }
-
     /// Returns whether the statement has a result.
     pub fn returns_rows(&self) -> bool {
         !matches!(&self.main, Main::Table(own) if own.returning.is_none())

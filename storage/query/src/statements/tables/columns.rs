@@ -4,6 +4,7 @@ use arrow_schema::DataType;
 use lakewright_proto::sql_type::SqlType;
 use lakewright_proto::{quote, reasons, Error};
 
+use crate::planning::client::sequences::may_read_sequences;
 use crate::planning::client::{pg_type, pg_type_name, pg_type_named};
 use crate::relations::tables::definition::Constraint;
 use crate::relations::views::{invalid, SavedView};
@@ -125,12 +126,20 @@ impl SavedView {
         }
     }
 
-    /// Returns the columns with a default that are not among `given`. Generated columns are filled
-    /// later, when the rows are in order.
-    pub(super) fn defaulted(&self, given: &[String]) -> Vec<String> {
+    /// Returns whether a default may call `currval` or `lastval`.
+    pub(super) fn defaults_read_sequences(&self) -> bool {
+        let mut defaults = self.table.iter().flat_map(|table| table.defaults.values());
+        defaults.any(|sql| may_read_sequences(sql))
+    }
+
+    /// Returns the columns that are not `given` and whose defaults a query must compute. The values
+    /// of sequences are taken afterwards, unless the statement `reads_sequences` or a default does.
+    pub(super) fn defaulted(&self, given: &[String], reads_sequences: bool) -> Vec<String> {
         let mut names = self.column_names();
         names.retain(|name| self.default_of(name).is_some() && !given.contains(name));
-        names.retain(|name| !self.is_generated(name));
+        if !reads_sequences && !self.defaults_read_sequences() {
+            names.retain(|name| !self.is_generated(name));
+        }
         names
     }
 

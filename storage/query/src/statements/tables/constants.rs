@@ -1,6 +1,7 @@
 //! Evaluates the `VALUES` of an `INSERT`. Each value is planned as a cast to its column's type.
 //! Constants with the same casts share one expression, so a long list plans as fast as one row.
 
+use std::borrow::Cow;
 use std::sync::Arc;
 
 use arrow::compute::interleave;
@@ -13,12 +14,14 @@ use super::columns::{is_default, select_list};
 use super::edit::Edit;
 use super::{queries, sequences};
 use crate::planning::client::pg_type_named;
+use crate::planning::client::sequences::may_read_sequences;
 use crate::relations::tables::files::{batch_of, failed, strict_cast, widest};
-use crate::relations::views::invalid;
+use crate::relations::views::{invalid, SavedView};
 
 /// The expressions in one query, which must stay within the limits of a statement.
 pub(super) const EXPRESSIONS: usize = 50;
 
+#[derive(Clone)]
 pub(crate) struct Value {
     pub sql: String,
     constant: Option<Constant>,
@@ -87,6 +90,36 @@ impl Value {
     }
 }
 
+/// Returns whether a value or a default may read a sequence that another one advances.
+fn is_ordered(table: &SavedView, rows: &[Vec<Value>]) -> bool {
+    table.defaults_read_sequences() || rows.iter().flatten().any(|own| may_read_sequences(&own.sql))
+}
+
+/// Returns the columns and rows to evaluate. If their order matters, they include the defaults and
+/// follow the table's columns, as in PostgreSQL.
+pub(super) fn arranged<'a>(
+    table: &SavedView,
+    columns: Vec<String>,
+    rows: &'a [Vec<Value>],
+) -> Result<(Vec<String>, Cow<'a, [Vec<Value>]>), Error> {
+    if rows.iter().any(|row| row.len() != columns.len()) {
+        return Err(invalid("VALUES lists must all be the same length"));
+    } else if !is_ordered(table, rows) {
+        return Ok((columns, Cow::Borrowed(rows)));
+    }
+    let mut all = table.column_names();
+    all.retain(|name| columns.contains(name) || table.default_of(name).is_some());
+    let complete = |row: &Vec<Value>| -> Vec<Value> {
+        let value = |name: &String| match columns.iter().position(|given| given == name) {
+            Some(at) => row[at].clone(),
+            None => Value { sql: "DEFAULT".to_owned(), constant: None },
+        };
+        all.iter().map(value).collect()
+    };
+    let rows = rows.iter().map(complete).collect();
+    Ok((all, Cow::Owned(rows)))
+}
+
 /// The constants of a column that have the same casts.
 struct Group {
     column: usize,
@@ -105,9 +138,7 @@ impl Edit<'_> {
         overriding: Overriding,
         with: &str,
     ) -> Result<RecordBatch, Error> {
-        if rows.iter().any(|row| row.len() != columns.len()) {
-            return Err(invalid("VALUES lists must all be the same length"));
-        }
+        let is_ordered = is_ordered(&self.table, rows);
         let (mut groups, mut others) = (Vec::<Group>::new(), Vec::new());
         for (column, name) in columns.iter().enumerate() {
             let takes_fractions = self.table.cast_type(name).is_some_and(|of| reads_fractions(&of));
@@ -120,8 +151,8 @@ impl Edit<'_> {
                 overriding.admit(&self.table, name)?;
             }
             let mut generated = Vec::new().into_iter();
-            if defaults > 0 && is_typed && self.table.is_generated(name) {
-                let next = sequences::take(&self.planner.scope, &mut self.table, name, defaults);
+            if defaults > 0 && is_typed && !is_ordered && self.table.is_generated(name) {
+                let next = sequences::take(&self.planner.scope, &self.table, name, defaults);
                 generated = next.await?.values().to_vec().into_iter();
             }
             for (row, value) in values.enumerate() {
@@ -165,6 +196,8 @@ impl Edit<'_> {
                 arrays[group.column].push(Arc::clone(values));
             }
         }
+        // A sequence function must see the effect of those before it.
+        others.sort_by_key(|(column, row, _)| (*row, *column));
         for others in others.chunks(EXPRESSIONS) {
             let names: Vec<_> =
                 others.iter().map(|(column, ..)| columns[*column].clone()).collect();
@@ -203,7 +236,7 @@ impl Edit<'_> {
         for (at, group) in all.iter().enumerate() {
             let texts = (0..count).map(|row| group.texts.get(row)?.as_deref());
             inputs.push(Arc::new(texts.collect::<StringArray>()));
-            self.note_rounding(&columns[group.column], &inputs[at]);
+            self.require_places(&columns[group.column], &inputs[at])?;
             let cast = |inner: String, of: &String| format!("CAST({inner} AS {of})");
             let value = group.casts.iter().fold(format!("c{at}"), cast);
             values.push(self.table.assigned(&columns[group.column], &value));

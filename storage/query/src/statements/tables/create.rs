@@ -6,7 +6,7 @@ use lakewright_catalog::records::Exposure;
 use lakewright_proto::{quote, Error};
 
 use super::definition::{Column, Columns, Included, Like, NewConstraint, Rule};
-use super::execute::{exists, Execution};
+use super::execute::{exists, require_migrated, Execution};
 use super::{constraints, queries};
 use crate::relations::tables::definition::Constraint;
 use crate::relations::tables::listing::ConstraintKind;
@@ -92,20 +92,18 @@ impl Execution<'_> {
         view.type_names.extend(copy.type_names);
 
         let Some((key, source)) = self.source_of(like)? else { return Ok(()) };
+        require_migrated(&key, &source)?;
         let includes = |option| like.included.contains(&option);
         if includes(Included::Comments) {
             view.comments.extend(source.comments.clone());
         }
-        if includes(Included::NotNull) {
-            let required = self.views.constraints_of(&key).not_null;
-            let not_null = |name: &String| Constraint::not_null(&quote::identifier(name));
-            table.imply(&required.iter().map(not_null).collect::<Vec<_>>());
-        }
+        let required = self.views.constraints_of(&key).not_null;
+        let not_null = |name: &String| Constraint::not_null(&quote::identifier(name));
+        table.imply(&required.iter().map(not_null).collect::<Vec<_>>());
         if let Some(own) = source.table.as_ref().filter(|_| includes(Included::Defaults)) {
             table.defaults.extend(own.defaults.clone());
         }
-        let (defaults, identity) = (includes(Included::Defaults), includes(Included::Identity));
-        self.copy_generators(&source, view, defaults, identity)
+        self.copy_generators(&source, view, includes(Included::Identity))
     }
 
     /// As in PostgreSQL, checks keep their names, keys and indexes get new ones, and foreign keys

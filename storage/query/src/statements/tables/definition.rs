@@ -65,10 +65,9 @@ pub(crate) struct Like {
     pub included: BTreeSet<Included>,
 }
 
-/// What `LIKE` can copy besides names and types.
+/// What `LIKE` can copy besides names, types and `NOT NULL`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Included {
-    NotNull,
     Comments,
     Checks,
     Defaults,

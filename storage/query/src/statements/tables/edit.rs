@@ -12,7 +12,7 @@ use arrow_array::{
 };
 use arrow_schema::DataType;
 use futures::{FutureExt as _, TryStreamExt as _};
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::Error;
 use roaring::RoaringTreemap;
 
 use super::actions::KeyLog;
@@ -57,8 +57,6 @@ pub(crate) struct Edit<'a> {
     pub returned: Option<Holder<'a>>,
     /// Receives the keys that the statement deletes or changes, for the actions of foreign keys.
     pub key_log: Option<Box<KeyLog<'a>>>,
-    /// Whether invalid data becomes the failure of the rows, instead of that of the statement.
-    pub defers_errors: bool,
     /// The rows that the statement has affected.
     pub count: u64,
     /// The relations that it has read, for the access log.
@@ -93,6 +91,13 @@ fn places(number: &str) -> Option<i64> {
     (last - point + i64::from(last < point)).checked_sub(exponent.parse().ok()?)
 }
 
+fn too_many_places(column: &str) -> Error {
+    invalid(format!(
+        "a value for column {column} is out of range, because a numeric without a scale stores \
+         {PLAIN_SCALE} decimal places; round the value, or declare a type such as numeric(38, 30)"
+    ))
+}
+
 impl<'a> Edit<'a> {
     pub fn new(
         (reader, by): (&'a Planner, &'a Author),
@@ -114,33 +119,21 @@ impl<'a> Edit<'a> {
             deleted,
             returned: None,
             key_log: None,
-            defers_errors: false,
             count: 0,
             sources,
         }
     }
 
-    /// Applies [`Self::defers_errors`] to a result.
-    fn deferring<T: Default>(&mut self, result: Result<T, Error>) -> Result<T, Error> {
-        let defers = self.defers_errors && !self.table.is_temporary();
-        match result {
-            Err(e) if defers && e.code == ErrorCode::InvalidArgument => {
-                self.rows.failure.get_or_insert(e);
-                Ok(T::default())
-            }
-            other => other,
-        }
-    }
-
-    /// Records whether a column without a declared scale will round one of these numbers.
-    pub fn note_rounding(&mut self, column: &str, texts: &ArrayRef) {
+    /// Fails if a column without a declared scale would round one of these numbers.
+    pub fn require_places(&self, column: &str, texts: &ArrayRef) -> Result<(), Error> {
         let is_plain = self.table.cast_type(column).is_some_and(|of| {
             ["numeric", "decimal"].iter().any(|name| of.eq_ignore_ascii_case(name))
         });
-        let Some(texts) = texts.as_string_opt::<i32>().filter(|_| is_plain) else { return };
+        let Some(texts) = texts.as_string_opt::<i32>().filter(|_| is_plain) else { return Ok(()) };
         if texts.iter().flatten().any(|text| places(text.trim()) > Some(i64::from(PLAIN_SCALE))) {
-            self.rows.rounded.insert(column.to_owned());
+            return Err(too_many_places(column));
         }
+        Ok(())
     }
 
     /// Gives the table's rows addresses, by which the statement can delete them. Its queries read
@@ -192,7 +185,7 @@ impl<'a> Edit<'a> {
         self.rows.is_seed = false;
         let mut keys = vec![HashSet::new(); step.keys.len()];
         let mut result = query.planner.run(query.planned).await?;
-        while let Some(batch) = self.deferring(result.try_next().await)? {
+        while let Some(batch) = result.try_next().await? {
             let (values, rest) = batch.columns().split_at(columns.len());
             let (own_keys, rest) = rest.split_at(step.keys.iter().sum());
             let (stored, rest) = rest.split_at(step.stored.len());
@@ -234,7 +227,7 @@ impl<'a> Edit<'a> {
     /// Adds the result of a query.
     pub async fn fill(&mut self, query: Query, names: &[String]) -> Result<(), Error> {
         let mut result = query.planner.run(query.planned).await?;
-        while let Some(batch) = self.deferring(result.try_next().await)? {
+        while let Some(batch) = result.try_next().await? {
             self.write(batch_of(names, batch.columns().to_vec(), batch.num_rows())?).await?;
         }
         Ok(())
@@ -251,7 +244,7 @@ impl<'a> Edit<'a> {
         let (mut names, mut all) = (names.to_vec(), rows.columns().to_vec());
         let (mut positions, mut values) = (Vec::new(), Vec::new());
         for (at, name) in names.iter().enumerate().filter(|_| casts) {
-            self.note_rounding(name, &all[at]);
+            self.require_places(name, &all[at])?;
             let stored = self.rows.layout.schema.field_with_name(name).map_err(failed)?.data_type();
             let is_text =
                 self.table.cast_type(name).is_some_and(|of| of.eq_ignore_ascii_case("text"));
@@ -260,7 +253,7 @@ impl<'a> Edit<'a> {
                 values.push(self.table.assigned(name, &format!("c{at}")));
             }
         }
-        for name in self.table.defaulted(&names) {
+        for name in self.table.defaulted(&names, false) {
             values.push(self.table.assigned(&name, "DEFAULT"));
             names.push(name);
         }
@@ -325,7 +318,7 @@ impl<'a> Edit<'a> {
         if count == 0 {
             return Ok(rows);
         }
-        let rows = sequences::fill(&self.planner.scope, &mut self.table, rows).boxed().await?;
+        let rows = sequences::fill(&self.planner.scope, &self.table, rows).boxed().await?;
         self.widen(&rows).boxed().await?;
         let (scope, layout, table) = (&self.planner.scope, &self.rows.layout, &self.table);
         let rows = conform(&rows, &layout.schema, |name| {
@@ -369,9 +362,9 @@ impl<'a> Edit<'a> {
             if fits(stored) {
                 continue;
             }
-            self.rows
-                .rounded
-                .extend((wide.is_decimal() && !fits(&wide)).then(|| field.name().clone()));
+            if wide.is_decimal() && strict_cast(values, &wide).is_ok() && !fits(&wide) {
+                return Err(too_many_places(field.name()));
+            }
             if wide != *stored {
                 *listed = widest(&listed.parse().unwrap_or_else(|_| wide.clone())).to_string();
                 field.set_data_type(wide);
@@ -454,15 +447,14 @@ impl<'a> Edit<'a> {
         }
         if added.files.len() + added.buffer.len() > 0 {
             let table = self.table.with_rows(self.rows.clone());
-            let checked = constraints::verify(
+            constraints::verify(
                 &self.planner,
                 (&self.key, &table),
                 table.constraints(),
                 Some(added),
             )
             .boxed()
-            .await;
-            self.deferring(checked)?;
+            .await?;
         }
         Ok(self.table.with_rows(self.rows.clone()))
     }

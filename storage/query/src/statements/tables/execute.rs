@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use futures::FutureExt as _;
-use lakewright_proto::{reasons, Error, ErrorCode, Feature, Layer};
+use lakewright_proto::{reasons, Error, ErrorCode, Layer};
 
 use super::actions::ChangedKeys;
 use super::definition::{Alteration, CreateTable, TableEdit};
@@ -77,11 +77,7 @@ pub(crate) fn write<'a>(
 ) -> BoxFuture<'a, Result<Written, Error>> {
     Box::pin(async move {
         let committed = planner.scope.saved_views()?;
-        let mut before = draft.apply(&committed)?;
-        if planner.scope.catalog.supports(Feature::Sequences)? {
-            before.convert_serials();
-        }
-        planner.scope.catalog.require(statement.feature())?;
+        let before = draft.apply(&committed)?;
         let mut reader = reader.clone();
         let changes_rows = matches!(statement.0, Write::Change(_));
         let reads_snapshot = changes_rows
@@ -157,6 +153,18 @@ fn return_to_snapshot(
     Ok(())
 }
 
+/// Fails for a table whose `serial` columns have no sequences yet.
+pub(super) fn require_migrated(key: &str, view: &SavedView) -> Result<(), Error> {
+    if !view.has_serials() {
+        return Ok(());
+    }
+    let message = format!(
+        "table {key} has serial columns of release 1.0, which are converted once every node has been \
+         upgraded; repeat the statement then"
+    );
+    Err(Error::new(ErrorCode::Unavailable, message))
+}
+
 fn not_alone() -> Error {
     invalid("a change to a Silver table must be the only change of its transaction")
 }
@@ -217,7 +225,6 @@ impl Execution<'_> {
                         )))
                     }
                     (Some(Found::Saved(key, _)), _) => {
-                        self.reader.scope.catalog.require(Feature::TableEdits)?;
                         for action in actions {
                             let table = Arc::clone(&self.views.all[&key]);
                             self.alter(&key, &table, action).boxed().await?;
@@ -288,6 +295,7 @@ impl Execution<'_> {
         let (scope, (schema, name)) = (&self.reader.scope, written.split(&self.reader.scope.slug)?);
         let schema = schema.or(scope.listed_schema_of(name)?);
         if let Some((key, view)) = scope.view_named(schema, name)? {
+            require_migrated(&key, &view)?;
             return Ok(Some(Found::Saved(key, view)));
         }
         let is_dropped = self.draft.edits.contains_key(name);
@@ -417,7 +425,6 @@ impl Execution<'_> {
     }
 
     fn move_to(&mut self, schema: &str, old: String, view: &SavedView) -> Result<(), Error> {
-        self.reader.scope.catalog.require(Feature::TableDefinitions)?;
         let (present, name) = view.address(&old);
         if view.is_temporary() || schema == TEMPORARY {
             return Err(invalid("a relation cannot be moved into or out of the temporary schema"));

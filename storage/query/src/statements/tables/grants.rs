@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use lakewright_catalog::command::PinViews;
-use lakewright_proto::{boxed, quote, Error, Feature};
+use lakewright_proto::{boxed, quote, Error};
 
 use super::execute::Execution;
 use super::Draft;
@@ -30,7 +30,6 @@ impl Execution<'_> {
                     return Err(invalid("a temporary table cannot be granted"))
                 }
                 Some(view) if self.draft.edits.contains_key(&key) => {
-                    self.reader.scope.catalog.require(Feature::TableEdits)?;
                     Arc::make_mut(view).grantees.extend(grantees.iter().cloned());
                 }
                 _ => {}
@@ -58,11 +57,9 @@ pub(super) fn check_beside_changes(
     after: &Views,
 ) -> Result<(), Error> {
     for statement in &draft.access {
-        if draft.silver.is_some()
-            || !statement.changes_privileges() && !scope.catalog.supports(Feature::TableRecords)?
-        {
+        if draft.silver.is_some() {
             return Err(invalid(
-                "a transaction cannot change both access rules and relations; run COMMIT first",
+                "a transaction cannot change both access rules and a Silver table; run COMMIT first",
             ));
         }
         let (table, column) = match &statement.step {

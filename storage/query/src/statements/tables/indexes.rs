@@ -3,14 +3,16 @@
 use std::sync::Arc;
 
 use futures::FutureExt as _;
-use lakewright_proto::{Error, ErrorCode, Feature};
+use lakewright_proto::{Error, ErrorCode};
 
+use super::columns::no_column;
 use super::definition::{CreateIndex, NewConstraint, Rule};
 use super::execute::{exists, Execution};
 use super::is_same_table;
 use crate::relations::tables::constraints::{column_named, column_uses};
 use crate::relations::tables::definition::{Constraint, Index, IndexPart};
 use crate::relations::tables::listing::free_name;
+use crate::relations::tables::sequences::same_schema;
 use crate::relations::views::saved::Pending;
 use crate::relations::views::SavedView;
 use crate::statements::views::statement::ViewName;
@@ -82,17 +84,33 @@ impl Execution<'_> {
             // dbt creates the indexes that it misses instead of refreshing the view.
             view.pending = Some(Pending::Query);
         }
-        let named = view.table.as_ref().zip(new.name.as_ref());
-        let is_known = named.is_some_and(|(table, name)| table.has_name(name));
+        let is_taken = match &new.name {
+            Some(name) => self.is_index_name_taken(&key, name)?,
+            None => false,
+        };
         self.put(key.clone(), view);
-        if !(is_known && new.if_not_exists) {
-            self.add_index(&key, new.name.as_ref(), &new.index).boxed().await?;
+        match &new.name {
+            Some(_) if is_taken && new.if_not_exists => Ok(()),
+            Some(name) if is_taken => Err(exists("relation", name)),
+            name => self.add_index(&key, name.as_ref(), &new.index).boxed().await.map(drop),
         }
-        Ok(())
     }
 
-    /// Returns the index's name. Release 1.0 accepts any index that is not unique, so one with the
-    /// name of another replaces it, and one that cannot exist is not recorded.
+    /// Returns whether a new index of a table cannot have a name. As in PostgreSQL, the indexes and
+    /// relations of a schema share their names.
+    fn is_index_name_taken(&self, key: &str, name: &str) -> Result<bool, Error> {
+        let schema = self.views.all[key].address(key).0;
+        let has_name = |(other, view): (&String, &Arc<SavedView>)| {
+            let Some(table) = &view.table else { return false };
+            let is_index =
+                table.has_index(name) || table.named.get(name).is_some_and(|own| own.is_primary);
+            other == key && table.has_name(name)
+                || is_index && same_schema(view.address(other).0, schema)
+        };
+        Ok(self.views.all.iter().any(has_name) || self.is_taken(schema, name)?)
+    }
+
+    /// Returns the index's name. The indexes of a materialized view are not recorded.
     pub(super) async fn add_index(
         &mut self,
         key: &str,
@@ -102,9 +120,10 @@ impl Execution<'_> {
         let view = &self.views.all[key];
         let name = name.cloned().unwrap_or_else(|| default_name(view, key, index));
         let mut columns = index.parts.iter().filter_map(|part| column_named(&part.sql));
-        let is_recorded = view.table.as_ref().is_some_and(|table| !table.named.contains_key(&name))
-            && columns.all(|column| view.position(&column).is_some())
-            && self.reader.scope.catalog.supports(Feature::TableDefinitions)?;
+        if let Some(column) = columns.find(|column| view.position(column).is_none()) {
+            return Err(no_column(key, &column));
+        }
+        let is_recorded = view.table.as_ref().is_some_and(|table| !table.named.contains_key(&name));
         if index.is_unique {
             let unique = NewConstraint {
                 name: Some(name.clone()),
@@ -159,6 +178,11 @@ impl Execution<'_> {
         let (keys, name) = self.tables_with_index(name)?;
         if keys.is_empty() && !if_exists {
             return Err(no_index(name));
+        }
+        for key in &keys {
+            if self.is_index_name_taken(key, new)? {
+                return Err(exists("relation", new));
+            }
         }
         keys.iter().try_for_each(|key| self.rename_constraint(key, name, new))
     }

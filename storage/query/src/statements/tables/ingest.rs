@@ -279,7 +279,7 @@ async fn convert(edit: &mut Edit<'_>, column: &str, values: ArrayRef) -> Result<
         Fitted::Stored(values) => return Ok(values),
         Fitted::Assigned(values) => values,
     };
-    edit.note_rounding(column, &values);
+    edit.require_places(column, &values)?;
     let (cast, count) = ([edit.table.assigned(column, "c0")], values.len());
     let computed =
         queries::compute(&edit.planner.scope, &cast, vec![values], count).boxed().await?;

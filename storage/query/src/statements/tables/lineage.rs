@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use futures::FutureExt as _;
-use lakewright_proto::{Error, Feature, Layer};
+use lakewright_proto::{Error, Layer};
 
 use super::queries::Query;
 use crate::planning::access::deriver;
@@ -139,10 +139,6 @@ pub(super) async fn remember(
     let (views, reads) =
         (planner.scope.saved_views()?, check::relations_in(planner, &sql, None).await?);
     let zone = planner.scope.session_settings.zone.as_deref().map(str::to_owned);
-    // An older node would repeat the query in UTC.
-    if zone.is_some() && !planner.scope.catalog.supports(Feature::QueryZones)? {
-        lineage.supply = Supply::Mixed;
-    }
     // The definitions that stand for its tables later have no such column.
     let needed = views.needed_by(&reads);
     if ctid::is_named(&sql) && needed.iter().any(|key| ctid::belongs_to(&views.all[key])) {

@@ -42,8 +42,8 @@ use std::sync::Arc;
 use lakewright_catalog::command::UnchangedTable;
 use lakewright_proto::Error;
 
+use crate::relations::tables::conflict;
 use crate::relations::tables::definition::{OnCommit, SavedTable};
-use crate::relations::tables::{conflict, files};
 use crate::relations::views::{SavedView, Views};
 use crate::statements::access::statement::AccessStatement;
 use sequences::edits::SequenceEdits;
@@ -61,11 +61,8 @@ type Entry = Option<Arc<SavedView>>;
 
 /// Returns whether two states of a table differ only in their rows and comments.
 fn is_same_table(a: &SavedView, b: &SavedView) -> bool {
-    let definition = |view: &SavedView| {
-        let mut table = SavedTable { revision: String::new(), ..view.table.clone()? };
-        table.sequences.values_mut().for_each(|last| *last = 0);
-        Some(table)
-    };
+    let definition =
+        |view: &SavedView| Some(SavedTable { revision: String::new(), ..view.table.clone()? });
     a.columns == b.columns && definition(a) == definition(b)
 }
 
@@ -113,29 +110,6 @@ impl Draft {
         self.is_empty() && self.temporary.is_empty()
     }
 
-    /// Returns the error of a `CREATE TABLE AS` or `INSERT` with which the commit will fail.
-    pub fn failure(&self) -> Option<&Error> {
-        self.edits.values().find_map(|(_, after)| after.as_ref()?.rows()?.failure.as_ref())
-    }
-
-    /// Returns the warnings of all statements so far.
-    pub fn warnings(&self) -> BTreeSet<String> {
-        let edited = self.edits.values().filter_map(|(_, after)| after.as_ref());
-        let mut warnings = BTreeSet::new();
-        for view in edited.chain(self.temporary.values()) {
-            for column in view.rows().into_iter().flat_map(|rows| &rows.rounded) {
-                warnings.insert(format!(
-                    "a value of {}.{column} was rounded to {} places; to keep more, declare a type \
-                     such as numeric(38, 30)",
-                    view.address("").1,
-                    files::PLAIN_SCALE
-                ));
-            }
-        }
-        warnings.extend(self.failure().map(|e| format!("COMMIT will fail: {}", e.message)));
-        warnings
-    }
-
     /// Drops the temporary tables.
     pub fn without_temporary(&self) -> Self {
         Self { temporary: BTreeMap::new(), ..self.clone() }
@@ -166,19 +140,11 @@ impl Draft {
             let mut after = after.clone();
             let is_unchanged = match (views.all.remove(key), before) {
                 (Some(mut now), Some(before)) => {
-                    if !before.has_serials() {
-                        SavedView::convert_serials(&mut now, key);
-                    }
                     let before = &indexes::rebase(before, &mut after, &mut now);
                     let only_rows = after.as_ref().is_some_and(|after| {
                         after.rows().is_some_and(|rows| rows.continues(key))
                             && is_same_table(before, after)
                     });
-                    if let Some(after) = after.as_mut().filter(|_| only_rows) {
-                        now.advance(
-                            &mut Arc::make_mut(after).table.get_or_insert_default().sequences,
-                        );
-                    }
                     now.sql == before.sql && now.table == before.table
                         || only_rows && is_same_table(before, &now)
                 }

@@ -13,12 +13,14 @@ use lakewright_storage::table::schemas::MIXED_MIDNIGHTS;
 use super::actions::watched_columns;
 use super::change::{Action, Assignments, Change, Main, Source, TableChange};
 use super::columns::numbered;
+use super::constants::arranged;
 use super::edit::Edit;
 use super::execute::{self, Execution};
 use super::queries::{self, Query};
 use super::steps::{arbiters, Steps};
 use super::with::{self, Changed, Parts};
 use super::{lineage, returning};
+use crate::planning::client::sequences::may_read_sequences;
 use crate::planning::planner::Planner;
 use crate::planning::stability::unstable_function;
 use crate::relations::tables::definition::SavedTable;
@@ -130,7 +132,6 @@ impl Execution<'_> {
         let query = edit.plan(&sql, &names).boxed().await?;
         let fields = query.fields(&names).await?;
         edit.rows.layout.define(&fields);
-        edit.defers_errors = true;
         if !has_rows {
             edit.table.declare_modifiers();
             edit.rows.lineage = Default::default();
@@ -232,12 +233,6 @@ impl Execution<'_> {
         let (mut holder, mut old) = (self.holder(&shown)?, candidates.unwrap_or(old));
         let all = match &change.action {
             Action::Insert { source, conflict: None, .. } => {
-                // Released programs cannot have sent the other forms.
-                edit.defers_errors = !matches!(source, Source::Copy(_))
-                    && !is_inner
-                    && earlier.is_none()
-                    && parts.changed.is_empty()
-                    && holder.is_none();
                 edit.returned = holder.take();
                 self.insert(&mut edit, &steps).boxed().await?;
                 Vec::new()
@@ -279,6 +274,12 @@ impl Execution<'_> {
         for step in &all {
             edit.run(step).boxed().await?;
         }
+        // The list is evaluated after all rows have taken their values.
+        if edit.count > 1 && change.returning.as_deref().is_some_and(may_read_sequences) {
+            return Err(invalid(
+                "RETURNING cannot call currval or lastval for several rows; return the column instead",
+            ));
+        }
         let table = edit.finish().boxed().await?;
         let mut returned = Vec::new();
         if let Some(holder) = edit.returned.take() {
@@ -290,7 +291,6 @@ impl Execution<'_> {
         }
         // A new table also records a query without rows, and a sequence its unused values.
         let is_changed = edit.count > 0
-            || edit.rows.failure.is_some()
             || table.table != before.table
             || before.rows().is_some()
             || earlier.is_some();
@@ -342,7 +342,8 @@ impl Execution<'_> {
         match source {
             Source::Values(rows) => {
                 let columns = steps.table.targets(listed, rows.first().map_or(0, Vec::len))?;
-                let rows = edit.evaluate(&columns, rows, overriding, with).boxed().await?;
+                let (columns, rows) = arranged(steps.table, columns, rows)?;
+                let rows = edit.evaluate(&columns, &rows, overriding, with).boxed().await?;
                 edit.append(&columns, rows, false).await
             }
             Source::Query { sql, .. } => {

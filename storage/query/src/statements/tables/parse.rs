@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use lakewright_proto::{Error, Feature};
+use lakewright_proto::Error;
 
 use super::change::Change;
 use super::clauses::{alter, index, table};
@@ -89,23 +89,6 @@ impl WriteStatement {
     /// Returns the query of the materialized view that the statement creates.
     pub fn stored_query(&self) -> Option<&str> {
         self.as_view()?.stored_query()
-    }
-
-    /// Returns the feature that the statement needs.
-    pub(super) fn feature(&self) -> Feature {
-        match &self.0 {
-            Write::Sequence(_) => Feature::Sequences,
-            Write::Change(change) if !change.is_plain_insert() => Feature::TableEdits,
-            Write::CreateTable(CreateTable { columns: Some(columns), .. })
-                if columns
-                    .all
-                    .iter()
-                    .any(|own| own.default.is_some() || own.generation.is_some()) =>
-            {
-                Feature::TableEdits
-            }
-            _ => Feature::SqlTables,
-        }
     }
 
     /// Parses a statement. Returns `None` if it is of another kind.

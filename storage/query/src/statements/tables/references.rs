@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use futures::FutureExt as _;
-use lakewright_proto::{boxed, quote, Error, ErrorCode, Feature};
+use lakewright_proto::{boxed, quote, Error, ErrorCode};
 use uuid::Uuid;
 
 use super::columns::{no_column, output, select_list};
@@ -76,7 +76,10 @@ impl Execution<'_> {
             };
             added.push(constraint.clone());
             let mut view = SavedView::clone(&self.views.all[key]);
-            let options = self.stored_options(&view, new.options)?;
+            let options = new.options;
+            if view.is_temporary() && options.timing == Timing::Deferred {
+                return Err(invalid("INITIALLY DEFERRED is not supported for a temporary table"));
+            }
             let stem = new.name.clone().unwrap_or_else(|| new.default_name(view.address(key).1));
             let Some(table) = &mut view.table else { continue };
             table.named.retain(|_, own| !self.views.has_ended(&own.constraint));
@@ -115,22 +118,6 @@ impl Execution<'_> {
         Ok(names)
     }
 
-    /// Returns the options that all nodes can enforce. Earlier releases accept only `RESTRICT`.
-    fn stored_options(
-        &self,
-        table: &SavedView,
-        options: ConstraintOptions,
-    ) -> Result<ConstraintOptions, Error> {
-        let (catalog, earlier) = (&self.reader.scope.catalog, options.without_restrict());
-        if table.is_temporary() && options.timing == Timing::Deferred {
-            return Err(invalid("INITIALLY DEFERRED is not supported for a temporary table"));
-        } else if earlier.is_default() && !catalog.supports(Feature::TableDefinitions)? {
-            return Ok(earlier);
-        }
-        catalog.require(Feature::TableDefinitions)?;
-        Ok(options)
-    }
-
     /// Finds the unique constraint that a new foreign key references.
     fn foreign_key(
         &mut self,
@@ -141,7 +128,6 @@ impl Execution<'_> {
     ) -> Result<Constraint, Error> {
         let ConstraintOptions { on_delete, on_update, .. } = options.without_restrict();
         let has_action = [on_delete, on_update] != [ReferentialAction::NoAction; 2];
-        self.reader.scope.catalog.require(Feature::TableEdits)?;
         // The table can reference itself.
         self.reader = self.reader.with_draft(self.views.clone())?;
         let ((parent_key, parent), child) = (self.table(parent)?, &self.views.all[key]);

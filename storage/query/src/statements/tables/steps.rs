@@ -5,6 +5,7 @@ use lakewright_proto::{quote, Error};
 
 use super::change::{Assignments, Clause, Effect, Match, OnConflict, TableChange};
 use super::columns::{is_default, select_list};
+use crate::planning::client::sequences::may_read_sequences;
 use crate::relations::tables::constraints::{canonical, column_uses};
 use crate::relations::tables::definition::Constraint;
 use crate::relations::tables::listing::ConstraintKind;
@@ -133,7 +134,8 @@ impl Steps<'_> {
                 columns.push(name);
             }
         }
-        for name in self.table.defaulted(&columns) {
+        let reads_sequences = may_read_sequences(&self.query(&values, from));
+        for name in self.table.defaulted(&columns, reads_sequences) {
             values.push(self.table.assigned(&name, "DEFAULT"));
             columns.push(name);
         }

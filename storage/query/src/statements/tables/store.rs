@@ -23,14 +23,11 @@ use super::{lineage, queries};
 use crate::planning::planner::Planner;
 use crate::relations::marts::Part;
 use crate::relations::scope::Scope;
-use crate::relations::tables::definition::SavedTable;
+use crate::relations::tables::definition::Constraint;
 use crate::relations::tables::files::{conform, with_build_columns, Layout};
 use crate::relations::tables::rows::{today, Rows};
 use crate::relations::tables::{conflict, numbering};
 use crate::relations::views::{SavedView, Views, DAY_COLUMN};
-
-/// An insert into a larger table does not copy it to a new day.
-const MAX_DAILY_COPY_BYTES: u64 = 64 << 20;
 
 /// The written rows of a table.
 #[derive(Clone)]
@@ -78,22 +75,6 @@ impl Views {
     }
 }
 
-/// Returns whether the change is an insert that must leave the table's earlier days unchanged,
-/// as released programs expect. Those could insert only into small tables of declared types.
-fn preserves_days(
-    scope: &Scope,
-    table: &Table,
-    view: &SavedView,
-    rows: &Rows,
-) -> Result<bool, Error> {
-    let only_inserts = rows.has_added() && rows.base.iter().all(|base| base.deleted.is_empty());
-    if !only_inserts || !view.table.as_ref().is_some_and(SavedTable::is_declared) {
-        return Ok(false);
-    }
-    let files = scope.files_at(table, table.version.max(scope.version))?;
-    Ok(files.iter().map(|own| own.file.size).sum::<u64>() <= MAX_DAILY_COPY_BYTES)
-}
-
 fn destination(
     scope: &Scope,
     before: &Views,
@@ -114,9 +95,7 @@ fn destination(
         let stored = decode_schema(key, &table.schema_ipc)?;
         let new = evolve(&stored, table.last_field_id, &wanted, table.files == 0);
         let is_kept = !before.drops_table(&*scope.saved_views()?, key);
-        let starts_day =
-            is_kept && build.date < today() && preserves_days(scope, &table, view, rows)?;
-        let is_incremental = rows.continues(key) && new.refused.is_empty() && !starts_day;
+        let is_incremental = rows.continues(key) && new.refused.is_empty();
         if is_incremental || is_kept {
             let date = if is_incremental { build.date } else { build.date.max(today()) };
             let layout = layout(table.id, date, new.schema);
@@ -235,7 +214,8 @@ pub(super) async fn check_keys(
     view: &SavedView,
     rows: &Rows,
 ) -> Result<(), Error> {
-    let (Some(base), keys) = (&rows.base, view.contended_keys()) else { return Ok(()) };
+    let Some(base) = &rows.base else { return Ok(()) };
+    let keys: Vec<_> = view.unique_keys().into_iter().map(Constraint::Unique).collect();
     if keys.is_empty() || planner.scope.committed(&base.key)?.0.version <= base.first_version {
         return Ok(());
     }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use futures::FutureExt as _;
 use lakewright_catalog::records::GoldInput;
-use lakewright_proto::{quote, Error, Feature};
+use lakewright_proto::{quote, Error};
 use roaring::RoaringTreemap;
 use xxhash_rust::xxh3::xxh3_64;
 
@@ -95,7 +95,6 @@ impl Execution<'_> {
                     format!("{} SELECT * FROM {name}", with.clause(&own))
                 }
                 Main::Table(change) => {
-                    self.reader.scope.catalog.require(Feature::TableEdits)?;
                     let clause = with.clause(&all);
                     let outcome = self.change_table(change, &clause, parts, true).boxed().await?;
                     let Some(query) = outcome.query else { continue };

@@ -1,6 +1,6 @@
 //! Divides a checked change between the pack of views and the records of tables.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use lakewright_catalog::command::RecordChange;
@@ -24,6 +24,20 @@ pub(crate) struct Footprint {
 }
 
 impl ViewChange {
+    /// Returns a change that stores definitions in another form, and so drops and builds nothing.
+    pub fn in_place(old: &Views, views: Views) -> Self {
+        Self {
+            views,
+            drops: Vec::new(),
+            builds: Vec::new(),
+            discarded: BTreeSet::new(),
+            renamed: BTreeMap::new(),
+            only_replaces: false,
+            old: old.clone(),
+            footprint: Footprint::default(),
+        }
+    }
+
     /// Returns the new content of the pack, or `None` if the pinned version can stay.
     pub fn pack_beside_records(&self) -> Option<Views> {
         let (old, new) = (self.old.outlined(), self.views.outlined());

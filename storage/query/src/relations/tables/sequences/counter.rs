@@ -127,9 +127,9 @@ fn unused(scope: &Scope) -> Result<Vec<String>, Error> {
         latest.sequences().into_iter().map(|own| own.sequence.counter.id).collect();
     let mut all: Vec<String> = counters.into_iter().map(|((_, id), _)| id).collect();
     all.retain(|id| !used.contains(id));
-    // The serial columns of earlier releases do not store the IDs of their counters.
+    // The `serial` columns that await their migration do not store the IDs of their counters.
     let has_serials = kept.iter().any(|definition| definition.contains("\"sequences\":"));
-    all.retain(|id| !(has_serials && id.starts_with(super::serial::COUNTER_PREFIX)));
+    all.retain(|id| !(has_serials && id.starts_with("serial")));
     all.retain(|id| kept.iter().all(|definition| !definition.contains(id.as_str())));
     all.truncate(MAX_UNUSED);
     Ok(all)

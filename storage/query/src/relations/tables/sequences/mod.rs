@@ -2,7 +2,6 @@
 //! catalog has only their counters, which no rollback affects.
 
 pub(crate) mod counter;
-mod serial;
 pub(crate) mod session;
 
 use lakewright_catalog::records::{SequencePosition, SequenceRule};
@@ -141,8 +140,6 @@ pub(crate) fn no_sequence(name: &str) -> Error {
 impl SavedTable {
     /// Moves a column's sequences to its new name, or drops them with it.
     pub(crate) fn move_sequences(&mut self, old: &str, new: Option<&String>) {
-        let last = self.sequences.remove(old);
-        self.sequences.extend(new.cloned().zip(last));
         for own in self.owned.iter_mut().filter(|own| own.column.as_deref() == Some(old)) {
             own.column = new.cloned();
         }
@@ -150,18 +147,16 @@ impl SavedTable {
     }
 
     /// Prepares the replacement of a column's default.
-    pub(crate) fn release_default(&mut self, column: &str) -> Result<(), Error> {
+    pub(crate) fn release_default(&self, column: &str) -> Result<(), Error> {
         if self.identity_of(column).is_some() {
             let message = format!("column {column} is an identity column; use DROP IDENTITY");
             return Err(invalid(message).because(reasons::SYNTAX, &[]));
         }
-        self.sequences.remove(column);
         Ok(())
     }
 
     /// Restarts the sequences that the table owns. A rollback undoes that.
     pub(crate) fn restart_sequences(&mut self) {
-        self.sequences.values_mut().for_each(|last| *last = 0);
         for own in &mut self.owned {
             own.counter = Counter::uncommitted(own.start);
         }
@@ -187,13 +182,21 @@ impl SavedView {
 
     /// Returns whether a column's default is the next value of a sequence.
     pub(crate) fn is_generated(&self, column: &str) -> bool {
-        self.generator(column).is_some() || self.is_serial(column)
+        self.generator(column).is_some()
     }
 
     /// Returns whether a sequence has any part in a column's default.
     pub(crate) fn uses_sequence(&self, column: &str) -> bool {
-        let sql = self.table.as_ref().and_then(|table| table.defaults.get(column));
-        sql.is_some_and(|sql| ids_in(sql).next().is_some()) || self.is_serial(column)
+        self.table.as_ref().is_some_and(|table| {
+            let is_default = |sql: &String| ids_in(sql).next().is_some();
+            table.defaults.get(column).is_some_and(is_default)
+                || table.sequences.contains_key(column)
+        })
+    }
+
+    /// Returns whether it has `serial` columns that await their migration.
+    pub fn has_serials(&self) -> bool {
+        self.table.as_ref().is_some_and(|table| !table.sequences.is_empty())
     }
 
     /// Fails if a statement cannot give a column any value but `DEFAULT`.
@@ -229,8 +232,7 @@ impl Views {
         let mut all: Vec<_> = free.filter(|own| matches(&own.sequence)).cloned().collect();
         for (key, view) in &self.all {
             let Some(table) = &view.table else { continue };
-            let serials = view.serial_sequences(key);
-            all.extend(table.owned.iter().chain(&serials).filter(|own| matches(own)).map(|own| {
+            all.extend(table.owned.iter().filter(|own| matches(own)).map(|own| {
                 let schema = view.address(key).0.to_owned();
                 Placed { schema, table: Some(key.clone()), sequence: own.clone() }
             }));
@@ -273,10 +275,7 @@ impl Views {
         name: impl Fn(&Placed) -> String,
     ) -> Option<String> {
         let view = self.all.get(key).filter(|view| view.identity(column).is_none())?;
-        let serials = view.serial_sequences(key);
-        let serial = serials.iter().find(|own| own.column.as_deref() == Some(column));
-        let stored = view.table.as_ref()?.defaults.get(column).cloned();
-        let stored = stored.or_else(|| serial.map(Sequence::default_sql))?;
+        let stored = view.table.as_ref()?.defaults.get(column)?.clone();
         let mut shown = stored.clone();
         for own in ids_in(&stored).filter_map(|id| self.sequence_with_id(id)) {
             let regclass = format!("{}::regclass", quote::literal(&name(&own)));
@@ -288,7 +287,7 @@ impl Views {
 
 /// Returns PostgreSQL's name for the sequence of a column, which has at most 63 bytes. A `number`
 /// above 0 distinguishes it from names that are taken.
-pub(crate) fn default_name(table: &str, column: &str, number: usize) -> String {
+pub fn default_name(table: &str, column: &str, number: usize) -> String {
     let suffix = if number == 0 { "seq".to_owned() } else { format!("seq{number}") };
     let (mut table, mut column) = (table.to_owned(), column.to_owned());
     while table.len() + column.len() + suffix.len() + 2 > 63 {

@@ -79,8 +79,6 @@ fn like(s: &mut Syntax<'_, '_>, position: usize) -> Result<Like, Error> {
         };
         included.retain(|option| !named.contains(option));
         included.extend(named.into_iter().filter(|_| includes));
-        // PostgreSQL always copies this, but programs for release 1.0 rely on a plain `LIKE` not to.
-        included.insert(Included::NotNull);
     }
 }
 

@@ -6,7 +6,7 @@ use datafusion::sql::sqlparser::ast::{Expr, Ident, ObjectName, Value};
 use datafusion::sql::sqlparser::dialect::GenericDialect;
 use datafusion::sql::sqlparser::parser::Parser;
 use datafusion::sql::sqlparser::tokenizer::Token;
-use lakewright_proto::{quote, reasons, Error, ErrorCode, Feature};
+use lakewright_proto::{quote, reasons, Error, ErrorCode};
 use lakewright_sql::walk::visit_expressions_mut;
 
 use super::options::{self, bad_option};
@@ -75,11 +75,6 @@ impl Execution<'_> {
         Generation { identity, options }: &Generation,
     ) -> Result<(), Error> {
         let scope = &self.reader.scope;
-        if identity.is_none() && !scope.catalog.supports(Feature::Sequences)? {
-            view.table.get_or_insert_default().sequences.insert(column.to_owned(), 0);
-            return Ok(());
-        }
-        scope.catalog.require(Feature::Sequences)?;
         check_identity_options(options, true)?;
         let kind = view.integer_type(column).ok_or_else(not_an_integer)?;
         if view.table.as_ref().is_some_and(|table| table.defaults.contains_key(column)) {
@@ -133,7 +128,6 @@ impl Execution<'_> {
         } else if !is_bound {
             return Ok(sql.to_owned());
         }
-        scope.catalog.require(Feature::Sequences)?;
         while let Expr::Nested(inner) = expr {
             expr = *inner;
         }
@@ -146,12 +140,8 @@ impl Execution<'_> {
         &self,
         source: &SavedView,
         view: &mut SavedView,
-        with_defaults: bool,
         with_identity: bool,
     ) -> Result<(), Error> {
-        if with_defaults && source.has_serials() {
-            self.reader.scope.catalog.require(Feature::Sequences)?;
-        }
         for own in source.table.iter().flat_map(|table| &table.owned) {
             let (Some(column), Some(_)) = (&own.column, own.identity) else { continue };
             view.table.get_or_insert_default().defaults.remove(column);

@@ -19,13 +19,10 @@ use crate::relations::views::SavedView;
 /// Takes the next values of a column for which [`SavedView::is_generated`] holds.
 pub(super) async fn take(
     scope: &Scope,
-    table: &mut SavedView,
+    table: &SavedView,
     column: &str,
     count: usize,
 ) -> Result<Int64Array, Error> {
-    if let Some(values) = table.next_serials(column, count) {
-        return Ok(Int64Array::from_iter_values(values));
-    }
     let id = table.generator(column).unwrap_or(column);
     // The scope lacks a sequence that the statement has just added to the table.
     let owned = table.table.iter().flat_map(|table| &table.owned).find(|own| own.id == id);
@@ -39,7 +36,7 @@ pub(super) async fn take(
 /// Adds the generated columns that new rows lack. The rows get their values in order.
 pub(super) async fn fill(
     scope: &Scope,
-    table: &mut SavedView,
+    table: &SavedView,
     rows: RecordBatch,
 ) -> Result<RecordBatch, Error> {
     let mut missing: Vec<String> = table.columns.iter().map(|(name, _)| name.clone()).collect();

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use lakewright_proto::{reasons, Error, ErrorCode, Feature};
+use lakewright_proto::{reasons, Error, ErrorCode};
 
 use super::options;
 use super::parse::{SequenceChange, SequenceOption, SequenceStatement};
@@ -43,7 +43,6 @@ impl Execution<'_> {
         if self.is_relation(&own.schema, &own.sequence.name)? {
             return Ok(false);
         }
-        self.reader.scope.catalog.require(Feature::Sequences)?;
         match actions {
             [Alteration::Owner(owner)] => self.find_owner(owner).map(drop)?,
             [Alteration::Rename(new)] => {
@@ -63,12 +62,11 @@ impl Execution<'_> {
     }
 
     /// Returns whether a sequence or any other relation has a name.
-    pub(super) fn is_taken(&self, schema: &str, name: &str) -> Result<bool, Error> {
+    pub(crate) fn is_taken(&self, schema: &str, name: &str) -> Result<bool, Error> {
         Ok(self.views.sequence_at(schema, name).is_some() || self.is_relation(schema, name)?)
     }
 
     pub(crate) fn change_sequence(&mut self, statement: &SequenceStatement) -> Result<(), Error> {
-        self.reader.scope.catalog.require(Feature::Sequences)?;
         match statement {
             SequenceStatement::Create { name, if_not_exists, options } => {
                 let (schema, name) = name.split(&self.reader.scope.slug)?;

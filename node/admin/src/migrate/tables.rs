@@ -1,0 +1,74 @@
+//! Converts the SQL tables of release 1.0 and earlier. Their definitions move from the pack of views
+//! to records, and each `serial` column gets a sequence in place of the counter in its definition.
+
+use std::sync::Arc;
+
+use futures::FutureExt as _;
+use lakewright_catalog::records::Tenant;
+use lakewright_proto::{Error, ErrorCode};
+use lakewright_query::tables::sequence_name;
+use lakewright_query::views::{SavedView, ViewChange, Views};
+use serde_json::{json, Value};
+use xxhash_rust::xxh3::xxh3_128;
+
+use crate::service::AdminService;
+
+/// Converts a tenant's tables. An undeleted table can need this again.
+pub(crate) async fn run(admin: &AdminService, tenant: &Tenant) -> Result<(), Error> {
+    let old = admin.views(tenant.id)?;
+    let mut new = Views::clone(&old);
+    for (key, view) in new.all.iter_mut().filter(|(_, view)| view.has_serials()) {
+        *view = Arc::new(with_sequences(key, view)?);
+    }
+    let is_in_pack = old.records.is_none() && old.all.values().any(|view| view.is_table());
+    if !is_in_pack && new.all == old.all {
+        return Ok(());
+    }
+    let change = ViewChange::in_place(&old, new);
+    let action = "convert the tables of an earlier release".to_owned();
+    let command = admin.prepare_pin(tenant.id, &change, Vec::new(), action).boxed().await?;
+    admin.commit_pin(&"node".into(), &change, command).boxed().await
+}
+
+/// Returns a table whose `serial` columns have sequences.
+fn with_sequences(key: &str, view: &SavedView) -> Result<SavedView, Error> {
+    let failed = |e: serde_json::Error| {
+        Error::new(ErrorCode::Internal, format!("cannot convert table {key}: {e}"))
+    };
+    let mut stored = serde_json::to_value(view).map_err(failed)?;
+    let name = stored["model"][1].as_str().unwrap_or(key).to_owned();
+    let counters = std::mem::replace(&mut stored["table"]["sequences"], json!({}));
+    let mut owned = stored["table"]["owned"].as_array().cloned().unwrap_or_default();
+    for (column, last) in counters.as_object().into_iter().flatten() {
+        let last = last.as_i64().unwrap_or_default();
+        // Release 1.1 derives the same IDs, and may already have counted under them.
+        let id = format!("{:032x}", xxh3_128(format!("{key}\0{column}\0{last}").as_bytes()));
+        let (kind, max) = integer_type(&stored, column);
+        owned.push(json!({
+            "id": format!("#{id}"),
+            "name": sequence_name(&name, column, 0),
+            "column": column,
+            "kind": kind,
+            "start": 1,
+            "rule": { "increment": 1, "min": 1, "max": max, "cycles": false },
+            "cache": 1,
+            "counter": {
+                "id": format!("serial{id}"),
+                "initial": { "value": last.max(1), "is_called": last > 0 },
+            },
+        }));
+        stored["table"]["defaults"][column] = format!("nextval('#{id}')").into();
+    }
+    stored["table"]["owned"] = owned.into();
+    serde_json::from_value(stored).map_err(failed)
+}
+
+/// Returns the stored name and the highest value of the type of a column's sequence.
+fn integer_type(table: &Value, column: &str) -> (&'static str, i64) {
+    let mut columns = table["columns"].as_array().into_iter().flatten();
+    match columns.find(|own| own[0] == column).and_then(|own| own[1].as_str()) {
+        Some("Int16") => ("Small", i16::MAX.into()),
+        Some("Int32") => ("Integer", i32::MAX.into()),
+        _ => ("Big", i64::MAX),
+    }
+}
