@@ -112,8 +112,9 @@ impl SqlSession {
 
     /// Waits at the read barrier before a statement.
     #[boxed]
-    pub async fn pass_barrier(&mut self) {
-        self.caller.who.is_stale = !self.service.current.try_catch_up().await;
+    pub async fn pass_barrier(&mut self) -> Result<(), Error> {
+        self.caller.who.is_stale = !self.service.current.admit_read().await?;
+        Ok(())
     }
 
     /// Fails if the token is no longer valid or its user may no longer query.

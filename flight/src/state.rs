@@ -7,8 +7,7 @@ use std::time::Duration;
 use arrow_array::RecordBatch;
 use async_trait::async_trait;
 use futures::stream::BoxStream;
-use lakewright_catalog::ReadCache;
-use lakewright_proto::{Error, Feature, Layer, NodeId, TenantId};
+use lakewright_proto::{Error, Layer, NodeId, TenantId};
 use lakewright_query::tables::{Draft, Target, WriteStatement, Written};
 use lakewright_query::views::ViewStatement;
 use lakewright_query::{QueryEngine, QuerySession};
@@ -25,7 +24,6 @@ use crate::execution::running::{FlightLimits, RunningQueries};
 use crate::execution::ticket::KeyRing;
 use crate::session::auth::{Authenticate, SqlUser};
 use crate::session::cache::Sessions;
-use crate::session::cookieless::Offers;
 use crate::session::drivers::Transactions;
 
 /// A barrier for linearizable reads.
@@ -34,8 +32,9 @@ pub trait ReadBarrier: Send + Sync + 'static {
     /// Waits until this node has every commit that any node acknowledged before.
     async fn catch_up(&self) -> Result<(), Error>;
 
-    /// Like [`Self::catch_up`], but gives up sooner, and at once if the node is known to be cut off.
-    async fn try_catch_up(&self) -> bool;
+    /// Like [`Self::catch_up`], before a read. Instead of failing, it returns `false` while an
+    /// operator lets the node serve without a leader.
+    async fn admit_read(&self) -> Result<bool, Error>;
 }
 
 /// The members of the cluster, to which calls are forwarded.
@@ -141,7 +140,6 @@ pub struct FlightParts {
 pub(crate) struct FlightState {
     pub(crate) node: NodeId,
     nodes: Option<Arc<dyn Nodes>>,
-    is_routed: ReadCache<(), bool>,
     /// Whether the node is about to stop, and lets others take its sessions.
     pub(crate) is_leaving: AtomicBool,
     pub(crate) engine: QueryEngine,
@@ -151,9 +149,6 @@ pub(crate) struct FlightState {
     pub(crate) keys: Arc<dyn KeyRing>,
     pub(crate) running: RunningQueries,
     pub(crate) sessions: Sessions,
-    pub(crate) offers: Offers,
-    /// Microseconds since 1970. `offers` has nothing older.
-    pub(crate) started_at: i64,
     pub(crate) transactions: Transactions,
     pub(crate) transaction_timeout: Duration,
     pub(crate) returned: ReturnedRows,
@@ -167,13 +162,6 @@ pub(crate) struct FlightState {
 }
 
 impl FlightState {
-    /// Returns whether all nodes accept forwarded calls and restore sessions.
-    pub(crate) fn is_routed(&self) -> bool {
-        let catalog = self.engine.catalog();
-        let read = || catalog.supports(Feature::SessionRouting).map(Some);
-        matches!(self.is_routed.get(catalog.store(), (), read), Ok(Some(true)))
-    }
-
     /// Returns the cluster if it has other members.
     pub(crate) fn other_nodes(&self) -> Option<&dyn Nodes> {
         self.nodes.as_deref().filter(|nodes| !nodes.is_alone())
@@ -192,7 +180,6 @@ impl From<FlightParts> for SqlService {
         let state = FlightState {
             node: parts.node,
             nodes: parts.nodes,
-            is_routed: ReadCache::default(),
             is_leaving: AtomicBool::new(false),
             engine: parts.engine,
             current: parts.current,
@@ -201,8 +188,6 @@ impl From<FlightParts> for SqlService {
             keys: parts.keys,
             running: RunningQueries::new(parts.limits, parts.in_progress),
             sessions: Sessions::default(),
-            offers: Offers::default(),
-            started_at: crate::execution::ticket::now(),
             transactions: Transactions::default(),
             transaction_timeout: parts.limits.transaction_timeout,
             returned: ReturnedRows::default(),

@@ -63,8 +63,8 @@ impl ReadBarrier for Alone {
         Ok(())
     }
 
-    async fn try_catch_up(&self) -> bool {
-        true
+    async fn admit_read(&self) -> Result<bool, Error> {
+        Ok(true)
     }
 }
 

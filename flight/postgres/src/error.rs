@@ -54,6 +54,7 @@ impl SqlState {
     pub(crate) const UNDEFINED_COLUMN: Self = Self("42703");
     pub(crate) const UNDEFINED_OBJECT: Self = Self("42704");
     pub(crate) const DUPLICATE_OBJECT: Self = Self("42710");
+    pub(crate) const DUPLICATE_TABLE: Self = Self("42P07");
     pub(crate) const GROUPING_ERROR: Self = Self("42803");
     pub(crate) const TYPE_MISMATCH: Self = Self("42804");
     pub(crate) const UNDEFINED_FUNCTION: Self = Self("42883");
@@ -253,6 +254,7 @@ impl From<Error> for SqlError {
             ErrorCode::InvalidArgument => refine(SqlState::INVALID_STATEMENT),
             ErrorCode::NotFound => refine(SqlState::UNDEFINED_OBJECT),
             ErrorCode::ResourceExhausted => refine(SqlState::INSUFFICIENT_RESOURCES),
+            ErrorCode::AlreadyExists if text.starts_with("relation ") => SqlState::DUPLICATE_TABLE,
             ErrorCode::AlreadyExists => SqlState::DUPLICATE_OBJECT,
             ErrorCode::Conflict | ErrorCode::Fenced => SqlState::SERIALIZATION_FAILURE,
             ErrorCode::Unmet => SqlState::PREREQUISITE_STATE,

@@ -8,7 +8,7 @@ use lakewright_flight::session::auth::Account;
 use lakewright_flight::{Options, SqlService, SqlSession};
 use lakewright_proto::{invalid, Error};
 use lakewright_query::activity::Client;
-use lakewright_query::{Backend, COMPATIBILITY};
+use lakewright_query::Backend;
 use parking_lot::Mutex;
 use pgwire::messages::startup::{
     Authentication, GssEncRequest, NegotiateProtocolVersion, SslRequest,
@@ -113,7 +113,7 @@ impl Listener {
         }
         let user = parameters.remove("user").unwrap_or_default();
         let database = parameters.remove("database").unwrap_or_default();
-        self.sql.pass_barrier().await;
+        self.sql.pass_barrier().await?;
         let mut session = self.authenticate(reader, writer, channel, &user, &database).await?;
         let admitted = self.admit(&mut session, channel, &user, database, parameters);
         session.record_login(admitted.as_ref().err().map(|e| invalid(e.message.as_str())).as_ref());
@@ -152,7 +152,6 @@ impl Listener {
             control: Box::new(UserControl { user: who.clone() }),
             effects: Mutex::default(),
         }));
-        options.set(slug, COMPATIBILITY, self.sql.is_compatible(who.tenant_id)?.then_some("on"))?;
         let switches = parse_switches(&parameters.remove("options").unwrap_or_default())?;
         for (name, value) in switches.into_iter().chain(parameters) {
             options.set(slug, &name.to_lowercase(), Some(&value))?;

@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use lakewright_proto::{boxed, invalid, Error, ErrorCode};
-use lakewright_query::{setting_notice, Effects, Level};
+use lakewright_query::{Effects, Level};
 
 use super::{Notice, SqlSession};
 use crate::session::command::SessionCommand;
@@ -151,7 +151,6 @@ impl SqlSession {
         if !is_local && !self.is_flight() {
             set(&mut state.on_commit)?;
         }
-        self.notices.extend(setting_notice(name, value.as_deref()).map(Notice::plain));
         Ok(())
     }
 
@@ -177,6 +176,8 @@ impl SqlSession {
         }
         self.service.set_modes(&self.caller, modes).await?;
         self.caller.transaction.state.lock().status = Status::Open;
+        // `now()` is the time of `BEGIN`, not that of the first query.
+        self.caller.transaction_time();
         Ok(())
     }
 

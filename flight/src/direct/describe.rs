@@ -78,10 +78,8 @@ impl SqlSession {
         derive: impl FnOnce(QuerySession, Planned) -> F,
     ) -> Result<T, Error> {
         let caller = self.current_caller()?;
-        let mut claims = self.service.new_claims(&caller, Use::Handle, sql.to_owned(), None, None);
-        let mut options = claims.options.clone();
-        // A statement that reads the clock is not kept, so the others serve later transactions.
-        options.block.now_us = None;
+        let claims = self.service.new_claims(&caller, Use::Handle, sql.to_owned(), None, None);
+        let options = claims.options.clone();
         let may_keep = sql.len() <= MAX_SQL_BYTES
             && self.draft().is_transparent()
             && options.settings.get("optional_optimizations").is_none_or(|value| value == "on");
@@ -91,7 +89,7 @@ impl SqlSession {
         if let Some(known) = find(kept, &context, sql).filter(|_| may_keep) {
             return Ok(known);
         }
-        self.service.await_first_builds(&caller, &mut claims).await?;
+        self.service.await_first_builds(&caller, &claims).await?;
         let query = self.service.open_session(&caller, &claims, None, None)?;
         let planned = query.plan(sql).await;
         self.service

@@ -74,9 +74,6 @@ impl SqlSession {
         caller: &Caller,
         step: Step,
     ) -> Result<QueryPermit, Error> {
-        if let Some(cookieless) = &caller.cookieless {
-            cookieless.check(&self.service.offers, caller.tenant_id)?;
-        }
         self.service.require_current(caller).await?;
         let timeout = self.options().statement_timeout().filter(|_| self.is_flight());
         self.service.running.admit_write(caller, step, self.statement.as_ref(), timeout).await

@@ -3,10 +3,10 @@
 use std::sync::Arc;
 
 use arrow_schema::SchemaRef;
-use lakewright_proto::{boxed, invalid, reasons, Error, ErrorCode};
+use lakewright_proto::{boxed, invalid, Error, ErrorCode};
 use lakewright_query::activity::Statement;
 use lakewright_query::tables::{Draft, Returned, WriteStatement};
-use lakewright_query::{QuerySession, SessionRequest, COMPATIBILITY};
+use lakewright_query::{QuerySession, SessionRequest};
 
 use super::{Notice, SqlSession};
 use crate::execution::running::Step;
@@ -80,34 +80,17 @@ impl SqlSession {
     #[boxed]
     pub async fn write(&mut self, statement: &WriteStatement) -> Result<Changed, Error> {
         self.check_usable()?;
-        let done = Box::pin(self.write_one(statement)).await;
-        done.map_err(|e| match e.code {
-            // Released clients expect the error of a read-only server.
-            ErrorCode::PermissionDenied
-                if !statement.changes_access() && !self.options().is_on(COMPATIBILITY) =>
-            {
-                invalid(e.message).because(reasons::READ_ONLY, &[])
-            }
-            _ => e,
-        })
+        Box::pin(self.write_one(statement)).await
     }
 
     async fn write_one(&mut self, statement: &WriteStatement) -> Result<Changed, Error> {
         self.statement.iter().for_each(Statement::keep);
         let (service, caller) = (Arc::clone(&self.service), self.current_caller()?);
         self.check_writer()?;
-        if let Some(cookieless) = caller.cookieless.as_ref().filter(|_| caller.is_in_doubt()) {
-            cookieless.report(&service.offers, caller.tenant_id);
-            return Err(needs_session("writing after SET or BEGIN"));
-        }
         self.check_known()?;
-        // Otherwise the check of roles refuses the statement, and audits that.
-        if caller.may_write || self.options().asks_for_read_only() {
-            self.options().require_writable()?;
-        }
+        self.options().require_writable()?;
         let _slot = self.admit_write(&caller, Step::Statement).await?;
         service.pin_snapshot(&caller).await?;
-        service.renew_snapshot(&caller)?;
         let claims = service.new_claims(&caller, Use::Ticket, String::new(), None, None);
         let reader = service.open_session(&caller, &claims, None, None)?;
         let (first, draft) = (claims.options.schema, self.draft());
@@ -120,14 +103,9 @@ impl SqlSession {
         if let Some(logged) = self.statement.as_ref().filter(|_| !written.sources.is_empty()) {
             logged.reads(&written.sources);
         }
-        if let Some(e) = written.draft.failure().filter(|_| !self.defers_errors(statement)) {
-            return Err(e.clone());
-        }
         if written.draft != *draft {
             self.hold().await?;
         }
-        let warnings = &written.draft.warnings() - &draft.warnings();
-        self.notices.extend(warnings.into_iter().map(Notice::warning));
         if statement.stored_query().is_some() && claims.options.zone.is_some() {
             let zone = claims.options.get(&caller.slug, "timezone").unwrap_or_default();
             let message = format!("stored rows are computed in UTC, not in time zone {zone}");
@@ -135,14 +113,6 @@ impl SqlSession {
         }
         caller.transaction.state.lock().set_draft(Arc::new(written.draft));
         Ok(Changed { rows: written.rows, returned: written.returned })
-    }
-
-    /// Returns whether invalid rows fail `COMMIT`, as released PostgreSQL clients expect in a block.
-    fn defers_errors(&self, statement: &WriteStatement) -> bool {
-        let chosen = self.options().settings.get("defer_write_errors").map(|value| value == "on");
-        chosen.unwrap_or(!self.is_flight())
-            && self.status() != Status::Idle
-            && !statement.returns_rows()
     }
 
     /// Commits the changes that were made outside a transaction block, or discards them if that
@@ -158,7 +128,7 @@ impl SqlSession {
         // Temporary tables belong to the session, whose own transaction keeps them.
         let home = Some(Arc::clone(&self.caller.state.transaction))
             .filter(|_| transaction.origin != Origin::Session && !is_same(&temporary, &start));
-        if home.is_some() && (self.caller.state.is_detached || self.caller.cookieless.is_some()) {
+        if home.is_some() && self.caller.state.is_detached {
             return Err(needs_session("a temporary table"));
         }
         if home.as_ref().is_some_and(|home| !is_same(&home.state.lock().draft(), &start)) {

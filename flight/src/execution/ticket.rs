@@ -71,9 +71,9 @@ pub(crate) struct Claims {
     /// Whether the node that planned it may already be running it.
     #[serde(default)]
     pub(crate) is_polled: bool,
-    /// The session that was offered with it, if `options` are those of a proxy's connection.
+    /// The value of `now()`, in microseconds since the Unix epoch.
     #[serde(default)]
-    pub(crate) offered: Option<Uuid>,
+    pub(crate) now_us: Option<i64>,
     /// The tenant.
     pub(crate) tenant: TenantId,
     /// The user.

@@ -60,7 +60,7 @@ pub struct SqlUser {
     pub may_send: bool,
     /// Whether the user may change tables or access rules on the PostgreSQL listener.
     pub may_write: bool,
-    /// Whether the node could not catch up with its leader before it authenticated the user.
+    /// Whether the node authenticated the user without its leader, as an operator has allowed.
     pub is_stale: bool,
     /// How the user is connected.
     pub client: Client,

@@ -13,7 +13,6 @@ use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tonic::transport::server::Connected;
 
 use super::auth::SqlUser;
-use super::cookieless::ClientKey;
 use super::located::id_on;
 use super::options::Options;
 use super::store::Session;
@@ -22,16 +21,12 @@ use super::store::Session;
 /// on each call.
 const MAX_USERS: usize = 64;
 
-/// Maximum number of sessions for the clients of a proxy's connection.
-const MAX_CLIENTS: usize = 1_000;
-
 type Users = HashMap<(TenantId, UserId), Arc<Session>>;
 
-/// The sessions of one connection, by user or, if it is a proxy's, by client.
+/// The sessions of one connection, by user.
 #[derive(Clone, Default)]
 pub(crate) struct Connection {
     users: Arc<Mutex<Users>>,
-    clients: Arc<Mutex<HashMap<ClientKey, Arc<Session>>>>,
     pub(crate) address: Option<SocketAddr>,
     pub(crate) is_console: bool,
 }
@@ -58,22 +53,6 @@ impl Connection {
             users.insert(key, Arc::clone(&new));
         }
         new
-    }
-
-    /// Returns or creates the session of a proxy's client, and whether it is new.
-    pub(crate) fn proxied_session(&self, client: ClientKey, node: NodeId) -> (Arc<Session>, bool) {
-        let mut clients = self.clients.lock();
-        if let Some(known) = clients.get(&client).filter(|known| !known.is_closed()) {
-            return (Arc::clone(known), false);
-        }
-        if clients.len() >= MAX_CLIENTS {
-            clients.retain(|_, session| session.is_changed());
-        }
-        let new = Arc::new(Session::new(id_on(node), Options::default()));
-        if clients.len() < MAX_CLIENTS {
-            clients.insert(client, Arc::clone(&new));
-        }
-        (new, true)
     }
 }
 

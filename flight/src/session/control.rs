@@ -102,6 +102,8 @@ pub(crate) struct State {
     /// The start of the transaction, which may be implicit.
     pub(crate) start: Checkpoint,
     savepoints: Vec<Savepoint>,
+    /// The value of `now()`, from the transaction's first statement on.
+    pub(crate) now_us: Option<i64>,
     /// The options after login, which `RESET` restores.
     pub(crate) defaults: Options,
     pub(crate) on_commit: Options,
@@ -151,6 +153,7 @@ impl State {
     /// Makes the present state the start of the next transaction.
     pub(crate) fn restart(&mut self, options: Options, status: Status) {
         self.savepoints.clear();
+        self.now_us = None;
         let status = if self.is_last { Status::Failed } else { status };
         (self.status, self.lasting, self.hold, self.has_expired) = (status, 0, None, false);
         self.start = self.checkpoint(options);

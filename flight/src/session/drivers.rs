@@ -42,12 +42,12 @@ impl Transactions {
         let is_free = |series: &Uuid| self.get(caller.tenant_id, caller.user_id, *series).is_none();
         let series = ended.filter(is_free).unwrap_or_else(Uuid::new_v4);
         let id = TransactionId { series, own: Uuid::now_v7(), node };
-        self.open(caller, id);
+        self.open(caller, id, None);
         id
     }
 
     /// Makes the transaction with this ID the one that the caller's driver is in.
-    pub(crate) fn open(&self, caller: &Caller, id: TransactionId) {
+    pub(crate) fn open(&self, caller: &Caller, id: TransactionId, now_us: Option<i64>) {
         let mut all = self.0.lock();
         let open = &mut all.entry(caller.tenant_id).or_default().open;
         let is_held = |entry: &Entry| entry.transaction.state.lock().hold.is_some();
@@ -61,6 +61,7 @@ impl Transactions {
             }
         }
         let transaction = Transaction::beside(&caller.state.transaction, Origin::Driver(id));
+        transaction.state.lock().now_us = now_us;
         *caller.state.begun.lock() = Some(id);
         let session = Arc::downgrade(&caller.state);
         let entry = Entry { transaction, session, used: Instant::now() };

@@ -5,7 +5,6 @@ pub(crate) mod cache;
 pub(crate) mod command;
 pub(crate) mod connection;
 pub mod control;
-pub(crate) mod cookieless;
 pub(crate) mod drivers;
 pub(crate) mod dropped;
 pub(crate) mod located;

@@ -9,7 +9,7 @@ use std::time::Duration;
 use arrow_array::{RecordBatch, StringArray};
 use arrow_schema::{DataType, Field, Schema, SchemaRef};
 use lakewright_proto::{reasons, Error, ErrorCode, Layer};
-use lakewright_query::{posix_zone, Backend, Level, Requirements, SessionSettings, COMPATIBILITY};
+use lakewright_query::{posix_zone, Backend, Level, Requirements, SessionSettings};
 use serde::{Deserialize, Serialize};
 
 use super::transaction::{Block, Modes};
@@ -33,7 +33,7 @@ pub struct Options {
     /// How long a query may run, in milliseconds.
     #[serde(default)]
     pub(crate) timeout: Option<u64>,
-    /// PostgreSQL compatibility settings by name.
+    /// PostgreSQL's settings by name.
     #[serde(default)]
     pub(crate) settings: BTreeMap<String, String>,
     /// Whether a transaction has begun.
@@ -99,18 +99,9 @@ impl Options {
         Modes { snapshot: None, ..self.block.modes }
     }
 
-    /// Returns whether the client has asked for writes to be rejected.
-    pub(crate) fn asks_for_read_only(&self) -> bool {
-        let by_setting = self.is_on(READ_ONLY) || self.is_on(TRANSACTION_READ_ONLY);
-        self.block.modes.is_read_only.unwrap_or(by_setting)
-    }
-
-    /// Returns `default_transaction_read_only`. The listener starts with `on` for a user who cannot
-    /// write, so that clients can select it as a read-only server.
+    /// Returns `default_transaction_read_only`.
     pub fn is_read_only_by_default(&self) -> bool {
-        let is_reader = self.backend().is_some_and(|backend| !backend.may_write);
-        let initial = is_reader && !self.is_on(COMPATIBILITY);
-        self.settings.get(READ_ONLY).map_or(initial, |value| value == "on")
+        self.is_on(READ_ONLY)
     }
 
     /// Returns `transaction_read_only`.
@@ -128,15 +119,8 @@ impl Options {
         Err(Error::new(ErrorCode::InvalidArgument, message).because(reasons::READ_ONLY, &[]))
     }
 
-    pub(crate) fn is_on(&self, name: &str) -> bool {
+    fn is_on(&self, name: &str) -> bool {
         self.settings.get(name).is_some_and(|value| value == "on")
-    }
-
-    /// Returns whether the transaction reads one snapshot although the client did not ask for that.
-    pub(crate) fn has_implicit_snapshot(&self) -> bool {
-        self.snapshot.is_some()
-            && self.block.modes.level.is_none()
-            && !self.settings.contains_key(ISOLATION)
     }
 
     /// Returns the connection, on the PostgreSQL listener.
@@ -195,10 +179,7 @@ impl Options {
             "require_freshness" => {
                 self.require.freshness = value.map(parse_duration).transpose()?
             }
-            "timezone" => {
-                let is_posix = self.backend.is_some() && self.is_on(COMPATIBILITY);
-                self.zone = value.map(|v| values::time_zone(v, is_posix)).transpose()?.flatten();
-            }
+            "timezone" => self.zone = value.map(values::time_zone).transpose()?.flatten(),
             // Drivers use several spellings, and `SQL_ASCII` requests no conversion.
             "client_encoding" if value.is_some_and(is_utf8) => {
                 self.settings_set(name, Some("UTF8".to_owned()))?
@@ -256,10 +237,7 @@ impl Options {
     /// Returns the isolation level of a new transaction block.
     pub(crate) fn default_level(&self) -> Level {
         let chosen = self.settings.get(ISOLATION).and_then(|name| isolation(name).ok());
-        chosen.unwrap_or(match self.is_on(COMPATIBILITY) {
-            true => Level::ReadCommitted,
-            false => Level::RepeatableRead,
-        })
+        chosen.unwrap_or(Level::ReadCommitted)
     }
 
     /// Returns the level at which statements run. Outside a block, each has its own snapshot.
@@ -282,7 +260,7 @@ impl Options {
         let current = if self.transaction { self.level() } else { self.default_level() };
         for (name, level) in [(ISOLATION, self.default_level()), ("transaction_isolation", current)]
         {
-            if level != Level::RepeatableRead {
+            if level != Level::ReadCommitted {
                 settings.insert(name.to_owned(), level.name().to_owned());
             }
         }
@@ -302,7 +280,6 @@ impl Options {
             timeout: self.statement_timeout().filter(|_| !is_postgres),
             is_postgres,
             backend: self.backend.clone(),
-            has_implicit_snapshot: self.has_implicit_snapshot(),
             settings,
             ..SessionSettings::default()
         }
@@ -316,8 +293,7 @@ impl Options {
             "fresh" => self.fresh.then(|| "true".to_owned()),
             "require_quality" => self.require.quality.map(|q| q.to_string()),
             "require_freshness" => self.require.freshness.map(|us| format!("{}s", us as f64 / 1e6)),
-            "timezone" if self.backend.is_some() => self.zone.as_deref().map(posix_zone),
-            "timezone" => self.zone.clone(),
+            "timezone" => self.zone.as_deref().map(posix_zone),
             "statement_timeout" => self.timeout.map(|ms| ms.to_string()),
             "search_path" if self.backend.is_none() || !self.settings.contains_key(name) => {
                 self.get(catalog, "schema")

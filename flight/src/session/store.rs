@@ -8,12 +8,12 @@ use lakewright_proto::{invalid, reasons, Error};
 use lakewright_query::tables::Draft;
 use lakewright_query::tables::SequenceValues;
 use lakewright_query::Passport;
+use lakewright_storage::clock::now_us;
 use parking_lot::Mutex;
 use uuid::Uuid;
 
 use super::auth::SqlUser;
-use super::control::{State, Status, Transaction, TransactionId};
-use super::cookieless::{Cookieless, Loss};
+use super::control::{Origin, State, Status, Transaction, TransactionId};
 use super::dropped::PendingDrops;
 use super::options::Options;
 use super::transaction::Block;
@@ -41,12 +41,10 @@ pub(crate) struct Session {
     pub(crate) has_loose_ingestion: AtomicBool,
     /// The series of the transaction that the driver has just ended, which the next continues.
     pub(crate) ended_series: Mutex<Option<Uuid>>,
-    /// Whether it lasts for one call, because the client's session is on another node.
+    /// Whether it lasts for one call, because its client presents none or has it on another node.
     pub(crate) is_detached: bool,
     /// Whether its client has changed it, and so is offered a cookie.
     pub(crate) has_cookie: AtomicBool,
-    /// Whether the current call has run a session command, even one without effect.
-    pub(crate) has_new_command: AtomicBool,
     is_closed: AtomicBool,
 }
 
@@ -61,7 +59,8 @@ pub(crate) fn needs_session(what: &str) -> Error {
     invalid(format!(
         "{what} needs a session, and a call that arrives through a proxy or another node has none \
          unless its client returns cookies; enable them (in ADBC, \
-         adbc.flight.sql.rpc.with_cookie_middleware) or, if they are enabled, repeat the call"
+         adbc.flight.sql.rpc.with_cookie_middleware), and repeat the call or send the cookie \
+         lakewright_session=new with the first call"
     ))
 }
 
@@ -81,7 +80,6 @@ impl Session {
             ended_series: Mutex::default(),
             is_detached: false,
             has_cookie: AtomicBool::new(false),
-            has_new_command: AtomicBool::new(false),
             is_closed: AtomicBool::new(false),
         }
     }
@@ -98,16 +96,10 @@ impl Session {
         has_block || has_drop || is_in_use(&self.transaction.state.lock())
     }
 
-    /// Returns whether it differs from a new session.
-    pub(crate) fn is_changed(&self) -> bool {
-        self.is_bound() || self.options() != Options::default()
-    }
-
     /// Follows a statement that may have changed the options from `before`. If the session ends with
     /// the call, the change is refused, so that it is never dropped silently.
     pub(crate) fn require_lasting(&self, before: &Options) -> Result<(), Error> {
         self.has_cookie.store(true, Ordering::Relaxed);
-        self.has_new_command.store(true, Ordering::Relaxed);
         if !self.is_detached || self.options() == *before {
             return Ok(());
         }
@@ -211,8 +203,6 @@ pub(crate) struct Caller {
     pub(crate) transaction: Arc<Transaction>,
     /// Whether the call has given up the right to change anything.
     pub(crate) is_read_only: bool,
-    /// Set for a call through a proxy that names no session.
-    pub(crate) cookieless: Option<Arc<Cookieless>>,
     /// The token, if a stale node has accepted it, so that it can be checked again.
     pub(crate) stale_token: Option<Arc<str>>,
 }
@@ -220,20 +210,7 @@ pub(crate) struct Caller {
 impl Caller {
     pub(crate) fn new(who: SqlUser, state: Arc<Session>) -> Self {
         let transaction = Arc::clone(&state.transaction);
-        Self { who, transaction, state, is_read_only: false, cookieless: None, stale_token: None }
-    }
-
-    /// Returns the caller in the session that it is offered, unless the call already runs there.
-    pub(crate) fn as_offered(&self) -> Option<Self> {
-        let offered = &self.cookieless.as_ref()?.offered;
-        (offered.id != self.state.id).then(|| Self::new(self.who.clone(), Arc::clone(offered)))
-    }
-
-    /// Returns whether the call may have another client's options or block, or lack its own.
-    pub(crate) fn is_in_doubt(&self) -> bool {
-        self.cookieless
-            .as_ref()
-            .is_some_and(|own| own.loss != Loss::None || self.state.is_changed())
+        Self { who, transaction, state, is_read_only: false, stale_token: None }
     }
 
     /// Fails if the call has given up the right to change anything.
@@ -243,6 +220,17 @@ impl Caller {
         }
         let message = "the call is read-only, because it has the header lakewright-read-only";
         Err(invalid(message).because(reasons::READ_ONLY, &[]))
+    }
+
+    /// Returns the value of `now()`, which the first statement of a transaction fixes.
+    pub(crate) fn transaction_time(&self) -> i64 {
+        let is_flight = self.state.options.lock().backend.is_none();
+        let mut state = self.transaction.state.lock();
+        // Outside a block, the concurrent queries of a Flight SQL session are separate transactions.
+        if is_flight && self.transaction.origin == Origin::Session && state.status == Status::Idle {
+            return now_us();
+        }
+        *state.now_us.get_or_insert_with(now_us)
     }
 
     /// Returns the uncommitted changes and the temporary tables.

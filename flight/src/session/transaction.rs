@@ -17,8 +17,6 @@ pub struct Modes {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Block {
     pub(crate) modes: Modes,
-    /// The value of `now()`, if it is fixed.
-    pub(crate) now_us: Option<i64>,
     /// Whether a query has read the snapshot.
     pub(crate) has_read: bool,
     /// Whether the level is `SERIALIZABLE`, by its modes or by default.

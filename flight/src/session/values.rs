@@ -13,13 +13,12 @@ pub(super) fn search_path(path: &str) -> Vec<String> {
     names.collect()
 }
 
-/// Parses a time zone. POSIX offsets such as `<+02>-02` count west of Greenwich, and so does `+02:00`
-/// if `is_posix`.
-pub(super) fn time_zone(text: &str, is_posix: bool) -> Result<Option<String>, SetOptionError> {
+/// Parses a time zone. POSIX offsets such as `<+02>-02` and `+02:00` count west of Greenwich.
+pub(super) fn time_zone(text: &str) -> Result<Option<String>, SetOptionError> {
     let upper = text.trim().to_uppercase();
     let named = ["GMT", "UTC"].iter().find_map(|name| upper.strip_prefix(name));
     let west = upper.strip_prefix('<').and_then(|rest| Some(rest.split_once('>')?.1)).or(named);
-    let west = west.or((is_posix && upper.contains(':')).then_some(upper.as_str()));
+    let west = west.or(upper.contains(':').then_some(upper.as_str()));
     let east = match (upper.strip_prefix("INTERVAL"), west.filter(|west| !west.is_empty())) {
         (Some(east), _) => east.trim_matches([' ', '\'']).to_owned(),
         (None, Some(west)) => match west.strip_prefix('-') {

@@ -103,9 +103,6 @@ impl FlightState {
             }
             SET_SESSION_OPTIONS => {
                 let request = SessionOptions::decode(action.body).map_err(decode_error)?;
-                if let Some(offered) = caller.as_offered() {
-                    self.set_options(&offered, request.clone())?;
-                }
                 self.set_options(caller, request)
             }
             GET_SESSION_OPTIONS => {
@@ -153,8 +150,6 @@ impl FlightState {
                     INVALID_VALUE
                 };
                 errors.insert(name, OptionError { value });
-            } else if let Some(notice) = lakewright_query::setting_notice(&name, value.as_deref()) {
-                caller.state.defer_notice(notice);
             }
         }
         caller.state.require_lasting(&before)?;

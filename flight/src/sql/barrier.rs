@@ -5,21 +5,17 @@ use std::task::{Context, Poll};
 
 use futures::future::BoxFuture;
 use lakewright_proto::{Error, ErrorCode};
-use tonic::codegen::http::Request;
+use tonic::body::Body;
+use tonic::codegen::http::{Request, Response};
 use tonic::codegen::Service;
 use tonic::server::NamedService;
-use tonic::Extensions;
+use tonic::{Extensions, Status};
 
 use crate::session::connection::Connection;
 use crate::session::store::Caller;
 use crate::state::FlightState;
 
-/// The notice of a query whose node could not catch up.
-pub(super) const STALE_NOTICE: &str = "this node cannot reach the cluster's leader or is far \
-    behind it, so the result may lack recent changes; use another node, or set fresh = true to get \
-    an error instead";
-
-/// Marks a call whose node could not catch up.
+/// Marks a call that the node serves without a leader.
 #[derive(Clone)]
 pub(super) struct Stale;
 
@@ -42,7 +38,7 @@ impl<S: NamedService> NamedService for Current<S> {
 
 impl<S, B> Service<Request<B>> for Current<S>
 where
-    S: Service<Request<B>> + Clone + Send + 'static,
+    S: Service<Request<B>, Response = Response<Body>> + Clone + Send + 'static,
     S::Future: Send,
     B: Send + 'static,
 {
@@ -65,7 +61,9 @@ where
             *address = state.proxies.client(*address, &head.headers);
         }
         Box::pin(async move {
-            state.pass_barrier(&mut head.extensions).await;
+            if let Err(e) = state.pass_barrier(&mut head.extensions).await {
+                return Ok(Status::from(e).into_http());
+            }
             inner.call(Request::from_parts(head, body)).await
         })
     }
@@ -73,15 +71,16 @@ where
 
 impl FlightState {
     /// Waits at the barrier, and records the outcome in the call.
-    pub(super) async fn pass_barrier(&self, call: &mut Extensions) {
-        match self.current.try_catch_up().await {
+    pub(super) async fn pass_barrier(&self, call: &mut Extensions) -> Result<(), Error> {
+        match self.current.admit_read().await? {
             true => call.remove::<Stale>(),
             false => call.insert(Stale),
         };
+        Ok(())
     }
 
-    /// Precedes work that must not be stale. If the barrier gave up, it fails unless the node can
-    /// catch up now and the caller then still has the privileges with which it was admitted.
+    /// Precedes work that must not be stale. If the call was admitted without a leader, it fails
+    /// unless the node can catch up now and the caller then still has the same privileges.
     pub(crate) async fn require_current(&self, who: &Caller) -> Result<(), Error> {
         if !who.is_stale {
             return Ok(());

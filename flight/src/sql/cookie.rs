@@ -21,7 +21,7 @@ use crate::session::options::Options;
 use crate::session::store::{Caller, Session};
 use crate::state::FlightState;
 
-/// The cookie with the session's ID. It is all that earlier releases know.
+/// Flight SQL's standard cookie, which has the session's ID.
 const ID_COOKIE: &str = "arrow_flight_session_id";
 /// The cookie with the copy. A client can send the value `new` to say that it keeps cookies.
 const COPY_COOKIE: &str = "lakewright_session";
@@ -40,6 +40,9 @@ pub(super) struct Saved {
     pub(super) begun: Option<TransactionId>,
     /// Whether that transaction is open and has done nothing, so that another node can continue it.
     pub(super) is_begun_empty: bool,
+    /// That transaction's value of `now()`.
+    #[serde(default)]
+    pub(super) now_us: Option<i64>,
     ended_series: Option<Uuid>,
     has_loose_ingestion: bool,
     dropped_table: Option<String>,
@@ -56,6 +59,7 @@ impl Saved {
         let begun = *session.begun.lock();
         let open = begun
             .and_then(|id| state.transactions.get(caller.tenant_id, caller.user_id, id.series));
+        let open = open.filter(|own| own.id() == begun);
         let ended_series = *session.ended_series.lock();
         let dropped_table = session.dropped.lock().sql_table.clone();
         Self {
@@ -64,7 +68,8 @@ impl Saved {
             user: caller.user_id,
             options,
             begun,
-            is_begun_empty: open.is_some_and(|own| own.id() == begun && own.is_empty()),
+            is_begun_empty: open.as_ref().is_some_and(|own| own.is_empty()),
+            now_us: open.and_then(|own| own.state.lock().now_us),
             ended_series,
             has_loose_ingestion: session.has_loose_ingestion.load(Ordering::Relaxed),
             dropped_table,

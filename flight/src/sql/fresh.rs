@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use lakewright_proto::{boxed, Error, Layer};
+use lakewright_proto::{boxed, Error, ErrorCode, Layer};
 use lakewright_query::text::Template;
 use lakewright_query::Passport;
 
@@ -16,31 +16,24 @@ use crate::state::FlightState;
 /// How long a query waits for its marts.
 const MAX_MART_WAIT: Duration = Duration::from_secs(60);
 
-/// What became of the marts of a query. Released programs read a mart that is behind without an
-/// error, so that only causes a notice.
-#[derive(Default)]
-pub(crate) struct Awaited {
-    /// Why marts may be behind.
-    notices: Vec<String>,
-    /// The marts that a transaction reads at an earlier version.
-    in_snapshot: Vec<(Layer, String)>,
-}
+/// Marts by layer and name.
+type Marts = Vec<(Layer, String)>;
 
-impl Awaited {
-    /// Returns the notices for a query with this passport.
-    pub(crate) fn notices(mut self, passport: &Passport) -> Vec<String> {
-        for table in &passport.tables {
-            let (layer, name) = (table.layer, table.table.trim_end_matches("__days"));
-            let is_read =
-                self.in_snapshot.iter().any(|own| (own.0, own.1.as_str()) == (layer, name));
-            if is_read && table.build.as_ref().is_some_and(|build| build.stale) {
-                self.notices.push(format!(
-                    "{layer}.{name} is out of date in this transaction's snapshot; run COMMIT first"
-                ));
-            }
+/// Fails if a query reads one of these marts, and it is out of date in the query's snapshot.
+pub(super) fn require_built(marts: &[(Layer, String)], passport: &Passport) -> Result<(), Error> {
+    for table in &passport.tables {
+        let name = table.table.trim_end_matches("__days");
+        let is_listed = marts.iter().any(|(layer, mart)| *layer == table.layer && mart == name);
+        if is_listed && table.build.as_ref().is_some_and(|build| build.stale) {
+            let message = format!(
+                "{}.{name} is out of date in this transaction's snapshot; end the transaction, or \
+                 set fresh = false to read its earlier rows",
+                table.layer
+            );
+            return Err(Error::new(ErrorCode::Unmet, message));
         }
-        self.notices
     }
+    Ok(())
 }
 
 /// Returns whether the client has asked for a snapshot that can no longer move.
@@ -48,17 +41,18 @@ fn has_fixed_snapshot(options: &Options) -> bool {
     let is_open = options.backend.is_some()
         && !options.block.has_read
         && options.block.modes.snapshot.is_none();
-    options.snapshot.is_some() && !options.has_implicit_snapshot() && !is_open
+    options.snapshot.is_some() && !is_open
 }
 
 impl FlightState {
-    /// Does what `fresh` requires before a query, and updates the snapshot in `claims`.
+    /// Builds the outdated marts of a query. Returns those that it must read at its transaction's
+    /// snapshot instead, for [`require_built`].
     #[boxed]
     pub(crate) async fn await_marts(
         &self,
         caller: &Caller,
-        claims: &mut Claims,
-    ) -> Result<Awaited, Error> {
+        claims: &Claims,
+    ) -> Result<Marts, Error> {
         self.require_current(caller).await?;
         let marts = self.marts_read(caller, claims).await;
         self.make_current(caller, claims, marts).await
@@ -68,20 +62,24 @@ impl FlightState {
     pub(super) async fn await_marts_unplanned(
         &self,
         caller: &Caller,
-        claims: &mut Claims,
+        claims: &Claims,
     ) -> Result<(), Error> {
-        if claims.options.fresh {
-            let awaited = self.await_marts(caller, claims).await?;
-            awaited.notices.iter().for_each(|notice| caller.state.defer_notice(notice));
+        if !claims.options.fresh {
+            return Ok(());
         }
-        Ok(())
+        let in_snapshot = self.await_marts(caller, claims).await?;
+        if in_snapshot.is_empty() {
+            return Ok(());
+        }
+        let ready = Box::pin(self.plan_and_bind(caller, claims, None)).await?;
+        require_built(&in_snapshot, &ready.passport)
     }
 
     /// Waits for the marts without which the query of a `fresh` session cannot be described.
     pub(crate) async fn await_first_builds(
         &self,
         caller: &Caller,
-        claims: &mut Claims,
+        claims: &Claims,
     ) -> Result<(), Error> {
         if !claims.options.fresh || caller.is_stale {
             return Ok(());
@@ -96,7 +94,7 @@ impl FlightState {
 
     /// Returns nothing for a query that has an error, which its planning then reports.
     #[boxed]
-    async fn marts_read(&self, caller: &Caller, claims: &Claims) -> Vec<(Layer, String)> {
+    async fn marts_read(&self, caller: &Caller, claims: &Claims) -> Marts {
         let found = async {
             let query = self.open_session(caller, claims, Some(self.engine.version()?), None)?;
             match (query.marts_read(&claims.sql).await, &claims.parameters) {
@@ -117,43 +115,40 @@ impl FlightState {
     async fn make_current(
         &self,
         caller: &Caller,
-        claims: &mut Claims,
-        marts: Vec<(Layer, String)>,
-    ) -> Result<Awaited, Error> {
+        claims: &Claims,
+        marts: Marts,
+    ) -> Result<Marts, Error> {
         let Some(builder) = self.views.as_ref().filter(|_| !marts.is_empty()) else {
-            return Ok(Awaited::default());
+            return Ok(Vec::new());
         };
         if has_fixed_snapshot(&claims.options) {
-            return Ok(Awaited { notices: Vec::new(), in_snapshot: marts });
+            return Ok(marts);
         }
         // The query needs the rest of its time.
         let limit = claims.options.statement_timeout().filter(|timeout| !timeout.is_zero());
         let limit = limit.map_or(MAX_MART_WAIT, |timeout| MAX_MART_WAIT.min(timeout / 2));
         let build = tokio::time::timeout(limit, builder.make_current(caller.tenant_id, &marts));
-        let behind = |why: &str| {
-            let notice = |(layer, name): &(Layer, String)| {
-                format!("{layer}.{name} may be out of date, because {why}")
-            };
-            marts.iter().map(notice).collect()
-        };
-        // An error can quote values that the reader may not see.
-        let notices: Vec<String> = match self.stopping.run_until_cancelled(build).await {
-            Some(Ok(Ok(failed))) => failed
-                .iter()
-                .map(|name| format!("{name} is out of date, because it cannot be built (see `lakewright mart list`)"))
-                .collect(),
-            Some(Ok(Err(_))) | None => behind("this node cannot build it now"),
-            Some(Err(_)) => behind(&format!("its build did not finish within {limit:?}")),
-        };
-        let mut in_snapshot = Vec::new();
-        if claims.options.has_implicit_snapshot() {
-            let version = self.engine.version()?;
-            self.renew_snapshot(caller)?;
-            claims.options = caller.state.options();
-            if claims.options.snapshot.is_some_and(|snapshot| snapshot < version) {
-                in_snapshot = marts;
+        let all: Vec<_> = marts.iter().map(|(layer, name)| format!("{layer}.{name}")).collect();
+        // The build's error can quote values that the reader may not see.
+        let (code, names, cause) = match self.stopping.run_until_cancelled(build).await {
+            Some(Ok(Ok(failed))) if failed.is_empty() => return Ok(Vec::new()),
+            Some(Ok(Ok(failed))) => (
+                ErrorCode::Unmet,
+                failed,
+                "the build fails (see `lakewright mart list`)".to_owned(),
+            ),
+            Some(Ok(Err(_))) | None => {
+                (ErrorCode::Unavailable, all, "this node cannot build marts now".to_owned())
             }
-        }
-        Ok(Awaited { notices, in_snapshot })
+            Some(Err(_)) => {
+                (ErrorCode::Unmet, all, format!("the build did not finish within {limit:?}"))
+            }
+        };
+        let message = format!(
+            "cannot bring {} up to date, because {cause}; repeat the query later, or set fresh = \
+             false to read the earlier rows",
+            names.join(", ")
+        );
+        Err(Error::new(code, message))
     }
 }

@@ -223,8 +223,8 @@ impl FlightSql {
         self.parts.require_current(caller).await?;
         caller.check_read_only()?;
         let visit = r.extensions().get::<Arc<Visit>>();
-        let is_anonymous = caller.cookieless.is_some()
-            || caller.state.is_detached && visit.is_some_and(|own| own.presented.id.is_none());
+        let is_anonymous =
+            caller.state.is_detached && visit.is_some_and(|own| own.presented.id.is_none());
         let is_loose = is_adbc(&r) && !matches!(caller.transaction.origin, Origin::Driver(_));
         let count = match self.parts.route(caller, &ingestion)? {
             Route::Silver => {

@@ -2,8 +2,6 @@
 
 use std::sync::Arc;
 
-use lakewright_catalog::keyspace::Tenants;
-use lakewright_catalog::Read as _;
 use lakewright_proto::{boxed, Error, ErrorCode, TenantId};
 use lakewright_query::activity::{self, Client};
 use tonic::{Request, Status};
@@ -58,8 +56,8 @@ impl FlightSql {
 impl SqlService {
     /// Waits at the read barrier before a login.
     #[boxed]
-    pub async fn pass_barrier(&self) {
-        self.state.current.try_catch_up().await;
+    pub async fn pass_barrier(&self) -> Result<(), Error> {
+        self.state.current.admit_read().await.map(drop)
     }
 
     /// Records a refused login under the token's owner or, without one, the claimed account.
@@ -77,18 +75,12 @@ impl SqlService {
     #[boxed]
     pub async fn cancel_backend(&self, pid: i32, secret: i32) {
         let activity = self.state.engine.activity();
-        if !activity.cancel_by_key(pid, secret) && self.state.is_routed() {
+        if !activity.cancel_by_key(pid, secret) {
             // The protocol has no response to a cancel request.
             let _ = activity
                 .ask(TenantId(Uuid::nil()), activity::Request::CancelByKey { pid, secret })
                 .await;
         }
-    }
-
-    /// Returns a tenant's default for `postgres_compatibility`.
-    pub fn is_compatible(&self, tenant: TenantId) -> Result<bool, Error> {
-        let record = self.state.engine.catalog().view().get::<Tenants>(&tenant)?;
-        Ok(record.is_some_and(|tenant| tenant.postgres_compatibility))
     }
 
     /// Returns whether an account logs in with SCRAM.

@@ -10,8 +10,7 @@ use lakewright_query::text::Template;
 use lakewright_query::{Passport, Planned, QuerySession, SessionRequest, ShortText};
 use uuid::Uuid;
 
-use super::barrier::STALE_NOTICE;
-use super::fresh::Awaited;
+use super::fresh::require_built;
 use crate::execution::parameters;
 use crate::execution::plan_cache::{is_reusable, PlannedQuery};
 use crate::execution::ticket::{now, Claims, Use, NEVER, TICKET_LIFE};
@@ -29,9 +28,9 @@ impl FlightState {
     ) -> Result<PlannedQuery, Error> {
         caller.transaction.check_usable()?;
         self.engine.record_query_start(caller.tenant_id);
-        let awaited = match claims.options.fresh {
+        let in_snapshot = match claims.options.fresh {
             true => self.await_marts(caller, claims).await?,
-            false => Awaited::default(),
+            false => Vec::new(),
         };
         if claims.options.snapshot.is_some() && !claims.options.block.has_read {
             self.pin_snapshot(caller).await?;
@@ -44,16 +43,11 @@ impl FlightState {
         // A plan that reads uncommitted changes is not kept.
         let handle = handle.filter(|_| claims.revision.is_none());
         let is_plain = claims.parameters.is_none() && claims.revision.is_none();
-        let mut ready = match is_plain.then(|| ShortText::parse(&claims.sql)).flatten() {
+        let ready = match is_plain.then(|| ShortText::parse(&claims.sql)).flatten() {
             Some(text) => Box::pin(self.plan_short(caller, claims, handle, text)).await?,
             None => self.plan_general(caller, claims, handle).await?,
         };
-        if caller.is_stale && !claims.options.fresh {
-            Arc::make_mut(&mut ready.passport).notices.push(STALE_NOTICE.to_owned());
-        }
-        for notice in awaited.notices(&ready.passport) {
-            Arc::make_mut(&mut ready.passport).notices.push(notice);
-        }
+        require_built(&in_snapshot, &ready.passport)?;
         caller.note_query(&ready).map(|()| ready)
     }
 
@@ -85,8 +79,6 @@ impl FlightState {
             || ready.query.version() != version
             || ready.query.tenant() != caller.tenant_id
             || !ready.is_for(caller)
-            // The passport must report a snapshot that has become outdated.
-            || options.has_implicit_snapshot() && version != self.engine.version()?
             // Views can change while a transaction keeps its version.
             || options.snapshot.is_some() && ready.query.views()?.may_be_read_by(&claims.sql)
         {
@@ -129,7 +121,7 @@ impl FlightState {
             first: options.schema,
             last,
             session_settings,
-            now_us: options.block.now_us,
+            now_us: claims.now_us,
             ..SessionRequest::default()
         };
         self.open_with_draft(caller, ask).map_err(|e| match (e.code, options.snapshot) {
@@ -182,7 +174,6 @@ impl FlightState {
         parameters: Option<Bytes>,
         version: Option<u64>,
     ) -> Claims {
-        let offered = session.as_offered().filter(|_| session.state.is_changed());
         Claims {
             purpose,
             query: id_on(self.node),
@@ -194,7 +185,7 @@ impl FlightState {
             revision: session.transaction.state.lock().revision,
             returned: None,
             is_polled: false,
-            offered: offered.map(|offered| offered.state.id),
+            now_us: Some(session.transaction_time()),
             tenant: session.tenant_id,
             user: session.user_id,
             principal: session.principal.clone(),

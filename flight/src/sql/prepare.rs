@@ -66,10 +66,10 @@ impl FlightSql {
         caller: &Caller,
         sql: String,
     ) -> Result<ActionCreatePreparedStatementResult, Error> {
-        let mut claims = self.parts.new_claims(caller, Use::Handle, sql, None, None);
+        let claims = self.parts.new_claims(caller, Use::Handle, sql, None, None);
         let (dataset_schema, parameter_schema) = match self.classify(caller, &claims.sql)? {
             Command::Query => {
-                self.parts.await_first_builds(caller, &mut claims).await?;
+                self.parts.await_first_builds(caller, &claims).await?;
                 self.parts.prepare_query(caller, &claims).await?
             }
             Command::Write(statement) => {
@@ -186,10 +186,7 @@ impl FlightState {
     ) -> Result<(Bytes, Bytes), Error> {
         caller.transaction.check_usable()?;
         let is_shared = claims.options.has_default_dates() && claims.revision.is_none();
-        let constant = self.plans.constant(caller.tenant_id, &claims.sql).filter(|constant| {
-            let release = self.engine.catalog().view().compatibility(caller.tenant_id);
-            is_shared && release.ok() == Some(constant.ready.query.compatibility())
-        });
+        let constant = self.plans.constant(caller.tenant_id, &claims.sql).filter(|_| is_shared);
         if let Some(constant) = constant {
             self.plans.keep(claims.query, claims.options.clone(), constant.ready);
             return Ok(constant.schemas);

@@ -89,7 +89,7 @@ impl QueryExchange {
 
     /// Executes the query and encodes its result, preceded by the schema the first time.
     async fn execute(&mut self, rows: &RecordBatch) -> Result<Vec<FlightData>, Status> {
-        self.service.parts.pass_barrier(self.call.extensions_mut()).await;
+        self.service.parts.pass_barrier(self.call.extensions_mut()).await?;
         let caller = self.service.caller(&self.call)?;
         let started =
             self.service.parts.execute_exchange(&caller, &self.sql, self.handle, rows).await?;

@@ -137,12 +137,7 @@ impl FlightSql {
     ) -> Result<Outcome, Error> {
         let mut call = self.call(caller, sql, Some(&command)).await;
         let before = caller.state.options();
-        let offered = caller.as_offered().map(|offered| (offered, command.clone()));
         let done = call.session.change(command).await;
-        if let Some((offered, command)) = offered.filter(|_| done.is_ok()) {
-            // This can fail only if the statement follows others, whose client ignores the cookie.
-            let _ = SqlSession::of_call(&self.parts, offered).change(command).await;
-        }
         let done = done.and_then(|_| caller.state.require_lasting(&before));
         call.end(done.map(|()| Changed::default())).await
     }
@@ -165,7 +160,7 @@ impl FlightSql {
                 _ => Box::pin(call.session.write_for_flight(sql, statement)).await,
             },
         };
-        // No released program can have relied on continuing after these.
+        // The later statements would build on rows that are missing.
         if counts_rows(statement) && done.as_ref().is_err_and(|e| !e.is(reasons::READ_ONLY)) {
             call.transaction.abort();
         }

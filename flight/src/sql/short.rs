@@ -22,9 +22,7 @@ impl FlightState {
     ) -> Result<PlannedQuery, Error> {
         // Read first, so that a plan is never older than its version.
         let version = self.engine.version()?;
-        let mut options = claims.options.clone();
-        // A short statement does not read the clock, so its plan serves later transactions.
-        options.block.now_us = None;
+        let options = claims.options.clone();
         let key = (caller.state.id, text.pattern.clone());
         let kept = self.plans.short(&key).filter(|kept| {
             kept.version == version && kept.options == options && kept.user == caller.who

@@ -3,10 +3,9 @@
 use std::collections::BTreeSet;
 
 use lakewright_proto::{Error, ErrorCode};
-use lakewright_query::{Level, QuerySession, COMPATIBILITY};
+use lakewright_query::{Level, QuerySession};
 
 use crate::execution::plan_cache::PlannedQuery;
-use crate::execution::ticket::now;
 use crate::session::control::Status;
 use crate::session::store::Caller;
 use crate::session::transaction::{Block, Modes};
@@ -17,7 +16,7 @@ impl FlightState {
     pub(crate) async fn set_modes(&self, caller: &Caller, new: Modes) -> Result<(), Error> {
         let session = &caller.state;
         let options = session.options();
-        let Block { modes: old, now_us, has_read, .. } = options.block;
+        let Block { modes: old, has_read, .. } = options.block;
         let modes = Modes {
             level: new.level.or(old.level),
             is_read_only: new.is_read_only.or(old.is_read_only),
@@ -38,9 +37,7 @@ impl FlightState {
             None => Some(self.latest(caller, options.fresh).await?),
             known => known,
         };
-        let now_us =
-            now_us.or((options.backend.is_some() && options.is_on(COMPATIBILITY)).then(now));
-        session.transact(Some(Block { modes, now_us, has_read, is_serializable }), snapshot);
+        session.transact(Some(Block { modes, has_read, is_serializable }), snapshot);
         Ok(())
     }
 
@@ -55,16 +52,6 @@ impl FlightState {
                 None => self.latest(caller, options.fresh).await?,
             };
             session.transact(Some(Block { has_read: true, ..options.block }), Some(version));
-        }
-        Ok(())
-    }
-
-    /// Lets a write see the latest data if the client has not asked for a snapshot, and if that
-    /// contradicts nothing that it has read.
-    pub(crate) fn renew_snapshot(&self, caller: &Caller) -> Result<(), Error> {
-        if caller.state.options().has_implicit_snapshot() {
-            caller.transaction.reads.move_snapshot(self.engine.catalog(), caller.tenant_id)?;
-            caller.follow_snapshot();
         }
         Ok(())
     }

@@ -129,8 +129,8 @@ impl FlightState {
     ) -> Result<i64, Error> {
         caller.transaction.check_usable()?;
         let parameters = rows.map(parameters::encode).transpose()?;
-        let mut claims = self.new_claims(caller, Use::Ticket, sql, parameters, None);
-        self.await_marts_unplanned(caller, &mut claims).await?;
+        let claims = self.new_claims(caller, Use::Ticket, sql, parameters, None);
+        self.await_marts_unplanned(caller, &claims).await?;
         let mut batches = with_metrics(self.start_query(caller, &claims).await?, &caller.slug);
         let mut count = 0;
         while let Some(batch) = batches.try_next().await? {

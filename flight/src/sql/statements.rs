@@ -24,7 +24,6 @@ use crate::execution::result_stream::{self, with_metrics, DataStream};
 use crate::execution::ticket::{now, open, sign, system_time, Claims, Use, TICKET_LIFE};
 use crate::session::auth::SqlUser;
 use crate::session::command::{Command, SessionCommand};
-use crate::session::located::node_of;
 use crate::session::options;
 use crate::session::store::Caller;
 use crate::state::FlightState;
@@ -88,10 +87,7 @@ impl FlightSql {
                 notices = outcome.notices;
                 count = counts_rows(&statement).then_some(outcome.changed.rows);
                 claims.returned = Some(parts.returned.keep(caller.tenant_id, returned)?);
-                // Only nodes of earlier releases need the text, and they know only views.
-                if statement.as_view().is_none() {
-                    claims.sql.clear();
-                }
+                claims.sql.clear();
                 schema
             }
         };
@@ -110,7 +106,7 @@ impl FlightSql {
         caller: &Caller,
         claims: Claims,
     ) -> Result<Response<DataStream>, Status> {
-        let mut claims =
+        let claims =
             self.parts.new_claims(caller, Use::Ticket, claims.sql, claims.parameters, None);
         caller.transaction.check_usable()?;
         if let Command::Write(statement) = self.classify(caller, &claims.sql)? {
@@ -122,7 +118,7 @@ impl FlightSql {
             }
             self.write(caller, &claims.sql, &statement, None).await?;
         }
-        self.parts.await_marts_unplanned(caller, &mut claims).await?;
+        self.parts.await_marts_unplanned(caller, &claims).await?;
         self.parts.execute(caller, claims).await
     }
 }
@@ -206,10 +202,6 @@ impl FlightState {
         ticket: &[u8],
     ) -> Result<Response<DataStream>, Status> {
         let claims = open(self.keys.as_ref(), Use::Ticket, caller, ticket, now())?;
-        let is_foreign = node_of(claims.query) != self.node && caller.state.is_changed();
-        if let Some(cookieless) = caller.cookieless.as_ref().filter(|_| is_foreign) {
-            return Err(cookieless.abandon(&self.offers, caller.tenant_id, &caller.state).into());
-        }
         self.execute(&self.resume(caller, &claims), claims).await
     }
 
@@ -244,11 +236,6 @@ impl FlightState {
         if let Some(rows) = self.finished(caller, &claims)? {
             return Ok(result_stream::batches(rows.schema, rows.batches));
         }
-        // The client returns cookies after all, so the ticket has another client's options.
-        let claims = match claims.offered == Some(caller.state.id) {
-            true => self.new_claims(caller, Use::Ticket, claims.sql, claims.parameters, None),
-            false => claims,
-        };
         let started = match self.polled_queries.take(claims.query).await {
             Some(started) => started,
             None => self.start_query(caller, &claims).await,

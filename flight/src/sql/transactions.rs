@@ -20,8 +20,6 @@ use crate::session::control::{Origin, Transaction, TransactionId};
 use crate::session::store::Caller;
 use crate::state::FlightState;
 
-/// The ID that nodes of earlier releases give to every transaction.
-const EARLIER_ID: &[u8] = b"read";
 /// How long the catalog certainly remembers that a transaction has written.
 pub(super) const MARK_LIFE: Duration = Duration::from_secs(23 * 3_600);
 /// The values of `EndSavepoint`, which arrow-flight does not export.
@@ -31,7 +29,6 @@ const ROLLBACK: i32 = 2;
 pub(super) fn decode(id: &[u8]) -> Result<TransactionId, Error> {
     let (ids, node) = id.as_chunks();
     let (series, own, node) = match (ids, node.try_into()) {
-        _ if id == EARLIER_ID => (Uuid::nil(), Uuid::nil(), 0),
         ([series, own], Ok(node)) => {
             (Uuid::from_bytes(*series), Uuid::from_bytes(*own), u64::from_be_bytes(node))
         }
@@ -131,10 +128,6 @@ impl FlightSql {
     /// Clients without autocommit begin a transaction on connect and may keep it for days, so each
     /// query reads the latest version.
     pub(super) fn begin_transaction(&self, caller: &Caller) -> Bytes {
-        caller.state.dropped.lock().has_transaction = true;
-        // The clients of a proxy's connection must not continue each other's series.
-        let offered = caller.as_offered();
-        let caller = offered.as_ref().unwrap_or(caller);
         caller.state.dropped.lock().has_transaction = true;
         caller.state.has_loose_ingestion.store(false, Ordering::Relaxed);
         let id = self.parts.transactions.begin(caller, self.parts.node);

@@ -1,12 +1,11 @@
 //! Finds the session of a call, and adds its cookies to the response.
 
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Weak};
+use std::sync::Arc;
 use std::time::Duration;
 
-use lakewright_proto::{CommandId, Error, ErrorCode, TenantId};
+use lakewright_proto::{CommandId, Error, ErrorCode};
 use parking_lot::Mutex;
-use sha2::{Digest as _, Sha256};
 use tonic::codegen::http::header::USER_AGENT;
 use tonic::codegen::http::request::Parts;
 use tonic::codegen::http::HeaderMap;
@@ -20,7 +19,6 @@ use crate::execution::ticket::now;
 use crate::session::auth::SqlUser;
 use crate::session::cache::ClientCopy;
 use crate::session::connection::Connection;
-use crate::session::cookieless::{self, ClientKey, Cookieless, Loss, News};
 use crate::session::located::{id_on, node_of};
 use crate::session::options::Options;
 use crate::session::store::{Caller, Session};
@@ -47,12 +45,8 @@ pub(super) struct Visit {
     pub(super) method: String,
     pub(super) presented: Presented,
     pub(super) hop: Option<Hop>,
-    /// Whether all nodes restore sessions and accept forwarded calls.
-    pub(super) is_routed: bool,
     /// Whether the connection says nothing about the client.
     pub(super) is_proxied: bool,
-    /// The digest of the headers that describe the client of a proxied call without cookies.
-    description: Option<Sha256>,
     is_adbc: bool,
     /// Whether routing has found that the call sends a table.
     pub(super) is_bulk: AtomicBool,
@@ -60,8 +54,6 @@ pub(super) struct Visit {
     /// The outcome of the authentication that routing needed, for the handler.
     pub(super) login: Mutex<Option<Result<SqlUser, Status>>>,
     caller: Mutex<Option<Caller>>,
-    /// The offered session whose cookie this call is the first to return, and its client.
-    claimed: Mutex<Option<(ClientKey, Uuid)>>,
 }
 
 pub(crate) fn is_proxied(headers: &HeaderMap) -> bool {
@@ -80,30 +72,19 @@ fn is_older(saved: &Saved, age: Duration) -> bool {
 }
 
 impl Visit {
-    pub(super) fn new(state: &FlightState, head: &Parts) -> Self {
-        let (headers, is_routed) = (&head.headers, state.is_routed());
+    pub(super) fn new(head: &Parts) -> Self {
+        let headers = &head.headers;
         let agent = headers.get(USER_AGENT).and_then(|agent| agent.to_str().ok());
-        let presented = Presented::read(headers);
-        let is_proxied = is_routed && is_proxied(headers);
-        let is_cookieless = is_proxied && presented.id.is_none() && !presented.keeps_copy;
-        let description = is_cookieless.then(|| {
-            let names = PROXY_HEADERS.into_iter().chain(["user-agent"]);
-            let lines = names.flat_map(|name| headers.get_all(name));
-            lines.fold(Sha256::new(), |digest, line| digest.chain_update(line).chain_update("\n"))
-        });
         Self {
             method: head.uri.path().rsplit('/').next().unwrap_or_default().to_owned(),
-            presented,
+            presented: Presented::read(headers),
             hop: head.extensions.get().cloned(),
-            is_routed,
-            is_proxied,
-            description,
+            is_proxied: is_proxied(headers),
             is_adbc: agent.is_some_and(|agent| agent.contains("ADBC")),
             is_bulk: AtomicBool::new(false),
             connection: head.extensions.get().cloned(),
             login: Mutex::default(),
             caller: Mutex::default(),
-            claimed: Mutex::default(),
         }
     }
 
@@ -125,65 +106,11 @@ impl Visit {
     /// are never lost silently.
     pub(super) fn caller(&self, state: &FlightState, who: SqlUser) -> Result<Caller, Error> {
         let mut known = self.caller.lock();
-        let description = self.description.as_ref().filter(|_| self.hop.is_none());
-        let (session, cookieless) = match (&*known, description) {
-            (Some(caller), _) if !caller.state.is_closed() => {
-                (Arc::clone(&caller.state), caller.cookieless.clone())
-            }
-            (_, Some(description)) => {
-                let (session, cookieless) = self.offer(state, &who, description.clone())?;
-                (session, Some(Arc::new(cookieless)))
-            }
-            (_, None) => (self.find(state, &who)?, None),
+        let session = match &*known {
+            Some(caller) if !caller.state.is_closed() => Arc::clone(&caller.state),
+            _ => self.find(state, &who)?,
         };
-        let (tenant, id) = (who.tenant_id, self.presented.id);
-        if let Some((client, id)) = id.and_then(|id| state.offers.client_of(tenant, id)).zip(id) {
-            state.offers.apply(tenant, News::Claimed(id), Weak::new());
-            *self.claimed.lock() = Some((client, id));
-        }
-        let caller = known.insert(Caller { cookieless, ..Caller::new(who, session) });
-        // A client that returns cookies has received some with its ticket.
-        if let Some(own) = caller.cookieless.as_ref().filter(|_| self.is_stream()) {
-            own.check(&state.offers, tenant)?;
-            if own.loss == Loss::Possible {
-                own.report(&state.offers, tenant);
-                caller.state.defer_notice(cookieless::NOTICE);
-            }
-        }
-        Ok(caller.clone())
-    }
-
-    /// Returns what the other nodes must know before the client has its response.
-    pub(super) fn news(&self) -> Option<(TenantId, ClientKey, News)> {
-        let known = self.caller.lock();
-        let caller = known.as_ref()?;
-        let (client, news) = match &caller.cookieless {
-            Some(own) => (own.client, (*own.news.lock())?),
-            None => self.claimed.lock().map(|(client, id)| (client, News::Claimed(id)))?,
-        };
-        Some((caller.tenant_id, client, news))
-    }
-
-    /// Returns the session of a proxied call without cookies.
-    fn offer(
-        &self,
-        state: &FlightState,
-        who: &SqlUser,
-        description: Sha256,
-    ) -> Result<(Arc<Session>, Cookieless), Error> {
-        let token = who.client.token.map(|token| token.0).unwrap_or_default();
-        let digest = description.chain_update(who.user_id.0).chain_update(token);
-        let client = ClientKey(digest.finalize().into());
-        let offered = Arc::new(Session::new(id_on(state.node), Options::default()));
-        let (session, is_new) = match &self.connection {
-            Some(own) => own.proxied_session(client, state.node),
-            None => (Arc::clone(&offered), true),
-        };
-        for mark in marks::missed(state, client)? {
-            state.offers.recall(who.tenant_id, client, mark.0);
-        }
-        let loss = state.offers.loss(who.tenant_id, client, &session, is_new);
-        Ok((session, Cookieless { client, offered, loss, news: Mutex::default() }))
+        Ok(known.insert(Caller::new(who, session)).clone())
     }
 
     fn find(&self, state: &FlightState, who: &SqlUser) -> Result<Arc<Session>, Error> {
@@ -193,9 +120,13 @@ impl Visit {
         }
         let of_connection = || Some(self.connection.as_ref()?.session(who, state.node));
         let Some(id) = self.presented.id else {
-            return Ok(match self.is_routed && self.presented.keeps_copy {
-                true => Arc::new(new(Options::default())),
-                false => of_connection().unwrap_or_default(),
+            return Ok(if self.presented.keeps_copy {
+                Arc::new(new(Options::default()))
+            } else if self.is_proxied {
+                // A change would be lost, or reach the next client of the proxy's connection.
+                Arc::new(new(Options::default()).detached())
+            } else {
+                of_connection().unwrap_or_default()
             });
         };
         if let Some((session, _)) = state.sessions.find(who.tenant_id, who.user_id, id) {
@@ -222,15 +153,11 @@ impl Visit {
         if session.is_closed() || self.is_console() {
             return Ok(());
         }
-        if let Some(cookieless) = &caller.cookieless {
-            self.finish_cookieless(state, &caller, cookieless, headers);
-            return Ok(());
-        }
         let (is_stream, is_put) = (self.is_stream(), self.is_put());
         let is_named = presented.id.is_some()
-            || self.is_routed && presented.keeps_copy
+            || presented.keeps_copy
             || session.has_cookie.load(Ordering::Relaxed);
-        let is_begun = self.is_routed && self.is_adbc && session.begun.lock().is_some();
+        let is_begun = self.is_adbc && session.begun.lock().is_some();
         if is_stream && presented.id != Some(session.id)
             || !(is_named || is_begun || session.is_detached)
         {
@@ -241,7 +168,7 @@ impl Visit {
         let outdated =
             old.as_ref().filter(|old| old.options.is_some() && old.options != new.options);
         if is_named && !session.is_detached {
-            let copy = match new.options.is_some() && presented.keeps_copy && self.is_routed {
+            let copy = match new.options.is_some() && presented.keeps_copy {
                 _ if outdated.is_some() && (is_put || is_stream) => ClientCopy::Outdated,
                 true => ClientCopy::Complete,
                 false => ClientCopy::Partial,
@@ -272,42 +199,12 @@ impl Visit {
         Ok(())
     }
 
-    fn finish_cookieless(
-        &self,
-        state: &FlightState,
-        caller: &Caller,
-        cookieless: &Cookieless,
-        headers: &mut HeaderMap,
-    ) {
-        if self.is_stream() {
-            return;
-        }
-        let is_session_command = caller.state.has_new_command.swap(false, Ordering::Relaxed);
-        let beside = caller.as_offered();
-        let offered = beside.as_ref().unwrap_or(caller);
-        let saved = Saved::of(state, offered);
-        if offered.state.is_changed() {
-            let is_complete = saved.options.is_some();
-            let copy = if is_complete { ClientCopy::Complete } else { ClientCopy::Partial };
-            state.sessions.keep(offered, copy);
-            let shared = beside.as_ref().map(|_| Arc::downgrade(&caller.state));
-            let news = News::Offered(cookieless.client, saved.id);
-            state.offers.apply(caller.tenant_id, news, shared.unwrap_or_default());
-            *cookieless.news.lock() = Some(news);
-        } else if is_session_command && cookieless.loss == Loss::Likely {
-            // The call has reset an option, which another node must not go on applying.
-            cookieless.report(&state.offers, caller.tenant_id);
-        }
-        self.send(state, &saved, headers);
-    }
-
     fn send(&self, state: &FlightState, saved: &Saved, headers: &mut HeaderMap) {
         let presented = &self.presented;
         let may_take_suffix = self.is_proxied || self.is_adbc || presented.has_suffix;
-        // The other clients of a single node keep the one constant cookie of earlier releases.
+        // The other clients of a single node need only the cookie with the ID.
         let needs_copy = may_take_suffix || presented.keeps_copy || state.other_nodes().is_some();
-        let copy =
-            (self.is_routed && needs_copy).then(|| saved.encode(&*state.keys).ok()).flatten();
+        let copy = needs_copy.then(|| saved.encode(&*state.keys).ok()).flatten();
         cookie::set(headers, saved.id, copy.as_deref());
         if let Some(copy) = copy.filter(|_| may_take_suffix) {
             presented.set_suffix(headers, &copy);
@@ -345,7 +242,7 @@ fn restore(
     {
         // The client may have missed the response to its first write.
         if !marks::exists(state, CommandId(begun.own))? {
-            state.transactions.open(&caller, begun);
+            state.transactions.open(&caller, begun, saved.now_us);
         }
     }
     Ok(if is_own { state.sessions.keep(&caller, ClientCopy::Complete) } else { caller.state })

@@ -15,7 +15,7 @@ fn claims() -> Claims {
         revision: None,
         returned: None,
         is_polled: false,
-        offered: None,
+        now_us: None,
         tenant: s.tenant_id,
         user: s.user_id,
         principal: s.principal,

@@ -11,7 +11,7 @@ use lakewright_catalog::Catalog;
 use lakewright_flight::session::auth::{Account, Proven};
 use lakewright_flight::{Authenticate, FlightLimits, FlightParts, SqlService, SqlUser};
 use lakewright_postgres::{Limits, Socket, Tls};
-use lakewright_proto::{async_impl, Behaviour, Error, NodeId};
+use lakewright_proto::{async_impl, Error, NodeId};
 use lakewright_query::activity::{Activity, Client};
 use lakewright_query::{QueryEngine, QueryOptions};
 use lakewright_search::embed::Embeddings;
@@ -58,15 +58,8 @@ pub fn engine(
         service: embeddings.url.as_ref().map(service).transpose()?,
         common: Some(parts.services.cluster.system_tenant),
     };
-    let of_system =
-        parts.services.catalog.view().compatibility(parts.services.cluster.system_tenant)?;
-    let release = of_system.min(parts.config.node.default_compatibility);
-    let (column_cache, model_cache) = match flight.column_cache_bytes {
-        Some(size) => (size.0, caches.models.0),
-        None if release.has(Behaviour::SeparateColumnCache) => (memory / 4, caches.models.0),
-        // The node was sized for the total, of which the models have the largest share.
-        None => (caches.models.0 / 4, caches.models.0 - caches.models.0 / 4),
-    };
+    let column_cache = flight.column_cache_bytes.map_or(memory / 4, |size| size.0);
+    let model_cache = caches.models.0;
     let options = QueryOptions {
         embeddings,
         builtin: lakewright_server::packs::BUILTIN,

@@ -188,7 +188,7 @@ impl Connection<'_> {
 
     async fn handle(&mut self, request: Request, waits: bool) -> Result<()> {
         if waits {
-            self.session.pass_barrier().await;
+            self.session.pass_barrier().await?;
         }
         if !request.is_utf8 {
             return Err(SqlState::INVALID_CHARACTER.error("the statement is not valid UTF-8"));
@@ -224,7 +224,7 @@ impl Connection<'_> {
         for (at, sql) in statements.iter().enumerate() {
             self.session.end_statement(None);
             if at > 0 {
-                self.session.pass_barrier().await;
+                self.session.pass_barrier().await?;
             }
             self.session.begin_statement(sql);
             self.is_last = at + 1 == statements.len();

@@ -7,7 +7,6 @@ use lakewright_flight::SqlSession;
 use pgwire::api::Type;
 use uuid::Uuid;
 
-use super::settings::current;
 use crate::error::{Result, SqlState};
 use crate::statement::command::{Argument, Command};
 use crate::statement::template::{is_number, Placeholder, Template};
@@ -24,21 +23,11 @@ pub(super) struct Parameter {
     pub(super) of: Type,
     /// Whether the client or a cast gave the type.
     is_explicit: bool,
-    /// Whether results have PostgreSQL's types, which distinguish the widths of integers.
-    has_width: bool,
-    /// Whether earlier releases described it as text, so that clients may send any string.
+    /// Whether the engine also accepts a string there, which it converts itself.
     was_text: bool,
 }
 
 impl Parameter {
-    fn sized(&self, constant: String) -> String {
-        if self.has_width {
-            with_width(constant, &self.of)
-        } else {
-            constant
-        }
-    }
-
     fn accepts(&self, text: &str) -> bool {
         match self.of {
             Type::FLOAT8 => text.trim().parse::<f64>().is_ok(),
@@ -64,7 +53,7 @@ impl Parameter {
             }
             Some(bytes) => from_text(utf8(bytes)?, &self.of),
         };
-        Ok(self.sized(constant?))
+        Ok(with_width(constant?, &self.of))
     }
 
     /// Returns the SQL expression for an argument of `EXECUTE`.
@@ -76,11 +65,12 @@ impl Parameter {
             }
             Argument::Expression(sql) => {
                 let number = sql.parse::<f64>().ok().and_then(|_| from_text(sql, &self.of).ok());
-                Ok(self.sized(number.unwrap_or_else(|| match self.of {
+                let value = number.unwrap_or_else(|| match self.of {
                     // A cast would fix the declared scale.
                     Type::NUMERIC | Type::NUMERIC_ARRAY => format!("({sql})"),
                     _ => cast(sql, &self.of),
-                })))
+                });
+                Ok(with_width(value, &self.of))
             }
         }
     }
@@ -121,9 +111,7 @@ impl Prepared {
                 *range = cast;
             }
         }
-        let has_width = current(session, "postgres_compatibility") == "on";
         let parameter = |of: Option<Type>| Parameter {
-            has_width,
             was_text: false,
             is_explicit: of.is_some(),
             of: of.unwrap_or(Type::TEXT),
@@ -228,10 +216,9 @@ impl Prepared {
             let is_integer = matches!(parameter.of, Type::INT4 | Type::INT8);
             let is_open = parameter.of == Type::TEXT
                 || parameter.of == Type::FLOAT4 && *of == Type::FLOAT8
-                || parameter.has_width && (is_integer && is_number(of) || *of == Type::INT4);
-            // Released clients rely on the description as text.
-            let stays_text = placeholder.may_be_text && !parameter.has_width;
-            if is_open && !stays_text && !parameter.is_explicit {
+                || is_integer && is_number(of)
+                || *of == Type::INT4;
+            if is_open && !parameter.is_explicit {
                 parameter.was_text = parameter.of == Type::TEXT;
                 (parameter.of, parameter.is_explicit, has_changed) = (of.clone(), true, true);
             }

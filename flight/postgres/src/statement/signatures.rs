@@ -59,27 +59,6 @@ pub(super) fn argument_type(&(function, position): &(&str, usize), is_last: bool
     })
 }
 
-/// Returns whether the engine's function also accepts a string where PostgreSQL's does not.
-pub(super) fn accepts_text(&(function, _): &(&str, usize)) -> bool {
-    matches!(
-        function.to_ascii_lowercase().as_str(),
-        "to_timestamp"
-            | "div"
-            | "gcd"
-            | "lcm"
-            | "mod"
-            | "make_date"
-            | "percentile_cont"
-            | "width_bucket"
-            | "lag"
-            | "lead"
-            | "col_description"
-            | "obj_description"
-            | "pg_get_constraintdef"
-            | "pg_get_indexdef"
-    )
-}
-
 /// Returns the type of a named argument of `make_interval`.
 pub(super) fn named_argument_type(function: &str, name: &str) -> Option<Type> {
     let of = if name.eq_ignore_ascii_case("secs") { Type::FLOAT8 } else { Type::INT4 };

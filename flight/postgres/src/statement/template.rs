@@ -6,9 +6,7 @@ use lakewright_query::pg_type_named;
 use pgwire::api::Type;
 use sqlparser::tokenizer::Token;
 
-use super::signatures::{
-    accepts_text, argument_type, named_argument_type, peer, takes_integer, Peer,
-};
+use super::signatures::{argument_type, named_argument_type, peer, takes_integer, Peer};
 use super::tokens::{tokenize, Tokens};
 use crate::error::{Result, SqlState};
 use crate::transport::{MAX_MESSAGE_BYTES, MAX_SCRIPT_BYTES};
@@ -25,8 +23,6 @@ pub(crate) struct Placeholder {
     pub(crate) of: Option<Type>,
     /// The type that PostgreSQL infers from the function or operator that receives it.
     pub(crate) expected: Option<Type>,
-    /// Whether the engine's function also accepts a string there, unlike PostgreSQL's.
-    pub(crate) may_be_text: bool,
     /// The other argument or operand, whose type it takes.
     pub(crate) peer: Option<String>,
     /// Whether it follows a plus sign.
@@ -91,10 +87,6 @@ impl Placeholder {
         Self {
             index,
             of,
-            // The key of a map is a subscript too.
-            may_be_text: is_subscript
-                || peer.is_some()
-                || expected.as_ref().is_some_and(|of| !is_number(of)),
             peer,
             expected,
             is_addend: before(1).eat("+"),
@@ -124,9 +116,6 @@ impl Placeholder {
                 self.expected.get_or_insert(Type::TIMESTAMPTZ);
             }
         }
-        self.may_be_text = accepts_text(call)
-            || matches!(peer, Some(Peer::Array(_)))
-            || self.expected.as_ref().is_some_and(|of| !is_number(of));
     }
 }
 
@@ -228,7 +217,6 @@ impl Template {
             } else if before(1).eat("=>") && from(at + 1).eat_any(&[")", ","]) {
                 let function = calls.last().map_or("", |call| call.0);
                 placeholder.expected = named_argument_type(function, before(2).peek());
-                placeholder.may_be_text = placeholder.expected == Some(Type::FLOAT8);
             } else if calls.last().is_some_and(|call| call.0.eq_ignore_ascii_case("overlay"))
                 && before(1).eat_any(&["from", "for"])
             {

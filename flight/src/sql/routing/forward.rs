@@ -30,7 +30,6 @@ use super::Router;
 use crate::session::cache::ClientCopy;
 use crate::session::connection::Connection;
 use crate::session::control::Transaction;
-use crate::session::cookieless::News;
 use crate::session::options::Options;
 use crate::sql::barrier::Current;
 use crate::sql::visit::Hop;
@@ -39,9 +38,7 @@ use crate::Work;
 
 /// The method that asks a node whether it takes a call.
 const PROBE: &str = "Probe";
-/// The method that announces an offered session to a node. Older nodes expect this name.
-const ANNOUNCE: &str = "Tell";
-/// The header with a [`Probe`], [`News`] or an [`Origin`].
+/// The header with a [`Probe`] or an [`Origin`].
 const HEADER: &str = "lakewright-forwarded";
 /// Maximum size of that header. A listener accepts 16 KiB of headers.
 const MAX_HEADER_BYTES: usize = 8 << 10;
@@ -95,16 +92,7 @@ pub(super) struct Link<'a> {
 impl Link<'_> {
     /// Returns whether the node can be reached and takes the call.
     pub(super) async fn accepts(&self, probe: &Probe) -> bool {
-        self.ask(PROBE, probe).await
-    }
-
-    /// Sends a session change. Returns false if the node cannot be reached.
-    pub(super) async fn announce(&self, tenant: TenantId, news: News) -> bool {
-        self.ask(ANNOUNCE, (tenant, news)).await
-    }
-
-    async fn ask(&self, method: &str, content: impl Serialize) -> bool {
-        let Ok(request) = self.request(method, HeaderMap::new(), content, Body::empty()) else {
+        let Ok(request) = self.request(PROBE, HeaderMap::new(), probe, Body::empty()) else {
             return false;
         };
         let answer = tokio::time::timeout(TIMEOUT, self.send(request, false)).await;
@@ -232,11 +220,6 @@ impl Forwarded {
         if method == PROBE {
             let accepts = self.read(&head.headers).is_some_and(|probe| self.accepts(probe));
             return Err(if accepts { Status::ok("") } else { refused() });
-        }
-        if method == ANNOUNCE {
-            let (tenant, news) = self.read(&head.headers).ok_or_else(refused)?;
-            self.state.offers.receive(tenant, news);
-            return Err(Status::ok(""));
         }
         let Origin { client, options } = self.read(&head.headers).ok_or_else(refused)?;
         head.uri = format!("/{}/{method}", Router::NAME).parse().map_err(|_| refused())?;

@@ -25,7 +25,6 @@ use tower::{Service, ServiceExt as _};
 
 use super::calls::FlightSql;
 use super::gate::FlightGate;
-use super::marks;
 use super::visit::{Hop, Visit};
 use crate::session::located::node_of;
 use crate::state::Nodes;
@@ -58,30 +57,9 @@ impl Router {
     }
 
     async fn serve(self, request: Request<Body>) -> Result<Response<Body>, Infallible> {
-        let (state, (head, body)) = (Arc::clone(&self.sql.parts), request.into_parts());
-        let visit = Arc::new(Visit::new(&state, &head));
-        let response = self.answer(&visit, head, body).await;
-        // The client's next call may go to any node.
-        if let Some((tenant, client, news)) = visit.news() {
-            let mut unreachable = Vec::new();
-            if let Some(nodes) = state.other_nodes() {
-                let link = |node| Link { state: &state, nodes, node };
-                let links: Vec<_> = nodes.others().into_iter().map(link).collect();
-                let received = join_all(links.iter().map(|link| link.announce(tenant, news))).await;
-                unreachable.extend(
-                    links
-                        .iter()
-                        .zip(received)
-                        .filter_map(|(link, is_received)| (!is_received).then_some(link.node)),
-                );
-            }
-            // The call has taken effect, and must work without a leader.
-            if let Err(e) = Box::pin(marks::record_change(&state, client, news, &unreachable)).await
-            {
-                tracing::warn!(error = %e, "failed to record a session of a client without cookies");
-            }
-        }
-        Ok(response.unwrap_or_else(Status::into_http))
+        let (head, body) = request.into_parts();
+        let visit = Arc::new(Visit::new(&head));
+        Ok(self.answer(&visit, head, body).await.unwrap_or_else(Status::into_http))
     }
 
     async fn answer(
@@ -91,8 +69,7 @@ impl Router {
         mut body: Body,
     ) -> Result<Response<Body>, Status> {
         let state = &*self.sql.parts;
-        let may_leave =
-            visit.is_routed && !visit.is_console() && !matches!(visit.hop, Some(Hop::Guest(_)));
+        let may_leave = !visit.is_console() && !matches!(visit.hop, Some(Hop::Guest(_)));
         if let Some(nodes) = state.other_nodes().filter(|_| may_leave) {
             let route = Box::pin(self.route(nodes, visit, &head, &mut body)).await?;
             if let Some(Route { node, hop, is_bulk }) = route {
@@ -162,10 +139,6 @@ impl Router {
         let own = [begun, *caller.state.ended_series.lock()];
         let stays = matches!(interest, Interest::Transaction(series)
             if caller.state.is_bound() || own.contains(&Some(series)));
-        // The other node could not tell that a write lacks its client's options.
-        let stays = stays || caller.is_in_doubt() && visit.method != "DoGet";
-        // Nor that its ticket does.
-        let stays = stays || caller.cookieless.is_some() && caller.state.is_changed();
         if stays || !link(node).accepts(&probe(interest)).await {
             return Ok(None);
         }

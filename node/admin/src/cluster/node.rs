@@ -5,6 +5,7 @@ use lakewright_catalog::keyspace::{Tables, Tenants};
 use lakewright_catalog::Read as _;
 use lakewright_proto::Error;
 use lakewright_server::auth::{authorize, Action};
+use lakewright_server::cluster::fresh::Unconfirmed;
 use lakewright_server::cluster::health::Readiness;
 use lakewright_server::platform::memory::resident_bytes;
 use tonic::Request;
@@ -23,6 +24,7 @@ impl AdminService {
         request: Request<pb::GetNodeRequest>,
     ) -> Result<pb::Node, Error> {
         let principal = principal(&request)?;
+        let is_confirmed = request.extensions().get::<Unconfirmed>().is_none();
         let facts = self.facts();
         let health = &self.links().health;
         let readiness = health.readiness(self.services());
@@ -55,7 +57,7 @@ impl AdminService {
         node.warnings.extend(of_copy.filter(|notice| !node.problems.contains(notice)));
         // The paths name tables that other roles may not know of.
         let maintains = authorize(&principal, Action::MaintainTables, principal.tenant_id).is_ok();
-        if (maintains || principal.is_system_admin) && health.check_serving().is_ok() {
+        if (maintains || principal.is_system_admin) && is_confirmed {
             node.problems
                 .extend(lakewright_actors::repair::problems(self.services(), tenant_filter)?);
         }
@@ -65,7 +67,7 @@ impl AdminService {
         if readiness == Readiness::Stopping {
             node.health = pb::NodeHealth::Stopping as i32;
         }
-        if health.check_serving().is_err() {
+        if !is_confirmed {
             // The token may have been revoked, so omit the sizes of tables.
             return Ok(node);
         }

@@ -43,7 +43,6 @@ pub trait Directory: Send + Sync + 'static {
 #[derive(Clone)]
 pub struct Authenticator {
     directory: Arc<dyn Directory>,
-    guard: Arc<dyn Fn() -> Result<(), Error> + Send + Sync>,
     uses: TokenUses,
     accepts_previews: bool,
 }
@@ -57,24 +56,13 @@ impl std::fmt::Debug for Authenticator {
 impl Authenticator {
     /// Creates an authenticator backed by `directory`.
     pub fn new(directory: Arc<dyn Directory>) -> Self {
-        Self {
-            directory,
-            guard: Arc::new(|| Ok(())),
-            uses: TokenUses::default(),
-            accepts_previews: false,
-        }
+        Self { directory, uses: TokenUses::default(), accepts_previews: false }
     }
 
     /// Accepts previews, for an interface that keeps them from changing anything.
     #[must_use]
     pub fn with_previews(self) -> Self {
         Self { accepts_previews: true, ..self }
-    }
-
-    /// Returns a copy that rejects all credentials while `guard` fails.
-    #[must_use]
-    pub fn guarded(&self, guard: impl Fn() -> Result<(), Error> + Send + Sync + 'static) -> Self {
-        Self { guard: Arc::new(guard), ..self.clone() }
     }
 
     /// Returns the recent uses of tokens.
@@ -139,7 +127,6 @@ impl Authenticator {
 
     /// Returns a token and its owner, even if the token is no longer valid.
     pub fn find(&self, token: &str) -> Result<TokenRecord, Error> {
-        (self.guard)()?;
         let hash = TokenSecret::parse(token).map(|secret| secret.hash());
         let hash =
             hash.or_else(|| super::scram::token_hash(token)).ok_or_else(invalid_credentials)?;

@@ -3,14 +3,13 @@
 //! A login does not say which token it uses, so its proof is checked against all that match its user
 //! and database. They therefore share one salt, which is safe for random 256-bit passwords.
 
-use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
-use lakewright_catalog::keyspace::{TenantSlugs, Tenants, TokenIds, Tokens, Users};
+use lakewright_catalog::keyspace::{TenantSlugs, TokenIds, Tokens, Users};
 use lakewright_catalog::records::{ScramKeys, Token};
 use lakewright_catalog::{Catalog, Read as _};
 use lakewright_flight::session::auth::{Account, Proven, SCRAM_ITERATIONS, SCRAM_SALT};
-use lakewright_proto::{Behaviour, Error, Feature};
+use lakewright_proto::Error;
 use lakewright_storage::clock::now_us;
 use ring::{hmac, pbkdf2};
 use sha2::{Digest as _, Sha256};
@@ -73,27 +72,13 @@ fn tokens(catalog: &Catalog, account: &Account) -> Result<Vec<([u8; 32], Token)>
     Ok(found)
 }
 
-/// Returns whether every valid token of an account has a verifier, and a tenant that uses SCRAM.
-/// That includes unknown accounts, so that the choice of method does not reveal them.
+/// Returns whether every valid token of an account has a verifier. Otherwise its logins send
+/// the token itself. Unknown accounts use SCRAM, so that the method does not reveal them.
 pub fn is_offered(catalog: &Catalog, account: &Account) -> Result<bool, Error> {
     let has_ended =
         |t: &Token| t.revoked_at.is_some() || t.expires_at.is_some_and(|at| at <= now_us());
-    let (all, view) = (tokens(catalog, account)?, catalog.view());
-    let mut tenants = BTreeSet::new();
-    for (_, token) in all.iter().filter(|(_, token)| !has_ended(token)) {
-        if token.scram.is_none() {
-            return Ok(false);
-        }
-        tenants.insert(token.tenant_id);
-    }
-    for tenant in tenants {
-        if !view.compatibility(tenant)?.has(Behaviour::PostgresListener)
-            && !view.get::<Tenants>(&tenant)?.is_some_and(|own| own.postgres_compatibility)
-        {
-            return Ok(false);
-        }
-    }
-    Ok(view.supports(Feature::Scram)?)
+    let all = tokens(catalog, account)?;
+    Ok(all.iter().all(|(_, token)| token.scram.is_some() || has_ended(token)))
 }
 
 /// Finds the token that signed `message`, even if it is revoked, expired or of another account.

@@ -59,16 +59,7 @@ fn record(secret: &TokenSecret, tenant: TenantId, roles: &[Role]) -> TokenRecord
             created_at: 0,
             former_emails: Vec::new(),
         },
-        tenant: Tenant {
-            id: tenant,
-            slug: slug.into(),
-            name: slug.into(),
-            plan: "standard".into(),
-            status: Status::Active,
-            created_at: 0,
-            postgres_compatibility: false,
-            compatibility: None,
-        },
+        tenant: Tenant::new(tenant, slug.into(), slug.into(), "standard".into(), 0),
     }
 }
 

@@ -7,7 +7,7 @@ use std::time::Duration;
 use lakewright_catalog::command::{Command, IdentityCommand};
 use lakewright_catalog::records::TokenKey;
 use lakewright_catalog::Catalog;
-use lakewright_proto::{boxed, Feature};
+use lakewright_proto::boxed;
 use parking_lot::Mutex;
 use tokio_util::sync::CancellationToken;
 
@@ -32,9 +32,6 @@ impl TokenUses {
     #[boxed]
     pub async fn store(&self, catalog: &Catalog) {
         let pending = Vec::from_iter(self.0.lock().clone());
-        if catalog.require(Feature::Identity).is_err() {
-            return;
-        }
         for uses in pending.chunks(TOKENS_PER_COMMAND) {
             let command = Command::Identity(IdentityCommand::NoteUse(uses.to_vec()));
             if let Err(e) = catalog.propose("node", command).await {

@@ -1,50 +1,40 @@
 //! The read barrier, which every listener passes before it authenticates a call. Afterwards this
 //! node's catalog has every write and revocation that any node acknowledged before the call.
 
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::Arc;
 use std::time::Duration;
 
 use lakewright_flight::ReadBarrier;
-use lakewright_proto::{async_impl, Error};
-use lakewright_raft::{MetaLog as _, RaftMetaLog};
-use tokio::time::{sleep, timeout};
+use lakewright_proto::{async_impl, Error, ErrorCode};
+use lakewright_raft::RaftMetaLog;
+use tokio::time::timeout;
 
-use super::log::{ClusterLog, ELECTED_WITHIN};
+use super::health::Health;
+use super::log::ClusterLog;
 
-/// How long a read that may be stale waits for the entries that the leader has named.
-const APPLY_WITHIN: Duration = Duration::from_secs(10);
-/// Interval between the attempts of a node that has fallen behind.
-const RETRY_INTERVAL: Duration = Duration::from_millis(100);
+/// How long a node that has long been without contact tries to reach a leader for each call.
+const ISOLATED_PATIENCE: Duration = Duration::from_secs(2);
 
-/// This node's read barrier. Clones share state.
+/// This node's read barrier.
 #[derive(Clone)]
 pub struct Barrier {
     log: ClusterLog,
     here: RaftMetaLog,
-    /// Whether waiting has failed although there is a leader. One task then waits instead of each call.
-    is_behind: Arc<AtomicBool>,
+    health: Arc<Health>,
 }
 
 impl Barrier {
-    pub(super) fn new(log: ClusterLog, here: RaftMetaLog) -> Self {
-        Self { log, here, is_behind: Arc::default() }
+    pub(super) fn new(log: ClusterLog, here: RaftMetaLog, health: Arc<Health>) -> Self {
+        Self { log, here, health }
     }
 
-    /// Waits for an election in progress, but not for a quorum that is lost.
-    async fn wait(&self) -> bool {
-        let patience = ELECTED_WITHIN.saturating_sub(self.here.without_leader());
-        match timeout(patience, self.log.read_position()).await {
-            Ok(Ok(index)) => self.here.applied(index, APPLY_WITHIN).await,
-            _ => false,
+    /// Waits for an election in progress, but not for a leader that is known to be out of reach.
+    async fn read_position(&self) -> Result<u64, Error> {
+        if !self.health.is_isolated() {
+            return self.log.read_position().await;
         }
-    }
-
-    async fn recover(self) {
-        while self.here.leader_id().is_some() && !self.wait().await {
-            sleep(RETRY_INTERVAL).await;
-        }
-        self.is_behind.store(false, Ordering::Relaxed);
+        let position = timeout(ISOLATED_PATIENCE, self.log.read_position()).await;
+        position.unwrap_or_else(|_| Err(self.here.no_leader_error()))
     }
 }
 
@@ -54,22 +44,25 @@ impl ReadBarrier for Barrier {
         if self.log.is_alone() {
             return Ok(());
         }
-        self.log.read_index().await
+        self.log.wait_until_applied(self.read_position().await?).await
     }
 
-    async fn try_catch_up(&self) -> bool {
-        if self.log.is_alone() {
-            return true;
+    async fn admit_read(&self) -> Result<bool, Error> {
+        if self.health.serves_without_leader() && self.health.is_isolated() {
+            return Ok(false);
         }
-        if self.is_behind.load(Ordering::Relaxed) {
-            return false;
+        match self.catch_up().await {
+            Ok(()) => Ok(true),
+            Err(_) if self.health.serves_without_leader() => Ok(false),
+            Err(cause) => {
+                let message = format!(
+                    "this node cannot confirm that its data and access rules are current; use \
+                     another node, or run `lakewright cluster serve-without-leader` on its machine \
+                     ({})",
+                    cause.message
+                );
+                Err(Error::new(ErrorCode::Unavailable, message))
+            }
         }
-        let is_current = self.wait().await;
-        let has_leader = self.here.leader_id().is_some();
-        if !is_current && has_leader && !self.is_behind.swap(true, Ordering::Relaxed) {
-            tracing::warn!("this node cannot catch up with the leader; queries may be stale");
-            tokio::spawn(self.clone().recover());
-        }
-        is_current
     }
 }

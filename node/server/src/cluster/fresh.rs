@@ -1,6 +1,5 @@
 //! Applies the read barrier to the calls of the admin API.
 
-use std::sync::Arc;
 use std::task::{Context, Poll};
 use std::time::Duration;
 
@@ -13,10 +12,9 @@ use tonic::server::NamedService;
 use tonic::Status;
 
 use super::barrier::Barrier;
-use super::health::Health;
 use super::links::Links;
 
-/// A header that allows stale reads, which work for a limited time without a leader.
+/// The header of a read that also works while an operator lets the node serve without a leader.
 pub const STALE: &str = "lakewright-stale";
 /// How long a status call waits, since it is most needed on a node that is behind.
 const STATUS_WITHIN: Duration = Duration::from_secs(1);
@@ -24,18 +22,21 @@ const STATUS_WITHIN: Duration = Duration::from_secs(1);
 const ALWAYS: [&str; 2] =
     ["/lakewright.admin.v1.Admin/GetNode", "/lakewright.admin.v1.Admin/GetCluster"];
 
+/// Marks a status call whose node could not catch up, so that its token may have been revoked.
+#[derive(Clone, Copy)]
+pub struct Unconfirmed;
+
 /// A service with a read barrier before each call.
 #[derive(Clone)]
 pub struct Fresh<S> {
     inner: S,
     barrier: Barrier,
-    health: Arc<Health>,
 }
 
 impl<S> Fresh<S> {
     /// Wraps a service that reads the catalog.
     pub fn new(inner: S, links: &Links) -> Self {
-        Self { inner, barrier: links.barrier.clone(), health: Arc::clone(&links.health) }
+        Self { inner, barrier: links.barrier.clone() }
     }
 }
 
@@ -59,21 +60,22 @@ where
         self.inner.poll_ready(cx)
     }
 
-    fn call(&mut self, request: Request<B>) -> Self::Future {
+    fn call(&mut self, mut request: Request<B>) -> Self::Future {
         // Call the instance that was polled ready, and keep the clone for the next call.
         let clone = self.inner.clone();
         let mut inner = std::mem::replace(&mut self.inner, clone);
         let is_status = ALWAYS.contains(&request.uri().path());
         let allows_stale = request.headers().contains_key(STALE);
         let barrier = self.barrier.clone();
-        let health = Arc::clone(&self.health);
         Box::pin(async move {
             let checked = if is_status {
-                let _ = tokio::time::timeout(STATUS_WITHIN, barrier.try_catch_up()).await;
+                let admitted = tokio::time::timeout(STATUS_WITHIN, barrier.admit_read()).await;
+                if !matches!(admitted, Ok(Ok(_))) {
+                    request.extensions_mut().insert(Unconfirmed);
+                }
                 Ok(())
             } else if allows_stale {
-                barrier.try_catch_up().await;
-                health.check_serving()
+                barrier.admit_read().await.map(drop)
             } else {
                 barrier.catch_up().await
             };

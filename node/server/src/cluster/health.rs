@@ -9,7 +9,7 @@ use lakewright_actors::services::Services;
 use lakewright_catalog::keyspace::Nodes;
 use lakewright_catalog::records::{NodeRecord, NodeState, Site};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, ErrorCode, NodeId, TenantId};
+use lakewright_proto::{NodeId, TenantId};
 use lakewright_raft::RaftMetaLog;
 use parking_lot::Mutex;
 
@@ -50,10 +50,9 @@ impl Readiness {
 /// The health state of this node.
 pub struct Health {
     log: RaftMetaLog,
-    leaderless_timeout: Duration,
     has_disposable_key: bool,
     contact: Mutex<Instant>,
-    /// When an operator lifted the timeout, and for how long.
+    /// When an operator allowed reads without a leader, and for how long.
     lifted: Mutex<(Instant, Duration)>,
     is_stopping: AtomicBool,
 }
@@ -64,7 +63,6 @@ impl Health {
         let now = Instant::now();
         Self {
             log,
-            leaderless_timeout: config.cluster.leaderless_timeout,
             has_disposable_key: config.has_disposable_key(),
             contact: Mutex::new(now),
             lifted: Mutex::new((now, Duration::ZERO)),
@@ -92,30 +90,21 @@ impl Health {
         period.saturating_sub(since.elapsed())
     }
 
-    fn is_isolated_for(&self, limit: Duration) -> bool {
-        let silence = self.contact.lock().elapsed();
-        silence > limit && !self.log.is_alone() && self.lifted_for().is_zero()
+    /// Returns whether an operator allows reads without a leader.
+    pub(super) fn serves_without_leader(&self) -> bool {
+        !self.lifted_for().is_zero()
     }
 
-    /// Checks that the local catalog is recent enough to decide who has access.
-    pub fn check_serving(&self) -> Result<(), Error> {
-        if self.leaderless_timeout.is_zero() || !self.is_isolated_for(self.leaderless_timeout) {
-            return Ok(());
-        }
-        let message = format!(
-            "this node has had no leader for over {} s (cluster.leaderless_timeout), so it cannot \
-             check access; use another node, or run `lakewright cluster serve-without-leader` on \
-             its machine",
-            self.leaderless_timeout.as_secs()
-        );
-        Err(Error::new(ErrorCode::Unavailable, message))
+    /// Returns whether the node has had no contact with a leader for longer than an election takes.
+    pub(super) fn is_isolated(&self) -> bool {
+        self.contact.lock().elapsed() > ELECTION_GRACE && !self.log.is_alone()
     }
 
     /// Returns whether clients should be sent to this node.
     pub fn readiness(&self, services: &Services) -> Readiness {
         if self.is_stopping.load(Ordering::Relaxed) {
             Readiness::Stopping
-        } else if self.is_isolated_for(ELECTION_GRACE) || self.check_serving().is_err() {
+        } else if self.is_isolated() && !self.serves_without_leader() {
             Readiness::NoLeader
         } else if services.outages.unreadable().is_some() {
             Readiness::NoStore
@@ -139,16 +128,17 @@ impl Health {
     /// Describes what needs attention. `viewer` is `None` for system administrators.
     pub fn problems(&self, services: &Services, viewer: Option<TenantId>) -> Vec<String> {
         let mut problems = Vec::new();
-        if self.log.leader_id().is_none() || self.is_isolated_for(ELECTION_GRACE) {
-            problems
-                .push(format!("writes are unavailable: {}", self.log.no_leader_error().message));
+        if self.log.leader_id().is_none() || self.is_isolated() {
+            let refused =
+                if self.serves_without_leader() { "writes" } else { "queries and writes" };
+            let cause = self.log.no_leader_error().message;
+            problems.push(format!("{refused} are unavailable: {cause}"));
             let seconds = self.lifted_for().as_secs();
             if seconds > 0 {
                 problems
                     .push(format!("an operator has allowed stale reads for another {seconds} s"));
             }
         }
-        problems.extend(self.check_serving().err().map(|e| e.message));
         problems.extend(services.outages.problem(viewer));
         if awaits_decision(services, viewer) {
             problems.push(Site::UNDECIDED.to_owned());

@@ -318,13 +318,14 @@ pub async fn open(
     join::mark_joined(data);
     resync::done(data);
     let (data, news, ends) = (data.to_owned(), Arc::default(), Arc::default());
+    let health = Arc::new(Health::new(here.clone(), config));
     Ok((
         raft,
         catalog,
         Links {
             voting: Voting::of(config),
-            health: Arc::new(Health::new(here.clone(), config)),
-            barrier: Barrier::new(log.clone(), here.clone()),
+            barrier: Barrier::new(log.clone(), here.clone(), Arc::clone(&health)),
+            health,
             log,
             here,
             members,

@@ -14,7 +14,7 @@ use super::rounds::Rounds;
 /// Timeout for finding a leader. An election takes up to three seconds, or six after a split vote.
 const LEADER_WITHIN: Duration = Duration::from_secs(15);
 /// After this long without a leader, quorum is assumed lost.
-pub(super) const ELECTED_WITHIN: Duration = Duration::from_secs(5);
+const ELECTED_WITHIN: Duration = Duration::from_secs(8);
 /// Retry interval while a new leader is being discovered.
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// Timeout for applying committed entries locally.
@@ -69,6 +69,15 @@ impl ClusterLog {
                 position => return position,
             }
         }
+    }
+
+    /// Waits until this node has applied the log up to a position.
+    pub(super) async fn wait_until_applied(&self, position: u64) -> Result<(), Error> {
+        if self.here.applied(position, APPLY_WITHIN).await {
+            return Ok(());
+        }
+        let message = "this node is behind the leader; retry or use another node";
+        Err(Error::new(ErrorCode::Unavailable, message))
     }
 
     /// Asks once. A leader that has been replaced must not delay the calls that wait for this one.
@@ -147,11 +156,7 @@ impl MetaLog for ClusterLog {
     }
 
     async fn read_index(&self) -> Result<(), Error> {
-        if self.here.applied(self.read_position().await?, APPLY_WITHIN).await {
-            return Ok(());
-        }
-        let message = "this node is behind the leader; retry or use another node";
-        Err(Error::new(ErrorCode::Unavailable, message))
+        self.wait_until_applied(self.read_position().await?).await
     }
 
     fn members(&self) -> Vec<Member> {
