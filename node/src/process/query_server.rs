@@ -63,6 +63,7 @@ pub fn engine(
     let options = QueryOptions {
         embeddings,
         builtin: lakewright_server::packs::BUILTIN,
+        upgrade: Some(lakewright_admin::migrate::upgrade),
         memory_per_tenant: per_tenant as usize,
         memory: memory as usize,
         disk_cache: if is_remote { flight.disk_cache_bytes.0 } else { 0 },
