@@ -202,6 +202,13 @@ class Node:
         admin = (self.data / "admin.token").read_text().strip()
         self.cli("tenant", "update", slug, "--compatibility", release, token=admin)
 
+    def demo(self, slug: str = "demo") -> str:
+        """Runs `lakewright demo` in a new tenant, and returns a token of its user."""
+        admin = (self.data / "admin.token").read_text().strip()
+        self.cli("demo", "--tenant", slug, token=admin, timeout=900)
+        owner = ["--tenant", slug, "--user", "owner@demo.example"]
+        return self.json("token", "create", *owner, token=admin)["secret"]
+
     def setup(self, slug="acme", connector="opps", pack=ROOT / "packs" / "aws-partner", **config):
         """A tenant with the pack and a files connector on the source directory."""
         self.token = self.tenant(slug)
