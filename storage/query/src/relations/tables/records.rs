@@ -14,7 +14,7 @@ use lakewright_proto::TableId;
 use lakewright_storage::error::{Result, StorageError};
 
 use super::definition::SavedTable;
-use crate::relations::marts::{LoadedPack, ADDED_TABLES, VIEWS};
+use crate::relations::marts::{LoadedPack, VIEWS};
 use crate::relations::views::{SavedView, Views};
 
 /// A tenant's committed tables.
@@ -88,11 +88,7 @@ impl Views {
         for (key, view) in &self.all {
             if !view.is_table() {
                 all.insert(key.clone(), Arc::clone(view));
-            } else if has_metrics
-                || reads.contains(&format!("gold.{key}"))
-                // The catalog finds in the pack which built-in marts are superseded.
-                || ADDED_TABLES.contains(&key.as_str())
-            {
+            } else if has_metrics || reads.contains(&format!("gold.{key}")) {
                 all.insert(key.clone(), Arc::new(view.outline()));
             }
         }
