@@ -12,7 +12,6 @@ use chrono::{NaiveDate, NaiveDateTime, NaiveTime};
 use futures::stream::{self, BoxStream};
 use futures::{StreamExt as _, TryStreamExt as _};
 use lakewright_metrics::question::{Bound, Dates};
-use lakewright_proto::{Behaviour, Release};
 use serde::Deserialize;
 use tokio::sync::{Semaphore, SemaphorePermit};
 
@@ -93,7 +92,6 @@ impl Subject {
         for (mark, applies) in [
             ("-filtered", part.is_some() || !self.filter.is_empty()),
             ("-rows-omitted", !self.passport.omissions.is_empty()),
-            ("-sample", self.passport.sample),
             ("-source-failing", self.passport.sources.iter().any(|source| source.failing)),
             ("-masked", !self.passport.masked.is_empty()),
         ] {
@@ -143,9 +141,7 @@ pub(super) async fn download(cx: Context, form: Form) -> Result<Response> {
     }
     let (subject, format) =
         (Subject { ask, filter: form.get("filter").to_owned(), passport }, form.get("format"));
-    let release = cx.session.tenant.compatibility.parse::<Release>().unwrap_or_default();
-    let is_spreadsheet =
-        format == "xlsx" || format != "exact" && release.has(Behaviour::SpreadsheetCsv);
+    let is_spreadsheet = format != "exact";
     // In a spreadsheet, the unmapped fields come last.
     let mut order = Vec::from_iter(0..schema.fields().len());
     order.sort_by_key(|at| is_spreadsheet && schema.field(*at).name() == "_extra");
