@@ -60,7 +60,6 @@ impl Caveats {
             let passport = &answer.result.passport;
             all.notices.extend(passport.notices.iter().cloned());
             all.read.tables.extend(passport.tables.iter().cloned());
-            all.read.sample |= passport.sample;
             if let Some((worst, rows)) = worst_omission(answer) {
                 texts.push(worst.omissions(|_| rows).pop().map(|own| own.to_string()));
                 jobs.push(examine(runner.cx, answer, models.insert(worst.outline.model)).boxed());
