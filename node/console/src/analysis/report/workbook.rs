@@ -116,7 +116,6 @@ pub(super) async fn send(cx: &Context, title: &str, mut tasks: Vec<Task>) -> Res
     for (mark, applies) in [
         ("-filtered", !selection.filters.is_empty()),
         ("-rows-omitted", is_incomplete || !caveats.omissions.is_empty()),
-        ("-sample", caveats.read.sample),
     ] {
         name.extend(applies.then_some(mark));
     }
