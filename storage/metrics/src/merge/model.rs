@@ -6,10 +6,11 @@ use std::sync::Arc;
 use lakewright_proto::quote;
 use lakewright_storage::nearest::suggestion;
 
+use super::rates::Rule;
 use super::source::{Dates, Shape, Source, AS_OF_DATE};
 use super::words::{Vocabulary, Words};
 use crate::calendar::{Calendar, Grain, Span};
-use crate::definitions::{Customer, Detail, Join, Model, KNOWN_AT, MISSING, ORDER};
+use crate::definitions::{is_builtin, Customer, Detail, Join, Model, KNOWN_AT, MISSING, ORDER};
 use crate::formula::Joined;
 use crate::parse::sql::Sql;
 use crate::parse::yaml::{LineError, Located};
@@ -91,8 +92,8 @@ impl Draft<'_> {
             || filter.as_ref().is_some_and(|sql| sql.columns.contains(AS_OF_DATE));
         if draft.shape.is_daily && !selects_days {
             return Err(raw.table.error(format!(
-                "{} repeats its rows for every day, so metrics would add up all days; set \
-                 `days: latest` on the mart, or use {AS_OF_DATE} in `time` or `where`",
+                "{} repeats its rows for every day, so metrics would add up all days; omit \
+                 __days, or use {AS_OF_DATE} in `time` or `where`",
                 draft.model.table
             )));
         }
@@ -105,7 +106,48 @@ impl Draft<'_> {
                 }
             }
         }
+        draft.add_rate_rules(raw)?;
+        draft.inherit_rate_rules(sources);
         Ok(draft)
+    }
+
+    /// Adds the rules that a model of this table declares.
+    fn add_rate_rules(&mut self, raw: &RawModel) -> Result<(), LineError> {
+        let mut rules = Vec::new();
+        for (currency, columns) in &raw.lacks_rate {
+            let currency = self.located_sql(currency)?;
+            for column in columns {
+                rules.push(Rule::of_null(&self.column(column)?, &currency.text));
+            }
+        }
+        let own = raw.unconverted.as_ref().filter(|of| of.model.is_none() && of.table.is_none());
+        if let Some(unconverted) = own {
+            let currency = self.located_sql(&unconverted.currency)?;
+            for (argument, amount) in &unconverted.amounts {
+                let argument = self.sql(argument).map_err(|why| amount.error(why))?;
+                let amount = self.located_sql(amount)?;
+                rules.push(Rule::of_amount(argument, &amount.text, &currency.text));
+            }
+        }
+        rules.retain(|rule| !self.shape.rate_rules.contains(rule));
+        self.shape.rate_rules.extend(rules);
+        Ok(())
+    }
+
+    /// The rules of a built-in model describe its table, so they apply to all models of the table.
+    fn inherit_rate_rules(&mut self, sources: &[Arc<Source>]) {
+        let table = self.model.table.trim_end_matches("__days").to_owned();
+        if sources.iter().any(|source| !is_builtin(&source.name) && source.defines(&table)) {
+            return;
+        }
+        let builtin = sources.iter().filter(|source| is_builtin(&source.name));
+        for raw in builtin.flat_map(|source| &source.parsed.models) {
+            let detail = raw.detail.iter().map(|(detail, _)| detail);
+            if detail.chain([&raw.table]).any(|read| read.value.name == table) {
+                // Rules that need the other model's computed dimensions do not apply.
+                self.add_rate_rules(raw).ok();
+            }
+        }
     }
 
     fn column(&self, name: &Located<String>) -> Result<String, LineError> {
@@ -256,7 +298,9 @@ impl Draft<'_> {
         let Some((table, names)) = &raw.detail else { return Ok(()) };
         let shape = Shape::find(sources, &raw.origin.pack, &table.value);
         if shape.is_daily != self.shape.is_daily {
-            return Err(table.error("`detail` must have the same `days` as the model's table"));
+            return Err(
+                table.error("`detail` and the model's table must both end in __days, or neither")
+            );
         }
         for name in names {
             let column = values::name(&name.value).map_err(|why| name.error(why))?;
