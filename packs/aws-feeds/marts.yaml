@@ -3,6 +3,7 @@ marts:
   - name: settlement_mart
     description: "invoiced, refunded, fees, tax, collected, paid out and outstanding by invoice"
     sql: marts/settlement_mart.sql
+    days: latest
     explain: marts/settlement_mart.explain.sql
     requires: [billing_event]
     grain: [seller, invoice_id, agreement_id, product_id, account_id, currency]
@@ -49,6 +50,7 @@ marts:
   - name: payouts
     description: "transfers to the seller's bank"
     sql: marts/payouts.sql
+    days: latest
     explain: marts/payouts.explain.sql
     requires: [billing_event]
     grain: [seller, payout_id, currency]
@@ -70,6 +72,7 @@ marts:
   - name: payout_invoices
     description: "what each successful payout paid for each invoice"
     sql: marts/payout_invoices.sql
+    days: latest
     explain: marts/payout_invoices.explain.sql
     requires: [billing_event]
     grain: [seller, payout_id, invoice_id, agreement_id, product_id, account_id, currency]
@@ -119,6 +122,7 @@ marts:
   - name: reconciliation
     description: "named differences between booked, billed and paid, by agreement"
     sql: marts/reconciliation.sql
+    days: latest
     requires: [billing_event]
     grain: [agreement_id, currency, line]
     columns:
@@ -136,6 +140,7 @@ marts:
   - name: settlement_checks
     description: "billing events that contradict each other"
     sql: marts/settlement_checks.sql
+    days: latest
     requires: [billing_event]
     checks: [billing_ledger]
     debounce_seconds: 0
@@ -151,6 +156,7 @@ marts:
   - name: billing_ledger
     description: "one row for each billing event other than a payout, with its customer and product"
     sql: marts/billing_ledger.sql
+    days: latest
     explain: marts/event.explain.sql
     requires: [billing_event]
     grain: [seller, billing_event_id]
@@ -188,18 +194,21 @@ marts:
   - name: feed_contracts
     description: "the buyer, product, term and value of each sold agreement"
     sql: marts/feed_contracts.sql
+    days: latest
     requires: [billing_event, feed_agreement]
     grain: [agreement_id]
 
   - name: feed_contract_versions
     description: "the value and end of each sold agreement over time"
     sql: marts/feed_contract_versions.sql
+    days: latest
     requires: [billing_event, feed_agreement]
     grain: [agreement_id, valid_from]
 
   - name: feed_chains
     description: "the first agreement in the chain of each renewal and replacement"
     sql: marts/feed_chains.sql
+    days: latest
     explain: marts/feed_chains.explain.sql
     requires: [feed_agreement]
     grain: [agreement_id]
@@ -207,6 +216,7 @@ marts:
   - name: feed_companies
     description: "the tax number and company mail domain of each account"
     sql: marts/feed_companies.sql
+    days: latest
     explain: marts/feed_companies.explain.sql
     requires: [feed_account]
     grain: [account_id]
@@ -214,12 +224,14 @@ marts:
   - name: feed_products
     description: "the current title of each product in the feeds"
     sql: marts/feed_products.sql
+    days: latest
     requires: [feed_product]
     grain: [product_id]
 
   - name: feed_sales
     description: "sales, refunds and write-offs, as usage or with the period that they pay for"
     sql: marts/feed_sales.sql
+    days: latest
     explain: marts/event.explain.sql
     requires: [billing_event]
     grain: [seller, billing_event_id]
@@ -228,6 +240,7 @@ marts:
   - name: resold_agreements
     description: "agreements that channel partners sold, at wholesale value"
     sql: marts/resold_agreements.sql
+    days: latest
     requires: [billing_event, feed_agreement]
     grain: [agreement_id]
     columns:
@@ -241,6 +254,7 @@ marts:
   - name: feed_invoices
     description: "sales less refunds and write-offs by invoice and day"
     sql: marts/feed_invoices.sql
+    days: latest
     requires: [billing_event]
     grain: [agreement_id, invoice_id, day, currency]
     by: agreement_id
@@ -248,6 +262,7 @@ marts:
   - name: feed_entries
     description: "billing events joined to their charges and payouts"
     sql: marts/feed_entries.sql
+    days: latest
     explain: marts/event.explain.sql
     requires: [billing_event]
     grain: [seller, billing_event_id]
@@ -255,6 +270,7 @@ marts:
   - name: feed_charges
     description: "invoiced events with their buyer, product and reseller"
     sql: marts/feed_charges.sql
+    days: latest
     explain: marts/event.explain.sql
     requires: [billing_event]
     grain: [seller, charge_id]
@@ -263,6 +279,7 @@ marts:
   - name: feed_charge_events
     description: "invoiced events with the agreement and product that related events imply"
     sql: marts/feed_charge_events.sql
+    days: latest
     explain: marts/event.explain.sql
     requires: [billing_event]
     grain: [seller, charge_id]
@@ -270,6 +287,7 @@ marts:
   - name: feed_events
     description: "current billing events with their seller and category"
     sql: marts/feed_events.sql
+    days: latest
     explain: marts/event.explain.sql
     requires: [billing_event]
     grain: [seller, billing_event_id]
@@ -279,6 +297,7 @@ marts:
   - name: feed_sellers
     description: "the seller of the billing events that do not name one"
     sql: marts/feed_sellers.sql
+    days: latest
     requires: [billing_event]
     grain: [scope]
     debounce_seconds: 1
@@ -286,23 +305,27 @@ marts:
   - name: feed_agreements
     description: "the current version of each agreement in the feeds"
     sql: marts/feed_agreements.sql
+    days: latest
     requires: [feed_agreement]
     grain: [agreement_id]
 
   - name: feed_agreement_revisions
     description: "the versions of each agreement that took effect"
     sql: marts/feed_agreement_revisions.sql
+    days: latest
     requires: [feed_agreement]
     grain: [agreement_id, valid_from]
 
   - name: feed_accounts
     description: "the current name and AWS account of each account in the feeds"
     sql: marts/feed_accounts.sql
+    days: latest
     requires: [feed_account]
     grain: [account_id]
 
   - name: feed_account_revisions
     description: "the names of each account in the feeds over time"
     sql: marts/feed_account_revisions.sql
+    days: latest
     requires: [feed_account]
     grain: [account_id, valid_since]
