@@ -44,6 +44,7 @@ marts:
   - name: marketing_assumptions
     description: "what marketing_mart assumes where the data cannot decide"
     sql: marts/marketing_assumptions.sql
+    days: latest
     requires: [crm_lead, crm_contact, crm_deal, marketing_spend]
     grain: [assumption]
     checks: [marketing_events, marketing_mart]
