@@ -3,6 +3,7 @@ marts:
   - name: cash_forecast
     description: "expected invoices and payouts, from today to the end of the twelfth month from now"
     sql: marts/cash_forecast.sql
+    days: latest
     explain: marts/cash_forecast.explain.sql
     grain: [flow, day, basis, certainty, agreement_id, invoice_id, customer_id, product, currency]
     requires: &revenue [subscription, daily_usage, mrr_override, billing_event, feed_agreement]
@@ -23,6 +24,7 @@ marts:
   - name: forecast_errors
     description: "the last forecast of each earlier month, compared with what happened"
     sql: marts/forecast_errors.sql
+    days: latest
     grain: [made_on, flow, target_month, currency]
     requires: *revenue
     columns:
@@ -42,6 +44,7 @@ marts:
   - name: billing_schedule
     description: "the invoices that cash_forecast expects"
     sql: marts/billing_schedule.sql
+    days: latest
     grain: [day, basis, agreement_id, customer_id, product, currency]
     requires: *revenue
     columns:
@@ -59,6 +62,7 @@ marts:
   - name: payment_delays
     description: "how long each customer's invoices take to be paid out"
     sql: marts/payment_delays.sql
+    days: latest
     grain: [is_overall, customer_id]
     requires: [billing_event]
     columns:
@@ -77,6 +81,7 @@ marts:
   - name: renewal_risks
     description: "agreements that end soon, or have just lapsed, without an accepted renewal, with the signs of risk"
     sql: marts/renewal_risks.sql
+    days: latest
     grain: [agreement_id]
     requires: *revenue
     columns:
@@ -104,6 +109,7 @@ marts:
   - name: private_offers
     description: "released private offers and their acceptance"
     sql: marts/private_offers.sql
+    days: latest
     grain: [offer_id]
     requires: [marketplace_offer, feed_offer, subscription, feed_agreement]
     columns:
@@ -126,6 +132,7 @@ marts:
   - name: retention_mart
     description: "MRR plus usage by customer, in each complete month since its first"
     sql: marts/retention_mart.sql
+    days: latest
     grain: [month, customer_id]
     by: customer_id
     requires: *revenue
@@ -146,6 +153,7 @@ marts:
   - name: product_retention_mart
     description: "the columns of retention_mart by customer and product"
     sql: marts/product_retention_mart.sql
+    days: latest
     grain: [month, customer_id, product]
     by: customer_id
     requires: *revenue
@@ -156,6 +164,7 @@ marts:
   - name: receivable_months
     description: "the invoices that were outstanding at the end of each month, or are today"
     sql: marts/receivable_months.sql
+    days: latest
     explain: marts/receivable_months.explain.sql
     grain: [month, seller, invoice_id, agreement_id, product_id, account_id, currency]
     by: agreement_id
@@ -181,6 +190,7 @@ marts:
   - name: metered_usage
     description: "metered and billed quantities by month, customer and dimension"
     sql: marts/metered_usage.sql
+    days: latest
     grain: [month, customer_id, dimension]
     requires: [meter_usage]
     columns:
@@ -198,6 +208,7 @@ marts:
   - name: monthly_usage
     description: "usage by month, customer and product"
     sql: marts/monthly_usage.sql
+    days: latest
     grain: [month, customer_id, product, currency]
     requires: [daily_usage, billing_event, marketplace_invoice]
     columns:
@@ -210,6 +221,7 @@ marts:
   - name: billing_terms
     description: "the term, payment schedule and renewal of each agreement"
     sql: marts/billing_terms.sql
+    days: latest
     explain: marts/billing_terms.explain.sql
     grain: [agreement_id]
     by: agreement_id
@@ -228,6 +240,7 @@ marts:
   - name: sales_invoices
     description: "invoiced sales by agreement and day, with usage apart"
     sql: marts/sales_invoices.sql
+    days: latest
     grain: [agreement_id, day, currency, usage_month]
     requires: [billing_event, marketplace_invoice]
     columns:
