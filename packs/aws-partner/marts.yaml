@@ -545,6 +545,7 @@ marts:
   - name: revenue_assumptions
     description: "what the revenue marts assume where the data cannot decide"
     sql: marts/revenue/revenue_assumptions.sql
+    days: latest
     grain: [assumption, subject]
     checks: [contract_mart, revenue_mart]
     notice: "some revenue figures rest on assumptions that the data cannot confirm"
