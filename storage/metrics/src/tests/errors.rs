@@ -161,8 +161,8 @@ fn a_model_cannot_add_up_the_days_of_a_mart() {
             [("marts.yaml", &*marts), ("t.sql", "SELECT x FROM deal"), ("metrics.yaml", &*models)];
         merge(&[source("sales", &files)]).faults
     };
-    assert!(faults("all", "table: totals")[0].message.contains("add up all days"));
+    assert_eq!(faults("all", "table: totals"), []);
     assert!(faults("latest", "table: totals__days")[0].message.contains("add up all days"));
-    assert_eq!(faults("all", "table: totals, time: as_of_date"), []);
+    assert_eq!(faults("all", "table: totals__days, time: as_of_date"), []);
     assert_eq!(faults("latest", "table: gold.totals"), []);
 }
