@@ -319,7 +319,8 @@ async fn load_dir(
     if pin && !check && named.is_empty() {
         // A single call stores the version only if it can be pinned.
         let caller = admin.get_caller(lakewright_api::admin::GetCallerRequest::default()).await;
-        pin_tenant = caller.ok().and_then(|c| c.into_inner().tenant).unwrap_or_default().slug;
+        let caller = caller.map_err(|s| crate::client::explain(&s))?.into_inner();
+        pin_tenant = caller.tenant.unwrap_or_default().slug;
     }
     let request = LoadPackRequest {
         name,
@@ -358,14 +359,6 @@ async fn load_dir(
     let Some(pack) = response.pack else {
         return ctx.out.summary("the pack is valid; nothing was stored", &json!({ "faults": [] }));
     };
-    if pin && !check && pin_tenant.is_empty() {
-        // An older server cannot name the token's tenant.
-        let pinned = admin
-            .pin_pack(PinPackRequest { pack: pack.hash.clone(), ..Default::default() })
-            .await
-            .map_err(|s| crate::client::explain(&s))?;
-        pinned.get_ref().notices.iter().for_each(|notice| ctx.out.remark(notice));
-    }
     let user = if named.is_empty() { "the token's tenant" } else { &named };
     let did = if check {
         "is valid"
