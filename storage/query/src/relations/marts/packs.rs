@@ -8,7 +8,9 @@ use arrow_schema::Schema;
 use lakewright_catalog::records::Table;
 use lakewright_proto::{Error, Layer, TableId, TenantId};
 use lakewright_storage::error::Result as StorageResult;
-use lakewright_storage::pack::{Entity, Mart, Pack, ADAPTATION, FOLLOWED_RATES, RATES, SETTINGS};
+use lakewright_storage::pack::{
+    Entity, Mart, Pack, ADAPTATION, FOLLOWED_RATES, KEY_REPAIRS, RATES, SETTINGS,
+};
 use lakewright_storage::table::schemas::gold_columns;
 use lakewright_storage::table::stored_schema::{decode_schema, encode_schema};
 use parking_lot::Mutex;
@@ -20,9 +22,6 @@ use crate::relations::scope::Scope;
 
 /// The pack that holds a tenant's views.
 pub const VIEWS: &str = "views";
-
-/// The hash of each built-in pack of each release.
-const RELEASED: &str = include_str!("released_packs.txt");
 
 /// The name of each built-in pack, with the path and contents of its files.
 pub type BuiltinPacks = &'static [(&'static str, &'static [(&'static str, &'static str)])];
@@ -77,26 +76,16 @@ impl LoadedPack {
         self.has_builtin_name(builtin) && self.derived(|own| IsBuiltin(own.equals_any(builtin))).0
     }
 
-    /// Like [`Self::is_builtin`], but also true of the built-in packs of earlier releases, which stay
-    /// pinned after an upgrade.
-    pub fn is_shipped(&self, builtin: BuiltinPacks) -> bool {
-        self.is_builtin(builtin) || self.has_builtin_name(builtin) && self.release().is_some()
-    }
-
-    /// Returns the name of the latest earlier release that had this pack built in.
-    pub fn release(&self) -> Option<&'static str> {
-        struct Release(Option<&'static str>);
-        let find = |own: &Self| {
-            let hash = Pack::hash_of(&Vec::from_iter(own.definitions().cloned()));
-            let line = RELEASED.lines().find(|line| line.starts_with(&hash));
-            Release(line.and_then(|line| line.rsplit(' ').next()))
-        };
-        self.derived(find).0
+    /// Returns the hash of the files, apart from the tenant's own.
+    pub fn digest(&self) -> String {
+        struct Digest(String);
+        let hash = |own: &Self| Digest(Pack::hash_of(&Vec::from_iter(own.definitions().cloned())));
+        self.derived(hash).0.clone()
     }
 
     /// Returns the files, apart from the tenant's own.
     fn definitions(&self) -> impl Iterator<Item = &(String, Vec<u8>)> {
-        let own = [ADAPTATION, RATES, FOLLOWED_RATES, SETTINGS];
+        let own = [ADAPTATION, RATES, FOLLOWED_RATES, KEY_REPAIRS, SETTINGS];
         self.files.iter().filter(move |(path, _)| !own.contains(&path.as_str()))
     }
 
