@@ -6,6 +6,7 @@ use lakewright_actors::alerts::sources::SourceRecovery;
 use lakewright_actors::alerts::webhooks::Sender;
 use lakewright_actors::services::jobs::{self, TenantJob};
 use lakewright_actors::services::Services;
+use lakewright_admin::migrate::MigrationJob;
 use lakewright_admin::tenancy::watches::WatchJob;
 use lakewright_admin::AdminService;
 use lakewright_erasure::job::{close_local_copies, Eraser};
@@ -39,6 +40,18 @@ fn glue_names(config: &Config) -> Option<Box<GlueName>> {
     }))
 }
 
+/// Migrates what earlier releases stored. A single node does so before it reports that it is up,
+/// whereas the nodes of a cluster must not delay their heartbeats.
+pub(super) async fn migrate(parts: &RunningNode, admin: &AdminService) -> Result<(), Error> {
+    let job = MigrationJob(admin.clone());
+    let is_single = parts.services.catalog.view().members()?.len() == 1;
+    if is_single {
+        job.run_at_startup().await?;
+    }
+    spawn(&parts.services, job);
+    Ok(())
+}
+
 /// Starts the jobs, which run until the node stops.
 pub(super) fn start(
     parts: &RunningNode,
@@ -65,7 +78,11 @@ pub(super) fn start(
         spawn(services, GlueCheck { catalog, publisher, glue, every: config.glue.check_every });
     }
     spawn(services, PublishJob(Arc::clone(admin.publisher())));
-    spawn(services, lakewright_lifecycle::LifecycleJob(Arc::clone(services)));
+    let lifecycle = lakewright_lifecycle::LifecycleJob {
+        services: Arc::clone(services),
+        dead_letters: Arc::new(admin.clone()),
+    };
+    spawn(services, lifecycle);
     let host = super::erasure::ErasureHost {
         services: Arc::clone(services),
         publisher: Arc::clone(admin.publisher()),
