@@ -10,7 +10,7 @@ use futures::FutureExt as _;
 use lakewright_actors::packs::infer::column_name;
 use lakewright_actors::services::erased;
 use lakewright_catalog::command::{PinViews, TableBuild};
-use lakewright_proto::{Error, ErrorCode, Feature, FileId, Layer, ShardEpoch, TableId, TenantId};
+use lakewright_proto::{Error, ErrorCode, FileId, Layer, ShardEpoch, TableId, TenantId};
 use lakewright_query::access::RuleChange;
 use lakewright_query::tables::{Draft, StoredTable, TableEdit, WriteHost};
 use lakewright_query::views::Views;
@@ -42,14 +42,9 @@ impl ViewEndpoint {
             is_final.store(true, Ordering::Relaxed);
             return admin.edit_table(by, table, edit, false).boxed().await.map(|()| Vec::new());
         }
-        if let Some(e) = draft.failure() {
-            return Err(e.clone());
-        }
         let before = admin.views(tenant)?;
         draft.drop_backups(&before)?;
-        if admin.services().catalog.supports(Feature::TableRecords)? {
-            draft.remember_names();
-        }
+        draft.remember_names();
         let rules = (!draft.access.is_empty()).then(|| admin.view_session(tenant)?.stored_rules());
         let rules = rules.transpose()?;
         let (planned, mut locks) = (draft.apply(&before)?, Vec::new());
@@ -143,10 +138,7 @@ impl ViewEndpoint {
                 }
                 let mut command =
                     admin.prepare_pin(tenant, &change, builds(tables)?, action).boxed().await?;
-                // At earlier levels, every commit replaces the pack, which makes the check above atomic.
-                if admin.services().catalog.supports(Feature::Isolation)? {
-                    command.unchanged.clone_from(&draft.unchanged);
-                }
+                command.unchanged.clone_from(&draft.unchanged);
                 is_final.store(true, Ordering::Relaxed);
                 // Former grantees must never read the new rows.
                 for revoke in change.ended_grants(&current)? {
