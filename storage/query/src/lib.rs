@@ -80,6 +80,7 @@ pub mod keyed {
 pub mod marts {
     pub use crate::planning::catalog::table_of;
     pub use crate::planning::marts::columns::{ColumnLineage, Origin, Origins, Role};
+    pub use crate::planning::marts::day_use::ignores_days;
     pub use crate::relations::marts::{
         last_build, projection, stored_table, BuiltinPacks, Input, LoadedPack, MartShape, Part,
         Replay, StagedMart, Substitute, VIEWS,
