@@ -117,6 +117,7 @@ async fn serve(config: Config, threads: Threads) -> Result<(), Error> {
         activity.maintain().await
     });
     super::jobs::start(&parts, &engine, &service)?;
+    super::jobs::migrate(&parts, &service).await?;
     let ring =
         ticket_ring::TicketRing::new(parts.services.catalog.clone(), Arc::clone(&parts.keys))?;
     let sql = query_server::service(

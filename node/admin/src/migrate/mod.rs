@@ -1,10 +1,29 @@
 //! Migrates what earlier releases stored, after an upgrade and after the restore of an older backup.
 //!
 //! A tenant's record says whether it has been migrated, so a restore brings back the need together
-//! with the data. The steps start once every node has been upgraded. Each step is a file with a
-//! function `run`, which proposes catalog commands and must be idempotent: a node can be killed
-//! between any two commands, and two nodes can migrate the same tenant at once. An error repeats
-//! all steps later, so a step raises an alert for whatever only a user can repair.
+//! with the data. The steps start once every node has been upgraded. Until they end, the planner
+//! rewrites stored SQL in memory through [`upgrade`], so it never runs with another meaning.
+//!
+//! Each step is a file with a function `run`, which proposes catalog commands and must be
+//! idempotent: a node can be killed between any two commands, and two nodes can migrate the same
+//! tenant at once. An error repeats all steps later, so a step raises an alert for whatever only a
+//! user can repair.
+
+mod builtin;
+mod current_rows;
+mod folders;
+mod metrics;
+mod operands;
+mod packs;
+mod policies;
+mod replacement;
+mod syntax;
+pub(crate) mod tables;
+#[cfg(test)]
+mod tests;
+mod text;
+mod types;
+mod views;
 
 use std::time::Duration;
 
@@ -14,19 +33,28 @@ use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::Tenants;
 use lakewright_catalog::records::{Alert, Tenant};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{boxed, Error, Feature, TenantId};
+use lakewright_proto::{boxed, Error, ErrorCode, Feature, TenantId};
 
 use crate::service::AdminService;
+pub use text::upgrade;
+use text::Stored;
 
 /// Alert kind: something that an earlier release stored needs a change by a user.
 const UPGRADE_INCOMPLETE: &str = "upgrade_incomplete";
 /// The time for which migrations can delay the start of a node.
-const STARTUP_LIMIT: Duration = Duration::from_secs(60);
+const STARTUP_LIMIT: Duration = Duration::from_secs(30);
 /// The number of tenants that a node migrates at once.
 const MAX_TENANTS: usize = 4;
 
 /// Runs the steps in order.
 async fn run_steps(admin: &AdminService, tenant: &Tenant) -> Result<(), Error> {
+    folders::run(admin, tenant).boxed().await?;
+    tables::run(admin, tenant).boxed().await?;
+    builtin::run(admin, tenant).boxed().await?;
+    views::run(admin, tenant).boxed().await?;
+    packs::run(admin, tenant).boxed().await?;
+    policies::run(admin, tenant).boxed().await?;
+    current_rows::run(admin, tenant).boxed().await?;
     Ok(())
 }
 
@@ -46,7 +74,16 @@ fn unmigrated(admin: &AdminService, tenant: TenantId) -> Result<Option<Tenant>, 
     Ok(record.filter(|record| !record.is_migrated()))
 }
 
-/// Tells a tenant what to change. `subject` names the object, as in `view deals`.
+/// Fails if another node has finished the migration. A step calls it after reading definitions,
+/// because a user may since have written them for this release.
+fn require_unmigrated(admin: &AdminService, tenant: TenantId) -> Result<(), Error> {
+    match unmigrated(admin, tenant)? {
+        Some(_) => Ok(()),
+        None => Err(Error::new(ErrorCode::Conflict, "another node has migrated the tenant")),
+    }
+}
+
+/// Tells a tenant what to change, unless it has been told. `subject` names the object, as in `view deals`.
 async fn alert(
     admin: &AdminService,
     tenant: TenantId,
@@ -54,11 +91,15 @@ async fn alert(
     message: &str,
 ) -> Result<(), Error> {
     let alert = Alert::new(tenant, UPGRADE_INCOMPLETE, subject, message);
+    let is_same = |open: &Alert| open.subject == subject && open.message == message;
+    if admin.unresolved(tenant, i64::MIN)?.iter().any(is_same) {
+        return Ok(());
+    }
     admin.services().catalog.propose("node", Command::RaiseAlert(alert)).await?;
     Ok(())
 }
 
-/// Migrates tenants on their home nodes.
+/// Migrates tenants on their home nodes, and then makes their built-in packs follow the release.
 pub struct MigrationJob(pub AdminService);
 
 impl MigrationJob {
@@ -70,7 +111,7 @@ impl MigrationJob {
             if !self.applies(tenant).unwrap_or(false) {
                 return;
             }
-            if let Err(e) = self.run(tenant, &mut ()).await {
+            if let Err(e) = self.run(tenant, &mut None).await {
                 tracing::warn!(%tenant, error = %e, "cannot migrate a tenant; will retry");
             }
         };
@@ -83,7 +124,7 @@ impl MigrationJob {
 }
 
 impl TenantJob for MigrationJob {
-    type State = ();
+    type State = Option<builtin::Attempt>;
 
     fn name(&self) -> &'static str {
         "migrations"
@@ -98,12 +139,13 @@ impl TenantJob for MigrationJob {
     }
 
     fn applies(&self, tenant: TenantId) -> Result<bool, Error> {
-        Ok(unmigrated(&self.0, tenant)?.is_some()
-            && self.0.services().catalog.supports(Feature::Version2)?)
+        let has_work = unmigrated(&self.0, tenant)?.is_some() || builtin::is_due(&self.0, tenant)?;
+        Ok(has_work && self.0.services().catalog.supports(Feature::Version2)?)
     }
 
     #[boxed]
-    async fn run(&self, tenant: TenantId, _: &mut ()) -> Result<Option<i64>, Error> {
-        migrate(&self.0, tenant).await.map(|()| None)
+    async fn run(&self, tenant: TenantId, last: &mut Self::State) -> Result<Option<i64>, Error> {
+        migrate(&self.0, tenant).await?;
+        builtin::follow(&self.0, tenant, last).boxed().await
     }
 }

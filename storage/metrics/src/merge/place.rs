@@ -13,37 +13,6 @@ use crate::parse::{RawExtension, RawMetric};
 const CORE_MODELS: [&str; 6] =
     ["opportunities", "revenue", "contracts", "pipeline", "marketing", "compliance"];
 
-/// The built-in metrics whose names were free in 0.3, the first release with metrics.
-const ADDED: [&str; 27] = [
-    "accesses",
-    "awaiting_buyer",
-    "awaiting_payout",
-    "aws_tax",
-    "backlog",
-    "bookings_without_term",
-    "collected",
-    "contract_arr",
-    "failed_payouts",
-    "forgiven",
-    "gross_bookings",
-    "invoiced",
-    "listing_fees",
-    "net_bookings",
-    "outstanding",
-    "paid_out",
-    "payable",
-    "pending_arr",
-    "product_churned_mrr",
-    "received",
-    "refunded",
-    "refused_accesses",
-    "renewing_arr",
-    "resale_cost",
-    "reversed_bookings",
-    "seller_tax",
-    "upcoming_renewals",
-];
-
 /// Adds the metrics to their models and returns those that fit none.
 pub(super) fn place<'a>(
     drafts: &mut [Draft<'a>],
@@ -149,10 +118,10 @@ fn choose(drafts: &[Draft<'_>], metric: &RawMetric) -> Result<usize, LineError> 
         &is_same_pack,
         &|draft| is_same_pack(draft) && draft.model.origin.file == metric.origin.file,
         &has_columns,
-        // A new built-in metric must not attract the users of a tenant's metric with its name.
+        // A tenant's metric wins over a built-in one with the same name.
         &|draft| {
             let mut own = draft.metrics.iter().filter(|m| !is_builtin(&m.origin.pack));
-            own.any(|m| expression.references.contains(&m.name) && ADDED.contains(&m.name.as_str()))
+            own.any(|m| expression.references.contains(&m.name))
         },
         &|draft| !is_same_pack(draft) && draft.has_metric(&metric.name),
         &|draft| is_builtin(&draft.model.origin.pack),

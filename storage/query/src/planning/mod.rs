@@ -21,4 +21,5 @@ mod public;
 pub(crate) mod result_types;
 pub(crate) mod search;
 pub(crate) mod stability;
+pub(crate) mod stored_text;
 pub(crate) mod views;

@@ -10,6 +10,7 @@ use lakewright_storage::shares::Shares;
 use tokio::runtime::Handle;
 
 use crate::relations::marts::BuiltinPacks;
+use crate::relations::stored_text::Upgrade;
 
 /// The query settings of a node.
 #[derive(Clone, Debug)]
@@ -62,6 +63,8 @@ pub struct QueryOptions {
     pub flight_address: String,
     /// The packs that are embedded in the executable.
     pub builtin: BuiltinPacks,
+    /// Keeps the meaning of the SQL that earlier releases stored.
+    pub upgrade: Option<Upgrade>,
 }
 
 impl QueryOptions {
@@ -105,6 +108,7 @@ impl Default for QueryOptions {
             node: NodeId(1),
             flight_address: String::new(),
             builtin: &[],
+            upgrade: None,
         }
     }
 }

@@ -8,6 +8,8 @@ use lakewright_catalog::command::TableBuild;
 use lakewright_catalog::records::NameChange;
 use lakewright_proto::{boxed, Error, Layer};
 
+use crate::planning::stored_text;
+use crate::relations::stored_text::PlanText;
 use crate::relations::views::Views;
 use crate::session::QuerySession;
 use crate::statements::views::check::{self, ViewChange};
@@ -91,6 +93,11 @@ impl QuerySession {
         by: &Author,
     ) -> Result<(), Error> {
         edit::drop_views(&self.planner.scope, views, drop, by)
+    }
+
+    /// Returns a function that plans SQL as it is written, even if the tenant awaits its migration.
+    pub fn verbatim(&self) -> Box<PlanText> {
+        stored_text::verbatim(&self.planner)
     }
 
     /// Returns the tenant's views.

@@ -1,14 +1,13 @@
-//! Adapts a built-in pack to a tenant's own tables and to its `compatibility` setting.
+//! Adapts a built-in pack to a tenant's own tables.
+
+use std::collections::BTreeMap;
 
 use lakewright_api::admin as pb;
-use lakewright_catalog::keyspace::Packs;
+use lakewright_catalog::keyspace::{PackPins, Packs};
 use lakewright_catalog::{Read as _, View};
-use lakewright_proto::{Behaviour, Error, Layer, TenantId};
+use lakewright_proto::{invalid, Error, Layer, TenantId};
 use lakewright_server::packs::BUILTIN;
 use lakewright_storage::pack::{Adaptation, Entity, Pack, ADAPTATION};
-
-/// The setting of `aws-partner` that [`Behaviour::ImpliedStages`] turns on.
-const IMPLIED_STAGES: &str = "implied_stages";
 
 /// Returns the file that adapts a pack, if it needs one.
 pub(super) fn file(
@@ -19,7 +18,8 @@ pub(super) fn file(
     if BUILTIN.iter().all(|(name, _)| *name != pack.name()) {
         return Ok(None);
     }
-    let mut adaptation = Adaptation::default();
+    let mut adaptation =
+        Adaptation { defaults: pinned_defaults(view, tenant, pack)?, ..Adaptation::default() };
     for entity in pack.entities().iter().filter(|entity| is_optional(pack, entity.table())) {
         let Some(table) = view.table_by_name(tenant, Layer::Silver, entity.table())? else {
             continue;
@@ -29,13 +29,23 @@ pub(super) fn file(
             adaptation.omitted.insert(table.name);
         }
     }
-    if pack.settings().list().any(|[name, ..]| name == IMPLIED_STAGES)
-        && !view.compatibility(tenant)?.has(Behaviour::ImpliedStages)
-    {
-        adaptation.defaults.insert(IMPLIED_STAGES.to_owned(), false);
-    }
     let file = pb::PackFile { path: ADAPTATION.to_owned(), content: adaptation.file()? };
     Ok((!adaptation.is_empty()).then_some(file))
+}
+
+/// Returns the defaults of the pinned version, for the settings that a new version still has.
+fn pinned_defaults(
+    view: &View<'_>,
+    tenant: TenantId,
+    pack: &Pack,
+) -> Result<BTreeMap<String, bool>, Error> {
+    let hash = view.get::<PackPins>(&(tenant, pack.name().to_owned()))?;
+    let pinned = hash.map(|hash| view.get::<Packs>(&hash)).transpose()?.flatten();
+    let files = pinned.into_iter().flat_map(|record| record.files);
+    let files: Vec<_> = files.map(|file| (file.path, file.content)).collect();
+    let mut defaults = Adaptation::read(&files).map_err(|e| invalid(e.to_string()))?.defaults;
+    defaults.retain(|kept, _| pack.settings().list().any(|[name, ..]| name == *kept));
+    Ok(defaults)
 }
 
 fn is_version_of(view: &View<'_>, hash: Option<&String>, pack: &Pack) -> Result<bool, Error> {

@@ -8,7 +8,7 @@ use lakewright_api::admin as pb;
 use lakewright_catalog::keyspace::{PackPins, Packs};
 use lakewright_catalog::records::Table;
 use lakewright_catalog::Read as _;
-use lakewright_proto::{invalid, Error, Feature, Layer, TenantId};
+use lakewright_proto::{invalid, Error, Layer, TenantId};
 use lakewright_query::LoadedPack;
 use lakewright_storage::pack::{origin, Entity, Pack};
 
@@ -24,8 +24,8 @@ pub(crate) struct ColumnUsers {
 }
 
 impl AdminService {
-    /// Restates a pack's decisions if it would lose those of the pinned version, or if some node
-    /// cannot read them. Returns whether the files changed.
+    /// Restates a pack's decisions if it would lose those of the pinned version. Returns whether
+    /// the files changed.
     pub(super) fn restate_decisions(
         &self,
         tenant: Option<TenantId>,
@@ -33,31 +33,17 @@ impl AdminService {
         files: &mut [pb::PackFile],
     ) -> Result<bool, Error> {
         let Some(file) = files.iter_mut().find(|file| file.path == FILE) else { return Ok(false) };
-        let (catalog, text) = (&self.services().catalog, String::from_utf8_lossy(&file.content));
-        let new = if catalog.supports(Feature::ColumnOrigins)? {
-            let pin = |tenant: TenantId| {
-                catalog.view().get::<PackPins>(&(tenant, pack.name().to_owned()))
-            };
-            let Some(hash) = tenant.map(pin).transpose()?.flatten() else { return Ok(false) };
-            if !self
-                .services()
-                .packs
-                .pack(catalog, &hash)?
-                .entities()
-                .iter()
-                .any(Entity::is_inferred)
-            {
-                return Ok(false);
-            }
-            let mut pinned =
-                catalog.view().get::<Packs>(&hash)?.into_iter().flat_map(|of| of.files);
-            let Some(old) = pinned.find(|old| old.path == FILE) else { return Ok(false) };
-            origin::inherit(&String::from_utf8_lossy(&old.content), &text)
-        } else if pack.feature() >= Feature::ColumnOrigins {
-            origin::as_comments(&text)
-        } else {
+        let catalog = &self.services().catalog;
+        let pin =
+            |tenant: TenantId| catalog.view().get::<PackPins>(&(tenant, pack.name().to_owned()));
+        let Some(hash) = tenant.map(pin).transpose()?.flatten() else { return Ok(false) };
+        if !self.services().packs.pack(catalog, &hash)?.entities().iter().any(Entity::is_inferred) {
             return Ok(false);
-        };
+        }
+        let mut pinned = catalog.view().get::<Packs>(&hash)?.into_iter().flat_map(|of| of.files);
+        let Some(old) = pinned.find(|old| old.path == FILE) else { return Ok(false) };
+        let text = String::from_utf8_lossy(&file.content);
+        let new = origin::inherit(&String::from_utf8_lossy(&old.content), &text);
         let new = new.map_err(invalid)?.into_bytes();
         let is_changed = new != file.content;
         file.content = new;

@@ -10,11 +10,9 @@ use crate::service::AdminService;
 
 const FEEDS: &str = "aws-feeds";
 const USAGE: &str = "aws-usage";
-/// This release pinned its `aws-feeds` alone, so that version is still pinned alone.
-const WITHOUT_COMPANION: &str = "0.4";
 
 /// Returns the files of a built-in pack, or none for another name.
-pub(super) fn builtin_files(name: &str) -> Vec<pb::PackFile> {
+pub(crate) fn builtin_files(name: &str) -> Vec<pb::PackFile> {
     let files = BUILTIN.iter().filter(|(own, _)| *own == name).flat_map(|(_, files)| files.iter());
     files
         .map(|&(path, text)| pb::PackFile { path: path.to_owned(), content: text.into() })
@@ -30,8 +28,7 @@ impl AdminService {
         tenant: TenantId,
         pack: &LoadedPack,
     ) -> Result<Vec<String>, Error> {
-        let is_shipped_feeds = pack.pack.name() == FEEDS && pack.is_shipped(BUILTIN);
-        if !is_shipped_feeds || pack.release() == Some(WITHOUT_COMPANION) {
+        if pack.pack.name() != FEEDS || !pack.is_builtin(BUILTIN) {
             return Ok(Vec::new());
         }
         let has_usage = self.engine().packs(tenant)?.iter().any(|other| {

@@ -9,7 +9,7 @@ use lakewright_actors::packs::infer::{source, table_name, Kind, Table};
 use lakewright_actors::runs::source::build_source;
 use lakewright_actors::runs::stream_names;
 use lakewright_api::admin as pb;
-use lakewright_proto::{Behaviour, Error, ErrorCode, Feature, Layer, TenantId};
+use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
 use lakewright_server::auth::Action;
 use lakewright_storage::pack::Nested;
 use lakewright_storage::table::evolve::widens;
@@ -55,7 +55,6 @@ impl AdminService {
             }
         };
         let (asked, packs) = (Nested::parse(&r.nested)?, self.engine().packs(caller.tenant.id)?);
-        self.services().catalog.require(Feature::NestedData.when(asked.is_some()))?;
         let with_mode = |stream: String| {
             let recorded = packs.iter().find_map(|of| of.pack.entities_for(&stream).next());
             let mode = asked.or(recorded.map(|entity| entity.decisions().nested));
@@ -158,17 +157,13 @@ impl AdminService {
     /// Gives new columns their native types, and keeps the types of stored columns where the
     /// inferred ones could not replace them.
     fn keep_stored_types(&self, tenant: TenantId, table: &mut Table) -> Result<(), Error> {
-        let has_native_types = self.services().catalog.supports(Feature::SqlTypes)?;
         let view = self.services().catalog.view();
-        let is_precise = view.compatibility(tenant)?.has(Behaviour::PreciseInference);
         let stored = view.table_by_name(tenant, Layer::Silver, &table.name)?;
         let has_files = stored.as_ref().is_some_and(|stored| stored.files > 0);
         let schema = stored.map(|of| decode_schema(&of.name, &of.schema_ipc)).transpose()?;
         for field in &mut table.fields {
             let old = schema.as_ref().and_then(|schema| schema.field_with_name(&field.name).ok());
-            if has_native_types && (is_precise || old.is_some()) {
-                field.use_native_type(old);
-            }
+            field.use_native_type(old);
             let Some(old) = old.filter(|_| has_files).map(|old| old.data_type()) else { continue };
             let (&DataType::Decimal128(precision, scale), Kind::Decimal(places, digits)) =
                 (old, field.kind)

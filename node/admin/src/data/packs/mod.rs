@@ -4,7 +4,7 @@ pub(crate) mod adapt;
 mod calendar;
 mod columns;
 mod commit;
-mod companion;
+pub(crate) mod companion;
 pub(crate) mod delete;
 pub(crate) mod diff;
 mod follow;
@@ -14,7 +14,7 @@ pub mod rates;
 pub(crate) mod review;
 mod saved_metrics;
 pub mod seeds;
-mod settings;
+pub(crate) mod settings;
 mod sql_limits;
 pub(crate) mod store;
 mod turns;
@@ -88,7 +88,6 @@ impl AdminService {
         let record = new_record(&loaded, caller.tenant.id);
         let mut notices = Vec::new();
         if !r.check_only {
-            self.services().catalog.require(pack.feature())?;
             if pin.is_empty() {
                 self.make(&by, Command::PutPack(record.clone())).await?;
                 if existed && self.pack(caller.tenant.id, pack.name())?.hash != hash {
@@ -328,7 +327,6 @@ impl AdminService {
         }
         let (tables, planned) = self.plan(tenant, pack).await?;
         store::require_allowed(&planned.plan)?;
-        self.services().catalog.require(pack.pack.feature())?;
         if let Some(by) = stores {
             self.make(by, Command::PutPack(new_record(pack, tenant))).await?;
         }

@@ -1,35 +1,52 @@
-//! Gives the name of an unused built-in table to a tenant whose release did not have that table.
+//! Lets a tenant's tables and views take the names of built-in tables that are not in use.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use lakewright_actors::packs::tables::plan_for;
-use lakewright_catalog::command::{Command, Deletion};
-use lakewright_proto::{invalid, Error, Layer, Release};
+use lakewright_catalog::command::{Command, Deletion, PinViews};
+use lakewright_proto::{invalid, Error, Layer, TenantId};
+use lakewright_query::views::ViewChange;
 use lakewright_query::LoadedPack;
+use lakewright_server::packs::BUILTIN;
 use lakewright_storage::pack::{Adaptation, Pack, ADAPTATION};
 
 use super::{adapt, new_record};
 use crate::access::Caller;
 use crate::service::AdminService;
 
-/// The tables that were added to `aws-partner`, with the first release that has them.
-const ADDED: [(&str, Release); 9] = [
-    ("customer_override", Release::V0_4),
-    ("marketplace_entitlement", Release::V0_3),
-    ("marketplace_invoice", Release::V0_3),
-    ("marketplace_offer", Release::V0_3),
-    ("marketplace_product", Release::V0_3),
-    ("marketplace_public_offer", Release::V0_3),
-    ("meter_usage", Release::V0_3),
-    ("mrr_override", Release::V0_3),
-    ("subscription", Release::V0_3),
-];
-
-/// Returns whether a pack leaves all streams of a table to other packs.
-fn is_fallback(pack: &Pack, table: &str) -> bool {
-    let entity = pack.entities().iter().find(|entity| entity.table() == table);
-    entity.is_some_and(|entity| entity.streams().iter().all(|s| pack.settings().is_fallback(s)))
-}
-
 impl AdminService {
+    /// Returns the new version of the pack of views, or `None` if the pinned one can stay. It has a
+    /// query file for each name of a superseded built-in mart, whose late builds the catalog rejects.
+    pub(super) fn changed_view_pack(
+        &self,
+        tenant: TenantId,
+        change: &ViewChange,
+    ) -> Result<Option<Arc<LoadedPack>>, Error> {
+        let pinned = self.engine().packs(tenant)?;
+        let builtin = pinned.iter().filter(|pack| pack.has_builtin_name(BUILTIN));
+        let mut markers = BTreeSet::new();
+        for mart in builtin.flat_map(|pack| pack.pack.marts()) {
+            if change.views.all.get(&mart.name).is_some_and(|view| !view.is_mart()) {
+                markers.insert(PinViews::query_path(&mart.name));
+            }
+        }
+        let current = pinned.iter().find(|pack| pack.pack.name() == PinViews::PACK);
+        let is_stored = |marker: &String| {
+            current.is_some_and(|pack| pack.files.iter().any(|(path, _)| path == marker))
+        };
+        let mut views = match change.pack_beside_records() {
+            Some(views) => views,
+            None if markers.iter().all(is_stored) => return Ok(None),
+            None => change.views.outlined(),
+        };
+        self.mark_new_views(tenant, &mut views)?;
+        let mut files = views.files()?;
+        files.extend(markers.into_iter().map(|path| (path, Vec::new())));
+        let pack = Pack::parse(&files).map_err(|e| invalid(format!("the views have {e}")))?;
+        Ok(Some(LoadedPack::new(pack, files)))
+    }
+
     /// Frees the names of a pack's tables. Returns a notice for each built-in table that gave way.
     pub(super) async fn free_table_names(
         &self,
@@ -54,20 +71,13 @@ impl AdminService {
         entity: Option<&str>,
     ) -> Result<Option<String>, Error> {
         let (tenant, by) = (caller.tenant.id, &caller.principal);
-        let (table, release) = {
-            let view = self.services().catalog.view();
-            match view.table_by_name(tenant, Layer::Silver, name)? {
-                Some(table) if table.rows == 0 => (table, view.compatibility(tenant)?),
-                _ => return Ok(None),
-            }
-        };
-        let is_newer = ADDED.iter().any(|(added, since)| *added == name && release < *since);
+        let table = self.services().catalog.view().table_by_name(tenant, Layer::Silver, name)?;
+        let Some(table) = table.filter(|table| table.rows == 0) else { return Ok(None) };
         let pinned = self.engine().packs(tenant)?;
         let owner = pinned.iter().find(|owner| {
             table.pack.as_deref() == Some(owner.pack.hash())
                 && entity != Some(table.subject.as_str())
                 && owner.has_builtin_name(self.engine().options().builtin)
-                && (is_newer || is_fallback(&owner.pack, name))
                 && adapt::is_optional(&owner.pack, name)
         });
         let Some(owner) = owner else { return Ok(None) };
@@ -83,7 +93,6 @@ impl AdminService {
         files.push((ADAPTATION.to_owned(), adaptation.file()?));
         let parsed = Pack::parse(&files).map_err(|e| invalid(e.to_string()))?;
         let reduced = LoadedPack::new(parsed, files);
-        self.services().catalog.require(reduced.pack.feature())?;
         let (tables, _) = plan_for(self.services(), tenant, &reduced.pack)?;
         let hash = reduced.pack.hash().to_owned();
         self.propose(by, "", Command::PutPack(new_record(&reduced, tenant))).await?;

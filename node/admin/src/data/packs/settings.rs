@@ -18,9 +18,13 @@ use crate::service::AdminService;
 /// Attempts of a change whose pack other calls replace. One of the calls succeeds each time.
 const MAX_ATTEMPTS: usize = 16;
 
-pub(super) type Files = Vec<(String, Vec<u8>)>;
+pub(crate) type Files = Vec<(String, Vec<u8>)>;
 
-fn with_settings(old: &LoadedPack, changes: &[pb::PackSetting]) -> Result<Option<Files>, Error> {
+/// Returns the files of a pack with other settings, or `None` if it has those already.
+pub(crate) fn with_settings(
+    old: &LoadedPack,
+    changes: &[pb::PackSetting],
+) -> Result<Option<Files>, Error> {
     let mut settings = old.pack.settings().clone();
     for setting in changes {
         settings.set(&setting.name, &setting.value)?;
@@ -88,7 +92,7 @@ impl AdminService {
     }
 
     /// Replaces a version, unless it is no longer pinned.
-    async fn replace_version(
+    pub(crate) async fn replace_version(
         &self,
         by: &Requester,
         tenant: TenantId,
@@ -101,7 +105,6 @@ impl AdminService {
         require_allowed(&planned.plan)?;
         let (replaced, record) = (old.pack.hash().to_owned(), new_record(&new, tenant));
         let command = Command::ReplacePack(tenant, replaced, record, tables);
-        self.services().catalog.require(command.feature().max(new.pack.feature()))?;
         self.make(by, command).await?;
         self.after_pin(tenant, &new).await;
         Ok(new)

@@ -55,10 +55,9 @@ impl AdminService {
         revises: Option<&str>,
         dry_run: bool,
     ) -> Result<Arc<LoadedPack>, Error> {
-        let (services, tenant) = (self.services(), caller.tenant.id);
+        let tenant = caller.tenant.id;
         let files = files.into_iter().map(|(path, content)| pb::PackFile { path, content });
         let pack = self.pack_or_files(tenant, "", files.collect())?;
-        services.catalog.require(pack.pack.feature())?;
         Box::pin(self.restored_views(tenant, &pack)).await?;
         Box::pin(self.check_pack(tenant, &pack, revises)).await?;
         if !dry_run {
@@ -102,6 +101,9 @@ impl AdminService {
     pub(crate) async fn after_pin(&self, tenant: TenantId, pack: &LoadedPack) {
         if let Err(e) = Box::pin(self.update_view_types(tenant, &pack.pack)).await {
             tracing::warn!(error = %e, "cannot update the column types of views");
+        }
+        if let Err(e) = Box::pin(self.note_builtin(tenant, pack)).await {
+            tracing::warn!(error = %e, "cannot record that a pack is built in; will retry");
         }
     }
 

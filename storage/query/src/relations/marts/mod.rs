@@ -25,4 +25,3 @@ pub use packs::{BuiltinPacks, LoadedPack, VIEWS};
 pub use parts::{projection, Part};
 pub use shapes::MartShape;
 pub(crate) use shapes::Shapes;
-pub(crate) use superseded::ADDED_TABLES;

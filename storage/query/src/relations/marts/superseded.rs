@@ -4,95 +4,12 @@
 use lakewright_catalog::keyspace::{GoldBuilds, TenantRules};
 use lakewright_catalog::records::Securable;
 use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, Feature, Layer, TableId};
+use lakewright_proto::{Error, Layer, TableId};
 use lakewright_storage::error::Result as StorageResult;
 use lakewright_storage::pack::Mart;
 
 use super::packs::{LoadedPack, VIEWS};
 use crate::relations::scope::Scope;
-
-/// The built-in tables whose names were free in 0.3, the first release with views. A new view
-/// may have one of these names, so add each new built-in table.
-pub(crate) const ADDED_TABLES: &[&str] = &[
-    "access_days",
-    "access_log",
-    "billing_event",
-    "billing_ledger",
-    "billing_schedule",
-    "billing_terms",
-    "booking_ledger",
-    "cash_forecast",
-    "contract_invoices",
-    "contract_renewals",
-    "contract_versions",
-    "customer_features",
-    "customer_identifiers",
-    "customer_links",
-    "customer_mart",
-    "customer_override",
-    "customer_segments",
-    "customer_suggestions",
-    "daily_usage",
-    "daily_usage_revision",
-    "delivered_files",
-    "feed_account",
-    "feed_account_revisions",
-    "feed_accounts",
-    "feed_address",
-    "feed_agreement",
-    "feed_agreement_revisions",
-    "feed_agreement_term",
-    "feed_agreements",
-    "feed_chains",
-    "feed_charge_events",
-    "feed_charges",
-    "feed_companies",
-    "feed_contract_versions",
-    "feed_contracts",
-    "feed_entries",
-    "feed_events",
-    "feed_invoices",
-    "feed_legacy_id",
-    "feed_offer",
-    "feed_offer_product",
-    "feed_offer_target",
-    "feed_product",
-    "feed_products",
-    "feed_sales",
-    "feed_sellers",
-    "feed_tax_item",
-    "forecast_errors",
-    "marketing_assumptions",
-    "metered_usage",
-    "metric_dimensions",
-    "metrics",
-    "monthly_usage",
-    "payment_delays",
-    "payout_invoices",
-    "payouts",
-    "private_offers",
-    "product_retention_mart",
-    "product_revenue_mart",
-    "receivable_months",
-    "recognition_mart",
-    "reconciliation",
-    "renewal_risks",
-    "removed_samples",
-    "reporting_months",
-    "resold_agreements",
-    "retention_mart",
-    "revenue_assumptions",
-    "running_queries",
-    "sales_invoices",
-    "segment_features",
-    "settlement_checks",
-    "settlement_mart",
-    "tax_ledger",
-    "usage_adjustments",
-    "usage_copies",
-    "usage_coverage",
-    "usage_months",
-];
 
 /// What a name means if both a view and a built-in mart have it.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -126,9 +43,12 @@ impl Scope {
             || layer == Layer::Silver && self.find(layer, name)?.is_some_and(|t| t.rows > 0))
     }
 
-    /// Returns whether a new view can take a name from the table that has it in `layer`.
+    /// Returns whether a new view can take a name from the table that has it in `layer`. The
+    /// tenant's name wins, unless the table is its own or is in use.
     pub(crate) fn cedes_to_views(&self, layer: Layer, name: &str) -> StorageResult<bool> {
-        if layer != Layer::System && self.is_adopted(layer, name)? {
+        let table = format!("{layer}.{name}");
+        let is_read = !self.saved_views()?.readers(|read| read == table).is_empty();
+        if is_read || layer != Layer::System && self.is_adopted(layer, name)? {
             return Ok(false);
         }
         let packs = self.packs()?;
@@ -139,8 +59,7 @@ impl Scope {
             Layer::Silver => pack.entity(name).is_some(),
             _ => pack.mart(layer, name).is_some(),
         };
-        Ok(ADDED_TABLES.contains(&name)
-            && (layer == Layer::System || owners.iter().any(|pack| has_table(pack)))
+        Ok((layer == Layer::System || owners.iter().any(|pack| has_table(pack)))
             && owners.iter().all(|pack| pack.has_builtin_name(self.options.builtin)))
     }
 
@@ -177,7 +96,6 @@ impl Scope {
         });
         let view = self.catalog.view();
         let is_dropped = is_foreign
-            && view.supports(Feature::SupersededMarts)?
             && view.between::<GoldBuilds>(&(table.id, 0), &(table.id, u32::MAX), 2)?.len() < 2;
         Ok(is_dropped.then_some(table.id))
     }

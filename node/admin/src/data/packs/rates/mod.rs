@@ -12,7 +12,7 @@ use lakewright_catalog::keyspace::Tenants;
 use lakewright_catalog::records::{Alert, Pack as Record, Status};
 use lakewright_catalog::Read as _;
 use lakewright_proto::time::DAY_US;
-use lakewright_proto::{boxed, invalid, Error, Feature, TenantId};
+use lakewright_proto::{boxed, invalid, Error, TenantId};
 use lakewright_query::marts::{LoadedPack, VIEWS};
 use lakewright_server::auth::Action;
 use lakewright_storage::clock::cluster_us;
@@ -90,7 +90,6 @@ impl AdminService {
             r.follow.iter().map(|code| entered::currency(code)).collect::<Result<_, _>>()?;
         let mut history = Arc::new(ecb::History::default());
         if !follow.is_empty() {
-            self.services().catalog.require(Feature::FollowedRates)?;
             history = Box::pin(self.ecb.history()).await?;
         }
         let edit = |old: &LoadedPack| {

@@ -1,0 +1,146 @@
+//! Rewrites the SQL in the metric files of a pack.
+
+use std::sync::Arc;
+
+use datafusion::sql::sqlparser::ast::SelectItem;
+use lakewright_catalog::records::Tenant;
+use lakewright_proto::{invalid, Error};
+use lakewright_query::stored_text::Kind;
+use lakewright_query::LoadedPack;
+use serde_yaml_ng::Value;
+
+use super::operands::Rules;
+use super::text::{self, upgrade_query, Upgraded};
+use super::{alert, Stored};
+use crate::data::packs::settings::Files;
+use crate::service::AdminService;
+
+/// No function has this name, so a call disables the expression that it encloses.
+const REVIEW_CALL: &str = "needs_review";
+/// Each spelling of the keyword in `SUM(n) WHERE won`, with SQL that stands for it during a rewrite.
+const CONDITIONS: [(&str, &str); 2] =
+    [(" WHERE ", " OR upper_case_where OR "), (" where ", " OR lower_case_where OR ")];
+
+/// An expression in a metric file.
+struct Part<'a> {
+    /// The model or metric, for messages.
+    subject: String,
+    /// The table of the model, unless the expression is the formula of a metric.
+    table: Option<String>,
+    is_condition: bool,
+    text: &'a mut String,
+}
+
+pub(super) async fn rewrite(
+    admin: &AdminService,
+    tenant: &Tenant,
+    pack: &Arc<LoadedPack>,
+    files: &mut Files,
+) -> Result<(), Error> {
+    let session = admin.view_session(tenant.id)?.for_pack(pack)?;
+    let packs = session.packs()?;
+    let plan = session.verbatim();
+    let stored = Stored { tenant, packs: &packs, kind: Kind::Metric(pack), plan: plan.as_ref() };
+    for (path, content) in files.iter_mut() {
+        if !lakewright_metrics::is_metrics_file(path) {
+            continue;
+        }
+        let Ok(old) = serde_yaml_ng::from_slice::<Value>(content) else { continue };
+        let mut new = old.clone();
+        for part in parts(&mut new) {
+            match upgrade_part(&stored, &part).await? {
+                Upgraded::Same => {}
+                Upgraded::Rewritten(sql) => *part.text = sql,
+                Upgraded::Refused(advice) => {
+                    let message = format!(
+                        "{} fails until you replace the call of {REVIEW_CALL} in {path} of pack {}: \
+                         {advice}",
+                        part.subject,
+                        pack.pack.name()
+                    );
+                    alert(admin, tenant.id, &part.subject, &message).await?;
+                    *part.text = match part.table {
+                        Some(_) => format!("{REVIEW_CALL}({})", part.text),
+                        // A formula allows other functions only within an aggregate.
+                        None => format!("{} + MAX({REVIEW_CALL}(0))", part.text),
+                    };
+                }
+            }
+        }
+        if new != old {
+            let text = serde_yaml_ng::to_string(&new).map_err(|e| invalid(e.to_string()))?;
+            *content = text.into_bytes();
+        }
+    }
+    Ok(())
+}
+
+/// Returns the expressions of a file.
+fn parts(file: &mut Value) -> Vec<Part<'_>> {
+    let mut found = Vec::new();
+    for (section, entries) in file.as_mapping_mut().into_iter().flatten() {
+        let noun = match section.as_str() {
+            Some("models") => "model",
+            Some("metrics") => "metric",
+            _ => continue,
+        };
+        for entry in entries.as_sequence_mut().into_iter().flatten() {
+            let subject = format!("{noun} {}", entry["name"].as_str().unwrap_or_default());
+            let table = entry["table"].as_str().map(str::to_owned);
+            for (key, value) in entry.as_mapping_mut().into_iter().flatten() {
+                let is_condition = matches!(key.as_str(), Some("where" | "words"));
+                for value in expressions(key.as_str().unwrap_or_default(), value) {
+                    let Value::String(text) = value else { continue };
+                    let subject = subject.clone();
+                    found.push(Part { subject, table: table.clone(), is_condition, text });
+                }
+            }
+        }
+    }
+    found
+}
+
+/// Returns the expressions under one key of a model or metric.
+fn expressions<'a>(key: &str, value: &'a mut Value) -> Vec<&'a mut Value> {
+    fn values(of: &mut Value) -> impl Iterator<Item = &mut Value> {
+        of.as_mapping_mut().into_iter().flatten().map(|(_, value)| value)
+    }
+    match key {
+        "where" | "expression" => vec![value],
+        "words" => values(value).flat_map(values).collect(),
+        "dimensions" => {
+            let dimensions = value.as_sequence_mut().into_iter().flatten();
+            dimensions.filter_map(|dimension| dimension.get_mut("expression")).collect()
+        }
+        _ => Vec::new(),
+    }
+}
+
+async fn upgrade_part(stored: &Stored<'_>, part: &Part<'_>) -> Result<Upgraded<String>, Error> {
+    let written = part.text.as_str();
+    let sql = match &part.table {
+        Some(table) if part.is_condition => format!("SELECT 1 FROM {table} WHERE {written}"),
+        Some(table) => format!("SELECT {written} FROM {table}"),
+        None => CONDITIONS.iter().fold(format!("SELECT {written}"), |sql, (keyword, stand_in)| {
+            sql.replace(keyword, stand_in)
+        }),
+    };
+    let Some(query) = text::parse(&sql).filter(|_| !written.contains(REVIEW_CALL)) else {
+        return Ok(Upgraded::Same);
+    };
+    // The divisions of a formula are between metrics.
+    let rules = Rules { tolerates_zero: part.table.is_some(), ..text::rules(stored) };
+    let mut new = match upgrade_query(stored, &query, rules).await? {
+        Upgraded::Same => return Ok(Upgraded::Same),
+        Upgraded::Rewritten(new) => new,
+        Upgraded::Refused(advice) => return Ok(Upgraded::Refused(advice)),
+    };
+    let Some(select) = text::first_select(&mut new.body) else { return Ok(Upgraded::Same) };
+    let sql = match (&select.selection, select.projection.first()) {
+        (Some(expr), _) | (None, Some(SelectItem::UnnamedExpr(expr))) => expr.to_string(),
+        _ => return Ok(Upgraded::Same),
+    };
+    let restored =
+        CONDITIONS.iter().fold(sql, |sql, (keyword, stand_in)| sql.replace(stand_in, keyword));
+    Ok(Upgraded::Rewritten(restored))
+}

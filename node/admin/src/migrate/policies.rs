@@ -1,0 +1,112 @@
+//! Rewrites the conditions of row policies, and binds the policies that have no binding.
+//!
+//! A policy whose rows cannot be kept admits none, which the job that reviews policies reports.
+
+use std::collections::BTreeSet;
+
+use lakewright_catalog::command::{Command, GrantCommand};
+use lakewright_catalog::records::{policy_title, AccessRules, PolicyBinding, RowPolicy, Tenant};
+use lakewright_proto::{quote, Error, TenantId};
+use lakewright_query::stored_text::Kind;
+use lakewright_query::views::{base, Views};
+use lakewright_query::QuerySession;
+
+use super::text::{self, upgrade_query, Upgraded};
+use super::{require_unmigrated, Stored};
+use crate::service::AdminService;
+
+pub(super) async fn run(admin: &AdminService, tenant: &Tenant) -> Result<(), Error> {
+    let session = admin.view_session(tenant.id)?;
+    let before = session.stored_rules()?;
+    require_unmigrated(admin, tenant.id)?;
+    if before.row_security.is_empty() {
+        return Ok(());
+    }
+    let broken = session.review_policies().await?.broken;
+    let packs = session.packs()?;
+    let views = session.views()?;
+    let disabled = disabled_marts(&session)?;
+    let plan = session.verbatim();
+    let stored = Stored { tenant, packs: &packs, kind: Kind::Policy, plan: plan.as_ref() };
+    let mut after = before.clone();
+    for (table, own) in &mut after.row_security {
+        for (name, policy) in &mut own.policies {
+            if let Some(mart) = first_read(policy, &views, &disabled) {
+                let cause = format!("it reads {mart}, which is not built until it is replaced");
+                policy.binding = Some(PolicyBinding::Failed(cause));
+            }
+            match upgrade_condition(&stored, table, &policy.condition).await? {
+                Upgraded::Same => {}
+                Upgraded::Rewritten(condition) => {
+                    policy.condition = condition;
+                    // Binding a broken policy again would make it admit rows.
+                    let title = policy_title(table, name);
+                    if policy.bound().is_some() && broken.iter().all(|own| own.title != title) {
+                        policy.binding = None;
+                    }
+                }
+                Upgraded::Refused(advice) => {
+                    policy.binding = Some(PolicyBinding::Failed(advice.to_owned()));
+                }
+            }
+        }
+    }
+    replace(admin, tenant.id, &before, after, "migrate row policies").await?;
+    let session = admin.view_session(tenant.id)?;
+    let before = session.stored_rules()?;
+    let bound = session.review_policies().await?.rules;
+    replace(admin, tenant.id, &before, bound, "bind row policies").await
+}
+
+/// Returns the marts whose rows become outdated while their queries await a review.
+fn disabled_marts(session: &QuerySession) -> Result<BTreeSet<String>, Error> {
+    let marts = session.marts()?.into_iter().map(|(_, mart)| mart);
+    let disabled = marts.filter(|mart| text::review_advice(&mart.sql).is_some());
+    Ok(disabled.map(|mart| format!("{}.{}", mart.layer, mart.name)).collect())
+}
+
+/// Returns one of some relations that a policy reads, directly or through views.
+fn first_read(policy: &RowPolicy, views: &Views, among: &BTreeSet<String>) -> Option<String> {
+    let mut reads = BTreeSet::new();
+    for read in policy.bound()?.reads.keys() {
+        reads.insert(base(read).to_owned());
+        reads.extend(read.strip_prefix("gold.").into_iter().flat_map(|key| views.sources(key)));
+    }
+    reads.intersection(among).next().cloned()
+}
+
+async fn upgrade_condition(
+    stored: &Stored<'_>,
+    table: &str,
+    condition: &str,
+) -> Result<Upgraded<String>, Error> {
+    let (schema, name) = table.split_once('.').unwrap_or_default();
+    let schema = quote::identifier(schema);
+    let name = quote::identifier(name);
+    let sql = format!("SELECT 1 FROM {schema}.{name} AS {name} WHERE {condition}");
+    let Some(query) = text::parse(&sql) else { return Ok(Upgraded::Same) };
+    Ok(match upgrade_query(stored, &query, text::rules(stored)).await? {
+        Upgraded::Same => Upgraded::Same,
+        Upgraded::Rewritten(mut new) => {
+            let select = text::first_select(&mut new.body);
+            let condition = select.and_then(|select| select.selection.as_ref());
+            condition.map_or(Upgraded::Same, |condition| Upgraded::Rewritten(condition.to_string()))
+        }
+        Upgraded::Refused(advice) => Upgraded::Refused(advice),
+    })
+}
+
+/// Stores other rules, unless the stored ones have changed since they were read.
+async fn replace(
+    admin: &AdminService,
+    tenant: TenantId,
+    before: &AccessRules,
+    rules: AccessRules,
+    action: &str,
+) -> Result<(), Error> {
+    if rules != *before {
+        let change = GrantCommand::Replace { rules, action: action.to_owned() };
+        admin.services().catalog.propose("node", Command::Grants(tenant, change)).await?;
+    }
+    Ok(())
+}

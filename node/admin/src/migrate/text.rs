@@ -1,0 +1,266 @@
+//! Gives a stored query the meaning that it had before version 2.0.
+
+use std::ops::ControlFlow;
+use std::sync::Arc;
+
+use datafusion::logical_expr::LogicalPlan;
+use datafusion::sql::parser::Statement as Parsed;
+use datafusion::sql::sqlparser::ast::{Ident, Query, Select, SelectItem, SetExpr, Statement};
+use futures::future::BoxFuture;
+use futures::FutureExt as _;
+use lakewright_catalog::keyspace::Tenants;
+use lakewright_catalog::records::{Release, Tenant};
+use lakewright_catalog::Read as _;
+use lakewright_proto::{invalid, Error, ErrorCode};
+use lakewright_query::stored_text::{Kind, PlanText, StoredText, REVIEW_COMMENT};
+use lakewright_query::views::SavedView;
+use lakewright_query::LoadedPack;
+use lakewright_server::packs::BUILTIN;
+
+use super::operands::{self, Rules};
+use super::types::{has_real, Labels, Types};
+use super::{builtin, syntax, views};
+
+const MANUAL_ADVICE: &str = "it has expressions whose results differ in this version, and cannot \
+    be rewritten automatically; compare it with the changelog of version 2.0";
+
+/// The place of a stored text.
+pub(super) struct Stored<'a> {
+    pub tenant: &'a Tenant,
+    /// The tenant's pinned packs.
+    pub packs: &'a [Arc<LoadedPack>],
+    pub kind: Kind<'a>,
+    /// Plans a query in that place.
+    pub plan: &'a PlanText,
+}
+
+/// What becomes of a stored text.
+pub(super) enum Upgraded<T> {
+    /// It keeps its meaning as it is.
+    Same,
+    /// This has its earlier meaning.
+    Rewritten(T),
+    /// A user must change it, as this says.
+    Refused(&'static str),
+}
+
+/// Returns the query to plan instead of a text that has not been migrated yet, if it needs one.
+pub fn upgrade(text: StoredText<'_>) -> BoxFuture<'_, Result<Option<String>, Error>> {
+    Box::pin(async move {
+        let StoredText { sql, kind, catalog, tenant, is_migrated, packs, plan } = text;
+        let is_old = match pack_of(kind) {
+            Some(pack) if pack.is_builtin(BUILTIN) => false,
+            Some(pack) => !is_migrated || builtin::is_released(pack),
+            None => !is_migrated,
+        };
+        let record = catalog.view().get::<Tenants>(&tenant)?;
+        let Some(tenant) = record.filter(|_| is_old) else { return Ok(None) };
+        match upgrade_text(&Stored { tenant: &tenant, packs, kind, plan }, sql).await? {
+            Upgraded::Same => Ok(None),
+            Upgraded::Rewritten(new) => Ok(Some(new)),
+            Upgraded::Refused(advice) => Err(invalid(advice)),
+        }
+    })
+}
+
+/// Upgrades a query. Other texts, and those that await a review, stay as they are.
+pub(super) async fn upgrade_text(
+    stored: &Stored<'_>,
+    sql: &str,
+) -> Result<Upgraded<String>, Error> {
+    let Some(query) = parse(sql).filter(|_| !sql.contains(REVIEW_COMMENT)) else {
+        return Ok(Upgraded::Same);
+    };
+    Ok(match upgrade_query(stored, &query, rules(stored)).await? {
+        Upgraded::Same => Upgraded::Same,
+        Upgraded::Rewritten(new) => Upgraded::Rewritten(print(&new)),
+        Upgraded::Refused(advice) => Upgraded::Refused(advice),
+    })
+}
+
+/// Disables a query until a user removes the comment that this adds.
+pub(super) fn for_review(sql: &str, advice: &str) -> String {
+    format!("{REVIEW_COMMENT}{advice} */\n{sql}")
+}
+
+/// Returns what the comment of [`for_review`] says, if a query has one.
+pub(super) fn review_advice(sql: &str) -> Option<&str> {
+    sql.split_once(REVIEW_COMMENT)?.1.split(" */").next()
+}
+
+pub(super) fn parse(sql: &str) -> Option<Box<Query>> {
+    let Parsed::Statement(statement) = lakewright_sql::dialect::parse(sql).ok()? else {
+        return None;
+    };
+    let Statement::Query(query) = *statement else { return None };
+    Some(query)
+}
+
+/// Returns a query's text, on several lines unless indenting would change a string in it.
+pub(super) fn print(query: &Query) -> String {
+    let plain = query.to_string();
+    let indented = format!("{query:#}");
+    if parse(&indented) == parse(&plain) {
+        indented
+    } else {
+        plain
+    }
+}
+
+/// Returns the `SELECT` that names a query's columns.
+pub(super) fn first_select(body: &mut SetExpr) -> Option<&mut Select> {
+    match body {
+        SetExpr::Select(select) => Some(select),
+        SetExpr::Query(query) => first_select(&mut query.body),
+        SetExpr::SetOperation { left, .. } => first_select(left),
+        _ => None,
+    }
+}
+
+fn pack_of(kind: Kind<'_>) -> Option<&LoadedPack> {
+    match kind {
+        Kind::Mart(pack, _) | Kind::Metric(pack) => Some(pack),
+        Kind::View(..) | Kind::Policy => None,
+    }
+}
+
+/// Returns how the release that stored a text evaluated it.
+pub(super) fn rules(stored: &Stored<'_>) -> Rules {
+    let release = stored.tenant.compatibility.unwrap_or(Release::V0_3);
+    let is_before_0_4 = match stored.kind {
+        Kind::View(_, view) => views::is_before_0_4(view),
+        Kind::Mart(pack, _) | Kind::Metric(pack) => {
+            release < Release::V0_4 && !pack.has_builtin_name(BUILTIN)
+        }
+        Kind::Policy => false,
+    };
+    let is_in_pack = pack_of(stored.kind).is_some();
+    Rules {
+        tolerates_zero: true,
+        has_real: false,
+        is_before_0_4,
+        truncates: is_before_0_4 && !matches!(stored.kind, Kind::Metric(_)),
+        keeps_fractions: is_before_0_4 && !is_in_pack,
+        has_arrow_text: is_before_0_4 && is_in_pack && release == Release::V0_1,
+    }
+}
+
+/// Upgrades a parsed query.
+pub(super) fn upgrade_query<'a>(
+    stored: &'a Stored<'a>,
+    old: &'a Query,
+    rules: Rules,
+) -> BoxFuture<'a, Result<Upgraded<Box<Query>>, Error>> {
+    Box::pin(async move {
+        let view = match stored.kind {
+            Kind::View(_, view) if view.is_table() => return Ok(Upgraded::Same),
+            Kind::View(_, view) => Some(view),
+            _ => None,
+        };
+        let is_model = view.is_some_and(SavedView::is_model);
+        let mut new = Box::new(old.clone());
+        if let Err(advice) = syntax::rewrite(&mut new, is_model) {
+            return Ok(Upgraded::Refused(advice));
+        }
+        if !is_model {
+            if let ControlFlow::Break(advice) = keep_types(stored, &mut new, rules).boxed().await? {
+                return Ok(Upgraded::Refused(advice));
+            }
+        }
+        if *new == *old {
+            return Ok(Upgraded::Same);
+        }
+        if let Some(view) = view {
+            keep_names(view, old, &mut new);
+        }
+        // The parser accepts some syntax that it prints differently, or not at all.
+        let is_printable = parse(&old.to_string()).is_some_and(|again| *again == *old)
+            && parse(&new.to_string()).is_some();
+        let breaks = is_printable
+            && plan(stored, new.to_string()).await?.is_none()
+            && plan(stored, old.to_string()).await?.is_some();
+        match is_printable && !breaks {
+            true => Ok(Upgraded::Rewritten(new)),
+            false => Ok(Upgraded::Refused(MANUAL_ADVICE)),
+        }
+    })
+}
+
+/// Plans a query. Returns `None` if it is invalid.
+async fn plan(stored: &Stored<'_>, sql: String) -> Result<Option<LogicalPlan>, Error> {
+    // These need no types, and planning one would upgrade it again.
+    if pack_of(stored.kind).is_some_and(builtin::is_released) {
+        return Ok(None);
+    }
+    match (stored.plan)(sql).await {
+        Err(e) if e.code == ErrorCode::Unavailable => Err(e),
+        planned => Ok(planned.ok()),
+    }
+}
+
+/// Applies the rewrites that depend on types.
+async fn keep_types(
+    stored: &Stored<'_>,
+    query: &mut Query,
+    mut rules: Rules,
+) -> Result<ControlFlow<&'static str>, Error> {
+    let written = plan(stored, query.to_string()).await?;
+    rules.has_real = written.as_ref().is_some_and(has_real);
+    let needs_quotients = rules.is_before_0_4 || matches!(stored.kind, Kind::Policy);
+    let of_operands = Labels::on_operands(query, |expr| operands::of_interest(expr, rules));
+    let of_quotients = Labels::on_results(query, operands::is_division).filter(|_| needs_quotients);
+    let types = types_of(stored, of_operands).await?;
+    let quotients = types_of(stored, of_quotients).await?;
+    // A part of a metric can name dimensions, so it does not always plan on its own.
+    let is_part = matches!(stored.kind, Kind::Metric(_));
+    let needs_types = rules.has_real || rules.is_before_0_4 && !is_part;
+    if needs_types && (types.is_none() || quotients.is_none()) {
+        return Ok(ControlFlow::Break(MANUAL_ADVICE));
+    }
+    let types = types.unwrap_or_default();
+    Ok(match operands::rewrite(query, rules, &types, &quotients.unwrap_or_default()) {
+        Ok(()) => ControlFlow::Continue(()),
+        Err(advice) => ControlFlow::Break(advice),
+    })
+}
+
+/// Returns the types of the labelled expressions, or `None` if their query is invalid.
+async fn types_of(
+    stored: &Stored<'_>,
+    labelled: Option<(String, Labels)>,
+) -> Result<Option<Types>, Error> {
+    let mut types = Types::default();
+    if let Some((sql, labels)) = labelled {
+        let Some(planned) = plan(stored, sql).await? else { return Ok(None) };
+        types.read(&labels, &planned);
+    }
+    Ok(Some(types))
+}
+
+/// Names the rewritten columns of a view that were named after their expressions.
+fn keep_names(view: &SavedView, old: &Query, new: &mut Query) {
+    let mut old = old.clone();
+    let Some((old, new)) = first_select(&mut old.body).zip(first_select(&mut new.body)) else {
+        return;
+    };
+    let names: Vec<&String> = view.names().map(|(own, _)| own).collect();
+    let is_star = |item: &SelectItem| {
+        matches!(item, SelectItem::Wildcard(_) | SelectItem::QualifiedWildcard(..))
+    };
+    let count = old.projection.len();
+    for (at, item) in new.projection.iter_mut().enumerate() {
+        let SelectItem::UnnamedExpr(expr) = &*item else { continue };
+        let column = match () {
+            () if old.projection.get(at) == Some(&*item) => None,
+            () if !old.projection[..at].iter().any(is_star) => Some(at),
+            () if !old.projection[at..].iter().any(is_star) => {
+                (names.len() + at).checked_sub(count)
+            }
+            () => None,
+        };
+        if let Some(name) = column.and_then(|column| names.get(column)) {
+            let alias = Ident::with_quote('"', name.as_str());
+            *item = SelectItem::ExprWithAlias { expr: expr.clone(), alias };
+        }
+    }
+}

@@ -1,0 +1,77 @@
+//! Lets the node replace a stored text whose meaning has changed, before it is planned.
+
+use futures::future::BoxFuture;
+use futures::FutureExt as _;
+use lakewright_proto::{invalid, Error};
+
+use crate::planning::planner::Planner;
+use crate::relations::scope::Scope;
+use crate::relations::stored_text::{Kind, PlanText, StoredText, REVIEW_COMMENT};
+use crate::relations::views::Views;
+
+/// Returns the query to plan instead of `sql`, if there is one.
+pub(crate) fn upgraded<'a>(
+    planner: &'a Planner,
+    sql: &'a str,
+) -> BoxFuture<'a, Result<Option<String>, Error>> {
+    Box::pin(async move {
+        let scope = &planner.scope;
+        let is_stored = scope.overlay.pack.is_some()
+            || !scope.views.enclosing.is_empty()
+            || scope.access.subject.is_some();
+        if !is_stored {
+            return Ok(None);
+        }
+        require_reviewed(sql)?;
+        // The built-in pack of an earlier release stays pinned until it can be replaced.
+        let builtin = scope.options.builtin;
+        let own = scope.overlay.pack.as_ref();
+        let may_be_old = own.is_some_and(|p| p.has_builtin_name(builtin) && !p.is_builtin(builtin));
+        let upgrade = scope.options.upgrade.filter(|_| may_be_old || !scope.is_migrated);
+        let Some(upgrade) = upgrade else { return Ok(None) };
+        let views = scope.saved_views()?;
+        let Some(kind) = kind_of(scope, &views) else { return Ok(None) };
+        let packs = scope.packs()?;
+        let plan = verbatim(planner);
+        let text = StoredText {
+            sql,
+            kind,
+            catalog: &scope.catalog,
+            tenant: scope.tenant,
+            is_migrated: scope.is_migrated,
+            packs: &packs,
+            plan: plan.as_ref(),
+        };
+        upgrade(text).await
+    })
+}
+
+/// Returns a function that plans a query and the views that it reads as they are written.
+pub(crate) fn verbatim(planner: &Planner) -> Box<PlanText> {
+    let mut planner = planner.clone();
+    planner.scope.is_migrated = true;
+    Box::new(move |sql: String| {
+        let own = planner.clone();
+        let caller = planner.clone();
+        let work = async move { own.logical_plan(&sql).await }.boxed();
+        async move { caller.run_on_query_pool(work).await }.boxed()
+    })
+}
+
+fn require_reviewed(sql: &str) -> Result<(), Error> {
+    let Some((_, comment)) = sql.split_once(REVIEW_COMMENT) else { return Ok(()) };
+    let advice = comment.split(" */").next().unwrap_or_default();
+    Err(invalid(format!("{advice}; then remove the comment NEEDS REVIEW from the definition")))
+}
+
+fn kind_of<'a>(scope: &'a Scope, views: &'a Views) -> Option<Kind<'a>> {
+    let built = scope.overlay.chain.last();
+    if let Some(pack) = scope.overlay.pack.as_deref().filter(|_| scope.is_in_other_pack()) {
+        let mart = built.and_then(|(layer, name)| pack.mart(*layer, name));
+        return Some(mart.map_or(Kind::Metric(pack), |mart| Kind::Mart(pack, mart)));
+    }
+    match scope.views.enclosing.last().or(built.map(|(_, name)| name)) {
+        Some(key) => views.all.get(key).map(|view| Kind::View(key, view)),
+        None => scope.access.subject.is_some().then_some(Kind::Policy),
+    }
+}
