@@ -7,9 +7,7 @@ use futures::future::OptionFuture;
 use futures::FutureExt as _;
 use lakewright_actors::services::Services;
 use lakewright_catalog::command::{Command, CommitGold};
-use lakewright_catalog::keyspace::Tenants;
 use lakewright_catalog::records::{GoldBuild, Refresh};
-use lakewright_catalog::Read as _;
 use lakewright_proto::{Error, ErrorCode, Layer};
 use lakewright_query::marts::StagedMart;
 use lakewright_query::QueryEngine;
@@ -222,9 +220,7 @@ async fn end_day(
     last: &Stored,
 ) -> (Option<CommitGold>, Verified) {
     let mart = task.mart.name.as_str();
-    // Until its definitions are migrated, a query can mean something else than it did on that day.
-    let tenant = services.catalog.view().get::<Tenants>(&task.tenant).ok().flatten();
-    if task.verifies && tenant.is_some_and(|tenant| tenant.is_migrated()) {
+    if task.verifies {
         match verify::last_day(services, engine, task, last).boxed().await {
             Ok((_, Verified::No)) => {}
             Ok(verified) => return verified,

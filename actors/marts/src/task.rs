@@ -81,7 +81,7 @@ impl Task {
     fn is_small(&self, engine: &QueryEngine) -> bool {
         let (view, options) = (engine.catalog().view(), engine.options());
         let rows = self.inputs.iter().filter_map(|input| Some(view.table(input.table).ok()?.rows));
-        self.pack.is_shipped(options.builtin) && rows.sum::<u64>() <= 2 * options.batch_rows as u64
+        self.pack.is_builtin(options.builtin) && rows.sum::<u64>() <= 2 * options.batch_rows as u64
     }
 
     /// Opens the session in which the mart's query runs.

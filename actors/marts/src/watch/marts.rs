@@ -168,7 +168,7 @@ fn plan(round: &Round, jobs: &mut JobStates, busy: &[String], builtin: BuiltinPa
         if let Some(full) = node.last.as_ref().filter(|last| last.changed_keys().is_none()) {
             pace.full_took_us = full.took_us;
         }
-        pace.is_prompt = node.mart.layer == Layer::Gold && node.pack.is_shipped(builtin);
+        pace.is_prompt = node.mart.layer == Layer::Gold && node.pack.is_builtin(builtin);
         paces.push(pace);
     }
     let is_deferred = |at: &usize| {

@@ -9,22 +9,19 @@ use lakewright_proto::{Error, Layer};
 use super::columns::{origins_of, Origin, Role};
 use crate::execution::failure::query_error;
 use crate::planning::catalog::table_of;
-use crate::planning::planned::Planned;
 use crate::relations::marts::days;
 
-impl Planned {
-    /// Returns whether the query never uses the day of a Gold table's rows, although a second copy
-    /// of each row could change its result.
-    pub fn ignores_days_of(&self, table: &str) -> Result<bool, Error> {
-        let (columns, rows) = origins_of(self.plan()).map_err(|e| query_error(&e))?;
-        let is_own = |origin: &&Origin| origin.table.0 == Layer::Gold && origin.table.1 == table;
-        if columns.iter().flatten().chain(&rows).filter(is_own).any(asks_for_days) {
-            return Ok(false);
-        }
-        let mut repeated = BTreeSet::new();
-        find_repeated(self.plan(), true, &mut repeated);
-        Ok(repeated.contains(table))
+/// Returns whether a query never uses the day of a Gold table's rows, although a second copy of each
+/// row could change its result.
+pub fn ignores_days(plan: &LogicalPlan, table: &str) -> Result<bool, Error> {
+    let (columns, rows) = origins_of(plan).map_err(|e| query_error(&e))?;
+    let is_own = |origin: &&Origin| origin.table.0 == Layer::Gold && origin.table.1 == table;
+    if columns.iter().flatten().chain(&rows).filter(is_own).any(asks_for_days) {
+        return Ok(false);
     }
+    let mut repeated = BTreeSet::new();
+    find_repeated(plan, true, &mut repeated);
+    Ok(repeated.contains(table))
 }
 
 /// Copying the time of a build does not ask for other builds.

@@ -3,7 +3,7 @@
 
 pub(crate) mod columns;
 mod dated;
-mod day_use;
+pub(crate) mod day_use;
 pub(crate) mod replay;
 pub(crate) mod reuse;
 pub(crate) mod shape;

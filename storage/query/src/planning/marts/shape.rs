@@ -9,7 +9,7 @@ use datafusion::common::ScalarValue;
 use datafusion::logical_expr::{lit, Expr, LogicalPlan, Projection};
 use futures::future::BoxFuture;
 use lakewright_proto::time::DAY_US;
-use lakewright_proto::{boxed, Error, ErrorCode, Feature, Layer};
+use lakewright_proto::{boxed, Error, ErrorCode, Layer};
 use lakewright_storage::pack::{Clustering, Days, Mart};
 use lakewright_storage::table::schemas::gold_columns;
 use lakewright_storage::table::stored_schema::query_schema;
@@ -185,10 +185,7 @@ pub(crate) async fn unstored_mart(
         MartRows::Stored if is_redefined => {
             return computed(scope, &pack, &mart, base).await.map(Some);
         }
-        MartRows::Stored if is_built => {
-            require_settled_days(scope, &mart, name)?;
-            return Ok(None);
-        }
+        MartRows::Stored if is_built => return Ok(None),
         MartRows::Stored if !scope.overlay.is_in_mart() && !scope.views.is_writing => {
             let why = unbuilt::why_unbuilt(scope, &pack, &mart).await?;
             return Err(invalid(format!("mart {layer}.{base} has never been built: {why}")));
@@ -199,22 +196,6 @@ pub(crate) async fn unstored_mart(
         _ => {}
     }
     empty_mart(scope, &pack, &mart, name).await.map(Some)
-}
-
-/// Fails a build that may expect all days under a mart's name, as long as the upgrade that makes it
-/// name `MART__days` cannot start. Its rows would stay wrong once the day has ended.
-fn require_settled_days(scope: &Scope, upstream: &Mart, name: &str) -> Result<(), Error> {
-    let reader = scope.overlay.pack.as_ref().zip(scope.overlay.chain.last());
-    let reader = reader.filter(|(pack, _)| !pack.has_builtin_name(scope.options.builtin));
-    let reader = reader.and_then(|(pack, (layer, own))| pack.mart(*layer, own));
-    let may_expect_days = upstream.is(Layer::Gold, name)
-        && upstream.days == Days::All
-        && reader.is_some_and(|reader| reader.sql.to_ascii_lowercase().contains(days::COLUMN));
-    if !may_expect_days || scope.catalog.supports(Feature::Version2)? {
-        return Ok(());
-    }
-    let message = format!("the days of gold.{name} cannot be read until every node is upgraded");
-    Err(Error::new(ErrorCode::Unavailable, message))
 }
 
 async fn empty_mart(
