@@ -23,12 +23,10 @@ def feed(node, name, records):
 
 
 COLUMNS = "lifecycle_stage, opportunities, entered, moved_on, stage_conversion, left_stage, left_censored, avg_days_in_stage, win_rate, pipeline_value_usd"
-# The mart keeps a build for each day, and a test may cross midnight.
-NEWEST = "as_of_date = (SELECT max(as_of_date) FROM gold.pipeline_mart)"
 
 
 def mart(node):
-    rows = node.sql(f"SELECT {COLUMNS} FROM gold.pipeline_mart WHERE {NEWEST}")
+    rows = node.sql(f"SELECT {COLUMNS} FROM gold.pipeline_mart")
     return {r[0]: dict(zip(COLUMNS.split(", ")[1:], r[1:])) for r in rows}
 
 
@@ -71,7 +69,7 @@ def test_a_won_opportunity_of_unknown_age_does_not_shorten_the_days_to_win(node)
     for name, stage, modified in (("1.ndjson", "Committed", "2026-01-05T00:00:00Z"), ("2.ndjson", "Launched", "2026-01-11T00:00:00Z")):
         feed(node, name, [opportunity(key, stage, modified, created=created) for key, created in ages.items()])
     node.json("mart", "rebuild", "pipeline_mart", "--tenant", "acme")
-    assert node.sql(f"SELECT won, avg_days_to_win FROM gold.pipeline_mart WHERE {NEWEST} AND lifecycle_stage = 'launched'") == [(2, 10.0)]
+    assert node.sql("SELECT won, avg_days_to_win FROM gold.pipeline_mart WHERE lifecycle_stage = 'launched'") == [(2, 10.0)]
 
 
 def exists(node):
@@ -120,7 +118,7 @@ def test_queries_see_one_build_whole_and_a_kill_between_leaves_the_one_before(tm
 
     def watch():
         while not stop.is_set():
-            seen.add(node.sql(f"SELECT sum(opportunities), count(DISTINCT _snapshot) FROM gold.pipeline_mart WHERE {NEWEST}")[0])
+            seen.add(node.sql("SELECT sum(opportunities), count(DISTINCT _snapshot) FROM gold.pipeline_mart")[0])
 
     watcher = threading.Thread(target=watch)
     watcher.start()
@@ -136,7 +134,7 @@ def test_queries_see_one_build_whole_and_a_kill_between_leaves_the_one_before(tm
         feed_quietly(node, f"{point}.ndjson", [opportunity(f"C{point}{k}", "Qualified", "2026-01-01T00:00:00Z") for k in range(10)])
         wait_until(f"the node dies at {point}", lambda: not node.alive(), 60)
         node.start()
-        wait_until("the mart has what came", lambda: node.sql(f"SELECT sum(opportunities) FROM gold.pipeline_mart WHERE {NEWEST}")[0][0] == node.sql("SELECT count(*) FROM silver.partner_central_opportunity")[0][0], 60)
+        wait_until("the mart has what came", lambda: node.sql("SELECT sum(opportunities) FROM gold.pipeline_mart")[0][0] == node.sql("SELECT count(*) FROM silver.partner_central_opportunity")[0][0], 60)
     node.kill()
 
 
@@ -159,7 +157,7 @@ def test_rows_that_the_grain_does_not_tell_apart_are_not_published(node, tmp_pat
         node.cli("pack", "load", str(pack), "--pin", "--tenant", "acme")
 
     def built():
-        return sorted(node.sql(f"SELECT lifecycle_stage, partner_solution_id, opportunities FROM gold.pipeline_mart WHERE {NEWEST}"))
+        return sorted(node.sql("SELECT lifecycle_stage, partner_solution_id, opportunities FROM gold.pipeline_mart"))
 
     load()
     feed(node, "1.ndjson", [opportunity("O1", "Prospect", "2026-01-01T00:00:00Z"), opportunity("O2", "Qualified", "2026-01-01T00:00:00Z")])

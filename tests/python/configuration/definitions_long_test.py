@@ -109,10 +109,10 @@ def test_the_earlier_days_of_a_view_are_never_deleted(tmp_path: Path) -> None:
         node.start()
         days = "SELECT count(DISTINCT as_of_date) FROM daily__days"
         wait_until("the view has two days", lambda: rows(tenant, days) >= [(2,)])
-        wider = view("daily", "SELECT count(*) AS n, 1 AS m FROM sale", materialized=True)
-        assert "earlier days" in tenant.refused(wider)
+        renamed = view("daily", "SELECT count(*) AS m FROM sale", materialized=True)
+        assert "earlier days" in tenant.refused(renamed)
         assert "earlier days" in tenant.refused(kept, "--prune")
-        tenant.apply(view("daily", "SELECT count(id) AS n FROM sale", materialized=True))
+        tenant.apply(view("daily", "SELECT count(id) AS n, 1 AS m FROM sale", materialized=True))
         assert rows(tenant, days) >= [(2,)]
 
 

@@ -73,8 +73,9 @@ def test_past_days_stay_erased_after_the_restore_of_an_older_backup(node: Node) 
             (2,),
             (2,),
         ]
-        assert node.sql("SELECT count(label) FROM gold.names") == [(4,)]
-        assert node.sql("SELECT fees FROM gold.cities ORDER BY as_of_date") == [(21,), (14,)]
+        assert node.sql("SELECT count(label) FROM gold.names__days") == [(4,)]
+        fees = node.sql("SELECT fees FROM gold.cities__days ORDER BY as_of_date")
+        assert fees == [(21,), (14,)]
         assert node.sql("SELECT DISTINCT source_key FROM system.dead_letters") == [("3",)]
         assert node.sql("SELECT count(DISTINCT name) FROM member__changes") == [(2,)]
 
@@ -334,7 +335,7 @@ def test_past_days_keep_the_rows_that_are_not_about_the_person(node: Node) -> No
     advance(node, 2)
     restore(node, backup)
     club.certificate()
-    days = node.sql("SELECT city, count(as_of_date) FROM gold.offers GROUP BY 1 ORDER BY 1")
+    days = node.sql("SELECT city, count(as_of_date) FROM offers__days GROUP BY 1 ORDER BY 1")
     assert days == [("Bergen", 2), ("Oslo", 3)]
 
 

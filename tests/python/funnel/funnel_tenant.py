@@ -64,9 +64,8 @@ class Tenant:
 
     def rows(self, mart: str, where: str = "true") -> Rows:
         """Returns the newest build of a mart, by grain."""
-        newest = f"as_of_date = (SELECT max(as_of_date) FROM {mart})"
         rows = {}
-        for row in self.query(f"SELECT * FROM {mart} WHERE {newest} AND {where}"):
+        for row in self.query(f"SELECT * FROM {mart} WHERE {where}"):
             del row["as_of_date"]
             key = [row.pop(column) for column in GRAINS[mart]]
             rows[tuple(v.date() if isinstance(v, datetime) else v for v in key)] = row

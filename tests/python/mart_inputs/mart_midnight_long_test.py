@@ -1,4 +1,4 @@
-"""Days that share files, and chains, with outside readers, expiry, crashes and old nodes."""
+"""Days that share files, and chains, with outside readers, expiry and crashes."""
 
 import shutil
 import time
@@ -38,7 +38,7 @@ def test_iceberg_readers_get_each_day_without_a_query(node: Lost) -> None:
     shop.wake_on("2027-01-29")
     assert shop.queried() == {"aged", "stamped"}
     assert shop.days("regions__days") == {"01-28": 3, "01-29": 3}
-    assert_published(shop, "regions", "regions__days", "archive")
+    assert_published(shop, "regions", "regions__days", "archive", "archive__days")
 
     built = shop.sql(COMMITS)
     shop.wake_on("2027-01-29")
@@ -155,24 +155,6 @@ def test_marts_are_verified_in_turn(node: Lost) -> None:
     verified = "SELECT mart FROM system.mart_builds WHERE full_reason = 'the daily verification'"
     assert sorted(name for (name,) in shop.sql(verified)) == sorted(keyed)
     assert shop.sql("SELECT message FROM system.alerts WHERE kind ~ '^mart_'") == []
-
-
-def test_an_older_cluster_commits_marts_one_by_one(node: Lost) -> None:
-    node.settings.append(UNPUBLISHED)
-    node.env = {"LAKEWRIGHT_CATALOG_LEVEL": "23"}
-    shop = CalendarShop(node)
-    shop.wake_on("2027-01-29")
-    shop.read(sales(a=("x", 5)))
-    shop.settle()
-    commits = shop.sql(COMMITS)
-    assert len({at for _, at in commits}) == len(commits)
-    assert shop.days("total__days") == {"01-28": 3, "01-29": 7}
-
-    node.env = {}
-    files = shop.stored("total")
-    shop.wake_on("2027-01-30")
-    assert shop.days("total") == {"01-30": 7}
-    assert shop.stored("total") <= files
 
 
 def test_a_mart_keeps_its_turn_while_its_days_share_files(node: Lost) -> None:

@@ -3,7 +3,6 @@
 from collections.abc import Iterator
 from pathlib import Path
 
-import pyarrow.parquet as pq
 import pytest
 from calendar_shop import UNPUBLISHED, CalendarShop
 from lake import Node, wait_until
@@ -22,10 +21,10 @@ def node(tmp_path: Path) -> Iterator[Node]:
 def test_a_mart_without_the_date_keeps_its_files(node: Node) -> None:
     node.settings.append(UNPUBLISHED)
     shop = CalendarShop(node)
-    files = shop.stored("regions") | shop.stored("total")
+    files = shop.stored("regions") | shop.stored("total") | shop.stored("archive")
     shop.wake_on("2027-01-29")
     assert shop.queried() == {"aged", "stamped"}
-    assert shop.stored("regions") | shop.stored("total") == files
+    assert shop.stored("regions") | shop.stored("total") | shop.stored("archive") == files
     today = "WHERE as_of_date = current_date"
     assert shop.sql(f"SELECT count(*), sum(n) FROM regions {today}") == [(2, 3)]
     assert shop.sql("SELECT as_of_date::text FROM regions WHERE region = 'x'") == [("2027-01-29",)]
@@ -33,13 +32,9 @@ def test_a_mart_without_the_date_keeps_its_files(node: Node) -> None:
     assert shop.sql("SELECT count(*) FROM regions__days") == [(4,)]
     assert shop.sql("SELECT DISTINCT age FROM aged") == [(28,)]
 
-    # The folder of each day of a mart with `days: all` has that day's rows.
-    [copy] = [path for path in shop.stored("archive") if path.parent.name == "date=2027-01-29"]
-    assert [str(day) for day in pq.ParquetFile(copy).read()["as_of_date"]] == ["2027-01-29"] * 2
-
     shop.read(sales(a=("z", 5)))
     shop.settle()
-    for table in ("regions__days", "total__days", "archive"):
+    for table in ("regions__days", "total__days", "archive__days"):
         assert shop.days(table) == {"01-28": 3, "01-29": 7}, table
     stamps = shop.sql("SELECT region, seen::text FROM stamped ORDER BY 1")
     assert stamps == [("y", "2027-01-29"), ("z", "2027-01-29")]

@@ -58,10 +58,8 @@ def test_a_plan_is_not_reused_for_another_meaning(node: Node) -> None:
     assert rebuilt() == (3, "t", 2) and reused(node) > before
     shop.cli("pack", "set", "tuned", "factor=10")
     assert rebuilt() == (30, "t", 2)
-    node.set_compatibility(shop.slug, "0.3")
-    assert rebuilt() == (30, "true", 2)
     shop.pin(pack % 4, {"wide": mart(query)})
-    assert rebuilt() == (30, "true", 4)
+    assert rebuilt() == (30, "t", 4)
     column = "      - {name: n, type: int64, from: $.n}\n"
     shop.pin(ENTITIES.replace(column, column + column.replace("name: n", "name: again")), {})
     wait_until("the column is filled", lambda: shop.sql("SELECT again FROM sale") == [(3,)])

@@ -34,7 +34,7 @@ def test_history_survives_maintenance_and_time(node: Node) -> None:
 def test_mart_with_all_days_keeps_its_earlier_days(node: Node) -> None:
     sales = Sales(node)
     sales.edit("marts.yaml", "[what], days: latest", "[what], days: all")
-    sales.edit("metrics.yaml", "table: counts,", "table: counts, time: as_of_date,")
+    sales.edit("metrics.yaml", "table: counts,", "table: counts__days, time: as_of_date,")
     sales.pin()
     query = "SELECT day, MEASURE(counted) FROM metrics.tables WHERE what = 'deal__changes'"
     recorded = {}

@@ -1,4 +1,4 @@
-"""Views at their limits, across restarts, upgrades and restores, and in a cluster."""
+"""Views at their limits, across restarts and restores, and in a cluster."""
 
 import shutil
 from concurrent.futures import ThreadPoolExecutor
@@ -33,18 +33,13 @@ def test_limits(node: Node) -> None:
     assert shop.sql("SELECT n FROM m19") == [(7,)]
 
 
-def test_views_require_the_upgrade_and_survive_a_crash(tmp_path: Path) -> None:
+def test_views_survive_a_crash(tmp_path: Path) -> None:
     node = Node(tmp_path)
-    node.env = {"LAKEWRIGHT_CATALOG_LEVEL": "9"}
     node.start()
     try:
         shop = Shop(node)
-        assert "newer lakewright" in shop.error("CREATE VIEW v AS SELECT 1")
         audit = "SELECT * FROM system.audit_days WHERE kind <> 'create_view'"
         before = shop.sql(audit)
-        node.stop()
-        node.env = {}
-        node.start()
         shop.sql("CREATE MATERIALIZED VIEW m AS SELECT sum(amount) AS n FROM sale")
         shop.sql("CREATE VIEW v AS SELECT n FROM m")
         node.kill()

@@ -76,7 +76,7 @@ def test_a_view_returns_what_its_query_returns(shop: Shop, kind: str, query: str
         ("CREATE VIEW v AS SELECT a.id, b.id FROM sale a, sale b", "more than once"),
         ("CREATE VIEW v AS SELECT sum(mean_sale) FROM metrics.sales", "MEASURE"),
         ("CREATE OR REPLACE VIEW north AS SELECT * FROM north", "would read itself"),
-        ("CREATE MATERIALIZED VIEW v AS SELECT * FROM regions__days", "as_of_date is reserved"),
+        ("CREATE MATERIALIZED VIEW v AS SELECT _snapshot FROM regions", "_snapshot is reserved"),
         ("DROP VIEW v", "does not exist"),
         ("DROP VIEW IF EXISTS regions", "is a table"),
         ("DROP MATERIALIZED VIEW north", "use DROP VIEW"),

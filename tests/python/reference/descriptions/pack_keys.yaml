@@ -141,7 +141,7 @@ RawMart:
   nested: {by: Vec<String>, days: String, requires: Vec<String>, checks: Vec<String>}
   keys:
     by: The column or columns to prefer as the key of an [incremental refresh](../guides/incremental-marts.md).
-    days: "The [days](../guides/marts.md#days) that a query reads, `latest` or `all`. Defaults to `latest` with `by`, `requires` or `checks`, and otherwise to `all`."
+    days: "The [days](../guides/marts.md#days) that `MART__days` keeps: `all`, the default, or `latest`."
     checks: The marts whose violations this mart lists, which makes it a [check](../guides/marts.md#checks).
     requires: The mart is not built until one of these tables has had rows.
     name: Table name.
