@@ -33,6 +33,7 @@ mod index;
 mod keys;
 mod levels;
 mod lineage;
+mod loading;
 mod nodes;
 mod ownership;
 mod probes;

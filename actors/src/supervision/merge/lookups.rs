@@ -54,6 +54,7 @@ async fn follow(
     source: &LookupSource,
     version: u64,
 ) -> Result<(), WorkError> {
+    let version = services.catalog.view().committed_version(&source.table, version)?;
     let versions = source.since + 1..=version;
     let pieces = pieces(
         added_files(&services.catalog, &services.store, source.changes.id, &versions).await?,

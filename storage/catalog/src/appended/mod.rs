@@ -35,7 +35,8 @@ pub struct RepackGroup {
 
 /// Returns the groups of files that are due for repacking.
 pub fn due(view: &View<'_>, table: &Table) -> Result<Vec<RepackGroup>> {
-    if !table.is_appended() || table.files <= MANY as u64 {
+    // A rollback removes the change files of its load, which must not be mixed with others.
+    if !table.is_appended() || table.files <= MANY as u64 || view.loading(table)?.is_some() {
         return Ok(Vec::new());
     }
     let entries = view

@@ -237,7 +237,8 @@ fn record(
         cluster.revised_from = Some(seq.0);
     }
     tx.put_cluster(&cluster)?;
-    let is_staged = super::operations::add_records(tx, shard, run_id, &source)?;
+    let load = super::operations::add_records(tx, shard, run_id, &source)?;
+    let is_staged = load.as_ref().is_some_and(OpenOperation::is_staged);
     let mut feeds = Vec::with_capacity(entities.len());
     for (table, checked) in entities {
         let silver = table_by_id(tx, *table)?;
@@ -255,6 +256,10 @@ fn record(
         }
         let ledger = run.ledger.entry(silver.subject.clone()).or_default();
         ledger.checked.add(checked);
+        // The merge skips staged records.
+        if !is_staged {
+            super::loading::before_records(tx, &silver, load.as_ref().map(|open| open.id))?;
+        }
         tx.put::<Queue>(&(*table, seq), &())?;
         if checked.accepted > 0 && matches!(source, BronzeSource::Read { .. }) {
             let now = tx.now;

@@ -1,9 +1,9 @@
 //! Transactions on Silver tables. One at a time holds a table's name, and its ID fences its steps.
 
-use lakewright_proto::{ConnectorId, ErrorCode, Layer, RunId, TenantId};
+use lakewright_proto::{ConnectorId, ErrorCode, Feature, Layer, RunId, TenantId};
 
 use super::tables::pin_pack;
-use super::{deliveries, revisions};
+use super::{deliveries, loading, revisions};
 use crate::command::{OperationCommand, OperationStep as Step, Reply, TableSpec};
 use crate::keyspace::*;
 use crate::reads::lake::operations::{records_of, transaction_of};
@@ -69,14 +69,19 @@ pub(super) fn apply(tx: &mut Tx<'_>, c: &OperationCommand) -> Result<Reply, Appl
         (Step::Release, open) => {
             if open.is_some_and(|open| open.id == c.id) {
                 tx.remove::<OpenOperations>(&key);
+                loading::after_transaction(tx, c.tenant, true)?;
             }
         }
         (_, Some(mut open)) if open.id == c.id && open.operation.state == OperationState::Open => {
             advance(tx, c, &mut open)?;
-            if open.operation.state != OperationState::Open {
+            let state = open.operation.state;
+            if state != OperationState::Open {
                 log(tx, c, &open.operation)?;
             }
             tx.put::<OpenOperations>(&key, &open)?;
+            if state != OperationState::Open {
+                loading::after_transaction(tx, c.tenant, state == OperationState::Failed)?;
+            }
         }
         _ => return ended(c.id),
     }
@@ -108,8 +113,11 @@ fn advance(tx: &mut Tx<'_>, c: &OperationCommand, open: &mut OpenOperation) -> D
             }
             if let Some(revision) = open.revision.take() {
                 withdraw(tx, &revision.withdraw, &revision.release)?;
-                let id = table(tx, c)?.id;
-                super::rebuilds::request(tx, c.tenant, id, "a load was rolled back")?;
+                let table = table(tx, c)?;
+                super::rebuilds::request(tx, c.tenant, table.id, "a load was rolled back")?;
+                if tx.supports(Feature::Version2)? {
+                    revisions::rebuild_other_readers(tx, &table, &[table.id], &revision)?;
+                }
             }
         }
         _ if is_revising && !is_failing => return ended(c.id),
@@ -122,6 +130,9 @@ fn advance(tx: &mut Tx<'_>, c: &OperationCommand, open: &mut OpenOperation) -> D
         Step::Pin(hash, tables, connector) => {
             let before = find_table(tx, c)?;
             check_pack(c, before.as_ref(), operation.pack_after.as_ref())?;
+            if let Some(table) = &before {
+                loading::before_pin(tx, table, c.id)?;
+            }
             pin_pack(tx, c.tenant, hash, tables)?;
             operation.pack_after = Some(hash.clone());
             if before.is_none() {
@@ -188,9 +199,9 @@ pub(super) fn check_pack(
 fn log(tx: &mut Tx<'_>, c: &OperationCommand, operation: &Operation) -> Done {
     let has_changes =
         !operation.records.is_empty() || operation.pack_before != operation.pack_after;
-    let is_logged = has_changes || operation.is_boundary() || !operation.files.is_empty();
+    let is_listed = has_changes || operation.is_boundary() || !operation.files.is_empty();
     if let Some(table) =
-        find_table(tx, c)?.filter(|_| is_logged && operation.kind != OperationKind::Undo)
+        find_table(tx, c)?.filter(|_| is_listed && operation.kind != OperationKind::Undo)
     {
         tx.put::<Operations>(&(table.id, operation.number), operation)?;
         deliveries::answer(tx, operation)?;
@@ -240,24 +251,23 @@ pub(super) fn admit_run(tx: &Tx<'_>, tenant: TenantId, run: RunId) -> Done {
     }
 }
 
-/// Adds a commit's records to their load, if any. Returns whether they stay hidden until it commits.
+/// Adds a commit's records to their load, and returns that load, if any.
 pub(super) fn add_records(
     tx: &mut Tx<'_>,
     shard: &Shard,
     run: RunId,
     source: &BronzeSource,
-) -> Result<bool, ApplyError> {
-    let BronzeSource::Read { first_offset, count, .. } = *source else { return Ok(false) };
+) -> Result<Option<OpenOperation>, ApplyError> {
+    let BronzeSource::Read { first_offset, count, .. } = *source else { return Ok(None) };
     let Some((table, mut open)) = transaction_of(tx, shard.tenant_id, run)? else {
-        return Ok(false);
+        return Ok(None);
     };
     open.operation.records.insert(shard.id, &(first_offset..first_offset + count).into());
-    let is_staged = open.is_staged();
-    if is_staged {
+    if open.is_staged() {
         withdraw(tx, &open.operation.records, &RecordSet::default())?;
     }
     tx.put::<OpenOperations>(&(shard.tenant_id, table), &open)?;
-    Ok(is_staged)
+    Ok(Some(open))
 }
 
 fn follow(
@@ -315,5 +325,9 @@ fn reinstate(
         end_runs(tx, c.tenant, operation, status)?;
     }
     withdraw(tx, hidden, &RecordSet::default())?;
+    // Otherwise a revision follows, whose end reveals the tables.
+    if hidden.is_empty() {
+        loading::after_transaction(tx, c.tenant, false)?;
+    }
     log(tx, c, operation)
 }

@@ -270,5 +270,6 @@ pub(super) fn commit(tx: &mut Tx<'_>, c: &CommitRebuild) -> Result<Reply, ApplyE
     if c.partial.is_none() {
         super::damage::after_replacement(tx, &table)?;
     }
+    super::loading::after_rebuild(tx, table.tenant_id, table.id)?;
     Ok(Reply::Silver(tx.version))
 }

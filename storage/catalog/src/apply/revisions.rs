@@ -135,6 +135,11 @@ pub(super) fn swap(
         return refuse(ErrorCode::Conflict, "the rebuild belongs to another revision");
     }
     let children = swapped_children(tx, &table, child_swaps)?;
+    if revision.operation.state != OperationState::Failed
+        || revision.operation.kind != OperationKind::Load
+    {
+        super::loading::before_revision(tx, &table)?;
+    }
     tx.put::<OpenOperations>(&(c.tenant, c.table.clone()), open)?;
     if !revision.tables.is_empty() {
         for id in table.changes.into_iter().chain([table.id]) {
@@ -210,7 +215,7 @@ fn rename_in_events(tx: &mut Tx<'_>, table: &Table, old: &String, new: &str) -> 
     Ok(())
 }
 
-fn rebuild_other_readers(
+pub(super) fn rebuild_other_readers(
     tx: &mut Tx<'_>,
     table: &Table,
     swapped: &[TableId],

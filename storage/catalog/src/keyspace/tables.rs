@@ -177,6 +177,21 @@ spaces! {
         since: Operations, wakes: Nobody, owner: tenant(ErasedAt(40)),
         times: Some(|t, _, v| t.past([&mut v.operation.started_at])),
     }
+
+    /// Silver tables whose latest changes are hidden until a load ends.
+    LoadingTables = 0xb9 "loading_tables": (TenantId, TableId) => LoadingTable {
+        since: Version2, wakes: Tenant, owner: tenant(Erased),
+        times: Some(|t, _, v| {
+            t.past([&mut v.began_at, &mut v.updated_at]);
+            t.past(&mut v.rebuilt_at);
+        }),
+    }
+
+    /// The periods in which a Silver table was loading, by their first version.
+    LoadSpans = 0xba "load_spans": (TableId, u64) => LoadSpan {
+        since: Version2, wakes: Nobody, owner: table(Erased),
+        times: Some(|t, _, v| t.past([&mut v.ended_at])),
+    }
 }
 
 fn table_times(t: &mut Times, table: &mut Table) {

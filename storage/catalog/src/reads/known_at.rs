@@ -6,7 +6,9 @@ use std::collections::BTreeMap;
 use lakewright_proto::{CommitSeq, Layer, TenantId};
 use lakewright_storage::error::Result;
 
-use crate::keyspace::{BronzeCommits, KeySpace, LookupCommits, SilverCommits, TableEvents};
+use crate::keyspace::{
+    BronzeCommits, KeySpace, LoadSpans, LookupCommits, SilverCommits, TableEvents,
+};
 use crate::records::{LookupCommit, Table, TableEvent};
 use crate::state::view::{Read as _, View};
 
@@ -97,6 +99,11 @@ impl View<'_> {
             next.extend(merges.after.map(|(_, commit)| commit.version));
             next.extend(self.next_refresh(table, bucket, at)?);
         }
+        // A load takes effect when it ends, whenever its records were merged.
+        let spans =
+            self.bisect::<LoadSpans>(|n| (table.id, n), |key| key.1, |of| of.ended_at > at)?;
+        next.extend(spans.after.map(|(from, _)| from));
+        next.extend(self.loading(table)?.map(|of| of.from).filter(|from| *from <= table.version));
         let cut = next.into_iter().min().map_or(u64::MAX, |version| version - 1);
         Ok(match changes.removed_at {
             Some(removed) if cut < changes.version => Err(Unknown::expired(removed)),

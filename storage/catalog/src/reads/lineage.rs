@@ -178,7 +178,7 @@ impl View<'_> {
 
     /// Returns the watermark that a Silver table had at a catalog version.
     pub fn merged_at_version(&self, table: &Table, version: u64) -> Result<CommitSeq> {
-        let mut lowest = self.gold_input(table)?.watermark;
+        let mut lowest = self.merged_input(table)?.watermark;
         for bucket in 0..table.buckets {
             let (mut low, mut high, mut found) = (0, lowest.0, CommitSeq(0));
             // Most snapshots are recent, so the steps back from the newest commit start small.

@@ -14,7 +14,7 @@ use crate::state::view::{Read, View};
 pub struct LookupSource {
     /// The table.
     pub table: Table,
-    /// Its change table.
+    /// Its change table, without the versions of an unfinished load.
     pub changes: Table,
     /// The catalog version up to which its changes have been applied to the dependent table.
     pub since: u64,
@@ -42,8 +42,9 @@ impl View<'_> {
                 continue;
             };
             let Some(changes) = source.changes else { continue };
+            let changes = self.committed_table(self.table(changes)?)?;
             let since = looked_up.get(&source.id).copied().unwrap_or_default();
-            out.push(LookupSource { changes: self.table(changes)?, table: source, since });
+            out.push(LookupSource { changes, table: source, since });
         }
         Ok(out)
     }
@@ -63,8 +64,24 @@ impl View<'_> {
         Ok(self.get::<Buckets>(&(table, bucket))?.map(|b| b.looked_up).unwrap_or_default())
     }
 
-    /// Returns a Silver table's progress, which marts compare to detect changes.
+    /// Returns a Silver table's committed progress, which marts compare to detect changes.
     pub fn gold_input(&self, table: &Table) -> Result<GoldInput> {
+        let current = self.merged_input(table)?;
+        let Some(loading) = self.loading(table)? else { return Ok(current) };
+        // A later expiry or rewrite is hidden too, and must count as new when the load ends.
+        let rewritten_at = self.get::<Buckets>(&(table.id, 0))?.and_then(|of| of.rewritten_at);
+        let removals = [self.last_expiry(table)?, rewritten_at].into_iter().flatten();
+        let removed_at = removals.filter(|at| *at < loading.began_at).max();
+        Ok(GoldInput {
+            watermark: loading.watermark,
+            looked_up: self.last_lookup(table, loading.last_visible())?,
+            rebuilt_at: loading.rebuilt_at.max(removed_at),
+            ..current
+        })
+    }
+
+    /// Returns a Silver table's progress, including that of an unfinished load.
+    pub(crate) fn merged_input(&self, table: &Table) -> Result<GoldInput> {
         let (mut watermark, mut rebuilt_at) =
             (None, table.last_rebuild.as_ref().map(|r| r.at).max(self.last_expiry(table)?));
         for bucket in 0..table.buckets {
@@ -74,16 +91,17 @@ impl View<'_> {
             let at = state.watermark;
             watermark = Some(watermark.map_or(at, |w: CommitSeq| w.min(at)));
         }
-        let (watermark, looked_up) = (watermark.unwrap_or_default(), self.last_lookup(table)?);
+        let watermark = watermark.unwrap_or_default();
+        let looked_up = self.last_lookup(table, u64::MAX)?;
         Ok(GoldInput { table: table.id, watermark, looked_up, rebuilt_at })
     }
 
-    /// Returns the catalog version of the last lookup refresh that changed rows, or 0.
-    pub fn last_lookup(&self, table: &Table) -> Result<u64> {
+    /// Returns the catalog version of the last lookup refresh up to `upto` that changed rows, or 0.
+    fn last_lookup(&self, table: &Table, upto: u64) -> Result<u64> {
         let mut last = 0;
         for bucket in 0..table.buckets {
             let newest =
-                self.previous::<LookupCommits>(&(table.id, bucket), &(table.id, bucket, u64::MAX))?;
+                self.previous::<LookupCommits>(&(table.id, bucket), &(table.id, bucket, upto))?;
             last = last.max(newest.map_or(0, |((.., version), _)| version));
         }
         Ok(last)

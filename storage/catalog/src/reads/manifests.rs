@@ -256,6 +256,10 @@ pub fn fold_due(
         if plans.len() >= limit {
             break;
         }
+        // A rollback removes the change files of its load, which must be in the catalog.
+        if view.loading(&table)?.is_some() {
+            continue;
+        }
         let entries = view.scan::<Files>(&(table.id, 0u32))?.into_iter().map(|(_, e)| e);
         let (mut ended, mut live): (Vec<FileEntry>, Vec<FileEntry>) =
             entries.partition(|e| e.removed.is_some());

@@ -187,6 +187,49 @@ impl OpenOperation {
     }
 }
 
+/// A Silver table that has, or may get, rows of a load that has not committed. Queries read it as it
+/// was before `from`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LoadingTable {
+    /// The first catalog version that is hidden.
+    pub from: u64,
+    /// Its time in microseconds since 1970.
+    pub began_at: i64,
+    /// The open loads that feed it.
+    pub loads: Vec<RunId>,
+    /// Whether it has rows of a failed load until its pending rebuild ends.
+    pub awaits_rebuild: bool,
+    /// Whether anything but one load may have changed its rows since `from`.
+    pub has_other_changes: bool,
+    /// Its watermark before `from`.
+    pub watermark: CommitSeq,
+    /// Its live rows before `from`.
+    pub rows: u64,
+    /// Its pack version before `from`.
+    pub pack: Option<String>,
+    /// The time of its last rebuild before `from`.
+    pub rebuilt_at: Option<i64>,
+    /// The time of its last commit before `from`.
+    pub updated_at: i64,
+}
+
+impl LoadingTable {
+    /// Returns the catalog version at which queries read the table.
+    pub fn last_visible(&self) -> u64 {
+        self.from - 1
+    }
+}
+
+/// The end of a period in which a table was loading. Snapshots from that period still read the
+/// table as it was before.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LoadSpan {
+    /// The first catalog version after the period.
+    pub until: u64,
+    /// Its time in microseconds since 1970.
+    pub ended_at: i64,
+}
+
 /// A run that belongs to a load.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OperationRun {

@@ -50,7 +50,7 @@ fn a_lookup_refresh_preserves_the_row_count_and_watermark() {
     let view = w.store.view();
     let after = view.bucket_state(silver(), 0).unwrap();
     assert_eq!((after.watermark, after.live_rows), (before.watermark, before.live_rows));
-    assert_eq!(view.last_lookup(&view.table(silver()).unwrap()).unwrap(), at);
+    assert_eq!(view.gold_input(&view.table(silver()).unwrap()).unwrap().looked_up, at);
     invariants::check_all(&view).unwrap();
     drop(view);
     assert_eq!(looked_up(&w).get(&good.sources[0].0), Some(&good.sources[0].1));

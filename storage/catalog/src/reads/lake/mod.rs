@@ -6,6 +6,7 @@ pub mod days;
 pub(crate) mod deleted;
 mod index;
 pub mod lifecycle;
+mod loading;
 pub(crate) mod operations;
 pub mod publish;
 pub mod scopes;

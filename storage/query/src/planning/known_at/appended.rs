@@ -29,10 +29,17 @@ pub(crate) struct Appended {
 
 impl Appended {
     pub(crate) async fn open(scope: &Scope, table: Table) -> Result<Self> {
-        let (catalog, id, version) = (scope.catalog.clone(), table.id, scope.version);
-        let (files, manifests) = in_catalog(move || {
+        let catalog = scope.catalog.clone();
+        let record = table.clone();
+        let wanted = scope.version;
+        let (version, files, manifests) = in_catalog(move || {
             let view = catalog.view();
-            Ok((view.files_seen_at(id, version)?, view.scan::<Manifests>(&id)?))
+            let version = view.readable_version(&record, wanted)?;
+            Ok((
+                version,
+                view.files_seen_at(record.id, version)?,
+                view.scan::<Manifests>(&record.id)?,
+            ))
         })
         .await?;
         let mut files: Vec<FileEntry> = files.into_iter().map(|(_, entry)| entry).collect();

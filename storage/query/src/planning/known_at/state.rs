@@ -36,6 +36,7 @@ pub(crate) async fn silver_state(
     let cut = scope.catalog.view().silver_cut(&table, at)?.ok();
     let Some((cut, changes)) = cut.zip(table.changes) else { return Ok(None) };
     let version = cut.min(scope.overlay.known_version.unwrap_or(scope.version));
+    let version = scope.catalog.view().committed_version(&table, version)?;
     let next_change = match known(states, changes, version) {
         Some(next) => next,
         None => {

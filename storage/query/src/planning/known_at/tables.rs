@@ -137,8 +137,9 @@ impl PastTables {
     fn version(&self, table: &Table, at: i64, cut: Cut) -> Result<u64, Error> {
         let name = format!("{}.{}", table.layer, table.name);
         let version = cut.map_err(|Unknown { why, first }| unknown(&name, at, why, first))?;
-        Ok(version
-            .min(self.planner.scope.overlay.known_version.unwrap_or(self.planner.scope.version)))
+        let scope = &self.planner.scope;
+        let version = version.min(scope.overlay.known_version.unwrap_or(scope.version));
+        Ok(scope.catalog.view().committed_version(table, version)?)
     }
 
     /// Gives the rows the table's columns.

@@ -43,7 +43,8 @@ impl Input {
             return Ok((state.looked_up > 0).then_some(Self { state, changed_at: None, layer }));
         }
         let is_mart = matches!(layer, Layer::Gold | Layer::Platinum);
-        match view.table_by_name(tenant, layer, stored_table(layer, name))? {
+        let table = view.table_by_name(tenant, layer, stored_table(layer, name))?;
+        match table.map(|table| view.committed_table(table)).transpose()? {
             Some(table) if is_mart || table.updated_at > table.created_at => Ok(Some(Self {
                 state: input_of(view, &table)?,
                 changed_at: Some(table.updated_at),

@@ -1,7 +1,6 @@
 //! Passports, which report a result's snapshot and the freshness and quality of its source tables.
 
 mod mart_notices;
-pub(crate) mod open_loads;
 pub(crate) mod sources;
 mod tables;
 #[cfg(test)]
@@ -83,8 +82,6 @@ pub struct Passport {
     pub tables: Vec<TablePassport>,
     /// The sources of those tables, by name.
     pub sources: Vec<SourcePassport>,
-    /// Whether the tables have sample records.
-    pub has_samples: bool,
     /// Likely mistakes in the query, and warnings about the marts that it reads.
     pub notices: Vec<String>,
     /// The columns of the result that are computed from masked ones.
@@ -136,9 +133,6 @@ impl Passport {
                 json!({"name": s.name, "last_read_at": last_read_at, "failing": s.is_failing})
             };
             out["sources"] = self.sources.iter().map(source).collect();
-        }
-        if self.has_samples {
-            out["sample"] = json!(true);
         }
         if !self.masked.is_empty() {
             out["masked"] = json!(self.masked);

@@ -18,7 +18,9 @@ impl TablePassport {
     /// Reads a table's passport from the catalog. `now` is in microseconds since 1970.
     pub fn read(view: &View<'_>, table: &Table, now: i64) -> Result<Self> {
         match table.layer {
-            Layer::Silver => of_silver(view, table.tenant_id, table),
+            Layer::Silver => {
+                of_silver(view, table.tenant_id, &view.committed_table(table.clone())?)
+            }
             Layer::Gold | Layer::Platinum => of_mart(view, table.tenant_id, table, now),
             _ => Ok(of_table(table)),
         }
@@ -62,6 +64,10 @@ fn of_silver(view: &View<'_>, tenant: TenantId, table: &Table) -> Result<TablePa
         (_, Some(_)) => None,
         (a, None) => a,
     };
+    if let Some(loading) = view.loading(&merged)? {
+        let was_written = loading.updated_at > merged.created_at;
+        out.fresh_as_of = out.fresh_as_of.min(was_written.then_some(loading.updated_at));
+    }
     if let Some(standing) = view.get::<TableQuality>(&(tenant, base))? {
         let run = view.get::<Runs>(&(tenant, standing.run))?;
         let ledger = run.as_ref().and_then(|r| r.ledger.get(&merged.subject));
