@@ -85,26 +85,6 @@ impl Entry {
         self.state == State::Tombstone && self.hash == REMOVED
     }
 
-    /// Appends the encoding.
-    pub fn encode(&self, out: &mut Vec<u8>) {
-        let start = out.len();
-        out.extend_from_slice(&self.key);
-        out.extend_from_slice(&self.version.to_le_bytes());
-        out.extend_from_slice(&self.commit.0.to_le_bytes());
-        out.extend_from_slice(&self.address.shard.0.to_le_bytes());
-        out.extend_from_slice(&self.address.offset.to_le_bytes());
-        out.extend_from_slice(&self.hash.to_le_bytes());
-        out.extend_from_slice(&self.partition_at.to_le_bytes());
-        let (flag, file, row) = match self.state {
-            State::Live { file, row } => (1u8, file, row),
-            State::Tombstone => (0, FileId(Uuid::nil()), 0),
-        };
-        out.extend_from_slice(file.as_bytes());
-        out.extend_from_slice(&row.to_le_bytes());
-        out.push(flag);
-        out.resize(start + ENTRY_BYTES, 0);
-    }
-
     /// Decodes an entry.
     pub fn decode(path: &str, bytes: &[u8]) -> Result<Self> {
         let short = || StorageError::corrupt(path, "an entry is truncated");

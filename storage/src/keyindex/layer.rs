@@ -10,7 +10,6 @@ use super::entry::Entry;
 use super::ordinals::Ordinals;
 use super::plan::LIMITS;
 use super::reader::age_of;
-use super::v1::writer::RunWriter;
 use super::v2::writer::Writer;
 use crate::error::{Result, StorageError};
 use crate::object::parts::PartWriter;
@@ -32,11 +31,9 @@ pub struct IndexTarget {
     pub tenant: TenantId,
     /// The table name, used in object paths.
     pub table: String,
-    /// Whether to write the compact format, which needs catalog level 12.
-    pub is_compact: bool,
 }
 
-/// Writes runs with disjoint key ranges. Below catalog level 12, it writes a single run.
+/// Writes runs with disjoint key ranges.
 pub struct LayerWriter {
     target: IndexTarget,
     level_order: u64,
@@ -49,8 +46,7 @@ pub struct LayerWriter {
     /// The path of the run that the last call started. Nothing of it is uploaded yet.
     pub(super) started: Option<String>,
     last: Option<u128>,
-    v1: Option<Box<RunWriter>>,
-    v2: Option<Box<Writer>>,
+    run: Option<Box<Writer>>,
     runs: Vec<IndexRun>,
 }
 
@@ -66,8 +62,7 @@ impl LayerWriter {
             age: None,
             started: None,
             last: None,
-            v1: None,
-            v2: None,
+            run: None,
             runs: Vec::new(),
         }
     }
@@ -83,43 +78,34 @@ impl LayerWriter {
             self.end_run().boxed().await?;
             self.start_run();
         }
-        if let Some(writer) = &mut self.v2 {
+        if let Some(writer) = &mut self.run {
             writer.push(entry);
             if writer.entries().is_multiple_of(FLUSH_ENTRIES) {
                 writer.flush().boxed().await?;
             }
-        } else if let Some(writer) = &mut self.v1 {
-            writer.add(entry).boxed().await?;
         }
         Ok(())
     }
 
     fn ends_between(&self, last: u128, key: u128) -> bool {
-        self.v2.as_ref().is_some_and(|writer| {
+        self.run.as_ref().is_some_and(|writer| {
             (last ^ key).leading_zeros() < self.prefix_bits || writer.entries() >= 2 * LIMITS.run
         })
     }
 
     fn start_run(&mut self) {
-        let IndexTarget { store, tenant, table, is_compact, .. } = &self.target;
+        let IndexTarget { store, tenant, table, .. } = &self.target;
         let (file, part) = (FileId::generate(), SilverPart::Index);
         let path = Key::Silver { tenant: *tenant, entity: table.clone(), part, file }.to_string();
         self.started = Some(path.clone());
-        if *is_compact {
-            let (parts, age) = (PartWriter::new(store, path), self.age.unwrap_or(age_of(file)));
-            let expected = self.expected.min(LIMITS.run) as usize;
-            self.v2 = Some(Box::new(Writer::new(file, parts, age, expected)));
-        } else {
-            let writer = RunWriter::new(store, file, path, self.level_order, self.expected);
-            self.v1 = Some(Box::new(writer));
-        }
+        let parts = PartWriter::new(store, path);
+        let age = self.age.unwrap_or(age_of(file));
+        let expected = self.expected.min(LIMITS.run) as usize;
+        self.run = Some(Box::new(Writer::new(file, parts, age, expected)));
     }
 
     async fn end_run(&mut self) -> Result<()> {
-        if let Some(writer) = self.v1.take() {
-            self.runs.push(writer.finish().await?);
-        }
-        if let Some(writer) = self.v2.take() {
+        if let Some(writer) = self.run.take() {
             self.runs.push(writer.finish(self.level_order, self.ordinals).await?);
         }
         Ok(())
@@ -134,10 +120,7 @@ impl LayerWriter {
 
     /// Removes what was written, so that repeated failures do not fill the store.
     pub(super) async fn abort(mut self) {
-        if let Some(writer) = &mut self.v1 {
-            writer.abort().await;
-        }
-        if let Some(writer) = &mut self.v2 {
+        if let Some(writer) = &mut self.run {
             writer.abort().await;
         }
         for run in &self.runs {

@@ -22,12 +22,12 @@ pub async fn add_run(
     ordinals: Ordinals,
     delta: &mut SilverDelta,
 ) -> Result<()> {
-    let replaced = LIMITS.inline(runs, entries.len() as u64, target.is_compact);
+    let replaced = LIMITS.inline(runs, entries.len() as u64);
     add_layer(target, runs, replaced, entries, ordinals, delta).boxed().await
 }
 
 /// Like [`add_run`], but merges nothing. Calls with the same `runs` and disjoint key ranges write
-/// one layer, and must be committed together. Needs catalog level 12.
+/// one layer, and must be committed together.
 pub async fn add_partial_run(
     target: &IndexTarget,
     runs: &[IndexRun],
@@ -62,7 +62,7 @@ pub(super) async fn add_layer(
     Ok(())
 }
 
-/// Executes a plan and returns the runs that replace its inputs. Needs catalog level 12.
+/// Executes a plan and returns the runs that replace its inputs.
 /// `written` receives each path before its upload, so that a cancelled merge can be cleaned up.
 #[boxed]
 pub async fn run_merge(
@@ -86,7 +86,7 @@ pub async fn run_merge(
 #[boxed]
 pub async fn settle(target: &IndexTarget, state: &mut BucketState) -> Result<Vec<IndexRun>> {
     let mut replaced = Vec::new();
-    while let Some(plan) = plan_merge(state).filter(|_| target.is_compact) {
+    while let Some(plan) = plan_merge(state) {
         let index_added = run_merge(target, &plan, &mut Vec::new()).boxed().await?;
         let index_removed = plan.inputs.iter().map(|run| run.id).collect();
         state.advance(&SilverDelta { index_added, index_removed, ..SilverDelta::default() })?;

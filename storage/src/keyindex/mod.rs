@@ -4,7 +4,7 @@
 //! same `level_order` have disjoint key ranges and form a layer. A newer layer hides the entries of
 //! older ones. Each commit adds a layer, and background merges combine layers of similar size.
 //!
-//! Runs are written in format `v2` from catalog level 12, and in format `v1` below it.
+//! Runs are written in format `v2`. Merges convert the stored runs of format `v1`.
 
 mod cache;
 mod entry;

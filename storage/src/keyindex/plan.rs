@@ -159,9 +159,8 @@ impl Limits {
 
     /// Returns the newest runs, which a commit merges with its `fresh` entries. A layer is included
     /// if it is at most twice the accumulated size, so layers grow geometrically.
-    pub fn inline<'a>(&self, runs: &'a [IndexRun], fresh: u64, is_compact: bool) -> &'a [IndexRun] {
-        // There are no background merges below catalog level 12.
-        let runs = if is_compact { self.divide(runs).1 } else { runs };
+    pub fn inline<'a>(&self, runs: &'a [IndexRun], fresh: u64) -> &'a [IndexRun] {
+        let runs = self.divide(runs).1;
         let (mut gathered, mut start) = (fresh, runs.len());
         for layer in layers(runs).rev() {
             if entries(layer) > gathered.saturating_mul(2) {

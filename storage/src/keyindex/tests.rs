@@ -4,6 +4,7 @@
 
 mod compact;
 mod damage;
+mod format_1;
 mod frozen;
 mod lookups;
 mod model;
@@ -16,7 +17,7 @@ use object_store::memory::InMemory;
 use uuid::Uuid;
 use xxhash_rust::xxh3::xxh3_128;
 
-use super::v1::writer::{RunWriter, BLOCK_ENTRIES};
+use self::format_1::BLOCK_ENTRIES;
 use super::*;
 use crate::object::Store;
 use crate::table::{IndexRun, SilverDelta};
@@ -75,29 +76,32 @@ impl Lake {
         }
     }
 
-    fn writer(&mut self, expected: u64) -> RunWriter {
+    /// Stores entries in format 1.
+    async fn run(&mut self, entries: &[Entry]) -> IndexRun {
         self.written += 1;
         let id = FileId(Uuid::from_u128(self.written));
-        RunWriter::new(&self.store, id, format!("index/{id}.run"), self.written as u64, expected)
+        let bytes = format_1::file(entries);
+        let run = IndexRun {
+            id,
+            path: format!("index/{id}.run"),
+            size: bytes.len() as u64,
+            entries: entries.len() as u64,
+            level_order: self.written as u64,
+            keys: None,
+        };
+        self.store.put(&run.path, bytes.into()).await.unwrap();
+        run
     }
 
-    async fn run(&mut self, entries: &[Entry]) -> IndexRun {
-        let mut writer = self.writer(entries.len() as u64);
-        for e in entries {
-            writer.add(e).await.unwrap();
-        }
-        writer.finish().await.unwrap()
-    }
-
-    fn target(&self, is_compact: bool) -> IndexTarget {
+    fn target(&self) -> IndexTarget {
         let (store, cache) = (self.store.clone(), Arc::clone(&self.cache));
-        IndexTarget { store, cache, tenant: TenantId(Uuid::nil()), table: "t".into(), is_compact }
+        IndexTarget { store, cache, tenant: TenantId(Uuid::nil()), table: "t".into() }
     }
 
     /// Writes entries in the compact format.
     async fn layer(&self, entries: &[Entry], ordinals: Ordinals) -> Vec<IndexRun> {
         let mut delta = SilverDelta::default();
-        add_run(&self.target(true), &[], entries.to_vec(), ordinals, &mut delta).await.unwrap();
+        add_run(&self.target(), &[], entries.to_vec(), ordinals, &mut delta).await.unwrap();
         delta.index_added
     }
 

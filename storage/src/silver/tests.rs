@@ -60,7 +60,6 @@ pub(super) fn context() -> SilverContext {
     SilverContext {
         store: Store::over(Arc::new(InMemory::new()), "memory"),
         blocks: Arc::new(BlockCache::new(1 << 20)),
-        compact_index: true,
         cluster: ClusterId::generate(),
         incarnation: 1,
         tenant: TenantId::generate(),

@@ -111,7 +111,7 @@ async fn a_converted_run_keeps_the_age_of_its_entries() {
     let mut lake = Lake::new();
     let plan = MergePlan { inputs: vec![lake.run(&loaded(0..9)).await], prefix_bits: 0 };
     let mut written = Vec::new();
-    let new = run_merge(&lake.target(true), &plan, &mut written).await.unwrap();
+    let new = run_merge(&lake.target(), &plan, &mut written).await.unwrap();
     assert_eq!(written, [new[0].path.as_str()]);
     for run in [&plan.inputs[0], &new[0]] {
         let described = RunReader::describe(&lake.store, run.id, run.path.clone(), run.size).await;

@@ -42,8 +42,7 @@ async fn keys_at_the_edges_of_blocks_are_found_and_their_neighbours_are_not() {
 
 #[tokio::test]
 async fn a_run_refuses_keys_that_do_not_ascend() {
-    let mut lake = Lake::new();
-    let mut writer = lake.writer(3);
+    let mut writer = LayerWriter::new(&Lake::new().target(), 1, 3, Ordinals::ANY);
     writer.add(&entry(2, 1)).await.unwrap();
     assert!(writer.add(&entry(2, 2)).await.is_err());
     assert!(writer.add(&entry(1, 1)).await.is_err());
@@ -53,12 +52,7 @@ async fn a_run_refuses_keys_that_do_not_ascend() {
 async fn lookups_can_span_several_requests() {
     let mut lake = Lake::new();
     let n = 300 * BLOCK_ENTRIES as u32;
-    let mut writer = lake.writer(u64::from(n));
-    for i in 0..n {
-        writer.add(&entry(i, 1)).await.unwrap();
-    }
-    let run = writer.finish().await.unwrap();
-    assert!(run.size > 16 << 20, "it was sent in parts");
+    let run = lake.run(&Vec::from_iter((0..n).map(|i| entry(i, 1)))).await;
     let every: Vec<u32> = (0..n).step_by(BLOCK_ENTRIES / 2).collect();
     let want: Vec<Entry> = every.iter().map(|i| entry(*i, 1)).collect();
     assert_eq!(lake.found(&[run], &every).await, want);
@@ -75,18 +69,17 @@ fn runs_are_merged_so_that_they_grow_geometrically() {
         level_order,
         keys: None,
     };
-    let inline = |sizes: &[u64], new: u64, is_compact: bool| {
+    let plan = |sizes: &[u64], new: u64| {
         let runs: Vec<IndexRun> = sizes.iter().zip(0u64..).map(run).collect();
-        crate::keyindex::plan::LIMITS.inline(&runs, new, is_compact).len()
+        crate::keyindex::plan::LIMITS.inline(&runs, new).len()
     };
-    assert_eq!(inline(&[9, 100_000, 9], 100_000, true), 1, "large layers merge in the background");
-    let plan = |sizes: &[u64], new: u64| inline(sizes, new, false);
+    assert_eq!(plan(&[9, 100_000, 9], 100_000), 1, "large layers merge in the background");
     assert_eq!(plan(&[], 5), 0);
     assert_eq!(plan(&[100], 5), 0);
     assert_eq!(plan(&[10], 5), 1);
     assert_eq!(plan(&[100, 10], 5), 1);
     assert_eq!(plan(&[30, 10], 5), 2);
-    assert_eq!(plan(&[u64::MAX, 1], u64::MAX), 2);
+    assert_eq!(plan(&[2, 1], u64::MAX), 2);
 }
 
 #[test]

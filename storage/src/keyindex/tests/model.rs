@@ -43,8 +43,8 @@ async fn write(
     sessions: usize,
 ) -> SilverDelta {
     let mut delta = SilverDelta::default();
-    if sessions == 1 || !target.is_compact {
-        let replaced = SMALL.inline(runs, fresh.len() as u64, target.is_compact);
+    if sessions == 1 {
+        let replaced = SMALL.inline(runs, fresh.len() as u64);
         add_layer(target, runs, replaced, fresh.to_vec(), ordinals(fresh), &mut delta)
             .await
             .unwrap();
@@ -57,19 +57,25 @@ async fn write(
 }
 
 async fn against_a_map(commits: Vec<Commit>, upgrade_at: i64, cache: usize) {
-    let lake = Lake { cache: Arc::new(BlockCache::new(cache)), ..Lake::new() };
+    let mut lake = Lake { cache: Arc::new(BlockCache::new(cache)), ..Lake::new() };
     let (mut state, mut map) = (BucketState::default(), BTreeMap::<Key, Entry>::new());
     let mut background = SilverDelta::default();
     for (version, (first, count, sessions, steps)) in (0i64..).zip(commits) {
-        let target = lake.target(version >= upgrade_at);
+        let target = lake.target();
         let mut fresh = loaded(first..first + count);
         fresh.iter_mut().for_each(|entry| entry.version = version);
         fresh[0].state = State::Tombstone;
         let known: Vec<Entry> = fresh.iter().filter_map(|e| map.get(&e.key).copied()).collect();
         assert_eq!(lake.lookup(&state.index, &fresh, ordinals(&fresh)).await.unwrap(), known);
+        if version < upgrade_at {
+            state.index.push(lake.run(&fresh).await);
+            map.extend(fresh.iter().map(|entry| (entry.key, *entry)));
+            state.live_rows = map.len() as u64;
+            continue;
+        }
         // Both kinds of merge commit to a later state than the one that they read.
         let foreground = write(&target, &state.index, &fresh, sessions).await;
-        for _ in 0..steps * usize::from(target.is_compact) {
+        for _ in 0..steps {
             commit(&mut state, &std::mem::take(&mut background));
             if let Some(plan) = SMALL.plan(&state) {
                 assert!(plan.inputs.len() == 1 || entries(&plan.inputs) <= SMALL.step);
@@ -81,11 +87,10 @@ async fn against_a_map(commits: Vec<Commit>, upgrade_at: i64, cache: usize) {
             map.extend(fresh.iter().map(|entry| (entry.key, *entry)));
             state.live_rows = map.len() as u64;
         }
-        assert!(target.is_compact || !state.index.iter().any(IndexRun::is_compact));
     }
     let all: Vec<Entry> = map.into_values().collect();
     assert_eq!(lake.scanned(&state.index).await, all);
-    settle(&lake.target(true), &mut state).await.unwrap();
+    settle(&lake.target(), &mut state).await.unwrap();
     assert_eq!(lake.lookup(&state.index, &all, Ordinals::ANY).await.unwrap(), all);
 }
 

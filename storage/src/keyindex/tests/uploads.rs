@@ -13,6 +13,7 @@ use object_store::*;
 use parking_lot::Mutex;
 
 use super::*;
+use crate::object::parts::PartWriter;
 
 /// Counts requests, and fails uploads at a part or at their end.
 #[derive(Debug, Default)]
@@ -147,7 +148,7 @@ async fn entries_merged_with_older_runs_are_written_once() {
     let old = lake.run(&[entry(1, 1), entry(2, 1)]).await;
     let before = counting.puts.load(Ordering::SeqCst);
     let (fresh, mut delta) = (vec![entry(2, 2), entry(3, 1)], SilverDelta::default());
-    add_run(&lake.target(true), &[old], fresh, Ordinals::ANY, &mut delta).await.unwrap();
+    add_run(&lake.target(), &[old], fresh, Ordinals::ANY, &mut delta).await.unwrap();
     assert_eq!(counting.puts.load(Ordering::SeqCst), before + 1);
     assert_eq!(
         lake.found(&delta.index_added, &[1, 2, 3]).await,
@@ -155,48 +156,41 @@ async fn entries_merged_with_older_runs_are_written_once() {
     );
 }
 
+/// Uploads an object of this many blocks of 64 KiB, and returns its size.
+async fn upload(store: &Store, blocks: usize) -> crate::Result<u64> {
+    let mut parts = PartWriter::new(store, "index/a.run".into());
+    let mut buffer = Vec::new();
+    for _ in 0..blocks {
+        buffer.resize(buffer.len() + (64 << 10), 7);
+        if parts.send(&mut buffer).await.is_err() {
+            // Finishing must fail too, or the object would be incomplete.
+            break;
+        }
+    }
+    parts.finish(buffer).await
+}
+
 #[tokio::test]
 async fn a_failed_upload_is_aborted_and_invisible() {
     // With two 8 MiB parts and a remainder, fail each part and the completion in turn.
     for parts in 0..4 {
-        let (mut lake, counting) = over(Counting { parts: Some(parts), ..Counting::default() });
-        let mut writer = lake.writer(200_000);
-        let mut failed = false;
-        for n in 0..200_000 {
-            if writer.add(&entry(n, 1)).await.is_err() {
-                failed = true;
-                break;
-            }
-        }
-        if failed {
-            // Finishing now would produce an incomplete object.
-            assert!(writer.finish().await.is_err());
-        } else {
-            assert!(writer.finish().await.is_err(), "{parts} parts");
-        }
+        let (lake, counting) = over(Counting { parts: Some(parts), ..Counting::default() });
+        assert!(upload(&lake.store, 300).await.is_err(), "{parts} parts");
         assert_eq!(counting.aborts.load(Ordering::SeqCst), 1, "{parts} parts");
-        assert!(lake
-            .store
-            .head(&format!("index/{}.run", FileId(Uuid::from_u128(1))))
-            .await
-            .is_err());
+        assert!(lake.store.head("index/a.run").await.is_err());
     }
 }
 
 #[tokio::test]
 async fn all_parts_except_the_last_have_equal_size() {
-    let (mut lake, counting) = over(Counting::default());
-    let mut writer = lake.writer(400_000);
-    for n in 0..400_000 {
-        writer.add(&entry(n, 1)).await.unwrap();
-    }
-    let run = writer.finish().await.unwrap();
+    let (lake, counting) = over(Counting::default());
+    let size = upload(&lake.store, 600).await.unwrap();
     let sizes = counting.sizes.lock().clone();
     let (last, others) = sizes.split_last().unwrap();
     assert!(
         others.len() > 2 && others.iter().all(|size| *size == others[0]) && *last <= others[0],
         "{sizes:?}"
     );
-    assert_eq!(sizes.iter().sum::<usize>() as u64, run.size);
-    assert_eq!(lake.found(&[run], &[0, 399_999]).await, [entry(0, 1), entry(399_999, 1)]);
+    assert_eq!(sizes.iter().sum::<usize>() as u64, size);
+    assert_eq!(lake.store.get("index/a.run").await.unwrap().len(), 600 << 16);
 }

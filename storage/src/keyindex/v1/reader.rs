@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::writer::{probes, MAGIC};
+use super::{probes, MAGIC};
 use crate::error::{Result, StorageError};
 use crate::keyindex::cache::{BlockCache, FOOTER};
 use crate::keyindex::entry::{Entry, Key, ENTRY_BYTES};

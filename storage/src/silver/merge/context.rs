@@ -21,8 +21,6 @@ pub struct SilverContext {
     pub store: Store,
     /// The key index block cache.
     pub blocks: Arc<BlockCache>,
-    /// Whether new index runs use the format of catalog level 12.
-    pub compact_index: bool,
     /// The cluster, for footers.
     pub cluster: ClusterId,
     /// The cluster's incarnation.
@@ -78,7 +76,6 @@ impl SilverContext {
             cache: Arc::clone(&self.blocks),
             tenant: self.tenant,
             table: self.name.clone(),
-            is_compact: self.compact_index,
         }
     }
 

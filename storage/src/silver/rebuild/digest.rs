@@ -88,8 +88,7 @@ impl Digests {
         purpose: Purpose,
         read: &(dyn Fn(u64) + Sync),
     ) -> Result<Self> {
-        // No other node reads these runs, so their format does not depend on the catalog level.
-        let target = IndexTarget { is_compact: true, ..scratch.index_target() };
+        let target = scratch.index_target();
         let mut me = Self { rows: 0, sum: 0, target, tiers: Vec::new(), duplicates: Vec::new() };
         let mut piece: Vec<Digest> = Vec::new();
         let hasher = Hasher::new(context, columns)?;
