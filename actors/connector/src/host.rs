@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use lakewright_catalog::records::{QuotaGrant, QuotaRequest, Shard, Slice};
-use lakewright_proto::{ConnectorId, Feature, Release, ShardId, SourcePosition, TenantId};
+use lakewright_proto::{ConnectorId, ShardId, SourcePosition, TenantId};
 use lakewright_storage::object::Store;
 use lakewright_storage::shares::TenantShare;
 
@@ -56,8 +56,6 @@ pub struct Streams {
     pub running: HashSet<String>,
     /// The stream names that feed a table of the tenant.
     pub mapped: HashSet<String>,
-    /// Whether some node runs a release that reads each stream without regard to the others.
-    pub has_older_nodes: bool,
 }
 
 /// Whether the files of a stream form exports.
@@ -103,13 +101,10 @@ pub trait SourceHost: Send + Sync + 'static {
     fn stored_shards(&self, _stream: &str) -> Result<Vec<Shard>, SourceError> {
         Ok(Vec::new())
     }
-    /// Returns whether every node supports a feature.
-    fn supports(&self, _feature: Feature) -> Result<bool, SourceError> {
-        Ok(true)
-    }
-    /// Returns the release whose behaviour the tenant keeps.
-    fn compatibility(&self) -> Result<Release, SourceError> {
-        Ok(Release::default())
+    /// Returns whether an upgrade has yet to store how the tenant's folders treat copies and
+    /// rewritten files.
+    fn awaits_folder_settings(&self) -> Result<bool, SourceError> {
+        Ok(false)
     }
     /// Returns whether each delivery replaces the rows of a stream's table.
     fn is_replaced_by_files(&self, _stream: &str) -> Result<bool, SourceError> {
@@ -119,7 +114,7 @@ pub trait SourceHost: Send + Sync + 'static {
     fn slicing(&self, _stream: &str, _is_sample: bool) -> Result<Slicing, SourceError> {
         Ok(Slicing::Off)
     }
-    /// Returns the store of the tenant's file ledgers, or `None` if some node cannot read them.
+    /// Returns the store of the tenant's file ledgers, or `None` if the host has no lake.
     fn ledgers(&self) -> Result<Option<Store>, SourceError> {
         Ok(None)
     }

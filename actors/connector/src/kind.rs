@@ -4,7 +4,7 @@ use std::marker::PhantomData;
 use std::sync::Arc;
 
 use async_trait::async_trait;
-use lakewright_proto::{Error, Feature, TenantId};
+use lakewright_proto::{Error, TenantId};
 use serde_json::Value;
 
 use super::access::SourceReach;
@@ -22,10 +22,6 @@ pub trait Configured: Sized + Send + Sync + 'static {
 
     /// Parses a configuration, returning all errors if it is invalid.
     fn read(config: &Value) -> Result<Self, Vec<String>>;
-    /// Returns the feature that all nodes need to understand the configuration.
-    fn feature(&self) -> Feature {
-        Feature::Base
-    }
     /// Returns the configuration's violations of the tenant's access policy.
     fn access_violations(&self, _: TenantId, _: &SourceReach) -> Vec<String> {
         Vec::new()
@@ -59,10 +55,6 @@ impl<C: Configured> ConnectorKind for Kind<C> {
 
     fn check(&self, config: &Value) -> Vec<String> {
         C::read(config).err().unwrap_or_default()
-    }
-
-    fn feature(&self, config: &Value) -> Feature {
-        C::read(config).map_or(Feature::Base, |config| config.feature())
     }
 
     fn check_access(&self, config: &Value, tenant: TenantId, reach: &SourceReach) -> Vec<String> {

@@ -32,7 +32,7 @@ use arrow_array::{
 };
 use async_trait::async_trait;
 use lakewright_catalog::records::RunScope;
-use lakewright_proto::{Error, Feature, RecordOperation, SourcePosition, TenantId};
+use lakewright_proto::{Error, RecordOperation, SourcePosition, TenantId};
 use serde::{Deserialize, Serialize};
 
 use self::access::SourceReach;
@@ -452,10 +452,6 @@ pub trait ConnectorKind: Send + Sync + 'static {
     }
     /// Returns all errors in a configuration. Each message names the setting.
     fn check(&self, config: &serde_json::Value) -> Vec<String>;
-    /// Returns the feature that all nodes need to understand a configuration.
-    fn feature(&self, _config: &serde_json::Value) -> Feature {
-        Feature::Base
-    }
     /// Returns the access policy violations of a validated configuration with decrypted secrets.
     fn check_access(
         &self,

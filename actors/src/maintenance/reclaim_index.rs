@@ -11,7 +11,6 @@ use std::time::{Duration, Instant};
 use lakewright_catalog::command::{Command, IndexCommand};
 use lakewright_catalog::keyspace::ReaderPins;
 use lakewright_catalog::Read as _;
-use lakewright_proto::Feature;
 use lakewright_storage::table::IndexVersion;
 
 use super::delete_dropped::delete;
@@ -58,9 +57,6 @@ impl Reclaimer {
     async fn pass(&mut self, services: &Services) -> Result<Duration, WorkError> {
         let is_alone = services.catalog.view().members()?.len() <= 1;
         let (interval, delay) = if is_alone { SINGLE_NODE } else { CLUSTER };
-        if !services.catalog.supports(Feature::IndexMerges)? {
-            return Ok(interval);
-        }
         self.record_readers(services, is_alone).await?;
         self.versions.push_front(services.catalog.view().version()?);
         self.is_due |=

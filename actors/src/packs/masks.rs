@@ -4,7 +4,7 @@ use lakewright_catalog::command::{Command, GrantCommand};
 use lakewright_catalog::keyspace::TenantRules;
 use lakewright_catalog::records::ColumnMask;
 use lakewright_catalog::{Catalog, Read as _, Rejection};
-use lakewright_proto::{boxed, Error, Feature, Layer, TenantId};
+use lakewright_proto::{boxed, Error, Layer, TenantId};
 use lakewright_storage::pack::{Entity, FieldDef};
 
 /// An inferred change of an entity.
@@ -28,7 +28,7 @@ impl Extension<'_> {
     ) -> Result<Option<String>, Error> {
         let mut added: Vec<&FieldDef> = self.new.fields().iter().collect();
         added.retain(|new| self.old.fields().iter().all(|old| old.name != new.name));
-        if added.is_empty() || !catalog.supports(Feature::Succession)? {
+        if added.is_empty() {
             return Ok(None);
         }
         let table = catalog.view().table_by_name(tenant, Layer::Silver, self.old.table())?;

@@ -8,7 +8,7 @@ use lakewright_catalog::command::{OperationStep, TableSpec};
 use lakewright_catalog::keyspace::{Shards, SourceShards, TableEvents};
 use lakewright_catalog::records::{OffsetSet, Run, Shard, Table, TableEvent, TableLookups};
 use lakewright_catalog::{Read as _, View};
-use lakewright_proto::{boxed, Error, ErrorCode, Feature, Layer, TableId, TenantId};
+use lakewright_proto::{boxed, Error, ErrorCode, Layer, TableId, TenantId};
 use lakewright_storage::pack::{Entity, EntityChange, FieldSource, Pack};
 use lakewright_storage::paths;
 use lakewright_storage::table::adapt::{note_dropped, note_former_names, preserves, ALTERED};
@@ -158,7 +158,7 @@ pub fn plan(
             &rows,
             Some(changes_name(entity)),
         )?;
-        let key_types = view.supports(Feature::KeyTypes)?.then(|| entity.key_types().to_vec());
+        let key_types = Some(entity.key_types().to_vec());
         specs.push(TableSpec { rebuild: rebuild.clone(), key_types, ..rows });
         plans.push(EntityPlan {
             entity: entity.name().to_owned(),
@@ -257,7 +257,6 @@ pub(crate) fn pinned_tables(
     hash: &str,
 ) -> Result<Vec<TableSpec>, Error> {
     let pack = services.packs.pack(&services.catalog, hash)?;
-    services.catalog.require(pack.feature())?;
     let (specs, plans) = plan_for(services, tenant, &pack)?;
     require_allowed(&plans).map(|()| specs)
 }

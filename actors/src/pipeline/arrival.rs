@@ -9,7 +9,7 @@ use lakewright_catalog::reads::lake::scopes::{source_scope, Feed};
 use lakewright_catalog::records::{Connector, Run, RunScope, Shard};
 use lakewright_catalog::View;
 use lakewright_connector::RawBatch;
-use lakewright_proto::{Error, Feature};
+use lakewright_proto::Error;
 
 /// Scan numbers are below this, and commit times above.
 pub(super) const MAX_SCAN: i64 = 1 << 40;
@@ -57,7 +57,7 @@ impl Arrival {
             return Ok(());
         }
         let last_scan = view.cluster()?.map_or(0, |cluster| cluster.last_scan);
-        if last_scan != self.last_scan && view.supports(Feature::Deliveries)? {
+        if last_scan != self.last_scan {
             let feeds = view.feeds(shard.tenant_id, &shard.stream)?;
             let version = match feeds.iter().find(|of| of.shard.id == shard.id) {
                 Some(own) if own.is_loaded() => load_version(&feeds, run.scan),

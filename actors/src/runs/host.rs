@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use lakewright_catalog::command::{Command, Reply};
-use lakewright_catalog::keyspace::Quotas;
+use lakewright_catalog::keyspace::{Quotas, Tenants};
 use lakewright_catalog::records::{Disposition, QuotaGrant, QuotaRequest, Shard};
 use lakewright_catalog::{Catalog, Read as _};
 use lakewright_connector::access::SourceReach;
@@ -12,7 +12,7 @@ use lakewright_connector::host::{SecretStore, Streams};
 use lakewright_connector::inbox::Inbox;
 use lakewright_connector::suspects::Suspects;
 use lakewright_connector::{Known, Rows, Slicing, SourceError, SourceHost};
-use lakewright_proto::{ConnectorId, Error, ErrorCode, Feature, Release, SourcePosition, TenantId};
+use lakewright_proto::{ConnectorId, Error, ErrorCode, SourcePosition, TenantId};
 use lakewright_storage::clock::now_us;
 use lakewright_storage::object::Store;
 use lakewright_storage::shares::TenantShare;
@@ -105,12 +105,9 @@ impl SourceHost for NodeHost {
         self.catalog.view().shards(self.tenant, self.connector, stream).map_err(read_error)
     }
 
-    fn supports(&self, feature: Feature) -> Result<bool, SourceError> {
-        self.catalog.view().supports(feature).map_err(read_error)
-    }
-
-    fn compatibility(&self) -> Result<Release, SourceError> {
-        self.catalog.view().compatibility(self.tenant).map_err(read_error)
+    fn awaits_folder_settings(&self) -> Result<bool, SourceError> {
+        let tenant = self.catalog.view().get::<Tenants>(&self.tenant).map_err(read_error)?;
+        Ok(tenant.is_some_and(|tenant| tenant.read_files_by_name() && !tenant.is_migrated()))
     }
 
     fn is_replaced_by_files(&self, stream: &str) -> Result<bool, SourceError> {
@@ -122,7 +119,7 @@ impl SourceHost for NodeHost {
 
     fn slicing(&self, stream: &str, is_sample: bool) -> Result<Slicing, SourceError> {
         let is_loaded = self.stored_shards(stream)?.iter().any(|shard| shard.is_loaded);
-        if is_loaded || !self.supports(Feature::Slices)? {
+        if is_loaded {
             return Ok(Slicing::Off);
         }
         let table = self.catalog.view().sliced_table(self.tenant, stream).map_err(read_error)?;
@@ -135,9 +132,8 @@ impl SourceHost for NodeHost {
     }
 
     fn ledgers(&self) -> Result<Option<Store>, SourceError> {
-        let is_supported = self.supports(Feature::FileLedgers)?;
         let place = lakewright_storage::paths::ledgers(self.tenant);
-        is_supported.then(|| self.store.below(&place)).transpose().map_err(read_error)
+        self.store.below(&place).map(Some).map_err(read_error)
     }
 
     fn former_position(
@@ -159,7 +155,7 @@ impl SourceHost for NodeHost {
     }
 
     fn notifies_arrivals(&self) -> bool {
-        self.store.is_remote() && self.catalog.supports(Feature::ArrivalNotices).unwrap_or(false)
+        self.store.is_remote()
     }
 
     fn streams(&self) -> Result<Streams, SourceError> {

@@ -3,14 +3,14 @@
 use std::sync::Arc;
 
 use async_trait::async_trait;
-use lakewright_catalog::command::{Command, Reseal, SwapSecret};
+use lakewright_catalog::command::{Command, SwapSecret};
 use lakewright_catalog::keyspace::Secrets;
 use lakewright_catalog::records::{Connector, SealedSecret};
 use lakewright_catalog::{Catalog, Read as _};
 use lakewright_connector::aws::secrets::{is_reference, Fields};
 use lakewright_connector::host::SecretStore;
 use lakewright_connector::SourceError;
-use lakewright_proto::{ConnectorId, Error, ErrorCode, Feature, TenantId};
+use lakewright_proto::{ConnectorId, Error, ErrorCode, TenantId};
 
 use crate::services::{SecretOpener, Services};
 
@@ -74,14 +74,7 @@ impl CatalogSecrets {
         let version = old.as_ref().map_or(0, |old| old.version);
         let new = new.map(|new| self.keys.seal(self.tenant, self.connector, field, version, new));
         let (key, new) = ((self.tenant, self.connector, field.to_owned()), new.transpose()?);
-        let command = if self.catalog.supports(Feature::SecretSwaps)? {
-            Command::SwapSecret(SwapSecret { key, old, new })
-        } else if let Some((old, new)) = old.zip(new) {
-            Command::Reseal(Reseal { secrets: vec![(key, old, new)], ..Reseal::default() })
-        } else {
-            // Older nodes can only replace a secret, so there are no leases until all are upgraded.
-            return Ok(true);
-        };
+        let command = Command::SwapSecret(SwapSecret { key, old, new });
         self.catalog.propose("node", command).await.map_err(Error::from)?;
         Ok(true)
     }

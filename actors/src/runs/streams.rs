@@ -3,7 +3,7 @@
 use lakewright_catalog::keyspace::{OpenRuns, Shards, SourceShards, Tables};
 use lakewright_catalog::{Read as _, View};
 use lakewright_connector::host::Streams;
-use lakewright_proto::{ConnectorId, Feature, Layer, TenantId};
+use lakewright_proto::{ConnectorId, Layer, TenantId};
 use lakewright_storage::StorageError;
 
 pub(super) fn of(
@@ -11,8 +11,7 @@ pub(super) fn of(
     tenant: TenantId,
     connector: ConnectorId,
 ) -> Result<Streams, StorageError> {
-    let has_older_nodes = !view.supports(Feature::SharedLogs)?;
-    let mut streams = Streams { has_older_nodes, ..Streams::default() };
+    let mut streams = Streams::default();
     for ((_, _, stream, _), id) in view.scan::<SourceShards>(&(tenant, connector))? {
         streams.positions.insert(stream, view.get::<Shards>(&id)?.and_then(|shard| shard.position));
     }

@@ -129,15 +129,9 @@ impl World {
 
     /// Starts a run and returns its shard, epoch, ID and orders table.
     pub async fn start(&self) -> (ShardId, ShardEpoch, RunId, TableId) {
-        let record = |n, slug: &str| Tenant {
-            id: TenantId(uuid::Uuid::from_u128(n)),
-            slug: slug.into(),
-            name: slug.into(),
-            plan: "standard".into(),
-            status: Status::Active,
-            created_at: 0,
-            postgres_compatibility: false,
-            compatibility: Some(Default::default()),
+        let record = |n, slug: &str| {
+            let id = TenantId(uuid::Uuid::from_u128(n));
+            Tenant::new(id, slug.into(), slug.into(), "standard".into(), 0)
         };
         let system = record(1, "system");
         let admin = User {

@@ -374,16 +374,7 @@ pub fn parsed(files: &[(&str, &str)]) -> Parsed {
 
 fn tenant_record(slug: &str) -> Tenant {
     let plan = "standard".to_owned();
-    Tenant {
-        id: TenantId::generate(),
-        slug: slug.into(),
-        name: slug.into(),
-        plan,
-        status: Status::Active,
-        created_at: 0,
-        postgres_compatibility: false,
-        compatibility: Some(Default::default()),
-    }
+    Tenant::new(TenantId::generate(), slug.into(), slug.into(), plan, 0)
 }
 
 /// The first command of a cluster.

@@ -1,9 +1,9 @@
 //! Transactions on a Silver table: loads, replacements, column changes and their undoing.
 //!
 //! A transaction holds the table's name in the catalog, so others queue behind it. An ordinary load
-//! merges its records as they arrive. Everything else is a *revision*: a rebuild from other records
-//! or with another pack, which one catalog command swaps in. A load that fails or is abandoned is
-//! rolled back by a revision too.
+//! merges its records as they arrive, and the catalog hides them from queries until it commits.
+//! Everything else is a *revision*: a rebuild from other records or with another pack, which one
+//! catalog command swaps in. A load that fails or is abandoned is rolled back by a revision too.
 
 mod corrections;
 mod deliveries;
@@ -27,7 +27,7 @@ use lakewright_catalog::records::{
 };
 pub use lakewright_catalog::records::{Effect, LoadedFile, Operation, OperationKind};
 use lakewright_catalog::{ProposeError, Read as _, View};
-use lakewright_proto::{boxed, Error, ErrorCode, Feature, Layer, RunId, TenantId};
+use lakewright_proto::{boxed, Error, ErrorCode, Layer, RunId, TenantId};
 use lakewright_storage::crash;
 use serde_json::Value;
 use tokio::sync::OwnedMutexGuard;
@@ -62,8 +62,6 @@ pub struct Transaction {
     tenant: TenantId,
     table: String,
     id: RunId,
-    /// False during an upgrade from below level 13, when a load is only queued on this node.
-    is_logged: bool,
     /// The earlier records that a replacement leaves in effect.
     pub kept: RecordSet,
     turn: Option<OwnedMutexGuard<()>>,
@@ -105,11 +103,8 @@ impl Transaction {
             table: table.to_owned(),
             id: RunId::generate(),
             kept: RecordSet::default(),
-            is_logged: services.catalog.supports(Feature::Operations)?,
         };
-        if tx.is_logged {
-            Box::pin(tx.acquire(Operation::new(tx.id, kind, principal, summary))).await?;
-        }
+        Box::pin(tx.acquire(Operation::new(tx.id, kind, principal, summary))).await?;
         if kind != OperationKind::Drop {
             let last = services.catalog.view().last_commit()?;
             services
@@ -171,7 +166,6 @@ impl Transaction {
     }
 
     fn state(&self) -> Result<(Table, OpenOperation), Error> {
-        self.services.catalog.require(Feature::Operations)?;
         let view = self.services.catalog.view();
         let missing =
             || Error::new(ErrorCode::NotFound, format!("table {} does not exist", self.table));
@@ -185,14 +179,7 @@ impl Transaction {
     pub async fn pin(&mut self, hash: &str, connector: &Connector) -> Result<(), Error> {
         let (services, tenant) = (&self.services, self.tenant);
         let (tables, hash) = (pinned_tables(services, tenant, hash)?, hash.to_owned());
-        if self.is_logged {
-            self.step(Step::Pin(hash, tables, connector.id)).await?;
-        } else {
-            services
-                .catalog
-                .propose(&self.principal, Command::PinPack { tenant, hash, tables })
-                .await?;
-        }
+        self.step(Step::Pin(hash, tables, connector.id)).await?;
         services.wait_for(|view| rebuilt(view, tenant, &self.table)).await
     }
 
@@ -220,29 +207,15 @@ impl Transaction {
         };
         let shards = build_source(services, &own)?.shards(stream, scope).await;
         let shards = shards.map_err(|e| Error::new(ErrorCode::Unavailable, e.to_string()))?;
-        if self.is_logged {
-            let (table, open) = self.state()?;
-            // A rebuild may be unable to finish until a lost file is back.
-            let is_whole = services.catalog.view().lost_files(&table)?.is_empty();
-            if open.operation.kind == OperationKind::Load && is_whole {
-                services.wait_for(|view| rebuilt(view, self.tenant, &self.table)).await?;
-            }
-            self.step(Step::Run(run, own.config_json)).await?;
-            // Otherwise, a restore would adopt the run's records as if they had been committed.
-            services.catalog.persist().await?;
-        } else {
-            let mut config = config.clone();
-            if let Some(scope) = connector.configured_scope() {
-                config["key_scope"] = scope.into();
-            }
-            let connector = Connector { config_json: config.to_string(), ..own };
-            let update = Command::UpdateConnector {
-                connector,
-                secrets: Default::default(),
-                forget: Default::default(),
-            };
-            services.catalog.propose(&self.principal, update).await?;
+        let (table, open) = self.state()?;
+        // A rebuild may be unable to finish until a lost file is back.
+        let is_whole = services.catalog.view().lost_files(&table)?.is_empty();
+        if open.operation.kind == OperationKind::Load && is_whole {
+            services.wait_for(|view| rebuilt(view, self.tenant, &self.table)).await?;
         }
+        self.step(Step::Run(run, own.config_json)).await?;
+        // Otherwise, a restore would adopt the run's records as if they had been committed.
+        services.catalog.persist().await?;
         // The position of an earlier load would skip files, or parts of them.
         let (tenant, name) = (self.tenant, stream.to_owned());
         let reset = Command::ResetStream { tenant, connector: connector.id, stream: name };
@@ -267,9 +240,6 @@ impl Transaction {
     /// Commits a load whose runs have succeeded. Returns the effect of a replacement.
     #[boxed]
     pub async fn commit(self, files: Vec<LoadedFile>) -> Result<Option<Effect>, Error> {
-        if !self.is_logged {
-            return Ok(None);
-        }
         crash::point("load.commit.before");
         let (table, OpenOperation { operation, .. }) = self.state()?;
         if operation.kind != OperationKind::Replace {

@@ -3,7 +3,6 @@
 
 use std::collections::BTreeMap;
 
-use futures::TryStreamExt as _;
 use lakewright_catalog::command::{Command, OperationStep as Step};
 use lakewright_catalog::keyspace::{
     Deliveries, DroppedTables, OpenOperations, Operations, Packs, Shards, TableIds, Tables,
@@ -13,8 +12,6 @@ use lakewright_catalog::records::{
 };
 use lakewright_catalog::{Read as _, View};
 use lakewright_proto::{boxed, Error, ErrorCode, Layer, RunId, TableId, TenantId};
-use lakewright_storage::StorageError;
-use serde::Deserialize;
 
 use super::revision;
 use super::undo::store_for;
@@ -22,11 +19,7 @@ use crate::reprocess::commits::Commits;
 use crate::services::Services;
 use crate::supervision::merge::from_bronze::offsets_of;
 
-/// Where nodes below catalog level 15 wrote a copy of each transaction.
-const FOLDER: &str = "_operations";
-
 /// An operation, and the state in which it left its table.
-#[derive(Deserialize)]
 struct Entry {
     table: TableId,
     operation: Operation,
@@ -113,13 +106,6 @@ impl Transactions {
     }
 }
 
-/// Returns the tenant and the number of an entry's path.
-fn parse(path: &str) -> Option<(TenantId, u64)> {
-    let (tenant, rest) = path.strip_prefix("system/tenant_id=")?.split_once('/')?;
-    let number = rest.strip_prefix(FOLDER)?.strip_prefix('/')?.strip_suffix(".json")?;
-    Some((tenant.parse().ok()?, number.parse().ok()?))
-}
-
 /// Adds the operations after the catalog version of a backup. Call this once Bronze is adopted. The
 /// node rebuilds the affected tables when it starts. Returns the pack versions of the operations,
 /// and adds damaged objects to `lost`.
@@ -139,23 +125,6 @@ pub async fn reinstate(
     let mut tables: BTreeMap<TableId, BTreeMap<u64, Entry>> = BTreeMap::new();
     let is_later = |number: u64| number > backup || open.iter().any(|(_, of)| of.number == number);
     later.retain(|(_, number), _| is_later(*number));
-    let mut objects = services.store.list("system");
-    while let Some(object) = objects.try_next().await? {
-        let path = object.location.to_string();
-        let Some((tenant, number)) = parse(&path) else { continue };
-        let seen = later.get(&(tenant, number)).map(|entry| entry.operation.state);
-        if !is_later(number) || seen.is_some_and(|state| state != OperationState::Open) {
-            continue;
-        }
-        let read = services.store.get(&path).await.and_then(|bytes| {
-            let entry = serde_json::from_slice::<Entry>(&bytes);
-            entry.map_err(|e| StorageError::corrupt(&path, e.to_string()))
-        });
-        match read {
-            Err(e) if e.is_lost() => lost.push((path, format!("repeat its operation: {e}"))),
-            entry => drop(later.insert((tenant, number), entry?)),
-        }
-    }
     for ((tenant, number), entry) in later {
         // If the catalog knows as much as the entry, the node recovers as it does after a crash.
         let known =

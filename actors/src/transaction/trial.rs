@@ -344,7 +344,6 @@ fn new_context(services: &Services, tenant: TenantId, entity: &Entity) -> Silver
     SilverContext {
         store: services.store.clone(),
         blocks: Arc::clone(&services.blocks),
-        compact_index: true,
         cluster: services.cluster.id,
         incarnation: u64::from(services.cluster.incarnation),
         tenant,

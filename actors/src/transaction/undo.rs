@@ -12,7 +12,7 @@ use lakewright_catalog::records::{
     Table,
 };
 use lakewright_catalog::Read as _;
-use lakewright_proto::{boxed, Error, ErrorCode, Feature, RecordAddress};
+use lakewright_proto::{boxed, Error, ErrorCode, RecordAddress};
 use lakewright_storage::pack::{KeyRepair, Pack};
 
 use super::target::{self, check_order, choose, Target};
@@ -277,14 +277,13 @@ pub(super) async fn store_for(
     let owners = [table.tenant_id, services.cluster.system_tenant];
     if known.is_none_or(|known| owners.iter().all(|owner| !known.tenants.contains(owner))) {
         let files = files.into_iter().map(|(path, content)| PackFile { path, content }).collect();
-        let is_derived = services.catalog.supports(Feature::DerivedPacks)?;
         let record = records::Pack {
             hash,
             name,
             files,
             created_at: 0,
             tenants: [table.tenant_id].into(),
-            is_derived,
+            is_derived: true,
         };
         services.catalog.propose("node", Command::PutPack(record)).await?;
     }

@@ -16,7 +16,7 @@ use lakewright_catalog::records::{
 use lakewright_catalog::{Read as _, View};
 use lakewright_connector::delivery::{Ledger, Policy};
 use lakewright_connector::names::is_stream_of;
-use lakewright_proto::{boxed, Error, Feature, Layer};
+use lakewright_proto::{boxed, Error, Layer};
 use lakewright_storage::pack::{Entity, FieldType, Pack};
 use serde_json::Value;
 
@@ -137,7 +137,7 @@ impl Destination {
                 Some(own) if is_chosen => is_source(&view, &table, own, input)?,
                 _ => false,
             };
-            if is_taken && view.supports(Feature::Deliveries)? {
+            if is_taken {
                 let own = to.connector_name.insert(format!("{name}-loads"));
                 to.connector =
                     view.connector_by_name(lake.tenant, own)?.filter(|c| deleted_at(c).is_none());
@@ -244,9 +244,8 @@ impl Destination {
     }
 
     /// Returns how the table takes files whose rows have this identity.
-    pub fn policy(&self, lake: &Lake, entity: &Entity, rows: Identity) -> Result<Policy, Error> {
-        let release = lake.services.catalog.view().compatibility(lake.tenant)?;
-        Ok(intake::policy(entity, rows.is_keyed(), self.disposition(), release))
+    pub fn policy(&self, entity: &Entity, rows: Identity) -> Policy {
+        intake::policy(entity, rows.is_keyed(), self.disposition())
     }
 
     /// Sets `ledger`.

@@ -8,7 +8,7 @@ use lakewright_actors::services::Services;
 use lakewright_actors::transaction::Transaction;
 use lakewright_api::admin::Alert;
 use lakewright_catalog::records::{Connector, ConnectorStatus, OperationKind, Run, Table};
-use lakewright_proto::{Behaviour, ConnectorId, Error, Feature, TenantId};
+use lakewright_proto::{ConnectorId, Error, TenantId};
 use lakewright_storage::pack::Pack;
 use serde_json::Value;
 
@@ -25,6 +25,9 @@ pub trait Host: Send + Sync {
 
     /// Runs a query in the tenant, regardless of the user's roles, and returns its rows as text.
     async fn query(&self, sql: &str) -> Result<Vec<Vec<String>>, Error>;
+
+    /// Like [`Self::query`], but a Silver table includes the rows of its unfinished load.
+    async fn query_loading(&self, table: &str, sql: &str) -> Result<Vec<Vec<String>>, Error>;
 
     /// Checks and stores a pack version, and returns its hash. The table that it `revises` may
     /// change in any way.
@@ -82,16 +85,6 @@ impl Lake {
     ) -> Result<Transaction, Error> {
         let Self { services, principal, tenant, .. } = self;
         Box::pin(Transaction::begin(services, principal, *tenant, table, kind, summary)).await
-    }
-
-    /// Returns whether all nodes support replacements, alterations and partition columns.
-    pub(crate) fn is_upgraded(&self) -> Result<bool, Error> {
-        self.services.catalog.supports(Feature::Operations)
-    }
-
-    /// Returns whether the tenant's compatibility includes a behaviour.
-    pub(crate) fn has(&self, behaviour: Behaviour) -> Result<bool, Error> {
-        Ok(self.services.catalog.view().compatibility(self.tenant)?.has(behaviour))
     }
 
     pub(crate) fn pack(&self, hash: &str) -> Result<Arc<Pack>, Error> {

@@ -15,7 +15,7 @@ use lakewright_actors::transaction::Transaction;
 use lakewright_api::admin::load_files_response::Event;
 use lakewright_api::admin::{LoadFilesRequest, LoadOptions, LoadResult, LoadedTable};
 use lakewright_catalog::records::{Disposition, OperationKind};
-use lakewright_proto::{Error, ErrorCode, Feature, TenantId};
+use lakewright_proto::{Error, ErrorCode, TenantId};
 use parking_lot::Mutex;
 use tokio::runtime::Handle;
 use tokio::sync::Semaphore;
@@ -173,19 +173,11 @@ impl Job<'_> {
     async fn run(self, spool: &Spool, mut files: Vec<LocalFile>) -> Result<LoadResult, Error> {
         let Self { lake, client, options, .. } = self;
         let mut result = LoadResult::default();
-        if files.iter().any(|file| !file.origin.partitions.is_empty()) && !lake.is_upgraded()? {
-            return Err(invalid("partition columns cannot be loaded until all nodes are upgraded"));
-        }
-        lake.services.catalog.require(Feature::FileOptions.when(options.no_quotes))?;
-        lake.services.catalog.require(Feature::BinaryHex.when(options.binary_hex))?;
-        lake.services.catalog.require(Feature::Slices.when(!options.slice.is_empty()))?;
-        if !options.mode.is_empty() || !options.slice.is_empty() {
-            lake.services.catalog.require(Feature::Deliveries)?;
-            if !lake.host.may_edit_packs() {
-                let option = if options.slice.is_empty() { "--mode" } else { "--slice" };
-                let why = format!("{option} needs the role engineer");
-                return Err(Error::new(ErrorCode::PermissionDenied, why));
-            }
+        let sets_rule = !options.mode.is_empty() || !options.slice.is_empty();
+        if sets_rule && !lake.host.may_edit_packs() {
+            let option = if options.slice.is_empty() { "--mode" } else { "--slice" };
+            let why = format!("{option} needs the role engineer");
+            return Err(Error::new(ErrorCode::PermissionDenied, why));
         }
         self.require_nested_options()?;
         if files.is_empty() && !options.records_path.is_empty() {

@@ -163,7 +163,6 @@ pub fn context(
         keeps_versions: entity.keeps_versions(),
         store: store.clone(),
         blocks: Arc::new(BlockCache::new(BLOCKS)),
-        compact_index: true,
         cluster: services.cluster.id,
         incarnation: u64::from(services.cluster.incarnation),
         tenant: rows.tenant_id,

@@ -13,7 +13,7 @@ use lakewright_connector::{
     config_error, Connector, ConnectorKind, Fetch, OpenShard, RunPlan, ShardReader, Slicing,
     SourceError, SourceHost, SourceShard, StreamInfo, StreamPlan,
 };
-use lakewright_proto::{Behaviour, Error, Feature, SourceKind, SourcePosition, TenantId};
+use lakewright_proto::{Error, SourceKind, SourcePosition, TenantId};
 use lakewright_storage::object::StoreConfig;
 use serde_json::Value;
 use xxhash_rust::xxh3::xxh3_64;
@@ -30,23 +30,6 @@ use super::decode::open::inspect::sheet_streams;
 use super::find::listing::{Extent, Listing};
 use super::find::source::SourceFile;
 
-/// The settings that nodes without a feature reject.
-const SETTING_FEATURES: [(&str, Feature); 13] = [
-    ("/skip_lists", Feature::NestedData),
-    ("/manifests", Feature::Slices),
-    ("/nodes", Feature::FolderReaders),
-    ("/csv/quotes", Feature::FileOptions),
-    ("/leading_zeros", Feature::FileOptions),
-    ("/read_copies", Feature::FileOptions),
-    ("/keep_rewritten", Feature::FileOptions),
-    ("/folders", Feature::PartitionColumns),
-    ("/binary_hex", Feature::BinaryHex),
-    ("/session_token", Feature::AwsIdentity),
-    ("/role_arn", Feature::AwsIdentity),
-    ("/external_id", Feature::AwsIdentity),
-    ("/sts_endpoint_url", Feature::AwsIdentity),
-];
-
 /// Builds `files` connectors.
 pub struct FilesKind;
 
@@ -58,11 +41,6 @@ impl ConnectorKind for FilesKind {
 
     fn check(&self, config: &Value) -> Vec<String> {
         FilesConfig::parse(config).err().unwrap_or_default()
-    }
-
-    fn feature(&self, config: &Value) -> Feature {
-        let used = SETTING_FEATURES.iter().filter(|(path, _)| config.pointer(path).is_some());
-        used.map(|(_, feature)| *feature).max().unwrap_or(Feature::Base)
     }
 
     fn check_access(&self, config: &Value, tenant: TenantId, reach: &SourceReach) -> Vec<String> {
@@ -78,15 +56,14 @@ impl ConnectorKind for FilesKind {
         config: &Value,
         host: Arc<dyn SourceHost>,
     ) -> Result<Box<dyn Connector>, Error> {
-        let [sets_read_copies, sets_keep_rewritten] =
-            ["read_copies", "keep_rewritten"].map(|key| config.get(key).is_some());
+        let states_rules =
+            ["read_copies", "keep_rewritten"].iter().all(|key| config.get(key).is_some());
         let config =
             FilesConfig::parse(config).map_err(|errors| config_error(self.name(), &errors))?;
         Ok(Box::new(FilesConnector {
             store: config.tenant_store(host.reach()),
             config: Arc::new(config),
-            sets_read_copies,
-            sets_keep_rewritten,
+            states_rules,
             host,
         }))
     }
@@ -112,9 +89,8 @@ impl ShardReader for IdleReader {
 
 struct FilesConnector {
     config: Arc<FilesConfig>,
-    /// Whether these settings are explicit. Otherwise the tenant's compatibility decides.
-    sets_read_copies: bool,
-    sets_keep_rewritten: bool,
+    /// Whether `read_copies` and `keep_rewritten` are both explicit.
+    states_rules: bool,
     /// Shared by all listings, so that they use one role session.
     store: StoreConfig,
     host: Arc<dyn SourceHost>,
@@ -168,9 +144,11 @@ impl FilesConnector {
             // `load --replace` starts a full run, and keeps the rows of all its files.
             Mode::Replacement => engine.may_repeat_exports = open.scope != RunScope::Full,
         }
-        let is_by_name = !self.host.compatibility()?.has(Behaviour::FilesByContent);
-        if is_by_name && !self.sets_read_copies {
-            Arc::make_mut(&mut engine.config).read_copies = true;
+        // The defaults would skip copies and delete the rows of overwritten files.
+        if !self.states_rules && self.host.awaits_folder_settings()? {
+            let why =
+                "the folder is read when all nodes have been upgraded and its settings migrated";
+            return Err(SourceError::retry(why.to_owned(), false));
         }
         let former = match open.position {
             Some(_) => None,
@@ -180,12 +158,7 @@ impl FilesConnector {
         let former = former.and_then(|position| Position::decode(Some(&position)).ok());
         let store = LedgerStore::new(store, BUDGET / config.shards as usize);
         let mut tracker = engine.new_tracker(store, former);
-        tracker.merges_versions =
-            is_by_name && !self.sets_keep_rewritten && config.mode == Mode::Changes;
-        tracker.keeps_copies = is_by_name && !self.sets_read_copies;
-        tracker.keeps_history = self.host.supports(Feature::LedgerHistory)?;
-        tracker.has_versions = self.host.supports(Feature::LedgerVersions)?;
-        if tracker.keeps_history && config.shards > 1 {
+        if config.shards > 1 {
             tracker.siblings = Some(Siblings::new(Arc::clone(&self.host), open, config.shards));
         }
         engine.tracker = Some(tracker);
@@ -201,7 +174,7 @@ impl FilesConnector {
         Ok(match (config.manifests, self.host.slicing(&open.stream, open.is_sample())?) {
             (Some(true), Slicing::Off) => Slicing::Undecided,
             (Some(false), Slicing::Undecided | Slicing::Recorded(Slice::Manifest)) => Slicing::Off,
-            (None, _) if config.keep_rewritten => Slicing::Off,
+            (None, _) if config.keep_rewritten && !config.skip_unchanged => Slicing::Off,
             (_, of_table) => of_table,
         })
     }
@@ -347,7 +320,6 @@ impl Connector for FilesConnector {
         }
         let (listing, state) = (self.listing()?, Position::decode(position)?);
         let mut engine = Engine::new(listing, self.config.clone(), stream, place, state);
-        engine.has_partitions = self.host.supports(Feature::PartitionColumns)?;
         engine.suspects = self.host.suspects();
         self.attach_ledger(&mut engine, &open)?;
         engine.slices.slicing = self.slicing(&engine.config, &open)?;

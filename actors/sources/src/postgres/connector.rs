@@ -15,7 +15,7 @@ use lakewright_connector::{
     Connector, DeclaredColumn, KeyPath, OpenShard, RunPlan, ShardReader, SourceError, SourceHost,
     SourceShard, StreamInfo, StreamPlan,
 };
-use lakewright_proto::{Error, Feature, SourceKind, SourcePosition, TenantId};
+use lakewright_proto::{Error, SourceKind, SourcePosition, TenantId};
 use serde::Deserialize;
 use serde_json::Value;
 use tokio::sync::Mutex;
@@ -101,10 +101,6 @@ impl Configured for Config {
             streams: raw.streams,
             poll: Duration::from_secs_f64(poll),
         })
-    }
-
-    fn feature(&self) -> Feature {
-        Feature::AwsIdentity.when(self.iam.is_some() || self.streams.is_some())
     }
 
     fn access_violations(&self, tenant: TenantId, reach: &SourceReach) -> Vec<String> {

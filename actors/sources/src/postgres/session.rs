@@ -136,11 +136,6 @@ impl Session {
             return Ok(Arc::clone(&cache.survey));
         }
         let (started, streams) = (Instant::now(), self.host.streams()?);
-        if streams.has_older_nodes {
-            return Err(wait(
-                "older nodes cannot share the replication slot; upgrade all nodes of the cluster",
-            ));
-        }
         if cache.surveyed_at.is_none() {
             self.slots().check_standby().await?;
         }

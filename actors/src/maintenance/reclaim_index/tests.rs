@@ -76,7 +76,7 @@ async fn nodes_record_and_respect_each_others_readers() {
         let node = serde_json::json!({
             "id": NodeId(n), "instance": name, "name": name, "cluster_address": name,
             "admin_address": name, "flight_address": name, "zone": "", "labels": {}, "version": "",
-            "level": Feature::IndexMerges.level(), "state": "active", "since": 0, "joined_at": 0,
+            "level": Feature::NEWEST.level(), "state": "active", "since": 0, "joined_at": 0,
         });
         lake.propose(Command::PutNode(serde_json::from_value::<NodeRecord>(node).unwrap())).await;
     }

@@ -8,7 +8,7 @@ mod tests;
 mod types;
 
 pub use columns::Column;
-use lakewright_proto::{invalid, Error, Feature};
+use lakewright_proto::{invalid, Error};
 use lakewright_storage::pack::edit::{edit, parse as parse_yaml, Value};
 use lakewright_storage::pack::{
     origin, Entity, Pack, FOLLOWED_RATES, KEY_REPAIRS, PLATINUM, RATES, SETTINGS,
@@ -75,12 +75,6 @@ fn edit_entity(
 ) -> Result<Files, Error> {
     let text = origin::edit_entity(&entities_text(files), table, change).map_err(invalid)?;
     Ok(with_entities_text(files.to_vec(), text))
-}
-
-/// Rewrites a pack for a cluster that is below [`Feature::ColumnOrigins`].
-pub(crate) fn as_comments(files: Files) -> Result<Files, Error> {
-    let text = origin::as_comments(&entities_text(&files)).map_err(invalid)?;
-    Ok(with_entities_text(files, text))
 }
 
 /// Lists the rules, lookups, columns and indexes of a pack that refer to a table or its column.
@@ -171,15 +165,10 @@ pub fn rename_table(files: &[File], entity: &str, new: &str) -> Result<Files, Er
             document["pack"] = new.into();
         }
     })?;
-    let edited = rewrite(edited, PLATINUM, |document| {
+    rewrite(edited, PLATINUM, |document| {
         let default = format!("{old}_text");
         for index in items(document, "search").filter(|index| index["name"] == default) {
             index["name"] = format!("{new}_text").into();
         }
-    })?;
-    // The pack stays readable by the same nodes.
-    match pack.feature() < Feature::ColumnOrigins {
-        true => as_comments(edited),
-        false => Ok(edited),
-    }
+    })
 }

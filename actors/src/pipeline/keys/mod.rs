@@ -12,7 +12,7 @@ use arrow_array::StringArray;
 use lakewright_catalog::keyspace::Tables;
 use lakewright_catalog::records::{Connector, Run, RunMode, Table};
 use lakewright_catalog::{Catalog, Read as _, View};
-use lakewright_proto::{Feature, Layer, TenantId};
+use lakewright_proto::{Layer, TenantId};
 use lakewright_storage::pack::{Entity, KeyOrigin, Path};
 use lakewright_storage::table::KeyType;
 
@@ -92,7 +92,7 @@ impl KeyRule {
         let view = catalog.view();
         let first = match table_of(&view, connector.tenant_id, entity)? {
             Some(table) => table.key_types,
-            None => view.supports(Feature::KeyTypes)?.then(Vec::new),
+            None => Some(Vec::new()),
         };
         let is_converted = first.is_none();
         let mut rule = match entity.first_key_types(first.as_deref()) {

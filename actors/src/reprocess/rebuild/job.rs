@@ -8,7 +8,7 @@ use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::Queue;
 use lakewright_catalog::records::{Damage, OpenOperation, Revision, Table, RECORDS_CHANGED};
 use lakewright_catalog::View;
-use lakewright_proto::{boxed, CommitSeq, Error, Feature, RunId, TableId};
+use lakewright_proto::{boxed, CommitSeq, Error, RunId, TableId};
 use lakewright_storage::silver::rebuild::carry::Carry;
 use lakewright_storage::silver::rebuild::salvage::salvage;
 use lakewright_storage::silver::rebuild::Rebuild;
@@ -264,14 +264,8 @@ pub(crate) fn rebuild_context(
     {
         context.changes_schema = decode_schema(&spec.name, &spec.schema_ipc)?;
     }
-    if services.catalog.view().supports(Feature::RevisedMerges)? {
-        context.revised_from = CommitSeq(0);
-    }
+    context.revised_from = CommitSeq(0);
     Ok(context)
-}
-
-pub(super) fn is_revised(context: &SilverContext) -> bool {
-    context.revised_from == CommitSeq(0)
 }
 
 /// Reads a table and the state of its only bucket.
@@ -371,11 +365,6 @@ impl Job {
         let services = &Arc::clone(&self.services);
         let held = services.rebuilds.hold(self.table.id).await;
         let (table, live) = read_unchanged(services, &self.table)?;
-        if !is_revised(&self.context) && services.catalog.view().supports(Feature::RevisedMerges)? {
-            return Err(WorkError::Superseded(
-                "the cluster was upgraded during the rebuild".into(),
-            ));
-        }
         self.follow(live.watermark).await?;
         let (made, _) = self.rebuild.finish().await?;
         let Self { pack, context, rejected, progress: Progress { records, .. }, .. } = self;

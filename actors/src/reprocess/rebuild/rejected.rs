@@ -10,7 +10,7 @@ use arrow_array::{ArrayRef, RecordBatch, TimestampMicrosecondArray};
 use lakewright_catalog::keyspace::{BronzeCommits, Packs};
 use lakewright_catalog::records::{BronzeCommit, Table};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{CommitSeq, Feature};
+use lakewright_proto::CommitSeq;
 use lakewright_storage::clock::now_us;
 use lakewright_storage::object::parts::FILE_BYTES;
 use lakewright_storage::parquet::{Footer, Owner, Profile, Span};
@@ -85,8 +85,6 @@ impl RejectedRecords {
         if new.is_empty() {
             return Ok(());
         }
-        // Fail now instead of after reading the whole table.
-        services.catalog.require(Feature::RebuildDeadLetters)?;
         // A new table never contained these records.
         self.records += if feeds(commit, table) { new.len() } else { 0 };
         self.commits.push((commit.seq, new));

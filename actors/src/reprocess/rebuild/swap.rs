@@ -6,7 +6,7 @@ use lakewright_catalog::command::{
     Command, CommitRebuild, OperationStep, PartialRebuild, RebuildCommand,
 };
 use lakewright_catalog::records::{Effect, Table};
-use lakewright_proto::{boxed, Feature, RunId};
+use lakewright_proto::{boxed, RunId};
 use lakewright_storage::clock::now_us;
 use lakewright_storage::crash;
 use lakewright_storage::error::Result as StorageResult;
@@ -19,7 +19,6 @@ use lakewright_storage::table::adapt::before_revision;
 use lakewright_storage::table::stored_schema::decode_schema;
 use lakewright_storage::table::{BucketState, DataFile};
 
-use super::job::is_revised;
 use super::rejected::RejectedRecords;
 use crate::error::WorkError;
 use crate::services::Services;
@@ -67,17 +66,11 @@ pub(super) struct Built {
 /// A rebuild that one more command makes current.
 pub(super) struct Staged {
     table: Table,
-    command: Last,
+    command: RebuildCommand,
     effect: Effect,
     records: u64,
     refused: u64,
     is_partial: bool,
-}
-
-enum Last {
-    Swap(RebuildCommand),
-    /// The whole rebuild, while some node does not support stages.
-    Commit(Box<CommitRebuild>),
 }
 
 type Changes = (Differences, Vec<DataFile>);
@@ -123,7 +116,7 @@ impl Built {
         partial: Option<PartialRebuild>,
         (differences, changes): Changes,
     ) -> Result<Staged, WorkError> {
-        let Self { table, pack, context, live, made, rejected, records, .. } = self;
+        let Self { table, pack, live, made, rejected, records, .. } = self;
         let (refused, is_partial) = (rejected.records, partial.is_some());
         let [quality, dead_letters] = rejected.finish(services, &table, &pack, &live).await?;
         let effect = differences.effect(made.live_rows);
@@ -138,17 +131,13 @@ impl Built {
             changes,
             quality,
             dead_letters,
-            revised: is_revised(&context),
+            revised: true,
             partial: partial.map(Box::new),
         };
-        let staged = |command| Staged { table, command, effect, records, refused, is_partial };
-        if !services.catalog.view().supports(Feature::StagedRebuilds)? {
-            return Ok(staged(Last::Commit(Box::new(whole))));
-        }
         for step in whole.into_stages()? {
             crash::point("rebuild.stage.before");
             if matches!(step, RebuildCommand::Swap { .. }) {
-                return Ok(staged(Last::Swap(step)));
+                return Ok(Staged { table, command: step, effect, records, refused, is_partial });
             }
             services.catalog.propose("node", Command::Rebuild(step)).await?;
         }
@@ -187,22 +176,16 @@ impl Staged {
         transaction: Option<RunId>,
         children: &[Self],
     ) -> Result<(), WorkError> {
-        let command = match (&self.command, transaction) {
-            (Last::Commit(whole), _) => Command::CommitRebuild(CommitRebuild::clone(whole)),
-            (Last::Swap(swap), None) => Command::Rebuild(swap.clone()),
-            (Last::Swap(swap), Some(id)) => {
-                let others = Vec::from_iter(children.iter().filter_map(|own| match &own.command {
-                    Last::Swap(swap) => Some(swap.clone()),
-                    Last::Commit(_) => None,
-                }));
-                let step = match others.is_empty() {
-                    true => OperationStep::Swap(swap.clone(), self.effect),
-                    false => OperationStep::SwapWithChildren(swap.clone(), self.effect, others),
-                };
-                let of = (self.table.tenant_id, self.table.name.as_str(), id);
-                return Ok(services.propose_step("node", of, step).await?);
-            }
+        let swap = self.command.clone();
+        let Some(id) = transaction else {
+            return Ok(services.catalog.propose("node", Command::Rebuild(swap)).await.map(drop)?);
         };
-        Ok(services.catalog.propose("node", command).await.map(drop)?)
+        let others = Vec::from_iter(children.iter().map(|own| own.command.clone()));
+        let step = match others.is_empty() {
+            true => OperationStep::Swap(swap, self.effect),
+            false => OperationStep::SwapWithChildren(swap, self.effect, others),
+        };
+        let of = (self.table.tenant_id, self.table.name.as_str(), id);
+        Ok(services.propose_step("node", of, step).await?)
     }
 }

@@ -17,7 +17,7 @@ use lakewright_catalog::command::{Command, DamageCommand};
 use lakewright_catalog::keyspace::Damages;
 use lakewright_catalog::records::{Contents, Damage, Table};
 use lakewright_catalog::{Read as _, View};
-use lakewright_proto::{boxed, Error, ErrorCode, Feature, TableId, TenantId};
+use lakewright_proto::{boxed, Error, ErrorCode, TableId, TenantId};
 use lakewright_storage::damage::{next_suspects, Fault, ObjectKind};
 
 use self::locate::{locate, Located};
@@ -93,10 +93,8 @@ pub async fn report(services: &Services, path: &str) -> Result<bool, Error> {
         services.store.delete(path).await?;
         damage.loss = None;
     }
-    if services.catalog.supports(Feature::Damage)? {
-        propose(services, DamageCommand::Record(Box::new(damage))).await?;
-        services.rebuilds.suspects.confirmed.fetch_add(1, Ordering::Relaxed);
-    }
+    propose(services, DamageCommand::Record(Box::new(damage))).await?;
+    services.rebuilds.suspects.confirmed.fetch_add(1, Ordering::Relaxed);
     Ok(true)
 }
 

@@ -12,7 +12,7 @@ use lakewright_catalog::command::{Command, CommitRebuild, DamageCommand};
 use lakewright_catalog::keyspace::{Damages, ErasureCounters, TableIds};
 use lakewright_catalog::records::{Alert, Contents, Damage, ErasureStep, Table, RECORDS_CHANGED};
 use lakewright_catalog::{Read as _, View};
-use lakewright_proto::{boxed, CommitSeq, Error, ErrorCode, Feature, TableId};
+use lakewright_proto::{boxed, CommitSeq, Error, ErrorCode, TableId};
 use lakewright_storage::crash;
 use lakewright_storage::damage::check;
 use lakewright_storage::retry::Backoff;
@@ -128,7 +128,6 @@ async fn attempt(services: &Arc<Services>, table: &Table) -> Result<Duration, Er
 /// Indexes the readable rows of a table that cannot be repaired, so that its loads continue.
 #[boxed]
 async fn reindex(services: &Arc<Services>, id: TableId) -> Result<(), WorkError> {
-    services.catalog.require(Feature::AcceptedLosses)?;
     let _held = services.rebuilds.hold(id).await;
     let (table, live) = read(services, id)?;
     let context = silver_context(services, &table, 0, live.epoch)?;

@@ -17,7 +17,7 @@ use arrow_array::cast::AsArray as _;
 use arrow_array::Array as _;
 use arrow_schema::Schema;
 use lakewright_catalog::records::{BronzeCommit, Table};
-use lakewright_proto::{boxed, CommitSeq, Feature, RecordAddress};
+use lakewright_proto::{boxed, CommitSeq, RecordAddress};
 use lakewright_storage::keyindex::Key;
 use lakewright_storage::pack::Pack;
 use lakewright_storage::silver::rebuild::patch::Patch;
@@ -194,7 +194,6 @@ impl Change<'_> {
             // An element's row also depends on the records that do not have its key.
             && table.parent.is_none()
             && table.pending_rebuild.as_ref().is_none_or(|request| request.may_keep_rows)
-            && view.supports(Feature::PartialRebuilds)?
             && view.retained_offsets(table)?.is_none()
             && view.retained_without(table, &self.selection.withdrawn)?.is_none())
     }

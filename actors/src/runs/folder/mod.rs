@@ -16,7 +16,7 @@ use lakewright_catalog::Read as _;
 use lakewright_connector::{
     Connector, OpenShard, RunPlan, ShardReader, SourceError, SourceShard, StreamInfo,
 };
-use lakewright_proto::{Error, Feature, SourceKind, SourcePosition};
+use lakewright_proto::{Error, SourceKind, SourcePosition};
 use lakewright_storage::object::StoreUrl;
 use serde_json::Value;
 use tokio_util::task::AbortOnDropHandle;
@@ -53,8 +53,7 @@ fn find(
     let (view, key) = (services.catalog.view(), (record.tenant_id, record.id));
     let is_stored =
         view.get::<Connectors>(&key)?.and_then(|c| local_url(&c)).as_ref() == Some(&url);
-    let applies =
-        is_stored && view.members()?.len() > 1 && view.supports(Feature::FolderReaders)?;
+    let applies = is_stored && view.members()?.len() > 1;
     Ok(applies.then(|| Folder {
         catalog: services.catalog.clone(),
         node: services.node,

@@ -9,7 +9,7 @@ use lakewright_catalog::keyspace::Runs;
 use lakewright_catalog::records::{Connector as Record, Run, RunMode, RunStatus};
 use lakewright_catalog::{Catalog, Read as _};
 use lakewright_connector::Connector;
-use lakewright_proto::{Behaviour, RunId, ShardId};
+use lakewright_proto::{RunId, ShardId};
 use ractor::{Actor, ActorCell, ActorProcessingErr, ActorRef, SupervisionEvent};
 use tokio_util::task::AbortOnDropHandle;
 
@@ -196,10 +196,7 @@ impl ConnectorState {
         self.runs.get(&run).is_some_and(|OpenRun { run, .. }| {
             let view = self.services.catalog.view();
             let is_load = matches!(view.transaction_of(run), Ok(Some(_)));
-            let release = view.compatibility(run.tenant_id).unwrap_or_default();
-            release.has(Behaviour::EndlessRetries)
-                && !is_load
-                && (run.mode != RunMode::Batch || self.source.classifies_errors())
+            !is_load && (run.mode != RunMode::Batch || self.source.classifies_errors())
         })
     }
 

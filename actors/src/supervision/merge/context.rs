@@ -6,7 +6,7 @@ use std::sync::Arc;
 use lakewright_catalog::keyspace::{Deliveries, LateDeliveries};
 use lakewright_catalog::records::Table;
 use lakewright_catalog::{LookupSource, Read as _, View};
-use lakewright_proto::{CommitSeq, Feature, ShardEpoch, TableId};
+use lakewright_proto::{CommitSeq, ShardEpoch, TableId};
 use lakewright_storage::clock::now_us;
 use lakewright_storage::pack::Entity;
 use lakewright_storage::silver::{LateLookup, LateRecords, Lookups, SilverContext};
@@ -52,7 +52,6 @@ pub(crate) fn silver_context_over(
     Ok(SilverContext {
         store: services.store.clone(),
         blocks: Arc::clone(&services.blocks),
-        compact_index: services.catalog.supports(Feature::IndexMerges)?,
         cluster: services.cluster.id,
         incarnation: u64::from(services.cluster.incarnation),
         tenant: table.tenant_id,
@@ -128,9 +127,17 @@ fn lookups(
     Ok(Lookups::new(services.store.clone(), entity, states, schemas, settled))
 }
 
-/// Returns the files of all of a table's buckets.
+/// Returns the files of all of a table's buckets, without the rows of an unfinished load.
 fn whole_state(view: &View<'_>, table: &Table) -> Result<BucketState, WorkError> {
     let mut whole = BucketState::default();
+    if view.loading(table)?.is_some() {
+        let version = view.readable_version(table, view.version()?)?;
+        for entry in view.table_snapshot(table, Some(version))?.files {
+            whole.files.push(entry.file);
+            whole.deletion_vectors.extend(entry.vector);
+        }
+        return Ok(whole);
+    }
     for bucket in 0..table.buckets {
         let state = view.bucket_state(table.id, bucket)?;
         whole.files.extend(state.files);

@@ -10,7 +10,7 @@ use lakewright_catalog::command::{Command, IndexCommand, IndexMerge};
 use lakewright_catalog::keyspace::Buckets;
 use lakewright_catalog::records::Alert;
 use lakewright_catalog::{ProposeError, Read as _};
-use lakewright_proto::{ErrorCode, Feature, ShardEpoch, TableId, TenantId};
+use lakewright_proto::{ErrorCode, ShardEpoch, TableId, TenantId};
 use lakewright_storage::crash;
 use lakewright_storage::keyindex::{is_backlogged, plan_merge, run_merge, IndexTarget, MergePlan};
 use lakewright_storage::paths::belongs_to;
@@ -137,8 +137,7 @@ impl Job {
     }
 
     fn is_due(&self) -> Result<bool, WorkError> {
-        let is_supported = self.services.catalog.supports(Feature::IndexMerges)?;
-        Ok(is_supported && plan_merge(&self.state()?).is_some())
+        Ok(plan_merge(&self.state()?).is_some())
     }
 
     fn is_outage(&self, error: &WorkError) -> bool {
@@ -271,8 +270,7 @@ async fn write_here(
 ) -> Result<Vec<IndexRun>, WorkError> {
     let table = services.catalog.view().table(table)?;
     let (store, cache) = (services.store.clone(), Arc::clone(&services.blocks));
-    let target =
-        IndexTarget { store, cache, tenant: table.tenant_id, table: table.name, is_compact: true };
+    let target = IndexTarget { store, cache, tenant: table.tenant_id, table: table.name };
     Ok(run_merge(&target, plan, written).await?)
 }
 

@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use lakewright_catalog::keyspace::{Buckets, Connectors, OpenRuns, Runs, Tables};
 use lakewright_catalog::records::Table;
 use lakewright_catalog::{Read as _, View};
-use lakewright_proto::{CommitSeq, ConnectorId, Feature, Layer, NodeId, RunId, TenantId};
+use lakewright_proto::{CommitSeq, ConnectorId, Layer, NodeId, RunId, TenantId};
 use lakewright_storage::table::RunMode;
 use lakewright_storage::Result;
 
@@ -66,10 +66,8 @@ pub fn work_of(view: &View<'_>, id: TenantId) -> Result<Option<Vec<Work>>> {
     let all = view.scan::<Tables>(&(id, Layer::Silver))?.into_iter().map(|(_, table)| table);
     let all = Vec::from_iter(all.filter(|table| table.buckets > 0));
     // The catalog assigns a child table together with its parent.
-    let is_joint = view.supports(Feature::ChildSwaps)?;
-    let follows = |own: &&Table| {
-        is_joint && own.parent.is_some() && all.iter().any(|parent| own.is_child_of(parent))
-    };
+    let follows =
+        |own: &&Table| own.parent.is_some() && all.iter().any(|parent| own.is_child_of(parent));
     let (children, others): (Vec<&Table>, Vec<&Table>) = all.iter().partition(follows);
     for table in others {
         // Assign the bucket before the run's first commit, so that its rows can be routed.

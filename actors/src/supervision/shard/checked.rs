@@ -6,10 +6,10 @@ use arrow_array::cast::AsArray as _;
 use cpu_time::ThreadTime;
 use lakewright_catalog::records::{Question, SourceInput, StreamSchema, StreamState};
 use lakewright_connector::delivery::Arrival;
-use lakewright_connector::schema::{NativeType, SourceColumn};
+use lakewright_connector::schema::SourceColumn;
 use lakewright_connector::suspects::{Suspects, Watched};
 use lakewright_connector::{RawBatch, SourceNotice};
-use lakewright_proto::{Error, Feature};
+use lakewright_proto::Error;
 use serde::{Deserialize, Serialize};
 
 use super::midnights::Midnights;
@@ -82,8 +82,6 @@ impl Checked {
         let Self { by, evidence, fetched, .. } = self;
         // The position may already have the new columns when a stopped stream tries again.
         evidence.was_altered = fetched.was_altered || state.mismatch.is_some();
-        evidence.may_drop_columns = !by.is_guarded()?;
-        evidence.may_add_formats = by.services.catalog.view().supports(Feature::ColumnOrigins)?;
         Ok(review(&by.text, by.pack.entities_for(&by.shard.stream), evidence, &state.schema))
     }
 
@@ -149,10 +147,7 @@ impl Validator {
             false => {
                 let entities: Vec<_> = self.pack.entities_for(&self.shard.stream).collect();
                 let follows = !self.text.is_empty();
-                let mut columns = columns.clone();
-                if !self.services.catalog.supports(Feature::SqlTypes)? {
-                    columns.iter_mut().for_each(|of| of.column.native = NativeType::default());
-                }
+                let columns = columns.clone();
                 match &related {
                     None => Evidence::of(batch, columns, &output, decoded, &entities, follows),
                     Some(own) => {

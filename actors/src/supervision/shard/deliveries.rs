@@ -12,7 +12,7 @@ use lakewright_catalog::records::{
 use lakewright_catalog::Read as _;
 use lakewright_connector::delivery::{is_dated, Arrival, Place};
 use lakewright_connector::SourceNotice;
-use lakewright_proto::{Feature, Layer, RunId, ShardId};
+use lakewright_proto::{Layer, RunId, ShardId};
 
 use super::checked::Begun;
 use super::export::path_of;
@@ -33,8 +33,6 @@ pub(super) struct Deliveries {
     run: RunId,
     /// Whether an absence marker's key names its file.
     has_file_keys: bool,
-    /// Whether the catalog stores what late files yield to.
-    has_precedence: bool,
     /// Whether other shards read files for the same rows, which no version orders.
     has_siblings: bool,
     is_loaded: bool,
@@ -60,15 +58,12 @@ impl Deliveries {
     pub fn resume(by: &Validator) -> Result<Option<Self>, WorkError> {
         let (view, shard) = (by.services.catalog.view(), &by.shard);
         let connector = view.get::<Connectors>(&(shard.tenant_id, shard.connector_id))?;
-        if connector.is_none_or(|c| c.kind != "files") || !view.supports(Feature::Deliveries)? {
+        if connector.is_none_or(|c| c.kind != "files") {
             return Ok(None);
         }
-        let has_precedence = view.supports(Feature::Precedence)?;
         let has_file_keys = by.pipeline.has_location_keys() || by.pipeline.has_positional_keys;
         let mut own = Self {
-            has_precedence,
-            has_siblings: has_precedence
-                && !has_file_keys
+            has_siblings: !has_file_keys
                 && by.pipeline.entities().any(|entity| entity.version().is_none())
                 && view.shards(shard.tenant_id, shard.connector_id, &shard.stream)?.len() > 1,
             is_loaded: shard.is_loaded,
@@ -138,7 +133,7 @@ impl Deliveries {
                 self.open.entry(self.last.clone()).or_insert(fresh).clone();
             self.next = self.next.max(number + 1);
             let arrival = enclosing(&self.last).find_map(|name| arrivals.get(name));
-            let place = arrival.and_then(|own| own.place.as_ref()).filter(|_| self.has_precedence);
+            let place = arrival.and_then(|own| own.place.as_ref());
             let content = arrival.and_then(|own| own.file.content);
             let part = Delivery {
                 shard: self.shard,

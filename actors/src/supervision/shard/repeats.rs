@@ -331,7 +331,7 @@ impl Repeats {
     ) -> Result<(), WorkError> {
         let key = by.unique_entity(table).map(key_names).unwrap_or_default();
         let mut message = match rule {
-            Rule::Guessed if by.is_inferred(table) && by.is_guarded()? => {
+            Rule::Guessed if by.is_inferred(table) => {
                 self.needs.get_or_insert(Needs::Pack(format!(
                     "the guessed key of {table} repeats within a file at {place}, so the table \
                      needs `key: {{per_record: true, rekey: true}}`, a unique key with `rekey: \
@@ -340,14 +340,14 @@ impl Repeats {
                 )));
                 return Ok(());
             }
-            Rule::File if by.is_guarded()? => {
+            Rule::File => {
                 self.needs.get_or_insert(Needs::File(format!(
                     "the key {key} repeats within a file at {place}, and {table} has one row per \
                      key; {COMBINE}"
                 )));
                 return Ok(());
             }
-            Rule::File | Rule::Message => format!(
+            Rule::Message => format!(
                 "the key {key} repeats at {place}, so {table} has only the last of those records; \
                  {COMBINE}"
             ),

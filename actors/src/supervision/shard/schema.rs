@@ -13,7 +13,7 @@ use lakewright_catalog::records::{
 use lakewright_catalog::Read as _;
 use lakewright_connector::schema::SourceColumn;
 use lakewright_connector::SourceNotice;
-use lakewright_proto::{Behaviour, Error, ErrorCode, Feature, Layer};
+use lakewright_proto::{Error, ErrorCode, Layer};
 use lakewright_storage::pack::{Entity, Pack};
 use lakewright_storage::retry::Backoff;
 use lakewright_storage::silver::rebuild::samples::shortened;
@@ -66,12 +66,11 @@ impl Validator {
         let pipeline = services.packs.pipeline(&services.catalog, shard, run)?;
         let pack = services.packs.pack(&services.catalog, pipeline.pack_hash())?;
         let is_load = services.catalog.view().operation_run(run.tenant_id, run.id)?.is_some();
-        let has_state = services.catalog.view().supports(Feature::StreamStates)?;
         let dated = DatedColumn::all(services, shard, &pack)?;
         let (zoned, text) = (ZonedKey::all(services, shard, &pack)?, String::new());
         let (services, shard, run) = (Arc::clone(services), shard.clone(), run.clone());
         let mut own = Self { services, shard, run, pipeline, pack, text, is_load, dated, zoned };
-        if has_state && !is_load && own.pack.entities_for(&own.shard.stream).any(Entity::follows) {
+        if !is_load && own.pack.entities_for(&own.shard.stream).any(Entity::follows) {
             let file = own.files()?.into_iter().find(|(path, _)| path == FILE);
             own.text = file.and_then(|(_, text)| String::from_utf8(text).ok()).unwrap_or_default();
         }
@@ -87,12 +86,6 @@ impl Validator {
     pub fn is_inferred(&self, table: &str) -> bool {
         !self.text.is_empty()
             && self.pack.entities().iter().any(|e| e.table() == table && e.follows())
-    }
-
-    /// Returns whether a repeated key or a dropped column stops the stream, or only raises an alert.
-    pub fn is_guarded(&self) -> Result<bool, WorkError> {
-        let release = self.services.catalog.view().compatibility(self.shard.tenant_id)?;
-        Ok(release.has(Behaviour::GuardedIngestion))
     }
 
     /// Returns a table's entity if its key is `unique`.
@@ -141,10 +134,8 @@ impl Validator {
 
     /// Changes the stream's state.
     pub async fn note(&self, change: StreamChange) -> Result<(), WorkError> {
-        if self.services.catalog.view().supports(Feature::StreamStates)? {
-            let command = Command::NoteStream(key(&self.shard), change);
-            self.services.catalog.propose("node", command).await?;
-        }
+        let command = Command::NoteStream(key(&self.shard), change);
+        self.services.catalog.propose("node", command).await?;
         Ok(())
     }
 
@@ -291,8 +282,7 @@ impl SchemaGuard {
         self.raise(&checked.notices).await?;
         for Midnights { notice, mix } in checked.midnights {
             let catalog = &self.validator.services.catalog;
-            let can_mark = catalog.supports(Feature::MixedMidnights)?;
-            if let Some(mix) = mix.filter(|_| can_mark && !self.raised.contains(&notice.message)) {
+            if let Some(mix) = mix.filter(|_| !self.raised.contains(&notice.message)) {
                 catalog.propose("node", Command::AlterTable(mix)).await?;
             }
             self.raise(&[notice]).await?;

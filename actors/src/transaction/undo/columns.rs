@@ -9,12 +9,12 @@ use lakewright_catalog::records::{
     self, OperationKind as Kind, OperationState as State, PackFile, RecordSet,
 };
 use lakewright_catalog::Read as _;
-use lakewright_proto::{boxed, Error, Feature};
+use lakewright_proto::{boxed, Error};
 use lakewright_storage::pack::{FieldDef, FieldType, Pack};
 
 use super::{store_for, Undo};
 use crate::packs::alter::revert::{widened, Reversal, Reverted};
-use crate::packs::alter::{as_comments, parse, rename_table};
+use crate::packs::alter::{parse, rename_table};
 use crate::packs::infer::stored::{lost_aliases, Files};
 use crate::packs::tables::{entity_of, renamed_columns};
 use crate::reprocess::commits::Commits;
@@ -293,10 +293,7 @@ impl Undo {
         rename_table(&files, &self.table.subject, &self.table.name).map(Some)
     }
 
-    async fn store(&self, mut files: Files) -> Result<Arc<Pack>, Error> {
-        if !self.tx.services.catalog.supports(Feature::ColumnOrigins)? {
-            files = as_comments(files)?;
-        }
+    async fn store(&self, files: Files) -> Result<Arc<Pack>, Error> {
         let pack = parse(&files)?;
         let record = records::Pack {
             hash: pack.hash().to_owned(),

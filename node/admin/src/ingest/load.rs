@@ -2,14 +2,15 @@
 
 use std::sync::Arc;
 
+use arrow::array::RecordBatch;
 use arrow::util::display::array_value_to_string;
 use lakewright_actors::packs::alter::parse;
 use lakewright_actors::packs::infer::stored::Files;
 use lakewright_api::admin as pb;
 use lakewright_catalog::records::{Connector, ConnectorStatus, Run, Table};
 use lakewright_load::{Host, Lake};
-use lakewright_proto::{async_impl, Error, ErrorCode};
-use lakewright_query::LoadedPack;
+use lakewright_proto::{async_impl, Error, ErrorCode, Layer};
+use lakewright_query::{LoadedPack, SessionRequest, TableOverrides};
 use lakewright_server::auth::{authorize, Action};
 use lakewright_storage::pack::Pack;
 use serde_json::Value;
@@ -91,6 +92,18 @@ impl CallerHost {
     }
 }
 
+fn as_text(batches: &[RecordBatch]) -> Result<Vec<Vec<String>>, Error> {
+    let mut rows = Vec::new();
+    for batch in batches {
+        for row in 0..batch.num_rows() {
+            let values = batch.columns().iter().map(|column| array_value_to_string(column, row));
+            let values: Result<Vec<String>, _> = values.collect();
+            rows.push(values.map_err(|e| Error::new(ErrorCode::Internal, e.to_string()))?);
+        }
+    }
+    Ok(rows)
+}
+
 #[async_impl]
 impl Host for CallerHost {
     fn may_query(&self) -> bool {
@@ -102,16 +115,21 @@ impl Host for CallerHost {
     }
 
     async fn query(&self, sql: &str) -> Result<Vec<Vec<String>>, Error> {
-        let mut rows = Vec::new();
-        for batch in self.admin.rows(&self.caller.tenant, sql).await? {
-            for row in 0..batch.num_rows() {
-                let values =
-                    batch.columns().iter().map(|column| array_value_to_string(column, row));
-                let values: Result<Vec<String>, _> = values.collect();
-                rows.push(values.map_err(|e| Error::new(ErrorCode::Internal, e.to_string()))?);
+        as_text(&self.admin.rows(&self.caller.tenant, sql).await?)
+    }
+
+    async fn query_loading(&self, table: &str, sql: &str) -> Result<Vec<Vec<String>>, Error> {
+        let tenant = self.caller.tenant.id;
+        let mut overrides = TableOverrides::new();
+        {
+            let view = self.admin.services().catalog.view();
+            if let Some(record) = view.table_by_name(tenant, Layer::Silver, table)? {
+                overrides.insert(table.to_owned(), view.table_snapshot(&record, None)?);
             }
         }
-        Ok(rows)
+        let request =
+            SessionRequest { overrides: Some(Arc::new(overrides)), ..SessionRequest::default() };
+        as_text(&self.admin.engine().open(tenant, request)?.collect(sql).await?)
     }
 
     async fn store_pack(

@@ -9,7 +9,7 @@ use lakewright_catalog::keyspace::{Connectors, Secrets};
 use lakewright_catalog::records::{Alert, Connector, ConnectorStatus};
 use lakewright_catalog::{Read as _, Rejection};
 use lakewright_connector::{Connector as Source, SourceError};
-use lakewright_proto::{ConnectorId, Error, Feature, TenantId};
+use lakewright_proto::{ConnectorId, Error, TenantId};
 use lakewright_server::auth::Action;
 use serde_json::Value;
 use sha2::{Digest as _, Sha256};
@@ -99,7 +99,7 @@ impl AdminService {
         let Some(digest) = config.and_then(|config| credentials_digests(&config).pop()) else {
             return Ok(());
         };
-        if deleted_at(record).is_none() && catalog.supports(Feature::CredentialDigests)? {
+        if deleted_at(record).is_none() {
             let key = (record.tenant_id, record.id, field.to_owned());
             let old = catalog.view().get::<Secrets>(&key)?;
             let new = Some(self.seal(record.tenant_id, record.id, field, 0, &digest)?);

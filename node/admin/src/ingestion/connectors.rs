@@ -12,7 +12,7 @@ use lakewright_catalog::Read as _;
 use lakewright_connector::aws::secrets::{references, resolve_all, with_values};
 use lakewright_connector::ConnectorKind;
 use lakewright_proto::ids::validate_slug;
-use lakewright_proto::{ConnectorId, Error, ErrorCode, Feature, SourceKind, TenantId};
+use lakewright_proto::{ConnectorId, Error, ErrorCode, SourceKind, TenantId};
 use lakewright_server::auth::{authorize, Action};
 use serde_json::Value;
 use tonic::Request;
@@ -103,9 +103,6 @@ impl AdminService {
         let invalid = |m: String| Error::new(ErrorCode::InvalidArgument, m);
         let reach = self.services().reach_of(tenant)?;
         let mut references = references(&config, kind.secret_keys());
-        if !references.is_empty() {
-            self.services().catalog.require(Feature::AwsIdentity)?;
-        }
         let values = resolve_all(&references, tenant, &reach, Duration::ZERO).await?;
         config = with_values(config, &values);
         let faults = kind.check(&config);
@@ -116,7 +113,6 @@ impl AdminService {
                 faults.join("\n- ")
             )));
         }
-        self.services().catalog.require(kind.feature(&config))?;
         let refused = kind.check_access(&config, tenant, &reach);
         if !refused.is_empty() {
             return Err(Error::new(

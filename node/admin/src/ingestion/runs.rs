@@ -13,7 +13,7 @@ use lakewright_catalog::records::{
 };
 use lakewright_catalog::{Catalog, Read as _, WaitReason};
 use lakewright_connector::SourceError;
-use lakewright_proto::{Error, ErrorCode, Feature, RunId, TenantId};
+use lakewright_proto::{Error, ErrorCode, RunId, TenantId};
 use lakewright_server::auth::Action;
 use lakewright_storage::table::OutcomeCounts;
 use tokio::sync::{mpsc, watch};
@@ -52,7 +52,7 @@ impl AdminService {
     ) -> Result<Vec<String>, Error> {
         let found = build_source(self.services(), record)?.discover().await;
         let catalog = &self.services().catalog;
-        if found.is_err() && catalog.supports(Feature::StreamReads)? {
+        if found.is_err() {
             catalog.propose("node", Command::NoteUnreadable(record.tenant_id, record.id)).await?;
         }
         let found = found.map_err(|e| unreadable(&record.name, &e))?;
@@ -425,14 +425,8 @@ mod tests {
     #[test]
     fn preconditions_are_checked_before_the_checkpoint_is_reset() {
         let tenant = |status| Tenant {
-            id: TenantId::generate(),
-            slug: "acme".into(),
-            name: "Acme".into(),
-            plan: "free".into(),
             status,
-            created_at: 0,
-            postgres_compatibility: false,
-            compatibility: None,
+            ..Tenant::new(TenantId::generate(), "acme".into(), "Acme".into(), "free".into(), 0)
         };
         let (active, suspended) = (tenant(TenantStatus::Active), tenant(TenantStatus::Suspended));
         let code = |t: &Tenant, s, open: Option<&RunId>| {

@@ -82,7 +82,7 @@ impl Bulk<'_> {
             Ok(written) => written,
             Err(e) => return Err(abandon(transaction, e).await),
         };
-        if rejected > 0 && self.replaces && lake.is_upgraded()? {
+        if rejected > 0 && self.replaces {
             let why = format!(
                 "{rejected} of {sent} rows were rejected, so {name} was not replaced; see \
                  system.dead_letters"
@@ -136,9 +136,7 @@ impl Bulk<'_> {
 
     async fn write(&self, lake: &Lake, transaction: &mut Transaction) -> Result<Written, Error> {
         let mut to = Destination::find(lake, &self.table.name, false)?;
-        // Until all nodes are upgraded, the run itself deletes the old rows.
-        let is_atomic = lake.is_upgraded()?;
-        let revises = self.replaces && is_atomic && to.stored.is_some();
+        let revises = self.replaces && to.stored.is_some();
         let (target, row_keys) = match to.stored.clone() {
             Some(mut target) => {
                 if revises {
@@ -161,11 +159,10 @@ impl Bulk<'_> {
             let revised = revises.then_some(to.name.as_str());
             pinned = Some(lake.host.store_pack(target.files.clone(), revised, false).await?);
         }
-        let mode = if self.replaces && !is_atomic { "replacement" } else { "changes" };
         let stream = stream(&target.entity, None);
         let config = json!({
             "url": format!("upload:{}", self.upload), "pattern": "**", "stream": stream,
-            "mode": mode, "row_keys": row_keys, "settle_ms": 0, "poll_ms": 10,
+            "mode": "changes", "row_keys": row_keys, "settle_ms": 0, "poll_ms": 10,
         });
         let connector = to.connect(lake, &config).await?;
         let current = to.table.and_then(|table| table.pack).filter(|_| revises);

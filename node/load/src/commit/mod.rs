@@ -181,8 +181,7 @@ impl Job<'_> {
         }
         // Deleting the leftovers with markers would also block a replay of the rejected records.
         let is_outdated = summary.leftovers > 0 || summary.has_stale_letters;
-        let supersedes =
-            is_outdated && self.lake.is_upgraded()? || !plan.displaced.records.is_empty();
+        let supersedes = is_outdated || !plan.displaced.records.is_empty();
         if let Some(earlier) = plan.slices.clone() {
             let (_, slice) = plan.to.resolve_slice(self.lake)?;
             let load = SlicedLoad {
@@ -323,10 +322,10 @@ impl Job<'_> {
                     || self.options.keep_order
                     || plan.replaces
                     || plan.slices.is_some();
-                if overwrites && self.lake.is_upgraded()? {
+                if overwrites {
                     config["read_copies"] = Value::from(true);
                 }
-            } else if self.lake.is_upgraded()? {
+            } else {
                 // The run must read the objects that were examined, and delete only by position.
                 config["read_copies"] = Value::from(true);
                 config["keep_rewritten"] = Value::from(!rewrites_files(plan));

@@ -219,7 +219,7 @@ impl<'a> Summary<'a> {
             let query = format!(
                 "SELECT _source_key FROM silver.\"{name}\" WHERE _source_key IN ({listed})"
             );
-            live.extend(to.check(lake, &query).await?.concat());
+            live.extend(lake.host.query_loading(name, &query).await?.concat());
         }
         Ok(live)
     }

@@ -143,7 +143,7 @@ impl Job<'_> {
         for (number, (inputs, config)) in (1..).zip(self.stage(plan).await?) {
             let pipeline = pipeline(lake, &connector, &pack, &plan.stream, number)?;
             let source = build_source(&lake.services, &lake.unsaved_connector(&config))?;
-            let policy = plan.to.policy(lake, &plan.target.entity, plan.target.identity)?;
+            let policy = plan.to.policy(&plan.target.entity, plan.target.identity);
             let table = Some((policy, (*plan.to.ledger).clone()));
             let path = RecordsPath::new(inputs[0].records_path.clone());
             let mut batches = Batches::open(&*source, &plan.stream, table, &path).await?;

@@ -3,7 +3,7 @@
 use lakewright_actors::packs::infer::keys::Identity;
 use lakewright_actors::packs::infer::stored::Stored;
 use lakewright_api::admin::LoadedTable;
-use lakewright_proto::{Behaviour, Error};
+use lakewright_proto::Error;
 
 use super::{Job, Plan};
 use crate::decode::groups::Group;
@@ -21,20 +21,17 @@ impl Job<'_> {
         let may_bypass = !stored.entity.is_rekeyed()
             && !stored.entity.is_unique()
             && group.inputs[0].file.path.is_some();
-        if !may_bypass || self.lake.has(Behaviour::FilesByContent)? {
-            let LoadedTable { updated, deleted, stale, .. } =
-                Box::pin(self.rehearse(&plan)).await?;
-            let count = updated + deleted + stale;
-            if count == 0 {
-                return Ok(plan);
-            }
-            if !may_bypass {
-                return Err(invalid(format!(
-                    "cannot append to {table} because {count} records repeat its key {key}; omit \
-                     --append to update those rows, or remove the key with `lakewright load --name \
-                     {table} --key none`"
-                )));
-            }
+        let LoadedTable { updated, deleted, stale, .. } = Box::pin(self.rehearse(&plan)).await?;
+        let count = updated + deleted + stale;
+        if count == 0 {
+            return Ok(plan);
+        }
+        if !may_bypass {
+            return Err(invalid(format!(
+                "cannot append to {table} because {count} records repeat its key {key}; omit \
+                 --append to update those rows, or remove the key with `lakewright load --name \
+                 {table} --key none`"
+            )));
         }
         let notice = match Stored::new(stored.files.clone(), table, Some(true))?.identity {
             Identity::Declared => format!(

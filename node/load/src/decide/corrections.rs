@@ -4,7 +4,7 @@
 use std::collections::HashSet;
 
 use lakewright_actors::transaction::Displaced;
-use lakewright_proto::{Error, Feature};
+use lakewright_proto::Error;
 
 use super::ledger::tag;
 use super::{Job, Plan};
@@ -27,8 +27,6 @@ impl Job<'_> {
                     "the correction of {address} must add one record to the table that rejected it"
                 )));
             };
-            // An older node would not withdraw the correction with its file.
-            services.catalog.require(Feature::Corrections)?;
             let original = Displaced::by_correction(services, table, address.parse()?, is_keyed);
             plan.displaced = Box::pin(original).await?;
             return Ok(());

@@ -46,7 +46,6 @@ pub(super) async fn examine(
     group: &Group,
     options: &LoadOptions,
     load: Load<'_>,
-    adds_formats: bool,
 ) -> Result<Examined, Error> {
     let mut answers = options::formats(options)?;
     let Scan { inference, key, mut evidence, beginnings, records, samples } =
@@ -54,7 +53,7 @@ pub(super) async fn examine(
     let finish = |answers: FormatHints| {
         let mut table = inference.finish(&group.name, answers);
         if let Some(stored) = load.stored {
-            table.learn_from(&stored.entity, adds_formats);
+            table.learn_from(&stored.entity, true);
         }
         table
     };
@@ -152,8 +151,8 @@ pub async fn infer(
     let Some(first) = groups.first() else { return Err(no_records(files, &skipped)) };
     let (choice, mut notices, mut tables) = (options::choice(options), skipped, Vec::new());
     for group in &groups {
-        let load = Load { choice: &choice, stored: None, replaces: false, is_guarded: true };
-        let mut found = examine(&client, group, options, load, false).await?;
+        let load = Load { choice: &choice, stored: None, replaces: false };
+        let mut found = examine(&client, group, options, load).await?;
         notices.extend(ambiguity_messages(&found.table));
         notices.extend(found.notices);
         notices.extend(found.table.guessed_key().filter(|_| choice == Choice::Automatic));

@@ -14,7 +14,7 @@ use lakewright_actors::transaction;
 use lakewright_catalog::records::LoadedFile;
 use lakewright_connector::delivery::names::{without_number, without_tag};
 use lakewright_connector::delivery::Delivered;
-use lakewright_proto::{Error, Feature};
+use lakewright_proto::Error;
 use sha2::{Digest as _, Sha256};
 use xxhash_rust::xxh3::xxh3_128;
 
@@ -111,12 +111,9 @@ pub(crate) async fn record(lake: &Lake, inputs: &[Input]) -> Result<Vec<LoadedFi
     if fit_command(&all) {
         return Ok(all);
     }
-    let mut list = LoadedFile::default();
-    if lake.services.catalog.supports(Feature::LoadSamples)? {
-        let bytes = serde_json::to_vec(&all).map_err(crate::internal)?;
-        list.digest = format!("{:032x}", xxh3_128(&bytes));
-        lake.services.store.put(&list_path(lake.tenant, &list.digest), bytes.into()).await?;
-    }
+    let bytes = serde_json::to_vec(&all).map_err(crate::internal)?;
+    let list = LoadedFile { digest: format!("{:032x}", xxh3_128(&bytes)), ..LoadedFile::default() };
+    lake.services.store.put(&list_path(lake.tenant, &list.digest), bytes.into()).await?;
     Ok(vec![list])
 }
 

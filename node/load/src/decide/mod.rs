@@ -23,7 +23,7 @@ use lakewright_actors::packs::infer::stored::{extend_pack, new_pack, Files, Stor
 use lakewright_actors::transaction::Displaced;
 use lakewright_api::admin::{LoadOptions, LoadedTable};
 use lakewright_catalog::records::RecordSet;
-use lakewright_proto::{Behaviour, Error, ErrorCode, Feature};
+use lakewright_proto::{Error, ErrorCode};
 use lakewright_storage::pack::KeyScope;
 use serde_json::Value;
 
@@ -114,8 +114,7 @@ impl Job<'_> {
         self.prepare(&mut group, &mut to).await?;
         let revises = to.other_pack.is_none()
             && to.stored.as_ref().is_some_and(Stored::is_inferred)
-            && self.lake.host.may_edit_packs()
-            && self.lake.is_upgraded()?;
+            && self.lake.host.may_edit_packs();
         let mut is_revised = false;
         let first = self.attempt(group.clone(), to.clone(), revises, &mut is_revised);
         match Box::pin(first).await {
@@ -138,7 +137,7 @@ impl Job<'_> {
         self.check_dates(group, to)?;
         nested::choose_path(self, group, to);
         // This setting changes the text of keys, so a table has it always or never.
-        let is_first = to.connector.is_none() && to.rows() == 0 && self.lake.is_upgraded()?;
+        let is_first = to.connector.is_none() && to.rows() == 0;
         if is_first || to.settings()["leading_zeros"] == true {
             group.inputs.iter_mut().for_each(|i| i.config["leading_zeros"] = Value::from(true));
         }
@@ -193,11 +192,9 @@ impl Job<'_> {
             stored.is_some() && (options.replace || revises && to.is_blank && to.slice.is_none());
         let infers = revises && replaces;
         let basis = stored.as_ref().filter(|old| !(infers && self.starts_over(&group, &to, old)));
-        let is_guarded = lake.has(Behaviour::GuardedIngestion)?;
-        let load = Load { choice: &choice, stored: basis, replaces: options.replace, is_guarded };
+        let load = Load { choice: &choice, stored: basis, replaces: options.replace };
         Box::pin(self.upload_early(&group, &to, load)).await?;
-        let adds_formats = lake.services.catalog.supports(Feature::ColumnOrigins)?;
-        let mut found = Box::pin(examine(client, &group, options, load, adds_formats)).await?;
+        let mut found = Box::pin(examine(client, &group, options, load)).await?;
         if !found.table.ambiguities.is_empty() {
             return Err(invalid(ambiguity_messages(&found.table).join("; ")));
         }

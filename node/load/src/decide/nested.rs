@@ -8,7 +8,7 @@ use lakewright_api::admin::load_files_response::Event;
 use lakewright_api::admin::LoadedTable;
 use lakewright_catalog::command::{Command, OperationCommand, OperationStep};
 use lakewright_connector::records_path::{ALL_LISTS, WHOLE_DOCUMENT};
-use lakewright_proto::{Error, ErrorCode, Feature, RunId};
+use lakewright_proto::{Error, ErrorCode, RunId};
 use lakewright_storage::pack::Nested;
 
 use super::Job;
@@ -59,11 +59,10 @@ pub(super) fn describe(
 }
 
 impl Job<'_> {
-    /// Fails unless the cluster and the user's role allow the options.
+    /// Fails unless the user's role allows the options.
     pub fn require_nested_options(self) -> Result<(), Error> {
         let (lake, options) = (self.lake, self.options);
         let is_used = !(options.records_path.is_empty() && options.nested.is_empty());
-        lake.services.catalog.require(Feature::NestedData.when(is_used))?;
         if is_used && !lake.host.may_edit_packs() {
             let why = "--records-path and --nested need the role engineer";
             return Err(Error::new(ErrorCode::PermissionDenied, why));
@@ -98,7 +97,7 @@ impl Job<'_> {
         let catalog = &self.lake.services.catalog;
         let recorded = to.table.as_ref().and_then(|table| table.records_path.as_ref());
         let is_new = to.records_path.is_some() && to.records_path.as_ref() != recorded;
-        if is_new && !self.options.dry_run && catalog.supports(Feature::NestedData)? {
+        if is_new && !self.options.dry_run {
             let command = OperationCommand {
                 tenant: self.lake.tenant,
                 table: to.name.clone(),

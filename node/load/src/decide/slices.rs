@@ -10,7 +10,7 @@ use lakewright_connector::delivery::exports::{
 use lakewright_connector::delivery::manifest::is_in_period;
 use lakewright_connector::delivery::names::{file_name, is_repeated_download};
 use lakewright_connector::delivery::{content_id, Delivered, Doubt};
-use lakewright_proto::{Error, Feature};
+use lakewright_proto::Error;
 
 use super::corrections::corrected;
 use super::ledger::{hash_path, may_share_path, name_inputs};
@@ -225,10 +225,8 @@ impl Job<'_> {
         if to.is_checked_export {
             require_latest(to, &paths, &dates)?;
         }
-        if self.lake.services.catalog.supports(Feature::TableSlices)? {
-            let last = group.inputs.iter_mut().filter(|own| Some(&path_of(own)) == paths.last());
-            last.for_each(|own| own.dates.clone_from(&dates));
-        }
+        let last = group.inputs.iter_mut().filter(|own| Some(&path_of(own)) == paths.last());
+        last.for_each(|own| own.dates.clone_from(&dates));
         Ok(())
     }
 

@@ -7,7 +7,7 @@ use lakewright_actors::packs::infer::stored::{Columns, Files, Stored};
 use lakewright_actors::packs::infer::{Field, Kind, Table};
 use lakewright_actors::transaction::{compare_as_text, losses};
 use lakewright_api::admin::LoadTypeChange;
-use lakewright_proto::{Behaviour, Error};
+use lakewright_proto::Error;
 use lakewright_storage::pack::{FieldDef, FieldType, OnError, TypeOrigin};
 
 use super::{Examined, Job};
@@ -186,11 +186,10 @@ impl Job<'_> {
         if texts.is_empty() {
             return Ok(Columns::Kept(restored));
         }
-        let (earlier, restores) =
-            (to.earlier_types(self.lake)?, self.lake.has(Behaviour::PreciseInference)?);
+        let earlier = to.earlier_types(self.lake)?;
         for (at, (field, def)) in found.fields.iter().zip(readers).enumerate() {
             let is_chosen = strays.rejected.contains(&at);
-            let def = def.filter(|def| texts.contains(&def.name) && (restores || is_chosen));
+            let def = def.filter(|def| texts.contains(&def.name));
             let Some(def) = def else { continue };
             let kind = match earlier.get(&def.name) {
                 Some(kind) => Some(Kind::from(*kind)),
@@ -270,7 +269,7 @@ impl Job<'_> {
         replaces: bool,
     ) -> Result<Option<String>, Error> {
         let (Some(table), Some(old)) = (&to.table, &to.stored) else { return Ok(None) };
-        if !target.identity.is_keyed() || !self.lake.is_upgraded()? {
+        if !target.identity.is_keyed() {
             return Ok(None);
         }
         let (services, created) = (&self.lake.services, table.key_types.as_deref());

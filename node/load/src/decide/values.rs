@@ -6,7 +6,7 @@ use lakewright_actors::packs::alter::Column;
 use lakewright_actors::packs::infer::stored::{alias_in_use, lost_aliases, Stored};
 use lakewright_actors::packs::infer::Table;
 use lakewright_actors::transaction::losses;
-use lakewright_proto::{Behaviour, Error};
+use lakewright_proto::Error;
 use lakewright_storage::pack::{FieldDef, FieldType, OnError, TypeOrigin};
 
 use super::types::examples;
@@ -91,7 +91,6 @@ impl Job<'_> {
             return Ok(None);
         }
         let what = format!("the files lack {}, so {users} would read null", emptied.join(", "));
-        let is_guarded = is_related && self.lake.has(Behaviour::GuardedIngestion)?;
         let before = old.entity.fields();
         let may_be_renamed = |def: &&FieldDef| {
             before.iter().all(|was| was.name != def.name)
@@ -99,7 +98,7 @@ impl Job<'_> {
                     .iter()
                     .any(|was| emptied.contains(&was.name) && are_alike(was.kind, def.kind))
         };
-        match target.entity.fields().iter().find(may_be_renamed).filter(|_| is_guarded) {
+        match target.entity.fields().iter().find(may_be_renamed).filter(|_| is_related) {
             None => Ok(Some(format!("warning: {what}"))),
             Some(new) => Err(invalid(format!(
                 "{what}; if {} is a new name, add it to the column's `from` in the pack, and \

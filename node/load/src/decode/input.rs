@@ -20,7 +20,7 @@ use lakewright_connector::{
     Connector, ConnectorKind as _, Fetch, Known, OpenShard, RawBatch, Rows, SourceError,
     SourceHost, SourceNotice, SourceShard,
 };
-use lakewright_proto::{ConnectorId, Error, ErrorCode, Feature, TenantId};
+use lakewright_proto::{ConnectorId, Error, ErrorCode, TenantId};
 use lakewright_sources::files::FilesKind;
 use lakewright_storage::object::Store;
 use serde_json::{json, Value};
@@ -99,9 +99,7 @@ impl Input {
         } else {
             config["url"] = Value::from(self.shown());
             if let Some(lake) = &self.lake {
-                if lake.services.catalog.supports(Feature::Slices)? {
-                    config["manifests"] = Value::from(self.has_manifests);
-                }
+                config["manifests"] = Value::from(self.has_manifests);
                 return build_source(&lake.services, &lake.unsaved_connector(&config));
             }
         }

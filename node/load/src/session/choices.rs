@@ -3,7 +3,7 @@
 use lakewright_actors::transaction::{Target, Undo};
 use lakewright_catalog::command::{Command, OperationCommand, OperationStep};
 use lakewright_catalog::records::{Disposition, OperationKind, Question, Slice, Table};
-use lakewright_proto::{Error, Feature, Layer, RunId};
+use lakewright_proto::{Error, Layer, RunId};
 
 use crate::decide::Job;
 use crate::destination::Destination;
@@ -24,7 +24,6 @@ impl Job<'_> {
             ("", "") => options.replace || !options.append && table.is_none_or(replaces),
             (mode, slice) => mode == "replace" || matches!(slice, "table" | "manifest"),
         };
-        let applies = applies && view.supports(Feature::Slices)?;
         drop(view);
         Ok(if applies { exports::select(files) } else { Vec::new() })
     }
@@ -36,8 +35,7 @@ impl Job<'_> {
         }
         let (Lake { services, principal, tenant, .. }, mut steps) = (self.lake, Vec::new());
         let (table, slice) = to.resolve_slice(self.lake)?;
-        let is_whole =
-            self.options.slice == "table" && services.catalog.supports(Feature::TableSlices)?;
+        let is_whole = self.options.slice == "table";
         let slice = slice.or(is_whole.then_some(Slice::Table));
         steps.extend((table.slice != slice).then_some(OperationStep::SetSlice(slice)));
         if to.chosen.is_some() || table.disposition.is_some() {

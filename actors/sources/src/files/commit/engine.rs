@@ -59,8 +59,6 @@ pub struct Engine {
     pub(super) watched: Option<Watched>,
     /// Whether the files of one snapshot may be successive exports.
     pub may_repeat_exports: bool,
-    /// Whether partition folders become columns.
-    pub has_partitions: bool,
     pub(super) queue: VecDeque<FileInfo>,
     pub(super) current: Option<Box<OpenFile>>,
     pub(super) in_pass: bool,
@@ -108,7 +106,6 @@ impl Engine {
             suspects: None,
             watched: None,
             may_repeat_exports: false,
-            has_partitions: true,
             queue: VecDeque::new(),
             current: None,
             in_pass: false,
@@ -262,7 +259,7 @@ impl Engine {
             }
             if batch.kind.as_ref() != Some(&c.kind)
                 || columns.as_slice() != c.body.columns()
-                || self.has_partitions && !partitions.enter(batch.rows, &c.partitions(&self.config))
+                || !partitions.enter(batch.rows, &c.partitions(&self.config))
             {
                 self.current = Some(c);
                 break;

@@ -290,7 +290,7 @@ impl Engine {
         let config = Arc::new(FilesConfig { settle_ms: 0, ..FilesConfig::clone(&self.config) });
         let position = Position::default();
         let mut engine = Self::new(self.listing.clone(), config, &self.stream, (0, 1), position);
-        (engine.has_partitions, engine.suspects) = (self.has_partitions, self.suspects.clone());
+        engine.suspects.clone_from(&self.suspects);
         engine.queue = candidate.parts.iter().map(|p| self.slices.files[&p.name].clone()).collect();
         // The versions of a file can have other values, so their rows must not share keys.
         if self.config.row_keys && matches!(self.slices.slice(), Slice::Column(_)) {

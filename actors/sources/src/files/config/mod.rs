@@ -174,6 +174,8 @@ pub struct FilesConfig {
     pub read_copies: bool,
     /// Whether a rewritten file without a key adds rows instead of replacing its earlier ones.
     pub keep_rewritten: bool,
+    /// With `keep_rewritten`, whether a record is skipped if an earlier version had it in its place.
+    pub skip_unchanged: bool,
     /// Whether the manifests of AWS cost reports select the files. By default, the table decides.
     pub manifests: Option<bool>,
     /// The partition folders of files that are no longer in them, such as uploads, by file name.
@@ -222,6 +224,7 @@ impl Default for FilesConfig {
             ascending_names: false,
             read_copies: false,
             keep_rewritten: false,
+            skip_unchanged: false,
             manifests: None,
             folders: BTreeMap::new(),
             nodes: Vec::new(),
@@ -279,6 +282,7 @@ const KEYS: &[&str] = &[
     "ascending_names",
     "read_copies",
     "keep_rewritten",
+    "skip_unchanged",
     "manifests",
     "folders",
     "nodes",

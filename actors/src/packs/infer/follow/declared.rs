@@ -82,8 +82,7 @@ impl Subject<'_> {
         // Only a database is sure to declare every column.
         let is_first_sight =
             self.before.columns.is_empty() && columns.iter().any(|c| c.id.is_some());
-        let is_needed = old.is_some() && !self.evidence.may_drop_columns;
-        if waits && (is_needed || is_first_sight && self.evidence.was_altered) {
+        if waits && (old.is_some() || is_first_sight && self.evidence.was_altered) {
             self.review.mismatches.push(format!(
                 "{source:?} no longer exists, so remove column {name} or change its `from`"
             ));

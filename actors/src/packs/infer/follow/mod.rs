@@ -48,10 +48,6 @@ pub struct Evidence {
     has_accepted: bool,
     /// Whether the columns are known to have changed, even if the earlier ones were not stored.
     pub was_altered: bool,
-    /// Whether the source may drop a column that a hand-written entity reads.
-    pub may_drop_columns: bool,
-    /// Whether every node can read a column with several formats.
-    pub may_add_formats: bool,
 }
 
 /// The result of a comparison.

@@ -91,8 +91,6 @@ impl Evidence {
             failures,
             has_accepted,
             was_altered: false,
-            may_drop_columns: false,
-            may_add_formats: false,
         }
     }
 
@@ -158,7 +156,7 @@ impl Subject<'_> {
             return Ok(());
         };
         let mut table = Table { name: entity.table().to_owned(), ..observed.clone() };
-        table.learn_from(entity, evidence.may_add_formats);
+        table.learn_from(entity, true);
         let observed = &table.clone();
         let mut added = table.new_fields(entity);
         let has_alias = |def: &FieldDef| !def.aliases.is_empty();

@@ -68,8 +68,6 @@ pub struct Load<'a> {
     pub stored: Option<&'a Stored>,
     /// Whether the load replaces all rows.
     pub replaces: bool,
-    /// Whether a `unique` key that repeats within a file refuses the load.
-    pub is_guarded: bool,
 }
 
 fn refuse<T>(message: String) -> Result<T, Error> {
@@ -145,8 +143,7 @@ impl Load<'_> {
             let (count, key) = (evidence.repeated, list(columns));
             format!("{count} records repeat the key {key} within a file")
         });
-        let is_unique = self.is_guarded
-            && !matches!(self.choice, Choice::Key(_))
+        let is_unique = !matches!(self.choice, Choice::Key(_))
             && self.stored.is_some_and(|stored| stored.entity.is_unique());
         if let Some(repeats) = repeats.as_ref().filter(|_| is_unique) {
             return refuse(format!("{repeats}, and {name} has one row per key; {COMBINE}"));

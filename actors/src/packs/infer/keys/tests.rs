@@ -90,12 +90,7 @@ fn keys_that_earlier_releases_guessed_need_confirmation() {
         let files = new_pack(&found, Identity::Guessed);
         let mut stored = Stored::new(files, "sales", Some(false)).unwrap();
         let merges = |stored: &Stored| {
-            let load = Load {
-                choice: &Choice::Automatic,
-                stored: Some(stored),
-                replaces: false,
-                is_guarded: true,
-            };
+            let load = Load { choice: &Choice::Automatic, stored: Some(stored), replaces: false };
             let key = load.candidate(&found).unwrap();
             load.decide(&mut found.clone(), key, Evidence::default()).is_ok()
         };

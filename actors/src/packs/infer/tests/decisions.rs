@@ -141,24 +141,6 @@ fn only_an_edit_of_the_mapping_or_the_comment_ends_following() {
 }
 
 #[test]
-fn comments_state_the_same_decisions() {
-    let mut stored = open(&followed("id;n", "1;2"));
-    load(&mut stored, "id;n;m", "1;2;3");
-    stored.declare_key(&["id".to_owned()]).unwrap();
-    stored.declare_types(&["n".to_owned()]).unwrap();
-    let commented = origin::as_comments(&text(&stored.files)).unwrap();
-    assert_eq!(parse(&commented).feature().level(), 0);
-    let requoted = origin::inherit(&commented, &commented.replace('\'', "\"")).unwrap();
-    for pack in [commented, requoted] {
-        let mut own = open(&pack);
-        assert_eq!(own.entity.decisions(), stored.entity.decisions(), "{pack}");
-        assert_eq!(load(&mut own, "id;n", "1;2.5"), "widened n to decimal(20,1)");
-        assert_eq!(own.entity.fields()[1].origin, TypeOrigin::Declared);
-        assert_eq!((own.entity.key_origin(), own.entity.follows()), (KeyOrigin::Declared, true));
-    }
-}
-
-#[test]
 fn a_description_does_not_replace_the_unit() {
     let mut stored = open(&followed("x", "$1.50").replace("Unit: $", "Fee"));
     assert_eq!(load(&mut stored, "x", "€2.50"), "widened x to string");

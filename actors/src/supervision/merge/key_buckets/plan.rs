@@ -3,7 +3,7 @@
 use lakewright_catalog::keyspace::Shards;
 use lakewright_catalog::records::Table;
 use lakewright_catalog::Read as _;
-use lakewright_proto::{Feature, NodeId, ShardId};
+use lakewright_proto::{NodeId, ShardId};
 use lakewright_storage::table::schemas::PAYLOAD;
 use lakewright_storage::table::stored_schema::decode_schema;
 use lakewright_storage::Result;
@@ -40,7 +40,7 @@ fn count(services: &Services, table: &Table, nodes: usize, limit: u64) -> Result
     let cores = nodes.saturating_mul(options.key_buckets_per_node) as u64;
     let count = doubled(table.rows, options.key_bucket_rows, limit.min(cores));
     // The elements of a list must be merged in the session of their head.
-    if count == 1 || table.parent.is_some() || !services.catalog.supports(Feature::IndexMerges)? {
+    if count == 1 || table.parent.is_some() {
         return Ok(1);
     }
     let schema = decode_schema(&table.name, &table.schema_ipc)?;

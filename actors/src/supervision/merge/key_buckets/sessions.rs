@@ -48,7 +48,7 @@ impl Sessions {
     ) -> Result<Self, WorkError> {
         // Otherwise a session may have to finish early, which would need a vote on every commit.
         let can_divide = first.seq >= context.revised_from && shape.is_complete;
-        let rows = if can_divide && context.compact_index { rows } else { 0 };
+        let rows = if can_divide { rows } else { 0 };
         let Some(Plan { nodes, reservation }) = plan(services, table, rows, first.shard)? else {
             return Ok(Self::One(Box::new(MergeSession::open(context, state).await?)));
         };

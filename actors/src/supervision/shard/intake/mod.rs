@@ -17,7 +17,7 @@ use lakewright_catalog::records::{
 use lakewright_catalog::{Read as _, View};
 use lakewright_connector::delivery::names::uploaded_name;
 use lakewright_connector::delivery::{Delivered, Ledger, Policy};
-use lakewright_proto::{boxed, Behaviour, Error, Release, TenantId};
+use lakewright_proto::{boxed, Error, TenantId};
 use lakewright_storage::pack::{Entity, FieldType, KeyOrigin};
 use lakewright_storage::paths;
 
@@ -53,19 +53,13 @@ pub fn mode(services: &Services, table: &Table) -> Result<Option<Disposition>, E
 }
 
 /// Returns how a table merges or appends. The caller knows whether a delivery replaces it.
-pub fn policy(
-    entity: &Entity,
-    is_keyed: bool,
-    chosen: Option<Disposition>,
-    release: Release,
-) -> Policy {
+pub fn policy(entity: &Entity, is_keyed: bool, chosen: Option<Disposition>) -> Policy {
     let is_inferred = match is_keyed {
         true => entity.key_origin() == KeyOrigin::Guessed,
         // `load` writes `per_record` only on request.
         false => entity.is_inferred() && (entity.follows() || !entity.is_per_record()),
     };
-    let is_inferred =
-        is_inferred && !entity.is_rekeyed() && release.has(Behaviour::GuardedIngestion);
+    let is_inferred = is_inferred && !entity.is_rekeyed();
     let dates = [FieldType::Date, FieldType::Timestamp, FieldType::LocalTimestamp];
     Policy {
         disposition: if is_keyed { Disposition::Merge } else { Disposition::Append },
@@ -92,7 +86,7 @@ pub fn stops_at_doubts(view: &View<'_>, table: &Table) -> Result<bool, Error> {
             }
         }
     }
-    Ok(view.compatibility(table.tenant_id)?.has(Behaviour::GuardedIngestion))
+    Ok(true)
 }
 
 /// Returns the path of a load's list of files. The sweep of segments keeps names without a time.

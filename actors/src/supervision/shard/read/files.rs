@@ -6,7 +6,7 @@ use std::sync::Arc;
 use lakewright_catalog::records::{Disposition, Slice, Table};
 use lakewright_connector::delivery::{Arrival, Doubt, Policy};
 use lakewright_connector::{RawBatch, ShardReader, SourceNotice};
-use lakewright_proto::{Feature, Layer, RecordAddress, TableId};
+use lakewright_proto::{Layer, RecordAddress, TableId};
 use lakewright_storage::clock::now_us;
 use lakewright_storage::pack::Entity;
 
@@ -151,19 +151,17 @@ impl ReadLoop {
     /// Passes the ledger to the reader, once it has the records before `offset`.
     pub(super) async fn supply_ledger(&mut self, offset: u64) -> Result<(), WorkError> {
         let (by, services) = (Arc::clone(&self.validator), Arc::clone(&self.services));
-        let is_supported = services.catalog.supports(Feature::Deliveries)?;
-        let Some((entity, table)) = target(&by)?.filter(|_| is_supported) else { return Ok(()) };
+        let Some((entity, table)) = target(&by)? else { return Ok(()) };
         if !self.await_commit(offset).await? {
             return Ok(());
         }
         let scope = services.catalog.view().key_scope(&by.shard)?;
         let is_keyed = !entity.is_per_record() && !by.pipeline.has_positional_keys;
-        let (shard, release) = (&by.shard, services.catalog.view().compatibility(table.tenant_id)?);
-        let mut policy = policy(entity, is_keyed, table.disposition, release);
+        let shard = &by.shard;
+        let mut policy = policy(entity, is_keyed, table.disposition);
         // A load has already asked its questions.
         policy.is_declared |= shard.is_loaded;
-        policy.takes_corrections &=
-            !shard.is_loaded && services.catalog.supports(Feature::Precedence)?;
+        policy.takes_corrections &= !shard.is_loaded;
         let ledger = ledger(&services, &table, &shard.stream, &scope).await?;
         self.reader.use_ledger(policy, ledger);
         if self.reader.replaces() || is_keyed && self.reader.follows_exports() {
@@ -224,8 +222,7 @@ impl ReadLoop {
             comparison.examine(&output, &mut batch.arrivals).await?;
         }
         if has_places {
-            let is_recorded = services.catalog.supports(Feature::Precedence)?;
-            let mut notices = keep_places(services, table, &output, batch, is_recorded).await?;
+            let mut notices = keep_places(services, table, &output, batch).await?;
             notices.retain(|notice| pass.reported.insert(notice.message.clone()));
             batch.notices.extend(notices);
         }

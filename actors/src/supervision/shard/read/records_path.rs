@@ -4,7 +4,6 @@ use lakewright_catalog::command::OperationStep;
 use lakewright_catalog::keyspace::Connectors;
 use lakewright_catalog::Read as _;
 use lakewright_connector::records_path::RecordsPath;
-use lakewright_proto::Feature;
 
 use super::files::target;
 use super::ReadLoop;
@@ -15,9 +14,7 @@ impl ReadLoop {
     pub(super) async fn share_records_path(&mut self) -> Result<(), WorkError> {
         let key = (self.shard.tenant_id, self.shard.connector_id);
         let connector = self.services.catalog.view().get::<Connectors>(&key)?;
-        if connector.is_some_and(|own| own.kind == "files")
-            && self.services.catalog.supports(Feature::NestedData)?
-        {
+        if connector.is_some_and(|own| own.kind == "files") {
             self.reader.use_records_path(self.records_path.insert(RecordsPath::default()));
         }
         self.agree_on_records_path().await

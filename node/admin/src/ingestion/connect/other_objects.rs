@@ -4,7 +4,7 @@ use futures::FutureExt as _;
 use lakewright_actors::packs::infer::table_name;
 use lakewright_actors::runs::mapped_streams;
 use lakewright_api::admin as pb;
-use lakewright_proto::{invalid, Error, Feature, SourceKind};
+use lakewright_proto::{invalid, Error, SourceKind};
 use lakewright_storage::pack::origin::edit_entity;
 use lakewright_storage::pack::Nested;
 use serde_yaml_ng::Value;
@@ -40,10 +40,7 @@ impl Flow<'_> {
         }
         let mut nested = self.request.get_ref().nested.clone();
         // All of a HubSpot record's own fields are inside `properties`.
-        if nested.is_empty()
-            && part.kind == SourceKind::HubSpot
-            && self.admin.services().catalog.supports(Feature::NestedData)?
-        {
+        if nested.is_empty() && part.kind == SourceKind::HubSpot {
             Nested::Columns.as_str().clone_into(&mut nested);
         }
         let infer = pb::InferPackRequest {

@@ -10,7 +10,7 @@ use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::{Dismissals, TableQuality, Tenants};
 use lakewright_catalog::records::{OffsetSet, QualitySummary, Table};
 use lakewright_catalog::{Read as _, View};
-use lakewright_proto::{boxed, quote, Error, Feature, Layer, TableId};
+use lakewright_proto::{boxed, quote, Error, Layer, TableId};
 
 use super::{close_resolved, History, NEWEST_FIRST, REPLAYED};
 use crate::service::AdminService;
@@ -71,9 +71,6 @@ impl AdminService {
         before: &HashMap<TableId, Inputs>,
     ) -> Result<HashMap<TableId, Inputs>, Error> {
         let (catalog, mut counted) = (&self.services().catalog, HashMap::new());
-        if !catalog.view().supports(Feature::ResolvedDeadLetters)? {
-            return Ok(counted);
-        }
         let summaries = catalog.view().all::<TableQuality>()?;
         for ((tenant, name), summary) in summaries {
             if summary.open_letters + summary.resolved.unwrap_or(0) == 0

@@ -9,7 +9,7 @@ use lakewright_connector::delivery::heuristics::{decide, Decision, Facts, Likene
 use lakewright_connector::delivery::names::uploaded_name;
 use lakewright_connector::delivery::{Delivered, Doubt, Ledger, Policy};
 use lakewright_connector::RawBatch;
-use lakewright_proto::{Behaviour, Error};
+use lakewright_proto::Error;
 use lakewright_storage::clock::now_us;
 use xxhash_rust::xxh3::xxh3_64;
 
@@ -51,7 +51,7 @@ impl Job<'_> {
             Some(stored) => stored.clone(),
             None => Stored::new(new_pack(&found.table, found.identity), &to.name, None)?,
         };
-        let mut policy = to.policy(self.lake, &stored.entity, found.identity)?;
+        let mut policy = to.policy(&stored.entity, found.identity);
         let is_chosen = self.options.replace || found.identity == Identity::Appended;
         policy.is_declared |= is_chosen;
         policy.takes_corrections &= !is_chosen;
@@ -71,7 +71,7 @@ impl Job<'_> {
         skipped: &mut [bool],
     ) -> Result<Vec<String>, Error> {
         let mut notices = Vec::new();
-        if self.options.append || !self.lake.has(Behaviour::FilesByContent)? {
+        if self.options.append {
             return Ok(notices);
         }
         let (policy, mut ledger) = (self.policy(to, found)?, Ledger::clone(&to.ledger));

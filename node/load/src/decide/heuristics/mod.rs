@@ -8,7 +8,7 @@ mod repeats;
 
 use lakewright_actors::packs::infer::keys::Identity;
 use lakewright_connector::delivery::content_id;
-use lakewright_proto::{Behaviour, Error, Feature};
+use lakewright_proto::Error;
 
 use super::ledger::{name_inputs, SAMPLE};
 use super::{Examined, Job};
@@ -28,13 +28,11 @@ impl Job<'_> {
         found: &mut Examined,
     ) -> Result<(Vec<Input>, u64), Error> {
         let is_keyless = found.identity == Identity::Position;
-        if self.lake.services.catalog.supports(Feature::Deliveries)? {
-            for input in group.inputs.iter_mut().filter(|input| input.file.path.is_some()) {
-                input.content = Some(content_id(input.file.hash, &input.file.origin.partitions));
-            }
+        for input in group.inputs.iter_mut().filter(|input| input.file.path.is_some()) {
+            input.content = Some(content_id(input.file.hash, &input.file.origin.partitions));
         }
         let is_sampled = is_keyless || found.identity == Identity::Record;
-        if is_sampled && self.lake.services.catalog.supports(Feature::LoadSamples)? {
+        if is_sampled {
             for (input, sample) in group.inputs.iter_mut().zip(&found.samples) {
                 input.sample = sample.0.iter().copied().take(SAMPLE).collect();
             }
@@ -42,7 +40,7 @@ impl Job<'_> {
         let owners = name_inputs(self.lake, to, found.identity, &mut group.inputs).await?;
         // The same content has other records at another path.
         let rereads = self.options.replace && !self.options.records_path.is_empty();
-        let reload = self.options.reload || rereads || !self.lake.has(Behaviour::FilesByContent)?;
+        let reload = self.options.reload || rereads;
         let mut repeats = match reload {
             true => vec![false; group.inputs.len()],
             false => repeats::find(to, &group.inputs, found, &owners, self.options),

@@ -45,7 +45,7 @@ pub(in crate::decide) async fn check(
     }
     let difference = Box::pin(comparison.difference(found, is_doubtful)).await?;
     let facts = Facts { unrelated: difference.as_deref(), ..Facts::default() };
-    let policy = Policy { is_declared, ..to.policy(lake, &stored.entity, found.identity)? };
+    let policy = Policy { is_declared, ..to.policy(&stored.entity, found.identity) };
     let Decision::Ask(Doubt::Overwrites(difference) | Doubt::Rewrites(difference)) =
         decide(policy, &facts)
     else {

@@ -116,7 +116,7 @@ impl Tracker {
         }
         // A file that was only touched must not displace the fingerprints of others.
         prints.retain(|print: &Fingerprint| ledger.fingerprint(print.0) != Some(*print));
-        if self.has_versions && !prints.is_empty() {
+        if !prints.is_empty() {
             ledger.head.last += 1;
             let (id, forgotten) = (ledger.head.last, Some(Arc::new(Forgotten::new(prints))));
             ledger.put(Record { id, state: State::Gone, forgotten, ..Record::default() });

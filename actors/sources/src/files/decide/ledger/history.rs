@@ -61,9 +61,7 @@ impl Tracker {
     /// Notes that a file is longer than its record.
     pub(super) fn note_growth(&mut self, id: u64, now: &FileInfo) {
         self.pass.grown.insert(id, now.clone());
-        if self.keeps_history {
-            self.ledger.update(id, |record| record.note_beginning(now));
-        }
+        self.ledger.update(id, |record| record.note_beginning(now));
     }
 
     /// Finds a file that had exactly this content at some time while it grew.
@@ -114,7 +112,7 @@ impl Tracker {
 
     /// Returns whether the engine must pass the hashes of its records to [`Self::sample`].
     pub fn samples_records(&self) -> bool {
-        self.keeps_history && !self.keeps_rows() && !self.config.row_keys
+        !self.keeps_rows() && !self.config.row_keys
     }
 
     /// Takes the hashes of a file's next records.

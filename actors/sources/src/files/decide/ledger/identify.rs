@@ -257,7 +257,7 @@ impl Tracker {
         now: &FileInfo,
     ) -> Result<Verdict, FileError> {
         let has_grown = now.size > old.content.size;
-        if has_grown && self.keeps_history {
+        if has_grown {
             old.note_beginning(now);
         }
         // The row of an unterminated line would remain beside that of the completed line.

@@ -49,7 +49,7 @@ impl Record {
 impl Tracker {
     /// Returns whether other shards can own or depend on this shard's rows.
     pub(super) fn shares_labels(&self) -> bool {
-        self.has_versions && self.siblings.is_some() && self.has_file_rows()
+        self.siblings.is_some() && self.has_file_rows()
     }
 
     pub(super) fn latest(&self, label: u64) -> Option<Version> {

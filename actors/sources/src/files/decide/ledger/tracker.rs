@@ -55,20 +55,12 @@ pub struct Tracker {
     pub(super) former: Option<Position>,
     /// Whether rows are identified by their place in a file.
     pub is_keyless: bool,
-    /// Whether the versions of a keyless file share their keys, and none deletes another's rows.
-    pub merges_versions: bool,
-    /// Whether copies that were skipped stay so in a full run, although new ones are read.
-    pub keeps_copies: bool,
     /// The labels or names of the files whose delivery is not in effect.
     pub withdrawn: HashSet<String>,
     /// Whether an equal file is read if its name leaves open whether it is a copy.
     pub reads_doubtful_copies: bool,
     /// Notices for the engine to report.
     pub notices: Vec<SourceNotice>,
-    /// Whether all nodes preserve the history in a record.
-    pub keeps_history: bool,
-    /// Whether the cluster has reached `Feature::LedgerVersions`.
-    pub has_versions: bool,
     /// The sizes of the copies that have become unread, as they may have in other shards.
     pub(super) released: HashSet<u64>,
     /// The other shards, if there are any.
@@ -106,13 +98,9 @@ impl Tracker {
             hashed: 0,
             former,
             is_keyless: config.row_keys,
-            merges_versions: false,
-            keeps_copies: false,
             withdrawn: HashSet::new(),
             reads_doubtful_copies: false,
             notices: Vec::new(),
-            keeps_history: true,
-            has_versions: true,
             released: HashSet::new(),
             siblings: None,
             rewritten: None,
@@ -155,8 +143,7 @@ impl Tracker {
             if let State::CopyOf(original) = state {
                 let is_present =
                     self.ledger.get(original).is_some_and(|r| r.state == State::Present);
-                let is_kept = self.keeps_copies && !has_moved;
-                if !is_kept && (!is_present || self.config.read_copies) {
+                if !is_present || self.config.read_copies {
                     self.ledger.remove(id);
                 }
                 continue;
@@ -209,7 +196,7 @@ impl Tracker {
 
     /// Returns whether each file owns its rows.
     pub(super) fn has_file_rows(&self) -> bool {
-        self.has_labels() && !self.merges_versions
+        self.has_labels() && !(self.config.keep_rewritten && self.config.skip_unchanged)
     }
 
     /// Returns whether the keys of rows start with the label of their file.
