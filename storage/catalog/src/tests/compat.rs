@@ -227,6 +227,7 @@ fn today() -> Vec<(String, Vec<u8>)> {
     out.extend([super::rebuilds::samples(), super::suspects::samples()].concat());
     out.extend([super::configuration::samples(), super::days::samples()].concat());
     out.extend([super::sequences::samples(), super::sql_tables::samples()].concat());
+    out.extend(super::loading::samples());
     for Space { prefix, name, .. } in SPACES.iter() {
         if out.iter().any(|(known, _)| known.strip_prefix("space-") == Some(*name)) {
             continue;
