@@ -4,9 +4,7 @@ use std::time::Instant;
 
 use arrow_schema::ArrowError;
 use lakewright_actors::services::Services;
-use lakewright_catalog::keyspace::GoldBuilds;
 use lakewright_catalog::records::{GoldBuild, GoldInput, Refresh, Table};
-use lakewright_catalog::Read as _;
 use lakewright_proto::{Error, Layer, TableId};
 use lakewright_query::keyed::KeyedQuery;
 use lakewright_query::{Planned, QueryEngine, QuerySession, QueryStream, SessionRequest};
@@ -57,22 +55,6 @@ fn retained_sql(services: &Services, task: &Task) -> Result<String, Error> {
     })
 }
 
-/// Returns whether a mart's earlier days expire. Only a user can ask for that, so a new version of a
-/// built-in pack keeps the days of a table that has kept all of them.
-fn expires_days(engine: &QueryEngine, task: &Task) -> Result<bool, Error> {
-    if task.mart.days == Days::All {
-        return Ok(false);
-    }
-    if !task.pack.is_builtin(engine.options().builtin) {
-        return Ok(true);
-    }
-    let view = engine.catalog().view();
-    let table = view.table_by_name(task.tenant, task.mart.layer, &task.mart.name)?;
-    let Some(table) = table else { return Ok(true) };
-    let builds = view.scan::<GoldBuilds>(&table.id)?;
-    Ok(builds.len() < 2 || builds.iter().any(|(_, build)| build.expires_days()))
-}
-
 /// A planned build.
 pub(crate) struct Job<'a> {
     pub(super) services: &'a Services,
@@ -85,8 +67,6 @@ pub(crate) struct Job<'a> {
     pub(super) planned: Planned,
     /// An error if no change can be traced through the query.
     pub(super) keyed: Result<KeyedQuery, Error>,
-    /// Whether the mart's earlier days expire.
-    expires_days: bool,
     /// The rows that a query processes at a time.
     pub(super) batch_rows: u64,
     /// Whether the mart's table is dropped when the build commits.
@@ -140,7 +120,6 @@ impl<'a> Job<'a> {
         let begun = Instant::now();
         let planned =
             session.plan_mart(&task.pack, &task.mart, &retained_sql(services, task)?).await?;
-        let options = engine.options();
         Ok(Self {
             services,
             mart: &task.mart,
@@ -152,8 +131,7 @@ impl<'a> Job<'a> {
             keyed: session.keyed(&planned),
             session,
             planned,
-            expires_days: expires_days(engine, task)?,
-            batch_rows: options.batch_rows as u64,
+            batch_rows: engine.options().batch_rows as u64,
             replaces_table: false,
             begun,
         })
@@ -195,7 +173,7 @@ impl<'a> Job<'a> {
         refresh: Refresh,
     ) -> GoldBuild {
         let refresh = Refresh {
-            latest: self.expires_days,
+            latest: self.mart.days == Days::Latest,
             now: self.now,
             definition: self.definition(),
             supersedes: self.supersedes,
