@@ -7,7 +7,7 @@ use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::{CheckedMonths, PackPins};
 use lakewright_catalog::records::{Alert, CheckedModel, CheckedMonth, Closing};
 use lakewright_catalog::{Read as _, View};
-use lakewright_proto::{Error, Feature, Layer, TableId, TenantId};
+use lakewright_proto::{Error, Layer, TableId, TenantId};
 use lakewright_query::QueryEngine;
 
 use super::check::{Check, Outcome};
@@ -183,7 +183,7 @@ impl Watch {
 
     async fn report(&mut self, services: &Services, closing: &Closing, e: &Error) {
         let Closing { tenant, month, .. } = closing;
-        tracing::warn!(month, error = %e, "cannot check a closed month; will retry");
+        tracing::warn!(month, error = e.redacted(), "cannot check a closed month; will retry");
         if !self.has_alerted {
             let message = format!(
                 "closed month {month} could not be checked: {}; retrying when its inputs change, \
@@ -202,7 +202,7 @@ async fn record(
     tenant: TenantId,
     months: Vec<(String, CheckedMonth)>,
 ) -> Result<(), Error> {
-    if !months.is_empty() && services.catalog.supports(Feature::ClosingChecks)? {
+    if !months.is_empty() {
         services.catalog.propose("node", Command::NoteCheckedMonths(tenant, months)).await?;
     }
     Ok(())
