@@ -58,10 +58,7 @@ impl PlannedQuery {
         sql: &str,
         planned: Planned,
     ) -> Result<Self, Error> {
-        let mut passport = query.passport(&planned).await?;
-        let omissions = query.omission_notices(&planned).await;
-        passport.notices.extend(omissions);
-        let passport = Arc::new(passport);
+        let passport = Arc::new(query.passport(&planned).await?);
         let relations = Arc::new(query.relations_read(sql, &planned).await?);
         Ok(Self { query, planned, passport, relations, repetition: None })
     }

@@ -19,10 +19,14 @@ pub const SCHEMA: &str = "metrics";
 pub const KNOWN_AT: &str = "known_at";
 /// The suffix of the column that counts the rows that a metric omits.
 pub const MISSING: &str = "__missing";
+/// The suffix of the column that names a currency for lack of whose rate a metric is null.
+pub const LACKS_RATE: &str = "__lacks_rate";
 /// The suffix of the column that has the position of a value in its dimension's `order`.
 pub const ORDER: &str = "__order";
-/// The suffix of the model that has the amounts that another omits for lack of an exchange rate.
+/// The suffix of the model that has those amounts of another that lack an exchange rate.
 pub const UNCONVERTED: &str = "__unconverted";
+/// The suffix of the metric of such a model that has the other amounts, converted.
+pub const CONVERTED: &str = "__converted";
 /// The dimension by which such a model must be grouped.
 pub const CURRENCY: &str = "currency";
 /// The reason of an error if a metric or a search needs a column that is masked for its reader.
@@ -60,6 +64,25 @@ impl Definitions {
     /// Iterates over all metrics with their models.
     pub fn metrics(&self) -> impl Iterator<Item = (&Arc<Model>, &Metric)> {
         self.models.iter().flat_map(|model| model.metrics.iter().map(move |m| (model, m)))
+    }
+
+    /// Returns each metric that fails if a joined row has several matches, with a sentence that
+    /// says so and gives the remedy.
+    pub fn aggregates_of_joined_rows(&self) -> Vec<(&Metric, String)> {
+        let mut found = Vec::new();
+        for (_, metric) in self.metrics() {
+            for part in metric.formula.parts() {
+                let Some(joined) = &part.joined else { continue };
+                let message = format!(
+                    "metric {}: {part} fails if a row of the joined table {} has several matches. {}",
+                    metric.name,
+                    joined.table,
+                    joined.advice()
+                );
+                found.push((metric, message));
+            }
+        }
+        found
     }
 
     /// Finds `METRIC` or `MODEL.METRIC`. A tenant's own metric hides a built-in one.
@@ -298,14 +321,15 @@ pub struct Metric {
     pub formula: Formula,
     /// The formula of `NAME__missing`: a sum of parts, in which a null part counts as zero.
     pub missing: Formula,
+    /// The formula of `NAME__lacks_rate`, if the metric reads converted amounts. Where it yields a
+    /// currency, the metric is null.
+    pub lacks_rate: Option<Formula>,
     /// Why rows are omitted, as the end of "omits 3 rows".
     pub missing_reason: Option<String>,
     /// The dimensions and grains by which the metric may be grouped and filtered.
     pub dimensions: Vec<String>,
     /// The table columns and joined columns of its own model that `formula` and `missing` read.
     pub columns: BTreeSet<String>,
-    /// Warnings for the queries that use it.
-    pub notices: BTreeSet<String>,
     /// The location of the expression.
     pub origin: Origin,
 }

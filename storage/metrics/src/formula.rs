@@ -219,7 +219,7 @@ pub struct Joined {
 }
 
 impl Joined {
-    /// Returns the ways to state which sum is meant.
+    /// Returns the ways to state which aggregate is meant.
     pub fn advice(&self) -> String {
         format!(
             "Define it in a model of {} and use it as MODEL.METRIC, or enclose the argument in \

@@ -1,21 +1,18 @@
 //! Loads a tenant's definitions from the catalog.
 //!
-//! Definitions depend only on pack contents and the `compatibility` setting, so tenants that
-//! agree in both share them.
+//! Definitions depend only on pack contents, so tenants with the same packs share them.
 
-use std::collections::BTreeSet;
 use std::sync::{Arc, LazyLock};
 
 use lakewright_catalog::keyspace::{PackPins, Packs};
 use lakewright_catalog::levels::check_command;
 use lakewright_catalog::{Read as _, View};
-use lakewright_proto::{invalid, Behaviour, Error, ErrorCode, Feature, Release, TenantId};
+use lakewright_proto::{invalid, Error, ErrorCode, Feature, TenantId};
 use lakewright_storage::cache::Cache;
 use lakewright_storage::error::{Result, StorageError};
 use lakewright_storage::pack::{Pack, PackFault};
 
 use crate::definitions::{Definitions, Fault, Model};
-use crate::formula::Formula;
 use crate::merge::{merge, Source};
 use crate::parse::is_metrics_file;
 use crate::table::TableFile;
@@ -29,28 +26,26 @@ static SOURCES: LazyLock<Cache<String, Arc<Source>>> = LazyLock::new(|| Cache::n
 static MERGED: LazyLock<Cache<MergeKey, Arc<Definitions>>> =
     LazyLock::new(|| Cache::new(CACHE_BYTES));
 
-/// A tenant's compatibility and the hashes of its packs.
-type MergeKey = (Release, Vec<String>);
+/// The hashes of a tenant's packs.
+type MergeKey = Vec<String>;
 type File = (String, Vec<u8>);
 
 /// Returns the definitions in a tenant's pinned packs.
 pub fn for_tenant(view: &View<'_>, tenant: TenantId) -> Result<Arc<Definitions>> {
     let hashes: Vec<String> = view.scan::<PackPins>(&tenant)?.into_iter().map(|(_, h)| h).collect();
-    let key = (view.compatibility(tenant)?, hashes);
-    if let Some(cached) = MERGED.get(&key) {
+    if let Some(cached) = MERGED.get(&hashes) {
         return Ok(cached);
     }
-    let (release, hashes) = key;
     let mut merged = Definitions::default();
     for hash in &hashes {
         if has_metrics(&stored_files(view, hash)?) {
-            merged = merge_for(release, &sources(view, &hashes)?);
+            merged = merge(&sources(view, &hashes)?);
             break;
         }
     }
     let weight = weight(&merged) + hashes.iter().map(String::len).sum::<usize>();
     let merged = Arc::new(merged);
-    MERGED.force_put((release, hashes), Arc::clone(&merged), weight);
+    MERGED.force_put(hashes, Arc::clone(&merged), weight);
     Ok(merged)
 }
 
@@ -63,14 +58,14 @@ pub fn with_table(
 ) -> Result<Arc<Definitions>> {
     const UNNAMED: &str = "lakewright_table_model";
     let hashes: Vec<String> = view.scan::<PackPins>(&tenant)?.into_iter().map(|(_, h)| h).collect();
-    let (release, text) = (view.compatibility(tenant)?, file.text(UNNAMED)?);
-    let key = (release, [hashes.clone(), vec![name.to_owned(), text.clone()]].concat());
+    let text = file.text(UNNAMED)?;
+    let key = [hashes.clone(), vec![name.to_owned(), text.clone()]].concat();
     if let Some(cached) = MERGED.get(&key) {
         return Ok(cached);
     }
     let mut sources = sources(view, &hashes)?;
     sources.push(Arc::new(Source::of_file(&text)));
-    let merged = merge_for(release, &sources);
+    let merged = merge(&sources);
     let Some(model) = merged.models.iter().find(|model| model.origin.pack.is_empty()) else {
         let fault = merged.faults.iter().find(|fault| fault.origin.pack.is_empty());
         let cause = fault.map(|fault| fault.message.replace(UNNAMED, name));
@@ -111,24 +106,8 @@ pub fn check(
     let packs = [beside, &[files]].concat();
     let Some((source, merged)) = propose(view, tenant, &packs)? else { return Ok(Vec::new()) };
     let name = source.name.as_str();
-    let spans_models =
-        merged.metrics().any(|(_, m)| m.formula.parts().iter().any(|part| part.model.is_some()));
-    if source.parsed.needs_level_16() || spans_models {
-        check_command(Feature::MetricExpressions, &view.members()?)?;
-    }
-    if !source.parsed.joins.is_empty() {
-        check_command(Feature::MetricJoins, &view.members()?)?;
-    }
-    if source
-        .parsed
-        .models
-        .iter()
-        .any(|model| model.unconverted.is_some() || model.dimensions.iter().any(|d| d.is_optional))
-    {
-        check_command(Feature::MetricJoins, &view.members()?)?;
-    }
-    if source.parsed.needs_reports() {
-        check_command(Feature::Reports, &view.members()?)?;
+    if source.parsed.needs_version_2() {
+        check_command(Feature::Version2, &view.members()?)?;
     }
     let (own, others): (Vec<Fault>, Vec<Fault>) =
         merged.faults.into_iter().partition(|fault| fault.origin.pack == name);
@@ -164,45 +143,8 @@ fn propose(
     }
     let others: Vec<String> = pins.into_iter().map(|(_, hash)| hash).collect();
     let sources = [sources(view, &others)?, proposed].concat();
-    let merged = merge_for(view.compatibility(tenant)?, &sources);
+    let merged = merge(&sources);
     Ok(sources.last().map(|last| (Arc::clone(last), merged)))
-}
-
-fn merge_for(release: Release, sources: &[Arc<Source>]) -> Definitions {
-    let mut merged = merge(sources);
-    if !release.has(Behaviour::JoinedRowsCountOnce) {
-        for model in &mut merged.models {
-            for metric in &mut Arc::make_mut(model).metrics {
-                allow_repeats(&mut metric.formula, &mut metric.notices);
-            }
-        }
-    }
-    merged
-}
-
-/// Replaces the check that no joined row is summed twice with a notice.
-fn allow_repeats(formula: &mut Formula, notices: &mut BTreeSet<String>) {
-    match formula {
-        Formula::Number(_) => {}
-        Formula::Part(part) => {
-            if let Some(joined) = part.joined.take() {
-                notices.insert(format!(
-                    "{part} counts a row of the joined table {} once for each match. {}",
-                    joined.table,
-                    joined.advice()
-                ));
-            }
-        }
-        Formula::Binary(left, _, right) => {
-            allow_repeats(left, notices);
-            allow_repeats(right, notices);
-        }
-        Formula::Call(_, operands) => {
-            for operand in operands {
-                allow_repeats(operand, notices);
-            }
-        }
-    }
 }
 
 fn has_metrics(files: &[File]) -> bool {

@@ -7,7 +7,7 @@ use lakewright_actors::services::Services;
 use lakewright_catalog::command::Command;
 use lakewright_catalog::records::{CheckedModel, CheckedMonth, Closing};
 use lakewright_metrics::Definitions;
-use lakewright_proto::{Error, Feature, Layer, TableId};
+use lakewright_proto::{Error, Layer, TableId};
 use lakewright_query::marts::stored_table;
 use lakewright_query::{Passport, QueryEngine, QuerySession};
 
@@ -91,14 +91,13 @@ impl Check<'_> {
         let Progress { session, mut changed, rows, .. } = progress;
         changed.retain(|(name, figure)| !figure.equals(self.last_value(name)));
         if !changed.is_empty() {
-            let period =
-                match rows > EXPLAIN_FIRST_ROWS && catalog.supports(Feature::ClosingChecks)? {
-                    true => None,
-                    false => {
-                        let (since, until) = (closing.known_at, session.present()?);
-                        Some(Period::open(self.services, &session, since, until).await?)
-                    }
-                };
+            let period = match rows > EXPLAIN_FIRST_ROWS {
+                true => None,
+                false => {
+                    let (since, until) = (closing.known_at, session.present()?);
+                    Some(Period::open(self.services, &session, since, until).await?)
+                }
+            };
             let check = Box::pin(report(period.as_ref(), &definitions, closing, changed)).await;
             catalog.propose("node", Command::NoteClosingCheck(check)).await?;
         }

@@ -3,6 +3,7 @@
 mod causes;
 mod check;
 pub(crate) mod figures;
+mod rates;
 mod report;
 mod watch;
 
@@ -72,6 +73,7 @@ pub async fn compute(
                     format!("cannot compute model {model}: {}; or {hint}", e.message),
                 )
             })?;
+        Box::pin(rates::require(&session, &definitions, month, &found)).await?;
         for (name, figure) in found {
             if figure.value.as_ref().is_some_and(|value| value.len() > MAX_FIGURE_BYTES) {
                 return Err(invalid(format!("{name} exceeds {MAX_FIGURE_BYTES} bytes; {hint}")));

@@ -6,7 +6,7 @@
 mod weights;
 
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use bigdecimal::{BigDecimal, RoundingMode, Zero as _};
@@ -16,7 +16,7 @@ use lakewright_metrics::{Definitions, Formula, Grain, Metric, Model, Part, KNOWN
 use lakewright_proto::{boxed, invalid, quote, Error};
 use lakewright_query::QuerySession;
 
-use crate::omissions::add_amounts;
+use crate::omissions;
 use crate::why::parse_instant;
 use crate::why::text::{self, sum, Row};
 
@@ -59,8 +59,6 @@ pub struct Comparison {
     pub notices: Vec<String>,
     /// The dimensions of a group that the user reads as null.
     pub masked: Vec<String>,
-    /// The currencies whose amounts are omitted for lack of an exchange rate.
-    pub unconverted_currencies: BTreeSet<String>,
 }
 
 /// Compares a metric between two periods. Memory grows with the limit, not with the groups.
@@ -98,7 +96,11 @@ pub async fn compare(
     for row in &rows {
         out.values[side(row)].clone_from(&row[1]);
         if let Some(count) = row[2].as_deref().filter(|count| count.parse() != Ok(0.0_f64)) {
-            Box::pin(note_omitted(&session, &bound, side(row), count, &mut out)).await;
+            let period = &out.periods[side(row)];
+            if row[1].is_none() {
+                Box::pin(require_rates(&session, &bound, period)).await?;
+            }
+            out.notices.push(format!("rows without a value are left out for {period}: {count}"));
         }
         totals[side(row)] = numbers(&row[3..])?;
     }
@@ -137,24 +139,19 @@ pub async fn compare(
     Ok(out)
 }
 
-/// Reports the rows and amounts that the metric omits in one of the periods.
-async fn note_omitted(
-    session: &QuerySession,
-    ask: &Bound,
-    side: usize,
-    count: &str,
-    out: &mut Comparison,
-) {
-    let (mut ask, period) = (ask.clone(), out.periods[side].clone());
-    ask.question.conditions.push(period.clone());
-    let mut notice = format!("rows without a value or a rate are left out for {period}: {count}");
-    let mut omissions = ask.omissions(|_| count.parse().unwrap_or_default());
-    if let Some(omission) = omissions.first_mut() {
-        add_amounts(session, omission).await;
-        notice.push_str(&omission.including());
-        out.unconverted_currencies.extend(omission.currencies.iter().cloned());
+/// Fails if the metric is null in a period for lack of an exchange rate, which is not zero.
+async fn require_rates(session: &QuerySession, ask: &Bound, period: &str) -> Result<(), Error> {
+    let mut ask = ask.clone();
+    ask.question.by.clear();
+    ask.question.conditions.push(period.to_owned());
+    let found = omissions::find(session, &ask).await?;
+    match found.list.iter().find(|omission| omission.is_unknown()) {
+        Some(omission) => Err(invalid(format!(
+            "for {period}, {omission}; add the rates with `lakewright pack rates`, or filter out \
+             those amounts"
+        ))),
+        None => Ok(()),
     }
-    out.notices.push(notice);
 }
 
 /// Validates a question, and returns its comparison without figures.

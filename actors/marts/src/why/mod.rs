@@ -19,7 +19,8 @@ pub(crate) use figure::Figure;
 use futures::future::BoxFuture;
 use futures::{FutureExt as _, TryStreamExt as _};
 use lakewright_actors::services::Services;
-use lakewright_metrics::{Calendar, Definitions};
+use lakewright_metrics::question::Omission;
+use lakewright_metrics::{Calendar, Definitions, LACKS_RATE};
 use lakewright_proto::{boxed, Error, ErrorCode, Layer};
 use lakewright_query::QuerySession;
 pub(crate) use plans::Plans;
@@ -239,12 +240,42 @@ impl Period {
                 );
             }
             let metric = format!("{}.{}", subject.model.name, subject.metric.name);
-            let mut notices = Vec::from_iter(subject.metric.notices.iter().cloned());
-            notices.extend(self.before.history_notice()?);
+            let mut notices = Vec::from_iter(self.before.history_notice()?);
             notices.extend(self.after.history_notice()?);
+            // The lines add up only the amounts that have a rate.
+            if before.is_none() {
+                if let Some(notice) = self.lacking_rate(&self.before, &subject, "before").await? {
+                    parts.iter_mut().for_each(|part: &mut PartChange| part.before = None);
+                    notices.push(notice);
+                }
+            }
+            if after.is_none() {
+                if let Some(notice) = self.lacking_rate(&self.after, &subject, "after").await? {
+                    parts.iter_mut().for_each(|part: &mut PartChange| part.after = None);
+                    notices.push(notice);
+                }
+            }
             Ok(Change { metric, before, after, is_float, parts, notices })
         }
         .boxed()
+    }
+
+    /// Says so if the metric is unknown in a session for lack of an exchange rate.
+    async fn lacking_rate(
+        &self,
+        session: &QuerySession,
+        subject: &Subject<'_>,
+        side: &str,
+    ) -> Result<Option<String>, Error> {
+        if subject.metric.lacks_rate.is_none() {
+            return Ok(None);
+        }
+        let sql = subject.total_sql(&format!("{}{LACKS_RATE}", subject.metric.name));
+        let currency = Box::pin(self.value(session, &sql)).await?;
+        Ok(currency.map(|code| {
+            let code = Omission::list_currencies([&code]);
+            format!("the value {side} is unknown without an exchange rate for {code}")
+        }))
     }
 
     /// Explains terms of one model.

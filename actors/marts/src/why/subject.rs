@@ -166,6 +166,7 @@ impl<'a> Subject<'a> {
             name: format!("why_{i}"),
             formula: Formula::Part(Part { model: None, ..part.clone() }),
             missing: Formula::Number("0".to_owned()),
+            lacks_rate: None,
             timing: part.timing,
             ..metric.clone()
         });

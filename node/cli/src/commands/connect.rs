@@ -5,7 +5,7 @@ use lakewright_api::admin as pb;
 use lakewright_proto::{invalid, Error};
 
 use super::connector::json_or_file;
-use super::{load, progress};
+use super::{load, pack, progress};
 use crate::client::explain;
 use crate::{local, Context};
 
@@ -107,6 +107,7 @@ pub(crate) async fn run(ctx: &Context, args: ConnectArgs) -> Result<(), Error> {
     }
     progress::follow(&ctx, &admin, &tenant, done.runs.into_iter().map(|run| run.id).collect())
         .await?;
+    Box::pin(pack::rates::offer(&ctx)).await;
     ctx.out.hint("connected; see your numbers with `lakewright console`");
     Ok(())
 }

@@ -2,6 +2,7 @@
 
 mod bundle;
 pub(super) mod plan;
+pub(super) mod rates;
 pub(super) mod settings;
 
 use std::path::{Path, PathBuf};
@@ -84,6 +85,8 @@ pub(crate) enum Cmd {
         #[arg(value_name = "NAME=VALUE")]
         settings: Vec<String>,
     },
+    /// List the exchange rates of the pinned packs, or follow those of the European Central Bank.
+    Rates(rates::Args),
     /// Delete a pack version that no table was built with.
     Delete {
         /// Pack name (selects the latest version) or version hash.
@@ -270,6 +273,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
             }
         }
         Cmd::Set { pack, settings } => settings::set(ctx, &pack, &settings).await,
+        Cmd::Rates(args) => rates::run(ctx, args).await,
         Cmd::Delete { pack, yes } => super::delete::run(ctx, DeleteTarget::Pack(pack), yes).await,
         Cmd::Load { .. } => Ok(()),
     }

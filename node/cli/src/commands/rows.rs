@@ -4,8 +4,8 @@ use arrow::util::display::array_value_to_string;
 use arrow_array::Array as _;
 use arrow_flight::sql::client::FlightSqlServiceClient;
 use futures::TryStreamExt as _;
-use lakewright_console::{with_amounts, Transport};
-use lakewright_metrics::question::Bound;
+use lakewright_console::{with_unknown_totals, Transport};
+use lakewright_metrics::question::{Bound, Omissions};
 use lakewright_proto::Error;
 use serde_json::{json, Value};
 
@@ -109,12 +109,22 @@ pub(crate) async fn read_shortening(
     Ok(found)
 }
 
-/// Returns a caveat for each metric that omits rows from an answer.
+/// Returns a caveat for each metric that omits rows from an answer, or is unknown.
 pub(crate) async fn omissions(
     flight: &Transport,
     ask: &Bound,
     found: &Rows,
 ) -> Result<Vec<String>, Error> {
+    let lacking = Box::pin(find_omissions(flight, ask, found)).await?;
+    Ok(lacking.list.iter().map(ToString::to_string).collect())
+}
+
+/// Returns what the metrics of an answer lack.
+pub(crate) async fn find_omissions(
+    flight: &Transport,
+    ask: &Bound,
+    found: &Rows,
+) -> Result<Omissions, Error> {
     let counted = if found.is_truncated {
         // The groups without a value come last.
         let all = read(flight, &ask.statement()?, None, u32::MAX, MAX_COUNTED_BYTES).await?;
@@ -122,5 +132,5 @@ pub(crate) async fn omissions(
     } else {
         ask.omissions(|column| found.total(column))
     };
-    Ok(with_amounts(reader(flight), counted).await.iter().map(ToString::to_string).collect())
+    Ok(with_unknown_totals(reader(flight), counted).await)
 }

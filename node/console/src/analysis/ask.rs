@@ -1,7 +1,7 @@
 //! Binds and answers questions through the admin API and Flight SQL, for the console and the CLI.
 
 use lakewright_api::admin as pb;
-use lakewright_metrics::question::{Bound, Measure, Omission, Outline, Question};
+use lakewright_metrics::question::{Bound, Measure, Omission, Omissions, Outline, Question};
 use lakewright_metrics::{Calendar, Customer, Format, Order, Style};
 use lakewright_proto::quote::identifier;
 use lakewright_proto::{boxed, Action};
@@ -60,6 +60,7 @@ pub(super) fn outline(model: pb::MetricModel, metrics: Vec<pb::Metric>) -> Outli
         aggregate: metric.aggregate,
         dimensions: metric.dimensions,
         unconverted_dimensions: metric.unconverted_dimensions,
+        needs_rates: metric.needs_rates,
     };
     let key = unless_empty(model.customer_key);
     Outline {
@@ -109,18 +110,30 @@ pub async fn compare_question(
     Ok(found)
 }
 
-/// Adds the amounts that lack an exchange rate. A user who may not read them gets only the counts.
+/// Finds the totals that are unknown for lack of an exchange rate, and their parts by currency. A
+/// user who may not read the parts gets only the currencies.
 #[boxed]
-pub async fn with_amounts(flight: Flight, omissions: Vec<Omission>) -> Vec<Omission> {
+pub async fn with_unknown_totals(flight: Flight, omissions: Omissions) -> Omissions {
     let mut omissions = omissions;
-    for omission in &mut omissions {
-        let Some(sql) = &omission.amounts_sql else { continue };
-        let Ok(query) = Query::plan(flight.clone(), sql).await else { continue };
-        if let Ok(found) = query.fetch(MAX_ROWS).await {
-            omission.add_amounts(&found.rows);
-        }
+    if let Some(found) = fetch_all(flight.clone(), omissions.unknown_sql()).await {
+        omissions.add_unknown(&found.rows);
+    }
+    // With only some of its parts, a total would look smaller than it is.
+    let found = fetch_all(flight, omissions.parts_sql()).await;
+    if let Some(found) = found.filter(|found| !found.is_truncated) {
+        omissions.add_parts(&found.rows);
     }
     omissions
+}
+
+async fn fetch_all(flight: Flight, sql: Option<String>) -> Option<ResultSet> {
+    Query::plan(flight, &sql?).await.ok()?.fetch(usize::MAX).await.ok()
+}
+
+/// Returns what the metrics of a question lack in a result that has their counts.
+pub(super) async fn omissions(cx: &Context, ask: &Bound, counts: &ResultSet) -> Result<Omissions> {
+    let counted = ask.omissions(|column| counts.total(column));
+    Ok(with_unknown_totals(cx.flight()?, counted).await)
 }
 
 /// Reads the question in an address.
@@ -152,30 +165,24 @@ pub(super) fn rates_href(cx: &Context, currencies: &[String]) -> String {
     }
 }
 
-/// Reports what the metrics omit from the rows of a result, and whose rows those are.
+/// Reports what the metrics lack in the rows of a result, and whose rows those are.
 pub(super) async fn add_omissions(cx: &Context, ask: &Bound, result: &mut ResultSet) -> Result<()> {
-    for metric in &ask.metrics {
-        let own =
-            ask.with(|question| Question { metrics: vec![metric.name.clone()], ..question })?;
-        let rows = result.total(&metric.missing());
-        if let Some(mut omitted) = Box::pin(omission(cx, &own, rows)).await? {
-            omitted.customers = Box::pin(omitted_customers(cx, &own)).await?;
-            result.passport.omissions.push(omitted);
-        }
+    for omission in Box::pin(omissions(cx, ask, result)).await?.list {
+        let metrics = vec![omission.metric.clone()];
+        let own = ask.with(|question| Question { metrics, ..question })?;
+        let customers = Box::pin(omitted_customers(cx, &own)).await?;
+        result.passport.omissions.push(describe(cx, &omission, customers));
     }
     Ok(())
 }
 
-/// Describes the rows that a question's only metric omits, unless there are none.
-pub(super) async fn omission(cx: &Context, ask: &Bound, rows: f64) -> Result<Option<Omitted>> {
-    let found = with_amounts(cx.flight()?, ask.omissions(|_| rows)).await.pop();
-    Ok(found.map(|omission| Omitted {
+fn describe(cx: &Context, omission: &Omission, customers: Concerned) -> Omitted {
+    Omitted {
         text: omission.to_string(),
-        href: rates_href(cx, &omission.currencies),
-        amounts: omission.amounts,
-        currencies: omission.currencies,
-        customers: Concerned::default(),
-    }))
+        href: rates_href(cx, &Vec::from_iter(omission.currencies().cloned())),
+        total: omission.parts(&[]).map(|parts| omission.show(parts)),
+        customers,
+    }
 }
 
 /// Returns the customers whose rows any of the metrics omit, as far as the user may know them.

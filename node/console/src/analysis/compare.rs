@@ -11,7 +11,7 @@ use lakewright_metrics::Grain;
 use lakewright_proto::Action;
 use serde_json::Value;
 
-use super::ask::{bind, compare_question, of_page, rates_href};
+use super::ask::{bind, compare_question, of_page};
 use super::chart::bars::{Bar, Bars, Style};
 use super::chart::{compact, in_unit};
 use super::customer::movers::Stories;
@@ -60,7 +60,6 @@ struct Answer {
     /// The label and value of both periods and of the change.
     figures: [(String, String); 3],
     notices: Vec<String>,
-    rates: String,
     movers: Bars,
     rows: Vec<Mover>,
     has_customers: bool,
@@ -318,7 +317,6 @@ fn answer(
             ("Change".to_owned(), subject.change(&found.change)),
         ],
         notices: found.notices.iter().map(in_words).collect(),
-        rates: rates_href(cx, &found.unconverted_currencies),
         movers: subject.chart("Largest movers".to_owned(), bars),
         rows,
         has_customers: stories.is_some(),

@@ -6,6 +6,7 @@ mod changes;
 mod chart;
 mod close;
 mod compare;
+mod currencies;
 mod customer;
 mod download;
 mod explain;
@@ -26,7 +27,8 @@ mod tables;
 use axum::routing::{get, post};
 use axum::Router;
 
-pub use self::ask::{bind_question, compare_question, with_amounts};
+pub use self::ask::{bind_question, compare_question, with_unknown_totals};
+pub use self::currencies::currencies_without_rates;
 pub(crate) use self::customer::lookup::lookup;
 pub(crate) use self::explore::table::address as explore_table;
 pub(crate) use self::metrics::address as metric_address;

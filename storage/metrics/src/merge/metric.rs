@@ -7,6 +7,7 @@ use lakewright_storage::paths::is_identifier;
 use super::missing::{self, Gap, Rows};
 use super::model::Draft;
 use super::place::{cycle_message, find, MAX_DEPTH};
+use super::rates;
 use crate::calendar::{Grain, Span};
 use crate::definitions::{is_builtin, Metric, Model, KNOWN_AT};
 use crate::formula::{Aggregate, Formula, Part, Timing, Window};
@@ -37,7 +38,7 @@ pub(super) fn resolve(
         columns: BTreeSet::new(),
         dimensions: draft.dimensions(),
         gaps: Vec::new(),
-        notices: BTreeSet::new(),
+        rate_probes: Vec::new(),
     };
     let formula = expansion.metric(raw, Timing::default())?;
     let mut listed = raw.dimensions.iter().flatten().filter(|name| name.value != KNOWN_AT);
@@ -64,6 +65,11 @@ pub(super) fn resolve(
         return Err(name.error(format!("`default_by`: it has no dimension {}", name.value)));
     }
     let default_by = default_by.iter().map(|name| name.value.clone()).filter(applies).collect();
+    // These rows count even if the definition has a count of its own.
+    for probe in &expansion.rate_probes {
+        let rows = (probe.model.clone(), probe.timing);
+        expansion.gaps.push((rows, Gap::Condition(rates::condition(probe))));
+    }
     Ok(Metric {
         name: raw.name.clone(),
         description: raw.description.clone(),
@@ -77,7 +83,7 @@ pub(super) fn resolve(
         formula,
         dimensions: expansion.dimensions,
         columns: expansion.columns,
-        notices: expansion.notices,
+        lacks_rate: rates::formula(expansion.rate_probes),
         origin: raw.origin.at(raw.expression.line),
     })
 }
@@ -96,7 +102,8 @@ struct Expansion<'a> {
     /// The dimensions that all visited metrics allow.
     dimensions: Vec<String>,
     gaps: Vec<(Rows, Gap)>,
-    notices: BTreeSet<String>,
+    /// The aggregates that find amounts without an exchange rate.
+    rate_probes: Vec<Part>,
 }
 
 impl<'a> Expansion<'a> {
@@ -146,28 +153,33 @@ impl<'a> Expansion<'a> {
             Term::Reference(model, name) => self.reference(model.as_deref(), name, timing)?,
             Term::Part { aggregate, distinct, argument, filter } => {
                 let argument = argument.as_ref().map(|sql| self.sql(sql)).transpose()?;
-                let filter = filter.as_ref().map(|sql| self.sql(sql)).transpose()?.map(|s| s.text);
+                let filter = filter.as_ref().map(|sql| self.sql(sql)).transpose()?;
+                let condition = filter.as_ref().map(|sql| sql.text.clone());
                 if let Some(argument) = &argument {
-                    self.add_gaps(argument, filter.as_deref(), timing);
+                    self.add_gaps(argument, condition.as_deref(), timing);
                 }
-                let (aggregate, distinct) = (*aggregate, *distinct);
-                let counts_repeats = !distinct
-                    && !matches!(aggregate, Aggregate::Count | Aggregate::Min | Aggregate::Max);
+                let counts_repeats =
+                    !*distinct && !matches!(aggregate, Aggregate::Min | Aggregate::Max);
                 let joined = match &argument {
                     Some(argument) if counts_repeats => self.draft.joined(argument)?,
                     _ => None,
                 };
-                let (argument, model) = (argument.map(|sql| sql.text), self.other_model());
-                let mut part =
-                    Part { aggregate, distinct, argument, filter, timing, model, joined };
-                // Only a sum multiplies a joined value. An average by the model's rows may be meant.
-                if let Some(joined) = part.joined.take_if(|_| aggregate != Aggregate::Sum) {
-                    self.notices.insert(format!(
-                        "{part} counts a row of the joined table {0} several times, once for each \
-                         match. To count it once, define the metric in a model of {0}; to confirm \
-                         the repeats, enclose the argument in plain(...)",
-                        joined.table
-                    ));
+                let part = Part {
+                    aggregate: *aggregate,
+                    distinct: *distinct,
+                    argument: argument.as_ref().map(|sql| sql.text.clone()),
+                    filter: condition,
+                    timing,
+                    model: self.other_model(),
+                    joined,
+                };
+                let rules = &self.draft.shape.rate_rules;
+                // A count of values is how a user finds the nulls.
+                let amount = argument.as_ref().filter(|_| *aggregate != Aggregate::Count);
+                for probe in rates::probes(rules, &part, amount, filter.as_ref()) {
+                    if !self.rate_probes.contains(&probe) {
+                        self.rate_probes.push(probe);
+                    }
                 }
                 if !survives_division(&part)
                     && self.path.last().is_some_and(|m| m.dimensions.is_none())

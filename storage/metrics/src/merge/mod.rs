@@ -4,6 +4,7 @@ mod metric;
 mod missing;
 mod model;
 mod place;
+mod rates;
 mod source;
 mod unconverted;
 mod words;

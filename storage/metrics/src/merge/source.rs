@@ -5,11 +5,12 @@ use std::sync::Arc;
 
 use lakewright_proto::Layer;
 use lakewright_storage::nearest::suggestion;
-use lakewright_storage::pack::{Days, Entity, FieldSource, FieldType, Mart, Pack};
+use lakewright_storage::pack::{Entity, FieldSource, FieldType, Mart, Pack};
 use sqlparser::ast::{Expr, SelectItem, SetExpr, Statement};
 use sqlparser::dialect::GenericDialect;
 use sqlparser::parser::Parser;
 
+use super::rates::Rule;
 use crate::definitions::{is_builtin, Fault};
 use crate::parse::sql::name_of;
 use crate::parse::values::TableName;
@@ -87,6 +88,8 @@ pub(super) struct Shape {
     pub(super) key: Vec<String>,
     /// Whether the table repeats its rows for every day.
     pub(super) is_daily: bool,
+    /// The rules of the columns that convert currencies.
+    pub(super) rate_rules: Vec<Rule>,
 }
 
 impl Shape {
@@ -103,7 +106,7 @@ impl Shape {
             .min_by_key(|(name, _)| (*name != pack, is_builtin(name)))
             .map(|(_, (.., shape))| shape.clone())
             .unwrap_or_default();
-        shape.is_daily |= mart.is_some();
+        shape.is_daily = mart.is_some();
         if shape.is_daily && !shape.key.is_empty() {
             shape.key.insert(0, AS_OF_DATE.to_owned());
         }
@@ -125,6 +128,7 @@ impl Shape {
             values: values.collect(),
             key: entity.primary_key(),
             is_daily: false,
+            rate_rules: Rule::of_entity(entity),
         }
     }
 
@@ -137,8 +141,7 @@ impl Shape {
         let mut columns =
             selected.unwrap_or_else(|| mart.columns.keys().chain(&mart.grain).cloned().collect());
         columns.insert(AS_OF_DATE.to_owned());
-        let is_daily = mart.layer == Layer::Gold && mart.days == Days::All;
-        Self { columns, is_complete, values: BTreeMap::new(), key: mart.grain.clone(), is_daily }
+        Self { columns, is_complete, key: mart.grain.clone(), ..Self::default() }
     }
 
     /// Fails if `table` certainly lacks a column.

@@ -50,7 +50,6 @@ pub(crate) struct Expression {
     pub(crate) references: BTreeSet<String>,
     /// The first metric, if the expression has no aggregate of its own.
     pub(crate) leader: Option<(Option<String>, String)>,
-    pub(crate) needs_level_16: bool,
 }
 
 impl Expression {
@@ -64,9 +63,9 @@ impl Expression {
         if !parser.has_part && parser.first.is_none() {
             return Err("it must contain an aggregate, such as COUNT(*), or a metric".to_owned());
         }
-        let Parser { columns, references, first, has_part, needs_level_16, .. } = parser;
+        let Parser { columns, references, first, has_part, .. } = parser;
         let leader = first.filter(|_| !has_part);
-        Ok(Self { text: text.to_owned(), term, columns, references, leader, needs_level_16 })
+        Ok(Self { text: text.to_owned(), term, columns, references, leader })
     }
 }
 
@@ -75,7 +74,6 @@ struct Parser<'a> {
     rest: &'a [Token],
     operands: usize,
     has_part: bool,
-    needs_level_16: bool,
     first: Option<(Option<String>, String)>,
     columns: BTreeSet<String>,
     references: BTreeSet<String>,
@@ -132,7 +130,6 @@ impl Parser<'_> {
             )),
             [Token::Word(model), Token::Period, Token::Word(metric), rest @ ..] => {
                 self.rest = rest;
-                self.needs_level_16 = true;
                 Ok(self.reference(Some(model.value.to_ascii_lowercase()), &metric.value))
             }
             [Token::Word(word), rest @ ..] => {
@@ -152,7 +149,6 @@ impl Parser<'_> {
 
     /// Parses a call after its opening parenthesis.
     fn call(&mut self, function: Function) -> Result<Term, String> {
-        self.needs_level_16 = true;
         let mut operands = vec![self.binary(0)?];
         while self.token(&Token::Comma) {
             operands.push(match function {
@@ -182,7 +178,6 @@ impl Parser<'_> {
 
     /// Parses the second argument of `PERCENTILE`, and returns it in millionths.
     fn fraction(&mut self) -> Result<u32, String> {
-        self.needs_level_16 = true;
         let text = if self.token(&Token::Comma) { self.number() } else { None };
         let scaled = text.and_then(|text| text.parse::<f64>().ok()).map(|of| of * 1e6);
         let scaled = scaled.filter(|n| *n <= 1e6 && (n - n.round()).abs() < 1e-6).ok_or(

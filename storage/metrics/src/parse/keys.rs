@@ -16,6 +16,7 @@ pub(super) const MODEL_KEYS: &[&str] = &[
     "joins",
     "detail",
     "missing",
+    "lacks_rate",
     "unconverted",
     "customer",
     "label",
@@ -24,7 +25,8 @@ pub(super) const DIMENSION_KEYS: &[&str] =
     &["name", "description", "expression", "label", "format", "order", "null_label", "optional"];
 pub(super) const CUSTOMER_KEYS: &[&str] = &["name", "key"];
 pub(super) const DETAIL_KEYS: &[&str] = &["table", "dimensions"];
-pub(super) const UNCONVERTED_KEYS: &[&str] = &["model", "currency", "amounts"];
+pub(super) const UNCONVERTED_KEYS: &[&str] =
+    &["model", "table", "currency", "amounts", "converted"];
 pub(super) const JOIN_KEYS: &[&str] = &["table", "on", "take"];
 pub(super) const SHARED_JOIN_KEYS: &[&str] = &["models", "table", "on", "take"];
 pub(super) const METRIC_KEYS: &[&str] = &[

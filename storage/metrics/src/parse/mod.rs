@@ -9,7 +9,7 @@ pub(crate) mod yaml;
 
 use crate::calendar::{Calendar, Grain};
 use crate::definitions::{Fault, Origin};
-use crate::formula::{Timing, Window};
+use crate::formula::Timing;
 use crate::style::{Format, Order, Style};
 use expression::Expression;
 use fields::{flag, text};
@@ -56,19 +56,25 @@ pub(crate) struct RawModel {
     pub(crate) detail: Option<(Located<TableName>, Names)>,
     /// A count of omitted rows, and the columns from which they are omitted.
     pub(crate) missing: Vec<(Located<Sql>, Names)>,
+    /// A currency, and the columns that are null for lack of its rate.
+    pub(crate) lacks_rate: Vec<(Located<Sql>, Names)>,
     pub(crate) unconverted: Option<RawUnconverted>,
     /// The dimensions of a customer's name and ID.
     pub(crate) customer: Option<(Located<String>, Option<Located<String>>)>,
 }
 
-/// The amounts that a model omits for lack of an exchange rate, as written.
+/// The amounts of a model that lack an exchange rate, as written.
 #[derive(Debug)]
 pub(crate) struct RawUnconverted {
     /// The model whose rows have them, if it is another.
     pub(crate) model: Option<Located<String>>,
+    /// The table that has them, if it is not that of the model.
+    pub(crate) table: Option<TableName>,
     pub(crate) currency: Located<Sql>,
-    /// The argument of a sum, and what a row omits from it.
+    /// The argument of a sum, and the part of it that lacks a rate.
     pub(crate) amounts: Vec<(Sql, Located<Sql>)>,
+    /// The argument of a sum and its other part, unless that is the argument itself.
+    pub(crate) converted: Vec<(Sql, Located<Sql>)>,
 }
 
 /// A dimension as written.
@@ -181,32 +187,12 @@ impl Parsed {
         parsed
     }
 
-    /// Returns whether the files use syntax that catalog level 16 introduced.
-    pub(crate) fn needs_level_16(&self) -> bool {
-        let in_model = |model: &RawModel| {
-            model.until_today && model.step.is_none()
-                || model.detail.is_some()
-                || model.dimensions.iter().any(|dimension| dimension.style.is_some())
-        };
-        let in_metric = |metric: &RawMetric| {
-            metric.expression.value.needs_level_16
-                || metric.style != Style::default()
-                || matches!(metric.timing.value.window, Some(Window::ToDate(of)) if of != Grain::FiscalYear)
-        };
-        !self.dates.is_empty()
-            || !self.extensions.is_empty()
-            || self.models.iter().any(in_model)
-            || self.metrics.iter().any(in_metric)
-    }
-
-    /// Returns whether the files use the keys that were introduced with reports.
-    pub(crate) fn needs_reports(&self) -> bool {
-        let mut styles = self.models.iter().flat_map(|m| &m.dimensions).flat_map(|d| &d.style);
-        styles.any(|style| style.null_label.is_some())
-            || self.models.iter().any(|model| model.customer.is_some() || model.label.is_some())
-            || self.extensions.iter().any(|own| own.is_hidden.is_some() || own.default_by.is_some())
-            || self.metrics.iter().any(|metric| metric.missing_reason.is_some())
-            || self.metrics.iter().any(|metric| metric.is_hidden || !metric.default_by.is_empty())
+    /// Returns whether the files use keys that a node of release 1.1 rejects.
+    pub(crate) fn needs_version_2(&self) -> bool {
+        let is_extended = |raw: &RawUnconverted| raw.table.is_some() || !raw.converted.is_empty();
+        self.models.iter().any(|model| {
+            !model.lacks_rate.is_empty() || model.unconverted.as_ref().is_some_and(is_extended)
+        })
     }
 
     fn read(&mut self, file: &Origin, content: &[u8]) -> Result<(), LineError> {
@@ -294,11 +280,6 @@ fn model(file: &Origin, node: &Node) -> Result<RawModel, LineError> {
             words.push((column.clone(), word.clone(), condition.scalar(word, Sql::parse)?));
         }
     }
-    let mut missing = Vec::new();
-    for (count, columns) in node.entries_at("missing")? {
-        let sql = Sql::parse(count).map_err(|why| columns.error(format!("`missing`: {why}")))?;
-        missing.push((Located { line: columns.line, value: sql }, columns.names(count)?));
-    }
     let joins = node.list_at("joins")?;
     if let Some(node) = joins.get(MAX_JOINS) {
         return Err(node.error(format!("a model can have at most {MAX_JOINS} joins")));
@@ -318,7 +299,8 @@ fn model(file: &Origin, node: &Node) -> Result<RawModel, LineError> {
         words,
         detail: node.get("detail").map(detail).transpose()?,
         joins: joins.iter().map(|node| join(node, JOIN_KEYS)).collect::<Result<_, _>>()?,
-        missing,
+        missing: columns_by_sql(node, "missing")?,
+        lacks_rate: columns_by_sql(node, "lacks_rate")?,
         unconverted: node.get("unconverted").map(unconverted).transpose()?,
         customer: node.get("customer").map(customer).transpose()?,
     })
@@ -329,15 +311,35 @@ fn customer(node: &Node) -> Result<(Located<String>, Option<Located<String>>), L
     Ok((node.required("name", text)?, node.optional("key", text)?))
 }
 
+/// Reads a mapping from SQL to lists of columns.
+fn columns_by_sql(node: &Node, key: &str) -> Result<Vec<(Located<Sql>, Names)>, LineError> {
+    let mut entries = Vec::new();
+    for (written, columns) in node.entries_at(key)? {
+        let sql = Sql::parse(written).map_err(|why| columns.error(format!("`{key}`: {why}")))?;
+        entries.push((Located { line: columns.line, value: sql }, columns.names(written)?));
+    }
+    Ok(entries)
+}
+
+/// Reads a mapping from the arguments of sums to SQL.
+fn sql_by_argument(node: &Node, key: &str) -> Result<Vec<(Sql, Located<Sql>)>, LineError> {
+    let mut entries = Vec::new();
+    for (argument, part) in node.entries_at(key)? {
+        let sql = Sql::parse(argument).map_err(|why| part.error(format!("`{key}`: {why}")))?;
+        entries.push((sql, part.scalar(argument, Sql::parse)?));
+    }
+    Ok(entries)
+}
+
 fn unconverted(node: &Node) -> Result<RawUnconverted, LineError> {
     node.expect_keys("`unconverted`", UNCONVERTED_KEYS)?;
-    let mut amounts = Vec::new();
-    for (argument, omitted) in node.entries_at("amounts")? {
-        let sql = Sql::parse(argument).map_err(|why| omitted.error(format!("`amounts`: {why}")))?;
-        amounts.push((sql, omitted.scalar(argument, Sql::parse)?));
-    }
-    let (model, currency) = (node.optional("model", text)?, node.required("currency", Sql::parse)?);
-    Ok(RawUnconverted { model, currency, amounts })
+    Ok(RawUnconverted {
+        amounts: sql_by_argument(node, "amounts")?,
+        converted: sql_by_argument(node, "converted")?,
+        model: node.optional("model", text)?,
+        table: value(node.optional("table", values::table)?),
+        currency: node.required("currency", Sql::parse)?,
+    })
 }
 
 fn dimensions(model: &Node) -> Result<Vec<RawDimension>, LineError> {

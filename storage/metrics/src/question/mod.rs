@@ -14,7 +14,7 @@ mod words;
 
 pub use address::TOTAL;
 use lakewright_proto::{invalid, Error};
-pub use omission::Omission;
+pub use omission::{Omission, Omissions, Parts};
 pub use outline::{Field, Measure, Outline};
 pub use period::Period;
 pub use range::{Range, RANGES};

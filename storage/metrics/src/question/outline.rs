@@ -42,6 +42,8 @@ pub struct Measure {
     pub dimensions: Vec<String>,
     /// Those of its amounts without an exchange rate, or none if it has no such amounts.
     pub unconverted_dimensions: Vec<String>,
+    /// Whether it reads converted amounts, and so is null where a rate is lacking.
+    pub needs_rates: bool,
 }
 
 /// How a column of an answer is shown.
@@ -86,6 +88,7 @@ impl Outline {
             missing_reason: metric.missing_reason.clone(),
             aggregate: metric.formula.builder_aggregate().to_owned(),
             dimensions: metric.dimensions.clone(),
+            needs_rates: metric.lacks_rate.is_some(),
             unconverted_dimensions: model
                 .unconverted
                 .as_ref()

@@ -1,17 +1,15 @@
 //! The methods of a session that check and explain metrics.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use lakewright_metrics::question::Bound;
 use lakewright_metrics::{Definitions, TableFile, TableModelName};
-use lakewright_proto::{boxed, Error};
+use lakewright_proto::Error;
 use lakewright_storage::pack::PackFault;
 
 use crate::planning::metrics::table::{self, table_file};
-use crate::planning::metrics::{self, cell, check, omissions, MetricCell};
-use crate::planning::planned::Planned;
+use crate::planning::metrics::{self, cell, check, MetricCell};
 use crate::relations::marts::LoadedPack;
 use crate::session::QuerySession;
 
@@ -38,12 +36,6 @@ impl QuerySession {
     /// Returns the tenant's models and metrics.
     pub fn definitions(&self) -> Result<Arc<Definitions>, Error> {
         metrics::current_definitions(&self.planner.scope)
-    }
-
-    /// Returns a notice for each metric that a query reads, unless it is known to omit no rows.
-    #[boxed]
-    pub async fn omission_notices(&self, planned: &Planned) -> BTreeSet<String> {
-        omissions::omission_notices(&self.planner, planned).await
     }
 
     /// Returns the definitions in which to look up `MODEL` or `MODEL.METRIC`, which may be a table's.

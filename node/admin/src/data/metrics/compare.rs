@@ -55,7 +55,6 @@ impl AdminService {
             unattributed: found.unattributed.to_plain_string(),
             notices: found.notices,
             masked: found.masked,
-            unconverted_currencies: found.unconverted_currencies.into_iter().collect(),
         })
     }
 }

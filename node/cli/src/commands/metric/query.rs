@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use arrow::util::display::array_value_to_string;
 use arrow_array::RecordBatch;
-use lakewright_console::with_amounts;
+use lakewright_console::with_unknown_totals;
 use lakewright_metrics::question::{Bound, Measure, Question, Sort};
 use lakewright_metrics::MISSING;
 use lakewright_proto::Error;
@@ -84,8 +84,9 @@ pub(super) async fn run(ctx: &Context, args: Args) -> Result<(), Error> {
     };
     sql::show_styled(&mut client, info, ctx.out, args.max_rows, styles, &mut count).await?;
     let omissions = ask.omissions(|name| omitted.get(name).copied().unwrap_or_default());
-    if !omissions.is_empty() {
-        for omission in with_amounts(ctx.flight_transport().await?.flight(), omissions).await {
+    if !omissions.list.is_empty() {
+        let flight = ctx.flight_transport().await?.flight();
+        for omission in with_unknown_totals(flight, omissions).await.list {
             ctx.out.notice(&omission.to_string());
         }
     }

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lakewright_api::admin as pb;
 use lakewright_console::{bind_question, Connections};
-use lakewright_metrics::question::{Bound, Field};
+use lakewright_metrics::question::{Bound, Field, Omissions, Parts};
 use lakewright_metrics::report::{Block, Report, Selection};
 use lakewright_metrics::Calendar;
 use lakewright_proto::{invalid, Error, ErrorCode};
@@ -37,11 +37,52 @@ pub(crate) struct BlockAnswer {
     pub found: Rows,
     /// The presentation of each of them.
     pub fields: Vec<Field>,
+    /// The totals that are null for lack of an exchange rate.
+    pub unknown: Vec<UnknownTotal>,
     pub notices: Vec<String>,
     /// Why the block cannot be asked.
     pub gap: Option<String>,
     /// Why its query failed.
     pub error: Option<Error>,
+}
+
+/// A cell whose total is unknown.
+pub(crate) struct UnknownTotal {
+    pub row: usize,
+    pub column: String,
+    parts: Parts,
+    /// The parts as text.
+    pub text: String,
+}
+
+impl UnknownTotal {
+    /// Finds them in rows that start with the keys of a question.
+    fn all(omissions: &Omissions, keys: usize, found: &Rows) -> Vec<Self> {
+        let mut all = Vec::new();
+        for (at, row) in found.rows.iter().enumerate() {
+            for omission in &omissions.list {
+                let Some(parts) = row.get(..keys).and_then(|key| omission.parts(key)) else {
+                    continue;
+                };
+                all.push(Self {
+                    row: at,
+                    column: omission.metric.clone(),
+                    parts: parts.clone(),
+                    text: omission.show(parts),
+                });
+            }
+        }
+        all
+    }
+
+    fn view(&self) -> Value {
+        let Parts { converted, unconverted } = &self.parts;
+        let converted = (!unconverted.is_empty()).then(|| format!("{converted:.2}"));
+        json!({
+            "row": self.row, "column": self.column, "converted": converted,
+            "unconverted": unconverted,
+        })
+    }
 }
 
 /// The answer to a report.
@@ -58,6 +99,7 @@ impl Answer {
             json!({
                 "title": own.title, "question": own.question, "columns": own.found.columns,
                 "rows": own.found.rows, "truncated": own.found.is_truncated,
+                "parts": Vec::from_iter(own.unknown.iter().map(UnknownTotal::view)),
                 "notices": own.notices, "error": error,
             })
         };
@@ -105,7 +147,8 @@ pub(crate) async fn read(to: &Connections, reading: &Reading) -> Result<Answer, 
                 Ok(own) => own,
             },
         };
-        let has_values = own.found.rows.iter().flatten().any(Option::is_some);
+        let has_values =
+            own.found.rows.iter().flatten().any(Option::is_some) || !own.unknown.is_empty();
         if !has_values && own.error.is_none() && !gap.is_some_and(|gap| gap.denied) {
             if gap.is_some() || block.empty.is_empty() {
                 let needs = if block.needs.is_empty() { &report.needs } else { &block.needs };
@@ -148,10 +191,16 @@ async fn answer(
     let caveats = found.freshness["notices"].as_array().into_iter().flatten();
     notices.extend(caveats.filter_map(Value::as_str).map(str::to_owned));
     let ask = query.bound.as_ref();
-    if let Some(ask) = ask {
-        notices.extend(Box::pin(rows::omissions(&to.flight, ask, &found)).await?);
-    }
+    let omissions = match ask {
+        Some(ask) => Some(Box::pin(rows::find_omissions(&to.flight, ask, &found)).await?),
+        None => None,
+    };
     found.is_truncated &= !block.drop_zeros(&query, &mut found.rows);
+    let mut unknown = Vec::new();
+    if let Some((ask, omissions)) = ask.zip(omissions) {
+        notices.extend(omissions.list.iter().map(ToString::to_string));
+        unknown = UnknownTotal::all(&omissions, ask.question.by.len(), &found);
+    }
     let mut shown = Vec::from_iter(block.columns.iter().map(|column| column.name.clone()));
     if shown.is_empty() {
         let counts = ask.map_or(0, |ask| ask.metrics.len());
@@ -161,9 +210,10 @@ async fn answer(
     } else {
         project(&mut found, &shown)?;
     }
+    unknown.retain(|total| shown.contains(&total.column));
     let field = |name: &String| block.field(name, ask.map(|ask| &ask.outline));
     let (fields, question) = (shown.iter().map(field).collect(), ask.map(Bound::words));
-    Ok(BlockAnswer { question, found, fields, notices, ..Default::default() })
+    Ok(BlockAnswer { question, found, fields, unknown, notices, ..Default::default() })
 }
 
 fn project(found: &mut Rows, names: &[String]) -> Result<(), Error> {

@@ -187,13 +187,15 @@ fn print(ctx: &Context, block: &BlockAnswer) -> Result<(), Error> {
         let cells = row.iter().zip(&block.fields).map(|(value, field)| cell(value, field));
         block.found.columns.iter().cloned().zip(cells).collect()
     };
+    let mut rows = Vec::from_iter(block.found.rows.iter().map(row));
+    for total in block.unknown.iter().filter(|_| is_styled) {
+        rows[total.row][&total.column] = json!(total.text);
+    }
     let labels = block.fields.iter().map(|field| field.label.as_str());
     let columns = Vec::from_iter(labels.zip(block.found.columns.iter().map(String::as_str)));
     match block.gap.as_ref().or(block.error.as_ref().map(|e| &e.message)) {
         Some(cause) => ctx.out.notice(&format!("{}: {cause}", block.title)),
-        None => {
-            ctx.out.list(&Vec::from_iter(block.found.rows.iter().map(row)), &columns, "no rows")?
-        }
+        None => ctx.out.list(&rows, &columns, "no rows")?,
     }
     let rest = format!("only the first {} rows are shown", block.found.rows.len());
     for notice in block.notices.iter().chain(block.found.is_truncated.then_some(&rest)) {

@@ -9,10 +9,10 @@ use lakewright_metrics::question::{Bound, Question};
 
 use super::directory::{href, Customer, Directory, ID};
 use super::parts::Parts;
-use crate::analysis::ask::bind;
+use crate::analysis::ask::{bind, omissions};
 use crate::analysis::look::{Look, DASH};
 use crate::analysis::result::passport::HIDDEN;
-use crate::analysis::result::{in_place, select, ResultSet};
+use crate::analysis::result::{select, ResultSet};
 use crate::analysis::{catalog, page};
 use crate::web::{fmt, Context, Response, Result, PAGE_SIZE};
 
@@ -198,29 +198,16 @@ async fn columns(cx: &Context, parts: &mut Parts) -> Result<Vec<Column>> {
     Ok(columns)
 }
 
-/// Adds to each customer's amount what the metric omits, in its own currency if that is known.
+/// Returns each customer's amount, or its parts by currency if a rate is lacking.
 async fn amounts(cx: &Context, ask: &Bound, result: &ResultSet) -> Result<HashMap<String, Cell>> {
     let metric = &ask.metrics[0];
-    let mut unconverted = HashMap::<String, Vec<String>>::new();
-    let sql = ask.unconverted(metric, &[ID]).filter(|_| result.total(&metric.missing()) > 0.0);
-    if let Some(sql) = sql {
-        // A user who may not read these amounts sees them as unknown.
-        let found = in_place(select(cx, &sql, usize::MAX).await)?.0;
-        let number = Look::new("", None).or("number");
-        for row in found.iter().flat_map(|found| &found.rows) {
-            let [Some(id), Some(currency), Some(amount)] = row.as_slice() else { continue };
-            if amount.parse() != Ok(0.0_f64) {
-                let text = format!("{} {currency}", number.show(amount));
-                unconverted.entry(id.clone()).or_default().push(text);
-            }
-        }
-    }
+    let lacking = Box::pin(omissions(cx, ask, result)).await?;
     let (look, mut cells) = (Look::of(ask, &metric.name), HashMap::new());
     for row in &result.rows {
         let [Some(id), value, omitted] = row.as_slice() else { continue };
         let rank = value.as_deref().and_then(|text| text.parse::<f64>().ok());
         let rank = rank.filter(|amount| *amount != 0.0);
-        let mut terms = unconverted.remove(id).unwrap_or_default();
+        let mut terms = Vec::from_iter(lacking.show(&metric.name, row));
         if result.passport.is_masked(&metric.name) {
             terms = vec![HIDDEN.to_owned()];
         } else if terms.is_empty() && omitted.as_deref().is_some_and(|rows| rows != "0") {

@@ -134,9 +134,9 @@ impl Overview {
             let (look, result) = (Look::of(&ask, &ask.metrics[0].name), answer(cx, &ask).await);
             let Some(result) = self.parts.admit(&look.label, result)? else { continue };
             let value = result.rows.first().and_then(|row| row[0].as_deref());
-            let mut amounts = Vec::from_iter(value.map(|value| look.show(value)));
-            amounts.extend(result.passport.omissions.iter().flat_map(|own| own.amounts.clone()));
-            let text = if amounts.is_empty() { "–".to_owned() } else { amounts.join(" + ") };
+            let parts = result.passport.omissions.iter().find_map(|own| own.total.clone());
+            let text = value.map(|value| look.show(value)).or(parts);
+            let text = text.unwrap_or_else(|| "–".to_owned());
             self.parts.passport.omissions.extend(result.passport.omissions);
             self.figures.push(Figure {
                 label: look.label,

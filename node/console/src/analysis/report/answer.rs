@@ -4,6 +4,7 @@ use std::cmp::Ordering;
 use std::collections::HashSet;
 
 use arrow::datatypes::DataType;
+use lakewright_metrics::question::Omissions;
 use lakewright_metrics::report::{self, Block, BlockQuery, Show};
 use lakewright_metrics::{Format, Order, MISSING};
 
@@ -112,12 +113,14 @@ pub(super) struct Answer {
     pub result: ResultSet,
     /// A figure's value in each period.
     pub trend: Option<ResultSet>,
+    /// What that lacks. It is known only for a download.
+    pub trend_omissions: Option<Omissions>,
     /// Whether the first metric is read at the end of a period.
     pub is_balance: bool,
     /// Whether the series of bars are known to add up.
     pub adds_up: bool,
-    /// The number of rows that each metric omits.
-    pub omitted: Vec<f64>,
+    /// What the metrics lack.
+    pub omissions: Option<Omissions>,
     columns: Vec<Column>,
     /// The positions of the dimensions, the values and the columns of a list.
     keys: Vec<usize>,
@@ -175,16 +178,16 @@ impl Answer {
         if shown.is_empty() {
             shown = all;
         }
-        let metrics = query.bound.iter().flat_map(|ask| &ask.metrics);
-        let omitted = metrics.map(|metric| result.total(&metric.missing())).collect();
+        let omissions = query.bound.as_ref().map(|ask| ask.omissions(|name| result.total(name)));
         result.is_truncated &= !block.drop_zeros(&query, &mut result.rows);
         Ok(Self {
             query,
             result,
             trend: None,
+            trend_omissions: None,
             is_balance: false,
             adds_up: false,
-            omitted,
+            omissions,
             columns,
             keys,
             values,
@@ -208,6 +211,24 @@ impl Answer {
         self.at(&self.shown)
     }
 
+    /// Returns the columns that a block has as a list. Those of a chart only change labels.
+    pub fn listed(&self, block: &Block) -> Vec<&Column> {
+        match block.show {
+            Show::List => self.shown(),
+            _ => [self.keys(), self.values()].concat(),
+        }
+    }
+
+    /// Returns the parts by currency that stand for a total, if it is unknown.
+    pub fn parts(&self, column: &Column, row: &Row) -> Option<String> {
+        self.omissions.as_ref()?.show(&column.name, row).filter(|_| row[column.at].is_none())
+    }
+
+    /// Returns whether any total is unknown for lack of an exchange rate.
+    pub fn has_unknown_total(&self) -> bool {
+        self.omissions.iter().flat_map(|all| &all.list).any(|omission| omission.is_unknown())
+    }
+
     pub fn first_value(&self) -> Result<&Column> {
         let first = self.values.first().map(|at| &self.columns[*at]);
         first.ok_or_else(|| Error::invalid("the answer has no numeric column to show"))
@@ -219,6 +240,6 @@ impl Answer {
         let is_zero = |row: &Row| values.iter().all(|c| c.number(row).is_none_or(|n| n == 0.0));
         let is_total = self.query.bound.is_some() && self.keys.is_empty();
         let is_drawn = (block.show != Show::List || is_total) && !values.is_empty();
-        rows.is_empty() || is_drawn && rows.iter().all(is_zero)
+        rows.is_empty() || is_drawn && !self.has_unknown_total() && rows.iter().all(is_zero)
     }
 }

@@ -7,7 +7,7 @@ use lakewright_metrics::Calendar;
 use lakewright_proto::Action;
 
 use super::answer::Answer;
-use super::caveats::{worst_omission, Caveats};
+use super::caveats::{main_omission, Caveats};
 use super::run::{Done, Outcome, Runner, MASKED};
 use super::{cells, charts, figure};
 use crate::analysis::chart::plot::Plot;
@@ -164,7 +164,7 @@ impl Painter<'_> {
         }
         card.href =
             answer.query.bound.as_ref().map(|ask| ask.question.address()).unwrap_or_default();
-        card.is_incomplete = worst_omission(answer).is_some();
+        card.is_incomplete = main_omission(answer).is_some();
         card.notes = Vec::from_iter(
             answer.query.notices.iter().map(|text| format!("{}.", text.trim_end_matches('.'))),
         );
@@ -196,6 +196,8 @@ impl Painter<'_> {
                 let html = figure::draw(block, answer, self.calendar.today())?;
                 Ok(Plot { html, note: String::new() })
             }
+            // A chart would draw an unknown total as nothing.
+            _ if answer.has_unknown_total() => cells::list(block, answer, self.runner),
             Show::Lines => charts::lines(answer),
             Show::Bars => charts::bars(block, answer, period),
             Show::Waterfall => charts::waterfall(block, answer),

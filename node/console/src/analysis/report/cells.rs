@@ -62,7 +62,7 @@ fn href(answer: &Answer, column: &Column, row: &Row) -> Option<String> {
 }
 
 pub(super) fn list(block: &Block, answer: &Answer, runner: &Runner<'_>) -> Result<Plot> {
-    let columns = answer.shown();
+    let columns = answer.listed(block);
     let links = columns.iter().filter_map(|column| column.link);
     let open = Vec::from_iter(links.filter(|link| runner.can_open(*link)));
     let class = |column: &Column, text: &str| match column.kind.is_numeric() {
@@ -75,11 +75,13 @@ pub(super) fn list(block: &Block, answer: &Answer, runner: &Runner<'_>) -> Resul
     let mut rows = Vec::new();
     for row in &answer.result.rows {
         let cell = |column: &&Column| {
-            let text = clip(&column.text(row), CELL_CHARS);
+            let parts = answer.parts(column, row);
+            let is_empty = row[column.at].is_none() && parts.is_none();
+            let text = clip(&parts.unwrap_or_else(|| column.text(row)), CELL_CHARS);
             let is_linked =
                 column.link.is_some_and(|link| open.contains(&link)) && !text.is_empty();
             let href = href(answer, column, row).filter(|_| is_linked);
-            let tone = if row[column.at].is_none() { " muted" } else { "" };
+            let tone = if is_empty { " muted" } else { "" };
             Cell {
                 class: class(column, &text) + tone,
                 label: column.look.label.clone(),

@@ -114,7 +114,9 @@ pub(super) fn draw(block: &Block, answer: &Answer, today: NaiveDate) -> Result<S
         return Err(Error::invalid("a figure needs one row, but the query returns several"));
     }
     let text = answer.result.rows.first().and_then(|row| row[column.at].as_deref());
-    let (amount, exact) = (text.and_then(number), column.show(text));
+    let amount = text.and_then(number);
+    let parts = answer.result.rows.first().and_then(|row| answer.parts(column, row));
+    let exact = parts.unwrap_or_else(|| column.show(text));
     let value = match text.zip(amount) {
         Some((_, amount)) if amount.abs() >= BRIEF_FROM => column.brief(amount),
         Some((text, amount)) if amount.abs() >= WHOLE_FROM || amount == 0.0 => column.whole(text),

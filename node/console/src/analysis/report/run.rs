@@ -15,7 +15,7 @@ use tokio::time::{timeout_at, Instant};
 use tonic::Code;
 
 use super::answer::Answer;
-use crate::analysis::ask::{bind, lists_customers, outline};
+use crate::analysis::ask::{bind, lists_customers, omissions, outline, with_unknown_totals};
 use crate::analysis::catalog;
 use crate::analysis::chart::plot::number;
 use crate::analysis::customer::offer;
@@ -122,8 +122,7 @@ fn is_unavailable(e: &Error) -> bool {
     matches!(e.code, Code::PermissionDenied | Code::NotFound | Code::InvalidArgument)
 }
 
-/// Returns the query of a question's first metric. Unless it counts the omitted rows, the server
-/// runs a second query to look for them.
+/// Returns the query of a question's first metric and of its count of omitted rows.
 fn first_metric(ask: &Bound) -> Result<String> {
     let first = &ask.metrics[0];
     Ok(ask.select(&[first.name.clone(), first.missing()], Sort::Defined)?)
@@ -298,7 +297,10 @@ impl<'a> Runner<'a> {
         if let Some(ask) = answer.query.bound.as_ref().filter(|_| is_cut) {
             let sql = omitting_groups(ask)?;
             let all = Box::pin(self.select(&sql, MAX_LIMIT)).await?;
-            answer.omitted = ask.metrics.iter().map(|own| all.total(&own.missing())).collect();
+            answer.omissions = Some(ask.omissions(|name| all.total(name)));
+        }
+        if let Some(counted) = answer.omissions.take() {
+            answer.omissions = Some(with_unknown_totals(self.cx.flight()?, counted).await);
         }
         answer.result.is_truncated |= answer.result.rows.len() > shown;
         answer.result.rows.truncate(shown);
@@ -307,7 +309,11 @@ impl<'a> Runner<'a> {
             answer.adds_up = in_place(adds_up)?.0.unwrap_or_default();
         }
         if let Some(trend) = &answer.query.trend {
-            answer.trend = Some(self.select(&first_metric(trend)?, MAX_TREND_PERIODS).await?);
+            let periods = self.select(&first_metric(trend)?, MAX_TREND_PERIODS).await?;
+            if self.purpose == Purpose::Download {
+                answer.trend_omissions = Some(Box::pin(omissions(self.cx, trend, &periods)).await?);
+            }
+            answer.trend = Some(periods);
         }
         let first =
             answer.query.bound.as_ref().map(|ask| (&ask.outline.model, &ask.metrics[0].name));

@@ -4,7 +4,7 @@ use arrow::datatypes::DataType;
 use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use axum::response::IntoResponse as _;
 use lakewright_metrics::question::Period;
-use lakewright_metrics::report::{Block, Show, MAX_LIMIT};
+use lakewright_metrics::report::{Block, MAX_LIMIT};
 use lakewright_metrics::Grain;
 
 use super::answer::{Answer, Column};
@@ -13,6 +13,7 @@ use super::caveats::Caveats;
 use super::run::{Outcome, Purpose, Runner, Task, MASKED};
 use crate::analysis::download::{cell, excel_pattern, file_name, number_format, Book, XLSX};
 use crate::analysis::look::DASH;
+use crate::analysis::result::Row;
 use crate::sheet::SheetCell;
 use crate::web::{fmt, Context, Error, Response, Result};
 
@@ -30,31 +31,33 @@ fn value(column: &Column, text: Option<&str>) -> SheetCell {
     }
 }
 
+/// Returns a cell of an answer. An unknown total is text, with its parts by currency.
+fn figure(answer: &Answer, column: &Column, row: &Row) -> SheetCell {
+    let parts = answer.parts(column, row);
+    parts.map_or_else(|| value(column, row[column.at].as_deref()), SheetCell::Text)
+}
+
 fn add_sheet(book: &mut Book, block: &Block, answer: &Answer) -> Result<()> {
     let rows = &answer.result.rows;
     if let (Some(ask), Some(trend)) = (&answer.query.trend, &answer.trend) {
         let (column, grain) =
             (answer.first_value()?, ask.question.by.first().and_then(|name| Grain::by_name(name)));
         book.add_sheet(&block.title, vec![("Period".to_owned(), "@".to_owned()), heading(column)]);
-        let total = rows.first().and_then(|row| row[column.at].as_deref());
-        book.add_row([SheetCell::Text(block.title.clone()), value(column, total)].into_iter())?;
+        let total = rows.first().map_or(SheetCell::Empty, |row| figure(answer, column, row));
+        book.add_row([SheetCell::Text(block.title.clone()), total].into_iter())?;
         for row in &trend.rows {
             let period = grain.zip(row[0].as_deref().and_then(|day| day.parse().ok()));
             let label =
                 period.map(|(grain, day)| SheetCell::Text(Period::starting(grain, day).label()));
-            book.add_row(
-                [label.unwrap_or(SheetCell::Empty), value(column, row[1].as_deref())].into_iter(),
-            )?;
+            let parts = answer.trend_omissions.as_ref().and_then(|all| all.show(&column.name, row));
+            let amount = parts.map_or_else(|| value(column, row[1].as_deref()), SheetCell::Text);
+            book.add_row([label.unwrap_or(SheetCell::Empty), amount].into_iter())?;
         }
         return Ok(());
     }
-    let columns = match block.show {
-        Show::List => answer.shown(),
-        _ => [answer.keys(), answer.values()].concat(),
-    };
+    let columns = answer.listed(block);
     book.add_sheet(&block.title, columns.iter().map(|column| heading(column)).collect());
-    rows.iter()
-        .try_for_each(|row| book.add_row(columns.iter().map(|c| value(c, row[c.at].as_deref()))))
+    rows.iter().try_for_each(|row| book.add_row(columns.iter().map(|c| figure(answer, c, row))))
 }
 
 /// Describes what a block's sheet has.
@@ -121,7 +124,9 @@ pub(super) async fn send(cx: &Context, title: &str, mut tasks: Vec<Task>) -> Res
     }
     about.extend(caveats.notices.into_iter().chain(caveats.omissions));
     let customers = caveats.customers.customers.into_iter();
-    about.extend(customers.map(|(name, _)| format!("Rows of {name} are omitted")));
+    about.extend(
+        customers.map(|(name, _)| format!("Rows of {name} lack a value or an exchange rate")),
+    );
     about.extend(caveats.read.overall().current_at().map(|at| format!("Fresh as of {at}")));
     let disposition = format!("attachment; filename=\"{name}.xlsx\"");
     let headers = [(CONTENT_TYPE, XLSX.to_owned()), (CONTENT_DISPOSITION, disposition)];

@@ -12,7 +12,6 @@ use lakewright_sql::walk::Rewrite as _;
 use super::across;
 use super::formula::{self, Calls, Measure};
 use super::guard::refusal::{self, Suggestion};
-use super::omissions::Uncounted;
 use super::plans::{self, intern, unaliased, Branch};
 use super::rows::{Needs, Rows};
 use super::selection::Selection;
@@ -110,23 +109,6 @@ impl<'a> Grouping<'a> {
         })
     }
 
-    /// Returns the warnings of the metrics that it uses.
-    pub(super) fn notices(&self) -> Vec<String> {
-        self.measures().flat_map(|(measure, _)| &measure.metric.notices).cloned().collect()
-    }
-
-    /// Returns the metrics that it uses without their counts of omitted rows.
-    pub(super) fn uncounted(&self, is_past: bool) -> Vec<Uncounted> {
-        let is_counted =
-            |name: &str| self.measures().any(|(m, _)| m.is_missing && m.metric.name == name);
-        self.measures()
-            .filter(|(measure, _)| !is_counted(&measure.metric.name))
-            .filter_map(|(measure, _)| {
-                Uncounted::new(&self.selection.table.model, measure.metric, is_past)
-            })
-            .collect()
-    }
-
     fn suggestion(&self, measure: Measure<'_>) -> Suggestion<'_> {
         Suggestion {
             table: &self.selection.table,
@@ -189,7 +171,7 @@ impl<'a> Grouping<'a> {
     pub(super) fn needs(&self) -> Needs {
         let exprs = self.keys.iter().chain(&self.selection.conditions).chain(&self.calls);
         let mut needs = Needs { columns: self.selection.reads(exprs), ..Needs::default() };
-        self.measures().for_each(|(measure, _)| needs.add(measure.formula()));
+        self.measures().for_each(|(measure, _)| needs.add_measure(measure));
         needs
     }
 

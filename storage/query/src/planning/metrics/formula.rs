@@ -14,7 +14,7 @@ use datafusion::logical_expr::{
     self, cast, ident, lit, when, Expr, ExprSchemable as _, LogicalPlan,
 };
 use lakewright_metrics::{
-    Aggregate, Formula, Function, Metric, Model, Operator, Part, Timing, MISSING,
+    Aggregate, Formula, Function, Metric, Model, Operator, Part, Timing, LACKS_RATE, MISSING,
 };
 
 use super::functions::single_match;
@@ -25,29 +25,57 @@ use crate::planning::planner::Planner;
 /// Followed by a position, refers to the result of an aggregate call until [`resolve`] replaces it.
 const RESULT: &str = "__result";
 
-/// A metric or its `__missing` column.
+/// What a column says about its metric.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Aspect {
+    Value,
+    /// The number of rows that lack a value or a rate.
+    Missing,
+    /// A currency for lack of whose rate the value is null.
+    LacksRate,
+}
+
+impl Aspect {
+    fn suffix(self) -> &'static str {
+        match self {
+            Self::Value => "",
+            Self::Missing => MISSING,
+            Self::LacksRate => LACKS_RATE,
+        }
+    }
+}
+
+/// A metric, or one of the columns that accompany it.
 #[derive(Clone, Copy)]
 pub(super) struct Measure<'a> {
     pub(super) metric: &'a Metric,
-    pub(super) is_missing: bool,
+    pub(super) aspect: Aspect,
 }
 
 impl<'a> Measure<'a> {
     pub(super) fn named(model: &'a Model, column: &str) -> Option<Self> {
-        let name = column.strip_suffix(MISSING).unwrap_or(column);
-        Some(Self { metric: model.metric(name)?, is_missing: name != column })
+        [Aspect::Value, Aspect::Missing, Aspect::LacksRate].into_iter().find_map(|aspect| {
+            let metric = model.metric(column.strip_suffix(aspect.suffix())?)?;
+            let exists = aspect != Aspect::LacksRate || metric.lacks_rate.is_some();
+            exists.then_some(Self { metric, aspect })
+        })
     }
 
     pub(super) fn name(self) -> String {
-        format!("{}{}", self.metric.name, if self.is_missing { MISSING } else { "" })
+        format!("{}{}", self.metric.name, self.aspect.suffix())
     }
 
     pub(super) fn formula(self) -> &'a Formula {
-        if self.is_missing {
-            &self.metric.missing
-        } else {
-            &self.metric.formula
+        match (self.aspect, &self.metric.lacks_rate) {
+            (Aspect::Missing, _) => &self.metric.missing,
+            (Aspect::LacksRate, Some(formula)) => formula,
+            _ => &self.metric.formula,
         }
+    }
+
+    /// Returns the formula that is not null where the measure is unknown.
+    pub(super) fn lacks_rate(self) -> Option<&'a Formula> {
+        self.metric.lacks_rate.as_ref().filter(|_| self.aspect == Aspect::Value)
     }
 
     /// Returns whether an SQL aggregate of the metric stands for `MEASURE`. A ratio excludes `SUM`,
@@ -142,14 +170,20 @@ impl<'a> Calls<'a> {
         measure: Measure<'_>,
         filter: Option<&Expr>,
     ) -> DfResult<Expr> {
-        let parts = measure.formula().parts();
+        let is_count = measure.aspect == Aspect::Missing;
+        let timed = if is_count { measure.formula() } else { &measure.metric.formula };
+        let parts = timed.parts();
         let mut models: Vec<_> = parts.iter().map(|part| part.model.clone()).collect();
         models.sort();
         models.dedup();
         if models.len() > 1 && parts.iter().any(|part| !part.timing.is_plain()) {
             self.peers = models;
         }
-        let value = self.formula(measure.formula(), measure.is_missing, filter)?.0;
+        let mut value = self.formula(measure.formula(), is_count, filter)?.0;
+        if let Some(formula) = measure.lacks_rate() {
+            let currency = self.formula(formula, false, filter)?.0;
+            value = when(currency.is_null(), value).end()?;
+        }
         self.peers.clear();
         Ok(value)
     }

@@ -18,7 +18,6 @@ mod formula;
 mod functions;
 pub(crate) mod guard;
 mod instants;
-pub(crate) mod omissions;
 mod plans;
 mod provider;
 mod rows;
@@ -50,7 +49,6 @@ use selection::Selection;
 
 pub use cell::MetricCell;
 pub(crate) use functions::{register, SingleMatch};
-pub(crate) use omissions::Uncounted;
 pub(crate) use provider::{schema, untyped_models};
 pub(crate) use time::calendar::PeriodStart;
 
@@ -78,12 +76,11 @@ async fn expand(planner: &Planner, written: LogicalPlan) -> DfResult<Planned> {
         guard::check(&plan)?;
     }
     let mut instants = Instants::new(planner);
-    let (mut notices, mut uncounted) = (BTreeSet::new(), Vec::new());
+    let mut notices = BTreeSet::new();
     // A replacement keeps the subqueries of its conditions, so a later round finds their models.
     for number in 0_usize.. {
         let Some(read) = find(&plan, selection::is_read)? else { break };
-        let mut replacement =
-            Some(replace(&read, number, &mut instants, &mut notices, &mut uncounted).await?);
+        let mut replacement = Some(replace(&read, number, &mut instants, &mut notices).await?);
         let replaced = plan.transform_down_with_subqueries(|node| {
             Ok(match replacement.take_if(|_| selection::is_read(&node)) {
                 Some(new) => Transformed::yes(new),
@@ -96,7 +93,6 @@ async fn expand(planner: &Planner, written: LogicalPlan) -> DfResult<Planned> {
         !instants.is_unbound && plan.get_parameter_names()? == written.get_parameter_names()?;
     let mut planned = Planned::new(plan);
     planned.metric_notices.extend(notices);
-    planned.uncounted = uncounted;
     Ok(if is_final { planned } else { planned.defer(written) })
 }
 
@@ -118,7 +114,6 @@ async fn replace(
     number: usize,
     instants: &mut Instants<'_>,
     notices: &mut BTreeSet<String>,
-    uncounted: &mut Vec<Uncounted>,
 ) -> DfResult<LogicalPlan> {
     let mut selection = Selection::of(read, number)?;
     let chosen = instants.take(&mut selection)?;
@@ -129,9 +124,6 @@ async fn replace(
     if let Some(grouping) = grouping.as_ref().filter(|_| chosen.len() > 1) {
         grouping.require_known_at(&chosen)?;
     }
-    notices.extend(grouping.iter().flat_map(Grouping::notices));
-    let is_past = instants.is_unbound || chosen.iter().any(Option::is_some);
-    uncounted.extend(grouping.iter().flat_map(|grouping| grouping.uncounted(is_past)));
     let mut branches = Vec::new();
     for instant in chosen {
         let planner = instants.planner(instant)?;

@@ -11,13 +11,15 @@ use datafusion::common::plan_err;
 use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::{Expr, LogicalPlan, TableScan, TableType};
 use datafusion::physical_plan::ExecutionPlan;
-use lakewright_metrics::{Calendar, Definitions, Metric, Model, KNOWN_AT, MISSING, ORDER, SCHEMA};
+use lakewright_metrics::{
+    Calendar, Definitions, Metric, Model, KNOWN_AT, LACKS_RATE, MISSING, ORDER, SCHEMA,
+};
 use lakewright_proto::{async_impl, Error, ErrorCode, Layer};
 use lakewright_storage::cache::Cache;
 use lakewright_storage::nearest::suggestion;
 use xxhash_rust::xxh3::Xxh3;
 
-use super::formula::{self, Calls, Measure};
+use super::formula::{self, Aspect, Calls, Measure};
 use super::plans::project;
 use super::rows::{self, Needs};
 use super::{across, table};
@@ -54,6 +56,10 @@ fn reads_unbuilt_mart(scope: &Scope, model: &Model) -> bool {
     })
 }
 
+fn needing_rates(model: &Model) -> impl Iterator<Item = &Metric> {
+    model.metrics.iter().filter(|metric| metric.lacks_rate.is_some())
+}
+
 /// Returns a model's columns without their types.
 fn fields(model: &Model) -> Vec<Field> {
     let field = |name: &str| Field::new(name, DataType::Null, true);
@@ -68,8 +74,12 @@ fn fields(model: &Model) -> Vec<Field> {
     fields.push(field(KNOWN_AT));
     fields.extend(model.metrics.iter().map(|m| described(&m.name, m.description.clone())));
     for Metric { name, .. } in &model.metrics {
-        let text = format!("The number of rows that {name} omits for lack of a value or a rate");
+        let text = format!("The number of rows of {name} that lack a value or a rate");
         fields.push(described(&format!("{name}{MISSING}"), text));
+    }
+    for Metric { name, .. } in needing_rates(model) {
+        let text = format!("A currency for lack of whose exchange rate {name} is null");
+        fields.push(described(&format!("{name}{LACKS_RATE}"), text));
     }
     for (name, _) in model.ordered() {
         fields.push(described(&format!("{name}{ORDER}"), format!("The sort position of {name}")));
@@ -144,7 +154,6 @@ fn fingerprint(scope: &Scope, model: &Arc<Model>, all: &Definitions) -> Result<u
     let (mut hash, calendar) = (Xxh3::new(), &all.calendar);
     // The cached table keeps the model alive, so its address is not reused.
     hash.update(format!("{} {:p} {calendar:?}", scope.tenant, Arc::as_ptr(model)).as_bytes());
-    hash.update(scope.compatibility.commit().as_bytes());
     for loaded in scope.packs()?.iter() {
         hash.update(loaded.pack.hash().as_bytes());
     }
@@ -188,6 +197,7 @@ async fn columns(planner: &Planner, model: &Arc<Model>) -> DfResult<(SchemaRef, 
         missing.push(count);
     }
     types.extend(missing);
+    types.extend(needing_rates(model).map(|_| DataType::Utf8));
     types.extend(model.ordered().map(|_| DataType::Int64));
     let fields: Vec<Field> =
         fields(model).into_iter().zip(types).map(|(field, of)| field.with_data_type(of)).collect();
@@ -201,10 +211,10 @@ pub(super) async fn totals(
     model: &Arc<Model>,
     metrics: &[Metric],
 ) -> DfResult<LogicalPlan> {
-    let both = |metric| [false, true].map(|is_missing| Measure { metric, is_missing });
+    let both = |metric| [Aspect::Value, Aspect::Missing].map(|aspect| Measure { metric, aspect });
     let measures: Vec<Measure<'_>> = metrics.iter().flat_map(both).collect();
     let mut needs = Needs::default();
-    measures.iter().for_each(|measure| needs.add(measure.formula()));
+    measures.iter().for_each(|measure| needs.add_measure(*measure));
     let rows = Box::pin(rows::Rows::new(planner, model, &needs, None)).await?;
     let mut calls = Calls::new(planner, &rows);
     let mut results = Vec::new();

@@ -18,6 +18,7 @@ use lakewright_sql::declared::dates;
 use lakewright_storage::table::evolve::has_dates;
 use lakewright_storage::table::stored_schema::decode_schema;
 
+use super::formula::Measure;
 use super::functions::single_match;
 use super::plans::{intern, outputs, project, unaliased};
 use super::provider::no_model;
@@ -55,6 +56,14 @@ impl Needs {
     pub(super) fn dimensions(model: &Model) -> Self {
         let columns = model.dimensions.iter().cloned().chain([STEP.to_owned()]).collect();
         Self { columns, ..Self::default() }
+    }
+
+    /// Adds the inputs of a measure, including those that show whether it is unknown.
+    pub(super) fn add_measure(&mut self, measure: Measure<'_>) {
+        self.add(measure.formula());
+        if let Some(formula) = measure.lacks_rate() {
+            self.add(formula);
+        }
     }
 
     /// Adds the inputs of a formula.
