@@ -21,7 +21,6 @@ use crate::execution::memory::planning;
 use crate::execution::opaque::Opaque;
 use crate::execution::stream::client_schema;
 use crate::planning::marts::reuse::Reuse;
-use crate::planning::metrics::Uncounted;
 use crate::planning::search::table;
 
 /// Maximum parameter rows per execution.
@@ -47,7 +46,6 @@ pub struct Planned {
     deferred: Option<Opaque<LogicalPlan>>,
     /// The warnings of the metrics that it uses.
     pub(crate) metric_notices: Vec<String>,
-    pub(crate) uncounted: Vec<Uncounted>,
 }
 
 /// An unbound query and its parameter rows.
@@ -67,7 +65,6 @@ impl Planned {
             each: None,
             deferred: None,
             metric_notices: Vec::new(),
-            uncounted: Vec::new(),
         }
     }
 
@@ -377,7 +374,6 @@ impl Planned {
     fn with_values(&self, values: Vec<ScalarValue>) -> Result<Self, Error> {
         let new = |plan| Self {
             metric_notices: self.metric_notices.clone(),
-            uncounted: self.uncounted.clone(),
             ..Self::new(plan).returning(self.result_types)
         };
         if let Some(written) = self.deferred() {
