@@ -97,22 +97,12 @@ pub async fn check(
     Ok(checked)
 }
 
-/// Returns the warnings about a pack's metrics, including failures that depend on the rows.
+/// Returns the warnings about a pack's metrics whose failure depends on the rows.
 fn metric_notices(trial: &QuerySession, pack: &LoadedPack) -> Result<Vec<String>, Error> {
-    let (definitions, mut notices) = (trial.definitions()?, Vec::new());
-    for (_, metric) in definitions.metrics().filter(|(_, m)| m.origin.pack == pack.pack.name()) {
-        let name = &metric.name;
-        notices.extend(metric.notices.iter().map(|text| format!("metric {name}: {text}")));
-        for part in metric.formula.parts() {
-            let Some(joined) = &part.joined else { continue };
-            notices.push(format!(
-                "metric {name}: {part} fails if a row of the joined table {} has several matches. {}",
-                joined.table,
-                joined.advice()
-            ));
-        }
-    }
-    Ok(notices)
+    let definitions = trial.definitions()?;
+    let mut joined = definitions.aggregates_of_joined_rows();
+    joined.retain(|(metric, _)| metric.origin.pack == pack.pack.name());
+    Ok(joined.into_iter().map(|(_, notice)| notice).collect())
 }
 
 fn reads(reader: &LoadedPack, lender: &LoadedPack) -> bool {
