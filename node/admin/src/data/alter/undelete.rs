@@ -125,6 +125,10 @@ impl AdminService {
             );
         }
         lock.finish().await?;
+        if deleted.sql.is_some() {
+            // The table can have been deleted before the upgrade.
+            Box::pin(crate::migrate::tables::run(self, &caller.tenant)).await?;
+        }
         Ok(notes)
     }
 
