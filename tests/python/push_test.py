@@ -65,6 +65,7 @@ def test_what_is_sent_is_a_row_once(node, tmp_path):
     signature = hmac.new(b"sesame-open", signed, hashlib.sha256).hexdigest()
     once = {"X_Hub_Signature_256": f"sha256={signature}", "Idempotency_Key": "five"}
     assert [post(node, signed, **once)[1]["repeated"] for _ in range(2)] == [False, True]
+    assert post(node, '{"id": 55}', **known, Idempotency_Key="five")[0] == 422
     node.kill()
     node.start(crash_at="bronze.commit.after")
     node.cli("run", "start", "--tenant", "acme", "shop", "--mode", "streaming", check=False)
@@ -74,6 +75,9 @@ def test_what_is_sent_is_a_row_once(node, tmp_path):
     post(node, "no JSON", **known)
     post(node, '{"id": 6}', **known)
     wait_until("the run goes on", lambda: ids() == [1, 2, 3, 4, 5, 6], 60)
+    wait_until("the requests are deleted", lambda: not node.objects("inbox"), 30)
+    assert post(node, '{"id": 55}', **known, Idempotency_Key="five")[0] == 422
+    assert post(node, '{"id": 5}', **known, Idempotency_Key="five")[1]["repeated"]
     stored = "SELECT count(*) FROM bronze.push_sales"
     wait_until("all is stored once", lambda: node.sql(stored) == [(7,)], 30)
     (letter,) = node.json("deadletter", "list", "--tenant", "acme")

@@ -59,3 +59,19 @@ def test_a_driver_connects_as_the_page_says(node):
         assert cursor.fetchall() == [(1,)]
     with pytest.raises(flight.Error):
         flight.connect(f"grpc+tls://localhost:{port(node, 'flight')}", db_kwargs=token, autocommit=True).cursor().execute("SELECT 1")
+
+
+def test_the_command_line_needs_http_for_a_plain_node_beyond_loopback(shared_node: Node) -> None:
+    # The resolver reads this host as 127.0.0.1, but the CLI takes it for any other name.
+    at = {name: f"0x7f000001:{port(shared_node, name)}" for name in ("admin", "flight")}
+    token = shared_node.tenant("plain")
+
+    def query(server: str, flight: str) -> subprocess.CompletedProcess[str]:
+        command = [shared_node.binary, "--server", server, "--flight", flight]
+        words = ["sql", "SELECT 1"] if server.startswith("http://") else ["tenant", "list"]
+        env = {"LAKEWRIGHT_TOKEN": token}
+        return subprocess.run([*command, *words], env=env, capture_output=True, text=True, timeout=60)
+
+    assert f"write http://{at['admin']}" in query(at["admin"], at["flight"]).stderr
+    assert f"write http://{at['flight']}" in query(f"http://{at['admin']}", at["flight"]).stderr
+    assert query(f"http://{at['admin']}", f"http://{at['flight']}").returncode == 0

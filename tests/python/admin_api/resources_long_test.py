@@ -11,7 +11,7 @@ from mock_provider import mock_provider
 
 from .client import ROLES, Api, Json, methods, root
 
-OF_THE_SYSTEM = ("SetPlan", "SetMemberState", "ListPlans", "ListBackups")
+OF_THE_SYSTEM = ("UpdateTenant", "SetPlan", "SetMemberState", "ListPlans", "ListBackups")
 
 
 @pytest.fixture(scope="module")
@@ -43,7 +43,7 @@ def test_every_update_checks_its_etag(api: tuple[Node, Api, Api]) -> None:
         def changes(n: int) -> dict[str, Json]:
             rate = {"currency": "EUR", "valid_from": "2020-01-01", "rate": f"1.{n}"}
             return {
-                "UpdateTenant": {"postgres_compatibility": n == 2},
+                "UpdateTenant": {"tenant": own("GetTenant")["id"], "name": f"t{n}"},
                 "UpdateUser": {"user": user, "display_name": f"u{n}"},
                 "ChangeAccess": {"sql": f"CREATE GROUP g{n}"},
                 "SetTokenLimit": {"seconds": n * 86_400},
@@ -112,7 +112,7 @@ def test_pages_add_up_to_the_list(api: tuple[Node, Api, Api], tmp_path: Path) ->
     for name, (fields, key) in keys.items():
         call = system if name in OF_THE_SYSTEM else own
         entries = methods()[name].output_type.fields_by_number[1].name
-        whole = call(name, **fields)[entries]
+        whole = call(name, **fields, page_size=1_000)[entries]
         size, found, token = len(whole) // 3, [], ""
         assert size, name
         while token or not found:

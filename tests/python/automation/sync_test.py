@@ -52,11 +52,14 @@ def test_a_fresh_query_waits_for_its_marts_on_both_listeners(shop: Shop) -> None
 def test_a_webhook_is_updated_to_post_cards_to_teams(node: Node) -> None:
     node.token = node.tenant("hooks")
     with receiver() as (url, received):
-        made = node.cli("webhook", "create", "ops", f"{url}/gone", "--kind", "run_faild")
-        assert 'warning: unknown alert kind "run_faild"; did you mean run_failed' in made.stderr
+        create = ["webhook", "create", "ops", f"{url}/gone", "--kind"]
+        misspelled = node.cli(*create, "run_faild", check=False)
+        assert 'unknown alert kind "run_faild"; did you mean run_failed' in misspelled.stderr
+        assert misspelled.returncode and node.json("webhook", "list") == []
+        node.cli(*create, "run_failed")
         refused = node.cli("webhook", "update", "ops", "--kind", "mart_faild", check=False)
         assert refused.returncode and "mart_failed" in refused.stderr
-        node.cli("webhook", "update", "ops", "--kind", "run_faild", "--kind", "webhook_test")
+        node.cli("webhook", "update", "ops", "--kind", "run_failed", "--kind", "webhook_test")
         node.cli("webhook", "test", "ops")
         wait_until("it is disabled", lambda: node.json("webhook", "list")[0]["last_error"])
         shown = node.cli("webhook", "update", "ops", "--format=teams", f"--url={url}/?sig=hush")

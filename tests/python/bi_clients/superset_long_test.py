@@ -56,8 +56,7 @@ ROWS = [
 @pytest.fixture(scope="module")
 def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
     with Node(tmp_path_factory.mktemp("lake")) as node:
-        node.token = node.tenant("demo")
-        node.cli("demo", "--tenant", "demo", timeout=600)
+        node.token = node.demo()
         yield node
 
 

@@ -84,8 +84,8 @@ def test_one_fault_prevents_every_change(tenant: Tenant, hooks: str) -> None:
     }
     faults: list[tuple[str, object, str]] = [
         ("conectors.yaml", {}, "conectors.yaml is not a configuration file"),
-        ("tenant.yaml", {"compatability": "0.4"}, "unknown field `compatability`"),
-        ("tenant.yaml", "compatibility: ${var.release}", "variable release has no value"),
+        ("tenant.yaml", {"compatibility": "0.4"}, "unknown field `compatibility`"),
+        ("tenant.yaml", "token_lifetime_seconds: ${var.limit}", "variable limit has no value"),
         (
             "users.yaml",
             {VIEWER: {"roles": ["viewer"]}, tenant.email: {"roles": ["analyst"]}},

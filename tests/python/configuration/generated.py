@@ -75,7 +75,6 @@ def integrate(tenant: Tenant, hooks: str, rng: random.Random) -> dict[str, str]:
         ["schedule", "set", "sales", "0 3 29 2 *", "--zone=Europe/Oslo", "--jitter=5m"],
         ["retention", "enable", "--bronze", f"{rng.randint(30, 900)}d"],
         ["retention", "set", "--silver", "400d", "--current-rows", rng.choice(["keep", "expire"])],
-        ["tenant", "update", tenant.slug, "--compatibility", "0.4"],
         ["token", "limit", "30d"],
     ]
     for command in optional:

@@ -22,10 +22,7 @@ def token_of(site: Site) -> Tokens:
             return site.admin
         if tenant == "scripts":
             return fill_with_markup(site, tenant)
-        token = site.tenant(tenant)
-        if tenant == "sample":
-            site.cli(token, "demo")
-        return token
+        return site.node.demo(tenant) if tenant == "sample" else site.tenant(tenant)
 
     return create
 

@@ -12,7 +12,7 @@ from console_review import review
 from console_site import Site, Visit
 from playwright.sync_api import expect
 from question_sales import METRICS, SALES, check, shop
-from question_surfaces import Question, Surfaces, text_of
+from question_surfaces import Question, Surfaces
 from tiers import SEED
 
 
@@ -107,12 +107,8 @@ def test_a_source_is_fresh_when_read_and_marked_while_it_fails(site: Site) -> No
     assert "notices" not in after_run()
 
 
-def test_sample_figures_are_marked_and_traced_to_agreements(site: Site) -> None:
-    surfaces = Surfaces(site, token := site.tenant("asked-demo"))
-    site.cli(token, "demo")
-    surfaces.agreed(Question(["won_value"]), "comes from sample data")
-    home = text_of(surfaces.web.get("/").text)
-    assert "Figures include made-up records" in home and home.count("comes from sample data") == 1
+def test_sample_figures_are_traced_to_agreements(site: Site) -> None:
+    surfaces = Surfaces(site, token := site.node.demo("asked-demo"))
     traced = surfaces.tool("trace_figure", metric="mrr", period="last_month")
     assert "agmt-" in traced["sources"][0]["origin"]["payload"]["agreementId"]
     listed = surfaces.tool("list_metrics")

@@ -6,14 +6,7 @@ from playwright.sync_api import expect
 
 
 def test_the_tutorial(site: Site, visit: Visit) -> None:
-    token = site.tenant("tutorial")
-    site.cli(token, "demo")
-    for role in ("analyst", "viewer"):
-        client = site.http(site.user("tutorial", role))
-        assert all("Sample data." in client.get(path).text for path in ("/", "/tables", "/tokens"))
-        assert client.post("/sample-data/remove").status == 403
-
-    page = visit(token)
+    page = visit(site.node.demo("tutorial"))
     page.set_default_timeout(600_000)
     page.goto("/")
     page.get_by_role("link", name="Why did MRR change?").click()
@@ -32,11 +25,4 @@ def test_the_tutorial(site: Site, visit: Visit) -> None:
     page.goto("/metrics")
     page.locator("a[href*=expected_payouts]").click()
     expect(page.locator(".chart")).to_be_visible()
-    page.get_by_role("button", name="Remove sample data").click()
-    expect(page.get_by_text("Removed the sample data.")).to_be_visible()
-    expect(page.locator("#sample-data")).to_have_count(0)
-    figures = "SELECT count(*) FROM revenue_mart UNION ALL SELECT count(*) FROM compliance_mart"
-    assert site.node.sql(f"{figures} WHERE area = 'quality'", token) == [(0,), (0,)]
-    for mart in ("reconciliation", "revenue_mart", "review_changes", "stage_visits"):
-        site.cli(token, "mart", "rebuild", mart)
-        assert site.node.sql(f"SELECT count(*) FROM {mart}", token) == [(0,)], mart
+    site.cli(site.admin, "tenant", "delete", "tutorial", "--yes")

@@ -1,4 +1,4 @@
-"""Credentials through password changes, restarts, restores, upgrades and address rules."""
+"""Credentials through password changes, restarts, restores and address rules."""
 
 from pathlib import Path
 
@@ -66,37 +66,6 @@ def test_a_restore_does_not_revive_old_credentials(tmp_path: Path) -> None:
         node.restore("--from", file)
         client = Client(Site(node).url)
         assert [with_password(client, EMAIL, text).status for text in (PASSWORD, NEW)] == [401, 200]
-
-
-def test_tokens_and_the_log_work_during_an_upgrade(tmp_path: Path) -> None:
-    node = Node(tmp_path)
-    node.env = {"LAKEWRIGHT_CATALOG_LEVEL": "15"}
-    with node:
-        site = Site(node)
-        token = site.tenant("acme")
-        site.http(token)
-        link = node.json("console", token=token)["url"]
-        assert [Client(site.url).get(link).status for _ in range(2)] == [200, 401]
-        with mock_provider() as provider:
-            for command in (
-                ["user", "invite", "user@acme.example"],
-                ["user", "create", "--email=vi@acme.example", "--role=viewer"],
-                ["sql", "CREATE GROUP sales"],
-                ["sso", "set", *provider.flags],
-            ):
-                assert "upgrade" in node.cli(*command, token=token, check=False).stderr, command
-        assert "upgrade" in node.cli("plan", "set", "small", "--max-users=1", check=False).stderr
-        # The log is kept, and its totals wait on the node's disk.
-        logins = "SELECT count(*) FROM system.access_log WHERE kind = 'login'"
-        counted = "SELECT sum(accesses) FROM system.access_days WHERE kind = 'login'"
-        [(before,)] = node.sql(logins, token)
-        node.stop()
-        node.env = {}
-        node.start()
-        assert before and node.sql(counted, token) == [(None,)]
-        node.stop()
-        node.start()
-        assert node.sql(counted, token)[0][0] >= before
 
 
 def test_a_sign_in_uses_the_proxy_and_ca_and_survives_a_restart(tmp_path: Path) -> None:

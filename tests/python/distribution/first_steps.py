@@ -61,6 +61,11 @@ def check_first_steps(binary: Path) -> None:
                 printed = run("/bin/sh", "-c", command, **options)
                 if command.startswith("lakewright demo"):
                     check_console(printed)
+                    tables = "SELECT name FROM system.tables WHERE layer = 'silver'"
+                    assert "marketing_spend" in run(
+                        binary, "--tenant=demo", "sql", tables, **options
+                    )
+                    assert "marketing_spend" not in run(binary, "sql", tables, **options)
                 output += printed
         finally:
             run(binary, "stop", **options)

@@ -31,10 +31,9 @@ def cluster(
     cluster = Cluster(directory, settings=["scrub.every=0s"], storage=storage)
     try:
         first = cluster.start().nodes[0]
-        token = first.tenant("acme")
+        token = first.demo("acme")
         for node in cluster.nodes:
             node.token = token
-        first.cli("demo", timeout=900)
         with meter.recording() as calls:
             start_push_stream(first, stream="opportunity")
             wait_until("the stream has started", lambda: listings(calls, "inbox"))

@@ -416,8 +416,8 @@ def test_the_cli_uses_the_system_roots_and_the_proxy(tmp_path: Path, certs: Path
         command = ["tenant", "list", "--data-dir", node.data, "--server"]
         assert "--ca" in lakewright(*command, f"https://{local}").stderr
         env = {"SSL_CERT_FILE": str(certs / "ca.pem"), "HTTPS_PROXY": proxy.url}
-        for address in (local, remote):
-            done = lakewright(*command, f"https://{address}", **env)
+        for address in (f"https://{local}", f"https://{remote}", remote):
+            done = lakewright(*command, address, **env)
             assert done.returncode == 0, done.stderr
         assert set(proxy.targets) == {remote}
 

@@ -62,7 +62,7 @@ pages:
   MaintainTables: [GET /deleted-tables, POST /deleted-tables]
   ManageBackups: [GET /cluster/backups, POST /cluster/backups]
   ManageConnectors: [GET /new-connector, "POST /new-connector?kind=files", GET /load, POST /load]
-  ManageConnectors ManagePacks: [POST /dead-letters/record, POST /sample-data/remove]
+  ManageConnectors ManagePacks: [POST /dead-letters/record]
   ManageModels: [POST /settings/models]
   ManageNodes: ["POST /cluster/nodes/{id}?state=active"]
   ManageOwnTokens: [GET /tokens, POST /tokens, "POST /tokens/{id}/revoke", POST /approve]

@@ -13,9 +13,7 @@ from playwright.sync_api import expect
 
 @pytest.fixture(scope="module")
 def token(site: Site) -> str:
-    token = site.tenant("analysis-demo")
-    site.cli(token, "demo")
-    return token
+    return site.node.demo("analysis-demo")
 
 
 @pytest.fixture(scope="module")
