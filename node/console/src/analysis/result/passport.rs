@@ -54,9 +54,8 @@ pub(crate) struct Omitted {
     pub text: String,
     /// The page that adds the missing rates, or empty.
     pub href: String,
-    /// The omitted amounts in their own currencies.
-    pub amounts: Vec<String>,
-    pub currencies: Vec<String>,
+    /// The parts by currency that stand for the only total of an answer, if that is unknown.
+    pub total: Option<String>,
     pub customers: Concerned,
 }
 
