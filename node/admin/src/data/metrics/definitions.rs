@@ -95,6 +95,7 @@ fn metric_message(model: &Model, metric: &Metric) -> pb::Metric {
         timing: metric.timing.to_string(),
         dimensions: metric.dimensions.clone(),
         unconverted_dimensions: unconverted.map(|of| of.dimensions.clone()).unwrap_or_default(),
+        needs_rates: metric.lacks_rate.is_some(),
         pack: metric.origin.pack.clone(),
         file: metric.origin.file.clone(),
         line: metric.origin.line,
