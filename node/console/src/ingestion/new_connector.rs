@@ -4,9 +4,11 @@ use askama::Template;
 use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use axum::response::IntoResponse as _;
 use lakewright_api::admin as pb;
+use lakewright_metrics::question::Omission;
 use lakewright_proto::Action;
 
 use super::view;
+use crate::analysis::currencies_without_rates;
 use crate::web::{self, fmt, segment, url, Context, Error, Form, Params, Response, Result};
 
 const SCHEDULES: [(&str, &str); 4] = [
@@ -209,6 +211,9 @@ struct Progress<'a> {
     ended: usize,
     succeeded: usize,
     read: String,
+    /// The currencies that have no rate, and the page that offers the bank's.
+    currencies: String,
+    rates_href: String,
 }
 
 pub(super) async fn progress(cx: Context) -> Result<Response> {
@@ -229,8 +234,20 @@ pub(super) async fn progress(cx: Context) -> Result<Response> {
     let succeeded = runs.iter().filter(|run| run.status() == pb::RunStatus::Succeeded).count();
     let read: u64 = runs.iter().map(|run| run.counts.unwrap_or_default().read).sum();
     let page = view::page("connectors", "First run").parent("Connectors", "/connectors");
-    cx.render(
-        page,
-        &Progress { cx: &cx, runs, ended, succeeded, read: fmt::plural(read, "record") },
-    )
+    let codes = match cx.flight() {
+        Ok(flight) if ended == runs.len() && cx.can(Action::ManagePacks) => {
+            currencies_without_rates(cx.admin(), flight, cx.tenant()).await
+        }
+        _ => Vec::new(),
+    };
+    let body = Progress {
+        cx: &cx,
+        runs,
+        ended,
+        succeeded,
+        read: fmt::plural(read, "record"),
+        currencies: Omission::list_currencies(&codes),
+        rates_href: url("/rates", &[("currency", codes.join(",").as_str())]),
+    };
+    cx.render(page, &body)
 }
