@@ -149,6 +149,7 @@ marts:
       year_ago_usd: "recurring_usd twelve months earlier, with a partial month's usage completed"
       contract_usd: "the part of recurring_usd that is MRR"
       contract_year_ago_usd: "contract_usd twelve months earlier"
+      unconverted_currency: "a currency for lack of whose rate one of these amounts is null"
 
   - name: product_retention_mart
     description: "the columns of retention_mart by customer and product"
@@ -204,6 +205,7 @@ marts:
       unbilled: "metered less billed"
       unbilled_usd: "unbilled at the row's average price and, for a resale, the wholesale share of its latest invoice; null if nothing was billed, or without a rate or that share"
       comparison: "matched; underbilled or overbilled if AWS bills less or more than was metered; not metered if it bills usage without a record, such as instance hours; not compared if the usage feed lacks the days"
+      unconverted_currency: "the currency of billed usage that lacks a rate"
 
   - name: monthly_usage
     description: "usage by month, customer and product"

@@ -16,9 +16,9 @@ marts:
       open_opportunities: "number of opportunities in the stage that are not won, lost or rejected"
       won: "number of launched opportunities"
       lost: "number of opportunities closed as lost, except rejected ones"
-      pipeline_value_usd: "expected revenue of open opportunities (total_pipeline_value); missing values count as zero"
+      pipeline_value_usd: "expected revenue of open opportunities (total_pipeline_value); null if one lacks a rate, while missing values count as zero"
       without_value: "number of open opportunities that lack an amount or an exchange rate"
-      won_value_usd: "expected revenue of won opportunities"
+      won_value_usd: "expected revenue of won opportunities; null if one lacks a rate"
       entered: "number of opportunities ever observed in the stage"
       moved_on: "number of opportunities that moved from this stage directly to a later one other than closed_lost"
       stage_conversion: "share of the opportunities that reached this open stage that also reached a later one; null for closed and unknown stages"
@@ -27,6 +27,7 @@ marts:
       avg_days_in_stage: "stage velocity: average days per completed visit with a known start; null if there are none"
       win_rate: "won / (won + lost) across all stages of the solution and quarter; null if none are closed"
       avg_days_to_win: "average days from created_at to launch, for opportunities whose change to launched was observed; null in other stages"
+      unconverted_currency: "a currency for lack of whose rate a value is null"
 
   - name: stage_visits
     description: "one row for each current opportunity and each stage that it has or may have visited"
@@ -63,6 +64,8 @@ marts:
       owner: "the opportunity's current owner_email"
       stage_since: "last_modified_at of the first version of the current visit, which dates a launch or loss; null in other stages"
       catalog: "the opportunity's catalog"
+      unconverted_value: "expected revenue in its own currency, if that lacks a rate"
+      unconverted_currency: "that currency"
 
   - name: compliance_mart
     description: "actions, rule violations and approvals by day"
@@ -398,12 +401,12 @@ marts:
       mrr_local: "MRR on the reporting day in the agreement's currency; null if the value is unknown"
       mrr_usd: "mrr_local in USD; null without a rate"
       booked_usd: "the month's entries in booking_ledger; null without a value or a rate"
-      usage_usd: "estimated revenue from usage, to six decimal places"
+      usage_usd: "estimated revenue from usage, to six decimal places; null without a rate"
       agreed_end: "agreed end as of the reporting day"
       pc_opportunity_id: "the won opportunity to which the chain is attributed"
       partner_solution_id: "the solution of that opportunity"
       aws_origin: "the origin of that opportunity"
-      billed_usd: "invoices less credit memos issued in the month, before tax; null if there are none"
+      billed_usd: "invoices less credit memos issued in the month, before tax; null if there are none, or one lacks a rate"
       revalued_usd: "mrr_local at the next month's rate; null in the current month or if not in force"
       in_force: "whether the agreement is in force on the reporting day"
       unpriced: "1 if MRR is estimated, or if MRR, usage or an invoice lacks a value, term or rate; otherwise 0"
@@ -419,12 +422,12 @@ marts:
       is_paying: "whether the agreement is in force and has MRR or charges"
       known_usage_usd: "usage_usd, or null before the first month of the usage feed"
       unconverted_currency: "the currency that lacks a rate in the month"
-      unconverted_arr: "what contract_arr_usd omits for lack of a rate, in its own currency"
-      unconverted_pending_arr: "what pending_arr_usd omits for lack of a rate, in its own currency"
-      unconverted_booked: "what booked_usd omits for lack of a rate, in its own currency"
-      unconverted_usage: "what usage_usd omits for lack of a rate, in its own currency"
-      unconverted_billed: "what billed_usd omits for lack of a rate, in its own currency"
-      unconverted_backlog: "what backlog_usd omits for lack of a rate, in its own currency"
+      unconverted_arr: "the part of contract_arr_usd that lacks a rate, in its own currency"
+      unconverted_pending_arr: "the part of pending_arr_usd that lacks a rate, in its own currency"
+      unconverted_booked: "the part of booked_usd that lacks a rate, in its own currency"
+      unconverted_usage: "the part of usage_usd that lacks a rate, in its own currency"
+      unconverted_billed: "the part of billed_usd that lacks a rate, in its own currency"
+      unconverted_backlog: "the part of backlog_usd that lacks a rate, in its own currency"
       usage_local: "usage revenue in the agreement's currency; null if some usage has another"
       unpriced_usage: "1 if some usage lacks a value or a rate; otherwise 0"
       unpriced_mrr: "1 if MRR is estimated, or lacks a value, term or rate; otherwise 0"
@@ -435,6 +438,8 @@ marts:
       billings_local: "the month's invoices in the agreement's currency; null if there are none, or one has another"
       backlog_local: "backlog in the agreement's currency"
       fee_local: "the part of MRR, before overrides, that is a monthly fee"
+      converted_usage_usd: "the usage that has a rate; null if there is none"
+      converted_billed_usd: "the invoices that have a rate; null if there are none"
 
   - name: product_revenue_mart
     description: "the columns of revenue_mart by customer and product"
@@ -477,7 +482,7 @@ marts:
       was_active: "the previous month's is_active"
       is_active: "whether an agreement that is in force on the reporting day has MRR or charges"
       unpriced: "number of agreements whose MRR is estimated, or whose MRR, usage or invoices lack a value, term or rate"
-      billed_usd: "invoices less credit memos issued in the month, before tax; null if there are none"
+      billed_usd: "invoices less credit memos issued in the month, before tax; null if there are none, or one lacks a rate"
       customer_name: "the customer's name, or its ID if it has none"
       product_churn_usd: "loss from products for which the customer stopped paying, even if it keeps others; negative"
       known_mrr_usd: "mrr_usd, or null if that is 0 and unpriced_mrr is not"
@@ -486,6 +491,8 @@ marts:
       unpriced_usage: "number of agreements whose usage lacks a value or a rate"
       unpriced_mrr: "number of agreements whose MRR is estimated, or lacks a value, term or rate"
       unpriced_billed: "number of agreements with an invoice that lacks an amount or a rate"
+      unconverted_currency: "a currency that lacks a rate in the month, the previous one or that a year earlier; the amounts that need it are null"
+      unconverted_invoices: "number of agreements with an invoice that lacks a rate"
 
   - name: reporting_months
     description: "the exchange rates of each month's reporting day"
@@ -541,6 +548,7 @@ marts:
       deferred_usd: "deferred_local at usd_rate"
       unbilled_usd: "unbilled_local at usd_rate"
       unpriced: "number of agreements that lack a value or a term, or whose usage or invoices lack a value or a rate"
+      unconverted_currency: "the currency that lacks a rate, from the first charge that cannot be converted into the agreement's currency"
 
   - name: revenue_assumptions
     description: "what the revenue marts assume where the data cannot decide"

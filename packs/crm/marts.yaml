@@ -15,14 +15,15 @@ marts:
       mqls: "number of those leads that have ever been marketing or sales qualified"
       sqls: "number of those leads that have ever been sales qualified"
       new_customers: "number of accounts whose first won deal has its closes_at in the month"
-      won_usd: "amount of those deals"
-      spend_usd: "marketing spend"
+      won_usd: "amount of those deals; null if one lacks an exchange rate"
+      spend_usd: "marketing spend; null if some lacks an exchange rate"
       unpriced: "number of those deals and spend rows that lack an amount or an exchange rate; such a deal is still a new customer"
       unpriced_spend: "number of spend rows among the unpriced"
       spend_rows: "number of spend rows; without any, the spend is unknown"
       unassigned_deals: "number of won deals without an account, which may or may not be new customers"
       customers_without_spend: "new_customers if no channel has spend in the month, otherwise 0"
       unmatched_spend: "number of spend rows whose channel no lead or counted deal has in any month"
+      unconverted_currency: "a currency for lack of whose rate an amount is null"
 
   - name: marketing_events
     description: "one row for each lead, first won deal and spend row"
@@ -40,6 +41,9 @@ marts:
       is_mql: "whether the lead has ever been marketing or sales qualified; false for other events"
       is_sql: "whether the lead has ever been sales qualified; false for other events"
       amount_usd: "amount of the deal or spend; null for leads, and without an amount or an exchange rate"
+      month: "the first day of the day's month"
+      unconverted_currency: "the currency of the amount, if it lacks a rate"
+      unconverted_amount: "that amount in its own currency"
 
   - name: marketing_assumptions
     description: "what marketing_mart assumes where the data cannot decide"

@@ -15,6 +15,7 @@ models:
       - agreement_id
       - invoice_id
       - payout_id
+    lacks_rate: {currency: [usd_rate]}
     unconverted:
       currency: currency
       amounts:
@@ -36,6 +37,7 @@ models:
       - agreement_id
       - invoice_id
       - {name: due_date, label: Due, order: asc}
+    lacks_rate: {currency: [usd_rate]}
     missing:
       CASE WHEN usd_rate IS NULL AND awaiting_buyer <> 0 THEN 1 ELSE 0 END: [awaiting_buyer]
       CASE WHEN usd_rate IS NULL AND awaiting_payout <> 0 THEN 1 ELSE 0 END: [awaiting_payout]
@@ -51,6 +53,7 @@ models:
     table: gold.payouts
     time: day
     dimensions: [currency, seller, payout_id, bank_trace_id]
+    lacks_rate: {currency: [usd_rate]}
     unconverted:
       currency: currency
       amounts:

@@ -16,6 +16,7 @@ WITH aliases AS (
   QUALIFY row_number() OVER (PARTITION BY correlation_id ORDER BY _version DESC, _commit_seq DESC) = 1
 ), records AS (
   SELECT usage_time::date AS day, dimension, quantity::decimal(28, 6) AS metered, NULL::decimal(28, 6) AS billed, NULL::decimal(22, 6) AS usd,
+         NULL::text AS unconverted_currency,
          coalesce(l.account_id, customer_account_id, c.account_id, customer_identifier, license_arn) AS account_id
   FROM metered m
   LEFT JOIN aliases l ON l.alias = m.license_arn
@@ -26,6 +27,7 @@ WITH aliases AS (
          (CASE WHEN d.source = 'resale' AND estimated_revenue <> 0
                THEN (estimated_revenue::double * counted::double / nullif(delivered, 0)::double)::decimal(18, 6)
                ELSE estimated_revenue::decimal(18, 6) END * r.rate::decimal(18, 8))::decimal(22, 6),
+         CASE WHEN r.rate IS NULL AND estimated_revenue IS NOT NULL THEN u.currency END,
          coalesce(d.account_id, a.aws_account_id, end_user_account)
   FROM billed u
   LEFT JOIN gold.contract_details d ON d.agreement_id = u.agreement_id
@@ -44,7 +46,7 @@ WITH aliases AS (
          min(coalesce(l.customer_name, account_id)) AS customer_name,
          coalesce(sum(metered) FILTER (WHERE is_covered), 0)::decimal(28, 6) AS metered, coalesce(sum(billed), 0)::decimal(28, 6) AS billed,
          coalesce(sum(metered) FILTER (WHERE NOT is_covered), 0)::decimal(28, 6) AS not_compared, bool_or(is_covered) AS is_covered,
-         CASE WHEN count(usd) = count(billed) THEN sum(usd) END AS usd
+         CASE WHEN count(usd) = count(billed) THEN sum(usd) END AS usd, max(unconverted_currency) AS unconverted_currency
   FROM covered
   LEFT JOIN gold.customer_links l ON l.source = 'aws_account' AND l.source_id = account_id
   GROUP BY 1, 2, 3
@@ -52,5 +54,5 @@ WITH aliases AS (
 SELECT month, customer_id, dimension, customer_name, metered, billed, not_compared, (metered - billed)::decimal(28, 6) AS unbilled,
        (CASE WHEN metered = billed THEN 0 ELSE (metered - billed)::double * usd::double / nullif(billed, 0)::double END)::decimal(18, 2) AS unbilled_usd,
        CASE WHEN NOT is_covered THEN 'not compared' WHEN metered = billed THEN 'matched' WHEN metered > billed THEN 'underbilled'
-            WHEN metered = 0 THEN 'not metered' ELSE 'overbilled' END AS comparison
+            WHEN metered = 0 THEN 'not metered' ELSE 'overbilled' END AS comparison, unconverted_currency
 FROM months

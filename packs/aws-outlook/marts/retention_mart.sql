@@ -9,6 +9,7 @@ SELECT month, customer_id, min(customer_name) AS customer_name, min(cohort) AS c
        (CASE WHEN count(first_usd) = count(*) THEN sum(first_usd) END)::decimal(18, 2) AS starting_usd,
        (CASE WHEN count(year_ago_usd) = count(*) THEN sum(year_ago_usd) END)::decimal(18, 2) AS year_ago_usd,
        (CASE WHEN count(contract_usd) = count(*) THEN sum(contract_usd) END)::decimal(18, 2) AS contract_usd,
-       (CASE WHEN count(contract_year_ago_usd) = count(*) THEN sum(contract_year_ago_usd) END)::decimal(18, 2) AS contract_year_ago_usd
+       (CASE WHEN count(contract_year_ago_usd) = count(*) THEN sum(contract_year_ago_usd) END)::decimal(18, 2) AS contract_year_ago_usd,
+       max(unconverted_currency) AS unconverted_currency
 FROM products
 GROUP BY 1, 2

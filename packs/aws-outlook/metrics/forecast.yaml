@@ -22,6 +22,7 @@ models:
     label: Forecast
     description: "earlier forecasts compared with what happened"
     table: gold.forecast_errors
+    lacks_rate: {currency: [usd_rate]}
     dimensions:
       - {name: months_ahead, label: Months ahead, order: asc}
       - {name: made_on, label: Forecast of, order: asc}

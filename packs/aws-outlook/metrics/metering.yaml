@@ -6,6 +6,7 @@ models:
     table: gold.metered_usage
     time: month
     step: month
+    lacks_rate: {unconverted_currency: [unbilled_usd]}
     dimensions:
       - {name: dimension, label: Dimension}
       - {name: comparison, label: Comparison}

@@ -15,6 +15,8 @@ models:
       - {name: customer_id, label: Customer ID}
       - {name: product, label: Product, null_label: Unknown}
     detail: {table: gold.product_retention_mart, dimensions: [product]}
+    lacks_rate:
+      unconverted_currency: [recurring_usd, starting_usd, year_ago_usd, contract_usd, contract_year_ago_usd]
   - name: receivable_history
     label: Receivables
     description: "what was outstanding at the end of each month"
@@ -22,6 +24,7 @@ models:
     time: month
     step: month
     until: today
+    lacks_rate: {currency: [usd_rate]}
     missing:
       CASE WHEN usd_rate IS NULL AND buyer_balance <> 0 THEN 1 ELSE 0 END: [buyer_balance]
     unconverted:
@@ -39,13 +42,15 @@ models:
       - {name: agreement_id, label: Agreement}
       - {name: invoice_id, label: Invoice}
 
+# The conditions `>= 0` exclude customers without a value. Unlike IS NOT NULL, they make the ratio
+# unknown if a rate is lacking.
 metrics:
   - name: net_revenue_retention
     label: Net retention with usage
     format: percent
     description: "MRR and usage of the customers that paid a year earlier, divided by theirs then"
     model: retention
-    expression: (SUM(recurring_usd) WHERE year_ago_usd > 0) / (SUM(year_ago_usd) WHERE recurring_usd IS NOT NULL)
+    expression: (SUM(recurring_usd) WHERE year_ago_usd > 0) / (SUM(year_ago_usd) WHERE recurring_usd >= 0)
     at: last
     dimensions: &all [month, cohort, cohort_quarter, cohort_year, months_since_start, customer_name, customer_id, product]
     missing: &unpriced CASE WHEN paid_year_ago AND recurring_usd + year_ago_usd IS NULL THEN 1 ELSE 0 END
@@ -54,7 +59,7 @@ metrics:
     format: percent
     description: "net_revenue_retention with each customer capped at its revenue a year earlier"
     model: retention
-    expression: (SUM(least(recurring_usd, year_ago_usd)) WHERE year_ago_usd > 0 AND recurring_usd IS NOT NULL) / (SUM(year_ago_usd) WHERE recurring_usd IS NOT NULL)
+    expression: (SUM(least(recurring_usd, year_ago_usd)) WHERE year_ago_usd > 0 AND recurring_usd >= 0) / (SUM(year_ago_usd) WHERE recurring_usd >= 0)
     at: last
     dimensions: *all
     missing: *unpriced
@@ -64,7 +69,7 @@ metrics:
     format: percent
     description: "MRR of the customers that had MRR a year earlier, divided by their MRR then, in complete months"
     model: retention
-    expression: (SUM(contract_usd) WHERE contract_year_ago_usd > 0) / (SUM(contract_year_ago_usd) WHERE contract_usd IS NOT NULL)
+    expression: (SUM(contract_usd) WHERE contract_year_ago_usd > 0) / (SUM(contract_year_ago_usd) WHERE contract_usd >= 0)
     at: last
     dimensions: *all
     missing: &unpriced_mrr CASE WHEN contract_year_ago_usd IS NULL OR contract_year_ago_usd > 0 AND contract_usd IS NULL THEN 1 ELSE 0 END
@@ -73,7 +78,7 @@ metrics:
     format: percent
     description: "net retention of MRR with each customer capped at its MRR a year earlier"
     model: retention
-    expression: (SUM(least(contract_usd, contract_year_ago_usd)) WHERE contract_year_ago_usd > 0 AND contract_usd IS NOT NULL) / (SUM(contract_year_ago_usd) WHERE contract_usd IS NOT NULL)
+    expression: (SUM(least(contract_usd, contract_year_ago_usd)) WHERE contract_year_ago_usd > 0 AND contract_usd >= 0) / (SUM(contract_year_ago_usd) WHERE contract_usd >= 0)
     at: last
     dimensions: *all
     missing: *unpriced_mrr
@@ -90,7 +95,7 @@ metrics:
     format: percent
     description: "MRR and usage divided by those of each customer's first month"
     model: retention
-    expression: (SUM(recurring_usd) WHERE starting_usd IS NOT NULL) / (SUM(starting_usd) WHERE recurring_usd IS NOT NULL)
+    expression: (SUM(recurring_usd) WHERE starting_usd >= 0) / (SUM(starting_usd) WHERE recurring_usd >= 0)
     dimensions: *all
     missing: CASE WHEN recurring_usd + starting_usd IS NULL THEN 1 ELSE 0 END
     default_by: [cohort_quarter, months_since_start]

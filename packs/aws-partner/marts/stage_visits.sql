@@ -5,6 +5,10 @@ WITH stacked AS (
     pc_opportunity_id, _key_scope AS key_scope, true AS is_current, _version,
     0 AS _change_commit, NULL AS _changed_at, _commit_seq, _address_offset, lifecycle_stage, created_at, last_modified_at,
     partner_solution_id, close_date, expected_revenue_usd, aws_origin, industry, owner_email, catalog,
+    CASE WHEN expected_revenue_usd IS NULL
+         THEN coalesce(total_contract_value, software_value_amount, aws_monthly_revenue * coalesce(contract_months, 12)) END AS unconverted_value,
+    CASE WHEN total_contract_value IS NOT NULL THEN total_contract_value_currency
+         WHEN software_value_amount IS NOT NULL THEN software_value_currency ELSE aws_monthly_revenue_currency END AS value_currency,
     CASE WHEN outcome = 'won' THEN 'won' WHEN review_status = 'Rejected' THEN 'rejected' ELSE coalesce(outcome, 'open') END AS status
   FROM silver.partner_central_opportunity
   WHERE catalog IS DISTINCT FROM 'Sandbox'
@@ -12,7 +16,7 @@ WITH stacked AS (
   SELECT
     pc_opportunity_id, _key_scope, false, _version,
     _change_commit, _changed_at, _commit_seq, _address_offset, lifecycle_stage, created_at, last_modified_at,
-    NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL
+    NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL
   FROM silver.partner_central_opportunity__all_changes
   WHERE _change IN ('insert', 'update_after', 'version')
 ),
@@ -100,6 +104,8 @@ SELECT
        ELSE max(CASE WHEN is_visit AND next_step > step THEN 1 ELSE 0 END) END AS passed,
   count(*) FILTER (WHERE NOT is_visit AND furthest IS NULL) AS lost_unseen,
   current_origin AS aws_origin, current_industry AS industry, current_owner AS owner,
-  min(last_modified_at) FILTER (WHERE is_visit AND left_at IS NULL) AS stage_since, latest_catalog AS catalog
+  min(last_modified_at) FILTER (WHERE is_visit AND left_at IS NULL) AS stage_since, latest_catalog AS catalog,
+  CAST(max(unconverted_value) FILTER (WHERE is_visit) AS DECIMAL(38, 2)) AS unconverted_value,
+  max(coalesce(value_currency, '')) FILTER (WHERE is_visit AND unconverted_value <> 0) AS unconverted_currency
 FROM stages
 GROUP BY pc_opportunity_id, key_scope, stage, current_solution, current_close_date, current_origin, current_industry, current_owner, latest_catalog

@@ -16,6 +16,7 @@ models:
       - table: partner_central_solution
         on: {solution_id: partner_solution_id, catalog: catalog}
         take: {solution: title}
+    unconverted: {currency: unconverted_currency, amounts: {value_usd: unconverted_value}}
 
 metrics:
   - name: launched_opportunities

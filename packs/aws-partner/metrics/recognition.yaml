@@ -15,19 +15,25 @@ models:
       - {name: reseller, label: Reseller, null_label: Direct}
       - {name: currency, label: Currency}
     missing:
-      CASE WHEN usd_rate IS NULL AND recognized_local <> 0 THEN 1 ELSE unpriced END: [recognized_usd, as_invoiced_usd]
-      CASE WHEN deferred_local IS NULL THEN 0 WHEN deferred_usd IS NULL THEN 1 ELSE unpriced END: [deferred_usd]
-      CASE WHEN unbilled_local IS NULL THEN 0 WHEN unbilled_usd IS NULL THEN 1 ELSE unpriced END: [unbilled_usd]
-      CASE WHEN usd_rate IS NULL AND booked_local <> 0 THEN 1 ELSE 0 END: [booked_usd]
-      CASE WHEN usd_rate IS NULL AND billed_local <> 0 THEN 1 ELSE 0 END: [billed_usd]
-      CASE WHEN usd_rate IS NULL AND backlog_local <> 0 THEN 1 ELSE 0 END: [backlog_usd]
-      CASE WHEN usd_rate IS NULL AND backlog_adjustment_local <> 0 THEN 1 ELSE 0 END: [backlog_adjustment_usd]
+      unpriced: [recognized_usd, as_invoiced_usd]
+      CASE WHEN deferred_local IS NULL THEN 0 ELSE unpriced END: [deferred_usd, unbilled_usd]
+    lacks_rate:
+      coalesce(unconverted_currency, currency):
+        [booked_usd, billed_usd, backlog_usd, from_commitments_usd, from_fees_usd, from_usage_usd, as_invoiced_usd, recognized_usd,
+         backlog_adjustment_usd, backlog_fx_usd]
+      # Without any invoices, there are no balances.
+      CASE WHEN deferred_local IS NOT NULL THEN coalesce(unconverted_currency, currency) END: [deferred_usd, unbilled_usd, deferred_fx_usd]
     unconverted:
       currency: currency
       amounts:
         recognized_usd: CASE WHEN usd_rate IS NULL THEN recognized_local END
         deferred_usd: CASE WHEN usd_rate IS NULL THEN deferred_local END
         unbilled_usd: CASE WHEN usd_rate IS NULL THEN unbilled_local END
+        from_commitments_usd: CASE WHEN usd_rate IS NULL THEN from_commitments_local END
+        booked_usd: CASE WHEN booked_usd IS NULL THEN booked_local END
+        billed_usd: CASE WHEN usd_rate IS NULL THEN billed_local END
+        backlog_usd: CASE WHEN usd_rate IS NULL THEN backlog_local END
+        backlog_adjustment_usd: CASE WHEN usd_rate IS NULL THEN backlog_adjustment_local END
 
 metrics:
   - name: recognized_revenue
@@ -38,7 +44,7 @@ metrics:
       what is not refunded after a cancellation counts at once, and an agreement without a value or term counts as invoiced
     model: recognition
     expression: SUM(recognized_usd)
-    missing_reason: without a value, a term or an exchange rate
+    missing_reason: without a value or a term
   - name: deferred_revenue
     label: Deferred revenue
     format: usd

@@ -12,10 +12,18 @@ models:
       - {name: product, label: Product, null_label: Unknown}
     detail: {table: product_revenue_mart, dimensions: [product]}
     missing:
-      unpriced_mrr: [mrr_usd, arr_usd, opening_usd, new_usd, expansion_usd, reactivation_usd, contraction_usd, churn_usd, fx_usd,
-                     product_churn_usd, known_mrr_usd, known_arr_usd]
+      unpriced_mrr: [mrr_usd, arr_usd, known_mrr_usd, known_arr_usd]
+      # MRR without a rate affects only the movements that it makes null.
+      CASE WHEN mrr_usd IS NULL THEN 0 ELSE unpriced_mrr END:
+        [opening_usd, new_usd, expansion_usd, reactivation_usd, contraction_usd, churn_usd, fx_usd, product_churn_usd]
       unpriced_usage: [usage_usd, known_usage_usd]
       unpriced_billed: [billed_usd]
+    lacks_rate:
+      unconverted_currency: [mrr_usd, arr_usd, opening_usd, new_usd, expansion_usd, reactivation_usd, contraction_usd, churn_usd, fx_usd,
+                             product_churn_usd, mrr_year_ago_usd, usage_usd]
+      CASE WHEN mrr_usd IS NULL THEN unconverted_currency END: [known_mrr_usd, known_arr_usd]
+      CASE WHEN usage_usd IS NULL THEN unconverted_currency END: [known_usage_usd]
+      CASE WHEN unconverted_invoices > 0 THEN unconverted_currency END: [billed_usd]
     unconverted:
       model: contracts
       currency: coalesce(unconverted_currency, currency)
@@ -24,6 +32,11 @@ models:
         known_arr_usd: unconverted_arr
         known_usage_usd: unconverted_usage
         billed_usd: unconverted_billed
+      converted:
+        known_mrr_usd: mrr_usd
+        known_arr_usd: contract_arr_usd
+        known_usage_usd: converted_usage_usd
+        billed_usd: converted_billed_usd
   - name: contracts
     label: Bookings
     description: "revenue by agreement and month, with its product and opportunity"
@@ -59,6 +72,11 @@ models:
         booked_usd: unconverted_booked
         backlog_usd: unconverted_backlog
         pending_arr_usd: unconverted_pending_arr
+        usage_usd: unconverted_usage
+      converted:
+        known_usage_usd: converted_usage_usd
+        usage_usd: converted_usage_usd
+        billed_usd: converted_billed_usd
   - name: booking_entries
     label: Bookings
     description: "bookings and their reversals by day"
@@ -191,8 +209,8 @@ metrics:
     description: "MRR of the customers that had MRR a year earlier, divided by their MRR then"
     model: revenue
     expression: (SUM(mrr_usd) WHERE mrr_year_ago_usd > 0) / SUM(mrr_year_ago_usd)
-    # The condition also excludes the customers whose earlier MRR has no rate.
-    missing: unpriced_mrr
+    # The condition also excludes the customers whose earlier MRR has no value.
+    missing: &without_value CASE WHEN mrr_usd IS NULL THEN 0 ELSE unpriced_mrr END
     at: last
     hidden: true
   - name: gross_retention
@@ -200,7 +218,8 @@ metrics:
     format: percent
     description: "net retention with each customer capped at its MRR a year earlier"
     model: revenue
-    expression: SUM(least(mrr_usd, mrr_year_ago_usd)) / SUM(mrr_year_ago_usd)
+    expression: (SUM(least(mrr_usd, mrr_year_ago_usd)) WHERE mrr_year_ago_usd > 0) / SUM(mrr_year_ago_usd)
+    missing: *without_value
     at: last
     hidden: true
   - name: active_customers

@@ -75,13 +75,14 @@ amounts AS (
 events AS (
   SELECT
     a.event, a.source_table, a.key_scope, a.source_key, a.day, a.channel, false AS is_mql, false AS is_sql,
-    CASE WHEN code IN ('', 'USD') THEN a.amount ELSE CAST(round(a.amount * r.rate, 2) AS DECIMAL(38, 2)) END AS amount_usd, identity
+    CASE WHEN code IN ('', 'USD') THEN a.amount ELSE CAST(round(a.amount * r.rate, 2) AS DECIMAL(38, 2)) END AS amount_usd, identity,
+    CASE WHEN code NOT IN ('', 'USD') AND r.rate IS NULL AND a.amount <> 0 THEN code END AS unconverted_currency, a.amount
   FROM system.rates r
   RIGHT JOIN (SELECT *, upper(coalesce(nullif(currency, ''), ${currency})) AS code FROM amounts) a
     ON r.currency = code AND a.day >= r.valid_from AND a.day < r.valid_to
   UNION ALL
   SELECT 'lead', source_table, key_scope, source_key, CAST(created_at AS DATE), channel, (is_mql OR is_sql) IS TRUE, is_sql IS TRUE, NULL,
-    coalesce(nullif(lower(trim(email)), ''), concat(source_key, '/', created_at))
+    coalesce(nullif(lower(trim(email)), ''), concat(source_key, '/', created_at)), NULL, NULL
   FROM leads
 ),
 -- The records of one source are distinct, so each matches at most one record of another source.
@@ -91,6 +92,7 @@ numbered AS (
 named AS (
   SELECT
     source_table, key_scope, source_key, event, day, amount_usd, coalesce(nullif(lower(trim(channel)), ''), 'unknown') AS spelling,
+    unconverted_currency, CASE WHEN unconverted_currency IS NOT NULL THEN amount END AS unconverted_amount,
     bool_or(is_mql) OVER copies AS is_mql, bool_or(is_sql) OVER copies AS is_sql
   FROM numbered
   WINDOW copies AS (PARTITION BY event, identity, nth ORDER BY day, source_table DESC, key_scope ROWS BETWEEN UNBOUNDED PRECEDING AND UNBOUNDED FOLLOWING)
@@ -102,5 +104,5 @@ SELECT
   first_value(spelling) OVER (
     PARTITION BY regexp_replace(spelling, '[^[:alnum:]]', '', 'g') ORDER BY event = 'spend', spelling ROWS UNBOUNDED PRECEDING
   ) AS channel,
-  is_mql, is_sql, amount_usd
+  is_mql, is_sql, amount_usd, CAST(date_trunc('month', day) AS DATE) AS month, unconverted_currency, unconverted_amount
 FROM named

@@ -14,6 +14,16 @@ models:
         label: Channel name
         description: The channel as reports show it
         expression: "CASE channel WHEN 'aws' THEN 'AWS' ELSE upper(left(channel, 1)) || replace(substr(channel, 2), '_', ' ') END"
+    lacks_rate: {unconverted_currency: [won_usd, spend_usd]}
+    unconverted:
+      table: marketing_events
+      currency: unconverted_currency
+      amounts:
+        won_usd: CASE WHEN event = 'customer' THEN unconverted_amount END
+        CASE WHEN spend_rows > unpriced_spend THEN spend_usd END: CASE WHEN event = 'spend' THEN unconverted_amount END
+      converted:
+        won_usd: CASE WHEN event = 'customer' THEN amount_usd END
+        CASE WHEN spend_rows > unpriced_spend THEN spend_usd END: CASE WHEN event = 'spend' THEN amount_usd END
 
 metrics:
   - name: leads
@@ -49,7 +59,7 @@ metrics:
     model: marketing
     expression: SUM(won_usd)
     missing: unpriced - unpriced_spend + unassigned_deals
-    missing_reason: for won deals without an amount, an exchange rate or an account
+    missing_reason: for won deals without an amount or an account
   - name: spend
     label: Spend
     format: usd
@@ -72,7 +82,7 @@ metrics:
     model: marketing
     expression: SUM(CASE WHEN spend_rows > unpriced_spend THEN spend_usd END) / SUM(new_customers)
     missing: unpriced_spend + customers_without_spend + unassigned_deals
-    missing_reason: for customers in months without uploaded spend, won deals without an account, or spend without an exchange rate
+    missing_reason: for customers in months without uploaded spend, won deals without an account, or spend without an amount
   - name: roi
     label: ROI
     default_by: [channel]
@@ -81,4 +91,4 @@ metrics:
     model: marketing
     expression: (SUM(won_usd) - SUM(spend_usd)) / SUM(spend_usd)
     missing: unpriced + customers_without_spend + unassigned_deals + unmatched_spend
-    missing_reason: for months without uploaded spend, channels that no lead has, or missing amounts, exchange rates or accounts
+    missing_reason: for months without uploaded spend, channels that no lead has, or missing amounts or accounts

@@ -116,7 +116,7 @@ WITH rate_months AS (
   GROUP BY agreement_id, n
 ), recent AS (
   SELECT *, make_date((1900 + n / 12)::int, (n % 12 + 1)::int, 1) AS month,
-         n = datediff(month, DATE '1900-01-01', current_date) AS is_current,
+         n = datediff(month, DATE '1900-01-01', current_date) AS is_current, coalesce(unconverted_usage, 0) = 0 AS has_usage_rate,
          coalesce(lag(is_charged) OVER (PARTITION BY agreement_id ORDER BY n), false) AS was_charged
   FROM months
 )
@@ -124,10 +124,11 @@ SELECT month, m.agreement_id, customer_id, chain_id, product_id, offer_id, curre
        (CASE WHEN in_force THEN mrr_local ELSE 0 END)::decimal(18, 2) AS mrr_local,
        (CASE WHEN NOT in_force OR mrr_local = 0 THEN 0 ELSE mrr_usd END)::decimal(18, 2) AS mrr_usd,
        (CASE WHEN NOT lacks_booking THEN coalesce(booked_usd, 0) END)::decimal(18, 2) AS booked_usd,
-       coalesce(usage_usd, 0)::decimal(18, 6) AS usage_usd,
+       (CASE WHEN has_usage_rate THEN coalesce(usage_usd, 0) END)::decimal(18, 6) AS usage_usd,
        CASE WHEN in_force THEN m.agreed_end ELSE a.agreed_end END AS agreed_end,
        pc_opportunity_id, partner_solution_id, aws_origin,
-       billed_usd::decimal(18, 2) AS billed_usd, revalued_usd::decimal(18, 2) AS revalued_usd,
+       (CASE WHEN coalesce(unconverted_billed, 0) = 0 THEN billed_usd END)::decimal(18, 2) AS billed_usd,
+       revalued_usd::decimal(18, 2) AS revalued_usd,
        in_force, (lacks_mrr OR lacks_usage OR lacks_billing)::bigint AS unpriced, account_id, customer_name, product AS product_name, reseller,
        (CASE WHEN NOT in_force OR mrr_local = 0 THEN 0 ELSE arr_usd END)::decimal(18, 2) AS contract_arr_usd,
        (CASE WHEN NOT lacks_pending THEN coalesce(pending_arr_usd, 0) END)::decimal(18, 2) AS pending_arr_usd,
@@ -135,7 +136,7 @@ SELECT month, m.agreement_id, customer_id, chain_id, product_id, offer_id, curre
        renewal_date, is_current,
        -- The current month's charges may not have arrived yet.
        in_force AND ((mrr_local IS DISTINCT FROM 0) OR is_charged OR is_current AND was_charged) AS is_paying,
-       (CASE WHEN month >= (SELECT min(first_month) FROM gold.usage_coverage) THEN coalesce(usage_usd, 0) END)::decimal(18, 6) AS known_usage_usd,
+       (CASE WHEN has_usage_rate AND month >= (SELECT min(first_month) FROM gold.usage_coverage) THEN coalesce(usage_usd, 0) END)::decimal(18, 6) AS known_usage_usd,
        unconverted_currency, unconverted_arr, unconverted_pending_arr, unconverted_booked, unconverted_usage, unconverted_billed,
        unconverted_backlog::decimal(18, 2) AS unconverted_backlog,
        (CASE WHEN first_currency IS NULL THEN 0
@@ -143,6 +144,7 @@ SELECT month, m.agreement_id, customer_id, chain_id, product_id, offer_id, curre
        lacks_usage::bigint AS unpriced_usage, lacks_mrr::bigint AS unpriced_mrr, lacks_billing::bigint AS unpriced_billed,
        is_live, entered_local::decimal(18, 2) AS entered_local, bookings_local::decimal(18, 2) AS bookings_local,
        (CASE WHEN first_billed = currency AND last_billed = currency THEN billings_local END)::decimal(18, 2) AS billings_local,
-       backlog_local::decimal(18, 2) AS backlog_local, fee_local::decimal(18, 2) AS fee_local
+       backlog_local::decimal(18, 2) AS backlog_local, fee_local::decimal(18, 2) AS fee_local,
+       usage_usd::decimal(18, 6) AS converted_usage_usd, billed_usd::decimal(18, 2) AS converted_billed_usd
 FROM gold.contract_details a
 RIGHT JOIN recent m ON m.agreement_id = a.agreement_id

@@ -1,10 +1,13 @@
 -- The MRR bridge by customer, product and month. See docs/marts/revenue.md.
--- Months are numbered from January 1900.
+-- Months are numbered from January 1900. The sums skip the amounts without a rate, so those are followed beside them.
 WITH contracts AS (
   SELECT customer_id, customer_name, product_name AS product, datediff(month, DATE '1900-01-01', month) AS n,
          is_paying, mrr_usd, contract_arr_usd,
          CASE WHEN mrr_usd > 0 THEN revalued_usd END AS revalued_usd, usage_usd, billed_usd, unpriced, unpriced_usage,
-         unpriced_mrr, unpriced_billed
+         unpriced_mrr, unpriced_billed, CASE WHEN mrr_usd IS NULL THEN mrr_local END AS unconverted_mrr,
+         (usage_usd IS NULL)::bigint AS unconverted_usages, (coalesce(unconverted_billed, 0) <> 0)::bigint AS unconverted_invoices,
+         CASE WHEN mrr_usd IS NULL AND mrr_local IS NOT NULL THEN coalesce(currency, unconverted_currency, '')
+              WHEN usage_usd IS NULL OR unconverted_billed <> 0 THEN unconverted_currency END AS currency
   FROM gold.contract_mart
 ), products AS (
   -- Windows share one sort, whereas GROUP BY would need memory for a group per customer and month.
@@ -13,6 +16,8 @@ WITH contracts AS (
          sum(usage_usd) OVER same_month AS usage_usd, sum(billed_usd) OVER same_month AS billed_usd,
          sum(unpriced) OVER same_month AS unpriced, sum(unpriced_usage) OVER same_month AS unpriced_usage,
          sum(unpriced_mrr) OVER same_month AS unpriced_mrr, sum(unpriced_billed) OVER same_month AS unpriced_billed,
+         sum(unconverted_mrr) OVER same_month AS unconverted_mrr, sum(unconverted_usages) OVER same_month AS unconverted_usages,
+         sum(unconverted_invoices) OVER same_month AS unconverted_invoices, max(currency) OVER same_month AS currency,
          lead(n) OVER so_far AS next_n, max(CASE WHEN is_paying THEN n END) OVER so_far AS last_active_n
   FROM contracts
   WINDOW same_month AS (PARTITION BY customer_id, product ORDER BY n RANGE CURRENT ROW),
@@ -34,38 +39,58 @@ WITH contracts AS (
          CASE WHEN month_n = n THEN unpriced ELSE 0 END AS unpriced,
          CASE WHEN month_n = n THEN unpriced_usage ELSE 0 END AS unpriced_usage,
          CASE WHEN month_n = n THEN unpriced_mrr ELSE 0 END AS unpriced_mrr,
-         CASE WHEN month_n = n THEN unpriced_billed ELSE 0 END AS unpriced_billed
+         CASE WHEN month_n = n THEN unpriced_billed ELSE 0 END AS unpriced_billed,
+         coalesce(CASE WHEN month_n = n THEN unconverted_mrr END, 0)::decimal(18, 2) AS unconverted_mrr,
+         month_n <> n OR unconverted_usages = 0 AS has_usage_rate,
+         CASE WHEN month_n = n THEN unconverted_invoices ELSE 0 END AS unconverted_invoices,
+         CASE WHEN month_n = n THEN currency END AS currency
   FROM repeated
 ), compared AS (
   SELECT *, coalesce(lag(mrr_usd) OVER w, 0) AS opening_usd,
          (mrr_usd - coalesce(lag(revalued_usd) OVER w, 0))::decimal(18, 2) AS change,
-         coalesce(lag(mrr_usd, 12) OVER w, 0) AS mrr_year_ago_usd, coalesce(lag(is_active) OVER w, false) AS was_active
+         coalesce(lag(mrr_usd, 12) OVER w, 0) AS mrr_year_ago_usd, coalesce(lag(is_active) OVER w, false) AS was_active,
+         coalesce(lag(unconverted_mrr) OVER w, 0) AS unconverted_opening, lag(currency) OVER w AS opening_currency,
+         coalesce(lag(unconverted_mrr, 12) OVER w, 0) AS unconverted_year_ago, lag(currency, 12) OVER w AS year_ago_currency
   FROM months
   WINDOW w AS (PARTITION BY customer_id, product ORDER BY month_n)
+), directed AS (
+  -- MRR that stays the same in its own currency has not moved at any rate.
+  SELECT *, unconverted_mrr > unconverted_opening OR unconverted_mrr <> 0 AND currency <> opening_currency AS unconverted_rises,
+         unconverted_mrr < unconverted_opening OR unconverted_opening <> 0 AND currency <> opening_currency AS unconverted_falls
+  FROM compared
 ), classified AS (
   -- The customer as a whole decides the kind of movement, so the products add up to it.
   SELECT *, count(*) OVER same_month AS products,
-         CASE WHEN count(nullif(opening_usd, 0)) OVER so_far = 0 THEN 'new'
+         CASE WHEN (unconverted_rises OR unconverted_falls) IS NOT TRUE THEN change END AS known_change,
+         max(coalesce(currency, opening_currency, year_ago_currency)) OVER same_month AS unconverted_currency,
+         CASE WHEN count(CASE WHEN opening_usd <> 0 OR unconverted_opening <> 0 THEN 1 END) OVER so_far = 0 THEN 'new'
               WHEN count(nullif(was_active, false)) OVER same_month = 0 THEN 'reactivation'
               WHEN count(nullif(is_active, false)) OVER same_month = 0 THEN 'churn'
+              WHEN count(nullif(unconverted_rises, false)) OVER same_month > 0
+              THEN CASE WHEN count(nullif(unconverted_falls, false)) OVER same_month > 0 OR sum(change) OVER same_month < 0
+                        THEN 'unknown' ELSE 'expansion' END
+              WHEN count(nullif(unconverted_falls, false)) OVER same_month > 0
+              THEN CASE WHEN sum(change) OVER same_month > 0 THEN 'unknown' ELSE 'contraction' END
               WHEN sum(change) OVER same_month < 0 THEN 'contraction' ELSE 'expansion' END AS movement
-  FROM compared
+  FROM directed
   WINDOW same_month AS (PARTITION BY customer_id ORDER BY month_n RANGE CURRENT ROW),
          so_far AS (PARTITION BY customer_id ORDER BY month_n)
 )
-SELECT month, customer_id, opening_usd::decimal(18, 2) AS opening_usd,
-       (CASE WHEN movement = 'new' THEN change ELSE 0 END)::decimal(18, 2) AS new_usd,
-       (CASE WHEN movement = 'expansion' THEN change ELSE 0 END)::decimal(18, 2) AS expansion_usd,
-       (CASE WHEN movement = 'reactivation' THEN change ELSE 0 END)::decimal(18, 2) AS reactivation_usd,
-       (CASE WHEN movement = 'contraction' THEN change ELSE 0 END)::decimal(18, 2) AS contraction_usd,
-       (CASE WHEN movement = 'churn' THEN change ELSE 0 END)::decimal(18, 2) AS churn_usd,
-       (mrr_usd - change - opening_usd)::decimal(18, 2) AS fx_usd,
-       mrr_usd, arr_usd, coalesce(usage_usd, 0)::decimal(18, 2) AS usage_usd,
-       mrr_year_ago_usd::decimal(18, 2) AS mrr_year_ago_usd,
-       was_active, is_active, unpriced, billed_usd::decimal(18, 2) AS billed_usd, customer_name,
-       (CASE WHEN was_active AND NOT is_active THEN change ELSE 0 END)::decimal(18, 2) AS product_churn_usd,
-       CASE WHEN mrr_usd <> 0 OR unpriced_mrr = 0 THEN mrr_usd END AS known_mrr_usd,
-       CASE WHEN mrr_usd <> 0 OR unpriced_mrr = 0 THEN arr_usd END AS known_arr_usd,
-       (CASE WHEN month >= (SELECT min(first_month) FROM gold.usage_coverage) THEN coalesce(usage_usd, 0) END)::decimal(18, 2) AS known_usage_usd,
-       product, products, unpriced_usage, unpriced_mrr, unpriced_billed
+SELECT month, customer_id, (CASE WHEN unconverted_opening = 0 THEN opening_usd END)::decimal(18, 2) AS opening_usd,
+       (CASE WHEN movement = 'new' THEN known_change ELSE 0 END)::decimal(18, 2) AS new_usd,
+       (CASE WHEN movement = 'expansion' THEN known_change WHEN movement <> 'unknown' OR known_change = 0 THEN 0 END)::decimal(18, 2) AS expansion_usd,
+       (CASE WHEN movement = 'reactivation' THEN known_change ELSE 0 END)::decimal(18, 2) AS reactivation_usd,
+       (CASE WHEN movement = 'contraction' THEN known_change WHEN movement <> 'unknown' OR known_change = 0 THEN 0 END)::decimal(18, 2) AS contraction_usd,
+       (CASE WHEN movement = 'churn' THEN known_change ELSE 0 END)::decimal(18, 2) AS churn_usd,
+       (CASE WHEN unconverted_opening = 0 THEN mrr_usd - change - opening_usd END)::decimal(18, 2) AS fx_usd,
+       CASE WHEN unconverted_mrr = 0 THEN mrr_usd END AS mrr_usd, CASE WHEN unconverted_mrr = 0 THEN arr_usd END AS arr_usd,
+       (CASE WHEN has_usage_rate THEN coalesce(usage_usd, 0) END)::decimal(18, 2) AS usage_usd,
+       (CASE WHEN unconverted_year_ago = 0 THEN mrr_year_ago_usd END)::decimal(18, 2) AS mrr_year_ago_usd,
+       was_active, is_active, unpriced, (CASE WHEN unconverted_invoices = 0 THEN billed_usd END)::decimal(18, 2) AS billed_usd, customer_name,
+       (CASE WHEN was_active AND NOT is_active THEN known_change ELSE 0 END)::decimal(18, 2) AS product_churn_usd,
+       CASE WHEN unconverted_mrr = 0 AND (mrr_usd <> 0 OR unpriced_mrr = 0) THEN mrr_usd END AS known_mrr_usd,
+       CASE WHEN unconverted_mrr = 0 AND (mrr_usd <> 0 OR unpriced_mrr = 0) THEN arr_usd END AS known_arr_usd,
+       (CASE WHEN has_usage_rate AND month >= (SELECT min(first_month) FROM gold.usage_coverage) THEN coalesce(usage_usd, 0) END
+       )::decimal(18, 2) AS known_usage_usd,
+       product, products, unpriced_usage, unpriced_mrr, unpriced_billed, unconverted_currency, unconverted_invoices
 FROM classified

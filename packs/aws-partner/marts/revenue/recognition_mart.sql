@@ -31,9 +31,14 @@ WITH terms AS (
   -- A charge in another currency is converted into that of its agreement.
   SELECT chain_id, m.agreement_id, coalesce(m.currency, 'USD') AS currency, datediff(month, DATE '1900-01-01', m.month) AS n,
          is_live, is_current, in_force, entered_local, credited, refunded, bookings_local, fee_local, backlog_local,
-         coalesce(billings_local, (billed_usd::double / usd_rate::double)::decimal(18, 2)) AS billings_local,
-         coalesce(usage_local::decimal(18, 2), (usage_usd::double / usd_rate::double)::decimal(18, 2)) AS used,
-         booked_usd, billed_usd, backlog_usd, unpriced_usage, unpriced_billed
+         coalesce(billings_local, (converted_billed_usd::double / usd_rate::double)::decimal(18, 2)) AS billings_local,
+         coalesce(usage_local::decimal(18, 2), (converted_usage_usd::double / usd_rate::double)::decimal(18, 2)) AS used,
+         booked_usd, billed_usd, backlog_usd, unpriced_usage, unpriced_billed,
+         unconverted_booked <> 0 AS lacks_booked, unconverted_billed <> 0 AS lacks_billed, unconverted_backlog <> 0 AS lacks_backlog,
+         -- Without both rates, such a charge is in none of the amounts in the agreement's currency.
+         CASE WHEN billings_local IS NULL AND (unconverted_billed <> 0 OR usd_rate IS NULL AND converted_billed_usd <> 0)
+                   OR usage_local IS NULL AND (unconverted_usage <> 0 OR usd_rate IS NULL AND converted_usage_usd <> 0)
+              THEN coalesce(unconverted_currency, m.currency) END AS charge_currency
   FROM gold.contract_mart m
   LEFT JOIN credits c ON c.agreement_id = m.agreement_id AND c.month = m.month AND c.currency = m.currency
   LEFT JOIN gold.reporting_months r ON r.month = m.month AND r.currency = coalesce(m.currency, 'USD')
@@ -48,7 +53,9 @@ WITH terms AS (
          coalesce(bookings_local * (1 - added), 0)::decimal(18, 2) AS booked, coalesce(fee_local * (1 - added), 0)::decimal(18, 2) AS fees,
          coalesce(used * (1 - added), 0)::decimal(18, 2) AS used, coalesce(backlog_local * (1 - added), 0)::decimal(18, 2) AS backlog,
          CASE WHEN added = 0 THEN booked_usd END AS booked_usd, CASE WHEN added = 0 THEN billed_usd END AS billed_usd,
-         CASE WHEN added = 0 THEN backlog_usd END AS backlog_usd, added = 0 AND unpriced_usage + unpriced_billed > 0 AS lacks_charges
+         CASE WHEN added = 0 THEN backlog_usd END AS backlog_usd, added = 0 AND unpriced_usage + unpriced_billed > 0 AS lacks_charges,
+         added = 0 AND lacks_booked AS lacks_booked, added = 0 AND lacks_billed AS lacks_billed, added = 0 AND lacks_backlog AS lacks_backlog,
+         CASE WHEN added = 0 THEN charge_currency END AS charge_currency
   FROM (SELECT *, unnest(range(0, 1 + stops_next::bigint)) AS added FROM followed) AS repeated
 ), totals AS (
   SELECT *, count(entered) OVER so_far > 0 AND NOT is_live AS has_stopped, count(billed) OVER so_far AS nth_invoice,
@@ -88,11 +95,13 @@ WITH terms AS (
   SELECT chain_id, contract_id, currency, n, sum(booked) AS booked, coalesce(sum(billed), 0) AS billed, sum(backlog) AS backlog,
          sum(committed) AS committed, sum(fees) AS fees, sum(used) AS used, sum(as_invoiced) AS as_invoiced,
          sum(booked_usd) AS booked_usd, sum(billed_usd) AS billed_usd, sum(backlog_usd) AS backlog_usd,
+         bool_or(lacks_booked) AS lacks_booked, bool_or(lacks_billed) AS lacks_billed, bool_or(lacks_backlog) AS lacks_backlog,
+         max(charge_currency) AS charge_currency,
          count(CASE WHEN lacks_charges OR NOT has_schedule AND (is_live OR billed IS NOT NULL) THEN 1 END) AS unpriced
   FROM changes
   GROUP BY 1, 2, 3, 4
 ), balances AS (
-  SELECT *, lead(n) OVER so_far AS next_n,
+  SELECT *, lead(n) OVER so_far AS next_n, max(charge_currency) OVER so_far AS unconverted_currency,
          CASE WHEN (SELECT bool_or(has_invoices) FROM gold.reporting_months)
               THEN sum(billed - committed - fees - used - as_invoiced) OVER so_far END::decimal(18, 2) AS balance
   FROM sums
@@ -104,24 +113,29 @@ WITH terms AS (
          (CASE WHEN later = 0 THEN backlog ELSE 0 END)::decimal(18, 2) AS backlog, (CASE WHEN later = 0 THEN committed ELSE 0 END)::decimal(18, 2) AS committed,
          (CASE WHEN later = 0 THEN fees ELSE 0 END)::decimal(18, 2) AS fees, (CASE WHEN later = 0 THEN used ELSE 0 END)::decimal(18, 2) AS used,
          (CASE WHEN later = 0 THEN as_invoiced ELSE 0 END)::decimal(18, 2) AS as_invoiced, CASE WHEN later = 0 THEN unpriced ELSE 0 END AS unpriced,
-         coalesce(CASE WHEN later = 0 THEN booked_usd END, 0)::decimal(18, 2) AS booked_usd,
-         coalesce(CASE WHEN later = 0 THEN billed_usd END, 0)::decimal(18, 2) AS billed_usd,
-         coalesce(CASE WHEN later = 0 THEN backlog_usd END, 0)::decimal(18, 2) AS backlog_usd
-  FROM (SELECT *, unnest(range(0, CASE WHEN balance <> 0 THEN greatest(coalesce(next_n, last_n + 1) - n, 1) ELSE 1 END)) AS later
+         (CASE WHEN later > 0 THEN 0 WHEN lacks_booked IS NOT TRUE THEN coalesce(booked_usd, 0) END)::decimal(18, 2) AS booked_usd,
+         (CASE WHEN later > 0 THEN 0 WHEN lacks_billed IS NOT TRUE THEN coalesce(billed_usd, 0) END)::decimal(18, 2) AS billed_usd,
+         (CASE WHEN later > 0 THEN 0 WHEN lacks_backlog IS NOT TRUE THEN coalesce(backlog_usd, 0) END)::decimal(18, 2) AS backlog_usd,
+         later > 0 OR charge_currency IS NULL AS has_all_charges, unconverted_currency
+  FROM (SELECT *, unnest(range(0, CASE WHEN balance <> 0 OR unconverted_currency IS NOT NULL THEN greatest(coalesce(next_n, last_n + 1) - n, 1) ELSE 1 END)) AS later
         FROM (SELECT *, (SELECT datediff(month, DATE '1900-01-01', max(month)) FROM gold.reporting_months) AS last_n FROM balances) AS bounded) AS repeated
 ), converted AS (
   SELECT c.*, usd_rate, (backlog - coalesce(lag(backlog) OVER contract, 0) - booked + committed)::decimal(18, 2) AS adjustment,
-         backlog_usd - coalesce(lag(backlog_usd) OVER contract, 0) AS backlog_change_usd,
-         (balance * usd_rate)::decimal(18, 2) AS balance_usd, lag((balance * usd_rate)::decimal(18, 2)) OVER contract AS opening_usd,
-         (committed * usd_rate)::decimal(18, 2) AS committed_usd, (fees * usd_rate)::decimal(18, 2) AS fees_usd,
-         (used * usd_rate)::decimal(18, 2) AS used_usd, (as_invoiced * usd_rate)::decimal(18, 2) AS as_invoiced_usd
+         (CASE WHEN unconverted_currency IS NOT NULL THEN NULL WHEN balance = 0 THEN 0 ELSE balance * usd_rate END)::decimal(18, 2) AS balance_usd,
+         (CASE WHEN committed = 0 THEN 0 ELSE committed * usd_rate END)::decimal(18, 2) AS committed_usd,
+         (CASE WHEN fees = 0 THEN 0 ELSE fees * usd_rate END)::decimal(18, 2) AS fees_usd,
+         (CASE WHEN NOT has_all_charges THEN NULL WHEN used = 0 THEN 0 ELSE used * usd_rate END)::decimal(18, 2) AS used_usd,
+         (CASE WHEN NOT has_all_charges THEN NULL WHEN as_invoiced = 0 THEN 0 ELSE as_invoiced * usd_rate END)::decimal(18, 2) AS as_invoiced_usd
   FROM carried c LEFT JOIN gold.reporting_months r ON r.month = c.month AND r.currency = c.currency
   WINDOW contract AS (PARTITION BY chain_id, contract_id ORDER BY c.month)
 ), figures AS (
   SELECT *, (committed + fees + used + as_invoiced)::decimal(18, 2) AS recognized,
          (committed_usd + fees_usd + used_usd + as_invoiced_usd)::decimal(18, 2) AS recognized_usd,
-         (adjustment * usd_rate)::decimal(18, 2) AS adjustment_usd
+         (CASE WHEN adjustment = 0 THEN 0 ELSE adjustment * usd_rate END)::decimal(18, 2) AS adjustment_usd,
+         CASE WHEN lag(month) OVER contract IS NULL THEN 0 ELSE lag(backlog_usd) OVER contract END AS opening_backlog_usd,
+         CASE WHEN lag(month) OVER contract IS NULL THEN 0 ELSE lag(balance_usd) OVER contract END AS opening_usd
   FROM converted
+  WINDOW contract AS (PARTITION BY chain_id, contract_id ORDER BY month)
 )
 SELECT month, contract_id AS agreement_id, f.chain_id, customer_id, customer_name, product, reseller, f.currency, usd_rate,
        booked AS booked_local, billed AS billed_local, committed AS from_commitments_local, recognized AS recognized_local,
@@ -130,9 +144,9 @@ SELECT month, contract_id AS agreement_id, f.chain_id, customer_id, customer_nam
        (CASE WHEN balance > 0 THEN 0 ELSE -balance END)::decimal(18, 2) AS unbilled_local,
        booked_usd, billed_usd, committed_usd AS from_commitments_usd, fees_usd AS from_fees_usd, used_usd AS from_usage_usd,
        as_invoiced_usd, recognized_usd, adjustment_usd AS backlog_adjustment_usd,
-       (backlog_change_usd - booked_usd + coalesce(committed_usd - adjustment_usd, 0))::decimal(18, 2) AS backlog_fx_usd, backlog_usd,
-       (CASE WHEN balance IS NOT NULL THEN coalesce(balance_usd, 0) - coalesce(opening_usd, 0) - billed_usd + coalesce(recognized_usd, 0) END
-       )::decimal(18, 2) AS deferred_fx_usd,
-       (CASE WHEN balance <= 0 THEN 0 ELSE balance_usd END)::decimal(18, 2) AS deferred_usd,
-       (CASE WHEN balance >= 0 THEN 0 ELSE -balance_usd END)::decimal(18, 2) AS unbilled_usd, unpriced
+       (backlog_usd - opening_backlog_usd - booked_usd + committed_usd - adjustment_usd)::decimal(18, 2) AS backlog_fx_usd, backlog_usd,
+       (balance_usd - opening_usd - billed_usd + recognized_usd)::decimal(18, 2) AS deferred_fx_usd,
+       (CASE WHEN balance <= 0 AND unconverted_currency IS NULL THEN 0 ELSE balance_usd END)::decimal(18, 2) AS deferred_usd,
+       (CASE WHEN balance >= 0 AND unconverted_currency IS NULL THEN 0 ELSE -balance_usd END)::decimal(18, 2) AS unbilled_usd,
+       unpriced, unconverted_currency
 FROM figures f LEFT JOIN gold.contract_details d ON d.chain_id = f.chain_id AND d.agreement_id = f.contract_id

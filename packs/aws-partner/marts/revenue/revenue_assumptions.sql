@@ -17,7 +17,7 @@ WITH found AS (
   FROM gold.revenue_mart r
   JOIN gold.contract_mart m ON m.customer_id = r.customer_id AND m.month = r.month
   JOIN gold.contract_details d ON d.agreement_id = m.agreement_id
-  WHERE churn_usd < 0 AND in_force AND m.known_usage_usd IS NULL AND NOT is_service
+  WHERE churn_usd < 0 AND in_force AND m.known_usage_usd IS NULL AND m.usage_usd IS NOT NULL AND NOT is_service
   UNION ALL
   SELECT 'resold_usage', agreement_id,
          'Invoices count as usage, but the usage feed has none. If they are instalments, override its MRR.'
