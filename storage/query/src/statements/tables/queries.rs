@@ -16,7 +16,6 @@ use crate::planning::catalog;
 use crate::planning::client::visit_tables;
 use crate::planning::planned::Planned;
 use crate::planning::planner::Planner;
-use crate::relations::client::settings::COMPATIBILITY;
 use crate::relations::marts::days;
 use crate::relations::names::normalized;
 use crate::relations::relation::Relation;
@@ -47,7 +46,7 @@ pub(super) fn writing(scope: &Scope) -> Result<Planner, Error> {
     scope.views.is_writing = true;
     let own = Arc::make_mut(&mut scope.session_settings);
     own.is_postgres = false;
-    own.settings.retain(|name, _| name != "search_path" && name != COMPATIBILITY);
+    own.settings.retain(|name, _| name != "search_path");
     Planner::of(&scope)
 }
 
