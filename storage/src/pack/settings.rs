@@ -168,7 +168,8 @@ impl Settings {
         files.iter().map(expand).collect()
     }
 
-    fn expand_sql(&self, sql: &str) -> String {
+    /// Returns a query with each `${name}` replaced by a literal.
+    pub fn expand_sql(&self, sql: &str) -> String {
         let mut pieces = sql.split("${");
         let mut out = pieces.next().unwrap_or_default().to_owned();
         for piece in pieces {
