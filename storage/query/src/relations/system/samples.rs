@@ -1,6 +1,8 @@
 //! `system.removed_samples`, with which marts omit the checks of sample records that were removed.
 //! Before version 2.0, `lakewright demo` stored them in the user's own tenant.
 
+use std::collections::BTreeSet;
+
 use arrow_array::RecordBatch;
 use lakewright_catalog::keyspace::{Connectors, Shards, SourceShards};
 use lakewright_catalog::records::{Connector, ConnectorStatus, OffsetSet};
@@ -34,6 +36,20 @@ fn is_sample(connector: &Connector) -> bool {
         serde_json::from_str(&connector.config_json).unwrap_or_default();
     config["url"].as_str().and_then(|url| url.strip_prefix("upload:"))
         == Some(connector.name.as_str())
+}
+
+/// Returns the names of the sample connectors whose records have not been removed.
+pub fn sample_connectors(view: &View<'_>, tenant: TenantId) -> Result<BTreeSet<String>> {
+    let mut names = BTreeSet::new();
+    for (key, connector) in view.scan::<Connectors>(&tenant)? {
+        if !is_sample(&connector) {
+            continue;
+        }
+        for (_, shard) in view.scan::<SourceShards>(&key)? {
+            names.extend(has_records(view, shard)?.then(|| connector.name.clone()));
+        }
+    }
+    Ok(names)
 }
 
 /// Returns the shards whose sample records had been removed by an instant.
