@@ -35,6 +35,7 @@ pub use crate::relations::reads::{Level, Reads};
 pub use crate::relations::relation::Relation;
 pub use crate::relations::resources::{Budget, SessionRequest};
 pub use crate::relations::scope::{TableOverrides, SEARCH};
+pub use crate::relations::system::sample_connectors;
 pub use crate::session::engine::QueryEngine;
 pub use crate::session::QuerySession;
 pub use crate::statements::key_listing::{KeyListing, ReferenceListing};
