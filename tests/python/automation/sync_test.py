@@ -31,8 +31,8 @@ def test_a_sync_names_what_failed(shop: Shop) -> None:
     marts = {mart["name"]: mart["error"] for mart in shop.failed_sync()["marts"]}
     assert (marts["gold.by_region"], marts["gold.overall"]) == (None, None)
     assert "zero" in marts["gold.shares"] and "reads gold.shares" in marts["gold.doubled"]
-    stale = shop.node.cli("sql", "--set", "fresh=true", "SELECT total FROM doubled")
-    assert "gold.doubled is out of date" in stale.stderr and "zero" not in stale.stderr
+    stale = shop.node.cli("sql", "--set", "fresh=true", "SELECT total FROM doubled", check=False)
+    assert stale.returncode and "gold.doubled" in stale.stderr and "zero" not in stale.stderr
 
 
 def test_a_fresh_query_waits_for_its_marts_on_both_listeners(shop: Shop) -> None:
