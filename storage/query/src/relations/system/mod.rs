@@ -37,6 +37,7 @@ use pages::{in_catalog, ScanRequest};
 pub(crate) use access::access_days_at;
 pub(crate) use audit_days::audit_days_at;
 pub(crate) use samples::removed_samples_at;
+pub use samples::sample_connectors;
 
 /// A table of schema `system`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
