@@ -46,7 +46,7 @@ pub struct IndexRun {
 }
 
 impl IndexRun {
-    /// Returns whether the run has the compact format, which needs catalog level 12.
+    /// Returns whether the run has the compact format.
     pub fn is_compact(&self) -> bool {
         self.keys.is_some()
     }

@@ -19,7 +19,7 @@
 //! **Change detection.** The position, which is limited to about 35 KiB, finds the files that
 //! may have changed. The ledger compares their whole content with what was read.
 //!
-//! Uploads, samples, mirrors of documents and clusters below catalog level 13 have no ledger. They
+//! Uploads, samples and mirrors of documents have no ledger. They
 //! treat a longer file as an append if its first 16 MiB (4 MiB on S3) and the last 4 KiB before the
 //! offset are unchanged, and read any other changed file again.
 

@@ -181,7 +181,7 @@ mod tests {
             ..Position::default()
         };
         assert_eq!(found, expected);
-        // Unused fields are omitted, so that an older node can resume from this position.
+        // Unused fields are omitted, which keeps positions short.
         assert_eq!(found.encode().unwrap().0, old);
     }
 

@@ -1,7 +1,7 @@
 //! Guesses what a file means for a table without a slice, as every release has. `load`, uploads and
 //! watched folders gather the same [`Facts`], and act on the result of [`decide`].
 //!
-//! Scripts rely on these rules, so do not refine them. A new case needs a recorded choice instead.
+//! Do not refine these rules: a new case needs a recorded choice instead of another guess.
 
 mod contents;
 mod late;

@@ -131,14 +131,15 @@ async fn complete_place(
     Ok(is_complete || !place.later.is_empty())
 }
 
-/// Returns a notice for each file that would take back a later file's change. The merge prevents
-/// that by the file's place in the ledger. To the unchanged records of a corrected file, this assigns
-/// a version below all others, which Bronze keeps.
+/// Returns a notice for each file that would take back a later file's change. If its place
+/// `is_recorded` in the ledger, the merge prevents that. In a trial, and for the unchanged records of
+/// a corrected file, this assigns a version below all others, which Bronze keeps.
 pub async fn keep_places(
     services: &Services,
     table: TableId,
     output: &PipelineOutput,
     batch: &mut RawBatch,
+    is_recorded: bool,
 ) -> Result<Vec<SourceNotice>, WorkError> {
     let files = by_file(output, &batch.arrivals);
     let entries = stored(services, table, &files).await?;
@@ -169,7 +170,7 @@ pub async fn keep_places(
         for (new, old) in rows {
             let is_late = later.contains(old.address);
             if is_late || place.newer.contains(old.address) && !changed.contains(&hash(new)) {
-                if !is_late {
+                if !(is_late && is_recorded) {
                     lowered.insert(new.offset, old.version.min(1).saturating_sub(1));
                 }
                 differs |= output.entities[0].content_hash[new.row] != old.hash;

@@ -222,7 +222,7 @@ impl ReadLoop {
             comparison.examine(&output, &mut batch.arrivals).await?;
         }
         if has_places {
-            let mut notices = keep_places(services, table, &output, batch).await?;
+            let mut notices = keep_places(services, table, &output, batch, true).await?;
             notices.retain(|notice| pass.reported.insert(notice.message.clone()));
             batch.notices.extend(notices);
         }
