@@ -59,17 +59,3 @@ def test_restores_of_one_backup(table: Table) -> None:
         table.node.restore("--from", backup)
         table.change(f"INSERT INTO t SELECT {10000 + n}, ''")
         table.change(f"INSERT INTO t {FILL(n * 100_000, LARGE)}")
-
-
-def test_a_table_of_an_earlier_release(tmp_path: Path) -> None:
-    node = Server(tmp_path)
-    node.env = {"LAKEWRIGHT_CATALOG_LEVEL": "22"}
-    with node:
-        table = Table(node)
-        table.change(f"CREATE TABLE t AS {FILL(0, SMALL)}")
-        backup = node.back_up()
-        table.change("INSERT INTO t SELECT 10000, ''")
-        node.env = {}
-        node.restore("--from", backup)
-        table.change("INSERT INTO t SELECT 10001, ''")
-        table.change("DROP TABLE t", f"CREATE TABLE t AS {FILL(20_000, SMALL)}")

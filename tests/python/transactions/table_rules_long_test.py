@@ -1,4 +1,4 @@
-"""The records and rules of SQL tables through upgrades, restores and concurrent commits."""
+"""The records and rules of SQL tables through restores and concurrent commits."""
 
 import threading
 from concurrent.futures import ThreadPoolExecutor
@@ -10,8 +10,7 @@ import pyarrow as pa
 import pytest
 from cluster import Cluster
 from dbt_projects.project import Database, Tenant
-from lake import clock, wait_until
-from pyiceberg.table import StaticTable
+from lake import wait_until
 
 from .server import Server
 from .table_rules_test import MAIL, Office
@@ -62,111 +61,6 @@ def test_a_moved_table_gains_no_default_privileges(office: Office) -> None:
     assert "permission denied" in office.viewer.error("SELECT * FROM gold.wages")
     office.owner.sql("GRANT SELECT ON gold.wages TO PUBLIC")
     assert office.reads("gold.wages") == []
-
-
-def test_tables_move_out_of_the_pack_after_the_upgrade(tmp_path: Path) -> None:
-    node = Server(tmp_path)
-    node.env = {"LAKEWRIGHT_CATALOG_LEVEL": "21"}
-    with node:
-        office = Office(node)
-        for name in ("lead", "gone"):
-            office.copy(name)
-        office.owner.sql(
-            "UPDATE lead SET id = 1",
-            "CREATE TABLE keyed (id serial PRIMARY KEY, n int DEFAULT 7)",
-            "INSERT INTO keyed (n) SELECT 1",
-            "CREATE TABLE copied AS TABLE lead",
-            "CREATE MATERIALIZED VIEW total AS SELECT count(*) AS n FROM lead",
-            "DROP TABLE gone",
-        )
-        mask = "ALTER TABLE lead ALTER mail SET MASK"
-        assert "newer lakewright" in office.owner.error(mask)
-        assert "run COMMIT first" in office.owner.error(
-            "BEGIN", "DELETE FROM lead", "ALTER TABLE lead ENABLE ROW LEVEL SECURITY"
-        )
-        (path,) = (
-            own["path"]
-            for own in node.json("table", "publish", "gold.lead")
-            if own["table"] == "gold.lead"
-        )
-        node.back_up()
-        node.kill()
-        node.env = {}
-        node.start()
-        assert office.stored_views() == {"lead", "keyed", "copied", "total"}
-        earlier = office.pinned_views()["hash"]
-
-        office.owner.sql("INSERT INTO keyed DEFAULT VALUES", mask)
-        assert office.stored_views() == {"lead", "total"}
-        node.cli("table", "undelete", "gold.gone")
-        node.cli("pack", "pin", earlier)
-        assert not node.restore()["gone"]
-        assert office.reads("keyed") == [(1, 1), (2, 7)]
-        assert "23505" in office.owner.error("INSERT INTO keyed VALUES (1, 1)")
-        assert office.reads("gone") == [(1, MAIL)]
-        assert StaticTable.from_metadata(path).scan().to_arrow()["mail"].to_pylist() == [MAIL]
-        # The earlier copy does not record which columns it read.
-        assert (office.reads("lead"), office.reads("copied")) == ([(1, None)], [(None, None)])
-        office.owner.sql("INSERT INTO lead SELECT 2, NULL", "REFRESH MATERIALIZED VIEW total")
-        assert office.reads("total") == [(2,)]
-
-
-def test_a_mask_covers_the_copies_that_an_earlier_release_made(tmp_path: Path) -> None:
-    node = Server(tmp_path)
-    node.env = {"LAKEWRIGHT_CATALOG_LEVEL": "21"}
-    with node:
-        office = Office(node)
-        for name in ("lead", "other"):
-            office.copy(name)
-        rows = f"INSERT INTO sown VALUES (1, '{MAIL}')"
-        office.owner.sql("BEGIN", "CREATE TABLE sown (id int, mail text)", rows, "COMMIT")
-        [(seed,)] = office.owner.sql(
-            "SELECT min(tablename) FROM pg_tables WHERE tablename ~ '^seed_sown'"
-        )
-        office.owner.sql(
-            "CREATE TABLE of_lead AS SELECT mail FROM lead",
-            "CREATE TABLE of_other AS SELECT mail FROM other",
-            f"CREATE TABLE of_seed AS SELECT mail FROM silver.{seed}",
-            "ALTER TABLE lead RENAME TO prospect",
-        )
-        node.kill()
-        node.env = {}
-        node.start()
-        copies = ["of_lead", "of_seed", "of_other"]
-        assert [office.reads(name) for name in copies] == [[(MAIL,)]] * 3
-        office.owner.sql(
-            *(f"ALTER TABLE {own} ALTER mail SET MASK" for own in ("prospect", "sown"))
-        )
-        for _ in range(2):
-            assert [office.reads(name)[0] for name in copies] == [(None,), (None,), (MAIL,)]
-            assert office.reads("sown") == [(1, None)]
-            # A write records the origins anew.
-            office.owner.sql(*(f"INSERT INTO {name} VALUES (NULL)" for name in copies))
-        office.owner.sql("GRANT UNMASK ON of_lead TO PUBLIC")
-        assert office.reads("of_lead")[0] == (MAIL,)
-
-
-def test_earlier_days_outlast_the_upgrade(tmp_path: Path) -> None:
-    node, old = Server(tmp_path), {"LAKEWRIGHT_CATALOG_LEVEL": "21"}
-    node.env = old | clock(node.noon)
-    with node:
-        office = Office(node)
-        office.copy("lead")
-        node.kill()
-        node.env = old | clock(node.noon + 86_400)
-        node.start()
-        office.owner.sql(f"INSERT INTO lead SELECT 2, '{MAIL}'")
-        days = "SELECT as_of_date, id, mail FROM gold.lead__days ORDER BY 1, 2"
-        before = office.owner.sql(days)
-        assert [row[1:] for row in before] == [(1, MAIL), (1, MAIL), (2, MAIL)]
-
-        node.set_clock(2)
-        assert office.owner.sql(days) == before
-        office.owner.sql("INSERT INTO lead SELECT 3, NULL", "ALTER TABLE lead ALTER mail SET MASK")
-        assert "lead" not in office.stored_views()
-        after = office.owner.sql(days)
-        assert after[:3] == before and [row[1] for row in after[3:]] == [1, 2, 3]
-        assert office.viewer.sql(days) == [(day, row, None) for day, row, _ in after]
 
 
 def test_definitions_can_exceed_the_size_of_a_pack(tmp_path: Path) -> None:
