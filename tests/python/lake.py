@@ -198,10 +198,6 @@ class Node:
         self.cli("user", "create", "--tenant", slug, "--email", email, *[a for r in roles for a in ("--role", r)], token=admin)
         return self.json("token", "create", "--tenant", slug, "--user", email, token=admin)["secret"]
 
-    def set_compatibility(self, slug: str, release: str) -> None:
-        admin = (self.data / "admin.token").read_text().strip()
-        self.cli("tenant", "update", slug, "--compatibility", release, token=admin)
-
     def demo(self, slug: str = "demo") -> str:
         """Runs `lakewright demo` in a new tenant, and returns a token of its user."""
         admin = (self.data / "admin.token").read_text().strip()

@@ -24,22 +24,28 @@ def three(tmp_path: Path) -> Iterator[Cluster]:
         yield cluster
 
 
-def test_a_deposed_leader_never_answers_with_old_rows_silently(three: Cluster) -> None:
+def test_a_deposed_leader_never_answers_with_old_rows(three: Cluster) -> None:
     old = three.leader()
     others = [node for node in three.nodes if node is not old]
     old.cli("sql", "CREATE TABLE quota AS SELECT 1 AS seats")
-    notices: list[str] = []
     with psycopg.connect(**old.postgres(), autocommit=True) as reader:
-        reader.add_notice_handler(lambda notice: notices.append(notice.message_primary))
-        assert (reader.execute("SELECT seats FROM quota").fetchone(), notices) == ((1,), [])
+        assert reader.execute("SELECT seats FROM quota").fetchone() == (1,)
         for node in others:
             three.proxy.tell(f"cut {old.id}-{node.id}")
             three.proxy.tell(f"cut {node.id}-{old.id}")
         update = ["sql", "UPDATE quota SET seats = 2"]
         wait_until("a write succeeds", lambda: not others[0].cli(*update, check=False).returncode)
-        assert reader.execute("SELECT seats FROM quota").fetchone() == (1,)
-        assert "may lack recent changes" in notices[0]
+        with pytest.raises(psycopg.OperationalError, match="cannot confirm"):
+            reader.execute("SELECT seats FROM quota")
         assert others[1].sql("SELECT seats FROM quota") == [(2,)]
+
+
+def test_an_election_delays_a_query(three: Cluster) -> None:
+    leader = three.leader()
+    node = next(node for node in three.nodes if node is not leader)
+    with psycopg.connect(**node.postgres(), autocommit=True) as reader:
+        leader.kill()
+        assert reader.execute("SELECT 1").fetchone() == (1,)
 
 
 def test_a_stale_node_accepts_no_write_from_a_revoked_token(tmp_path: Path) -> None:
@@ -47,6 +53,7 @@ def test_a_stale_node_accepts_no_write_from_a_revoked_token(tmp_path: Path) -> N
         sign_in(cluster.start(), "acme")
         leader, node = cluster.nodes
         leader.cli("sql", "CREATE TABLE log (id int)")
+        node.cli("cluster", "serve-without-leader", "--data-dir", str(node.data))
 
         def is_token_refused() -> bool:
             """Returns False if the write gave up before the leader returned."""

@@ -1,9 +1,9 @@
 """A node answers like any other: after a write elsewhere, behind a proxy, and without a folder."""
 
 import json
-import time
 from collections.abc import Iterator
-from contextlib import closing
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing, suppress
 from pathlib import Path
 
 import adbc_driver_flightsql.dbapi as flight
@@ -14,9 +14,10 @@ from cluster import Cluster
 from console_site import Client
 from exchange import Exchange
 from lake import Node, wait_until
+from listeners.clients import Calls
 from own_folders import alerts, create, deliver, readers, sales, sign_in
 
-STALE = "may lack recent changes"
+REFUSAL = "cannot confirm that its data and access rules are current"
 
 
 @pytest.fixture(scope="module")
@@ -65,40 +66,48 @@ def test_a_lagging_node_reads_acknowledged_writes_and_revocations(links: Cluster
                     read()
 
 
-def test_a_node_without_a_leader_answers_with_a_notice(links: Cluster) -> None:
+def test_a_node_that_is_cut_off_refuses_on_every_listener(links: Cluster) -> None:
     sign_in(links, "cut")
     leader, node = links.nodes
     leader.cli("sql", "CREATE TABLE quota AS SELECT 1 AS seats")
-    query, notices = "SELECT seats FROM quota", []
-    with psycopg.connect(**node.postgres(), autocommit=True) as reader:
-        reader.add_notice_handler(lambda notice: notices.append(notice.message_primary))
-        assert (reader.execute(query).fetchone(), notices) == ((1,), [])
+    query = "SELECT seats FROM quota"
+    bearer = {"Authorization": f"Bearer {node.token}"}
+    http = Client("http://" + node.addresses()["admin"])
+    console = Client("http://" + node.addresses()["console"])
+    assert console.post("/login", {"token": node.token, "next": "/find"}).status == 200
+    calls = Calls(node, node.token)
+    ticket = calls.info("CommandStatementQuery", f1=query)
+    with (
+        psycopg.connect(**node.postgres(), autocommit=True) as reader,
+        ThreadPoolExecutor(9) as pool,
+    ):
+        assert reader.execute(query).fetchone() == (1,)
         links.proxy.tell("cut *")
         leader.cli("sql", "UPDATE quota SET seats = 2")
-        assert reader.execute(query).fetchone() == (1,)
-        assert [STALE in notice for notice in notices] == [True]
-        # Only the first statement waits for an election, which would take each 5 seconds.
-        begun = time.monotonic()
-        for _ in range(10):
-            reader.execute(query)
-        assert time.monotonic() - begun < 15
-        assert STALE in node.cli("sql", query).stderr
-
-        reader.execute("SET fresh = true")
-        for statement in query, "BEGIN ISOLATION LEVEL REPEATABLE READ", "DELETE FROM quota":
-            with pytest.raises(psycopg.Error, match="no leader"):
-                reader.execute(statement)
-        assert "no leader" in node.cli("sql", "--set", "fresh=true", query, check=False).stderr
-        reader.execute("SET fresh = false")
+        # Each call waits for as long as an election could take.
+        refused = [
+            pool.submit(reader.execute, query),
+            pool.submit(psycopg.connect, **node.postgres(connect_timeout=60)),
+            pool.submit(calls.query, query),
+            pool.submit(calls.fetch, ticket),
+        ]
+        replies = [
+            pool.submit(console.get, "/find"),
+            pool.submit(http.get, "/iceberg/v1/config", bearer),
+            pool.submit(http.post, "/push/cut/none", b"{}", bearer),
+        ]
+        assert node.cli("table", "list", check=False).returncode
+        assert [REFUSAL in str(call.exception()) for call in refused] == [True] * len(refused)
+        assert [reply.result().status for reply in replies] == [503] * len(replies)
 
         def is_current() -> bool:
-            notices.clear()
-            seats = reader.execute(query).fetchone()
-            assert notices or seats == (2,)
-            return not notices
+            with suppress(psycopg.OperationalError):
+                assert reader.execute(query).fetchone() == (2,)
+                return True
+            return False
 
         links.proxy.tell("heal *")
-        wait_until("the notices end", is_current, 60)
+        wait_until("the open connection works again", is_current, 60)
 
 
 def logged_addresses(node: Node) -> set[tuple[str, str]]:

@@ -36,7 +36,6 @@ def comparable(value: object) -> object:
 @pytest.mark.parametrize("name", SCENARIOS)
 def test_each_statement_has_postgresqls_effect(ours: Tenant, theirs: Database, name: str) -> None:
     with ours.connect() as mine, theirs.connect() as reference:
-        mine.execute("SET postgres_compatibility = on")
         for line in SCENARIOS[name]:
             for sql in (line, "SELECT * FROM t"):
                 assert outcome(mine, sql) == outcome(reference, sql), line

@@ -121,7 +121,7 @@ def test_declared_types_are_listed(ours: Tenant, theirs: Database) -> None:
         "SELECT table_name, column_name, data_type, character_maximum_length, numeric_precision,"
         " numeric_scale FROM information_schema.columns WHERE length(table_name) = 1",
     ]
-    listed = set(ours.sql("SET postgres_compatibility = on", *statements))
+    listed = set(ours.sql(*statements))
     assert listed == set(theirs.sql(*statements))
     sized = f"{statements[-1]} AND data_type ~ 'numeric|character'"
     assert set(ours.sql(sized)) == set(theirs.sql(sized))
@@ -140,7 +140,6 @@ def test_parameter_types(ours: Tenant, theirs: Database) -> None:
         return [described.param_type(at) for at in range(described.nparams)]
 
     with ours.connect() as own, theirs.connect() as reference:
-        own.execute("SET postgres_compatibility = on")
         for c in (own, reference):
             c.execute("CREATE TABLE t (n int, day date, id uuid)")
         found, expected = ({sql: types(c, sql) for sql in PARAMETERS} for c in (own, reference))

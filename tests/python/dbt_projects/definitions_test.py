@@ -37,14 +37,47 @@ def test_no_clause_is_ignored(shared: Tenant) -> None:
             c.execute(f"CREATE TABLE u (a int DEFAULT {'(' * 9000}1{')' * 9000})")
 
 
-def test_the_forms_of_release_1_keep_their_meaning(shared: Tenant) -> None:
+def test_keywords_can_name_columns(shared: Tenant) -> None:
     assert shared.sql(
-        "CREATE TABLE odd (table text NOT NULL, key int, UNIQUE (key + 1) CHECK (key > 0))",
+        "CREATE TABLE odd (table text, key int, UNIQUE (key + 1) CHECK (key > 0))",
         "ALTER TABLE odd ADD COLUMN isnull bool",
-        "CREATE INDEX i ON odd (key); CREATE INDEX i ON odd (absent); DROP INDEX i, absent",
-        "CREATE TEMP TABLE lax (LIKE odd); INSERT INTO lax (key) VALUES (0)",
-        'SELECT "table", key, "isnull" FROM lax',
-    ) == [(None, 0, None)]
+        "INSERT INTO odd (key) VALUES (1)",
+        'SELECT "table", key, "isnull" FROM odd',
+    ) == [(None, 1, None)]
+
+
+def test_like_copies_not_null(shared: Tenant) -> None:
+    shared.sql("CREATE TABLE model (id int PRIMARY KEY, n int NOT NULL)")
+    for row in "NULL, 1", "1, NULL":
+        copy = "CREATE TEMP TABLE copy (LIKE model)"
+        assert shared.error(copy, f"INSERT INTO copy VALUES ({row})").startswith("23502")
+
+
+def test_an_index_needs_a_free_name_and_existing_columns(shared: Tenant) -> None:
+    shared.sql("CREATE TABLE a (n int); CREATE TABLE b (n int); CREATE INDEX i ON a (n)")
+    for rest in "i ON a (n)", "i ON b (n)", "b ON a (n)":
+        for kind in "INDEX", "UNIQUE INDEX":
+            assert shared.error(f"CREATE {kind} {rest}").startswith("42P07")
+    assert shared.error("CREATE INDEX j ON a (absent)").startswith("42703")
+    shared.sql("CREATE INDEX IF NOT EXISTS i ON b (n)")
+    assert shared.sql("SELECT tablename FROM pg_indexes WHERE indexname = 'i'") == [("a",)]
+
+
+def test_a_plain_numeric_refuses_to_round(shared: Tenant) -> None:
+    shared.sql(
+        "CREATE TABLE exact (x numeric, fine numeric(38, 30))",
+        "INSERT INTO exact (x) VALUES ('10e-21'), (1.5000000000000000000000000)",
+        "INSERT INTO exact (fine) VALUES (0.1234567890123456789012345678901)",
+        "INSERT INTO exact (x) SELECT id / 7.0 / 3 FROM orders",
+        "INSERT INTO exact (x) SELECT avg(id * 1.25) / 7 * 1.19 FROM orders",
+        "INSERT INTO exact (x) SELECT id::float8 / 7000000 FROM orders",
+    )
+    for change in (
+        "INSERT INTO exact (x) VALUES (0.123456789012345678901)",
+        "INSERT INTO exact (x) VALUES ('10e-22')",
+        "UPDATE exact SET x = fine",
+    ):
+        assert "stores 20 decimal places" in shared.error(change)
 
 
 def test_a_silver_column_takes_the_type_of_a_pack(shared: Tenant) -> None:

@@ -10,9 +10,8 @@ def test_reads_and_writes_agree_beside_another_writer(ours: Tenant) -> None:
     ours.sql("CREATE TABLE inbox (id serial, n int)")
     add = "INSERT INTO inbox (n) SELECT 0"
     with ours.connect() as mover:
-        # Nothing that the transaction has read changes, so its first write sees the new row.
-        mover.execute("BEGIN; SELECT * FROM orders")
         ours.sql(add)
+        mover.execute("BEGIN ISOLATION LEVEL REPEATABLE READ")
         assert mover.execute("CREATE TABLE handled AS SELECT id FROM inbox").rowcount == 1
         ours.sql(add)
         assert mover.execute("DELETE FROM inbox").rowcount == 1

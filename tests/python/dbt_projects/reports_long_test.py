@@ -1,95 +1,35 @@
-"""When statements report errors and notices, and what they copy to a seed."""
+"""When statements report errors, and what they copy to a seed."""
 
 from concurrent.futures import ThreadPoolExecutor
 
 import psycopg
-import pyarrow as pa
 import pytest
-from flightwire import Raw, command, message
-from pyarrow import flight
 
 from dbt_projects.project import Tenant
 
-NOTICES = {
-    "INSERT INTO t (x) VALUES (0.123456789012345678901)": "t.x was rounded",
-    "INSERT INTO t (x) VALUES ('10e-22')": "t.x was rounded",
-    "INSERT INTO t (x) VALUES ('10e-21'), (1.5000000000000000000000000)": "",
-    "INSERT INTO t (fine) VALUES (0.1234567890123456789012345678901)": "",
-    "UPDATE t SET x = fine": "t.x was rounded",
-    "SELECT 1 FROM orders WHERE 1.0 / (id - 1) > 0": "divisor is zero",
-    "SELECT 1.0 / id FROM orders WHERE 1.0 / nullif(id - 1, 0) > id / 2.0": "",
-    "SELECT status FROM orders GROUP BY 1 HAVING avg(id) > 1": "",
-    "SELECT 1 FROM orders a WHERE id < (SELECT avg(id) FROM orders WHERE status = a.status)": "",
-    "SELECT 1 FROM orders WHERE id / 0.0 > 1": "divisor is zero",
-    "SELECT 1 FROM orders WHERE id::float8 / (1 - 1) > 1": "divisor is zero",
-    "SELECT 1 FROM t WHERE x / fine > 1": "divisor is zero",
-    "SELECT now() AT TIME ZONE '+02:00'": "Greenwich",
-    "SET TIME ZONE '+02:00'": "Greenwich",
-    "SELECT now()::date, now() AT TIME ZONE 'UTC-2', now() AT TIME ZONE '+00:00'": "",
-}
 
-
-def test_rounding_and_ambiguous_expressions_give_notices(ours: Tenant) -> None:
-    notices: list[str] = []
-    with ours.connect() as connection:
-        connection.add_notice_handler(lambda notice: notices.append(notice.message_primary))
-        connection.execute("CREATE TABLE t (x numeric, fine numeric(38, 30))")
-        for sql, phrase in NOTICES.items():
-            connection.execute(sql)
-            assert [phrase in text for text in notices] == [True] * bool(phrase), sql
-            notices.clear()
-        with connection.cursor().copy("COPY t (x) FROM STDIN") as copy:
-            copy.write("1e-25\n")
-        assert "t.x was rounded" in notices[0]
-
-
-def test_flight_reports_an_ambiguous_time_zone(ours: Tenant) -> None:
-    for zone in ("+02:00", "2", "Europe/Berlin"):
-        for words in ([f"SET TIME ZONE '{zone}'"], ["--set", f"timezone={zone}", "SELECT 1"]):
-            assert ours.node.cli("sql", *words).stderr.count("Greenwich") == (zone == "+02:00")
-
-
-def test_the_next_query_has_the_notice_of_an_update_or_action(ours: Tenant) -> None:
-    raw = Raw(ours.node.addresses()["flight"], ours.token)
-
-    def update(zone: str) -> None:
-        request = command("CommandStatementUpdate", f1=f"SET TIME ZONE '{zone}'")
-        descriptor = flight.FlightDescriptor.for_command(request)
-        raw.client.do_put(descriptor, pa.schema([]), raw.options)[0].close()
-
-    def action(zone: str) -> None:
-        raw.action("SetSessionOptions", message(f1=message(f1="timezone", f2=message(f1=zone))))
-
-    def notices() -> list[int]:
-        info = raw.info("CommandStatementQuery", f1="SELECT 1")
-        (chunk,) = raw.client.do_get(info.endpoints[0].ticket, raw.options)
-        return [bytes(part.app_metadata).count(b"Greenwich") for part in (info, chunk)]
-
-    for change in (update, action):
-        for zone, count in (("+02:00", 1), ("Europe/Berlin", 0)):
-            change(zone)
-            change(zone)
-            assert (notices(), notices()) == ([count, count], [0, 0])
-
-
-@pytest.mark.parametrize("compatibility", ["off", "on"])
-def test_invalid_rows_fail_the_commit_by_default(ours: Tenant, compatibility: str) -> None:
-    ours.sql("CREATE TABLE t (n int PRIMARY KEY)")
-    for sql, table, state in [
-        ("CREATE TABLE u AS SELECT 1 / (id - 2) AS n FROM orders", "u", "22012"),
-        ("INSERT INTO t SELECT 1 / (id - 2) FROM orders", "t", "22012"),
-        ("INSERT INTO t VALUES (1), (1)", "t", "23505"),
+def test_invalid_rows_fail_their_statement(ours: Tenant) -> None:
+    ours.sql(
+        "CREATE TABLE parent (n int PRIMARY KEY); INSERT INTO parent VALUES (1)",
+        "CREATE TABLE t (n int PRIMARY KEY CHECK (n > 0) REFERENCES parent)",
+    )
+    for sql, state in [
+        ("CREATE TABLE u AS SELECT 1 / (id - 2) AS n FROM orders", "22012"),
+        ("CREATE TABLE seed (n int UNIQUE); INSERT INTO seed VALUES (1), (1)", "23505"),
+        ("INSERT INTO t SELECT 1 / (id - 2) FROM orders", "22012"),
+        ("INSERT INTO t VALUES (1), (1)", "23505"),
+        ("INSERT INTO t VALUES (NULL)", "23502"),
+        ("INSERT INTO t VALUES (0)", "23514"),
+        ("INSERT INTO t VALUES (2)", "23503"),
+        ("INSERT INTO t VALUES ('two')", "22P02"),
     ]:
-        with ours.connect() as connection:
-            connection.execute(f"SET postgres_compatibility = {compatibility}")
-            connection.execute(f"BEGIN; {sql}; CREATE TABLE w AS SELECT * FROM {table}")
-            with pytest.raises(psycopg.Error) as raised:
-                connection.execute("COMMIT")
-            assert raised.value.sqlstate == state
-            connection.execute(f"BEGIN; SAVEPOINT s; {sql}; ROLLBACK TO s; COMMIT")
-        assert ours.error("BEGIN", sql, f"SELECT count(*) FROM {table}").startswith(state)
-        assert ours.error("SET defer_write_errors = off", "BEGIN", sql).startswith(state)
+        with ours.connect() as connection, connection.transaction():
+            connection.execute("INSERT INTO parent SELECT max(n) + 10 FROM parent")
+            with pytest.raises(psycopg.Error) as raised, connection.transaction():
+                connection.execute(sql)
+            assert raised.value.sqlstate == state, sql
     assert ours.sql("TABLE t") == []
+    assert ours.sql("SELECT count(*) FROM parent") == [(9,)]
 
 
 def test_a_needed_subquery_reports_its_own_error(ours: Tenant) -> None:

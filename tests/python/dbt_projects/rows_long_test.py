@@ -153,7 +153,7 @@ def test_masks_follow_returned_values(ours: Tenant, change: str) -> None:
         "GRANT SELECT ON kept, t TO PUBLIC",
     )
     assert viewer.sql("SELECT id, v, ctid IS NULL FROM kept") == [(1, None, False)]
-    assert viewer.error("DELETE FROM t RETURNING v")[:5] in ("25006", "42501")
+    assert viewer.error("DELETE FROM t RETURNING v").startswith("42501")
 
 
 def test_an_erasure_repeats_a_query_in_its_zone(ours: Tenant) -> None:

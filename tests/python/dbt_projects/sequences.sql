@@ -165,3 +165,21 @@ CREATE TABLE u (LIKE t INCLUDING IDENTITY); INSERT INTO u (n) VALUES (1)
 TRUNCATE t RESTART IDENTITY; INSERT INTO t (n) VALUES (1)
 SELECT * FROM t UNION ALL SELECT * FROM u
 CREATE TABLE bad (a text GENERATED ALWAYS AS IDENTITY)
+
+-- each row reads its own value
+CREATE SEQUENCE s; CREATE TABLE t (a int8, b int8)
+SELECT nextval('s'), currval('s'), lastval() FROM generate_series(1, 3)
+SELECT currval('s'), nextval('s') FROM silver.orders
+SELECT CASE WHEN n % 2 = 0 THEN nextval('s') END AS a, currval('s') AS b FROM generate_series(1, 4) n
+SELECT a, currval('s') FROM (SELECT nextval('s') AS a FROM unnest(ARRAY[1, 2, 3])) AS q
+SELECT setval('s', n * 100), currval('s') FROM generate_series(1, 3) n
+INSERT INTO t SELECT nextval('s'), currval('s') FROM silver.orders
+INSERT INTO t VALUES (nextval('s'), currval('s')), (nextval('s'), lastval())
+SELECT * FROM t
+UPDATE t SET a = nextval('s'), b = currval('s')
+SELECT count(DISTINCT a), bool_and(a = b) FROM t
+CREATE TABLE node (id serial, root int8 DEFAULT currval('node_id_seq'), n int)
+INSERT INTO node (n) VALUES (1), (2)
+INSERT INTO node (n) SELECT n FROM generate_series(3, 5) n
+INSERT INTO node (root, n) VALUES (-currval('node_id_seq'), 6), (lastval(), 7)
+SELECT * FROM node

@@ -28,7 +28,6 @@ def outcome(connection: psycopg.Connection, sql: str) -> object:
 @pytest.mark.parametrize("name", SCENARIOS)
 def test_each_statement_has_postgresqls_effect(ours: Tenant, theirs: Database, name: str) -> None:
     with ours.connect() as mine, theirs.connect() as reference:
-        mine.execute("SET postgres_compatibility = on")
         both = [(sql, outcome(mine, sql), outcome(reference, sql)) for sql in SCENARIOS[name]]
     assert [f"{sql}: {got} != {wanted}"[:400] for sql, got, wanted in both if got != wanted] == []
 
@@ -73,23 +72,16 @@ def test_an_erasure_neither_takes_values_nor_misses_numbered_rows(ours: Tenant) 
     assert ours.sql("SELECT nextval('s') AS a, nextval('t_a_seq') AS b") == [(3, 3)]
 
 
-def test_values_continue_after_an_upgrade_a_restore_and_an_undelete(tmp_path: Path) -> None:
+def test_values_continue_after_a_restore_and_an_undelete(tmp_path: Path) -> None:
     def insert() -> None:
         ours.sql("INSERT INTO t (n) VALUES (0)")
 
-    node = Server(tmp_path)
-    node.env = {"LAKEWRIGHT_CATALOG_LEVEL": "21"}
-    with node:
+    with Server(tmp_path) as node:
         ours = Tenant(node)
         ours.sql("CREATE TABLE t (id serial PRIMARY KEY, n int)")
         insert()
-        assert "newer lakewright" in ours.error("CREATE SEQUENCE s")
-        node.kill()
-        node.env = {}
-        node.start()
         node.back_up()
         assert ours.sql("SELECT nextval('t_id_seq')") == [(2,)]
-        # Both transactions convert the column.
         with ours.connect() as late:
             late.execute("BEGIN; INSERT INTO t (n) VALUES (0)")
             insert()

@@ -7,7 +7,7 @@ import psycopg
 import pyarrow as pa
 import pytest
 from cluster import Cluster
-from lake import Node, wait_until
+from lake import wait_until
 from transactions.server import Server
 
 from dbt_projects.project import Database, Tenant
@@ -240,16 +240,6 @@ def test_a_crashed_commit_leaves_no_rows_in_a_seed(tmp_path: Path) -> None:
         with node.connect() as flight, flight.cursor() as cursor:
             cursor.adbc_ingest(seed, pa.table({"a": ["4"]}), mode="append")
         assert ours.sql("INSERT INTO u VALUES (5)", query)[3:] == [(4,), (5,)]
-
-
-def test_writes_need_the_upgrade(tmp_path: Path) -> None:
-    node = Node(tmp_path)
-    node.env = {"LAKEWRIGHT_CATALOG_LEVEL": "14"}
-    node.start()
-    try:
-        assert "newer lakewright" in Tenant(node).error("CREATE TABLE t AS SELECT 1")
-    finally:
-        node.kill()
 
 
 def test_tables_are_built_through_all_nodes_at_once(tmp_path: Path) -> None:

@@ -95,7 +95,7 @@ def test_an_abandoned_cursor_does_not_prevent_shutdown(
 
 
 def test_an_isolated_node_serves_only_with_an_operators_consent(tmp_path: Path) -> None:
-    with closing(Cluster(tmp_path, 2, ["cluster.leaderless_timeout=5s"], faulty=True)) as cluster:
+    with closing(Cluster(tmp_path, 2, faulty=True)) as cluster:
         leader, node = cluster.start().nodes
         node.token = leader.tenant("acme")
         leader.cli("cluster", "drain", "2")
@@ -106,10 +106,10 @@ def test_an_isolated_node_serves_only_with_an_operators_consent(tmp_path: Path) 
             cluster.proxy.tell("cut *")
             leader.cli("tenant", "suspend", "acme")
             expect_state(node, "no leader")
-            with pytest.raises(psycopg.Error, match="leaderless_timeout"):
+            with pytest.raises(psycopg.Error, match="serve-without-leader"):
                 earlier.execute("SELECT 1")
-        assert "leaderless_timeout" in str(rejection(node))
-        with pytest.raises(Exception, match="leaderless_timeout"):
+        assert "serve-without-leader" in str(rejection(node))
+        with pytest.raises(Exception, match="serve-without-leader"):
             node.sql("SELECT 1")
         assert get(node, "admin", "/iceberg/v1/config", node.token)[0] == 503
 
@@ -118,7 +118,7 @@ def test_an_isolated_node_serves_only_with_an_operators_consent(tmp_path: Path) 
         expect_state(node, "ready")
         assert node.sql("SELECT 1") == [(1,)]
         node.cli(*lift, "--for", "0s")
-        assert "leaderless_timeout" in str(rejection(node))
+        assert "serve-without-leader" in str(rejection(node))
 
         cluster.proxy.tell("heal *")
         wait_until("it learns of the suspension", lambda: "suspended" in str(rejection(node)), 60)

@@ -36,7 +36,7 @@ def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
 @pytest.fixture(scope="package")
 def reference() -> Iterator[dict[str, Any]]:
     """The connection parameters of the PostgreSQL server."""
-    with postgres(default_transaction_isolation="repeatable read") as connect, connect() as c:
+    with postgres() as connect, connect() as c:
         c.execute(
             "CREATE TABLE orders (id int8, name text, amount numeric, day date, at timestamptz)"
         )

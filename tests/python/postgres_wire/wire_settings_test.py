@@ -1,4 +1,4 @@
-"""Settings, the compatibility option, SCRAM and error positions."""
+"""Settings, SCRAM and error positions."""
 
 import re
 from typing import Any
@@ -58,7 +58,6 @@ def outcome(connection: Connection, sql: str) -> Any:
 
 @pytest.mark.parametrize("name", SCRIPTS)
 def test_script(ours: Connection, theirs: Connection, name: str) -> None:
-    ours.execute("SET postgres_compatibility = on")
     actual, expected = ([outcome(c, s) for s in SCRIPTS[name].split(";")] for c in (ours, theirs))
     assert actual == expected
 
@@ -113,18 +112,15 @@ def test_set_config_is_never_ignored(ours: Connection) -> None:
     assert outcome(ours, f"SELECT {read}, {change}") == [("off", "on")]
 
 
-def test_sessions_are_reported_as_read_only_without_the_option(node: Node) -> None:
+def test_a_reader_lacks_the_privilege_to_write(node: Node) -> None:
     node.cli("user", "create", "--email", "reader@acme.example", "--role", "analyst")
     token = node.json("token", "create", "--user", "reader@acme.example")["secret"]
-    for value, kind, state in ("off", "read-only", "25006"), ("on", "read-write", "42501"):
-        login = node.postgres(token, options=f"-c postgres_compatibility={value}")
-        with psycopg.connect(**login, target_session_attrs=kind) as c:
-            assert outcome(c, "SELECT pg_is_in_recovery()") == [(value == "off",)]
-            assert outcome(c, "CREATE VIEW never AS SELECT 1") == state
+    with psycopg.connect(**node.postgres(token), target_session_attrs="read-write") as c:
+        assert outcome(c, "SELECT pg_is_in_recovery()") == [(False,)]
+        assert outcome(c, "CREATE VIEW never AS SELECT 1") == "42501"
 
 
 def test_explain_options(ours: Connection) -> None:
-    ours.execute("SET postgres_compatibility = on")
     [(plans,)] = outcome(
         ours, "EXPLAIN (COSTS off, FORMAT JSON) SELECT id FROM postgres.silver.orders"
     )
@@ -148,34 +144,30 @@ def test_explain_lists_estimates_only_on_request(ours: Connection) -> None:
     assert outcome(ours, explain)[0][0] == "logical_plan"
 
 
-def test_tenant_default_and_outdated_snapshots(node: Node) -> None:
-    token, notices = node.tenant("initech"), []
-    count = "SELECT count(*), now() FROM tasks"
+def test_a_transaction_sees_later_loads_unless_it_asks_for_a_snapshot(node: Node) -> None:
+    token = node.tenant("initech")
+    count = "SELECT count(*) FROM tasks"
 
     def load(key: int) -> None:
         (path := node.dir / f"tasks-{key}.csv").write_text(f"id,page\n{key},home\n")
         node.cli("load", str(path), "--name", "tasks", token=token)
 
-    with psycopg.connect(**node.postgres(token), prepare_threshold=0) as before:
-        before.add_notice_handler(lambda notice: notices.append(notice.message_primary))
-        # This begins the transaction, but only a query takes its snapshot.
-        before.execute("SET jit = off")
+    login = node.postgres(token)
+    with psycopg.connect(**login) as plain, psycopg.connect(**login) as fixed:
+        # Only a query takes the snapshot.
+        fixed.execute("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ")
         load(1)
-        assert (outcome(before, "SELECT id FROM tasks"), notices) == ([(1,)], [])
-        node.cli("tenant", "update", "initech", "--postgres-compatibility", "on", token=token)
-        with psycopg.connect(**node.postgres(token)) as after:
-            after.execute("RESET ALL")
-            [(_, start)] = outcome(after, count)
-            load(2)
-            assert outcome(after, count) == [(2, start)]
-            assert outcome(after, "SELECT clock_timestamp() > now()") == [(True,)]
-        assert outcome(before, "SELECT id FROM tasks") == [(1,)]
-        assert ["silver.tasks has changed" in notice for notice in notices] == [True]
-    for login in node.postgres(), node.postgres(token, options="-c postgres_compatibility=off"):
-        with psycopg.connect(**login) as other:
-            assert outcome(other, "SHOW transaction_isolation") == [("repeatable read",)]
-    change = "tenant", "update", "acme", "--postgres-compatibility", "on"
-    assert node.cli(*change, token=token, check=False).returncode
+        assert outcome(plain, count) == outcome(fixed, count) == [(1,)]
+        load(2)
+        assert outcome(plain, count) == [(2,)]
+        assert outcome(fixed, count) == [(1,)]
+
+
+@pytest.mark.parametrize("name", ["postgres_compatibility", "defer_write_errors"])
+def test_a_removed_option_is_unknown(node: Node, ours: Connection, name: str) -> None:
+    assert outcome(ours, f"SET {name} = on") == "42704"
+    with pytest.raises(psycopg.OperationalError, match="unknown session option"):
+        psycopg.connect(**node.postgres(options=f"-c {name}=on"))
 
 
 def test_scram(node: Node, ours: Connection) -> None:

@@ -1,4 +1,4 @@
-"""Expressions and parameters have PostgreSQL's types, and results keep their default types."""
+"""Expressions, parameters and results have PostgreSQL's types."""
 
 import re
 from decimal import Decimal
@@ -15,43 +15,42 @@ ROWS = """(
         id::float8 + 0.5 AS float, row_number() OVER (ORDER BY id) - 1 AS place
     FROM orders
 ) AS o"""
-# Each expression with its default type, on which released programs depend.
-SCALARS = {
-    "CASE WHEN id > 1 THEN 1 ELSE 0 END": "int8",
-    "3000000000": "int8",
-    "id * 0.1": "float8",
-    "price * 0.19": "numeric(15,4)",
-    "price / 7": "numeric(16,6)",
-    "price / id / 7": "float8",
-    "round(90000 * (price / 1300), 2)": "numeric(37,2)",
-    "coalesce(price, 0.0)": "numeric(30,15)",
-    "id::numeric": "numeric(38,10)",
-    "power(1.5, id)": "float8",
-    "round(id)": "float8",
-    "float * price": "float8",
-    "round(float)": "float8",
-    "float::int": "int4",
-    "extract(year FROM day)": "int4",
-    "ceil(extract(day FROM day) / 7)": "float8",
-    "extract(epoch FROM at) / 7": "float8",
-    "date_part('year', day)": "int4",
-    "day - date '2026-01-01'": "int8",
-    "place": "numeric(21,0)",
-    "place / 2": "int8",
-    "lag(place) OVER (ORDER BY id) / 2": "int8",
-    "ARRAY[id * 0.1, 2]": "float8[]",
-    "(id * 2.50)::text": "text",
-    "fine * fine * fine": "numeric(38,20)",
-    "extract(day FROM day) / 8": "float8",
-}
-AGGREGATES = {
-    "sum(id)": "int8",
-    "sum(id) / 4": "float8",
-    "sum(id::int) / 4": "float8",
-    "avg(id * id)": "float8",
-    "avg(price / 7)": "numeric(20,10)",
-    "count(*) * 100.0 / 7": "float8",
-}
+SCALARS = [
+    "CASE WHEN id > 1 THEN 1 ELSE 0 END",
+    "3000000000",
+    "id * 0.1",
+    "price * 0.19",
+    "price / 7",
+    "price / id / 7",
+    "round(90000 * (price / 1300), 2)",
+    "coalesce(price, 0.0)",
+    "id::numeric",
+    "power(1.5, id)",
+    "round(id)",
+    "float * price",
+    "round(float)",
+    "float::int",
+    "extract(year FROM day)",
+    "ceil(extract(day FROM day) / 7)",
+    "extract(epoch FROM at) / 7",
+    "date_part('year', day)",
+    "day - date '2026-01-01'",
+    "place",
+    "place / 2",
+    "lag(place) OVER (ORDER BY id) / 2",
+    "ARRAY[id * 0.1, 2]",
+    "(id * 2.50)::text",
+    "fine * fine * fine",
+    "extract(day FROM day) / 8",
+]
+AGGREGATES = [
+    "sum(id)",
+    "sum(id) / 4",
+    "sum(id::int) / 4",
+    "avg(id * id)",
+    "avg(price / 7)",
+    "count(*) * 100.0 / 7",
+]
 
 
 def result(connection: Connection, sql: str, *values: object) -> tuple[list[str], list[Any]]:
@@ -63,42 +62,28 @@ def unconstrained(names: list[str]) -> list[str]:
     return [re.sub(r"\(.*\)", "", name) for name in names]
 
 
-def as_float(value: object) -> object:
-    if isinstance(value, list):
-        return list(map(as_float, value))
-    return round(float(value), 6) if isinstance(value, Decimal | float) else value
-
-
 @pytest.mark.parametrize(("cases", "order"), [(SCALARS, "ORDER BY o.id"), (AGGREGATES, "")])
-def test_result_types(
-    ours: Connection, theirs: Connection, cases: dict[str, str], order: str
-) -> None:
+def test_result_types(ours: Connection, theirs: Connection, cases: list[str], order: str) -> None:
     columns = ", ".join(f"{expression} AS c{at}" for at, expression in enumerate(cases))
     sql = f"SELECT {columns} FROM {ROWS} {order}"
     expected_types, expected = result(theirs, sql)
     names, rows = result(ours, sql)
-    assert dict(zip(cases, names, strict=True)) == cases
-    assert [as_float(list(row)) for row in rows] == [as_float(list(row)) for row in expected]
-    ours.execute("SET postgres_compatibility = on")
-    names, rows = result(ours, sql)
     assert (unconstrained(names), rows) == (unconstrained(expected_types), expected)
 
 
-def test_the_option_disables_extensions(ours: Connection, theirs: Connection) -> None:
+def test_subscripts_and_offsets_have_postgresqls_meaning(
+    ours: Connection, theirs: Connection
+) -> None:
     sql = "SELECT (ARRAY[5, 6])[-id], at AT TIME ZONE '+03:00' FROM orders ORDER BY id"
-    assert result(ours, sql)[1][0][0] == 6
-    ours.execute("SET postgres_compatibility = on")
     assert result(ours, sql) == result(theirs, sql)
 
 
 def test_a_real_has_single_precision(ours: Connection, theirs: Connection) -> None:
-    ours.execute("SET postgres_compatibility = on")
     sql = "SELECT w = 0.1, w = '0.1', w * 2, w * '3' FROM (SELECT 0.1::real AS w) AS t"
     assert result(ours, sql) == result(theirs, sql)
 
 
 def test_parameter_types(ours: Connection, theirs: Connection) -> None:
-    ours.execute("SET postgres_compatibility = on")
     sql = b"""
         SELECT coalesce($1, day), round(avg(amount), $2) FROM orders WHERE id * 0.5 > $3
         GROUP BY day HAVING count(*) > $4 AND sum(id) < $5 AND max(length(name)) > $6 LIMIT $7
@@ -113,7 +98,6 @@ def test_parameter_types(ours: Connection, theirs: Connection) -> None:
 
 
 def test_a_result_type_does_not_depend_on_a_parameters_value(ours: Connection) -> None:
-    ours.execute("SET postgres_compatibility = on")
     ours.execute("PREPARE widths (bigint, int) AS SELECT $1 + 1 AS a, $2 + 1 AS b")
     for values in ["1, 1", "5000000000, -1", "-1, NULL", "NULL, 0"]:
         assert result(ours, f"EXECUTE widths ({values})")[0] == ["int8", "int4"]
@@ -127,7 +111,6 @@ def test_a_statement_with_parameters_keeps_the_scales(ours: Connection) -> None:
 
 
 def test_a_view_returns_the_types_that_the_catalog_lists(node: Node, ours: Connection) -> None:
-    ours.execute("SET postgres_compatibility = on")
     node.cli("sql", "CREATE VIEW tenths AS SELECT id * 0.1 AS tenth, 1 AS one FROM orders")
     try:
         assert result(ours, "SELECT *, tenth * 3 FROM tenths WHERE tenth * 3 = 0.3")[1] == [
@@ -151,10 +134,8 @@ def test_a_remainder_of_an_inexact_power_is_an_error(ours: Connection) -> None:
 
 
 @pytest.mark.parametrize("dividend", ["1.5", "1.5::float8"])
-def test_the_option_rejects_a_zero_divisor_in_a_condition(ours: Connection, dividend: str) -> None:
+def test_a_zero_divisor_in_a_condition_is_an_error(ours: Connection, dividend: str) -> None:
     sql = f"SELECT id FROM orders WHERE {{}} AND {dividend} / (id - 1) > 1"
-    assert result(ours, sql.format("id > 0"))[1] == [(2,)]
-    ours.execute("SET postgres_compatibility = on")
     assert result(ours, sql.format("id > 1"))[1] == [(2,)]
     with pytest.raises(psycopg.DataError, match="division by zero"):
         ours.execute(sql.format("id > 0"))

@@ -20,11 +20,10 @@ from routing.clients import (
     CHANGES,
     DAY,
     ENDLESS,
+    NEW_SESSION,
     TOKYO,
     adbc,
     append,
-    proxied,
-    stream_metadata,
     update,
     value,
     with_cookies,
@@ -62,80 +61,16 @@ def test_options_stay_with_their_client(front: Node, cookies: bool) -> None:
 
 
 @pytest.mark.parametrize("change", CHANGES)
-def test_a_first_call_sets_an_option_or_its_loss_is_reported(front: Node, change: str) -> None:
-    token = front.tenant(f"first-{change}")
-    keeper, plain = with_cookies(front, token, Cookies()), Calls(front, token)
+def test_a_first_call_sets_an_option_or_is_refused(front: Node, change: str) -> None:
+    jar = Cookies()
+    jar.kept = dict(NEW_SESSION)
+    keeper = with_cookies(front, front.token, jar)
+    plain = Calls(front, front.token)
     CHANGES[change](keeper)
-    assert [(keeper.query(DAY), plain.query(DAY)) for _ in range(3)] == [([1], [31])] * 3
-    with pytest.raises(pa.ArrowInvalid, match="an earlier call is lost"):
-        CHANGES[change](plain)
-        plain.query(DAY)
-    for _ in range(3):
-        info = plain.info("CommandStatementQuery", f1=DAY)
-        assert "does not apply to this query" in stream_metadata(plain, info)
-
-
-@pytest.mark.parametrize("change", CHANGES)
-def test_a_proxy_with_affinity_keeps_the_options_of_a_client_without_cookies(
-    cluster: BalancedCluster, change: str
-) -> None:
-    token = cluster.front.tenant(f"sticky-{change}")
-    here, there = cluster.nodes[:2]
-    calls, neighbour = proxied(Calls(here, token), 1), proxied(Calls(here, token), 2)
-    neighbour.client = calls.client
-    moved = proxied(Calls(there, token), 1)
-    assert moved.query(DAY) == [31]
-    CHANGES[change](calls)
-    assert [(calls.query(DAY), neighbour.query(DAY)) for _ in range(3)] == [([1], [31])] * 3
-    assert proxied(Calls(there, token), 2).query(DAY) == [31]
-    # Once the client has reached another node, neither node applies the option.
-    for client in moved, calls:
-        with pytest.raises(pa.ArrowInvalid, match="an earlier call is lost"):
-            client.query(DAY)
-    assert (moved.query(DAY), calls.query(DAY)) == ([31], [31])
-
-
-def test_a_ticket_from_another_node_does_not_drop_an_option(cluster: BalancedCluster) -> None:
-    token = cluster.front.tenant("alternating")
-    here, there = (proxied(Calls(node, token), 1) for node in cluster.nodes[:2])
-    here.update(TOKYO)
-    assert here.query(DAY) == [1]
-    with pytest.raises(pa.ArrowInvalid, match="an earlier call is lost"):
-        here.fetch(there.info("CommandStatementQuery", f1=DAY))
-    assert (here.query(DAY), there.query(DAY)) == ([31], [31])
-
-
-def test_a_reset_on_another_node_ends_an_option(cluster: BalancedCluster) -> None:
-    token = cluster.front.tenant("resetting")
-    here, there = (proxied(Calls(node, token), 1) for node in cluster.nodes[:2])
-    here.update(TOKYO)
-    there.update("RESET timezone")
-    assert here.query(DAY) == [31]
-
-
-def test_a_node_that_was_unreachable_reports_a_lost_option(cluster: BalancedCluster) -> None:
-    one, other = (node for node in cluster.nodes if node is not cluster.leader())
-    token = cluster.front.token
-    cluster.proxy.tell(f"cut {one.id}-{other.id}")
-    try:
-        proxied(Calls(one, token), 77).update(TOKYO)
-    finally:
-        cluster.proxy.tell("heal *")
-        cluster.lag(cluster.lag_ms)
-    calls = proxied(Calls(other, token), 77)
-    assert "does not apply" in stream_metadata(calls, calls.info("CommandStatementQuery", f1=DAY))
-    with pytest.raises(pa.ArrowInvalid, match="writing after SET or BEGIN"):
-        calls.update("CREATE TABLE refused (n int)")
-
-
-def test_a_write_never_leaves_its_block_silently(front: Node) -> None:
-    calls = Calls(front, front.tenant("blocked"))
-    calls.update("CREATE TABLE log (id int)")
-    calls.update("BEGIN")
     for _ in range(3):
         with pytest.raises(pa.ArrowInvalid, match="unless its client returns cookies"):
-            calls.update("INSERT INTO log VALUES (1)")
-    assert calls.query("TABLE log") == []
+            CHANGES[change](plain)
+    assert [(keeper.query(DAY), plain.query(DAY)) for _ in range(3)] == [([1], [31])] * 3
 
 
 def test_a_password_login_keeps_its_session(front: Node) -> None:

@@ -14,6 +14,7 @@ TOKYO = "SET timezone = 'Asia/Tokyo'"
 DAY = "SELECT extract(day FROM timestamptz '2026-03-31 20:00:00Z')::int AS day"
 ENDLESS = "SELECT sum(n % 7) FROM generate_series(1, 10000000000) t(n)"
 ZONE = message(f1=message(f1="timezone", f2=message(f1="Asia/Tokyo")))
+NEW_SESSION = {"lakewright_session": "new"}
 # The calls with which a client can set an option.
 CHANGES = {
     "query": lambda calls: calls.query(TOKYO),
@@ -49,12 +50,6 @@ def update(connection: flight.Connection, sql: str) -> None:
         cursor.adbc_statement.execute_update()
 
 
-def stream_metadata(calls: Calls, info: pyarrow.flight.FlightInfo) -> str:
-    """Fetches a result and returns what accompanies it, which includes the passport."""
-    stream = calls.client.do_get(info.endpoints[0].ticket, calls.options)
-    return str([stream.schema.metadata, *(bytes(chunk.app_metadata or b"") for chunk in stream)])
-
-
 def with_cookies(node: Node, token: str, jar: Cookies) -> Calls:
     calls = Calls(node, token)
     address = "grpc://" + node.addresses()["flight"]
@@ -68,5 +63,5 @@ def sending(calls: Calls, name: str, text: str) -> Calls:
     return calls
 
 
-def proxied(calls: Calls, client: int = 7) -> Calls:
-    return sending(calls, "x-forwarded-for", f"192.0.2.{client}")
+def proxied(calls: Calls) -> Calls:
+    return sending(calls, "x-forwarded-for", "192.0.2.7")

@@ -71,6 +71,7 @@ def test_a_change_that_its_node_cannot_record_is_reported(tmp_path: Path) -> Non
         leader, node = cluster.start().nodes
         with adbc(node, leader.tenant("acme")) as connection:
             value(connection, "SET timezone = 'Europe/Lisbon'")
+            node.cli("cluster", "serve-without-leader", "--data-dir", str(node.data))
             cluster.proxy.tell("cut *")
             with pytest.raises(flight.Error, match="run a query to save it"):
                 update(connection, TOKYO)

@@ -7,18 +7,18 @@ import pyarrow as pa
 import pytest
 from flightwire import Cookies, command
 from lake import Node
-from listeners.clients import Calls, rows
+from listeners.clients import COMMIT, Calls, rows
 from pyarrow.flight import FlightDescriptor
 
 from routing.clients import (
     CHANGES,
     DAY,
+    NEW_SESSION,
     TOKYO,
     adbc,
     append,
     proxied,
     sending,
-    stream_metadata,
     update,
     value,
     with_cookies,
@@ -33,63 +33,42 @@ def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
 
 
 @pytest.mark.parametrize("change", CHANGES)
-def test_a_client_without_cookies_has_a_session_on_its_proxys_connection(
-    node: Node, change: str
-) -> None:
-    calls, other = proxied(Calls(node, node.token), 1), proxied(Calls(node, node.token), 2)
-    other.client = calls.client
-    CHANGES[change](calls)
-    assert (other.query(DAY), calls.query(DAY), calls.query(DAY)) == ([31], [1], [1])
-    calls.update(f"CREATE VIEW by_{change} AS SELECT 1 AS n")
-    for sql in "CREATE TABLE shared (n int)", "CREATE TEMP TABLE scratch (n int)":
+def test_a_client_without_a_session_cannot_change_one(node: Node, change: str) -> None:
+    calls = proxied(Calls(node, node.token))
+    with pytest.raises(pa.ArrowInvalid, match="lakewright_session=new"):
+        CHANGES[change](calls)
+    for sql in "BEGIN", "CREATE TEMP TABLE scratch (n int)":
         with pytest.raises(pa.ArrowInvalid, match="unless its client returns cookies"):
             calls.update(sql)
-    # The same program, on a connection of its own.
-    assert proxied(Calls(node, node.token), 1).query(DAY) == [31]
-
-
-def test_an_option_that_a_proxy_loses_is_reported(node: Node) -> None:
-    def call() -> Calls:
-        """Opens a connection for each call, as nginx does."""
-        return proxied(Calls(node, node.token), 3)
-
-    call().update(TOKYO)
-    assert proxied(Calls(node, node.token), 4).query(DAY) == [31]
-    info = call().info("CommandStatementQuery", f1=DAY)
-    with pytest.raises(pa.ArrowInvalid, match="an earlier call is lost"):
-        call().fetch(info)
-    assert "does not apply to this query" in stream_metadata(call(), info)
-
-
-def test_an_option_that_ends_with_the_proxys_connection_is_reported(node: Node) -> None:
-    calls = proxied(Calls(node, node.token), 9)
-    calls.update(TOKYO)
-    assert calls.query(DAY) == [1]
-    calls.client.close()
-    later = proxied(Calls(node, node.token), 9)
-    for _ in range(3):
-        info = later.info("CommandStatementQuery", f1=DAY)
-        assert "does not apply to this query" in stream_metadata(later, info)
+    assert calls.query(DAY) == [31]
+    calls.update(f"CREATE TABLE by_{change} (n int)")
+    transaction = calls.begin()
+    calls.update(f"INSERT INTO by_{change} VALUES (1)", transaction)
+    calls.end(transaction, COMMIT)
+    assert calls.query(f"TABLE by_{change}") == [1]
 
 
 @pytest.mark.parametrize("change", CHANGES)
 def test_a_first_call_changes_only_its_own_session(node: Node, change: str) -> None:
     jar = Cookies()
-    calls = proxied(with_cookies(node, node.token, jar), 5)
+    calls = proxied(with_cookies(node, node.token, jar))
     # Three clients with one token and address share the connection.
-    tokyo, plain, narrow = {}, {}, {}
+    tokyo = dict(NEW_SESSION)
+    narrow = dict(NEW_SESSION)
     jar.kept = tokyo
     CHANGES[change](calls)
     jar.kept = narrow
     calls.update("SET statement_timeout = '7min'")
     days = []
-    for jar.kept in plain, narrow, tokyo, {}:
+    for jar.kept in {}, narrow, tokyo:
         days += calls.query(DAY)
-    assert days == [31, 31, 1, 31]
+    assert days == [31, 31, 1]
 
 
-def test_a_first_call_can_begin_a_block(node: Node) -> None:
-    calls = proxied(with_cookies(node, node.token, Cookies()), 6)
+def test_a_refused_call_can_be_repeated_with_its_cookie(node: Node) -> None:
+    calls = proxied(with_cookies(node, node.token, Cookies()))
+    with pytest.raises(pa.ArrowInvalid, match="repeat the call"):
+        calls.update("BEGIN")
     calls.update("BEGIN")
     calls.update("CREATE TABLE undone (n int)")
     calls.update("ROLLBACK")
@@ -99,7 +78,8 @@ def test_a_first_call_can_begin_a_block(node: Node) -> None:
 
 def test_an_old_cookie_restores_only_the_options_of_a_closed_session(node: Node) -> None:
     jar = Cookies()
-    calls = proxied(with_cookies(node, node.token, jar), 8)
+    calls = proxied(with_cookies(node, node.token, jar))
+    jar.kept = dict(NEW_SESSION)
     calls.update(TOKYO)
     old = dict(jar.kept)
     calls.sql("CREATE TEMP TABLE secret AS SELECT 1 AS n")
@@ -145,24 +125,6 @@ def test_a_read_only_call_changes_nothing(node: Node) -> None:
         writer.write_table(table)
         writer.close()
     assert calls.query("SELECT 1") == [1]
-
-
-def test_an_option_that_a_restart_loses_is_reported(node: Node) -> None:
-    Calls(node, node.token).update("CREATE TABLE zoned (at timestamptz)")
-    proxied(Calls(node, node.token), 10).update(TOKYO)
-    baker = proxied(with_cookies(node, node.token, Cookies()), 11)
-    baker.update(TOKYO)
-    assert baker.query(DAY) == [1]
-    node.kill()
-    node.start()
-    for address, has_notice in (10, True), (11, False):
-        calls = proxied(Calls(node, node.token), address)
-        metadata = stream_metadata(calls, calls.info("CommandStatementQuery", f1=DAY))
-        assert ("does not apply to this query" in metadata) == has_notice
-    insert = "INSERT INTO zoned VALUES ('2026-04-01 05:00')"
-    with pytest.raises(pa.ArrowInvalid, match="writing after SET or BEGIN"):
-        proxied(Calls(node, node.token), 10).update(insert)
-    proxied(Calls(node, node.token), 11).update(insert)
 
 
 def test_a_session_is_restored_or_reported_after_a_restart(node: Node) -> None:

@@ -17,9 +17,6 @@ BehaviorFlagRendered._default_source = staticmethod(lambda: "dbt")
 @pytest.fixture(scope="class", autouse=True)
 def profile_settings(request: pytest.FixtureRequest) -> Iterator[None]:
     with pytest.MonkeyPatch.context() as patch:
-        if request.path.parent.name == "constraints":
-            # Contracts compare the types of results. The other suites run on default settings.
-            patch.setenv("PGOPTIONS", "-c postgres_compatibility=on")
         if request.path.parent.name == "hooks":
             # These tests expect the profile to name the user root, which is not an email address.
             connect = psycopg2.connect
