@@ -232,7 +232,7 @@ impl Execution<'_> {
         };
         let (mut holder, mut old) = (self.holder(&shown)?, candidates.unwrap_or(old));
         let all = match &change.action {
-            Action::Insert { source, conflict: None, .. } => {
+            Action::Insert { conflict: None, .. } => {
                 edit.returned = holder.take();
                 self.insert(&mut edit, &steps).boxed().await?;
                 Vec::new()
