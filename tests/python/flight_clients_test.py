@@ -119,8 +119,8 @@ def test_a_query_that_was_asked_before_is_answered_in_the_zone_of_now(connection
 def test_a_transaction_reads_one_snapshot(node, connection):
     count = "SELECT count(*) FROM customer"
     with connect(node) as each:
-        rows(connection, "BEGIN")
-        rows(each, "BEGIN ISOLATION LEVEL READ COMMITTED")
+        rows(connection, "BEGIN ISOLATION LEVEL REPEATABLE READ")
+        rows(each, "BEGIN")
         before = rows(connection, count)
         assert rows(each, count) == before
         add(node, "customers", "second", [{"id": "c2"}, {"id": "c3"}])

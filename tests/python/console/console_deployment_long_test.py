@@ -66,6 +66,6 @@ def test_any_node_serves_a_session_and_reports_failures(tmp_path: pathlib.Path) 
         assert "Draining" in client.post("/cluster/nodes/3", {"state": "draining"}, host).text
         client.post("/cluster/nodes/3", {"state": "active"}, host)
         cluster.ready(3)
-        for node, problem in ((third, "is not responding"), (second, "writes are unavailable")):
+        for node, problem in ((third, "is not responding"), (second, "cannot confirm")):
             node.kill()
             wait_until(problem, lambda p=problem: p in client.get("/", host).text, 120)

@@ -297,7 +297,7 @@ impl Prepared {
     pub(super) fn samples(&self, is_chosen: fn(&Parameter) -> bool) -> Vec<String> {
         let values = self.parameters.iter().zip(1..).map(|(p, number): (_, usize)| {
             if is_chosen(p) {
-                p.sized(sample(&p.of))
+                with_width(sample(&p.of), &p.of)
             } else {
                 format!("${number}")
             }
@@ -328,7 +328,8 @@ impl Prepared {
 
     /// Returns the statement with other sample values, if they could change a column's scale.
     pub(super) fn resampled(&self, columns: &[Column]) -> Result<Option<String>> {
-        let values: Vec<_> = self.parameters.iter().map(|p| p.sized(other_sample(&p.of))).collect();
+        let values: Vec<_> =
+            self.parameters.iter().map(|p| with_width(other_sample(&p.of), &p.of)).collect();
         let has_scale = columns.iter().any(|c| matches!(c.of, Type::NUMERIC | Type::NUMERIC_ARRAY));
         (has_scale && values != self.samples(|_| true))
             .then(|| self.template.fill(&values))

@@ -13,7 +13,7 @@ use lakewright_catalog::keyspace::{Connectors, Packs, Tables, Tenants};
 use lakewright_catalog::reads::lake::scopes::{source_scope, Feed};
 use lakewright_catalog::records::{Alert, Connector, OperationKind, Table, Tenant};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{boxed, quote, ConnectorId, Error, ErrorCode, Feature, Layer, TableId};
+use lakewright_proto::{boxed, quote, ConnectorId, Error, ErrorCode, Layer, TableId};
 use lakewright_server::auth::{authorize, Action};
 use lakewright_storage::pack::{Entity, FieldSource, FieldType, KeyOrigin, KeyRepair, Path};
 use tokio::sync::mpsc;
@@ -168,10 +168,7 @@ impl AdminService {
         let (services, last) = (self.services(), checked.get(&table.id).copied());
         let is_due =
             last.is_none_or(|last| last.rows != table.rows && last.at.elapsed() >= RECHECK);
-        if !is_due
-            || !services.is_home(table.tenant_id)
-            || !services.catalog.supports(Feature::KeyTypes)?
-        {
+        if !is_due || !services.is_home(table.tenant_id) {
             return Ok(());
         }
         // A check that fails is repeated after the same interval.
@@ -328,7 +325,6 @@ impl AdminService {
                 "only Silver tables have keys to repair",
             ));
         }
-        self.services().catalog.require(Feature::KeyTypes)?;
         let merged = request.into_inner().merge_scope;
         let ((sender, result), service) = (mpsc::channel(1), self.clone());
         self.services().work.spawn(async move {
