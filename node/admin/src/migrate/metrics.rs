@@ -1,16 +1,16 @@
-//! Rewrites the SQL in the metric files of a pack.
+//! Rewrites the SQL in the metric files of a pack, and reports the metrics that can fail.
 
 use std::sync::Arc;
 
-use datafusion::sql::sqlparser::ast::SelectItem;
 use lakewright_catalog::records::Tenant;
 use lakewright_proto::{invalid, Error};
 use lakewright_query::stored_text::Kind;
 use lakewright_query::LoadedPack;
+use lakewright_server::packs::BUILTIN;
 use serde_yaml_ng::Value;
 
 use super::operands::Rules;
-use super::text::{self, upgrade_query, Upgraded};
+use super::text::{self, upgrade_expression, Upgraded};
 use super::{alert, Stored};
 use crate::data::packs::settings::Files;
 use crate::service::AdminService;
@@ -29,6 +29,17 @@ struct Part<'a> {
     table: Option<String>,
     is_condition: bool,
     text: &'a mut String,
+}
+
+/// Reports the tenant's aggregates of joined rows, which counted a row once for each match.
+pub(super) async fn run(admin: &AdminService, tenant: &Tenant) -> Result<(), Error> {
+    let definitions = lakewright_metrics::for_tenant(&admin.services().catalog.view(), tenant.id)?;
+    for (metric, message) in definitions.aggregates_of_joined_rows() {
+        if BUILTIN.iter().all(|(name, _)| *name != metric.origin.pack) {
+            alert(admin, tenant.id, &format!("metric {}", metric.name), &message).await?;
+        }
+    }
+    Ok(())
 }
 
 pub(super) async fn rewrite(
@@ -125,22 +136,15 @@ async fn upgrade_part(stored: &Stored<'_>, part: &Part<'_>) -> Result<Upgraded<S
             sql.replace(keyword, stand_in)
         }),
     };
-    let Some(query) = text::parse(&sql).filter(|_| !written.contains(REVIEW_CALL)) else {
+    if written.contains(REVIEW_CALL) {
         return Ok(Upgraded::Same);
-    };
+    }
     // The divisions of a formula are between metrics.
     let rules = Rules { tolerates_zero: part.table.is_some(), ..text::rules(stored) };
-    let mut new = match upgrade_query(stored, &query, rules).await? {
-        Upgraded::Same => return Ok(Upgraded::Same),
-        Upgraded::Rewritten(new) => new,
-        Upgraded::Refused(advice) => return Ok(Upgraded::Refused(advice)),
-    };
-    let Some(select) = text::first_select(&mut new.body) else { return Ok(Upgraded::Same) };
-    let sql = match (&select.selection, select.projection.first()) {
-        (Some(expr), _) | (None, Some(SelectItem::UnnamedExpr(expr))) => expr.to_string(),
-        _ => return Ok(Upgraded::Same),
-    };
-    let restored =
-        CONDITIONS.iter().fold(sql, |sql, (keyword, stand_in)| sql.replace(stand_in, keyword));
-    Ok(Upgraded::Rewritten(restored))
+    Ok(match upgrade_expression(stored, &sql, rules).await? {
+        Upgraded::Rewritten(new) => Upgraded::Rewritten(
+            CONDITIONS.iter().fold(new, |new, (keyword, stand_in)| new.replace(stand_in, keyword)),
+        ),
+        other => other,
+    })
 }

@@ -12,6 +12,7 @@
 mod builtin;
 mod current_rows;
 mod folders;
+mod mart_days;
 mod metrics;
 mod operands;
 mod packs;
@@ -51,8 +52,10 @@ async fn run_steps(admin: &AdminService, tenant: &Tenant) -> Result<(), Error> {
     folders::run(admin, tenant).boxed().await?;
     tables::run(admin, tenant).boxed().await?;
     builtin::run(admin, tenant).boxed().await?;
-    views::run(admin, tenant).boxed().await?;
+    mart_days::run(admin, tenant).boxed().await?;
     packs::run(admin, tenant).boxed().await?;
+    metrics::run(admin, tenant).boxed().await?;
+    views::run(admin, tenant).boxed().await?;
     policies::run(admin, tenant).boxed().await?;
     current_rows::run(admin, tenant).boxed().await?;
     Ok(())

@@ -8,10 +8,10 @@ use lakewright_actors::packs::tables::plan_for;
 use lakewright_catalog::command::{Command, PinViews};
 use lakewright_catalog::records::Tenant;
 use lakewright_proto::{invalid, Error, TenantId};
-use lakewright_query::stored_text::Kind;
+use lakewright_query::stored_text::{Kind, PlanText};
 use lakewright_query::LoadedPack;
 use lakewright_server::packs::BUILTIN;
-use lakewright_storage::pack::{Mart, Pack};
+use lakewright_storage::pack::{Mart, Pack, Settings};
 use lakewright_storage::table::stored_schema::decode_schema;
 
 use super::syntax::{call, wrap};
@@ -25,8 +25,7 @@ pub(super) async fn run(admin: &AdminService, tenant: &Tenant) -> Result<(), Err
     let packs = admin.engine().packs(tenant.id)?;
     require_unmigrated(admin, tenant.id)?;
     for pack in packs.iter() {
-        let is_unedited = pack.is_builtin(BUILTIN) || builtin::is_released(pack);
-        if is_unedited || pack.pack.name() == PinViews::PACK {
+        if !is_written_by_tenant(pack) {
             continue;
         }
         let mut files = pack.files.clone();
@@ -39,6 +38,11 @@ pub(super) async fn run(admin: &AdminService, tenant: &Tenant) -> Result<(), Err
     Ok(())
 }
 
+/// The views have their own step, and an unedited built-in pack must stay so to follow the release.
+fn is_written_by_tenant(pack: &LoadedPack) -> bool {
+    pack.pack.name() != PinViews::PACK && !pack.is_builtin(BUILTIN) && !builtin::is_released(pack)
+}
+
 async fn rewrite_mart(
     admin: &AdminService,
     tenant: &Tenant,
@@ -48,41 +52,61 @@ async fn rewrite_mart(
 ) -> Result<(), Error> {
     let session = admin.view_session(tenant.id)?.for_mart(pack, mart)?;
     let packs = session.packs()?;
-    let plan = session.verbatim();
+    let settings = pack.pack.settings();
+    let plan = with_settings(session.verbatim(), settings.clone());
     let stored =
         Stored { tenant, packs: &packs, kind: Kind::Mart(pack, mart), plan: plan.as_ref() };
-    let truncated = with_integer_quotients(&mart.sql, &integer_columns(admin, tenant.id, mart)?);
-    let sql = truncated.as_ref().unwrap_or(&mart.sql);
-    match upgrade_text(&stored, sql).await? {
-        Upgraded::Same => set_query(files, &mart.sql, sql),
-        Upgraded::Rewritten(new) => set_query(files, &mart.sql, &new),
-        Upgraded::Refused(advice) => {
-            let subject = format!("mart {}", mart.name);
-            let message = format!(
-                "{subject} is not built until you change its query in pack {}: {advice}",
-                pack.pack.name()
-            );
-            alert(admin, tenant.id, &subject, &message).await?;
-            set_query(files, &mart.sql, &for_review(&mart.sql, advice));
+    for (path, content) in files.iter_mut().filter(|(path, _)| !path.ends_with(".yaml")) {
+        let written = String::from_utf8_lossy(content).into_owned();
+        let expanded = settings.expand_sql(&written);
+        let expanded = expanded.trim().trim_end_matches(';');
+        if expanded != mart.sql && Some(expanded) != mart.explain.as_deref() {
+            continue;
         }
-    }
-    if let Some(explain) = &mart.explain {
-        match upgrade_text(&stored, explain).await? {
-            Upgraded::Same => {}
-            Upgraded::Rewritten(new) => set_query(files, explain, &new),
-            Upgraded::Refused(advice) => set_query(files, explain, &for_review(explain, advice)),
+        let sql = quote_settings(&written, settings);
+        let truncated = with_integer_quotients(&sql, &integer_columns(admin, tenant.id, mart)?);
+        let new = match upgrade_text(&stored, truncated.as_ref().unwrap_or(&sql)).await? {
+            Upgraded::Same => truncated,
+            Upgraded::Rewritten(new) => Some(new),
+            Upgraded::Refused(advice) => {
+                let subject = format!("mart {}", mart.name);
+                let name = pack.pack.name();
+                let message =
+                    format!("{subject} fails until you change {path} in pack {name}: {advice}");
+                alert(admin, tenant.id, &subject, &message).await?;
+                Some(for_review(&sql, advice))
+            }
+        };
+        if let Some(new) = new {
+            *content = format!(
+                "{}
+",
+                unquote_settings(new.trim_end(), settings)
+            )
+            .into_bytes();
         }
     }
     Ok(())
 }
 
-/// Replaces a query in the files that hold it.
-fn set_query(files: &mut Files, old: &str, new: &str) {
-    for (_, content) in files.iter_mut().filter(|_| old != new) {
-        if String::from_utf8_lossy(content).trim().trim_end_matches(';') == old {
-            *content = format!("{new}\n").into_bytes();
-        }
-    }
+/// Makes each `${NAME}` a quoted identifier, which the parser accepts and prints unchanged.
+fn quote_settings(sql: &str, settings: &Settings) -> String {
+    let quote = |sql: String, [name, ..]: [String; 3]| {
+        sql.replace(&format!("${{{name}}}"), &format!("\"${{{name}}}\""))
+    };
+    settings.list().fold(sql.to_owned(), quote)
+}
+
+fn unquote_settings(sql: &str, settings: &Settings) -> String {
+    let unquote = |sql: String, [name, ..]: [String; 3]| {
+        sql.replace(&format!("\"${{{name}}}\""), &format!("${{{name}}}"))
+    };
+    settings.list().fold(sql.to_owned(), unquote)
+}
+
+/// Lets a function plan the results of [`quote_settings`].
+fn with_settings(plan: Box<PlanText>, settings: Settings) -> Box<PlanText> {
+    Box::new(move |sql: String| plan(settings.expand_sql(&unquote_settings(&sql, &settings))))
 }
 
 fn integer_columns(
@@ -126,16 +150,17 @@ fn truncate(expr: &mut Expr, is_divided: bool) {
     }
 }
 
-/// Pins other files for a pack, without checking its marts and metrics.
+/// Pins other files for a pack that the tenant has written, without checking its marts and metrics.
 pub(super) async fn replace(
     admin: &AdminService,
     tenant: TenantId,
     old: &LoadedPack,
     files: Files,
 ) -> Result<(), Error> {
-    if files == old.files {
+    if files == old.files || !is_written_by_tenant(old) {
         return Ok(());
     }
+    require_unmigrated(admin, tenant)?;
     let pack = Pack::parse(&files)
         .map_err(|faults| invalid(format!("migrated pack {} has {faults}", old.pack.name())))?;
     let (tables, _) = plan_for(admin.services(), tenant, &pack)?;

@@ -11,7 +11,7 @@ use lakewright_query::stored_text::Kind;
 use lakewright_query::views::{base, Views};
 use lakewright_query::QuerySession;
 
-use super::text::{self, upgrade_query, Upgraded};
+use super::text::{self, upgrade_expression, Upgraded};
 use super::{require_unmigrated, Stored};
 use crate::service::AdminService;
 
@@ -84,16 +84,7 @@ async fn upgrade_condition(
     let schema = quote::identifier(schema);
     let name = quote::identifier(name);
     let sql = format!("SELECT 1 FROM {schema}.{name} AS {name} WHERE {condition}");
-    let Some(query) = text::parse(&sql) else { return Ok(Upgraded::Same) };
-    Ok(match upgrade_query(stored, &query, text::rules(stored)).await? {
-        Upgraded::Same => Upgraded::Same,
-        Upgraded::Rewritten(mut new) => {
-            let select = text::first_select(&mut new.body);
-            let condition = select.and_then(|select| select.selection.as_ref());
-            condition.map_or(Upgraded::Same, |condition| Upgraded::Rewritten(condition.to_string()))
-        }
-        Upgraded::Refused(advice) => Upgraded::Refused(advice),
-    })
+    upgrade_expression(stored, &sql, text::rules(stored)).await
 }
 
 /// Stores other rules, unless the stored ones have changed since they were read.

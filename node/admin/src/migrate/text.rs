@@ -19,7 +19,7 @@ use lakewright_server::packs::BUILTIN;
 
 use super::operands::{self, Rules};
 use super::types::{has_real, Labels, Types};
-use super::{builtin, syntax, views};
+use super::{builtin, mart_days, syntax, views};
 
 const MANUAL_ADVICE: &str = "it has expressions whose results differ in this version, and cannot \
     be rewritten automatically; compare it with the changelog of version 2.0";
@@ -117,6 +117,33 @@ pub(super) fn first_select(body: &mut SetExpr) -> Option<&mut Select> {
     }
 }
 
+/// Returns the condition of a query, or else its only column.
+fn expression_of(query: &Query) -> Option<String> {
+    let select = query.body.as_select()?;
+    match (&select.selection, select.projection.first()) {
+        (Some(expr), _) | (None, Some(SelectItem::UnnamedExpr(expr))) => Some(expr.to_string()),
+        _ => None,
+    }
+}
+
+/// Upgrades the expression that [`expression_of`] finds in a query.
+pub(super) async fn upgrade_expression(
+    stored: &Stored<'_>,
+    sql: &str,
+    rules: Rules,
+) -> Result<Upgraded<String>, Error> {
+    let Some(query) = parse(sql) else { return Ok(Upgraded::Same) };
+    Ok(match upgrade_query(stored, &query, rules).await? {
+        Upgraded::Same => Upgraded::Same,
+        Upgraded::Rewritten(new) => {
+            let changed =
+                expression_of(&new).filter(|new| Some(new) != expression_of(&query).as_ref());
+            changed.map_or(Upgraded::Same, Upgraded::Rewritten)
+        }
+        Upgraded::Refused(advice) => Upgraded::Refused(advice),
+    })
+}
+
 fn pack_of(kind: Kind<'_>) -> Option<&LoadedPack> {
     match kind {
         Kind::Mart(pack, _) | Kind::Metric(pack) => Some(pack),
@@ -146,7 +173,7 @@ pub(super) fn rules(stored: &Stored<'_>) -> Rules {
 }
 
 /// Upgrades a parsed query.
-pub(super) fn upgrade_query<'a>(
+fn upgrade_query<'a>(
     stored: &'a Stored<'a>,
     old: &'a Query,
     rules: Rules,
@@ -159,6 +186,7 @@ pub(super) fn upgrade_query<'a>(
         };
         let is_model = view.is_some_and(SavedView::is_model);
         let mut new = Box::new(old.clone());
+        mart_days::rewrite(stored, &mut new).boxed().await?;
         if let Err(advice) = syntax::rewrite(&mut new, is_model) {
             return Ok(Upgraded::Refused(advice));
         }
@@ -188,7 +216,7 @@ pub(super) fn upgrade_query<'a>(
 
 /// Plans a query. Returns `None` if it is invalid.
 async fn plan(stored: &Stored<'_>, sql: String) -> Result<Option<LogicalPlan>, Error> {
-    // These need no types, and planning one would upgrade it again.
+    // These are large, and need no types.
     if pack_of(stored.kind).is_some_and(builtin::is_released) {
         return Ok(None);
     }

@@ -1,10 +1,13 @@
 //! Lets the node replace a stored text whose meaning has changed, before it is planned.
 
+use std::sync::Arc;
+
 use futures::future::BoxFuture;
 use futures::FutureExt as _;
 use lakewright_proto::{invalid, Error};
 
 use crate::planning::planner::Planner;
+use crate::relations::options::QueryOptions;
 use crate::relations::scope::Scope;
 use crate::relations::stored_text::{Kind, PlanText, StoredText, REVIEW_COMMENT};
 use crate::relations::views::Views;
@@ -49,7 +52,8 @@ pub(crate) fn upgraded<'a>(
 /// Returns a function that plans a query and the views that it reads as they are written.
 pub(crate) fn verbatim(planner: &Planner) -> Box<PlanText> {
     let mut planner = planner.clone();
-    planner.scope.is_migrated = true;
+    let options = QueryOptions { upgrade: None, ..planner.scope.options.as_ref().clone() };
+    planner.scope.options = Arc::new(options);
     Box::new(move |sql: String| {
         let own = planner.clone();
         let caller = planner.clone();
