@@ -18,6 +18,7 @@ mod operands;
 mod packs;
 mod policies;
 mod replacement;
+mod samples;
 mod syntax;
 pub(crate) mod tables;
 #[cfg(test)]
@@ -58,6 +59,7 @@ async fn run_steps(admin: &AdminService, tenant: &Tenant) -> Result<(), Error> {
     views::run(admin, tenant).boxed().await?;
     policies::run(admin, tenant).boxed().await?;
     current_rows::run(admin, tenant).boxed().await?;
+    samples::run(admin, tenant).boxed().await?;
     Ok(())
 }
 
