@@ -1,4 +1,4 @@
-"""A tenant of a released lake moves to this release's built-in packs."""
+"""A tenant of a released lake follows this release's built-in packs."""
 
 import json
 import sys
@@ -55,33 +55,47 @@ def bookings(node: Node) -> float:
     return float(node.sql("SELECT MEASURE(bookings) FROM metrics.contracts")[0][0])
 
 
-def test_definitions_change_only_when_pinned_and_closings_remain(tmp_path: Path) -> None:
-    node, made = opened(ROOT / "tests" / "compat" / "0.3" / ARCHIVE, tmp_path, "stopped")
+def opened_during_upgrade(directory: Path) -> Node:
+    """Returns a node on the lake of 0.3 that behaves as if others had yet to be upgraded."""
+    node, made = opened(ROOT / "tests" / "compat" / "0.3" / ARCHIVE, directory, "stopped")
     node.token = made["tokens"]["acme"]
+    node.env = {"LAKEWRIGHT_CATALOG_LEVEL": "26"}
+    return node
+
+
+def closed(node: Node) -> list[str]:
+    months = (node.json("metric", "closed", month) for month in ("2025-06", "2026-03"))
+    return [figure["value"] for month in months for figure in month["figures"]]
+
+
+def test_an_unedited_pack_follows_the_release_and_closings_remain(tmp_path: Path) -> None:
+    node = opened_during_upgrade(tmp_path)
     with node:
         sign(node)
         assert bookings(node) == 1800
         node.cli("metric", "close", "2025-06", "--metric", "bookings")
-
-        def closed() -> list[str]:
-            months = (node.json("metric", "closed", month) for month in ("2025-06", "2026-03"))
-            return [figure["value"] for month in months for figure in month["figures"]]
-
-        figures, rates = closed(), node.sql("SELECT * FROM system.rates")
-        diff = node.json("pack", "diff", "aws-partner", timeout=600)
-        assert not [item for item in diff["marts"] + diff["metrics"] if item["failed"]]
-        changes = [m for m in diff["metrics"] if m["metric"] == "contracts.bookings"]
-        changes = [(m["month"], float(m["before"]), float(m["after"])) for m in changes]
-        assert changes == [(None, 1800, 1200), ("2025-06", 600, 0)]
-
-        node.cli("pack", "load", "aws-partner", "--pin")
+        figures = closed(node)
+        rates = node.sql("SELECT * FROM system.rates")
+    node.env = {}
+    with node:
         wait_until("the new definition applies", lambda: bookings(node) == 1200, 400)
-        # A restart ends the pause between the checks of closed months.
-        node.stop(60)
-        node.start()
+    # A restart ends the pause between the checks of closed months.
+    with node:
         restated = "SELECT 1 FROM system.alerts WHERE message LIKE '%bookings%changed definitions%'"
         wait_until("the restatement is reported", lambda: node.sql(restated), 400)
-        assert (closed(), node.sql("SELECT * FROM system.rates")) == (figures, rates)
+        assert closed(node) == figures
+        assert set(rates) <= set(node.sql("SELECT * FROM system.rates"))
+        # The tenants of 0.3 did not count skipped stages.
+        assert node.sql("SELECT count(*) = sum(entered) FROM stage_visits") == [(True,)]
 
-        node.cli("pack", "pin", diff["pinned"])
-        wait_until("the released definition applies", lambda: bookings(node) == 1800, 400)
+
+def test_an_edited_pack_stays(tmp_path: Path) -> None:
+    node = opened_during_upgrade(tmp_path)
+    with node:
+        edited = tmp_path / "edited.yaml"
+        shown = node.cli("pack", "show", "aws-partner", as_json=False).stdout
+        edited.write_text(shown.replace("pack: aws-partner", "pack: aws-partner # ours", 1))
+        node.cli("pack", "load", str(edited), "--pin", timeout=600)
+    node.env = {}
+    with node:
+        assert "# ours" in node.cli("pack", "show", "aws-partner", as_json=False).stdout

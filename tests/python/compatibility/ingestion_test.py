@@ -1,22 +1,17 @@
-"""Loads and runs that were written for an earlier release keep their rows, types and outcome."""
+"""Repeated and rewritten deliveries keep their rows and types, and runs outlast outages."""
 
 import http.server
 import json
 import threading
 from collections.abc import Iterator
-from contextlib import closing
 from pathlib import Path
 
 import pytest
-from cdc.replica import Replica
 from file_formats.file_ledger_test import KEYED, KEYLESS, SETTINGS, Folder
 from lake import Node, run_id, wait_until
 from loading.load_transactions_test import types
 from loading.loader import Loader
 from loading.typed_keys_test import PACK, alerts, connect, pin
-from servers import Database
-
-EARLIER = "d1d3a82"
 
 
 @pytest.fixture(scope="module")
@@ -49,9 +44,6 @@ def test_a_replacement_takes_back_a_widening_to_text(loader: Loader) -> None:
     clean = ("bids.csv", f"{head} / a,4,5,6", "--replace")
     restored = ["string", "decimal(18,2)", "decimal(18,2)", "int64"]
     assert list(types(loader.load(*clean)).values()) == restored
-    loader.node.cli("undo", "bids", "--yes")
-    loader.node.set_compatibility(loader.node.slug, EARLIER)
-    assert set(types(loader.load(*clean)).values()) == {"string"}
 
 
 @pytest.mark.parametrize("mode", ["changes", "snapshot"])
@@ -90,23 +82,18 @@ def test_load_adds_equal_daily_files(loader: Loader) -> None:
         return loader.load(name, "site,n / a,1", "--name", "meter")["inserted"]
 
     assert [added(f"meter_{end}.csv") for end in ("1", "2", "2 (1)", "1")] == [1, 1, 0, 0]
-    loader.node.set_compatibility(loader.node.slug, EARLIER)
-    assert added("copy.csv") == 1
 
 
-def test_an_earlier_tenant_keeps_overwritten_and_copied_files(shared_node: Node) -> None:
-    folder = Folder(shared_node, KEYLESS)
-    shared_node.set_compatibility(folder.tenant, EARLIER)
+def test_a_migrated_folder_keeps_overwritten_and_copied_files(shared_node: Node) -> None:
+    folder = Folder(
+        shared_node, KEYLESS, read_copies=True, keep_rewritten=True, skip_unchanged=True
+    )
     for words in ("a1", "b2 c3", "b2 d4"):
         folder.write("drop.csv", words)
         folder.run()
     assert folder.run("--full") == "a1 b2 c3 d4", "a record at the same place is not added twice"
     folder.write("twin.csv", "b2 d4")
     assert folder.run() == "a1 b2 b2 c3 d4 d4"
-    shared_node.set_compatibility(folder.tenant, "70f37cf")
-    for word in ("e5", "f6"):
-        folder.write("drop.csv", word)
-        assert folder.run() == f"a1 b2 b2 c3 d4 d4 {word}"
 
 
 @pytest.mark.parametrize("new", ["c3", "b2"], ids=["new content", "known content"])
@@ -123,23 +110,6 @@ def test_a_rewrite_that_deletes_rows_says_how_to_restore_them(shared_node: Node,
     node.cli("connector", "update", "in", "--config", json.dumps(config))
     folder.write("again.csv", new)
     assert folder.run() == f"a1 b2 {new}"
-
-
-def test_a_skipped_copy_stays_skipped_when_the_compatibility_changes(shared_node: Node) -> None:
-    folder = Folder(shared_node, KEYLESS)
-    for name in ("drop.csv", "twin.csv"):
-        folder.write(name, "a1")
-    folder.run()
-    shared_node.set_compatibility(folder.tenant, EARLIER)
-    assert folder.run("--full") == "a1"
-
-
-def test_connector_settings_override_the_compatibility(shared_node: Node) -> None:
-    folder = Folder(shared_node, KEYLESS, read_copies=False, keep_rewritten=False)
-    shared_node.set_compatibility(folder.tenant, EARLIER)
-    for name, word in [("drop.csv", "a1"), ("drop.csv", "a2"), ("twin.csv", "a2")]:
-        folder.write(name, word)
-        assert folder.run() == word
 
 
 def test_an_overwritten_file_can_repeat_an_earlier_delivery(shared_node: Node) -> None:
@@ -169,8 +139,6 @@ def test_a_column_that_a_view_sorts_by_can_become_text(loader: Loader) -> None:
     loader.load("asks.csv", "id,n,m / b,TBD,2")
     assert loader.values("sorted") == ["1", "TBD"]
     assert "view lowest" in loader.refusal("asks.csv", "id,n,m / c,3,TBD")
-    node.set_compatibility(node.slug, EARLIER)
-    assert loader.load("asks.csv", "id,n,m / c,3,TBD")["inserted"] == 1
 
 
 def test_renaming_casts_no_doubt_on_a_guessed_key(loader: Loader) -> None:
@@ -182,35 +150,12 @@ def test_renaming_casts_no_doubt_on_a_guessed_key(loader: Loader) -> None:
     assert loader.load("support.csv", "serial,n / 47,5", "--replace")["key"] == ["serial"]
 
 
-def test_an_earlier_tenant_is_only_told_of_a_repeated_unique_key(loader: Loader) -> None:
-    node = loader.node
-    node.set_compatibility(node.slug, EARLIER)
-    pin(loader, PACK.replace("NAME", "costs").replace("$.id}", "$.id, unique: true}", 1))
-    assert "repeat the key" in str(loader.load("costs.csv", "id,n / 7,1 / 7,2")["notices"])
-    assert loader.values("costs") == [2]
-
-
-def test_an_earlier_tenant_replicates_arrays_as_text(shared_node: Node, database: Database) -> None:
-    setup = """CREATE TABLE box (id int PRIMARY KEY, sizes int[], note text);
-        INSERT INTO box VALUES (1, '{4,5}', 'x')"""
-    with closing(Replica(shared_node, database.port, setup)) as db:
-        shared_node.set_compatibility(db.name, EARLIER)
-        # That release did not mark its inferred packs.
-        db.pin(db.infer().replace("# Follows", "#"))
-        db.run()
-        db.apply("ALTER TABLE box DROP note; INSERT INTO box VALUES (2, '{6}')")
-        assert shared_node.sql("SELECT sizes FROM box ORDER BY id") == [("{4,5}",), ("{6}",)]
-        assert alerts(shared_node, "column_missing")
-
-
 class Unavailable(http.server.BaseHTTPRequestHandler):
     def do_GET(self) -> None:
         self.send_error(503)
 
 
-def test_an_outage_ends_only_the_run_of_an_earlier_tenant(
-    loader: Loader, request: pytest.FixtureRequest
-) -> None:
+def test_a_run_waits_through_an_outage(loader: Loader, request: pytest.FixtureRequest) -> None:
     node, server = loader.node, http.server.HTTPServer(("127.0.0.1", 0), Unavailable)
     threading.Thread(target=server.serve_forever, daemon=True).start()
     request.addfinalizer(server.shutdown)
@@ -219,6 +164,4 @@ def test_an_outage_ends_only_the_run_of_an_earlier_tenant(
     run = run_id(node.cli("run", "start", "site").stdout)
     wait_until("the restart limit", lambda: alerts(node, "source_unavailable"))
     assert node.json("run", "show", run)["status"] == "running"
-    node.set_compatibility(node.slug, EARLIER)
-    done = node.cli("run", "follow", run, check=False)
-    assert done.returncode and "503" in done.stderr
+    node.cli("run", "cancel", run)

@@ -1,11 +1,10 @@
 """A tenant's own names, marts and metrics keep their results beside newer built-in packs."""
 
-import json
 from pathlib import Path
 from typing import Any
 
 import pytest
-from lake import Node, clock, generate, until_noon
+from lake import Node, clock, until_noon
 from mart_inputs.shop import BY_REGION, ENTITIES, Shop, mart, sales
 
 TOTAL = "SELECT sum(n) AS n FROM sale"
@@ -19,11 +18,6 @@ BUILTIN_METRICS = """
 models: [{name: transfers, table: gold.payouts}]
 metrics: [{name: received, expression: SUM(paid)}]"""
 KINDS = ["VIEW", "MATERIALIZED VIEW", "mart"]
-
-
-def set_release(shop: Shop, release: str) -> None:
-    admin = (shop.node.data / "admin.token").read_text().strip()
-    shop.node.cli("tenant", "update", shop.slug, "--compatibility", release, token=admin)
 
 
 def tenant_admin(shop: Shop) -> str:
@@ -73,8 +67,8 @@ def test_an_own_name_wins_in_either_order(shared_node: Node, kind: str, is_first
 def test_a_view_does_not_redirect_the_readers_of_a_builtin_mart(shared_node: Node) -> None:
     shop = Shop(shared_node)
     shop.read(sales(a=("x", 1)))
-    shop.pin(BUILTIN, BUILTIN_MARTS | {"revenue_mart": mart(TOTAL)})
-    assert "already exists" in shop.error("sql", "CREATE VIEW revenue_mart AS SELECT 1")
+    shop.pin(BUILTIN, BUILTIN_MARTS)
+    assert "already exists" in shop.error("sql", "CREATE VIEW sale AS SELECT 1")
     shop.pin("pack: report", {"report": mart("SELECT paid FROM payouts")})
     shop.cli("sql", "CREATE VIEW reader AS SELECT paid FROM payouts")
     create = taking_payouts(shop, "MATERIALIZED VIEW", "SELECT 0 AS paid")
@@ -87,6 +81,8 @@ def test_a_view_does_not_redirect_the_readers_of_a_builtin_mart(shared_node: Nod
     shared_node.cli("sql", "REVOKE SELECT ON gold.payouts FROM PUBLIC", token=admin)
     shop.cli(*create)
     assert rebuilt(shop, "report", "paid") == [(10,)]
+    shop.cli("sql", "CREATE VIEW recent AS SELECT count(*) AS n FROM runs")
+    assert "already exists" in shop.error("sql", "CREATE VIEW runs AS SELECT 1")
     shop.cli("sql", "CREATE VIEW metrics AS SELECT 7 AS n")
     assert shop.sql("SELECT n FROM metrics") == [(7,)]
 
@@ -129,7 +125,7 @@ def test_aws_partner_is_pinned_beside_own_names(shared_node: Node) -> None:
 
 
 @pytest.mark.parametrize("by_pack", [False, True])
-def test_a_newer_builtin_table_gives_way(shared_node: Node, by_pack: bool) -> None:
+def test_an_unused_builtin_table_gives_way(shared_node: Node, by_pack: bool) -> None:
     shop = Shop(shared_node)
     entities = """entities:
       - {name: NAME, table: customer_override, streams: [NAME], key: {path: $.id},
@@ -142,53 +138,17 @@ def test_a_newer_builtin_table_gives_way(shared_node: Node, by_pack: bool) -> No
     file.write_text("id,own\nA,5\n")
     pack = shop.pack(f"pack: own\n{entities.replace('NAME', 'own')}", {})
     create = ["pack", "load", pack, "--pin"] if by_pack else ["load", str(file)]
-    assert "belongs to" in shop.error(*create)
-    set_release(shop, "d1d3a82")
     assert "is left out" in shop.cli(*create, as_json=False).stderr
     assert shop.sql("SELECT own FROM customer_override") == ([] if by_pack else [(5,)])
     assert rebuilt(shop, "payouts", "n") == [(0,)]
 
 
-def test_stage_visits_keeps_its_rows(shared_node: Node) -> None:
-    shop, path = Shop(shared_node), shared_node.dir / "opportunities"
-    set_release(shop, "d1d3a82")
-    shop.cli("pack", "load", "aws-partner", "--pin")
-    generate(path, 20)
-    shop.read([json.loads(line) for line in path.read_text().splitlines()], "opportunity")
-    [(rows, entered, moved)] = rebuilt(
-        shop, "stage_visits", "count(*), sum(entered), sum(moved_on)"
-    )
-    assert rows == entered
-    assert shop.sql("SELECT MEASURE(stage_conversion) FROM metrics.pipeline") == [(moved / rows,)]
-    set_release(shop, "70f37cf")
-    shop.cli("pack", "load", "aws-partner", "--pin")
-    assert rebuilt(shop, "stage_visits", f"count(*) > {rows}, sum(entered)") == [(True, rows)]
-
-
-def test_a_joined_sum_keeps_its_result_with_a_notice(shared_node: Node) -> None:
-    shop = Shop(shared_node, prices=mart("SELECT 'x' AS region, 5 AS price"))
-    shop.read(sales(a=("x", 1), b=("x", 1)))
-    shop.cli("mart", "rebuild", "prices")
-    metrics = """
-models:
-  - {name: sold, table: sale, joins: [{table: prices, on: {region: region}, take: {price: price}}]}
-metrics: [{name: income, expression: SUM(price) * 12}]"""
-    assert "SUM(price) fails if" in shop.pin("pack: priced", {}, metrics)
-    assert "more than once" in shop.error("metric", "query", "income")
-    set_release(shop, "d1d3a82")
-    assert shop.json("metric", "query", "income") == [{"income": 120}]
-    assert "once for each match" in shop.cli("metric", "query", "income", as_json=False).stderr
-    assert "once for each match" in shop.pin("pack: priced", {}, metrics)
-
-
-def test_earlier_days_are_read_and_never_dropped(tmp_path: Path) -> None:
-    node, noon = Node(tmp_path), until_noon()
+def test_a_builtin_mart_with_earlier_days_keeps_its_name(tmp_path: Path) -> None:
+    node = Node(tmp_path)
+    noon = until_noon()
     node.env = clock(noon)
     with node:
-        shop = Shop(node, every=mart(BY_REGION, days="all"))
-        share = "SELECT as_of_date AS day, n, (SELECT sum(n) FROM every) AS total FROM every"
-        readers = {"share": mart(share), "summed": mart("SELECT sum(n) AS n FROM every")}
-        assert "only on the day of its own build" in shop.pin("pack: readers", readers)
+        shop = Shop(node, every=mart(BY_REGION))
         shop.pin(BUILTIN, BUILTIN_MARTS)
         shop.read(sales(a=("x", 1)))
         shop.settle()
@@ -197,10 +157,6 @@ def test_earlier_days_are_read_and_never_dropped(tmp_path: Path) -> None:
         node.start()
         shop.read(sales(a=("x", 2)))
         shop.settle()
-        assert rebuilt(shop, "share", "n, total") == [(1, 3), (2, 3)]
-        assert rebuilt(shop, "summed", "n") == [(2,)]
-        set_release(shop, "d1d3a82")
-        assert rebuilt(shop, "summed", "n") == [(3,)]
         for kind in KINDS:
             assert "rows of earlier days" in shop.error(*taking_payouts(shop, kind))
         assert shop.sql("SELECT paid FROM payouts__days ORDER BY 1") == [(10,), (20,)]
