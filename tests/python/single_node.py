@@ -49,7 +49,6 @@ TESTS = {
         "mishaps::a_lake_that_goes_away",
     ],
     "starts a node on the data directory of another": [
-        "compatibility/stored_tenants::a_lake_that_two_releases_have_used",
         "iceberg_catalogs/rest_catalog::transaction_that_began_before",
     ],
     "expects one node's cache, member count or delay": [
