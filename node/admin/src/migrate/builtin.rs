@@ -14,12 +14,12 @@ use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::{TenantRules, Tenants};
 use lakewright_catalog::records::{Release, Tenant};
 use lakewright_catalog::Read as _;
-use lakewright_proto::{Error, ErrorCode, Feature, TenantId};
+use lakewright_proto::{Error, Feature, TenantId};
 use lakewright_query::LoadedPack;
 use lakewright_server::packs::BUILTIN;
 use lakewright_storage::clock::cluster_us;
 
-use super::alert;
+use super::{alert, is_temporary};
 use crate::data::packs::companion::builtin_files;
 use crate::data::packs::settings::with_settings;
 use crate::service::AdminService;
@@ -163,10 +163,6 @@ async fn replace_all(
         }
         outdated = refused.into_iter().map(|(pack, _)| pack).collect();
     }
-}
-
-fn is_temporary(error: &Error) -> bool {
-    matches!(error.code, ErrorCode::Conflict | ErrorCode::Unavailable | ErrorCode::UnknownOutcome)
 }
 
 /// Pins this release's version of a pack, which inherits the rates and settings of the old one.

@@ -66,11 +66,21 @@ async fn run_steps(admin: &AdminService, tenant: &Tenant) -> Result<(), Error> {
 /// Migrates a tenant, unless that has been done.
 async fn migrate(admin: &AdminService, tenant: TenantId) -> Result<(), Error> {
     let Some(record) = unmigrated(admin, tenant)? else { return Ok(()) };
-    run_steps(admin, &record).boxed().await?;
+    if let Err(e) = run_steps(admin, &record).boxed().await {
+        if !is_temporary(&e) {
+            let message = format!("the migration of this tenant fails, and is retried: {e}");
+            alert(admin, tenant, "migration", &message).await?;
+        }
+        return Err(e);
+    }
     let done = Command::NoteMigration(tenant, Feature::Version2.level());
     admin.services().catalog.propose("node", done).await?;
     tracing::info!(tenant = record.slug, "migrated the data of an earlier release");
     Ok(())
+}
+
+fn is_temporary(error: &Error) -> bool {
+    matches!(error.code, ErrorCode::Conflict | ErrorCode::Unavailable | ErrorCode::UnknownOutcome)
 }
 
 /// Returns a tenant's record, if it exists and awaits its migration.

@@ -71,13 +71,13 @@ pub(super) fn is_division(expr: &Expr) -> bool {
 pub(super) fn of_interest(expr: &mut Expr, rules: Rules) -> Vec<&mut Expr> {
     let is_old = rules.is_before_0_4;
     let mut found: Vec<&mut Expr> = match expr {
-        Expr::BinaryOp { left, op: Operator::Divide, right } if is_old => {
-            vec![left.as_mut(), right.as_mut()]
-        }
-        Expr::BinaryOp { left, op, right } if computes(op) => {
+        Expr::BinaryOp { left, op, right } => {
+            let divides = is_old && *op == Operator::Divide;
             let subtracts = *op == Operator::Minus && !is_constant(right);
             let mut both = vec![left.as_mut(), right.as_mut()];
-            both.retain(|own| subtracts && is_shifted(own) || may_be_real(own, rules));
+            both.retain(|own| {
+                divides || subtracts && is_shifted(own) || computes(op) && may_be_real(own, rules)
+            });
             both
         }
         Expr::Between { expr: value, low, high, .. } => {
@@ -91,11 +91,12 @@ pub(super) fn of_interest(expr: &mut Expr, rules: Rules) -> Vec<&mut Expr> {
                 is_old && is_converted || is_double(data_type) && may_be_real(value, rules);
             Vec::from_iter(matters.then_some(value.as_mut()))
         }
-        other => match call(other) {
+        Expr::Function(_) => match call(expr) {
             Some((name, args)) if name == "unnest" => args,
             Some((name, args)) if is_old && depends_on_types(&name) => args,
             _ => Vec::new(),
         },
+        _ => Vec::new(),
     };
     found.retain(|own| !is_constant(own) || is_old && has_fraction(own));
     found

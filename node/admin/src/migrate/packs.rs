@@ -65,7 +65,13 @@ async fn rewrite_mart(
         }
         let sql = quote_settings(&written, settings);
         let truncated = with_integer_quotients(&sql, &integer_columns(admin, tenant.id, mart)?);
-        let new = match upgrade_text(&stored, truncated.as_ref().unwrap_or(&sql)).await? {
+        let upgraded = match upgrade_text(&stored, truncated.as_ref().unwrap_or(&sql)).await? {
+            Upgraded::Rewritten(new) if !accepts(pack, path, &new) => {
+                Upgraded::Refused(text::MANUAL_ADVICE)
+            }
+            other => other,
+        };
+        let new = match upgraded {
             Upgraded::Same => truncated,
             Upgraded::Rewritten(new) => Some(new),
             Upgraded::Refused(advice) => {
@@ -87,6 +93,14 @@ async fn rewrite_mart(
         }
     }
     Ok(())
+}
+
+/// Returns whether a pack stays valid with another query in a file, whose size is limited.
+fn accepts(pack: &LoadedPack, path: &str, sql: &str) -> bool {
+    let mut files = pack.files.clone();
+    files.retain(|(other, _)| other != path);
+    files.push((path.to_owned(), unquote_settings(sql, pack.pack.settings()).into_bytes()));
+    Pack::parse(&files).is_ok()
 }
 
 /// Makes each `${NAME}` a quoted identifier, which the parser accepts and prints unchanged.

@@ -21,7 +21,8 @@ use super::operands::{self, Rules};
 use super::types::{has_real, Labels, Types};
 use super::{builtin, mart_days, syntax, views};
 
-const MANUAL_ADVICE: &str = "it has expressions whose results differ in this version, and cannot \
+pub(super) const MANUAL_ADVICE: &str =
+    "it has expressions whose results differ in this version, and cannot \
     be rewritten automatically; compare it with the changelog of version 2.0";
 
 /// The place of a stored text.
