@@ -14,15 +14,18 @@ def office(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Office]:
         yield Office(node)
 
 
-def is_warned(office: Office, more: str = "", token: str | None = None) -> bool:
-    query = f"SELECT MEASURE(total){more} FROM metrics.sold"
-    return "may be incomplete" in office.node.cli("sql", query, token=token).stderr
+def lacking(office: Office, token: str | None = None) -> str | None:
+    """Returns a currency for lack of whose rate the total is unknown."""
+    query = "SELECT MEASURE(total), MEASURE(total__lacks_rate) FROM metrics.sold"
+    [(total, currency)] = office.node.sql(query, token)
+    assert (total is None) == (currency is not None)
+    return currency
 
 
 def test_an_amount_stays_in_its_currency_until_it_has_a_rate(office: Office) -> None:
     assert office.totals() == {"USD": 10, "EUR": 300, "GBP": 1000}
     assert office.totals("shop = 'a' AND month = '2026-01-01'") == {"USD": 10, "EUR": 100}
-    assert is_warned(office) and not is_warned(office, ", MEASURE(total__missing)")
+    assert lacking(office) == "EUR"
     assert not office.submit("", " eur", "2026-02-01", "1.5")
     assert office.totals() == {"USD": 310, "EUR": 100, "GBP": 1000}
     assert not office.upload(
@@ -30,7 +33,7 @@ def test_an_amount_stays_in_its_currency_until_it_has_a_rate(office: Office) -> 
     )
     office.pin()
     assert office.totals() == {"USD": 2420}
-    assert not is_warned(office, ", MEASURE(latest)")
+    assert not lacking(office)
     assert "1 EUR = 1.5 USD" in office.console().get("/rates").text
     assert not office.submit("remove", "EUR", "2026-02-01") + office.submit("remove", "GBP")
     assert office.totals() == {"USD": 340, "GBP": 1000}
@@ -73,6 +76,6 @@ def test_the_grants_and_policies_of_the_model_apply(office: Office) -> None:
     ):
         node.cli("sql", statement)
     assert node.sql(query, viewer) == [("EUR", 100), ("USD", None)]
-    assert is_warned(office, token=viewer)
+    assert lacking(office, viewer) == "EUR"
     node.cli("sql", "ALTER POLICY own ON gold.sales USING (currency = 'USD')")
-    assert is_warned(office) and not is_warned(office, token=viewer)
+    assert lacking(office) and not lacking(office, viewer)

@@ -100,11 +100,14 @@ class Office:
         return {str(day): float(rate) for day, rate in self.node.sql(query)}
 
     def totals(self, where: str = "true") -> dict[str, Decimal]:
-        """Returns the total in USD, and what it omits in each currency."""
+        """Returns the total in USD or, if that is unknown, its parts by currency."""
         self.node.cli("mart", "rebuild", "sales")
+        [(total,)] = self.node.sql(f"SELECT MEASURE(total) FROM metrics.sold WHERE {where}")
         rows = self.node.sql(
-            f"SELECT 'USD', MEASURE(total) FROM metrics.sold WHERE {where} UNION ALL "
-            f"SELECT currency, MEASURE(total) FROM metrics.sold__unconverted "
-            f"WHERE {where} GROUP BY 1"
+            "SELECT currency, MEASURE(total), MEASURE(total__converted) "
+            f"FROM metrics.sold__unconverted WHERE {where} GROUP BY 1"
         )
-        return {currency: amount for currency, amount in rows if amount}
+        converted = sum(amount or 0 for _, _, amount in rows)
+        unconverted = {currency: amount for currency, amount, _ in rows if amount}
+        assert total == (None if unconverted else converted)
+        return {"USD": converted} | unconverted

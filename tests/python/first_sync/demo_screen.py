@@ -19,28 +19,37 @@ def money(amount: Any, sign: str = "") -> str:
     return f"{Decimal(str(amount or 0)):{sign},.0f}"
 
 
+def mrr_parts(seller: Synced, month: date) -> dict[str, Decimal]:
+    """Returns MRR by currency, with the part that needs no further rate first."""
+    found = rows(
+        seller,
+        "SELECT currency, MEASURE(mrr) AS own, MEASURE(mrr__converted) AS usd "
+        f"FROM metrics.revenue__unconverted WHERE month = '{month}' GROUP BY 1 ORDER BY 1",
+    )
+    parts = {"USD": sum((Decimal(str(row["usd"] or 0)) for row in found), Decimal(0))}
+    return parts | {row["currency"]: Decimal(str(row["own"])) for row in found if row["own"]}
+
+
+def added(parts: dict[str, Decimal]) -> str:
+    return " + ".join(f"{currency} {money(amount)}" for currency, amount in parts.items())
+
+
 def revenue(seller: Synced) -> Iterator[str]:
     month = seller.business.month(-1)
+    closing = mrr_parts(seller, month)
+    yield f"MRR went from {added(mrr_parts(seller, seller.business.month(-2)))}"
+    yield f"           to {added(closing)} in {month:%B %Y}"
     customers = rows(
         seller, f"SELECT * FROM revenue_mart WHERE month = '{month}' ORDER BY mrr_usd - opening_usd"
     )
-    opening, closing = (
-        sum(Decimal(str(row[column])) for row in customers) for column in ("opening_usd", "mrr_usd")
-    )
-    yield f"MRR went from ${money(opening)} to ${money(closing)} in {month:%B %Y}"
     for row in customers:
         for movement in MOVEMENTS:
-            if change := Decimal(str(row[f"{movement}_usd"])):
-                yield f"  {money(change, '+'):>7}  {row['customer_name']} ({movement})"
-    omitted = rows(
-        seller,
-        "SELECT currency, MEASURE(mrr) AS mrr FROM metrics.revenue__unconverted "
-        f"WHERE month = '{month}' GROUP BY 1 ORDER BY 1",
-    )
-    amounts = " and ".join(
-        f"{row['currency']} {money(row['mrr'])}" for row in omitted if row["mrr"]
-    )
-    yield f"  Plus {amounts}, until you enter exchange rates."
+            change = row[f"{movement}_usd"]
+            if change is None or Decimal(str(change)):
+                text = "unknown" if change is None else money(change, "+")
+                yield f"  {text:>7}  {row['customer_name']} ({movement})"
+    currencies = ",".join(currency for currency in closing if currency != "USD")
+    yield f"  For a total in USD, run `lakewright pack rates --follow {currencies}`."
 
 
 def payouts(seller: Synced) -> Iterator[str]:

@@ -53,11 +53,12 @@ def test_the_demo_explains_the_last_month(synced: Synced) -> None:
     text = screen(synced)
     paid = sum(not payout.failed for payout in synced.business.payouts)
     for expected in (
-        "MRR went from $33,700 to $29,200",
+        "MRR went from USD 33,700 + EUR 20,000 + GBP 4,000",
+        "to USD 29,200 + EUR 20,000 + GBP 4,000",
         "-7,500  Harbor Freightways (churn)",
         "-1,500  Elm Street Media (contraction)",
         "+4,500  Olive Insurance (new)",
-        "Plus EUR 20,000 and GBP 4,000",
+        "pack rates --follow EUR,GBP",
         f"{paid} of {paid} equal their invoices, and 1 more failed",
         "Dunmore Bank (opted out)",
     ):

@@ -41,6 +41,8 @@ metrics:
   - {name: repeated, model: entries, expression: "SUM(CASE WHEN amount > 0 THEN target END)"}
   - {name: per_entry, model: entries, expression: SUM(plain(target))}
   - {name: mean_target, model: entries, expression: AVG(target)}
+  - {name: median_target, model: entries, expression: MEDIAN(target)}
+  - {name: targets, model: entries, expression: COUNT(target)}
   - {name: eastern, model: entries, expression: SUM(CASE WHEN team = 'east' THEN 1 END)}
   - {name: goal, model: agents, expression: SUM(target)}
   - {name: attainment, expression: sold / agents.goal}

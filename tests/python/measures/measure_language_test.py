@@ -101,10 +101,11 @@ def test_a_joined_row_counts_once(ledger: Node) -> None:
     with pytest.raises(Error, match="joined table agent more than once"):
         ask(ledger, "entries", "repeated")
     assert ask(ledger, "entries", "repeated", where="id IN (1, 3)") == [(1400,)]
-    assert ask(ledger, "entries", "per_entry eastern mean_target") == [(2820, 2, 564)]
-    for metric, is_repeated in {"mean_target": True, "per_entry": False}.items():
-        notices = ledger.cli("metric", "query", f"entries.{metric}", as_json=False).stderr
-        assert ("To count it once" in notices) == is_repeated
+    assert ask(ledger, "entries", "per_entry eastern") == [(2820, 2)]
+    for metric, once in {"mean_target": 700, "median_target": 700, "targets": 2}.items():
+        with pytest.raises(Error, match="joined table agent more than once"):
+            ask(ledger, "entries", metric)
+        assert ask(ledger, "entries", metric, where="id IN (1, 3)") == [(once,)]
 
 
 def test_two_models(ledger: Node) -> None:

@@ -65,7 +65,7 @@ def test_a_ratio_without_zeros_has_no_notice_about_its_sql(shop: Shop) -> None:
     block = shop.blocks(shop.save(ratio))["Only"]
     shop.run("report", "delete", "Ratio")
     assert block["rows"] == [["Ada", "65.05"], ["Bo", "42.5"], ["O'Neil", "7.0"], ["Di", None]]
-    assert block["notices"] == ["Average omits 2 rows without a value or an exchange rate"]
+    assert block["notices"] == ["Average omits 2 rows without a value"]
 
 
 def test_presentation_changes_no_value(shop: Shop) -> None:

@@ -369,8 +369,8 @@ def test_override_applies_while_the_agreement_is_in_force(node: Node) -> None:
 
 def test_agreement_without_a_value_is_unpriced(node: Node) -> None:
     assert monthly(node, "unpriced", "x-no-value") == [1, 1, 1, 0, 0, 0]
-    query = "SELECT month, MEASURE(mrr) FROM metrics.revenue GROUP BY 1"
-    assert "mrr may be incomplete" in node.cli("sql", query).stderr
+    notices = node.cli("metric", "query", "mrr", "--by", "month", as_json=False).stderr
+    assert "rows without a value" in notices
     counts = "MEASURE(mrr__missing), MEASURE(net_retention__missing)"
     assert all(a == b for a, b in node.sql(f"SELECT {counts} FROM metrics.revenue GROUP BY month"))
 

@@ -30,7 +30,8 @@ MODEL_KEYS:
     words: [map of map of string, The SQL condition for each column and word.]
     joins: ["list of [Join](#join)", Left joins that add dimensions.]
     missing: [map of list of string, Maps a SQL count of omitted rows to the columns that it covers.]
-    unconverted: ["[Unconverted amounts](#unconverted-amounts)", What its sums omit for lack of an exchange rate.]
+    lacks_rate: [map of list of string, Maps SQL for a currency to the columns that are null for lack of its rate.]
+    unconverted: ["[Unconverted amounts](#unconverted-amounts)", The parts of its sums that lack an exchange rate.]
     customer: ["[Customer](#customer)", "Names the customers in warnings. Defaults to `customer_name` and `customer_id`."]
     label: [string, The heading in the list of metrics.]
 CUSTOMER_KEYS:
@@ -62,8 +63,10 @@ UNCONVERTED_KEYS:
   required: [currency]
   keys:
     model: [string, The model whose rows have the amounts. Defaults to this one.]
+    table: [string, The table that has them. Defaults to that of the model.]
     currency: [string, SQL for the currency of a row.]
-    amounts: [map of string, Maps the argument of a `SUM` to SQL for the amount that a row omits from it.]
+    amounts: [map of string, Maps the argument of a `SUM` to SQL for the part that lacks a rate.]
+    converted: [map of string, Maps it to SQL for the rest. Defaults to the argument in the model's own rows.]
 JOIN_KEYS:
   title: Join
   required: [table, "on", take]

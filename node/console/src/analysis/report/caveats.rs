@@ -13,7 +13,7 @@ use super::run::{Done, Runner};
 use crate::analysis::ask::{omitted_customers, rates_href};
 use crate::analysis::result::in_place;
 use crate::analysis::result::passport::{Concerned, Passport};
-use crate::web::{Context, Result};
+use crate::web::Result;
 
 #[derive(Default, Template)]
 #[template(path = "analysis/report/caveats.html")]
