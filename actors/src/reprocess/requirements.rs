@@ -125,7 +125,9 @@ fn lacks_records(
         }
         is_lost |= has_overwritten && !unreadable.offsets.is_empty();
         for reader in readers(view, table)? {
-            is_lost |= has_overwritten && carries_rows(view, &reader, revision)?;
+            // A rollback takes the expired rows from the files that the load has replaced.
+            let is_kept = revision.is_rollback() && view.state_before_load(&reader)?.is_some();
+            is_lost |= has_overwritten && !is_kept && carries_rows(view, &reader, revision)?;
         }
     }
     Ok(is_lost)

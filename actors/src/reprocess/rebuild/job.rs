@@ -88,6 +88,19 @@ fn lost_file(services: &Services, table: &Table) -> Result<Option<Damage>, WorkE
     Ok(services.catalog.view().damage_to(table)?.into_iter().find(Damage::is_lost_silver))
 }
 
+/// Returns the state before the failed load that a rebuild removes, if any. It has the rows that
+/// the load overwrote, whose records may have expired.
+fn before_failed_load(
+    services: &Services,
+    table: &Table,
+    revision: Option<&Revision>,
+) -> Result<Option<BucketState>, WorkError> {
+    let view = services.catalog.view();
+    let removes_load = revision.is_some_and(Revision::is_rollback)
+        || view.loading(table)?.is_some_and(|loading| loading.awaits_rebuild);
+    Ok(if removes_load { view.state_before_load(table)? } else { None })
+}
+
 /// Rebuilds only the keys that the change affects. Returns false if all rows must be rebuilt.
 #[boxed]
 async fn rebuild_some_keys(
@@ -243,7 +256,7 @@ pub async fn rebuild_lost_table(
     built.swap_without_changes(services).await
 }
 
-/// Returns a context that applies the current merge rules to all commits, once every node can.
+/// Returns a context that applies the current merge rules to all commits.
 pub(crate) fn rebuild_context(
     services: &Arc<Services>,
     table: &Table,
@@ -337,7 +350,9 @@ impl Job {
             if let Some(lost) = lost_file(services, &job.table)? {
                 return Err(WorkError::Broken(lost.describe()));
             }
-            job.rebuild.carry(Carry { live: &state, retained, withdrawn, verifies: false }).await?;
+            let earlier = before_failed_load(services, &job.table, revision)?;
+            let live = earlier.as_ref().unwrap_or(&state);
+            job.rebuild.carry(Carry { live, retained, withdrawn, verifies: false }).await?;
         }
         // Holding the state would keep replaced index runs from being deleted.
         drop(state);

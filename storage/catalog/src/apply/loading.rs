@@ -23,6 +23,9 @@ fn hide(tx: &mut Tx<'_>, table: &Table, load: RunId) -> Done {
         None => {
             let first = (table.id, CommitSeq(0));
             let queued = tx.between::<Queue>(&first, &(table.id, CommitSeq(u64::MAX)), 1)?;
+            let runs = tx.scan::<IndexRuns>(&table.id)?.into_iter().map(|(_, entry)| entry.run);
+            let mut index = Vec::from_iter(runs);
+            index.sort_by_key(|run| run.level_order);
             LoadingTable {
                 from: tx.version,
                 began_at: tx.now,
@@ -32,6 +35,7 @@ fn hide(tx: &mut Tx<'_>, table: &Table, load: RunId) -> Done {
                     || table.pending_rebuild.is_some()
                     || table.lookups.is_some(),
                 watermark: tx.get::<Buckets>(&(table.id, 0))?.unwrap_or_default().watermark,
+                index,
                 rows: table.rows,
                 pack: table.pack.clone(),
                 rebuilt_at: table.last_rebuild.as_ref().map(|rebuilt| rebuilt.at),

@@ -135,9 +135,7 @@ pub(super) fn swap(
         return refuse(ErrorCode::Conflict, "the rebuild belongs to another revision");
     }
     let children = swapped_children(tx, &table, child_swaps)?;
-    if revision.operation.state != OperationState::Failed
-        || revision.operation.kind != OperationKind::Load
-    {
+    if !revision.is_rollback() {
         super::loading::before_revision(tx, &table)?;
     }
     tx.put::<OpenOperations>(&(c.tenant, c.table.clone()), open)?;

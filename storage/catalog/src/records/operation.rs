@@ -1,6 +1,7 @@
 //! Operations on a Silver table: the log that `undo` reads, and the transaction in progress.
 
 use lakewright_proto::{CommitSeq, NodeId, RunId};
+use lakewright_storage::table::IndexRun;
 use serde::{Deserialize, Serialize};
 
 use super::table_spec::TableSpec;
@@ -156,6 +157,13 @@ pub struct Revision {
     pub upto: CommitSeq,
 }
 
+impl Revision {
+    /// Returns whether it takes back a load that did not commit.
+    pub fn is_rollback(&self) -> bool {
+        self.operation.kind == OperationKind::Load && self.operation.state == OperationState::Failed
+    }
+}
+
 /// The transaction that holds a table's name.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OpenOperation {
@@ -203,6 +211,8 @@ pub struct LoadingTable {
     pub has_other_changes: bool,
     /// Its watermark before `from`.
     pub watermark: CommitSeq,
+    /// Its key index before `from`, which is kept for a rollback.
+    pub index: Vec<IndexRun>,
     /// Its live rows before `from`.
     pub rows: u64,
     /// Its pack version before `from`.

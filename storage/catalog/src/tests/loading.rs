@@ -20,6 +20,7 @@ pub(super) fn samples() -> Vec<(String, Vec<u8>)> {
         awaits_rebuild: false,
         has_other_changes: true,
         watermark: CommitSeq(4),
+        index: Vec::new(),
         rows: 5,
         pack: Some("p1".into()),
         rebuilt_at: Some(1),
@@ -103,6 +104,9 @@ fn a_load_appears_at_its_commit_and_never_in_an_earlier_snapshot() {
 #[test]
 fn a_failed_load_stays_hidden_until_a_rebuild_has_removed_it_and_leaves_no_changes() {
     let (mut w, before, _) = loading();
+    let loaded = table(&w);
+    let kept = w.store.view().state_before_load(&loaded).unwrap().unwrap();
+    assert_eq!((&kept.files, &kept.index), (&before.files, &before.index));
     w.done(step(OperationStep::Fail("why".into())));
     let reason = "a load was rolled back".into();
     w.done(Command::RequestRebuild { tenant: tenant(), table: silver(), reason });

@@ -1,4 +1,4 @@
-//! Selects the replaced key index runs that no reader or backup needs.
+//! Selects the replaced key index runs that no reader, rollback or backup needs.
 
 use std::collections::BTreeSet;
 
@@ -6,7 +6,7 @@ use lakewright_proto::FileId;
 use lakewright_storage::error::Result;
 use lakewright_storage::table::IndexVersion;
 
-use crate::keyspace::{BackupPins, Dropped, ReaderPins, ReplacedRuns};
+use crate::keyspace::{BackupPins, Dropped, LoadingTables, ReaderPins, ReplacedRuns};
 use crate::propose::Catalog;
 use crate::records::ReplacedRun;
 use crate::state::view::{Read as _, View};
@@ -29,6 +29,8 @@ impl Needed {
         for node in view.members()? {
             needed.readers.extend(view.get::<ReaderPins>(&node.id)?.unwrap_or_default());
         }
+        let loading = view.all::<LoadingTables>()?.into_iter();
+        needed.readers.extend(loading.map(|((_, table), of)| (table, of.last_visible())));
         for (_, pin) in view.all::<BackupPins>()? {
             if pin.is_pending(now_us) {
                 needed.from = needed.from.min(pin.version);

@@ -2,8 +2,9 @@
 
 use lakewright_proto::{Error, ErrorCode, Layer};
 use lakewright_storage::error::Result;
+use lakewright_storage::table::BucketState;
 
-use crate::keyspace::{LoadSpans, LoadingTables};
+use crate::keyspace::{Buckets, LoadSpans, LoadingTables};
 use crate::records::{LoadingTable, Table};
 use crate::state::view::{Read as _, View};
 
@@ -54,11 +55,7 @@ impl View<'_> {
     /// Like [`Self::committed_version`], but fails if the files of that version may be deleted.
     pub fn readable_version(&self, table: &Table, version: u64) -> Result<u64> {
         let committed = self.committed_version(table, version)?;
-        if committed == version {
-            return Ok(version);
-        }
-        let oldest = self.cluster()?.map_or(0, |cluster| cluster.oldest_readable);
-        if committed >= oldest.max(self.erasure_floor(&table.tenant_id)?) {
+        if committed == version || self.has_files_of(table, committed)? {
             return Ok(committed);
         }
         let message = format!(
@@ -67,6 +64,31 @@ impl View<'_> {
             table.name
         );
         Err(Error::new(ErrorCode::Unavailable, message).into())
+    }
+
+    fn has_files_of(&self, table: &Table, version: u64) -> Result<bool> {
+        let oldest = self.cluster()?.map_or(0, |cluster| cluster.oldest_readable);
+        Ok(version >= oldest.max(self.erasure_floor(&table.tenant_id)?))
+    }
+
+    /// Returns a Silver table's files and key index before its unfinished load, unless they may be
+    /// deleted or have rows that were removed for good.
+    pub fn state_before_load(&self, table: &Table) -> Result<Option<BucketState>> {
+        let Some(loading) = self.loading(table)? else { return Ok(None) };
+        let rewritten_at = self.get::<Buckets>(&(table.id, 0))?.and_then(|of| of.rewritten_at);
+        let was_trimmed = rewritten_at.max(self.last_expiry(table)?) >= Some(loading.began_at);
+        if was_trimmed || !self.has_files_of(table, loading.last_visible())? {
+            return Ok(None);
+        }
+        let entries = self.table_snapshot(table, Some(loading.last_visible()))?.files;
+        Ok(Some(BucketState {
+            watermark: loading.watermark,
+            deletion_vectors: entries.iter().filter_map(|entry| entry.vector.clone()).collect(),
+            files: entries.into_iter().map(|entry| entry.file).collect(),
+            index: loading.index,
+            live_rows: loading.rows,
+            ..self.bucket_state(table.id, 0)?
+        }))
     }
 
     /// Returns a table's record with the version, rows and update time that queries see.
