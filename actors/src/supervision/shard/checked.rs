@@ -52,6 +52,8 @@ pub(super) struct Checked {
     pub evidence: Evidence,
     pub midnights: Vec<Midnights>,
     pub notices: Vec<SourceNotice>,
+    /// What the pack must change before the keys of the batch can be compared.
+    pub key_fault: Option<String>,
     /// Whether the records of an erased person became stubs.
     has_stubs: bool,
     pub by: Arc<Validator>,
@@ -100,7 +102,7 @@ impl Checked {
             fit.notices.extend(found.notices.into_iter().map(|own| own.message));
             fit.schema = Some(state.schema);
         }
-        Ok((!self.has_stubs).then_some(fit))
+        Ok((!self.has_stubs && self.key_fault.is_none()).then_some(fit))
     }
 }
 
@@ -127,8 +129,8 @@ impl Validator {
         let decoded = output.decoded.take();
         let midnights =
             self.dated.iter().filter_map(|of| of.midnights(decoded.as_ref()?)).collect();
-        let mut notices: Vec<_> =
-            self.zoned.iter().filter_map(|key| key.check(decoded.as_ref()?)).collect();
+        let key_fault = self.zoned.iter().find_map(|key| key.check(decoded.as_ref()?));
+        let mut notices = Vec::new();
         if !self.is_load {
             notices.extend(null_words::notices(&self.pipeline, &output.null_words));
         }
@@ -158,6 +160,15 @@ impl Validator {
             }
         };
         self.services.work.charge_cpu(tenant, begun.elapsed());
-        Ok(Box::new(Checked { output, fetched, evidence, midnights, notices, has_stubs, by: self }))
+        Ok(Box::new(Checked {
+            output,
+            fetched,
+            evidence,
+            midnights,
+            notices,
+            key_fault,
+            has_stubs,
+            by: self,
+        }))
     }
 }

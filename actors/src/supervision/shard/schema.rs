@@ -220,6 +220,13 @@ impl SchemaGuard {
                 checked = again
                     .map_err(|e| WorkError::Restart(format!("record validation failed: {e}")))??;
             }
+            if let Some(change) = checked.key_fault.clone() {
+                if !by.is_replaced()? {
+                    return Ok(Err(Mismatch { by, needs: Needs::Pack(change) }));
+                }
+                self.validator = Validator::new(&by.services, &by.shard, &by.run)?;
+                continue;
+            }
             let evidence = &checked.evidence;
             if evidence.is_plain()
                 && evidence.columns == self.admitted

@@ -3,7 +3,6 @@
 
 use arrow_array::RecordBatch;
 use lakewright_catalog::records::Shard;
-use lakewright_connector::SourceNotice;
 use lakewright_proto::{Error, Layer};
 use lakewright_storage::pack::{FieldSource, Format, Pack, Path};
 
@@ -44,21 +43,19 @@ impl ZonedKey {
         Ok(all)
     }
 
-    /// Returns an alert if the key of a record is another instant than its column.
-    pub fn check(&self, decoded: &RecordBatch) -> Option<SourceNotice> {
+    /// Returns the change that the pack needs if a record's key is another instant than its column.
+    pub fn check(&self, decoded: &RecordBatch) -> Option<String> {
         let (values, as_key) = (texts(decoded, &self.path).ok()?, self.format.clone().for_keys());
         let differs =
             |text: &str| instant(Some(&self.format), text) != instant(Some(&as_key), text);
         let is_affected = values.iter().flatten().any(differs);
         is_affected.then(|| {
-            let message = format!(
-                "the key {} has times that are not spelled like 2024-07-05 17:15:00, and compares \
-                 them without its `zone`, so records with mixed spellings can replace or duplicate \
-                 each other; to correct the table, list their pattern in the field's `format`, as \
-                 in '%Y-%m-%d %H:%M | iso'",
+            format!(
+                "the key {} has times that are not spelled like 2024-07-05 17:15:00 and would be \
+                 compared without its `zone`, so list their pattern in the field's `format`, as in \
+                 '%Y-%m-%d %H:%M | iso'",
                 self.name
-            );
-            SourceNotice { kind: "key_zone_ignored", message }
+            )
         })
     }
 }
