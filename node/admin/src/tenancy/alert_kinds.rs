@@ -17,7 +17,7 @@ const KINDS: &str = "\
     footer_passed freshness freshness_restored glue_optimizer_removed glue_optimizer_unchecked \
     glue_table_changed header_guessed index_caught_up index_late index_merge_failed \
     index_recall index_recall_restored key_duplicated key_exported key_not_exported \
-    key_repeated key_scope_changed key_zone_ignored lake_away lake_back lake_copied \
+    key_repeated key_scope_changed lake_away lake_back lake_copied \
     lake_declared lance_failed ledger_residue line_completed lineage_dropped lists_nested \
     mart_check_failed mart_differs mart_failed metric_check_failed metric_restated \
     metric_restored midnight_ambiguous midnight_read_as_date mixed_binary names_missing \
