@@ -55,7 +55,10 @@ pub(super) async fn report(
             None => String::new(),
         };
         let is_pending = is_explained && period.is_none();
-        let amount = difference(closed, current).map(|d| format!(" by {}", signed(&d)));
+        // Such a null can be an unknown total, which is not zero.
+        let needs_rates = definitions.metric(name).is_ok_and(|(_, own)| own.lacks_rate.is_some());
+        let amount = difference(closed, current).filter(|_| current.is_some() || !needs_rates);
+        let amount = amount.map(|d| format!(" by {}", signed(&d)));
         let cause = if why.is_empty() { String::new() } else { format!(" ({why})") };
         listed.push(format!(
             "{name} changed{} from {old} to {new}{cause}",
@@ -115,6 +118,9 @@ async fn causes(
         }
         Err(e) => return Err(e),
     };
+    if let Some(lacking) = change.lacking_rates.last() {
+        return Ok(lacking.clone());
+    }
     let (mut causes, closed) = (Vec::new(), closed_value(closing, name));
     // The same data gives another figure only under other definitions.
     let recomputed = Figure { value: change.before, is_float: change.is_float };

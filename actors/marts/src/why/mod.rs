@@ -156,6 +156,8 @@ pub struct Change {
     pub is_float: bool,
     /// The parts of its formula.
     pub parts: Vec<PartChange>,
+    /// Why a value is unknown. The values then have no difference, as a null otherwise is zero.
+    pub lacking_rates: Vec<String>,
     /// Reasons why the values may be inexact.
     pub notices: Vec<String>,
 }
@@ -242,20 +244,21 @@ impl Period {
             let metric = format!("{}.{}", subject.model.name, subject.metric.name);
             let mut notices = Vec::from_iter(self.before.history_notice()?);
             notices.extend(self.after.history_notice()?);
+            let mut lacking_rates = Vec::new();
             // The lines add up only the amounts that have a rate.
             if before.is_none() {
                 if let Some(notice) = self.lacking_rate(&self.before, &subject, "before").await? {
                     parts.iter_mut().for_each(|part: &mut PartChange| part.before = None);
-                    notices.push(notice);
+                    lacking_rates.push(notice);
                 }
             }
             if after.is_none() {
                 if let Some(notice) = self.lacking_rate(&self.after, &subject, "after").await? {
                     parts.iter_mut().for_each(|part: &mut PartChange| part.after = None);
-                    notices.push(notice);
+                    lacking_rates.push(notice);
                 }
             }
-            Ok(Change { metric, before, after, is_float, parts, notices })
+            Ok(Change { metric, before, after, is_float, parts, lacking_rates, notices })
         }
         .boxed()
     }

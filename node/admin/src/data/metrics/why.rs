@@ -50,15 +50,21 @@ impl AdminService {
             line.records.retain(|own| reader.require_trace(Layer::Silver, &own.table).is_ok());
         }
         let view = services.catalog.view();
+        let is_known = change.lacking_rates.is_empty();
+        let amount = difference(change.before.as_deref(), change.after.as_deref());
         Ok(pb::MetricChange {
             metric: change.metric,
-            notices: change.notices,
+            notices: [change.lacking_rates, change.notices].concat(),
             since: Some(time(since)),
             until: Some(time(until)),
-            change: plain(difference(change.before.as_deref(), change.after.as_deref())),
+            change: plain(amount.filter(|_| is_known)),
             before: change.before.unwrap_or_default(),
             after: change.after.unwrap_or_default(),
-            parts: change.parts.into_iter().map(|p| part(&view, p)).collect::<Result<_, _>>()?,
+            parts: change
+                .parts
+                .into_iter()
+                .map(|p| part(&view, p, is_known))
+                .collect::<Result<_, _>>()?,
         })
     }
 }
@@ -68,11 +74,13 @@ pub(super) fn plain(number: Option<BigDecimal>) -> String {
     number.map(|number| number.to_plain_string()).unwrap_or_default()
 }
 
-fn part(view: &View<'_>, part: PartChange) -> Result<pb::MetricPartChange, Error> {
+fn part(view: &View<'_>, part: PartChange, is_known: bool) -> Result<pb::MetricPartChange, Error> {
     let additive = part.additive;
     Ok(pb::MetricPartChange {
         expression: part.expression,
-        change: plain(difference(part.before.as_deref(), part.after.as_deref())),
+        change: plain(
+            difference(part.before.as_deref(), part.after.as_deref()).filter(|_| is_known),
+        ),
         before: part.before.unwrap_or_default(),
         after: part.after.unwrap_or_default(),
         additive,

@@ -63,7 +63,8 @@ const TOOLS: [Tool; 9] = [
     Tool {
         name: "query_metrics",
         description: "Computes metrics of one model, newest periods and largest values first. A \
-            period is its first day. NAME__missing counts the rows that lack a value or a rate.",
+            period is its first day. NAME__missing counts the rows that lack a value or a rate. \
+            Without a rate, the value is null, and a notice has its parts by currency.",
         required: &[("metrics", List, "Each as METRIC or MODEL.METRIC.")],
         optional: &[BY, FILTERS, PERIOD, WHERE, LIMIT],
     },
