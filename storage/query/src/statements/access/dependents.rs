@@ -54,7 +54,7 @@ async fn bound_rules(planner: &Planner) -> Result<AccessRules, Error> {
         let Some(table) = protected_table(&planner.scope, table)? else { continue };
         for policy in own.policies.values_mut() {
             if let Some(PolicyBinding::Bound(names)) = &mut policy.binding {
-                names.is_strict = binding::is_strict(&planner.scope, &policy.condition)?;
+                names.is_strict = binding::nulls::is_strict(&policy.condition);
             } else if policy.binding.is_none() {
                 match fault(binding::bind_policy(planner, &table, policy.clone()).await)? {
                     Ok(bound) => *policy = bound,

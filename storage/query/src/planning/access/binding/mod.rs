@@ -17,7 +17,7 @@ use datafusion::logical_expr::LogicalPlan;
 use lakewright_catalog::records::{
     AccessRules, BoundNames, BoundRelation, PolicyBinding, RowPolicy, TypeClass,
 };
-use lakewright_proto::{invalid, quote, Error, ErrorCode, Feature};
+use lakewright_proto::{invalid, quote, Error, ErrorCode};
 
 use crate::planning::planner::Planner;
 use crate::relations::access::Address;
@@ -194,10 +194,6 @@ pub(crate) async fn require_bound(
     require_kept(table, &was.own, &now.own)
 }
 
-pub(crate) fn is_strict(scope: &Scope, condition: &str) -> Result<bool, Error> {
-    Ok(scope.catalog.supports(Feature::Succession)? && nulls::is_strict(condition))
-}
-
 pub(crate) async fn plan_condition(
     planner: &Planner,
     table: &Address,
@@ -226,7 +222,7 @@ pub(crate) async fn bind_policy(
             let (names, from) = (Names::of(&condition)?, sql_name(&table));
             let own = relation_columns(&planner, &from).await?;
             let mut bound = bind_names(&planner, &names, &table.1, &own).await?;
-            bound.is_strict = is_strict(&planner.scope, &condition)?;
+            bound.is_strict = nulls::is_strict(&condition);
             Ok(RowPolicy { condition, binding: Some(PolicyBinding::Bound(bound)), ..policy })
         }))
         .await
