@@ -87,7 +87,7 @@ impl ErasureKey {
         let ignores_case = is_email || has_space || scope == TermScope::Mention;
         let shape = TermShape { tag: self.tag(word), lead, length: value.len(), ignores_case };
         let hmac = self.value(if ignores_case { folded.as_ref() } else { value });
-        Some(SubjectTerm { scope, hmac, shape, is_email })
+        Some(SubjectTerm { scope, hmac, shape, is_email, keeps_references: false })
     }
 
     pub(super) fn value(&self, value: &str) -> [u8; 32] {

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum TermScope {
-    /// As a whole field. In a table with `personal` columns, only those and the key count.
+    /// As a whole field. In a table with `personal` columns, only those and the key erase a record.
     Field,
     /// As the whole value of a column.
     Column {
@@ -46,6 +46,9 @@ pub struct SubjectTerm {
     pub shape: TermShape,
     /// Whether it is an email address, which is unambiguous even without a column.
     pub is_email: bool,
+    /// Whether a record that only refers to the person loses the value, instead of being erased.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub keeps_references: bool,
 }
 
 /// The steps of an erasure, in order. Each can be repeated.

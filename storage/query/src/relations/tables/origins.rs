@@ -132,6 +132,11 @@ impl Views {
         self.project.as_ref().and_then(|project| project.supply).unwrap_or(assumed)
     }
 
+    /// Returns the columns of a table that cannot be null.
+    pub fn required_columns(&self, key: &str) -> BTreeSet<String> {
+        self.constraints_of(key).not_null
+    }
+
     /// Returns the columns of a table that a sequence fills, and no query.
     pub fn serial_columns(&self, key: &str) -> Vec<String> {
         let Some(view) = self.all.get(key) else { return Vec::new() };
