@@ -24,6 +24,8 @@ sections:
   Access:
     policy_broken: A [row policy](../operations/access.md#schema-changes) names a table, column or group that is missing or has changed.
     policy_restored: That policy has been repaired or dropped.
+  Upgrades:
+    upgrade_incomplete: A view, mart, metric or built-in pack needs your change after an [upgrade](../operations/upgrades.md). The message says which.
   Closed months:
     metric_restated: A figure of a [closed month](../guides/metric-history.md#restatements) changes. The message gives the amount and the causes.
     metric_restored: All figures of a closed month equal their closed values again.
