@@ -5,7 +5,7 @@ not_kinds: [access_log, source_recovery, access_key_id, access_token, address_of
   serde_bytes_vec, settle_ms, source_key, stream_by, type_mismatch, account_id, account_ids, api_key,
   binary_hex, credentials_json, customer_id, index_merge, instance_url, org_id, organization_id,
   private_key, project_id, realm_id, spreadsheet_id, sql_type, tenant_id, exchange_rates, is_valid,
-  made_by, other_groups, bulk_ingest, records_path, skip_lists, slice_replaced, max_record_bytes]
+  made_by, other_groups, bulk_ingest, records_path, skip_lists, skip_unchanged, slice_replaced, max_record_bytes]
 
 sections:
   Data quality:
@@ -77,7 +77,6 @@ sections:
     files_read_again: Files are read again because another part of their export changed, because a delivery equals an earlier one, or because too many recent objects were deleted to determine which were already read.
     encoding_changed: A file's detected character encoding changes. It is read again from the start.
     line_completed: A last line that was ingested without a newline has grown and is ingested again.
-    key_zone_ignored: A timestamp key has a spelling that is compared without its `zone`. List that spelling in the field's `format`, which rebuilds the table.
     key_repeated: Different records of one file have the same [guessed key](../concepts/keys.md#guessed-keys), or records repeat a [unique key](../concepts/keys.md#unique-keys).
     key_duplicated: A table that compares its key as text has rows with [equal keys](../concepts/keys.md#check-and-repair).
     title_passed: Lines above a table are skipped.
@@ -110,7 +109,7 @@ sections:
     bad_workbook: A workbook is unreadable or too large.
   Tables, search and sinks:
     rebuild_rejected: A rebuild rejects records that the table previously contained.
-    rollback_failed: Part of a failed load stays in its table, because the rows that it overwrote may have expired from Bronze. Load the files again.
+    rollback_failed: Part of a failed load stays in its table, because the rows that it overwrote have expired from Bronze and their files were deleted meanwhile. Load the files again.
     restore_incomplete: A restore cannot repeat a replacement or column change that is newer than its backup.
     rebuild_failed: A rebuild fails. It is retried every minute.
     rebuild_incomplete: A rebuild keeps some rows as they are, because files of their records are lost.
