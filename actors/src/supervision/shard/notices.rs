@@ -3,7 +3,6 @@
 use lakewright_catalog::command::Command;
 use lakewright_catalog::records::{Alert, StreamChange};
 use lakewright_connector::SourceNotice;
-use lakewright_proto::Feature;
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::schema::Validator;
@@ -33,7 +32,7 @@ impl Validator {
     /// Raises an alert the first time that the stream has a notice about `subject`, and counts it.
     pub async fn alert_once(&self, notice: &SourceNotice, subject: &str) -> Result<(), WorkError> {
         // A load reports the alerts of its run.
-        if self.is_load || !self.services.catalog.supports(Feature::Slices)? {
+        if self.is_load {
             return self.alert(notice).await;
         }
         let topic = xxh3_64(format!("{} {subject}", notice.kind).as_bytes());
