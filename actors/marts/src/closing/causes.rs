@@ -28,7 +28,7 @@ pub(crate) async fn explain_next(
     match Box::pin(explain_newest(services, engine, tenant)).await {
         Ok(false) => return None,
         Ok(true) => {}
-        Err(e) => tracing::warn!(error = %e, "cannot explain a restatement; will retry"),
+        Err(e) => tracing::warn!(error = e.redacted(), "cannot explain a restatement; will retry"),
     }
     Some(pause_after(begun, clock()))
 }
