@@ -56,7 +56,9 @@ pub(super) async fn find(
         match in_table(period, table, &columns).await {
             Ok(moves) => found.extend([(table.clone(), moves)]),
             // The amounts still add up if rows are compared by position.
-            Err(e) => tracing::warn!(table, error = %e, "cannot match moved rows by content"),
+            Err(e) => {
+                tracing::warn!(table, error = e.redacted(), "cannot match moved rows by content")
+            }
         }
     }
     Ok(found)

@@ -56,7 +56,7 @@ pub(super) async fn trace<'a>(
             tracer.flush().await?;
             // The amounts are still useful if their causes are unknown.
             if let Err(e) = Box::pin(tracer.follow_plan()).await {
-                tracing::warn!(error = %e, "cannot trace the changed rows of a metric");
+                tracing::warn!(error = e.redacted(), "cannot trace the changed rows of a metric");
             }
         }
     }

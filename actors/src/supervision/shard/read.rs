@@ -347,7 +347,7 @@ impl ReadLoop {
                 }
                 Fetch::Wait(wait, why) => {
                     drop(permit);
-                    tracing::info!(shard = %self.shard.id, stream = self.shard.stream, why, ?wait, "waiting for the source");
+                    tracing::info!(shard = %self.shard.id, stream = self.shard.stream, why = lakewright_proto::quote::redact(&why, &[]), ?wait, "waiting for the source");
                     self.send(ReaderEvent::Flush).await?;
                     self.waits.report_delay(wait, progressed.elapsed(), &why).await;
                     if self.reader.is_retrying() {

@@ -287,7 +287,7 @@ impl TenantState {
             &self.services.options.restart,
         ) {
             Verdict::Restart(after) => {
-                tracing::warn!(connector = %id, reason, ?after, "connector failed and will be restarted");
+                tracing::warn!(connector = %id, reason = lakewright_proto::quote::redact(reason, &[]), ?after, "connector failed and will be restarted");
                 crate::services::metrics::restarted(
                     &self.services,
                     "connector",
@@ -297,7 +297,7 @@ impl TenantState {
                 myself.send_after(after, move || TenantMsg::RestartConnector(id));
             }
             Verdict::Broken => {
-                tracing::error!(connector = %id, reason, "connector is broken");
+                tracing::error!(connector = %id, reason = lakewright_proto::quote::redact(reason, &[]), "connector is broken");
                 crate::services::metrics::broken(
                     &self.services,
                     "connector",
