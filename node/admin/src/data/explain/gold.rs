@@ -78,7 +78,11 @@ impl AdminService {
             Ok(found) => found,
             // The snapshot's files may have expired.
             Err(e) => {
-                tracing::info!(mart = mart.name, error = %e, "explaining with the newest snapshot");
+                tracing::info!(
+                    mart = mart.name,
+                    error = e.redacted(),
+                    "explaining with the newest snapshot"
+                );
                 self.contributing(table, &build, true, &key, r).await?
             }
         };
