@@ -161,7 +161,11 @@ impl AdminService {
             let built_by = hash.as_deref().filter(|_| staged.contains(name));
             if let Err(e) = self.finish_view(tenant, name, built_by).boxed().await {
                 // The change has committed, and the mart job retries and reports this build.
-                tracing::warn!(view = name, error = %e, "cannot build a changed view; will retry");
+                tracing::warn!(
+                    view = name,
+                    error = e.redacted(),
+                    "cannot build a changed view; will retry"
+                );
             }
         }
         Ok(())
