@@ -1,19 +1,13 @@
 """A tenant that keeps the packs of 1.0.0 has a Home and a Month end with its business's figures."""
 
-import subprocess
-import sys
 from datetime import timedelta
 from decimal import Decimal
 
 import pytest
 from console_site import Client, Site
-from lake import ROOT
+from earlier_packs import extract_packs
 from report_blocks import amount, blocks, dollars, marks, rows, words
 from synced_seller import Business, Synced, World
-
-sys.path.insert(0, str(ROOT / "tests"))
-
-from compat.released import RELEASES, git
 
 PACKS = ("aws-partner", "aws-usage", "aws-feeds", "aws-outlook")
 
@@ -21,8 +15,7 @@ PACKS = ("aws-partner", "aws-usage", "aws-feeds", "aws-outlook")
 @pytest.fixture(scope="module")
 def seller(world: World, tmp_path_factory: pytest.TempPathFactory) -> Synced:
     seller, folder = world.tenant("released"), tmp_path_factory.mktemp("released")
-    archive = git("archive", RELEASES["1.0"], "packs")
-    subprocess.run(["tar", "-x", "-C", folder], input=archive, check=True)
+    extract_packs("1.0", folder)
     for pack in PACKS:
         seller.cli("pack", "load", str(folder / "packs" / pack), "--pin")
     seller.connect(world.aws)

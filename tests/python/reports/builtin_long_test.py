@@ -1,21 +1,15 @@
 """The reports of the built-in packs, with all, some and released versions of them."""
 
-import subprocess
-import sys
 from pathlib import Path
 from typing import Any
 
 import yaml
 from admin_api.client import Api
 from configuration.tenant import Tenant
+from earlier_packs import extract_packs
 from lake import ROOT, Node
 
-sys.path.insert(0, str(ROOT / "tests"))
-
-from compat.released import git
-
 PACKS = ("aws-partner", "aws-feeds", "aws-outlook", "crm")
-RELEASE = "781c629"
 
 
 def reports(tenant: Tenant) -> dict[str, Any]:
@@ -41,9 +35,7 @@ def test_the_current_packs_define_all_that_their_reports_name(lake: Node) -> Non
 
 
 def test_released_packs_get_the_reports_and_name_what_is_newer(lake: Node, tmp_path: Path) -> None:
-    subprocess.run(
-        ["tar", "-x", "-C", tmp_path], input=git("archive", RELEASE, "packs"), check=True
-    )
+    extract_packs("1.0", tmp_path)
     tenant = Tenant(lake)
     for pack in PACKS[:2]:
         tenant.run("pack", "load", str(tmp_path / "packs" / pack), "--pin")

@@ -2,8 +2,6 @@
 
 import json
 import re
-import subprocess
-import sys
 from collections.abc import Iterator
 from datetime import datetime
 from pathlib import Path
@@ -11,13 +9,10 @@ from typing import Any
 
 import pytest
 from console_site import Client, Site
+from earlier_packs import extract_packs
 from feed_histories import History
 from feed_seller import TODAY, Seller, serve
-from lake import ROOT, Node, wait_until
-
-sys.path.insert(0, str(ROOT / "tests"))
-
-from compat.released import RELEASES, git
+from lake import Node, wait_until
 
 PACKS = ("aws-partner", "aws-feeds", "aws-outlook")
 # At its end, two invoices had been collected and not paid out.
@@ -49,8 +44,7 @@ def is_checked_since(console: Client, instant: datetime) -> bool:
 
 
 def test_a_closed_month_is_not_restated_by_the_update(node: Node, tmp_path: Path) -> None:
-    archive = git("archive", RELEASES["1.0"], "packs")
-    subprocess.run(["tar", "-x", "-C", tmp_path], input=archive, check=True)
+    extract_packs("1.0", tmp_path)
     seller = Seller(node, tmp_path / "packs" / PACKS[0])
     for pack in PACKS[1:]:
         seller.cli("pack", "load", str(tmp_path / "packs" / pack), "--pin")

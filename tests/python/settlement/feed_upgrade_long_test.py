@@ -1,20 +1,15 @@
 """A tenant with the released packs adopts this release's, one at a time."""
 
 import json
-import subprocess
-import sys
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
 import pytest
+from earlier_packs import extract_packs
 from feed_deals import Deals, month
 from feed_seller import Seller, serve
-from lake import ROOT, Node, wait_until
-
-sys.path.insert(0, str(ROOT / "tests"))
-
-from compat.released import git
+from lake import Node, wait_until
 
 OWN_PACK = """pack: own
 entities:
@@ -51,8 +46,7 @@ def february(seller: Seller) -> list[tuple[Any, ...]]:
 
 @pytest.mark.parametrize("order", ["aws-feeds aws-partner", "aws-partner aws-feeds"])
 def test_packs_are_updated_in_any_order(node: Node, tmp_path: Path, order: str) -> None:
-    archive = git("archive", "70f37cf", "packs")
-    subprocess.run(["tar", "-x", "-C", tmp_path], input=archive, check=True)
+    extract_packs("0.4", tmp_path)
     seller, deals = Seller(node, tmp_path / "packs/aws-feeds"), Deals()
     seller.cli("pack", "load", str(tmp_path / "packs/aws-partner"), "--pin")
     deals.revise("amended", 1, 13, 1200)
