@@ -224,11 +224,9 @@ async fn end_day(
         match verify::last_day(services, engine, task, last).boxed().await {
             Ok((_, Verified::No)) => {}
             Ok(verified) => return verified,
-            Err(e) => tracing::warn!(
-                mart,
-                error = lakewright_proto::Error::from(e).redacted(),
-                "cannot verify the mart's previous day"
-            ),
+            Err(e) => {
+                tracing::warn!(mart, error = e.redacted(), "cannot verify the mart's previous day")
+            }
         }
     }
     let merged = days::merge(services, &task.mart, last).boxed().await.unwrap_or_else(|e| {
