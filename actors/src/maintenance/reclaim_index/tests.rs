@@ -3,7 +3,7 @@
 
 use lakewright_catalog::command::CommitCompaction;
 use lakewright_catalog::records::{NodeRecord, NodeState};
-use lakewright_proto::{Feature, FileId, NodeId, TableId};
+use lakewright_proto::{FileId, NodeId, TableId};
 use lakewright_storage::table::{BucketState, IndexRun, RunKeys, SilverDelta};
 
 use super::*;
@@ -76,7 +76,8 @@ async fn nodes_record_and_respect_each_others_readers() {
         let node = serde_json::json!({
             "id": NodeId(n), "instance": name, "name": name, "cluster_address": name,
             "admin_address": name, "flight_address": name, "zone": "", "labels": {}, "version": "",
-            "level": Feature::NEWEST.level(), "state": "active", "since": 0, "joined_at": 0,
+            "level": lakewright_catalog::levels::LEVEL,
+            "state": "active", "since": 0, "joined_at": 0,
         });
         lake.propose(Command::PutNode(serde_json::from_value::<NodeRecord>(node).unwrap())).await;
     }
