@@ -232,7 +232,7 @@ impl ConnectorState {
         match self.shards.record_failure(&key, reason, is_permanent, &self.services.options.restart)
         {
             Verdict::Restart(after) => {
-                tracing::warn!(connector = self.record.name, shard = %key.1, reason = lakewright_proto::quote::redact(&reason, &[]), ?after, "shard failed and will be restarted");
+                tracing::warn!(connector = self.record.name, shard = %key.1, reason = lakewright_proto::quote::redact(reason, &[]), ?after, "shard failed and will be restarted");
                 crate::services::metrics::restarted(
                     &self.services,
                     "shard",
@@ -243,7 +243,7 @@ impl ConnectorState {
                 myself.send_after(after, move || ConnectorMsg::Restart(run, shard));
             }
             Verdict::Broken => {
-                tracing::error!(connector = self.record.name, shard = %key.1, reason = lakewright_proto::quote::redact(&reason, &[]), "shard is broken");
+                tracing::error!(connector = self.record.name, shard = %key.1, reason = lakewright_proto::quote::redact(reason, &[]), "shard is broken");
                 crate::services::metrics::broken(
                     &self.services,
                     "shard",
