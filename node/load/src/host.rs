@@ -38,7 +38,7 @@ pub trait Host: Send + Sync {
         dry_run: bool,
     ) -> Result<String, Error>;
 
-    /// Lets a newer built-in table give way to the tenant's own. Returns a notice if one did.
+    /// Lets an unused built-in table give way to the tenant's own. Returns a notice if one did.
     async fn free_name(&self, table: &str) -> Result<Option<String>, Error>;
 
     /// Names the views, marts and metrics that use `columns`, which the pack `files` lacks.

@@ -6,7 +6,6 @@ import json
 import re
 from collections.abc import Callable
 from decimal import Decimal
-from pathlib import Path
 
 import pytest
 from iceberg_tables.readers import shared_duckdb
@@ -192,29 +191,6 @@ def test_stored_columns_keep_their_types_until_they_are_retyped(replicate: Repli
     assert "does not fit" in db.node.cli(*retype, "list<date>", check=False).stderr
     db.node.cli(*retype, "string")
     assert db.node.sql("SELECT DISTINCT hours FROM shift__changes") == [("{8,NULL}",)]
-
-
-def test_the_types_need_the_upgrade(tmp_path: Path, database: Database) -> None:
-    node = Node(tmp_path)
-    node.env = {"LAKEWRIGHT_CATALOG_LEVEL": "14"}
-    node.start()
-    try:
-        db = Replica(node, database.port, SHIFT)
-        assert not re.search("sql_type|list<|local_|interval", db.infer())
-        db.run()
-        db.apply("ALTER TABLE shift ADD early int[] DEFAULT '{1}'")
-        with pytest.raises(AssertionError, match="newer lakewright"):
-            db.pin(SLOT_PACK)
-        with pytest.raises(AssertionError, match="newer lakewright"):
-            node.cli("table", "retype-column", "shift", "rest", "interval", "--yes")
-        node.stop()
-        node.env = {}
-        node.start()
-        db.apply("ALTER TABLE shift ADD late int[] DEFAULT '{2}'")
-        assert node.sql("SELECT rest, early, late FROM shift") == [("PT1H30M", "{1}", [2])]
-        db.close()
-    finally:
-        node.kill()
 
 
 def test_keys_of_these_types_identify_rows(replicate: Replicate) -> None:

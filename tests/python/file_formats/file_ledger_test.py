@@ -379,55 +379,20 @@ def test_partition_folders_become_columns(node: Node) -> None:
     assert refused.returncode and "Delta Lake" in refused.stdout + refused.stderr
 
 
-def test_new_behavior_waits_for_an_upgrade_whose_first_rewrite_can_be_undone(
-    tmp_path: Path,
-) -> None:
-    node = Node(tmp_path, settings=SETTINGS)
-    node.env = {"LAKEWRIGHT_CATALOG_LEVEL": "12"}
-    node.start()
-    try:
-        folder = Folder(node, KEYLESS)
-        config = json.dumps({"url": str(folder.path), "read_copies": True})
-        create = ["connector", "create", "--name=new", "--kind=files", "--config", config]
-        assert "upgrade" in node.cli(*create, check=False).stderr
-        folder.write("year=2026/a.csv", "a1")
+def test_a_kept_rewrite_can_skip_the_records_that_stay_in_place(node: Node) -> None:
+    folder = Folder(node, KEYLESS, keep_rewritten=True, skip_unchanged=True)
+    for words in ("a1", "b2 c3", "b2 d4"):
+        folder.write("drop.csv", words)
         folder.run()
-        assert node.sql("SELECT _extra FROM cell") == [(None,)]
-        node.stop()
-        node.env = {}
-        node.start()
-        node.cli(*create)
-        node.set_compatibility(folder.tenant, "70f37cf")
-        folder.write("year=2026/a.csv", "a2")
-        assert folder.run() == "a2"
-        node.cli("undo", "cell", "--yes")
-        assert folder.rows() == "a1"
-        folder.write("year=2026/a.csv", "a3")
-        assert folder.run() == "a3"
-    finally:
-        node.kill()
+    assert folder.rows() == folder.run("--full") == "a1 b2 c3 d4"
 
 
-def test_an_upgrade_rereads_nothing_and_a_kill_leaves_no_old_rows(tmp_path: Path) -> None:
-    node = Node(tmp_path, settings=SETTINGS)
-    node.env = {"LAKEWRIGHT_CATALOG_LEVEL": "12"}
-    node.start()
-    try:
+def test_a_kill_during_a_rewrite_leaves_no_old_rows(tmp_path: Path) -> None:
+    with Node(tmp_path, settings=SETTINGS) as node:
         folder = Folder(node, KEYLESS)
-        for n in range(200):
+        for n in range(3):
             folder.write(f"{n}.csv", f"b{n}")
-        for delivery in ["c1", "c2"]:
-            folder.write("daily.csv", delivery)
-            before = folder.run()
-        node.stop()
-        node.env = {}
-        node.start()
-        assert (folder.run(), folder.records()) == (before, 202)
-        node.set_compatibility(folder.tenant, "70f37cf")
-        for delivery in ["c3", "c4"]:
-            folder.write("daily.csv", delivery)
-            assert folder.run() == f"{before} {delivery}"
-        before += " c4"
+        folder.run()
         node.stop()
         folder.move("1.csv", "moved.csv")
         folder.write("0.csv", "a1")
@@ -436,6 +401,4 @@ def test_an_upgrade_rereads_nothing_and_a_kill_leaves_no_old_rows(tmp_path: Path
         wait_until("the kill", lambda: not node.alive())
         folder.write("0.csv", "a2")
         node.start()
-        wait_until("the replacement", lambda: folder.rows() == before.replace("b0", "a2"))
-    finally:
-        node.kill()
+        wait_until("the replacement", lambda: folder.rows() == "a2 b1 b2")

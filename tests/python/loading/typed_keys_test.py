@@ -211,41 +211,6 @@ def test_only_the_same_credentials_take_over_a_deleted_connectors_rows(private: 
         assert private.values("seats") == [22, 33, *rows]
 
 
-def test_stored_duplicates_are_merged_only_by_a_repair(private: Loader) -> None:
-    node = private.node
-    node.env = {"LAKEWRIGHT_CATALOG_LEVEL": "12"}
-    node.start()
-    node.token = node.tenant("acme")
-    for name in ("bins", "stock"):
-        pin(private, PACK.replace("NAME", name))
-    bins, stock = watch(node, "bins"), watch(node, "stock", mode="snapshot")
-    read(bins, "1.csv", "id,n / 5,1 / 6,2 / 5.0,3")
-    read(stock, "all.csv", "id,n / 5.0,1 / 6.0,2")
-    read(stock, "all.csv", "id,n / 5,3")
-    node.kill()
-    node.env = {}
-    node.start()
-
-    node.cli("table", "rebuild", "bins")
-    assert private.values("bins") == [1, 2, 3]
-    failed = node.cli("table", "verify", "bins", check=False)
-    assert failed.returncode and "key (5)" in failed.stderr and "--repair" in failed.stderr
-    assert node.json("table", "verify", "bins", "--repair")["merged_rows"] == 1
-    assert private.values("bins") == [2, 3]
-    node.cli("undo", "bins", "--yes")
-    assert private.values("bins") == [1, 2, 3]
-    node.cli("table", "verify", "bins", "--repair")
-    # The user's own copy of the pack does not revert the repair.
-    pin(private, PACK.replace("NAME", "bins"))
-    read(bins, "2.csv", "id,n / 6.00,4")
-    assert private.values("bins") == [3, 4]
-    node.cli("table", "verify", "bins", "--from-bronze")
-
-    # The second export marked both 5.0 and 6.0 as absent.
-    node.cli("table", "verify", "stock", "--repair")
-    assert private.values("stock") == [3]
-
-
 def test_repair_merges_appended_rows_once_the_key_is_declared(loader: Loader) -> None:
     node = loader.node
     loader.load("boxes.csv", "id,n / 31,1 / 47,2")

@@ -2,12 +2,10 @@
 
 import json
 import re
-from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from pathlib import Path
 
 import openpyxl
-import psycopg
 import pyarrow as pa
 import pytest
 import requests
@@ -52,35 +50,6 @@ def test_a_new_key_that_restores_removed_rows(loader: Loader) -> None:
     assert "that later files updated or removed" in done.stderr
     loader.load("trips.csv", "car,n / a,1 / b,2", "--replace")
     assert loader.values("trips") == [1, 2]
-
-
-@pytest.mark.parametrize("table", ["queried", "copied"])
-def test_a_read_during_a_load(loader: Loader, table: str) -> None:
-    node, notices, seen = loader.node, [], set()
-    loader.load("0.csv", "id,n / a,0", "--name", table, "--key", "id")
-    # Files that share a key are merged one after another.
-    files = [loader.write(f"{n}.csv", f"id,n / a,{n}") for n in range(1, 13)]
-    with (
-        psycopg.connect(**node.postgres(node.token), autocommit=True) as reader,
-        ThreadPoolExecutor() as pool,
-    ):
-        reader.add_notice_handler(lambda notice: notices.append(notice.message_primary))
-
-        def read() -> tuple[int, bool]:
-            notices.clear()
-            query = f"SELECT n FROM {table} WHERE id = 'a'"
-            if table == "copied":
-                reader.execute(f"DROP TABLE IF EXISTS kept; CREATE TEMP TABLE kept AS {query}")
-                query = "SELECT n FROM kept"
-            [(n,)] = reader.execute(query)
-            return n, "has not committed" in str(notices)
-
-        load = pool.submit(node.cli, "load", *files, "--name", table)
-        while not load.done():
-            seen.add(read())
-        load.result()
-        assert {is_warned for n, is_warned in seen if 0 < n < 10} == {True}
-        assert read() == (12, False)
 
 
 def test_a_period_that_expires_current_rows(node: Node) -> None:
@@ -186,27 +155,6 @@ def test_a_late_upload_that_is_skipped_is_reported(moto: Moto, tmp_path: Path, m
         assert read("--full") == read() == (13, 1)
 
 
-def test_a_late_upload_before_the_first_ledger_is_reported(moto: Moto, tmp_path: Path) -> None:
-    config = moto.connector("upgraded") | {"stream": "slow", "upload_hours": 1}
-    for n, name in enumerate(["late", "prompt"]):
-        upload_parts(moto, "upgraded", name, n)
-    node = Node(tmp_path, settings=["sources.private_endpoints=true"])
-    node.env = clock(3 * 3_600) | {"LAKEWRIGHT_CATALOG_LEVEL": "12"}
-    with node:
-        node.token = node.tenant("acme")
-        pin(Loader(node, tmp_path), PACK.replace("NAME", "slow"))
-        read = partial(rows_and_skips, node)
-        connect(node, "slow", "files", **config, pattern="prompt.csv")
-        assert read() == (1, 0)
-        node.cli("connector", "update", "slow", "--config", json.dumps(config))
-        node.stop()
-        node.env = clock(3 * 3_600)
-        node.start()
-        assert read() == read() == (1, 1)
-        assert "counts late.csv as read" in alerts(node, "file_skipped")[0]
-        assert read("--full") == read() == (2, 1)
-
-
 @pytest.mark.parametrize("table", ["flat", "nested"])
 def test_bulk_ingestion_reports_nan_and_nanoseconds(loader: Loader, table: str) -> None:
     def send(number: float, nanoseconds: int) -> dict[str, str]:
@@ -228,32 +176,34 @@ def test_bulk_ingestion_reports_nan_and_nanoseconds(loader: Loader, table: str) 
     assert "in seen, took, but" in send(float("nan"), 3_001)["nanoseconds_truncated"]
 
 
-def test_a_key_that_is_compared_without_its_zone(loader: Loader) -> None:
+def test_a_key_that_would_be_compared_without_its_zone_stops_its_stream(loader: Loader) -> None:
     node = loader.node
     pack = PACK.replace("NAME", "hours").replace("int64", "timestamp, zone: Europe/Berlin", 1)
     pin(loader, pack)
     folder = watch(node, "hours")
 
-    def read(n: int, time: str) -> int:
+    def failure(n: int, time: str) -> str:
         folder.write(f"{n}.csv", f"id,n / 2024-07-05 {time},{n}")
-        node.cli("run", "start", "hours", "--follow")
-        return len(alerts(node, "key_zone_ignored"))
+        done = node.cli("run", "start", "hours", "--follow", check=False)
+        return done.stderr if done.returncode else ""
 
-    assert [read(1, "19:15:00"), read(2, "12:00+01"), read(3, "17:15")] == [0, 0, 1]
+    assert failure(1, "19:15:00") == failure(2, "12:00+01") == ""
+    assert "without its `zone`" in failure(3, "17:15")
+    assert loader.values("hours", "n") == [1, 2]
     pin(loader, pack.replace("zone:", "format: '%Y-%m-%d %H:%M | iso', zone:"))
-    wait_until("the replaced row is back", lambda: loader.values("hours", "n") == [1, 2, 3])
-    assert read(4, "19:15") == 1 and loader.values("hours", "n") == [2, 3, 4]
+    assert failure(4, "19:15") == ""
+    wait_until("both files are rows", lambda: loader.values("hours", "n") == [2, 3, 4])
 
 
-@pytest.mark.parametrize("release", ["d1d3a82", "70f37cf"])
-def test_old_objects_are_not_read_again(moto: Moto, tmp_path: Path, release: str) -> None:
-    files, config = moto.files(), moto.connector(release) | {"stream": "old"}
+@pytest.mark.parametrize("copies", ["read", "skipped"])
+def test_old_objects_are_not_read_again(moto: Moto, tmp_path: Path, copies: str) -> None:
+    files = moto.files()
+    config = moto.connector(copies) | {"stream": "old", "read_copies": copies == "read"}
     # The position cannot list so many names.
     for n in range(60):
-        with files.open_output_stream(f"lake/{release}/{n}{'x' * 600}.csv") as out:
+        with files.open_output_stream(f"lake/{copies}/{n}{'x' * 600}.csv") as out:
             out.write(f"id,n\n{n},1\n".encode())
-    settings = ["sources.private_endpoints=true", f"node.default_compatibility={release}"]
-    with Node(tmp_path, settings=settings) as node:
+    with Node(tmp_path) as node:
         node.token = node.tenant("acme")
         pin(Loader(node, tmp_path), PACK.replace("NAME", "old"))
         connect(node, "old", "files", **config)

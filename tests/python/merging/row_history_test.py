@@ -45,9 +45,7 @@ class Items:
         directory.mkdir()
         (directory / "entities.yaml").write_text(pack)
         node.cli("pack", "load", str(directory), "--pin")
-        # An older cluster refuses this setting.
-        if "LAKEWRIGHT_CATALOG_LEVEL" not in node.env:
-            config["read_copies"] = True
+        config["read_copies"] = True
         self.config = json.dumps({"url": str(self.source), "stream": "items", **config})
         self.connect()
 
@@ -153,27 +151,6 @@ def test_older_version_or_other_scope_leaves_a_dead_letter_open(node: Node) -> N
     later = [("a", "x", 4), ("b", "y", 6), ("c", "x", 5)]
     items.read(*({"id": key, "shop": shop, "v": v} for key, shop, v in later))
     assert items.open_letters() == ["a", "b"]
-
-
-def test_upgrade_keeps_old_rows_until_they_change_or_are_rebuilt(
-    tmp_path_factory: pytest.TempPathFactory, request: pytest.FixtureRequest
-) -> None:
-    node = Node(tmp_path_factory.mktemp("upgrade"))
-    node.env = {"LAKEWRIGHT_CATALOG_LEVEL": "8"}
-    node.start()
-    request.addfinalizer(node.kill)
-    items = Items(node)
-    items.read(*REINSERT, *({"id": key, "x": 1} for key in "bcd"))
-    node.kill()
-    node.env = {}
-    node.start()
-    ledger = items.read({"id": "b", "x": 1}, {"id": "c", "x": 2}, {"id": "d"})
-    assert (ledger["updated"], ledger["unchanged"]) == (2, 1)
-    assert items.rows("id") == [("b",), ("c",), ("d",)]
-    items.verify()
-    node.cli("table", "rebuild", "silver.item")
-    wait_until("the rebuild restores the row", lambda: ("a", 1) in items.rows(), 60)
-    items.verify()
 
 
 ALL_VERSIONS = VERSIONED.replace("    operation:", "    versions: all\n    operation:")

@@ -1,7 +1,5 @@
 """Late, corrected and ambiguous files, and a table's mode."""
 
-from pathlib import Path
-
 import pytest
 from lake import Node
 
@@ -116,21 +114,6 @@ def test_the_mode_applies_to_every_door(node: Server) -> None:
     table.load({"week_7.csv": keyed("e7")})
     assert words(table) == "e6 e7"
     assert "no key" in table.load({}, "--mode", "merge")
-
-
-def test_a_table_from_before_the_ledger_only_warns(tmp_path: Path) -> None:
-    node = Node(tmp_path)
-    node.env = {"LAKEWRIGHT_CATALOG_LEVEL": "17"}
-    with node:
-        table = Doors(node)
-        table.send("watch", {"1.csv": visits(20, 20)})
-        node.stop()
-        node.env = {}
-        node.start()
-        table.watch({"2.csv": visits(13, 14)})
-        assert "was applied, although" in table.watch({"3.csv": visits(13, 14, 15)})
-        assert "repeats most" in table.load({"4.csv": visits(13, 14, 16)})
-        assert len(table.rows()) == 10
 
 
 def test_the_mode_replace_needs_every_file(own_tenant: Node) -> None:

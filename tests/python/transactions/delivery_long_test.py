@@ -61,23 +61,3 @@ def test_a_large_file_stays_held_through_a_crash_and_a_restore(tmp_path: Path) -
         items.resolve("merge")
         assert node.sql(months) == [("2031-02", 8_000)]
         items.verify()
-
-
-def test_stored_duplicates_are_reported_and_merged_on_request(tmp_path: Path) -> None:
-    node = Server(tmp_path)
-    node.env = {"LAKEWRIGHT_CATALOG_LEVEL": "17"}
-    with node:
-        items = Folder(node, "id,n 71,1 93,2")
-        items.fix("id,n 71,3")
-        node.kill()
-        node.env = {}
-        node.start()
-        node.cli("table", "rebuild", "items")
-        assert items.text() == "71,1 71,3 93,2"
-        assert "key (71)" in node.error("table", "verify", "items")
-        assert node.json("table", "verify", "items", "--repair")["merged_rows"] == 1
-        items.fix("id,n 93,4")
-        assert items.text() == "71,3 93,4"
-        items.fix("id,n 85,5 88,6", "--replace")
-        assert items.text() == "85,5 88,6"
-        items.verify()

@@ -277,9 +277,19 @@ class Loaded(Lifetime):
         if point in ("load.commit.after", "rebuild.swap.after"):
             load.id = self.node.json("undo", self.name, "--list")[0]["id"]
             self.log.append(load)
-        if load.replaces:
-            self.check()
+        self.check()
         self.node.settle(self.name)
+
+    def step_read_during_load(self) -> None:
+        query = f"SELECT slot, {self.amount} FROM {self.name} ORDER BY 1, 2"
+        seen = [self.node.sql(query)]
+        with ThreadPoolExecutor() as pool:
+            loading = pool.submit(self.step_load)
+            while not loading.done():
+                seen.append(self.node.sql(query))
+        loading.result()
+        states = [rows for rows, _ in itertools.groupby([*seen, self.node.sql(query)])]
+        assert len(states) <= 2, "a reader sees the table before the load, and then after it"
 
     def step_interrupted_alter(self) -> None:
         packs = self.node.json("pack", "list")
