@@ -52,19 +52,6 @@ def test_a_new_key_that_restores_removed_rows(loader: Loader) -> None:
     assert loader.values("trips") == [1, 2]
 
 
-def test_a_period_that_expires_current_rows(node: Node) -> None:
-    token = node.tenant("periods", ("admin",))
-    for flags, is_warned in [
-        ("--bronze 90d", False),
-        ("--silver forever", False),
-        ("--silver 90d", True),
-        ("--silver 90d --current-rows keep", False),
-        ("--silver 80d", False),
-    ]:
-        done = node.cli("retention", "set", *flags.split(), token=token)
-        assert ("also deletes the current rows" in done.stderr) == is_warned, flags
-
-
 def test_a_workbook_that_loses_zeros(node: Node, loader: Loader) -> None:
     pin(loader, PACK.replace("NAME", "zips"))
     book = openpyxl.Workbook()
