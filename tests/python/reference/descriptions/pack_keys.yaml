@@ -92,7 +92,7 @@ RawField:
     only_mapped: Drops values that are not in `map`.
     on_error: Action for an invalid value, one of `reject` (default), `null_and_flag` and `round_and_flag`. The last rounds a decimal with too many places, with ties away from zero, and is otherwise like `null_and_flag`.
     pii: Marks the column as PII.
-    personal: Marks the column as identifying the person that the row is about, for erasure. Implies `pii`.
+    personal: Marks the column as identifying the person that the row is about. An erasure removes the rows that match here, and only clears other columns. Implies `pii`.
     payload: Marks the column as a raw payload, which change detection and change tables omit.
     description: Column description, shown to clients.
     references: A foreign key, as `TABLE.COLUMN`. It is reported to clients but not enforced.
