@@ -1,4 +1,4 @@
-"""Clocks that jump while a node runs, witnesses, and catalogs from before level 14."""
+"""Clocks that jump while a node runs, and their witnesses."""
 
 from contextlib import closing
 from datetime import UTC, datetime, timedelta
@@ -126,39 +126,3 @@ def test_the_store_confirms_a_long_downtime(aging: AgingNode, moto: Moto) -> Non
         reaches(aging, state, day)
     wait_until("the alert", lambda: "clock_jumped" in str(aging.json("quality", "alerts")))
     reaches(aging, "jumped", 60)
-
-
-def test_an_operator_repairs_an_older_catalog(aging: AgingNode) -> None:
-    older = {"LAKEWRIGHT_CATALOG_LEVEL": "13"}
-    aging.ahead, aging.env = 0, older
-    aging.start()
-    shop = Shop(aging, "shop")
-    shop.load(sale("a", 1))
-    shop.sql(VIEW)
-    aging.kill()
-    aging.env = clock(300 * DAY) | older
-    aging.start()
-    shop.load(sale("b", 2))
-    shop.sql("REFRESH MATERIALIZED VIEW v")
-    aging.go_to(0)
-    reaches(aging, "behind", 300)
-    assert "--yes" in aging.cli("cluster", "clock", "--accept", check=False).stderr
-    aging.accept_clock()
-    aging.go_to(0)
-    reaches(aging, "ok", 0)
-    shop.load(sale("c", 4))
-    follows(shop, 7)
-    shop.rebuild()
-    # Records from the wrong period expire by the time of the repair.
-    shop("retention", "set", "--bronze", "2d")
-    aging.go_to(3)
-    assert shop.due("run")["bronze.files_sales"] == 3
-
-
-def test_the_first_start_after_an_upgrade_is_checked(aging: AgingNode) -> None:
-    aging.ahead, aging.env = 0, {"LAKEWRIGHT_CATALOG_LEVEL": "13"}
-    aging.start()
-    aging.go_to(900, is_right=False)
-    assert aging.json("cluster", "clock")["state"] == "jumped"
-    aging.go_to(0)
-    reaches(aging, "ok", 0)

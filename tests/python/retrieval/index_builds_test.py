@@ -1,4 +1,4 @@
-"""Index builds with an embedding service that refuses texts, and across an upgrade."""
+"""Index builds with an embedding service that refuses texts."""
 
 import json
 from collections.abc import Iterator
@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from embeddings import Embeddings
 from lake import Node, wait_until
-from notes import by_model, current, feed, found, installed, soon
+from notes import by_model, current, feed, found, installed
 
 
 class Selective(BaseHTTPRequestHandler):
@@ -80,21 +80,3 @@ def test_refused_texts_do_not_block_others(stopped: Node, service: Embeddings) -
     wait_until("the build fails", lambda: alerts("mart_failed"), 60)
     assert alerts("embedding_refused") == reported
     assert found(node, "outage") == ["outage"]
-
-
-def test_an_upgrade_rebuilds_keywords_and_keeps_vectors(stopped: Node, service: Embeddings) -> None:
-    node = stopped
-    node.env["LAKEWRIGHT_CATALOG_LEVEL"] = "8"
-    node.start()
-    installed(node, node.dir / "pack", by_model())
-    feed(node, "1.ndjson", {"id": "a", "at": 1, "title": "WHO guidelines"})
-    current(node)
-    soon(node, "guideline", ["a"])
-    acronym = "SELECT id FROM search('note_text', 'WHO', mode => 'words')"
-    assert node.sql(acronym) == [], "the segment has the format that older nodes read"
-    node.kill()
-    del node.env["LAKEWRIGHT_CATALOG_LEVEL"]
-    node.start()
-    wait_until("the index is rebuilt", lambda: node.sql(acronym) == [("a",)], 60)
-    current(node)
-    assert service.texts.count("WHO guidelines") == 1

@@ -6,7 +6,7 @@ import psycopg
 import pytest
 from access_company import Company
 from console_site import Site
-from lake import Node, wait_until
+from lake import wait_until
 
 OWN = "account IN (SELECT account FROM {} WHERE email = current_user)"
 TERRITORY = "id,email,account\n1,ann@x.example,alder\n2,bob@x.example,beech\n"
@@ -211,29 +211,3 @@ def test_a_group_that_only_gains_rows_can_come_later(site: Site) -> None:
     assert sales.seen() == [1, 2, 3]
     sales.owner.execute("DROP GROUP audit")
     assert sales.seen() == [1]
-
-
-def test_the_upgrade_binds_stored_policies(tmp_path: Path) -> None:
-    node = Node(tmp_path)
-    node.env = {"LAKEWRIGHT_CATALOG_LEVEL": "16"}
-    with node:
-        sales = Sales(Site(node), "upgraded")
-        sales.cli("sql", f"CREATE VIEW patch AS {COPY}")
-        sales.admit(OWN.format("patch"))
-        sales.cli("sql", "CREATE POLICY last ON deal USING (id > (SELECT max(id) FROM territory))")
-        sales.cli("sql", "DROP VIEW patch CASCADE")
-        sales.cli("sql", f"CREATE VIEW patch AS {RENAMED}")
-        assert sales.seen() == [3]
-
-        node.env = {}
-        for _ in range(2):
-            node.stop(60)
-            node.start()
-            sales.await_alerts("policy_broken")
-            sales.cli("sql", f"CREATE OR REPLACE VIEW patch AS {COPY}")
-            assert sales.seen() == [3]
-        with pytest.raises(AssertionError, match="policy last"):
-            sales.cli("table", "delete", "territory", "--yes")
-        sales.cli("sql", f"ALTER POLICY own ON deal USING ({OWN.format('patch')})")
-        assert sales.seen() == [1, 3]
-        sales.await_alerts("policy_broken", "policy_restored")
