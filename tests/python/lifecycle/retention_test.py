@@ -1,5 +1,7 @@
 """Retention periods, legal holds and Silver without its Bronze."""
 
+import json
+
 import pytest
 from aging import DERIVED, ENTITIES, AgingNode, Shop, sale
 from lake import wait_until
@@ -23,6 +25,7 @@ def test_silver_outlives_its_bronze(aging: AgingNode) -> None:
     shop.load(*old, {"amount": "no key"})
     assert shop.due("run") == {}
     assert shop.due("plan", "--after", "730d") == {}
+    shop("deadletter", "dismiss", "--all")
     assert shop.due("plan", "--after", "732d")[BRONZE] == 4
 
     aging.go_to(733)
@@ -57,18 +60,52 @@ def test_current_rows_expire_only_by_choice(aging: AgingNode) -> None:
     aging.go_to(1900)
     shop("retention", "run")
     assert (shop.amounts(), shop.count("sale__changes")) == ({"idle": 1, "changed": 3}, 0)
-    shop("retention", "run")
-    assert shop.count("system.alerts WHERE kind = 'rows_kept' AND message LIKE '2 current%'") == 1
     shop.rebuild()
     assert shop("retention", "show")["current_rows"] == "keep"
-    assert "silver.sale" not in shop.due("plan", "--silver", "9d", "--current-rows", "keep")
-    assert shop.due("plan", "--silver", "9d")["silver.sale"] == 2
+    assert shop.due("plan", "--silver", "9d", "--current-rows", "expire")["silver.sale"] == 2
+    for period in "5y", "9d":
+        assert shop("retention", "set", "--silver", period)["current_rows"] == "keep"
+        assert shop.due("run") == {}
     alerts = "system.alerts WHERE kind = 'rows_expiring'"
     assert shop.count(alerts) == 0
-    assert shop("retention", "set", "--silver", "5y", "--yes")["current_rows"] == "expire"
+    shop.expire_current_rows()
     assert (shop.count(alerts), shop.count("sale")) == (1, 2)
     shop("retention", "run")
     assert shop.amounts() == {}
+
+
+def test_undecided_records_outlast_the_bronze_period(aging: AgingNode) -> None:
+    aging.go_to(0)
+    shop = Shop(aging, "shop")
+    shop.load(sale("early", 1))
+    shop.load({"amount": "no key"})
+    shop.ingest("unknown", "csv", "id,n\n1,2\n")
+    seats = aging.dir / "seats"
+    seats.mkdir()
+    config = json.dumps({"url": str(seats), "stream": "seats"})
+    shop("connector", "create", "--name", "seats", "--kind", "files", "--config", config)
+    for month in "2026-01", "2026-02":
+        rows = "".join(f"{n},{month},{n}{month[-1]}\n" for n in (1, 2, 3))
+        (seats / f"{month}.csv").write_text("id,month,n\n" + rows)
+        aging.cli("sync", "seats", token=shop.token, check=False)
+
+    aging.go_to(800)
+    kept = {own["table"]: own["undecided"] for own in shop("retention", "run") if own["undecided"]}
+    assert kept == {
+        BRONZE: "open dead letters",
+        "bronze.files_seats": "a held file",
+        "bronze.files_unknown": "a stream that no pack maps",
+        "system.dead_letters": "open dead letters",
+    }
+    assert shop.due("plan", "--undecided", "expire").keys() >= kept.keys()
+    shop("resolve", "seats", "append", "--yes")
+    assert shop.count("seats") == 6
+    shop("deadletter", "dismiss", "--all")
+    shop("retention", "run")
+    assert [shop.count(table) for table in sorted(kept)] == [0, 0, 1, 0]
+    assert shop("retention", "set", "--undecided", "expire", "--yes")["undecided"] == "expire"
+    shop("retention", "run")
+    assert shop.count("bronze.files_unknown") == 0
 
 
 def test_each_layer_expires_after_its_period(aging: AgingNode) -> None:
@@ -131,10 +168,10 @@ def test_each_layer_expires_after_its_period(aging: AgingNode) -> None:
     shop.verify()
 
 
-def test_holds_and_tenants_from_before_an_upgrade(aging: AgingNode) -> None:
-    aging.env = {"LAKEWRIGHT_CATALOG_LEVEL": "10"}
-    aging.start()
+def test_holds_and_a_tenant_without_retention(aging: AgingNode) -> None:
+    aging.go_to(0)
     shop = Shop(aging, "shop")
+    shop("retention", "disable")
     shop.ingest("buyers", "csv", "id,city\nb,Oslo\n")
     shop.load(sale("a", 1))
     shop.load(sale("b", 2, note="kim@example.com"))

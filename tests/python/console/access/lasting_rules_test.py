@@ -55,6 +55,37 @@ def test_a_grant_follows_its_relation_and_not_its_name(office: Office, kind: str
     assert office.read(f"SELECT * FROM {first}") != "denied", "an edited query keeps its grants"
 
 
+def test_a_reloaded_table_keeps_its_restrictions(site: Site) -> None:
+    company = Company(site, "reloaded")
+    reader = company.connect(company.viewer("vi"))
+    company.owner.execute("GRANT USAGE ON SCHEMA silver TO PUBLIC")
+    company.owner.execute(
+        "ALTER DEFAULT PRIVILEGES IN SCHEMA silver GRANT SELECT ON TABLES TO PUBLIC"
+    )
+
+    def reload(header: str) -> Rows | str:
+        company.cli("table", "delete", "crew", "--yes")
+        company.load("crew", f"{header}\n1,a,50\n2,b,70\n")
+        return outcome(reader, f"SELECT {header} FROM crew ORDER BY id")
+
+    company.load("crew", "id,desk,pay\n1,a,50\n2,b,70\n")
+    company.owner.execute("ALTER TABLE crew ALTER COLUMN pay SET MASK")
+    company.owner.execute("ALTER TABLE crew ENABLE ROW LEVEL SECURITY")
+    company.owner.execute("CREATE POLICY own ON crew USING (desk = 'a')")
+    assert reload("id,desk,pay") == [(1, "a", None)]
+    assert reload("id,desk,wage") == [(1, "a", None)], "the masked column may have been renamed"
+    assert reload("id,room,wage") == [], "the policy reads a column that is missing"
+    company.owner.execute("REVOKE SELECT ON crew FROM PUBLIC")
+    assert reload("id,desk,pay") == "denied"
+
+    company.cli("table", "delete", "crew", "--yes")
+    company.owner.execute("ALTER TABLE silver.crew ALTER COLUMN pay DROP MASK")
+    company.owner.execute("ALTER TABLE silver.crew DISABLE ROW LEVEL SECURITY")
+    company.load("crew", "id,desk,pay\n1,a,50\n2,b,70\n")
+    company.owner.execute("GRANT SELECT ON crew TO PUBLIC")
+    assert outcome(reader, "SELECT pay FROM crew ORDER BY id") == [(50,), (70,)]
+
+
 def test_a_mart_or_model_returns_with_its_grants_only_if_it_is_the_same(office: Office) -> None:
     (pack := office.directory / "reports").mkdir()
     (pack / "entities.yaml").write_text("pack: reports\nentities: []\n")

@@ -76,11 +76,6 @@ pub struct AccessStatement {
 }
 
 impl AccessStatement {
-    /// Returns whether it grants or revokes privileges.
-    pub(crate) fn changes_privileges(&self) -> bool {
-        matches!(self.step, Step::Privileges { .. })
-    }
-
     /// Returns the relations on which it grants `SELECT`, and the grantees.
     pub(crate) fn granted(&self) -> Option<(&[ViewName], &[String])> {
         let Step::Privileges { adds: true, privileges, on: Target::Tables(names), to } = &self.step
