@@ -151,7 +151,13 @@ fn of_erasure() -> Vec<(String, Vec<u8>)> {
     let request = SubjectErasure {
         tenant: tenant(),
         number: 1,
-        terms: vec![SubjectTerm { scope: TermScope::Field, hmac: [4; 32], shape, is_email: true }],
+        terms: vec![SubjectTerm {
+            scope: TermScope::Field,
+            hmac: [4; 32],
+            shape,
+            is_email: true,
+            keeps_references: false,
+        }],
         reference: "r".into(),
         requested_by: "u".into(),
         requested_at: 5,
