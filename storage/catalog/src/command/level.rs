@@ -20,6 +20,9 @@ impl Command {
             Self::Lifecycle(LifecycleCommand::SetPolicy { new, .. }) => {
                 Feature::Version2.when(new.expires_undecided)
             }
+            Self::Subject(SubjectCommand::Request(request)) => {
+                Feature::Version2.when(request.terms.iter().any(|term| term.keeps_references))
+            }
             _ => Feature::Base,
         }
     }
