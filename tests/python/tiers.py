@@ -166,7 +166,6 @@ SAMPLED: list[tuple[int, list[str]]] = [
             "funnel/funnel_marts::marketing_from_connectors",
             "gold::rows_that_the_grain",
             "refresh/refresh::status_reports",
-            "retrieval/index_builds::an_upgrade_rebuilds",
             "retrieval/load_documents::a_reload_deletes",
             "search::segments_of_many_commits",
             "vectors::vectors_of_many_commits",
