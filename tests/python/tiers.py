@@ -51,7 +51,7 @@ LONG = [
     "backup::a_cluster_goes_on_from_the_one_node",
     "backup::an_older_backup",
     "console/month_end",
-    *(f"distribution/demo_command::{test}" for test in ("a_", "mixed", "revenue", "the_")),
+    *(f"distribution/demo_command::{test}" for test in ("a_", "revenue", "the_")),
     "file_formats/file_ledger::a_kill_during_a_rewrite",
     "inference/followed_files::a_snapshot_of_a_tap",
     "lookups::all_streams_of_the_connector",

@@ -20,9 +20,19 @@ RECORDED: dict[str, dict[str, Answer]] = yaml.safe_load((COMPAT / "1.1/meanings.
 Lake = tuple[Node, Tokens]
 
 # The relations that fail until their owner replaces them, by tenant.
-REFUSED: dict[str, set[str]] = {}
+REFUSED = {
+    "default": {"mean_quota"},
+    "postgres": {"mean_quota"},
+    "third": {"mean_quota", "v_list_text"},
+    "first": {"mean_quota", "v_list_text"},
+}
 # 1.1 gave a wrong result for these.
-CORRECTED: dict[str, set[str]] = {}
+CORRECTED = {
+    "default": {"v_small_quotient"},
+    "postgres": set(),
+    "third": {"v_small_quotient"},
+    "first": {"v_small_quotient"},
+}
 
 
 def restore(node: Node) -> None:
@@ -92,8 +102,8 @@ def test_definitions_keep_their_results(lake: Lake, slug: str) -> None:
 
     errors = {name: found["error"] for name, found in changed.items() if isinstance(found, dict)}
     errors |= {name: build.stderr for name, build in builds.items() if build.returncode}
-    assert set(errors) == REFUSED.get(slug, set()), errors
-    assert set(changed) - set(errors) == CORRECTED.get(slug, set()), changed
+    assert set(errors) == REFUSED[slug], errors
+    assert set(changed) - set(errors) == CORRECTED[slug], changed
 
 
 @pytest.mark.parametrize("slug", definitions.SETTINGS)
