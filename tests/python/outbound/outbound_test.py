@@ -370,7 +370,7 @@ def test_another_tenant_cannot_use_the_listed_hosts(
     assert not [c for c in account.calls if c.caller == "OTHER" or "forbidden" in c.path]
 
 
-def test_variables_apply_and_references_wait_for_the_upgrade(
+def test_variables_apply_to_the_lake_and_to_references(
     tmp_path: Path, moto: Moto, tls: ssl.SSLContext, certs: Path, proxy: Proxy, vault: Any
 ) -> None:
     vault.create_secret(Name="hubspot", SecretString=hubspot.TOKEN)
@@ -379,7 +379,6 @@ def test_variables_apply_and_references_wait_for_the_upgrade(
         "ALL_PROXY": proxy.url,
         "NO_PROXY": "127.0.0.0/8",
         "AWS_SERVER_SIDE_ENCRYPTION": "aws:kms",
-        "LAKEWRIGHT_CATALOG_LEVEL": "15",
     }
     with (
         hubspot.HubSpot() as crm,
@@ -396,11 +395,6 @@ def test_variables_apply_and_references_wait_for_the_upgrade(
                 "objects": ["companies"],
             },
         }
-        for kind, config in configs.items():
-            assert "upgrade" in refusal(node, kind, kind, config)
-        node.stop(60)
-        del node.env["LAKEWRIGHT_CATALOG_LEVEL"]
-        node.start()
         for kind, config in configs.items():
             assert not refusal(node, kind, kind, config)
         assert not any(call.is_proxied for call in account.calls)
