@@ -40,7 +40,7 @@ static STRICT_OPERATORS: [Op; 15] = [
 ];
 
 /// Returns whether a null column can only make a condition admit fewer rows.
-pub(super) fn is_strict(condition: &str) -> bool {
+pub(crate) fn is_strict(condition: &str) -> bool {
     is_strict_query(&format!("{PREFIX}{condition})"))
 }
 
