@@ -149,7 +149,6 @@ SAMPLED: list[tuple[int, list[str]]] = [
             "iceberg_tables/published_rows::unchanged_marts",
             "loading/load_tables::a_table_of_another_pack",
             "loading/typed_keys::only_the_same_credentials",
-            "merging/row_history::upgrade_keeps_old_rows",
             "mishaps::what_a_tenant_takes",
             "quality::an_unusual_run",
             "scale/key_buckets::queries_see_whole_merges",

@@ -49,6 +49,7 @@ const VERSIONS: &[(&str, u32)] = &[
     ("v023", 24),
     ("v024", 25),
     ("v025", 26),
+    ("v026", 27),
 ];
 
 fn dir(version: &str) -> PathBuf {
@@ -228,6 +229,7 @@ fn today() -> Vec<(String, Vec<u8>)> {
     out.extend([super::configuration::samples(), super::days::samples()].concat());
     out.extend([super::sequences::samples(), super::sql_tables::samples()].concat());
     out.extend(super::loading::samples());
+    out.extend(compat_samples::migrations());
     for Space { prefix, name, .. } in SPACES.iter() {
         if out.iter().any(|(known, _)| known.strip_prefix("space-") == Some(*name)) {
             continue;

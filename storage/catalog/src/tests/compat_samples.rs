@@ -458,3 +458,19 @@ pub(super) fn of_packs_and_notices() -> [(String, Vec<u8>); 4] {
     let derived = command("PutPack-derived", Command::PutPack(Pack { is_derived: true, ..pack() }));
     [rates, derived, command("ReplacePack", replace), command("Publish-notice", publish)]
 }
+
+/// The records and commands with which tenants are migrated.
+pub(super) fn migrations() -> Vec<(String, Vec<u8>)> {
+    let mut migrated = Tenant::new(tenant(), "acme".into(), "Acme".into(), "standard".into(), 1);
+    migrated.builtin_packs.insert("crm".into(), "d".into());
+    let followed =
+        Command::NoteBuiltinPack { tenant: tenant(), name: "crm".into(), digest: "d".into() };
+    vec![
+        command(
+            "CreateTenant-migrated",
+            Command::CreateTenant { tenant: migrated, tables: vec![] },
+        ),
+        command("NoteMigration", Command::NoteMigration(tenant(), 27)),
+        command("NoteBuiltinPack", followed),
+    ]
+}

@@ -6,7 +6,7 @@ use lakewright_proto::{ErrorCode, Feature, NodeId};
 
 use super::world::*;
 use crate::command::*;
-use crate::levels::LEVEL;
+use crate::levels::{LEVEL, PREVIOUS_LEVEL};
 use crate::records::{NodeRecord, NodeState, Status};
 use crate::{Catalog, CatalogStore, LocalProposer, ProposeError};
 
@@ -22,7 +22,7 @@ async fn a_command_is_rejected_until_every_node_supports_it() {
     let catalog =
         Catalog::new(Arc::clone(&store), Arc::new(LocalProposer::new(Arc::clone(&store))));
     for n in 1..=3 {
-        catalog.propose("node", at(0, n)).await.unwrap();
+        catalog.propose("node", at(PREVIOUS_LEVEL, n)).await.unwrap();
     }
     let newer = Envelope::new(
         "ana",
@@ -33,11 +33,11 @@ async fn a_command_is_rejected_until_every_node_supports_it() {
             status: Some(Status::Active),
         },
     );
-    for (upgraded, left) in [(2, "node 1 (0.0.0), node 3 (0.0.0)"), (1, "node 3 (0.0.0)")] {
-        catalog.propose("node", at(1, upgraded)).await.unwrap();
+    for (upgraded, left) in [(2, "node 1 (0.26.0), node 3 (0.26.0)"), (1, "node 3 (0.26.0)")] {
+        catalog.propose("node", at(LEVEL, upgraded)).await.unwrap();
         let before = store.clock().unwrap();
         let Err(ProposeError::NotDone(refusal)) =
-            catalog.propose_at(Feature::ConnectorDeletion, &newer).await
+            catalog.propose_at(Feature::Version2, &newer).await
         else {
             panic!("the command would stop node 3")
         };
@@ -52,8 +52,8 @@ async fn a_command_is_rejected_until_every_node_supports_it() {
             .await
             .unwrap();
     }
-    catalog.propose("node", at(1, 3)).await.unwrap();
-    catalog.propose_at(Feature::ConnectorDeletion, &newer).await.unwrap();
+    catalog.propose("node", at(LEVEL, 3)).await.unwrap();
+    catalog.propose_at(Feature::Version2, &newer).await.unwrap();
 }
 
 #[test]
@@ -94,40 +94,35 @@ fn an_outdated_build_rejects_the_state_without_changing_it() {
 
 #[test]
 fn released_levels_keep_their_features() {
-    // Released nodes register these levels, and would not understand a feature added to one.
-    const RELEASED: [&str; 21] = [
-        "Base",
-        "ConnectorDeletion",
-        "Resealing QuietRuns",
-        "RunWaits RebuildDeadLetters WideningAt3",
-        "RejectionRates SharedWaits",
-        "Deletions RequestFingerprints ObjectLimits AuditedReads SecretRemoval ShardSuccessors \
-         Platinum AlertConditions",
-        "Sinks IndexProbes",
-        "ShortPositions",
-        "Floats",
-        "RunGaps RevisedMerges WideningAt9 ResolvedDeadLetters AuditedDenials SecretSwaps \
-         PushRequests TermSegments SharedLogs PackKeyOptions",
-        "Views IncrementalMarts Closings TableHistory AuditDays",
-        "Publications Lifecycle SubjectErasure LineageEvents ColumnStatistics",
-        "IndexMerges StagedRebuilds ColumnarIngest QueryStages",
-        "Operations AlterTable Dismissals StreamStates FileLedgers PartitionColumns FileOptions \
-         KeyTypes FormerPositions CredentialDigests",
-        "Archive ClockJumps Journal ExpiryNotices CurrentRowRetention KeptBuilds ViewBuilds \
-         SourceAlerts ArrivalNotices KeyClaims LedgerHistory BinaryHex Conversions",
-        "SqlTypes SqlTables PostgresCompatibility Scram JournalHead OwnerNames LedgerVersions \
-         LoadSamples",
-        "Identity AccessRules Usage Bookmarks SlackWebhooks PackReplacement PackSettings \
-         PastRates PublicationNotices AwsIdentity MetricExpressions Corrections",
-        "Compatibility PolicyBindings SupersededMarts AdaptedPacks",
-        "Deliveries PartialRebuilds FirstReleaseCompatibility Accounts DerivedPacks \
-         ColumnOrigins AccessPresets Succession",
-        "Precedence Damage Undelete Sites QueryExposure KeyExports DiscardedSecrets \
-         DrainingVotes",
-        "Watches StreamReads AcceptedLosses MixedMidnights ObservedRuns PushReceipts \
-         FollowedRates OwnDayColumn TableEdits MartFreshness MetricJoins",
+    // Stored logs were applied at these levels.
+    let released = [
+        (0, "Base"),
+        (2, "QuietRuns"),
+        (3, "WideningAt3"),
+        (4, "RejectionRates SharedWaits"),
+        (5, "Deletions ObjectLimits"),
+        (6, "Sinks IndexProbes"),
+        (7, "ShortPositions"),
+        (8, "Floats"),
+        (9, "RunGaps RevisedMerges WideningAt9"),
+        (10, "Views Closings TableHistory AuditDays"),
+        (11, "Publications Lifecycle SubjectErasure LineageEvents"),
+        (12, "IndexMerges StagedRebuilds"),
+        (13, "Operations AlterTable Dismissals StreamStates FormerPositions"),
+        (14, "Archive ClockJumps Journal KeptBuilds"),
+        (15, "SqlTypes"),
+        (16, "Identity AccessRules Usage Bookmarks PastRates"),
+        (17, "Compatibility SupersededMarts"),
+        (18, "Deliveries PartialRebuilds FirstReleaseCompatibility Accounts Succession"),
+        (19, "Precedence Damage Undelete Sites QueryExposure"),
+        (20, "Watches StreamReads ObservedRuns"),
+        (21, "SuspectInputs RewoundDamage"),
+        (22, "TableRecords Sequences"),
+        (23, "ExpiringCommands RowNumbers"),
+        (24, "SharedDays ConfigurationLocks ClosingChecks"),
+        (26, "ChildSwaps"),
     ];
-    for (level, expected) in (0..).zip(RELEASED) {
+    for (level, expected) in released {
         let features = Feature::ALL.iter().filter(|feature| feature.level() == level);
         let names: Vec<String> = features.map(|feature| format!("{feature:?}")).collect();
         assert_eq!(names.join(" "), expected, "level {level}");
