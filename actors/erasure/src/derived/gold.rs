@@ -2,13 +2,15 @@
 //!
 //! A row is removed if it has an identifier, or if lineage leads from it to an erased row. A day is
 //! [recomputed](super::recompute) if its query reproduced it before the erasure. For any other day of
-//! a mart, the lineage of its [columns](super::values) decides.
+//! a mart, the lineage of its [columns](super::values) decides. A row that only refers to the person
+//! loses the reference instead.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use arrow::array::{BooleanArray, RecordBatch};
 use arrow::compute::{filter_record_batch, not};
 use futures::{FutureExt as _, TryStreamExt as _};
+use lakewright_actors::pipeline::subject::Role;
 use lakewright_actors::services::Services;
 use lakewright_catalog::command::{ReplaceDay, SubjectCommand};
 use lakewright_catalog::reads::row_numbers;
@@ -30,19 +32,21 @@ use super::tables::{self, has_rows, input_name, Derived};
 use super::values::{Scale, Values};
 use crate::commands::propose;
 use crate::journal::{Baseline, Findings};
-use crate::rewrite::{describe, Hits};
+use crate::rewrite::{describe, Found};
 
 /// Maximum labels in all baselines, which the journal stores in about 20 MiB.
 const MAX_UNEXPLAINED: usize = 1_000_000;
 
-/// Counts the stored rows that have an identifier.
-pub(crate) async fn count(
+/// Finds the stored rows that have an identifier.
+pub(crate) async fn find(
     services: &Services,
+    engine: &QueryEngine,
     tenant: TenantId,
     values: &Values<'_>,
-) -> Result<BTreeMap<(Layer, String), Hits>> {
-    let mut found = BTreeMap::<_, Hits>::new();
+) -> Result<Found> {
+    let mut found = Found::default();
     let select = |rows: &RecordBatch| values.identified(rows);
+    let referring = |rows: &RecordBatch| values.referring(rows);
     let mut tables = services.catalog.view().tables(tenant)?;
     tables.retain(|table| matches!(table.layer, Layer::Gold | Layer::Platinum));
     for table in tables {
@@ -50,14 +54,48 @@ pub(crate) async fn count(
             if day.is_index() {
                 continue;
             }
-            for rows in day.count(&services.store, &select).await?.into_iter().filter(|n| *n > 0) {
-                let sum = found.entry((table.layer, table.name.clone())).or_default();
+            let own = day.count(&services.store, &select).await?;
+            let cleared = day.count(&services.store, &referring).await?;
+            if day.build.is_frozen() && cleared.iter().any(|rows| *rows > 0) {
+                check_references(services, engine, &day, values, &mut found).boxed().await?;
+            }
+            for (rows, cleared) in own.into_iter().zip(cleared).filter(|pair| *pair != (0, 0)) {
+                let sum = found.tables.entry((table.layer, table.name.clone())).or_default();
                 sum.rows += rows;
+                sum.cleared += cleared;
                 sum.files += 1;
             }
         }
     }
     Ok(found)
+}
+
+/// Notes the references in a SQL table that need a user's decision, or that cannot be null.
+async fn check_references(
+    services: &Services,
+    engine: &QueryEngine,
+    day: &Day,
+    values: &Values<'_>,
+    found: &mut Found,
+) -> Result<()> {
+    let table = &day.table;
+    let required = engine.session(table.tenant_id, None)?.views()?.required_columns(&table.name);
+    let place = |column: &str| format!("{}.{}.{column}", table.layer, table.name);
+    let mut stored = day.live_rows(&services.store);
+    while let Some(batch) = stored.try_next().await? {
+        let rows = filter_record_batch(&batch, &BooleanArray::from(values.referring(&batch)?))?;
+        for reference in values.identifiers.references("", &rows)?.into_iter().flatten() {
+            if reference.role == Role::Unknown {
+                found.undecided.insert(place(rows.schema_ref().field(reference.column).name()));
+            }
+        }
+        let cleared = values.identifiers.clear("", &rows)?;
+        let has_null = |name: &&String| {
+            cleared.column_by_name(name).is_some_and(|column| column.null_count() > 0)
+        };
+        found.required.extend(required.iter().filter(has_null).map(|name| place(name)));
+    }
+    Ok(())
 }
 
 /// A part of the stored builds.
@@ -281,8 +319,10 @@ impl Marts<'_> {
             if let Some(pass) = pass {
                 let (spared, digests) =
                     (pass.rows(scale, rows)?, difference.rows_with_digest(rows)?);
+                // The query returns such a row without the reference, under another label.
+                let referring = self.values.referring(rows)?;
                 for (row, hit) in hits.iter_mut().enumerate() {
-                    *hit = digests[row] || *hit && !spared[row];
+                    *hit = digests[row] || *hit && !spared[row] && !referring[row];
                 }
             }
             if day.build.is_frozen() {
@@ -306,7 +346,10 @@ impl Marts<'_> {
                 && !is_held
                 && day.count(store, &suspected).await?.iter().any(|rows| *rows > 0);
         }
-        if !has_hits && !has_deleted {
+        let referring = |rows: &RecordBatch| self.values.referring(rows);
+        let has_references =
+            is_affected && day.count(store, &referring).await?.iter().any(|rows| *rows > 0);
+        if !has_hits && !has_deleted && !has_references {
             return Ok(is_traced);
         }
 
@@ -319,7 +362,8 @@ impl Marts<'_> {
         while let Some(batch) = stored.try_next().await? {
             let others = not(&BooleanArray::from(select(&pass, &batch)?))?;
             if others.true_count() > 0 {
-                writer.write(conform(&filter_record_batch(&batch, &others)?, &schema)?).await?;
+                let kept = conform(&filter_record_batch(&batch, &others)?, &schema)?;
+                writer.write(self.values.identifiers.clear("", &kept)?).await?;
             }
         }
         if let Some(difference) = difference.as_ref().filter(|of| of.has_replacements()) {

@@ -67,8 +67,10 @@ struct Tally {
 
 impl Tally {
     fn add(&mut self, scale: &Scale<'_>, fate: &Fate<'_>, rows: &RecordBatch) -> Result<()> {
+        // A reference is cleared, so it neither removes its row nor stays.
+        let cleared = scale.values.identifiers.clear("", rows)?;
         let mut weights = BTreeMap::<usize, (Evidence, BTreeSet<usize>)>::new();
-        scale.visit(rows, &mut |row, column, evidence| {
+        scale.visit(&cleared, &mut |row, column, evidence| {
             let (strongest, columns) = weights.entry(row).or_insert((evidence, BTreeSet::new()));
             *strongest = evidence.max(*strongest);
             columns.insert(column);

@@ -54,7 +54,14 @@ impl<'a> Values<'a> {
         }
     }
 
-    /// Marks the rows that have an identifier.
+    /// Marks the rows that refer to the person without being theirs.
+    pub(super) fn referring(&self, rows: &RecordBatch) -> Result<Vec<bool>> {
+        let references = self.identifiers.references("", rows)?;
+        let pairs = references.iter().zip(self.identified(rows)?);
+        Ok(pairs.map(|(reference, is_own)| reference.is_some() && !is_own).collect())
+    }
+
+    /// Marks the rows that an identifier shows to be the person's.
     pub fn identified(&self, rows: &RecordBatch) -> Result<Vec<bool>> {
         Ok(self.identifiers.rows("", rows)?)
     }

@@ -142,7 +142,7 @@ impl Eraser {
         let mut entry = Entry::of(services, request).await?;
         person.findings = entry.findings.clone();
         if request.step < ErasureStep::Verify {
-            person.check_holds().boxed().await?;
+            person.check_holds(&self.engine).boxed().await?;
         }
         let to = match request.step {
             ErasureStep::Find => {
@@ -152,7 +152,7 @@ impl Eraser {
                 }
                 // The day that will be built again must not pass its files to the day before.
                 lakewright_marts::detach(services, tenant, Detached::Newest).await?;
-                person.survey().boxed().await?;
+                person.survey(&self.engine).boxed().await?;
                 let findings = person.marts(&self.engine).with_reproducible().boxed().await?;
                 person.findings = findings;
                 if request::get(services, tenant, number)?.step != ErasureStep::Find {

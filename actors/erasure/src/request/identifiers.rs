@@ -6,6 +6,8 @@ use lakewright_catalog::records::{SubjectTerm, Table, TermScope};
 use lakewright_proto::{invalid, Error, TenantId};
 use lakewright_storage::table::stored_schema::decode_schema;
 
+use super::OtherRows;
+
 /// Maximum identifiers per request.
 const MAX_IDENTIFIERS: usize = 64;
 /// Maximum bytes in an identifier or a reference.
@@ -18,6 +20,8 @@ pub struct Identifiers<'a> {
     pub subjects: &'a [String],
     /// Words that select a record wherever they occur.
     pub mentions: &'a [String],
+    /// What becomes of the rows that have one, but are not evidently about the person.
+    pub other_rows: OtherRows,
 }
 
 impl Identifiers<'_> {
@@ -52,6 +56,9 @@ impl Identifiers<'_> {
                     ))
                 },
             )?);
+        }
+        for term in &mut terms {
+            term.keeps_references = self.other_rows != OtherRows::Erase;
         }
         terms.sort();
         terms.dedup();

@@ -3,6 +3,7 @@
 mod identifiers;
 mod keys;
 mod owners;
+mod references;
 mod survey;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -20,6 +21,7 @@ use lakewright_query::QueryEngine;
 
 pub use self::identifiers::Identifiers;
 use self::identifiers::MAX_BYTES;
+pub use self::references::OtherRows;
 pub(crate) use self::survey::Person;
 use crate::commands::propose;
 pub use crate::derived::records::{Records, RecordsByKind};
@@ -38,6 +40,8 @@ const ATTEMPTS: usize = 32;
 pub struct PlannedTable {
     /// Stored rows to remove, including superseded versions.
     pub rows: u64,
+    /// Other rows, which lose their reference to the person.
+    pub cleared: u64,
     /// Files to replace.
     pub files: u64,
     /// Other rows that mention the person and are kept.
@@ -51,6 +55,8 @@ pub struct Plan {
     pub tables: BTreeMap<String, PlannedTable>,
     /// The legal holds that forbid it.
     pub holds: Vec<String>,
+    /// Why it would be refused for the rows that refer to the person.
+    pub refusal: Option<String>,
     /// The rows that it keeps although they may be the person's.
     pub matches: Vec<Match>,
     /// The tables in which values that were computed from the person's may remain.
@@ -76,7 +82,8 @@ pub async fn hash_subject(
     subjects: &[String],
 ) -> Result<Vec<SubjectTerm>, Error> {
     let key = ensure_key(services, tenant).await?;
-    Identifiers { subjects, mentions: &[] }.hash(services, tenant, &key)
+    Identifiers { subjects, mentions: &[], other_rows: OtherRows::Erase }
+        .hash(services, tenant, &key)
 }
 
 /// Returns a request.
@@ -100,15 +107,17 @@ pub async fn plan(
     };
     let terms = who.hash(services, tenant, &key)?;
     let mut person = Person::new(services, tenant, key, &terms)?;
-    let found = person.survey().await?;
-    let mut plan = Plan { holds: person.holds(&found).await?, ..Plan::default() };
+    let found = person.survey(engine).await?;
+    let refusal = references::refusal(&found, who.other_rows).map(|e| e.message);
+    let mut plan = Plan { holds: person.holds(&found).await?, refusal, ..Plan::default() };
     for ((layer, name), hits) in found.tables {
-        let table = PlannedTable { rows: hits.rows, files: hits.files, mentions: 0 };
+        let table =
+            PlannedTable { rows: hits.rows, cleared: hits.cleared, files: hits.files, mentions: 0 };
         plan.tables.insert(format!("{layer}.{name}"), table);
     }
     for ((layer, name), hits) in rewrite::find(services, tenant, &person.mentions()).await?.tables {
         let table = plan.tables.entry(format!("{layer}.{name}")).or_default();
-        table.mentions = hits.rows.saturating_sub(table.rows);
+        table.mentions = hits.rows.saturating_sub(table.rows + table.cleared);
     }
     let review = person.marts(engine).review(Stage::Before).boxed().await?;
     for (name, hits) in review.removed {
@@ -127,6 +136,7 @@ pub async fn plan(
 #[boxed]
 pub async fn start(
     services: &Arc<Services>,
+    engine: &QueryEngine,
     tenant: TenantId,
     who: Identifiers<'_>,
     user: &str,
@@ -141,7 +151,8 @@ pub async fn start(
              {MAX_BYTES} bytes"
         )));
     }
-    person.check_holds().await?;
+    person.check_holds(engine).await?;
+    let mut is_checked = who.other_rows == OtherRows::Erase;
     for _ in 0..ATTEMPTS {
         let counter = services.catalog.view().get::<ErasureCounters>(&tenant)?.unwrap_or_default();
         for number in counter.open.keys() {
@@ -149,6 +160,10 @@ pub async fn start(
             if open.terms == terms {
                 return Ok(open);
             }
+        }
+        if !std::mem::replace(&mut is_checked, true) {
+            let found = person.survey(engine).await?;
+            references::refusal(&found, who.other_rows).map_or(Ok(()), Err)?;
         }
         let number = counter.last + 1;
         let command = SubjectCommand::Request(Box::new(SubjectErasure {

@@ -52,8 +52,10 @@ impl<'a> Person<'a> {
 
     fn widened(&self) -> impl Iterator<Item = SubjectTerm> + '_ {
         self.terms.iter().map(|term| match term.scope {
-            TermScope::Column { .. } if !term.is_email => term.clone(),
-            _ => SubjectTerm { scope: TermScope::Mention, ..term.clone() },
+            TermScope::Column { .. } if !term.is_email => {
+                SubjectTerm { keeps_references: false, ..term.clone() }
+            }
+            _ => SubjectTerm { scope: TermScope::Mention, keeps_references: false, ..term.clone() },
         })
     }
 
@@ -86,7 +88,7 @@ impl<'a> Person<'a> {
     }
 
     /// Scans the tenant's tables and adds to the findings.
-    pub async fn survey(&mut self) -> Result<Found, Error> {
+    pub async fn survey(&mut self, engine: &QueryEngine) -> Result<Found, Error> {
         let (services, tenant) = (self.services, self.tenant);
         let by_identifier = self.subject();
         let mut found = rewrite::find(services, tenant, &by_identifier).await?;
@@ -105,9 +107,9 @@ impl<'a> Person<'a> {
                 found = rewrite::find(services, tenant, &self.subject()).await?;
             }
         }
-        let identified = gold::count(services, tenant, &self.values()).await?;
+        let identified = gold::find(services, engine, tenant, &self.values()).await?;
         let identifiers = Subject::of(&self.key, self.terms, []);
-        for (layer, name) in identified.keys() {
+        for (layer, name) in identified.tables.keys() {
             let table = services.catalog.view().table_by_name(tenant, *layer, name)?;
             if let Some(table) = table {
                 let texts = traces::in_sql_table(services, &self.key, &identifiers, &table).await?;
@@ -120,7 +122,9 @@ impl<'a> Person<'a> {
             let texts = findings.traces.iter().filter(|term| term.scope == TermScope::Mention);
             findings.keys.extend(texts.map(|term| term.hmac).chain(keys.reusable(&found)));
         }
-        found.tables.extend(identified);
+        found.tables.extend(identified.tables);
+        found.undecided.extend(identified.undecided);
+        found.required.extend(identified.required);
         findings.shared.extend(found.shared.iter().cloned());
         let names = found.tables.keys().map(|(layer, name)| tables::input_name(*layer, name));
         findings.tables.get_or_insert_default().extend(names);
@@ -138,7 +142,10 @@ impl<'a> Person<'a> {
                 HoldScope::Subject(terms) => {
                     // The hold may name the same person by another identifier.
                     let held = Arc::new(Subject::new(services, tenant, terms)?);
-                    terms.iter().any(|term| self.terms.contains(term))
+                    let is_named = |own: &SubjectTerm| {
+                        terms.contains(&SubjectTerm { keeps_references: false, ..own.clone() })
+                    };
+                    self.terms.iter().any(is_named)
                         || rewrite::find(services, tenant, &held).await?.overlaps(found)
                 }
             };
@@ -160,13 +167,13 @@ impl<'a> Person<'a> {
     }
 
     /// Fails if a legal hold covers any of the person's rows.
-    pub async fn check_holds(&mut self) -> Result<(), Error> {
+    pub async fn check_holds(&mut self, engine: &QueryEngine) -> Result<(), Error> {
         if self.services.catalog.view().holds(self.tenant)?.is_empty() {
             return Ok(());
         }
         // Every step must work with the findings in the journal.
         let recorded = self.findings.clone();
-        let found = self.survey().await?;
+        let found = self.survey(engine).await?;
         let mut holds = self.holds(&found).await?;
         self.findings = recorded;
         let Some(name) = holds.pop() else { return Ok(()) };

@@ -11,7 +11,6 @@ use lakewright_catalog::command::{RewriteAppended, RewriteReceipt};
 use lakewright_catalog::records::{FileEntry, Table};
 use lakewright_proto::Layer;
 use lakewright_storage::error::Result;
-use lakewright_storage::object::Store;
 use lakewright_storage::parquet::{Owner, Profile, Span};
 use lakewright_storage::silver::{live_rows, Copies};
 use lakewright_storage::table::adapt::adapt;
@@ -53,7 +52,7 @@ pub(super) async fn visit(
             if hits.is_clean() && updates.is_empty() {
                 continue;
             }
-            let output = Box::pin(write(store, table, entry, &hits, &updates, copies)).await?;
+            let output = Box::pin(write(search, table, entry, &hits, &updates, copies)).await?;
             let pair = (&entry.file, output.as_ref());
             described.push(files::describe(store, table, pair, hits.count()).await?);
             replaced.push((entry.file.id, output));
@@ -69,13 +68,14 @@ pub(super) async fn visit(
 }
 
 async fn write(
-    store: &Store,
+    search: &Search,
     table: &Table,
     entry: &FileEntry,
     hits: &FileHits,
     updates: &HashSet<Update>,
     copies: Option<&Copies>,
 ) -> Result<Option<DataFile>> {
+    let store = &search.services.store;
     let columns = decode_schema(&table.name, &table.schema_ipc)?;
     let time_column = schemas::time_of_appended(&columns).unwrap_or_default().to_owned();
     let profile = match table.layer {
@@ -97,6 +97,10 @@ async fn write(
         if let Some(copies) = copies {
             rows = copies.replace(&rows).await?;
         }
+        rows = match table.name.strip_suffix("__changes") {
+            Some(silver) => search.subject.clear(silver, &rows)?,
+            None => search.subject.clear_quotes(&rows)?,
+        };
         let mut arrays = rows.columns().to_vec();
         if !updates.is_empty() {
             arrays[columns.index_of("_change")?] = Arc::new(relabel(&rows, updates)?);

@@ -1,4 +1,5 @@
-//! Finds the subject's records in Bronze and replaces them with stubs at the same addresses.
+//! Finds the subject's records in Bronze and replaces them with stubs at the same addresses. Records
+//! that refer to the subject lose the reference.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -6,7 +7,7 @@ use std::sync::Arc;
 use arrow::array::{RecordBatch, StringArray};
 use futures::TryStreamExt as _;
 use lakewright_actors::pipeline::bronze::ERASED;
-use lakewright_actors::pipeline::subject::FormerColumn;
+use lakewright_actors::pipeline::subject::{FormerColumn, Role};
 use lakewright_actors::pipeline::{pack_cache, Pipeline, PipelineOutput};
 use lakewright_actors::services::Services;
 use lakewright_catalog::command::{RewriteAppended, RewriteReceipt};
@@ -29,8 +30,13 @@ use super::target::Target;
 #[derive(Default)]
 struct Records {
     offsets: RoaringTreemap,
-    /// The tables in which they have keys that other people's records may share.
-    shared: BTreeSet<TableId>,
+    /// The other records that refer to the subject.
+    referring: RoaringTreemap,
+    /// Whether one of those would be rejected without the reference.
+    is_required: bool,
+    /// The tables to rebuild: those that have the referring records, and those in which the
+    /// subject's have keys that other people's records may share.
+    rebuilt: BTreeSet<TableId>,
 }
 
 /// The result of a record for one entity.
@@ -54,11 +60,24 @@ pub(super) async fn visit(search: &mut Search, table: &Table, targets: &[Target]
             (shard, first..first + count),
             (stream.as_str(), pipeline.as_ref()),
         )?;
-        let records = scan(search, &entry, &pipeline, &former, targets).await?;
-        search.count(table, &entry.file, records.offsets.len());
-        if records.offsets.is_empty() {
+        let records = scan(search, table, &entry, &pipeline, &former, targets).await?;
+        search.count(table, &entry.file, records.offsets.len(), records.referring.len());
+        let fed = targets.iter().filter(|target| records.rebuilt.contains(&target.table.id));
+        let required = fed.filter(|_| records.is_required);
+        search
+            .found
+            .required
+            .extend(required.map(|target| format!("silver.{}", target.table.name)));
+        if records.offsets.is_empty() && records.referring.is_empty() {
             search.clean_bronze.insert(entry.file.id);
         } else if let Some(request) = search.request {
+            if records.is_required {
+                let why = format!(
+                    "records of stream {stream} refer to the subject, and would be rejected without \
+                     the value; pin a pack that does not require it"
+                );
+                return Err(Error::new(ErrorCode::Unmet, why).into());
+            }
             search.clean.clear();
             search.is_first_pass = true;
             // A merge that read a stub instead of an accepted record would unbalance the ledger.
@@ -88,6 +107,7 @@ fn pipeline(services: &Services, address: RecordAddress) -> Result<(String, Arc<
 
 async fn scan(
     search: &mut Search,
+    table: &Table,
     entry: &FileEntry,
     pipeline: &Arc<Pipeline>,
     former: &[FormerColumn],
@@ -102,9 +122,14 @@ async fn scan(
         let matched = blocking(move || {
             let (mut hits, output) = pipeline.matches(&subject, &rows)?;
             subject.mark_former(&former, &rows, &mut hits)?;
-            Ok((hits, output))
+            let references = pipeline.references(&subject, &output, &hits)?;
+            let marked = Vec::from_iter(references.iter().map(Option::is_some));
+            let is_required =
+                marked.contains(&true) && !pipeline.can_clear(&subject, &output, &marked)?;
+            Ok((hits, references, is_required, output))
         });
-        let (hits, output) = matched.await?;
+        let (hits, references, is_required, output) = matched.await?;
+        records.is_required |= is_required;
         let operations = column::<StringArray>(&batch, "_operation")?;
         let formats = column::<StringArray>(&batch, "_payload_format")?;
         let places = addresses(&batch, "")?;
@@ -118,6 +143,20 @@ async fn scan(
                 search.records.insert(address);
                 search.found.records.insert(address);
                 records.offsets.insert(address.1);
+            } else if let Some(role) = references[row] {
+                records.referring.insert(address.1);
+                if role == Role::Unknown {
+                    search.found.undecided.insert(format!("bronze.{}", table.name));
+                } else {
+                    search.referring.insert(address);
+                }
+            }
+        }
+        for batch in output.entities.iter().chain(&output.lists) {
+            let own = addresses(&batch.rows, "_address")?;
+            if own.iter().any(|(_, offset)| records.referring.contains(*offset)) {
+                let fed = targets.iter().filter(|target| target.table.name == batch.table);
+                records.rebuilt.extend(fed.map(|target| target.table.id));
             }
         }
         if hits.contains(&true) {
@@ -169,7 +208,7 @@ fn collect_keys(
                     }
                     if !search.owns_key(name, rows, row)? {
                         let children = targets.iter().filter(|t| t.parent.as_ref() == Some(name));
-                        records.shared.extend(children.chain([*target]).map(|t| t.table.id));
+                        records.rebuilt.extend(children.chain([*target]).map(|t| t.table.id));
                     }
                 }
             }
@@ -210,8 +249,14 @@ async fn rewrite(
     let mut batches = files::open(store, file).await?.stream(None)?;
     while let Some(batch) = batches.try_next().await? {
         let mut batch = conform(&batch, &schema)?;
-        let hits: Vec<bool> =
-            addresses(&batch, "")?.iter().map(|(_, at)| records.offsets.contains(*at)).collect();
+        let places = addresses(&batch, "")?;
+        let among =
+            |set: &RoaringTreemap| Vec::from_iter(places.iter().map(|at| set.contains(at.1)));
+        let hits = among(&records.offsets);
+        let referring = among(&records.referring);
+        if referring.contains(&true) {
+            batch = search.subject.clear_records(&batch, &referring)?;
+        }
         if hits.contains(&true) {
             batch = conform(&pipeline.erase(&batch, &hits)?, &schema)?;
         }
@@ -223,7 +268,7 @@ async fn rewrite(
     let command = RewriteAppended {
         table: table.id,
         files: vec![(file.id, output)],
-        rebuild: records.shared.into_iter().collect(),
+        rebuild: records.rebuilt.into_iter().collect(),
         receipt: RewriteReceipt { request, files: vec![described] },
     };
     files::replace(&search.services, &[entry], command).await

@@ -7,6 +7,7 @@ use std::sync::Arc;
 use arrow::array::RecordBatch;
 use arrow::datatypes::SchemaRef;
 use futures::TryStreamExt as _;
+use lakewright_actors::pipeline::subject::Subject;
 use lakewright_actors::services::Services;
 use lakewright_actors::supervision::merge::context::silver_context;
 use lakewright_actors::supervision::merge::PAUSE_TIMEOUT;
@@ -29,6 +30,8 @@ pub struct BucketRewrite {
     pub table: Table,
     /// The bucket at the start of the pause.
     pub state: BucketState,
+    /// The person to whom no copied row may refer.
+    pub(super) cleared: Option<Arc<Subject>>,
     services: Arc<Services>,
     context: SilverContext,
     delta: SilverDelta,
@@ -80,6 +83,7 @@ impl BucketRewrite {
             services: Arc::clone(services),
             table,
             state,
+            cleared: None,
             delta: SilverDelta::default(),
             moved: HashMap::new(),
             removed_rows: 0,
@@ -107,6 +111,9 @@ impl BucketRewrite {
             let mut batch = current_columns(&self.context, &batch)?;
             if let Some(copies) = copies {
                 batch = copies.replace(&batch).await?;
+            }
+            if let Some(subject) = &self.cleared {
+                batch = subject.clear(&self.table.name, &batch)?;
             }
             output.writer.write(batch).await?;
         }

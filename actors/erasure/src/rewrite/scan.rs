@@ -6,7 +6,7 @@ use std::sync::Arc;
 use arrow::array::{BooleanArray, Int64Array, RecordBatch, StringArray};
 use arrow::compute::filter_record_batch;
 use futures::TryStreamExt as _;
-use lakewright_actors::pipeline::subject::{cells, Subject};
+use lakewright_actors::pipeline::subject::{cells, Role, Subject};
 use lakewright_catalog::records::Table;
 use lakewright_proto::ShardId;
 use lakewright_storage::error::Result;
@@ -31,6 +31,8 @@ pub(super) struct FileHits {
     pub rows: RoaringTreemap,
     /// The rows whose lookup values must be replaced.
     pub copies: RoaringTreemap,
+    /// The other rows that refer to the subject.
+    pub references: RoaringTreemap,
     /// Whether a filler may hold one of the subject's payloads. A filler is a deleted row that has
     /// the payload of a rejected or superseded record, and the other columns of an adjacent row.
     pub has_fillers: bool,
@@ -46,7 +48,7 @@ impl FileHits {
     }
 
     pub fn is_clean(&self) -> bool {
-        self.count() == 0 && !self.has_fillers
+        self.count() == 0 && self.references.is_empty() && !self.has_fillers
     }
 }
 
@@ -84,7 +86,10 @@ pub(super) async fn entity_file(
         let batch = rename(&batch, &schema)?;
         let (subject, name) = (Arc::clone(&search.subject), target.table.name.clone());
         let own = project(&batch, |column| target.is_own(column))?;
-        let mut hits = blocking(move || Ok(subject.rows(&name, &own)?)).await?;
+        let all = batch.clone();
+        let matched =
+            blocking(move || Ok((subject.rows(&name, &own)?, subject.references(&name, &all)?)));
+        let (mut hits, references) = matched.await?;
         let parents =
             target.parent.as_deref().map(|of| Parents::of(search, of, &batch)).transpose()?;
         for (row, address) in addresses(&batch, "_address")?.into_iter().enumerate() {
@@ -96,6 +101,16 @@ pub(super) async fn entity_file(
                 may_have_fillers && !seen.insert(address) && search.is_near(address);
             if hits[row] || search.records.contains(address) {
                 found.rows.insert(position);
+            } else if let Some(reference) = references[row] {
+                found.references.insert(position);
+                let column = batch.schema_ref().field(reference.column).name();
+                let is_undecided = reference.role == Role::Unknown
+                    && target.is_own(column)
+                    && !dead.contains(position)
+                    && !search.referring.contains(address);
+                if is_undecided {
+                    search.found.undecided.insert(format!("silver.{}.{column}", target.table.name));
+                }
             }
             // A deleted row may be a filler, whose key and address belong to someone else.
             if dead.contains(position) {
@@ -224,6 +239,8 @@ pub(super) async fn system_file(
     let mut batches = files::open(&search.services.store, file).await?.stream(Some(&columns))?;
     while let Some(batch) = batches.try_next().await? {
         let texts = project(&batch, |name| name != "entity" && !name.starts_with("address"))?;
+        let cleared = search.subject.clear_quotes(&texts)?;
+        let has_quotes = cleared != texts;
         for (row, address) in addresses(&batch, "address")?.into_iter().enumerate() {
             let is_hit = match search.bronze_file(address) {
                 Some(_) if is_quality && search.markers.contains(address) => false,
@@ -236,6 +253,8 @@ pub(super) async fn system_file(
             };
             if is_hit {
                 found.rows.insert(first + row as u64);
+            } else if has_quotes && cleared.slice(row, 1) != texts.slice(row, 1) {
+                found.references.insert(first + row as u64);
             }
         }
         first += batch.num_rows() as u64;
@@ -264,7 +283,7 @@ fn is_expired_version(
 }
 
 fn finish(search: &mut Search, table: &Table, file: &DataFile, found: FileHits) -> FileHits {
-    search.count(table, file, found.count());
+    search.count(table, file, found.count(), (&found.references - &found.copies).len());
     if found.is_clean() {
         search.clean.insert(file.id);
     }

@@ -26,7 +26,9 @@ const MAX_WAIT: Duration = Duration::from_secs(600);
 pub struct Hits {
     /// Stored rows, including deleted and hidden rows and rows with looked-up values.
     pub rows: u64,
-    /// The files that contain them.
+    /// Other rows, which only lose a reference to the subject.
+    pub cleared: u64,
+    /// The files that contain either.
     pub files: u64,
 }
 
@@ -52,6 +54,10 @@ pub struct Found {
     pub keys: BTreeMap<RowKey, BTreeSet<Identity>>,
     /// The Silver tables in which the subject's records describe something else, such as a product.
     pub shared: BTreeSet<String>,
+    /// The columns and Bronze tables with references whose names do not show that they are such.
+    pub undecided: BTreeSet<String>,
+    /// The tables and columns that do not allow a reference to be cleared.
+    pub required: BTreeSet<String>,
     /// The subject's records in Bronze, of which some may have no key.
     pub(super) records: Addresses,
     /// Files read.
@@ -136,6 +142,8 @@ pub(super) struct Search {
     generations: Generations,
     /// The subject's records in Bronze and all stubs. Stubs let an interrupted erasure continue.
     pub records: Addresses,
+    /// The records that evidently refer to the subject.
+    pub referring: Addresses,
     /// The stubs that mark a positional key as absent. They have quality results of their own.
     pub markers: Addresses,
     /// The subject's records that are in Silver but no longer in Bronze.
@@ -172,6 +180,7 @@ impl Search {
             former: Former::default(),
             generations: Generations::new(&services.catalog, tenant),
             records: Addresses::default(),
+            referring: Addresses::default(),
             markers: Addresses::default(),
             expired: Addresses::default(),
             entity_keys: HashSet::new(),
@@ -185,12 +194,13 @@ impl Search {
     }
 
     /// Counts a scanned file and its hits.
-    pub fn count(&mut self, table: &Table, file: &DataFile, rows: u64) {
+    pub fn count(&mut self, table: &Table, file: &DataFile, rows: u64, cleared: u64) {
         self.found.files_scanned += 1;
         self.found.rows_scanned += file.rows;
-        if rows > 0 {
+        if rows + cleared > 0 {
             let hits = self.found.tables.entry((table.layer, table.name.clone())).or_default();
             hits.rows += rows;
+            hits.cleared += cleared;
             hits.files += 1;
         }
     }

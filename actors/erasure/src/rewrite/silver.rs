@@ -104,6 +104,7 @@ impl Visit<'_> {
         // Merges, refreshes and compactions may have run since the first scan.
         self.copies = self.target.copies(self.search).await?;
         self.scan(&bucket.state).await?;
+        bucket.cleared = Some(Arc::clone(&self.search.subject));
         let mut receipt = RewriteReceipt { request, files: Vec::new() };
         for file in bucket.state.files.clone() {
             let Some(hits) = self.hits.get(&file.id) else { continue };

@@ -5,11 +5,9 @@ use std::collections::BTreeMap;
 use arrow_array::RecordBatch;
 use arrow_schema::ArrowError;
 
+use super::roles::PEOPLE;
 use super::text::{cells, fold, is_email, words};
 
-/// Words for the person whom a row describes, unlike `company` or `owner`.
-const PEOPLE: [&str; 9] =
-    ["client", "contact", "customer", "employee", "guest", "member", "patient", "person", "user"];
 const NAMES: [&str; 8] = [
     "name",
     "displayname",

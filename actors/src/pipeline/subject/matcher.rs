@@ -1,6 +1,6 @@
 //! Matches hashed identifiers against texts and rows.
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::{BTreeSet, HashMap, HashSet};
 use std::sync::Arc;
 
 use arrow::compute::cast;
@@ -10,13 +10,17 @@ use arrow_array::{ArrayRef, RecordBatch};
 use arrow_schema::{ArrowError, DataType};
 use lakewright_catalog::records::{Renaming, SubjectTerm, TermScope, TermShape};
 use lakewright_proto::{RecordAddress, ShardId};
-use lakewright_storage::pack::{Pack, OF_RECORD};
+use lakewright_storage::pack::{FieldSource, Pack, OF_RECORD};
 
 use super::claims::Claims;
 use super::encodings::{normalize, separate_scripts};
 use super::generations::{Generations, Place};
 use super::key::ErasureKey;
-use super::text::{cells, fields, fold, words, Fit};
+use super::roles::Role;
+use super::text::{cells, fields, fold, is_json, scalars, words, Fit};
+
+/// Stands for the fields of a record that are not read as a particular column.
+pub(super) const ANY_FIELD: &str = "_extra";
 
 /// Returns whether a column holds values from records, as opposed to bookkeeping.
 pub fn holds_values(column: &str) -> bool {
@@ -45,10 +49,16 @@ pub struct Subject {
     key: ErasureKey,
     shapes: HashMap<u16, BTreeSet<TermShape>>,
     terms: HashMap<[u8; 32], Vec<SubjectTerm>>,
-    scopes: BTreeSet<TermScope>,
+    /// The scopes of the terms, and whether those keep references.
+    scopes: BTreeSet<(TermScope, bool)>,
+    has_mentions: bool,
+    /// Whether any term keeps the records that only refer to the person.
+    pub(super) keeps_references: bool,
     pub(super) claims: Claims,
     /// The `personal` columns of the tables that have any.
     personal: HashMap<String, Vec<String>>,
+    /// The tables whose rows are the elements of a list in a record.
+    children: HashSet<String>,
 }
 
 impl Subject {
@@ -62,15 +72,21 @@ impl Subject {
             key: key.clone(),
             shapes: HashMap::new(),
             terms: HashMap::new(),
-            scopes: terms.iter().map(|term| term.scope.clone()).collect(),
+            scopes: terms.iter().map(|term| (term.scope.clone(), term.keeps_references)).collect(),
+            has_mentions: terms.iter().any(|term| term.scope == TermScope::Mention),
+            keeps_references: terms.iter().any(|term| term.keeps_references),
             claims: Claims::new(key),
             personal: HashMap::new(),
+            children: HashSet::new(),
         };
         for term in terms {
             subject.shapes.entry(term.shape.tag).or_default().insert(term.shape);
             subject.terms.entry(term.hmac).or_default().push(term.clone());
         }
         for entity in packs.into_iter().flat_map(Pack::entities) {
+            if entity.fields().iter().any(|field| matches!(field.source, FieldSource::Link(_))) {
+                subject.children.insert(entity.table().to_owned());
+            }
             for field in entity.fields().iter().filter(|field| field.personal) {
                 let columns = subject.personal.entry(entity.table().to_owned()).or_default();
                 columns.push(field.name.clone());
@@ -182,7 +198,7 @@ impl Subject {
 
     /// Returns whether any term can match in a column.
     pub(super) fn reads(&self, table: &str, column: &str) -> bool {
-        self.scopes.iter().any(|scope| self.covers(scope, table, column))
+        self.scopes.iter().any(|(scope, keeps)| self.covers(scope, *keeps, table, column))
     }
 
     /// Returns the approximate memory use in bytes.
@@ -190,20 +206,24 @@ impl Subject {
         1_024 + self.terms.len() * 512 + self.claims.hashes.len() * 48
     }
 
-    fn covers(&self, scope: &TermScope, table: &str, column: &str) -> bool {
+    /// Returns whether a table says that a column is personal, or `None` if it says so of none.
+    fn is_personal(&self, table: &str, column: &str) -> Option<bool> {
+        let personal = self.personal.get(table)?;
+        Some(column == "_source_key" || personal.iter().any(|name| name == column))
+    }
+
+    fn covers(&self, scope: &TermScope, keeps_references: bool, table: &str, column: &str) -> bool {
         let column = column.strip_prefix(OF_RECORD).unwrap_or(column);
         match scope {
             TermScope::Mention => true,
-            TermScope::Field => self.personal.get(table).is_none_or(|personal| {
-                column == "_source_key" || personal.iter().any(|name| name == column)
-            }),
+            TermScope::Field => keeps_references || self.is_personal(table, column) != Some(false),
             TermScope::Column { table: only, column: name } => {
                 name == column && only.as_ref().is_none_or(|only| only == table)
             }
         }
     }
 
-    /// Visits the terms that a value in a column matches.
+    /// Visits the terms by which a value in a column makes its row the subject's.
     pub fn visit_cell(
         &self,
         table: &str,
@@ -211,11 +231,69 @@ impl Subject {
         cell: &str,
         visit: &mut dyn FnMut(&SubjectTerm),
     ) {
-        let in_words = self.scopes.contains(&TermScope::Mention);
+        self.visit_terms(cell, &mut |term| {
+            if self.covers(&term.scope, term.keeps_references, table, column)
+                && (!term.keeps_references || self.role(term, table, column, cell) == Role::Own)
+            {
+                visit(term);
+            }
+        });
+    }
+
+    /// Returns the strongest role that a value in a column has for a term that keeps references.
+    pub(super) fn role_in(&self, table: &str, column: &str, cell: &str) -> Option<Role> {
+        let mut strongest = None;
+        self.visit_terms(cell, &mut |term| {
+            if term.keeps_references && self.covers(&term.scope, true, table, column) {
+                strongest = strongest.max(Some(self.role(term, table, column, cell)));
+            }
+        });
+        strongest
+    }
+
+    /// Returns the role of a term that a value in a column has.
+    fn role(&self, term: &SubjectTerm, table: &str, column: &str, cell: &str) -> Role {
+        let column = column.strip_prefix(OF_RECORD).unwrap_or(column);
+        match self.is_personal(table, column) {
+            Some(true) => return Role::Own,
+            Some(false) if term.scope == TermScope::Field => return Role::Reference,
+            // A key or the name of a file cannot be cleared.
+            _ if column == "_source_key" || column == ANY_FIELD && !is_json(cell) => {
+                return Role::Own
+            }
+            _ => {}
+        }
+        let mut outer = Vec::from_iter(self.children.contains(table).then_some(table));
+        outer.extend((column != ANY_FIELD).then_some(column));
+        let mut strongest = None;
+        let mut weigh = |path: &[&str]| {
+            let role = match Role::of(table, path) {
+                // A user who names a column or a mention asks for its records.
+                Role::Unknown if term.scope != TermScope::Field => Role::Own,
+                role => role,
+            };
+            strongest = strongest.max(Some(role));
+        };
+        if is_json(cell) {
+            scalars(cell, &mut |names, value| {
+                let mut has_term = false;
+                self.visit_terms(value, &mut |found| has_term |= found == term);
+                if has_term {
+                    let inner = names.iter().map(|name| &**name);
+                    weigh(&Vec::from_iter(outer.iter().copied().chain(inner)));
+                }
+            });
+        } else {
+            weigh(&outer);
+        }
+        strongest.unwrap_or(Role::Unknown)
+    }
+
+    /// Visits the terms that a value has, whatever their columns.
+    pub(super) fn visit_terms(&self, cell: &str, visit: &mut dyn FnMut(&SubjectTerm)) {
         fields(cell, &mut |field| {
-            self.occurrences(field, in_words, &mut |term, fit| {
-                let fits = fit == Fit::Whole || term.scope == TermScope::Mention;
-                if fits && self.covers(&term.scope, table, column) {
+            self.occurrences(field, self.has_mentions, &mut |term, fit| {
+                if fit == Fit::Whole || term.scope == TermScope::Mention {
                     visit(term);
                 }
             });

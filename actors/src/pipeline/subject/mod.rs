@@ -8,6 +8,8 @@ mod identity;
 mod key;
 mod matcher;
 mod records;
+mod references;
+mod roles;
 mod text;
 
 pub use encodings::{any_decoding, compose};
@@ -16,6 +18,8 @@ pub use generations::{Generation, Generations, Place};
 pub use identity::Identity;
 pub use key::ErasureKey;
 pub use matcher::{holds_values, Subject};
+pub use references::Reference;
+pub use roles::Role;
 pub use text::{can_identify, cells, fields, is_email};
 
 #[cfg(test)]

@@ -16,14 +16,12 @@ use lakewright_storage::pack::{Entity, FieldSource, Path};
 
 use super::claims::Claim;
 use super::generations::Place;
-use super::matcher::{column, stored, Subject};
-use super::text::scalars;
+use super::matcher::{column, stored, Subject, ANY_FIELD};
+use super::roles::Role;
+use super::text::{is_json, scalars};
 use crate::pipeline::batch::{internal_error, Pipeline, PipelineOutput};
 use crate::pipeline::scan::json_text;
 use crate::pipeline::{bronze, EntityBatch};
-
-/// Stands for the fields of a record that are not read as a particular column.
-const ANY_FIELD: &str = "_extra";
 
 fn leads_to(path: &Path, names: &[Cow<'_, str>]) -> bool {
     path.alternatives().any(|way| way.field_names().eq(names.iter().map(|name| &**name)))
@@ -56,7 +54,8 @@ impl Pipeline {
         Ok((self.hits(subject, &output, None).map_err(internal_error)?, output))
     }
 
-    /// Replaces the subject's records in a source batch with stubs, so that offsets stay dense.
+    /// Replaces the subject's records in a source batch with stubs, so that offsets stay dense, and
+    /// clears the references in the others.
     pub fn suppress(
         &self,
         subject: &Subject,
@@ -64,10 +63,65 @@ impl Pipeline {
     ) -> Result<PipelineOutput, Error> {
         let incoming = Some(Place::Incoming(self.context.connector));
         let hits = self.hits(subject, &output, incoming).map_err(internal_error)?;
-        if !hits.contains(&true) {
+        let references = self.references(subject, &output, &hits).map_err(internal_error)?;
+        let referring = Vec::from_iter(references.iter().map(Option::is_some));
+        if !hits.contains(&true) && !referring.contains(&true) {
             return Ok(output);
         }
-        self.normalise_unwritten(self.erase(&output.bronze, &hits).map_err(internal_error)?)
+        let cleared = subject.clear_records(&output.bronze, &referring).map_err(internal_error)?;
+        self.normalise_unwritten(self.erase(&cleared, &hits).map_err(internal_error)?)
+    }
+
+    /// Returns the strongest role of the references in each record that is not among the `hits`.
+    pub fn references(
+        &self,
+        subject: &Subject,
+        output: &PipelineOutput,
+        hits: &[bool],
+    ) -> Result<Vec<Option<Role>>, ArrowError> {
+        let mut roles = vec![None; hits.len()];
+        if !subject.keeps_references {
+            return Ok(roles);
+        }
+        let input = bronze::from_rows(&output.bronze)?;
+        let json = json_text::records(&input, &mut BTreeMap::new()).json;
+        let table = self.entities().next().map_or("", Entity::table);
+        if subject.reads(table, ANY_FIELD) {
+            for (row, role) in roles.iter_mut().enumerate() {
+                let text = Some(json.value(row)).filter(|text| is_json(text));
+                *role = text.and_then(|text| subject.role_in(table, ANY_FIELD, text));
+            }
+        }
+        let places: HashMap<i64, usize> = input.offsets.values().iter().copied().zip(0..).collect();
+        for batch in output.entities.iter().chain(&output.lists) {
+            let offsets = column(&batch.rows, "_address_offset")?.as_primitive::<Int64Type>();
+            let references = subject.references(&batch.table, &batch.rows)?;
+            for (offset, reference) in offsets.values().iter().zip(references) {
+                if let Some(&row) = places.get(offset) {
+                    roles[row] = roles[row].max(reference.map(|reference| reference.role));
+                }
+            }
+        }
+        for (role, _) in roles.iter_mut().zip(hits).filter(|(_, is_hit)| **is_hit) {
+            *role = None;
+        }
+        Ok(roles)
+    }
+
+    /// Returns whether the marked records of `output` can be kept without their references: no rule
+    /// then rejects them, and no column gets the identifier from elsewhere.
+    pub fn can_clear(
+        &self,
+        subject: &Subject,
+        output: &PipelineOutput,
+        marked: &[bool],
+    ) -> Result<bool, Error> {
+        let cleared = subject.clear_records(&output.bronze, marked).map_err(internal_error)?;
+        let after = self.normalise_bronze(&cleared)?;
+        let others = Vec::from_iter(marked.iter().map(|is_marked| !is_marked));
+        let left = self.references(subject, &after, &others).map_err(internal_error)?;
+        Ok(after.dead_letters.num_rows() <= output.dead_letters.num_rows()
+            && left.iter().all(Option::is_none))
     }
 
     /// Replaces the marked Bronze rows with stubs that keep only their address and origin.

@@ -1,6 +1,7 @@
 //! Splits texts into words, JSON into scalars and columns into texts.
 
 use std::borrow::Cow;
+use std::ops::Range;
 use std::sync::Arc;
 
 use arrow::compute::cast;
@@ -72,18 +73,44 @@ impl Fit {
     }
 }
 
-/// Visits each scalar of a JSON text with the names of the fields that lead to it. Malformed and
-/// truncated texts are accepted, because dead letters hold personal data too.
+/// A scalar of a JSON text.
+pub(super) struct Scalar<'a> {
+    /// The names of the fields that lead to it.
+    pub path: &'a [Cow<'a, str>],
+    pub text: &'a str,
+    /// Its bytes, including any quotes.
+    pub span: Range<usize>,
+    /// Where the enclosing object starts.
+    pub object: Option<usize>,
+    /// Whether it is the name of a field, as in a map that is keyed by email address.
+    pub is_name: bool,
+}
+
+/// Visits each scalar of a JSON text with the names of the fields that lead to it.
 pub(super) fn scalars(json: &str, visit: &mut dyn FnMut(&[Cow<'_, str>], &str)) {
+    located_scalars(json, &mut |scalar| visit(scalar.path, scalar.text));
+}
+
+/// Visits each scalar of a JSON text. Malformed and truncated texts are accepted, because dead
+/// letters hold personal data too.
+pub(super) fn located_scalars(json: &str, visit: &mut dyn FnMut(&Scalar<'_>)) {
     const PUNCTUATION: &[u8] = b"{}[],:\" \t\r\n";
     let (bytes, mut at) = (json.as_bytes(), 0);
     let mut path: Vec<Cow<'_, str>> = Vec::new();
+    let mut objects = Vec::new();
     while let Some(byte) = bytes.get(at) {
         let start = at;
+        let object = objects.last().copied();
         at += 1;
         match byte {
-            b'{' => path.push(Cow::Borrowed("")),
-            b'}' => drop(path.pop()),
+            b'{' => {
+                path.push(Cow::Borrowed(""));
+                objects.push(start);
+            }
+            b'}' => {
+                path.pop();
+                objects.pop();
+            }
             b'"' => {
                 while let Some(inner) = bytes.get(at).filter(|b| **b != b'"') {
                     at += if *inner == b'\\' { 2 } else { 1 };
@@ -91,13 +118,13 @@ pub(super) fn scalars(json: &str, visit: &mut dyn FnMut(&[Cow<'_, str>], &str)) 
                 let text = unescaped(json.get(start + 1..at.min(json.len())).unwrap_or_default());
                 at += 1;
                 let is_name = json.get(at..).is_some_and(|rest| rest.trim_start().starts_with(':'));
+                let span = start..at.min(json.len());
                 if !is_name {
-                    visit(&path, &text);
+                    visit(&Scalar { path: &path, text: &text, span, object, is_name });
                     continue;
                 }
-                // A map can be keyed by email address.
                 if text.contains('@') {
-                    visit(&[], &text);
+                    visit(&Scalar { path: &[], text: &text, span, object, is_name });
                 }
                 if let Some(last) = path.last_mut() {
                     *last = text;
@@ -106,7 +133,8 @@ pub(super) fn scalars(json: &str, visit: &mut dyn FnMut(&[Cow<'_, str>], &str)) 
             other if PUNCTUATION.contains(other) => {}
             _ => {
                 at += bytes[at..].iter().take_while(|b| !PUNCTUATION.contains(b)).count();
-                visit(&path, json.get(start..at).unwrap_or_default());
+                let text = json.get(start..at).unwrap_or_default();
+                visit(&Scalar { path: &path, text, span: start..at, object, is_name: false });
             }
         }
     }
@@ -120,16 +148,17 @@ fn unescaped(raw: &str) -> Cow<'_, str> {
     raw.into()
 }
 
+/// Returns whether a text is a JSON object or array. Prose can start with a bracket too.
+pub(super) fn is_json(text: &str) -> bool {
+    let inner = text.trim_start().trim_start_matches(['[', '{', ' ', '\t', '\r', '\n']);
+    text.trim_start().starts_with(['[', '{'])
+        && (inner.starts_with('"') || serde_json::from_str::<serde::de::IgnoredAny>(text).is_ok())
+}
+
 /// Visits a text and, if it is JSON or a PostgreSQL array, the scalars in it.
 pub fn fields(text: &str, visit: &mut dyn FnMut(&str)) {
     fn descend(text: &str, depth: u8, visit: &mut dyn FnMut(&str)) {
-        let inner = text.trim_start().trim_start_matches(['[', '{', ' ', '\t', '\r', '\n']);
-        let is_json = text.trim_start().starts_with(['[', '{']);
-        // Prose can start with a bracket, and its words are not fields.
-        let is_json = is_json
-            && (inner.starts_with('"')
-                || serde_json::from_str::<serde::de::IgnoredAny>(text).is_ok());
-        if is_json && depth > 0 {
+        if depth > 0 && is_json(text) {
             scalars(text, &mut |_, scalar| descend(scalar, depth - 1, visit));
         } else {
             visit(text);

@@ -1,12 +1,13 @@
 //! RPCs that erase a person.
 
+use futures::future::BoxFuture;
 use lakewright_api::admin as pb;
 use lakewright_catalog::keyspace::SubjectErasures;
 use lakewright_catalog::records::SubjectErasure;
 use lakewright_catalog::Read as _;
 use lakewright_erasure::certificate;
-use lakewright_erasure::request::{self as erasures, Identifiers};
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_erasure::request::{self as erasures, Identifiers, OtherRows};
+use lakewright_proto::{Error, ErrorCode, TenantId};
 use lakewright_server::auth::Action;
 use tokio_util::task::AbortOnDropHandle;
 use tonic::Request;
@@ -32,18 +33,15 @@ impl AdminService {
                 &services,
                 admin.engine(),
                 tenant,
-                Identifiers { subjects: &r.subjects, mentions: &r.mentions },
+                identifiers(&r.subjects, &r.mentions, r.erase_other_rows),
             )
             .await
         });
-        let work = &self.services().work;
-        let task = AbortOnDropHandle::new(work.spawn(work.clone().of_tenant(tenant, scan)));
-        let plan = task
-            .await
-            .map_err(|e| Error::new(ErrorCode::Internal, format!("the scan failed: {e}")))??;
+        let plan = self.scan_tenant(tenant, scan).await?;
         let tables = plan.tables.into_iter().map(|(table, t)| pb::SubjectErasureTable {
             table,
             rows: t.rows,
+            cleared: t.cleared,
             files: t.files,
             mentions: t.mentions,
         });
@@ -61,6 +59,7 @@ impl AdminService {
         Ok(pb::SubjectErasurePlan {
             tables: tables.collect(),
             holds: plan.holds,
+            refusal: plan.refusal.unwrap_or_default(),
             matches: matches.collect(),
             catalog_records: records.collect(),
             untraced_tables: plan.untraced.into_iter().collect(),
@@ -71,13 +70,27 @@ impl AdminService {
         &self,
         request: Request<pb::StartSubjectErasureRequest>,
     ) -> Result<pb::SubjectErasure, Error> {
-        let r = request.get_ref();
-        let caller = self.caller(&request, &r.tenant, Action::MaintainTables)?;
-        let who = Identifiers { subjects: &r.subjects, mentions: &r.mentions };
-        let user = &caller.principal.email;
-        Box::pin(erasures::start(self.services(), caller.tenant.id, who, user, &r.reference))
-            .await
-            .map(message)
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::MaintainTables)?;
+        let r = request.into_inner();
+        let tenant = caller.tenant.id;
+        let admin = self.clone();
+        let start = Box::pin(async move {
+            let who = identifiers(&r.subjects, &r.mentions, r.erase_other_rows);
+            let user = &caller.principal.email;
+            erasures::start(admin.services(), admin.engine(), tenant, who, user, &r.reference).await
+        });
+        self.scan_tenant(tenant, start).await.map(message)
+    }
+
+    /// Runs a scan of all tables among the tenant's background work.
+    async fn scan_tenant<T: Send + 'static>(
+        &self,
+        tenant: TenantId,
+        scan: BoxFuture<'static, Result<T, Error>>,
+    ) -> Result<T, Error> {
+        let work = &self.services().work;
+        let task = AbortOnDropHandle::new(work.spawn(work.clone().of_tenant(tenant, scan)));
+        task.await.map_err(|e| Error::new(ErrorCode::Internal, format!("the scan failed: {e}")))?
     }
 
     pub(crate) async fn get_subject_erasure(
@@ -135,6 +148,19 @@ impl AdminService {
             .await
             .map(message)
     }
+}
+
+fn identifiers<'a>(
+    subjects: &'a [String],
+    mentions: &'a [String],
+    erases_others: Option<bool>,
+) -> Identifiers<'a> {
+    let other_rows = match erases_others {
+        None => OtherRows::Undecided,
+        Some(false) => OtherRows::Keep,
+        Some(true) => OtherRows::Erase,
+    };
+    Identifiers { subjects, mentions, other_rows }
 }
 
 fn message(erasure: SubjectErasure) -> pb::SubjectErasure {

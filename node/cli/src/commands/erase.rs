@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
-use clap::{Args, Subcommand};
+use clap::{ArgGroup, Args, Subcommand, ValueEnum};
 use lakewright_api::admin as api;
 use lakewright_proto::{Error, ErrorCode};
 use serde_json::{json, Value};
@@ -17,16 +17,32 @@ const POLL: Duration = Duration::from_millis(200);
 /// Maximum bytes of a certificate, which lists every rewritten file.
 const MAX_CERTIFICATE: usize = 256 << 20;
 
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+enum OtherRows {
+    Keep,
+    Erase,
+}
+
 #[derive(Clone, Debug, Args)]
-#[group(required = true, multiple = true)]
+#[command(group(ArgGroup::new("identifiers").args(["subjects", "mentions"]).required(true).multiple(true)))]
 pub(crate) struct Person {
     /// An identifier of the person: VALUE, COLUMN=VALUE or TABLE.COLUMN=VALUE. It must equal a whole
-    /// field. Repeat it for more identifiers; a record that has any of them is erased.
+    /// field. Repeat it for more identifiers.
     #[arg(long = "subject", value_name = "IDENTIFIER")]
     subjects: Vec<String>,
-    /// Erase every record that contains these whole words, even in free text. Can be repeated.
+    /// Erase the records that contain these whole words, even in free text. Can be repeated.
     #[arg(long = "mention", value_name = "TEXT")]
     mentions: Vec<String>,
+    /// What happens to rows that have an identifier but are not evidently about the person. By
+    /// default, a column such as owner_email is cleared, and an unclear one refuses the request.
+    #[arg(long, value_enum, value_name = "ACTION")]
+    other_rows: Option<OtherRows>,
+}
+
+impl Person {
+    fn erases_other_rows(&self) -> Option<bool> {
+        self.other_rows.map(|choice| choice == OtherRows::Erase)
+    }
 }
 
 #[derive(Debug, Subcommand)]
@@ -84,25 +100,14 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
         Cmd::Run { person, reference, yes, no_wait } => {
             if !yes {
                 let plan = plan(ctx, person.clone()).await?;
-                show_remains(ctx, &plan);
-                let each: Vec<_> =
-                    plan.tables.iter().map(|t| format!("{} in {}", t.rows, t.table)).collect();
-                let rows = if each.is_empty() { "none".to_owned() } else { each.join(", ") };
-                confirm(
-                    &format!(
-                        "Rows to erase: {rows}. This cannot be undone, and deleted tables can \
-                         no longer be undeleted."
-                    ),
-                    "Erase the subject?",
-                )?;
+                confirm_plan(ctx, &plan)?;
             }
-            let (Person { subjects, mentions }, reference) =
-                (person, reference.unwrap_or_default());
             let request = api::StartSubjectErasureRequest {
                 tenant,
-                subjects,
-                mentions,
-                reference,
+                erase_other_rows: person.erases_other_rows(),
+                subjects: person.subjects,
+                mentions: person.mentions,
+                reference: reference.unwrap_or_default(),
                 ..Default::default()
             };
             let started = ctx.admin().await?.start_subject_erasure(request).await;
@@ -173,20 +178,51 @@ fn view(erasure: &api::SubjectErasure) -> Value {
     })
 }
 
-async fn plan(
-    ctx: &Context,
-    Person { subjects, mentions }: Person,
-) -> Result<api::SubjectErasurePlan, Error> {
-    let request = api::PlanSubjectErasureRequest { tenant: ctx.tenant(), subjects, mentions };
+fn confirm_plan(ctx: &Context, plan: &api::SubjectErasurePlan) -> Result<(), Error> {
+    if !plan.refusal.is_empty() {
+        return Err(Error::new(ErrorCode::Unmet, plan.refusal.as_str()));
+    }
+    show_remains(ctx, plan);
+    let listed = |count: fn(&api::SubjectErasureTable) -> u64| {
+        let tables = plan.tables.iter().filter(|table| count(table) > 0);
+        let each = Vec::from_iter(tables.map(|own| format!("{} in {}", count(own), own.table)));
+        if each.is_empty() {
+            "none".to_owned()
+        } else {
+            each.join(", ")
+        }
+    };
+    let what = format!(
+        "Rows to erase: {}. Rows that only lose a value: {}. This cannot be undone, and deleted \
+         tables can no longer be undeleted.",
+        listed(|table| table.rows),
+        listed(|table| table.cleared)
+    );
+    confirm(&what, "Erase the subject?")
+}
+
+async fn plan(ctx: &Context, person: Person) -> Result<api::SubjectErasurePlan, Error> {
+    let request = api::PlanSubjectErasureRequest {
+        tenant: ctx.tenant(),
+        erase_other_rows: person.erases_other_rows(),
+        subjects: person.subjects,
+        mentions: person.mentions,
+    };
     let mut admin = ctx.admin().await?;
     let plan = ctx.with_status("scanning all tables", admin.plan_subject_erasure(request)).await;
     Ok(plan.map_err(|s| explain(&s))?.into_inner())
 }
 
 fn show_plan(ctx: &Context, plan: &api::SubjectErasurePlan) -> Result<(), Error> {
-    let rows = plan.tables.iter().map(
-        |t| json!({ "table": t.table, "rows": t.rows, "files": t.files, "mentions": t.mentions }),
-    );
+    let rows = plan.tables.iter().map(|t| {
+        json!({
+            "table": t.table,
+            "rows": t.rows,
+            "cleared": t.cleared,
+            "files": t.files,
+            "mentions": t.mentions,
+        })
+    });
     let rows: Vec<Value> = rows.collect();
     if matches!(ctx.out.format(), Format::Json) {
         let matches = plan
@@ -204,18 +240,27 @@ fn show_plan(ctx: &Context, plan: &api::SubjectErasurePlan) -> Result<(), Error>
         return ctx.out.json(&json!({
             "tables": rows,
             "holds": plan.holds,
+            "refusal": views::text(&plan.refusal),
             "matches": matches.collect::<Vec<_>>(),
             "untraced_tables": plan.untraced_tables,
             "catalog_records": records.collect::<Vec<_>>(),
         }));
     }
-    let columns =
-        [("TABLE", "table"), ("ROWS", "rows"), ("FILES", "files"), ("MENTIONS KEPT", "mentions")];
+    let columns = [
+        ("TABLE", "table"),
+        ("ROWS", "rows"),
+        ("CLEARED", "cleared"),
+        ("FILES", "files"),
+        ("MENTIONS KEPT", "mentions"),
+    ];
     ctx.out.list(&rows, &columns, "no stored row matches the subject")?;
     if plan.tables.iter().any(|table| table.mentions > 0) {
         ctx.out.remark("other records mention the subject; use --mention to erase them too");
     }
     show_remains(ctx, plan);
+    if !plan.refusal.is_empty() {
+        ctx.out.remark(&plan.refusal);
+    }
     for hold in &plan.holds {
         ctx.out.remark(&format!("legal hold {hold} prevents this erasure"));
     }
@@ -229,7 +274,7 @@ fn show_match(ctx: &Context, table: &str, column: &str, rows: u64) {
 
 /// Lists what the user must judge, and the catalog records that change.
 fn show_remains(ctx: &Context, plan: &api::SubjectErasurePlan) {
-    for own in plan.tables.iter().filter(|own| own.rows == 0 && own.files > 0) {
+    for own in plan.tables.iter().filter(|own| own.rows + own.cleared == 0 && own.files > 0) {
         ctx.out
             .remark(&format!("{} loses any rows that were computed from the subject's", own.table));
     }
