@@ -1,11 +1,11 @@
 //! Tests that decisions survive the formatting of a pack, and apply to later files.
 
 use lakewright_storage::pack::edit::{self, Value};
-use lakewright_storage::pack::origin::{self, recorded_entity};
-use lakewright_storage::pack::{FieldType, KeyOrigin, TypeOrigin};
+use lakewright_storage::pack::origin::recorded_entity;
+use lakewright_storage::pack::FieldType;
 use proptest::prelude::*;
 
-use super::{csv, infer, parse, NO_HINTS};
+use super::{csv, infer, NO_HINTS};
 use crate::packs::alter::{Column, NewType};
 use crate::packs::infer::keys::Identity;
 use crate::packs::infer::stored::{extend_pack, new_pack, source_pack, Columns, Files, Stored};
