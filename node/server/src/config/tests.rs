@@ -195,7 +195,7 @@ fn non_loopback_listeners_require_tls_or_insecure() {
 
 #[test]
 fn inconsistent_settings_are_rejected() {
-    let cases: [(&[(&str, &str)], &str); 14] = [
+    let cases: [(&[(&str, &str)], &str); 13] = [
         (&[("node.id", "0")], "node.id"),
         (&[("flight.listen", "127.0.0.1:7401")], "flight.listen"),
         (&[("tls.cert", "/dev/null")], "tls.key"),
