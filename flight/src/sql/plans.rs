@@ -174,6 +174,7 @@ impl FlightState {
         parameters: Option<Bytes>,
         version: Option<u64>,
     ) -> Claims {
+        let revision = session.transaction.state.lock().revision;
         Claims {
             purpose,
             query: id_on(self.node),
@@ -182,7 +183,7 @@ impl FlightState {
             options: session.state.options(),
             version,
             transaction: session.transaction.id(),
-            revision: session.transaction.state.lock().revision,
+            revision,
             returned: None,
             is_polled: false,
             now_us: Some(session.transaction_time()),
