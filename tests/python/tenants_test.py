@@ -60,7 +60,7 @@ def test_a_request_that_comes_again_gets_the_first_answer(node):
     operator = node.token
     own = {
         "CreateConnector": {"name": "twice", "kind": "CONNECTOR_KIND_FILES", "configJson": config},
-        "CreateWebhook": {"name": "twice", "url": "https://hooks.invalid/", "kinds": ["none_like_it"]},
+        "CreateWebhook": {"name": "twice", "url": "https://hooks.invalid/", "kinds": ["slot_lost"]},
         "SetSchedule": {"connector": "twice", "cron": "0 4 1 1 *"},
         "StartRun": {"connector": "opps"},
         "StartRun ": {"connector": "opps", "scope": "RUN_SCOPE_FULL"},

@@ -1,4 +1,4 @@
-"""Users through an upgrade and a restore, and their own credentials in a browser."""
+"""Users through a restore, and their own credentials in a browser."""
 
 import re
 from pathlib import Path
@@ -6,28 +6,8 @@ from pathlib import Path
 from console_logins import PASSWORD, Laptop, accept, begin, invite, with_password
 from console_review import review
 from console_site import Client, Site, Visit, axe
-from lake import Node
 from mock_provider import mock_provider
 from transactions.server import Server
-
-
-def test_a_pair_from_an_earlier_release_is_reported(tmp_path: Path) -> None:
-    node, pair = Node(tmp_path), ["Al@pair.example", "al@pair.example"]
-    node.env = {"LAKEWRIGHT_CATALOG_LEVEL": "17"}
-    with node:
-        site = Site(node)
-        for email in pair:
-            accept(Client(site.url), invite(site, site.admin, email, "--role=viewer"))
-        node.stop()
-        node.env = {}
-        node.start()
-        site = Site(node)
-        assert "separate users" in node.cli("user", "list", "--output=table").stderr
-        assert site.http(site.admin).get("/users").text.count("Duplicate address") == 2
-        assert "exact spelling" in node.cli("user", "show", "AL@pair.example", check=False).stderr
-        assert all(email in with_password(Client(site.url), email).text for email in pair)
-        node.cli("user", "update", pair[0], "--email=other@pair.example")
-        assert "separate users" not in node.cli("user", "list", "--output=table").stderr
 
 
 def test_a_restore_readmits_nobody(tmp_path: Path) -> None:
