@@ -178,7 +178,7 @@ INSERT INTO t VALUES (nextval('s'), currval('s')), (nextval('s'), lastval())
 SELECT * FROM t
 UPDATE t SET a = nextval('s'), b = currval('s')
 SELECT count(DISTINCT a), bool_and(a = b) FROM t
-CREATE TABLE node (id serial, root int8 DEFAULT currval('node_id_seq'), n int)
+CREATE TABLE node (id serial, root int8, n int); ALTER TABLE node ALTER root SET DEFAULT currval('node_id_seq')
 INSERT INTO node (n) VALUES (1), (2)
 INSERT INTO node (n) SELECT n FROM generate_series(3, 5) n
 INSERT INTO node (root, n) VALUES (-currval('node_id_seq'), 6), (lastval(), 7)
