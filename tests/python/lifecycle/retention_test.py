@@ -87,6 +87,13 @@ def test_undecided_records_outlast_the_bronze_period(aging: AgingNode) -> None:
     for month in "2026-01", "2026-02":
         rows = "".join(f"{n},{month},{n}{month[-1]}\n" for n in (1, 2, 3))
         (seats / f"{month}.csv").write_text("id,month,n\n" + rows)
+        if month == "2026-01":
+            infer = ("pack", "infer", "--connector", "seats")
+            (pack := aging.dir / "inferred").mkdir()
+            (pack / "entities.yaml").write_text(
+                aging.cli(*infer, token=shop.token, as_json=False).stdout
+            )
+            shop("pack", "load", str(pack), "--pin")
         aging.cli("sync", "seats", token=shop.token, check=False)
 
     aging.go_to(800)
