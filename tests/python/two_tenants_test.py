@@ -102,7 +102,8 @@ def intruder(node):
 
 def named(method, field, names):
     """What a field of a request names, by its own name and that of the call."""
-    words = {"whole_tenant": "tenant", "pin_tenant": "tenant", "run_id": "run", "token": "api_token", "mart": "table", "addresses": "address"}
+    words = {"whole_tenant": "tenant", "pin_tenant": "tenant", "run_id": "run", "token": "api_token", "mart": "table", "addresses": "address",
+             "connector_records": "connector"}
     if field in ("id", "name"):
         found = [kind for kind in ("Run", "Token", "Webhook", "Connector", "Tenant", "User") if kind in method]
         return names.get({"Token": "api_token"}.get(found[0], found[0].lower()), []) if found else []

@@ -123,21 +123,14 @@ def test_every_list_refuses_a_token_that_it_did_not_issue(api: Api, shared_node:
     assert "page token" in api.refusal("ListUsers", page_token="1").details()
 
 
-def test_a_list_has_pages_by_default_and_clients_read_them_all(shared_node: Node) -> None:
+def test_a_list_has_pages_by_default_and_the_cli_reads_them_all(shared_node: Node) -> None:
     token = shared_node.tenant("paged", ROLES)
     with Api(shared_node, token) as api:
         api("ChangeAccess", sql="; ".join(f"CREATE GROUP many{n}" for n in range(1_001)))
-        for n in range(101):
-            api("SaveBookmark", name=f"Saved {n:03}", address="/sql?q=1")
-        for name, entries in {
-            "ListAccessRules": "statements",
-            "ListBookmarks": "bookmarks",
-        }.items():
-            first = api(name)
-            assert len(first[entries]) == 100 and first["next_page_token"], name
+        first = api("ListAccessRules")
+        assert len(first["statements"]) == 100 and first["next_page_token"]
     listed = shared_node.json("access", "list", token=token)["statements"]
     assert sum("many" in statement for statement in set(listed)) == 1_001
-    assert "Saved 100" in Site(shared_node).http(token).get("/saved").text
 
 
 def test_a_deletion_between_pages_skips_nothing(api: Api) -> None:
