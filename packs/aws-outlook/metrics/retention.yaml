@@ -50,7 +50,7 @@ metrics:
     format: percent
     description: "MRR and usage of the customers that paid a year earlier, divided by theirs then"
     model: retention
-    expression: (SUM(recurring_usd) WHERE year_ago_usd > 0) / (SUM(year_ago_usd) WHERE recurring_usd >= 0)
+    expression: (SUM(recurring_usd) WHERE year_ago_usd > 0) / (SUM(year_ago_usd) WHERE year_ago_usd > 0 AND recurring_usd >= 0)
     at: last
     dimensions: &all [month, cohort, cohort_quarter, cohort_year, months_since_start, customer_name, customer_id, product]
     missing: &unpriced CASE WHEN paid_year_ago AND recurring_usd + year_ago_usd IS NULL THEN 1 ELSE 0 END
@@ -59,7 +59,7 @@ metrics:
     format: percent
     description: "net_revenue_retention with each customer capped at its revenue a year earlier"
     model: retention
-    expression: (SUM(least(recurring_usd, year_ago_usd)) WHERE year_ago_usd > 0 AND recurring_usd >= 0) / (SUM(year_ago_usd) WHERE recurring_usd >= 0)
+    expression: (SUM(least(recurring_usd, year_ago_usd)) WHERE year_ago_usd > 0 AND recurring_usd >= 0) / (SUM(year_ago_usd) WHERE year_ago_usd > 0 AND recurring_usd >= 0)
     at: last
     dimensions: *all
     missing: *unpriced
@@ -69,7 +69,7 @@ metrics:
     format: percent
     description: "MRR of the customers that had MRR a year earlier, divided by their MRR then, in complete months"
     model: retention
-    expression: (SUM(contract_usd) WHERE contract_year_ago_usd > 0) / (SUM(contract_year_ago_usd) WHERE contract_usd >= 0)
+    expression: (SUM(contract_usd) WHERE contract_year_ago_usd > 0) / (SUM(contract_year_ago_usd) WHERE contract_year_ago_usd > 0 AND contract_usd >= 0)
     at: last
     dimensions: *all
     missing: &unpriced_mrr CASE WHEN contract_year_ago_usd IS NULL OR contract_year_ago_usd > 0 AND contract_usd IS NULL THEN 1 ELSE 0 END
@@ -78,7 +78,7 @@ metrics:
     format: percent
     description: "net retention of MRR with each customer capped at its MRR a year earlier"
     model: retention
-    expression: (SUM(least(contract_usd, contract_year_ago_usd)) WHERE contract_year_ago_usd > 0 AND contract_usd >= 0) / (SUM(contract_year_ago_usd) WHERE contract_usd >= 0)
+    expression: (SUM(least(contract_usd, contract_year_ago_usd)) WHERE contract_year_ago_usd > 0 AND contract_usd >= 0) / (SUM(contract_year_ago_usd) WHERE contract_year_ago_usd > 0 AND contract_usd >= 0)
     at: last
     dimensions: *all
     missing: *unpriced_mrr
