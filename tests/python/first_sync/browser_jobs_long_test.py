@@ -18,9 +18,9 @@ CANCELLED = "Harbor Freightways"
 
 
 @pytest.fixture
-def page(synced: Synced) -> Iterator[Page]:
+def page(rated: Synced) -> Iterator[Page]:
     expect.set_options(timeout=60_000)
-    with chromium() as browser, open_page(browser, Site(synced.node), synced.token) as page:
+    with chromium() as browser, open_page(browser, Site(rated.node), rated.token) as page:
         page.set_default_timeout(180_000)
         yield page
 
@@ -36,12 +36,12 @@ def follow(page: Page, name: str) -> None:
         page.get_by_role("link", name=name, exact=True).first.click()
 
 
-def test_find_out_why_mrr_fell(page: Page, synced: Synced) -> None:
+def test_find_out_why_mrr_fell(page: Page, rated: Synced) -> None:
     page.goto("/")
     inspect(page, "console")
     follow(page, "Why did MRR change?")
     inspect(page, "seller-movers")
-    day = synced.business.month(-1)
+    day = rated.business.month(-1)
     expect(page.locator(".stats dt").nth(1)).to_have_text(f"{day:%B %Y}")
     cells = page.locator("#movers tbody tr").first.locator("td")
     expect(cells).to_contain_text([CANCELLED, "-$7,500.00", f"cancelled on 1 {day:%B %Y}"])
@@ -60,15 +60,13 @@ def test_pin_the_comparison(page: Page) -> None:
     page.goto("/")
     card = page.get_by_role("region", name="Why did MRR change?")
     expect(card.get_by_text("compared with")).to_be_visible()
-    expect(card.locator(".notice p")).to_contain_text(["including 20,000.00 EUR"] * 2)
-    expect(card.get_by_role("link", name="Add rates")).to_be_visible()
     inspect(page, "pinned-comparison")
     page.goto(saved)
     press(page, "Delete")
 
 
 @pytest.mark.parametrize("name", ["Juniper Retail", "Birkenhof Söhne GmbH"])
-def test_follow_one_customer(page: Page, synced: Synced, name: str) -> None:
+def test_follow_one_customer(page: Page, rated: Synced, name: str) -> None:
     page.goto("/customers")
     page.get_by_label("Name or ID").fill(name[:5].lower())
     press(page, "Find")
@@ -76,7 +74,7 @@ def test_follow_one_customer(page: Page, synced: Synced, name: str) -> None:
     inspect(page, f"customer-{name[:5]}")
     rows = page.locator("#timeline tbody tr")
     events = rows.evaluate_all("rows => rows.map(row => [...row.cells].map(c => c.textContent))")
-    invoices = [i for i in synced.business.invoices if i.agreement.company.name == name]
+    invoices = [i for i in rated.business.invoices if i.agreement.company.name == name]
     currency = invoices[0].agreement.currency
     for kind, expected in {
         "Invoice": [(i.day, i.amount) for i in invoices],
@@ -89,8 +87,7 @@ def test_follow_one_customer(page: Page, synced: Synced, name: str) -> None:
         assert {"Contract", "MRR", "Usage", "Opportunity"} < {event[1] for event in events}
         expect(page.locator(".stats dd").first).to_have_text("$2,800.00")
     else:
-        expect(page.locator("main")).to_contain_text("including 20,000.00 EUR")
-        expect(page.locator(".stats dd").first).to_have_text("20,000.00 EUR")
+        expect(page.locator(".stats dd").first).to_have_text("$22,000.00")
 
 
 def test_reconcile_a_payout(page: Page) -> None:
@@ -108,12 +105,11 @@ def test_close_the_month(page: Page) -> None:
     page.goto("/close")
     press(page, "Close the month")
     expect(page.get_by_label("Closed figures")).to_contain_text("MRR")
-    expect(page.locator(".caveat")).to_contain_text("20,000.00 EUR")
     inspect(page, "month-end")
     press(page, "Reopen")
 
 
-def test_pivot_a_file_and_save_its_total(page: Page, synced: Synced) -> None:
+def test_pivot_a_file_and_save_its_total(page: Page, rated: Synced) -> None:
     channels = ["Events", "Search", "Partners"]
     lines = [
         f"2026-0{n % 5 + 1}-{n + 1:02},{channels[n % 3]},{n * 37 % 11 + 4}00\n" for n in range(27)
@@ -137,27 +133,27 @@ def test_pivot_a_file_and_save_its_total(page: Page, synced: Synced) -> None:
     page.get_by_role("button", name="Save as metric").click()
     page.get_by_label("Metric name").fill("Channel cost")
     press(page, "Create metric")
-    assert synced.sql("SELECT MEASURE(channel_cost) FROM metrics.saved_channel_cost") == [(total,)]
+    assert rated.sql("SELECT MEASURE(channel_cost) FROM metrics.saved_channel_cost") == [(total,)]
     press(page, "Delete metric")
-    synced.cli("table", "delete", "silver.spending", "--yes")
+    rated.cli("table", "delete", "silver.spending", "--yes")
 
 
-def test_watch_mrr(page: Page, synced: Synced) -> None:
+def test_watch_mrr(page: Page, rated: Synced) -> None:
     page.goto("/metrics?metric=mrr")
     press(page, "Save")
     press(page, "Save")
     with receiving() as inbox:
-        synced.cli("webhook", "create", "finance", inbox.url, "--kind=watch")
+        rated.cli("webhook", "create", "finance", inbox.url, "--kind=watch")
         page.reload()
         page.get_by_role("button", name="Watch", exact=True).click()
         page.get_by_label("Weekly digest").check()
         inspect(page, "watch")
         press(page, "Start watching")
         digest = inbox.next()
-    assert f"{CANCELLED}: -$7,500.00" in digest and "20,000.00 EUR" in digest[-1]
+    assert f"{CANCELLED}: -$7,500.00" in digest
     expect(page.locator("#watching")).to_contain_text("goes to finance every Monday")
     press(page, "Delete")
-    synced.cli("webhook", "delete", "finance")
+    rated.cli("webhook", "delete", "finance")
 
 
 def test_schedule_a_source(page: Page) -> None:

@@ -30,3 +30,15 @@ def synced(request: pytest.FixtureRequest) -> Synced:
     seller.build()
     seller.node.token = seller.token
     return seller
+
+
+@pytest.fixture(scope="session")
+def rated(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Synced]:
+    """The same seller with exchange rates, for the long tests of totals over all currencies."""
+    with started(tmp_path_factory.mktemp("rated")) as world:
+        seller = world.tenant("acme")
+        seller.add_rates()
+        seller.connect(world.aws)
+        seller.build()
+        seller.node.token = seller.token
+        yield seller

@@ -13,7 +13,7 @@ from erasure.erased import holders
 from lake import ROOT, Node, clock
 from outlook_model import total
 from outlook_test import FORECAST, OFFERS
-from synced_seller import NOON, Business, Synced, World
+from synced_seller import NOON, RATES, Business, Synced, World
 
 # isort: split
 from seller import feeds
@@ -67,6 +67,7 @@ class Months:
         self.advance(NOON.replace(month=3, day=2))
         self.seller = seller = Synced(self.business, node, node.tenant("acme"))
         seller.cli("connect", "aws", "services=", f"feeds_url={node.source}", "--schedule", "none")
+        seller.add_rates()
         seller.build()
         self.forecasts = [total(seller.sql(FORECAST))]
         for now in (NOON.replace(month=3, day=25), NOON):
@@ -133,11 +134,9 @@ def test_the_last_forecast_of_a_month_is_compared_with_what_happened(months: Mon
         total(sql("SELECT made_on, flow, target_month, currency, error FROM forecast_errors"))
         == errors
     )
-    missed = sum(abs(n) for key, n in errors.items() if key[1::2] == ("payout", "USD"))
+    missed = sum(abs(n) * RATES[key[3]] for key, n in errors.items() if key[1] == "payout")
     paydays = (date(2026, 4, 7), date(2026, 5, 7))
-    paid = sum(
-        p.amount for p in months.business.payouts if p.day in paydays and p.currency == "USD"
-    )
+    paid = sum(p.amount * RATES[p.currency] for p in months.business.payouts if p.day in paydays)
     assert sql("SELECT MEASURE(payout_forecast_error)::double FROM metrics.forecast_accuracy") == [
         (pytest.approx(float(missed / paid)),)
     ]

@@ -173,7 +173,8 @@ def retention(business: Business, by: str) -> Amounts:
             groups[business.month(n), names.get(by, product)].append(pair)
     found = {}
     for key, pairs in groups.items():
-        priced = [(then, now) for then, now, currency in pairs if currency == "USD"]
+        has_rates = all(currency == "USD" for *_, currency in pairs)
+        priced = [(then, now) for then, now, _ in pairs if has_rates]
         base = sum(then for then, _ in priced)
         kept = sum(now for _, now in priced), sum(map(min, priced))
         staying = sum(now > 0 for _, now, _ in pairs) / len(pairs)

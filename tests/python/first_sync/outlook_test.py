@@ -17,7 +17,9 @@ def test_the_forecast_keeps_contracted_and_estimated_amounts_apart(synced: Synce
     assert total(synced.sql(FORECAST)) == expected
     kinds = [(c, flow) for c in ("contracted", "estimated") for flow in ("billing", "payout")]
     measures = ", ".join(f"MEASURE({certainty}_{flow}s)" for certainty, flow in kinds)
-    months = synced.sql(f"SELECT month, {measures} FROM metrics.forecast GROUP BY 1")
+    months = synced.sql(
+        f"SELECT month, {measures} FROM metrics.forecast WHERE currency = 'USD' GROUP BY 1"
+    )
     assert total(
         (month, *kind, usd) for month, *row in months for kind, usd in zip(kinds, row, strict=True)
     ) == total(
@@ -32,7 +34,9 @@ def test_renewals_at_risk_have_their_reasons(synced: Synced) -> None:
     assert {"opted out", "falling usage", "overdue invoices", None} <= set(expected.values())
     assert dict(synced.sql("SELECT agreement_id, reasons FROM renewal_risks")) == expected
     risky = [d for d in synced.business.agreements if expected.get(d.id) and d.currency == "USD"]
-    assert synced.sql("SELECT MEASURE(arr_at_risk) FROM metrics.renewal_risk") == [
+    at_risk = "SELECT MEASURE(arr_at_risk) FROM metrics.renewal_risk"
+    assert synced.sql(at_risk) == [(None,)]
+    assert synced.sql(f"{at_risk} WHERE currency = 'USD'") == [
         (sum(12 * deal.mrr(synced.business.today) for deal in risky),)
     ]
 

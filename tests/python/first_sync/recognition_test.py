@@ -52,8 +52,15 @@ def test_revenue_and_balances_of_every_company_and_month(synced: Synced) -> None
 
 
 def test_the_metrics_tie_out_in_every_month(synced: Synced) -> None:
+    # The seller has no exchange rates.
+    foreign = {deal.company.name for deal in synced.business.agreements if deal.currency != "USD"}
+    names = ", ".join(f"'{name}'" for name in foreign)
+
     def monthly(model: str, expression: str) -> dict[date, Decimal]:
-        rows = synced.sql(f"SELECT month, {expression} FROM metrics.{model} GROUP BY 1")
+        rows = synced.sql(
+            f"SELECT month, {expression} FROM metrics.{model} "
+            f"WHERE customer_name NOT IN ({names}) GROUP BY 1"
+        )
         return {month: amount for month, amount in rows if amount}
 
     def changes(model: str, expression: str) -> dict[date, Decimal]:

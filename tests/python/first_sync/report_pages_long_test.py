@@ -13,7 +13,7 @@ from console_site import Site, chromium, open_page
 from marketing_year import MarketingYear
 from playwright.sync_api import Browser, Page
 from report_blocks import amount, blocks, dollars, marks, rows
-from synced_seller import Synced
+from synced_seller import RATES, Synced
 
 MENUS = {
     "finance": "Revenue Cash Receivables Renewals Offers Co-sell Customers",
@@ -32,14 +32,14 @@ def browser() -> Iterator[Browser]:
         yield browser
 
 
-def token_of(synced: Synced, preset: str) -> str:
+def token_of(rated: Synced, preset: str) -> str:
     if preset == "engineer":
-        return synced.token
-    site, email = Site(synced.node), OWNER if preset == "sales" else f"{preset}@acme.example"
+        return rated.token
+    site, email = Site(rated.node), OWNER if preset == "sales" else f"{preset}@acme.example"
     admin = site.user("acme", "admin")
     if email not in site.cli(admin, "user", "list"):
         site.cli(admin, "user", "invite", email, "--preset", preset)
-    return synced.node.json("token", "create", "--user", email, token=admin)["secret"]
+    return rated.node.json("token", "create", "--user", email, token=admin)["secret"]
 
 
 def inspect(page: Page, name: str) -> None:
@@ -60,9 +60,9 @@ def inspect(page: Page, name: str) -> None:
 
 @pytest.mark.parametrize("preset", MENUS)
 def test_a_user_opens_every_report_of_the_menu(
-    browser: Browser, synced: Synced, preset: str
+    browser: Browser, rated: Synced, preset: str
 ) -> None:
-    with open_page(browser, Site(synced.node), token_of(synced, preset)) as page:
+    with open_page(browser, Site(rated.node), token_of(rated, preset)) as page:
         page.set_default_timeout(180_000)
         page.goto("/")
         inspect(page, f"{preset}-home")
@@ -78,11 +78,11 @@ def test_a_user_opens_every_report_of_the_menu(
 
 
 def test_marketing_has_the_figures_of_leads_deals_and_spend(
-    browser: Browser, synced: Synced
+    browser: Browser, rated: Synced
 ) -> None:
-    site = Site(synced.node)
-    seller = Synced(synced.business, synced.node, site.tenant("marketing"))
-    year = MarketingYear([synced.business.month(offset) for offset in range(-11, 1)])
+    site = Site(rated.node)
+    seller = Synced(rated.business, rated.node, site.tenant("marketing"))
+    year = MarketingYear([rated.business.month(offset) for offset in range(-11, 1)])
     year.load(seller)
     email = "finance@marketing.example"
     seller.cli("user", "invite", email, "--preset", "finance")
@@ -110,8 +110,8 @@ def test_marketing_has_the_figures_of_leads_deals_and_spend(
     assert returns == sorted(returns) and listed[-1][0] == "Partner referral"
 
 
-def test_an_offer_in_a_list_links_to_its_page(synced: Synced) -> None:
-    web = Site(synced.node).http(token_of(synced, "finance"))
+def test_an_offer_in_a_list_links_to_its_page(rated: Synced) -> None:
+    web = Site(rated.node).http(token_of(rated, "finance"))
     shown = blocks(web.get("/reports/offers").text)
     for title in "Offers to follow up", "Lost offers":
         links = re.findall(r'href="(/offer\?.*?)">(.*?)</a>', shown[title])
@@ -119,18 +119,13 @@ def test_an_offer_in_a_list_links_to_its_page(synced: Synced) -> None:
         assert all(f"<h1>{name}</h1>" in web.get(href).text for href, name in links)
 
 
-def test_the_figures_are_those_of_the_business(synced: Synced) -> None:
-    web, business = Site(synced.node).http(token_of(synced, "finance")), synced.business
+def test_the_figures_are_those_of_the_business(rated: Synced) -> None:
+    web, business = Site(rated.node).http(token_of(rated, "finance")), rated.business
     mrr = business.mrr(business.today)
-    in_dollars = sum(value for (_, currency), value in mrr.items() if currency == "USD")
+    in_dollars = sum(value * RATES[currency] for (_, currency), value in mrr.items())
     for path in "/", "/reports/revenue":
         page = web.get(path).text
         assert amount(blocks(page)["MRR"]) == dollars(in_dollars)
-        warning = page.partition("This concerns")[2].partition("</p>")[0]
-        links = {name: href for href, name in re.findall('href="(.*?)">(.*?)</a>', warning)}
-        foreign = {name for name, currency in mrr if currency != "USD"}
-        assert foreign and foreign <= links.keys()
-    assert all(f"<h1>{name}</h1>" in web.get(links[name]).text for name in foreign)
 
     name = "Juniper Retail"
     page = web.get(f"/reports/revenue?f=customer_name%3D{name.replace(' ', '+')}").text

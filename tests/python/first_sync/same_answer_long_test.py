@@ -15,8 +15,8 @@ from report_blocks import blocks, marks
 
 
 @pytest.fixture(scope="module")
-def surfaces(synced: Synced) -> Surfaces:
-    return Surfaces(Site(synced.node), synced.token)
+def surfaces(rated: Synced) -> Surfaces:
+    return Surfaces(Site(rated.node), rated.token)
 
 
 @pytest.fixture(scope="module")
@@ -32,14 +32,11 @@ def test_the_funnel_narrows_and_counts_as_the_metrics_do(surfaces: Surfaces, hom
     assert counts.items() <= reached.items()
 
 
-def test_the_bridge_has_the_figures_and_omissions_of_the_metrics(
-    surfaces: Surfaces, home: str
-) -> None:
+def test_the_bridge_has_the_figures_of_the_metrics(surfaces: Surfaces, home: str) -> None:
     steps = {"Closing": "mrr", "Opening": "opening_mrr", "New": "new_mrr", "Churn": "churned_mrr"}
     amounts = [first(f"<title>{label}: (.*?)<", home) for label in steps]
     digits = str.maketrans("\N{MINUS SIGN}", "-", "$,")
-    omission = first("(MRR omits .*? EUR)", home)
-    totals = surfaces.agreed(Question([*steps.values()], period="last_12_months"), omission)
+    totals = surfaces.agreed(Question([*steps.values()], period="last_12_months"))
     assert totals[()] == [number(amount.translate(digits)) for amount in amounts]
 
 
@@ -48,8 +45,8 @@ def test_a_trace_of_mrr_starts_with_agreements_rather_than_usage(surfaces: Surfa
     assert traced["sources"][0]["table"] == "silver.subscription"
 
 
-def test_a_headline_leads_to_its_question(synced: Synced) -> None:
-    with chromium() as browser, open_page(browser, Site(synced.node), synced.token) as page:
+def test_a_headline_leads_to_its_question(rated: Synced) -> None:
+    with chromium() as browser, open_page(browser, Site(rated.node), rated.token) as page:
         page.goto("/")
         review(page, "question-home")
         page.get_by_role("link", name="MRR", exact=True).click()
@@ -66,6 +63,6 @@ def test_a_headline_leads_to_its_question(synced: Synced) -> None:
         )
         review(page, "question-explorer")
         page.get_by_role("link", name="Compare periods").click()
-        month = synced.business.month(-1)
+        month = rated.business.month(-1)
         page.locator(".page-head").get_by_text(f"{month:%B %Y} compared with").wait_for()
         review(page, "question-compare")

@@ -5,7 +5,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from lake import wait_until
-from synced_seller import FEEDS, TIMEOUT, World
+from synced_seller import FEEDS, RATES, TIMEOUT, World
 
 ALERTS = "SELECT kind, message FROM system.alerts"
 
@@ -29,13 +29,14 @@ def test_a_subset_can_be_connected_twice(world: World, services: str, has_feeds:
     access = (FEEDS, "--config", aws.config) if has_feeds else ("--config", json.dumps(aws.keys))
     for _ in range(2):
         seller.cli("connect", "aws", f"services={services}", *access)
+    seller.add_rates()
     seller.build()
     assert seller.sql(ALERTS) == []
     if has_feeds:
         assert seller.mrr() == business.monthly_mrr()
     elif "marketplace" in services:
-        direct = [a for a in business.agreements if not a.reseller and a.currency == "USD"]
-        mrr = sum(agreement.mrr(business.today) for agreement in direct)
+        direct = [a for a in business.agreements if not a.reseller]
+        mrr = sum(agreement.mrr(business.today) * RATES[agreement.currency] for agreement in direct)
         assert seller.sql("SELECT MEASURE(mrr) FROM metrics.revenue") == [(mrr,)]
     if has_feeds or "marketplace" in services:
         assert seller.sql("SELECT MEASURE(expected_billings) > 0 FROM metrics.forecast") == [

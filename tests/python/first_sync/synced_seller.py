@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import UTC, datetime
+from decimal import Decimal
 from pathlib import Path
 from subprocess import CompletedProcess
 from typing import Any
@@ -19,6 +20,7 @@ from seller.business import Business
 NOON = datetime(2026, 6, 20, 12, tzinfo=UTC)
 FEEDS = f"feeds_url={FEEDS_URL}"
 TIMEOUT = 900
+RATES = {"USD": Decimal(1), "EUR": Decimal("1.1"), "GBP": Decimal("1.25")}
 
 
 @dataclass
@@ -52,6 +54,12 @@ class Synced:
         self.cli("connect", "aws", FEEDS, *options)
         metering = (f"url={METERING_URL}", "stream=marketplace_usage", "--name", "metering")
         self.cli("connect", "files", *metering, *options)
+
+    def add_rates(self) -> None:
+        path = self.node.dir / "rates.yaml"
+        lines = (f"{code}: [{{from: 2000-01-01, rate: {rate}}}]\n" for code, rate in RATES.items())
+        path.write_text("".join(lines))
+        self.cli("pack", "load", "aws-partner", "--pin", "--rates", str(path))
 
     def build(self, *names: str) -> None:
         """Brings these marts, or else all, up to date without the scheduler's pauses."""

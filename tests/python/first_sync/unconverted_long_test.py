@@ -1,15 +1,16 @@
-"""The amounts that the built-in metrics omit before the seller has exchange rates."""
+"""The parts by currency of the built-in metrics, before the seller has exchange rates."""
 
-from decimal import Decimal
+import re
 
 from console_review import review
 from console_setup import press
 from console_site import Site, chromium, open_page
 from playwright.sync_api import expect
-from synced_seller import Synced, World
+from report_blocks import amount, blocks
+from synced_seller import FEEDS, RATES, Synced, World
 
 
-def test_omitted_mrr_is_known_in_its_own_currency(synced: Synced) -> None:
+def test_unconverted_mrr_is_known_in_its_own_currency(synced: Synced) -> None:
     expected = {key: mrr for key, mrr in synced.business.monthly_mrr().items() if key[2] != "USD"}
     found = synced.sql(
         "SELECT month, customer_name, currency, MEASURE(mrr) "
@@ -18,7 +19,7 @@ def test_omitted_mrr_is_known_in_its_own_currency(synced: Synced) -> None:
     assert expected and {tuple(key): mrr for *key, mrr in found if mrr} == expected
 
 
-def test_omitted_sums_equal_their_ledgers(synced: Synced) -> None:
+def test_unconverted_sums_equal_their_ledgers(synced: Synced) -> None:
     for model, metric, ledger in (
         ("settlement", "invoiced", "amount) FILTER (WHERE line = 'invoiced') FROM billing_ledger"),
         ("contracts", "bookings", "amount_local) FROM booking_ledger"),
@@ -29,6 +30,26 @@ def test_omitted_sums_equal_their_ledgers(synced: Synced) -> None:
             f"SELECT currency, MEASURE({metric}) FROM metrics.{model}__unconverted GROUP BY 1"
         )
         assert expected and {row for row in found if row[1]} == set(expected), metric
+
+
+def test_pages_show_the_parts_and_name_their_customers(synced: Synced) -> None:
+    web = Site(synced.node).http(synced.token)
+    mrr = synced.business.mrr(synced.business.today)
+    foreign = {name for name, currency in mrr if currency != "USD"}
+    for path in "/", "/reports/revenue":
+        page = web.get(path).text
+        assert amount(blocks(page)["MRR"]) == "$29,200.00 + 20,000.00 EUR + 4,000.00 GBP"
+        warning = page.partition("This concerns")[2].partition("</p>")[0]
+        links = {name: href for href, name in re.findall('href="(.*?)">(.*?)</a>', warning)}
+        assert foreign and foreign <= links.keys()
+    assert "20,000.00 EUR" in web.get(links["Birkenhof Söhne GmbH"]).text
+    refusal = web.get("/compare").text
+    assert "without an exchange rate for EUR and GBP" in refusal and 'href="/rates"' in refusal
+
+
+def test_the_first_run_offers_published_rates(synced: Synced) -> None:
+    page = Site(synced.node).http(synced.token).get("/first-run?connector=aws-marketplace").text
+    assert "/rates?currency=EUR%2CGBP" in page
 
 
 def enter_rates(seller: Synced) -> None:
@@ -51,14 +72,14 @@ def enter_rates(seller: Synced) -> None:
 
 def test_rates_from_the_browser_complete_the_totals(world: World) -> None:
     seller = world.tenant("abroad")
-    seller.connect(world.aws)
+    connected = seller.cli("connect", "aws", FEEDS, "--config", world.aws.config, as_json=False)
+    assert "`lakewright pack rates --follow EUR,GBP`" in connected.stderr
     seller.build()
     enter_rates(seller)
     seller.build()
-    rates = {"USD": 1, "EUR": Decimal("1.1"), "GBP": Decimal("1.25")}
     mrr = world.business.mrr(world.business.today)
     assert seller.sql("SELECT MEASURE(mrr), MEASURE(mrr__missing) FROM metrics.revenue") == [
-        (sum(amount * rates[currency] for (_, currency), amount in mrr.items()), 0)
+        (sum(own * RATES[currency] for (_, currency), own in mrr.items()), 0)
     ]
     assert seller.sql("SELECT count(*) FROM cash_forecast WHERE amount_usd IS NULL") == [(0,)]
     assert seller.sql("SELECT kind, message FROM system.alerts") == []

@@ -7,7 +7,7 @@ use super::markup::{escape, Markup};
 
 const PROGRAM: &str = "lakewright ";
 /// The start of each command that a page replaces, with that page's name and path.
-const PAGES: [(&str, &str, &str); 24] = [
+const PAGES: [(&str, &str, &str); 25] = [
     ("access", "Users", "/users"),
     ("cluster status", "Cluster", "/cluster"),
     ("connect", "Connectors", "/connectors"),
@@ -19,6 +19,7 @@ const PAGES: [(&str, &str, &str); 24] = [
     ("mart", "Tables", "/tables"),
     ("metric query", "Metrics", "/metrics"),
     ("metric", "Month end", "/close"),
+    ("pack rates", "Exchange rates", "/rates"),
     ("pack", "Packs", "/packs"),
     ("rate", "Exchange rates", "/rates"),
     ("resolve", "Tables", "/tables"),
