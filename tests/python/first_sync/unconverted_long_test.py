@@ -48,7 +48,12 @@ def test_pages_show_the_parts_and_name_their_customers(synced: Synced) -> None:
 
 
 def test_the_first_run_offers_published_rates(synced: Synced) -> None:
-    page = Site(synced.node).http(synced.token).get("/first-run?connector=aws-marketplace").text
+    page = (
+        Site(synced.node)
+        .http(synced.token)
+        .get("/new-connector/progress?connector=aws-marketplace")
+        .text
+    )
     assert "/rates?currency=EUR%2CGBP" in page
 
 
