@@ -13,6 +13,7 @@ from mart_inputs.shop import Shop, mart, sales
 
 sys.path.insert(0, str(ROOT / "tests"))
 
+from compat import record
 from compat.meanings import opened
 
 READINGS = """
@@ -125,3 +126,10 @@ def test_a_view_that_cannot_be_rewritten_fails_until_it_is_replaced(tmp_path: Pa
         query = "SELECT id, array_to_string(ARRAY[id, seats], '-') AS pair FROM sale"
         node.cli("sql", f"CREATE OR REPLACE VIEW v_list_text AS {query}")
         assert node.sql("SELECT pair FROM v_list_text WHERE id = 1") == [("1-3",)]
+
+
+def test_a_policy_of_0_4_is_bound_to_its_columns(tmp_path: Path) -> None:
+    node, _ = record.opened(ROOT / "tests/compat/0.4" / record.ARCHIVE, tmp_path, "stopped")
+    with node:
+        actions = node.cli("audit", "--tenant", "acme", token=root(node)).stdout
+        assert actions.count("bind row policies") == 1

@@ -34,6 +34,8 @@ pub(super) struct Rules {
     pub tolerates_zero: bool,
     /// The query reads a `real`, which had the value that it displays.
     pub has_real: bool,
+    /// Dates and arrays followed PostgreSQL, as in a dbt model.
+    pub is_model: bool,
     /// Numbers and text followed the rules of the releases before 0.4.
     pub is_before_0_4: bool,
     /// The division of integers followed those rules too.
@@ -73,7 +75,7 @@ pub(super) fn of_interest(expr: &mut Expr, rules: Rules) -> Vec<&mut Expr> {
     let mut found: Vec<&mut Expr> = match expr {
         Expr::BinaryOp { left, op, right } => {
             let divides = is_old && *op == Operator::Divide;
-            let subtracts = *op == Operator::Minus && !is_constant(right);
+            let subtracts = *op == Operator::Minus && !is_constant(right) && !rules.is_model;
             let mut both = vec![left.as_mut(), right.as_mut()];
             both.retain(|own| {
                 divides || subtracts && is_shifted(own) || computes(op) && may_be_real(own, rules)
@@ -280,8 +282,8 @@ impl Rewrite<'_> {
     fn require_flat(&self, list: &Expr) -> Outcome {
         match self.types.is(list, |of| element(of).is_some_and(|own| matches!(own, Held::List(_))))
         {
-            true => ControlFlow::Break(NESTED_ADVICE),
-            false => ControlFlow::Continue(()),
+            true if !self.rules.is_model => ControlFlow::Break(NESTED_ADVICE),
+            _ => ControlFlow::Continue(()),
         }
     }
 

@@ -166,6 +166,7 @@ pub(super) fn rules(stored: &Stored<'_>) -> Rules {
     Rules {
         tolerates_zero: true,
         has_real: false,
+        is_model: matches!(stored.kind, Kind::View(_, view) if view.is_model()),
         is_before_0_4,
         truncates: is_before_0_4 && !matches!(stored.kind, Kind::Metric(_)),
         keeps_fractions: is_before_0_4 && !is_in_pack,
@@ -191,7 +192,8 @@ fn upgrade_query<'a>(
         if let Err(advice) = syntax::rewrite(&mut new, is_model) {
             return Ok(Upgraded::Refused(advice));
         }
-        if !is_model {
+        // A model was strict when it was built, but a plain one followed the rules of its reader.
+        if !is_model || view.is_some_and(|view| !view.materialized) {
             if let ControlFlow::Break(advice) = keep_types(stored, &mut new, rules).boxed().await? {
                 return Ok(Upgraded::Refused(advice));
             }
@@ -234,7 +236,8 @@ async fn keep_types(
     mut rules: Rules,
 ) -> Result<ControlFlow<&'static str>, Error> {
     let written = plan(stored, query.to_string()).await?;
-    rules.has_real = written.as_ref().is_some_and(has_real);
+    let was_strict = rules.is_model && stored.tenant.postgres_compatibility;
+    rules.has_real = !was_strict && written.as_ref().is_some_and(has_real);
     let needs_quotients = rules.is_before_0_4 || matches!(stored.kind, Kind::Policy);
     let of_operands = Labels::on_operands(query, |expr| operands::of_interest(expr, rules));
     let of_quotients = Labels::on_results(query, operands::is_division).filter(|_| needs_quotients);
