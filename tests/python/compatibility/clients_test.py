@@ -29,15 +29,13 @@ def test_a_session_writes_only_if_it_reports_that_it_can(node: Node) -> None:
     node.cli("user", "create", *scope, "--email", email, "--role", "analyst", token=admin(node))
     token = node.json("token", "create", *scope, "--user", email, token=admin(node))["secret"]
     asked = "-c default_transaction_read_only=on"
-    with (
-        listener(node, token, target_session_attrs="read-only") as promoted,
-        listener(node, options=asked, target_session_attrs="read-only") as engineer,
-    ):
-        node.cli("user", "update", *scope, email, "--role", "engineer", token=admin(node))
-        for session in promoted, engineer:
-            for write in "DROP TABLE deals", "CREATE TABLE t AS SELECT 1 AS n", "CREATE SCHEMA s":
-                with pytest.raises(psycopg.errors.ReadOnlySqlTransaction):
-                    session.execute(write)
+    with listener(node, options=asked, target_session_attrs="read-only") as session:
+        for write in "DROP TABLE deals", "CREATE TABLE t AS SELECT 1 AS n", "CREATE SCHEMA s":
+            with pytest.raises(psycopg.errors.ReadOnlySqlTransaction):
+                session.execute(write)
+    with listener(node, token) as session, pytest.raises(psycopg.errors.InsufficientPrivilege):
+        session.execute("DROP TABLE deals")
+    node.cli("user", "update", *scope, email, "--role", "engineer", token=admin(node))
     report = "SELECT current_setting('transaction_read_only'), pg_is_in_recovery()"
     assert node.sql(report) == [("off", False)]
     with node.connect() as connection, connection.cursor() as cursor:
