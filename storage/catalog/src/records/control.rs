@@ -42,6 +42,9 @@ pub struct Tenant {
     /// The catalog level to which its stored data has been migrated.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub migrated_to: u32,
+    /// When that migration ended, if it had one. Pack versions from before it are not rewritten.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub migrated_at: Option<i64>,
     /// By name, the digest of each built-in pack as it was last pinned without edits.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub builtin_packs: BTreeMap<String, String>,
@@ -60,6 +63,7 @@ impl Tenant {
             postgres_compatibility: true,
             compatibility: Some(Release::V0_4),
             migrated_to: Feature::Version2.level(),
+            migrated_at: None,
             builtin_packs: BTreeMap::new(),
         }
     }
