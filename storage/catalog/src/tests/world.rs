@@ -336,6 +336,7 @@ pub fn a_tenant(n: u128, slug: &str) -> Tenant {
         postgres_compatibility: false,
         compatibility: None,
         migrated_to: 0,
+        migrated_at: None,
         builtin_packs: Default::default(),
     }
 }
