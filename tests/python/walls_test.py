@@ -190,6 +190,6 @@ def test_a_slow_mart_of_one_tenant_holds_up_no_other_tenants(node):
         node.cli("pack", "load", str(pack), "--pin")
         node.cli("connector", "create", "--name", "n", "--kind", "files", "--config", json.dumps({"url": str(node.source), "stream": "n"}))
         node.settled(node.run(slug, "n"), slug)
-    built = "SELECT count(*) FROM information_schema.tables WHERE table_schema = 'gold'"
+    built = "SELECT count(*) FROM information_schema.tables WHERE table_schema = 'gold' AND table_name NOT LIKE '%days'"
     wait_until("the quick mart is built", lambda: node.sql(built) == [(1,)], 60)
     assert node.sql("SELECT total FROM totals") == [(3_000,)] and node.sql(built, tokens["slow"]) == [(0,)]
