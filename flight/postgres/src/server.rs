@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::{Stream, StreamExt as _};
-use lakewright_flight::SqlService;
+use lakewright_flight::{SqlService, SqlSession};
 use tokio::net::TcpStream;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio::time::{timeout_at, Instant};
@@ -13,9 +13,9 @@ use tokio_util::sync::CancellationToken;
 
 use crate::connection::Connection;
 use crate::error::{Result, SqlState};
-use crate::registry::{Limits, Registry};
-use crate::startup::Listener;
-use crate::transport::{self, Tls};
+use crate::registry::{Limits, Registration, Registry};
+use crate::startup::{Channel, Listener};
+use crate::transport::{self, Reader, Tls, Writer};
 
 /// Maximum number of connections that have not logged in. Further ones wait.
 const MAX_LOGINS: usize = 256;
@@ -57,6 +57,22 @@ fn spawn(
     });
 }
 
+/// Returns `None` after a cancel request. The wait for a leader does not count against the client.
+async fn log_in(
+    listener: &Listener,
+    reader: &mut Reader,
+    writer: &mut Writer,
+    channel: &Channel,
+    deadline: Instant,
+) -> Result<Option<(SqlSession, Registration)>> {
+    let startup = timeout_at(deadline, listener.read_startup(reader, writer, channel)).await;
+    let Some(parameters) = startup.map_err(io::Error::from)?? else { return Ok(None) };
+    let arrived = Instant::now();
+    listener.sql.pass_barrier().await?;
+    let login = listener.login(reader, writer, channel, parameters);
+    timeout_at(deadline + arrived.elapsed(), login).await.map_err(io::Error::from)?.map(Some)
+}
+
 async fn run(
     listener: &Listener,
     tcp: TcpStream,
@@ -66,8 +82,7 @@ async fn run(
     let deadline = Instant::now() + LOGIN_TIMEOUT;
     let (mut reader, mut writer, channel) =
         timeout_at(deadline, listener.negotiate(tcp)).await.map_err(io::Error::from)??;
-    let login = timeout_at(deadline, listener.login(&mut reader, &mut writer, &channel)).await;
-    let ended = match login.map_err(io::Error::from)? {
+    let ended = match log_in(listener, &mut reader, &mut writer, &channel, deadline).await {
         Ok(Some((session, registration))) => {
             drop(permit);
             let connection = Connection::new(session, &mut writer, listener.limits.query_timeout);

@@ -80,13 +80,13 @@ impl Listener {
         Ok((reader, writer, Channel { is_encrypted: true, end_point, ..plain }))
     }
 
-    /// Authenticates the client. Returns `None` after a cancel request.
-    pub(crate) async fn login(
+    /// Returns the parameters of the startup message, or `None` after a cancel request.
+    pub(crate) async fn read_startup(
         &self,
         reader: &mut Reader,
         writer: &mut Writer,
         channel: &Channel,
-    ) -> Result<Option<(SqlSession, Registration)>> {
+    ) -> Result<Option<BTreeMap<String, String>>> {
         let startup = match reader.next().await?.message {
             Frontend::Startup(startup) => startup,
             // Most drivers send this without TLS.
@@ -102,7 +102,7 @@ impl Listener {
             return Err(SqlState::INVALID_AUTHORIZATION
                 .fatal("this server requires TLS; connect with sslmode=verify-full"));
         }
-        let (extensions, mut parameters): (BTreeMap<_, _>, BTreeMap<_, _>) = startup
+        let (extensions, parameters): (BTreeMap<_, _>, BTreeMap<_, _>) = startup
             .parameters
             .into_iter()
             .partition(|(name, _)| name.starts_with(EXTENSION_PREFIX));
@@ -111,15 +111,25 @@ impl Listener {
             writer
                 .send(&NegotiateProtocolVersion::new(version, extensions.into_keys().collect()))?;
         }
+        Ok(Some(parameters))
+    }
+
+    /// Authenticates the client.
+    pub(crate) async fn login(
+        &self,
+        reader: &mut Reader,
+        writer: &mut Writer,
+        channel: &Channel,
+        mut parameters: BTreeMap<String, String>,
+    ) -> Result<(SqlSession, Registration)> {
         let user = parameters.remove("user").unwrap_or_default();
         let database = parameters.remove("database").unwrap_or_default();
-        self.sql.pass_barrier().await?;
         let mut session = self.authenticate(reader, writer, channel, &user, &database).await?;
         let admitted = self.admit(&mut session, channel, &user, database, parameters);
         session.record_login(admitted.as_ref().err().map(|e| invalid(e.message.as_str())).as_ref());
         let registration = admitted?;
         writer.send(&Authentication::Ok)?;
-        Ok(Some((session, registration)))
+        Ok((session, registration))
     }
 
     /// Registers an authenticated connection and applies its startup options.
