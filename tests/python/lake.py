@@ -233,12 +233,12 @@ class Node:
         """Names of the files of the lake."""
         return {str(p.relative_to(self.lake)) for p in (self.lake / below).rglob("*") if p.is_file()}
 
-    def connect(self, token=None, seconds=None):
+    def connect(self, token=None, seconds=None, autocommit=False):
         """With `seconds`, whatever takes longer fails."""
         import adbc_driver_flightsql.dbapi as flight
         limits = {f"adbc.flight.sql.rpc.timeout_seconds.{call}": str(seconds) for call in ("query", "fetch", "update")} if seconds else {}
         return flight.connect("grpc://" + self.addresses()["flight"],
-                              db_kwargs={"adbc.flight.sql.authorization_header": f"Bearer {token or self.token}"}, conn_kwargs=limits)
+                              db_kwargs={"adbc.flight.sql.authorization_header": f"Bearer {token or self.token}"}, conn_kwargs=limits, autocommit=autocommit)
 
     def postgres(self, token=None, user=None, **options):
         """Returns the keyword arguments of `psycopg.connect` for the PostgreSQL listener."""
@@ -248,13 +248,15 @@ class Node:
     def sql(self, query, token=None, seconds=None):
         """Rows of a query, as tuples. A connection is reused only after a successful SELECT, which sets no session options."""
         idle, key = self.idle, (self.addresses()["flight"], token or self.token, seconds)
-        connection = idle.pop(key, None) or self.connect(token, seconds)
+        # A reused connection needs autocommit, because now() is fixed for a transaction.
+        is_query = query.lstrip().upper().startswith(("SELECT", "WITH"))
+        connection = (is_query and idle.pop(key, None)) or self.connect(token, seconds, autocommit=is_query)
         is_kept = False
         try:
             with connection.cursor() as cursor:
                 cursor.execute(query)
                 table = cursor.fetch_arrow_table()
-            if self.alive() and len(idle) < 8 and query.lstrip().upper().startswith(("SELECT", "WITH")):
+            if self.alive() and len(idle) < 8 and is_query:
                 is_kept = idle.setdefault(key, connection) is connection
         finally:
             if not is_kept:
