@@ -2,7 +2,7 @@
 
 use lakewright_storage::pack::edit::{self, Value};
 use lakewright_storage::pack::origin::recorded_entity;
-use lakewright_storage::pack::FieldType;
+use lakewright_storage::pack::{FieldType, KeyOrigin, TypeOrigin};
 use proptest::prelude::*;
 
 use super::{csv, infer, NO_HINTS};
@@ -138,6 +138,36 @@ fn only_an_edit_of_the_mapping_or_the_comment_ends_following() {
         assert_eq!(open(&pack.replace(old, new)).entity.follows(), follows, "{new}");
     }
     assert_eq!(open(&pack.replace("path: '$.id'", "path: '$.n'")).identity, Identity::Declared);
+}
+
+/// A pack as release 0.3 inferred it, whose comments and layout state its decisions.
+const COMMENTED: &str = "pack: folder
+entities:
+  - name: items
+    table: items
+    streams: [items]
+    key: {path: '$.id'}
+    # Follows the source's schema until edited: 69b9772a
+    fields:
+      - {name: id, type: 'int64', from: '$.id', on_error: null_and_flag}
+      - {name: n, type: 'int64', from: '$.n', on_error: null_and_flag}
+";
+
+#[test]
+fn a_stored_pack_states_its_decisions_in_comments() {
+    let entity = |text: &str| {
+        let files = vec![("entities.yaml".to_owned(), text.into())];
+        Stored::new(files, "items", None).unwrap().entity
+    };
+    let inferred = entity(COMMENTED);
+    assert_eq!((inferred.key_origin(), inferred.follows()), (KeyOrigin::Guessed, true));
+    assert_eq!(inferred.fields()[1].origin, TypeOrigin::Inferred);
+    assert!(!entity(&COMMENTED.replace("name: n,", "name: m,")).follows());
+
+    let declared = COMMENTED.replace("    fields:", "    # The key is declared.\n    fields:");
+    let declared = entity(&format!("{} # The type is declared.\n", declared.trim_end()));
+    assert_eq!(declared.key_origin(), KeyOrigin::Declared);
+    assert_eq!(declared.fields()[1].origin, TypeOrigin::Declared);
 }
 
 #[test]
