@@ -36,9 +36,13 @@ pub(super) fn widen(mut expr: Expr, schema: &DFSchema) -> Transformed<Expr> {
         }
         Expr::ScalarFunction(call)
             if UNIFORM.contains(&call.func.name())
-                || matches!(call.name(), "make_array" | "nvl") =>
+                || matches!(call.name(), "array_concat" | "make_array" | "nvl") =>
         {
             align(call.args.iter_mut().collect(), schema)
+        }
+        Expr::WindowFunction(call) if matches!(call.fun.name(), "lag" | "lead") => {
+            // The second argument is the offset.
+            align(call.params.args.iter_mut().step_by(2).collect(), schema)
         }
         _ => false,
     };
@@ -56,7 +60,7 @@ pub(super) fn keep_fraction(left: &mut Expr, right: &mut Expr, schema: &DFSchema
         (true, false) => (right, second, left),
         _ => return,
     };
-    let Some(wide) = wider(&own, Some(TimeUnit::Microsecond)) else { return };
+    let Some(wide) = in_microseconds(&own) else { return };
     let step = if unit(&own) == Some(TimeUnit::Second) { 1_000_000_000 } else { 1_000_000 };
     if constant_nanoseconds(span).is_none_or(|length| length % step != 0) {
         *time = cast(std::mem::take(time), wide);
@@ -81,6 +85,7 @@ fn align(values: Vec<&mut Expr>, schema: &DFSchema) -> bool {
         match value.get_type(schema) {
             // Stopping early avoids typing a chain of operators again at each of them.
             Ok(own) if own.is_temporal() || own.is_null() || own.is_string() => types.push(own),
+            Ok(own) if unit(&own).is_some() => types.push(own),
             _ => return false,
         }
     }
@@ -140,11 +145,21 @@ fn widen_union(plan: LogicalPlan) -> DfResult<Transformed<LogicalPlan>> {
 fn unit(own: &DataType) -> Option<TimeUnit> {
     match own {
         DataType::Timestamp(unit, _) => Some(*unit),
+        DataType::List(item) => unit(item.data_type()),
         _ => None,
     }
 }
 
+/// Returns the type that holds a coarse timestamp, or an array of them, with PostgreSQL's precision.
+pub(crate) fn in_microseconds(own: &DataType) -> Option<DataType> {
+    wider(own, Some(TimeUnit::Microsecond))
+}
+
 fn wider(own: &DataType, finest: Option<TimeUnit>) -> Option<DataType> {
+    if let DataType::List(item) = own {
+        let wide = item.as_ref().clone().with_data_type(wider(item.data_type(), finest)?);
+        return Some(DataType::List(Arc::new(wide)));
+    }
     let DataType::Timestamp(unit, zone) = own else { return None };
     let wanted = finest?.min(TimeUnit::Microsecond);
     (*unit < wanted).then(|| DataType::Timestamp(wanted, zone.clone()))

@@ -22,7 +22,7 @@ use datafusion::sql::sqlparser::ast::{self, BinaryOperator};
 
 use super::expressions::string_literal;
 use super::extensions::FLATTENED;
-use super::precision::keep_fraction;
+use super::precision::{in_microseconds, keep_fraction};
 use super::widths::match_widths;
 use crate::functions::casts::bytes::parse_bytea;
 use crate::functions::casts::convert;
@@ -186,7 +186,9 @@ impl ExprPlanner for QuotedOperands {
             Custom(name) if name == TYPED_AS => {
                 unify(vec![&mut e.left, &mut e.right], schema);
                 return Ok(PlannerResult::Planned(match e.right.get_type(schema) {
-                    Ok(time @ (DataType::Date32 | DataType::Timestamp(..))) => cast(e.left, time),
+                    Ok(time @ (DataType::Date32 | DataType::Timestamp(..))) => {
+                        cast(e.left, in_microseconds(&time).unwrap_or(time))
+                    }
                     _ => e.left,
                 }));
             }
@@ -220,7 +222,7 @@ impl ExprPlanner for QuotedOperands {
                 _ => None,
             };
             if let Some(wanted) = wanted {
-                *quoted = cast(std::mem::take(quoted), wanted);
+                *quoted = cast(std::mem::take(quoted), in_microseconds(&wanted).unwrap_or(wanted));
             }
         }
         if matches!(e.op, Plus | Minus) {

@@ -30,6 +30,7 @@ use super::numeric::notes::{self, noted, IMPLICIT};
 use super::spans;
 use super::time::microseconds::is_text;
 use super::time::texts::expand_timestamp_literal;
+use crate::dialect::in_microseconds;
 
 /// A decimal and a literal with more places than this together are declared as a float.
 const DECIMALS: i8 = 12;
@@ -56,14 +57,10 @@ impl ExprPlanner for Operands {
         match (&e.op, &left, &right) {
             (BinaryOperator::Custom(name), ..) if name == notes::OPERATOR => {
                 let note = e.right.as_literal().map(ToString::to_string).unwrap_or_default();
-                return Ok(PlannerResult::Planned(match (note.as_str(), left.clone()) {
-                    (notes::CELL, DataType::Timestamp(unit, zone))
-                        if unit < TimeUnit::Microsecond =>
-                    {
-                        noted(e.left, DataType::Timestamp(TimeUnit::Microsecond, zone), IMPLICIT)
-                    }
-                    (notes::CELL, _) | (_, DataType::Null) => e.left,
-                    (note, own) => noted(e.left, own, note),
+                return Ok(PlannerResult::Planned(match in_microseconds(&left) {
+                    Some(wide) if note == notes::CELL => noted(e.left, wide, IMPLICIT),
+                    _ if note == notes::CELL || left.is_null() => e.left,
+                    _ => noted(e.left, left, &note),
                 }));
             }
             (Multiply, DataType::Decimal128(_, a), DataType::Decimal128(_, b)) if a + b > 38 => {

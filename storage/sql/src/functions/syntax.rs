@@ -289,7 +289,11 @@ fn type_quoted_values(values: &mut Values) {
         let is_typed = |name: &String| {
             ["DATE", "TIME", "INTERVAL", "JSON"].iter().any(|t| name.starts_with(t))
         };
-        let Some(stated) = stated.filter(is_typed) else { continue };
+        let Some(mut stated) = stated.filter(is_typed) else { continue };
+        // The precision of one row does not round the others.
+        if let Some((open, close)) = stated.find('(').zip(stated.find(')')) {
+            stated.replace_range(open..=close, "");
+        }
         let cells = values.rows.iter_mut().filter_map(|row| row.content.get_mut(at));
         for cell in cells.filter(|cell| literal(cell).is_some()) {
             if let Some(typed) = from_template(&format!("CAST($1 AS {stated})"), vec![cell.clone()])

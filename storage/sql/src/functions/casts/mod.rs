@@ -82,11 +82,13 @@ pub(crate) fn has_own_format(from: &DataType, to: &DataType) -> bool {
 /// Applies a cast function. Returns `None` for an invalid constant, which the optimizer reports.
 pub(crate) fn apply(function: Scalar, value: &Expr, to: &DataType) -> Option<Expr> {
     let null = ScalarValue::try_from(to).ok()?;
-    let Some(constant) = value.as_literal() else {
-        return Some(function.udf().call(vec![value.clone(), lit(null)]));
-    };
-    let result = (function.work)(&[constant.to_array().ok()?, null.to_array().ok()?], 1).ok()?;
-    ScalarValue::try_from_array(&result, 0).ok().map(lit)
+    let call = || function.udf().call(vec![value.clone(), lit(null.clone())]);
+    let Some(constant) = value.as_literal() else { return Some(call()) };
+    match (function.work)(&[constant.to_array().ok()?, null.to_array().ok()?], 1) {
+        Ok(result) => ScalarValue::try_from_array(&result, 0).ok().map(lit),
+        // Arrow's cast would make an array of any one value.
+        Err(_) => matches!(to, List(_)).then(call),
+    }
 }
 
 /// Arrow's cast, which fails instead of returning null.
