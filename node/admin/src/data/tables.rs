@@ -70,6 +70,9 @@ impl AdminService {
         let mut all =
             self.services().catalog.view().tables(caller.tenant.id).map_err(Error::from)?;
         all.retain(|t| layer.is_none_or(|l| t.layer == l));
+        for table in &mut all {
+            *table = self.services().catalog.view().committed_table(table.clone())?;
+        }
         let latest_version = all.iter().map(|t| t.version).max().unwrap_or_default();
         if let Some(session) = self.listing(&caller)? {
             all.retain(|t| session.is_granted(t.layer, &t.name));
