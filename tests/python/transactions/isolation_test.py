@@ -24,7 +24,7 @@ def server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Server]:
 
 def updates(loader: Loader) -> list[str]:
     """Returns files that share a key, and are therefore merged one after another."""
-    return [loader.write(f"{n}.csv", f"id,n / a,{n}") for n in range(1, FILES + 1)]
+    return [loader.write(f"{n}.csv", f"id,n,note / a,{n},new") for n in range(1, FILES + 1)]
 
 
 def test_every_reader_sees_all_of_a_load_or_nothing(server: Server, tmp_path: Path) -> None:
@@ -42,6 +42,7 @@ def test_every_reader_sees_all_of_a_load_or_nothing(server: Server, tmp_path: Pa
         "SELECT n FROM kept",
     ]
     seen = set()
+    shapes = set()
     instants = []
     snapshots = []
     with psycopg.connect(**server.postgres(), autocommit=True) as reader:
@@ -51,6 +52,8 @@ def test_every_reader_sees_all_of_a_load_or_nothing(server: Server, tmp_path: Pa
                 reader.execute("DROP TABLE IF EXISTS kept")
                 reader.execute("CREATE TEMP TABLE kept AS SELECT n FROM gauge")
                 seen.update(row for query in queries for row in reader.execute(query))
+                whole = reader.execute("SELECT * FROM gauge", prepare=False)
+                shapes.add((whole.fetchone()[1], "note" in str(whole.description)))
                 [(now, n)] = server.sql("SELECT now()::text, n FROM gauge")
                 seen.add((n,))
                 instants.append(now)
@@ -60,6 +63,7 @@ def test_every_reader_sees_all_of_a_load_or_nothing(server: Server, tmp_path: Pa
                     snapshots.append((connection, connection.execute(queries[0]).fetchall()))
         load.result()
         assert seen <= {(0,), (FILES,)}
+        assert shapes <= {(0, False), (FILES, True)}, "a new column appears with its rows"
         for connection, first in snapshots:
             with connection:
                 assert connection.execute(queries[0]).fetchall() == first

@@ -323,7 +323,9 @@ class Loaded(Lifetime):
             export.rows.append((slot, "red", "6"))
             self.load(export)
         self.node.cli("backup", "release", token=self.node.admin)
-        self.node.cli("erase", "run", "--subject", f"person-{slot}", "--yes")
+        self.node.cli(
+            "erase", "run", "--subject", f"person-{slot}", "--other-rows", "erase", "--yes"
+        )
         load.rows.pop()
 
     def step_expire_bronze(self) -> None:

@@ -11,6 +11,10 @@ use crate::state::view::Read as _;
 
 type Done = Result<(), ApplyError>;
 
+fn changes_of(tx: &Tx<'_>, table: &Table) -> Result<Option<Table>, ApplyError> {
+    table.changes.map(|id| table_by_id(tx, id)).transpose()
+}
+
 /// Hides a table before a load changes it.
 fn hide(tx: &mut Tx<'_>, table: &Table, load: RunId) -> Done {
     let key = (table.tenant_id, table.id);
@@ -40,6 +44,8 @@ fn hide(tx: &mut Tx<'_>, table: &Table, load: RunId) -> Done {
                 pack: table.pack.clone(),
                 rebuilt_at: table.last_rebuild.as_ref().map(|rebuilt| rebuilt.at),
                 updated_at: table.updated_at,
+                change_rows: changes_of(tx, table)?.map_or(0, |changes| changes.rows),
+                columns: None,
             }
         }
     };
@@ -47,14 +53,22 @@ fn hide(tx: &mut Tx<'_>, table: &Table, load: RunId) -> Done {
 }
 
 /// Hides a table and the other readers of its streams before a load changes their pack.
-pub(super) fn before_pin(tx: &mut Tx<'_>, table: &Table, load: RunId) -> Done {
+pub(super) fn before_pin(tx: &mut Tx<'_>, table: &Table, load: RunId, pack: &str) -> Done {
     if !tx.supports(Feature::Version2)? {
         return Ok(());
     }
     for (_, other) in tx.scan::<Tables>(&(table.tenant_id, Layer::Silver))? {
-        if other.buckets > 0 && other.streams.iter().any(|stream| table.streams.contains(stream)) {
-            hide(tx, &other, load)?;
-        }
+        let is_fed = other.streams.iter().any(|stream| table.streams.contains(stream));
+        let Some(changes) = changes_of(tx, &other)?.filter(|_| is_fed) else { continue };
+        hide(tx, &other, load)?;
+        let key = (other.tenant_id, other.id);
+        let mut loading = tx.need::<LoadingTables>(&key, || format!("table {}", other.name))?;
+        let pinned = pack.to_owned();
+        loading.columns = Some(match loading.columns {
+            Some(earlier) => EarlierColumns { pinned, ..earlier },
+            None => EarlierColumns { pinned, rows: other.schema_ipc, changes: changes.schema_ipc },
+        });
+        tx.put::<LoadingTables>(&key, &loading)?;
     }
     Ok(())
 }
@@ -130,14 +144,15 @@ fn update(tx: &mut Tx<'_>, table: Table, loading: &LoadingTable) -> Done {
         return Ok(tx.put::<LoadingTables>(&key, loading)?);
     }
     tx.remove::<LoadingTables>(&key);
-    if table.version < loading.from {
+    if table.version < loading.from && loading.columns.is_none() {
         return Ok(());
     }
     let span = LoadSpan { until: tx.version, ended_at: tx.now };
     tx.put::<LoadSpans>(&(table.id, loading.from), &span)?;
     // Whatever follows the version of a table notices the change by these new versions.
-    let changes = table.changes.map(|id| table_by_id(tx, id)).transpose()?;
-    if let Some(mut changes) = changes.filter(|changes| changes.version >= loading.from) {
+    let has_changed =
+        |changes: &Table| changes.version >= loading.from || loading.columns.is_some();
+    if let Some(mut changes) = changes_of(tx, &table)?.filter(has_changed) {
         let has_same_columns = table.pack == loading.pack || table.rows == 0;
         if !loading.has_other_changes && table.rows == loading.rows && has_same_columns {
             discard_changes(tx, &mut changes, loading.from)?;

@@ -131,7 +131,7 @@ fn advance(tx: &mut Tx<'_>, c: &OperationCommand, open: &mut OpenOperation) -> D
             let before = find_table(tx, c)?;
             check_pack(c, before.as_ref(), operation.pack_after.as_ref())?;
             if let Some(table) = &before {
-                loading::before_pin(tx, table, c.id)?;
+                loading::before_pin(tx, table, c.id, hash)?;
             }
             pin_pack(tx, c.tenant, hash, tables)?;
             operation.pack_after = Some(hash.clone());

@@ -221,6 +221,25 @@ pub struct LoadingTable {
     pub rebuilt_at: Option<i64>,
     /// The time of its last commit before `from`.
     pub updated_at: i64,
+    /// The rows of its change table before `from`.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub change_rows: u64,
+    /// Its earlier columns, if a load has pinned another pack version.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub columns: Option<EarlierColumns>,
+}
+
+/// The columns that queries see while a table has the pack version of an unfinished load.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct EarlierColumns {
+    /// That pack version.
+    pub pinned: String,
+    /// The table's schema, as an IPC message.
+    #[serde(with = "super::bytes")]
+    pub rows: Vec<u8>,
+    /// That of its change table.
+    #[serde(with = "super::bytes")]
+    pub changes: Vec<u8>,
 }
 
 impl LoadingTable {

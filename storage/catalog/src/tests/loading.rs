@@ -25,6 +25,8 @@ pub(super) fn samples() -> Vec<(String, Vec<u8>)> {
         pack: Some("p1".into()),
         rebuilt_at: Some(1),
         updated_at: 2,
+        change_rows: 0,
+        columns: None,
     };
     vec![space::<LoadingTables>(&loading), space::<LoadSpans>(&LoadSpan { until: 12, ended_at: 4 })]
 }

@@ -91,16 +91,20 @@ impl View<'_> {
         }))
     }
 
-    /// Returns a table's record with the version, rows and update time that queries see.
-    pub fn committed_table(&self, table: Table) -> Result<Table> {
-        Ok(match self.loading(&table)?.filter(|loading| table.version >= loading.from) {
-            Some(loading) => Table {
-                version: loading.last_visible(),
-                rows: if table.buckets > 0 { loading.rows } else { table.rows },
-                updated_at: loading.updated_at,
-                ..table
-            },
-            None => table,
-        })
+    /// Returns a table's record with the columns, version, rows and update time that queries see.
+    pub fn committed_table(&self, mut table: Table) -> Result<Table> {
+        let Some(loading) = self.loading(&table)? else { return Ok(table) };
+        let is_base = table.buckets > 0;
+        if table.version >= loading.from {
+            table.version = loading.last_visible();
+            table.rows = if is_base { loading.rows } else { loading.change_rows };
+            table.updated_at = loading.updated_at;
+        }
+        // The columns of a pack version that was pinned meanwhile do not wait for the load.
+        if let Some(earlier) = loading.columns.filter(|of| table.pack.as_ref() == Some(&of.pinned))
+        {
+            table.schema_ipc = if is_base { earlier.rows } else { earlier.changes };
+        }
+        Ok(table)
     }
 }

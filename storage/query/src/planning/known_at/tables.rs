@@ -102,7 +102,11 @@ impl PastTables {
 
     fn stored(&self, layer: Layer, name: &str) -> Result<Option<Table>, Error> {
         let scope = &self.planner.scope;
-        Ok(scope.catalog.view().table_by_name(scope.tenant, layer, name)?)
+        let view = scope.catalog.view();
+        let Some(table) = view.table_by_name(scope.tenant, layer, name)? else { return Ok(None) };
+        // Its history is that of the stored record.
+        let schema_ipc = view.committed_table(table.clone())?.schema_ipc;
+        Ok(Some(Table { schema_ipc, ..table }))
     }
 
     /// Plans a Silver table or its change table.
@@ -122,6 +126,7 @@ impl PastTables {
         };
         let last = version_at(self.at)?;
         let first = self.since.map(version_at).transpose()?.map_or(0, |version| version + 1);
+        let changes = scope.catalog.view().committed_table(changes)?;
         let changes = Appended::open(scope, changes).await?;
         let rows = match table.changes {
             Some(_) => silver::rows_at(scope, table, &changes, last).await,

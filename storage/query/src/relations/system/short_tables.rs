@@ -111,7 +111,8 @@ pub(crate) fn tables(s: &Scope) -> Rows {
             number(t.updated_at),
         ]
     };
-    Ok(s.catalog.view().tables(s.tenant)?.into_iter().map(row).collect())
+    let view = s.catalog.view();
+    view.tables(s.tenant)?.into_iter().map(|table| Ok(row(view.committed_table(table)?))).collect()
 }
 
 /// Lists search indexes, excluding Platinum tables built with SQL.
