@@ -61,6 +61,18 @@ def with_history_by_name(lake: dict) -> dict:
     return lake
 
 
+def without_built_in_versions(lake: dict) -> dict:
+    """The built-in packs of acme follow the release. Their tables keep every value but the stamps."""
+    for table in lake["acme"]["table"].values():
+        del table["pack"]
+    for name, table in lake["acme"]["tables"].items():
+        if not name.startswith(("bronze.", "system.")):
+            table.pop("whole", None)
+            for stamp in ("_pack", "_built_at", "_snapshot"):
+                table["values"].pop(stamp, None)
+    return lake
+
+
 def holds(release, before, now):
     missing = gone(before, now)
     assert not missing, f"a promise of {release} is broken:\n  " + "\n  ".join(missing)
@@ -69,7 +81,7 @@ def holds(release, before, now):
 @pytest.mark.parametrize("end", ENDS)
 def test_a_stored_lake_opens_whole_and_goes_on(release, open_lake, end):
     node, made = open_lake(end)
-    before = without_build_stamps(with_history_by_name(recorded(release, "lake")))
+    before = without_built_in_versions(without_build_stamps(with_history_by_name(recorded(release, "lake"))))
     holds(release, before, content(node, made["tokens"], made["made"]))
     if searched := made["tokens"].get("initech"):
         for asked in ("'cars', 1, mode => 'words'", "[0, 1, 0, 1], 1"):
