@@ -108,6 +108,11 @@ def test_a_later_load_does_not_receive_sample_records(node: Node, tmp_path: Path
     assert refused.returncode and "would include the sample records" in refused.stderr
 
 
+def test_a_real_source_is_not_connected_beside_the_samples(node: Node) -> None:
+    refused = node.cli("connect", "hubspot", "--config", "{}", check=False)
+    assert refused.returncode and "this tenant has sample data" in refused.stderr
+
+
 def test_a_real_tenant_is_left_alone(node: Node, real: str) -> None:
     refused = node.cli("demo", "--tenant", "acme", token=administrator(node), check=False)
     assert refused.returncode == 1 and "was not created by the demo" in refused.stderr

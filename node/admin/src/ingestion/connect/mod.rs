@@ -60,6 +60,7 @@ impl AdminService {
         let r = request.get_ref();
         let tenant = self.caller(&request, &r.tenant, Action::ManageConnectors)?.tenant.id;
         let parts = forms::parts(&r.settings.clone().unwrap_or_default(), &r.name, tenant)?;
+        self.require_no_samples(tenant, &parts)?;
         let mut flow = Flow { admin: self, request: &request, tenant, done: Default::default() };
         for part in &parts {
             flow.check(part).boxed().await?;
@@ -83,6 +84,23 @@ impl AdminService {
             flow.start(part).boxed().await?;
         }
         Ok(flow.done)
+    }
+
+    /// Fails if a source would share its tables with the records of `lakewright demo`.
+    fn require_no_samples(&self, tenant: TenantId, parts: &[Part]) -> Result<(), Error> {
+        use SourceKind::{HubSpot, Marketplace, PartnerCentral, Salesforce};
+        let shares_tables =
+            |part: &Part| matches!(part.kind, PartnerCentral | Marketplace | Salesforce | HubSpot);
+        let samples = lakewright_query::sample_connectors(&self.services().catalog.view(), tenant)?;
+        if samples.is_empty() || !parts.iter().any(shares_tables) {
+            return Ok(());
+        }
+        let message = format!(
+            "this tenant has sample data, which would count in your totals; connect the source in \
+             another tenant, or first delete these connectors with their records: {}",
+            Vec::from_iter(samples).join(", ")
+        );
+        Err(Error::new(ErrorCode::Unmet, message))
     }
 }
 
