@@ -122,6 +122,7 @@ impl Scope {
             layer,
             marts::days::base(layer, name),
         )?;
+        let found = found.map(|table| self.catalog.view().committed_table(table)).transpose()?;
         let staged = found.as_ref().and_then(|table| self.overlay.staged(table));
         let found = staged.map(|staged| staged.table.clone()).or(found);
         Ok(found.map(|table| Table { name: name.to_owned(), ..table }))
