@@ -36,7 +36,6 @@ pub(crate) use expressions::rewrite_expressions;
 pub(crate) use extensions::bound_subscripts;
 pub use extensions::disable_extensions;
 pub use literals::BIGINT_DIGITS;
-pub(crate) use precision::in_microseconds;
 pub(crate) use quoted::resolve_union;
 pub use tokens::parse;
 pub use tokens::reader::{read, Original};

@@ -18,6 +18,7 @@ use datafusion::logical_expr::{cast, Expr, ExprSchemable as _, LogicalPlan, Proj
 use super::quoted::UNIFORM;
 use crate::functions::casts::convert;
 use crate::functions::spans::INTERVAL;
+use crate::functions::time::microseconds::{in_microseconds, wider};
 
 /// Widens the coarse timestamps among the direct operands of an expression.
 pub(super) fn widen(mut expr: Expr, schema: &DFSchema) -> Transformed<Expr> {
@@ -148,19 +149,4 @@ fn unit(own: &DataType) -> Option<TimeUnit> {
         DataType::List(item) => unit(item.data_type()),
         _ => None,
     }
-}
-
-/// Returns the type that holds a coarse timestamp, or an array of them, with PostgreSQL's precision.
-pub(crate) fn in_microseconds(own: &DataType) -> Option<DataType> {
-    wider(own, Some(TimeUnit::Microsecond))
-}
-
-fn wider(own: &DataType, finest: Option<TimeUnit>) -> Option<DataType> {
-    if let DataType::List(item) = own {
-        let wide = item.as_ref().clone().with_data_type(wider(item.data_type(), finest)?);
-        return Some(DataType::List(Arc::new(wide)));
-    }
-    let DataType::Timestamp(unit, zone) = own else { return None };
-    let wanted = finest?.min(TimeUnit::Microsecond);
-    (*unit < wanted).then(|| DataType::Timestamp(wanted, zone.clone()))
 }

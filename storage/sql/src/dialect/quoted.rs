@@ -22,7 +22,7 @@ use datafusion::sql::sqlparser::ast::{self, BinaryOperator};
 
 use super::expressions::string_literal;
 use super::extensions::FLATTENED;
-use super::precision::{in_microseconds, keep_fraction};
+use super::precision::keep_fraction;
 use super::widths::match_widths;
 use crate::functions::casts::bytes::parse_bytea;
 use crate::functions::casts::convert;
@@ -30,6 +30,7 @@ use crate::functions::forms::{arguments, literal};
 use crate::functions::numeric::notes::noted;
 use crate::functions::spans::{DIVIDE_INTERVAL, INTERVAL, MULTIPLY_INTERVAL};
 use crate::functions::syntax::AS_TIMESTAMP;
+use crate::functions::time::microseconds::in_microseconds;
 use crate::functions::time::zones::LOCAL_TIMESTAMP;
 use crate::rewrite::precedence::take_expr;
 

@@ -28,9 +28,8 @@ use lakewright_proto::interval::normalize_interval_literal;
 
 use super::numeric::notes::{self, noted, IMPLICIT};
 use super::spans;
-use super::time::microseconds::is_text;
+use super::time::microseconds::{in_microseconds, is_text};
 use super::time::texts::expand_timestamp_literal;
-use crate::dialect::in_microseconds;
 
 /// A decimal and a literal with more places than this together are declared as a float.
 const DECIMALS: i8 = 12;

@@ -82,13 +82,15 @@ pub(crate) fn has_own_format(from: &DataType, to: &DataType) -> bool {
 /// Applies a cast function. Returns `None` for an invalid constant, which the optimizer reports.
 pub(crate) fn apply(function: Scalar, value: &Expr, to: &DataType) -> Option<Expr> {
     let null = ScalarValue::try_from(to).ok()?;
-    let call = || function.udf().call(vec![value.clone(), lit(null.clone())]);
-    let Some(constant) = value.as_literal() else { return Some(call()) };
-    match (function.work)(&[constant.to_array().ok()?, null.to_array().ok()?], 1) {
-        Ok(result) => ScalarValue::try_from_array(&result, 0).ok().map(lit),
-        // Arrow's cast would make an array of any one value.
-        Err(_) => matches!(to, List(_)).then(call),
+    if let Some(constant) = value.as_literal() {
+        match (function.work)(&[constant.to_array().ok()?, null.to_array().ok()?], 1) {
+            Ok(result) => return ScalarValue::try_from_array(&result, 0).ok().map(lit),
+            // Arrow's cast would make an array of any one value, so the call must report it.
+            Err(_) if matches!(to, List(_)) => {}
+            Err(_) => return None,
+        }
     }
+    Some(function.udf().call(vec![value.clone(), lit(null)]))
 }
 
 /// Arrow's cast, which fails instead of returning null.

@@ -256,3 +256,19 @@ fn start_of(unit: Unit, instant: i64, zone: Zone) -> Option<i64> {
         }
     }
 }
+
+/// Returns the type that holds a coarse timestamp, or an array of them, with PostgreSQL's precision.
+pub(crate) fn in_microseconds(own: &DataType) -> Option<DataType> {
+    wider(own, Some(TimeUnit::Microsecond))
+}
+
+/// Like [`in_microseconds`], but no finer than a unit.
+pub(crate) fn wider(own: &DataType, finest: Option<TimeUnit>) -> Option<DataType> {
+    if let DataType::List(item) = own {
+        let wide = item.as_ref().clone().with_data_type(wider(item.data_type(), finest)?);
+        return Some(DataType::List(Arc::new(wide)));
+    }
+    let DataType::Timestamp(unit, zone) = own else { return None };
+    let wanted = finest?.min(TimeUnit::Microsecond);
+    (*unit < wanted).then(|| DataType::Timestamp(wanted, zone.clone()))
+}
