@@ -79,7 +79,7 @@ def test_a_plain_numeric_is_not_padded(twins: Twins) -> None:
     with psycopg.connect(**twins.lake) as c:
         cursor = c.execute(query, binary=True)
         assert str(cursor.fetchall()[0][0]) == "1.5"
-        assert [column.scale for column in cursor.description or []] == [20, 2]
+        assert [column.scale for column in cursor.description or []] == [None, 2]
 
 
 def test_temporary_tables_have_a_schema(twins: Twins) -> None:
