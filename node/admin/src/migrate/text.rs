@@ -8,7 +8,7 @@ use datafusion::sql::parser::Statement as Parsed;
 use datafusion::sql::sqlparser::ast::{Ident, Query, Select, SelectItem, SetExpr, Statement};
 use futures::future::BoxFuture;
 use futures::FutureExt as _;
-use lakewright_catalog::keyspace::Tenants;
+use lakewright_catalog::keyspace::{Packs, Tenants};
 use lakewright_catalog::records::{Release, Tenant};
 use lakewright_catalog::Read as _;
 use lakewright_proto::{invalid, Error, ErrorCode};
@@ -48,20 +48,36 @@ pub(super) enum Upgraded<T> {
 /// Returns the query to plan instead of a text that has not been migrated yet, if it needs one.
 pub fn upgrade(text: StoredText<'_>) -> BoxFuture<'_, Result<Option<String>, Error>> {
     Box::pin(async move {
-        let StoredText { sql, kind, catalog, tenant, is_migrated, packs, plan } = text;
-        let is_old = match pack_of(kind) {
-            Some(pack) if pack.is_builtin(BUILTIN) => false,
-            Some(pack) => !is_migrated || builtin::is_released(pack),
-            None => !is_migrated,
+        let Some(tenant) = text.catalog.view().get::<Tenants>(&text.tenant)? else {
+            return Ok(None);
         };
-        let record = catalog.view().get::<Tenants>(&tenant)?;
-        let Some(tenant) = record.filter(|_| is_old) else { return Ok(None) };
+        if !is_old(&text, &tenant)? {
+            return Ok(None);
+        }
+        let StoredText { sql, kind, packs, plan, .. } = text;
         match upgrade_text(&Stored { tenant: &tenant, packs, kind, plan }, sql).await? {
             Upgraded::Same => Ok(None),
             Upgraded::Rewritten(new) => Ok(Some(new)),
             Upgraded::Refused(advice) => Err(invalid(advice)),
         }
     })
+}
+
+/// Returns whether a release before 2.0 may have stored a text.
+fn is_old(text: &StoredText<'_>, tenant: &Tenant) -> Result<bool, Error> {
+    let Some(pack) = text.pack else { return Ok(!text.is_migrated) };
+    if pack.is_builtin(BUILTIN) {
+        return Ok(false);
+    }
+    if !text.is_migrated || builtin::is_released(pack) {
+        return Ok(true);
+    }
+    // An erasure or an explanation plans the version that made an earlier build.
+    let hash = pack.pack.hash().to_owned();
+    let is_pinned = text.packs.iter().any(|pinned| pinned.pack.hash() == hash);
+    let Some(migrated_at) = tenant.migrated_at.filter(|_| !is_pinned) else { return Ok(false) };
+    let record = text.catalog.view().get::<Packs>(&hash)?;
+    Ok(record.is_some_and(|record| record.created_at < migrated_at))
 }
 
 /// Upgrades a query. Other texts, and those that await a review, stay as they are.

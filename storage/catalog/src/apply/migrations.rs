@@ -10,7 +10,10 @@ type Done = Result<Reply, ApplyError>;
 
 pub(super) fn note_migration(tx: &mut Tx<'_>, id: TenantId, level: u32) -> Done {
     let mut tenant = tx.need::<Tenants>(&id, || format!("tenant {id}"))?;
-    tenant.migrated_to = tenant.migrated_to.max(level);
+    if tenant.migrated_to < level {
+        tenant.migrated_to = level;
+        tenant.migrated_at = Some(tx.now);
+    }
     tx.put::<Tenants>(&id, &tenant)?;
     Ok(Reply::Done)
 }

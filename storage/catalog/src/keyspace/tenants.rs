@@ -10,7 +10,7 @@ spaces! {
     Tenants = 0x10 "tenants": TenantId => Tenant {
         // The deletion itself removes it.
         since: Base, wakes: Tenant, owner: tenant(Kept),
-        times: Some(|t, _, v| t.past([&mut v.created_at])),
+        times: Some(|t, _, v| t.past([&mut v.created_at].into_iter().chain(&mut v.migrated_at))),
     }
 
     /// Slug to tenant.

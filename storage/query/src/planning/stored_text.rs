@@ -26,19 +26,24 @@ pub(crate) fn upgraded<'a>(
             return Ok(None);
         }
         require_reviewed(sql)?;
-        // The built-in pack of an earlier release stays pinned until it can be replaced.
+        let packs = scope.packs()?;
         let builtin = scope.options.builtin;
-        let own = scope.overlay.pack.as_ref();
-        let may_be_old = own.is_some_and(|p| p.has_builtin_name(builtin) && !p.is_builtin(builtin));
+        let pack = scope.overlay.pack.as_deref();
+        // The built-in pack of an earlier release stays pinned until it can be replaced, and
+        // earlier builds keep the version that made them.
+        let may_be_old = pack.is_some_and(|own| {
+            let is_pinned = packs.iter().any(|pinned| pinned.pack.hash() == own.pack.hash());
+            !own.is_builtin(builtin) && (own.has_builtin_name(builtin) || !is_pinned)
+        });
         let upgrade = scope.options.upgrade.filter(|_| may_be_old || !scope.is_migrated);
         let Some(upgrade) = upgrade else { return Ok(None) };
         let views = scope.saved_views()?;
         let Some(kind) = kind_of(scope, &views) else { return Ok(None) };
-        let packs = scope.packs()?;
         let plan = verbatim(planner);
         let text = StoredText {
             sql,
             kind,
+            pack,
             catalog: &scope.catalog,
             tenant: scope.tenant,
             is_migrated: scope.is_migrated,

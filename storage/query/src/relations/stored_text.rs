@@ -37,6 +37,8 @@ pub struct StoredText<'a> {
     pub sql: &'a str,
     /// What it defines.
     pub kind: Kind<'a>,
+    /// The pack version that holds it, unless it is a policy or a view of the pinned version.
+    pub pack: Option<&'a LoadedPack>,
     /// The catalog.
     pub catalog: &'a Catalog,
     /// Its tenant.

@@ -9,6 +9,7 @@ use lakewright_storage::error::Result as StorageResult;
 use lakewright_storage::pack::Mart;
 
 use super::packs::{LoadedPack, VIEWS};
+use crate::relations::resources::RESTRICTED;
 use crate::relations::scope::Scope;
 
 /// What a name means if both a view and a built-in mart have it.
@@ -48,7 +49,12 @@ impl Scope {
     pub(crate) fn cedes_to_views(&self, layer: Layer, name: &str) -> StorageResult<bool> {
         let table = format!("{layer}.{name}");
         let is_read = !self.saved_views()?.readers(|read| read == table).is_empty();
-        if is_read || layer != Layer::System && self.is_adopted(layer, name)? {
+        let is_adopted = match layer {
+            // An analyst must not redirect the queries with which administrators audit them.
+            Layer::System => RESTRICTED.contains(&name),
+            _ => self.is_adopted(layer, name)?,
+        };
+        if is_read || is_adopted {
             return Ok(false);
         }
         let packs = self.packs()?;
