@@ -96,7 +96,7 @@ def test_days_follow_the_sessions_zone(node, connection):
     by_day = "SELECT sold_at::date AS day, count(*) FROM sale GROUP BY 1 ORDER BY 1"
     january, february = datetime.date(2026, 1, 31), datetime.date(2026, 2, 1)
     assert rows(connection, by_day) == [(january, 2)]
-    for sql in ("SET TIME ZONE 'Europe/Berlin'", "SET TIMEZONE TO 'europe/berlin'", "SET timezone = '+01:00'"):
+    for sql in ("SET TIME ZONE 'Europe/Berlin'", "SET TIMEZONE TO 'europe/berlin'", "SET timezone = '-01:00'"):
         rows(connection, sql)
         assert rows(connection, by_day) == [(january, 1), (february, 1)], sql
         assert rows(connection, "SELECT sale_no FROM sale WHERE sold_at >= '2026-02-01'") == [("s2",)]
