@@ -74,6 +74,7 @@ impl View<'_> {
         let version = self.readable_version(table, version)?;
         let mut snapshot = self.table_snapshot(table, Some(version))?;
         if table.layer != Layer::Gold {
+            snapshot.table = self.committed_table(snapshot.table)?;
             return Ok(snapshot);
         }
         // The days that have the files of each day. The first of them may have expired.
