@@ -177,7 +177,7 @@ def test_snapshots_name_their_operation_and_removed_files(node: Node) -> None:
     assert publish() == ("overwrite", 3)
 
     # The entry of a removed file has the bounds of its values.
-    sales.cli("erase", "run", "--yes", "--subject", "ann@example.com")
+    sales.cli("erase", "run", "--yes", "--subject", "ann@example.com", "--other-rows", "erase")
     table = StaticTable.from_metadata(sales.publish("--status")["silver.sale"]["path"])
     assert {m.deleted_files_count for m in table.current_snapshot().manifests(table.io)} == {0}
 
