@@ -74,7 +74,7 @@ def test_an_erasure_empties_the_tenants_disk_cache(remote: Node) -> None:
     assert len(remote.sql("SELECT value FROM people")) == 2
     own = set(cached(remote)) - others
     assert own
-    remote.cli("erase", "run", "--yes", "--subject", "one@example.com", "--other-rows", "delete")
+    remote.cli("erase", "run", "--yes", "--subject", "one@example.com", "--other-rows", "erase")
     assert own.isdisjoint(cached(remote))
     assert remote.sql("SELECT value FROM people") == [("two@example.com",)]
 
