@@ -55,9 +55,9 @@ def bookings(node: Node) -> float:
     return float(node.sql("SELECT MEASURE(bookings) FROM metrics.contracts")[0][0])
 
 
-def opened_during_upgrade(directory: Path) -> Node:
-    """Returns a node on the lake of 0.3 that behaves as if others had yet to be upgraded."""
-    node, made = opened(ROOT / "tests" / "compat" / "0.3" / ARCHIVE, directory, "stopped")
+def opened_during_upgrade(directory: Path, release: str = "0.3") -> Node:
+    """Returns a node on a release's lake that behaves as if others had yet to be upgraded."""
+    node, made = opened(ROOT / "tests" / "compat" / release / ARCHIVE, directory, "stopped")
     node.token = made["tokens"]["acme"]
     node.env = {"LAKEWRIGHT_CATALOG_LEVEL": "26"}
     return node
@@ -99,3 +99,22 @@ def test_an_edited_pack_stays(tmp_path: Path) -> None:
     node.env = {}
     with node:
         assert "# ours" in node.cli("pack", "show", "aws-partner", as_json=False).stdout
+
+
+def test_a_pack_that_cannot_follow_says_why_and_follows_after_the_repair(tmp_path: Path) -> None:
+    node = opened_during_upgrade(tmp_path, "0.1")
+    with node:
+        # Later versions of the pack have a lookup that reads a table with this name.
+        own = tmp_path / "marketplace_product.csv"
+        own.write_text("id,n\nA,1\n")
+        node.cli("load", str(own))
+    node.env = {}
+    with node:
+        alerts = "SELECT message FROM system.alerts WHERE subject = 'pack aws-partner'"
+        [(message,)] = wait_until("the refusal is reported", lambda: node.sql(alerts))
+        assert "marketplace_product" in message
+        assert node.json("mart", "rebuild", "pipeline_mart")["rows"] > 0
+        node.cli("table", "rename", "marketplace_product", "own_product", "--yes")
+        added = "SELECT 1 FROM information_schema.tables WHERE table_name = 'customer_override'"
+        wait_until("the pack follows", lambda: node.sql(added), 400)
+        assert len(node.sql(alerts)) == 1

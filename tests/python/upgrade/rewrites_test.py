@@ -133,3 +133,18 @@ def test_a_policy_of_0_4_is_bound_to_its_columns(tmp_path: Path) -> None:
     with node:
         actions = node.cli("audit", "--tenant", "acme", token=root(node)).stdout
         assert actions.count("bind row policies") == 1
+
+
+def test_an_erasure_recomputes_earlier_days_as_they_were_built(tmp_path: Path) -> None:
+    node, tokens = opened(tmp_path, "stopped")
+    node.token = tokens["default"]["engineer"]
+    queries = [
+        f"SELECT * FROM {name}__days WHERE id {{}} ORDER BY id, as_of_date"
+        for name in ("p_zero_divisor", "p_zone_offset", "m_zone_offset")
+    ]
+    with node:
+        kept = [node.sql(query.format("<> 4")) for query in queries]
+        erase = "erase", "run", "--tenant", "default", "--subject", "sale.id=4", "--yes"
+        node.cli(*erase, token=root(node), timeout=300)
+        assert all(kept)
+        assert [node.sql(query.format("> 0")) for query in queries] == kept
