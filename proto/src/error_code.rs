@@ -167,7 +167,9 @@ impl Error {
     pub fn redacted(&self) -> String {
         match self.code.is_fault() {
             true => crate::quote::redact(&self.message, &[]),
-            false => format!("{:?}", self.code),
+            false => {
+                format!("{:?}; the details are omitted because they may quote data", self.code)
+            }
         }
     }
 

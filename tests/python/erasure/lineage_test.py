@@ -121,7 +121,7 @@ def test_another_name_is_enough_to_take_any_erased_key(node: Node) -> None:
     own = f"Ines Roa,{club.marker},Head of Sales,+34 600 100 200"
     keys = ["5", "desk-west", "desk-east", "ines", "8", "9"]
     load(club, " / ".join([header, *(f"{key},{own}" for key in keys)]))
-    club.erase("--subject", club.marker)
+    club.erase("--subject", club.marker, "--other-rows", "erase")
     others = "5,Ines Berg,,, / desk-west,Kai,,Head of Sales,"
     same = "desk-east,Ines Roa,,, / ines,Ines Vega,,, / 8,I. Vega,,,+34 600 100 200 / 9,,,Clerk,"
     assert "skipped 4" in load(club, f"{header} / {others} / {same}")

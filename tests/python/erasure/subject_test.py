@@ -101,7 +101,7 @@ def test_the_certificate_is_true_and_verifiable(node: Node, tmp_path: pathlib.Pa
 def test_other_people_stay_and_a_lifted_person_returns(node: Node) -> None:
     club = Club(node).fill()
     similar = [member(70, email=f"a.{club.email}"), member(71, email=f"{club.email}.au")]
-    club.read([*similar, member(72, sponsor=club.email)])
+    club.read([*similar, member(72, sponsor=f"ask {club.email}")])
     assert [e["kind"] for e in club.erase()["exceptions"]] == ["mentions"]
     assert club.members() == [1, 2, 70, 71, 72]
     assert club.erase("--mention", club.email)["exceptions"] == []

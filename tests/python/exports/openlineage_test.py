@@ -209,9 +209,10 @@ def test_a_build_reports_column_lineage(server: LineageServer, name: str) -> Non
     assert end["outputs"][0]["facets"]["lifecycleStateChange"]["lifecycleStateChange"] == "CREATE"
 
 
-def test_a_failed_build_reports_its_error(server: LineageServer) -> None:
+def test_a_failed_build_reports_only_the_code_of_its_error(server: LineageServer) -> None:
     _, end = server.of("mart.gold.failing", "FAIL")
-    assert "zero" in end["run"]["facets"]["errorMessage"]["message"]
+    message = end["run"]["facets"]["errorMessage"]["message"]
+    assert message.startswith("InvalidArgument") and "zero" not in message
     assert names(end["inputs"]) == ["silver.sale"]
 
 

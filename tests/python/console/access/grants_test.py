@@ -41,6 +41,7 @@ BEGIN; DROP POLICY small ON silver.sale; ROLLBACK
 BEGIN; ALTER POLICY own ON silver.sale RENAME TO mine; DROP POLICY mine ON silver.sale; COMMIT
 ALTER TABLE silver.sale RENAME TO sold
 REVOKE staff FROM eu; ALTER TABLE silver.sold DISABLE ROW LEVEL SECURITY
+GRANT SELECT ON silver.later TO eu
 DROP TABLE silver.later
 later
 REVOKE USAGE ON SCHEMA silver FROM PUBLIC
