@@ -102,7 +102,7 @@ def test_marts_and_erasure_keep_the_other_rows(replicate: Replicate) -> None:
         WHERE attrelid = '{}'::regclass AND attname IN ('id', 'gate', 'loads')"""
     assert_same(db, listed.format("plan"), listed.format("trip"))
     db.node.cli("explain", "row", "gold.plan", "id=1", "gate=B7   ", "takes=1 mons")
-    db.node.cli("erase", "run", "--subject=kim@crew.example", "--yes")
+    db.node.cli("erase", "run", "--subject=kim@crew.example", "--other-rows", "erase", "--yes")
     for name in ("trip", "plan"):
         others = f"SELECT {columns} FROM trip WHERE id <> 11"
         assert_same(db, f"SELECT {columns} FROM {name}", others)

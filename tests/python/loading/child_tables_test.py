@@ -206,7 +206,7 @@ def test_masks_lineage_and_erasure_reach_the_elements(own_tenant: Node) -> None:
     assert json.loads(node.sql(source)[0][0]) == order(1, 2, lines=gift[:1])
 
     node.cli("backup", "release", token=admin)
-    node.cli("erase", "run", "--subject", "ann@example.com", "--yes")
+    node.cli("erase", "run", "--subject", "ann@example.com", "--other-rows", "erase", "--yes")
     shop.deliver(order(1, 3, "again"), order(3, 1, lines=gift))
     # The key has another owner now.
     assert node.sql("SELECT id FROM orders ORDER BY 1") == [(1,), (2,)]
@@ -305,7 +305,7 @@ def test_an_erasure_keeps_the_list_of_a_keys_next_owner(own_tenant: Node, tmp_pa
     node.cli("load", str(file), "--nested=tables", "--key=id")
     node.cli("load", ndjson(file, order(11, 1, "b", "c", note="red")), "--replace")
     node.cli("backup", "release", token=(node.data / "admin.token").read_text().strip())
-    node.cli("erase", "run", "--subject", "person-11", "--yes")
+    node.cli("erase", "run", "--subject", "person-11", "--other-rows", "erase", "--yes")
     assert node.sql("SELECT sku FROM orders_lines ORDER BY 1") == [("b",), ("c",)]
     verify(node, "orders_lines")
 

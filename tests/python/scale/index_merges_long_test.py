@@ -94,22 +94,16 @@ def test_an_erasure_deletes_the_output_of_an_unfinished_merge(resumed: Node) -> 
     assert resumed.sql(TOTALS) == [(ROWS - 1, ROWS // 100)]
 
 
-def test_repeated_failures_raise_an_alert_and_the_merge_recovers(resumed: Node) -> None:
+def test_a_damaged_input_is_repaired_and_loses_no_key(resumed: Node) -> None:
     run = first_input(resumed)
-    intact = run.read_bytes()
-    # A damaged run would be repaired before the merge fails again. This one cannot be read.
-    run.unlink()
-    run.symlink_to(run)
+    damaged = bytearray(run.read_bytes())
+    damaged[len(damaged) // 2] ^= 1
+    run.write_bytes(damaged)
     resumed.start()
     resumed.cli(*load_command(resumed, range(ROWS, ROWS + 1), 1))
-
-    def alerts() -> list[str]:
-        found = resumed.json("quality", "alerts")
-        return [alert["subject"] for alert in found if alert["kind"] == "index_merge_failed"]
-
-    wait_until("the alert", alerts, 120)
-    run.unlink()
-    run.write_bytes(intact)
-    wait_for_merge(resumed)
-    assert alerts() == ["events"]
-    assert resumed.sql(TOTALS) == [(ROWS + 1, 1)]
+    wait_until(
+        "the repair", lambda: "object_repaired" in str(resumed.json("quality", "alerts")), 120
+    )
+    resumed.cli(*load_command(resumed, range(0, ROWS, 100), 1))
+    assert resumed.sql(TOTALS) == [(ROWS + 1, ROWS // 100 + 1)]
+    assert verifies(resumed)

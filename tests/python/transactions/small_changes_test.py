@@ -143,7 +143,9 @@ def test_erasure_reaches_a_dropped_column(loader: Loader, node: Server) -> None:
         node.cli("table", "rename-column", "people", "n", "units", "--yes")
         node.cli("table", "drop-column", "people", "note", "--yes")
     assert set(holders(node.lake, "people-7-x")) & set(files(node, "people"))
-    node.cli("erase", "run", "--subject", "people-7-x", "--yes", timeout=300)
+    node.cli(
+        "erase", "run", "--subject", "people-7-x", "--other-rows", "erase", "--yes", timeout=300
+    )
     assert holders(node.lake, "people-7-x") == []
     assert loader.values("people", "units") == [i + 5000 for i in range(20) if i != 7]
     verify(node, "people")
