@@ -5,7 +5,6 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-import psycopg
 import pytest
 from adbc_driver_manager import Error as FlightError
 from lake import ROOT, Node
@@ -17,12 +16,28 @@ from compat import record
 from compat.meanings import opened
 
 READINGS = """
-CREATE TABLE reading (id int, rate real, cost numeric(8, 2), day date, zone text);
-INSERT INTO reading VALUES (1, 0.1, 0, '2026-01-01', '+02:00'), (2, 0.5, 2, '2026-01-03', 'UTC')"""
+pack: readings
+entities:
+  - name: Reading
+    table: reading
+    streams: [readings]
+    key: {path: $.id}
+    fields:
+      - {name: id, type: int64, from: $.id}
+      - {name: rate, type: float64, sql_type: real, from: $.rate}
+      - {name: cost, type: "decimal(8,2)", from: $.cost}
+      - {name: day, type: date, from: $.day}
+      - {name: zone, type: string, from: $.zone}
+"""
+RECORDS = [
+    {"id": 1, "rate": 0.1, "cost": 0, "day": "2026-01-01", "zone": "+02:00"},
+    {"id": 2, "rate": 0.5, "cost": 2, "day": "2026-01-03", "zone": "UTC"},
+]
 NOON = "timestamptz '2026-01-01 12:00Z'"
 # The query of each view, and its rows in 1.1.
 VIEWS: dict[str, tuple[str, list[tuple[Any, ...]]]] = {
     "exact": ("SELECT id FROM reading WHERE rate = 0.1", [(1,)]),
+    "inexact": ("SELECT id FROM narrow WHERE rate > 0.1", [(1,)]),
     "costly": ("SELECT id FROM reading WHERE 10 / cost > 1", [(2,)]),
     "hours": (f"SELECT extract(hour FROM {NOON} AT TIME ZONE zone) FROM reading", [(12,), (14,)]),
     "gaps": (
@@ -51,8 +66,9 @@ def define(shop: Shop) -> str:
     """Stores the definitions, and returns the token of a viewer."""
     node = shop.node
     shop.read(sales(a=("x", 2), b=("x", 0)))
-    with psycopg.connect(**node.postgres(shop.token), autocommit=True) as connection:
-        connection.execute(READINGS)
+    shop.pin(READINGS, {})
+    shop.read(RECORDS, "readings")
+    shop.cli("sql", "CREATE TABLE narrow AS SELECT 1 AS id, 0.1::real AS rate")
     for name, (query, _) in VIEWS.items():
         shop.cli("sql", f"CREATE VIEW {name} AS {query}")
     shop.pin(PACK, {"ratios": mart(RATIOS)}, METRICS)

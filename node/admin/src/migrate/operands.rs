@@ -15,8 +15,11 @@ use datafusion::sql::sqlparser::ast::{
 };
 use lakewright_sql::walk::{visit_expressions, Walk};
 
-use super::syntax::{call, constraint, wrap};
+use super::syntax::{call, constraint, string, wrap};
 use super::types::{Type, Types};
+
+/// Gives a zone that is only an offset the sign of POSIX.
+const POSIX_ZONE: &str = r"regexp_replace(regexp_replace($1, '^\+', 'UTC-'), '^-', 'UTC+')";
 
 const NESTED_ADVICE: &str =
     "unnest returns the elements of all dimensions of an array; use a subscript to get one level";
@@ -32,7 +35,7 @@ const TYPE_NAME_ADVICE: &str =
 pub(super) struct Rules {
     /// A decimal or float divided by zero was null in a condition.
     pub tolerates_zero: bool,
-    /// The query reads a `real`, which had the value that it displays.
+    /// The query reads a `real` of Silver, which had the value that it displays.
     pub has_real: bool,
     /// Dates and arrays followed PostgreSQL, as in a dbt model.
     pub is_model: bool,
@@ -67,6 +70,7 @@ pub(super) fn rewrite(
 /// Returns whether an expression is a quotient or a remainder.
 pub(super) fn is_division(expr: &Expr) -> bool {
     matches!(expr, Expr::BinaryOp { op: Operator::Divide | Operator::Modulo, .. })
+        || matches!(expr, Expr::Function(call) if call.name.to_string().eq_ignore_ascii_case("mod"))
 }
 
 /// Returns the operands of an expression whose types [`rewrite`] needs.
@@ -93,7 +97,9 @@ pub(super) fn of_interest(expr: &mut Expr, rules: Rules) -> Vec<&mut Expr> {
                 is_old && is_converted || is_double(data_type) && may_be_real(value, rules);
             Vec::from_iter(matters.then_some(value.as_mut()))
         }
+        Expr::AtTimeZone { time_zone, .. } => vec![time_zone.as_mut()],
         Expr::Function(_) => match call(expr) {
+            Some((name, args)) if name == "timezone" => args.into_iter().take(1).collect(),
             Some((name, args)) if name == "unnest" => args,
             Some((name, args)) if is_old && depends_on_types(&name) => args,
             _ => Vec::new(),
@@ -130,9 +136,9 @@ fn has_fraction(expr: &Expr) -> bool {
 fn may_be_real(expr: &Expr, rules: Rules) -> bool {
     match expr {
         Expr::Nested(inner) => may_be_real(inner, rules),
-        Expr::Cast { data_type: DataType::Real | DataType::Float4, .. } => true,
         Expr::Identifier(_)
         | Expr::CompoundIdentifier(_)
+        | Expr::Case { .. }
         | Expr::Function(_)
         | Expr::Subquery(_) => rules.has_real,
         _ => false,
@@ -170,6 +176,16 @@ fn element(of: &Type) -> Option<&Held> {
     match &of.declared {
         Held::List(element) | Held::LargeList(element) => Some(element.data_type()),
         _ => None,
+    }
+}
+
+fn tolerate_zero(divisor: &mut Expr) {
+    let is_checked = number(divisor).is_some_and(|value| value != 0.0)
+        || call(divisor).is_some_and(|(name, args)| {
+            name == "nullif" && args.last().and_then(|last| number(last)) == Some(0.0)
+        });
+    if !is_checked {
+        wrap(divisor, "nullif($1, 0)");
     }
 }
 
@@ -236,7 +252,7 @@ impl VisitorMut for Rewrite<'_> {
     }
 
     fn pre_visit_expr(&mut self, expr: &mut Expr) -> Outcome {
-        if is_division(expr) {
+        if matches!(expr, Expr::BinaryOp { .. }) && is_division(expr) {
             self.division(expr);
             return ControlFlow::Continue(());
         }
@@ -256,6 +272,7 @@ impl VisitorMut for Rewrite<'_> {
                 }
             }
             Expr::Cast { expr: value, data_type, .. } => return self.cast(value, data_type),
+            Expr::AtTimeZone { time_zone, .. } => self.keep_offset(time_zone),
             Expr::Function(_) => return self.function(expr),
             _ => {}
         }
@@ -279,6 +296,17 @@ impl Rewrite<'_> {
         }
     }
 
+    /// A computed zone can be an offset such as `+02:00`, which was east of Greenwich.
+    fn keep_offset(&self, zone: &mut Expr) {
+        let is_converted = call(zone).is_some_and(|(name, args)| {
+            name == "regexp_replace" && args.last().and_then(|last| string(last)) == Some("UTC+")
+        });
+        let is_interval = is_constant(zone) || self.types.is(zone, |of| !of.declared.is_string());
+        if !is_converted && !is_interval && string(zone).is_none() {
+            wrap(zone, POSIX_ZONE);
+        }
+    }
+
     fn require_flat(&self, list: &Expr) -> Outcome {
         match self.types.is(list, |of| element(of).is_some_and(|own| matches!(own, Held::List(_))))
         {
@@ -287,17 +315,18 @@ impl Rewrite<'_> {
         }
     }
 
+    /// Integers have always failed for a zero divisor.
+    fn is_guarded(&self, division: &Expr) -> bool {
+        self.guarded.contains(division)
+            && !self.quotients.is(division, |of| of.declared.is_integer())
+    }
+
     fn division(&self, expr: &mut Expr) {
         let is_whole = self.quotients.is(expr, |of| of.declared.is_integer());
         let is_fraction = self.quotients.is(expr, |of| of.declared.is_floating());
-        // Integers have always failed for a zero divisor.
-        let is_guarded = self.guarded.contains(expr) && !is_whole;
+        let is_guarded = self.is_guarded(expr);
         let Expr::BinaryOp { left, op, right } = expr else { return };
         let is_quotient = *op == Operator::Divide;
-        let is_checked = number(right).is_some_and(|divisor| divisor != 0.0)
-            || call(right).is_some_and(|(name, args)| {
-                name == "nullif" && args.last().and_then(|last| number(last)) == Some(0.0)
-            });
         let is_of_integers = is_quotient && self.is_integer(left) && self.is_integer(right);
         for operand in [left.as_mut(), right.as_mut()] {
             let is_cast =
@@ -311,8 +340,8 @@ impl Rewrite<'_> {
         if self.rules.keeps_fractions && is_of_integers && is_fraction {
             wrap(left, "$1 * 1.0");
         }
-        if is_guarded && !is_checked {
-            wrap(right, "nullif($1, 0)");
+        if is_guarded {
+            tolerate_zero(right);
         }
     }
 
@@ -361,8 +390,11 @@ impl Rewrite<'_> {
     }
 
     fn function(&self, expr: &mut Expr) -> Outcome {
+        let is_guarded = self.is_guarded(expr);
         let Some((name, mut args)) = call(expr) else { return ControlFlow::Continue(()) };
         match (name.as_str(), args.as_mut_slice()) {
+            ("timezone", [zone, _]) | ("date_trunc", [_, _, zone]) => self.keep_offset(zone),
+            ("mod", [_, divisor]) if is_guarded => tolerate_zero(divisor),
             ("unnest", [list]) => return self.require_flat(list),
             _ if !self.rules.is_before_0_4 => {}
             ("pg_typeof", _) => return ControlFlow::Break(TYPE_NAME_ADVICE),

@@ -8,16 +8,15 @@
 use std::ops::ControlFlow;
 
 use datafusion::sql::sqlparser::ast::{
-    AccessExpr, BinaryOperator, DataType, Expr, Ident, JoinConstraint, JoinOperator, ObjectName,
-    Query, Select, SelectItem, SetExpr, Subscript, TableFactor, Value, VisitorMut,
+    AccessExpr, BinaryOperator, DataType, Distinct, Expr, GroupByExpr, Ident, JoinConstraint,
+    JoinOperator, ObjectName, OrderByKind, Query, Select, SelectItem, SetExpr, Subscript,
+    TableFactor, Value, VisitorMut,
 };
 use lakewright_sql::functions::forms::{arguments, from_template};
-use lakewright_sql::walk::{visit_expressions_mut, Walk as _};
+use lakewright_sql::walk::{visit_expressions, visit_expressions_mut, Walk as _};
 
 use super::replacement;
 
-/// Gives a zone that is only an offset the sign of POSIX.
-const POSIX_ZONE: &str = r"regexp_replace(regexp_replace($1, '^\+', 'UTC-'), '^-', 'UTC+')";
 /// Keeps a series in one list.
 const AS_LIST: &str = "array_slice($1, 1, -1)";
 
@@ -25,7 +24,7 @@ const REPLACEMENT_ADVICE: &str = r"regexp_replace treats $ as an ordinary charac
 const DIMENSIONS_ADVICE: &str =
     "array_dims returns text such as [1:3] instead of a list; use array_length";
 const USING_ADVICE: &str = "* lists the columns of USING first, which can change what a set \
-    operation or a list of column aliases refers to; name the columns";
+    operation, a position or a list of column aliases refers to; name the columns";
 
 /// Rewrites a query, or says what to change. A dbt model already followed most of these rules.
 pub(super) fn rewrite(query: &mut Query, is_model: bool) -> Result<(), &'static str> {
@@ -61,7 +60,8 @@ pub(super) fn constraint(join: &JoinOperator) -> Option<&JoinConstraint> {
     }
 }
 
-fn string(expr: &Expr) -> Option<&str> {
+/// Returns the value of a string constant.
+pub(super) fn string(expr: &Expr) -> Option<&str> {
     match expr {
         Expr::Nested(inner) => string(inner),
         Expr::Value(constant) => match &constant.value {
@@ -78,9 +78,20 @@ fn set_string(expr: &mut Expr, text: String) {
     }
 }
 
+/// Returns whether a `*` covers a join with `USING`.
+fn reorders(select: &Select) -> bool {
+    let mut joins = select.from.iter().flat_map(|from| &from.joins);
+    select.projection.iter().any(|own| matches!(own, SelectItem::Wildcard(_)))
+        && joins.any(|own| matches!(constraint(&own.join_operator), Some(JoinConstraint::Using(_))))
+}
+
+fn is_position(key: &Expr) -> bool {
+    matches!(key, Expr::Value(_))
+}
+
 struct Rewrite {
     is_model: bool,
-    /// Whether a `*` covers a join with `USING`.
+    /// Whether one of its `SELECT` clauses [`reorders`].
     reorders: bool,
     /// Whether the query refers to columns by their positions.
     has_positions: bool,
@@ -93,6 +104,10 @@ impl VisitorMut for Rewrite {
         let mut named = query.with.iter().flat_map(|with| &with.cte_tables);
         self.has_positions |= matches!(*query.body, SetExpr::SetOperation { .. })
             || named.any(|own| !own.alias.columns.is_empty());
+        if let Some(OrderByKind::Expressions(keys)) = query.order_by.as_ref().map(|by| &by.kind) {
+            self.has_positions |= query.body.as_select().is_some_and(reorders)
+                && keys.iter().any(|key| is_position(&key.expr));
+        }
         ControlFlow::Continue(())
     }
 
@@ -104,11 +119,15 @@ impl VisitorMut for Rewrite {
     }
 
     fn post_visit_select(&mut self, select: &mut Select) -> ControlFlow<Self::Break> {
-        let mut joins = select.from.iter().flat_map(|from| &from.joins);
-        self.reorders |= select.projection.iter().any(|own| matches!(own, SelectItem::Wildcard(_)))
-            && joins.any(|own| {
-                matches!(constraint(&own.join_operator), Some(JoinConstraint::Using(_)))
-            });
+        self.reorders |= reorders(select);
+        let mut keys = Vec::new();
+        if let GroupByExpr::Expressions(grouped, _) = &select.group_by {
+            keys.extend(grouped);
+        }
+        if let Some(Distinct::On(distinct)) = &select.distinct {
+            keys.extend(distinct);
+        }
+        self.has_positions |= reorders(select) && keys.into_iter().any(is_position);
         if !self.is_model {
             select.projection.iter_mut().for_each(keep_lists);
         }
@@ -120,23 +139,6 @@ impl VisitorMut for Rewrite {
             return self.rewrite_call(&name, args);
         }
         match expr {
-            Expr::AtTimeZone { time_zone, .. } => keep_offset(time_zone, !self.is_model),
-            _ if self.is_model => {}
-            Expr::CompoundFieldAccess { .. } => keep_subscripts(expr),
-            Expr::Cast { data_type: DataType::Bytea, expr: value, .. } => {
-                let mut value = value.as_ref().clone();
-                if !matches!(value, Expr::Value(_)) {
-                    wrap(&mut value, "arrow_cast($1, 'Binary')");
-                    *expr = value;
-                }
-            }
-            Expr::Cast { data_type, .. } => match data_type.clone() {
-                DataType::Char(None) => *data_type = DataType::Text,
-                DataType::Char(length @ Some(_)) | DataType::Character(length @ Some(_)) => {
-                    *data_type = DataType::Varchar(length);
-                }
-                _ => {}
-            },
             Expr::BinaryOp {
                 op:
                     BinaryOperator::PGRegexMatch
@@ -146,7 +148,26 @@ impl VisitorMut for Rewrite {
                 right: pattern,
                 ..
             }
-            | Expr::Substring { substring_from: Some(pattern), .. } => keep_boundaries(pattern),
+            | Expr::Substring { substring_from: Some(pattern), .. } => {
+                self.keep_boundaries(pattern)
+            }
+            _ if self.is_model => {}
+            Expr::AtTimeZone { time_zone, .. } => keep_offset(time_zone),
+            Expr::CompoundFieldAccess { .. } => keep_subscripts(expr),
+            Expr::Cast { data_type: DataType::Bytea, expr: value, .. } => {
+                let mut value = value.as_ref().clone();
+                if !matches!(value, Expr::Value(_)) {
+                    wrap(&mut value, "arrow_cast($1, 'Binary')");
+                    *expr = value;
+                }
+            }
+            Expr::Cast { data_type, .. } => match data_type.clone() {
+                DataType::Char(None) | DataType::Character(None) => *data_type = DataType::Text,
+                DataType::Char(length @ Some(_)) | DataType::Character(length @ Some(_)) => {
+                    *data_type = DataType::Varchar(length);
+                }
+                _ => {}
+            },
             _ => {}
         }
         ControlFlow::Continue(())
@@ -156,8 +177,8 @@ impl VisitorMut for Rewrite {
 impl Rewrite {
     fn rewrite_call(&self, name: &str, mut args: Vec<&mut Expr>) -> ControlFlow<&'static str> {
         match (name, args.as_mut_slice()) {
-            ("timezone", [zone, _]) => keep_offset(zone, !self.is_model),
-            ("date_trunc", [_, _, zone]) => keep_offset(zone, true),
+            ("timezone", [zone, _]) if !self.is_model => keep_offset(zone),
+            ("date_trunc", [_, _, zone]) => keep_offset(zone),
             ("array_dims", _) if !self.is_model => return ControlFlow::Break(DIMENSIONS_ADVICE),
             ("regexp_replace", [_, pattern, new, ..]) => {
                 if let Some(written) = string(new) {
@@ -165,34 +186,38 @@ impl Rewrite {
                         return ControlFlow::Break(REPLACEMENT_ADVICE);
                     };
                     set_string(new, converted);
+                } else if may_name_group(new) {
+                    return ControlFlow::Break(REPLACEMENT_ADVICE);
                 }
             }
             _ => {}
         }
         if let Some(pattern) = args.get_mut(1).filter(|_| name.starts_with("regexp_")) {
-            if !self.is_model {
-                keep_boundaries(pattern);
-            }
+            self.keep_boundaries(pattern);
         }
         ControlFlow::Continue(())
+    }
+
+    /// `\b` and `\B` were word boundaries, except in the constant patterns of a model.
+    fn keep_boundaries(&self, pattern: &mut Expr) {
+        if self.is_model && string(pattern).is_some() {
+            return;
+        }
+        let _: ControlFlow<()> = visit_expressions_mut(pattern, |part| {
+            if let Some(written) = string(part) {
+                let convert = |text: &str| text.replace(r"\b", r"\y").replace(r"\B", r"\Y");
+                let texts: Vec<String> = written.split(r"\\").map(convert).collect();
+                set_string(part, texts.join(r"\\"));
+            }
+            ControlFlow::Continue(())
+        });
     }
 }
 
 /// An offset such as `+02:00` was east of Greenwich. `UTC-02:00` has always been.
-fn keep_offset(zone: &mut Expr, was_constant_east: bool) {
-    if let Some(written) = string(zone) {
-        if let Some(posix) = posix_zone(written).filter(|_| was_constant_east) {
-            set_string(zone, posix);
-        }
-        return;
-    }
-    let is_converted = call(zone).is_some_and(|(name, args)| {
-        name == "regexp_replace" && args.last().and_then(|last| string(last)) == Some("UTC+")
-    });
-    let is_interval =
-        matches!(zone, Expr::Interval(_) | Expr::Cast { data_type: DataType::Interval { .. }, .. });
-    if !is_converted && !is_interval {
-        wrap(zone, POSIX_ZONE);
+fn keep_offset(zone: &mut Expr) {
+    if let Some(posix) = string(zone).and_then(posix_zone) {
+        set_string(zone, posix);
     }
 }
 
@@ -213,17 +238,24 @@ fn posix_zone(offset: &str) -> Option<String> {
     })
 }
 
-/// `\b` and `\B` were word boundaries.
-fn keep_boundaries(pattern: &mut Expr) {
-    let Some(written) = string(pattern) else { return };
-    let convert = |part: &str| part.replace(r"\b", r"\y").replace(r"\B", r"\Y");
-    let parts: Vec<String> = written.split(r"\\").map(convert).collect();
-    set_string(pattern, parts.join(r"\\"));
+/// Returns whether a computed replacement is built from text that inserted a part of the match. A
+/// dollar sign in a column's value did so too, but only by accident.
+fn may_name_group(replacement: &Expr) -> bool {
+    let found = visit_expressions(replacement, |part| match string(part) {
+        Some(text) if replacement::convert(text, None).as_deref() != Some(text) => {
+            ControlFlow::Break(())
+        }
+        _ => ControlFlow::Continue(()),
+    });
+    found.is_break()
 }
 
 /// A negative subscript counted from the end.
 fn keep_subscripts(expr: &mut Expr) {
     let Expr::CompoundFieldAccess { root, access_chain } = expr else { return };
+    if is_json(root) {
+        return;
+    }
     let varies = |position: &Expr| !matches!(position, Expr::Value(_));
     let may_be_negative = |access: &AccessExpr| match access {
         AccessExpr::Subscript(Subscript::Index { index }) => varies(index),
@@ -254,6 +286,13 @@ fn keep_subscripts(expr: &mut Expr) {
     keep_subscripts(expr);
 }
 
+fn is_json(expr: &Expr) -> bool {
+    match expr {
+        Expr::Nested(inner) => is_json(inner),
+        other => matches!(other, Expr::Cast { data_type: DataType::JSON | DataType::JSONB, .. }),
+    }
+}
+
 fn accessed(root: Expr, chain: &[AccessExpr]) -> Expr {
     match chain {
         [] => root,
@@ -264,6 +303,13 @@ fn accessed(root: Expr, chain: &[AccessExpr]) -> Expr {
 /// `generate_series` and `json_object_keys` returned one list in a select list, instead of rows.
 fn keep_lists(item: &mut SelectItem) {
     let _: ControlFlow<()> = visit_expressions_mut(item, |expr| {
+        // With such a cast, a series has always returned rows.
+        if let Expr::Cast {
+            expr: value, data_type: DataType::Date | DataType::Timestamp(..), ..
+        } = expr
+        {
+            unwrap_series(value);
+        }
         let Some((name, args)) = call(expr) else { return ControlFlow::Continue(()) };
         let takes_list = matches!(name.as_str(), "unnest" | "cardinality")
             || name.starts_with("array_")

@@ -52,10 +52,7 @@ fn syntax_keeps_its_meaning() {
         ("SELECT t AT TIME ZONE '+02:00'", "SELECT t AT TIME ZONE 'UTC-02:00'"),
         ("SELECT timezone('-0530', t)", "SELECT timezone('UTC+05:30', t)"),
         ("SELECT date_trunc('day', t, '+02')", "SELECT date_trunc('day', t, 'UTC-02')"),
-        (
-            "SELECT t AT TIME ZONE z",
-            r"SELECT t AT TIME ZONE regexp_replace(regexp_replace(z, '^\+', 'UTC-'), '^-', 'UTC+')",
-        ),
+        (r"SELECT s ~ ('\b' || word)", r"SELECT s ~ ('\y' || word)"),
         (r"SELECT s !~ '\bwon\B\\b'", r"SELECT s !~ '\ywon\Y\\b'"),
         (
             r"SELECT regexp_replace(s, '\b(a)', '<$1>')",
@@ -74,9 +71,12 @@ fn syntax_keeps_its_meaning() {
         "SELECT unnest(generate_series(1, 3)), 'ab'::bytea FROM generate_series(1, 2)",
         "SELECT regexp_replace(s, 'a', '$5')",
         "SELECT * FROM a JOIN b USING (id)",
+        "SELECT generate_series(a, b, INTERVAL '1 day')::date, (d::jsonb)[-1]",
     ];
     check_unchanged(&rewrite, &same);
     let refused = [
+        ("SELECT * FROM a JOIN b USING (id) ORDER BY 1", "name the columns"),
+        ("SELECT regexp_replace(s, '(a)', '$1' || t)", "ordinary character"),
         ("SELECT array_dims(a)", "array_length"),
         ("SELECT regexp_replace(s, pattern, '$1')", "ordinary character"),
         ("SELECT * FROM a JOIN b USING (id) UNION SELECT * FROM c", "name the columns"),
@@ -123,6 +123,11 @@ fn conditions_and_reals_keep_their_values() {
     let cases = [
         ("SELECT 1 WHERE NOT (a / b > 1)", "SELECT 1 WHERE NOT (a / nullif(b, 0) > 1)"),
         ("SELECT 1 FROM t JOIN u ON a % b = 0", "SELECT 1 FROM t JOIN u ON a % nullif(b, 0) = 0"),
+        (
+            "SELECT t AT TIME ZONE z",
+            r"SELECT t AT TIME ZONE regexp_replace(regexp_replace(z, '^\+', 'UTC-'), '^-', 'UTC+')",
+        ),
+        ("SELECT 1 WHERE mod(a, b) = 0", "SELECT 1 WHERE mod(a, nullif(b, 0)) = 0"),
         ("SELECT won OR a / b > 1", "SELECT won OR a / nullif(b, 0) > 1"),
         ("SELECT sum(a / b) FILTER (WHERE won)", "SELECT sum(a / nullif(b, 0)) FILTER (WHERE won)"),
         (

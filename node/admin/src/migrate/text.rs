@@ -161,6 +161,11 @@ pub(super) async fn upgrade_expression(
     })
 }
 
+/// A model was strict when it was built, but a plain one followed the rules of its reader.
+fn is_built_model(kind: Kind<'_>) -> bool {
+    matches!(kind, Kind::View(_, view) if view.is_model() && view.materialized)
+}
+
 fn pack_of(kind: Kind<'_>) -> Option<&LoadedPack> {
     match kind {
         Kind::Mart(pack, _) | Kind::Metric(pack) => Some(pack),
@@ -180,7 +185,7 @@ pub(super) fn rules(stored: &Stored<'_>) -> Rules {
     };
     let is_in_pack = pack_of(stored.kind).is_some();
     Rules {
-        tolerates_zero: true,
+        tolerates_zero: !is_built_model(stored.kind),
         has_real: false,
         is_model: matches!(stored.kind, Kind::View(_, view) if view.is_model()),
         is_before_0_4,
@@ -208,11 +213,8 @@ fn upgrade_query<'a>(
         if let Err(advice) = syntax::rewrite(&mut new, is_model) {
             return Ok(Upgraded::Refused(advice));
         }
-        // A model was strict when it was built, but a plain one followed the rules of its reader.
-        if !is_model || view.is_some_and(|view| !view.materialized) {
-            if let ControlFlow::Break(advice) = keep_types(stored, &mut new, rules).boxed().await? {
-                return Ok(Upgraded::Refused(advice));
-            }
+        if let ControlFlow::Break(advice) = keep_types(stored, &mut new, rules).boxed().await? {
+            return Ok(Upgraded::Refused(advice));
         }
         if *new == *old {
             return Ok(Upgraded::Same);
@@ -252,7 +254,8 @@ async fn keep_types(
     mut rules: Rules,
 ) -> Result<ControlFlow<&'static str>, Error> {
     let written = plan(stored, query.to_string()).await?;
-    let was_strict = rules.is_model && stored.tenant.postgres_compatibility;
+    let was_strict =
+        is_built_model(stored.kind) || rules.is_model && stored.tenant.postgres_compatibility;
     rules.has_real = !was_strict && written.as_ref().is_some_and(has_real);
     let needs_quotients = rules.is_before_0_4 || matches!(stored.kind, Kind::Policy);
     let of_operands = Labels::on_operands(query, |expr| operands::of_interest(expr, rules));

@@ -20,7 +20,7 @@ const LABEL: &str = "lakewright label ";
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Type {
     pub declared: DataType,
-    /// Whether it is a float that comes from a `real`.
+    /// Whether it is a float that comes from a `real` which is stored in 64 bits, as in Silver.
     pub is_real: bool,
 }
 
@@ -50,9 +50,9 @@ impl Types {
                     {
                         let has_real = value.exists(|own| {
                             Ok(declared::of_value(own, &inputs) == Some(SqlType::Real)
-                                || own.get_type(&schema).is_ok_and(|of| of == DataType::Float32))
+                                && own.get_type(&schema).is_ok_and(|of| of == DataType::Float64))
                         })?;
-                        let is_real = has_real && declared.is_floating();
+                        let is_real = has_real && declared == DataType::Float64;
                         self.0.push((written.clone(), Type { declared, is_real }));
                     }
                     Ok(TreeNodeRecursion::Continue)
@@ -71,14 +71,13 @@ fn labelled(expr: &logical::Expr) -> Option<(usize, &logical::Expr)> {
     Some((text.strip_prefix(LABEL)?.parse().ok()?, value.as_ref()))
 }
 
-/// Returns whether a plan reads or computes a `real` column.
+/// Returns whether a plan reads a `real` column that is stored in 64 bits.
 pub(super) fn has_real(plan: &LogicalPlan) -> bool {
     let end = plan.apply_with_subqueries(|node| {
-        let is_found = node.schema().fields().iter().any(|field| match node {
-            LogicalPlan::TableScan(scan) => {
-                declared::of_scan(scan, field.name()) == Some(SqlType::Real)
-            }
-            _ => *field.data_type() == DataType::Float32,
+        let LogicalPlan::TableScan(scan) = node else { return Ok(TreeNodeRecursion::Continue) };
+        let is_found = node.schema().fields().iter().any(|field| {
+            *field.data_type() == DataType::Float64
+                && declared::of_scan(scan, field.name()) == Some(SqlType::Real)
         });
         Ok(if is_found { TreeNodeRecursion::Stop } else { TreeNodeRecursion::Continue })
     });
