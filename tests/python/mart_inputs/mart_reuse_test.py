@@ -77,18 +77,17 @@ def test_siblings_are_built_at_once_and_a_fresh_query_stops_waiting(node: Node) 
     )
     query = "SELECT r.n AS region, s.n AS sibling FROM regions r, sibling s, endless"
 
-    def fresh(*options: str) -> tuple[list[str], str]:
-        done = shop.cli(
-            "sql", "--output", "csv", "--set", "fresh=true", *options, query, as_json=False
-        )
+    def fresh() -> tuple[list[str], str]:
+        done = shop.cli("sql", "--output", "csv", "--set", "fresh=true", query, as_json=False)
         return done.stdout.split()[1:], done.stderr
 
     def scanned() -> int:
         return counters(node, "lakewright_mart_rows_scanned_total", "mart")["sibling"]
 
     def has_built_sibling() -> bool:
-        rows, notices = fresh("--set", "statement_timeout=4s")
-        assert rows == ["1,1"] and "its build did not finish within 2s" in notices
+        error = shop.error("sql", "--set", "fresh=true", "--set", "statement_timeout=4s", query)
+        assert "did not finish within 2s" in error
+        assert shop.sql(query) == [(1, 1)]
         return scanned() > before
 
     shop.read(sales(a=("x", 1)))
