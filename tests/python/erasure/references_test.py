@@ -109,6 +109,14 @@ def test_an_owners_id_is_cleared_only_where_it_names_the_owner(club: Club) -> No
     assert rows == [(1, None, 42), (2, 7, 42)]
 
 
+def test_a_reference_in_a_key_needs_a_choice(club: Club) -> None:
+    (file := club.source / "quotas.csv").write_text(f"owner,month,n\n{club.email},1,5\nb,1,6\n")
+    club.node.cli("load", str(file), "--key", "owner,month")
+    assert "in their key" in club.refusal("run", "--yes", "--subject", club.email)
+    club.erase("--subject", club.email, "--other-rows", "keep")
+    assert club.node.sql("SELECT n FROM quotas") == [(6,)]
+
+
 def test_a_reference_that_cannot_be_null_is_refused(club: Club) -> None:
     club.node.cli("sql", "CREATE TABLE tasks (id integer, assignee text NOT NULL)")
     club.node.cli("sql", f"INSERT INTO tasks VALUES (1, '{club.email}')")

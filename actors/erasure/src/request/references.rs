@@ -37,6 +37,12 @@ pub(super) fn refusal(found: &Found, choice: OtherRows) -> Option<Error> {
              rows, or name the subject's own columns, as in --subject TABLE.COLUMN=VALUE",
             listed(&found.undecided)
         )
+    } else if choice == OtherRows::Undecided && !found.keyed.is_empty() {
+        format!(
+            "rows of {} refer to the subject in their key, which cannot be cleared; add \
+             `--other-rows keep` to erase these rows and keep those of other tables",
+            listed(&found.keyed)
+        )
     } else if !found.required.is_empty() {
         format!(
             "rows that refer to the subject cannot be kept without the value, because {} requires \

@@ -86,7 +86,7 @@ pub(super) async fn entity_file(
         let batch = rename(&batch, &schema)?;
         let (subject, name) = (Arc::clone(&search.subject), target.table.name.clone());
         let own = project(&batch, |column| target.is_own(column))?;
-        let all = batch.clone();
+        let all = project(&batch, |column| column != "_source_key")?;
         let matched =
             blocking(move || Ok((subject.rows(&name, &own)?, subject.references(&name, &all)?)));
         let (mut hits, references) = matched.await?;
@@ -110,6 +110,13 @@ pub(super) async fn entity_file(
                     && !search.referring.contains(address);
                 if is_undecided {
                     search.found.undecided.insert(format!("silver.{}.{column}", target.table.name));
+                }
+            }
+            let is_referring = references[row].is_some_and(|own| own.role == Role::Reference);
+            if hits[row] && is_referring && target.key.len() > 1 && !dead.contains(position) {
+                let name = &target.table.name;
+                if search.subject.cell(name, "_source_key", key_of(&batch, row)?.1) {
+                    search.found.keyed.insert(format!("silver.{name}"));
                 }
             }
             // A deleted row may be a filler, whose key and address belong to someone else.

@@ -56,6 +56,8 @@ pub struct Found {
     pub shared: BTreeSet<String>,
     /// The columns and Bronze tables with references whose names do not show that they are such.
     pub undecided: BTreeSet<String>,
+    /// The tables whose rows are erased only because a reference is a part of their key.
+    pub keyed: BTreeSet<String>,
     /// The tables and columns that do not allow a reference to be cleared.
     pub required: BTreeSet<String>,
     /// The subject's records in Bronze, of which some may have no key.
