@@ -5,6 +5,8 @@ use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
 
 use lakewright_proto::Error;
+use rustix::fs::Mode;
+use rustix::process::umask;
 
 use super::startup_error;
 
@@ -12,11 +14,13 @@ const OTHERS: u32 = 0o007;
 const GROUP: u32 = 0o070;
 const STICKY: u32 = 0o1000;
 
-/// Creates the data directory if it is missing, and restricts it.
+/// Creates the data directory if it is missing, and restricts it and all later files of the process.
 ///
 /// # Errors
 /// Fails if it cannot be created.
 pub fn create_data_dir(data: &Path) -> Result<(), Error> {
+    let inherited = umask(Mode::RWXO);
+    umask(inherited | Mode::RWXO);
     fs::create_dir_all(data).map_err(|e| {
         startup_error(&format!("creating the data directory {}", data.display()), e)
     })?;
