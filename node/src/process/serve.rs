@@ -27,7 +27,6 @@ use lakewright_server::threads::{serving, Pools, Threads};
 use lakewright_server::tls::certificate_expiry;
 use lakewright_server::tls::ClientTls;
 use lakewright_storage::clock::now_us;
-use rustix::fs::Mode;
 use tokio::net::TcpListener;
 use tokio_util::sync::CancellationToken;
 use tonic::codegen::http::{StatusCode, Uri};
@@ -58,9 +57,6 @@ const TICKET_KEY_LIFE: Duration = Duration::from_secs(24 * 3_600);
 /// Returns a startup or runtime failure, after which the process supervisor should restart the
 /// node.
 pub fn run(config: Config) -> Result<(), Error> {
-    // Other users get no access to the node's files, whatever the mode of their directory.
-    let inherited = rustix::process::umask(Mode::RWXO);
-    rustix::process::umask(inherited | Mode::RWXO);
     telemetry::init_logs(&config.log)?;
     let pools = Pools::new()?;
     let served = serving()?.block_on(Box::pin(serve(config, pools.threads())));
