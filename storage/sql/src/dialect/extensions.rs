@@ -13,6 +13,7 @@ use datafusion::sql::sqlparser::ast::{
     Value, VisitorMut,
 };
 
+use super::patterns::with_plain_escapes;
 use crate::functions::forms::{arguments, from_template, literal, text};
 use crate::rewrite::precedence::{call, take_expr};
 use crate::walk::{visit_expressions_mut, Walk as _};
@@ -85,11 +86,9 @@ fn flatten(list: &mut Expr) {
     };
 }
 
-/// Reads `\b` as a backspace and `\B` as a backslash.
 fn read_escapes(pattern: &mut Expr) {
     let Some(written) = literal(pattern) else { return };
-    *pattern =
-        text(&written.replace(r"\\", r"\x5c").replace(r"\B", r"\x5c").replace(r"\b", r"\x08"));
+    *pattern = text(&with_plain_escapes(written));
 }
 
 /// Keeps negative subscripts from counting from the end. Those of documents and maps, which may be

@@ -51,7 +51,7 @@ pub fn register(state: &mut SessionState) -> DfResult<()> {
 
 /// Returns the functions that only rewrites can call.
 pub(crate) fn unregistered() -> impl Iterator<Item = ScalarUDF> {
-    crate::functions::numeric::all().chain(dates::functions())
+    crate::functions::numeric::all().chain(dates::functions()).chain([patterns::TRANSLATE.udf()])
 }
 
 /// Resolves table functions, named windows and literals. Must precede [`crate::normalize`].

@@ -1,4 +1,4 @@
-//! Adapts constant regular expressions: `.` matches a line break, and `\y`, `\m` and `\M` match word
+//! Adapts regular expressions: `.` matches a line break, and `\y`, `\m` and `\M` match word
 //! boundaries.
 //!
 //! ```text
@@ -6,11 +6,26 @@
 //! After:  note ~ '(?s)\ba.b'
 //! ```
 
+use arrow_schema::DataType::{Boolean, Utf8};
 use datafusion::common::tree_node::Transformed;
 use datafusion::logical_expr::Operator::{RegexIMatch, RegexMatch, RegexNotIMatch, RegexNotMatch};
 use datafusion::logical_expr::{lit, Expr};
 
 use super::expressions::string_literal;
+use crate::functions::rows::by_row;
+use crate::scalar::{Fails, Scalar};
+
+/// Adapts a pattern that is computed. The second argument is whether it matches by line.
+pub(super) const TRANSLATE: Scalar =
+    by_row!("translate_pattern", Fails::Never, 2, [Utf8, Boolean], String, |row| {
+        Ok(Some(translate(&with_plain_escapes(row.text(0)), row.flag(1) == Some(true))))
+    });
+
+/// Reads `\b` as a backspace and `\B` as a backslash. For a constant, this precedes planning, because
+/// [`rewrite`] writes both and a plan can be analyzed twice.
+pub(super) fn with_plain_escapes(pattern: &str) -> String {
+    pattern.replace(r"\\", r"\x5c").replace(r"\B", r"\x5c").replace(r"\b", r"\x08")
+}
 
 /// Rewrites the pattern of an operator or function.
 pub(super) fn rewrite(mut expr: Expr) -> Transformed<Expr> {
@@ -29,8 +44,14 @@ pub(super) fn rewrite(mut expr: Expr) -> Transformed<Expr> {
         }
         _ => return Transformed::no(expr),
     };
-    let Some(written) = string_literal(pattern) else { return Transformed::no(expr) };
-    *pattern = lit(translate(written, is_by_line || written.starts_with("(?m")));
+    *pattern = match (string_literal(pattern), &*pattern) {
+        (Some(written), _) => lit(translate(written, is_by_line)),
+        (_, Expr::Literal(..) | Expr::Placeholder(_)) => return Transformed::no(expr),
+        (_, Expr::ScalarFunction(call)) if call.name() == TRANSLATE.name => {
+            return Transformed::no(expr)
+        }
+        (_, computed) => TRANSLATE.udf().call(vec![computed.clone(), lit(is_by_line)]),
+    };
     Transformed::yes(expr)
 }
 
@@ -93,7 +114,7 @@ fn translate(pattern: &str, is_by_line: bool) -> String {
         }
     }
     prefer_longer(&mut out, &groups.pop().unwrap_or_default());
-    if has_dot && !is_by_line {
+    if has_dot && !is_by_line && !pattern.starts_with("(?m") {
         out.insert_str(0, "(?s)");
     }
     out

@@ -14,7 +14,7 @@ pub mod operands;
 mod pivot;
 pub(crate) mod postgres;
 mod replace;
-mod rows;
+pub(crate) mod rows;
 pub(crate) mod series;
 mod sets;
 pub(crate) mod sorted;
