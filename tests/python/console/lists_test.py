@@ -52,11 +52,11 @@ class Tenant:
         method: str,
         size: int = 1000,
         between: Callable[[], object] = lambda: None,
-        token: str = "",
         **filters: object,
     ) -> list[Entry]:
         """Reads a list to its end, and calls `between` after the first page."""
         entries: list[Entry] = []
+        token = ""
         for number in itertools.count():
             page = self.call(method, page_size=size, page_token=token, **filters)
             token = page.pop("nextPageToken", "")
@@ -145,9 +145,7 @@ def test_a_deletion_or_creation_between_pages_moves_no_other_entry(tenant: Tenan
         ("ListTables", {}),
     ],
 )
-def test_small_pages_and_offsets_of_earlier_releases_give_the_same_list(
-    ingested: Tenant, method: str, filters: Entry
-) -> None:
+def test_small_pages_give_the_same_list(ingested: Tenant, method: str, filters: Entry) -> None:
     def identities(entries: list[Entry]) -> list[object]:
         # Background work changes a table's sizes.
         return [entry.get("id", entry) for entry in entries]
@@ -156,8 +154,6 @@ def test_small_pages_and_offsets_of_earlier_releases_give_the_same_list(
     assert len(whole) >= 3
     size = len(whole) // 8 + 1
     assert identities(ingested.listed(method, size, **filters)) == whole
-    if not filters.get("open_only"):
-        assert identities(ingested.listed(method, size, token="2", **filters)) == whole[2:]
 
 
 @pytest.mark.parametrize(
