@@ -108,6 +108,17 @@ def test_derived_metrics_follow_the_rows_that_they_read(node: Node) -> None:
     assert node.sql(doubled) == [("print", 100), ("web", None)]
 
 
+def test_an_outer_aggregate_skips_no_unknown_total(node: Node) -> None:
+    for query in (
+        "SELECT sum(2 * s) FROM (SELECT MEASURE(spend) s FROM metrics.marketing {} GROUP BY month)",
+        "SELECT sum(2 * MEASURE(spend)) OVER () FROM metrics.marketing {} GROUP BY month",
+    ):
+        assert "would omit the groups" in node.cli("sql", query.format(""), check=False).stderr
+        assert node.sql(query.format("WHERE channel = 'print'")) == [(100,)]
+    earlier = "SELECT lag(MEASURE(spend)) OVER (ORDER BY month) FROM metrics.marketing"
+    assert node.sql(f"{earlier} GROUP BY month") == [(None,), (None,)]
+
+
 def test_a_converted_field_needs_no_declaration(node: Node) -> None:
     query = "SELECT MEASURE(paid), MEASURE(mean_paid), MEASURE(large) FROM metrics.purchases"
     assert node.sql(query) == [(None, None, None)]

@@ -99,6 +99,7 @@ def pipeline(streams: Streams) -> Rows:
             cohorts[solution, quarter].update(figures)
     for key, row in rows.items():
         cohort = cohorts[key[1:]]
+        row["unconverted_currency"] = None
         row["stage_conversion"] = ratio(row["passed"], row["reached"])
         row["avg_days_in_stage"] = ratio(row["stayed"], row["stays"] * DAY)
         row["avg_days_to_win"] = ratio(row["to_win"], row["wins"] * DAY)
@@ -133,8 +134,22 @@ def usd(amount: str | None, currency: str | None, day: str | None) -> Decimal | 
 def marketing(streams: Streams) -> Rows:
     rows: Rows = defaultdict(Counter)
 
+    def grain(at: str | None, source: str | None) -> tuple[Any, ...]:
+        return period(at, 1), (source or "unknown").lower().replace(" ", "_")
+
     def add(at: str | None, source: str | None, **figures: Any) -> None:
-        rows[period(at, 1), (source or "unknown").lower().replace(" ", "_")].update(figures)
+        rows[grain(at, source)].update(figures)
+
+    # The currencies without a rate, by grain and column.
+    lacking: dict[tuple[Any, ...], list[str]] = defaultdict(list)
+
+    def convert(
+        column: str, amount: str | None, currency: str | None, at: str | None, source: str | None
+    ) -> Decimal | None:
+        value = usd(amount, currency, at)
+        if value is None and Decimal(amount or 0):
+            lacking[grain(at, source), column].append((currency or "").upper())
+        return value
 
     def lead(at: str | None, source: str | None, is_mql: bool, is_sql: bool) -> None:
         add(at, source, leads=1, mqls=int(is_mql or is_sql), sqls=int(is_sql))
@@ -166,11 +181,12 @@ def marketing(streams: Streams) -> Rows:
             add(deal["CloseDate"], deal["LeadSource"], unassigned_deals=1)
         elif deal["IsWon"] and deal["AccountId"] not in customers:
             customers.add(deal["AccountId"])
-            value = usd(deal["Amount"], deal["CurrencyIsoCode"], deal["CloseDate"])
+            fields = ("Amount", "CurrencyIsoCode", "CloseDate", "LeadSource")
+            value = convert("won_usd", *(deal[field] for field in fields))
             figures = {"unpriced": 1} if value is None else {"won_usd": value}
             add(deal["CloseDate"], deal["LeadSource"], new_customers=1, **figures)
     for *_, last in live(streams["marketing_spend"]):
-        value = usd(last["amount"], last["currency"], last["day"])
+        value = convert("spend_usd", last["amount"], last["currency"], last["day"], last["channel"])
         figures = {"unpriced": 1, "unpriced_spend": 1} if value is None else {"spend_usd": value}
         add(last["day"], last["channel"], spend_rows=1, **figures)
     funded = {month for (month, _), row in rows.items() if row["spend_rows"]}
@@ -182,6 +198,11 @@ def marketing(streams: Streams) -> Rows:
     for (month, channel), row in rows.items():
         row["customers_without_spend"] = row["new_customers"] * (month not in funded)
         row["unmatched_spend"] = row["spend_rows"] * (channel not in in_crm)
+        row["unconverted_currency"] = None
+        for column in ("won_usd", "spend_usd"):
+            if currencies := lacking[(month, channel), column]:
+                row[column] = None
+                row["unconverted_currency"] = max(currencies)
     return rows
 
 

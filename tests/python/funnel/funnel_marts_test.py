@@ -44,13 +44,14 @@ def tenant(node: Node) -> Tenant:
 def total(rows: Rows) -> Any:
     figures: Any = Counter()
     for row in rows.values():
-        figures.update({name: value or 0 for name, value in row.items()})
+        numbers = (name for name in row if name != "unconverted_currency")
+        figures.update({name: row[name] or 0 for name in numbers})
     return figures
 
 
-def assert_metrics(tenant: Tenant, model: str, **wanted: Any) -> None:
+def assert_metrics(tenant: Tenant, model: str, where: str = "true", **wanted: Any) -> None:
     measures = ", ".join(f"MEASURE({name}) AS {name}" for name in wanted)
-    (row,) = tenant.query(f"SELECT {measures} FROM metrics.{model}")
+    (row,) = tenant.query(f"SELECT {measures} FROM metrics.{model} WHERE {where}")
     actual = {name: float(value) for name, value in row.items()}
     assert actual == pytest.approx({name: float(value) for name, value in wanted.items()}, 1e-12)
 
@@ -103,11 +104,17 @@ def test_wins_and_losses_are_dated_by_their_change_of_stage(tenant: Tenant) -> N
 
 
 def test_marketing_metrics(tenant: Tenant) -> None:
-    sums = total(expected.marketing(STREAMS))
+    money = "MEASURE(spend) AS a, MEASURE(cac) AS b, MEASURE(roi) AS c"
+    assert tenant.query(f"SELECT {money} FROM metrics.marketing") == [dict.fromkeys("abc")]
+    rows = expected.marketing(STREAMS)
+    known = {key: row for key, row in rows.items() if not row["unconverted_currency"]}
+    names = ", ".join(f"'{month or ''}{channel}'" for month, channel in known)
+    sums = total(known)
     doubtful = sums["unassigned_deals"] + sums["customers_without_spend"]
     assert_metrics(
         tenant,
         "marketing",
+        f"concat(month, channel) IN ({names})",
         **{name: sums[name] for name in ("leads", "mqls", "sqls", "new_customers")},
         new_customer_value=sums["won_usd"],
         spend=sums["spend_usd"],
@@ -286,6 +293,7 @@ def test_marketing_from_connectors_and_csv_without_partner_pack(node: Node) -> N
     tenant.rebuild("marketing_mart")
     counts = {"leads": 4, "mqls": 3, "sqls": 1, "new_customers": 2}
     amounts = {"won_usd": 3000, "spend_usd": 1600, "unpriced": 0, "unpriced_spend": 0}
+    amounts |= {"unconverted_currency": None}
     counts |= {
         "spend_rows": 2,
         "unassigned_deals": 0,

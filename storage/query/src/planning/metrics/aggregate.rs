@@ -13,6 +13,7 @@ use super::across;
 use super::formula::{self, Calls, Measure};
 use super::guard::refusal::{self, Suggestion};
 use super::plans::{self, intern, unaliased, Branch};
+use super::reaggregated::Names;
 use super::rows::{Needs, Rows};
 use super::selection::Selection;
 use super::time::{self, Timeline};
@@ -34,6 +35,8 @@ enum Output<'a> {
 /// An aggregate in terms of a model's columns.
 pub(super) struct Grouping<'a> {
     selection: &'a Selection,
+    /// The metrics that must fail instead of being null for lack of a rate.
+    reaggregated: &'a Names,
     keys: Vec<Expr>,
     /// The positions of the keys in each grouping set.
     sets: Vec<Vec<usize>>,
@@ -56,7 +59,11 @@ pub(super) fn with_keys(input: LogicalPlan, keys: &[(usize, &Expr)]) -> DfResult
 }
 
 impl<'a> Grouping<'a> {
-    pub(super) fn new(aggregate: &Aggregate, selection: &'a Selection) -> DfResult<Self> {
+    pub(super) fn new(
+        aggregate: &Aggregate,
+        selection: &'a Selection,
+        reaggregated: &'a Names,
+    ) -> DfResult<Self> {
         let mut group: Vec<Expr> = aggregate.group_expr.iter().map(unaliased).cloned().collect();
         let written: Vec<Expr> = grouping_set_to_exprlist(&group)?.into_iter().cloned().collect();
         let position = |key: &Expr| {
@@ -95,7 +102,7 @@ impl<'a> Grouping<'a> {
                 None => Output::Other(call),
             });
         }
-        let grouping = Self { selection, keys, sets, has_sets, outputs, calls };
+        let grouping = Self { selection, reaggregated, keys, sets, has_sets, outputs, calls };
         for (measure, filter) in grouping.measures() {
             grouping.check(measure, filter)?;
         }
@@ -238,7 +245,11 @@ impl<'a> Grouping<'a> {
         for output in &self.outputs {
             results.push(match output {
                 Output::Measure(measure, call) => {
-                    let value = calls.measure(*measure, call.params.filter.as_deref())?;
+                    let filter = call.params.filter.as_deref();
+                    let value = match self.reaggregated.contains(&measure.name()) {
+                        true => calls.known_measure(*measure, filter)?,
+                        false => calls.measure(*measure, filter)?,
+                    };
                     // A conversion of the argument applies to the result.
                     let converted = call.params.args[0].clone().rewrite_up(|e| {
                         Ok(match e {

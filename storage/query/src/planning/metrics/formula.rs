@@ -188,6 +188,27 @@ impl<'a> Calls<'a> {
         Ok(value)
     }
 
+    /// Like [`Self::measure`], but the value fails where it is unknown for lack of a rate.
+    pub(super) fn known_measure(
+        &mut self,
+        measure: Measure<'_>,
+        filter: Option<&Expr>,
+    ) -> DfResult<Expr> {
+        let value = self.measure(measure, filter)?;
+        if measure.lacks_rate().is_none() {
+            return Ok(value);
+        }
+        let currency = self.measure(Measure { aspect: Aspect::LacksRate, ..measure }, filter)?;
+        let message = format!(
+            "an outer aggregate would omit the groups in which {0} is unknown without an exchange \
+             rate; add the rates, or compute {0} at the grouping that you need. \
+             MEASURE({0}{LACKS_RATE}) names the currency",
+            measure.metric.name
+        );
+        let matches = when(currency.is_null(), lit(1_i64)).otherwise(lit(2_i64))?;
+        Ok(single_match(value, matches, message))
+    }
+
     /// With `or_zero`, an empty sum is zero.
     fn formula(
         &mut self,

@@ -20,6 +20,7 @@ pub(crate) mod guard;
 mod instants;
 mod plans;
 mod provider;
+mod reaggregated;
 mod rows;
 mod selection;
 pub(crate) mod table;
@@ -75,12 +76,14 @@ async fn expand(planner: &Planner, written: LogicalPlan) -> DfResult<Planned> {
         plan = top::joins_to_filters(plan)?;
         guard::check(&plan)?;
     }
+    let reaggregated = reaggregated::find(&plan)?;
     let mut instants = Instants::new(planner);
     let mut notices = BTreeSet::new();
     // A replacement keeps the subqueries of its conditions, so a later round finds their models.
     for number in 0_usize.. {
         let Some(read) = find(&plan, selection::is_read)? else { break };
-        let mut replacement = Some(replace(&read, number, &mut instants, &mut notices).await?);
+        let mut replacement =
+            Some(replace(&read, number, &reaggregated, &mut instants, &mut notices).await?);
         let replaced = plan.transform_down_with_subqueries(|node| {
             Ok(match replacement.take_if(|_| selection::is_read(&node)) {
                 Some(new) => Transformed::yes(new),
@@ -112,13 +115,16 @@ fn find(plan: &LogicalPlan, matches: fn(&LogicalPlan) -> bool) -> DfResult<Optio
 async fn replace(
     read: &LogicalPlan,
     number: usize,
+    reaggregated: &reaggregated::Names,
     instants: &mut Instants<'_>,
     notices: &mut BTreeSet<String>,
 ) -> DfResult<LogicalPlan> {
     let mut selection = Selection::of(read, number)?;
     let chosen = instants.take(&mut selection)?;
     let grouping = match read {
-        LogicalPlan::Aggregate(aggregate) => Some(Grouping::new(aggregate, &selection)?),
+        LogicalPlan::Aggregate(aggregate) => {
+            Some(Grouping::new(aggregate, &selection, reaggregated)?)
+        }
         _ => None,
     };
     if let Some(grouping) = grouping.as_ref().filter(|_| chosen.len() > 1) {
