@@ -31,14 +31,21 @@ entities:
       - {name: code, type: string, from: $.code}
       - {name: price_usd, type: 'decimal(18,2)', first_of: [{field: price, currency: code}]}
 """,
+    "marts.yaml": "marts: [{name: priced, description: Prices, sql: priced.sql}]",
+    "priced.sql": """SELECT id, price, code AS currency, round(p.price * r.rate, 2) AS usd
+        FROM purchase p
+        LEFT JOIN system.rates r ON r.currency = code AND valid_to > current_date""",
     "metrics.yaml": """
 models:
   - {name: purchases, table: purchase, dimensions: [id]}
+  - {name: prices, table: priced, dimensions: [id]}
   - {name: channels, table: marketing_mart, dimensions: [channel]}
 metrics:
   - {name: paid, model: purchases, expression: SUM(price_usd)}
   - {name: mean_paid, model: purchases, expression: AVG(price_usd)}
   - {name: large, model: purchases, expression: COUNT(*) WHERE price_usd > 5}
+  - {name: listed, model: prices, expression: SUM(usd)}
+  - {name: assumed, model: prices, expression: "SUM(coalesce(usd, price))"}
   - {name: doubled, model: channels, expression: SUM(2 * spend_usd)}
   - {name: spend_to_date, model: marketing, expression: spend, window: all}
   - {name: earlier_spend, model: marketing, expression: spend, ago: 1 month}
@@ -119,10 +126,14 @@ def test_an_outer_aggregate_skips_no_unknown_total(node: Node) -> None:
     assert node.sql(f"{earlier} GROUP BY month") == [(None,), (None,)]
 
 
-def test_a_converted_field_needs_no_declaration(node: Node) -> None:
+def test_a_converted_column_needs_no_declaration(node: Node) -> None:
     query = "SELECT MEASURE(paid), MEASURE(mean_paid), MEASURE(large) FROM metrics.purchases"
     assert node.sql(query) == [(None, None, None)]
     assert node.sql(f"{query} WHERE id <> 2") == [(10, 10, 1)]
+    node.cli("mart", "rebuild", "priced")
+    query = "SELECT MEASURE(listed), MEASURE(assumed) FROM metrics.prices"
+    assert node.sql(query) == [(None, 30)]
+    assert node.sql(f"{query} WHERE id <> 2") == [(10, 10)]
 
 
 def test_answers_and_reports_show_the_parts(node: Node) -> None:

@@ -1,5 +1,6 @@
 //! Merges the definitions in a tenant's packs.
 
+mod conversions;
 mod metric;
 mod missing;
 mod model;

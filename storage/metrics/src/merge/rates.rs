@@ -14,6 +14,8 @@ pub(super) struct Rule {
     columns: BTreeSet<String>,
     /// The SQL of the currency. It is null if no rate is lacking, and empty if the row names none.
     currency: String,
+    /// Whether nobody declared it. It then yields to an expression that supplies a default.
+    is_inferred: bool,
 }
 
 impl Rule {
@@ -21,14 +23,18 @@ impl Rule {
     pub(super) fn of_null(column: &str, currency: &str) -> Self {
         let name = quote::identifier(column);
         let sql = format!("CASE WHEN {name} IS NULL THEN CAST(({currency}) AS TEXT) END");
-        Self { columns: BTreeSet::from([column.to_owned()]), currency: sql }
+        Self { columns: BTreeSet::from([column.to_owned()]), currency: sql, is_inferred: false }
+    }
+
+    pub(super) fn inferred(self) -> Self {
+        Self { is_inferred: true, ..self }
     }
 
     /// The part `amount` of an argument lacks the rate of `currency`.
     pub(super) fn of_amount(argument: Sql, amount: &str, currency: &str) -> Self {
         let sql =
             format!("CASE WHEN ({amount}) <> 0 THEN coalesce(CAST(({currency}) AS TEXT), '') END");
-        Self { columns: argument.columns, currency: sql }
+        Self { columns: argument.columns, currency: sql, is_inferred: false }
     }
 
     /// Returns a rule for each field that converts a currency.
@@ -60,13 +66,19 @@ impl Rule {
 fn currency(rules: &[Rule], sql: &Sql) -> Option<String> {
     let mut found =
         Vec::from_iter(rules.iter().filter(|rule| rule.columns.is_subset(&sql.columns)));
+    if found.iter().any(|rule| !rule.is_inferred) {
+        found.retain(|rule| !rule.is_inferred);
+    }
     if found.iter().any(|rule| rule.columns == sql.columns) {
         found.retain(|rule| rule.columns == sql.columns);
     }
-    let currencies = Vec::from_iter(found.iter().map(|rule| rule.currency.as_str()));
-    match currencies[..] {
-        [] => None,
-        [only] => Some(only.to_owned()),
+    let applied = |rule: &&Rule| match rule.is_inferred {
+        true => format!("CASE WHEN ({}) IS NULL THEN {} END", sql.text, rule.currency),
+        false => rule.currency.clone(),
+    };
+    let mut currencies = Vec::from_iter(found.iter().map(applied));
+    match currencies.len() {
+        0 | 1 => currencies.pop(),
         _ => Some(format!("coalesce({})", currencies.join(", "))),
     }
 }

@@ -10,6 +10,7 @@ use sqlparser::ast::{Expr, SelectItem, SetExpr, Statement};
 use sqlparser::dialect::GenericDialect;
 use sqlparser::parser::Parser;
 
+use super::conversions;
 use super::rates::Rule;
 use crate::definitions::{is_builtin, Fault};
 use crate::parse::sql::name_of;
@@ -133,15 +134,19 @@ impl Shape {
     }
 
     fn of_mart(mart: &Mart) -> Self {
-        let selected = match Parser::parse_sql(&GenericDialect, &mart.sql).as_deref() {
-            Ok([Statement::Query(query)]) if mart.clustering.is_none() => output(&query.body),
+        let parsed = Parser::parse_sql(&GenericDialect, &mart.sql);
+        let body = match parsed.as_deref() {
+            Ok([Statement::Query(query)]) if mart.clustering.is_none() => Some(&*query.body),
             _ => None,
         };
+        let selected = body.and_then(output);
+        let converts = mart.sql.to_ascii_lowercase().contains("system.rates");
+        let rate_rules = body.filter(|_| converts).map(conversions::rules).unwrap_or_default();
         let is_complete = selected.is_some();
         let mut columns =
             selected.unwrap_or_else(|| mart.columns.keys().chain(&mart.grain).cloned().collect());
         columns.insert(AS_OF_DATE.to_owned());
-        Self { columns, is_complete, key: mart.grain.clone(), ..Self::default() }
+        Self { columns, is_complete, key: mart.grain.clone(), rate_rules, ..Self::default() }
     }
 
     /// Fails if `table` certainly lacks a column.
