@@ -120,8 +120,8 @@ def test_each_schedule_has_postgresqls_outcome(ours: Tenant, theirs: Database, l
     snapshot, got, expected = BEGIN["REPEATABLE READ"], {}, {}
     for name, schedule in SCHEDULES.items():
         got[name] = run(ours, BEGIN.get(level, "BEGIN"), schedule)
-        expected[name] = run(theirs, BEGIN.get(level, snapshot), schedule)
-        if expected[name].has_waited and level == "READ COMMITTED":
+        expected[name] = run(theirs, BEGIN.get(level, "BEGIN"), schedule)
+        if expected[name].has_waited and level in ("READ COMMITTED", "default"):
             expected[name] = run(theirs, snapshot, schedule)
     assert got == expected
     assert len(got["G2"].reads) == (1 if level == "SERIALIZABLE" else 2)
