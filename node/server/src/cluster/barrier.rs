@@ -6,13 +6,13 @@ use std::time::Duration;
 
 use lakewright_flight::ReadBarrier;
 use lakewright_proto::{async_impl, Error, ErrorCode};
-use lakewright_raft::RaftMetaLog;
+use lakewright_raft::{MetaLog as _, RaftMetaLog};
 use tokio::time::timeout;
 
 use super::health::Health;
 use super::log::ClusterLog;
 
-/// How long a node that has long been without contact tries to reach a leader for each call.
+/// How long a node that has long been without contact tries to reach a leader for each read.
 const ISOLATED_PATIENCE: Duration = Duration::from_secs(2);
 
 /// This node's read barrier.
@@ -44,14 +44,20 @@ impl ReadBarrier for Barrier {
         if self.log.is_alone() {
             return Ok(());
         }
-        self.log.wait_until_applied(self.read_position().await?).await
+        self.log.read_index().await
     }
 
     async fn admit_read(&self) -> Result<bool, Error> {
-        if self.health.serves_without_leader() && self.health.is_isolated() {
+        if self.log.is_alone() {
+            return Ok(true);
+        } else if self.health.serves_without_leader() && self.health.is_isolated() {
             return Ok(false);
         }
-        match self.catch_up().await {
+        let caught_up = match self.read_position().await {
+            Ok(position) => self.log.wait_until_applied(position).await,
+            Err(e) => Err(e),
+        };
+        match caught_up {
             Ok(()) => Ok(true),
             Err(_) if self.health.serves_without_leader() => Ok(false),
             Err(cause) => {
