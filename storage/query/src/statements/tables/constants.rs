@@ -95,8 +95,8 @@ fn is_ordered(table: &SavedView, rows: &[Vec<Value>]) -> bool {
     table.defaults_read_sequences() || rows.iter().flatten().any(|own| may_read_sequences(&own.sql))
 }
 
-/// Returns the columns and rows to evaluate. If their order matters, they include the defaults and
-/// follow the table's columns, as in PostgreSQL.
+/// Returns the columns and rows to evaluate. If their order matters, they include the defaults.
+/// As in PostgreSQL, one row follows the table's columns, and several rows get their defaults last.
 pub(super) fn arranged<'a>(
     table: &SavedView,
     columns: Vec<String>,
@@ -109,6 +109,9 @@ pub(super) fn arranged<'a>(
     }
     let mut all = table.column_names();
     all.retain(|name| columns.contains(name) || table.default_of(name).is_some());
+    if rows.len() > 1 {
+        all.sort_by_key(|name| columns.iter().position(|own| own == name).unwrap_or(usize::MAX));
+    }
     let complete = |row: &Vec<Value>| -> Vec<Value> {
         let value = |name: &String| match columns.iter().position(|given| given == name) {
             Some(at) => row[at].clone(),
