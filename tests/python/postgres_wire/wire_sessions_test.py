@@ -81,6 +81,7 @@ def test_transaction_reads_one_snapshot(node: Node, ours: Connection) -> None:
         node.cli("load", str(path), "--name", "visits")
 
     load(1)
+    ours.isolation_level = psycopg.IsolationLevel.REPEATABLE_READ
     with ours.transaction():
         assert value(ours, "SELECT count(*) FROM visits") == 1
         load(2)
