@@ -12,8 +12,11 @@ from typing import Any
 from agreement_histories import Version, add_months
 
 Rates = dict[str, dict[date, str]]
-# The nonzero columns of a mart, with amounts in cents, by customer and month.
-Bridge = dict[tuple[str, date], dict[str, int]]
+# The nonzero columns of a mart, with amounts in cents, by customer and month. An amount that
+# lacks a rate is None.
+Bridge = dict[tuple[str, date], dict[str, int | None]]
+# MRR without a rate, by product and currency.
+Unconverted = Counter[tuple[str, str]]
 
 
 @dataclass
@@ -124,20 +127,41 @@ def apply_grace(own: list[Contract], grace: int) -> None:
             c.stop = max(stop, min(renewals))
 
 
+def unknown_movements(kind: str, change: int, before: Unconverted, now: Unconverted) -> set[str]:
+    """Returns the movements that depend on a missing rate. `change` is that of the other MRR."""
+    rises = bool(now - before)
+    falls = bool(before - now)
+    if not rises and not falls:
+        return set()
+    if kind not in ("expansion_usd", "contraction_usd"):
+        return {kind}
+    directions = {"expansion_usd": rises or change > 0, "contraction_usd": falls or change < 0}
+    return {name for name, is_possible in directions.items() if is_possible}
+
+
 def customer_bridge(own: list[Contract], rates: Rates, today: date) -> Bridge:
     rows: defaultdict[date, Counter[str]] = defaultdict(Counter)
     month, had_mrr = min(c.latest.start for c in own).replace(day=1), False
     held: Counter[str] = Counter()
+    unconverted: Unconverted = Counter()
+    unknown: defaultdict[date, set[str]] = defaultdict(set)
     while month <= today:
         day, next_day = (min(add_months(month, n) - timedelta(1), today) for n in (1, 2))
         row, next_row = rows[month], rows[add_months(month, 1)]
         held_before, held = held, Counter()
+        unconverted_before = unconverted
+        unconverted = Counter()
         for c in (c for c in own if c.latest.start <= day < c.stop and c.mrr(day)):
             usd, later = (to_usd(rates, c.mrr(day), c.latest.currency, d) for d in (day, next_day))
             row.update(unpriced=int(usd is None), unpriced_mrr=int(usd is None))
             row["is_active"] = next_row["was_active"] = 1
             held[c.latest.product] += later if usd else 0
-            if usd:
+            if usd is None:
+                unconverted[c.latest.product, c.latest.currency] += c.mrr(day)
+                unknown[month] |= {"mrr_usd", "arr_usd"}
+                unknown[add_months(month, 1)] |= {"opening_usd", "fx_usd"}
+                unknown[add_months(month, 12)].add("mrr_year_ago_usd")
+            elif usd:
                 row.update(mrr_usd=usd, arr_usd=to_usd(rates, c.arr(day), c.latest.currency, day))
                 next_row.update(opening_usd=usd, fx_usd=later - usd)
                 rows[add_months(month, 12)]["mrr_year_ago_usd"] += usd
@@ -146,20 +170,25 @@ def customer_bridge(own: list[Contract], rates: Rates, today: date) -> Bridge:
         )
         change = row["mrr_usd"] - row["opening_usd"] - row["fx_usd"]
         if not had_mrr:
-            row["new_usd"] = change
+            kind = "new_usd"
         elif not row["is_active"]:
-            row["churn_usd"] = change
+            kind = "churn_usd"
         elif not row["was_active"]:
-            row["reactivation_usd"] = change
+            kind = "reactivation_usd"
         else:
-            row["expansion_usd" if change > 0 else "contraction_usd"] = change
-        had_mrr |= row["mrr_usd"] > 0
+            kind = "expansion_usd" if change > 0 else "contraction_usd"
+        row[kind] = change
+        unknown[month] |= unknown_movements(kind, change, unconverted_before, unconverted)
+        if any(product not in held for product, _ in unconverted_before):
+            unknown[month].add("product_churn_usd")
+        had_mrr |= row["mrr_usd"] > 0 or bool(unconverted)
         month = add_months(month, 1)
-    return {
-        (own[0].latest.customer, month): {name: n for name, n in row.items() if n}
-        for month, row in rows.items()
-        if month <= today and any(row.values())
+    figures = {
+        month: {name: n for name, n in rows[month].items() if n} | dict.fromkeys(unknown[month])
+        for month in rows.keys() | unknown.keys()
+        if month <= today
     }
+    return {(own[0].latest.customer, month): row for month, row in figures.items() if row}
 
 
 def bridge(arrivals: list[Version], rates: Rates, today: date, grace: int = 30) -> Bridge:

@@ -92,14 +92,20 @@ class Seller:
 
     def bridge(self) -> Bridge:
         copies = "known_mrr_usd, known_arr_usd, known_usage_usd"
+        causes = "unconverted_currency, unconverted_invoices"
         with self.node.connect() as connection, connection.cursor() as cursor:
             cursor.execute(
-                f"SELECT * EXCEPT (as_of_date, customer_name, {copies}) FROM revenue_mart"
+                f"SELECT * EXCEPT (as_of_date, customer_name, {copies}, {causes}) FROM revenue_mart"
             )
             rows = cursor.fetch_arrow_table().to_pylist()
         keyed = {(row.pop("customer_id"), row.pop("month")): row for row in rows}
-        return {
-            key: {name: n * 100 if name.endswith("_usd") else n for name, n in row.items() if n}
+        figures = {
+            key: {
+                name: n * 100 if n and name.endswith("_usd") else n
+                for name, n in row.items()
+                # Only billed_usd is also null without any amount.
+                if n or (n is None and name != "billed_usd")
+            }
             for key, row in keyed.items()
-            if any(row.values())
         }
+        return {key: row for key, row in figures.items() if row}

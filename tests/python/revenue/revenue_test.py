@@ -60,7 +60,7 @@ HISTORIES = {
     "ends-today": ([signed("a", date(2026, 5, 20), TODAY, 70)], [0] * 4 + [70, 0]),
     "starts-tomorrow": ([signed("a", date(2026, 6, 21), JUL, 70, updated=MAY)], [0] * 6),
     "euros": ([replace(YEAR, currency="EUR")], [220] * 2 + [240] * 4),
-    "yen": ([replace(YEAR, currency="JPY")], [0] * 6),
+    "yen": ([replace(YEAR, currency="JPY")], [None] * 6),
     "services": ([replace(YEAR, resource="ProfessionalServicesProduct")], [0] * 6),
     "superseded": ([YEAR, replace(YEAR, status="SUPERSEDED", updated=MAY)], [0] * 6),
 }
@@ -220,7 +220,7 @@ def test_bridge_equals_the_model(seller: Seller) -> None:
 def test_every_row_adds_up(node: Node) -> None:
     total = "new_usd + expansion_usd + reactivation_usd + contraction_usd + churn_usd + fx_usd"
     query = f"SELECT DISTINCT opening_usd + {total} - mrr_usd FROM revenue_mart"
-    assert node.sql(query) == [(0,)]
+    assert node.sql(f"{query} WHERE opening_usd + mrr_usd IS NOT NULL") == [(0,)]
 
 
 @pytest.mark.parametrize(
@@ -294,8 +294,8 @@ def test_omitted_rows_are_counted_per_amount(
 
 
 def test_a_complete_total_has_no_warning(node: Node) -> None:
-    assert "omits" in node.cli("metric", "query", "mrr").stderr
-    assert "omits" not in node.cli("metric", "query", "billed_revenue").stderr
+    assert "without an exchange rate for JPY" in node.cli("metric", "query", "mrr").stderr
+    assert " without " not in node.cli("metric", "query", "billed_revenue").stderr
 
 
 def test_ledger_adds_up_to_what_buyers_owe(node: Node) -> None:
@@ -369,14 +369,16 @@ def test_override_applies_while_the_agreement_is_in_force(node: Node) -> None:
 
 def test_agreement_without_a_value_is_unpriced(node: Node) -> None:
     assert monthly(node, "unpriced", "x-no-value") == [1, 1, 1, 0, 0, 0]
-    notices = node.cli("metric", "query", "mrr", "--by", "month", as_json=False).stderr
-    assert "rows without a value" in notices
-    counts = "MEASURE(mrr__missing), MEASURE(net_retention__missing)"
-    assert all(a == b for a, b in node.sql(f"SELECT {counts} FROM metrics.revenue GROUP BY month"))
+    question = ("mrr", "--by", "month", "--filter", "customer_id=x-no-value")
+    assert "omits 3 rows without a value" in node.cli("metric", "query", *question).stderr
+    assert node.sql(
+        "SELECT MEASURE(mrr__missing), MEASURE(net_retention__missing) FROM metrics.revenue "
+        f"WHERE customer_id = 'x-no-value' AND month = '{MAR}'"
+    ) == [(1, 1)]
 
 
 def test_usage_is_converted_and_rounded_once(node: Node) -> None:
-    assert monthly(node, "usage_usd", "x-usage") == [0, Decimal("3.01"), 12, 0, 0, 0]
+    assert monthly(node, "usage_usd", "x-usage") == [0, Decimal("3.01"), 12, 0, None, 0]
     assert monthly(node, "unpriced", "x-usage") == [0, 0, 0, 0, 1, 0]
     assert monthly(node, "mrr_usd", "x-usage") == [0] * 6
     assert node.sql("SELECT MEASURE(usage_revenue__missing) FROM metrics.revenue") == [(1,)]
@@ -392,9 +394,12 @@ def test_chain_is_attributed_to_the_oldest_won_opportunity(node: Node) -> None:
 
 
 def test_metrics_of_a_quarter(node: Node, seller: Seller) -> None:
-    rows = seller.bridge().items()
+    in_quarter = {key: row for key, row in seller.bridge().items() if JAN <= key[1] <= MAR}
+    lacking = {customer for (customer, _), row in in_quarter.items() if None in row.values()}
+    names = ", ".join(f"'{customer}'" for customer in lacking)
+    rows = [(key, row) for key, row in in_quarter.items() if key[0] not in lacking]
     march = [Counter(row) for (_, month), row in rows if month == MAR]
-    quarter = [Counter(row) for (_, month), row in rows if JAN <= month <= MAR]
+    quarter = [Counter(row) for _, row in rows]
 
     def usd(rows: list[Counter[str]], column: str) -> float:
         return float(sum(row[f"{column}_usd"] for row in rows)) / 100
@@ -419,7 +424,10 @@ def test_metrics_of_a_quarter(node: Node, seller: Seller) -> None:
         "usage_revenue": 15.01,
     }
     measures = ", ".join(f"MEASURE({name})" for name in expected)
-    [found] = node.sql(f"SELECT {measures} FROM metrics.revenue WHERE quarter = DATE '{JAN}'")
+    source = f"FROM metrics.revenue WHERE quarter = DATE '{JAN}'"
+    ratios = "MEASURE(mrr), MEASURE(churn_rate), MEASURE(net_retention), MEASURE(gross_retention)"
+    assert node.sql(f"SELECT {ratios} {source}") == [(None,) * 4]
+    [found] = node.sql(f"SELECT {measures} {source} AND customer_id NOT IN ({names})")
     assert dict(zip(expected, map(float, found), strict=True)) == pytest.approx(expected, abs=1e-6)
     assert node.sql(
         "SELECT product, MEASURE(contract_mrr), MEASURE(bookings) FROM metrics.contracts "

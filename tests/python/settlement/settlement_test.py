@@ -189,7 +189,8 @@ def test_violated_identities_are_reported(seller: Seller) -> None:
 
 def test_metrics_do_not_add_currencies_without_a_rate(seller: Seller) -> None:
     query = "SELECT MEASURE(received), MEASURE(received__missing) FROM metrics.transfers"
-    assert seller.sql(query) == [(Decimal("92.45"), 2)]
+    assert seller.sql(query) == [(None, 2)]
+    assert seller.sql(f"{query} WHERE currency = 'USD'") == [(Decimal("92.45"), 0)]
     # This invoice has no rate either, but none of it has been collected.
     counts = "MEASURE(awaiting_buyer__missing), MEASURE(awaiting_payout__missing)"
     assert seller.sql(f"SELECT {counts} FROM metrics.receivables WHERE invoice_id = 'd'") == [
