@@ -9,8 +9,8 @@ use std::collections::HashMap;
 use std::ops::ControlFlow;
 
 use datafusion::sql::sqlparser::ast::{
-    BinaryOperator, DataType, ExactNumberInfo, Expr, Query, Select, SelectItem, SetExpr, Statement,
-    UnaryOperator, Value, VisitorMut,
+    BinaryOperator, DataType, ExactNumberInfo, Expr, FunctionArg, FunctionArgExpr, Query, Select,
+    SelectItem, SetExpr, Statement, TableFactor, UnaryOperator, Value, VisitorMut,
 };
 
 use super::quoted::UNIFORM;
@@ -163,6 +163,18 @@ impl VisitorMut for Notes {
         ControlFlow::Continue(())
     }
 
+    /// The bounds of a series reach it as plain numbers, so a last argument says that one is a `bigint`.
+    fn post_visit_table_factor(&mut self, factor: &mut TableFactor) -> ControlFlow<()> {
+        if let TableFactor::Table { name, args: Some(bounds), .. } = factor {
+            let is_series = name.to_string().eq_ignore_ascii_case("generate_series");
+            if is_series && bounds.args.iter().any(is_bigint) {
+                let flag = Expr::value(Value::Boolean(true));
+                bounds.args.push(FunctionArg::Unnamed(FunctionArgExpr::Expr(flag)));
+            }
+        }
+        ControlFlow::Continue(())
+    }
+
     fn post_visit_select(&mut self, select: &mut Select) -> ControlFlow<()> {
         for item in &mut select.projection {
             if let SelectItem::UnnamedExpr(expr) | SelectItem::ExprWithAlias { expr, .. } = item {
@@ -217,6 +229,11 @@ impl VisitorMut for Notes {
         self.calls -= usize::from(matches!(expr, Expr::Function(_)));
         ControlFlow::Continue(())
     }
+}
+
+fn is_bigint(arg: &FunctionArg) -> bool {
+    let FunctionArg::Unnamed(FunctionArgExpr::Expr(value)) = arg else { return false };
+    matches!(value, Expr::Cast { data_type: DataType::BigInt(_) | DataType::Int8(_), .. })
 }
 
 fn add_note(expr: &mut Expr, note: &str) {

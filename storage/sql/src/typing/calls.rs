@@ -249,6 +249,10 @@ impl Pass {
                 None => result_kind(name, &first, &result.of),
             },
         };
+        // Unlike a rank, such a value can exceed `bigint`, as a stored one can.
+        if name.starts_with("arrow_") && result.of.kind == Kind::Rank {
+            result.of.origin = Origin::Table;
+        }
         Ok(result)
     }
 

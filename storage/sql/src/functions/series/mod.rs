@@ -262,8 +262,12 @@ pub(super) struct SeriesTable {
 
 impl TableFunctionImpl for SeriesTable {
     fn call_with_args(&self, args: TableFunctionArgs<'_, '_>) -> DfResult<Arc<dyn TableProvider>> {
-        let given: Option<Vec<ScalarValue>> = args
-            .exprs()
+        // `dialect::literals` adds the flag.
+        let (exprs, is_bigint) = match args.exprs() {
+            [bounds @ .., Expr::Literal(ScalarValue::Boolean(_), _)] => (bounds, true),
+            bounds => (bounds, false),
+        };
+        let given: Option<Vec<ScalarValue>> = exprs
             .iter()
             .map(|arg| if let Expr::Literal(v, _) = arg { Some(v.clone()) } else { None })
             .collect();
@@ -272,7 +276,7 @@ impl TableFunctionImpl for SeriesTable {
             (given, if types.is_empty() { None } else { coerce_args(&types)? })
         else {
             // DataFusion accepts only 64-bit integers.
-            let mut bounds = args.exprs().to_vec();
+            let mut bounds = exprs.to_vec();
             for bound in &mut bounds {
                 match bound {
                     Expr::Literal(n, _) if n.data_type().is_integer() => {
@@ -289,7 +293,7 @@ impl TableFunctionImpl for SeriesTable {
             let is_small = |bound: &Expr| {
                 bound.as_literal().is_some_and(|n| n.cast_to(&DataType::Int32).is_ok())
             };
-            return Ok(if bounds.iter().all(is_small) {
+            return Ok(if !is_bigint && bounds.iter().all(is_small) {
                 Arc::new(Integers::new(rows))
             } else {
                 rows
