@@ -319,17 +319,17 @@ def test_order_by_expressions_may_use_output_names(cursor: flight.Cursor) -> Non
 
 
 @pytest.mark.parametrize("precision", [20, 38])
-def test_the_median_of_decimals_is_rounded(cursor: flight.Cursor, precision: int) -> None:
+def test_the_median_of_decimals_is_exact(cursor: flight.Cursor, precision: int) -> None:
     value = f"(price + id * 0.01)::numeric({precision}, 2)"
     rows = "FROM item WHERE id IN (7, 8)"  # 0.12 and 0.37
     for sql, expected in [
-        (f"SELECT median({value}) {rows}", "0.25"),
-        (f"SELECT median(-{value}) {rows} GROUP BY kind", "-0.25"),
-        (f"SELECT median(DISTINCT {value}) {rows}", "0.25"),
-        (f"SELECT median({value}) OVER (ORDER BY id ROWS 1 PRECEDING) {rows} ORDER BY id", "0.25"),
+        (f"SELECT median({value}) {rows}", "0.245"),
+        (f"SELECT median(-{value}) {rows} GROUP BY kind", "-0.245"),
+        (f"SELECT median(DISTINCT {value}) {rows}", "0.245"),
+        (f"SELECT median({value}) OVER (ORDER BY id ROWS 1 PRECEDING) {rows} ORDER BY id", "0.245"),
     ]:
         column = fetch(cursor, sql)[0]
-        assert (column[-1].as_py(), column.type) == (Decimal(expected), pa.decimal128(precision, 2))
+        assert (column[-1].as_py(), column.type) == (Decimal(expected), pa.decimal128(38, 3))
 
 
 def test_maps_combine_constants_and_columns(cursor: flight.Cursor) -> None:
