@@ -62,8 +62,8 @@ def test_a_driver_connects_as_the_page_says(node):
 
 
 def test_the_command_line_needs_http_for_a_plain_node_beyond_loopback(shared_node: Node) -> None:
-    # The resolver reads this host as 127.0.0.1, but the CLI takes it for any other name.
-    at = {name: f"0x7f000001:{port(shared_node, name)}" for name in ("admin", "flight")}
+    # This address reaches 127.0.0.1, but the CLI does not count it as loopback.
+    at = {name: f"[::ffff:127.0.0.1]:{port(shared_node, name)}" for name in ("admin", "flight")}
     token = shared_node.tenant("plain")
 
     def query(server: str, flight: str) -> subprocess.CompletedProcess[str]:

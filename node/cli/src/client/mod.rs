@@ -195,7 +195,10 @@ async fn connect(globals: &Globals, address: &str, option: &str) -> Result<Chann
         .http2_keep_alive_interval(Duration::from_secs(10))
         .keep_alive_while_idle(true);
     if url.starts_with("https://") {
-        endpoint = endpoint.tls_config(client_tls(globals)?).map_err(|e| wrong(root_cause(&e)))?;
+        // A certificate has an IPv6 address without its brackets.
+        let host = endpoint.uri().host().unwrap_or_default().trim_matches(['[', ']']).to_owned();
+        let tls = client_tls(globals)?.domain_name(host);
+        endpoint = endpoint.tls_config(tls).map_err(|e| wrong(root_cause(&e)))?;
     }
     // Many proxies refuse internal hosts, so a direct connection is tried next.
     let by_proxy = match connect_by_proxy(&endpoint).await {
