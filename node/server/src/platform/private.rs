@@ -1,7 +1,7 @@
 //! Keeps the data directory and a local lake from the machine's other users.
 
-use std::fs::{self, Permissions};
-use std::os::unix::fs::PermissionsExt as _;
+use std::fs::{self, DirBuilder, Permissions};
+use std::os::unix::fs::{DirBuilderExt as _, PermissionsExt as _};
 use std::path::Path;
 
 use lakewright_proto::Error;
@@ -21,7 +21,7 @@ const STICKY: u32 = 0o1000;
 pub fn create_data_dir(data: &Path) -> Result<(), Error> {
     let inherited = umask(Mode::RWXO);
     umask(inherited | Mode::RWXO);
-    fs::create_dir_all(data).map_err(|e| {
+    DirBuilder::new().recursive(true).mode(0o700).create(data).map_err(|e| {
         startup_error(&format!("creating the data directory {}", data.display()), e)
     })?;
     restrict(data);

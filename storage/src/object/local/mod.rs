@@ -8,6 +8,7 @@ use std::fs::{self, File};
 use std::io::{self, Write};
 use std::ops::Range;
 use std::os::unix::fs::FileExt;
+use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path as FsPath, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};
@@ -42,6 +43,12 @@ pub struct DurableLocal {
 impl DurableLocal {
     /// Opens or creates the directory and removes stale staging files.
     pub fn open(root: &FsPath) -> Result<Self> {
+        // Only the root is private, so that an operator can open the whole lake to a group.
+        if !root.is_dir() {
+            make_dirs(root)
+                .and_then(|()| fs::set_permissions(root, fs::Permissions::from_mode(0o700)))
+                .map_err(|e| io_error("creating", root, e))?;
+        }
         let staging = root.join(STAGING);
         make_dirs(&staging).map_err(|e| io_error("creating", &staging, e))?;
         let old = SystemTime::now() - STAGING_AGE;
