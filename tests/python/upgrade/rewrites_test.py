@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 from adbc_driver_manager import Error as FlightError
-from lake import ROOT, Node
+from lake import ROOT, Node, wait_until
 from mart_inputs.shop import Shop, mart, sales
 
 sys.path.insert(0, str(ROOT / "tests"))
@@ -60,6 +60,12 @@ POLICIES = {"reading": "rate > 0.1", "sale": "array_dims(ARRAY[n]) IS NOT NULL"}
 
 def root(node: Node) -> str:
     return (node.data / "admin.token").read_text().strip()
+
+
+def await_migration(node: Node, slug: str) -> None:
+    """A busy node starts to serve before it has migrated all tenants."""
+    line = f'migrated the data of an earlier release tenant="{slug}"'
+    wait_until("the tenant is migrated", lambda: line in node.log.read_text(), 300)
 
 
 def define(shop: Shop) -> str:
@@ -116,6 +122,7 @@ def test_definitions_keep_their_results_during_and_after_an_upgrade(node: Node) 
     node.stop()
     node.env = {}
     node.start()
+    await_migration(node, shop.slug)
     assert_earlier_results(shop, viewer)
     assert node.sql("SELECT id FROM sale", viewer) == []
     assert "nullif" in str(shop.sql(definition))
@@ -134,6 +141,7 @@ def test_a_view_that_cannot_be_rewritten_fails_until_it_is_replaced(tmp_path: Pa
     node, tokens = opened(tmp_path, "stopped")
     node.token = tokens["third"]["engineer"]
     with node:
+        await_migration(node, "third")
         with pytest.raises(FlightError, match="array_to_string.*remove the comment"):
             node.sql("SELECT * FROM v_list_text")
         alerts = node.sql("SELECT subject FROM system.alerts WHERE kind = 'upgrade_incomplete'")
@@ -147,6 +155,7 @@ def test_a_view_that_cannot_be_rewritten_fails_until_it_is_replaced(tmp_path: Pa
 def test_a_policy_of_0_4_is_bound_to_its_columns(tmp_path: Path) -> None:
     node, _ = record.opened(ROOT / "tests/compat/0.4" / record.ARCHIVE, tmp_path, "stopped")
     with node:
+        await_migration(node, "acme")
         actions = node.cli("audit", "--tenant", "acme", token=root(node)).stdout
         assert actions.count("bind row policies") == 1
 
@@ -159,6 +168,7 @@ def test_an_erasure_recomputes_earlier_days_as_they_were_built(tmp_path: Path) -
         for name in ("p_zero_divisor", "p_zone_offset", "m_zone_offset")
     ]
     with node:
+        await_migration(node, "default")
         kept = [node.sql(query.format("<> 4")) for query in queries]
         erase = "erase", "run", "--tenant", "default", "--subject", "sale.id=4", "--yes"
         node.cli(*erase, token=root(node), timeout=300)
