@@ -55,11 +55,11 @@ class Synced:
         metering = (f"url={METERING_URL}", "stream=marketplace_usage", "--name", "metering")
         self.cli("connect", "files", *metering, *options)
 
-    def add_rates(self) -> None:
+    def add_rates(self, pack: str = "aws-partner") -> None:
         path = self.node.dir / "rates.yaml"
         lines = (f"{code}: [{{from: 2000-01-01, rate: {rate}}}]\n" for code, rate in RATES.items())
         path.write_text("".join(lines))
-        self.cli("pack", "load", "aws-partner", "--pin", "--rates", str(path))
+        self.cli("pack", "load", pack, "--pin", "--rates", str(path))
 
     def build(self, *names: str) -> None:
         """Brings these marts, or else all, up to date without the scheduler's pauses."""
