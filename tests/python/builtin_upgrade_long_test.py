@@ -98,6 +98,8 @@ def test_an_edited_pack_stays(tmp_path: Path) -> None:
         node.cli("pack", "load", str(edited), "--pin", timeout=600)
     node.env = {}
     with node:
+        alerts = "SELECT message FROM system.alerts WHERE subject = 'pack aws-partner'"
+        assert "was edited" in str(wait_until("the pack is reported", lambda: node.sql(alerts)))
         assert "# ours" in node.cli("pack", "show", "aws-partner", as_json=False).stdout
 
 

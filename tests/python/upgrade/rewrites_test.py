@@ -65,7 +65,7 @@ def root(node: Node) -> str:
 def await_migration(node: Node, slug: str) -> None:
     """A busy node starts to serve before it has migrated all tenants."""
     line = f'migrated the data of an earlier release tenant="{slug}"'
-    wait_until("the tenant is migrated", lambda: line in node.log.read_text(), 300)
+    wait_until("the tenant is migrated", lambda: line in node.logged(), 300)
 
 
 def define(shop: Shop) -> str:

@@ -43,11 +43,20 @@ pub(super) fn is_released(pack: &LoadedPack) -> bool {
     pack.has_builtin_name(BUILTIN) && RELEASED.contains(&pack.digest())
 }
 
-/// Records the unedited packs of the releases before 2.0.
+/// Records the unedited packs of the releases before 2.0, and reports the edited ones.
 pub(super) async fn run(admin: &AdminService, tenant: &Tenant) -> Result<(), Error> {
     for pack in admin.engine().packs(tenant.id)?.iter() {
         if is_released(pack) && !is_noted(tenant, pack) {
             note(admin, tenant.id, pack).await?;
+        }
+        if pack.has_builtin_name(BUILTIN) && !pack.is_builtin(BUILTIN) && !is_released(pack) {
+            let name = pack.pack.name();
+            let message = format!(
+                "pack {name} was edited, so it lacks the corrections of this release, and its totals \
+                 can omit amounts without an exchange rate; move your edits to a pack of your own, \
+                 and run `lakewright pack load {name} --pin`"
+            );
+            alert(admin, tenant.id, &format!("pack {name}"), &message).await?;
         }
     }
     Ok(())
