@@ -119,12 +119,15 @@ def test_billings_become_cash(node: Node, sold: list[list[Deal]]) -> None:
 @pytest.mark.usefixtures("sold")
 def test_dollars_tie_out_with_their_currency_effects(node: Node) -> None:
     def usd(amount: str, table: str = "recognition_mart") -> Cents:
-        return cents(node, "currency, month", amount, table)
+        # A currency effect is unknown if any of its amounts lacks a rate.
+        effect = "backlog_fx_usd + deferred_fx_usd"
+        unknown = f"SELECT chain_id FROM recognition_mart WHERE {effect} IS NULL"
+        return cents(node, "currency, month", amount, f"{table} WHERE chain_id NOT IN ({unknown})")
 
     for column in ("booked_usd", "billed_usd", "backlog_usd"):
         assert usd(column) == usd(column, "contract_mart")
     assert changes(usd("backlog_usd")) == usd(
-        "booked_usd - coalesce(from_commitments_usd - backlog_adjustment_usd, 0) + backlog_fx_usd"
+        "booked_usd - from_commitments_usd + backlog_adjustment_usd + backlog_fx_usd"
     )
     assert changes(usd("coalesce(deferred_usd, 0) - coalesce(unbilled_usd, 0)")) == usd(
         "billed_usd - coalesce(recognized_usd, 0) + deferred_fx_usd"
