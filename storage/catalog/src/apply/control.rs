@@ -2,10 +2,10 @@
 
 use lakewright_proto::{ConnectorId, ErrorCode, Feature, RunId, TenantId, TokenId, UserId};
 
+use super::release::release_of;
 use super::tables::ensure_table;
 use crate::command::{Command, Reply, TableSpec};
 use crate::keyspace::*;
-use crate::reads::compatibility::release_of;
 use crate::records::*;
 use crate::state::transaction::{refuse, ApplyError, Tx};
 use crate::state::view::Read;

@@ -3,9 +3,9 @@
 use lakewright_proto::{NodeId, TenantId};
 
 use super::world::*;
+use crate::apply::release::release_of;
 use crate::command::Command;
 use crate::keyspace::{Audit, Tenants};
-use crate::reads::compatibility::release_of;
 use crate::records::*;
 use crate::Read as _;
 
