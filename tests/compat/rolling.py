@@ -26,8 +26,8 @@ from scale.splits import SETTINGS, Export, last_of_each_key, rows_of
 
 CALLS_PER_STEP = 3
 FILE_RECORDS = 20
-# The first statement that an earlier node prevents.
-NEW_FEATURE = "CREATE VIEW numbers AS SELECT 1 AS n"
+# A command that an earlier node prevents.
+NEW_FEATURE = ["retention", "set", "--tenant", "acme", "--undecided", "expire"]
 
 
 class Client(Node):
@@ -128,13 +128,9 @@ class Upgrade:
             self.cluster.ready(3, seconds=120)
 
     def has_new_feature(self, node: Node) -> bool:
-        with psycopg.connect(**node.postgres(), autocommit=True) as connection:
-            try:
-                connection.execute(NEW_FEATURE)
-            except psycopg.Error as error:
-                assert "upgrade" in str(error), error
-                return False
-        return True
+        done = node.cli(*NEW_FEATURE, token=self.cluster.admin(), check=False)
+        assert not done.returncode or "upgrade" in done.stderr, done.stderr
+        return not done.returncode
 
     def replace_all(self) -> None:
         first, second, last = self.cluster.nodes

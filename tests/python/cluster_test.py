@@ -153,11 +153,11 @@ def test_a_rolling_upgrade_under_load(tmp_path):
         feeding.start()
         wait_until("records come", lambda: one.sql("SELECT COUNT(*) FROM partner_central_opportunity") > [(0,)])
 
-        def define():
-            return cluster.any().cli("sql", "CREATE VIEW numbers AS SELECT 1 AS n", check=False)
+        def use_new_feature():
+            return cluster.any().cli("retention", "set", "--tenant", "acme", "--undecided", "expire", token=cluster.admin(), check=False)
         timeouts = election_timeouts(cluster)
         for node in cluster.nodes:
-            refused = define()
+            refused = use_new_feature()
             named = [n.id for n in cluster.nodes if f"node {n.id} (" in refused.stderr]
             assert refused.returncode and named == [n.id for n in cluster.nodes if n.env], refused.stderr
             one.cli("cluster", "drain", str(node.id), token=cluster.admin())
@@ -168,7 +168,7 @@ def test_a_rolling_upgrade_under_load(tmp_path):
             node.env = {}
             node.start()
             cluster.ready(3)
-        wait_until("definitions can change", lambda: define().returncode == 0)
+        assert use_new_feature().returncode == 0
         over.set()
         feeding.join()
         every = "SELECT COUNT(*) FROM partner_central_opportunity"
