@@ -78,6 +78,10 @@ pub(super) fn keep_numeric_types(old: Option<&Table>, schema: Schema) -> Result<
             (DataType::Decimal128(_, had @ 4..), DataType::Decimal128(38, has)) if has > had => {
                 true
             }
+            // A median, which such a release rounded to the places of its values.
+            (DataType::Decimal128(_, had), DataType::Decimal128(38, has)) if *has == had + 1 => {
+                true
+            }
             // The product of two decimals with many places.
             (DataType::Decimal128(38, 30..), DataType::Decimal128(38, 20)) => true,
             (DataType::Decimal128(..), has @ DataType::Decimal128(..)) => widens(has, &had),
