@@ -44,6 +44,7 @@ mod publish;
 pub(super) mod quiet;
 mod quotas;
 mod rebuilds;
+pub(super) mod release;
 mod repack;
 pub(super) mod responses;
 mod restore;
