@@ -206,7 +206,18 @@ impl Guarded {
 impl Visitor for Guarded {
     type Break = ();
 
+    fn pre_visit_query(&mut self, query: &Query) -> ControlFlow<()> {
+        if query.body.as_select().is_some_and(|select| select.selection.is_some()) {
+            self.add(&query.with);
+        }
+        ControlFlow::Continue(())
+    }
+
     fn pre_visit_select(&mut self, select: &Select) -> ControlFlow<()> {
+        // The optimizer moves the expressions of a subquery into the condition that reads them.
+        if select.selection.is_some() {
+            self.add(&select.from);
+        }
         for condition in [&select.selection, &select.having, &select.qualify] {
             self.add(condition);
         }

@@ -128,6 +128,11 @@ fn conditions_and_reals_keep_their_values() {
             r"SELECT t AT TIME ZONE regexp_replace(regexp_replace(z, '^\+', 'UTC-'), '^-', 'UTC+')",
         ),
         ("SELECT 1 WHERE mod(a, b) = 0", "SELECT 1 WHERE mod(a, nullif(b, 0)) = 0"),
+        (
+            "WITH s AS (SELECT a / b AS q) SELECT 1 FROM s, (SELECT c / d AS r) AS t WHERE q > r",
+            "WITH s AS (SELECT a / nullif(b, 0) AS q) \
+                SELECT 1 FROM s, (SELECT c / nullif(d, 0) AS r) AS t WHERE q > r",
+        ),
         ("SELECT won OR a / b > 1", "SELECT won OR a / nullif(b, 0) > 1"),
         ("SELECT sum(a / b) FILTER (WHERE won)", "SELECT sum(a / nullif(b, 0)) FILTER (WHERE won)"),
         (
