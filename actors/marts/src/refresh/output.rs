@@ -64,7 +64,7 @@ impl<'a> Output<'a> {
     pub fn new(job: &'a Job<'a>, query: &SchemaRef) -> Result<Self, Error> {
         let (services, tenant, mart) = (job.services, job.session.tenant(), job.mart);
         let table = job.table()?;
-        let wanted = keep_numeric_types(table.as_ref(), columns(mart, query)?)?;
+        let wanted = keep_numeric_types(mart, table.as_ref(), columns(mart, query)?)?;
         let wanted = with_sql_types(job, table.as_ref(), wanted)?;
         let spec = spec(table.as_ref(), tenant, mart, &wanted)?;
         let schema = decode_schema(&spec.name, &spec.schema_ipc)?;

@@ -63,11 +63,17 @@ pub(crate) fn columns(mart: &Mart, query: &SchemaRef) -> Result<Schema, Error> {
 }
 
 /// Keeps the existing types of numeric columns if the query now returns a compatible type.
-pub(super) fn keep_numeric_types(old: Option<&Table>, schema: Schema) -> Result<Schema, Error> {
+pub(super) fn keep_numeric_types(
+    mart: &Mart,
+    old: Option<&Table>,
+    schema: Schema,
+) -> Result<Schema, Error> {
     let Some(table) = old else {
         return Ok(schema);
     };
     let before = decode_schema(&table.name, &table.schema_ipc)?;
+    let sql = mart.sql.to_ascii_lowercase();
+    let may_have_median = ["median", "percentile", "measure"].iter().any(|name| sql.contains(name));
     let kept = |field: &Arc<Field>| {
         let had =
             before.field_with_name(field.name()).map_or(DataType::Null, |f| f.data_type().clone());
@@ -80,7 +86,7 @@ pub(super) fn keep_numeric_types(old: Option<&Table>, schema: Schema) -> Result<
             }
             // A median, which such a release rounded to the places of its values.
             (DataType::Decimal128(_, had), DataType::Decimal128(38, has)) if *has == had + 1 => {
-                true
+                may_have_median
             }
             // The product of two decimals with many places.
             (DataType::Decimal128(38, 30..), DataType::Decimal128(38, 20)) => true,
