@@ -87,6 +87,7 @@ pub(super) async fn entity_file(
         let (subject, name) = (Arc::clone(&search.subject), target.table.name.clone());
         let own = project(&batch, |column| target.is_own(column))?;
         let all = project(&batch, |column| column != "_source_key")?;
+        let columns = all.schema();
         let matched =
             blocking(move || Ok((subject.rows(&name, &own)?, subject.references(&name, &all)?)));
         let (mut hits, references) = matched.await?;
@@ -103,7 +104,7 @@ pub(super) async fn entity_file(
                 found.rows.insert(position);
             } else if let Some(reference) = references[row] {
                 found.references.insert(position);
-                let column = batch.schema_ref().field(reference.column).name();
+                let column = columns.field(reference.column).name();
                 let is_undecided = reference.role == Role::Unknown
                     && target.is_own(column)
                     && !dead.contains(position)
