@@ -7,7 +7,7 @@ import pytest
 from console_site import Client, Site
 from earlier_packs import extract_packs
 from report_blocks import amount, blocks, dollars, marks, rows, words
-from synced_seller import Business, Synced, World
+from synced_seller import RATES, Business, Synced, World
 
 PACKS = ("aws-partner", "aws-usage", "aws-feeds", "aws-outlook")
 
@@ -18,6 +18,7 @@ def seller(world: World, tmp_path_factory: pytest.TempPathFactory) -> Synced:
     extract_packs("1.0", folder)
     for pack in PACKS:
         seller.cli("pack", "load", str(folder / "packs" / pack), "--pin")
+    seller.add_rates(str(folder / "packs" / PACKS[0]))
     seller.connect(world.aws)
     seller.build()
     assert "recognition_mart" not in [mart["name"] for mart in seller.json("mart", "list")]
@@ -36,7 +37,7 @@ def web(seller: Synced, request: pytest.FixtureRequest) -> Client:
 
 def mrr(business: Business, offset: int) -> Decimal:
     found = business.mrr(business.reporting_day(business.month(offset)))
-    return sum((own for (_, currency), own in found.items() if currency == "USD"), Decimal(0))
+    return sum((own * RATES[currency] for (_, currency), own in found.items()), Decimal(0))
 
 
 def test_home(seller: Synced, web: Client) -> None:
@@ -49,8 +50,9 @@ def test_home(seller: Synced, web: Client) -> None:
     assert bridge["Closing"] == dollars(mrr(business, 0))
     assert amount(shown["Open pipeline"]) == dollars(144_000)
     unpaid = [own for own in business.invoices if own.collected is None]
-    late = [own for own in unpaid if own.due < business.today and own.agreement.currency == "USD"]
-    assert late and amount(shown["Overdue"]) == dollars(sum(own.payable for own in late))
+    late = [own for own in unpaid if own.due < business.today]
+    overdue = sum(own.payable * RATES[own.agreement.currency] for own in late)
+    assert late and amount(shown["Overdue"]) == dollars(overdue)
     last = business.today + timedelta(29)
     for title, query in {
         "Next payouts": f"expected_payouts) FROM metrics.forecast WHERE day <= '{last}'",
@@ -69,7 +71,7 @@ def test_month_end(seller: Synced, web: Client) -> None:
     shown = blocks(page)
     assert amount(shown["MRR"]) == dollars(mrr(business, -1))
     billed = [own for own in business.invoices if start <= own.day < end]
-    in_dollars = sum(own.amount for own in billed if own.agreement.currency == "USD")
+    in_dollars = sum(own.amount * RATES[own.agreement.currency] for own in billed)
     assert amount(shown["Billed revenue"]) == dollars(in_dollars)
     paid = {
         (own.currency, f"{own.amount:,.2f}") for own in business.payouts if start <= own.day < end
