@@ -170,7 +170,6 @@ def test_an_erasure_recomputes_earlier_days_as_they_were_built(tmp_path: Path) -
     with node:
         await_migration(node, "default")
         kept = [node.sql(query.format("<> 4")) for query in queries]
-        erase = "erase", "run", "--tenant", "default", "--subject", "sale.id=4", "--yes"
-        node.cli(*erase, token=root(node), timeout=300)
+        node.cli("erase", "run", "--subject", "sale.id=4", "--yes", timeout=300)
         assert all(kept)
         assert [node.sql(query.format("> 0")) for query in queries] == kept
