@@ -100,7 +100,9 @@ def test_lineage_and_erasure_cover_added_rows(ours: Tenant) -> None:
         assert source in ours.node.cli("explain", "row", "gold.t", key).stdout
     with ours.connect() as earlier:
         earlier.execute("CREATE TEMP TABLE kept AS SELECT id, reverse(email) FROM people")
-        ours.node.cli("erase", "run", "--subject", "ann@x.example", "--yes", timeout=600)
+        ours.node.cli(
+            "erase", "run", "--other-rows=erase", "--subject", "ann@x.example", "--yes", timeout=600
+        )
         with pytest.raises(psycopg.errors.SerializationFailure, match="erased"):
             earlier.execute("INSERT INTO t SELECT * FROM kept")
     ours.sql("INSERT INTO notes VALUES (8, 'ann@x.example'), (9, 'bo@x.example')")
