@@ -47,7 +47,9 @@ def test_an_erasure(table: Table) -> None:
     table.change(f"CREATE TABLE t AS {FILL(0, SMALL)}")
     for n in range(1, 5):
         table.change(f"UPDATE t SET s = 'p{n}@x.example' WHERE id = {n}")
-        table.node.cli("erase", "run", "--yes", "--subject", f"p{n}@x.example")
+        table.node.cli(
+            "erase", "run", "--other-rows=erase", "--yes", "--subject", f"p{n}@x.example"
+        )
         table.change()
 
 
