@@ -196,7 +196,9 @@ def test_an_erasure_reaches_the_kept_forecasts(months: Months) -> None:
         f"FROM feed_account_revisions WHERE tax_name = '{name}'"
     )
     assert all(mentions()) and all(holders(months.node.lake / "gold", value) for value in values)
-    seller.cli("erase", "run", "--subject", name, "--reference", "request-1", "--yes")
+    seller.cli(
+        "erase", "run", "--other-rows=erase", "--subject", name, "--reference", "request-1", "--yes"
+    )
     assert not any(mentions())
     assert set(seller.sql(queries("forecast")[1])) == errors
     assert months.closed_figures() == closed
