@@ -190,7 +190,7 @@ def test_loaded_files_with_and_without_a_key(node: Node) -> None:
         node.cli("load", str(payments), "--key", "id")
     node.cli("table", "publish")
     assert any("/_iceberg/data/" in path for path in club.holders())
-    club.erase()
+    club.erase("--subject", club.email, "--other-rows", "erase")
     assert club.holders() == []
     assert node.sql("SELECT count(who) FROM visits") == [(2,)]
     # Other people now have the erased positions, and the person has one of theirs.
@@ -215,7 +215,7 @@ def test_a_contact_in_the_payload_of_a_built_in_pack(node: Node) -> None:
     query = "SELECT _source_key FROM partner_central_opportunity"
     before = set(node.sql(query))
     wait_until("the index is built", lambda: any("platinum" in path for path in club.holders()))
-    club.erase()
+    club.erase("--subject", club.email, "--other-rows", "erase")
     club.run("members", "--full")
     assert before - set(node.sql(query)) == {(records[5]["Id"],)}
     assert club.holders() == []
@@ -294,7 +294,7 @@ def test_excluded_records_and_dead_letters_that_outlive_bronze(node: Node) -> No
     club.read([member(1), member(7, email=club.email), member(3, fee="x")])
     club.read([member(7, v=2, fee=club.marker)])
     node.cli("hold", "create", "letters", "--table", "system.dead_letters")
-    node.cli("retention", "set", "--bronze", "1d", "--yes")
+    node.cli("retention", "set", "--bronze", "1d", "--undecided", "expire", "--yes")
     advance(node, 3)
     club.read([member(8, city="Rome", email=club.email), member(9, city="Rome")])
     node.cli("retention", "run")
