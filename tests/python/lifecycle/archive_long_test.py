@@ -25,7 +25,15 @@ def test_replay_undo_erasure_and_restore(aging: AgingNode) -> None:
     aging.cli("deadletter", "replay", "--run", first, "--follow", token=shop.token, check=False)
     replay = shop("run", "list")[0]
     assert (replay["replay_of"], replay["status"]) == (first, "succeeded")
-    aging.cli("erase", "run", "--subject", "ann@example.com", "--yes", token=shop.token)
+    aging.cli(
+        "erase",
+        "run",
+        "--other-rows=erase",
+        "--subject",
+        "ann@example.com",
+        "--yes",
+        token=shop.token,
+    )
     assert not aging.stores("ann@example.com")
 
     backup = aging.json("backup", "create")["id"]

@@ -17,7 +17,7 @@ def alerts(node: AgingNode) -> set[str]:
 def test_a_wrong_clock_costs_nothing(aging: AgingNode) -> None:
     aging.go_to(0)
     shop = Shop(aging, "shop", {"metrics.yaml": DERIVED["metrics.yaml"]})
-    shop("retention", "set", "--silver", "30d")
+    shop("retention", "set", "--silver", "30d", "--current-rows", "expire")
     shop.load(sale("a", 1))
     shop.sql("CREATE MATERIALIZED VIEW v AS SELECT sum(amount) AS n FROM sale")
     before = aging.now()

@@ -20,6 +20,7 @@ def test_a_year_incurs_no_fee_and_moves_no_small_object(aging: AgingNode, moto: 
     aging.go_to(0)
     shop = Shop(aging, "shop", {name: DERIVED[name] for name in ["marts.yaml", "daily.sql"]})
     shop("retention", "set", "--bronze", "150d", "--silver", "250d", "--gold", "210d")
+    shop.expire_current_rows()
     pages = s3(moto).get_paginator("list_objects_v2")
     entered: dict[str, tuple[str, int]] = {}
     left: Counter[tuple[str, str]] = Counter()
@@ -114,6 +115,7 @@ def test_restore_from_before_a_period_was_shortened(aging: AgingNode) -> None:
     backup = aging.json("backup", "create")["id"]
     files = {f for (f,) in shop.sql("""SELECT path FROM system.files WHERE "table" = 'sale'""")}
     shop("retention", "set", "--bronze", "30d", "--silver", "100d", "--yes")
+    shop.expire_current_rows()
     shop("retention", "run")
     shop.load(sale("late", 4))
     aging.sweep()
@@ -149,7 +151,7 @@ def test_a_damaged_table_does_not_stop_a_restore(aging: AgingNode) -> None:
 def test_recent_deliveries_stay(aging: AgingNode) -> None:
     aging.go_to(0)
     shop = Shop(aging, "shop")
-    shop("retention", "set", "--bronze", "7d", "--silver", "100d")
+    shop("retention", "set", "--bronze", "7d", "--silver", "100d", "--current-rows", "expire")
     shop.load(sale("resent", 1), sale("idle", 2))
     aging.go_to(70)
     shop.load(sale("resent", 1))
@@ -211,7 +213,7 @@ def test_replayed_rows_and_search_indexes(aging: AgingNode) -> None:
     aging.go_to(0)
     search = "search: [{name: notes, table: sale, text: [note]}]"
     shop = Shop(aging, "shop", {"platinum.yaml": search})
-    shop.expire_current_rows()
+    shop("retention", "set", "--current-rows", "expire", "--undecided", "expire")
     run = shop.load(sale("a", 1, note="apples"), {"amount": 2, "at": "2001-01-01T00:00:00Z"})
     aging.go_to(700)
     shop("deadletter", "replay", "--run", run)
@@ -243,7 +245,7 @@ def test_replayed_rows_and_search_indexes(aging: AgingNode) -> None:
 def test_the_job_announces_current_rows_before_it_expires_them(aging: AgingNode) -> None:
     aging.go_to(0)
     shop = Shop(aging, "shop")
-    shop("retention", "set", "--silver", "10d")
+    shop("retention", "set", "--silver", "10d", "--current-rows", "expire")
     shop.load(sale("idle", 1), sale("resent", 2))
     aging.go_to(11)
     aging.accept_clock()

@@ -32,7 +32,7 @@ def test_an_erased_person_stays_erased(node: Server) -> None:
     load(node, "t", {1: "ann@example.com", 2: "bob@example.com"})
     live_files(node, "t")[0].unlink()
     node.cli("table", "verify", "t", "--repair")
-    node.cli("erase", "run", "--subject", "ann@example.com", "--yes")
+    node.cli("erase", "run", "--other-rows=erase", "--subject", "ann@example.com", "--yes")
     live_files(node, "t")[0].unlink()
     node.crash("rebuild.swap.before", "sql", "SELECT * FROM t")
     await_repairs(node)
@@ -156,7 +156,7 @@ def test_a_lost_log_neither_blocks_a_load_nor_ends_an_erasure(
     with Server(tmp_path, "catalog.keep_records=2", "publish.enabled=false") as node:
         load(node, "t", {2: "bob@example.com"})
         load(node, "t", {1: "ann@example.com", 2: "bob@example.com"}, *first)
-        node.cli("erase", "run", "--subject", "ann@example.com", "--yes")
+        node.cli("erase", "run", "--other-rows=erase", "--subject", "ann@example.com", "--yes")
         for n in range(6):
             load(node, "t", {3: f"c{n}@example.com"})
         wait_until("the archive", lambda: len(node.objects("_lakewright/archive")) >= 6)
