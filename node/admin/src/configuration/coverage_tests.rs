@@ -53,7 +53,7 @@ const NOT_CONFIGURATION: &[(&str, &str)] = &[
         "they are the progress of work",
         "shards source_shards open_runs stream_reads shards_read run_profiles stream_states queue \
          rebuild_stages checked_months open_operations suspect_inputs conditions lineage_queues lineage_events \
-         publications audit_tallies access_tallies configuration_locks",
+         publications audit_tallies access_tallies configuration_locks loading_tables load_spans",
     ),
     (
         "they are history",
