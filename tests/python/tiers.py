@@ -51,6 +51,10 @@ LONG = [
     "backup::a_cluster_goes_on_from_the_one_node",
     "backup::an_older_backup",
     "console/month_end",
+    # Each opening of this lake builds many marts. A restore also runs every migration.
+    "upgrade/meanings::*[stopped",
+    "upgrade/meanings::*[killed",
+    *(f"upgrade/meanings::*[restored-{tenant}]" for tenant in ("postgres", "first")),
     *(f"distribution/demo_command::{test}" for test in ("a_", "revenue", "the_")),
     "file_formats/file_ledger::a_kill_during_a_rewrite",
     "inference/followed_files::a_snapshot_of_a_tap",
