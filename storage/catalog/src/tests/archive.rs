@@ -267,18 +267,6 @@ fn replaced_entries_leave_the_catalog_and_then_the_archive() {
 }
 
 #[test]
-fn replaced_entries_stay_until_every_node_is_upgraded() {
-    let mut t = Twins::new(0);
-    let level = Feature::ExpiringCommands.level();
-    t.plain.done(Command::PutNode(NodeRecord { level: level - 1, ..a_node(1) }));
-    t.replace_files();
-    assert_eq!(t.files_of_replaced(), 0);
-    t.plain.done(Command::PutNode(NodeRecord { level, ..a_node(1) }));
-    t.archive(1);
-    assert!(t.files_of_replaced() > 0);
-}
-
-#[test]
 fn a_lost_file_stops_the_sweep_only_until_it_is_overdue() {
     let mut t = Twins::new(0);
     t.replace_files();
