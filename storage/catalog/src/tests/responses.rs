@@ -88,7 +88,7 @@ async fn responses_do_not_accumulate_once_every_node_is_upgraded() {
         let view = store.view();
         (view.all::<Answers>().unwrap().len(), view.all::<RecentAnswers>().unwrap().len() as u64)
     };
-    let level = Feature::ExpiringCommands.level();
+    let level = crate::levels::PREVIOUS_LEVEL;
     for command in [Command::Tick, Command::Tick, node(1, level - 1), node(2, level), Command::Tick]
     {
         propose(command).await;
