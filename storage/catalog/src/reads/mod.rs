@@ -1,7 +1,6 @@
 //! Shared catalog reads: bucket states, table snapshots, queues and record addresses.
 
 pub(crate) mod audit;
-pub(crate) mod compatibility;
 pub(crate) mod deletable;
 pub(crate) mod erasable;
 pub mod known_at;
