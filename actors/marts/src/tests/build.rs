@@ -190,8 +190,10 @@ async fn days_built_with_different_types_are_read_together() {
     let session = lake.engine().session(tenant, None).unwrap();
     let summary =
         "arrow_typeof(at) || ' ' || at::text || ' ' || arrow_typeof(money) || ' ' || money::text";
-    let rows =
-        session.collect(&format!("SELECT {summary} AS summary FROM gold.ranks")).await.unwrap();
+    let rows = session
+        .collect(&format!("SELECT {summary} AS summary FROM gold.ranks__days"))
+        .await
+        .unwrap();
     let summary: Vec<&str> =
         rows.iter().flat_map(|b| b.column(0).as_string::<i32>().iter().flatten()).collect();
     assert_eq!(summary, ["Timestamp(µs) 2026-05-05 01:02:03 Float64 2.5"; 2]);
@@ -282,7 +284,7 @@ async fn daily_verification_reports_and_replaces_wrong_rows() {
     let alerts = services.catalog.view().all::<Alerts>().unwrap();
     let [(_, alert)] = alerts.as_slice() else { unreachable!("{alerts:?}") };
     assert!(alert.kind == "mart_differs" && alert.message.contains("such as k = 2;"), "{alert:?}");
-    assert_eq!(lake.numbers(&stream, None, "SELECT sum(n) FROM gold.ranks").await, [60]);
+    assert_eq!(lake.numbers(&stream, None, "SELECT sum(n) FROM gold.ranks__days").await, [60]);
 }
 
 #[tokio::test]
