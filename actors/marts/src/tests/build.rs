@@ -242,7 +242,7 @@ async fn decimal_columns_keep_their_type_and_reject_lossy_values() {
 async fn stored_quotients_keep_their_types() {
     let lake = Lake::new().await;
     let tenant = lake.stream("acme").await.tenant;
-    for decade in ["2020", "extract(year FROM date '2026-05-05') / 10 * 10"] {
+    for decade in ["2020", "CAST(extract(year FROM date '2026-05-05') AS BIGINT) / 10 * 10"] {
         let sql = format!("SELECT 1 AS k, {decade} AS decade, sum(1) / 2 AS share");
         build(&lake.services, &lake.engine(), tenant, &mart(&sql), now_us()).await.unwrap();
     }
