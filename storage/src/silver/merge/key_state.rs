@@ -122,6 +122,9 @@ impl KeyState {
             new.entry.commit > old.commit
                 && new.entry.version >= old.version
                 && new.is_earlier != Some(true)
+        } else if old.is_absent() && new.entry.commit < old.commit {
+            // A rebuild reads an earlier record that has outlasted the listing in Bronze.
+            false
         } else if new.by_position {
             !is_older
         } else {
@@ -325,6 +328,17 @@ mod tests {
     fn replay_does_not_restore_a_row_that_a_later_listing_lacks() {
         assert_eq!(content_after(&[(0, Upsert, 1), (2, Absent, 0), (1, Upsert, 2)]), None);
         assert_eq!(content_after(&[(0, Upsert, 1), (1, Absent, 0), (2, Upsert, 1)]), Some(1));
+    }
+
+    #[test]
+    fn a_carried_absence_outranks_the_earlier_records_of_another_shard() {
+        let address = RecordAddress { shard: ShardId(2), offset: 0 };
+        let absence = Entry { version: i64::MIN, address, state: State::Tombstone, ..entry(5, 0) };
+        for by_content in [false, true] {
+            let mut slot = KeyState::of(Some(absence));
+            assert_eq!(take(&mut slot, 3, 7, by_content).stale, 1);
+            assert_eq!(take(&mut slot, 6, 7, by_content).inserted, 1);
+        }
     }
 
     #[test]
