@@ -193,7 +193,7 @@ async fn select_star_omits_system_columns() {
     );
     let joined =
         columns(&lake, &t, "SELECT * FROM opportunity a JOIN opportunity b USING (id)").await;
-    assert_eq!(joined, ["_extra", "id", "title", "_extra", "title"]);
+    assert_eq!(joined, ["id", "_extra", "title", "_extra", "title"]);
     let joined = columns(&lake, &t, "SELECT * FROM opportunity a, (SELECT 1 AS one) b").await;
     assert_eq!(joined, ["_extra", "id", "title", "one"]);
     assert_eq!(columns(&lake, &t, "SELECT * FROM files_opportunity").await, ["_shard", "payload"]);

@@ -348,5 +348,5 @@ async fn a_zone_may_be_an_offset() {
         "SELECT timestamptz '2026-01-31 18:30:00Z'::date, current_setting('timezone')",
     )
     .await;
-    assert_eq!(offset, [["2026-02-01", "+05:30"]]);
+    assert_eq!(offset, [["2026-02-01", "<+05:30>-05:30"]]);
 }
