@@ -1,6 +1,6 @@
 //! One evaluation of a tenant's policy, with its legal holds and files.
 
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
 use futures::TryStreamExt as _;
@@ -10,7 +10,7 @@ use lakewright_catalog::appended::read::added_files;
 use lakewright_catalog::command::{Command, Expire, Expired, LifecycleCommand};
 use lakewright_catalog::keyspace::Files;
 use lakewright_catalog::records::{FileEntry, HoldScope, LifecyclePolicy, Table, TermScope};
-use lakewright_proto::{Error, ErrorCode, FileId, Layer, TenantId};
+use lakewright_proto::{Error, ErrorCode, FileId, Layer, ShardId, TenantId};
 use lakewright_storage::clock::cluster_us;
 use lakewright_storage::crash;
 use lakewright_storage::error::Result;
@@ -19,12 +19,19 @@ use lakewright_storage::table::stored_schema::decode_schema;
 use lakewright_storage::table::DataFile;
 use roaring::RoaringTreemap;
 
-use crate::retention::Undecided;
-
 /// The system table that records each delivery of a key.
 pub(crate) const QUALITY_RESULTS: &str = "data_quality_results";
 /// The catalog checks each cutoff against the leader's clock, which may be slightly behind.
 const CLOCK_MARGIN_US: i64 = 1_000_000;
+
+/// The records that await a user's decision, and must not expire.
+#[derive(Default)]
+pub(crate) struct Undecided {
+    /// The first such offset of each shard, and what it belongs to.
+    pub first: HashMap<ShardId, (u64, &'static str)>,
+    /// When the oldest open dead letter was rejected.
+    pub oldest_letter: Option<i64>,
+}
 
 /// A tenant's data under a policy at an instant.
 pub struct Pass {

@@ -16,7 +16,6 @@ use lakewright_proto::{boxed, ErrorCode, FileId, Layer};
 use lakewright_storage::error::Result;
 
 pub use self::due::Due;
-pub(crate) use self::undecided::Undecided;
 pub use self::undecided::{DeadLetters, OpenLetters};
 use crate::pass::Pass;
 

@@ -11,7 +11,7 @@ use lakewright_catalog::{Read as _, View};
 use lakewright_proto::{boxed, Error, Layer, ShardId, TenantId};
 use lakewright_storage::error::Result;
 
-use crate::pass::Pass;
+use crate::pass::{Pass, Undecided};
 
 const HELD: &str = "a held file";
 const REJECTED: &str = "open dead letters";
@@ -30,14 +30,6 @@ pub struct OpenLetters {
 pub trait DeadLetters: Send + Sync {
     /// Reads all dead letters of a tenant.
     fn open_letters(&self, tenant: TenantId) -> BoxFuture<'_, Result<OpenLetters, Error>>;
-}
-
-/// The records that must not expire.
-#[derive(Default)]
-pub(crate) struct Undecided {
-    /// The first such offset of each shard, and what it belongs to.
-    first: HashMap<ShardId, (u64, &'static str)>,
-    oldest_letter: Option<i64>,
 }
 
 impl Undecided {
