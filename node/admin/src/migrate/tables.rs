@@ -13,8 +13,15 @@ use xxhash_rust::xxh3::xxh3_128;
 
 use crate::service::AdminService;
 
-/// Converts a tenant's tables. An undeleted table can need this again.
-pub(crate) async fn run(admin: &AdminService, tenant: &Tenant) -> Result<(), Error> {
+impl AdminService {
+    /// Migrates a table that was deleted before the upgrade and has just been undeleted.
+    pub(crate) async fn migrate_undeleted(&self, tenant: &Tenant) -> Result<(), Error> {
+        run(self, tenant).await
+    }
+}
+
+/// Converts a tenant's tables.
+pub(super) async fn run(admin: &AdminService, tenant: &Tenant) -> Result<(), Error> {
     let old = admin.views(tenant.id)?;
     let mut new = Views::clone(&old);
     for (key, view) in new.all.iter_mut().filter(|(_, view)| view.has_serials()) {
