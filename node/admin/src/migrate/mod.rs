@@ -114,6 +114,13 @@ async fn alert(
     Ok(())
 }
 
+impl AdminService {
+    /// Converts the SQL tables that were deleted before the migration, and have been undeleted.
+    pub(crate) async fn convert_undeleted_tables(&self, tenant: &Tenant) -> Result<(), Error> {
+        tables::run(self, tenant).boxed().await
+    }
+}
+
 /// Migrates tenants on their home nodes, and then makes their built-in packs follow the release.
 pub struct MigrationJob(pub AdminService);
 
