@@ -90,6 +90,9 @@ impl Value {
     }
 }
 
+/// The rows of `VALUES`, as written or completed.
+type ValueRows<'a> = Cow<'a, [Vec<Value>]>;
+
 /// Returns whether a value or a default may read a sequence that another one advances.
 fn is_ordered(table: &SavedView, rows: &[Vec<Value>]) -> bool {
     table.defaults_read_sequences() || rows.iter().flatten().any(|own| may_read_sequences(&own.sql))
@@ -101,7 +104,7 @@ pub(super) fn arranged<'a>(
     table: &SavedView,
     columns: Vec<String>,
     rows: &'a [Vec<Value>],
-) -> Result<(Vec<String>, Cow<'a, [Vec<Value>]>), Error> {
+) -> Result<(Vec<String>, ValueRows<'a>), Error> {
     if rows.iter().any(|row| row.len() != columns.len()) {
         return Err(invalid("VALUES lists must all be the same length"));
     } else if !is_ordered(table, rows) {
