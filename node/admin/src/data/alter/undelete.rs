@@ -127,7 +127,7 @@ impl AdminService {
         lock.finish().await?;
         if deleted.sql.is_some() {
             // The table can have been deleted before the upgrade.
-            Box::pin(crate::migrate::tables::run(self, &caller.tenant)).await?;
+            Box::pin(self.migrate_undeleted(&caller.tenant)).await?;
         }
         Ok(notes)
     }
