@@ -20,7 +20,7 @@ mod policies;
 mod replacement;
 mod samples;
 mod syntax;
-pub(crate) mod tables;
+mod tables;
 #[cfg(test)]
 mod tests;
 mod text;
@@ -112,13 +112,6 @@ async fn alert(
     }
     admin.services().catalog.propose("node", Command::RaiseAlert(alert)).await?;
     Ok(())
-}
-
-impl AdminService {
-    /// Converts the SQL tables that were deleted before the migration, and have been undeleted.
-    pub(crate) async fn convert_undeleted_tables(&self, tenant: &Tenant) -> Result<(), Error> {
-        tables::run(self, tenant).boxed().await
-    }
 }
 
 /// Migrates tenants on their home nodes, and then makes their built-in packs follow the release.
