@@ -414,10 +414,10 @@ impl Rewrite<'_> {
                 wrap(value, "CAST($1 AS NUMERIC)");
                 wrap(expr, "CAST($1 AS DOUBLE PRECISION)");
             }
-            ("array_to_string", [list, ..]) => {
-                if self.types.is(list, |of| element(of) == Some(&Held::Boolean)) {
-                    wrap(list, "CAST($1 AS TEXT[])");
-                }
+            ("array_to_string", [list, ..])
+                if self.types.is(list, |of| element(of) == Some(&Held::Boolean)) =>
+            {
+                wrap(list, "CAST($1 AS TEXT[])");
             }
             ("concat" | "concat_ws", values) => {
                 for value in values {
