@@ -101,15 +101,16 @@ def test_released_pipeline_mart_keeps_its_columns_and_days(tmp_path: Path) -> No
     node.token = made["tokens"]["acme"]
     node.start()
     try:
-        queries = [
-            "DESCRIBE pipeline_mart",
-            "SELECT * FROM pipeline_mart__days WHERE as_of_date < current_date ORDER BY 1, 2, 3, 4",
-        ]
-        before = [node.sql(query) for query in queries]
-        assert all(before)
+        # The pack follows the release, which may add columns at any moment.
+        columns = "as_of_date, lifecycle_stage, opportunities, entered, pipeline_value_usd"
+        past = f"SELECT {columns} FROM pipeline_mart__days WHERE as_of_date < current_date"
+        before = sorted(node.sql(past), key=str)
+        described = set(node.sql("DESCRIBE pipeline_mart"))
+        assert before
         node.cli("pack", "load", "aws-partner", "--pin")
         node.cli("mart", "rebuild", "pipeline_mart")
-        assert [node.sql(query) for query in queries] == before
+        assert sorted(node.sql(past), key=str) == before
+        assert set(node.sql("DESCRIBE pipeline_mart")) >= described
         today = "SELECT sum(opportunities) FROM pipeline_mart"
         live = "SELECT count(*) FROM partner_central_opportunity WHERE catalog <> 'Sandbox'"
         assert node.sql(today) == node.sql(live)
