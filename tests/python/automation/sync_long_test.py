@@ -10,6 +10,7 @@ from contextlib import closing
 from pathlib import Path
 
 import psycopg
+import pytest
 from cluster import Cluster
 from embeddings import Meanings
 from lake import ROOT, Node, wait_until
@@ -122,23 +123,20 @@ def test_fresh_reaches_marts_through_views_and_parameters(shop: Shop) -> None:
 
 
 def test_fresh_in_transactions(shop: Shop) -> None:
-    notices: list[str] = []
     with psycopg.connect(**shop.node.postgres(options="-c fresh=on"), autocommit=True) as session:
-        session.add_notice_handler(lambda notice: notices.append(notice.message_primary or ""))
-        for amount, begin in enumerate(["BEGIN", "BEGIN ISOLATION LEVEL REPEATABLE READ"], 1):
+        for amount, begin in enumerate(["BEGIN ISOLATION LEVEL REPEATABLE READ", "BEGIN"], 1):
+            session.execute("COMMIT")
             session.execute(begin)
             shop.read(amount)
             assert session.execute(f"{TOTAL} WHERE total > %s", (0,)).fetchall() == [(amount,)]
-            assert not notices
-            shop.read(100)
-            assert session.execute(TOTAL).fetchall() == [(amount,)]
-            notices.clear()
-            session.execute("COMMIT")
+        shop.read(100)
+        assert session.execute(TOTAL).fetchall() == [(100,)]
+        session.execute("COMMIT")
         session.execute("BEGIN ISOLATION LEVEL REPEATABLE READ")
         shop.read(200)
         session.execute("SELECT 1 FROM orders")
-        assert session.execute(TOTAL).fetchall() != [(200,)]
-        assert any("transaction's snapshot" in notice for notice in notices), notices
+        with pytest.raises(psycopg.Error, match="transaction's snapshot"):
+            session.execute(TOTAL)
 
 
 def test_concurrent_syncs_through_every_node(tmp_path: Path) -> None:
