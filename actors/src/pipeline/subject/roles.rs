@@ -1,4 +1,4 @@
-//! Tells from the name of a column or field whether its value says whom a record is about, like
+//! Determines from the name of a column or field whether its value says whom a record is about, like
 //! `email`, or refers to someone else, like `owner_email`.
 
 /// What a record is to the person whose identifier it has, from weakest to strongest.

@@ -1,4 +1,4 @@
-//! Tells retention which dead letters are open.
+//! Finds the open dead letters, which retention keeps.
 
 use std::collections::HashMap;
 
