@@ -183,7 +183,7 @@ impl Inbox {
     }
 
     /// Returns the digest of a request that is still waiting. That of a damaged one matches no
-    /// body, so that no retry is told that it is stored.
+    /// body, so that no retry is acknowledged as stored.
     async fn waiting_digest(&self, name: &str) -> Result<Option<Bytes>, StorageError> {
         match find(&self.waiting, name).await {
             Err(StorageError::Corrupt { .. }) => Ok(Some(Bytes::from_static(b"damaged"))),

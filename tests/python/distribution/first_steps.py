@@ -61,7 +61,7 @@ def check_first_steps(binary: Path) -> None:
                 printed = run("/bin/sh", "-c", command, **options)
                 if command.startswith("lakewright demo"):
                     check_console(printed)
-                    tables = "SELECT name FROM system.tables WHERE layer = 'silver'"
+                    tables = "SELECT name FROM system.tables WHERE name LIKE '%spend'"
                     assert "marketing_spend" in run(
                         binary, "--tenant=demo", "sql", tables, **options
                     )

@@ -14,7 +14,7 @@ use crate::client::{explain, tenant_token, Admin};
 use crate::{local, Context};
 
 const DEFAULT_SLUG: &str = "demo";
-/// The display name, which tells a tenant of the demo from a real one with the same slug.
+/// The display name, which distinguishes a tenant of the demo from a real one with the same slug.
 const NAME: &str = "Lakewright sample data";
 const USER: &str = "owner@demo.example";
 
