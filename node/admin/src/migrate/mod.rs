@@ -98,7 +98,8 @@ fn require_unmigrated(admin: &AdminService, tenant: TenantId) -> Result<(), Erro
     }
 }
 
-/// Tells a tenant what to change, unless it has been told. `subject` names the object, as in `view deals`.
+/// Raises an alert with the required change, unless the same one is open.
+/// `subject` names the object, as in `view deals`.
 async fn alert(
     admin: &AdminService,
     tenant: TenantId,
