@@ -22,7 +22,9 @@ def test_bridge_follows_late_and_repeated_records(node: Node) -> None:
     arrivals += rng.sample(arrivals, 100)
     arrivals.sort(key=lambda v: v.updated + timedelta(rng.choice([0, 0, 0, rng.randrange(200)])))
     done, known = 0, {}
-    mrr = "SELECT month, MEASURE(mrr) FROM metrics.revenue {} GROUP BY 1 ORDER BY 1"
+    # The total of all customers is null, because some lack a rate.
+    mrr = "SELECT month, customer_id, MEASURE(mrr) FROM metrics.revenue {} "
+    mrr += "GROUP BY 1, 2 ORDER BY 1, 2"
     # The small batches are refreshed by key.
     for end in (1000, len(arrivals) - 40, len(arrivals) - 20, len(arrivals)):
         seller.sign(arrivals[done:end])

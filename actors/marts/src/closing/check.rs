@@ -94,7 +94,8 @@ impl Check<'_> {
             let period = match rows > EXPLAIN_FIRST_ROWS {
                 true => None,
                 false => {
-                    let (since, until) = (closing.known_at, session.present()?);
+                    let since = closing.known_at;
+                    let until = session.present()?;
                     Some(Period::open(self.services, &session, since, until).await?)
                 }
             };
