@@ -46,6 +46,10 @@ def is_checked_since(console: Client, instant: datetime) -> bool:
 def test_a_closed_month_is_not_restated_by_the_update(node: Node, tmp_path: Path) -> None:
     extract_packs("1.0", tmp_path)
     seller = Seller(node, tmp_path / "packs" / PACKS[0])
+    # A month can be closed only if all of its amounts have a rate.
+    rates = tmp_path / "rates.yaml"
+    rates.write_text("EUR: [{from: 2000-01-01, rate: 1.1}]\nGBP: [{from: 2000-01-01, rate: 1.25}]")
+    seller.cli("pack", "load", str(tmp_path / "packs" / PACKS[0]), "--pin", "--rates", str(rates))
     for pack in PACKS[1:]:
         seller.cli("pack", "load", str(tmp_path / "packs" / pack), "--pin")
     seller.ingest(History(1, 12, TODAY).feeds)
