@@ -163,7 +163,7 @@ fn update(tx: &mut Tx<'_>, table: Table, loading: &LoadingTable) -> Done {
 }
 
 /// Removes the change rows of a failed load and of its rollback, which cancel each other. They
-/// remain if some of them cannot be told from other rows.
+/// remain if some of them cannot be distinguished from other rows.
 fn discard_changes(tx: &mut Tx<'_>, changes: &mut Table, from: u64) -> Done {
     let mut files = tx.scan::<Files>(&changes.id)?;
     files.retain(|(_, entry)| entry.versions().1 >= from);

@@ -90,7 +90,8 @@ async fn a_merge_of_a_damaged_run_fails_and_writes_nothing() {
     let mut bytes = lake.store.get(&run.path).await.unwrap().to_vec();
     bytes[20] ^= 1;
     lake.store.put(&run.path, bytes.into()).await.unwrap();
-    let (target, mut delta) = (lake.target(), SilverDelta::default());
+    let target = lake.target();
+    let mut delta = SilverDelta::default();
     assert!(add_run(&target, &[run], vec![entry(3, 1)], Ordinals::ANY, &mut delta).await.is_err());
     assert_eq!(lake.store.list("").count().await, 1);
 }
