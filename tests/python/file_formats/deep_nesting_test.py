@@ -227,7 +227,7 @@ def test_pushed_records(node: Node, tmp_path: Path) -> None:
 
 
 DOCUMENT = "repeat('[', 2000) || repeat(']', 2000)"
-REASON = "nested|operators|Cannot cast|regex parse error"
+REASON = "nested|operators|Cannot cast|multidimensional array|regex parse error"
 STATEMENTS = {
     "parentheses": "SELECT " + "(" * LONG + "1" + ")" * LONG,
     "subqueries": "SELECT * FROM (" * LONG + "SELECT 1" + ") t" * LONG,
