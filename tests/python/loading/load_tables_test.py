@@ -128,8 +128,9 @@ def test_a_table_of_another_pack_accepts_files_that_fit_it(loader: Loader) -> No
     loader.node.cli("pack", "load", "crm", "--pin")
     file, name = "marketing_spend.csv", ("--name", "marketing_spend")
     lines = "day,channel,campaign,{} / 2026-05-01,web,a,{} / 2026-05-02,web,a,2"
-    assert " ".join(name) in loader.refusal(file, lines.format("amount", 1))
     loader.load(file, lines.format("amount", 1), *name)
+    # Until it has records, the built-in table would give way to a new one.
+    assert " ".join(name) in loader.refusal(file, lines.format("amount", 3))
     loader.load(file, lines.format("amount", 3), *name)
     assert "new columns: fee" in loader.refusal(file, lines.format("fee", 4), *name)
     assert "pack crm" in loader.refusal(file, lines.format("amount", 5), *name, "--append")
