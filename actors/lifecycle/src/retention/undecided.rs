@@ -60,14 +60,27 @@ impl Pass {
         let view = self.services.catalog.view();
         let held = held_streams(&view, self.tenant)?;
         let mut first = HashMap::new();
+        let mut streams = Vec::new();
         for (_, id) in view.scan::<SourceShards>(&self.tenant)? {
             let Some(shard) = view.get::<Shards>(&id)? else { continue };
+            streams.push((id, shard.stream.clone()));
             let causes = [
                 held.contains(&shard.stream).then_some((0, HELD)),
                 letters.first.get(&id).map(|offset| (*offset, REJECTED)),
                 first_unmapped(&view, &shard, &mapped)?.map(|offset| (offset, UNMAPPED)),
             ];
             first.extend(causes.into_iter().flatten().min().map(|cause| (id, cause)));
+        }
+        drop(view);
+        // If only some shards of a table expired, a rebuild would revive rows that they replaced.
+        if letters.oldest.is_some_and(|oldest| oldest < before) {
+            for table in self.tables()?.iter().filter(|table| table.layer == Layer::Silver) {
+                let feeding = streams.iter().filter(|(_, stream)| table.streams.contains(stream));
+                let shards: Vec<ShardId> = feeding.map(|(id, _)| *id).collect();
+                if shards.len() > 1 && shards.iter().any(|id| letters.first.contains_key(id)) {
+                    first.extend(shards.into_iter().map(|id| (id, (0, REJECTED))));
+                }
+            }
         }
         self.undecided = Undecided { first, oldest_letter: letters.oldest };
         Ok(())
