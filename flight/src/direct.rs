@@ -4,6 +4,7 @@ mod activity;
 mod control;
 mod describe;
 mod flight;
+pub(crate) mod request;
 mod write;
 
 use std::sync::Arc;

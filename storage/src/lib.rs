@@ -3,6 +3,7 @@
 //! - [`object`]: the object store (a local directory or S3). [`paths`] defines its keys.
 //! - [`parquet`]: immutable data files and their footers.
 //! - [`integrity`]: checksums. [`damage`] checks a stored object.
+//! - [`records`]: records that Bronze stores as columns.
 //! - [`table`]: table schemas and file metadata.
 //! - [`keyindex`], [`deletion_vector`], [`silver`]: upserts and deletes by key.
 //! - [`pack`]: declarative entities and rules.
@@ -26,6 +27,7 @@ pub mod object;
 pub mod pack;
 pub mod parquet;
 pub mod paths;
+pub mod records;
 pub mod retry;
 pub mod shares;
 pub mod silver;

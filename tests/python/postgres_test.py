@@ -154,7 +154,8 @@ def test_a_copy_goes_on_behind_its_last_commit_while_rows_change(shop):
     shop.run("DELETE FROM item WHERE id = '10'")
     node.start()
     wait_until("the table is there", shop.is_equal, 90)
-    assert shop.records() == 8_003
+    # Each updated row may have moved to a block that the copy had not read.
+    assert 8_003 <= shop.records() <= 8_005
 
 
 def test_types_are_inferred_and_looking_makes_no_slot(shop):

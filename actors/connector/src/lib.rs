@@ -13,7 +13,6 @@ pub mod gap;
 pub mod host;
 pub mod http;
 pub mod inbox;
-pub mod json_values;
 pub mod kind;
 pub mod names;
 pub mod postgres;
@@ -28,12 +27,11 @@ use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use arrow_array::{
-    Array as _, BinaryViewArray, Int64Array, RecordBatch, StringArray, TimestampMicrosecondArray,
-};
+use arrow_array::{Int64Array, StringArray, TimestampMicrosecondArray};
 use async_trait::async_trait;
 use lakewright_catalog::records::RunScope;
 use lakewright_proto::{Error, RecordOperation, SourcePosition, TenantId};
+use lakewright_storage::records::Payloads;
 use serde::{Deserialize, Serialize};
 
 use self::access::SourceReach;
@@ -133,11 +131,8 @@ pub struct RawBatch {
     pub csv_header: Option<Vec<String>>,
     /// The column types that the records' file declares, if any.
     pub columns: Vec<DeclaredColumn>,
-    /// The bytes as received. Views into the fetched buffers: nothing is copied per record.
-    pub payload: BinaryViewArray,
-    /// Every member of flat JSON payloads as a string column, in order, so that they need no
-    /// parsing. Strings are unescaped, and other scalars have the same text as in the payload.
-    pub cells: Option<RecordBatch>,
+    /// The records as received: views into the fetched buffers, or the columns of flat rows.
+    pub payload: Payloads,
     /// Where each record came from (`file.ndjson:1234`), dense or absent.
     pub location: Option<StringArray>,
     /// Keys, if supplied separately from the payloads.
@@ -164,13 +159,16 @@ pub struct RawBatch {
 
 impl RawBatch {
     /// Creates a batch without per-record metadata.
-    pub fn new(format: PayloadFormat, payload: BinaryViewArray, position: SourcePosition) -> Self {
+    pub fn new(
+        format: PayloadFormat,
+        payload: impl Into<Payloads>,
+        position: SourcePosition,
+    ) -> Self {
         Self {
             format,
             csv_header: None,
             columns: Vec::new(),
-            payload,
-            cells: None,
+            payload: payload.into(),
             location: None,
             key: None,
             version: None,
@@ -190,11 +188,9 @@ impl RawBatch {
         (self.payload.len() + self.oversize.len()) as u64
     }
 
-    /// Returns the size of the payloads and cells in bytes.
+    /// Returns the memory that the records hold, in bytes.
     pub fn bytes(&self) -> usize {
-        self.payload.get_buffer_memory_size()
-            + self.cells.as_ref().map_or(0, RecordBatch::get_array_memory_size)
-            + self.oversize.iter().map(|o| o.head.len()).sum::<usize>()
+        self.payload.memory() + self.oversize.iter().map(|o| o.head.len()).sum::<usize>()
     }
 }
 

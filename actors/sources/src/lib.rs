@@ -14,5 +14,4 @@ pub mod sitemap;
 pub mod sqs;
 pub mod taps;
 
-pub use common::cells::CellsBuilder;
 pub use common::document;

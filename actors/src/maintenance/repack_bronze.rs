@@ -1,12 +1,13 @@
 //! Combines small Bronze files, preserving each record's bytes and address. The old files are
 //! retained for readers of earlier versions.
 
+use std::cmp::Reverse;
 use std::sync::Arc;
 
 use arrow_array::RecordBatch;
 use arrow_array::cast::AsArray;
 use arrow_array::types::Int64Type;
-use arrow_schema::FieldRef;
+use arrow_schema::{FieldRef, Schema, SchemaRef};
 use futures::TryStreamExt as _;
 use lakewright_catalog::command::{Command, ReplaceBronze};
 use lakewright_catalog::keyspace::Shards;
@@ -18,6 +19,7 @@ use lakewright_storage::parquet::{
     FileReader, FileWriter, Footer, GroupColumn, Owner, Profile, Span,
 };
 use lakewright_storage::paths::Key;
+use lakewright_storage::records::{MIN_COLUMN_RECORDS, is_member};
 use lakewright_storage::table::{DataFile, schemas};
 
 use crate::error::WorkError;
@@ -30,6 +32,8 @@ const ROUND: usize = 16;
 const LARGE_GROUP: u64 = 1 << 20;
 /// The least size that a row counts as. Narrow rows compress to less, but are slow to re-encode.
 const ROW_WEIGHT: u64 = 32;
+/// The largest inputs that are searched for member columns.
+const LAYOUT_CANDIDATES: usize = 3;
 /// The ingestion time column.
 const TIME: &str = "_ingested_at";
 
@@ -95,7 +99,8 @@ async fn write(
         return Err(WorkError::Broken(format!("{first} is not a Bronze file")));
     };
     let key = Key::Bronze { tenant, source, day, file };
-    let mut writer = FileWriter::start(&services.store, key, &schemas::bronze(), &Profile::Bronze)?;
+    let layout = layout_of(services, plan).await?;
+    let mut writer = FileWriter::start(&services.store, key, &layout, &Profile::Bronze)?;
     let mut footers: Vec<Footer> = Vec::with_capacity(plan.inputs.len());
     let (mut next, mut deliveries) = (plan.first, Vec::new());
     for entry in &plan.inputs {
@@ -107,11 +112,11 @@ async fn write(
         footers.push(footer);
         let weight = entry.file.size.max(entry.file.rows * ROW_WEIGHT);
         if weight / large_group.max(1) >= reader.groups().len() as u64
-            && has_current_schema(&reader)
+            && has_layout(&reader, &layout)
         {
             next = copy_row_groups(&reader, shard, next, &entry.file.path, &mut writer).await?;
         } else {
-            let mut rows = reader.stream(None)?;
+            let mut rows = reader.stream_stored()?;
             while let Some(batch) = rows.try_next().await? {
                 next = follow(&batch, shard, next, &entry.file.path)?;
                 writer.write(batch).await?;
@@ -144,14 +149,28 @@ async fn write(
     Ok(writer.finish(&merge_footers(label, &footers)).await?)
 }
 
-/// Returns whether the file has the current Bronze schema.
-fn has_current_schema(reader: &FileReader) -> bool {
-    let schema = schemas::bronze();
+/// Returns the columns of the combined file: those of the largest input that has member columns.
+async fn layout_of(services: &Services, plan: &RepackPlan) -> Result<SchemaRef, WorkError> {
+    let mut files = Vec::from_iter(plan.inputs.iter().map(|entry| &entry.file));
+    files.retain(|file| file.rows >= MIN_COLUMN_RECORDS as u64);
+    files.sort_by_key(|file| Reverse(file.size));
+    for file in files.into_iter().take(LAYOUT_CANDIDATES) {
+        let reader = FileReader::open(&services.store, &file.path, file.size).await?;
+        if reader.schema().fields().iter().any(|field| is_member(field)) {
+            return Ok(Arc::new(Schema::new(reader.schema().fields().clone())));
+        }
+    }
+    Ok(schemas::bronze())
+}
+
+/// Returns whether a file's row groups can be copied into one with these columns.
+fn has_layout(reader: &FileReader, layout: &Schema) -> bool {
     let same = |(a, b): (&FieldRef, &FieldRef)| {
         (a.name(), a.data_type(), a.is_nullable()) == (b.name(), b.data_type(), b.is_nullable())
+            && (!is_member(a) || a.metadata() == b.metadata())
     };
-    reader.schema().fields().len() == schema.fields().len()
-        && reader.schema().fields().iter().zip(schema.fields()).all(same)
+    reader.schema().fields().len() == layout.fields().len()
+        && reader.schema().fields().iter().zip(layout.fields()).all(same)
 }
 
 /// Copies a file's row groups, decoding only addresses and timestamps. Returns the next offset.
@@ -162,7 +181,7 @@ async fn copy_row_groups(
     path: &str,
     writer: &mut FileWriter,
 ) -> Result<u64, WorkError> {
-    let schema = schemas::bronze();
+    let schema = reader.schema();
     let time = schema.index_of(TIME).map_err(StorageError::from)?;
     let others: Vec<usize> = (0..schema.fields().len()).filter(|column| *column != time).collect();
     for (group, count) in reader.groups().into_iter().enumerate() {

@@ -4,7 +4,7 @@
 //! streaming before the load began, and for a load into the table of a database, whose versions are
 //! commit times. Such records get a higher version, which Bronze stores. The later commit wins a tie.
 
-use arrow_array::{Array as _, Int64Array};
+use arrow_array::Int64Array;
 use lakewright_catalog::View;
 use lakewright_catalog::reads::lake::scopes::{Feed, source_scope};
 use lakewright_catalog::records::{Connector, Run, RunScope, Shard};

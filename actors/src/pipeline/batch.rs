@@ -12,6 +12,7 @@ use lakewright_connector::RawBatch;
 use lakewright_proto::{ConnectorId, Error, ErrorCode, RunId, ShardId, TenantId};
 use lakewright_storage::pack::{Entity, FieldSource, KeyScope, Pack, Path};
 use lakewright_storage::parquet::{Pages, view_schema};
+use lakewright_storage::records::MIN_COLUMN_RECORDS;
 use lakewright_storage::table::schemas::PAYLOAD;
 use lakewright_storage::table::{StreamCounts, schemas};
 use parking_lot::Mutex;
@@ -53,9 +54,9 @@ pub struct Context {
 /// The result of processing a batch.
 #[derive(Debug)]
 pub struct PipelineOutput {
-    /// One row per record.
+    /// One row per record, with member columns if the records stay columns.
     pub bronze: RecordBatch,
-    /// The compressed payloads, or `None` if the rows were read from Bronze.
+    /// The compressed payloads, unless the rows have member columns or were read from Bronze.
     pub payload: Option<Arc<Pages>>,
     /// Accepted rows, entity by entity.
     pub entities: Vec<EntityBatch>,
@@ -72,7 +73,7 @@ pub struct PipelineOutput {
     pub dead_letters: RecordBatch,
     /// Counted before anything is written.
     pub counts: StreamCounts,
-    /// The pack's fields as strings, until they are compared with their types. Rows from Bronze
+    /// The pack's fields as the source has them, until they are compared with their types. Rows from Bronze
     /// have them only if one is rejected.
     pub decoded: Option<RecordBatch>,
     /// Whether the records were decoded without parsing JSON.
@@ -119,6 +120,10 @@ pub struct Pipeline {
     pub(crate) is_lossy: bool,
     /// Whether the source's keys are row positions in files.
     pub(crate) has_positional_keys: bool,
+}
+
+fn stores_payload(entity: &Entity) -> bool {
+    entity.fields().iter().any(|field| matches!(field.source, FieldSource::Payload))
 }
 
 pub(super) fn internal_error(e: ArrowError) -> Error {
@@ -241,13 +246,18 @@ impl Pipeline {
         first_offset: u64,
         ingested_at: i64,
     ) -> Result<PipelineOutput, Error> {
-        let input = bronze::from_source(batch, shard.0, first_offset, ingested_at, self.is_lossy);
+        let mut input =
+            bronze::from_source(batch, shard.0, first_offset, ingested_at, self.is_lossy);
+        let mut pages = None;
+        if !self.stores_columns(&input) {
+            input.payload = input.payload.rendered().into();
+            // Compress once, for Bronze and for every entity that stores the payload.
+            pages = Some(Arc::new(Pages::of(&input.payload).map_err(Error::from)?));
+        }
         let rows = bronze::to_rows(&input, &self.context).map_err(internal_error)?;
-        // Compress once, for Bronze and for every entity that stores the payload.
-        let payload = Arc::new(Pages::of(&input.payload).map_err(Error::from)?);
         let columnar = catch_unwind(AssertUnwindSafe(|| {
             self.decode_columns(batch, self.is_lossy).map(|decoded| {
-                self.output(&input, rows.clone(), Some(&payload), ingested_at, decoded, true)
+                self.output(&input, rows.clone(), pages.as_ref(), ingested_at, decoded, true)
             })
         }));
         match columnar.unwrap_or(Err("validation panicked")) {
@@ -257,9 +267,17 @@ impl Pipeline {
             }
             Err(reason) => {
                 tracing::debug!(%shard, reason, "parsing a batch as JSON");
-                self.check(&input, rows, Some(&payload), ingested_at)
+                self.check(&input, rows, pages.as_ref(), ingested_at)
             }
         }
+    }
+
+    /// Returns whether Bronze stores the records as columns, which a node of 1.1 cannot read.
+    fn stores_columns(&self, input: &Input) -> bool {
+        input.payload.columns().is_some()
+            && input.payload.len() >= MIN_COLUMN_RECORDS
+            && !self.is_lossy
+            && !self.entities().any(stores_payload)
     }
 
     /// Returns the Bronze rows of a source batch without validating it.
@@ -285,7 +303,7 @@ impl Pipeline {
         scan::columnar::decode(batch, &self.layout, &self.projection, typed, |shape, example| {
             self.targets.iter().any(|Target { entity, extra, .. }| {
                 entity.is_per_record()
-                    || entity.fields().iter().any(|f| matches!(f.source, FieldSource::Payload))
+                    || stores_payload(entity)
                     || extra.lock().of(shape, example).is_some()
             })
         })
@@ -444,8 +462,8 @@ impl Pipeline {
             erased: &erased,
             ..Records::of(input, &decoded, &self.layout)
         };
-        // Sum the lengths, because the rows may be a slice of a larger buffer.
-        let bytes: u64 = input.payload.lengths().map(u64::from).sum();
+        let bytes = input.payload.size() as u64;
+        let is_new = pages.is_some() || input.payload.columns().is_some();
         let mut counts = StreamCounts { read: n as u64, bytes, ..StreamCounts::default() };
         let mut quality = Vec::new();
         let (mut entities, mut children) = (Vec::new(), Vec::new());
@@ -505,7 +523,7 @@ impl Pipeline {
             quality,
             dead_letters: dead.finish(&place)?,
             counts,
-            decoded: (pages.is_some() || counts.rejected > 0).then_some(decoded.columns),
+            decoded: (is_new || counts.rejected > 0).then_some(decoded.columns),
             is_columnar,
             unchecked_keys: (0..self.targets.len())
                 .filter(|at| self.targets[*at].key.is_unchecked)
@@ -515,12 +533,12 @@ impl Pipeline {
 }
 
 fn payload(input: &Input, row: usize) -> Payload<'_> {
-    let bytes = input.payload.value(row);
+    let bytes = input.payload.record(row);
     let oversize =
         input.format.value(row).strip_prefix(bronze::OVERSIZE).and_then(|o| o.split_once(':'));
     Payload {
-        bytes,
         length: oversize.and_then(|(n, _)| n.parse().ok()).unwrap_or(bytes.len() as u64),
+        bytes,
         sha256: oversize.map(|(_, sha)| sha.to_owned()),
         location: input.location.as_ref().filter(|l| l.is_valid(row)).map(|l| l.value(row)),
     }

@@ -14,11 +14,12 @@ use arrow_array::{
     Array, ArrayRef, BinaryViewArray, Int64Array, RecordBatch, StringArray,
     TimestampMicrosecondArray,
 };
-use arrow_schema::{ArrowError, DataType, SchemaRef};
+use arrow_schema::{ArrowError, SchemaRef};
 use lakewright_connector::csv::{Dialect, Quotes};
 use lakewright_connector::{PayloadFormat, RawBatch};
 use lakewright_proto::RecordOperation;
 use lakewright_storage::parquet::view_schema;
+use lakewright_storage::records::{Payloads, RecordColumns, render_payloads};
 use lakewright_storage::table::schemas;
 
 use super::Context;
@@ -48,8 +49,8 @@ pub struct Input {
     pub offsets: Int64Array,
     /// Ingestion timestamps.
     pub ingested_at: TimestampMicrosecondArray,
-    /// As received: views into the buffers of the source.
-    pub payload: BinaryViewArray,
+    /// As received.
+    pub payload: Payloads,
     /// How to read each: `json`, `csv:HEADER`, `csv;:HEADER`, `parquet_json`,
     /// `oversize:LENGTH:SHA256`.
     pub format: StringArray,
@@ -174,7 +175,7 @@ fn with_oversize(input: Input, batch: &RawBatch, plain: &str) -> Input {
         sources.iter().map(key).collect()
     };
     Input {
-        payload: payloads(batch),
+        payload: payloads(batch).into(),
         format: format.finish(),
         location: Some(location.finish()),
         keys: batch.key.as_ref().map(keys),
@@ -241,12 +242,7 @@ pub fn from_rows(batch: &RecordBatch) -> Result<Input, ArrowError> {
         shard: if shards.is_empty() { 0 } else { shards.value(0) },
         offsets: longs("_offset")?,
         ingested_at: column("_ingested_at")?.as_primitive::<TimestampMicrosecondType>().clone(),
-        payload: match column("payload")? {
-            read if read.data_type() == &DataType::Binary => {
-                BinaryViewArray::from(read.as_binary::<i32>())
-            }
-            views => views.as_binary_view().clone(),
-        },
+        payload: stored_payloads(batch, column("payload")?)?,
         format: StringArray::from_iter_values(formats().map(plain_format)),
         is_lossy: formats().map(|format| !format.starts_with(EXACT)).collect(),
         location: supplied(texts("_location")?),
@@ -257,6 +253,18 @@ pub fn from_rows(batch: &RecordBatch) -> Result<Input, ArrowError> {
             operation.iter().map(|o| RecordOperation::from_word(o.unwrap_or_default())).collect()
         }),
         request_id: request,
+    })
+}
+
+fn stored_payloads(rows: &RecordBatch, payloads: &ArrayRef) -> Result<Payloads, ArrowError> {
+    if payloads.null_count() == payloads.len()
+        && let Some(records) = RecordColumns::from_bronze(rows)?
+    {
+        return Ok(records.into());
+    }
+    Ok(match payloads.as_binary_view_opt().filter(|views| views.null_count() == 0) {
+        Some(views) => views.clone().into(),
+        None => BinaryViewArray::from(render_payloads(rows)?.as_binary::<i32>()).into(),
     })
 }
 
@@ -271,7 +279,7 @@ fn stored_formats(input: &Input) -> StringArray {
     formats.finish()
 }
 
-/// Converts pipeline input to Bronze rows.
+/// Converts pipeline input to Bronze rows. Records that are columns stay columns.
 pub fn to_rows(input: &Input, context: &Context) -> Result<RecordBatch, ArrowError> {
     let n = input.payload.len();
     let same = |text: &str| -> ArrayRef { Arc::new(repeated(text, n)) };
@@ -283,7 +291,7 @@ pub fn to_rows(input: &Input, context: &Context) -> Result<RecordBatch, ArrowErr
         Some(o) => Arc::new(StringArray::from_iter_values(o.iter().map(|o| o.as_str()))),
     };
     let no_time = || TimestampMicrosecondArray::new_null(n).with_timezone("UTC");
-    let columns: Vec<ArrayRef> = vec![
+    let mut columns: Vec<ArrayRef> = vec![
         Arc::new(Int64Array::from_value(input.shard, n)),
         Arc::new(input.offsets.clone()),
         Arc::new(input.ingested_at.clone()),
@@ -296,7 +304,10 @@ pub fn to_rows(input: &Input, context: &Context) -> Result<RecordBatch, ArrowErr
         Arc::new(stored_formats(input)),
         optional(input.location.as_ref()),
         optional(input.request_id.as_ref()),
-        Arc::new(input.payload.clone()),
     ];
+    if let Some(records) = input.payload.columns() {
+        return records.to_bronze(&schemas::bronze(), columns);
+    }
+    columns.push(Arc::new(input.payload.rendered()));
     RecordBatch::try_new(schema(), columns)
 }

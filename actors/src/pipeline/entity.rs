@@ -12,7 +12,7 @@ use arrow_array::{
 use arrow_schema::{ArrowError, DataType, SchemaRef};
 use lakewright_catalog::records::{EntityCounts, EntityProfile};
 use lakewright_proto::RecordOperation;
-use lakewright_storage::keyindex::Key;
+use lakewright_storage::keyindex::{Key, Name};
 use lakewright_storage::pack::{Entity, FieldSource, FieldType, KeyScope, OnError};
 use lakewright_storage::parquet::Pages;
 use lakewright_storage::silver::{MergeBatch, PackedPayload};
@@ -28,7 +28,7 @@ use super::scan::layout::Layout;
 use super::scan::{Capture, Decoded, Mismatch};
 use super::values::repeated::repeated;
 use super::values::unnamed_fields::Extra;
-use super::values::{content_hash, extract, money, parse, typed};
+use super::values::{cast, content_hash, extract, money, parse, typed};
 use super::verdict::reject::{Reason, Reject};
 use super::verdict::row_state::RowState;
 use super::verdict::{ids, missing_columns, profile, record_identity, rules};
@@ -71,6 +71,8 @@ pub struct Identity {
     pub offset: u64,
     /// The row's ID.
     pub key: Key,
+    /// The source key from which the ID is derived.
+    pub name: Name,
     /// The record's version, or 0 if it is unreadable.
     pub version: i64,
 }
@@ -82,9 +84,10 @@ impl Identity {
         offsets: &Int64Array,
         ids: &FixedSizeBinaryArray,
         versions: &Int64Array,
+        name: Name,
     ) -> Option<Self> {
         let key = ids.value(row).try_into().ok()?;
-        Some(Self { offset: offsets.value(row) as u64, key, version: versions.value(row) })
+        Some(Self { offset: offsets.value(row) as u64, key, name, version: versions.value(row) })
     }
 }
 
@@ -108,7 +111,8 @@ pub struct Records<'a> {
     pub decoded: &'a RecordBatch,
     /// Whether all records are known to have the same format and columns.
     pub is_uniform: bool,
-    /// The records as JSON text. They are null for CSV if no entity reads them.
+    /// The records as JSON text. If no entity reads them, they are null for CSV, and have only
+    /// their names for flat records.
     pub json: &'a StringViewArray,
     /// The compressed Bronze payloads, if identical to `json`.
     pub pages: Option<&'a Arc<Pages>>,
@@ -254,7 +258,10 @@ pub fn check(
     rows.flags.sort_and_dedup();
 
     let keyed = rows.rejects().keys().filter(|row| keys.is_valid(**row));
-    let rejected = keyed.filter_map(|row| Identity::at(*row, r.offsets, &ids, &versions)).collect();
+    let name = |row: usize| Name::of(scope(row), keys.value(row));
+    let rejected = keyed
+        .filter_map(|row| Identity::at(*row, r.offsets, &ids, &versions, name(*row)))
+        .collect();
     let accepted: Vec<u32> = (0..len)
         .filter(|row| !rows.is_rejected(*row) && !rows.is_absent(*row))
         .map(|row| row as u32)
@@ -307,7 +314,7 @@ pub fn check(
         .fields()
         .iter()
         .zip(&all[all.len() - columns.len()..])
-        .filter(|(f, _)| !f.payload && !matches!(f.source, FieldSource::Id | FieldSource::Tenant))
+        .filter(|(f, _)| f.is_hashed())
         .map(|(_, c)| c)
         .collect();
     let mut content_hash = content_hash::rows(&hashed, n)?;
@@ -400,8 +407,14 @@ fn wrong_kinds(entity: &Entity, r: &Records<'_>, rows: &mut RowState) {
 /// Returns the partition timestamps, falling back to the ingestion time.
 fn partition(entity: &Entity, r: &Records<'_>) -> Result<TimestampMicrosecondArray, ArrowError> {
     let Some(path) = entity.partition() else { return Ok(r.ingested_at.clone()) };
-    let text = extract::texts(r.decoded, path)?;
     let format = entity.format_at(path, FieldType::Timestamp);
+    if format.is_none()
+        && let Some(times) = cast::column(r.decoded, path, FieldType::Timestamp)
+        && let Some(times) = typed::timestamps(&times).filter(|times| times.null_count() == 0)
+    {
+        return Ok(times.clone());
+    }
+    let text = extract::texts(r.decoded, path)?;
     let value = |row: usize| {
         let canonical =
             text.is_valid(row).then(|| typed::canonicalize(format, text.value(row)).ok()).flatten();

@@ -37,7 +37,7 @@ pub async fn survey_bronze(
                 let input = from_rows(&batch).map_err(failed)?;
                 for (name, format) in FORMATS {
                     let is_wanted = input.format.iter().map(|other| Some(other == Some(name)));
-                    let payload = filter(&input.payload, &is_wanted.collect::<BooleanArray>());
+                    let payload = filter(&*input.payload, &is_wanted.collect::<BooleanArray>());
                     let payload = payload.map_err(failed)?.as_binary_view().clone();
                     survey.take(&RawBatch::new(format, payload, SourcePosition(String::new())));
                 }

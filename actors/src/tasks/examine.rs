@@ -102,7 +102,7 @@ async fn examine(
     batch: RawBatch,
 ) -> Result<Option<Findings>, WorkError> {
     // Inference reads only the payloads.
-    let batch = RawBatch { cells: None, location: None, key: None, ..batch };
+    let batch = RawBatch { location: None, key: None, ..batch };
     let (services, tenant) = (&slots.services, slots.tenant);
     let (from, batch) = (&from, &batch);
     let there = |node| async move {

@@ -72,7 +72,7 @@ pub struct Stream {
     pub silver: TableId,
     pub run: RunId,
     bucket_epoch: ShardEpoch,
-    next: u64,
+    pub next: u64,
 }
 
 impl Lake {
@@ -180,12 +180,23 @@ impl Lake {
 
     /// Commits `count` valid records.
     pub async fn commit(&self, s: &mut Stream, count: u64, ingested_at: i64) -> CommitSeq {
+        let records: Vec<String> =
+            (s.next..s.next + count).map(|i| format!("{{ \"id\": \"note-{i}\" }}")).collect();
+        self.commit_batch(s, &raw(&records), ingested_at).await
+    }
+
+    /// Commits a batch of valid records.
+    pub async fn commit_batch(
+        &self,
+        s: &mut Stream,
+        batch: &lakewright_connector::RawBatch,
+        ingested_at: i64,
+    ) -> CommitSeq {
+        let count = batch.records();
         let services = &self.services;
         let run = services.catalog.view().get::<Runs>(&(s.tenant, s.run)).unwrap().unwrap();
         let pipeline = services.packs.pipeline(&services.catalog, &s.shard, &run).unwrap();
-        let records: Vec<String> =
-            (s.next..s.next + count).map(|i| format!("{{ \"id\": \"note-{i}\" }}")).collect();
-        let output = pipeline.normalise(&raw(&records), s.shard.id, s.next, ingested_at).unwrap();
+        let output = pipeline.normalise(batch, s.shard.id, s.next, ingested_at).unwrap();
         let span = Span::Offsets { first: s.next, end: s.next + count };
         let position = |n: u64| SourcePosition(format!("line {n}"));
         let footer = |file| Footer {
@@ -214,7 +225,7 @@ impl Lake {
         let bronze = write_file(
             store,
             key,
-            &schemas::bronze(),
+            &output.bronze.schema(),
             [output.bronze],
             &footer(file),
             &Profile::Bronze,

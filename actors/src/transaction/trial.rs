@@ -320,6 +320,8 @@ fn new_context(services: &Services, tenant: TenantId, entity: &Entity) -> Silver
         kept_upto: None,
         lost_files: Vec::new(),
         keeps_versions: false,
+        min_range_rows: None,
+        hashes_alike: None,
         lookups: None,
         now_us: now_us(),
     }

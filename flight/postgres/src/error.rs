@@ -4,6 +4,7 @@ use arrow::error::ArrowError;
 use lakewright_flight::SetOptionError;
 use lakewright_flight::session::control;
 use lakewright_proto::{Error, ErrorCode, reasons};
+use lakewright_query::DATA_EXCEPTION;
 use lakewright_query::tables::CONSTRAINT_REASONS;
 use pgwire::error::PgWireError;
 
@@ -181,10 +182,11 @@ const REASONS: &[(&str, SqlState)] = &[
 /// all occur applies.
 const PHRASES: &[(&[&str], SqlState)] = &[
     (&["value too long for type"], SqlState::TOO_LONG),
-    (&["cannot cast string", "date32"], SqlState::INVALID_DATETIME),
+    (&["invalid input syntax for type date"], SqlState::INVALID_DATETIME),
+    (&["invalid input syntax for type interval"], SqlState::INVALID_DATETIME),
+    (&["invalid input syntax for type time"], SqlState::INVALID_DATETIME),
     (&["error parsing timestamp"], SqlState::INVALID_DATETIME),
     (&["cannot cast string"], SqlState::INVALID_TEXT),
-    (&["cannot cast value", "boolean"], SqlState::INVALID_TEXT),
     (&["invalid input syntax"], SqlState::INVALID_TEXT),
     (&["column ", " does not exist"], SqlState::UNDEFINED_COLUMN),
     (&["table function", "not found"], SqlState::UNDEFINED_FUNCTION),
@@ -203,7 +205,6 @@ const PHRASES: &[(&[&str], SqlState)] = &[
     (&["must", "group by"], SqlState::GROUPING_ERROR),
     (&["more than one row"], SqlState::CARDINALITY_VIOLATION),
     (&["by zero"], SqlState::DIVISION_BY_ZERO),
-    (&["dividebyzero"], SqlState::DIVISION_BY_ZERO),
     (&["overflow"], SqlState::OUT_OF_RANGE),
     (&["out of range"], SqlState::OUT_OF_RANGE),
     (&["can't cast value"], SqlState::OUT_OF_RANGE),
@@ -212,10 +213,9 @@ const PHRASES: &[(&[&str], SqlState)] = &[
     (&["regular expression"], SqlState::INVALID_REGEX),
     (&["is not a variable"], SqlState::UNDEFINED_OBJECT),
     (&["unsupported sql type"], SqlState::UNDEFINED_OBJECT),
+    (&["not supported: sql type"], SqlState::UNDEFINED_OBJECT),
     (&["not implemented"], SqlState::NOT_SUPPORTED),
     (&["not supported"], SqlState::NOT_SUPPORTED),
-    (&["arrow error"], SqlState::DATA_EXCEPTION),
-    (&["a condition failed"], SqlState::DATA_EXCEPTION),
 ];
 
 /// Returns the name or value in an error of DataFusion or Arrow.
@@ -251,6 +251,7 @@ impl From<Error> for SqlError {
         let refine = |general| given.or(known.map(|(_, state)| *state)).unwrap_or(general);
         let state = match e.code {
             ErrorCode::Unauthenticated => return SqlState::INVALID_PASSWORD.fatal(e.message),
+            ErrorCode::InvalidArgument if e.is(DATA_EXCEPTION) => refine(SqlState::DATA_EXCEPTION),
             ErrorCode::InvalidArgument => refine(SqlState::INVALID_STATEMENT),
             ErrorCode::NotFound => refine(SqlState::UNDEFINED_OBJECT),
             ErrorCode::ResourceExhausted => refine(SqlState::INSUFFICIENT_RESOURCES),

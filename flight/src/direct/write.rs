@@ -10,6 +10,7 @@ use lakewright_query::activity::Statement;
 use lakewright_query::tables::{Draft, Permission, Returned, TableEdit, WriteStatement};
 use lakewright_query::{QuerySession, SessionRequest};
 
+use super::request::WriteRequest;
 use super::{Notice, SqlSession};
 use crate::execution::running::Step;
 use crate::execution::ticket::Use;
@@ -92,16 +93,26 @@ impl SqlSession {
     /// transaction and loses a conflict, it runs again, so it must not read a client's stream.
     #[boxed]
     pub async fn write_alone(&mut self, statement: &WriteStatement) -> Result<Changed, Error> {
+        self.write_and_commit(WriteRequest::One(statement)).await
+    }
+
+    /// Like [`Self::write_alone`], for all writes of a request.
+    #[boxed]
+    pub(crate) async fn write_and_commit(
+        &mut self,
+        request: WriteRequest<'_>,
+    ) -> Result<Changed, Error> {
         if self.status() != Status::Idle {
-            return self.write(statement).await;
+            return self.write_request(request).await;
         }
         let transaction = Arc::clone(&self.caller.transaction);
         let before = self.draft();
         let notices = self.notices.len();
         let is_whole = before.is_empty() && transaction.reads.is_empty();
+        let can_repeat = is_whole && !matches!(request, WriteRequest::Stream(_));
         let mut repeats = self.service.writing()?.writes.repeats(self.caller.tenant_id);
         loop {
-            let mut done = self.write(statement).await;
+            let mut done = self.write_request(request).await;
             let draft = self.draft();
             let has_changes = transaction.state.lock().holds_changes();
             if done.is_ok() && has_changes {
@@ -113,7 +124,7 @@ impl SqlSession {
                 self.finish(true);
             }
             let error = match done {
-                Err(error) if is_whole => error,
+                Err(error) if can_repeat => error,
                 done => return done,
             };
             // The attempt that has failed had no effect, so the next one can be cancelled.

@@ -17,6 +17,7 @@ use tonic::{Request, Status};
 use super::calls::FlightSql;
 use super::transactions::is_adbc;
 use super::visit::Visit;
+use crate::direct::request::WriteRequest;
 use crate::execution::ticket::Use;
 use crate::session::auth::{Credentials, credentials};
 use crate::session::control::{self, ACTIVE_TRANSACTION, Origin};
@@ -171,7 +172,7 @@ impl FlightSql {
             let logged = ingestion.logged_sql();
             let rows = self.parts.with_patience(rows(r.into_inner()));
             let statement = WriteStatement::ingest(ingestion.schema, ingestion.to, rows);
-            self.write_all(caller, &logged, vec![statement]).await?
+            self.write_all(caller, &logged, WriteRequest::Stream(&statement)).await?
         };
         caller.state.has_loose_ingestion.fetch_or(is_loose, Ordering::Relaxed);
         Ok(count)

@@ -3,19 +3,17 @@
 use std::sync::Arc;
 
 use arrow_array::RecordBatch;
-use lakewright_proto::{Error, invalid};
+use lakewright_proto::Error;
 use lakewright_query::statement::Sql;
-use lakewright_query::tables::{Returned, WriteStatement};
+use lakewright_query::tables::WriteStatement;
 use tokio::sync::OwnedMutexGuard;
 
 use super::calls::FlightSql;
+use crate::direct::request::WriteRequest;
 use crate::direct::{Changed, SqlSession};
 use crate::session::command::{Command, SessionCommand};
 use crate::session::control::{Origin, Status, Transaction};
 use crate::session::store::Caller;
-
-/// Maximum size of the rows that one call returns for all rows of its parameters.
-pub(super) const MAX_RETURNED_BYTES: usize = 64 << 20;
 
 /// The outcome of a statement that is not a query.
 pub(super) struct Outcome {
@@ -54,55 +52,6 @@ impl Call {
         let notices = self.session.take_notices().into_iter().map(|notice| notice.message);
         Ok(Outcome { changed: done?, notices: notices.collect() })
     }
-
-    /// Runs a write once for each row of parameters.
-    async fn write_each(
-        &mut self,
-        statement: &WriteStatement,
-        rows: &RecordBatch,
-    ) -> Result<Changed, Error> {
-        statement.require_parameters(rows.num_columns())?;
-        let mut all = Changed::default();
-        let mut next = 0;
-        let mut bytes = 0;
-        while next < rows.num_rows() {
-            let is_first = next == 0;
-            let bound = statement.bind_rows(rows, &mut next)?;
-            if is_first && next == rows.num_rows() {
-                return self.session.write_alone(&bound).await;
-            }
-            let Changed { rows, returned } = self.session.write(&bound).await?;
-            all.rows += rows;
-            let Some(new) = returned else { continue };
-            bytes += new.batches.iter().map(RecordBatch::get_array_memory_size).sum::<usize>();
-            match &mut all.returned {
-                None => all.returned = Some(new),
-                Some(known) if bytes <= MAX_RETURNED_BYTES && same_types(known, &new) => {
-                    let schema = &known.schema;
-                    for batch in new.batches {
-                        let batch =
-                            RecordBatch::try_new(Arc::clone(schema), batch.columns().to_vec());
-                        known.batches.push(batch.map_err(|e| invalid(e.to_string()))?);
-                    }
-                }
-                Some(_) => {
-                    return Err(invalid(format!(
-                        "the rows of RETURNING exceed {MAX_RETURNED_BYTES} bytes, or their types \
-                         depend on the parameters; bind fewer rows at a time"
-                    )));
-                }
-            }
-        }
-        Ok(all)
-    }
-}
-
-fn same_types(a: &Returned, b: &Returned) -> bool {
-    a.schema.fields().iter().map(|f| f.data_type()).eq(b
-        .schema
-        .fields()
-        .iter()
-        .map(|f| f.data_type()))
 }
 
 impl Drop for Call {
@@ -157,7 +106,7 @@ impl FlightSql {
         let mut call = self.call(caller, sql, None).await;
         let done = match rows {
             Some(rows) if statement.as_view().is_none() => {
-                Box::pin(call.write_each(statement, rows)).await
+                call.session.write_and_commit(WriteRequest::ForEach(statement, rows)).await
             }
             _ => match statement.require_parameters(0) {
                 Err(e) => Err(e),
@@ -172,17 +121,10 @@ impl FlightSql {
         &self,
         caller: &Caller,
         logged_sql: &str,
-        statements: Vec<WriteStatement>,
+        request: WriteRequest<'_>,
     ) -> Result<u64, Error> {
         let mut call = self.call(caller, logged_sql, None).await;
-        let done = async {
-            let mut all = Changed::default();
-            for statement in &statements {
-                all.rows += call.session.write(statement).await?.rows;
-            }
-            Ok(all)
-        };
-        let done = done.await;
+        let done = call.session.write_and_commit(request).await;
         Ok(call.end(done).await?.without_response(caller))
     }
 

@@ -5,6 +5,7 @@ use lakewright_query::statement::Sql;
 use lakewright_query::tables::WriteStatement;
 
 use super::calls::FlightSql;
+use crate::direct::request::WriteRequest;
 use crate::session::command::Command;
 use crate::session::store::Caller;
 
@@ -30,7 +31,7 @@ impl FlightSql {
     pub(super) async fn update_script(&self, caller: &Caller, sql: Sql) -> Result<i64, Error> {
         match writes_of(&sql).inspect_err(|e| self.parts.record_failure(caller, &sql, e))? {
             Some(writes) => {
-                let count = self.write_all(caller, &sql, writes).await?;
+                let count = self.write_all(caller, &sql, WriteRequest::Script(&writes)).await?;
                 Ok(i64::try_from(count).unwrap_or(i64::MAX))
             }
             None => self.update(caller, sql, None).await,

@@ -17,8 +17,9 @@ use uuid::Uuid;
 
 use super::calls::{FlightSql, Info};
 use super::metadata::columns::with_column_metadata;
-use super::run::{MAX_RETURNED_BYTES, counts_rows};
+use super::run::counts_rows;
 use super::transactions::as_planned;
+use crate::direct::request::MAX_RETURNED_BYTES;
 use crate::exchange::row_bytes;
 use crate::execution::parameters;
 use crate::execution::result_stream::{self, DataStream, with_metrics};

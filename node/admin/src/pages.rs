@@ -1,5 +1,6 @@
 //! The page sizes and tokens of list calls. Lists that are read with SQL use a `Cursor` instead.
 
+use std::fmt::Display;
 use std::str::FromStr;
 
 use lakewright_proto::{Error, pages};
@@ -11,15 +12,29 @@ pub(super) fn page<T>(
     token: &str,
     key_of: impl Fn(&T) -> String,
 ) -> Result<(Vec<T>, String), Error> {
-    // The token starts with the kind of entry, so that another list refuses it.
+    let position: Option<String> = position::<T, _>(token)?;
+    let (entries, next) = pages::page(all, limit(size), &position.unwrap_or_default(), key_of)?;
+    Ok((entries, if next.is_empty() { next } else { token_at::<T>(next) }))
+}
+
+/// Returns the start of the tokens of a list of `T`, by which another list refuses them.
+fn prefix<T>() -> String {
     let kind = std::any::type_name::<T>().rsplit(':').next().unwrap_or_default();
-    let prefix = format!("{}-", kind.trim_matches(|c: char| !c.is_ascii_alphanumeric()));
-    let position = match token {
-        "" => "",
-        _ => token.strip_prefix(&prefix).ok_or_else(|| pages::invalid_token(token))?,
-    };
-    let (entries, next) = pages::page(all, limit(size), position, key_of)?;
-    Ok((entries, if next.is_empty() { next } else { prefix + &next }))
+    format!("{}-", kind.trim_matches(|c: char| !c.is_ascii_alphanumeric()))
+}
+
+/// Returns the token for a position in a list of `T`, such as the time or ID of the last entry.
+pub(super) fn token_at<T>(position: impl Display) -> String {
+    format!("{}{position}", prefix::<T>())
+}
+
+/// Returns the position of a token from [`token_at`], or `None` for the first page.
+pub(super) fn position<T, P: FromStr>(token: &str) -> Result<Option<P>, Error> {
+    if token.is_empty() {
+        return Ok(None);
+    }
+    let position = token.strip_prefix(&prefix::<T>()).and_then(|text| text.parse().ok());
+    position.map(Some).ok_or_else(|| pages::invalid_token(token))
 }
 
 /// Returns a key that sorts later times first.
@@ -27,11 +42,6 @@ pub(super) fn newest_first(time: Option<prost_types::Timestamp>) -> String {
     let time = time.unwrap_or_default();
     let seconds = time.seconds.saturating_mul(1_000_000);
     pages::newest_first(seconds.saturating_add(i64::from(time.nanos) / 1_000))
-}
-
-/// Parses a page token that is the plain time or ID of the last entry.
-pub(super) fn token<T: FromStr>(text: &str) -> Result<T, Error> {
-    text.parse().map_err(|_| pages::invalid_token(text))
 }
 
 /// Applies the default and maximum page size.

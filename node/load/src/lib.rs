@@ -15,8 +15,8 @@ mod search;
 mod session;
 mod upload;
 
-pub use lakewright_connector::json_values::AllValues;
 use lakewright_proto::{Error, ErrorCode, invalid};
+pub use lakewright_storage::records::AllValues;
 
 pub use client::{Client, Events};
 pub use commit::bulk::{Bulk, LoadedColumn};

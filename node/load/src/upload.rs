@@ -1,4 +1,5 @@
-//! Copies files to the object store, where the node that runs the connector can read them.
+//! Puts files in the object store, where the node that runs the connector can read them. A lake on
+//! the spool's file system shares the spooled files, and any other gets copies.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -9,6 +10,7 @@ use futures::{FutureExt as _, StreamExt as _, TryStreamExt as _};
 use lakewright_api::admin::LoadProgress;
 use lakewright_connector::names::sanitize;
 use lakewright_proto::{Error, ErrorCode, boxed};
+use lakewright_storage::integrity::blocks::BlockSums;
 use lakewright_storage::object::Store;
 use lakewright_storage::paths;
 use object_store::{ObjectStoreExt as _, WriteMultipart};
@@ -24,11 +26,34 @@ const PART_BYTES: usize = 8 << 20;
 /// The number of parts that are stored at a time.
 const PARTS: usize = 3;
 
+/// A spooled file.
+#[derive(Clone, PartialEq)]
+struct Spooled {
+    /// Its name in the upload.
+    name: String,
+    path: PathBuf,
+    sums: Option<Arc<BlockSums>>,
+}
+
+impl Spooled {
+    fn of(input: &Input) -> Option<Self> {
+        let path = input.file.path.clone()?;
+        Some(Self { name: input.name.clone(), path, sums: input.file.sums.clone() })
+    }
+
+    /// Returns whether the store has taken the file itself into the upload at `prefix`.
+    async fn link(&self, store: &Store, prefix: &str) -> Result<bool, Error> {
+        let Some(sums) = &self.sums else { return Ok(false) };
+        let key = format!("{prefix}/{}", object_store::path::Path::from(self.name.as_str()));
+        store.link(&key, &self.path, sums).await.map_err(store_error)
+    }
+}
+
 /// The files of one run.
 #[derive(Clone)]
 struct Upload {
     name: String,
-    files: Vec<(String, PathBuf)>,
+    files: Vec<Spooled>,
     copied: Arc<AtomicU64>,
     done: Shared<BoxFuture<'static, Result<(), Error>>>,
 }
@@ -41,22 +66,27 @@ pub(crate) struct Uploads {
 }
 
 impl Uploads {
-    /// Starts to copy the files in the background, unless that has already begun.
+    /// Starts to store the files in the background, unless that has already begun.
     fn upload(&self, lake: &Lake, table: &str, inputs: &[Input]) -> Result<Upload, Error> {
-        let named = |input: &Input| Some((input.name.clone(), input.file.path.clone()?));
-        let mut files: Vec<_> = inputs.iter().filter_map(named).collect();
+        let mut files: Vec<_> = inputs.iter().filter_map(Spooled::of).collect();
         files.dedup();
         let mut all = self.all.lock();
         if let Some(known) = all.iter().find(|upload| upload.files == files) {
             return Ok(known.clone());
         }
         let name = format!("{}-{}", sanitize(table), uuid::Uuid::new_v4().simple());
-        let place = lake.services.store.below(&paths::uploads(lake.tenant, &name))?;
+        let store = lake.services.store.clone();
+        let prefix = paths::uploads(lake.tenant, &name);
+        let place = store.below(&prefix)?;
         let copied = Arc::<AtomicU64>::default();
         let (own, count, stop) = (files.clone(), Arc::clone(&copied), self.stop.clone());
         let task = tokio::spawn(async move {
-            for (name, path) in own {
-                copy(&place, &name, &path, &count, &stop).await?;
+            for file in own {
+                if !stop.is_cancelled() && file.link(&store, &prefix).await? {
+                    count.fetch_add(size(&file.path), Ordering::Relaxed);
+                } else {
+                    copy(&place, &file.name, &file.path, &count, &stop).await?;
+                }
             }
             Ok::<(), Error>(())
         });
@@ -80,7 +110,7 @@ impl Uploads {
         inputs: &[Input],
     ) -> Result<String, Error> {
         let Upload { name, files, copied, done: task } = self.upload(lake, table, inputs)?;
-        let total = files.iter().map(|(_, path)| size(path)).sum();
+        let total = files.iter().map(|file| size(&file.path)).sum();
         loop {
             let done = copied.load(Ordering::Relaxed);
             client.progress(LoadProgress { done, ..stage("uploading", table, total) });

@@ -21,6 +21,7 @@ use tokio::sync::{Mutex, OnceCell};
 
 use crate::error::invalid;
 use crate::layout::{Names, data_tag, digest, file_name, version_of};
+use crate::members::Members;
 use crate::output::{Output, properties};
 use crate::{schema, statistics};
 
@@ -35,6 +36,8 @@ pub(crate) struct Writer<'a> {
     pub(crate) snapshot: i64,
     pub(crate) stored_schema: SchemaRef,
     pub(crate) schema: Arc<Schema>,
+    /// The member columns of `schema` and of the files that have been read since.
+    pub(crate) members: Mutex<Members>,
     /// Whether the table is a change table, whose version rows SQL hides.
     pub(crate) hides_versions: bool,
     /// The publication's revision. Objects of this or a later version are not being deleted.
@@ -48,7 +51,9 @@ impl Writer<'_> {
     pub(crate) async fn data_entry(&self, file: &DataFile) -> Result<Entry> {
         let (mut key, mut size) = (file.path.clone(), file.size);
         let mut reader = FileReader::open(self.store, &key, size).await?;
-        if !schema::is_readable(reader.schema(), &self.schema) {
+        if !schema::is_readable(reader.schema(), &self.schema)
+            || !self.members.lock().await.admit(reader.schema())
+        {
             (key, size) = Box::pin(self.copy(file, &reader)).await?;
             reader = FileReader::open(self.store, &key, size).await?;
         }

@@ -11,6 +11,7 @@ mod deletes;
 mod error;
 mod layout;
 mod manifests;
+mod members;
 mod metadata;
 mod output;
 mod schema;

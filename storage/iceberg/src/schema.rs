@@ -13,7 +13,7 @@ use crate::error::invalid;
 /// IDs reserved for each column's nested fields, most of which have no ID in the lake.
 const NESTED_IDS: i32 = 1_000;
 
-fn id_of(field: &Field) -> Option<i32> {
+pub(crate) fn id_of(field: &Field) -> Option<i32> {
     field.metadata().get(FIELD_ID)?.parse().ok()
 }
 
@@ -80,7 +80,7 @@ fn convert_type(arrow: &DataType, last_id: &mut i32) -> Type {
     }
 }
 
-fn primitive(arrow: &DataType) -> PrimitiveType {
+pub(crate) fn primitive(arrow: &DataType) -> PrimitiveType {
     use DataType as A;
     match *arrow {
         A::Boolean => PrimitiveType::Boolean,

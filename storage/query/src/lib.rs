@@ -13,7 +13,7 @@ mod session;
 mod statements;
 
 pub use crate::execution::cluster::Workers;
-pub use crate::execution::failure::query_error;
+pub use crate::execution::failure::{DATA_EXCEPTION, query_error};
 pub use crate::execution::stream::QueryStream;
 pub use crate::execution::table::deletes::CachedDeletes;
 pub use crate::planning::catalog::table_of;

@@ -12,11 +12,12 @@ use bytes::Bytes;
 use lakewright_proto::FileId;
 use parking_lot::Mutex;
 
+use super::range::directory::Directory;
 use super::v2::filter::Filter;
 use super::v2::footer::Footer;
 use crate::cache::Cache;
 
-/// The part number of a footer. Blocks count from 0.
+/// The part number of a footer or directory. Blocks count from 0.
 pub(super) const FOOTER: u32 = u32::MAX;
 /// The part number of a whole run.
 const WHOLE: u32 = u32::MAX - 1;
@@ -32,6 +33,7 @@ enum Part {
     /// A block or footer in format 1.
     V1(Arc<Vec<u8>>),
     Footer(Arc<Footer>),
+    Directory(Arc<Directory>),
     Whole(Bytes),
 }
 
@@ -101,6 +103,16 @@ impl BlockCache {
     pub(super) fn put_footer(&self, run: FileId, footer: Arc<Footer>) {
         let size = footer.weight();
         self.put_part(run, FOOTER, Part::Footer(footer), size);
+    }
+
+    pub(super) fn directory(&self, run: FileId) -> Option<Arc<Directory>> {
+        let Part::Directory(directory) = self.parts.get(&(run, FOOTER))? else { return None };
+        Some(directory)
+    }
+
+    pub(super) fn put_directory(&self, run: FileId, directory: Arc<Directory>) {
+        let size = directory.weight();
+        self.put_part(run, FOOTER, Part::Directory(directory), size);
     }
 
     pub(super) fn whole(&self, run: FileId) -> Option<Bytes> {

@@ -17,6 +17,9 @@ const EXPIRED: u128 = u128::from_be_bytes(*b"retention-expiry");
 /// The content hash of an entry that removes its key from the index.
 const REMOVED: u128 = u128::from_be_bytes(*b"records-withdraw");
 
+/// The content hash of a row that was first indexed by a range run, which stores none.
+pub(super) const UNHASHED: u128 = u128::from_be_bytes(*b"compare-with-row");
+
 /// Whether the key has a row.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum State {
@@ -42,7 +45,7 @@ pub struct Entry {
     pub commit: CommitSeq,
     /// The record.
     pub address: RecordAddress,
-    /// Hash of the typed content and annotations.
+    /// Hash of the typed content and annotations, unless [`Self::is_unhashed`].
     pub hash: u128,
     /// The partition timestamp, taken from the key's first accepted version.
     pub partition_at: i64,
@@ -83,6 +86,11 @@ impl Entry {
     /// Returns whether the key counts as unknown to the index.
     pub fn is_removal(&self) -> bool {
         self.state == State::Tombstone && self.hash == REMOVED
+    }
+
+    /// Returns whether the entry lacks a content hash, so that only the row shows its content.
+    pub fn is_unhashed(&self) -> bool {
+        self.hash == UNHASHED
     }
 
     /// Decodes an entry.

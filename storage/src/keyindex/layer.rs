@@ -33,6 +33,18 @@ pub struct IndexTarget {
     pub table: String,
 }
 
+impl IndexTarget {
+    pub(super) fn path(&self, file: FileId) -> String {
+        let entity = self.table.clone();
+        Key::Silver { tenant: self.tenant, entity, part: SilverPart::Index, file }.to_string()
+    }
+}
+
+/// Returns the order of a layer above `runs`.
+pub(super) fn next_order(runs: &[IndexRun]) -> u64 {
+    runs.iter().map(|run| run.level_order).max().unwrap_or(0) + 1
+}
+
 /// Writes runs with disjoint key ranges.
 pub struct LayerWriter {
     target: IndexTarget,
@@ -94,11 +106,10 @@ impl LayerWriter {
     }
 
     fn start_run(&mut self) {
-        let IndexTarget { store, tenant, table, .. } = &self.target;
-        let (file, part) = (FileId::generate(), SilverPart::Index);
-        let path = Key::Silver { tenant: *tenant, entity: table.clone(), part, file }.to_string();
+        let file = FileId::generate();
+        let path = self.target.path(file);
         self.started = Some(path.clone());
-        let parts = PartWriter::new(store, path);
+        let parts = PartWriter::new(&self.target.store, path);
         let age = self.age.unwrap_or(age_of(file));
         let expected = self.expected.min(LIMITS.run) as usize;
         self.run = Some(Box::new(Writer::new(file, parts, age, expected)));

@@ -4,10 +4,11 @@ use futures::FutureExt as _;
 use lakewright_proto::boxed;
 
 use super::entry::Entry;
-use super::layer::{IndexTarget, LayerWriter};
+use super::layer::{IndexTarget, LayerWriter, next_order};
 use super::lookup::KeyIndex;
 use super::ordinals::Ordinals;
 use super::plan::{self, LIMITS, MergePlan, hull, plan_merge};
+use super::range;
 use super::scan::Merged;
 use crate::error::Result;
 use crate::table::{BucketState, IndexRun, SilverDelta};
@@ -22,7 +23,8 @@ pub async fn add_run(
     ordinals: Ordinals,
     delta: &mut SilverDelta,
 ) -> Result<()> {
-    let replaced = LIMITS.inline(runs, entries.len() as u64);
+    let sorted = plan::of_kind(runs, false);
+    let replaced = LIMITS.inline(&sorted, entries.len() as u64);
     add_layer(target, runs, replaced, entries, ordinals, delta).boxed().await
 }
 
@@ -49,7 +51,7 @@ pub(super) async fn add_layer(
     let (Some(first), Some(last)) = (entries.first(), entries.last()) else { return Ok(()) };
     let range = (u128::from_be_bytes(first.key), u128::from_be_bytes(last.key));
     let range = hull(replaced.iter().map(IndexRun::range).chain([range]));
-    let order = runs.iter().map(|run| run.level_order).max().unwrap_or(0) + 1;
+    let order = next_order(runs);
     let expected = entries.len() as u64 + plan::entries(replaced);
     // An empty range cannot cover any entries.
     let ordinals = if ordinals == Ordinals::NONE { Ordinals::ANY } else { ordinals };
@@ -71,6 +73,9 @@ pub async fn run_merge(
     written: &mut Vec<String>,
 ) -> Result<Vec<IndexRun>> {
     let inputs = plan.inputs.as_slice();
+    if inputs.iter().any(IndexRun::is_range) {
+        return range::merge::merge(target, inputs, range::merge::RUN_ROWS, written).boxed().await;
+    }
     let order = inputs.last().map_or(0, |run| run.level_order);
     let mut writer =
         LayerWriter::new(target, order, plan::entries(inputs), Ordinals::of_runs(inputs));

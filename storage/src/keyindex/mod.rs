@@ -1,10 +1,11 @@
 //! The key index of a bucket, which maps a key to its row, version and content hash.
 //!
-//! It is a log-structured merge tree of immutable, sorted runs in the object store. Runs with the
-//! same `level_order` have disjoint key ranges and form a layer. A newer layer hides the entries of
+//! It is a log-structured merge tree of immutable runs in the object store. Runs with the
+//! same `level_order` share no key and form a layer. A newer layer hides the entries of
 //! older ones. Each commit adds a layer, and background merges combine layers of similar size.
 //!
-//! Runs are written in format `v2`. Merges convert the stored runs of format `v1`.
+//! Sorted runs are written in format `v2`. Merges convert the stored runs of format `v1`. Large
+//! appends write `range` runs instead, which are ordered by source key.
 
 mod cache;
 mod entry;
@@ -12,8 +13,10 @@ mod id;
 mod layer;
 mod lookup;
 mod merge;
+mod names;
 mod ordinals;
 mod plan;
+mod range;
 mod reader;
 mod scan;
 mod v1;
@@ -25,8 +28,12 @@ pub use id::{ID_NAMESPACE, record_id};
 pub use layer::{IndexTarget, LayerWriter};
 pub use lookup::KeyIndex;
 pub use merge::{add_partial_run, add_run, run_merge, settle};
+pub(crate) use names::{KeyParts, Series};
+pub use names::{Name, NameColumns, Names};
 pub use ordinals::Ordinals;
 pub use plan::{MergePlan, is_backlogged, plan_merge};
+pub(crate) use range::block::RangeRow;
+pub(crate) use range::writer::RangeWriter;
 pub use reader::RunReader;
 pub use scan::{Merged, scan_all};
 

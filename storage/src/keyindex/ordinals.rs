@@ -4,23 +4,12 @@
 //! its source keys. Equal keys have equal source keys and therefore equal ordinals. A run whose
 //! range is disjoint from that of a batch has none of the batch's keys.
 
-use xxhash_rust::xxh3::xxh3_64;
-
+use super::names::KeyParts;
 use crate::table::IndexRun;
 
 /// An inclusive range that contains the ordinals of some source keys.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Ordinals(u64, u64);
-
-/// Combines 12 bits of the hash of a key's prefix with the number that ends the key. The number is
-/// rounded, so that the catalog holds no key. Ordinals are stored: never change this function.
-fn ordinal(key: &str) -> u64 {
-    let key = key.as_bytes();
-    let digits = key.iter().rev().take(19).take_while(|byte| byte.is_ascii_digit()).count();
-    let (prefix, digits) = key.split_at(key.len() - digits);
-    let number = digits.iter().fold(0u64, |number, digit| number * 10 + u64::from(digit - b'0'));
-    (xxh3_64(prefix) << 52) | (number >> 12)
-}
 
 impl Ordinals {
     /// The range of unknown keys, which skips nothing.
@@ -30,8 +19,12 @@ impl Ordinals {
 
     /// Returns the range of source keys. `None` is an unknown key.
     pub fn of<'a>(keys: impl IntoIterator<Item = Option<&'a str>>) -> Self {
-        let ranges = keys.into_iter().map(|key| key.map(ordinal).map_or(Self::ANY, |n| Self(n, n)));
-        ranges.fold(Self::NONE, Self::union)
+        let range = |key| Self::at(KeyParts::of(key).ordinal());
+        keys.into_iter().map(|key| key.map_or(Self::ANY, range)).fold(Self::NONE, Self::union)
+    }
+
+    pub(super) fn at(ordinal: u64) -> Self {
+        Self(ordinal, ordinal)
     }
 
     /// Returns a range that covers all keys of the runs.
@@ -49,7 +42,7 @@ impl Ordinals {
         Self(self.0.min(other.0), self.1.max(other.1))
     }
 
-    pub(super) fn overlaps(self, other: Self) -> bool {
+    pub(crate) fn overlaps(self, other: Self) -> bool {
         self.0 <= other.1 && other.0 <= self.1
     }
 

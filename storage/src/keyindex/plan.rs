@@ -3,13 +3,18 @@
 //! A commit merges only the small newest layers. Background merges take the others, in tiers:
 //! eight layers of similar size become one. They proceed one key range at a time, so the sizes of
 //! layers are compared at one key and not in total.
+//!
+//! Range runs are merged only with each other, and only in the background.
 
 use serde::{Deserialize, Serialize};
 
+use super::ordinals::Ordinals;
 use crate::table::{BucketState, IndexRun};
 
 /// The layers of one tier that start a merge.
 const FAN_IN: usize = 8;
+/// The same for large layers of range runs that do not overlap, which slow no lookup.
+const DISJOINT_FAN_IN: usize = 64;
 /// The most layers that are chosen for one merge.
 const MAX_LAYERS: usize = 16;
 /// The greatest ratio of sizes within a tier.
@@ -36,7 +41,7 @@ pub(super) const LIMITS: Limits = Limits { run: 1 << 19, small: 1 << 16, step: 1
 /// One background merge. Its output can replace the inputs as long as the bucket has all of them.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MergePlan {
-    /// The runs to replace, oldest first. The output takes the order of the last one.
+    /// The runs to replace, oldest first. They are all sorted runs or all range runs.
     pub inputs: Vec<IndexRun>,
     /// The leading bits that the keys of each output run share.
     pub(super) prefix_bits: u32,
@@ -44,12 +49,17 @@ pub struct MergePlan {
 
 /// Returns the next background merge, if one is due.
 pub fn plan_merge(state: &BucketState) -> Option<MergePlan> {
-    LIMITS.plan(state)
+    LIMITS.plan(state).or_else(|| LIMITS.plan_ranges(&state.index))
 }
 
 /// Returns whether background merges are so far behind that commits should wait for them.
 pub fn is_backlogged(state: &BucketState) -> bool {
-    layers(&state.index).count() > BACKLOG_LAYERS && plan_merge(state).is_some()
+    layers(&of_kind(&state.index, false)).count() > BACKLOG_LAYERS && LIMITS.plan(state).is_some()
+}
+
+/// Returns the range runs or the sorted runs.
+pub(super) fn of_kind(runs: &[IndexRun], is_range: bool) -> Vec<IndexRun> {
+    runs.iter().filter(|run| run.is_range() == is_range).cloned().collect()
 }
 
 fn layers(runs: &[IndexRun]) -> impl DoubleEndedIterator<Item = &[IndexRun]> {
@@ -173,7 +183,8 @@ impl Limits {
     }
 
     pub fn plan(&self, state: &BucketState) -> Option<MergePlan> {
-        let runs = self.divide(&state.index).0;
+        let sorted = of_kind(&state.index, false);
+        let runs = self.divide(&sorted).0;
         // A run in format 1 has no range, so it is converted in one step, whatever its size.
         if let Some(run) = runs.iter().rfind(|run| !run.is_compact()) {
             return Some(self.merge(vec![run.clone()]));
@@ -193,6 +204,27 @@ impl Limits {
             .min_by(|a, b| total_size(a).total_cmp(&total_size(b)))?;
         let inputs = close_over(runs, &chosen)?;
         Some(self.split(&inputs).unwrap_or_else(|| self.merge(inputs)))
+    }
+
+    /// Chooses consecutive layers of range runs. None may hold more than half of their entries, so
+    /// the layer of an entry at least doubles each time that it is rewritten.
+    pub fn plan_ranges(&self, runs: &[IndexRun]) -> Option<MergePlan> {
+        let runs = of_kind(runs, true);
+        let layers: Vec<&[IndexRun]> = layers(&runs).collect();
+        let total = |window: &[&[IndexRun]]| window.iter().map(|l| entries(l)).sum::<u64>();
+        let is_tier = |window: &&[&[IndexRun]]| {
+            let total = total(window);
+            window.iter().all(|layer| entries(layer) * 2 <= total)
+        };
+        let is_urgent = |window: &&[&[IndexRun]]| {
+            let newest = Ordinals::of_runs(window[FAN_IN - 1]);
+            total(window) < self.small * FAN_IN as u64
+                || window.iter().all(|layer| Ordinals::of_runs(layer).overlaps(newest))
+        };
+        let windows = layers.windows(FAN_IN).filter(is_urgent);
+        let windows = windows.chain(layers.windows(DISJOINT_FAN_IN)).filter(is_tier);
+        let chosen = windows.min_by_key(|window| total(window))?;
+        Some(MergePlan { inputs: chosen.concat(), prefix_bits: 0 })
     }
 
     fn merge(&self, inputs: Vec<IndexRun>) -> MergePlan {

@@ -1,4 +1,4 @@
-//! Reads a run of either format. No request is made until an entry is needed.
+//! Reads a run of any format. No request is made until an entry is needed.
 
 use std::sync::Arc;
 
@@ -7,7 +7,8 @@ use tokio::sync::OnceCell;
 
 use super::cache::BlockCache;
 use super::entry::{Entry, Key};
-use super::{v1, v2};
+use super::names::Probe;
+use super::{range, v1, v2};
 use crate::error::Result;
 use crate::object::Store;
 use crate::table::{IndexRun, RunKeys};
@@ -48,18 +49,22 @@ impl RunReader {
     }
 
     /// Describes a stored run that the catalog does not list. Its `level_order` is the time at
-    /// which its newest entries were first written, which a background merge preserves.
+    /// which its newest entries were first written, or the oldest of a range run. A background
+    /// merge preserves that time.
     #[boxed]
     pub async fn describe(store: &Store, id: FileId, path: String, size: u64) -> Result<IndexRun> {
         let mut run = IndexRun { id, path, size, entries: 0, level_order: age_of(id), keys: None };
         let cache = BlockCache::new(0);
-        let footer = v2::reader::Reader { store, run: &run, cache: &cache }.read_footer().await?;
-        match footer {
-            Some(footer) => {
-                (run.entries, run.level_order) = (footer.entries, footer.age);
-                run.keys = Some(RunKeys::new(footer.range(), None));
-            }
-            None => run.entries = v1::reader::count_entries(store, &run).await?,
+        let reader = v2::reader::Reader { store, run: &run, cache: &cache };
+        if let Some(footer) = reader.read_footer().await? {
+            (run.entries, run.level_order) = (footer.entries, footer.age);
+            run.keys = Some(RunKeys::new(footer.range(), None));
+        } else if let Some(directory) = range::reader::Reader(reader).read_directory().await? {
+            run.entries = directory.entries();
+            run.level_order = directory.age;
+            run.keys = Some(RunKeys::of_range_run(directory.ordinals().stored()));
+        } else {
+            run.entries = v1::reader::count_entries(store, &run).await?;
         }
         Ok(run)
     }
@@ -68,6 +73,9 @@ impl RunReader {
     pub(crate) async fn verify(store: &Store, id: FileId, path: &str, size: u64) -> Result<()> {
         let run = Self::describe(store, id, path.to_owned(), size).await?;
         let reader = Self::new(store, &run, &Arc::new(BlockCache::new(VERIFY_CACHE_BYTES)));
+        if let Some(range) = reader.range() {
+            return range.verify().await;
+        }
         if let Some(v2) = reader.v2() {
             v2.filter(run.entries as usize).await?;
         }
@@ -93,10 +101,15 @@ impl RunReader {
 
     fn v2(&self) -> Option<v2::reader::Reader<'_>> {
         let reader = v2::reader::Reader { store: &self.store, run: &self.run, cache: &self.cache };
-        self.run.is_compact().then_some(reader)
+        (self.run.is_compact() && !self.run.is_range()).then_some(reader)
     }
 
-    /// Returns when the newest entries were first written.
+    pub(super) fn range(&self) -> Option<range::reader::Reader<'_>> {
+        let reader = v2::reader::Reader { store: &self.store, run: &self.run, cache: &self.cache };
+        self.run.is_range().then_some(range::reader::Reader(reader))
+    }
+
+    /// Returns when the newest entries of a sorted run were first written.
     pub(super) async fn age(&self) -> Result<u64> {
         match self.v2() {
             Some(reader) => Ok(reader.footer().await?.age),
@@ -105,7 +118,17 @@ impl RunReader {
     }
 
     /// Looks up the sorted keys that are not `done`. Returns each entry with its key's position.
-    pub(super) async fn find(&self, keys: &[Key], done: &[bool]) -> Result<Vec<(usize, Entry)>> {
+    pub(super) async fn find(
+        &self,
+        keys: &[Key],
+        probes: Option<&[Probe]>,
+        done: &[bool],
+    ) -> Result<Vec<(usize, Entry)>> {
+        match (self.range(), probes) {
+            (Some(range), Some(probes)) => return range.find(keys, probes, done).await,
+            (Some(range), None) => return range.search(keys, done).await,
+            (None, _) => {}
+        }
         let (first, last) = self.run.range();
         let end = keys.partition_point(|key| u128::from_be_bytes(*key) <= last);
         let start = keys[..end].partition_point(|key| u128::from_be_bytes(*key) < first);
@@ -121,7 +144,7 @@ impl RunReader {
         Ok(found)
     }
 
-    /// Appends the next entries, or nothing at the end of the run.
+    /// Appends the next entries of a sorted run, or nothing at its end.
     pub(super) async fn scan(&self, position: &mut Position, out: &mut Vec<Entry>) -> Result<()> {
         match self.v2() {
             Some(reader) => reader.scan(&mut position.v2, position.steps, out).await?,

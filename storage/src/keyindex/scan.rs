@@ -7,13 +7,15 @@ use futures::FutureExt as _;
 use lakewright_proto::boxed;
 
 use super::entry::Entry;
+use super::range::expand::{Part, SORT_ROWS, Sorted, Sorter};
 use super::reader::{Position, RunReader};
 use crate::error::Result;
 
 #[derive(Default)]
 struct Cursor {
-    /// `None` if all remaining entries are in memory.
+    /// The sorted run, or else the part of a range run, that has the entries after `entries`.
     run: Option<RunReader>,
+    part: Option<Part>,
     position: Position,
     entries: Vec<Entry>,
     at: usize,
@@ -23,7 +25,8 @@ struct Cursor {
 type Head = Reverse<(u128, usize)>;
 
 /// Yields the newest entry of every key in ascending order. It uses about 1 MiB for each run whose
-/// range contains the current key, which is at most one run per layer.
+/// range contains the current key, which is at most one run per layer. Range runs are sorted first,
+/// within about 50 MiB and a temporary file.
 pub struct Merged {
     cursors: Vec<Cursor>,
     /// The next key of each cursor that has entries in memory.
@@ -36,17 +39,55 @@ impl Merged {
     /// Opens a merge of `runs`, ordered newest first.
     #[boxed]
     pub async fn open(runs: &[RunReader]) -> Result<Self> {
-        Ok(Self::over(Vec::new(), runs))
+        Self::open_sorting(runs, SORT_ROWS).await
     }
 
-    /// Opens a merge that includes sorted `fresh` entries, which supersede all runs.
+    pub(super) async fn open_sorting(runs: &[RunReader], sort_rows: usize) -> Result<Self> {
+        let mut merged = Self::over(Vec::new(), &[]);
+        let mut sorter = Sorter::new(sort_rows);
+        for run in runs {
+            let Some(range) = run.range() else {
+                merged.add_run(run);
+                continue;
+            };
+            for sorted in sorter.expand(range).await? {
+                match sorted {
+                    Sorted::InMemory(entries) => merged.add_entries(entries),
+                    Sorted::OnDisk(part) => {
+                        merged.add_waiting(0, Cursor { part: Some(part), ..Cursor::default() });
+                    }
+                }
+            }
+        }
+        Ok(merged)
+    }
+
+    /// Opens a merge of sorted runs and of sorted `fresh` entries, which supersede them all.
     pub(super) fn over(fresh: Vec<Entry>, runs: &[RunReader]) -> Self {
-        let heads =
-            fresh.iter().take(1).map(|e| Reverse((u128::from_be_bytes(e.key), 0))).collect();
-        let waiting = runs.iter().zip(1..).map(|(r, n)| Reverse((r.run().range().0, n))).collect();
-        let mut cursors = vec![Cursor { entries: fresh, ..Cursor::default() }];
-        cursors.extend(runs.iter().map(|r| Cursor { run: Some(r.clone()), ..Cursor::default() }));
-        Self { cursors, heads, waiting }
+        let mut merged =
+            Self { cursors: Vec::new(), heads: BinaryHeap::new(), waiting: BinaryHeap::new() };
+        merged.add_entries(fresh);
+        runs.iter().for_each(|run| merged.add_run(run));
+        merged
+    }
+
+    fn add_entries(&mut self, entries: Vec<Entry>) {
+        if let Some(first) = entries.first() {
+            self.heads.push(Reverse((u128::from_be_bytes(first.key), self.cursors.len())));
+            self.cursors.push(Cursor { entries, ..Cursor::default() });
+        }
+    }
+
+    fn add_run(&mut self, run: &RunReader) {
+        self.add_waiting(
+            run.run().range().0,
+            Cursor { run: Some(run.clone()), ..Cursor::default() },
+        );
+    }
+
+    fn add_waiting(&mut self, lowest: u128, cursor: Cursor) {
+        self.waiting.push(Reverse((lowest, self.cursors.len())));
+        self.cursors.push(cursor);
     }
 
     /// The next entry.
@@ -94,6 +135,8 @@ impl Merged {
         cursor.at = 0;
         if let Some(run) = &cursor.run {
             run.scan(&mut cursor.position, &mut cursor.entries).await?;
+        } else if let Some(part) = &mut cursor.part {
+            part.read(&mut cursor.entries).await?;
         }
         match cursor.entries.first() {
             Some(entry) => self.heads.push(Reverse((u128::from_be_bytes(entry.key), number))),

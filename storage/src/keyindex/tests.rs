@@ -8,6 +8,7 @@ mod format_1;
 mod frozen;
 mod lookups;
 mod model;
+mod ranges;
 mod uploads;
 
 use std::sync::Arc;
@@ -124,7 +125,7 @@ impl Lake {
     ) -> crate::Result<Vec<Entry>> {
         let keys: Vec<Key> = entries.iter().map(|entry| entry.key).collect();
         let mut out = Vec::new();
-        self.index(runs).await.lookup_within(&keys, ordinals, |e| out.push(e)).await?;
+        self.index(runs).await.lookup_named(&keys, &ordinals.into(), |e| out.push(e)).await?;
         out.sort_by_key(|e| e.key);
         Ok(out)
     }

@@ -25,6 +25,8 @@ use super::metered::MeteredStore;
 use super::overlay::OverlayStore;
 use super::owner::Owner;
 use crate::error::{Result, StorageError};
+use crate::integrity::blocks::BlockSums;
+use crate::integrity::sidecar::{self, Sidecar};
 
 /// Retry timeout for source buckets, in seconds.
 const SOURCE_RETRIES_S: u64 = 5;
@@ -212,12 +214,29 @@ impl Store {
     }
 
     /// Like [`Self::put`], for an object that a power cut may leave empty or in its earlier version.
+    /// In a local directory, a concurrent reader may get bytes of both versions.
     #[boxed]
     pub async fn put_unsynced(&self, key: &str, bytes: Bytes) -> Result<()> {
         let mut options = PutOptions::default();
         options.extensions.insert(Unsynced);
         self.inner.put_opts(&path(key)?, bytes.into(), options).await?;
         Ok(())
+    }
+
+    /// Makes a file that no longer changes an upload, without copying it. Returns false if the
+    /// store cannot share the file, as when it is a bucket or on another file system.
+    #[boxed]
+    pub async fn link(&self, key: &str, file: &std::path::Path, sums: &BlockSums) -> Result<bool> {
+        let Some((local, sums_key)) = self.local.as_ref().zip(sidecar::key_of(key)) else {
+            return Ok(false);
+        };
+        if let Err(e) = local.link(file.to_owned(), &path(key)?).await {
+            tracing::debug!(error = %e, "a file is copied to the lake instead of linked");
+            return Ok(false);
+        }
+        let sidecar = Sidecar { subject: key.to_owned(), sums: sums.clone() };
+        self.put(&sums_key, sidecar.encode().into()).await?;
+        Ok(true)
     }
 
     /// Writes an object and returns true, unless the key exists. A retry after a lost response also

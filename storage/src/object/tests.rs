@@ -38,6 +38,27 @@ fn invalid_settings_are_reported() {
 }
 
 #[tokio::test]
+async fn an_unsynced_put_reuses_the_file_unless_a_copy_shares_it() {
+    let dir = tempfile::tempdir().unwrap();
+    let store = Store::local(dir.path()).unwrap();
+    let path = dir.path().join("a/head");
+    let inode = || std::os::unix::fs::MetadataExt::ino(&path.metadata().unwrap());
+    store.put_unsynced("a/head", "one".into()).await.unwrap();
+    let first = inode();
+    store.put_unsynced("a/head", "two".into()).await.unwrap();
+    assert_eq!(inode(), first);
+    assert_eq!(store.get("a/head").await.unwrap(), "two");
+
+    let copy = dir.path().join("copy");
+    std::fs::hard_link(&path, &copy).unwrap();
+    store.put_unsynced("a/head", "six".into()).await.unwrap();
+    assert_eq!(std::fs::read(copy).unwrap(), b"two");
+    assert_eq!(store.get("a/head").await.unwrap(), "six");
+    store.put_unsynced("a/head", "x".into()).await.unwrap();
+    assert_eq!(store.get("a/head").await.unwrap(), "x");
+}
+
+#[tokio::test]
 async fn local_puts_are_atomic_and_create_has_one_winner() {
     let dir = tempfile::tempdir().unwrap();
     let store = Store::open(&StoreConfig::local(dir.path())).await.unwrap();
@@ -303,4 +324,20 @@ async fn locations_are_full_urls() {
     ] {
         assert_eq!(StoreUrl::parse(url).unwrap().to_string(), whole);
     }
+}
+
+#[tokio::test]
+async fn a_linked_upload_has_checksums() {
+    let dir = tempfile::tempdir().unwrap();
+    let store = Store::local(&dir.path().join("lake")).unwrap();
+    let file = dir.path().join("spooled");
+    std::fs::write(&file, "one").unwrap();
+    let sums = crate::integrity::blocks::BlockSums::of(b"one");
+    let key = "uploads/tenant_id=t/upload=u/a.csv";
+    let bucket = Store::over(Arc::new(InMemory::new()), "memory");
+    assert!(!bucket.link(key, &file, &sums).await.unwrap());
+    assert!(store.link(key, &file, &sums).await.unwrap());
+    assert_eq!(store.get(key).await.unwrap(), "one");
+    std::fs::write(&file, "two").unwrap();
+    assert!(store.get(key).await.unwrap_err().is_lost());
 }

@@ -160,6 +160,11 @@ pub struct FieldDef {
 }
 
 impl FieldDef {
+    /// Returns whether a row's content hash covers the field.
+    pub fn is_hashed(&self) -> bool {
+        !self.payload && !matches!(self.source, FieldSource::Id | FieldSource::Tenant)
+    }
+
     /// Returns whether the column is a list that is read from text such as `{a,b}`.
     pub fn reads_array_text(&self) -> bool {
         matches!(&self.source, FieldSource::Path(_, how) if how.format == Some(Format::Array))

@@ -29,7 +29,7 @@ const MIN_ROWS: usize = 64;
 /// The maximum number of runs, so that a dictionary index fits in a byte.
 const MAX_RUNS: usize = 256;
 /// The maximum length of a column's only text. Other runs must be short enough for statistics.
-const MAX_TEXT: usize = 4_096;
+pub(super) const MAX_TEXT: usize = 4_096;
 /// The maximum number of rows in a page.
 const PAGE_ROWS: usize = 20_000;
 /// The number of rows that are expanded at a time for the ordinary encoder.

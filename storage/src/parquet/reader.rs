@@ -7,7 +7,7 @@ use std::sync::Arc;
 use arrow_array::cast::AsArray;
 use arrow_array::types::Int64Type;
 use arrow_array::{ArrayRef, BooleanArray, RecordBatch};
-use arrow_schema::SchemaRef;
+use arrow_schema::{DataType, FieldRef, SchemaRef};
 use bytes::Bytes;
 use futures::stream::BoxStream;
 use futures::{StreamExt, TryStreamExt};
@@ -22,11 +22,13 @@ use parquet::file::metadata::{ColumnChunkMetaData, PageIndexPolicy, RowGroupMeta
 use parquet::file::page_index::column_index::ColumnIndexMetaData;
 use xxhash_rust::xxh3::xxh3_64;
 
+use super::constants::MAX_TEXT;
 use super::footer::Footer;
 use super::groups::Chunk;
 use super::input::Input;
 use crate::error::{Result, StorageError};
 use crate::object::Store;
+use crate::records::{MEMBER_OVERHEAD, is_member, with_payloads};
 
 /// The column that addresses are looked up in.
 const OFFSET: &str = "_offset";
@@ -78,7 +80,7 @@ impl FileReader {
         u64::try_from(self.metadata.metadata().file_metadata().num_rows()).unwrap_or(0)
     }
 
-    /// The columns.
+    /// The stored columns. Reads replace a Bronze file's member columns with its payloads.
     pub fn schema(&self) -> &SchemaRef {
         self.metadata.schema()
     }
@@ -318,10 +320,29 @@ impl FileReader {
 
     /// Returns a batch size that fits `BATCH_BYTES` for the row group with the largest rows.
     fn batch_rows(&self) -> usize {
-        let bytes_a_row = |g: &RowGroupMetaData| g.total_byte_size() / g.num_rows().max(1);
+        let bytes_a_row = |g: &RowGroupMetaData| {
+            g.total_byte_size() / g.num_rows().max(1) + self.rendered_bytes(g)
+        };
         let largest =
             self.metadata.metadata().row_groups().iter().map(bytes_a_row).max().unwrap_or(0);
         (BATCH_BYTES / usize::try_from(largest).unwrap_or(0).max(1)).clamp(1, BATCH_ROWS)
+    }
+
+    /// Estimates the payload that the member columns give a row. Their encoding hides repeated text.
+    fn rendered_bytes(&self, group: &RowGroupMetaData) -> i64 {
+        let columns = self.schema().fields().iter().zip(group.columns());
+        let bytes = |(field, chunk): (&FieldRef, &ColumnChunkMetaData)| {
+            let text = match chunk.unencoded_byte_array_data_bytes() {
+                Some(all) => all / group.num_rows().max(1),
+                // A constant column has only its dictionary.
+                None if field.data_type() == &DataType::Utf8 => {
+                    chunk.uncompressed_size().min(MAX_TEXT as i64)
+                }
+                None => 0,
+            };
+            text + (field.name().len() + MEMBER_OVERHEAD) as i64
+        };
+        columns.filter(|(field, _)| is_member(field)).map(bytes).sum()
     }
 
     fn builder(&self, columns: Option<&[&str]>) -> Result<ParquetRecordBatchStreamBuilder<Input>> {
@@ -345,6 +366,25 @@ impl FileReader {
         if rows.as_ref().is_some_and(|r| !r.selects_any()) {
             return Ok(futures::stream::empty().boxed());
         }
+        let members = self.schema().fields().iter().filter(|field| is_member(field));
+        let stored = columns.map(|names| {
+            let members = members.filter(|_| names.contains(&"payload"));
+            Vec::from_iter(names.iter().copied().chain(members.map(|field| field.name().as_str())))
+        });
+        let batches = self.select_stored(stored.as_deref(), rows)?;
+        Ok(batches.map(|batch| Ok(with_payloads(&batch?)?)).boxed())
+    }
+
+    /// Reads all rows with the columns that the file stores.
+    pub fn stream_stored(&self) -> Result<BoxStream<'static, Result<RecordBatch>>> {
+        self.select_stored(None, None)
+    }
+
+    fn select_stored(
+        &self,
+        columns: Option<&[&str]>,
+        rows: Option<RowSelection>,
+    ) -> Result<BoxStream<'static, Result<RecordBatch>>> {
         let mut b = self.builder(columns)?;
         if let Some(rows) = rows {
             b = b.with_row_selection(rows);

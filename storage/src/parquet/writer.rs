@@ -19,6 +19,7 @@ use crate::error::{Result, StorageError};
 use crate::object::Store;
 use crate::object::parts::{PART_BYTES, PartWriter};
 use crate::paths::Key;
+use crate::records::{self, is_member};
 use crate::table::{DataFile, HiddenRows};
 
 /// Writes a data file, which is invisible until [`FileWriter::finish`]. If the writer is dropped,
@@ -102,7 +103,7 @@ impl FileWriter {
     pub async fn write_packed(
         &mut self,
         batch: RecordBatch,
-        packed: Vec<(usize, Arc<Pages>)>,
+        mut packed: Vec<(usize, Arc<Pages>)>,
     ) -> Result<()> {
         if batch.num_rows() == 0 {
             return Ok(());
@@ -110,9 +111,16 @@ impl FileWriter {
         self.widen_time_range(batch.columns().get(self.time_column))?;
         self.rows += batch.num_rows() as u64;
         self.summaries.add(&batch);
+        // The pages are those of a required column, and `payload` is optional beside members.
+        if self.schema.fields().iter().any(|field| is_member(field)) {
+            packed.clear();
+        }
         let (schema, profile) = (self.schema.clone(), self.profile.clone());
         self.encode(move |encoder| {
-            let batch = intervals::batch(batch)?;
+            let batch = match profile {
+                Profile::Bronze => records::conform(batch, &schema)?,
+                _ => intervals::batch(batch)?,
+            };
             let mut groups = match encoder {
                 Some(groups) => groups,
                 None => Box::new(Groups::start(&schema, profile.properties(&batch)?)?),

@@ -2,6 +2,7 @@
 //! rows. A file that exceeds one step is drained: its deletion vector hides the rows that have moved.
 
 use std::collections::{BTreeMap, HashMap};
+use std::sync::Arc;
 
 use arrow_array::cast::AsArray;
 use arrow_array::types::TimestampMicrosecondType;
@@ -15,18 +16,21 @@ use super::merge::session::column;
 use super::read::{current_rows_at, except};
 use crate::deletion_vector;
 use crate::error::{Result, StorageError};
-use crate::keyindex::{Entry, Key, KeyIndex, Ordinals, State, add_run, record_id};
+use crate::keyindex::{
+    Entry, Key, KeyIndex, KeyParts, Name, Names, RangeRow, RangeWriter, Series, State, add_run,
+    record_id,
+};
 use crate::parquet::Span;
 use crate::paths::SilverPart;
 use crate::table::tiers::{LARGE, MAX_INPUTS, smallest};
-use crate::table::{BucketState, DataFile, SilverDelta};
+use crate::table::{BucketState, DataFile, IndexRun, SilverDelta};
 
 /// Percentage of deleted rows above which a large file is rewritten.
 const MAX_DELETED: u64 = 30;
 /// Rows from which a file counts as large. Moving a row also rewrites its index entry, which costs
 /// more than larger files of narrow rows would save.
 const LARGE_ROWS: u64 = 1 << 16;
-/// Maximum rows per step. Each holds about 160 bytes until the commit.
+/// Maximum rows per step. Each holds about 250 bytes until the commit.
 const MAX_ROWS: u64 = 1 << 18;
 /// Maximum stored size of the rows of a step, which keeps it short.
 const MAX_BYTES: u64 = 4 * LARGE;
@@ -121,7 +125,8 @@ pub async fn execute(
         span: span(state.watermark, state.watermark),
         files: Files::compacted(),
         moves: Vec::new(),
-        ordinals: Ordinals::NONE,
+        names: Names::default(),
+        has_ranges: state.index.iter().any(IndexRun::is_range),
     };
     let (mut delta, mut read) = (SilverDelta::default(), Vec::new());
     for id in &plan.inputs {
@@ -157,6 +162,8 @@ struct Move {
     key: Key,
     from: State,
     to: RowLocation,
+    /// The key's series and number, if a range run may have it.
+    numbered: Option<(Arc<Series>, u64)>,
 }
 
 /// The output of one step.
@@ -165,7 +172,8 @@ struct Step<'a> {
     span: Span,
     files: Files,
     moves: Vec<Move>,
-    ordinals: Ordinals,
+    names: Names,
+    has_ranges: bool,
 }
 
 impl Step<'_> {
@@ -186,12 +194,13 @@ impl Step<'_> {
             let (number, first) = put.first().copied().ok_or_else(|| {
                 StorageError::corrupt("a compaction", "rows were not written to any file")
             })?;
-            self.ordinals = self.ordinals.union(Ordinals::of(keys));
             for (i, old) in (0..batch.num_rows()).zip(places.by_ref()) {
-                let key =
-                    record_id(c.tenant, &c.entity, scopes.value(i), keys.value(i), &mut scratch);
+                let scope = scopes.value(i);
+                let key = record_id(c.tenant, &c.entity, scope, keys.value(i), &mut scratch);
+                self.names.add(key, Name::of(scope, keys.value(i)));
+                let numbered = self.numbered(scope, KeyParts::of(keys.value(i)));
                 let from = State::Live { file: file.id, row: old as u32 };
-                self.moves.push(Move { key, from, to: (number, first + i as u32) });
+                self.moves.push(Move { key, from, to: (number, first + i as u32), numbered });
             }
         }
         if places.next().is_some() {
@@ -201,34 +210,60 @@ impl Step<'_> {
         Ok(())
     }
 
+    /// Neighbouring rows share their series.
+    fn numbered(&self, scope: &str, key: KeyParts<'_>) -> Option<(Arc<Series>, u64)> {
+        if !self.has_ranges || key.digits == 0 {
+            return None;
+        }
+        let last = self.moves.last().and_then(|moved| moved.numbered.as_ref());
+        let series = last.map(|(series, _)| series).filter(|series| series.has(scope, key));
+        Some((series.map_or_else(|| Series::of(scope, key), Arc::clone), key.number))
+    }
+
     /// Closes the output and points the index entries to it.
     async fn finish(self, state: &BucketState, delta: &mut SilverDelta) -> Result<()> {
-        let Self { context, span, files, mut moves, ordinals } = self;
+        let Self { context, span, files, mut moves, names, .. } = self;
         let ids = files.ids();
         delta.added = files.finish(context, span).await?;
         moves.sort_unstable_by_key(|moved| u128::from_be_bytes(moved.key));
         let keys: Vec<Key> = moves.iter().map(|moved| moved.key).collect();
-        let mut entries = Vec::with_capacity(keys.len());
-        let found = |entry: Entry| {
-            let moved = keys.binary_search(&entry.key).ok().map(|at| &moves[at]);
-            if let Some(Move { to: (number, row), .. }) = moved.filter(|m| m.from == entry.state) {
-                let state = State::Live { file: ids[*number as usize], row: *row };
-                entries.push(Entry { state, ..entry });
+        let mut entries = Vec::new();
+        // What a range run had goes to a newer one. Each has its position in `moves`.
+        let mut ranged: Vec<(usize, &Arc<Series>, RangeRow)> = Vec::new();
+        let found = |entry: Entry, run: &IndexRun| {
+            let Ok(at) = keys.binary_search(&entry.key) else { return };
+            let Move { from, to: (number, row), numbered, .. } = &moves[at];
+            let file = ids[*number as usize];
+            match numbered {
+                _ if *from != entry.state => {}
+                Some((series, number)) if run.is_range() => {
+                    ranged.push((at, series, RangeRow::of(*number, &entry, file, *row)));
+                }
+                _ => entries.push(Entry { state: State::Live { file, row: *row }, ..entry }),
             }
         };
         let index = KeyIndex::open(&context.store, &state.index, &context.blocks).await?;
-        index.lookup_within(&keys, ordinals, found).await?;
+        index.newest(&keys, &names, found).await?;
+        if !context.fills_range_run(ranged.len() as u64) {
+            entries.extend(ranged.drain(..).map(|(at, _, row)| row.entry(keys[at])));
+        }
         entries.sort_unstable_by_key(|entry| u128::from_be_bytes(entry.key));
         entries.dedup_by_key(|entry| entry.key);
-        if entries.len() != keys.len() {
+        ranged.sort_unstable_by_key(|(_, series, row)| (series.id, row.number));
+        ranged.dedup_by_key(|(at, ..)| keys[*at]);
+        if entries.len() + ranged.len() != keys.len() {
             let why = format!(
                 "found {} live rows, but only {} are in the key index; run `table verify`",
                 keys.len(),
-                entries.len()
+                entries.len() + ranged.len()
             );
             return Err(StorageError::corrupt(format!("table {}", context.name), why));
         }
-        add_run(&context.index_target(), &state.index, entries, ordinals, delta).await
+        let target = context.index_target();
+        let mut range_run = RangeWriter::new(context.tenant, &context.entity);
+        ranged.into_iter().try_for_each(|(_, series, row)| range_run.push(series, row))?;
+        range_run.add_to(&target, &state.index, delta).await?;
+        add_run(&target, &state.index, entries, names.ordinals(), delta).await
     }
 }
 

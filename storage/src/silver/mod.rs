@@ -22,7 +22,7 @@ pub mod rebuild;
 
 pub use lookups::Lookups;
 pub use lookups::copies::Copies;
-pub use merge::context::SilverContext;
+pub use merge::context::{HashesAlike, MIN_RANGE_ROWS, SilverContext};
 pub use merge::late::{LateLookup, LateRecords};
 pub use merge::lists::{HEAD_ORIGIN, ListHead, element_key, parent_key};
 pub use merge::live_keys::live_keys;

@@ -1,6 +1,7 @@
 //! Merges against a naive oracle that applies records one at a time.
 #![expect(clippy::unwrap_used, reason = "tests")]
 
+mod appends;
 mod edge_cases;
 mod key_buckets;
 mod upgrade;
@@ -44,6 +45,17 @@ fn op() -> impl Strategy<Value = Op> {
         .prop_map(|(key, version, content, delete)| Op { key, version, content, delete })
 }
 
+/// Returns upserts of ascending keys, or any records for the same keys.
+fn appends_or_changes() -> impl Strategy<Value = Vec<Op>> {
+    let ascending = (0u8..8, 1usize..3, prop::collection::vec((1i64..3, 0u8..2), 1..16));
+    let ascending = ascending.prop_map(|(first, step, values)| {
+        let op = |(key, (version, content))| Op { key, version, content, delete: false };
+        (first * 8..).step_by(step).zip(values).map(op).collect()
+    });
+    let any = (0u8..70, op()).prop_map(|(key, op)| Op { key, version: op.version / 2, ..op });
+    prop_oneof![3 => ascending, 1 => prop::collection::vec(any, 0..20)]
+}
+
 pub(super) fn context() -> SilverContext {
     let mut rows = silver_system_columns();
     rows.push(column(1000, "value", DataType::Utf8, true));
@@ -78,6 +90,8 @@ pub(super) fn context() -> SilverContext {
         kept_upto: None,
         lost_files: Vec::new(),
         keeps_versions: false,
+        min_range_rows: None,
+        hashes_alike: None,
         lookups: None,
         now_us: 1_700_000_000_000_000,
     }
@@ -393,5 +407,15 @@ proptest! {
         compact_after in 0usize..6,
     ) {
         tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap().block_on(run(sessions, compact_after));
+    }
+
+    #[test]
+    fn merge_with_range_runs_matches_applying_records_sequentially(
+        sessions in prop::collection::vec(prop::collection::vec(appends_or_changes(), 1..4), 1..6),
+        compact_after in 0usize..6,
+    ) {
+        let c = SilverContext { min_range_rows: Some(2), ..context() };
+        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
+        runtime.block_on(check_against_oracle(c, sessions, compact_after));
     }
 }

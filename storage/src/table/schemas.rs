@@ -107,6 +107,12 @@ pub fn bronze() -> SchemaRef {
     ]))
 }
 
+/// Returns whether a stored schema is Bronze's. No other table has a column with that ID.
+pub fn is_bronze(schema: &Schema) -> bool {
+    let format = schema.field_with_name("_payload_format").ok();
+    format.and_then(|field| field.metadata().get(FIELD_ID)).is_some_and(|id| id == "30")
+}
+
 /// `data_quality_results`: one row per record and entity.
 pub fn quality_results() -> SchemaRef {
     Arc::new(Schema::new(vec![

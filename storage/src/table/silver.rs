@@ -26,7 +26,7 @@ pub struct DeletionVectorRef {
     pub cardinality: u64,
 }
 
-/// One immutable sorted run of the key index.
+/// One immutable run of the key index.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct IndexRun {
     /// The run's id.
@@ -38,17 +38,22 @@ pub struct IndexRun {
     /// Entries.
     pub entries: u64,
     /// Newer runs have higher numbers and hide older entries of the same key. Runs with the same
-    /// number have disjoint key ranges.
+    /// number share no key.
     pub level_order: u64,
-    /// The bounds of its keys. Only runs in the compact format have them.
+    /// The bounds of its keys. Only runs in the first format lack them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub keys: Option<RunKeys>,
 }
 
 impl IndexRun {
-    /// Returns whether the run has the compact format.
+    /// Returns whether the run has a later format than the first.
     pub fn is_compact(&self) -> bool {
         self.keys.is_some()
+    }
+
+    /// Returns whether it is a range run, which is ordered by source key instead of by ID.
+    pub fn is_range(&self) -> bool {
+        self.keys.is_some_and(|keys| keys.is_range)
     }
 
     /// Returns the inclusive range of its keys, as big-endian numbers.
@@ -66,11 +71,23 @@ pub struct RunKeys {
     pub last: Uuid,
     /// The inclusive range of the ordinals of the source keys, if known.
     pub ordinals: Option<(u64, u64)>,
+    /// Whether the run is a range run, whose IDs can be any. It needs `Feature::Version2`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_range: bool,
 }
 
 impl RunKeys {
     pub(crate) fn new((first, last): (u128, u128), ordinals: Option<(u64, u64)>) -> Self {
-        Self { first: Uuid::from_u128(first), last: Uuid::from_u128(last), ordinals }
+        Self {
+            first: Uuid::from_u128(first),
+            last: Uuid::from_u128(last),
+            ordinals,
+            is_range: false,
+        }
+    }
+
+    pub(crate) fn of_range_run(ordinals: Option<(u64, u64)>) -> Self {
+        Self { first: Uuid::nil(), last: Uuid::max(), ordinals, is_range: true }
     }
 }
 

@@ -123,6 +123,14 @@ def test_every_list_refuses_a_token_that_it_did_not_issue(api: Api, shared_node:
     assert "page token" in api.refusal("ListUsers", page_token="1").details()
 
 
+def test_no_other_list_accepts_a_token_of_the_audit_log(api: Api) -> None:
+    token = api("ListAudit", page_size=1)["next_page_token"]
+    assert api("ListAudit", page_size=1, page_token=token)["entries"]
+    for name in ("ListAudit", "ListSubjectErasures", "ListAlerts", "ListRuns"):
+        for foreign in {"1", "k31", token} - {token if name == "ListAudit" else ""}:
+            assert "page token" in api.refusal(name, page_token=foreign).details(), name
+
+
 def test_a_missing_resource_is_named_as_the_cause(api: Api) -> None:
     errors = {
         "unknown_user": api.refusal("GetUser", user="nobody@example.com"),

@@ -37,8 +37,10 @@ def test_a_copy_uses_the_operators_of_the_key_type(replicate: Replicate) -> None
         INSERT INTO tag SELECT id, chr(65 + n + n % 2 * 32)
         FROM generate_series(0, 25) n, generate_series(1, 9) id"""
     )
+    # A replacing copy reads in key order.
+    db.run("--full")
     db.check("tag")
-    assert db.records("tag") == 26 * 9
+    assert db.records("tag") == 2 * 26 * 9
 
 
 def test_ddl_that_changes_values_causes_a_copy(replicate: Replicate) -> None:

@@ -1,5 +1,6 @@
 """Tables in every layout are replicated correctly or refused by name, and stop no other table."""
 
+import json
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 
@@ -46,6 +47,25 @@ def test_a_refused_table_is_named_and_stops_no_other(replicate: Callable[..., Re
     assert "hit_hot is unlogged" in db.failure("hit")
 
 
+def test_connect_omits_a_table_that_the_user_may_not_read(
+    replicate: Callable[..., Replica],
+) -> None:
+    db = replicate(table("item") + table("salary"), copy=False)
+    db.execute(f"CREATE USER {db.name} REPLICATION")
+    config = json.dumps({"url": db.url.replace("postgres@", f"{db.name}@")})
+    connect = ("connect", "postgres", "--name", "db", "--config", config)
+    refused = db.node.cli(*connect, check=False)
+    assert refused.returncode and "permission denied for table item" in refused.stderr
+    db.execute(f"GRANT SELECT ON item TO {db.name}")
+    done = db.node.cli(*connect, as_json=False)
+    assert "permission denied for table salary" in done.stderr
+    assert "no table has the rows of salary" in done.stderr
+    db.check("item")
+    db.execute(f"GRANT SELECT ON salary TO {db.name}")
+    db.infer()
+    db.apply("DELETE FROM item WHERE id = 1", "item", "salary")
+
+
 def test_a_locked_table_delays_only_itself(replicate: Callable[..., Replica]) -> None:
     setup = table("item") + table("archive") + VISITS
     db = replicate(setup, "FOR TABLE item, archive WHERE (id > 0), visit")
@@ -53,6 +73,9 @@ def test_a_locked_table_delays_only_itself(replicate: Callable[..., Replica]) ->
     with psycopg.connect(db.url) as migration:
         migration.execute("LOCK archive, visit")
         db.execute("UPDATE item SET note = 'during the lock'")
+        config = json.dumps({"url": db.url, "streams": ["item", "archive"]})
+        db.node.cli("connector", "update", "db", "--config", config)
+        assert "is locked" in db.node.cli("connector", "test", "db").stdout
         db.run("--stream", "item")
         db.check("item")
     db.run()

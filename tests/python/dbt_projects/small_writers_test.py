@@ -2,9 +2,11 @@
 
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
+from threading import Barrier
 
 import psycopg
 import pytest
+from listeners.clients import connect
 from pyiceberg.table import StaticTable
 
 from dbt_projects.project import Tenant
@@ -30,6 +32,22 @@ def test_flight_statements_are_repeated_too(ours: Tenant) -> None:
             pool.map(lambda _: ours.node.cli("sql", "UPDATE counter SET n = n + 1"), range(WRITERS))
         )
     assert ours.sql("SELECT n FROM counter") == [(WRITERS,)]
+
+
+def test_a_flight_call_with_several_writes_is_repeated_as_a_whole(ours: Tenant) -> None:
+    def increment(number: int) -> None:
+        with connect(ours.node, ours.token) as connection, connection.cursor() as cursor:
+            start.wait(60)
+            if number % 2:
+                cursor.executemany("UPDATE counter SET n = n + ?", [(1,), (2,)])
+            else:
+                cursor.executescript("UPDATE counter SET n = n + 1; UPDATE counter SET n = n + 2")
+
+    ours.sql(COUNTER)
+    start = Barrier(WRITERS)
+    with ThreadPoolExecutor(WRITERS) as pool:
+        list(pool.map(increment, range(WRITERS)))
+    assert ours.sql("SELECT n FROM counter") == [(3 * WRITERS,)]
 
 
 def test_a_transaction_of_several_statements_is_not_repeated(ours: Tenant) -> None:

@@ -86,6 +86,19 @@ def test_a_shared_key_keeps_the_records_of_other_people(node: Node) -> None:
     assert changes == [("insert",), ("delete",), ("insert",)]
 
 
+def test_a_key_is_removed_from_a_range_run(node: Node) -> None:
+    shop = Shop(node, PURCHASES.split("  - name: Product")[0])
+    records: list[Any] = [{"id": str(n), "email": "-"} for n in range(5_000)]
+    shop.read("purchases", [*records, {"id": f"{shop.marker}-1", "email": shop.email}])
+    assert [run for run in node.lake.rglob("*.run") if shop.marker.encode() in run.read_bytes()]
+    shop.erase()
+    shop.verify("purchase")
+    assert not [run for run in node.lake.rglob("*.run") if shop.marker.encode() in run.read_bytes()]
+    shop.read("purchases", [records[7], {"id": "8", "email": "b@example.com"}])
+    changed = "SELECT _source_key FROM purchase__changes WHERE _change = 'update_after'"
+    assert node.sql(changed) == [("8",)]
+
+
 def test_a_positional_key_does_not_revert_to_its_previous_row(node: Node) -> None:
     shop = Shop(node, PURCHASES.split("  - name: Product")[0])
     for emails in (["a", "b"], [shop.email, "a", "b"], ["c", shop.email, "a", "b"]):

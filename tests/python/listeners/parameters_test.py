@@ -144,7 +144,7 @@ def test_a_batch_is_inserted_in_its_own_types(adbc: flight.Connection) -> None:
     with adbc.cursor() as cursor:
         cursor.executemany(insert, batch)
         assert cursor.rowcount == count
-        with pytest.raises(flight.Error, match="40000"):
+        with pytest.raises(flight.Error, match="smallint out of range"):
             cursor.executemany(insert, [(1, 1, "a", None), (40_000, 1, "a", None)])
     totals = "SELECT count(*), max(id - n), max(d), count(s), max(t), min(k) FROM batch"
     assert rows(adbc, totals) == [(count, 1, 1200, count // 2, datetime.date(2026, 1, 31), 7)]

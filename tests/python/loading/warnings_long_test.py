@@ -15,6 +15,7 @@ from .typed_keys_test import PACK, alerts, connect, pin, watch
 
 ROWS = "id,n / a,1 / b,2 / c,3"
 KEYLESS = ROWS.replace("id", "car")
+WHOLE_LISTING = {"ascending_names": False}
 
 
 @pytest.mark.parametrize(
@@ -101,13 +102,25 @@ def rows_and_skips(node: Node, *options: str) -> tuple[int, int]:
     return len(node.sql("SELECT * FROM slow")), len(alerts(node, "file_skipped"))
 
 
-def test_a_lost_history_says_that_a_late_upload_needs_a_full_run(
-    moto: Moto, tmp_path: Path
+def lose_history(node: Node) -> None:
+    node.stop()
+    segments = list(node.lake.glob("ledgers/**/*.*"))
+    assert segments
+    for segment in segments:
+        segment.unlink()
+    node.start()
+
+
+@pytest.mark.parametrize("runs_before", [0, 2])
+def test_a_wider_pattern_finds_an_old_object_after_the_history_is_lost(
+    moto: Moto, tmp_path: Path, runs_before: int
 ) -> None:
-    config = moto.connector("slow") | {"stream": "slow", "upload_hours": 1}
+    folder = f"wider{runs_before}"
+    config = moto.connector(folder) | {"stream": "slow", "upload_hours": 1}
+    config["ascending_names"] = True
     # So many names move the ledger to the store.
     for n, name in enumerate(["late", *(f"{'x' * 600}{n}" for n in range(12))]):
-        upload_parts(moto, "slow", name, n)
+        upload_parts(moto, folder, name, n)
     node = Node(tmp_path, settings=["sources.private_endpoints=true"])
     node.env = clock(3 * 3_600)
     with node:
@@ -116,14 +129,36 @@ def test_a_lost_history_says_that_a_late_upload_needs_a_full_run(
         read = partial(rows_and_skips, node)
         connect(node, "slow", "files", **config, pattern="x*")
         assert read() == (12, 0)
-        node.stop()
-        for segment in node.lake.glob("ledgers/**/*.*"):
-            segment.unlink()
-        node.start()
-        assert read() == read() == (12, 0)
+        lose_history(node)
+        for _ in range(runs_before):
+            assert read() == (12, 0)
+        # Only a full listing includes an object among the old names.
+        node.cli("connector", "update", "slow", "--config", json.dumps(config | WHOLE_LISTING))
+        assert read() == read() == (13, 0) and alerts(node, "file_ledger_lost")
+        assert node.sql("SELECT count(*) FROM bronze.files_slow") == [(13,)]
+
+
+def test_an_old_object_without_a_key_is_held_after_the_history_is_lost(
+    moto: Moto, tmp_path: Path
+) -> None:
+    config = moto.connector("keyless") | {"stream": "slow", "upload_hours": 1}
+    for n, name in enumerate(["late", *(f"{'x' * 600}{n}" for n in range(12))]):
+        upload_parts(moto, "keyless", name, n)
+    node = Node(tmp_path, settings=["sources.private_endpoints=true"])
+    node.env = clock(3 * 3_600)
+    with node:
+        node.token = node.tenant("acme")
+        loader = Loader(node, tmp_path)
+        pin(loader, PACK.replace("NAME", "slow").replace("path: $.id", "per_record: true"))
+        connect(node, "slow", "files", **config, pattern="x*")
+        node.cli("run", "start", "slow", "--follow")
+        lose_history(node)
         node.cli("connector", "update", "slow", "--config", json.dumps(config))
-        assert "--full" in alerts(node, "file_ledger_lost")[0]
-        assert read("--full") == read() == (13, 0)
+        held = node.cli("run", "start", "slow", "--follow", check=False, as_json=False)
+        assert "late.csv may have been read before" in held.stdout + held.stderr
+        assert loader.values("slow", "id") == list(range(1, 13))
+        node.cli("resolve", "slow", "append")
+        assert loader.values("slow", "id") == list(range(13))
 
 
 def test_a_key_that_would_be_compared_without_its_zone_stops_its_stream(loader: Loader) -> None:
@@ -164,10 +199,7 @@ def test_old_objects_are_not_read_again(moto: Moto, tmp_path: Path, copies: str)
             return node.sql("SELECT count(*) FROM bronze.files_old")[0][0]
 
         assert [read(), read(pattern="1*"), read()] == [60] * 3
-        node.stop()
-        for segment in node.lake.glob("ledgers/**/*.*"):
-            segment.unlink()
-        node.start()
+        lose_history(node)
         assert [read(), read()] == [60] * 2 and alerts(node, "file_ledger_lost")
         assert read(shards=2) == read(shards=2)
 

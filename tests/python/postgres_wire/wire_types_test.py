@@ -141,6 +141,33 @@ def test_a_zero_divisor_in_a_condition_is_an_error(ours: Connection, dividend: s
         ours.execute(sql.format("id > 0"))
 
 
+@pytest.mark.parametrize(
+    "value",
+    [
+        "1 / (id - 1)",
+        "1 % (id - 1)",
+        "name::int",
+        "name::float8",
+        "lower(name)::boolean",
+        "name::date",
+        "name::timestamp",
+        "name::interval",
+        "(id * 40000)::smallint",
+        "(id || '9999999999')::int",
+    ],
+)
+def test_an_invalid_value_has_the_error_of_postgresql(
+    ours: Connection, theirs: Connection, value: str
+) -> None:
+    def error(connection: Connection, sql: str) -> tuple[str | None, str | None]:
+        with pytest.raises(psycopg.DataError) as raised:
+            connection.execute(sql)
+        return raised.value.sqlstate, raised.value.diag.message_primary
+
+    for sql in (f"SELECT {value} FROM orders", f"SELECT id FROM orders WHERE ({value})::text > ''"):
+        assert error(ours, sql) == error(theirs, sql)
+
+
 def test_a_quotient_truncates_where_an_integer_is_required(ours: Connection) -> None:
     half = "extract(month FROM date '2026-05-01') / 2"
     for sql in [

@@ -39,9 +39,10 @@ def old(tmp_path_factory: pytest.TempPathFactory) -> Node:
     node.start(crash_at="index.files.written")
     try:
         node.token = node.tenant("acme")
-        # Three layers with the same keys are merged to drop the superseded entries.
+        # Three layers with the same keys are merged to drop the superseded entries. The keys
+        # descend, so that the first layer is sorted too.
         for edition in range(3):
-            node.cli(*load_command(node, range(ROWS), 0, edition), timeout=600)
+            node.cli(*load_command(node, range(ROWS)[::-1], 0, edition), timeout=600)
         wait_until("the node dies", lambda: not node.alive(), 120)
     finally:
         node.kill()

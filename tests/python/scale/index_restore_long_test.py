@@ -30,7 +30,8 @@ def load(node: Lost, ids: range, units: int) -> None:
 
 
 def test_a_backup_keeps_the_runs_that_a_merge_replaces(node: Lost) -> None:
-    load(node, range(ROWS), 0)
+    # Ascending keys would give a range run, which no merge of sorted runs replaces.
+    load(node, range(ROWS)[::-1], 0)
     node.cli("backup", "create", token=node.admin())
     pinned = stored_runs(node)
     load(node, range(ROWS), 1)

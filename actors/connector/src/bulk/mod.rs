@@ -9,8 +9,7 @@ use arrow_array::cast::AsArray as _;
 use arrow_array::types::{Float32Type, Float64Type};
 use arrow_json::writer::{Encoder, EncoderFactory, EncoderOptions, NullableEncoder};
 use arrow_schema::{ArrowError, DataType, Field, FieldRef, Schema, SchemaRef};
-
-use crate::json_values::{AllValues, float_word};
+use lakewright_storage::records::{AllValues, float_word};
 
 /// The metadata key that marks a staged Parquet file.
 const MARKER: &str = "lakewright.bulk";

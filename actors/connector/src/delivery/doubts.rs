@@ -110,6 +110,16 @@ fn are_parts(file: &Incoming, stamp: &Stamp, old: &Delivered) -> bool {
     are_partitions || !is_version && (are_named_so || are_together(file, old))
 }
 
+/// Doubts a file without a key whose earlier delivery nothing would show.
+fn forgotten<'a>(file: &Incoming) -> Option<Doubt<'a>> {
+    file.may_be_forgotten.then(|| Doubt {
+        reason: "may have been read before the file history was lost".to_owned(),
+        likely: Answer::Append,
+        repeated: 0,
+        displaced: Vec::new(),
+    })
+}
+
 impl<'a> Earlier<'a> {
     pub fn new(ledger: &'a Ledger, is_gone: &dyn Fn(&Delivered) -> bool) -> Self {
         let mut all = Self { files: Vec::new(), index: HashMap::new(), gone: Vec::new() };
@@ -232,7 +242,8 @@ impl<'a> Earlier<'a> {
             true => self.overwrites(policy, file, &stamp, period, vanished),
             false => self
                 .displaces(file, period, vanished)
-                .or_else(|| self.repeats(policy, file, &stamp, period)),
+                .or_else(|| self.repeats(policy, file, &stamp, period))
+                .or_else(|| forgotten(file)),
         }?;
         Some(Question {
             file: file.path.clone(),

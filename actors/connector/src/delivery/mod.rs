@@ -81,6 +81,8 @@ pub struct Incoming {
     pub survey: Survey,
     /// The location of an earlier file, all of whose bytes this one starts with.
     pub extends: Option<String>,
+    /// Whether its folder may have read it before it lost its history.
+    pub may_be_forgotten: bool,
     /// The export of the manifest that lists it.
     pub manifest: Option<Arc<Candidate>>,
 }

@@ -5,9 +5,10 @@ use std::sync::Arc;
 
 use futures::TryStreamExt as _;
 use lakewright_actors::services::Services;
-use lakewright_proto::{ErrorCode, TenantId};
+use lakewright_proto::{ErrorCode, FileId, TenantId};
 use lakewright_storage::error::Result;
 use lakewright_storage::integrity::sidecar::is_sidecar;
+use lakewright_storage::keyindex::RunReader;
 use lakewright_storage::object::Store;
 use lakewright_storage::parquet::FileReader;
 use lakewright_storage::paths;
@@ -43,7 +44,10 @@ fn opaque(tenant: TenantId, path: &str) -> Option<(&'static str, &'static str)> 
             ("file_ledgers", "compressed names and hashes of source files, which are kept")
         }
         Some("parquet" | "json" | "text") => return None,
-        Some("run" | "puffin") => ("key_indexes", "hashed keys and row numbers; not read"),
+        Some("run" | "puffin") => (
+            "key_indexes",
+            "hashed or numbered keys; only the prefixes of numbered keys are searched",
+        ),
         Some("zip" | "lance") => ("search_indexes", "rebuilt, and searched only as raw bytes"),
         _ => ("other_objects", "manifests and pushed requests; searched only as raw bytes"),
     })
@@ -72,7 +76,8 @@ pub(super) async fn rescan(
                 _ if journal::contains(&path) => continue,
                 // Like the audit log, it names users and holds no values.
                 _ if path.starts_with(&paths::access_log_root(tenant)) => continue,
-                Some(("models" | "key_indexes", _)) => continue,
+                Some(("models", _)) => continue,
+                Some(("key_indexes", _)) if !spells_keys(store, &path, size).await => continue,
                 None if path.ends_with(".parquet") => parquet(store, detector, &path, size).await,
                 _ => raw(store, detector, &path, size).await,
             };
@@ -88,6 +93,15 @@ pub(super) async fn rescan(
         }
     }
     Ok(out)
+}
+
+/// Returns false for a deletion vector or a sorted run, which hold only numbers and hashes.
+async fn spells_keys(store: &Store, path: &str, size: u64) -> bool {
+    if !path.ends_with(".run") {
+        return false;
+    }
+    let run = RunReader::describe(store, FileId::generate(), path.to_owned(), size).await;
+    run.ok().is_none_or(|run| run.is_range())
 }
 
 async fn parquet(store: &Store, detector: &Arc<Detector>, path: &str, size: u64) -> Result<bool> {

@@ -6,9 +6,9 @@ use std::sync::Arc;
 use lakewright_catalog::command::RewriteReceipt;
 use lakewright_proto::FileId;
 use lakewright_storage::error::Result;
-use lakewright_storage::keyindex::{Entry, Key, KeyIndex, State, scan_all};
+use lakewright_storage::keyindex::{Entry, Key, KeyIndex, Merged, State};
 use lakewright_storage::silver::Copies;
-use lakewright_storage::table::BucketState;
+use lakewright_storage::table::{BucketState, IndexRun};
 
 use super::bucket::{BucketRewrite, paused};
 use super::files;
@@ -88,16 +88,21 @@ impl Visit<'_> {
             || !is_marker && self.search.records.contains(address)
     }
 
+    /// Returns whether the index may hold a key of the subject that has no row.
     async fn has_tombstones(&self, state: &BucketState) -> Result<bool> {
         let services = &self.search.services;
         let index = KeyIndex::open(&services.store, &state.index, &services.blocks).await?;
-        let mut found = false;
-        let scanned = scan_all(index.runs(), |entry| {
-            found |= entry.state == State::Tombstone && self.is_erased(&entry);
-            Ok(())
-        });
-        scanned.await?;
-        Ok(found)
+        let mut entries = Merged::open(&index.sorted_runs()).await?;
+        let mut is_any_deleted = false;
+        while let Some(entry) = entries.next().await? {
+            if entry.state == State::Tombstone && self.is_erased(&entry) {
+                return Ok(true);
+            }
+            is_any_deleted |= entry.state == State::Tombstone;
+        }
+        // A range run spells its keys, and keeps those of deleted rows after all else that could
+        // link them to the subject has expired. A rewrite leaves no such run.
+        Ok(is_any_deleted && state.index.iter().any(IndexRun::is_range))
     }
 
     async fn rewrite(&mut self, mut bucket: BucketRewrite, request: u32) -> Result<()> {

@@ -180,6 +180,8 @@ pub fn context(
         revised_from: lakewright_proto::CommitSeq(0),
         kept_upto: None,
         lost_files: Vec::new(),
+        min_range_rows: None,
+        hashes_alike: None,
         lookups,
         now_us: now_us(),
     })

@@ -1,14 +1,13 @@
-//! Builds record batches as zero-copy views into the fetched buffers.
+//! Builds record batches from views into the fetched buffers, or from the columns of flat rows.
 
 use std::fmt::Write as _;
 
-use arrow_array::builder::{BinaryViewBuilder, StringBuilder};
+use arrow_array::builder::{ArrayBuilder as _, BinaryViewBuilder, StringBuilder};
 use arrow_buffer::Buffer;
 use lakewright_connector::{OversizeRecord, PayloadFormat, RawBatch, SourceError, SourceNotice};
 use lakewright_proto::SourcePosition;
+use lakewright_storage::records::{Payloads, RecordColumns};
 use sha2::{Digest, Sha256};
-
-use super::cells::CellsBuilder;
 
 /// Bytes kept of a record that is too large.
 pub const HEAD_BYTES: usize = 64 << 10;
@@ -28,8 +27,8 @@ pub struct BatchBuilder {
     /// The payload format and CSV header, set by the first file.
     pub kind: Option<(PayloadFormat, Option<Vec<String>>)>,
     payload: BinaryViewBuilder,
-    /// The cells of flat records, if the source collects them.
-    pub cells: CellsBuilder,
+    /// The last records, if they came as columns. They follow those of `payload`.
+    columns: Vec<RecordColumns>,
     location: StringBuilder,
     /// Positional keys, if enabled. `next` holds the file and number of the next record.
     keys: Option<StringBuilder>,
@@ -47,7 +46,7 @@ impl BatchBuilder {
         Self {
             kind: None,
             payload: BinaryViewBuilder::new(),
-            cells: CellsBuilder::default(),
+            columns: Vec::new(),
             location: StringBuilder::new(),
             keys: None,
             next: (String::new(), 0),
@@ -91,22 +90,59 @@ impl BatchBuilder {
         }
         let internal =
             |e: String| SourceError::Fatal(format!("cannot build a batch from {label}: {e}"));
+        self.render_columns();
         let id = self.payload.append_block(Buffer::from_vec(block));
-        let mut location = Numbered::new(label.to_owned());
-        let mut key = Numbered::new(format!("{}#", self.next.0));
         for s in spans {
             let u32s = u32::try_from(s.at).ok().zip(u32::try_from(s.len).ok());
             let (at, len) = u32s.ok_or_else(|| internal("block exceeds 4 GiB".to_owned()))?;
             self.payload.try_append_view(id, at, len).map_err(|e| internal(e.to_string()))?;
-            self.location.append_value(location.with(s.place, suffix));
+            self.bytes += s.len;
+        }
+        self.locate(spans.iter().map(|span| span.place), label, suffix);
+        Ok(())
+    }
+
+    /// Adds flat records, none of which may be too large. `places` has one number for each.
+    pub fn push_columns(
+        &mut self,
+        records: RecordColumns,
+        places: impl Iterator<Item = u64>,
+        label: &str,
+        suffix: &str,
+    ) {
+        self.bytes += records.rendered_size();
+        self.columns.push(records);
+        self.locate(places, label, suffix);
+    }
+
+    /// Counts the added records, and gives each its location and positional key.
+    fn locate(&mut self, places: impl Iterator<Item = u64>, label: &str, suffix: &str) {
+        let mut location = Numbered::new(label.to_owned());
+        let mut key = Numbered::new(format!("{}#", self.next.0));
+        for place in places {
+            self.location.append_value(location.with(place, suffix));
             self.next.1 += 1;
             if let Some(keys) = &mut self.keys {
                 keys.append_value(key.with(self.next.1, ""));
             }
-            self.bytes += s.len;
+            self.rows += 1;
         }
-        self.rows += spans.len();
-        Ok(())
+    }
+
+    fn render_columns(&mut self) {
+        for records in self.columns.drain(..) {
+            records.render(&mut |payload| self.payload.append_value(payload));
+        }
+    }
+
+    /// Returns the records as columns if all have the same ones, and otherwise as bytes.
+    fn payloads(&mut self) -> Payloads {
+        let has_only_columns = self.payload.is_empty() && self.oversize.is_empty();
+        if has_only_columns && let Some(all) = RecordColumns::concat(&self.columns) {
+            return all.into();
+        }
+        self.render_columns();
+        self.payload.finish().into()
     }
 
     /// Adds an oversize record.
@@ -118,15 +154,15 @@ impl BatchBuilder {
 
     /// Returns the batch, which ends at `position`.
     pub fn finish(mut self, position: SourcePosition, notices: Vec<SourceNotice>) -> RawBatch {
+        let payloads = self.payloads();
         let (format, csv_header) = self.kind.unwrap_or((PayloadFormat::Json, None));
         RawBatch {
             csv_header,
-            cells: self.cells.finish(self.rows).filter(|_| self.oversize.is_empty()),
             location: Some(self.location.finish()),
             key: self.keys.as_mut().map(StringBuilder::finish),
             oversize: self.oversize,
             notices,
-            ..RawBatch::new(format, self.payload.finish(), position)
+            ..RawBatch::new(format, payloads, position)
         }
     }
 }

@@ -1,7 +1,6 @@
 //! Helpers that several sources use.
 
 pub mod batch;
-pub mod cells;
 pub mod document;
 pub mod messages;
 pub mod newest;

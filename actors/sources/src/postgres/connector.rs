@@ -28,6 +28,9 @@ use super::session::Session;
 use super::table::Table;
 use crate::common::positions;
 
+/// How many tables a test names if none can be read, which usually has a single cause.
+const REPORTED_REFUSALS: usize = 3;
+
 /// Builds `postgres` connectors.
 pub type PostgresKind = Kind<Config>;
 
@@ -180,32 +183,36 @@ impl Connector for Database {
         session.slots().check().await?;
         let publication = session.describe().await?;
         for stream in self.config.streams.iter().flatten() {
-            publication.table(stream)?;
+            publication.find(stream)?;
         }
         let tables = self.selected(&publication);
         let (name, count) = (&self.config.publication, publication.offered().count());
         let mut summary = vec![format!(
             "publication {name} has {count} tables, which share one replication slot"
         )];
+        let mut refusals = Vec::new();
         for table in &tables {
-            // A table that is refused or locked does not fail the others.
-            let has_others = || tables.iter().any(|other| other.check().is_ok());
             let probed = match table.check() {
-                Err(SourceError::Fatal(why)) if has_others() => {
-                    summary.push(why);
-                    continue;
-                }
                 Ok(()) => table.probe(&session.client).await,
                 refused => refused,
             };
             match probed {
+                Ok(()) => summary.extend(table.omission()),
+                Err(SourceError::Fatal(why)) => {
+                    refusals.push(format!("stream {} cannot be read: {why}", table.stream));
+                }
                 Err(SourceError::Retry { after: Some(_), .. }) => {
                     summary.push(format!("table {} is locked, and was not tested", table.sql()));
                 }
-                probed => probed?,
+                Err(failure) => return Err(failure),
             }
-            summary.extend(table.omission());
         }
+        // One table does not fail the others.
+        if !tables.is_empty() && refusals.len() == tables.len() {
+            refusals.truncate(REPORTED_REFUSALS);
+            return Err(SourceError::Fatal(refusals.join("; ")));
+        }
+        summary.extend(refusals);
         Ok(summary.join("; "))
     }
 
@@ -230,12 +237,12 @@ impl Connector for Database {
     }
 
     async fn columns(&self, stream: &str) -> Result<Vec<DeclaredColumn>, SourceError> {
-        let table = self.publication().await?.table(stream)?;
+        let table = self.publication().await?.definition(stream)?;
         Ok(table.columns.iter().map(|column| column.declared()).collect())
     }
 
     async fn key(&self, stream: &str) -> Result<Vec<KeyPath>, SourceError> {
-        let table = self.publication().await?.table(stream)?;
+        let table = self.publication().await?.definition(stream)?;
         Ok(table.key.iter().map(|column| vec![column.clone()]).collect())
     }
 
@@ -259,7 +266,10 @@ impl Connector for Database {
     ) -> Result<RunPlan, SourceError> {
         let publication = self.publication().await?;
         let plan = |(stream, position): &(String, Option<SourcePosition>)| {
-            let table = publication.table(stream)?;
+            let table = publication.find(stream)?;
+            if let Err(SourceError::Fatal(detail)) = table.check() {
+                return Ok(StreamPlan { stream: stream.clone(), detail, ..StreamPlan::default() });
+            }
             let (records, detail) = match position {
                 Some(_) if scope != RunScope::Full => (None, "the changes since the last run"),
                 _ => {

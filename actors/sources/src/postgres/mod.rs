@@ -2,8 +2,9 @@
 //! logical decoding. Each table is a stream with its own position, and all streams share one
 //! replication slot.
 //!
-//! - [`publication`] maps tables to streams, [`key`] chooses their keys, and [`table`] and [`page`]
-//!   read their rows.
+//! - [`publication`] maps tables to streams, [`key`] chooses their keys, and [`table`] builds their
+//!   queries.
+//! - [`pager`] reads a table one [`page`] at a time, by its [`blocks`] or in key order.
 //! - [`session`] has the shared connections. It decodes the [`wal`] once for all tables, and advances
 //!   the slot only to the oldest committed [`position`].
 //! - [`definition`] detects DDL that changes rows without a WAL record, and [`encoding`] converts
@@ -13,11 +14,14 @@
 //! The copy of a table with a key needs no consistent snapshot, because all changes since its start
 //! are applied after it.
 
+mod blocks;
 mod connector;
+mod copied;
 mod definition;
 mod encoding;
 mod key;
 mod page;
+mod pager;
 mod position;
 mod publication;
 mod reader;

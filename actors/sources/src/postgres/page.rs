@@ -1,7 +1,7 @@
 //! Reads one page of a table with `COPY … TO STDOUT`, or with a plain query if that fails.
 
 use std::ops::Range;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::Ordering;
 
 use futures::TryStreamExt as _;
 use lakewright_connector::SourceError;
@@ -9,6 +9,7 @@ use lakewright_connector::postgres::retry;
 use tokio_postgres::Client;
 
 use super::server::query_error;
+use super::session::Session;
 use super::table::{PAGE_BYTES, rows};
 
 /// Rows in the same text format as the decoded WAL. All values share one buffer.
@@ -28,11 +29,11 @@ impl Page {
 
     /// Reads the rows of `select` until they fill a page. Sets `avoids_copy` if `COPY` is unusable.
     pub async fn read(
-        client: &Client,
+        session: &Session,
         select: &str,
         columns: usize,
-        avoids_copy: &AtomicBool,
     ) -> Result<Self, SourceError> {
+        let Session { client, avoids_copy, .. } = session;
         if avoids_copy.load(Ordering::Relaxed) {
             return Self::query(client, select, columns).await;
         }
@@ -56,6 +57,16 @@ impl Page {
         self.rows
     }
 
+    /// Returns the size of the values.
+    pub fn bytes(&self) -> usize {
+        self.text.len()
+    }
+
+    /// Returns whether a query with this `LIMIT` may have had further rows.
+    pub fn is_full(&self, limit: usize) -> bool {
+        self.rows >= limit || self.bytes() >= PAGE_BYTES
+    }
+
     /// Returns a value, or `None` for NULL.
     pub fn get(&self, row: usize, column: usize) -> Option<&str> {
         self.values[row * self.columns + column].clone().map(|range| &self.text[range])
@@ -68,7 +79,7 @@ impl Page {
         // The protocol sends each row in a message of its own.
         while let Some(line) = lines.try_next().await.map_err(query_error)? {
             page.decode(&line).ok_or_else(|| retry("COPY sent a malformed row".to_owned()))?;
-            if page.text.len() >= PAGE_BYTES {
+            if page.bytes() >= PAGE_BYTES {
                 break;
             }
         }

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use lakewright_connector::host::Streams;
 use serde::{Deserialize, Serialize};
 
+use super::blocks::Address;
 use super::definition::{CheckedColumns, Definition};
 use super::server::Snapshot;
 use super::wal::changes::WalPosition;
@@ -21,6 +22,10 @@ pub struct Position {
     pub shape: u64,
     /// The key after which a copy resumes. Empty at the start of a copy.
     pub copy: Option<Vec<String>>,
+    /// Where a copy by blocks resumes. Its key stays empty, so a release that does not know this
+    /// field starts the copy again.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub address: Option<Address>,
     /// The last full run.
     pub full: u64,
     /// Limits the copy to the partitions above this ID.

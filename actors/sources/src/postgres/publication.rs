@@ -68,11 +68,25 @@ impl Publication {
         self.tables.iter().filter(|table| table.is_offered).map(|table| &**table)
     }
 
-    /// Finds a stream's table, offered or not, and checks that it can be replicated.
-    pub fn table(&self, stream: &str) -> Result<Arc<Table>, SourceError> {
+    /// Finds a stream's table, offered or not.
+    pub fn find(&self, stream: &str) -> Result<&Arc<Table>, SourceError> {
         let table = self.tables.iter().find(|table| table.stream == stream);
-        let table = table.ok_or_else(|| self.no_stream(stream))?;
+        table.ok_or_else(|| self.no_stream(stream))
+    }
+
+    /// Finds a stream's table, and checks that it can be replicated.
+    pub fn table(&self, stream: &str) -> Result<Arc<Table>, SourceError> {
+        let table = self.find(stream)?;
         table.check().map(|()| Arc::clone(table))
+    }
+
+    /// Like [`Self::table`], but accepts a locked table, of which only the row filter is unknown.
+    pub fn definition(&self, stream: &str) -> Result<Arc<Table>, SourceError> {
+        let table = self.find(stream)?;
+        match table.check() {
+            Err(refusal @ SourceError::Fatal(_)) => Err(refusal),
+            _ => Ok(Arc::clone(table)),
+        }
     }
 
     pub fn no_stream(&self, stream: &str) -> SourceError {

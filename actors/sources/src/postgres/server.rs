@@ -21,7 +21,7 @@ const LOCK_RETRY: Duration = Duration::from_secs(3);
 pub const SESSION: &str = "SET statement_timeout = 0; SET lock_timeout = '1s'; SET jit = off;
     SET DateStyle = ISO; SET TimeZone = UTC; SET IntervalStyle = iso_8601;
     SET extra_float_digits = 3; SET bytea_output = hex; SET standard_conforming_strings = on;
-    SET row_security = off; SET application_name = lakewright;
+    SET row_security = off; SET application_name = lakewright; SET enable_tidscan = on;
     SET default_transaction_isolation = 'read committed';
     SELECT set_config(name, wanted, false) FROM pg_settings JOIN (VALUES
         ('client_connection_check_interval', '5s'), ('idle_session_timeout', '0'),

@@ -15,7 +15,7 @@ use super::key::KeyColumn;
 use super::server::{invalid_text, locked, query_error};
 
 /// The row limit for one page of a copy, followed by the byte limit.
-pub const PAGE_ROWS: usize = 10_000;
+pub const PAGE_ROWS: usize = 32_000;
 pub const PAGE_BYTES: usize = 2 << 20;
 /// The element type of a `numeric[]` without a scale.
 const OPEN_NUMERIC: FieldType = FieldType::Decimal { precision: 38, scale: 20 };
@@ -331,8 +331,22 @@ impl Table {
             // The changes of a child that is newer than this description would not follow.
             if self.is_partitioned || self.is_inherited() { "" } else { "ONLY" },
             self.sql(),
-            self.filter.as_deref().unwrap_or("true"),
+            self.row_filter(),
         )
+    }
+
+    pub fn row_filter(&self) -> &str {
+        self.filter.as_deref().unwrap_or("true")
+    }
+
+    pub fn column_list(&self) -> String {
+        list(self.columns.iter().map(|column| quote::identifier(&column.name)))
+    }
+
+    /// Returns where each key column is among the columns.
+    pub fn key_positions(&self) -> Vec<usize> {
+        let position = |name: &String| self.columns.iter().position(|column| column.name == *name);
+        self.key.iter().filter_map(position).collect()
     }
 
     fn column_names(&self) -> Vec<&str> {
@@ -351,7 +365,7 @@ impl Table {
 
     /// Fails if the key of a row that meets `condition` is null, or is that of another row.
     ///
-    /// A copy in key order would skip such rows. No index is read, so a damaged one hides nothing.
+    /// A copy would skip or merge such rows. No index is read, so a damaged one hides nothing.
     pub async fn check_key(
         &self,
         client: &Client,

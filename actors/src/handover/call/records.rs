@@ -4,9 +4,10 @@ use std::sync::Arc;
 
 use arrow_array::cast::AsArray as _;
 use arrow_array::types::Int8Type;
-use arrow_array::{Array, ArrayRef, Int8Array, RecordBatch};
+use arrow_array::{Array, ArrayRef, BinaryViewArray, Int8Array, NullArray, RecordBatch};
 use lakewright_connector::{DeclaredColumn, PayloadFormat, RawBatch};
 use lakewright_proto::{RecordOperation, SourcePosition};
+use lakewright_storage::records::{Payloads, RecordColumns};
 use serde::{Deserialize, Serialize};
 
 use super::{Call, failed};
@@ -18,7 +19,8 @@ struct Description {
     format: PayloadFormat,
     csv_header: Option<Vec<String>>,
     columns: Vec<DeclaredColumn>,
-    has_cells: bool,
+    /// Whether the records follow as columns.
+    is_flat: bool,
 }
 
 /// Returns whether another node would process a batch as its reader does.
@@ -40,8 +42,13 @@ impl Call {
         let codes = |all: &Vec<RecordOperation>| {
             Int8Array::from_iter_values(all.iter().map(|operation| operation.code()))
         };
+        let flat = batch.payload.columns();
+        let payloads: ArrayRef = match flat {
+            Some(_) => Arc::new(NullArray::new(batch.payload.len())),
+            None => Arc::new(batch.payload.rendered()),
+        };
         let columns = [
-            ("payload", shared(Some(&batch.payload))),
+            ("payload", Some(payloads)),
             ("location", shared(batch.location.as_ref())),
             ("key", shared(batch.key.as_ref())),
             ("version", shared(batch.version.as_ref())),
@@ -55,23 +62,23 @@ impl Call {
             format: batch.format,
             csv_header: batch.csv_header.clone(),
             columns: batch.columns.clone(),
-            has_cells: batch.cells.is_some(),
+            is_flat: flat.is_some(),
         };
         self.send_batch(&description, &rows).await?;
-        match &batch.cells {
-            Some(cells) => self.send_batch(&(), cells).await,
+        match flat {
+            Some(records) => self.send_batch(&(), records.rows()).await,
             None => Ok(()),
         }
     }
 
     pub async fn receive_records(&mut self) -> Result<RawBatch, WorkError> {
-        let (Description { format, csv_header, columns, has_cells }, rows) =
+        let (Description { format, csv_header, columns, is_flat }, rows) =
             self.receive_batch().await?;
-        let cells = match has_cells {
-            true => Some(self.receive_batch::<()>().await?.1),
-            false => None,
+        let payload: Option<Payloads> = match is_flat {
+            true => RecordColumns::from_rows(&self.receive_batch::<()>().await?.1).map(Into::into),
+            false => named::<BinaryViewArray>(&rows, "payload").map(Into::into),
         };
-        let payload = named(&rows, "payload").ok_or_else(|| failed("a batch has no payloads"))?;
+        let payload = payload.ok_or_else(|| failed("a batch has no payloads"))?;
         let operations = |codes: &ArrayRef| -> Option<Vec<RecordOperation>> {
             let codes = codes.as_primitive_opt::<Int8Type>()?.values();
             codes.iter().map(|code| RecordOperation::from_code(*code)).collect()
@@ -80,7 +87,6 @@ impl Call {
         Ok(RawBatch {
             csv_header,
             columns,
-            cells,
             location: named(&rows, "location"),
             key: named(&rows, "key"),
             version: named(&rows, "version"),

@@ -19,7 +19,7 @@ async fn replace(lake: &Lake, table: TableId) -> String {
     let root = lake.services.catalog.view().table(table).unwrap().root;
     let path = format!("{}/{id}.run", root.trim_end_matches('/'));
     lake.put(&path).await;
-    let keys = Some(RunKeys { first: id.0, last: id.0, ordinals: None });
+    let keys = Some(RunKeys { first: id.0, last: id.0, ordinals: None, is_range: false });
     let run = IndexRun { id, path: path.clone(), size: 5, entries: 1, level_order: 1, keys };
     let index_removed = state.index.iter().map(|run| run.id).collect();
     let delta = SilverDelta { index_added: vec![run], index_removed, ..SilverDelta::default() };

@@ -1,11 +1,14 @@
 //! Re-packed Bronze holds the same records at the same addresses, for every reader.
 #![expect(clippy::unwrap_used, clippy::panic, reason = "tests")]
 
+use arrow_array::{ArrayRef, StringArray};
 use lakewright_catalog::invariants;
 use lakewright_catalog::keyspace::{Dropped, Files, Manifests, Packed};
 use lakewright_catalog::{Direction, LineageNode, ORPHAN_AGE_US};
-use lakewright_proto::{CommitSeq, RecordAddress};
+use lakewright_connector::{PayloadFormat, RawBatch};
+use lakewright_proto::{CommitSeq, RecordAddress, SourcePosition};
 use lakewright_storage::clock::now_us;
+use lakewright_storage::records::RecordColumns;
 use proptest::prelude::*;
 
 use super::*;
@@ -80,6 +83,57 @@ proptest! {
             assert_eq!(contents(&lake, &s, None).await.num_rows() as u64, before.num_rows() as u64 + 2 * more);
             invariants::check_all(&lake.services.catalog.view()).unwrap();
         });
+    }
+}
+
+/// Returns flat records that have an ID and one other member.
+fn flat_batch(first: u64, count: usize, member: &str) -> RawBatch {
+    let ids = StringArray::from_iter_values((first..).take(count).map(|i| format!("note-{i}")));
+    let ids: ArrayRef = Arc::new(ids);
+    let rows = RecordBatch::try_from_iter([("id", Arc::clone(&ids)), (member, ids)]).unwrap();
+    let records = RecordColumns::from_arrow(&rows, None).unwrap();
+    RawBatch::new(PayloadFormat::ParquetJson, records, SourcePosition(String::new()))
+}
+
+#[tokio::test]
+async fn a_read_is_divided_by_the_size_of_the_rendered_payloads() {
+    let (lake, mut s) = lake_of(&[], 0).await;
+    let count = 2 * MIN_COLUMN_RECORDS;
+    let ids = StringArray::from_iter_values((0..count).map(|i| format!("note-{i}")));
+    let notes = StringArray::new_repeated("n".repeat(10_000), count);
+    let columns: [(&str, ArrayRef); 2] = [("id", Arc::new(ids)), ("note", Arc::new(notes))];
+    let rows = RecordBatch::try_from_iter(columns).unwrap();
+    let payload = RecordColumns::from_arrow(&rows, None).unwrap().into();
+    lake.commit_batch(&mut s, &RawBatch { payload, ..flat_batch(0, 1, "a") }, now_us()).await;
+    let file = &lake.bronze_in_catalog(&s)[0];
+    let reader = FileReader::open(&lake.services.store, &file.path, file.size).await.unwrap();
+    let read: Vec<RecordBatch> = reader.stream(None).unwrap().try_collect().await.unwrap();
+    assert_eq!(read.len(), 2);
+}
+
+#[tokio::test]
+async fn the_columns_of_the_largest_input_stay_columns() {
+    let (lake, mut s) = lake_of(&[3; 2], 2).await;
+    let noon = now_us() - now_us().rem_euclid(DAY) + DAY / 2 + 100;
+    for (batches, member) in [(3, "a"), (1, "b"), (2, "a")] {
+        let batch = flat_batch(s.next, batches * MIN_COLUMN_RECORDS, member);
+        lake.commit_batch(&mut s, &batch, noon).await;
+    }
+    let before = contents(&lake, &s, None).await;
+    let table = lake.services.catalog.view().table(s.shard.bronze_table).unwrap();
+    let entries = lake.services.catalog.view().scan::<Files>(&table.id).unwrap();
+    let mut inputs = Vec::from_iter(entries.into_iter().map(|(_, entry)| entry));
+    inputs.sort_by_key(first_offset);
+    let plan = RepackPlan { table: table.id, shard: s.shard.id, first: 0, inputs };
+    for large_group in [1, u64::MAX] {
+        let file = write(&lake.services, &table, &s.shard, &plan, large_group).await.unwrap();
+        let reader = FileReader::open(&lake.services.store, &file.path, file.size).await.unwrap();
+        let stored: Vec<RecordBatch> = reader.stream_stored().unwrap().try_collect().await.unwrap();
+        let as_columns: usize = stored.iter().map(|rows| rows["payload"].null_count()).sum();
+        assert_eq!(as_columns, 5 * MIN_COLUMN_RECORDS);
+        let read: Vec<RecordBatch> = reader.stream(None).unwrap().try_collect().await.unwrap();
+        let read = arrow::compute::concat_batches(&read[0].schema(), &read).unwrap();
+        assert_eq!(&read["payload"], &before["payload"]);
     }
 }
 

@@ -25,6 +25,7 @@ use arrow_array::{
 use arrow_schema::ArrowError;
 use lakewright_catalog::records::EntityCounts;
 use lakewright_proto::RecordOperation;
+use lakewright_storage::keyindex::NameColumns;
 use lakewright_storage::pack::{Entity, FieldSource};
 use lakewright_storage::silver::{HEAD_ORIGIN, ListHead, element_key};
 
@@ -133,7 +134,7 @@ fn input(payload: BinaryViewArray, is_lossy: Vec<bool>) -> Input {
         shard: 0,
         offsets: Int64Array::from_iter_values(0..count as i64),
         ingested_at: TimestampMicrosecondArray::from_value(0, count).with_timezone("UTC"),
-        payload,
+        payload: payload.into(),
         format: repeated("json", count),
         is_lossy,
         location: None,
@@ -266,7 +267,9 @@ impl Child {
         let mut batch =
             EntityBatch { counts, ..self.assemble(layout, &root.batch, elements.batch)? };
         let offsets = batch.rows["_address_offset"].as_primitive::<Int64Type>();
-        let identity = |row: usize| Identity::at(row, offsets, &batch.keys, &batch.versions);
+        let names = NameColumns::of(&batch.rows);
+        let identity =
+            |row| Identity::at(row, offsets, &batch.keys, &batch.versions, names.name(row));
         batch.rejected = rejected_heads.into_iter().filter_map(identity).collect();
         Ok(batch)
     }

@@ -1,15 +1,17 @@
-//! Decodes CSV lines, and the cells that a source carries, without parsing JSON. It declines any
-//! batch for which the scanner could give a different result.
+//! Decodes CSV lines and flat records without parsing JSON. It declines any batch for which the
+//! scanner could give a different result.
 
 use std::collections::HashMap;
 use std::sync::Arc;
 
+use arrow::compute::take;
 use arrow_array::builder::StringBuilder;
+use arrow_array::cast::AsArray as _;
 use arrow_array::{Array as _, ArrayRef, StringViewArray, new_null_array};
-use arrow_array::{RecordBatch, RecordBatchOptions};
-use arrow_schema::SchemaRef;
+use arrow_array::{RecordBatch, RecordBatchOptions, UInt32Array};
+use arrow_schema::{Field, Schema, SchemaRef};
 use lakewright_connector::csv::Dialect;
-use lakewright_connector::{PayloadFormat, RawBatch};
+use lakewright_connector::{METADATA_MEMBER, PayloadFormat, RawBatch};
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::json_text::{SHORT, Texts, csv_cells};
@@ -18,7 +20,7 @@ use super::null_words::{TypedFields, csv_value};
 use super::{Decoded, Scanner};
 
 /// Decodes a batch, or returns the reason why it must be scanned. `needs_json` receives the shape
-/// and an example of CSV records, and returns whether an entity reads their JSON text. `typed` is
+/// and an example of the records, and returns whether an entity reads their JSON text. `typed` is
 /// `None` for lossy records.
 pub fn decode(
     batch: &RawBatch,
@@ -27,14 +29,13 @@ pub fn decode(
     typed: Option<&TypedFields>,
     needs_json: impl FnOnce(u64, &str) -> bool,
 ) -> Result<Decoded, &'static str> {
-    let (dialect, names): (Option<Dialect>, Vec<String>) = match (batch.format, &batch.cells) {
+    let records = batch.payload.columns();
+    let (dialect, names): (Option<Dialect>, Vec<String>) = match (batch.format, records) {
         _ if !batch.oversize.is_empty() => return Err("a record is too large"),
         (PayloadFormat::Csv(dialect), _) => {
             (Some(dialect), batch.csv_header.clone().ok_or("the header is missing")?)
         }
-        (_, Some(cells)) => {
-            (None, cells.schema_ref().fields().iter().map(|f| f.name().clone()).collect())
-        }
+        (_, Some(records)) => (None, records.names().cloned().collect()),
         _ => return Err("the source supplies no flat columns"),
     };
     let mapped = mapped_columns(&names, layout, dialect.is_none())?;
@@ -43,31 +44,52 @@ pub fn decode(
     let example = format!("{{{}}}", members.join(","));
     let scan = Scanner::new(layout).scan(0, example.as_bytes()).ok();
     let scan = scan.filter(|scan| !scan.duplicate_keys).ok_or("a column name repeats")?;
-    if dialect.is_some() && needs_json(scan.shape, &example) {
+    if names.iter().any(|name| name == METADATA_MEMBER) && dialect.is_none() {
+        return Err("a column has the name of the metadata");
+    }
+    let needs_json = needs_json(scan.shape, &example);
+    if dialect.is_some() && needs_json {
         return Err("the pack uses the payload or leaves a column unmapped");
     }
-    let json = batch.payload.clone().to_string_view().map_err(|_| "a record is not UTF-8")?;
+    let has_texts = dialect.is_some() || needs_json;
+    let json = match has_texts {
+        true => batch.payload.rendered().to_string_view().map_err(|_| "a record is not UTF-8")?,
+        false => repeated_example(&example, batch.payload.len())?,
+    };
     let options = RecordBatchOptions::new().with_row_count(Some(json.len()));
     let mut decoded = Decoded {
         columns: RecordBatch::new_empty(Arc::clone(projection)),
         scans: vec![Some(scan); json.len()],
-        texts: Texts::unmodified(json),
+        texts: Texts { as_received: has_texts, ..Texts::unmodified(json) },
         rejects: Default::default(),
         captures: Vec::new(),
         mismatches: Vec::new(),
     };
     let cells = match dialect {
         Some(dialect) => split_lines(&mut decoded, dialect, &names, typed),
-        None => batch.cells.iter().flat_map(RecordBatch::columns).cloned().collect(),
+        None => records.iter().flat_map(|own| own.rows().columns()).cloned().collect(),
     };
-    let columns = projection.fields().iter().map(|field| match mapped.get(field.name().as_str()) {
-        Some(at) => Arc::clone(&cells[*at]),
-        None => new_null_array(field.data_type(), batch.payload.len()),
-    });
-    decoded.columns =
-        RecordBatch::try_new_with_options(Arc::clone(projection), columns.collect(), &options)
-            .map_err(|_| "the cells do not match the records")?;
+    let mut fields = Vec::with_capacity(projection.fields().len());
+    let mut columns = Vec::with_capacity(fields.capacity());
+    for field in projection.fields() {
+        let column = match mapped.get(field.name().as_str()) {
+            Some(at) => Arc::clone(&cells[*at]),
+            None => new_null_array(field.data_type(), batch.payload.len()),
+        };
+        fields.push(Field::new(field.name(), column.data_type().clone(), true));
+        columns.push(column);
+    }
+    let schema = Arc::new(Schema::new(fields));
+    decoded.columns = RecordBatch::try_new_with_options(schema, columns, &options)
+        .map_err(|_| "the cells do not match the records")?;
     Ok(decoded)
+}
+
+/// Stands for the text of records of which only the names are read.
+fn repeated_example(example: &str, rows: usize) -> Result<StringViewArray, &'static str> {
+    let first = UInt32Array::from_value(0, rows);
+    let all = take(&StringViewArray::from(vec![example]), &first, None);
+    Ok(all.map_err(|_| "the names are too long")?.as_string_view().clone())
 }
 
 /// Returns the index of each column that the pack reads.

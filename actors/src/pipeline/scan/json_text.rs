@@ -83,7 +83,7 @@ pub fn records_for(
     let is_json = |f: &str| f == "json" || f == "parquet_json" || f == "sheet_json";
     if rejects.is_empty() && input.format.iter().all(|f| f.is_some_and(is_json)) {
         // Avoid copying if all payloads are valid UTF-8.
-        if let Ok(json) = input.payload.clone().to_string_view() {
+        if let Ok(json) = input.payload.rendered().to_string_view() {
             return Texts::unmodified(json);
         }
     }

@@ -13,6 +13,7 @@ use arrow_schema::ArrowError;
 use lakewright_catalog::records::TermScope;
 use lakewright_proto::{Error, RecordOperation};
 use lakewright_storage::pack::{Entity, FieldSource, Path};
+use lakewright_storage::records::with_payloads;
 
 use super::claims::Claim;
 use super::generations::Place;
@@ -68,7 +69,8 @@ impl Pipeline {
         if !hits.contains(&true) && !referring.contains(&true) {
             return Ok(output);
         }
-        let cleared = subject.clear_records(&output.bronze, &referring).map_err(internal_error)?;
+        let rows = with_payloads(&output.bronze).map_err(internal_error)?;
+        let cleared = subject.clear_records(&rows, &referring).map_err(internal_error)?;
         self.normalise_unwritten(self.erase(&cleared, &hits).map_err(internal_error)?)
     }
 

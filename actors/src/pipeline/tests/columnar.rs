@@ -3,11 +3,10 @@
 use std::sync::Arc;
 
 use arrow::compute::cast;
-use arrow_array::{ArrayRef, Decimal128Array, Float64Array, Int64Array};
-use arrow_json::writer::LineDelimited;
+use arrow_array::{ArrayRef, Float64Array, Int64Array};
 use arrow_schema::{DataType, TimeUnit};
 use lakewright_connector::RawBatch;
-use lakewright_sources::CellsBuilder;
+use lakewright_storage::records::{MIN_COLUMN_RECORDS, RecordColumns, with_payloads};
 use proptest::prelude::*;
 use proptest::sample::{select, subsequence};
 use proptest::{collection, option};
@@ -38,7 +37,8 @@ const COMMA: Dialect = Dialect { delimiter: b',', quotes: Quotes::Doubled };
 /// Compares a batch with its Bronze rows, and returns whether it took the columnar path.
 fn compare(pack: &str, batch: &RawBatch) -> bool {
     let fast = pipeline_of(pack, "orders").normalise(batch, ShardId(1), 7, NOW).unwrap();
-    let slow = pipeline_of(pack, "orders").normalise_bronze(&fast.bronze).unwrap();
+    let stored = with_payloads(&fast.bronze).unwrap();
+    let slow = pipeline_of(pack, "orders").normalise_bronze(&stored).unwrap();
     consistent(&fast);
     assert!(!slow.is_columnar);
     assert_eq!((&fast.quality, &fast.dead_letters), (&slow.quality, &slow.dead_letters));
@@ -55,13 +55,17 @@ fn csv_batch<T: AsRef<[u8]>>(names: &[&str], dialect: Dialect, lines: &[T]) -> R
     RawBatch { format: PayloadFormat::Csv(dialect), csv_header, ..raw(lines) }
 }
 
-/// Builds a record as the PostgreSQL source does.
-fn carried(name: &str, json: &str) -> RawBatch {
-    let mut cells = CellsBuilder::default();
-    cells.begin(["id", name].into_iter());
-    cells.push(0, b"1");
-    cells.push(1, json.as_bytes());
-    RawBatch { cells: cells.finish(1), ..raw(&[format!("{{\"id\":1,\"{name}\":{json}}}")]) }
+fn flat_batch<'a>(columns: impl IntoIterator<Item = (&'a str, ArrayRef)>) -> RawBatch {
+    let rows = RecordBatch::try_from_iter(columns).unwrap();
+    let records = RecordColumns::from_arrow(&rows, None).unwrap();
+    RawBatch { format: PayloadFormat::ParquetJson, payload: records.into(), ..raw(&[""]) }
+}
+
+/// Returns enough records for Bronze to store them as columns.
+fn carried(name: &str, text: &str) -> RawBatch {
+    let ids = Int64Array::from_iter_values(0..MIN_COLUMN_RECORDS as i64);
+    let texts = StringArray::new_repeated(text, MIN_COLUMN_RECORDS);
+    flat_batch([("id", Arc::new(ids) as ArrayRef), (name, Arc::new(texts) as ArrayRef)])
 }
 
 fn text() -> impl Strategy<Value = String> {
@@ -85,6 +89,10 @@ fn typed_column() -> impl Strategy<Value = ArrayRef> {
         DataType::Boolean,
         DataType::Date32,
         DataType::Decimal128(20, 3),
+        DataType::Decimal128(12, 2),
+        DataType::Decimal128(10, 0),
+        DataType::Timestamp(TimeUnit::Microsecond, None),
+        DataType::Timestamp(TimeUnit::Second, Some("UTC".into())),
         DataType::Timestamp(TimeUnit::Millisecond, Some("+02:00".into())),
         DataType::Dictionary(Box::new(DataType::Int32), Box::new(DataType::Utf8)),
     ];
@@ -119,33 +127,80 @@ proptest! {
         columns in collection::vec(typed_column(), 4..7),
     ) {
         let names = names.into_iter().chain(["un\"mapped"]);
-        let rows = RecordBatch::try_from_iter(names.zip(columns)).unwrap();
-        let mut cells = CellsBuilder::default();
-        let json = String::from_utf8(cells.render(&rows, Default::default()).unwrap()).unwrap();
-        let builder = arrow_json::WriterBuilder::new().with_explicit_nulls(true);
-        let mut writer = builder.build::<_, LineDelimited>(Vec::new());
-        writer.write(&rows).unwrap();
-        prop_assert_eq!(&json, &String::from_utf8(writer.into_inner()).unwrap());
+        prop_assert!(compare(PACK, &flat_batch(names.zip(columns))));
+    }
 
-        let mut batch = raw(&json.lines().collect::<Vec<_>>());
-        (batch.format, batch.cells) = (PayloadFormat::ParquetJson, cells.finish(12));
-        prop_assert!(compare(PACK, &batch));
+    #[test]
+    fn a_cast_equals_parsing_the_text(column in edge_column(), kind in select(KINDS.to_vec())) {
+        let pack = PACK.replace("type: int64", &format!("type: '{kind}'"));
+        let ids: ArrayRef = Arc::new(Int64Array::from_iter_values(0..column.len() as i64));
+        prop_assert!(compare(&pack, &flat_batch([("id", ids), ("count", column)])));
     }
 }
 
+const KINDS: [&str; 10] = [
+    "int64",
+    "float64",
+    "bool",
+    "date",
+    "timestamp",
+    "local_timestamp",
+    "decimal(6,2)",
+    "decimal(38,0)",
+    "decimal(38,30)",
+    "string",
+];
+
+/// Returns a few values at the limits of the casts.
+fn edge_column() -> impl Strategy<Value = ArrayRef> {
+    const DAY: i64 = 86_400_000_000;
+    let days = [0, -719_162, -719_163, -720_000, 2_932_896, 2_932_897, i32::MAX.into()];
+    let numbers = [-1, 9_999, 10_000, -999_999, 1_000_000, 99_999_999, 100_000_000, i64::MAX];
+    let times = days[..6].iter().flat_map(|day| [day * DAY, (day + 1) * DAY - 1]);
+    let edges = Vec::from_iter(days.into_iter().chain(numbers).chain(times));
+    let types = vec![
+        DataType::Int64,
+        DataType::Boolean,
+        DataType::Date32,
+        DataType::Timestamp(TimeUnit::Microsecond, None),
+        DataType::Timestamp(TimeUnit::Microsecond, Some("UTC".into())),
+    ];
+    let integers = || collection::vec(option::of(select(edges.clone())), 1..3);
+    let floats = select(vec![0.0, -0.0, 0.1, 1e300, 5e-324, f64::NAN, f64::NEG_INFINITY]);
+    prop_oneof![
+        3 => (integers(), select(types))
+            .prop_map(|(all, to)| cast(&Int64Array::from(all), &to).unwrap()),
+        2 => (integers(), 0..4_i8).prop_map(|(all, scale)| {
+            let all = arrow_array::Decimal128Array::from_iter(all.iter().map(|n| n.map(i128::from)));
+            Arc::new(all.with_precision_and_scale(30, scale).unwrap()) as ArrayRef
+        }),
+        1 => collection::vec(option::of(floats), 1..3)
+            .prop_map(|all| Arc::new(Float64Array::from(all)) as ArrayRef),
+    ]
+}
+
 #[test]
-fn only_scalars_are_carried() {
-    for json in ["null", "true", "0", "-1.50E+3", r#""null""#, r#" "\u00e9\n" "#, r#""""#] {
-        assert!(compare(PACK, &carried("note", json)), "{json}");
-    }
-    for json in ["{}", "[1]", " 1", "1 ", "00", "NaN", " null", r#""\ud800""#, r#""a"b""#] {
-        assert!(!compare(PACK, &carried("note", json)), "{json}");
-    }
+fn flat_records_are_stored_and_validated_without_json() {
+    let batch = carried("count", "x");
+    let output = pipeline_of(PACK, "orders").normalise(&batch, ShardId(1), 7, NOW).unwrap();
+    assert_eq!(output.dead_letters.num_rows(), MIN_COLUMN_RECORDS);
+    assert_eq!(output.bronze["payload"].null_count(), MIN_COLUMN_RECORDS);
+    assert!(!batch.payload.is_rendered());
+    assert!(compare(PACK, &batch));
+}
+
+#[test]
+fn a_node_of_the_previous_release_gets_payloads() {
+    let mut pipeline = pipeline_of(PACK, "orders");
+    pipeline.is_lossy = true;
+    let output = pipeline.normalise(&carried("note", "x"), ShardId(1), 7, NOW).unwrap();
+    assert_eq!(output.bronze.schema(), crate::pipeline::bronze::schema());
 }
 
 #[test]
 fn columns_that_need_the_scanner_fall_back() {
-    for name in ["id", "NOTE", "customer", "tags", "details"] {
+    assert!(!compare(PACK, &csv_batch(&["id", "id"], COMMA, &["a,1"])));
+    for name in ["NOTE", "customer", "tags", "details"] {
         assert!(!compare(PACK, &csv_batch(&["id", name], COMMA, &["a,1"])), "{name}");
         assert!(!compare(PACK, &carried(name, "1")), "{name}");
     }
@@ -168,16 +223,8 @@ fn packs_that_need_the_scanner_fall_back() {
 }
 
 #[test]
-fn cells_count_against_credit() {
-    let batch = carried("note", &"1".repeat(1000));
-    let bytes = batch.bytes();
-    assert!(bytes >= RawBatch { cells: None, ..batch }.bytes() + 1000);
-}
-
-#[test]
-fn a_decimal_beyond_its_declared_precision_keeps_every_digit() {
-    let column = Decimal128Array::from(vec![123_456]).with_precision_and_scale(4, 2).unwrap();
-    let rows = RecordBatch::try_from_iter([("n", Arc::new(column) as ArrayRef)]).unwrap();
-    let json = CellsBuilder::default().render(&rows, Default::default()).unwrap();
-    assert_eq!(json, b"{\"n\":1234.56}\n");
+fn columns_count_against_credit() {
+    let long = "n".repeat(1000);
+    assert!(carried("note", &long).bytes() >= 1000 * MIN_COLUMN_RECORDS);
+    assert!(carried(&long, "1").bytes() >= 1000 * MIN_COLUMN_RECORDS);
 }

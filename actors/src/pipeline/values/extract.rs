@@ -9,6 +9,7 @@ use arrow_array::{
 };
 use arrow_schema::{ArrowError, DataType, Field};
 use lakewright_storage::pack::{Path, Segment};
+use lakewright_storage::records::member_texts;
 
 use super::parse;
 use crate::pipeline::scan::projection::field;
@@ -35,7 +36,7 @@ pub fn texts(batch: &RecordBatch, path: &Path) -> Result<StringArray, ArrowError
 
 fn one_text(batch: &RecordBatch, path: &Path) -> Result<StringArray, ArrowError> {
     Ok(match walk(batch, &path.0)? {
-        Some(array) if array.data_type() == &DataType::Utf8 => array.as_string::<i32>().clone(),
+        Some(array) if !array.data_type().is_nested() => member_texts(&array)?,
         // The path ends at an object or a list.
         _ => StringArray::new_null(batch.num_rows()),
     })

@@ -1,5 +1,6 @@
-//! Converts field strings to typed columns.
+//! Converts the values of fields to typed columns.
 
+pub mod cast;
 pub mod content_hash;
 pub mod extract;
 pub mod floats;

@@ -20,6 +20,7 @@ use lakewright_storage::pack::{
 };
 use lakewright_storage::table::literals;
 
+use super::cast;
 use super::extract::{text_lists, texts};
 use super::floats::without_noise;
 use super::lenient::{self, LenientValue};
@@ -91,6 +92,11 @@ pub fn column(
     field: &Field,
     rows: &mut RowState,
 ) -> Result<ArrayRef, ArrowError> {
+    if keeps_values(transform)
+        && let Some(values) = cast::column(batch, path, def.kind)
+    {
+        return Ok(values);
+    }
     match field.data_type() {
         DataType::List(item) => list(batch, def, path, item, rows),
         _ => scalars(apply_transform(texts(batch, path)?, def, transform, rows), def, rows),
@@ -356,6 +362,10 @@ fn report_parse_error(
     }
 }
 
+fn keeps_values(transform: &Transform) -> bool {
+    transform.format.is_none() && transform.map.is_none() && transform.otherwise.is_none()
+}
+
 fn apply_transform(
     text: StringArray,
     def: &FieldDef,
@@ -363,7 +373,7 @@ fn apply_transform(
     rows: &mut RowState,
 ) -> StringArray {
     let Transform { format, map, otherwise, only_mapped, flag_unknown } = transform;
-    if format.is_none() && map.is_none() && otherwise.is_none() {
+    if keeps_values(transform) {
         return text;
     }
     let mut out = StringBuilder::with_capacity(text.len(), text.len() * 12);

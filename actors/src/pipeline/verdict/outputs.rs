@@ -1,5 +1,6 @@
 //! The rows of `data_quality_results` and `dead_letters`.
 
+use std::borrow::Cow;
 use std::sync::Arc;
 
 use arrow::compute::filter_record_batch;
@@ -71,7 +72,7 @@ pub fn quality(
 /// The payload of a rejected record.
 pub struct Payload<'a> {
     /// The stored bytes, which may be truncated.
-    pub bytes: &'a [u8],
+    pub bytes: Cow<'a, [u8]>,
     /// The whole record's length.
     pub length: u64,
     /// The SHA-256 of the full record, if it was truncated.
@@ -114,7 +115,7 @@ impl DeadLetters {
         self.detail.append_value(&reject.detail);
         self.rule.append_option(reject.rule.as_deref());
         self.location.append_option(payload.location);
-        self.payload.append_value(payload.bytes);
+        self.payload.append_value(&payload.bytes);
         self.bytes.append_value(payload.length as i64);
         self.sha256.append_option(payload.sha256.as_deref());
         self.rejected_at.append_value(place.checked_at);

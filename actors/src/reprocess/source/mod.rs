@@ -61,7 +61,7 @@ impl Verification<'_> {
             );
             return Err(Error::new(ErrorCode::Unmet, why));
         }
-        // The comparison reads in key order, as the copy does, and would miss the same rows.
+        // The comparison reads in key order, which skips rows whose key is null or repeated.
         self.source.check_key(self.stream).await.map_err(|e| {
             let code = match e {
                 SourceError::Fatal(_) => ErrorCode::Unmet,

@@ -3,13 +3,15 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use lakewright_catalog::keyspace::{Deliveries, LateDeliveries};
+use lakewright_catalog::keyspace::{Deliveries, LateDeliveries, Packs};
 use lakewright_catalog::records::Table;
 use lakewright_catalog::{LookupSource, Read as _, View};
-use lakewright_proto::{CommitSeq, ShardEpoch, TableId};
+use lakewright_proto::{CommitSeq, Error, Feature, ShardEpoch, TableId};
 use lakewright_storage::clock::now_us;
 use lakewright_storage::pack::Entity;
-use lakewright_storage::silver::{LateLookup, LateRecords, Lookups, SilverContext};
+use lakewright_storage::silver::{
+    HashesAlike, LateLookup, LateRecords, Lookups, MIN_RANGE_ROWS, SilverContext,
+};
 use lakewright_storage::table::BucketState;
 use lakewright_storage::table::stored_schema::decode_schema;
 use parking_lot::Mutex;
@@ -70,8 +72,28 @@ pub(crate) fn silver_context_over(
         kept_upto: table.last_rebuild.as_ref().and_then(|rebuilt| rebuilt.kept_upto),
         lost_files,
         keeps_versions: entity.is_some_and(Entity::keeps_versions),
+        min_range_rows: services.catalog.supports(Feature::Version2)?.then_some(MIN_RANGE_ROWS),
+        hashes_alike: Some(hashes_alike(services, table)),
         lookups: lookups.map(Arc::new),
         now_us: now_us(),
+    })
+}
+
+fn hashes_alike(services: &Arc<Services>, table: &Table) -> HashesAlike {
+    let services = Arc::clone(services);
+    let entity = table.subject.clone();
+    Arc::new(move |first: &str, second: &str| -> lakewright_storage::error::Result<bool> {
+        // An erasure can delete a pack. No replay can then use it either.
+        if services.catalog.view().get::<Packs>(&first.to_owned())?.is_none() {
+            return Ok(true);
+        }
+        let hashed = |hash: &str| -> Result<Vec<String>, Error> {
+            let pack = services.packs.pack(&services.catalog, hash)?;
+            let own = pack.entities().iter().filter(|own| own.name() == entity);
+            let fields = own.flat_map(Entity::fields).filter(|field| field.is_hashed());
+            Ok(fields.map(|field| field.name.clone()).collect())
+        };
+        Ok(hashed(first)? == hashed(second)?)
     })
 }
 

@@ -9,7 +9,7 @@ use arrow_array::cast::AsArray as _;
 use arrow_array::types::Int64Type;
 use lakewright_catalog::records::Table;
 use lakewright_proto::{CommitSeq, RecordAddress, boxed};
-use lakewright_storage::keyindex::{Entry, Key, KeyIndex};
+use lakewright_storage::keyindex::{Entry, Key, KeyIndex, Name, NameColumns, Names};
 
 use crate::error::WorkError;
 use crate::pipeline::entity::Identity;
@@ -28,6 +28,7 @@ pub enum Resolution {
 
 /// A rejected record's place in the order of its key.
 struct Rejected {
+    name: Name,
     address: RecordAddress,
     commit: CommitSeq,
     version: i64,
@@ -59,6 +60,8 @@ pub async fn resolutions(
 ) -> Result<BTreeMap<RecordAddress, Resolution>, WorkError> {
     let rejected = by_key(services, table, addresses).await?;
     let keys: Vec<Key> = rejected.keys().copied().collect();
+    let names =
+        Names::from_iter(rejected.iter().filter_map(|(key, of)| Some((*key, of.first()?.name))));
     let mut resolved = BTreeMap::new();
     for bucket in 0..table.buckets {
         let state = services.catalog.view().bucket_state(table.id, bucket)?;
@@ -68,7 +71,7 @@ pub async fn resolutions(
                 resolved.extend(record.resolved_by(&entry).map(|how| (record.address, how)));
             }
         };
-        index.lookup(&keys, found).await?;
+        index.lookup_named(&keys, &names, found).await?;
     }
     Ok(resolved)
 }
@@ -98,10 +101,11 @@ async fn by_key(
             for batch in batches.filter(|batch| batch.entity == table.subject) {
                 let partial = batch.rejected.iter().filter(|_| table.parent.is_some());
                 let partial: BTreeSet<u64> = partial.map(|record| record.offset).collect();
-                for Identity { offset, key, version } in identities(batch) {
+                for Identity { offset, key, name, version } in identities(batch) {
                     let address = RecordAddress { shard: first.shard, offset };
                     let is_partly_merged = partial.contains(&offset);
                     let record = |&commit: &CommitSeq| Rejected {
+                        name,
                         address,
                         commit,
                         version,
@@ -121,9 +125,9 @@ fn identities(batch: EntityBatch) -> Vec<Identity> {
     let EntityBatch { rows, keys, versions, rejected: mut all, .. } = batch;
     if let Some(offsets) = rows.column_by_name("_address_offset") {
         let offsets = offsets.as_primitive::<Int64Type>();
-        all.extend(
-            (0..rows.num_rows()).filter_map(|row| Identity::at(row, offsets, &keys, &versions)),
-        );
+        let names = NameColumns::of(&rows);
+        let identity = |row| Identity::at(row, offsets, &keys, &versions, names.name(row));
+        all.extend((0..rows.num_rows()).filter_map(identity));
     }
     all
 }

@@ -116,7 +116,9 @@ impl Validator {
     /// Like [`Self::check`], but attributes a crash of the node to the records.
     pub fn check_watched(self: Arc<Self>, fetched: Fetched) -> Result<Box<Checked>, Error> {
         let _decoding = self.watch(fetched.offset, fetched.batch.records()).decode_blocking();
-        lakewright_storage::crash::on_input("validate", fetched.batch.payload.iter().flatten());
+        let payloads = &fetched.batch.payload;
+        let records = (0..payloads.len()).map(|row| payloads.value(row));
+        lakewright_storage::crash::on_input("validate", records);
         self.check(fetched)
     }
 

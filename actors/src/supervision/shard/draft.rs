@@ -85,6 +85,8 @@ impl Draft {
         let at = |column: &str| Profile::System { time_column: column.to_owned() };
         let (quality, dead) = (system("data_quality_results"), system("dead_letters"));
         self.written.rejected.add(&output.dead_letters);
+        // The first batch decides whether the file has member columns.
+        let layout = output.bronze.schema();
         // Encoding dominates, so write the three files concurrently.
         tokio::try_join!(
             append(
@@ -92,7 +94,7 @@ impl Draft {
                 store,
                 key,
                 (output.bronze, packed_payload(output.payload)?),
-                schemas::bronze(),
+                layout,
                 Profile::Bronze
             ),
             append(

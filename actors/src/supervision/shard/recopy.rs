@@ -72,8 +72,7 @@ fn keep(mut batch: RawBatch, wanted: &BooleanArray) -> Result<RawBatch, WorkErro
         operations.retain(|_| wanted.next() == Some(true));
     }
     Ok(RawBatch {
-        payload: rows(batch.payload, wanted)?.gc(),
-        cells: None,
+        payload: batch.payload.filter(wanted).map_err(|e| WorkError::Restart(e.to_string()))?,
         location: batch.location.map(|all| rows(all, wanted)).transpose()?,
         key: batch.key.map(|all| rows(all, wanted)).transpose()?,
         version: batch.version.map(|all| rows(all, wanted)).transpose()?,

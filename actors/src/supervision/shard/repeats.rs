@@ -14,8 +14,8 @@ use arrow_array::types::Int64Type;
 use arrow_array::{Array as _, RecordBatch};
 use futures::TryStreamExt as _;
 use lakewright_connector::SourceNotice;
-use lakewright_proto::{Layer, RecordOperation};
-use lakewright_storage::keyindex::{Entry, Key, KeyIndex};
+use lakewright_proto::{Layer, RecordAddress, RecordOperation};
+use lakewright_storage::keyindex::{Entry, Key, KeyIndex, NameColumns, Names};
 use lakewright_storage::pack::Entity;
 use lakewright_storage::parquet::FileReader;
 use lakewright_storage::silver::MergeBatch;
@@ -26,7 +26,7 @@ use crate::error::WorkError;
 use crate::packs::infer::keys::{COMBINE, KeyCheck};
 use crate::pipeline::PipelineOutput;
 use crate::pipeline::keys::split_location;
-use crate::supervision::merge::from_bronze::{bronze_files, ranges};
+use crate::supervision::merge::from_bronze::{bronze_files, ranges, revalidate};
 use crate::tasks::failed;
 
 /// The maximum number of keys in a table's hash table, in 16 MiB.
@@ -48,16 +48,17 @@ pub(super) enum Needs {
 /// The accepted records of a table whose keys must be checked.
 pub(super) struct UncheckedKeys {
     pub table: String,
-    /// Its rows have only `_address_offset`.
+    /// Its rows have only `_address_offset`, `_key_scope` and `_source_key`.
     pub keys: MergeBatch,
 }
 
 pub(super) fn unchecked_keys(output: &PipelineOutput) -> Result<Vec<UncheckedKeys>, WorkError> {
     let of_entity = |at: &usize| {
         let batch = &output.entities[*at];
-        let offsets = ("_address_offset", Arc::clone(&batch.rows["_address_offset"]));
+        let columns = ["_address_offset", "_key_scope", "_source_key"]
+            .map(|name| (name, Arc::clone(&batch.rows[name])));
         let keys = MergeBatch {
-            rows: RecordBatch::try_from_iter([offsets]).map_err(failed)?,
+            rows: RecordBatch::try_from_iter(columns).map_err(failed)?,
             keys: batch.keys.clone(),
             versions: batch.versions.clone(),
             operations: batch.operations.clone(),
@@ -101,6 +102,7 @@ struct File {
     evicted: Option<KeyCheck>,
     /// The versions, and hashes of the content or source key, to look up in the key index.
     unchecked: BTreeMap<Key, (i64, u128)>,
+    unchecked_names: Names,
 }
 
 async fn on_disk<T: Send + 'static>(
@@ -159,13 +161,16 @@ impl File {
     /// Returns whether a record would replace a row from an earlier part of this file.
     async fn conflicts_in_table(&mut self, by: &Validator, table: &str) -> Result<bool, WorkError> {
         let (records, services) = (std::mem::take(&mut self.unchecked), &by.services);
-        let table =
+        let names = std::mem::take(&mut self.unchecked_names);
+        let stored =
             services.catalog.view().table_by_name(by.shard.tenant_id, Layer::Silver, table)?;
-        let Some(table) = table.filter(|_| !records.is_empty()) else { return Ok(false) };
-        let state = services.catalog.view().bucket_state(table.id, 0)?;
+        let Some(stored) = stored.filter(|_| !records.is_empty()) else { return Ok(false) };
+        let state = services.catalog.view().bucket_state(stored.id, 0)?;
         let index = KeyIndex::open(&services.store, &state.index, &services.blocks).await?;
         let (keys, mut hashes) = (Vec::from_iter(records.keys().copied()), BTreeMap::new());
         let is_guessed = self.rule == Rule::Guessed;
+        // The records whose content only Bronze can show.
+        let mut unhashed = HashSet::new();
         let found = |old: Entry| {
             let Some((version, hash)) = records.get(&old.key) else { return };
             // A record without a version has the number of its scan.
@@ -173,17 +178,19 @@ impl File {
             let is_allowed = is_guessed && (is_update || old.hash == *hash);
             if !is_allowed && old.address.shard == by.shard.id {
                 hashes.insert(old.address.offset, *hash);
+                unhashed.extend((is_guessed && old.is_unhashed()).then_some(old.address.offset));
             }
         };
-        index.lookup(&keys, found).await?;
+        index.lookup_named(&keys, &names, found).await?;
         let offsets = Vec::from_iter(hashes.keys().copied());
         let columns = ["_offset", "_location", "_source_key"];
+        let mut doubtful = BTreeMap::new();
         for file in bronze_files(services, &by.shard, &ranges(&offsets)).await? {
             let reader = FileReader::open(&services.store, &file.path, file.size).await?;
             let mut batches = reader.read_offsets(&offsets, Some(&columns)).await?;
             while let Some(batch) = batches.try_next().await? {
+                let offsets = batch["_offset"].as_primitive::<Int64Type>().values();
                 let is_conflict = if self.rule == Rule::SourceKey {
-                    let offsets = batch["_offset"].as_primitive::<Int64Type>().values();
                     let keys = batch["_source_key"].as_string::<i32>();
                     offsets.iter().zip(keys).any(|(offset, key)| {
                         let old = key.map(|key| u128::from(xxh3_64(key.as_bytes())));
@@ -191,16 +198,54 @@ impl File {
                     })
                 } else {
                     let locations = batch["_location"].as_string::<i32>();
-                    let mut places = locations.iter().flatten().filter_map(split_location);
-                    places.any(|(name, position)| name == self.name && position < self.start)
+                    let is_earlier =
+                        |(name, position): (&str, u64)| name == self.name && position < self.start;
+                    let earlier = offsets.iter().zip(locations).filter_map(|(offset, location)| {
+                        split_location(location?).is_some_and(is_earlier).then_some(*offset as u64)
+                    });
+                    let (unknown, different): (Vec<u64>, Vec<u64>) =
+                        earlier.partition(|offset| unhashed.contains(offset));
+                    doubtful.extend(unknown.iter().filter_map(|at| hashes.remove_entry(at)));
+                    !different.is_empty()
                 };
                 if is_conflict {
                     return Ok(true);
                 }
             }
         }
-        Ok(false)
+        Box::pin(any_differs(by, table, doubtful)).await
     }
+}
+
+/// Returns whether a record of the shard lacks the content hash that is given for its offset.
+async fn any_differs(
+    by: &Validator,
+    table: &str,
+    mut hashes: BTreeMap<u64, u128>,
+) -> Result<bool, WorkError> {
+    // The commits of one run share a pipeline, so each file is read once.
+    let mut by_run = HashMap::new();
+    for &offset in hashes.keys() {
+        let address = RecordAddress { shard: by.shard.id, offset };
+        let Some(commit) = by.services.catalog.view().find_commit(address)? else { continue };
+        by_run.entry(commit.run).or_insert((commit, Vec::new())).1.push(offset);
+    }
+    let packs = [Arc::clone(&by.pack)];
+    for (first, offsets) in by_run.into_values() {
+        let forget_equal = |outputs: Vec<PipelineOutput>| {
+            let batches = outputs.iter().flat_map(|output| &output.entities);
+            for batch in batches.filter(|batch| batch.table == table) {
+                let offsets = batch.rows["_address_offset"].as_primitive::<Int64Type>().values();
+                for (offset, hash) in offsets.iter().zip(&batch.content_hash) {
+                    if hashes.get(&(*offset as u64)) == Some(hash) {
+                        hashes.remove(&(*offset as u64));
+                    }
+                }
+            }
+        };
+        revalidate(&by.services, &first, &ranges(&offsets), &packs, forget_equal).await?;
+    }
+    Ok(!hashes.is_empty())
 }
 
 /// Follows the batches of one shard in order.
@@ -250,6 +295,7 @@ impl Repeats {
             ["_location", "_source_key"].map(|name| bronze[name].as_string::<i32>());
         let all = bronze["_offset"].as_primitive::<Int64Type>();
         let own = batch.rows["_address_offset"].as_primitive::<Int64Type>();
+        let names = NameColumns::of(&batch.rows);
         let mut file = self.by_table.remove(table).unwrap_or_default();
         for (row, offset) in own.values().iter().enumerate() {
             let at = (offset - all.value(0)) as usize;
@@ -281,8 +327,11 @@ impl Repeats {
                 Rule::File | Rule::Message => (0, u128::from(xxh3_64(&position.to_le_bytes()))),
                 Rule::SourceKey => (0, u128::from(xxh3_64(source_keys.value(at).as_bytes()))),
             };
-            if file.is_resumed {
-                file.unchecked.extend(Key::try_from(key).ok().map(|key| (key, (version, hash))));
+            if file.is_resumed
+                && let Ok(key) = Key::try_from(key)
+            {
+                file.unchecked.insert(key, (version, hash));
+                file.unchecked_names.add(key, names.name(row));
             }
             // Different versions are updates of one row.
             if file.conflicts(xxh3_64_with_seed(key, version as u64), hash as u64) {

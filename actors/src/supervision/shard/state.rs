@@ -21,7 +21,7 @@ impl BufferStats {
     /// Counts a batch that is not yet validated.
     pub fn add(&mut self, batch: &RawBatch) {
         self.records += batch.records();
-        self.bytes += batch.payload.lengths().map(|length| length as usize).sum::<usize>();
+        self.bytes += batch.payload.size();
     }
 }
 

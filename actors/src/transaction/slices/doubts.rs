@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use lakewright_catalog::records::RecordSet;
 use lakewright_proto::{Error, ShardId};
-use lakewright_storage::keyindex::{Entry, Key, KeyIndex, State};
+use lakewright_storage::keyindex::{Entry, Key, KeyIndex, NameColumns, Names, State};
 use lakewright_storage::pack::KeyOrigin;
 use xxhash_rust::xxh3::xxh3_64;
 
@@ -39,11 +39,15 @@ impl Comparison<'_> {
         let own = self.own_records().without(replaced);
         let step = own.count() / MAX_KEYS + 1;
         let (mut owners, mut culprit) = (HashMap::<Key, Option<usize>>::new(), None);
+        let mut names = Names::default();
         let note = |shard: ShardId, output: &PipelineOutput| {
             for (record, batch, row) in self.rows(shard, output) {
                 let Ok(key) = Key::try_from(batch.keys.value(row)) else { continue };
                 if xxh3_64(&key).is_multiple_of(step) {
                     let at = self.export_of(record);
+                    if !owners.contains_key(&key) {
+                        names.add(key, NameColumns::of(&batch.rows).name(row));
+                    }
                     if *owners.entry(key).or_insert(at) != at {
                         culprit = culprit.or(at);
                     }
@@ -61,7 +65,7 @@ impl Comparison<'_> {
                 culprit = culprit.or(owners.get(&old.key).copied().flatten());
             }
         };
-        index.lookup(&keys, compare).await?;
+        index.lookup_named(&keys, &names, compare).await?;
         Ok(culprit.map(|at| self.exports[at].name.as_str()))
     }
 }

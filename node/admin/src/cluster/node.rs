@@ -12,7 +12,7 @@ use tonic::Request;
 
 use crate::access::principal;
 use crate::convert::{self, time};
-use crate::pages::{limit, token};
+use crate::pages::{limit, position, token_at};
 use crate::service::AdminService;
 
 /// A page of the audit log ends once its actions have this size.
@@ -103,8 +103,8 @@ impl AdminService {
         let whole = caller.principal.is_system_admin && request.get_ref().tenant.is_empty();
         let r = request.into_inner();
         let view = self.services().catalog.view();
-        // The token is the last entry's timestamp, so new entries do not shift pages.
-        let before = if r.page_token.is_empty() { u64::MAX } else { token(&r.page_token)? };
+        // The token has the last entry's timestamp, so new entries do not shift pages.
+        let before = position::<pb::AuditEntry, u64>(&r.page_token)?.unwrap_or(u64::MAX);
         let tenant = (!whole).then_some(caller.tenant.id);
         let mut rows = view.audit(tenant, before, limit(r.page_size)).map_err(Error::from)?;
         let (count, mut bytes) = (rows.len(), 0);
@@ -114,8 +114,8 @@ impl AdminService {
             fits
         });
         let full = count == limit(r.page_size) || rows.len() < count;
-        let next_page_token =
-            rows.last().filter(|_| full).map(|e| e.at.to_string()).unwrap_or_default();
+        let last = rows.last().filter(|_| full).map(|e| e.at);
+        let next_page_token = last.map(token_at::<pb::AuditEntry>).unwrap_or_default();
         let mut entries = Vec::with_capacity(rows.len());
         for e in rows {
             let tenant = match e.tenant {

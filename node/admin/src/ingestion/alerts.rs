@@ -7,7 +7,6 @@ use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::{Alerts, Conditions};
 use lakewright_catalog::records::{Alert, CONDITIONS, Run};
 use lakewright_catalog::{Catalog, Read as _};
-use lakewright_proto::pages::{last_key, token_after};
 use lakewright_proto::{ConnectorId, Error, RunId, TenantId, invalid};
 use lakewright_server::auth::Action;
 use tonic::Request;
@@ -15,7 +14,7 @@ use tonic::Request;
 use super::resolved::LASTING;
 use crate::access::Caller;
 use crate::convert;
-use crate::pages::{limit, newest_first, page, token};
+use crate::pages::{limit, newest_first, page, position, token_at};
 use crate::service::AdminService;
 
 /// Maximum alerts in a run's final progress message.
@@ -162,7 +161,7 @@ impl AdminService {
             },
             run: if r.run_id.is_empty() { None } else { Some(r.run_id.parse()?) },
         };
-        let before = last_key(&r.page_token)?.map_or(Ok(u64::MAX), |at| token::<u64>(&at))?;
+        let before = position::<Alerts, u64>(&r.page_token)?.unwrap_or(u64::MAX);
         let end = limit(r.page_size);
         let mut alerts = Vec::new();
         let (catalog, tenant) = (&self.services().catalog, caller.tenant.id);
@@ -181,7 +180,7 @@ impl AdminService {
         let has_more = alerts.len() > end;
         alerts.truncate(end);
         let last = alerts.last().filter(|_| has_more);
-        let next_page_token = last.map(|(at, _)| token_after(&at.to_string())).unwrap_or_default();
+        let next_page_token = last.map(|(at, _)| token_at::<Alerts>(at)).unwrap_or_default();
         let rows = alerts.iter().map(|(_, alert)| convert::alert(alert));
         Ok(pb::ListAlertsResponse {
             alerts: shown_to(&caller, rows.collect()),

@@ -26,7 +26,7 @@ use tonic::{Request, Status};
 use super::alerts;
 use crate::access::not_found;
 use crate::convert;
-use crate::pages::{limit, token};
+use crate::pages::{limit, position, token_at};
 use crate::run_index::{RunFilter, newest};
 use crate::service::AdminService;
 
@@ -218,8 +218,8 @@ impl AdminService {
             pb::RunStatus::Failed => Some(RunStatus::Failed),
             pb::RunStatus::Cancelled => Some(RunStatus::Cancelled),
         };
-        // The token is the last returned run ID. IDs are ordered by time.
-        let before = if r.page_token.is_empty() { None } else { Some(token(&r.page_token)?) };
+        // The token has the last returned run ID. IDs are ordered by time.
+        let before = position::<Run, _>(&r.page_token)?;
         let (catalog, size) = (&self.services().catalog, limit(r.page_size));
         let mut rows = if only.is_none() && status.is_none() {
             newest(catalog, caller.tenant.id, before, size + 1)?
@@ -231,7 +231,7 @@ impl AdminService {
         let is_last = rows.len() <= size;
         rows.truncate(size);
         let next_page_token =
-            rows.last().filter(|_| !is_last).map(|run| run.id.to_string()).unwrap_or_default();
+            rows.last().filter(|_| !is_last).map(|run| token_at::<Run>(run.id)).unwrap_or_default();
         Ok(pb::ListRunsResponse {
             runs: rows.iter().map(|r| self.run_message(r)).collect(),
             next_page_token,

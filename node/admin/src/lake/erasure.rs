@@ -108,16 +108,15 @@ impl AdminService {
         let tenant =
             self.caller(&request, &request.get_ref().tenant, Action::ReadTables)?.tenant.id;
         let r = request.get_ref();
-        let after: u32 =
-            if r.page_token.is_empty() { r.after } else { pages::token(&r.page_token)? };
+        let after = pages::position::<pb::SubjectErasure, u32>(&r.page_token)?.unwrap_or(r.after);
         let size = if r.page_size == 0 { PAGE } else { pages::limit(r.page_size) };
         let (from, to) = ((tenant, after.saturating_add(1)), (tenant, u32::MAX));
         let mut page =
             self.services().catalog.view().between::<SubjectErasures>(&from, &to, size + 1)?;
         let has_more = page.len() > size;
         page.truncate(size);
-        let next_page_token =
-            page.last().filter(|_| has_more).map(|(key, _)| key.1.to_string()).unwrap_or_default();
+        let last = page.last().filter(|_| has_more).map(|(key, _)| key.1);
+        let next_page_token = last.map(pages::token_at::<pb::SubjectErasure>).unwrap_or_default();
         let public_key = match page.is_empty() {
             true => String::new(),
             false => certificate::public_key(self.services(), tenant)?,

@@ -228,11 +228,14 @@ impl Job<'_> {
             indexes.retain(|at| !outdated.contains(at));
         }
         let mut files = Vec::new();
+        let mut beginnings = Vec::new();
         for indexes in &members {
             let input = &group.inputs[indexes[0]];
+            let earlier = beginning(&ledger, input)?;
+            beginnings.push(earlier);
             let mut file = Incoming {
                 records: indexes.iter().map(|at| found.records[*at]).sum(),
-                extends: beginning(&ledger, input)?.map(|old| old.file.name.clone()),
+                extends: earlier.map(|old| old.file.name.clone()),
                 ..incoming(input, policy.rule == Rule::Replace(Slice::Manifest))
             };
             // With `--append`, only a file's own earlier load makes it a copy.
@@ -295,8 +298,7 @@ impl Job<'_> {
                 Outcome::Merge(later) if !self.options.keep_order => yields_to = later.clone(),
                 Outcome::Replace(earlier) if decided.export.is_some() => replaced = earlier.clone(),
                 Outcome::Replace(earlier) => {
-                    let old = beginning(&ledger, first)?;
-                    let old = old.filter(|_| found.identity != Identity::Record);
+                    let old = beginnings[place].filter(|_| found.identity != Identity::Record);
                     match old.map(|old| self.continued_name(to, old)).transpose()?.flatten() {
                         Some(earlier) => name = earlier,
                         None => replaced = earlier.clone(),

@@ -6,7 +6,6 @@
 use std::collections::HashMap;
 use std::path::Path;
 
-use digest_io::IoWrapper;
 use lakewright_actors::supervision::shard::intake::list_path;
 use lakewright_catalog::records::LoadedFile;
 use lakewright_proto::{Error, Feature};
@@ -15,7 +14,7 @@ use xxhash_rust::xxh3::xxh3_128;
 
 use crate::decode::input::Input;
 use crate::destination::Destination;
-use crate::find::{file_name, read_error};
+use crate::find::file_name;
 use crate::host::Lake;
 use crate::upload::size;
 use crate::{internal, invalid};
@@ -35,14 +34,6 @@ pub(super) fn path_tag(path: &str) -> String {
     hex::encode(&Sha256::digest(path)[..PATH_BYTES])
 }
 
-/// Names standard input, which has no path.
-fn content_name(path: &Path) -> Result<String, Error> {
-    let mut file = std::fs::File::open(path).map_err(read_error(path))?;
-    let mut sha = IoWrapper(Sha256::new());
-    std::io::copy(&mut file, &mut sha).map_err(read_error(path))?;
-    Ok(format!("{}-{}", hex::encode(&sha.0.finalize()[..2 * PATH_BYTES]), file_name(path)))
-}
-
 /// Sets the name of each input that is not a URL.
 pub(super) fn name_inputs(inputs: &mut [Input]) -> Result<(), Error> {
     let mut taken = HashMap::new();
@@ -50,7 +41,11 @@ pub(super) fn name_inputs(inputs: &mut [Input]) -> Result<(), Error> {
         let Some(spooled) = &input.file.path else { continue };
         let path = &input.file.origin.path;
         input.name = match path.is_empty() {
-            true => content_name(spooled)?,
+            // Standard input has no path.
+            true => {
+                let tag = hex::encode(&input.file.sha256[..2 * PATH_BYTES]);
+                format!("{tag}-{}", file_name(spooled))
+            }
             false => {
                 let checksum = input.file.checksum;
                 format!("{}{checksum:08x}-{}", path_tag(path), file_name(Path::new(path)))

@@ -12,6 +12,7 @@ use lakewright_api::admin::LoadFile;
 use lakewright_connector::delivery::exports::Candidate;
 use lakewright_proto::Error;
 use lakewright_sources::files::{Omission, is_manifest};
+use lakewright_storage::integrity::blocks::BlockSums;
 
 use crate::invalid;
 
@@ -28,6 +29,10 @@ pub struct LocalFile {
     pub(crate) hash: u64,
     /// The CRC-32 of the received content, which the keys of appended rows include.
     pub(crate) checksum: u32,
+    /// The SHA-256 of received content that has no path, which it is named after.
+    pub(crate) sha256: [u8; 32],
+    /// The checksums with which the lake stores the received content.
+    pub(crate) sums: Option<Arc<BlockSums>>,
     /// The export whose manifest lists it.
     pub(crate) listed: Option<Arc<Candidate>>,
 }

@@ -4,9 +4,13 @@ use std::fs::{DirBuilder, File};
 use std::io::Write as _;
 use std::os::unix::fs::DirBuilderExt as _;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
+use digest_io::IoWrapper;
 use lakewright_api::admin::{LoadFile, LoadFilesRequest};
 use lakewright_proto::{Error, ErrorCode};
+use lakewright_storage::integrity::blocks::BlockSums;
+use sha2::{Digest as _, Sha256};
 use uuid::Uuid;
 use xxhash_rust::xxh3::Xxh3;
 
@@ -108,7 +112,7 @@ impl Spool {
     }
 }
 
-/// A file that is hashed as it arrives.
+/// A file that is hashed as it arrives, so that no later step reads it only for a hash.
 struct Receiving {
     origin: LoadFile,
     path: PathBuf,
@@ -116,6 +120,9 @@ struct Receiving {
     bytes: u64,
     digest: Box<Xxh3>,
     checksum: crc32fast::Hasher,
+    sums: BlockSums,
+    /// Only content without a path needs this slow hash.
+    sha256: Option<IoWrapper<Sha256>>,
 }
 
 impl Receiving {
@@ -124,8 +131,16 @@ impl Receiving {
             origin.real_path.clone_from(&origin.path);
         }
         let (path, file) = spool.create(&origin.name)?;
-        let checksum = crc32fast::Hasher::new();
-        Ok(Self { origin, path, file, bytes: 0, digest: Box::default(), checksum })
+        Ok(Self {
+            sha256: origin.path.is_empty().then(|| IoWrapper(Sha256::new())),
+            origin,
+            path,
+            file,
+            bytes: 0,
+            digest: Box::default(),
+            checksum: crc32fast::Hasher::new(),
+            sums: BlockSums::default(),
+        })
     }
 
     fn write(&mut self, data: &[u8]) -> Result<(), Error> {
@@ -139,17 +154,22 @@ impl Receiving {
         }
         self.digest.update(data);
         self.checksum.update(data);
+        self.sums.append(data);
+        if let Some(sha256) = &mut self.sha256 {
+            sha256.write_all(data).map_err(write_error)?;
+        }
         self.file.write_all(data).map_err(write_error)
     }
 
     fn finish(self) -> LocalFile {
-        let (digest, checksum) = (self.digest.digest128(), self.checksum.finalize());
         LocalFile {
             origin: self.origin,
             path: Some(self.path),
-            digest,
+            digest: self.digest.digest128(),
             hash: self.digest.digest(),
-            checksum,
+            checksum: self.checksum.finalize(),
+            sha256: self.sha256.map(|sha256| sha256.0.finalize().into()).unwrap_or_default(),
+            sums: Some(Arc::new(self.sums)),
             listed: None,
         }
     }

@@ -18,6 +18,9 @@ const INTERVAL: Duration = Duration::from_secs(60);
 const TICK: Duration = Duration::from_secs(1);
 /// The limit on an attempt in the background, which may include a backup.
 const ATTEMPT_WITHIN: Duration = Duration::from_secs(600);
+/// How long a read of the cluster marker serves as the one before a segment. That read only spares
+/// a fenced node the write; the one after the segment decides.
+const CHECK_LASTS: Duration = Duration::from_millis(250);
 
 /// This node's knowledge of the journal.
 #[derive(Default)]
@@ -25,6 +28,8 @@ pub(super) struct Progress {
     /// The lake can restore the log up to this index.
     pub stored: AtomicU64,
     is_failing: AtomicBool,
+    /// When the last command that found the cluster marker began to read it.
+    checked_at: parking_lot::Mutex<Option<Instant>>,
     /// Held while writing. It has the term in which this node last wrote as the leader.
     writer: Mutex<Option<u64>>,
 }
@@ -54,8 +59,11 @@ impl Journal for Backups {
         if self.is_failing() {
             return self.persist(within).await;
         }
+        let begun = Instant::now();
         let outcome = tokio::time::timeout(within, self.services.check_store()).await;
-        outcome.unwrap_or_else(|_| Err(self.timed_out(within)))
+        let outcome = outcome.unwrap_or_else(|_| Err(self.timed_out(within)));
+        *self.journal.checked_at.lock() = outcome.is_ok().then_some(begun);
+        outcome
     }
 
     fn is_failing(&self) -> bool {
@@ -114,13 +122,17 @@ impl Backups {
         if end >= wanted {
             return Ok(());
         }
-        services.check_store().await?;
         let mut entries = tail.entries();
         // A snapshot from the leader may have overtaken the tail.
         if entries.last().is_some_and(|last| last.index < wanted) {
             entries.clear();
         }
-        if *writer != Some(raft.term) || checksum_at(&entries, end).is_none() {
+        let knows_end = *writer == Some(raft.term) && checksum_at(&entries, end).is_some();
+        let checked_at = *self.journal.checked_at.lock();
+        if !knows_end || checked_at.is_none_or(|at| at.elapsed() > CHECK_LASTS) {
+            services.check_store().await?;
+        }
+        if !knows_end {
             end = self.find_end(&entries, wanted, raft.voters.len() == 1).await?;
         }
         entries.retain(|entry| entry.index > end);

@@ -7,8 +7,13 @@
 //!   change with `Tx::supports`.
 
 use lakewright_proto::Feature;
+use lakewright_storage::table::IndexRun;
 
 use super::*;
+
+fn of_runs(runs: &[IndexRun]) -> Feature {
+    Feature::Version2.when(runs.iter().any(IndexRun::is_range))
+}
 
 impl Command {
     /// Returns the feature that every node must support before the command is proposed. A field
@@ -17,6 +22,9 @@ impl Command {
         match self {
             Self::CreateTenant { tenant, .. } => Feature::Version2.when(tenant.migrated_to > 0),
             Self::NoteMigration(..) | Self::NoteBuiltinPack { .. } => Feature::Version2,
+            Self::CommitSilver(commit) => of_runs(&commit.delta.index_added),
+            Self::CommitCompaction(commit) => of_runs(&commit.delta.index_added),
+            Self::CommitRebuild(commit) => of_runs(&commit.made.index),
             Self::CommitTables(_) => Feature::Version2,
             Self::PutPack(pack) => Feature::Version2.when(pack.files.iter().any(|file| {
                 let text = String::from_utf8_lossy(&file.content).replace(['"', '\''], "");

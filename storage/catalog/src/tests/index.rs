@@ -9,7 +9,7 @@ use crate::command::*;
 use crate::keyspace::{BackupPins, Dropped, ReplacedRuns};
 
 pub(super) fn ranged_run(n: u128) -> IndexRun {
-    let keys = Some(RunKeys { first: id(1), last: id(2), ordinals: Some((3, 4)) });
+    let keys = Some(RunKeys { first: id(1), last: id(2), ordinals: Some((3, 4)), is_range: false });
     let path = format!("{}{}.run", root(0x31), id(n));
     IndexRun { id: FileId(id(n)), path, size: 9, entries: 2, level_order: 1, keys }
 }

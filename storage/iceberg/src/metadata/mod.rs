@@ -15,7 +15,7 @@ use lakewright_storage::error::{Result, StorageError};
 use lakewright_storage::object::Store;
 use lakewright_storage::table::stored_schema::{decode_schema, user_columns_first};
 use serde_json::json;
-use tokio::sync::OnceCell;
+use tokio::sync::{Mutex, OnceCell};
 use uuid::Uuid;
 
 use crate::avro::read_list;
@@ -23,6 +23,7 @@ use crate::data::Writer;
 use crate::error::invalid;
 use crate::layout::{METADATA, Names};
 use crate::manifests::has_live_files;
+use crate::members::Members;
 use crate::schema;
 use history::{History, Snapshot};
 use summary::summary;
@@ -100,11 +101,14 @@ async fn write_with(
         true => schema::declared_columns(&stored_schema),
         false => user_columns_first(&stored_schema),
     };
+    let columns = schema::convert(&columns)?;
+    let members = Members::of(history.schemas.last());
     let writer = Writer {
         store,
         names: Names::new(&directory, target.metadata().map(|m| m.key.as_str()), read.version),
         snapshot: i64::try_from(read.version).map_err(invalid)?,
-        schema: Arc::new(history.adopt(schema::convert(&columns)?)?),
+        schema: Arc::new(history.adopt(members.add_to(&columns)?)?),
+        members: Mutex::new(members),
         stored_schema,
         hides_versions: table.layer == Layer::Silver && table.is_append_only(),
         revision: target.publication.as_ref().map_or(0, |p| p.revision),
@@ -119,7 +123,10 @@ async fn write_with(
     if request.purge {
         history.snapshots.clear();
     }
-    let (parent, schema_id) = (history.snapshots.last(), writer.schema.schema_id());
+    // New Bronze files may have further member columns.
+    let schema = history.adopt(writer.members.lock().await.add_to(&columns)?)?;
+    let schema_id = schema.schema_id();
+    let parent = history.snapshots.last();
     if manifests != previous || parent.is_none_or(|parent| parent.schema_id != schema_id) {
         let parent_snapshot_id = parent.map(|parent| parent.snapshot_id);
         // DuckDB reads a table as of the start of its transaction, which precedes a snapshot that
@@ -140,7 +147,7 @@ async fn write_with(
     history.expire(request.now);
     let (current, older) = history.snapshots.split_last().ok_or_else(|| invalid("no snapshot"))?;
     let key = writer.names.metadata(METADATA);
-    let encoded = encode(request, &history, &writer.schema, current.snapshot_id)?;
+    let encoded = encode(request, &history, &schema, current.snapshot_id)?;
     store.put(&key, encoded.into()).await?;
     let snapshot = SnapshotPin { at: read.at, ..current.pin() };
     Ok(IcebergMetadata {

@@ -1,5 +1,6 @@
 //! Converts query failures to client errors.
 
+use arrow_schema::ArrowError;
 use datafusion::common::{Column, SchemaError};
 use datafusion::error::DataFusionError;
 use datafusion::sql::sqlparser::parser::ParserError;
@@ -14,6 +15,26 @@ const MAX_SUGGESTIONS: usize = 3;
 
 /// Phrases with which functions reject the type of an argument.
 const TYPE_ERRORS: [&str; 4] = ["unsupported", "not support", "could not cast", "failed to match"];
+
+/// The labels of DataFusion's and Arrow's kinds of errors, which mean nothing to a user.
+const LABELS: [&str; 13] = [
+    "Arithmetic overflow: ",
+    "Arrow error: ",
+    "Cast error: ",
+    "Compute error: ",
+    "Error during planning: ",
+    "Execution error: ",
+    "External error: ",
+    "Invalid argument error: ",
+    "Invalid or Unsupported Configuration: ",
+    "Not yet implemented: ",
+    "Parser error: ",
+    "Schema error: ",
+    "This feature is not implemented: ",
+];
+
+/// The reason of an error that a value has caused, such as an overflow.
+pub const DATA_EXCEPTION: &str = "data_exception";
 
 /// Wraps an error so that it passes through DataFusion unchanged.
 pub(crate) fn external(error: impl Into<Error>) -> DataFusionError {
@@ -84,9 +105,7 @@ fn classify(e: &DataFusionError) -> Error {
         DataFusionError::ObjectStore(e) => return store_error(e),
         DataFusionError::ParquetError(e) => {
             return match e.to_string().split_once("Error evaluating filter predicate: ") {
-                Some((_, why)) => {
-                    Error::new(ErrorCode::InvalidArgument, format!("a condition failed: {why}"))
-                }
+                Some((_, why)) => value_error(&debugged_message(why)),
                 None => Error::new(ErrorCode::DataLoss, format!("a data file cannot be read: {e}")),
             };
         }
@@ -107,15 +126,104 @@ fn classify(e: &DataFusionError) -> Error {
         _ => ErrorCode::Internal,
     };
     let text = root.strip_backtrace();
-    let plain = ["Error during planning: ", "Execution error: "]
-        .iter()
-        .find_map(|kind| text.strip_prefix(kind))
-        .unwrap_or(&text);
-    let error = Error::new(code, strip_search_path(plain));
-    if code == ErrorCode::InvalidArgument {
-        return as_mistake(&error);
+    if code != ErrorCode::InvalidArgument {
+        return Error::new(code, strip_search_path(&text));
     }
-    error
+    let error = as_mistake(&Error::new(code, strip_search_path(&text)));
+    let plain = without_labels(&error.message);
+    match root {
+        DataFusionError::NotImplemented(_) => not_supported(plain),
+        DataFusionError::ArrowError(e, _) if matches!(**e, ArrowError::NotYetImplemented(_)) => {
+            not_supported(plain)
+        }
+        DataFusionError::ArrowError(..) => value_error(plain),
+        _ => Error::new(code, in_postgres_words(plain)),
+    }
+}
+
+/// Removes the labels that DataFusion and Arrow put before a message.
+fn without_labels(mut message: &str) -> &str {
+    while let Some(rest) = LABELS.iter().find_map(|label| message.strip_prefix(label)) {
+        message = rest;
+    }
+    message
+}
+
+fn not_supported(what: &str) -> Error {
+    let message = match what.contains("not supported") {
+        true => what.to_owned(),
+        false => format!("not supported: {}", what.trim_start_matches("Unsupported ")),
+    };
+    Error::new(ErrorCode::InvalidArgument, message)
+}
+
+fn value_error(message: &str) -> Error {
+    Error::new(ErrorCode::InvalidArgument, in_postgres_words(without_labels(message)))
+        .because(DATA_EXCEPTION, &[])
+}
+
+/// Returns the message of an error that was printed with `{:?}`.
+fn debugged_message(printed: &str) -> String {
+    if printed.starts_with("ArrowError(DivideByZero") {
+        return ArrowError::DivideByZero.to_string();
+    }
+    let quoted = printed.find('"').and_then(|start| {
+        serde_json::Deserializer::from_str(&printed[start..]).into_iter::<String>().next()?.ok()
+    });
+    quoted.filter(|message| !message.is_empty()).unwrap_or_else(|| printed.to_owned())
+}
+
+/// Rewords the errors that Arrow reports for a value. Other messages stay as they are.
+fn in_postgres_words(message: &str) -> String {
+    let reworded = || {
+        if message == "Divide by zero error" {
+            return Some("division by zero".to_owned());
+        } else if let Some(rest) = message.strip_prefix("Invalid input syntax") {
+            return Some(format!("invalid input syntax{rest}"));
+        } else if let Some(operation) = message.strip_prefix("Overflow happened on: ") {
+            return Some(format!("value out of range: overflow in {operation}"));
+        } else if let Some(rest) = message.strip_prefix("Can't cast value ") {
+            return Some(format!("{} out of range", sql_name(rest.rsplit_once(" to type ")?.1)?));
+        } else if let Some(rest) = message.strip_prefix("Error parsing timestamp from '") {
+            return Some(invalid_input(rest.rsplit_once("': ")?.0, "timestamp"));
+        } else if let Some((value, of)) = message.split_once(" to store in a Decimal") {
+            let (value, _) = value.split_once(" is too ")?;
+            let (_, limit) = of.split_once(". M")?;
+            let limit = limit.rsplit(' ').next()?;
+            return Some(format!("numeric field overflow: {value} is beyond the limit {limit}"));
+        }
+        let starts = ["Cannot cast string '", "Cannot cast value '"];
+        let rest = starts.iter().find_map(|start| message.strip_prefix(start))?;
+        let (text, of) = rest.rsplit_once("' to value of ")?;
+        let name = sql_name(of.strip_suffix(" type")?)?;
+        let digits = text.trim().strip_prefix(['+', '-']).unwrap_or(text.trim());
+        let is_whole = !digits.is_empty() && digits.bytes().all(|b| b.is_ascii_digit());
+        Some(match is_whole && of.starts_with("Int") {
+            true => format!("value \"{text}\" is out of range for type {name}"),
+            false => invalid_input(text, name),
+        })
+    };
+    reworded().unwrap_or_else(|| message.to_owned())
+}
+
+fn invalid_input(text: &str, type_name: &str) -> String {
+    format!("invalid input syntax for type {type_name}: \"{text}\"")
+}
+
+/// Returns the SQL name of a type that Arrow has printed.
+fn sql_name(printed: &str) -> Option<&'static str> {
+    Some(match printed.split('(').next()? {
+        "Boolean" => "boolean",
+        "Int16" => "smallint",
+        "Int32" => "integer",
+        "Int64" => "bigint",
+        "Float32" => "real",
+        "Float64" => "double precision",
+        "Decimal128" | "Decimal256" => "numeric",
+        "Date32" | "Date64" => "date",
+        "Time32" | "Time64" => "time",
+        _ => return None,
+    })
 }
 
 /// Converts an error of the SQL planner, which reports some invalid statements as its own bugs.
@@ -250,9 +358,25 @@ pub(crate) const SEARCH_PATH: &str = "lakewright_search_path";
 
 #[cfg(test)]
 mod tests {
-    //! Tests for name suggestions.
+    //! Tests for messages and name suggestions.
 
     use super::*;
+
+    #[test]
+    fn a_filter_inside_a_scan_fails_like_any_other_expression() {
+        let errors = [
+            ArrowError::DivideByZero,
+            ArrowError::CastError("Cannot cast string 'a\"b' to value of Int32 type".into()),
+        ];
+        let messages = ["division by zero", "invalid input syntax for type integer: \"a\"b\""];
+        for (error, message) in errors.into_iter().zip(messages) {
+            let error = DataFusionError::from(error);
+            let in_scan = format!("Error evaluating filter predicate: {error:?}");
+            let in_scan = datafusion::parquet::errors::ParquetError::ArrowError(in_scan);
+            assert_eq!(query_error(&error).message, message);
+            assert_eq!(query_error(&in_scan.into()).message, message);
+        }
+    }
 
     fn not_found(name: &str) -> String {
         let known = || {

@@ -3,7 +3,7 @@
 //! minutes.
 
 use std::ops::Deref;
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 
 /// A shared value behind a trait object. `Send` and `Sync` are checked only at construction.
 pub(crate) struct Opaque<T: 'static>(Arc<dyn AsRef<T> + Send + Sync>);
@@ -16,10 +16,23 @@ impl<T> AsRef<T> for Value<T> {
     }
 }
 
+struct Lazy<T, F>(LazyLock<T, F>);
+
+impl<T, F: FnOnce() -> T> AsRef<T> for Lazy<T, F> {
+    fn as_ref(&self) -> &T {
+        &self.0
+    }
+}
+
 impl<T: Send + Sync> Opaque<T> {
     /// Wraps a value.
     pub fn new(value: T) -> Self {
         Self(Arc::new(Value(value)))
+    }
+
+    /// Wraps a value that is created on first use.
+    pub fn lazy(create: impl FnOnce() -> T + Send + 'static) -> Self {
+        Self(Arc::new(Lazy(LazyLock::new(create))))
     }
 }
 

@@ -68,5 +68,5 @@ async fn invalid_parameters_are_rejected_before_execution() {
     )])
     .unwrap();
     let e = refused(run(&lake, &t, "SELECT CAST(? AS BIGINT) AS v", &words).await);
-    assert!(e.contains("'x'"), "{e}");
+    assert_eq!(e, r#"invalid input syntax for type bigint: "x""#);
 }

@@ -40,6 +40,24 @@ async fn the_bytes_of_a_compact_run_are_frozen() {
     assert_eq!(lake.lookup(&[run], &entries, Ordinals::ANY).await.unwrap(), entries);
 }
 
+#[tokio::test]
+async fn a_frozen_range_run_is_readable() {
+    let lake = Lake::new();
+    let rows = ranges::rows_of(&ranges::every_shape(40), 1);
+    let empty = RangeWriter::of_age(FileId(Uuid::nil()), TenantId(Uuid::nil()), "Order", 7);
+    let mut delta = SilverDelta::default();
+    ranges::writer(empty, &rows).add_to(&lake.target(), &[], &mut delta).await.unwrap();
+    let path = delta.index_added.remove(0).path;
+    // Another version of Zstandard may write other bytes, so only the reading is compared.
+    let written = hex::encode(lake.store.get(&path).await.unwrap());
+    let frozen = hex::decode(fixture("keyindex-range.hex", &written).trim()).unwrap();
+    let size = frozen.len() as u64;
+    lake.store.put(&path, frozen.into()).await.unwrap();
+    let run = RunReader::describe(&lake.store, FileId(Uuid::nil()), path, size).await.unwrap();
+    assert_eq!(run.level_order, 7);
+    assert_eq!(lake.scanned(&[run]).await, ranges::entries_of(&rows));
+}
+
 #[test]
 fn ordinals_are_frozen() {
     let keys = ["", "4095", "4096", "E-1234567", "é", "a.csv:0099999", "999999999999999999999999"];

@@ -17,13 +17,13 @@ pub(super) const MAGIC: &[u8; 5] = b"LWKI\x02";
 pub(super) const BLOCK_ENTRIES: usize = 128;
 
 /// Appends the checksum of `out[start..]`.
-fn seal(out: &mut Vec<u8>, start: usize) {
+pub(super) fn seal(out: &mut Vec<u8>, start: usize) {
     let checksum = crc32fast::hash(&out[start..]);
     out.extend_from_slice(&checksum.to_le_bytes());
 }
 
 /// Removes the checksum, if it matches.
-fn unseal(bytes: &[u8]) -> Option<&[u8]> {
+pub(super) fn unseal(bytes: &[u8]) -> Option<&[u8]> {
     let (body, checksum) = bytes.split_last_chunk::<4>()?;
     (crc32fast::hash(body) == u32::from_le_bytes(*checksum)).then_some(body)
 }

@@ -43,16 +43,16 @@ pub(crate) struct Scan {
 
 impl Reader<'_> {
     /// Reports damage. A retry reads the store again, which may have been repaired.
-    fn corrupt(&self, why: &str) -> StorageError {
+    pub fn corrupt(&self, why: &str) -> StorageError {
         self.cache.forget(self.run.id);
         StorageError::corrupt(&self.run.path, why)
     }
 
-    fn corrupt_block(&self) -> StorageError {
+    pub fn corrupt_block(&self) -> StorageError {
         self.corrupt("the checksum of a block does not match")
     }
 
-    async fn read_ranges(&self, ranges: &[Range<u64>]) -> Result<Vec<Bytes>> {
+    pub async fn read_ranges(&self, ranges: &[Range<u64>]) -> Result<Vec<Bytes>> {
         let all = 0..self.run.size;
         if ranges.iter().any(|range| range.is_empty() || range.end > all.end) {
             return Err(self.corrupt("an offset is out of range"));
@@ -80,15 +80,21 @@ impl Reader<'_> {
         Ok(self.read_ranges(std::slice::from_ref(&range)).await?.pop().unwrap_or_default())
     }
 
-    /// Reads the footer. Returns `None` if the object has another format.
-    pub async fn read_footer(&self) -> Result<Option<Footer>> {
+    /// Reads the part to which the trailer points. Returns `None` if it has another magic.
+    pub async fn read_end(&self, expected: &[u8; 5]) -> Result<Option<Bytes>> {
         let end = self.run.size.saturating_sub(TRAILER);
         let trailer = self.read(end..end + TRAILER).await?;
         let start = match trailer.split_first_chunk::<8>() {
-            Some((start, magic)) if magic == MAGIC => u64::from_le_bytes(*start),
+            Some((start, magic)) if magic == expected => u64::from_le_bytes(*start),
             _ => return Ok(None),
         };
-        let footer = Footer::parse(&self.read(start..end).await?);
+        self.read(start..end).await.map(Some)
+    }
+
+    /// Reads the footer. Returns `None` if the object has another format.
+    pub async fn read_footer(&self) -> Result<Option<Footer>> {
+        let Some(bytes) = self.read_end(MAGIC).await? else { return Ok(None) };
+        let footer = Footer::parse(&bytes);
         footer.map(Some).ok_or_else(|| self.corrupt("the checksum of its footer does not match"))
     }
 

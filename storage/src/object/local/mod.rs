@@ -8,7 +8,7 @@ use std::fs::{self, File};
 use std::io::{self, Write};
 use std::ops::Range;
 use std::os::unix::fs::FileExt;
-use std::os::unix::fs::PermissionsExt as _;
+use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _};
 use std::path::{Path as FsPath, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};
@@ -32,6 +32,8 @@ use mounted::Mounted;
 const STAGING: &str = "_lakewright/staging";
 /// Unfinished puts older than this belong to a process that died.
 const STAGING_AGE: Duration = Duration::from_secs(3600);
+/// The bytes that a disk writes atomically.
+const SECTOR_BYTES: usize = 512;
 
 /// Marks a put that a power cut may undo or leave empty, and that therefore needs no fsync.
 #[derive(Clone, Copy)]
@@ -81,6 +83,22 @@ impl DurableLocal {
         // The lock marks the write as in progress. Not every file system has locks.
         let _ = file.lock();
         Ok((file, path))
+    }
+
+    /// Durably gives a file on the same file system a second name, as an object.
+    pub(super) async fn link(&self, file: PathBuf, location: &Path) -> Result<()> {
+        let dest = self.inner.path_to_filesystem(location)?;
+        let root = Arc::clone(&self.root);
+        blocking(move || {
+            let parent = dest.parent().unwrap_or(&dest);
+            root.check()
+                .and_then(|()| make_dirs(parent))
+                .and_then(|()| fs::hard_link(&file, &dest))
+                .and_then(|()| File::open(&dest)?.sync_all())
+                .and_then(|()| sync_dir(parent))
+                .map_err(|e| io_error("linking", &dest, e))
+        })
+        .await
     }
 
     /// Removes the staging files of processes that have died, whatever their age.
@@ -177,6 +195,22 @@ fn publish(file: &File, staged: &FsPath, dest: &FsPath, create: bool) -> Result<
     done.map(|()| PutResult { e_tag: None, version: None })
 }
 
+/// Overwrites a short file that has the same length, and returns whether it has. Replacing it would
+/// free one block and write another, which takes about as long as an fsync.
+fn overwrite(dest: &FsPath, payload: &PutPayload) -> io::Result<bool> {
+    let length = payload.content_length();
+    if length > SECTOR_BYTES {
+        return Ok(false);
+    }
+    let file = File::options().write(true).open(dest)?;
+    let found = file.metadata()?;
+    // Another link belongs to a copy of the lake, which must not change.
+    if found.len() != length as u64 || found.nlink() != 1 {
+        return Ok(false);
+    }
+    file.write_all_at(&Bytes::from(payload.clone()), 0).map(|()| true)
+}
+
 async fn blocking<T: Send + 'static>(f: impl FnOnce() -> Result<T> + Send + 'static) -> Result<T> {
     tokio::task::spawn_blocking(f).await?
 }
@@ -203,6 +237,10 @@ impl ObjectStore for DurableLocal {
         let root = self.root.clone();
         let is_unsynced = !create && opts.extensions.get::<Unsynced>().is_some();
         blocking(move || {
+            // The ordinary way reports any error.
+            if is_unsynced && matches!(overwrite(&dest, &payload), Ok(true)) {
+                return Ok(PutResult { e_tag: None, version: None });
+            }
             let (mut file, staged) = Self::stage(&root)?;
             for part in payload.iter() {
                 if let Err(e) = file.write_all(part) {

@@ -34,6 +34,16 @@ fn hashes(rows: &RecordBatch) -> Result<impl Iterator<Item = u128> + '_> {
     }))
 }
 
+impl MergeBatch {
+    /// Adds the annotations to the content hashes.
+    pub(super) fn hash_annotations(&mut self) -> Result<()> {
+        for (hash, annotations) in self.content_hash.iter_mut().zip(hashes(&self.rows)?) {
+            *hash ^= annotations;
+        }
+        Ok(())
+    }
+}
+
 impl MergeSession {
     /// Returns whether the session must finish before this commit, which may have to read the
     /// rows that the session wrote.
@@ -55,10 +65,7 @@ impl MergeSession {
         if self.context.revised_from > CommitSeq(1) {
             self.read_unhashed(batch, slots).await?;
         }
-        for (hash, annotations) in batch.content_hash.iter_mut().zip(hashes(&batch.rows)?) {
-            *hash ^= annotations;
-        }
-        Ok(())
+        batch.hash_annotations()
     }
 
     /// Reads the annotations of older rows that otherwise equal a row of the batch.

@@ -15,6 +15,7 @@ use futures::{FutureExt as _, StreamExt as _, TryStreamExt};
 use lakewright_proto::{CommitSeq, FileId};
 use roaring::{RoaringBitmap, RoaringTreemap};
 
+use super::appends::Appends;
 use super::context::SilverContext;
 use super::key_state::{KeyState, Place};
 use super::open_files::span;
@@ -125,6 +126,7 @@ impl ChangedRows {
     /// Collects the net changes of all keys.
     pub fn of<'a>(
         slots: impl Iterator<Item = &'a KeyState>,
+        appends: &Appends,
         file_ids: &[FileId],
         keys: SourceKeys,
     ) -> Self {
@@ -135,6 +137,15 @@ impl ChangedRows {
                 _ => None,
             };
             me.insert(slot.base, after);
+        }
+        let mut appended = appends.rows().peekable();
+        while let Some(first) = appended.next() {
+            let mut last = first.row;
+            while appended.next_if(|next| next.file == first.file && next.row == last + 1).is_some()
+            {
+                last += 1;
+            }
+            me.after.entry(first.file).or_default().single.insert_range(first.row..=last);
         }
         me
     }

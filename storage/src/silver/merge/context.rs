@@ -6,13 +6,21 @@ use arrow_schema::{Field, SchemaRef};
 use lakewright_proto::{ClusterId, CommitSeq, FileId, ShardEpoch, TableId, TenantId};
 
 use super::late::LateLookup;
-use crate::keyindex::{BlockCache, IndexTarget};
+use crate::error::Result;
+use crate::keyindex::{BlockCache, Entry, IndexTarget};
 use crate::object::Store;
 use crate::parquet::{Footer, Owner, Profile, Span};
 use crate::paths::{Key, Month, SilverPart};
 use crate::silver::lookups::Lookups;
 use crate::table::adapt::user_id;
 use crate::table::schemas::PAYLOAD;
+
+/// The usual [`SilverContext::min_range_rows`]. Fewer rows save little space, and a record for one
+/// of them would have to read its row.
+pub const MIN_RANGE_ROWS: u64 = 4_096;
+
+/// Returns whether two pack versions hash the same fields of a table.
+pub type HashesAlike = Arc<dyn Fn(&str, &str) -> Result<bool> + Send + Sync>;
 
 /// A bucket's identity, schemas and storage.
 #[derive(Clone)]
@@ -62,6 +70,11 @@ pub struct SilverContext {
     /// Whether the change table also receives versions that never become the current row. They are
     /// written to the data files as deleted rows, from where the change files take them.
     pub keeps_versions: bool,
+    /// The fewest rows for which a range run is written, or `None` while a node cannot read one.
+    pub min_range_rows: Option<u64>,
+    /// Tells whether the hash that a range run omits could equal that of a record. `None` if all
+    /// rows have one pack version.
+    pub hashes_alike: Option<HashesAlike>,
     /// The table's lookups.
     pub lookups: Option<Arc<Lookups>>,
     /// The current time in microseconds since the Unix epoch.
@@ -108,6 +121,22 @@ impl SilverContext {
     /// Returns whether a column change has kept the rows of a commit.
     pub(crate) fn is_kept(&self, commit: CommitSeq) -> bool {
         self.kept_upto.is_some_and(|last| commit <= last)
+    }
+
+    /// Returns whether this many rows are worth a range run.
+    pub(crate) fn fills_range_run(&self, rows: u64) -> bool {
+        self.min_range_rows.is_some_and(|least| rows >= least)
+    }
+
+    /// Returns whether a record of `commit` is compared with the row of `old`, whose content hash
+    /// is missing or covers other columns.
+    pub(crate) fn compares_row(&self, commit: CommitSeq, old: &Entry) -> bool {
+        old.is_unhashed() || self.is_outdated(commit, old)
+    }
+
+    /// Returns whether a column change lies between an entry and a record of `commit`.
+    pub(crate) fn is_outdated(&self, commit: CommitSeq, old: &Entry) -> bool {
+        self.is_kept(old.commit) && !self.is_kept(commit)
     }
 
     /// Returns whether a column holds content, as opposed to the payload or origin of a record.

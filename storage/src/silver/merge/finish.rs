@@ -47,8 +47,8 @@ impl MergeSession {
     }
 
     pub(crate) async fn end(self, ending: Ending) -> Result<SilverDelta> {
-        let Self { context, state, slots, ordinals, files, dead_new, dead_old, outcomes, .. } =
-            self;
+        let Self { context, state, slots, appends, files, dead_new, dead_old, outcomes, .. } = self;
+        let mut ordinals = self.ordinals;
         let replaced_keys = self.replaced_keys;
         let to = outcomes.last().map_or(state.watermark, |(c, _)| *c);
         // A session either applies commits or refreshes lookups.
@@ -57,7 +57,7 @@ impl MergeSession {
         let (file_ids, states, mut dead) = (files.ids(), slots.into_states(), dead_old);
         dead.extend(dead_new.into_iter().map(|(n, rows)| (file_ids[n as usize], rows)));
         let changed = (ending != Ending::WithoutChanges)
-            .then(|| ChangedRows::of(states.iter(), &file_ids, replaced_keys));
+            .then(|| ChangedRows::of(states.iter(), &appends, &file_ids, replaced_keys));
         let rows = async {
             let added = files.finish(&context, span(state.watermark, to)).await?;
             let changes = async {
@@ -69,7 +69,12 @@ impl MergeSession {
             Ok::<_, StorageError>((added, changes, vectors))
         };
         let keys = async {
-            let (target, entries) = (context.index_target(), index_entries(states, &file_ids)?);
+            let target = context.index_target();
+            let mut entries = index_entries(states, &file_ids)?;
+            let range_run = appends.into_index(&context, &mut entries, &mut ordinals)?;
+            // This takes one pass unless rows were added or two keys share a prefix.
+            entries.sort_unstable_by_key(|e| u128::from_be_bytes(e.key));
+            Box::pin(range_run.add_to(&target, &state.index, &mut delta)).await?;
             if ending == Ending::KeyBucket {
                 return add_partial_run(&target, &state.index, entries, ordinals, &mut delta).await;
             }
@@ -115,7 +120,7 @@ async fn write_vector(
     deletion_vector::write(&context.store, path, file.id, &file.path, version, &rows).await
 }
 
-/// Returns the changed entries in key order.
+/// Returns the changed entries in the order of their keys' first eight bytes.
 fn index_entries(states: States, file_ids: &[FileId]) -> Result<Vec<Entry>> {
     // Sorting the prefixes of the keys moves far fewer bytes than sorting the entries.
     let mut order: Vec<(u64, usize)> = Vec::new();
@@ -139,7 +144,5 @@ fn index_entries(states: States, file_ids: &[FileId]) -> Result<Vec<Entry>> {
         };
         entries.push(Entry { state, ..entry });
     }
-    // This takes one pass unless two keys share a prefix.
-    entries.sort_unstable_by_key(|e| u128::from_be_bytes(e.key));
     Ok(entries)
 }

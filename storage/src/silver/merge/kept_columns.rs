@@ -12,7 +12,7 @@ use roaring::RoaringTreemap;
 use super::key_state::Place;
 use super::session::{COLUMN_NAME_SEPARATOR, MergeBatch, MergeSession, key};
 use crate::error::{Result, StorageError};
-use crate::keyindex::Key;
+use crate::keyindex::{Key, NameColumns};
 use crate::silver::read::select;
 
 /// Rows written by the current commit. Later rows may need their values, and new files are
@@ -20,7 +20,7 @@ use crate::silver::read::select;
 #[derive(Default)]
 pub(crate) struct WrittenRows {
     /// Whether any file in the commit omits columns.
-    is_on: bool,
+    pub is_on: bool,
     batches: Vec<RecordBatch>,
     rows: HashMap<Key, (usize, usize)>,
 }
@@ -36,9 +36,14 @@ impl MergeSession {
         for batch in batches {
             let Some(missing) = &batch.missing else { continue };
             self.kept.is_on = true;
+            let names = NameColumns::of(&batch.rows);
             for row in (0..missing.len()).filter(|row| missing.is_valid(*row)) {
                 let slot = self.slots.get(&key(&batch.keys, row)?);
-                if slot.is_some_and(|slot| matches!(slot.place, Some(Place::New(..)))) {
+                let is_written = match slot {
+                    Some(slot) => matches!(slot.place, Some(Place::New(..))),
+                    None => !self.appends.is_empty() && self.appends.has(names.name(row)),
+                };
+                if is_written {
                     return Ok(false);
                 }
             }

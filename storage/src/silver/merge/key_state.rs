@@ -33,7 +33,7 @@ pub struct KeyState {
     pub dirty: bool,
     /// Whether a later scan found identical content, so only the index needs updating.
     pub seen: bool,
-    /// Corrects an entry's hash that omits the row's annotations or covers other columns, or else 0.
+    /// Corrects a hash that is missing, omits the annotations or covers other columns, or else 0.
     pub unhashed: u128,
 }
 

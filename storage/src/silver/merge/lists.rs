@@ -172,8 +172,11 @@ impl MergeSession {
         while !open.is_empty() {
             let name = |head: &usize| element_key(parents.value(*head), Some(lengths[*head]));
             let names = StringArray::from_iter_values(open.iter().map(name));
-            let keys = self.ids(open.iter().map(|head| scopes.value(*head)), &names)?;
-            let rows = RecordBatch::try_from_iter([("_source_key", Arc::new(names) as ArrayRef)])?;
+            let own = StringArray::from_iter_values(open.iter().map(|head| scopes.value(*head)));
+            let keys = self.ids(own.iter().flatten(), &names)?;
+            let columns: [(&str, ArrayRef); 2] =
+                [("_key_scope", Arc::new(own)), ("_source_key", Arc::new(names))];
+            let rows = RecordBatch::try_from_iter(columns)?;
             let mut found = self.load_key_states(&keys, &rows).await?.into_iter();
             open.retain(|_| found.next().is_some_and(|at| self.slots.states[at].entry.is_some()));
             open.iter().for_each(|head| lengths[*head] += 1);

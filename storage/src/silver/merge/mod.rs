@@ -1,11 +1,11 @@
 //! The merge finds existing rows by key, writes new rows and marks replaced rows as deleted.
 
 mod annotations;
+mod appends;
 pub(crate) mod changes;
 pub(crate) mod context;
 pub(crate) mod finish;
 mod kept_columns;
-mod kept_rows;
 pub(crate) mod key_state;
 pub(crate) mod late;
 pub(crate) mod lists;
@@ -15,4 +15,5 @@ pub(crate) mod session;
 pub(crate) mod shared_payloads;
 mod slots;
 pub(crate) mod splice;
+mod stored_rows;
 pub(crate) mod versions;

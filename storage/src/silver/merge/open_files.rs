@@ -169,6 +169,11 @@ impl Files {
         Ok(self.done.into_iter().map(|(_, f)| f).collect())
     }
 
+    /// Returns the number of a file.
+    pub fn number_of(&self, id: FileId) -> Option<u32> {
+        self.ids.iter().position(|own| *own == id).map(|number| number as u32)
+    }
+
     /// Returns the file IDs in creation order.
     pub fn ids(&self) -> Vec<FileId> {
         self.ids.clone()

@@ -13,17 +13,18 @@ use arrow_array::{
 use lakewright_proto::{CommitSeq, FileId, RecordAddress, RecordOperation, ShardId, boxed};
 use roaring::RoaringTreemap;
 
+use super::appends::Appends;
 use super::changes::SourceKeys;
 use super::context::SilverContext;
 use super::kept_columns::WrittenRows;
 use super::key_state::{Incoming, KeyState, Place};
 use super::late::LateRecords;
 use super::lists::LastHead;
-use super::open_files::{Files, Rows, span};
+use super::open_files::{Files, RowLocation, Rows, span};
 use super::shared_payloads::{AlignedRows, PackedPayload};
 use super::slots::Slots;
 use crate::error::{Result, StorageError};
-use crate::keyindex::{Entry, Key, KeyIndex, Ordinals, State};
+use crate::keyindex::{Entry, Key, KeyIndex, NameColumns, Names, Ordinals, State};
 use crate::parquet::file_schema;
 use crate::paths::Month;
 use crate::table::schemas::PAYLOAD;
@@ -57,8 +58,10 @@ pub struct MergeBatch {
 pub struct MergeSession {
     pub(crate) context: SilverContext,
     pub(crate) state: BucketState,
-    index: KeyIndex,
+    pub(super) index: KeyIndex,
     pub(crate) slots: Slots,
+    /// The new keys that have no slot.
+    pub(super) appends: Appends,
     /// Covers the source keys of all slots.
     pub(crate) ordinals: Ordinals,
     pub(crate) files: Files,
@@ -83,6 +86,7 @@ impl MergeSession {
             state,
             index,
             slots: Slots::default(),
+            appends: Appends::default(),
             ordinals: Ordinals::NONE,
             files: Files::default(),
             dead_new: BTreeMap::new(),
@@ -121,19 +125,25 @@ impl MergeSession {
         if self.has_lists(&batch)? {
             batch = Box::pin(self.apply_heads(commit, batch, at)).await?;
         }
+        if let Some(keys) = Box::pin(self.new_keys(commit, &batch)).await? {
+            return Box::pin(self.append(commit, batch, keys, at)).await;
+        }
         for mut batch in batch.parts()? {
             let slots = self.load_key_states(&batch.keys, &batch.rows).await?;
             self.inherit_versions(&mut batch, &slots)?;
+            let missing = batch.missing.clone();
             let mut batch = self.keep_columns(batch).await?;
             if commit >= self.context.revised_from {
                 self.hash_annotations(&mut batch, &slots).await?;
             }
-            let matches = Box::pin(self.match_kept_rows(commit, &batch, &slots)).await?;
+            let matches = self.match_stored_rows(commit, &batch, missing.as_ref(), &slots);
+            let matches = Box::pin(matches).await?;
             let (writes, partitions) =
                 self.decide(commit, &batch, &slots, matches.as_deref(), at)?;
             self.note_written(&batch, &writes)?;
             if !writes.is_empty() {
-                self.write(commit, &batch, &slots, writes, partitions).await?;
+                let locations = self.write(commit, &batch, &writes, partitions).await?;
+                self.place(&slots, &writes, &locations);
             }
         }
         Ok(())
@@ -185,12 +195,29 @@ impl MergeSession {
         self.ordinals = self.ordinals.union(ordinals);
         let may_exist = self.index.overlaps(ordinals);
         let (mut numbers, mut unknown) = (Vec::with_capacity(keys.len()), Vec::<Key>::new());
+        let columns = NameColumns::of(rows);
+        if !self.appends.is_empty() && !columns.are_known() {
+            return Err(StorageError::corrupt("a batch", "a key has no scope or source key"));
+        }
+        let needs_names = self.index.overlaps_ranges(ordinals);
+        let mut names = if needs_names { Names::default() } else { ordinals.into() };
         self.slots.reserve(keys.len());
         for row in 0..keys.len() {
             let key = key(keys, row)?;
             let (number, is_new) = self.slots.add(key);
             numbers.push(number);
-            if is_new && may_exist {
+            if !is_new {
+                continue;
+            }
+            if needs_names || !self.appends.is_empty() {
+                let name = columns.name(row);
+                if let Some(appended) = self.appends.take(key, name, &self.files) {
+                    self.slots.states[number] = appended;
+                    continue;
+                }
+                names.add(key, name);
+            }
+            if may_exist {
                 unknown.push(key);
             }
         }
@@ -201,7 +228,7 @@ impl MergeSession {
                 *slot = KeyState::of(Some(entry));
             }
         };
-        self.index.lookup_within(&unknown, ordinals, found).await?;
+        self.index.lookup_named(&unknown, &names, found).await?;
         Ok(numbers)
     }
 
@@ -218,7 +245,7 @@ impl MergeSession {
         commit: CommitSeq,
         batch: &MergeBatch,
         slots: &[usize],
-        kept_matches: Option<&[bool]>,
+        row_matches: Option<&[bool]>,
         at: usize,
     ) -> Result<(Vec<u32>, Vec<i64>)> {
         let column = |name: &str| column(&batch.rows, name);
@@ -246,8 +273,8 @@ impl MergeSession {
                 partition_at: partitions.value(row),
                 state: State::Tombstone,
             };
-            if let (Some(matches), Some(old)) = (kept_matches, &slot.entry)
-                && self.context.is_kept(old.commit)
+            if let (Some(matches), Some(old)) = (row_matches, &slot.entry)
+                && self.context.compares_row(commit, old)
             {
                 slot.unhashed = old.hash ^ entry.hash ^ u128::from(!matches[row]);
             }
@@ -292,16 +319,29 @@ impl MergeSession {
         Ok(((0u32..).zip(writes).filter_map(|(row, w)| w.then_some(row)).collect(), keyed))
     }
 
-    /// Writes rows to the files of their months.
-    async fn write(
+    /// Records where the written rows of a batch are.
+    fn place(&mut self, slots: &[usize], writes: &[u32], locations: &[RowLocation]) {
+        for row in writes {
+            let slot = &mut self.slots.states[slots[*row as usize]];
+            let (file, at) = locations[*row as usize];
+            if slot.is_at(*row) {
+                slot.place = Some(Place::New(file, at));
+            } else {
+                self.dead_new.entry(file).or_default().insert(u64::from(at));
+            }
+        }
+    }
+
+    /// Writes rows to the files of their months. Returns their locations by row of the batch.
+    pub(super) async fn write(
         &mut self,
         commit: CommitSeq,
         batch: &MergeBatch,
-        slots: &[usize],
-        writes: Vec<u32>,
+        writes: &[u32],
         partitions: Vec<i64>,
-    ) -> Result<()> {
-        let by_month = by_month(&writes, &partitions);
+    ) -> Result<Vec<RowLocation>> {
+        let mut locations = vec![(0, 0); partitions.len()];
+        let by_month = by_month(writes, &partitions);
         let rows = with_columns(&batch.rows, commit, partitions)?;
         let rows = match &self.context.lookups {
             Some(lookups) => lookups.fill(&rows).await?,
@@ -336,13 +376,8 @@ impl MergeSession {
         let put = self.files.append(&self.context, parts, span).await?;
         for ((_, picked), (file, first)) in by_month.values().zip(put) {
             for (i, row) in (0u32..).zip(picked) {
-                let slot = &mut self.slots.states[slots[*row as usize]];
                 let place = whole.as_ref().map_or(i, |whole| whole.places[i as usize]);
-                if slot.is_at(*row) {
-                    slot.place = Some(Place::New(file, first + place));
-                } else {
-                    self.dead_new.entry(file).or_default().insert(u64::from(first + place));
-                }
+                locations[*row as usize] = (file, first + place);
             }
             if let Some(whole) = whole.as_ref().filter(|whole| !whole.dead.is_empty()) {
                 self.dead_new
@@ -351,7 +386,7 @@ impl MergeSession {
                     .extend(whole.dead.iter().map(|place| u64::from(first + place)));
             }
         }
-        Ok(())
+        Ok(locations)
     }
 }
 

@@ -19,7 +19,7 @@ use roaring::RoaringTreemap;
 
 use crate::error::{Result, StorageError};
 use crate::keyindex::{
-    Entry, Key, KeyIndex, LayerWriter, Merged, Ordinals, State, add_run, record_id,
+    Entry, Key, KeyIndex, LayerWriter, Merged, Name, Names, Ordinals, State, add_run, record_id,
 };
 use crate::silver::merge::context::SilverContext;
 use crate::silver::merge::open_files::{Files, Rows, span};
@@ -226,13 +226,14 @@ impl Decisions {
     }
 }
 
-/// Returns an index entry, without a content hash, for each row of a range.
+/// Returns an index entry, without a content hash, for each row of a range, and their names.
 pub(super) async fn entries_of(
     c: &SilverContext,
     file: &DataFile,
     range: Range<u64>,
-) -> Result<(Vec<Entry>, Ordinals)> {
-    let (first, mut ordinals) = (range.start as u32, Ordinals::NONE);
+) -> Result<(Vec<Entry>, Names)> {
+    let first = range.start as u32;
+    let mut all = Names::default();
     let (mut entries, mut scratch) = (Vec::new(), Vec::new());
     let mut batches = rows_between(&c.store, file, range, &COLUMNS).await?;
     while let Some(batch) = batches.try_next().await? {
@@ -243,11 +244,12 @@ pub(super) async fn entries_of(
         let names = column(&batch, "_source_key")?.as_string::<i32>();
         let scopes = column(&batch, "_key_scope")?.as_string::<i32>();
         let times = column(&batch, "_partition_at")?.as_primitive::<TimestampMicrosecondType>();
-        ordinals = ordinals.union(Ordinals::of(names));
         for i in 0..batch.num_rows() {
             let shard = ShardId(shards.value(i) as u64);
+            let key = record_id(c.tenant, &c.entity, scopes.value(i), names.value(i), &mut scratch);
+            all.add(key, Name::of(scopes.value(i), names.value(i)));
             entries.push(Entry {
-                key: record_id(c.tenant, &c.entity, scopes.value(i), names.value(i), &mut scratch),
+                key,
                 version: versions.value(i),
                 commit: CommitSeq(commits.value(i) as u64),
                 address: RecordAddress { shard, offset: offsets.value(i) as u64 },
@@ -257,7 +259,7 @@ pub(super) async fn entries_of(
             });
         }
     }
-    Ok((entries, ordinals))
+    Ok((entries, all))
 }
 
 /// Returns the rows of a range that the index points to, in file order.
@@ -268,7 +270,7 @@ async fn indexed_rows(
     range: Range<u64>,
 ) -> Result<(Vec<Row>, Ordinals)> {
     let first = range.start;
-    let (records, ordinals) = entries_of(c, file, range).await?;
+    let (records, names) = entries_of(c, file, range).await?;
     let mut keys: Vec<Key> = records.iter().map(|record| record.key).collect();
     keys.sort_unstable();
     keys.dedup();
@@ -281,9 +283,9 @@ async fn indexed_rows(
         }
         _ => {}
     };
-    index.lookup_within(&keys, ordinals, found).await?;
+    index.lookup_named(&keys, &names, found).await?;
     rows.sort_unstable_by_key(|row: &Row| row.number);
-    Ok((rows, ordinals))
+    Ok((rows, names.ordinals()))
 }
 
 /// Removes the live table's files from a rebuilt bucket, with the placeholders that no record

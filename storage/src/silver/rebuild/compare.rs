@@ -143,7 +143,7 @@ fn differing(context: &SilverContext, l: &Entry, r: &Entry) -> Vec<&'static str>
         ("version", l.version == r.version),
         ("commit", is_tie || l.commit == r.commit),
         ("address", is_tie || l.address == r.address),
-        ("content hash", is_kept || l.hash == r.hash),
+        ("content hash", is_kept || l.is_unhashed() || r.is_unhashed() || l.hash == r.hash),
         ("partition", l.partition_at == r.partition_at),
         ("state", is_live(l) == is_live(r)),
     ]

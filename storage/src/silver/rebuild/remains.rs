@@ -170,13 +170,13 @@ async fn index_rows(c: &SilverContext, state: &mut BucketState) -> Result<()> {
             None => RoaringTreemap::new(),
         };
         for first in (0..file.rows).step_by(STEP_ROWS as usize) {
-            let (mut entries, ordinals) =
+            let (mut entries, names) =
                 entries_of(c, &file, first..file.rows.min(first + STEP_ROWS)).await?;
             entries.retain(|of| matches!(of.state, State::Live { row, .. } if !deleted.contains(u64::from(row))));
             entries.sort_unstable_by_key(|entry| entry.key);
             state.live_rows += entries.len() as u64;
             let mut delta = SilverDelta::default();
-            add_run(&c.index_target(), &state.index, entries, ordinals, &mut delta).await?;
+            add_run(&c.index_target(), &state.index, entries, names.ordinals(), &mut delta).await?;
             Box::pin(super::advance(c, state, &delta)).await?;
         }
     }

@@ -16,7 +16,12 @@ async fn whole(c: &SilverContext, state: &BucketState, commits: Commits) -> Silv
     session.finish().await.unwrap()
 }
 
-async fn split(c: &SilverContext, state: &BucketState, commits: Commits, n: usize) -> SilverDelta {
+pub(super) async fn split(
+    c: &SilverContext,
+    state: &BucketState,
+    commits: Commits,
+    n: usize,
+) -> SilverDelta {
     let numbers: Vec<CommitSeq> = commits.iter().map(|(seq, _)| *seq).collect();
     let mut outputs = Vec::new();
     for number in 0..n {

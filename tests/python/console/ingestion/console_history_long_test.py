@@ -69,7 +69,7 @@ def check(site: Site, token: str, expected_runs: int) -> None:
         "/connectors/busy",
         "/runs",
         f"/runs/{oldest}",
-        f"/runs?page={runs[-100]['id']}",
+        f"/runs?page=Run-{runs[-100]['id']}",
         "/runs?status=failed",
         "/runs?connector=first",
         "/dead-letters",

@@ -51,7 +51,7 @@ impl Engine {
             Planned::Read(seen, _, arrival, is_taken)
                 if seen.id == now.id && seen.size < now.size =>
             {
-                (arrival, Content::of(&file, &now, None)?, is_taken)
+                (arrival, Content::listed(&now), is_taken)
             }
             Planned::Read(..) => return Ok(None),
             Planned::Reread(arrival) => return self.resume(listed, (file, now), Some(arrival)),
@@ -61,7 +61,9 @@ impl Engine {
         let version = (file, now.clone());
         let label = bookmarks.next_label(&now.name, is_taken);
         let (c, reported) = open(version, label.clone(), &self.config, &self.stream, listed, None)?;
-        verify(&c, &self.config, &self.stream)?;
+        verify(&c, &reported, &self.config, &self.stream)?;
+        // Verifying has hashed all that it has read in order.
+        let content = Content::of(&c.file, &now, content.digest)?;
         bookmarks.begin(&now, content, label.clone());
         arrival.is_new = true;
         arrival.file.size = now.size;
@@ -95,7 +97,7 @@ impl Engine {
         let version = (file, now.clone());
         let (c, reported) =
             open(version, label.clone(), &self.config, &self.stream, listed, start)?;
-        verify(&c, &self.config, &self.stream)?;
+        verify(&c, &reported, &self.config, &self.stream)?;
         self.intake.current = Some(match reread {
             Some(arrival) => {
                 bookmarks.restart(&now);

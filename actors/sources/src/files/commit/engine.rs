@@ -238,7 +238,7 @@ impl Engine {
         started: &mut Vec<String>,
         max_bytes: usize,
     ) -> Result<(), SourceError> {
-        while batch.bytes + batch.cells.bytes() < max_bytes && batch.rows < BATCH_ROWS {
+        while batch.bytes < max_bytes && batch.rows < BATCH_ROWS {
             let Some(mut c) = self.next_file()? else { break };
             let _decoding = self.watched.as_ref().map(Watched::decode_blocking);
             lakewright_storage::crash::point("file.decode");

@@ -298,7 +298,7 @@ impl Engine {
         Arrival { file, yields_to, ..Arrival::default() }
     }
 
-    /// Hashes and samples a new file. An object is hashed only if it may equal another.
+    /// Samples a new file, and hashes it if it may equal another.
     fn examine(
         &self,
         new: &New,
@@ -311,10 +311,12 @@ impl Engine {
         let survey = is_surveyed.then(|| self.survey(&file, &now)).transpose()?;
         let content = match sizes.get(&now.size) > Some(&1) {
             true => Content::hashed(&file, &now, None)?,
-            false => Content::of(&file, &now, None)?,
+            false => Content::listed(&now),
         };
         let mut incoming = self.describe(&now, &content, survey.unwrap_or_default());
         incoming.extends.clone_from(&new.extends);
+        incoming.may_be_forgotten =
+            self.bookmarks.as_ref().is_some_and(|all| all.may_have_lost(&now));
         if self.config.format == Format::Document {
             // A document is one record, which each version replaces.
             let last = self.bookmarks.as_ref().and_then(|all| all.named(&now.name));

@@ -8,7 +8,7 @@ use lakewright_connector::SourceError;
 use super::ending::retry_error;
 use super::engine::{Engine, Step};
 use super::slices::MAX_PARTS;
-use crate::files::decide::bookmarks::Differences;
+use crate::files::decide::bookmarks::{Bookmarks, Differences};
 use crate::files::decide::position::Inventory;
 use crate::files::decide::position::filter::{LateDetector, ListingFilter};
 use crate::files::decide::position::skip::OldNames;
@@ -145,7 +145,9 @@ impl Engine {
         let old = longest_upload
             .filter(|_| self.config.ascending_names && !self.slices.is_in_use())
             .map(|upload| self.state.bound(settled).min(settled).saturating_sub(upload));
-        let extent = self.state.extent(|skip| old.is_none() || skip.is_over(settled));
+        let needs_all =
+            old.is_none() || self.bookmarks.as_ref().is_some_and(Bookmarks::is_recovering);
+        let extent = self.state.extent(|skip| needs_all || skip.is_over(settled));
         let mut old_names =
             old.filter(|_| matches!(extent, Extent::Whole)).map(|old| OldNames::new(settled, old));
         let mut inventory = Inventory::default();

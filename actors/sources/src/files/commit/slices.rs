@@ -385,7 +385,8 @@ impl Engine {
             return Ok(());
         }
         let opened = open(version, listed.name.clone(), &self.config, &self.stream, listed, None);
-        match opened.and_then(|(file, _)| verify(&file, &self.config, &self.stream)) {
+        match opened.and_then(|(file, notices)| verify(&file, &notices, &self.config, &self.stream))
+        {
             Err(FileError::Bad(kind, why)) => {
                 Err(FileError::Bad(kind, format!("{}: {why}", listed.name)))
             }

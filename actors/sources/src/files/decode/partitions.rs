@@ -2,12 +2,15 @@
 //! become part of the payload, so Bronze alone reproduces the rows.
 
 use std::collections::HashMap;
+use std::ops::Range;
 use std::sync::Arc;
 
 use arrow_array::builder::BinaryViewBuilder;
-use arrow_array::{Array as _, ArrayRef, RecordBatch, StringArray};
+use arrow_array::{Array as _, ArrayRef, Int64Array, StringArray};
+use arrow_schema::Field;
 use lakewright_connector::csv::{self, Dialect, Quotes};
 use lakewright_connector::{PayloadFormat, RawBatch, python};
+use lakewright_storage::records::RecordColumns;
 use serde::de::IgnoredAny;
 use serde_json::Value;
 
@@ -88,9 +91,8 @@ impl BatchPartitions {
 
     /// Puts the columns before those of the records. A column that a record has keeps its value.
     pub fn apply(mut self, mut batch: RawBatch) -> RawBatch {
-        let fields = batch.cells.iter().flat_map(|cells| cells.schema_ref().fields().iter());
-        let own: Vec<&String> =
-            batch.csv_header.iter().flatten().chain(fields.map(|field| field.name())).collect();
+        let members = batch.payload.columns().into_iter().flat_map(RecordColumns::names);
+        let own: Vec<&String> = batch.csv_header.iter().flatten().chain(members).collect();
         for (_, partitions) in &mut self.0 {
             partitions.0.retain(|(name, _)| !own.iter().any(|own| is_same_name(own, name)));
         }
@@ -102,6 +104,11 @@ impl BatchPartitions {
         }
         let ends = self.0.iter().skip(1).map(|(row, _)| *row).chain([batch.payload.len()]);
         let ranges: Vec<_> = self.0.iter().zip(ends).map(|((at, p), end)| (*at..end, p)).collect();
+        if let Some(records) = batch.payload.columns().and_then(|own| prepend(&names, &ranges, own))
+        {
+            batch.payload = records.into();
+            return batch;
+        }
         let (mut payload, mut out) = (BinaryViewBuilder::new(), Vec::new());
         for (rows, partitions) in &ranges {
             let members: Vec<String> = partitions.0.iter().map(member).collect();
@@ -122,17 +129,7 @@ impl BatchPartitions {
                 payload.append_value(written.map_or(record, |()| out.as_slice()));
             }
         }
-        batch.payload = payload.finish();
-        batch.cells = batch.cells.take().and_then(|cells| {
-            let added = names.iter().enumerate().map(|(at, name)| {
-                let values = ranges
-                    .iter()
-                    .flat_map(|(rows, p)| std::iter::repeat_n(p.0[at].1.as_deref(), rows.len()));
-                (name, Arc::new(values.collect::<StringArray>()) as ArrayRef)
-            });
-            let own = cells.schema_ref().fields().iter().map(|field| field.name());
-            RecordBatch::try_from_iter(added.chain(own.zip(cells.columns().iter().cloned()))).ok()
-        });
+        batch.payload = payload.finish().into();
         batch.csv_header = batch.csv_header.take().map(|own| [names, own].concat());
         if let PayloadFormat::Csv(Dialect { quotes: quotes @ Quotes::Text, .. }) = &mut batch.format
         {
@@ -142,12 +139,41 @@ impl BatchPartitions {
     }
 }
 
-/// Formats a JSON member. An integer is a number unless that would change its text.
+/// Returns a partition value as an integer, unless that would change its text.
+fn integer(text: &str) -> Option<i64> {
+    text.parse::<i64>().ok().filter(|number| number.to_string() == text)
+}
+
+/// Puts partition columns before those of flat records. Returns `None` if one has both integers and
+/// other values.
+fn prepend(
+    names: &[String],
+    ranges: &[(Range<usize>, &Partitions)],
+    records: &RecordColumns,
+) -> Option<RecordColumns> {
+    let mut members = Vec::new();
+    for (at, name) in names.iter().enumerate() {
+        let distinct = || ranges.iter().filter_map(|(_, own)| own.0[at].1.as_deref());
+        let values = ranges
+            .iter()
+            .flat_map(|(rows, own)| std::iter::repeat_n(own.0[at].1.as_deref(), rows.len()));
+        let column: ArrayRef = match distinct().filter_map(integer).count() {
+            0 => Arc::new(values.collect::<StringArray>()),
+            all if all == distinct().count() => {
+                Arc::new(values.map(|text| text?.parse().ok()).collect::<Int64Array>())
+            }
+            _ => return None,
+        };
+        members.push((Field::new(name, column.data_type().clone(), true), column));
+    }
+    let fields = records.rows().schema_ref().fields().iter().map(|field| field.as_ref().clone());
+    members.extend(fields.zip(records.rows().columns().iter().cloned()));
+    RecordColumns::new(members)
+}
+
+/// Formats a JSON member.
 fn member((name, value): &(String, Option<String>)) -> String {
-    let typed = |text: &String| match text.parse::<i64>() {
-        Ok(number) if number.to_string() == *text => Value::from(number),
-        _ => Value::from(text.as_str()),
-    };
+    let typed = |text: &String| integer(text).map_or_else(|| text.as_str().into(), Value::from);
     format!("{}:{}", Value::from(name.as_str()), value.as_ref().map_or(Value::Null, typed))
 }
 

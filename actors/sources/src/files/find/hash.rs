@@ -5,8 +5,8 @@ use std::sync::Arc;
 use parking_lot::Mutex;
 use xxhash_rust::xxh3::Xxh3;
 
-/// The hash and length of a file's beginning. Sequential reads of an object extend it, so that the
-/// object is not fetched a second time.
+/// The hash and length of a file's beginning. Sequential reads extend it, so that the file is not
+/// read only for its hash.
 #[derive(Clone, Default)]
 pub struct RunningHash(Arc<Mutex<(Xxh3, u64)>>);
 

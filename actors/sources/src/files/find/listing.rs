@@ -178,6 +178,11 @@ impl Listing {
         matches!(self.root, Root::Remote(..))
     }
 
+    /// Returns the configured pattern, or nothing if there is none or the files are documents.
+    pub fn asked_pattern(&self) -> &str {
+        self.asked.as_deref().unwrap_or_default()
+    }
+
     /// Returns whether the root is a single local file.
     pub fn is_one_file(&self) -> bool {
         matches!(&self.root, Root::Local(path, _) if path.is_file())

@@ -375,6 +375,7 @@ impl SourceFile {
                     }
                 }
                 buf.truncate(n);
+                self.note_read(at, &buf);
                 Ok(buf.into())
             }
             Inner::Remote(store, handle, path, tag) => {
@@ -385,10 +386,7 @@ impl SourceFile {
                 };
                 let got = handle
                     .block_on(async { store.inner().get_opts(path, options).await?.bytes().await });
-                if let (Ok(bytes), Some(hash)) = (&got, &self.hash) {
-                    hash.feed(at, bytes);
-                }
-                got.map_err(|e| {
+                got.inspect(|bytes| self.note_read(at, bytes)).map_err(|e| {
                     let detail = e.to_string();
                     raw(match &e {
                         _ if clock::is_skew_error(&detail) => {
@@ -410,6 +408,13 @@ impl SourceFile {
                     })
                 })
             }
+        }
+    }
+
+    /// Extends the hash with the bytes at an offset of the enclosing file.
+    fn note_read(&self, at: u64, bytes: &[u8]) {
+        if let Some(hash) = &self.hash {
+            hash.feed(at, bytes);
         }
     }
 
@@ -469,7 +474,9 @@ impl Read for SourceReader {
                 let left =
                     usize::try_from(self.file.size.saturating_sub(self.at)).unwrap_or(usize::MAX);
                 let n = out.len().min(left);
-                let n = f.read_at(&mut out[..n], self.file.base + self.at).map_err(raw)?;
+                let at = self.file.base + self.at;
+                let n = f.read_at(&mut out[..n], at).map_err(raw)?;
+                self.file.note_read(at, &out[..n]);
                 self.at += n as u64;
                 return Ok(n);
             }

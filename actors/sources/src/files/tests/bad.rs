@@ -20,7 +20,7 @@ fn refusal(name: &str, bytes: &[u8], settings: Value) -> Option<String> {
     let listed = FileInfo { size: bytes.len() as u64, ..units::file(name, 1) };
     let version = (SourceFile::from_bytes(bytes.to_vec().into()), listed.clone());
     let opened = decode::open::open(version, name.to_owned(), &config, "records", &listed, None);
-    match opened.and_then(|(file, _)| verify(&file, &config, "records")) {
+    match opened.and_then(|(file, notices)| verify(&file, &notices, &config, "records")) {
         Ok(()) => None,
         Err(FileError::Bad(kind, why)) => Some(format!("{kind}: {why}")),
         Err(other) => panic!("{other:?}"),
@@ -33,11 +33,14 @@ fn damage_at_the_end_of_a_file_is_found_before_its_first_record() {
     let table: String = hashes.map(|hash| format!("{hash},1\n")).collect();
     let table = format!("hash,n\n{table}").into_bytes();
     let list = format!("[{}{{}}]", "{\"n\":1},\n".repeat(50_000)).into_bytes();
+    let document = [b"{\"rows\":", list.as_slice(), b",\"count\":7}"].concat();
     let zstd = zstd::encode_all(table.as_slice(), 1).unwrap();
     for (name, whole, kind) in [
         ("a.csv.gz", gzip(&table), "bad_compression"),
         ("a.csv.zst", zstd, "bad_compression"),
+        ("a.ndjson.gz", gzip("{\"n\":1}\n".repeat(50_000).as_bytes()), "bad_compression"),
         ("a.json", list, "bad_json"),
+        ("a.json", document, "bad_json"),
         ("a.json", b"{\n \"id\": 1,\n \"name\": \"Ann\"\n}".to_vec(), "bad_json"),
     ] {
         assert_eq!(refusal(name, &whole, json!({})), None, "{name}");

@@ -1,5 +1,6 @@
 //! Starts, resumes and pages through the copy of a table.
 
+use std::sync::Arc;
 use std::time::Instant;
 
 use lakewright_connector::{Fetch, SourceError, SourceNotice};
@@ -7,12 +8,13 @@ use lakewright_proto::RecordOperation::Upsert;
 
 use super::{Step, TableReader};
 use crate::common::positions;
+use crate::postgres::blocks::Blocks;
 use crate::postgres::definition::{CheckedColumns, Definition, Repair};
-use crate::postgres::page::Page;
+use crate::postgres::pager::{Pager, Place, Selection};
 use crate::postgres::position::Position;
 use crate::postgres::records::Records;
 use crate::postgres::server::{self, wait};
-use crate::postgres::table::{PAGE_BYTES, PAGE_ROWS, Table};
+use crate::postgres::table::Table;
 use crate::postgres::wal::changes::WalPosition;
 
 impl TableReader {
@@ -180,44 +182,64 @@ impl TableReader {
             // The scan would hold up the other tables on the shared connection.
             self.table.check_key(&self.session.connect().await?, condition.as_deref()).await?;
         }
-        self.step = Step::Copy(condition.unwrap_or_else(|| "true".to_owned()));
+        let place = self.first_place().await?;
+        self.begin_pages(condition.unwrap_or_else(|| "true".to_owned()), place)
+    }
+
+    /// Chooses the order of a copy, and finds where it resumes.
+    async fn first_place(&self) -> Result<Place, SourceError> {
+        let Position { copy, address, partitions_above, copies_one_row, .. } = &self.position;
+        let key = copy.clone().unwrap_or_default();
+        // An update can move a row to a block that was already read. A replacing copy would then
+        // delete that row, until the WAL restores it.
+        if self.exporting.is_some() || *copies_one_row || !key.is_empty() {
+            return Ok(Place::Key(key));
+        }
+        let blocks = Blocks::open(&self.session.client, &self.table, *partitions_above, *address);
+        Ok(blocks.await?.map_or(Place::Key(key), Place::Blocks))
+    }
+
+    pub(super) fn begin_pages(
+        &mut self,
+        condition: String,
+        place: Place,
+    ) -> Result<Fetch, SourceError> {
+        let selection = Selection {
+            session: Arc::clone(&self.session),
+            table: Arc::clone(&self.table),
+            condition,
+            is_one_row: self.position.copies_one_row,
+        };
+        self.step = Step::Copy(Box::new(Pager::new(selection, place)));
         Ok(Fetch::Again)
     }
 
-    pub(super) async fn copy(&mut self, condition: &str) -> Result<Fetch, SourceError> {
-        let after = self.position.copy.as_deref().unwrap_or_default();
-        let rows = match self.position.copies_one_row {
-            true if !after.is_empty() => return self.end_copy(),
-            true => 1,
-            false => self.page,
+    pub(super) async fn copy(&mut self, mut pager: Box<Pager>) -> Result<Fetch, SourceError> {
+        let page = pager.next().await;
+        (self.position.copy, self.position.address) = match pager.place() {
+            Place::Blocks(blocks) => (Some(Vec::new()), Some(blocks.next)),
+            Place::Key(key) => (Some(key.clone()), None),
         };
-        let select = self.table.page_query(condition, after, rows);
-        let (client, avoids_copy) = (&self.session.client, &self.session.avoids_copy);
-        let page = Page::read(client, &select, self.table.columns.len(), avoids_copy).await?;
-        if page.rows() == 0 {
-            return self.end_copy();
-        }
+        self.step = Step::Copy(pager);
+        let Some(page) = page? else { return self.end_copy() };
         let (columns, WalPosition { lsn, version, .. }) =
             (&self.table.columns, self.position.place);
-        let place = |name: &String| columns.iter().position(|column| column.name == *name);
-        let places: Vec<usize> = self.table.key.iter().filter_map(place).collect();
+        let places = self.table.key_positions();
         let mut records = Records::new(&self.stream, self.record_bytes).with_columns(columns);
         let mut key = vec![String::new(); places.len()];
         for row in 0..page.rows() {
             for (part, at) in key.iter_mut().zip(&places) {
-                page.get(row, *at).unwrap_or_default().clone_into(part);
+                page.get(row, *at).ok_or_else(|| self.table.ambiguous_key())?.clone_into(part);
             }
             let values = columns.iter().enumerate().map(|(at, column)| (column, page.get(row, at)));
             records.push((&key, version, lsn), Upsert, values);
         }
-        self.position.copy = Some(key);
-        let fitting = PAGE_BYTES * page.rows() / records.bytes().max(1);
-        self.page = fitting.clamp(1, PAGE_ROWS.min(self.page * 8));
         self.finish_batch(records)
     }
 
     pub(super) fn end_copy(&mut self) -> Result<Fetch, SourceError> {
         (self.position.copy, self.position.partitions_above) = (None, None);
+        self.position.address = None;
         (self.position.copies_one_row, self.stale_at) = (false, Instant::now());
         if self.exporting.take().is_some() {
             self.step = Step::EndExport(self.report_position()?);

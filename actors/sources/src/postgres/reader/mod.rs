@@ -20,6 +20,7 @@ use lakewright_proto::SourcePosition;
 use tokio_postgres::types::PgLsn;
 use xxhash_rust::xxh3::xxh3_64;
 
+use super::pager::{Pager, Place};
 use super::position::Position;
 use super::records::Records;
 use super::server::wait;
@@ -33,8 +34,6 @@ use crate::common::positions;
 use keyless::Scan;
 use lookup::Fetched;
 
-/// The initial page size, before row sizes are known.
-const FIRST_ROWS: usize = 16;
 /// Polling delays while waiting for a lake commit, another reader or the server.
 const MIN_WAIT: Duration = Duration::from_millis(50);
 const MAX_WAIT: Duration = Duration::from_secs(2);
@@ -48,8 +47,8 @@ enum Step {
     Recopy,
     /// Waits for transactions below this ID, which may be in the WAL but not yet visible.
     Settle(Option<i64>),
-    /// Copies the rows that meet this condition.
-    Copy(String),
+    /// Copies a table with a key.
+    Copy(Box<Pager>),
     /// Copies a table without a key.
     Scan(Box<Scan>),
     Changes(Box<Cursor>),
@@ -100,8 +99,6 @@ pub struct TableReader {
     waiting_since: Option<Instant>,
     /// Whether a lock has stopped it. The other readers then do not wait for it.
     waits_for_lock: bool,
-    /// The number of rows in about one batch.
-    page: usize,
     poll: Duration,
     record_bytes: usize,
     /// Whether it has caught up before. Only a streaming run polls again.
@@ -142,7 +139,6 @@ impl TableReader {
             checkpointed_at: None,
             waiting_since: None,
             waits_for_lock: false,
-            page: FIRST_ROWS,
             poll,
             record_bytes,
             has_rested: false,
@@ -273,8 +269,8 @@ impl TableReader {
                 if self.table.is_keyless() {
                     return self.begin_scan().await;
                 }
-                self.step = Step::Copy("true".to_owned());
-                Ok(Fetch::Again)
+                // Key order keeps a verification independent of the copy by blocks.
+                self.begin_pages("true".to_owned(), Place::Key(Vec::new()))
             }
             Step::Poll => self.poll_server().await,
             Step::Recopy => {
@@ -285,10 +281,7 @@ impl TableReader {
                 self.step = Step::Settle(below);
                 self.settle(below).await
             }
-            Step::Copy(condition) => {
-                self.step = Step::Copy(condition.clone());
-                self.copy(&condition).await
-            }
+            Step::Copy(pager) => self.copy(pager).await,
             Step::Scan(scan) => self.scan(scan).await,
             Step::Changes(cursor) => self.changes(cursor).await,
             Step::EndExport(position) => {

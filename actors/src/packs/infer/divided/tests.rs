@@ -54,6 +54,15 @@ fn compare(lines: &[String], rows: usize, lag: usize) -> usize {
     divided.added
 }
 
+#[test]
+fn a_key_that_repeats_between_two_batches_is_found() {
+    let ids = (100..150).chain(149..199);
+    let lines = Vec::from_iter(ids.map(|id| format!("{id}|1")));
+    let divided = examine(&Vec::from_iter(lines.chunks(10).map(batch)), 1);
+    assert!(divided.added > 5);
+    assert_eq!(divided.evidence.repeated, 1);
+}
+
 fn values() -> impl Strategy<Value = Vec<String>> {
     let rare = r"n/a|NULL||007|1,5|1\.10|1\.1|\$4|x|2024-02-30|31\.12\.2024|yes";
     let column =

@@ -62,9 +62,10 @@ impl Evidence {
             // An oversize record has a decoded row but no payload.
             let decoded = decoded.filter(|_| !is_suspect && batch.oversize.is_empty());
             let payload = match decoded.and_then(|all| sample::rows(entities, &all, is_untyped)) {
-                Some(rows) => BinaryViewArray::from_iter_values(
-                    rows.iter().map(|row| batch.payload.value(*row as usize)),
-                ),
+                Some(rows) => {
+                    let records = rows.iter().map(|row| batch.payload.record(*row as usize));
+                    BinaryViewArray::from_iter_values(records).into()
+                }
                 None => batch.payload.clone(),
             };
             inference.take_with(&RawBatch { payload, ..batch.clone() }, |_, _, _| {});

@@ -8,6 +8,7 @@ use lakewright_storage::pack::{Entity, FieldDef, Path, Segment};
 use serde_json::Value;
 
 use super::{Subject, path_of};
+use crate::pipeline::bronze::from_rows;
 use crate::pipeline::{EntityBatch, PipelineOutput};
 
 /// This many successive records establish that a field has come or gone.
@@ -48,8 +49,8 @@ fn record_of(output: &PipelineOutput, batch: &EntityBatch, row: usize) -> Option
     let offset =
         batch.rows.column_by_name("_address_offset")?.as_primitive::<Int64Type>().value(row);
     let first = output.bronze.column_by_name("_offset")?.as_primitive::<Int64Type>().value(0);
-    let payloads = output.bronze.column_by_name("payload")?.as_binary_view_opt()?;
-    serde_json::from_slice(payloads.value((offset - first) as usize)).ok()
+    let record = from_rows(&output.bronze.slice((offset - first) as usize, 1)).ok()?;
+    serde_json::from_slice(record.payload.value(0)).ok()
 }
 
 impl Presence {

@@ -9,7 +9,7 @@ use lakewright_storage::pack::{Entity, FieldType};
 use super::path_of;
 use crate::pipeline::values::extract::texts;
 use crate::pipeline::values::floats::round_trips_as_float;
-use crate::pipeline::values::parse;
+use crate::pipeline::values::{cast, parse};
 
 /// A float preserves any number of this length.
 const SHORT_NUMBER: usize = 15;
@@ -20,6 +20,11 @@ pub(super) fn rows(entities: &[&Entity], decoded: &RecordBatch, is_csv: bool) ->
     for def in entities.iter().flat_map(|entity| entity.fields()) {
         let is_typed = !matches!(def.kind, FieldType::Text | FieldType::Json | FieldType::TextList);
         let Some(path) = path_of(def).filter(|_| is_typed) else { continue };
+        // Every value that can be cast is kept exactly.
+        if let Some(values) = cast::column(decoded, path, def.kind) {
+            rows.extend((0..values.len()).find(|row| values.is_valid(*row)).map(|row| row as u32));
+            continue;
+        }
         let values = texts(decoded, path).ok()?;
         let own = distinct_patterns(&values, def.kind, is_csv);
         let is_fraction = matches!(def.kind, FieldType::Float | FieldType::Decimal { .. });

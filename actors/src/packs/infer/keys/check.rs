@@ -1,7 +1,9 @@
-//! Verifies a key over every record of a load, spilling hashes to disk to bound memory.
+//! Verifies a key over every record of a load, spilling hashes to disk to bound memory. They are
+//! sorted only if the key does not ascend.
 
 use std::fs::{File, OpenOptions};
-use std::io::{self, BufWriter, Write as _};
+use std::io;
+use std::ops::Range;
 use std::os::unix::fs::{FileExt as _, OpenOptionsExt as _};
 
 use bytes::Bytes;
@@ -11,6 +13,7 @@ use lakewright_storage::table::{KeyKind, KeyType};
 use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
+use super::ascent::Ascent;
 use crate::packs::infer::types::field_of;
 use crate::packs::infer::{Field, Kind, Table};
 use crate::pipeline::keys::KeyForm;
@@ -19,6 +22,8 @@ use crate::pipeline::keys::KeyForm;
 const RUN_RECORDS: usize = 2 << 20;
 /// The number of hash ranges in which spilled records are read back.
 const RANGES: usize = 1 << 10;
+/// The number of entries in one read or write of a whole run.
+const BLOCK_ENTRIES: usize = 1 << 14;
 
 /// A record's key hash (64 bits), file number (32 bits) and content hash (32 bits).
 type Entry = u128;
@@ -80,6 +85,11 @@ pub(crate) struct KeyColumns {
 }
 
 impl KeyColumns {
+    /// Starts to follow the order of the values, if each is a whole key.
+    fn ascent(&self) -> Option<Ascent> {
+        (self.in_key.iter().filter(|in_key| **in_key).count() == 1).then(Ascent::default)
+    }
+
     fn forms(&self) -> Vec<Option<KeyForm>> {
         let form = |(of, is_text): &(KeyType, bool)| match is_text {
             true => KeyForm::widened(of),
@@ -97,6 +107,7 @@ pub(crate) struct Keys {
     /// The number of key values, and the number before the first if they count up from it.
     values: u64,
     after: Option<u64>,
+    ascent: Option<Ascent>,
 }
 
 /// Collects the keys of records.
@@ -113,8 +124,14 @@ pub struct KeyCheck {
     after: Option<u64>,
     record: Record,
     entries: Vec<Entry>,
+    /// Set while the key values of all files ascend.
+    ascent: Option<Ascent>,
     spill: Option<File>,
-    /// The byte offsets of the hash ranges in each spilled run, followed by its end.
+    /// The size of the spill file.
+    spilled: usize,
+    /// The byte ranges of the runs that were spilled while the values ascended.
+    unsorted: Vec<Range<usize>>,
+    /// The byte offsets of the hash ranges in each sorted run, followed by its end.
     runs: Vec<Vec<usize>>,
     evidence: Evidence,
 }
@@ -123,13 +140,15 @@ impl KeyCheck {
     /// Creates a check of these columns over a number of files.
     pub fn new(columns: &[usize], files: usize) -> Self {
         let end = columns.iter().max().map_or(0, |last| last + 1);
+        let key = KeyColumns {
+            in_key: (0..end).map(|at| columns.contains(&at)).collect(),
+            parts: (0..end).filter(|at| columns.contains(at)).count(),
+            compares_content: files > 1 && !columns.is_empty(),
+            ..KeyColumns::default()
+        };
         Self {
-            key: KeyColumns {
-                in_key: (0..end).map(|at| columns.contains(&at)).collect(),
-                parts: (0..end).filter(|at| columns.contains(at)).count(),
-                compares_content: files > 1 && !columns.is_empty(),
-                ..KeyColumns::default()
-            },
+            ascent: key.ascent(),
+            key,
             after: Some(0),
             run_records: RUN_RECORDS,
             evidence: Evidence { is_row_number: columns.len() == 1, ..Evidence::default() },
@@ -145,7 +164,13 @@ impl KeyCheck {
     /// Creates the check of such a part.
     pub(crate) fn of_part(key: &KeyColumns) -> Self {
         let evidence = Evidence { is_row_number: true, ..Evidence::default() };
-        Self { key: key.clone(), forms: key.forms(), evidence, ..Self::default() }
+        Self {
+            key: key.clone(),
+            forms: key.forms(),
+            ascent: key.ascent(),
+            evidence,
+            ..Self::default()
+        }
     }
 
     /// Ends the check of a part.
@@ -153,7 +178,12 @@ impl KeyCheck {
         self.end_record();
         let entries = Vec::from_iter(self.entries.iter().map(|entry| entry.to_le_bytes()));
         let after = self.after.filter(|_| self.evidence.is_row_number);
-        Keys { entries: entries.into_flattened().into(), values: self.in_file, after }
+        Keys {
+            entries: entries.into_flattened().into(),
+            values: self.in_file,
+            after,
+            ascent: self.ascent,
+        }
     }
 
     /// Adds the next part of the current file.
@@ -164,6 +194,8 @@ impl KeyCheck {
         self.evidence.complete += entries.len() as u64;
         self.evidence.is_row_number &= keys.values == 0 || keys.after == Some(self.in_file);
         self.in_file += keys.values;
+        self.ascent =
+            self.ascent.take().zip(keys.ascent).and_then(|(own, next)| own.followed_by(next));
     }
 
     /// Also checks the records in which these key columns are empty.
@@ -225,6 +257,7 @@ impl KeyCheck {
             self.record.key = self.record.key.wrapping_add(hash);
             self.record.parts += usize::from(!self.key.optional.contains(&column));
             self.in_file += 1;
+            self.ascent.take_if(|ascent| !ascent.take(text.as_bytes()));
             if self.evidence.is_row_number {
                 let after = text.parse::<u64>().ok().and_then(|n| n.checked_sub(self.in_file));
                 self.after = self.after.or(after);
@@ -235,6 +268,7 @@ impl KeyCheck {
 
     /// Adds a hashed record. Different contents under one key count as [`Evidence::shared`].
     pub fn take_hashes(&mut self, key: u64, content: u64) {
+        self.ascent = None;
         self.entries.push((Entry::from(key) << 64) | Entry::from(content));
     }
 
@@ -266,18 +300,46 @@ impl KeyCheck {
     }
 
     fn write_run(&mut self) -> io::Result<()> {
-        let file = self.spill.take().map_or_else(temporary_file, Ok)?;
-        let mut out = BufWriter::with_capacity(1 << 18, self.spill.insert(file));
+        let run = self.spilled..self.spilled + size_of_val(self.entries.as_slice());
+        self.spilled = run.end;
+        match self.ascent {
+            Some(_) => self.unsorted.push(run.clone()),
+            None => self.sort_run(run.start),
+        }
+        self.write_entries(run.start)
+    }
+
+    /// Sorts the entries, as the run that starts at an offset of the spill file.
+    fn sort_run(&mut self, start: usize) {
         self.entries.sort_unstable();
-        self.entries.iter().try_for_each(|entry| out.write_all(&entry.to_le_bytes()))?;
-        out.flush()?;
-        let start = self.runs.last().map_or(0, |run| run[RANGES]);
         let range_of = |entry: &Entry| (entry >> (Entry::BITS - RANGES.ilog2())) as usize;
         let before = |range: usize| self.entries.partition_point(|entry| range_of(entry) < range);
         let offsets = (0..=RANGES).map(|range| start + before(range) * size_of::<Entry>());
         self.runs.push(offsets.collect());
+    }
+
+    /// Moves the entries to an offset of the spill file.
+    fn write_entries(&mut self, mut at: usize) -> io::Result<()> {
+        let file = self.spill.take().map_or_else(temporary_file, Ok)?;
+        let file = self.spill.insert(file);
+        for block in self.entries.chunks(BLOCK_ENTRIES) {
+            let bytes = Vec::from_iter(block.iter().map(|entry| entry.to_le_bytes()));
+            file.write_all_at(bytes.as_flattened(), at as u64)?;
+            at += size_of_val(block);
+        }
         self.entries.clear();
         Ok(())
+    }
+
+    /// Sorts a spilled run in its place.
+    fn sort_spilled(&mut self, run: Range<usize>) -> io::Result<()> {
+        let Some(file) = &self.spill else { return Ok(()) };
+        for at in run.clone().step_by(BLOCK_ENTRIES * size_of::<Entry>()) {
+            let end = run.end.min(at + BLOCK_ENTRIES * size_of::<Entry>());
+            self.entries.extend(read_entries(file, at..end)?);
+        }
+        self.sort_run(run.start);
+        self.write_entries(run.start)
     }
 
     /// Returns the result.
@@ -286,8 +348,14 @@ impl KeyCheck {
     /// Fails if the temporary file cannot be written or read.
     pub fn finish(mut self) -> io::Result<Evidence> {
         self.end_record();
+        if self.ascent.is_some() {
+            return Ok(self.evidence);
+        }
         if self.spill.is_some() {
             self.write_run()?;
+        }
+        for run in std::mem::take(&mut self.unsorted) {
+            self.sort_spilled(run)?;
         }
         let Some(file) = &self.spill else {
             self.entries.sort_unstable();
@@ -297,9 +365,7 @@ impl KeyCheck {
         for range in 0..RANGES {
             self.entries.clear();
             for run in &self.runs {
-                let mut bytes = vec![0_u8; run[range + 1] - run[range]];
-                file.read_exact_at(&mut bytes, run[range] as u64)?;
-                for entry in bytes.as_chunks::<16>().0.iter().map(|b| Entry::from_le_bytes(*b)) {
+                for entry in read_entries(file, run[range]..run[range + 1])? {
                     // Counting repeats here keeps a frequent key from filling the memory.
                     match self.entries.last() {
                         Some(last) if last >> 32 == entry >> 32 => self.evidence.repeated += 1,
@@ -313,6 +379,13 @@ impl KeyCheck {
         }
         Ok(self.evidence)
     }
+}
+
+/// Reads a byte range of the spill file.
+fn read_entries(file: &File, range: Range<usize>) -> io::Result<impl Iterator<Item = Entry>> {
+    let mut entries = vec![[0; size_of::<Entry>()]; range.len() / size_of::<Entry>()];
+    file.read_exact_at(entries.as_flattened_mut(), range.start as u64)?;
+    Ok(entries.into_iter().map(Entry::from_le_bytes))
 }
 
 /// Returns whether a value has leading zeros, which make its column text.

@@ -4,6 +4,7 @@
 //! ([`naming`]) and that holds in every new file ([`KeyCheck`]). Otherwise a new table keeps every
 //! record, and a load into an existing table is refused.
 
+mod ascent;
 mod check;
 pub mod naming;
 mod numbered;

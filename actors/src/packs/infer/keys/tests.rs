@@ -78,6 +78,20 @@ fn distant_repeats_are_found_with_and_without_spilling() {
 }
 
 #[test]
+fn a_key_that_has_ascended_for_many_runs_can_still_repeat() {
+    for (last, repeated) in [("1000", 0), ("999", 1), ("3", 1), ("03", 0)] {
+        let mut check = KeyCheck::new(&[0], 1);
+        check.run_records = 64;
+        for (record, key) in (0..).zip((0..1000).map(|n| n.to_string()).chain([last.to_owned()])) {
+            check.take(record, 0, &key);
+            check.end_batch().unwrap();
+        }
+        let evidence = check.finish().unwrap();
+        assert_eq!((evidence.complete, evidence.repeated), (1001, repeated), "{last}");
+    }
+}
+
+#[test]
 fn keys_that_earlier_releases_guessed_need_confirmation() {
     for (text, key, is_accepted) in [
         ("amount,n 5,1", vec![0], false),

@@ -4,6 +4,7 @@ use lakewright_connector::DeclaredType;
 use lakewright_connector::schema::NativeType;
 use serde::{Deserialize, Serialize};
 
+use super::layout::{LAYOUTS, Layout, LayoutKind};
 use super::numbers::{DecimalSeparator, Numbers, Spellings};
 use super::times::Times;
 use crate::pipeline::values::{lenient, parse};
@@ -65,8 +66,9 @@ pub struct Column {
     shapes: Vec<u64>,
     /// A bit for each of [`ANSWERS`] that occurs, and a ninth for any other value.
     answers: u16,
-    /// A bit for each [`Layout`] whose further values cannot change the formats or sizes.
-    settled: [u64; 32],
+    /// For each [`Origin`], a bit for each [`Layout`] whose further values cannot change the formats
+    /// or sizes.
+    settled: [[u64; LAYOUTS / 64]; 4],
 }
 
 /// The effect of values that show nothing new about their column.
@@ -88,28 +90,30 @@ impl Column {
         }
     }
 
-    /// Examines a CSV cell like [`Self::take`], but skips most of the work for a common layout.
-    pub fn take_cell(&mut self, text: &str) {
-        let Some(layout) = Layout::of(text.as_bytes()) else {
-            return self.take(Origin::Untyped, text);
+    /// Examines a value that is not null, with little work if an earlier one had its layout.
+    pub fn take(&mut self, origin: Origin, text: &str) {
+        let Some(layout) = Layout::of(text) else {
+            return self.take_in_full(origin, text);
         };
-        let (word, bit) = (layout.index / 64, 1_u64 << (layout.index % 64));
-        if self.settled[word] & bit != 0 {
+        let word = layout.index / 64;
+        let bit = 1_u64 << (layout.index % 64);
+        if self.settled[origin as usize][word] & bit != 0 {
             self.values += 1;
-            if layout.is_fraction {
+            if layout.kind == LayoutKind::Fraction && origin == Origin::Untyped {
                 self.numbers.take_spelling(text);
             }
             return;
         }
-        self.take(Origin::Untyped, text);
-        // Formats are only ever ruled out, so this remains true.
-        if self.times.patterns.is_empty() {
-            self.settled[word] |= bit;
+        self.take_in_full(origin, text);
+        let may_rule_out_float = layout.kind == LayoutKind::LongInteger
+            && self.numbers.readings.iter().any(|reading| reading.fits_float);
+        // Types and formats are only ever ruled out, so this remains true.
+        if self.times.patterns.is_empty() && !may_rule_out_float {
+            self.settled[origin as usize][word] |= bit;
         }
     }
 
-    /// Examines a value that is not null.
-    pub fn take(&mut self, origin: Origin, raw: &str) {
+    fn take_in_full(&mut self, origin: Origin, raw: &str) {
         self.values += 1;
         if self.example.is_empty() {
             self.example = raw.chars().take(60).collect();
@@ -149,12 +153,38 @@ impl Column {
 
     /// Returns whether both columns treat every further value alike.
     fn is_like(&self, other: &Self) -> bool {
-        let rules = |column: &Self| {
-            let mut rules = Self { values: 0, markers: 0, ..column.clone() };
-            rules.numbers.spellings = Spellings::default();
-            (rules, column.is_sampled(column.values))
-        };
-        rules(self) == rules(other)
+        self.rules() == other.rules() && self.numbers.rules() == other.numbers.rules()
+    }
+
+    /// Returns all but the counts and numbers. Each batch compares these, so nothing is copied.
+    fn rules(&self) -> impl PartialEq + '_ {
+        let Self {
+            values,
+            markers: _,
+            numbers: _,
+            name,
+            example,
+            declared,
+            native,
+            has_undeclared,
+            has_non_finite,
+            has_untyped,
+            has_nested,
+            is_from_sheet,
+            has_free_strings,
+            has_non_epoch,
+            shows_comma,
+            comma,
+            times,
+            samples,
+            shapes,
+            answers,
+            settled,
+        } = self;
+        let origins = [has_undeclared, has_untyped, has_nested, is_from_sheet];
+        let signs = [has_non_finite, has_free_strings, has_non_epoch, shows_comma];
+        let seen = (example, comma, times, samples, shapes, answers, settled);
+        (name, declared, native, origins, signs, seen, self.is_sampled(*values))
     }
 
     /// Returns what was counted since an earlier state, or `None` if anything else has changed.
@@ -229,37 +259,6 @@ impl Column {
     }
 }
 
-/// The [`shape`] of a short plain number, or of an ISO date that is valid in any month.
-struct Layout {
-    /// A number below 2,048 that identifies the shape.
-    index: usize,
-    is_fraction: bool,
-}
-
-impl Layout {
-    fn of(text: &[u8]) -> Option<Self> {
-        let digits = text.strip_prefix(b"-").unwrap_or(text);
-        let first = digits.first().filter(|b| b.is_ascii_digit() && text.len() < 16)?;
-        let first = usize::from(first - b'0').min(2);
-        let whole = digits.iter().take_while(|b| b.is_ascii_digit()).count();
-        let are_digits = |part: &[u8]| part.iter().all(u8::is_ascii_digit);
-        let is_within =
-            |pair: [u8; 2], last: [u8; 2]| are_digits(&pair) && (*b"01"..=last).contains(&pair);
-        let is_fraction = match digits[whole..] {
-            [] => false,
-            [b'.', ref places @ ..] if are_digits(places) => true,
-            [b'-', m0, m1, b'-', d0, d1] if whole == 4 && text.len() == 10 && first > 0 => {
-                let is_valid = is_within([m0, m1], *b"12") && is_within([d0, d1], *b"28");
-                // No number has these indexes, because it has at least one digit.
-                return is_valid.then_some(Self { index: first, is_fraction: false });
-            }
-            _ => return None,
-        };
-        let sign = text.len() - digits.len();
-        Some(Self { index: ((whole * 16 + digits.len()) * 2 + sign) * 3 + first, is_fraction })
-    }
-}
-
 /// Hashes a text with its digits masked, except a leading 0 or 1.
 fn shape(origin: Origin, text: &str) -> u64 {
     let mut is_first = true;
@@ -276,19 +275,30 @@ mod tests {
 
     use super::*;
 
+    const ORIGINS: [Origin; 3] = [Origin::Untyped, Origin::String, Origin::Literal];
+
     proptest! {
+        #![proptest_config(ProptestConfig::with_cases(4_000))]
+
         #[test]
-        fn cells_are_examined_like_other_values(
+        fn a_known_layout_changes_nothing(
+            origins in prop::array::uniform2(prop::sample::select(&ORIGINS)),
             cells in prop_oneof![
                 prop::collection::vec(r"-?[1-3][01]?(\.[015]{1,3})?", 1..40),
                 prop::collection::vec(r"-?[0-2]{1,2}([.,][01]{0,3})?|n/a|[12][05]{9}", 1..20),
-                prop::collection::vec("[129]0[02]4-(01|02|12|13)-(0[0-9]|2[0-9])", 1..6),
+                prop::collection::vec("[129]0[02]4-(00|01|02|04|12|13)-(0[01]|2[89]|3[0-2])", 1..6),
+                prop::collection::vec("-?[0129][023]0{13,17}[01]", 1..12),
+                prop::collection::vec("-?922337203685477580[6-9]|[1-9]0{18}", 1..12),
+                prop::collection::vec("[19]00719925474099[1-4]", 1..12),
+                prop::collection::vec("202[34]-02-2[89] (00|00|23|24):(00|00|60):0[01]", 1..6),
+                prop::collection::vec(r"2024-01-31T00:00:00(\.0{0,6}[01]?)?", 1..12),
+                prop::collection::vec(r"[19]999-12-31[T ]23:59:(59|61)(Z|\+00|\+00:00|\+0)?", 1..9),
             ],
         ) {
             let (mut fast, mut plain) = (Column::new("v"), Column::new("v"));
-            for cell in &cells {
-                fast.take_cell(cell);
-                plain.take(Origin::Untyped, cell);
+            for (cell, origin) in cells.iter().zip(origins.into_iter().cycle()) {
+                fast.take(origin, cell);
+                plain.take_in_full(origin, cell);
             }
             fast.settled = plain.settled;
             prop_assert_eq!(format!("{:?}", fast), format!("{:?}", plain));

@@ -5,9 +5,9 @@ use std::sync::Arc;
 
 use arrow_array::RecordBatch;
 use arrow_schema::ArrowError;
-use lakewright_connector::json_values::AllValues;
 use lakewright_connector::schema::from_arrow;
 use lakewright_connector::{DeclaredColumn, METADATA_MEMBER, PayloadFormat, RawBatch, python};
+use lakewright_storage::records::{AllValues, with_all_digits};
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 
@@ -17,7 +17,7 @@ use super::field::{Ambiguity, Field, FormatHints};
 use super::guess::{Guess, guess};
 use super::kind::Kind;
 use super::numbers::DecimalSeparator;
-use super::rows::{Values, with_all_digits};
+use super::rows::Values;
 use crate::packs::infer::names::{column_name, distinct};
 use crate::pipeline::scan::json_text::split_line;
 use crate::pipeline::scan::null_words::csv_value;
@@ -108,7 +108,7 @@ impl Columns {
                     // A null word says nothing about the type, and a text column keeps it.
                     let Some(text) = csv_value(cell, false) else { continue };
                     if !is_malformed {
-                        self.columns[at].take_cell(text);
+                        self.columns[at].take(Origin::Untyped, text);
                     }
                     each(self.records, at, text);
                 }

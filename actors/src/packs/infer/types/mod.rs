@@ -9,6 +9,7 @@ mod established;
 mod field;
 mod guess;
 mod kind;
+mod layout;
 mod money;
 mod numbers;
 mod numeric_size;

@@ -176,6 +176,13 @@ impl Default for Numbers {
 }
 
 impl Numbers {
+    /// Returns all but the spellings, for comparison.
+    pub fn rules(&self) -> impl PartialEq + '_ {
+        let Self { spellings: _, readings, separated, has_quantity, synonyms, units, has_bare } =
+            self;
+        (readings, separated, has_quantity, synonyms, units, has_bare)
+    }
+
     /// Examines a JSON number, to which formats do not apply.
     pub fn take_number(&mut self, number: &str) {
         (self.has_quantity, self.has_bare) = (true, true);

@@ -2,7 +2,6 @@
 //! only the number of values and a few extreme ones can affect a table.
 
 use std::collections::HashSet;
-use std::sync::Arc;
 
 use arrow::compute::kernels::length::length;
 use arrow::compute::{cast, max, min};
@@ -95,14 +94,6 @@ fn extremes(column: &ArrayRef) -> Result<Vec<usize>, ArrowError> {
         rows.extend(integers(column)?.iter().position(|at| at.is_some_and(|at| at % 1_000 != 0)));
     }
     Ok(rows)
-}
-
-/// Gives decimals the largest precision, as the file reader does, so that no digit is omitted.
-pub fn with_all_digits(column: &ArrayRef) -> ArrayRef {
-    let Some(numbers) = column.as_primitive_opt::<Decimal128Type>() else {
-        return Arc::clone(column);
-    };
-    Arc::new(numbers.clone().with_data_type(DataType::Decimal128(DIGITS, numbers.scale())))
 }
 
 /// Yields the values of a column as they appear in JSON records.

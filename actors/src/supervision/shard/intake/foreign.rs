@@ -3,8 +3,8 @@
 use std::collections::{HashMap, HashSet};
 
 use lakewright_catalog::records::Rule;
-use lakewright_connector::RawBatch;
 use lakewright_connector::delivery::Policy;
+use lakewright_connector::{PayloadFormat, RawBatch};
 use lakewright_storage::pack::marks::source_path;
 use lakewright_storage::pack::{Entity, KeyOrigin, Path};
 
@@ -62,9 +62,19 @@ impl Fields {
         if let Some(header) = &batch.csv_header {
             return started.filter(|_| self.exclude(header)).collect();
         }
+        if let Some(records) = batch.payload.columns() {
+            let own = Vec::from_iter(records.names().cloned());
+            return started.filter(|_| self.exclude(&own)).collect();
+        }
         let mut verdicts: HashMap<&str, Option<bool>> = started.map(|file| (file, None)).collect();
+        // Typed rows have every declared column, so they need not be rendered.
+        let is_related = batch.format == PayloadFormat::ParquetJson
+            && self.judge(batch.columns.iter().map(|column| &column.name)) == Some(false);
+        if verdicts.is_empty() || is_related {
+            return Vec::new();
+        }
         let locations = batch.location.iter().flatten();
-        for (location, record) in locations.zip(&batch.payload) {
+        for (location, record) in locations.zip(batch.payload.iter()) {
             let file = location.and_then(|own| own.rsplit_once('@')).map_or("", |(file, _)| file);
             if let Some(verdict) = verdicts.get_mut(file).filter(|own| **own != Some(false)) {
                 let own = names("json", &String::from_utf8_lossy(record.unwrap_or_default()));

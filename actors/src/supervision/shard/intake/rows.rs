@@ -8,7 +8,7 @@ use arrow_array::cast::AsArray as _;
 use arrow_array::types::Int64Type;
 use lakewright_connector::RawBatch;
 use lakewright_proto::TableId;
-use lakewright_storage::keyindex::{Entry, Key, KeyIndex};
+use lakewright_storage::keyindex::{Entry, Key, KeyIndex, NameColumns, Names};
 
 use crate::error::WorkError;
 use crate::pipeline::PipelineOutput;
@@ -30,13 +30,16 @@ pub async fn keep_places(
     let mut keys = Vec::from_iter(records.iter().map(|(key, _)| *key));
     keys.sort_unstable();
     keys.dedup();
+    let columns = NameColumns::of(&rows.rows);
+    let name = |row| Some((Key::try_from(rows.keys.value(row)).ok()?, columns.name(row)));
+    let names = Names::from_iter((0..offsets.len()).filter_map(name));
     let state = services.catalog.view().bucket_state(table, 0)?;
     let index = KeyIndex::open(&services.store, &state.index, &services.blocks).await?;
     let mut stored = HashMap::new();
     let note = |old: Entry| {
         stored.insert(old.key, old);
     };
-    index.lookup(&keys, note).await?;
+    index.lookup_named(&keys, &names, note).await?;
     let later: HashMap<&str, _> =
         batch.arrivals.iter().map(|file| (file.file.name.as_str(), &file.yields_to)).collect();
     let locations = output.bronze["_location"].as_string::<i32>();

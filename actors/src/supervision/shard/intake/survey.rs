@@ -58,6 +58,11 @@ fn is_export_time(def: &FieldDef) -> bool {
         && dates_export(&def.name)
 }
 
+/// Returns whether [`times`] or [`years`] may read a column.
+fn may_date(def: &FieldDef) -> bool {
+    def.kind.arrow(0).is_temporal() && dates_record(&def.name) || is_period(&def.name)
+}
+
 /// Returns the values of each row as one text, without the time of its export.
 fn unstamped<'a>(rows: &RecordBatch, columns: impl Iterator<Item = &'a FieldDef>) -> Vec<String> {
     let options = FormatOptions::default();
@@ -92,6 +97,11 @@ pub fn examine(
         survey.add_records(written());
     }
     let Some(entity) = entity else { return Ok(()) };
+    // The pack of a table whose rows are identified by position names a key too.
+    let is_keyed = policy.is_keyed && batch.key.is_none();
+    if !is_stamped && !is_keyed && !entity.fields().iter().any(may_date) {
+        return Ok(());
+    }
     let output = pipeline.normalise(batch, ShardId(0), 0, 0)?;
     let Some(accepted) = output.entities.iter().find(|rows| rows.entity == entity.name()) else {
         return Ok(());
@@ -105,8 +115,6 @@ pub fn examine(
         let rest = written().skip(values.len());
         survey.add_records(values.iter().map(String::as_bytes).chain(rest));
     }
-    // The pack of a table whose rows are identified by position names a key too.
-    let is_keyed = policy.is_keyed && batch.key.is_none();
     if let Some(keys) = texts("_source_key").filter(|_| is_keyed) {
         survey.add_keys(keys.iter().flatten());
         let described = columns().filter(|def| is_first && def.kind == FieldType::Text);

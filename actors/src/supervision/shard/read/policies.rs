@@ -12,7 +12,7 @@ use lakewright_catalog::keyspace::Connectors;
 use lakewright_catalog::records::{Disposition, Question, Table};
 use lakewright_connector::RawBatch;
 use lakewright_proto::{FileId, Layer, RecordOperation, ShardId};
-use lakewright_storage::keyindex::{Entry, Key, KeyIndex, State};
+use lakewright_storage::keyindex::{Entry, Key, KeyIndex, Name, NameColumns, Names, State};
 use lakewright_storage::pack::marks::source_path;
 use lakewright_storage::pack::{Entity, Path, Segment};
 use lakewright_storage::parquet::FileReader;
@@ -50,8 +50,8 @@ fn mentions(format: &str, record: &str, path: &Path) -> bool {
 struct Coverage {
     is_json: bool,
     is_mentioned: bool,
-    /// The keys and versions of the records that omit it.
-    omitted: BTreeMap<Key, i64>,
+    /// The keys, versions and source keys of the records that omit it.
+    omitted: BTreeMap<Key, (i64, Name)>,
 }
 
 /// Returns the coverage of a column by file. The batch is validated from offset 0.
@@ -67,6 +67,7 @@ fn coverage(
     let locations = output.bronze["_location"].as_string::<i32>();
     let arrived: BTreeSet<&str> = batch.arrivals.iter().map(|own| own.file.name.as_str()).collect();
     let offsets = own.rows["_address_offset"].as_primitive::<Int64Type>().values();
+    let columns = NameColumns::of(&own.rows);
     for (row, at) in offsets.iter().map(|offset| *offset as usize).enumerate() {
         if own.operations[row] != RecordOperation::Upsert || locations.is_null(at) {
             continue;
@@ -78,11 +79,11 @@ fn coverage(
         file.is_json = format == "json";
         // All rows of a table have the same columns.
         if file.is_mentioned && !file.is_json
-            || mentions(format, &String::from_utf8_lossy(records.payload.value(at)), path)
+            || mentions(format, &String::from_utf8_lossy(&records.payload.record(at)), path)
         {
             file.is_mentioned = true;
         } else if let Ok(key) = own.keys.value(row).try_into() {
-            file.omitted.insert(key, own.versions.value(row));
+            file.omitted.insert(key, (own.versions.value(row), columns.name(row)));
         }
     }
     Ok(files)
@@ -93,21 +94,23 @@ async fn clears(
     services: &Services,
     table: &Table,
     column: &str,
-    records: &BTreeMap<Key, i64>,
+    records: &BTreeMap<Key, (i64, Name)>,
 ) -> Result<bool, WorkError> {
     let schema = decode_schema(&table.name, &table.schema_ipc)?;
     let Ok(field) = schema.field_with_name(column) else { return Ok(false) };
     let state = services.catalog.view().bucket_state(table.id, 0)?;
     let index = KeyIndex::open(&services.store, &state.index, &services.blocks).await?;
     let keys = Vec::from_iter(records.keys().copied());
+    let names = Names::from_iter(records.iter().map(|(key, (_, name))| (*key, *name)));
+    let version = |key: &Key| records.get(key).map(|(version, _)| *version);
     let mut rows = BTreeMap::<FileId, BTreeSet<usize>>::new();
     let found = |old: Entry| match old.state {
-        State::Live { file, row } if records.get(&old.key) >= Some(&old.version) => {
+        State::Live { file, row } if version(&old.key) >= Some(old.version) => {
             rows.entry(file).or_default().insert(row as usize);
         }
         _ => {}
     };
-    index.lookup(&keys, found).await?;
+    index.lookup_named(&keys, &names, found).await?;
     for file in &state.files {
         let Some(wanted) = rows.get(&file.id) else { continue };
         let reader = FileReader::open(&services.store, &file.path, file.size).await?;

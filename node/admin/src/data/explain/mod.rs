@@ -400,7 +400,7 @@ pub(crate) fn text(value: impl serde::Serialize) -> Result<String, Error> {
 pub(crate) fn json(batch: &RecordBatch) -> Result<Vec<Cells>, Error> {
     let mut writer = arrow_json::writer::WriterBuilder::new()
         .with_explicit_nulls(true)
-        .with_encoder_factory(std::sync::Arc::new(lakewright_connector::json_values::AllValues))
+        .with_encoder_factory(std::sync::Arc::new(lakewright_storage::records::AllValues))
         .build::<_, arrow_json::writer::JsonArray>(Vec::new());
     writer.write(batch).and_then(|()| writer.finish()).map_err(failed)?;
     let bytes = writer.into_inner();

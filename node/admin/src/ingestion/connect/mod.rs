@@ -9,6 +9,7 @@ use futures::FutureExt as _;
 use lakewright_actors::packs::infer::table_name;
 use lakewright_actors::packs::naming::unused;
 use lakewright_actors::runs::mapped_streams;
+use lakewright_actors::runs::names::StreamNames;
 use lakewright_actors::runs::source::configuration;
 use lakewright_api::admin as pb;
 use lakewright_catalog::Read as _;
@@ -377,12 +378,36 @@ impl Flow<'_> {
         let (tenant, connector) = self.names(part);
         let start = self.call(pb::StartRunRequest { tenant, connector, ..Default::default() });
         match self.admin.start_run(start).boxed().await {
-            Ok(started) => self.done.runs.extend(started.runs),
+            Ok(started) => self.report_runs(part, started.runs)?,
             Err(e) if e.code == ErrorCode::AlreadyExists => self.done.notices.push(e.message),
             Err(e) if e.code == ErrorCode::NotFound => {
                 self.done.notices.push(format!("{} has no data yet: {}", part.name, e.message))
             }
             Err(e) => return Err(e),
+        }
+        Ok(())
+    }
+
+    /// Adds the runs that the caller waits for. A PostgreSQL table that the pack omits, such as one
+    /// that the user may not read, gets a notice instead, so that its run does not fail the others.
+    fn report_runs(&mut self, part: &Part, runs: Vec<pb::IngestionRun>) -> Result<(), Error> {
+        let mapped = mapped_streams(self.admin.services(), self.tenant)?;
+        let record = self.admin.connector(self.tenant, &part.name)?;
+        let names = StreamNames::of(&record);
+        let is_awaited = |run: &pb::IngestionRun| {
+            part.kind != SourceKind::Postgres
+                || mapped.contains(&run.entity)
+                || mapped.contains(names.at_source(&run.entity))
+        };
+        let (awaited, omitted): (Vec<_>, Vec<_>) = runs.into_iter().partition(is_awaited);
+        self.done.runs.extend(awaited);
+        if !omitted.is_empty() {
+            self.done.notices.push(format!(
+                "no table has the rows of {}; once they can be read, pin the pack that `lakewright \
+                 pack infer --connector {}` prints, or leave them out of `streams`",
+                Vec::from_iter(omitted.into_iter().map(|run| run.entity)).join(", "),
+                part.name
+            ));
         }
         Ok(())
     }

@@ -56,7 +56,8 @@ pub(crate) struct Scan {
 /// How Parquet files are read after their first records.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Depth {
-    /// The key and version columns, if no others can affect the table.
+    /// The key, the version and the columns that were empty so far, if no others can affect the
+    /// table.
     Keys,
     /// All columns.
     Columns,
@@ -122,7 +123,7 @@ impl Pass<'_> {
                 has_columns = true;
                 projection = self.key_columns(&rest).filter(|_| depth == Depth::Keys);
                 if let Some(columns) = &projection {
-                    rest = rest.project(columns.clone());
+                    rest = rest.project([columns.as_slice(), &self.empty_columns()].concat());
                 }
                 if !self.take_rest(rest) {
                     return Ok(Some(Depth::Records));
@@ -247,10 +248,15 @@ impl Pass<'_> {
             return None;
         }
         let (fields, key) = (self.table().fields, &self.found.key);
-        let is_settled = self.relevant_values() == Relevant::None
-            && fields.iter().all(|field| !field.example.is_empty());
+        let is_settled = self.relevant_values() == Relevant::None;
         let version = version(self.name, &fields).filter(|_| !key.is_empty());
         is_settled.then(|| key.iter().copied().chain(version).collect())
+    }
+
+    /// Returns the columns for which it is still unknown whether they have any value.
+    fn empty_columns(&self) -> Vec<usize> {
+        let fields = self.table().fields;
+        (0..fields.len()).filter(|at| fields[*at].example.is_empty()).collect()
     }
 
     /// Returns whether the key is unique and every row has a value in these columns.

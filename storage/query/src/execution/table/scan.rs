@@ -4,6 +4,7 @@ pub(crate) mod altered;
 pub(crate) mod by_key;
 mod days;
 pub(crate) mod narrow;
+mod payloads;
 
 use std::collections::{HashMap, HashSet};
 use std::fmt;

@@ -36,7 +36,7 @@ use lakewright_proto::TenantId;
 use lakewright_storage::deletion_vector::DeletedRows;
 use lakewright_storage::error::StorageError;
 use lakewright_storage::table::DeletionVectorRef;
-use lakewright_storage::table::schemas::FORMER_NAMES;
+use lakewright_storage::table::schemas::{self, FORMER_NAMES};
 use object_store::ObjectStore;
 use parquet::file::metadata::{PageIndexPolicy, ParquetMetaData};
 
@@ -108,7 +108,7 @@ pub(crate) fn as_lake_scan(
     let scan = plan.downcast_ref::<DataSourceExec>()?;
     let (config, source) = scan.downcast_to_file_source::<LakeSource>()?;
     // A copy of the scan would lose any other adapter.
-    let can_copy = config.expr_adapter_factory.is_none() || source.renamed.is_some();
+    let can_copy = config.expr_adapter_factory.is_none() || source.adapted.is_some();
     can_copy.then_some((config, source.parquet.downcast_ref()?))
 }
 
@@ -123,8 +123,8 @@ pub(crate) struct LakeSource {
     /// Set if the node caches decoded columns.
     columns: Option<CacheUser>,
     top: Option<TopRows>,
-    /// The schema with column IDs, if the table's files may have former column names.
-    pub renamed: Option<SchemaRef>,
+    /// The schema with column IDs, if the files may have other columns than the table.
+    pub adapted: Option<SchemaRef>,
 }
 
 impl LakeSource {
@@ -158,14 +158,14 @@ impl LakeSource {
             read_ahead,
             columns,
             top: None,
-            renamed: None,
+            adapted: None,
         })
     }
 
     /// Keeps the schema, if another node would need it to read the files.
     pub fn with_stored_schema(self, stored: &SchemaRef) -> Self {
-        let renamed = stored.metadata().contains_key(FORMER_NAMES).then(|| Arc::clone(stored));
-        Self { renamed, ..self }
+        let is_needed = stored.metadata().contains_key(FORMER_NAMES) || schemas::is_bronze(stored);
+        Self { adapted: is_needed.then(|| Arc::clone(stored)), ..self }
     }
 
     /// Returns a source that applies filters before it reads the other columns.

@@ -46,7 +46,7 @@ pub(super) fn register(state: &mut SessionState) -> DfResult<()> {
 }
 
 /// Applies the user and their settings to a session.
-pub(super) fn begin(state: &mut SessionState, scope: &Scope) -> DfResult<()> {
+pub(super) fn begin(state: &mut SessionState, scope: &Scope) {
     let options = state.config_mut().options_mut();
     options.extensions.insert(session_settings::SessionExtension(Arc::new(scope.clone())));
     if !scope.session_settings.is_on("optional_optimizations") {
@@ -56,7 +56,7 @@ pub(super) fn begin(state: &mut SessionState, scope: &Scope) -> DfResult<()> {
     if let Some(style) = style.filter(|style| !style.ends_with("MDY")) {
         lakewright_sql::dialect::set_date_order(options, style.ends_with("YMD"));
     }
-    let Some(zone) = &scope.session_settings.zone else { return Ok(()) };
+    let Some(zone) = &scope.session_settings.zone else { return };
     options.execution.time_zone = Some(zone.to_string());
     state.add_analyzer_rule(Arc::new(zone::CastToLocalTime::default()));
     // Some functions cache the time zone and must be recreated.
@@ -67,9 +67,9 @@ pub(super) fn begin(state: &mut SessionState, scope: &Scope) -> DfResult<()> {
         .filter_map(|f| f.inner().with_updated_config(&options))
         .collect();
     for function in changed {
-        state.register_udf(Arc::new(function))?;
+        // Only a registry that is read-only fails, and a session's is not.
+        _ = state.register_udf(Arc::new(function));
     }
-    Ok(())
 }
 
 /// Looks up a table in `pg_catalog` or `information_schema`.

@@ -48,6 +48,8 @@ const EXTRA: &str = "_extra";
 #[derive(Clone)]
 pub(crate) struct Planner {
     pub(crate) state: Opaque<SessionState>,
+    /// The tenant's runtime and caches, for work that resolves no names and has no settings.
+    pub(crate) template: Opaque<SessionState>,
     pub(crate) scope: Scope,
     pub(crate) disk: DiskShare,
 }

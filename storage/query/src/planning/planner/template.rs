@@ -41,27 +41,42 @@ impl Planner {
 
     /// Creates the planner that resolves names in `scope`.
     pub(crate) fn of(scope: &Scope) -> Result<Self, Error> {
-        let scope = scope.clone();
-        let catalogs = MemoryCatalogProviderList::new();
-        catalogs.register_catalog(scope.slug.clone(), Arc::new(TenantCatalog(scope.clone())));
-        // Clone the template, because registering all functions costs more than a small query.
         let (template, disk) = template(&scope.resources, scope.tenant, &scope.slug)?;
-        let mut state = SessionState::clone(&template);
-        state.register_catalog_list(Arc::new(catalogs));
-        if let Some(partitions) = scope.overlay.partitions {
-            state.config_mut().options_mut().execution.target_partitions = partitions;
-        }
-        if scope.overlay.caches_as_mart {
-            state.config_mut().set_extension(Arc::new(MartSession));
-        }
-        client::begin(&mut state, &scope).map_err(|e| query_error(&e))?;
-        // Fix the value of now().
-        state.mark_start_execution();
-        if let Some(now) = chrono::DateTime::from_timestamp_micros(scope.overlay.now_us) {
-            state.execution_props_mut().query_execution_start_time = Some(now);
-        }
-        Ok(Self { state: Opaque::new(state), scope, disk })
+        // Many planners plan nothing, such as those of an `INSERT` of constants.
+        let state = Opaque::lazy({
+            let template = template.clone();
+            let scope = scope.clone();
+            // The reference keeps the tenant's runtime active.
+            let runtime = Arc::clone(template.runtime_env());
+            move || {
+                let state = state_of(&template, &scope);
+                drop(runtime);
+                state
+            }
+        });
+        Ok(Self { state, template, scope: scope.clone(), disk })
     }
+}
+
+/// Clones the template, because registering all functions costs more than a small query.
+fn state_of(template: &SessionState, scope: &Scope) -> SessionState {
+    let catalogs = MemoryCatalogProviderList::new();
+    catalogs.register_catalog(scope.slug.clone(), Arc::new(TenantCatalog(scope.clone())));
+    let mut state = template.clone();
+    state.register_catalog_list(Arc::new(catalogs));
+    if let Some(partitions) = scope.overlay.partitions {
+        state.config_mut().options_mut().execution.target_partitions = partitions;
+    }
+    if scope.overlay.caches_as_mart {
+        state.config_mut().set_extension(Arc::new(MartSession));
+    }
+    client::begin(&mut state, scope);
+    // Fix the value of now().
+    state.mark_start_execution();
+    if let Some(now) = chrono::DateTime::from_timestamp_micros(scope.overlay.now_us) {
+        state.execution_props_mut().query_execution_start_time = Some(now);
+    }
+    state
 }
 
 fn template(

@@ -99,7 +99,7 @@ async fn is_unique(
     let planner = caller.clone();
     let search = async move {
         let mut batches =
-            near.read_selected(&planner.scope, &*planner.state, Arc::clone(&schema)).await?;
+            near.read_selected(&planner.scope, &*planner.template, Arc::clone(&schema)).await?;
         while let Some(batch) = batches.try_next().await? {
             for digest in keys_of(&batch, &schema)? {
                 if seen.get_mut(&digest).is_some_and(|was_seen| std::mem::replace(was_seen, true)) {

@@ -3,12 +3,14 @@
 use std::sync::atomic::AtomicBool;
 
 use arrow_array::RecordBatch;
+use futures::future::BoxFuture;
 use lakewright_proto::time::DAY_US;
 use lakewright_proto::{CommitSeq, Error, FileId};
 use lakewright_storage::parquet::{FileWriter, Profile, Span};
 use lakewright_storage::paths::{Day, Key};
 
-use crate::execution::table::columns::written::WrittenFile;
+use crate::execution::stream::timeout_error;
+use crate::execution::table::columns::written::{FEW_ROWS, WrittenFile};
 use crate::planning::planner::Planner;
 use crate::relations::tables::SavedTable;
 use crate::relations::tables::constraints::column_named;
@@ -20,6 +22,23 @@ use crate::relations::tables::rows::Rows;
 /// The memory at which a row group ends. Closing one copies it, and the upload of the one before
 /// may still hold that, so a statement needs about three times as much.
 const ROW_GROUP_BYTES: usize = 24 << 20;
+/// The most memory of a file that counts as small.
+const FEW_BYTES: usize = 1 << 20;
+
+/// Runs work on a file with this many rows and bytes. A small file does not need the query pool,
+/// because its writer already encodes on another thread.
+async fn run<T: Send + 'static>(
+    planner: &Planner,
+    rows: u64,
+    bytes: usize,
+    work: BoxFuture<'static, Result<T, Error>>,
+) -> Result<T, Error> {
+    if rows > FEW_ROWS || bytes > FEW_BYTES {
+        return planner.run_on_query_pool(work).await;
+    }
+    let timeout = planner.scope.options.timeout;
+    tokio::time::timeout(timeout, work).await.map_err(|_| timeout_error(timeout))?
+}
 
 /// An open data file.
 pub(crate) struct Output {
@@ -63,8 +82,10 @@ impl Output {
         Ok(Self { layout: layout.clone(), id, writer: Box::new(writer), cached })
     }
 
-    /// Encodes rows on the query pool.
+    /// Encodes rows.
     pub async fn write(mut self, planner: &Planner, rows: RecordBatch) -> Result<Self, Error> {
+        let count = self.writer.rows() + rows.num_rows() as u64;
+        let bytes = self.writer.memory() + rows.get_array_memory_size();
         let encode = async move {
             let rows = conform(&rows, &self.layout.schema, |_| None)?;
             self.cached.add(&rows);
@@ -74,7 +95,7 @@ impl Output {
             }
             Ok(self)
         };
-        planner.run_on_query_pool(Box::pin(encode)).await
+        run(planner, count, bytes, Box::pin(encode)).await
     }
 
     /// Closes the file. A restore can adopt one that `is_whole`, which means that it has all rows.
@@ -88,12 +109,14 @@ impl Output {
         let to = CommitSeq(planner.scope.version);
         let span = Span::Watermark { from: if is_whole { CommitSeq(0) } else { to }, to };
         let footer = host.footer(planner.scope.tenant, layout.table, id, span);
+        let count = writer.rows();
+        let bytes = writer.memory();
         let close = async move {
             let file = writer.finish(&footer).await?;
             cached.keep(&file);
             Ok::<_, Error>(file)
         };
-        let file = planner.run_on_query_pool(Box::pin(close)).await?;
+        let file = run(planner, count, bytes, Box::pin(close)).await?;
         Ok(StagedFile {
             numbers: numbering::reserve(file.rows),
             file,

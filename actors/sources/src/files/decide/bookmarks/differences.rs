@@ -60,6 +60,10 @@ impl Bookmarks {
                 && (entry.size, entry.time, entry.modified, &entry.id)
                     == (f.size, f.time, f.modified, &f.id)
         };
+        let was_matched = || self.adopted_names.as_ref().is_none_or(|own| own.is_match(&f.name));
+        // Unless it follows a loss, adoption omits the old objects that `ascending_names` skips.
+        let may_be_omitted =
+            self.listing.is_bucket() && head.lost_until.is_none() && f.time <= self.adopted_until;
         let list = match self.named(&f.name) {
             _ if !is_assigned => return,
             Some(mark) if has_failed(mark) && !differences.is_retry => return,
@@ -68,9 +72,8 @@ impl Bookmarks {
             Some(mark) if head.is_adopting && mark.content.digest.is_none() => &mut differences.old,
             Some(_) => return,
             None if !position.done(f.time, &f.name) || head.is_partial => return,
-            None if head.is_adopting => &mut differences.old,
-            // Adoption omits the old objects that a listing with `ascending_names` skips.
-            None if self.listing.is_bucket() && f.time <= self.adopted_until => return,
+            None if head.is_adopting && was_matched() => &mut differences.old,
+            None if may_be_omitted => return,
             // A slow upload has the time of its start, and a moved directory's files keep theirs.
             None => &mut differences.changed,
         };
@@ -82,7 +85,10 @@ impl Bookmarks {
     /// Keeps the names of a listing, which `is_caught_up` if it has found nothing to read.
     pub fn end_listing(&mut self, differences: Differences, is_caught_up: bool) {
         self.listed = differences;
-        self.marks.head.is_adopting &= !is_caught_up;
+        if is_caught_up {
+            self.marks.head.is_adopting = false;
+            self.listing.asked_pattern().clone_into(&mut self.marks.head.pattern);
+        }
     }
 
     /// Returns false if the last listing shows that a name is gone.

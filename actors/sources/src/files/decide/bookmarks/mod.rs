@@ -16,6 +16,7 @@ use std::time::{Duration, Instant};
 
 use lakewright_connector::delivery::names::without_number;
 use lakewright_connector::{SourceError, SourceNotice};
+use regex::Regex;
 use serde::{Deserialize, Serialize};
 
 pub use self::content::Content;
@@ -24,6 +25,7 @@ pub use self::moves::Lost;
 use self::store::Head;
 pub use self::store::SegmentStore;
 use super::position::Position;
+use crate::files::config::glob;
 use crate::files::decode::entry::{Entry, is_false};
 use crate::files::decode::open::entry_of;
 use crate::files::find::listing::{FileInfo, Listing};
@@ -155,6 +157,8 @@ pub struct Bookmarks {
     hashed: u64,
     /// The time of the newest adopted file.
     adopted_until: i64,
+    /// The pattern that the files to adopt must match, because no others were read.
+    adopted_names: Option<Regex>,
     is_loaded: bool,
     /// Notices for the engine to report.
     pub notices: Vec<SourceNotice>,
@@ -176,6 +180,7 @@ impl Bookmarks {
             resting: HashMap::new(),
             hashed: 0,
             adopted_until: i64::MIN,
+            adopted_names: None,
             is_loaded: false,
             notices: Vec::new(),
         }
@@ -195,11 +200,17 @@ impl Bookmarks {
                 if stored.is_some() {
                     let text = "the file history is missing or damaged in the object store, and \
                                 is rebuilt from the current files; an upload that has exceeded \
-                                `upload_hours` needs a run with --full";
+                                `upload_hours` since the last run needs a run with --full";
                     self.note("file_ledger_lost", text.to_owned());
                 }
-                let mut head = Head::new(*from != Position::default());
-                head.last = last_head.as_ref().map_or(0, |lost| lost.last);
+                let mut head =
+                    Head::new(*from != Position::default(), self.listing.asked_pattern());
+                if let Some(lost) = last_head {
+                    head.last = lost.last;
+                    head.pattern = lost.pattern;
+                    // After a reset, every file is to be read again.
+                    head.lost_until = former.is_none().then(|| from.bound(i64::MIN));
+                }
                 self.marks = Marks { head, ..Marks::default() };
                 from.entries.iter().for_each(|(name, entry)| self.adopt_entry(name, entry));
             }
@@ -213,8 +224,22 @@ impl Bookmarks {
         }
         let adopted = self.all().filter(|mark| mark.is_adopted).map(|mark| mark.arrived);
         self.adopted_until = adopted.max().unwrap_or(i64::MIN);
+        let head = &self.marks.head;
+        let pattern = Some(&head.pattern).filter(|own| !own.is_empty() && self.is_recovering());
+        self.adopted_names = pattern.and_then(|own| glob::compile(own).ok());
         self.is_loaded = true;
         Ok(())
+    }
+
+    /// Returns whether lost bookmarks are being rebuilt, which needs a listing of every object.
+    pub fn is_recovering(&self) -> bool {
+        self.marks.head.is_adopting && self.marks.head.lost_until.is_some()
+    }
+
+    /// Returns whether a file may have had a bookmark that was lost and not rebuilt.
+    pub fn may_have_lost(&self, f: &FileInfo) -> bool {
+        self.marks.head.lost_until.is_some_and(|until| f.time <= until)
+            && self.named(&f.name).is_none_or(|mark| !mark.is_adopted)
     }
 
     /// Stores the bookmarks in a position. Returns whether that changed the position.

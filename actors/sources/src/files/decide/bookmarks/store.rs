@@ -39,6 +39,12 @@ pub struct Head {
     /// Some listed files were read but have no bookmark.
     #[serde(skip_serializing_if = "is_false")]
     pub(super) is_partial: bool,
+    /// The `pattern` whose files have all been read, or nothing if there was none.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub(super) pattern: String,
+    /// If the segments were lost, the time of the newest file that may have been read by then.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) lost_until: Option<i64>,
 }
 
 impl Head {
@@ -47,8 +53,8 @@ impl Head {
         position.bookmarks.as_ref().map(Self::deserialize).transpose()
     }
 
-    pub(super) fn new(is_adopting: bool) -> Self {
-        Self { id: Uuid::now_v7(), is_adopting, ..Self::default() }
+    pub(super) fn new(is_adopting: bool, pattern: &str) -> Self {
+        Self { id: Uuid::now_v7(), is_adopting, pattern: pattern.to_owned(), ..Self::default() }
     }
 }
 

@@ -1,4 +1,4 @@
-//! Converts Parquet and Avro rows to canonical JSON, in column order and with explicit nulls.
+//! Reads Parquet and Avro rows. Flat ones stay columns, and the others become JSON.
 
 use std::io::BufReader;
 use std::sync::Arc;
@@ -7,10 +7,9 @@ use arrow_array::RecordBatch;
 use arrow_json::writer::EncoderOptions;
 use arrow_schema::{ArrowError, Schema};
 use lakewright_connector::bulk::{WholeFloats, is_staged};
-use lakewright_connector::json_values::AllValues;
 use lakewright_connector::schema::from_arrow;
 use lakewright_connector::{DeclaredColumn, PayloadFormat, SourceError};
-use memchr::memchr_iter;
+use lakewright_storage::records::{AllValues, RecordColumns, write_objects};
 use parquet::arrow::arrow_reader::ParquetRecordBatchReaderBuilder;
 use parquet::errors::ParquetError;
 
@@ -184,27 +183,28 @@ impl Rows {
             true => EncoderOptions::default().with_encoder_factory(Arc::new(WholeFloats)),
             false => AllValues::options(),
         };
-        let out = match batch.cells.render(&rows, options) {
-            Ok(out) => out,
-            Err(e) => {
-                let why = format!("cannot convert the rows to JSON: {e}");
-                return Ok(Pull::Fault(FileError::Bad(self.kind, why)));
-            }
-        };
-        let (mut start, mut spans) = (0, Vec::with_capacity(rows.num_rows()));
-        for end in memchr_iter(b'\n', &out) {
-            if end - start > self.limit {
-                batch.push_oversize(
-                    Oversize::whole(&out[start..end]),
-                    batch.rows + spans.len(),
-                    label,
-                    self.at,
-                );
+        let flat = RecordColumns::from_arrow(&rows, self.is_staged.then_some(&options));
+        if let Some(records) = flat.filter(|records| records.largest_payload() <= self.limit) {
+            let first = self.at;
+            self.at += rows.num_rows() as u64;
+            batch.push_columns(records, first..self.at, label, suffix);
+            return Ok(Pull::More);
+        }
+        let mut out = Vec::new();
+        let mut spans = Vec::with_capacity(rows.num_rows());
+        let written = write_objects(&rows, options, &mut |record| {
+            if record.len() > self.limit {
+                let before_row = batch.rows + spans.len();
+                batch.push_oversize(Oversize::whole(record), before_row, label, self.at);
             } else {
-                spans.push(Span { at: start, len: end - start, place: self.at });
+                spans.push(Span { at: out.len(), len: record.len(), place: self.at });
+                out.extend_from_slice(record);
             }
             self.at += 1;
-            start = end + 1;
+        });
+        if let Err(e) = written {
+            let why = format!("cannot convert the rows to JSON: {e}");
+            return Ok(Pull::Fault(FileError::Bad(self.kind, why)));
         }
         batch.push(out, &spans, label, suffix)?;
         Ok(Pull::More)

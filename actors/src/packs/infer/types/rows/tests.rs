@@ -10,10 +10,10 @@ use arrow_array::{
 };
 use arrow_json::writer::{LineDelimited, WriterBuilder};
 use arrow_schema::{DataType, TimeUnit};
-use lakewright_connector::json_values::AllValues;
 use lakewright_connector::schema::from_arrow;
 use lakewright_connector::{PayloadFormat, RawBatch};
 use lakewright_proto::SourcePosition;
+use lakewright_storage::records::AllValues;
 use proptest::prelude::*;
 
 use super::{Relevant, is_flat};

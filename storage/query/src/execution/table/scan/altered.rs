@@ -15,10 +15,15 @@ use datafusion::physical_expr_adapter::{
 };
 use lakewright_catalog::SilverFile;
 use lakewright_storage::table::adapt::{ALTERED, FormerName, convert, source_of, user_id};
-use lakewright_storage::table::schemas::FORMER_NAMES;
+use lakewright_storage::table::schemas::{FORMER_NAMES, is_bronze};
+
+use super::payloads;
 
 /// Returns the adapter for a table's stored schema, if its files may need one.
 pub(crate) fn adapter(stored: &SchemaRef) -> Option<Arc<dyn PhysicalExprAdapterFactory>> {
+    if is_bronze(stored) {
+        return Some(Arc::new(payloads::Factory));
+    }
     let is_altered = [ALTERED, FORMER_NAMES].iter().any(|key| stored.metadata().contains_key(*key));
     is_altered.then(|| Arc::new(Factory(Arc::clone(stored))) as _)
 }

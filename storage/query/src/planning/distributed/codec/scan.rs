@@ -48,7 +48,7 @@ pub(super) struct Scan {
     limit: Option<usize>,
     preserve_order: bool,
     partitions: Vec<Vec<File>>,
-    /// The schema with column IDs, if the files may have former column names.
+    /// The schema with column IDs, if the files may have other columns than the table.
     #[serde(default)]
     renamed: Option<Bytes>,
 }
@@ -139,7 +139,7 @@ impl Codec {
             projection.push((encode(&column.expr)?, column.alias.clone()));
         }
         let source = config.file_source.downcast_ref::<LakeSource>();
-        let renamed = source.and_then(|source| source.renamed.as_deref()).map(encode_schema);
+        let renamed = source.and_then(|source| source.adapted.as_deref()).map(encode_schema);
         Ok(Scan {
             schema: protobuf::Schema::try_from(schema.as_ref())
                 .map_err(invalid)?
@@ -174,12 +174,12 @@ impl Codec {
             columns.push(ProjectionExpr::new(self.decode_expr(&expr, &schema)?, name));
         }
         let mut source = LakeSource::new(parquet, state, scope.tenant, &scope.deletes)?;
-        source.renamed = scan
+        source.adapted = scan
             .renamed
             .map(|ipc| decode_schema("of a scan", &ipc))
             .transpose()
             .map_err(invalid)?;
-        let adapter = source.renamed.as_ref().and_then(altered::adapter);
+        let adapter = source.adapted.as_ref().and_then(altered::adapter);
         let Some(source) = source.try_pushdown_projection(&columns.into())? else {
             return internal_err!("the scan rejected its projection");
         };

@@ -2,13 +2,13 @@
 
 use std::sync::{Arc, LazyLock};
 
+use arrow::json::writer::{Encoder, EncoderFactory, EncoderOptions, NullableEncoder, make_encoder};
 use arrow_array::cast::AsArray as _;
 use arrow_array::types::{
     Date32Type, Float16Type, Float32Type, Float64Type, TimestampMicrosecondType,
     TimestampMillisecondType, TimestampNanosecondType, TimestampSecondType,
 };
 use arrow_array::{Array, ArrowPrimitiveType, UnionArray};
-use arrow_json::writer::{Encoder, EncoderFactory, EncoderOptions, NullableEncoder, make_encoder};
 use arrow_schema::{ArrowError, DataType, FieldRef, TimeUnit};
 
 static DEFAULT_OPTIONS: LazyLock<EncoderOptions> = LazyLock::new(EncoderOptions::default);
@@ -25,7 +25,7 @@ impl AllValues {
 }
 
 /// Returns the JSON for a number that JSON has no literal for.
-pub(crate) fn float_word(number: f64) -> Option<&'static str> {
+pub fn float_word(number: f64) -> Option<&'static str> {
     if number.is_nan() {
         return Some(r#""NaN""#);
     }
