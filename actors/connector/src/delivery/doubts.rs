@@ -99,6 +99,15 @@ fn are_together(file: &Incoming, old: &Delivered) -> bool {
     old.arrived == i64::MAX || file.changed != 0 && old.arrived > file.changed
 }
 
+/// Returns whether a file has the modification time of an earlier one, which a rename keeps.
+fn is_unwritten(file: &Incoming, old: &Delivered) -> bool {
+    match old.file.modified {
+        // The entries of release 1.1 lack it.
+        0 => (1..=old.arrived).contains(&file.modified),
+        modified => modified == file.modified,
+    }
+}
+
 /// Returns whether two files divide one export between them, so that they share its period.
 fn are_parts(file: &Incoming, stamp: &Stamp, old: &Delivered) -> bool {
     let dates = stamp.date.as_ref().zip(Stamp::of(&old.path).date);
@@ -209,7 +218,6 @@ impl<'a> Earlier<'a> {
             let is_elsewhere = share_name
                 && (are_together(file, old) || file.changed != 0 && !old.is_loaded)
                 && file.path.matches('/').count() == old.path.matches('/').count();
-            let is_unwritten = (1..=old.arrived).contains(&file.modified);
             // The next file of a series may return a row to the state of any earlier file.
             let mut since =
                 self.files().rev().take(PERIODS).take_while(|of| !std::ptr::eq(*of, *old));
@@ -220,7 +228,7 @@ impl<'a> Earlier<'a> {
             let is_named_so = is_named_after(&file.path, &old.path);
             let is_next = stamp.is_apart_from(&Stamp::of(&old.path))
                 || policy.is_keyed && !is_named_so && since.any(follows);
-            (is_renamed && is_unwritten || !is_next)
+            (is_renamed && is_unwritten(file, old) || !is_next)
                 && (policy.is_keyed
                     || is_renamed
                     || file.path.is_empty()

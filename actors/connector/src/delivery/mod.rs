@@ -94,6 +94,7 @@ impl Incoming {
             size: self.size,
             content: self.content,
             evidence: self.survey.evidence(),
+            modified: self.modified,
             ..LoadedFile::default()
         };
         Delivered {

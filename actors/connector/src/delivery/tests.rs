@@ -221,6 +221,7 @@ fn a_copy_changes_nothing() {
         ("u_0301.csv=a1; latest.csv=a1", "copy"),
         ("u.csv=a1, u - Copy.csv=a1", "append copy"),
         ("old.csv=a1; -old.csv, new.csv=a1", "copy"),
+        ("~u_1.csv=a1; -u_1.csv, ~u_2.csv=a1", "copy"),
     ];
     for policy in [APPEND, confirmed(APPEND)] {
         check(policy, &histories);

@@ -97,6 +97,7 @@ pub(crate) fn entries(lake: &Lake, inputs: &[Input]) -> Result<Vec<LoadedFile>, 
             size: input.content.map_or(0, |_| size(spooled)),
             evidence: input.evidence.clone(),
             export: input.export.clone().map(Box::new),
+            modified: input.file.origin.modified_us,
             ..LoadedFile::default()
         });
     }

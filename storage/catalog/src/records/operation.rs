@@ -69,6 +69,9 @@ pub struct LoadedFile {
     /// A sample of its records. Written from level 27.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub evidence: Option<Box<super::Evidence>>,
+    /// Its modification time in microseconds, or 0. Written from level 27.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub modified: i64,
 }
 
 impl LoadedFile {
@@ -76,11 +79,12 @@ impl LoadedFile {
     pub fn downgrade(&mut self) {
         self.source.clear();
         self.evidence = None;
+        self.modified = 0;
     }
 }
 
-pub(super) fn is_zero(number: &u64) -> bool {
-    *number == 0
+pub(super) fn is_zero<T: Default + PartialEq>(number: &T) -> bool {
+    *number == T::default()
 }
 
 /// An entry in a table's log.

@@ -67,6 +67,7 @@ impl Engine {
         bookmarks.begin(&now, content, label.clone());
         arrival.is_new = true;
         arrival.file.size = now.size;
+        arrival.file.modified = now.modified;
         arrival.file.content = content_of(&now.name, &content);
         arrival.question.iter_mut().for_each(|asked| asked.file.clone_from(&label));
         arrival.file.name = label;
@@ -101,7 +102,8 @@ impl Engine {
         self.intake.current = Some(match reread {
             Some(arrival) => {
                 bookmarks.restart(&now);
-                let file = LoadedFile { size: now.size, content, ..arrival.file };
+                let modified = now.modified;
+                let file = LoadedFile { size: now.size, content, modified, ..arrival.file };
                 Arrival { file, ..arrival }
             }
             None => {

@@ -173,6 +173,7 @@ impl Engine {
                     name.clone_into(&mut old.name);
                     old.path = format!("{root}{name}");
                     old.file.size = content.size;
+                    old.file.modified = content.modified;
                     old.file.content = content_of(name, content).or(old.file.content);
                     continue;
                 }
@@ -184,6 +185,7 @@ impl Engine {
                     name: label.clone(),
                     size: content.size,
                     content: content_of(name, content),
+                    modified: content.modified,
                     ..LoadedFile::default()
                 };
                 let list = if label.is_empty() { &mut all } else { &mut older };

@@ -19,7 +19,8 @@ pub struct Content {
     pub digest: Option<u64>,
     /// The hash of the size and the inode or ETag.
     pub(super) tag: u64,
-    pub(super) modified: i64,
+    /// Its modification time in microseconds.
+    pub modified: i64,
     pub(super) time: i64,
     /// The creation time, which tells a renamed file from one that reuses its inode, or 0.
     pub(super) created: i64,
