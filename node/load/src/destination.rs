@@ -13,7 +13,7 @@ use lakewright_actors::supervision::shard::intake;
 use lakewright_actors::transaction;
 use lakewright_catalog::keyspace::{Connectors, Packs};
 use lakewright_catalog::records::{
-    Connector, ConnectorStatus, Operation, OperationState, Rule, Slice, Table,
+    Connector, ConnectorStatus, Operation, OperationKind, OperationState, Rule, Slice, Table,
 };
 use lakewright_catalog::{Read as _, View};
 use lakewright_connector::delivery::Ledger;
@@ -106,6 +106,31 @@ fn column_types(lake: &Lake, table: &Table, hash: &str) -> Result<Vec<(String, F
     let pack = lake.pack(hash)?;
     let own = pack.entities().iter().filter(|entity| entity.name() == table.subject);
     Ok(own.flat_map(Entity::fields).map(|def| (def.name.clone(), def.kind)).collect())
+}
+
+/// Returns the types that undone loads gave to columns after a load. The table keeps such a type if
+/// another load came before the undo.
+fn undone_types(
+    lake: &Lake,
+    table: &Table,
+    after: &Operation,
+) -> Result<Vec<(String, FieldType)>, Error> {
+    let mut packs = Vec::new();
+    for operation in lake.services.catalog.view().operations(table.id) {
+        let Operation { number, kind, state, pack_before, pack_after, .. } = operation?;
+        if number <= after.number {
+            break;
+        }
+        if (kind, state) == (OperationKind::Load, OperationState::Undone) {
+            packs.extend(pack_before.zip(pack_after).filter(|(old, new)| old != new));
+        }
+    }
+    let mut types = Vec::new();
+    for (old, new) in packs {
+        let old = column_types(lake, table, &old)?;
+        types.extend(column_types(lake, table, &new)?.into_iter().filter(|now| !old.contains(now)));
+    }
+    Ok(types)
 }
 
 impl Destination {
@@ -378,7 +403,8 @@ impl Destination {
             let view = lake.services.catalog.view();
             for operation in view.operations(table.id) {
                 let Operation { state, pack_before, pack_after, .. } = operation?;
-                if state == OperationState::Committed && pack_before != pack_after {
+                let has_ended = matches!(state, OperationState::Committed | OperationState::Undone);
+                if has_ended && pack_before != pack_after {
                     hashes.extend(pack_before);
                 }
             }
@@ -400,7 +426,9 @@ impl Destination {
         for (load, next) in self.loads.iter().zip(next).filter(|(a, b)| a.pack_after != **b) {
             let (Some(old), Some(new)) = (&load.pack_after, next) else { continue };
             let (old, mut new) = (fields(old)?, fields(new)?);
+            let widened = undone_types(lake, table, load)?;
             new.retain(|now| old.iter().any(|was| was.0 == now.0 && was.1 != now.1));
+            new.retain(|now| !widened.contains(now));
             columns.extend(new.into_iter().filter(|now| current.contains(now)).map(|now| now.0));
         }
         Ok(columns)
