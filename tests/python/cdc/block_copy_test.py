@@ -2,12 +2,15 @@
 
 import contextlib
 import json
+import os
 import re
+import signal
 from collections.abc import Callable
 
 import psycopg
-from lake import wait_until
-from servers import Database
+import pytest
+from lake import Node, wait_until
+from servers import Database, listening
 
 from cdc.proxy import proxy
 from cdc.replica import Replica
@@ -125,3 +128,33 @@ def test_a_range_that_exceeds_a_page_is_read_once_and_in_order(replicate: Replic
     stored = "SELECT substr(CAST(payload AS VARCHAR), 7, 5) FROM bronze.postgres_t ORDER BY _offset"
     keys = [int(start.split(",")[0]) for (start,) in db.node.sql(stored)]
     assert keys == [key for key, _ in db.execute(published)]
+
+
+@pytest.mark.parametrize("crashes", [False, True])
+def test_a_row_that_an_unflushed_commit_has_moved_is_copied(node: Node, crashes: bool) -> None:
+    moved: list[tuple[bool]] = []
+    backends: list[int] = []
+
+    def interfere(body: bytes) -> bytes:
+        found = RANGE.search(body)
+        if found and int(found[2]) >= HALFWAY and not moved:
+            update = "UPDATE t SET note = note WHERE id = 1301 RETURNING ctid < '(1,0)'"
+            moved.extend(writer.execute(update))
+            backends.extend([writer.info.backend_pid] * crashes)
+        elif b"pg_current_wal_insert_lsn" in body and backends:
+            # The server then recovers without the update.
+            os.kill(backends.pop(), signal.SIGKILL)
+        return body
+
+    settings = {"wal_level": "logical", "wal_writer_delay": "3s", "autovacuum": "off"}
+    with listening(**settings) as server, proxy(server.port, interfere) as port:
+        db = Replica(node, port, sparse("t"))
+        db.execute("VACUUM t")
+        db.infer()
+        options = "-c synchronous_commit=off"
+        writer = psycopg.connect(server.url(db.name), autocommit=True, options=options)
+        with contextlib.closing(writer):
+            db.run()
+        assert (moved, backends) == ([(True,)], [])
+        db.check("t", columns=COLUMNS)
+        db.close()

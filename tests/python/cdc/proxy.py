@@ -18,6 +18,9 @@ def proxy(port: int, intercept: Callable[[bytes], bytes]) -> Iterator[int]:
             with contextlib.suppress(OSError):
                 while data := upstream.recv(65536):
                     self.request.sendall(data)
+            # The client must see that the server has closed the connection.
+            with contextlib.suppress(OSError):
+                self.request.shutdown(socket.SHUT_RDWR)
 
         def handle(self) -> None:
             with socket.create_connection(("127.0.0.1", port)) as upstream:

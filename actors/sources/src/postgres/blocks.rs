@@ -3,6 +3,9 @@
 //! A row keeps its `ctid` until it is updated, and the WAL then has the row, or until its table is
 //! rewritten, which gives the table another data file. The ranges therefore need no common snapshot,
 //! but each is valid only if the file is still the same after it was read.
+//!
+//! An asynchronous commit moves a row before its WAL is flushed, and a crash moves it back. A copy
+//! therefore ends only when that WAL is flushed, and does not resume after a crash.
 
 use std::sync::Arc;
 
@@ -28,6 +31,9 @@ pub struct Address {
     file: u32,
     block: u32,
     item: u16,
+    /// When the server last reset its statistics, as it does after every crash.
+    #[serde(default)]
+    statistics_since: i64,
 }
 
 /// A table that stores rows.
@@ -37,6 +43,7 @@ struct Leaf {
     file: u32,
     /// Its size when reading began. The WAL has the rows of later blocks.
     blocks: u32,
+    statistics_since: i64,
 }
 
 /// The unread part of a table.
@@ -52,7 +59,8 @@ pub struct Blocks {
 
 impl Leaf {
     fn start(&self) -> Address {
-        Address { leaf: self.id, file: self.file, ..Address::default() }
+        let Self { id, file, statistics_since, .. } = *self;
+        Address { leaf: id, file, statistics_since, ..Address::default() }
     }
 
     /// Lists those of these tables that can be read by blocks.
@@ -61,7 +69,9 @@ impl Leaf {
     /// not cover `ctid`, and those on a parent do not cover a query that names its child.
     async fn readable(client: &Client, ids: &[u32]) -> Result<Vec<Self>, SourceError> {
         let sql = "SELECT c.oid, c.oid::regclass::text, c.relfilenode,
-                (pg_relation_size(c.oid) / current_setting('block_size')::int8)::oid
+                (pg_relation_size(c.oid) / current_setting('block_size')::int8)::oid,
+                (SELECT coalesce(extract(epoch FROM stats_reset) * 1e6, 0)::int8
+                    FROM pg_stat_bgwriter)
             FROM pg_class c JOIN pg_am a ON a.oid = c.relam
             WHERE c.oid = ANY($1) AND a.amname = 'heap'
                 AND current_setting('server_version_num')::int >= 140000
@@ -74,6 +84,7 @@ impl Leaf {
                 name: row.try_get(1)?,
                 file: row.try_get(2)?,
                 blocks: row.try_get(3)?,
+                statistics_since: row.try_get(4)?,
             })
         };
         let rows = client.query(sql, &[&ids]).await;
@@ -108,8 +119,9 @@ impl Blocks {
         let leaves = Leaf::readable(client, &ids).await?;
         let Some(start) = leaves.first().map(Leaf::start) else { return Ok(None) };
         let next = resumed.unwrap_or(start);
-        let is_valid =
-            leaves.len() == ids.len() && next.leaf == start.leaf && next.file == start.file;
+        let is_valid = leaves.len() == ids.len()
+            && (next.leaf, next.file) == (start.leaf, start.file)
+            && next.statistics_since == start.statistics_since;
         Ok(is_valid.then(|| Self { leaves: leaves.into(), current: 0, next, width: 1 }))
     }
 

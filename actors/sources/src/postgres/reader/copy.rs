@@ -221,7 +221,7 @@ impl TableReader {
             Place::Key(key) => (Some(key.clone()), None),
         };
         self.step = Step::Copy(pager);
-        let Some(page) = page? else { return self.end_copy() };
+        let Some(page) = page? else { return self.end_pages().await };
         let (columns, WalPosition { lsn, version, .. }) =
             (&self.table.columns, self.position.place);
         let places = self.table.key_positions();
@@ -235,6 +235,28 @@ impl TableReader {
             records.push((&key, version, lsn), Upsert, values);
         }
         self.finish_batch(records)
+    }
+
+    async fn end_pages(&mut self) -> Result<Fetch, SourceError> {
+        let client = &self.session.client;
+        let now = server::now(client).await?;
+        if self.position.address.is_none() || now.is_standby {
+            return self.end_copy();
+        }
+        let until = server::insert_lsn(client).await?;
+        if now.lsn < until {
+            // The WAL writer flushes an incomplete page only up to the end of a transaction.
+            server::abort_transaction(client).await?;
+        }
+        self.step = Step::Flush(until);
+        Ok(Fetch::Again)
+    }
+
+    pub(super) async fn end_flushed_copy(&mut self, until: u64) -> Result<Fetch, SourceError> {
+        match server::now(&self.session.client).await?.lsn >= until {
+            true => self.end_copy(),
+            false => Err(wait("the server has not flushed the changes during the copy")),
+        }
     }
 
     pub(super) fn end_copy(&mut self) -> Result<Fetch, SourceError> {

@@ -49,6 +49,8 @@ enum Step {
     Settle(Option<i64>),
     /// Copies a table with a key.
     Copy(Box<Pager>),
+    /// Ends a copy by blocks once the WAL is flushed up to this LSN.
+    Flush(u64),
     /// Copies a table without a key.
     Scan(Box<Scan>),
     Changes(Box<Cursor>),
@@ -282,6 +284,10 @@ impl TableReader {
                 self.settle(below).await
             }
             Step::Copy(pager) => self.copy(pager).await,
+            Step::Flush(until) => {
+                self.step = Step::Flush(until);
+                self.end_flushed_copy(until).await
+            }
             Step::Scan(scan) => self.scan(scan).await,
             Step::Changes(cursor) => self.changes(cursor).await,
             Step::EndExport(position) => {
