@@ -136,6 +136,12 @@ impl Ledger {
         records(self.files().filter(|old| old.file.name == location))
     }
 
+    /// Returns the records of the files that have arrived since the last one at a path.
+    pub(super) fn records_since(&self, path: &str) -> RecordSet {
+        let last = self.files.iter().rposition(|old| old.has_path(path));
+        records(last.map_or(&[][..], |at| &self.files[at + 1..]))
+    }
+
     /// Returns the file whose bytes a longer one at the same path may start with.
     pub fn beginning(&self, path: &str, size: u64) -> Option<&Delivered> {
         let name = &path[folder_of(path).len()..];

@@ -192,6 +192,10 @@ fn outcome(policy: &Policy, ledger: &Ledger, earlier: &Earlier<'_>, file: &Incom
         Some(question) => Outcome::Held(question),
         None if !policy.is_keyed => Outcome::Append,
         None if policy.has_version || policy.is_forced => Outcome::Merge(RecordSet::default()),
+        // It is read again, and must keep its place.
+        None if file.may_be_forgotten => {
+            Outcome::Merge(ledger.yields(&file.path).with(&ledger.records_since(&file.path)))
+        }
         None => Outcome::Merge(ledger.yields(&file.path)),
     }
 }

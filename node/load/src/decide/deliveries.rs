@@ -113,7 +113,7 @@ fn describe_copies(mut names: Vec<&str>) -> Option<String> {
 }
 
 /// Returns the table that could read the files, before any value is rejected.
-fn provisional(to: &Destination, found: &Examined) -> Result<Stored, Error> {
+pub(super) fn provisional(to: &Destination, found: &Examined) -> Result<Stored, Error> {
     let Some(mut stored) = to.stored.clone() else {
         return Stored::new(new_pack(&found.table, found.identity), &to.name, None);
     };

@@ -8,7 +8,8 @@ use lakewright_catalog::records::{LoadedFile, Question, RecordSet, Rule};
 use lakewright_connector::SourceError;
 use lakewright_connector::delivery::names::without_number;
 use lakewright_connector::delivery::{
-    Arrival, Delivered, Examiner, Incoming, Ledger, Outcome, Policy, Target, content_id, decide,
+    Arrival, Delivered, Examiner, Incoming, Ledger, Outcome, Policy, Target, are_apart, content_id,
+    decide,
 };
 
 use super::ending::retry_error;
@@ -20,10 +21,13 @@ use crate::files::decode::entry::Entry;
 use crate::files::decode::open::open;
 use crate::files::decode::partitions::partition_prefix;
 use crate::files::find::listing::FileInfo;
+use crate::files::find::names::family;
 use crate::files::find::source::{FileError, SourceFile, digest};
 
 /// The files that are planned at a time, which bounds the memory of their surveys.
 const PLANNED_FILES: usize = 1_000;
+/// The deliveries whose content a file is compared with after its bookmark was lost.
+const COMPARED_DELIVERIES: usize = 8;
 
 /// What to do with a queued file.
 pub(super) enum Planned {
@@ -217,6 +221,18 @@ impl Engine {
         if now.size > mark.content.size {
             mark = bookmarks.lost_original(&mark).unwrap_or(mark);
         }
+        let is_guessed = bookmarks.is_rebuilt(&mark) && !self.intake.policy.is_keyed;
+        if is_guessed
+            && mark.is_stale
+            && let Some(old) = self.first_delivery(&file, &now)?
+        {
+            let is_listed = self.bookmarks.as_ref().is_some_and(|all| all.is_listed(&old.name));
+            if is_listed && old.name != now.name {
+                self.intake.planned.insert(now.name.clone(), Planned::Skip(now, mark.content));
+                return Ok(true);
+            }
+            mark.label.clone_from(&old.file.name);
+        }
         let last = self.intake.delivery(&mark.label);
         let is_held = last.is_some_and(|old| old.question.is_some());
         let is_undone = last.is_some_and(|old| old.is_withdrawn) && !is_held;
@@ -252,6 +268,31 @@ impl Engine {
         self.state.entries.remove(&now.name);
         self.intake.planned.insert(now.name, planned);
         Ok(true)
+    }
+
+    /// Returns the delivery with whose bytes a file starts. Its label has the file's rows.
+    fn first_delivery(
+        &self,
+        file: &SourceFile,
+        now: &FileInfo,
+    ) -> Result<Option<&Delivered>, FileError> {
+        let own_family = family(&now.name);
+        let is_candidate = |old: &&Delivered| {
+            let is_alike = old.file.size == now.size || family(&old.name) == own_family;
+            !old.is_loaded
+                && (1..=now.size).contains(&old.file.size)
+                && is_alike
+                && (old.file.modified == now.modified || !are_apart(&old.name, &now.name))
+        };
+        let mut candidates = Vec::from_iter(self.intake.ledger.files().rev().filter(is_candidate));
+        candidates.sort_by_key(|old| (old.name != now.name, old.file.size != now.size));
+        for old in candidates.into_iter().take(COMPARED_DELIVERIES) {
+            let start = content_id(digest(file, old.file.size)?, &partition_prefix(&now.name));
+            if old.file.content == Some(start) {
+                return Ok(Some(old));
+            }
+        }
+        Ok(None)
     }
 
     /// Returns whether reading only the appended bytes of a file gives each of its rows once.

@@ -242,6 +242,11 @@ impl Bookmarks {
             && self.named(&f.name).is_none_or(|mark| !mark.is_adopted)
     }
 
+    /// Returns whether a bookmark replaces a lost one, so that its label is only a guess.
+    pub fn is_rebuilt(&self, mark: &Bookmark) -> bool {
+        mark.is_adopted && self.marks.head.lost_until.is_some()
+    }
+
     /// Stores the bookmarks in a position. Returns whether that changed the position.
     pub fn save(&mut self, position: &mut Position) -> Result<bool, SourceError> {
         self.evict();
