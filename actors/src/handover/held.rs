@@ -6,6 +6,7 @@ use std::sync::{Arc, Weak};
 
 use lakewright_proto::{NodeId, TenantId};
 use lakewright_storage::silver::MergeBatch;
+use lakewright_storage::silver::key_buckets::KeyStretch;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use tokio_util::sync::CancellationToken;
@@ -41,6 +42,8 @@ pub(crate) struct Shape {
     pub months: u64,
     /// Whether no row needs values from the row that it replaces.
     pub is_complete: bool,
+    /// Their keys, if they ascend.
+    pub keys: Option<KeyStretch>,
 }
 
 impl Shape {
@@ -48,6 +51,7 @@ impl Shape {
         Ok(Self {
             months: batches.first().map_or(Ok(1), MergeBatch::months)?,
             is_complete: batches.iter().all(|batch| batch.missing.is_none()),
+            keys: KeyStretch::of(batches),
         })
     }
 }

@@ -1,6 +1,6 @@
-//! Splits one merge into key buckets: equal ranges of keys, each with its own session. The sessions
-//! open the same state and share no key, so their outputs combine into one delta. Nothing stored
-//! depends on the number of key buckets.
+//! Splits one merge into key buckets, each with its own session. The sessions open the same state
+//! and share no key, so their outputs combine into one delta. Nothing stored depends on the number
+//! of key buckets.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,15 +10,69 @@ use arrow_array::types::{Int64Type, TimestampMicrosecondType};
 use arrow_array::{Array as _, ArrayRef, RecordBatch, UInt32Array};
 use lakewright_proto::{CommitSeq, FileId, boxed};
 use serde::{Deserialize, Serialize};
+use xxhash_rust::xxh3::xxh3_64;
 
 use super::merge::context::SilverContext;
 use super::merge::finish::{DeadRows, Ending, write_vectors};
 use super::merge::session::{MergeBatch, MergeSession, column, key};
 use crate::deletion_vector::{decode_blob, encode_blob};
 use crate::error::Result;
+use crate::keyindex::{KeyParts, NameColumns};
 use crate::parquet::is_constant;
 use crate::paths::Month;
 use crate::table::{BucketState, OutcomeCounts, SilverDelta};
+
+/// How the rows of a merge are shared among its key buckets.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Division {
+    /// Each takes an equal range of IDs from every commit.
+    ById,
+    /// Each takes whole commits, whose [stretches](KeyStretch) must not overlap.
+    ByCommit,
+}
+
+/// Source keys that have one prefix and end in ascending numbers.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+pub struct KeyStretch {
+    prefix_hash: u64,
+    first: u64,
+    last: u64,
+    /// The number of keys.
+    pub rows: u64,
+}
+
+impl KeyStretch {
+    /// Returns `None` unless the batches have rows, and all their keys form one stretch.
+    pub fn of(batches: &[MergeBatch]) -> Option<Self> {
+        let mut found: Option<(&str, Self)> = None;
+        for batch in batches {
+            let names = NameColumns::of(&batch.rows);
+            for row in 0..batch.rows.num_rows() {
+                let KeyParts { prefix, number, .. } = KeyParts::of(names.texts(row)?.1);
+                match &mut found {
+                    Some((own, keys)) if *own == prefix && keys.last < number => {
+                        keys.last = number;
+                        keys.rows += 1;
+                    }
+                    Some(_) => return None,
+                    None => {
+                        let prefix_hash = xxh3_64(prefix.as_bytes());
+                        let keys = Self { prefix_hash, first: number, last: number, rows: 1 };
+                        found = Some((prefix, keys));
+                    }
+                }
+            }
+        }
+        found.map(|(_, keys)| keys)
+    }
+
+    /// Returns false if no key can be in both.
+    pub fn overlaps(self, other: Self) -> bool {
+        self.prefix_hash == other.prefix_hash
+            && self.first <= other.last
+            && other.first <= self.last
+    }
+}
 
 impl MergeBatch {
     /// Counts the months in a sample of the rows. Each key bucket needs a file for each.
@@ -104,12 +158,17 @@ pub async fn combine(
     context: &SilverContext,
     state: &BucketState,
     commits: &[CommitSeq],
+    division: Division,
     outputs: Vec<KeyBucketOutput>,
 ) -> Result<SilverDelta> {
     let (mut whole, mut dead) = (SilverDelta::default(), DeadRows::new());
     let mut outcomes: BTreeMap<_, _> =
         commits.iter().map(|commit| (*commit, OutcomeCounts::default())).collect();
-    for KeyBucketOutput { delta, replaced } in outputs {
+    for (number, KeyBucketOutput { mut delta, replaced }) in (0..).zip(outputs) {
+        if division == Division::ByCommit {
+            // The sorted runs of one layer must have separate ranges of IDs.
+            delta.index_added.iter_mut().for_each(|run| run.level_order += number);
+        }
         whole.added.extend(delta.added);
         whole.changes.extend(delta.changes);
         whole.deletion_vectors.extend(delta.deletion_vectors);

@@ -4,8 +4,10 @@ import os
 import threading
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
+from itertools import pairwise
 from pathlib import Path
 
+import pyarrow.parquet as pq
 import pytest
 from cluster import Cluster
 from lake import Node
@@ -95,5 +97,25 @@ def test_one_core_nodes_merge_beside_the_reader_and_share_the_ranges(tmp_path: P
         assert table.state()["key_buckets"] == 2
         assert "taken" not in cluster.parcels()
         assert merged_key_buckets(table.node)["remote"] > 0
+    finally:
+        cluster.close()
+
+
+def test_two_nodes_merge_whole_commits_of_an_append(tmp_path: Path) -> None:
+    settings = [*SETTINGS, "ingest.batch_bytes=64KiB", "ingest.batch_rows=5000"]
+    cluster = Cluster(tmp_path, 2, settings=[*settings, "ingest.key_buckets_per_node=2"])
+    try:
+        table = start_cluster(cluster)
+        table.load(range(1000, 41_000))
+        assert merged_key_buckets(table.node)["remote"] > 0
+        # A merge that is divided by ID would separate most rows from their neighbours.
+        files = table.node.lake.glob("silver/*/entity=events/year=*/*/*.parquet")
+        stored = [pq.read_table(file, partitioning=None)["event_id"].to_pylist() for file in files]
+        pairs = [pair for ids in stored for pair in pairwise(ids) if pair[0] >= 1000]
+        assert sum(second == first + 1 for first, second in pairs) > 0.99 * len(pairs) > 0
+        # These keys ascend within each half, and the halves overlap.
+        table.load([*range(35_000, 50_000), *range(30_000, 45_000)])
+        table.check()
+        assert not any(merged_key_buckets(node)["failed"] for node in cluster.nodes)
     finally:
         cluster.close()

@@ -209,7 +209,7 @@ impl Merge {
                     pending.commits += 1;
                     // Keys are hashes, so each key bucket has an equal share of them.
                     pending.rows += commit.counts.accepted.div_ceil(t.session.count());
-                    pending.rows = pending.rows.max(t.list_rows);
+                    pending.rows = pending.rows.max(t.list_rows).max(t.session.most_assigned());
                     pending.bytes += commit.counts.bytes / t.session.count();
                 }
                 Next::Commit => {

@@ -1,7 +1,7 @@
 //! A merge in any number of key buckets equals the same merge in one session.
 
 use super::*;
-use crate::silver::key_buckets::combine;
+use crate::silver::key_buckets::{Division, KeyStretch, combine};
 
 type Commits = Vec<(CommitSeq, Option<MergeBatch>)>;
 
@@ -23,19 +23,36 @@ pub(super) async fn split(
     n: usize,
 ) -> SilverDelta {
     let numbers: Vec<CommitSeq> = commits.iter().map(|(seq, _)| *seq).collect();
+    let division = division(&commits);
     let mut outputs = Vec::new();
     for number in 0..n {
         let mut session = MergeSession::open(c.clone(), state.clone()).await.unwrap();
-        for (seq, batch) in &commits {
+        for (turn, (seq, batch)) in commits.iter().enumerate() {
             let Some(batch) = batch else { continue };
-            let rows = batch.clone().divide(n).unwrap().remove(number);
+            let rows = match division {
+                Division::ById => batch.clone().divide(n).unwrap().remove(number),
+                Division::ByCommit if turn % n == number => batch.clone(),
+                Division::ByCommit => continue,
+            };
             if rows.rows.num_rows() > 0 {
                 session.apply(*seq, rows).await.unwrap();
             }
         }
         outputs.push(session.finish_key_bucket(*numbers.last().unwrap()).await.unwrap());
     }
-    combine(c, state, &numbers, outputs).await.unwrap()
+    combine(c, state, &numbers, division, outputs).await.unwrap()
+}
+
+/// Divides by commit whenever the stretches allow it.
+fn division(commits: &Commits) -> Division {
+    let mut earlier = Vec::<KeyStretch>::new();
+    for (_, batch) in commits {
+        match KeyStretch::of(batch.as_slice()) {
+            Some(keys) if earlier.iter().all(|other| !other.overlaps(keys)) => earlier.push(keys),
+            _ => return Division::ById,
+        }
+    }
+    Division::ByCommit
 }
 
 async fn compare(c: SilverContext, sessions: Vec<(u32, Vec<Vec<Op>>)>) {
@@ -73,8 +90,35 @@ fn commit() -> impl Strategy<Value = Vec<Op>> {
     prop::collection::vec((0u8..16, op()).prop_map(|(key, op)| Op { key, ..op }), 0..24)
 }
 
+/// Commits with ascending keys, each of which may start at the last key of the one before.
+fn ascending_commits() -> impl Strategy<Value = Vec<Vec<Op>>> {
+    let commit = (prop::bool::weighted(0.15), prop::collection::vec(op(), 1..7));
+    (0u8..16, prop::collection::vec(commit, 2..5)).prop_map(|(mut key, commits)| {
+        let mut all = Vec::new();
+        for (repeats_key, mut ops) in commits {
+            key = key.saturating_sub(u8::from(repeats_key));
+            for op in &mut ops {
+                op.key = key;
+                key += 1;
+            }
+            all.push(ops);
+        }
+        all
+    })
+}
+
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(16))]
+
+    #[test]
+    fn whole_commits_in_several_sessions_equal_one_session(
+        sessions in prop::collection::vec((1u32..3, ascending_commits()), 2..5),
+        min_range_rows in prop::option::of(Just(2)),
+    ) {
+        let c = SilverContext { min_range_rows, ..context() };
+        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
+        runtime.block_on(compare(c, sessions));
+    }
 
     #[test]
     fn any_key_bucket_counts_equal_one_session(

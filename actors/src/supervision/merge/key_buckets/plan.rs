@@ -5,6 +5,7 @@ use lakewright_catalog::keyspace::Shards;
 use lakewright_catalog::records::Table;
 use lakewright_proto::{NodeId, ShardId};
 use lakewright_storage::Result;
+use lakewright_storage::silver::key_buckets::Division;
 use lakewright_storage::table::schemas::PAYLOAD;
 use lakewright_storage::table::stored_schema::decode_schema;
 
@@ -32,13 +33,24 @@ pub(super) struct Plan {
 /// Returns the number of key buckets in which a large merge into the table runs.
 pub fn key_buckets(services: &Services, table: &Table) -> Result<usize> {
     let nodes = merging_nodes(&services.catalog.view().members()?).len();
-    count(services, table, nodes.max(1), MAX_KEY_BUCKETS)
+    count(services, table, Division::ById, nodes.max(1), MAX_KEY_BUCKETS)
 }
 
-fn count(services: &Services, table: &Table, nodes: usize, limit: u64) -> Result<usize> {
+fn count(
+    services: &Services,
+    table: &Table,
+    division: Division,
+    nodes: usize,
+    limit: u64,
+) -> Result<usize> {
     let options = &services.options;
     let cores = nodes.saturating_mul(options.key_buckets_per_node) as u64;
-    let count = doubled(table.rows, options.key_bucket_rows, limit.min(cores));
+    let rows = match division {
+        Division::ById => table.rows,
+        // No rows are copied, so even an empty table gains.
+        Division::ByCommit => u64::MAX,
+    };
+    let count = doubled(rows, options.key_bucket_rows, limit.min(cores));
     // The elements of a list must be merged in the session of their head.
     if count == 1 || table.parent.is_some() {
         return Ok(1);
@@ -63,6 +75,7 @@ fn doubled(rows: u64, rows_each: u64, limit: u64) -> u64 {
 pub(super) fn plan(
     services: &Services,
     table: &Table,
+    division: Division,
     rows: u64,
     shard: ShardId,
 ) -> Result<Option<Plan>> {
@@ -83,7 +96,7 @@ pub(super) fn plan(
     // Starting at the owner spreads tables with few key buckets over the cluster.
     all.sort_by_key(|node| (*node < me, *node));
     loop {
-        let nodes = spread(count(services, table, all.len(), limit)?, &all);
+        let nodes = spread(count(services, table, division, all.len(), limit)?, &all);
         if nodes.len() == 1 {
             return Ok(None);
         }

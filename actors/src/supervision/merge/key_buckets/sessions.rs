@@ -8,12 +8,13 @@ use futures::future::try_join_all;
 use futures::{FutureExt as _, StreamExt as _, stream};
 use lakewright_catalog::records::{BronzeCommit, Table};
 use lakewright_proto::{CommitSeq, NodeId};
-use lakewright_storage::silver::key_buckets::{KeyBucketOutput, combine};
+use lakewright_storage::silver::key_buckets::{Division, KeyBucketOutput, combine};
 use lakewright_storage::silver::{MergeSession, SilverContext};
 use lakewright_storage::table::{BucketState, SilverDelta};
 use tokio::sync::mpsc;
 use tokio_util::task::AbortOnDropHandle;
 
+use super::by_commit::{Assignments, division};
 use super::plan::{Plan, plan};
 use super::worker::{Commit, Input, KeyBucketRequest, Response, merge};
 use crate::error::WorkError;
@@ -49,19 +50,30 @@ impl Sessions {
         // Otherwise a session may have to finish early, which would need a vote on every commit.
         let can_divide = first.seq >= context.revised_from && shape.is_complete;
         let rows = if can_divide { rows } else { 0 };
-        let Some(Plan { nodes, reservation }) = plan(services, table, rows, first.shard)? else {
+        let division = division(shape);
+        let Some(Plan { nodes, reservation }) = plan(services, table, division, rows, first.shard)?
+        else {
             return Ok(Self::One(Box::new(MergeSession::open(context, state).await?)));
         };
         let (services, table) = (Arc::clone(services), table.clone());
         let shared = Shared { services, table, context, state, _reservation: reservation };
         let count = nodes.len();
-        let start = |(number, node)| shared.start(node, KeyRange { number, count });
+        let by_commit = (division == Division::ByCommit).then(|| Assignments::new(&nodes));
+        let start = |(number, node)| match division {
+            Division::ById => shared.start(node, KeyRange { number, count }),
+            Division::ByCommit => shared.start(node, KeyRange::ALL),
+        };
         let opening: Vec<_> = nodes.into_iter().enumerate().map(start).collect();
         Ok(match try_join_all(opening).await {
-            Ok(buckets) => {
-                let (commits, own_rows, other_rows) = (Vec::new(), Vec::new(), Vec::new());
-                Self::Divided(Box::new(Divided { shared, buckets, commits, own_rows, other_rows }))
-            }
+            Ok(buckets) => Self::Divided(Box::new(Divided {
+                shared,
+                buckets,
+                by_commit,
+                prepared: None,
+                commits: Vec::new(),
+                own_rows: Vec::new(),
+                other_rows: Vec::new(),
+            })),
             Err(e) => {
                 tracing::info!(table = shared.table.name, error = %e, "merging in one session");
                 Self::One(Box::new(MergeSession::open(shared.context, shared.state).await?))
@@ -77,12 +89,23 @@ impl Sessions {
         }
     }
 
+    /// Returns the most rows in one session if they take whole commits, and otherwise 0.
+    pub fn most_assigned(&self) -> u64 {
+        match self {
+            Self::One(_) => 0,
+            Self::Divided(divided) => divided.by_commit.as_ref().map_or(0, Assignments::most_rows),
+        }
+    }
+
     /// Prepares for a commit. Returns false if the merge must finish first. A single session needs
     /// the rows on this node.
     pub fn prepare(&mut self, seq: CommitSeq, rows: &CommittedBatch) -> Result<bool, WorkError> {
         Ok(match self {
             Self::One(own) => !own.must_finish_before(seq) && own.prepare(&rows.batches)?,
-            Self::Divided(_) => rows.shape()?.is_complete,
+            Self::Divided(divided) => {
+                let shape = *divided.prepared.insert(rows.shape()?);
+                shape.is_complete && divided.by_commit.as_ref().is_none_or(|own| own.accepts(shape))
+            }
         })
     }
 
@@ -112,6 +135,10 @@ impl Sessions {
 pub struct Divided {
     shared: Shared,
     buckets: Vec<KeyBucket>,
+    /// Set if they take whole commits.
+    by_commit: Option<Assignments>,
+    /// The shape of the rows that are applied next, if it is known.
+    prepared: Option<Shape>,
     commits: Vec<CommitSeq>,
     /// These keep the rows available. Each releases its memory when all shares are taken.
     own_rows: Vec<Arc<Holding>>,
@@ -121,6 +148,7 @@ pub struct Divided {
 impl Divided {
     async fn apply(&mut self, seq: CommitSeq, rows: CommittedBatch) -> Result<(), WorkError> {
         self.commits.push(seq);
+        let shape = self.prepared.take().map_or_else(|| rows.shape(), Ok)?;
         let commit = if let Some(held) = rows.held {
             let commit = Commit { seq, rows: held.address, is_split: true };
             held.keep_until_taken(rows.permits);
@@ -138,7 +166,15 @@ impl Divided {
             self.own_rows.push(holding);
             commit
         };
-        for bucket in &mut self.buckets {
+        let takers = match &mut self.by_commit {
+            Some(assignments) => {
+                let number = assignments.assign(shape, commit.rows.node);
+                let number = number.ok_or_else(|| failed("a commit repeats earlier keys"))?;
+                &mut self.buckets[number..=number]
+            }
+            None => &mut self.buckets[..],
+        };
+        for bucket in takers {
             let sent = bucket.send(Input::Rows(commit)).await;
             self.shared.watch(bucket.node, sent)?;
         }
@@ -146,11 +182,14 @@ impl Divided {
     }
 
     async fn finish(self) -> Result<SilverDelta, WorkError> {
-        let Self { shared, buckets, commits, own_rows: _own, other_rows: _other } = self;
+        let Self {
+            shared, buckets, by_commit, commits, own_rows: _own, other_rows: _other, ..
+        } = self;
+        let division = if by_commit.is_some() { Division::ByCommit } else { Division::ById };
         let to = commits.last().copied().unwrap_or(shared.state.watermark);
         let ending: Vec<_> = buckets.into_iter().map(|bucket| shared.finish(bucket, to)).collect();
         let outputs = try_join_all(ending).await?;
-        Ok(combine(&shared.context, &shared.state, &commits, outputs).await?)
+        Ok(combine(&shared.context, &shared.state, &commits, division, outputs).await?)
     }
 }
 
