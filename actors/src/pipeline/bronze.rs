@@ -18,12 +18,11 @@ use arrow_schema::{ArrowError, SchemaRef};
 use lakewright_connector::csv::{Dialect, Quotes};
 use lakewright_connector::{PayloadFormat, RawBatch};
 use lakewright_proto::RecordOperation;
-use lakewright_storage::parquet::view_schema;
+use lakewright_storage::parquet::{is_constant, repeated, view_schema};
 use lakewright_storage::records::{Payloads, RecordColumns, render_payloads};
 use lakewright_storage::table::schemas;
 
 use super::Context;
-use super::values::repeated::repeated;
 
 /// The payload format of an erased record's stub.
 pub const ERASED: &str = "erased";
@@ -269,6 +268,10 @@ fn stored_payloads(rows: &RecordBatch, payloads: &ArrayRef) -> Result<Payloads, 
 }
 
 fn stored_formats(input: &Input) -> StringArray {
+    let formats: ArrayRef = Arc::new(input.format.clone());
+    if is_constant(&formats) && input.is_lossy.iter().all(|own| *own == input.is_lossy[0]) {
+        return repeated(&stored_format(input.format.value(0), input.is_lossy[0]), formats.len());
+    }
     let bytes = input.format.value_data().len() + input.format.len() * EXACT.len();
     let mut formats = StringBuilder::with_capacity(input.format.len(), bytes);
     for (plain, is_lossy) in input.format.iter().zip(&input.is_lossy) {

@@ -22,6 +22,7 @@ use parquet::schema::types::ColumnDescPtr;
 use super::groups::Chunk;
 use super::pages::varint;
 use super::profile::STATISTICS_BYTES;
+use super::repeated::is_shared;
 use crate::error::Result;
 
 /// The minimum size of the first batch. A smaller one may be constant by chance.
@@ -108,6 +109,9 @@ fn repeats_first(column: &ArrayRef) -> bool {
     let Some(texts) = column.as_string_opt::<i32>() else {
         return column.slice(0, rest).to_data() == column.slice(1, rest).to_data();
     };
+    if is_shared(texts) {
+        return true;
+    }
     // One comparison of the buffer is much faster than one for each row.
     let (offsets, length) = (texts.value_offsets(), texts.value_length(0));
     let bytes = &texts.value_data()[offsets[0] as usize..offsets[texts.len()] as usize];

@@ -17,7 +17,7 @@ use parquet::file::properties::WriterProperties;
 use parquet::file::reader::{ChunkReader, Length};
 use parquet::file::writer::SerializedFileWriter;
 
-use super::constants::Constants;
+use super::derived::Derived;
 use super::pages::Pages;
 use crate::error::{Result, StorageError};
 
@@ -74,8 +74,8 @@ pub(super) struct Groups {
     open: Vec<ArrowColumnWriter>,
     /// Precompressed columns of the current row group.
     packed: Vec<(usize, Pages)>,
-    /// For each column, its rows in the current row group for as long as every batch is constant.
-    constants: Vec<Option<Constants>>,
+    /// For each column, its rows in the current row group for as long as they can be derived.
+    derived: Vec<Option<Derived>>,
 }
 
 /// Precompressed columns of a batch, by column index.
@@ -96,15 +96,17 @@ impl Groups {
             schema: schema.clone(),
             open: Vec::new(),
             packed: Vec::new(),
-            constants: Vec::new(),
+            derived: Vec::new(),
         })
     }
 
-    /// Starts collecting a column's constants, unless the schema has a column of several leaves.
-    fn start_constants(&self, at: usize) -> Option<Constants> {
+    /// Tries to derive a column from its first rows, unless the schema has one of several leaves.
+    fn derive(&self, at: usize, values: &ArrayRef) -> Result<Option<Derived>> {
         let leaves = self.file.schema_descr().columns();
-        let leaf = leaves.get(at).filter(|_| leaves.len() == self.schema.fields().len())?;
-        Constants::new(Arc::clone(leaf))
+        match leaves.get(at).filter(|_| leaves.len() == self.schema.fields().len()) {
+            Some(leaf) => Derived::start(Arc::clone(leaf), self.schema.field(at), values),
+            None => Ok(None),
+        }
     }
 
     /// Appends rows. Starts a new row group if the set of precompressed columns changes.
@@ -112,11 +114,19 @@ impl Groups {
         if !self.packed.iter().map(|(at, _)| at).eq(packed.iter().map(|(at, _)| at)) {
             self.end()?;
         }
-        if self.open.is_empty() {
+        if batch.num_columns() != self.schema.fields().len() {
+            return Err(schema_mismatch());
+        }
+        let is_packed = |at: usize| packed.iter().any(|(packed, _)| *packed == at);
+        let is_first = self.open.is_empty();
+        if is_first {
             self.open = self.factory.create_column_writers(self.file.flushed_row_groups().len())?;
             self.packed = packed.iter().map(|(at, _)| (*at, Pages::default())).collect();
-            let columns = 0..self.schema.fields().len();
-            self.constants = columns.map(|at| self.start_constants(at)).collect();
+            let derive = |(at, values): (usize, &ArrayRef)| match is_packed(at) {
+                true => Ok(None),
+                false => self.derive(at, values),
+            };
+            self.derived = batch.columns().iter().enumerate().map(derive).collect::<Result<_>>()?;
         }
         for ((_, existing), (_, more)) in self.packed.iter_mut().zip(packed) {
             if more.rows() as usize != batch.num_rows() {
@@ -124,24 +134,20 @@ impl Groups {
             }
             existing.append(more);
         }
-        if batch.num_columns() != self.schema.fields().len() {
-            return Err(schema_mismatch());
-        }
         let mut writers = self.open.iter_mut();
         for (at, (field, column)) in self.schema.fields().iter().zip(batch.columns()).enumerate() {
-            let mut constants = self.constants[at].take();
-            if packed.iter().any(|(packed, _)| *packed == at) {
+            let is_derived = match &mut self.derived[at] {
+                Some(derived) => is_first || derived.push(field, column)?,
+                None => false,
+            };
+            if is_derived || is_packed(at) {
                 writers.next();
                 continue;
             }
-            if constants.as_mut().map_or(Ok(false), |earlier| earlier.push(field, column))? {
-                self.constants[at] = constants;
-                writers.next();
-                continue;
-            }
+            let derived = self.derived[at].take();
             for leaf in compute_leaves(field, column)? {
                 let writer = writers.next().ok_or_else(schema_mismatch)?;
-                if let Some(earlier) = &constants {
+                if let Some(earlier) = &derived {
                     earlier.replay(field, writer)?;
                 }
                 writer.write(&leaf)?;
@@ -160,9 +166,9 @@ impl Groups {
             .into_iter()
             .map(|(at, pages)| Ok((at, pages.chunk(&schema.column(at))?)));
         let mut packed: Vec<(usize, Chunk)> = packed.collect::<Result<_>>()?;
-        for (at, constants) in std::mem::take(&mut self.constants).into_iter().enumerate() {
-            if let Some(constants) = constants {
-                packed.push((at, constants.chunk()?));
+        for (at, derived) in std::mem::take(&mut self.derived).into_iter().enumerate() {
+            if let Some(derived) = derived {
+                packed.push((at, derived.chunk()?));
             }
         }
         let mut group = self.file.next_row_group()?;
@@ -184,9 +190,8 @@ impl Groups {
         }
         for (at, column) in columns.iter_mut().enumerate() {
             let GroupColumn::Values(values) = &*column else { continue };
-            let Some(mut constants) = self.start_constants(at) else { continue };
-            if constants.push(self.schema.field(at), values)? {
-                *column = GroupColumn::Chunk(Box::new(constants.chunk()?));
+            if let Some(derived) = self.derive(at, values)? {
+                *column = GroupColumn::Chunk(Box::new(derived.chunk()?));
             }
         }
         let mut encoded = self.encode(&columns)?.into_iter();

@@ -2,6 +2,8 @@
 //! read whole or by record address.
 
 mod constants;
+mod counters;
+mod derived;
 pub mod footer;
 mod groups;
 mod input;
@@ -11,6 +13,7 @@ mod origin;
 mod pages;
 mod profile;
 mod reader;
+mod repeated;
 mod summaries;
 mod writer;
 
@@ -25,4 +28,5 @@ pub use origin::{Origin, OriginRun};
 pub use pages::{Pages, WirePage};
 pub use profile::{Profile, file_schema, view_schema};
 pub use reader::FileReader;
+pub use repeated::repeated;
 pub use writer::{FileWriter, write_file};

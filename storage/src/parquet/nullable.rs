@@ -126,7 +126,7 @@ mod tests {
             Arc::new(StringArray::from_iter_values((0..ROWS).map(|i| format!("k{}", i % distinct))))
         };
         let numbers: ArrayRef = Arc::new(Int64Array::from_iter_values(0..ROWS as i64));
-        for values in [texts(ROWS), texts(7), texts(1), numbers] {
+        for values in [texts(ROWS), texts(ROWS - 1), texts(7), texts(1), numbers] {
             let [required, nullable] = [false, true].map(|is_nullable| {
                 RecordBatch::try_from_iter_with_nullable([("c", Arc::clone(&values), is_nullable)])
                     .unwrap()

@@ -15,9 +15,7 @@ use arrow_array::{
 use arrow_buffer::Buffer;
 use arrow_schema::{ArrowError, Field, Schema};
 use bytes::Bytes;
-use lakewright_storage::parquet::is_constant;
-
-use crate::pipeline::values::repeated::repeated;
+use lakewright_storage::parquet::{is_constant, repeated};
 
 /// Room for the schema and the padding of a stream.
 const HEADER_BYTES: usize = 16 << 10;

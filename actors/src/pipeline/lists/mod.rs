@@ -27,6 +27,7 @@ use lakewright_catalog::records::EntityCounts;
 use lakewright_proto::RecordOperation;
 use lakewright_storage::keyindex::NameColumns;
 use lakewright_storage::pack::{Entity, FieldSource};
+use lakewright_storage::parquet::repeated;
 use lakewright_storage::silver::{HEAD_ORIGIN, ListHead, element_key};
 
 use self::documents::{Documents, Expansion, Parent, Place};
@@ -34,7 +35,6 @@ use super::batch::Pipeline;
 use super::bronze::Input;
 use super::entity::{Identity, Records, ValidatedBatch, id_texts};
 use super::scan::names::fold_name;
-use super::values::repeated::repeated;
 use super::verdict::ids;
 use super::verdict::missing_columns::names;
 use super::verdict::reject::Reject;

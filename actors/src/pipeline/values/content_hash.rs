@@ -68,6 +68,7 @@ impl<'a> Column<'a> {
         })
     }
 
+    #[inline(always)]
     fn put(&self, row: usize, out: &mut Vec<u8>) {
         match self {
             Self::Text(a) => text(a.value(row), out),
@@ -81,17 +82,20 @@ impl<'a> Column<'a> {
                 fixed(&values[row].nanoseconds.to_le_bytes(), out);
             }
             Self::Bool(a) => fixed(&[u8::from(a.value(row))], out),
-            Self::List(list, values) => {
-                let (from, to) =
-                    (list.value_offsets()[row] as usize, list.value_offsets()[row + 1] as usize);
-                fixed(&((to - from) as u32).to_le_bytes(), out);
-                for i in from..to {
-                    if list.values().is_valid(i) {
-                        values.put(i, out);
-                    } else {
-                        out.push(NULL);
-                    }
-                }
+            Self::List(list, values) => values.put_list(list, row, out),
+        }
+    }
+
+    /// Appends a list whose elements are in this column.
+    fn put_list(&self, list: &arrow_array::ListArray, row: usize, out: &mut Vec<u8>) {
+        let from = list.value_offsets()[row] as usize;
+        let to = list.value_offsets()[row + 1] as usize;
+        fixed(&((to - from) as u32).to_le_bytes(), out);
+        for i in from..to {
+            if list.values().is_valid(i) {
+                self.put(i, out);
+            } else {
+                out.push(NULL);
             }
         }
     }
@@ -103,7 +107,9 @@ fn text(value: &str, out: &mut Vec<u8>) {
 }
 
 #[inline]
-fn fixed(bytes: &[u8], out: &mut Vec<u8>) {
-    out.push(VALUE);
-    out.extend_from_slice(bytes);
+fn fixed<const N: usize>(bytes: &[u8; N], out: &mut Vec<u8>) {
+    // One append of a known length needs one check of the capacity, and no call.
+    let mut tagged = [VALUE; 1 + size_of::<i128>()];
+    tagged[1..=N].copy_from_slice(bytes);
+    out.extend_from_slice(&tagged[..=N]);
 }

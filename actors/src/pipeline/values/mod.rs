@@ -7,6 +7,5 @@ pub mod floats;
 pub mod lenient;
 pub mod money;
 pub mod parse;
-pub mod repeated;
 pub mod typed;
 pub mod unnamed_fields;

@@ -10,12 +10,12 @@ use arrow_array::builder::{
 use arrow_array::{ArrayRef, BooleanArray, Int64Array, RecordBatch};
 use arrow_buffer::BooleanBuffer;
 use arrow_schema::{ArrowError, DataType};
+use lakewright_storage::parquet::repeated;
 use lakewright_storage::table::schemas;
 
 use super::reject::Reject;
 use crate::pipeline::Context;
 use crate::pipeline::entity::ValidatedBatch;
-use crate::pipeline::values::repeated::repeated;
 
 /// The addresses and validation context of a batch.
 pub struct BatchOrigin<'a> {

@@ -21,7 +21,7 @@ use super::key_state::{KeyState, Place};
 use super::open_files::span;
 use super::splice::splice;
 use crate::error::{Result, StorageError};
-use crate::parquet::{FileWriter, Profile, Span};
+use crate::parquet::{FileWriter, Profile, Span, repeated};
 use crate::paths::{Month, SilverPart};
 use crate::silver::read::{prefetch, select};
 use crate::table::adapt::convert;
@@ -174,7 +174,7 @@ impl FileChanges<'_> {
 
     fn changes(&self, rows: Range<u64>) -> StringArray {
         if self.net.single.contains_range(rows.start as u32..rows.end as u32) {
-            return StringArray::new_repeated(self.names[0], (rows.end - rows.start) as usize);
+            return repeated(self.names[0], (rows.end - rows.start) as usize);
         }
         rows.map(|row| Some(self.change(row))).collect()
     }
@@ -349,7 +349,7 @@ impl Origin {
         Some(match name {
             "_change" => Arc::clone(change),
             "_change_commit" => Arc::new(Int64Array::from_value(self.to.0 as i64, n)),
-            "_change_cause" => Arc::new(StringArray::new_repeated(self.cause.name(), n)),
+            "_change_cause" => Arc::new(repeated(self.cause.name(), n)),
             "_changed_at" => Arc::new(
                 TimestampMicrosecondArray::from_value(context.now_us, n).with_timezone("UTC"),
             ),

@@ -18,6 +18,15 @@ pub fn repeated(text: &str, rows: usize) -> StringArray {
     RECENT.column(text, rows)
 }
 
+/// Returns whether a column is part of a shared one, so that it is known to be constant.
+pub(super) fn is_shared(column: &StringArray) -> bool {
+    let has_it = |own: &StringArray| {
+        own.values().ptr_eq(column.values())
+            && own.value_offsets().as_ptr_range().contains(&column.value_offsets().as_ptr())
+    };
+    column.len() >= MIN_ROWS && RECENT.0.lock().iter().any(has_it)
+}
+
 /// Columns, from the newest to the oldest.
 #[derive(Default)]
 struct Cache(Mutex<VecDeque<StringArray>>);
