@@ -133,6 +133,7 @@ async fn serve(
         uploads: &uploads,
         listing: &listing,
         has_other_tables: false,
+        may_forecast: false,
     };
     let result = tokio::select! {
         result = Box::pin(job.run(&spool, files)) => result,
@@ -235,6 +236,24 @@ impl Job<'_> {
         spool: &Spool,
         locks: &mut Locks,
     ) -> Result<Vec<LoadedTable>, Error> {
+        let may_forecast = tables.groups.len() == 1 && tables.collections.is_empty();
+        match Box::pin(Self { may_forecast, ..self }.plan_and_load(tables, spool, locks)).await {
+            Err(e) if e.is(commit::FORECAST_MISSED) => {
+                let mut loaded = Box::pin(self.plan_and_load(tables, spool, locks)).await?;
+                // Only the first attempt has created the table.
+                loaded.iter_mut().for_each(|table| table.is_new = true);
+                Ok(loaded)
+            }
+            loaded => loaded,
+        }
+    }
+
+    async fn plan_and_load(
+        self,
+        tables: &Tables,
+        spool: &Spool,
+        locks: &mut Locks,
+    ) -> Result<Vec<LoadedTable>, Error> {
         let mut retry = Retry::new(&self.lake.services);
         let plans = loop {
             let planned = Box::pin(self.plan_all(tables, spool, locks)).await;
@@ -244,8 +263,10 @@ impl Job<'_> {
         };
         let mut loaded = Vec::new();
         for plan in &plans {
-            let read = plan.summary.read + plan.records;
-            self.client.send(Event::Plan(LoadedTable { read, ..plan.summary.clone() })).await;
+            let planned = |read: u64| Event::Plan(LoadedTable { read, ..plan.summary.clone() });
+            if plan.forecast.is_none() {
+                self.client.send(planned(plan.summary.read + plan.records)).await;
+            }
             let outcome = match locks.remove(&plan.to.name) {
                 Some(transaction) => {
                     let span = commit::span(self.lake, &plan.to.name, &transaction);
@@ -254,6 +275,10 @@ impl Job<'_> {
                 None if self.options.dry_run => Box::pin(self.rehearse(plan)).await?,
                 None => return Err(internal(format!("table {} is not locked", plan.to.name))),
             };
+            // Only now is such a plan certain.
+            if plan.forecast.is_some() {
+                self.client.send(planned(outcome.read)).await;
+            }
             if outcome.error.is_empty() {
                 self.confirm_rule(&plan.to, plan.target.identity).await?;
                 self.record_path(&plan.to).await?;

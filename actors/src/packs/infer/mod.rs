@@ -2,6 +2,7 @@
 
 pub mod divided;
 pub mod follow;
+pub mod forecast;
 pub mod keys;
 mod names;
 pub mod nested;

@@ -52,6 +52,8 @@ pub(super) struct Checked {
     pub midnights: Vec<Midnights>,
     /// What the pack must change before the keys of the batch can be compared.
     pub key_fault: Option<String>,
+    /// Whether it has a value that its load has not foreseen.
+    pub misses_forecast: bool,
     /// Whether the records of an erased person became stubs.
     has_stubs: bool,
     pub by: Arc<Validator>,
@@ -101,7 +103,8 @@ impl Checked {
             fit.schema = Some(state.schema);
         }
         let is_whole = self.output.portions.is_empty();
-        Ok((is_whole && !self.has_stubs && self.key_fault.is_none()).then_some(fit))
+        let is_expected = self.key_fault.is_none() && !self.misses_forecast;
+        Ok((is_whole && !self.has_stubs && is_expected).then_some(fit))
     }
 }
 
@@ -127,6 +130,7 @@ impl Validator {
         let (begun, tenant) = (ThreadTime::now(), self.shard.tenant_id);
         let Fetched { batch, columns, offset, ingested_at, .. } = &fetched;
         let mut output = self.pipeline.normalise(batch, self.shard.id, *offset, *ingested_at)?;
+        let misses_forecast = self.forecast.as_ref().is_some_and(|own| !own.holds(&output));
         let decoded = output.decoded.take();
         let midnights =
             self.dated.iter().filter_map(|of| of.midnights(decoded.as_ref()?)).collect();
@@ -163,6 +167,7 @@ impl Validator {
             evidence,
             midnights,
             key_fault,
+            misses_forecast,
             has_stubs,
             by: self,
         }))

@@ -43,6 +43,8 @@ pub(super) enum Needs {
     Pack(String),
     /// A file, for this reason.
     File(String),
+    /// Nothing, but the load must examine its whole file.
+    Examination,
 }
 
 /// The accepted records of a table whose keys must be checked.

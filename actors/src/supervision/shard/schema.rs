@@ -27,6 +27,7 @@ use super::waits::WaitReporter;
 use super::zoned_keys::ZonedKey;
 use crate::error::WorkError;
 use crate::packs::infer::follow::{FILE, Presence, Review};
+use crate::packs::infer::forecast::{self, Forecast};
 use crate::packs::masks::Extension;
 use crate::pipeline::{Pipeline, PipelineOutput};
 use crate::services::Services;
@@ -55,6 +56,8 @@ pub(super) struct Validator {
     pub text: String,
     /// Whether the run belongs to a load, which has already fitted the pack to its files.
     pub is_load: bool,
+    /// What such a load expects, if it has examined only the beginning of its file.
+    pub forecast: Option<Forecast>,
     pub dated: Vec<DatedColumn>,
     pub zoned: Vec<ZonedKey>,
 }
@@ -65,10 +68,13 @@ impl Validator {
         let pipeline = services.packs.pipeline(&services.catalog, shard, run)?;
         let pack = services.packs.pack(&services.catalog, pipeline.pack_hash())?;
         let is_load = services.catalog.view().operation_run(run.tenant_id, run.id)?.is_some();
+        let config = services.catalog.view().transaction_of(run)?.and_then(|open| open.config);
+        let forecast = config.as_deref().and_then(Forecast::in_config);
         let dated = DatedColumn::all(services, shard, &pack)?;
         let (zoned, text) = (ZonedKey::all(services, shard, &pack)?, String::new());
         let (services, shard, run) = (Arc::clone(services), shard.clone(), run.clone());
-        let mut own = Self { services, shard, run, pipeline, pack, text, is_load, dated, zoned };
+        let mut own =
+            Self { services, shard, run, pipeline, pack, text, is_load, forecast, dated, zoned };
         if !is_load && own.pack.entities_for(&own.shard.stream).any(Entity::follows) {
             let file = own.files()?.into_iter().find(|(path, _)| path == FILE);
             own.text = file.and_then(|(_, text)| String::from_utf8(text).ok()).unwrap_or_default();
@@ -212,6 +218,9 @@ impl SchemaGuard {
                 let again = tokio::task::spawn_blocking(move || by.check(fetched)).await;
                 checked = again
                     .map_err(|e| WorkError::Restart(format!("record validation failed: {e}")))??;
+            }
+            if checked.misses_forecast {
+                return Ok(Err(Mismatch { by, needs: Needs::Examination }));
             }
             if let Some(change) = checked.key_fault.clone() {
                 if !by.is_replaced()? {
@@ -367,13 +376,18 @@ impl Mismatch {
                 }
                 why.clone()
             }
+            Needs::Examination => forecast::MISSED.to_owned(),
         };
         if run.mode == RunMode::Batch {
             // The connector is not broken, so the next run needs only that change.
             let finish = Command::FinishRun {
                 tenant: run.tenant_id,
                 run: run.id,
-                status: RunStatus::Failed,
+                status: match self.needs {
+                    // The load continues, so nobody needs an alert.
+                    Needs::Examination => RunStatus::Cancelled,
+                    Needs::Pack(_) | Needs::File(_) => RunStatus::Failed,
+                },
                 error: Some(why),
                 breaks: false,
                 read_by: Some((shard.id, services.node)),

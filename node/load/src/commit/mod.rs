@@ -7,6 +7,7 @@ pub(crate) mod trial;
 use std::future::Future;
 use std::time::Instant;
 
+use lakewright_actors::packs::infer::forecast;
 use lakewright_actors::packs::infer::keys::Identity;
 use lakewright_actors::packs::infer::stored::Files;
 use lakewright_actors::repair::require_index;
@@ -31,6 +32,13 @@ use summary::{MAX_KEYS, REASONS, Summary};
 /// The files of one run, whose configuration must fit in a catalog command.
 const RUN_FILES: usize = 2_000;
 
+/// The reason of the error after which a load must examine its whole file.
+pub(crate) const FORECAST_MISSED: &str = "forecast_missed";
+
+fn forecast_missed() -> Error {
+    Error::new(ErrorCode::Conflict, forecast::MISSED).because(FORECAST_MISSED, &[])
+}
+
 /// The inputs of one run, and its configuration.
 type Step<'a> = (&'a [Input], Value);
 
@@ -47,6 +55,9 @@ async fn wait(lake: &Lake, id: RunId, mut show: impl FnMut(&Run)) -> Result<Run,
         }
         match run.ended_at {
             Some(_) if run.status == RunStatus::Succeeded => return Ok(run),
+            Some(_) if run.error.as_deref() == Some(forecast::MISSED) => {
+                return Err(forecast_missed());
+            }
             Some(_) => {
                 let why = run.error.as_deref().unwrap_or("it was cancelled");
                 return Err(Error::new(
@@ -246,7 +257,11 @@ impl Job<'_> {
         client.progress(start.clone());
         let mut earlier = 0;
         for (inputs, config) in &steps {
-            let id = Box::pin(transaction.start_run(&connector, &plan.stream, config)).await?;
+            let mut config = config.clone();
+            if let Some(expected) = &plan.forecast {
+                config[forecast::SETTING] = serde_json::json!(expected);
+            }
+            let id = Box::pin(transaction.start_run(&connector, &plan.stream, &config)).await?;
             let show = |run: &Run| {
                 // A record counts once it is merged.
                 let settling: i64 = run.ledger.values().map(|own| own.residue().max(0)).sum();
@@ -255,6 +270,7 @@ impl Job<'_> {
                 let waits_for = waits.map(|reason| reason.why).unwrap_or_default();
                 client.progress(LoadProgress {
                     done,
+                    total: start.total.max(done),
                     rejected: run.counts.rejected,
                     waits_for,
                     ..start.clone()
@@ -263,6 +279,10 @@ impl Job<'_> {
             let run = wait(lake, id, show).await?;
             earlier += run.counts.read;
             summary.add_run(&run);
+            let LoadedTable { updated, unchanged, stale, .. } = summary.table;
+            if plan.forecast.is_some() && updated + unchanged + stale > 0 {
+                return Err(forecast_missed());
+            }
             let mut alerts = lake.host.alerts(&run)?;
             if let Some(fault) = alerts.iter().find(|alert| is_damage(&alert.kind)) {
                 return Err(invalid(format!("nothing was loaded, because {}", fault.message)));

@@ -77,6 +77,7 @@ impl Job<'_> {
             ..LoadedTable::default()
         };
         let plan = Plan {
+            forecast: None,
             slices: None,
             stream: stream(&target.entity, None).to_owned(),
             inputs: vec![input],

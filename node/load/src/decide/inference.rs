@@ -1,5 +1,6 @@
 //! Infers a group's table and key, and resolves ambiguous formats with the user.
 
+use lakewright_actors::packs::infer::forecast::Forecast;
 use lakewright_actors::packs::infer::keys::{Choice, Evidence, Identity, Load};
 use lakewright_actors::packs::infer::nested::Nesting;
 use lakewright_actors::packs::infer::stored::source_pack;
@@ -25,6 +26,8 @@ pub(super) struct Examined {
     /// The number of records in each input, including malformed ones.
     pub records: Vec<u64>,
     pub notices: Vec<String>,
+    /// Set if only the beginning was read. The number of records is then an estimate.
+    pub forecast: Option<Forecast>,
 }
 
 impl Examined {
@@ -41,9 +44,19 @@ pub(super) async fn examine(
     options: &LoadOptions,
     load: Load<'_>,
 ) -> Result<Examined, Error> {
+    let found = scan(group, options::formats(options)?, load, client).await?;
+    conclude(client, group, options, load, found).await
+}
+
+/// Infers a group's table and key from its scan.
+pub(super) async fn conclude(
+    client: &Client,
+    group: &Group,
+    options: &LoadOptions,
+    load: Load<'_>,
+    Scan { inference, key, mut evidence, beginnings, records }: Scan,
+) -> Result<Examined, Error> {
     let mut answers = options::formats(options)?;
-    let Scan { inference, key, mut evidence, beginnings, records, .. } =
-        scan(group, answers, load, client).await?;
     let finish = |answers: FormatHints| {
         let mut table = inference.finish(&group.name, answers);
         if let Some(stored) = load.stored {
@@ -69,7 +82,7 @@ pub(super) async fn examine(
     let added = load.stored.map(|stored| table.new_fields(&stored.entity));
     let remarks = added.as_ref().unwrap_or(&table.fields).iter().filter_map(|f| f.remark.clone());
     let notices = remarks.chain(notice).collect();
-    Ok(Examined { table, identity, evidence, records, notices })
+    Ok(Examined { table, identity, evidence, records, notices, forecast: None })
 }
 
 /// Describes each ambiguity and the option that resolves it.

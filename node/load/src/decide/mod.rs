@@ -6,6 +6,7 @@ pub(crate) mod deliveries;
 mod describe;
 mod documents;
 pub(crate) mod entries;
+mod forecast;
 mod inference;
 mod nested;
 mod order;
@@ -20,6 +21,7 @@ mod values;
 
 use std::collections::BTreeSet;
 
+use lakewright_actors::packs::infer::forecast::Forecast;
 use lakewright_actors::packs::infer::keys::{Choice, Identity, Load};
 use lakewright_actors::packs::infer::stored::{Files, Stored, extend_pack, new_pack};
 use lakewright_actors::transaction::Displaced;
@@ -63,6 +65,8 @@ pub(crate) struct Job<'a> {
     pub listing: &'a Listing,
     /// Whether the files belong to several tables.
     pub has_other_tables: bool,
+    /// Whether a table may be inferred from the beginning of its file.
+    pub may_forecast: bool,
 }
 
 /// The result of planning a table.
@@ -83,8 +87,10 @@ pub(crate) struct Plan {
     pub stream: String,
     /// The inputs to read, without those that would change nothing.
     pub inputs: Vec<Input>,
-    /// The number of records in them.
+    /// The number of records in them, which is an estimate if there is a forecast.
     pub records: u64,
+    /// What the records must look like, if only the first were examined.
+    pub forecast: Option<Forecast>,
     /// Whether they share keys, so that their order matters.
     pub is_ordered: bool,
     /// Whether they replace the rows of an existing table.
@@ -233,7 +239,10 @@ impl Job<'_> {
         let basis = stored.as_ref().filter(|old| !(infers && self.starts_over(&group, &to, old)));
         let load = Load { choice: &choice, stored: basis, replaces: options.replace };
         self.upload_early(&group, &to)?;
-        let mut found = Box::pin(examine(client, &group, options, load)).await?;
+        let mut found = match Box::pin(self.examine_beginning(&group, &to, load)).await? {
+            Some(found) => found,
+            None => Box::pin(examine(client, &group, options, load)).await?,
+        };
         if !found.table.ambiguities.is_empty() {
             return Err(invalid(ambiguity_messages(&found.table).join("; ")));
         }
@@ -344,6 +353,7 @@ impl Job<'_> {
             stream: stream(&target.entity, group.sheet()).to_owned(),
             records,
             is_ordered: found.is_ordered(),
+            forecast: found.forecast,
             to,
             target,
             inputs,

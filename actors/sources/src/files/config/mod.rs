@@ -183,6 +183,8 @@ pub struct FilesConfig {
     pub applies_all: bool,
     /// Set by a load: the records that each late file must not overwrite, by its name.
     pub yields_to: BTreeMap<String, RecordSet>,
+    /// Set by a load: how it expects the values to be spelled. Validation reads this.
+    pub forecast: Option<Value>,
     /// Whether the manifests of AWS cost reports select the files. By default, the table decides.
     pub manifests: Option<bool>,
     /// The partition folders of files that are no longer in them, such as uploads, by file name.
@@ -234,6 +236,7 @@ impl Default for FilesConfig {
             ascending_names: false,
             applies_all: false,
             yields_to: BTreeMap::new(),
+            forecast: None,
             manifests: None,
             folders: BTreeMap::new(),
             nodes: Vec::new(),
@@ -294,6 +297,7 @@ const KEYS: &[&str] = &[
     "ascending_names",
     "applies_all",
     "yields_to",
+    "forecast",
     "manifests",
     "folders",
     "nodes",

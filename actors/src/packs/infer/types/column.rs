@@ -145,8 +145,17 @@ impl Column {
 
     /// Returns whether the column is text and has been sampled enough after this many values.
     fn is_sampled(&self, values: u64) -> bool {
-        values > TEXT_VALUES
-            && self.numbers.readings.is_empty()
+        values > TEXT_VALUES && self.is_text()
+    }
+
+    /// Returns whether its samples are complete, because it is text.
+    pub fn has_all_samples(&self) -> bool {
+        self.is_sampled(self.values)
+    }
+
+    /// Returns whether every type other than text is ruled out.
+    pub fn is_text(&self) -> bool {
+        self.numbers.readings.is_empty()
             && self.times.candidates() == 0
             && self.answers >> ANSWERS.len() != 0
     }

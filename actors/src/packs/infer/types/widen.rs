@@ -262,9 +262,13 @@ impl Field {
         (!words.is_empty()).then(|| all.restricted(|text| !words.contains(text)).kind)
     }
 
+    /// Returns whether no further value can give it a type, or make its words placeholders.
+    pub fn stays_text(&self) -> bool {
+        self.column.has_all_samples() || self.restricted(|text| !is_word(text)).column.is_text()
+    }
+
     /// Returns the few words, such as `TBD`, that alone keep numbers or dates from having a type.
     pub fn placeholders(&self) -> Vec<String> {
-        let is_word = |text: &String| !text.contains(|c: char| c.is_ascii_digit());
         let texts = self.column.samples.iter().map(|(_, text)| text);
         let words: Vec<String> = texts.filter(|text| is_word(text)).cloned().collect();
         let is_spoiled = self.kind == Kind::Text
@@ -273,6 +277,10 @@ impl Field {
             && self.restricted(|text| !is_word(text)).kind != Kind::Text;
         if is_spoiled { words } else { Vec::new() }
     }
+}
+
+fn is_word(text: &str) -> bool {
+    !text.contains(|c: char| c.is_ascii_digit())
 }
 
 fn instant(text: &str, format: Option<&Format>) -> Option<i64> {

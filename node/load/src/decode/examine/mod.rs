@@ -13,7 +13,7 @@ use lakewright_actors::packs::infer::stored::spelling;
 use lakewright_actors::packs::infer::{FormatHints, Inference, Relevant, Table};
 use lakewright_actors::tasks::examine::Examiner;
 use lakewright_api::admin::LoadProgress;
-use lakewright_connector::RawBatch;
+use lakewright_connector::{PayloadFormat, RawBatch};
 use lakewright_proto::Error;
 
 use super::groups::Group;
@@ -53,6 +53,42 @@ pub(crate) struct Scan {
     pub records: Vec<u64>,
 }
 
+/// Reads the batches that have the first `bytes` of an input's records, if they are CSV.
+pub(crate) async fn beginning(input: &Input, bytes: usize) -> Result<Vec<RawBatch>, Error> {
+    let mut batches = Vec::new();
+    let mut read = 0;
+    let take = |batch: RawBatch| {
+        if !matches!(batch.format, PayloadFormat::Csv(_)) {
+            return Ok(false);
+        }
+        read += batch.payload.size();
+        batches.push(batch);
+        Ok(read < bytes)
+    };
+    input.read(take).await?;
+    Ok(batches)
+}
+
+/// Examines the [`beginning`] of a group's only file.
+pub(crate) fn scan_beginning(
+    group: &Group,
+    batches: &[RawBatch],
+    hints: FormatHints,
+    load: Load<'_>,
+    client: &Client,
+) -> Result<Scan, Error> {
+    let mut pass = Pass::new(group, hints, load, client);
+    let mut start = None;
+    for batch in batches {
+        let begun = Instant::now();
+        pass.take(0, &mut start, batch)?;
+        pass.advance(batch.records(), begun)?;
+    }
+    pass.found.records.push(pass.records);
+    pass.found.evidence = pass.check.finish().map_err(spill_error)?;
+    Ok(pass.found)
+}
+
 /// How Parquet files are read after their first records.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Depth {
@@ -75,18 +111,7 @@ pub(crate) async fn scan(
     let mut depth = Depth::Keys;
     loop {
         client.progress(stage("examining", &group.name, 0));
-        let mut pass = Pass {
-            name: &group.name,
-            inputs: &group.inputs,
-            hints,
-            load,
-            client,
-            records: 0,
-            reported: Instant::now(),
-            found: Scan::default(),
-            check: KeyCheck::new(&[], 1),
-            spellings: Spellings::default(),
-        };
+        let mut pass = Pass::new(group, hints, load, client);
         let Some(deeper) = Box::pin(pass.run(depth)).await? else { return Ok(pass.found) };
         depth = deeper;
     }
@@ -110,7 +135,22 @@ struct Pass<'a> {
     spellings: Spellings,
 }
 
-impl Pass<'_> {
+impl<'a> Pass<'a> {
+    fn new(group: &'a Group, hints: FormatHints, load: Load<'a>, client: &'a Client) -> Self {
+        Self {
+            name: &group.name,
+            inputs: &group.inputs,
+            hints,
+            load,
+            client,
+            records: 0,
+            reported: Instant::now(),
+            found: Scan::default(),
+            check: KeyCheck::new(&[], 1),
+            spellings: Spellings::default(),
+        }
+    }
+
     /// Reads all files. Returns a greater depth if this one does not determine the table.
     async fn run(&mut self, depth: Depth) -> Result<Option<Depth>, Error> {
         let (mut has_columns, mut projection) = (false, None);
