@@ -62,6 +62,7 @@ pub(super) async fn merge_bucket(
         rest: None,
         last_rows: 0,
         last_months: 1,
+        has_overlapped: false,
         splitting: Splitting::Allowed,
     };
     loop {
@@ -111,6 +112,9 @@ struct Merge {
     last_rows: u64,
     /// The months that it wrote. Each key bucket needs a file for each.
     last_months: u64,
+    /// Whether the keys of the current runs' commits have overlapped, as those of files that are
+    /// read together can. Merging whole commits would then end after each.
+    has_overlapped: bool,
     splitting: Splitting,
 }
 
@@ -330,9 +334,12 @@ impl Merge {
         let context = silver_context(&self.services, &table, self.bucket, self.epoch)?;
         let revised_from = context.revised_from;
         let hand_over = self.take(&table, first).await?;
-        let start = (first, hand_over.shape()?);
-        let rows = rows / self.last_months.max(start.1.months);
-        let session = Sessions::open(&self.services, &table, context, state, rows, start).await?;
+        let mut shape = hand_over.shape()?;
+        self.has_overlapped &= !self.are_over(&self.runs)?;
+        shape.keys = shape.keys.filter(|_| !self.has_overlapped);
+        let rows = rows / self.last_months.max(shape.months);
+        let session =
+            Sessions::open(&self.services, &table, context, state, rows, (first, shape)).await?;
         self.held = Some((first.seq, hand_over));
         if session.count() > 1 {
             self.splitting = Splitting::Active;
@@ -359,6 +366,7 @@ impl Merge {
             };
         }
         if !taken.session.prepare(commit.seq, &hand_over)? {
+            self.has_overlapped |= taken.session.most_assigned() > 0;
             self.held = Some((commit.seq, hand_over));
             return Ok(false);
         }
