@@ -52,6 +52,9 @@ pub(crate) struct Destination {
     pub records_path: Option<String>,
     /// Whether all of its records were withdrawn.
     pub is_blank: bool,
+    /// The blank table and its pack, if a missed forecast has left them. The load is planned as if
+    /// they did not exist.
+    pub first_attempt: Option<(Table, Stored)>,
 }
 
 fn deleted_at(connector: &Connector) -> Option<i64> {
@@ -208,6 +211,13 @@ impl Destination {
         let files = record.files.into_iter().map(|file| (file.path, file.content)).collect();
         to.stored = Some(Stored::new(files, name, to.row_keys())?);
         Ok(to)
+    }
+
+    /// Hides a table that only a missed forecast has written, so that none of its guesses survives.
+    pub fn hide_first_attempt(&mut self) {
+        if std::mem::take(&mut self.is_blank) {
+            self.first_attempt = self.table.take().zip(self.stored.take());
+        }
     }
 
     /// Returns the settings with which the connector was created.

@@ -20,7 +20,7 @@ use tokio::sync::Semaphore;
 use tonic::Streaming;
 
 use crate::client::{Client, Events};
-use crate::decide::{Job, Plan};
+use crate::decide::{Examination, Job, Plan};
 use crate::decode::documents::{self, Collection};
 use crate::decode::groups::{self, Group};
 use crate::destination::{Destination, stream};
@@ -133,7 +133,7 @@ async fn serve(
         uploads: &uploads,
         listing: &listing,
         has_other_tables: false,
-        may_forecast: false,
+        examination: Examination::Full,
     };
     let result = tokio::select! {
         result = Box::pin(job.run(&spool, files)) => result,
@@ -236,13 +236,14 @@ impl Job<'_> {
         spool: &Spool,
         locks: &mut Locks,
     ) -> Result<Vec<LoadedTable>, Error> {
-        let may_forecast = tables.groups.len() == 1 && tables.collections.is_empty();
-        match Box::pin(Self { may_forecast, ..self }.plan_and_load(tables, spool, locks)).await {
+        let examination = match tables.groups.len() == 1 && tables.collections.is_empty() {
+            true => Examination::Beginning,
+            false => Examination::Full,
+        };
+        match Box::pin(Self { examination, ..self }.plan_and_load(tables, spool, locks)).await {
             Err(e) if e.is(commit::FORECAST_MISSED) => {
-                let mut loaded = Box::pin(self.plan_and_load(tables, spool, locks)).await?;
-                // Only the first attempt has created the table.
-                loaded.iter_mut().for_each(|table| table.is_new = true);
-                Ok(loaded)
+                let again = Self { examination: Examination::Repeated, ..self };
+                Box::pin(again.plan_and_load(tables, spool, locks)).await
             }
             loaded => loaded,
         }
@@ -312,7 +313,10 @@ impl Job<'_> {
         let job = Self { has_other_tables: groups.len() > 1, ..self };
         for group in groups {
             let (is_chosen, input) = (self.options.name == group.name, group.inputs[0].shown());
-            let to = Destination::for_input(self.lake, &group.name, is_chosen, Some(input))?;
+            let mut to = Destination::for_input(self.lake, &group.name, is_chosen, Some(input))?;
+            if self.examination == Examination::Repeated {
+                to.hide_first_attempt();
+            }
             if !is_chosen {
                 to.require_own(self.lake)?;
             }

@@ -41,7 +41,12 @@ def states(node: Node, table: str) -> list[str]:
 
 
 def described(summary: dict[str, Any]) -> list[Any]:
-    return [summary[name] for name in ("columns", "key", "read", "inserted", "rejected")]
+    names = ("columns", "key", "read", "inserted", "rejected")
+    return [*(summary[name] for name in names), summary["updated"] + summary["stale"]]
+
+
+def pack(node: Node, table: str) -> str:
+    return node.cli("pack", "show", table, as_json=False).stdout.replace(table, "table")
 
 
 def test_a_plain_file_is_loaded_in_one_attempt(node: Node) -> None:
@@ -72,3 +77,29 @@ def test_a_late_surprise_gives_the_table_of_a_full_examination(node: Node, name:
     node.cli("table", "verify", name, "--from-bronze")
     (again,) = node.json("load", str(path))
     assert again["inserted"] == again["updated"] == 0
+
+
+@pytest.mark.parametrize(
+    ("name", "last", "flags"),
+    [
+        ("unversioned", f"{ROWS},7,", []),
+        ("rejecting", f"{ROWS},12 kg,2026-03-01T10:00:00Z", ["--reject-invalid"]),
+        ("declared", "5,7,2026-03-02T10:00:00Z", ["--key", "id"]),
+    ],
+)
+def test_no_guess_of_a_missed_forecast_survives(
+    node: Node, name: str, last: str, flags: list[str]
+) -> None:
+    lines = [f"{PADDING} {i},{i},{i % 97},2026-03-01T10:00:00Z\n" for i in range(1, ROWS)]
+    text = "".join(["note,id,units,updated_at\n", *lines, f"late 1,{last}\n"]).encode()
+    results = []
+    for table, suffix, content in [
+        (f"{name}_one", "csv", text),
+        (f"{name}_two", "csv.gz", gzip.compress(text, compresslevel=1)),
+    ]:
+        path = node.source / f"{table}.{suffix}"
+        path.write_bytes(content)
+        (summary,) = node.json("load", str(path), *flags)
+        results.append((described(summary), pack(node, table)))
+    assert states(node, f"{name}_one") == ["committed", "failed"]
+    assert results[0] == results[1]

@@ -101,6 +101,10 @@ impl<'a> Summary<'a> {
         (table.inserted, table.updated, table.deleted, table.stale) =
             (inserted, updated, deleted, 0);
         table.unchanged = unchanged + self.plan.summary.unchanged;
+        // Only a missed forecast makes a new table replace one.
+        if table.is_new {
+            table.stale = table.read.saturating_sub(inserted + table.rejected + self.unmapped);
+        }
     }
 
     /// Like [`Self::set_effect`], but leaves out the rows of other slices.

@@ -11,7 +11,7 @@ use lakewright_proto::{Error, Feature, ShardId};
 
 use super::deliveries::provisional;
 use super::inference::conclude;
-use super::{Examined, Job};
+use super::{Examination, Examined, Job};
 use crate::decode::examine::{beginning, scan_beginning};
 use crate::decode::groups::Group;
 use crate::destination::{Destination, stream};
@@ -27,8 +27,10 @@ impl Job<'_> {
     /// Returns whether a missed forecast would leave only a table that is inferred again.
     fn can_start_again(self, group: &Group, to: &Destination) -> Result<bool, Error> {
         let is_plain = !self.options.dry_run && !self.options.append && !self.options.replace;
-        Ok(self.may_forecast
+        Ok(self.examination == Examination::Beginning
             && is_plain
+            // A later record could make the key unfit for that rule.
+            && !to.records_rule
             && to.table.is_none()
             && to.slice().is_none()
             // The choice of such a name depends on the existing tables.

@@ -65,8 +65,17 @@ pub(crate) struct Job<'a> {
     pub listing: &'a Listing,
     /// Whether the files belong to several tables.
     pub has_other_tables: bool,
-    /// Whether a table may be inferred from the beginning of its file.
-    pub may_forecast: bool,
+    pub examination: Examination,
+}
+
+/// How much of its files a load examines.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Examination {
+    Full,
+    /// A new table may be inferred from the beginning of its file.
+    Beginning,
+    /// All, because that forecast has missed.
+    Repeated,
 }
 
 /// The result of planning a table.
@@ -363,6 +372,11 @@ impl Job<'_> {
         Box::pin(self.displace(&mut plan, &replaced)).await?;
         if is_renamed {
             Box::pin(self.require_rows_kept(&plan)).await?;
+        }
+        if let Some((table, stored)) = plan.to.first_attempt.take() {
+            plan.to.table = Some(table);
+            plan.to.stored = Some(stored);
+            plan.replaces = true;
         }
         Ok(Planned::Ready(Box::new(self.check(plan).await?)))
     }
