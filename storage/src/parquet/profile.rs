@@ -16,7 +16,6 @@ use parquet::schema::types::ColumnPath;
 use xxhash_rust::xxh3::xxh3_64;
 
 use crate::error::Result;
-use crate::records::is_member;
 
 /// The maximum length of a text in statistics.
 pub(super) const STATISTICS_BYTES: usize = 64;
@@ -87,12 +86,6 @@ impl Profile {
             .set_column_index_truncate_length(Some(STATISTICS_BYTES));
         let b = match self {
             Self::Bronze => {
-                // No reader filters on the members of records.
-                let members = sample.schema_ref().fields().iter().filter(|field| is_member(field));
-                let b = members.fold(b, |b, field| {
-                    let path = ColumnPath::from(field.name().as_str());
-                    b.set_column_statistics_enabled(path, EnabledStatistics::None)
-                });
                 // Small pages of offsets: a record is found by decoding one page of each column.
                 plain(b, "payload")
                     .set_statistics_enabled(EnabledStatistics::Chunk)
