@@ -26,11 +26,19 @@ fn infer(batches: &[&RawBatch]) -> Table {
     inference.finish("t", FormatHints::default())
 }
 
+fn is_plain(table: &Table) -> bool {
+    table.ambiguities.is_empty() && table.fields.iter().all(|field| field.remark.is_none())
+}
+
 /// Returns whether there is a forecast that holds, after checking that it is then right.
 fn is_foreseen(first: &[String], later: &[String]) -> bool {
     let beginning = batch(1, first);
     let rest = batch(1 + first.len(), later);
     let table = infer(&[&beginning]);
+    // A load makes no forecast from such a beginning.
+    if !is_plain(&table) {
+        return false;
+    }
     let pack = Table::pack("t", std::slice::from_ref(&table));
     let pipeline = pipeline_of(&pack, "t");
     let validate = |batch: &RawBatch| pipeline.normalise(batch, ShardId(1), 0, 0).unwrap();
@@ -39,7 +47,7 @@ fn is_foreseen(first: &[String], later: &[String]) -> bool {
     let holds = Forecast::in_config(&config).is_some_and(|own| own.holds(&validate(&rest)));
     if holds {
         let whole = infer(&[&beginning, &rest]);
-        assert!(whole.ambiguities.is_empty() && whole.fields.iter().all(|f| f.remark.is_none()));
+        assert!(is_plain(&whole));
         assert_eq!(Table::pack("t", &[whole]), pack);
     }
     holds
