@@ -56,6 +56,16 @@ def test_status_reports_how_each_mart_was_built(node: Node) -> None:
     assert shop.wrong() == {}
 
 
+def test_the_duration_of_a_refresh_does_not_change_the_next(node: Node) -> None:
+    # Just over one batch, where a full build takes no longer than a refresh by key.
+    pairs = "SELECT s.id, n FROM sale s, generate_series(1, 10) AS series (n)"
+    shop = Shop(node, {"pairs": mart(pairs, by=None, grain=["id", "n"])})
+    for key in range(900, 904):
+        shop.send("sale", shop.record(key))
+        assert shop.reasons() == {}
+    assert shop.wrong() == {}
+
+
 def test_by_must_name_a_column(node: Node) -> None:
     node.token = node.tenant("refused")
     pack = write_pack(node.dir / "refused", {"unsafe": mart("SELECT id FROM sale")})

@@ -75,7 +75,7 @@ pub(super) async fn find<'a>(
             values => values?,
         };
         let replaced = Replaced::of_keys(job, last, &key.columns, &values).await?;
-        match cost::check_rows(job, last, replaced.count()) {
+        match cost::check_rows(last, replaced.count()) {
             Ok(()) => return Ok(Affected { key, values, replaced }),
             Err(Fallback(why)) => reason = Some(why),
         }

@@ -33,17 +33,10 @@ pub(crate) async fn compute(job: &Job<'_>, start: Start<'_>) -> Result<CommitGol
     let commit = match start {
         Start::Full(reason) => all_keys(job, None, reason).boxed().await,
         Start::AllKeys(last, reason) => all_keys(job, Some(last), reason).boxed().await,
-        Start::Changes(last) => {
-            let begun = Instant::now();
-            match affected_keys(job, last).boxed().await {
-                Ok(commit) => Ok(commit),
-                Err(Fallback(reason)) => {
-                    let wasted = begun.elapsed();
-                    let commit = all_keys(job, Some(last), &reason).boxed().await;
-                    commit.map(|commit| cost::with_failed_attempt(commit, wasted))
-                }
-            }
-        }
+        Start::Changes(last) => match affected_keys(job, last).boxed().await {
+            Ok(commit) => Ok(commit),
+            Err(Fallback(reason)) => all_keys(job, Some(last), &reason).boxed().await,
+        },
     };
     let (tenant, mart) = (job.session.catalog_name().to_owned(), job.mart.name.clone());
     ::metrics::counter!("lakewright_mart_rows_scanned_total", "tenant" => tenant, "mart" => mart)
@@ -84,13 +77,12 @@ async fn all_keys(job: &Job<'_>, last: Option<&Stored>, reason: &str) -> Result<
     drop(rows);
     let mut commit =
         difference.finish(Refresh { reason: reason.to_owned(), ..Refresh::default() }).await?;
-    let measured = cost::of_all_keys(last, commit.build.rows, begun.elapsed());
+    let measured = cost::of_all_keys(commit.build.rows, begun.elapsed());
     cost::record(&mut commit, measured);
     Ok(commit)
 }
 
 async fn affected_keys(job: &Job<'_>, last: &Stored) -> Result<CommitGold, Fallback> {
-    let begun = Instant::now();
     let query = continued(job, last)?;
     let changed = changes::read(job, query, &last.build).boxed().await?;
     if changed.is_empty() {
@@ -124,7 +116,7 @@ async fn affected_keys(job: &Job<'_>, last: &Stored) -> Result<CommitGold, Fallb
     }
     let refresh = Refresh { changed_keys: values.count(), ..Refresh::default() };
     let mut commit = difference.finish(refresh).await?;
-    cost::record(&mut commit, cost::of_keys(last, touched, begun.elapsed()));
+    cost::record(&mut commit, cost::known(last));
     Ok(commit)
 }
 

@@ -123,14 +123,14 @@ pub struct Refresh {
     pub lineage: Option<LineageKey>,
 }
 
-/// The measurements by which a refresh chooses between the affected keys and all.
+/// The measurements of a mart's last full build.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Cost {
-    /// The duration of the last full build, in microseconds.
+    /// Its duration in microseconds, by which later builds and verifications are scheduled.
     pub full_us: i64,
-    /// The rows of that build.
+    /// Its rows, by which a refresh chooses between the affected keys and all.
     pub full_rows: u64,
-    /// The microseconds that a refresh by key takes regardless of its rows.
+    /// Unused. Release 1.1 cannot read a record without it.
     pub fixed_us: i64,
 }
 
