@@ -1,5 +1,7 @@
 """Marts with a `by` key equal DuckDB after every change, and report how they were built."""
 
+import re
+import urllib.request
 from collections.abc import Iterator
 
 import pytest
@@ -64,6 +66,27 @@ def test_the_duration_of_a_refresh_does_not_change_the_next(node: Node) -> None:
         shop.send("sale", shop.record(key))
         assert shop.reasons() == {}
     assert shop.wrong() == {}
+
+
+def test_a_reused_keyed_plan_reads_its_own_keys_and_rows(node: Node) -> None:
+    # A further query finds the customer of a changed refund.
+    joined = """SELECT customer, sum(r.amount) AS refunded
+        FROM sale s JOIN refund r ON r.id = s.id GROUP BY customer"""
+    shop = Shop(node, {"totals": mart(TOTALS), "joined": mart(joined)})
+
+    def reused() -> int:
+        url = f"http://{node.addresses()['metrics']}/metrics"
+        with urllib.request.urlopen(url, timeout=30) as page:
+            counts = re.findall(r'plans_reused_total\S*"keyed"\} (\d+)', page.read().decode())
+        return sum(map(int, counts))
+
+    before = reused()
+    for key, customer in enumerate(["a", "b", None, "c"]):
+        shop.send("sale", shop.record(key, customer=customer))
+        assert (shop.wrong(), shop.reasons()) == ({}, {})
+        shop.send("refund", shop.record(key, op="delete"))
+        assert (shop.wrong(), shop.reasons()) == ({}, {})
+    assert reused() >= before + 6
 
 
 def test_by_must_name_a_column(node: Node) -> None:

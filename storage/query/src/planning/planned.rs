@@ -8,6 +8,7 @@ use arrow_array::{ArrayRef, RecordBatch};
 use arrow_schema::{DataType, Field, Schema, SchemaRef};
 use datafusion::common::tree_node::{TreeNode, TreeNodeRecursion};
 use datafusion::common::{ParamValues, ScalarValue};
+use datafusion::error::Result as DfResult;
 use datafusion::execution::SessionState;
 use datafusion::logical_expr::expr::Placeholder;
 use datafusion::logical_expr::{Expr, LogicalPlan, Projection, Volatility};
@@ -100,6 +101,22 @@ impl Planned {
     /// Returns another plan, which computes and returns values as this query does.
     pub(crate) fn with_plan(&self, plan: LogicalPlan) -> Self {
         Self::new(plan).returning(self.result_types)
+    }
+
+    /// Optimizes a plan that was derived from this query, and lets `bind` supply what differs between
+    /// builds. The builds of a mart share the optimized plan.
+    pub(crate) fn derived(
+        &self,
+        plan: LogicalPlan,
+        state: &SessionState,
+        bind: &dyn Fn(LogicalPlan) -> DfResult<LogicalPlan>,
+    ) -> Result<Self, Error> {
+        let reuse = self.reuse.as_ref().and_then(|own| own.of_derived(&plan)).map(Arc::new);
+        let generic = Self { reuse, ..self.with_plan(plan) };
+        let typed = generic.typed(state)?;
+        let plan = bind(typed.plan.clone()).map_err(|e| query_error(&e))?;
+        let bound = Opaque::new(Typed { plan, type_names: typed.type_names.clone() });
+        Ok(Self { optimized: Arc::new(OnceLock::from(bound)), reuse: None, ..generic })
     }
 
     /// Makes the query run `written`. The present plan then only describes the result.

@@ -1,10 +1,12 @@
 //! Plans and optimizes a mart's query once for each definition and set of input columns. Later
 //! builds get that plan with scans of their own snapshot. Only the physical plan depends on the rows.
+//!
+//! The plans that a refresh by key derives from the query are kept in the same way.
 
 use std::any::Any;
 use std::collections::HashMap;
 use std::fmt;
-use std::hash::{Hash as _, Hasher as _};
+use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::sync::Arc;
 
 use datafusion::catalog::TableProvider;
@@ -46,7 +48,7 @@ pub(crate) async fn plan(
     };
     let scope = &planner.scope;
     let (shapes, key) = (Arc::clone(&scope.resources.shapes), (scope.tenant, key));
-    let reuse = Arc::new(Reuse { shapes, key, providers });
+    let reuse = Arc::new(Reuse { shapes, key, providers, stage: "optimized" });
     let own = Arc::clone(&reuse);
     if let Some(known) = reuse.shapes.plans.get(&key) {
         let work = async move { bind(&known, &own.providers) };
@@ -71,6 +73,8 @@ pub(crate) struct Reuse {
     shapes: Arc<Shapes>,
     key: (TenantId, u64),
     providers: Providers,
+    /// The label under which a reuse is counted.
+    stage: &'static str,
 }
 
 impl fmt::Debug for Reuse {
@@ -88,7 +92,7 @@ impl Reuse {
     ) -> Result<Typed, Error> {
         let key = (self.key, state.config_options().optimizer.max_passes);
         if let Some(known) = self.shapes.optimized.get(&key) {
-            count("optimized");
+            count(self.stage);
             return Ok(Typed { plan: bind(&known.plan, &self.providers)?, ..Typed::clone(&known) });
         }
         let typed = optimize()?;
@@ -96,6 +100,34 @@ impl Reuse {
             self.shapes.optimized.put(key, Arc::new(Typed { plan, ..typed.clone() }), bytes);
         }
         Ok(typed)
+    }
+
+    /// Returns the entry of a plan that was derived from the query. Its tables are taken from its own
+    /// scans, because it may read those of an earlier snapshot.
+    pub(crate) fn of_derived(&self, plan: &LogicalPlan) -> Option<Self> {
+        let mut digest = DefaultHasher::new();
+        let mut providers = Providers::new();
+        let mut has_one_snapshot = true;
+        (self.key.1, plan).hash(&mut digest);
+        let walk = plan.apply_with_subqueries(|node| {
+            if let LogicalPlan::TableScan(scan) = node
+                && let Some(name) = table_of(scan)
+            {
+                let table = source_as_provider(&scan.source)?;
+                name.hash(&mut digest);
+                let first = providers.entry(name).or_insert_with(|| {
+                    hash_columns(table.as_ref(), &mut digest);
+                    Arc::clone(&table)
+                });
+                has_one_snapshot &= Arc::ptr_eq(first, &table);
+            }
+            Ok(TreeNodeRecursion::Continue)
+        });
+        if walk.is_err() || !has_one_snapshot || reusable_size(plan, &providers).is_none() {
+            return None;
+        }
+        let key = (self.key.0, digest.finish());
+        Some(Self { shapes: Arc::clone(&self.shapes), key, providers, stage: "keyed" })
     }
 
     /// Returns a copy of a plan without its lists of files, and its size.
@@ -123,7 +155,7 @@ async fn inputs(
     outer.overlay.chain.clear();
     let shape = shape::mart_shape(&outer, pack, mart).await.ok();
     let Some(shape) = shape.filter(|shape| shape.is_repeatable) else { return Ok(None) };
-    let mut digest = std::hash::DefaultHasher::new();
+    let mut digest = DefaultHasher::new();
     (shape::digest(scope, pack, mart)?, sql, &own.schema_ipc).hash(&mut digest);
     shape.is_dated.then(|| scope.overlay.now_us.div_euclid(DAY_US)).hash(&mut digest);
     let mut providers = Providers::new();
@@ -133,12 +165,16 @@ async fn inputs(
         let Some(table) = table.filter(|table| table.get_logical_plan().is_none()) else {
             return Ok(None);
         };
-        for field in table.schema().fields() {
-            (field, table.get_column_default(field.name())).hash(&mut digest);
-        }
+        hash_columns(table.as_ref(), &mut digest);
         providers.insert((*layer, name.clone()), table);
     }
     Ok(Some((digest.finish(), providers)))
+}
+
+fn hash_columns(table: &dyn TableProvider, digest: &mut DefaultHasher) {
+    for field in table.schema().fields() {
+        (field, table.get_column_default(field.name())).hash(digest);
+    }
 }
 
 /// Returns the size of a plan that has no other scans than of these tables.

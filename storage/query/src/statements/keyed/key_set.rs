@@ -20,6 +20,7 @@ use lakewright_storage::table::DataFile;
 use parking_lot::Mutex;
 use xxhash_rust::xxh3::xxh3_64;
 
+use super::columns::is_text;
 use crate::execution::table::prune::integer;
 
 /// Keys of one or more columns. Nulls compare equal, as in GROUP BY.
@@ -160,8 +161,7 @@ impl KeySet {
     /// Returns a predicate on `key`. Unlike an IN list, its planning time is independent of the
     /// number of keys.
     pub(super) fn predicate(self: &Arc<Self>, key: &[Expr]) -> Expr {
-        let signature = Signature::variadic_any(Volatility::Immutable);
-        ScalarUDF::from(HasKey { keys: Arc::clone(self), signature }).call(key.to_vec())
+        ScalarUDF::from(HasKey::new(Arc::clone(self))).call(key.to_vec())
     }
 }
 
@@ -171,10 +171,29 @@ impl fmt::Debug for KeySet {
     }
 }
 
+/// The name of every function of keys. The optimizer knows by it that they never fail.
+pub(super) const HAS_KEY: &str = "has_changed_key";
+
+/// The function that tests whether its arguments are one of the keys.
 #[derive(Debug)]
-struct HasKey {
-    keys: Arc<KeySet>,
+pub(super) struct HasKey {
+    pub keys: Arc<KeySet>,
     signature: Signature,
+}
+
+impl HasKey {
+    pub fn new(keys: Arc<KeySet>) -> Self {
+        Self { keys, signature: Signature::variadic_any(Volatility::Immutable) }
+    }
+
+    /// Returns the result for arguments that are all text constants.
+    pub fn of_constants(&self, key: &[Expr]) -> Option<bool> {
+        let column = |part: &Expr| {
+            part.as_literal().filter(|value| is_text(&value.data_type()))?.to_array().ok()
+        };
+        let columns: Vec<ArrayRef> = key.iter().map(column).collect::<Option<_>>()?;
+        Some(self.keys.contains(&columns).ok()?.true_count() > 0)
+    }
 }
 
 impl PartialEq for HasKey {
@@ -193,7 +212,7 @@ impl Hash for HasKey {
 
 impl ScalarUDFImpl for HasKey {
     fn name(&self) -> &'static str {
-        "has_changed_key"
+        HAS_KEY
     }
 
     fn signature(&self) -> &Signature {

@@ -3,6 +3,7 @@
 //! - [`reads`] finds the columns whose changes matter.
 //! - [`affected`] derives the steps from changed rows to keys, and [`search`] runs them.
 //! - [`restrict`] filters the scans by a [`key_set`], with conditions from [`pruning`].
+//! - [`parameters`] lets one optimized plan serve any keys.
 //! - [`nodes`], [`columns`] and [`equality`] hold the rules for single nodes.
 
 mod affected;
@@ -10,6 +11,7 @@ mod columns;
 mod equality;
 mod key_set;
 mod nodes;
+mod parameters;
 mod pruning;
 mod reads;
 mod restrict;

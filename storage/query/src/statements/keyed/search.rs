@@ -15,6 +15,7 @@ use lakewright_proto::{Error, ErrorCode, Layer, boxed};
 
 use super::affected::{Linked, Rows, Step};
 use super::key_set::KeySet;
+use super::parameters::Arguments;
 use super::restrict::{Keys, Restriction, all_rows, select};
 use super::{Changed, DerivedKey, KeyedQuery, failed};
 use crate::execution::opaque::Opaque;
@@ -122,7 +123,20 @@ impl<'a> Search<'a> {
             let rows = pass.visit(&mut plan, Some(&keys))?;
             Ok((plan, rows))
         };
-        Ok(self.restricted(&pass).await?.0)
+        let (query, _) = self.restricted(&pass).await?;
+        self.optimized(query).await
+    }
+
+    /// Optimizes a derived query, unless an earlier refresh has done so for other keys.
+    #[boxed]
+    async fn optimized(&self, query: Planned) -> Result<Planned, Error> {
+        let whole = self.query.planned.clone();
+        let state = self.query.planner.state.clone();
+        let work = async move {
+            let (plan, arguments) = Arguments::extract(query.plan().clone()).map_err(failed)?;
+            whole.derived(plan, &state, &|plan| arguments.bind(plan))
+        };
+        self.query.planner.run_on_query_pool(Box::pin(work)).await
     }
 
     /// Adds the keys of a table's changed rows, or returns the query that computes them.
@@ -239,6 +253,7 @@ impl<'a> Search<'a> {
         required: &[usize],
         keys: &mut KeySet,
     ) -> Result<(), Error> {
+        let query = self.optimized(query).await?;
         let mut rows = self.query.run(query).await?;
         while let Some(batch) = rows.try_next().await? {
             keys.insert(batch.columns(), required).map_err(failed)?;
