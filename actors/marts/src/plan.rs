@@ -89,8 +89,7 @@ pub(crate) struct Pace {
     pub waiting_since: Option<i64>,
     /// Whether the build before the last was refreshed by key.
     pub follows_keyed: bool,
-    /// Whether it is a built-in Gold mart, whose debounce applies only while changes continue.
-    pub is_prompt: bool,
+
     /// How many builds in a row became pending before the pause after their predecessor ended.
     pub early_builds: u32,
     /// The duration of the last full build, which the record of a skipped one does not have.

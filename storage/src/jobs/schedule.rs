@@ -13,8 +13,11 @@ use super::Backoff;
 
 /// The interval between checks for changes.
 const EVERY: Duration = Duration::from_secs(1);
-/// The minimum interval between checks, for a requested time or an urgent change.
+/// The least average interval between checks, for a requested time or an urgent change.
 const WHEN_DUE: Duration = Duration::from_millis(200);
+/// The checks that may follow each other at once after a quiet time. One change to a table takes
+/// several commands.
+const BURST: u32 = 8;
 const BACKOFF: Backoff = Backoff::new(Duration::from_secs(1), Duration::from_secs(300));
 
 /// Limits on when a job runs.
@@ -107,8 +110,10 @@ pub async fn run<J: Job>(name: &'static str, cadence: Cadence, job: J) {
         running: JoinSet::new(),
         tasks: HashMap::new(),
     };
-    let mut checked = Instant::now();
-    let (mut next, mut listens) = (checked + cadence.start_after, false);
+    // When the checks so far would have ended at the least average interval.
+    let mut paced_until = Instant::now();
+    let mut next = paced_until + cadence.start_after;
+    let mut listens = false;
     loop {
         scheduler.job.report(scheduler.running.len());
         let due = tokio::select! {
@@ -120,7 +125,8 @@ pub async fn run<J: Job>(name: &'static str, cadence: Cadence, job: J) {
             () = tokio::time::sleep_until(next) => {
                 listens = true;
                 scheduler.job.check(&mut scheduler.entries);
-                checked = Instant::now();
+                let checked = Instant::now();
+                paced_until = paced_until.max(checked) + WHEN_DUE;
                 next = checked + EVERY;
                 scheduler.queue_due()
             }
@@ -129,7 +135,9 @@ pub async fn run<J: Job>(name: &'static str, cadence: Cadence, job: J) {
         if let Some(at) = due {
             let wait =
                 Duration::from_micros(at.saturating_sub(scheduler.job.now()).max(0).unsigned_abs());
-            next = next.min((Instant::now() + wait.min(EVERY)).max(checked + WHEN_DUE));
+            let now = Instant::now();
+            let pause = paced_until.duration_since(now).saturating_sub(WHEN_DUE * BURST);
+            next = next.min(now + wait.min(EVERY).max(pause));
         }
     }
 }

@@ -16,7 +16,7 @@ pub(crate) const SHORT: i64 = 2_000_000;
 /// The microseconds for which a check waits for loads. Partly loaded tables can disagree.
 const CHECK_DELAY: i64 = 240_000_000;
 
-/// The longest debounce of a built-in mart that a change after a quiet time does not wait for.
+/// The longest debounce of a Gold mart that a change after a quiet time does not wait for.
 pub(super) const PROMPT: Duration = Duration::from_secs(5);
 /// That time, in microseconds.
 const QUIET: i64 = 1_000_000;
@@ -141,7 +141,10 @@ fn on_its_own(round: &Round, at: usize, pace: &Pace, follows: bool) -> Action {
         false => took,
     };
     let Some(mut at) = due(pause) else { return Action::Rest };
-    let is_prompt = pace.is_prompt && debounce <= PROMPT && !node.is_loading && !pace.must_pause();
+    let is_prompt = node.mart.layer == Layer::Gold
+        && debounce <= PROMPT
+        && !node.is_loading
+        && !pace.must_pause();
     if let Some((last, changed_at)) = node.last.as_ref().zip(changed_at).filter(|_| is_prompt) {
         // The first marts of a chain must be due together, although their tables change in turn.
         let inputs = round.nodes.iter().flat_map(|node| &node.tables);

@@ -125,9 +125,9 @@ fn a_mart_waits_for_a_stale_or_failed_upstream_mart() {
 
 #[test]
 fn continuous_changes_do_not_starve_a_mart_with_two_upstream_schedules() {
-    let mut round = round(&[(2, &[]), (7, &[]), (0, &[0, 1])]);
+    let mut round = round(&[(6, &[]), (21, &[]), (0, &[0, 1])]);
     let mut builds = [0; 3];
-    for _ in 0..63 {
+    for _ in 0..189 {
         change(&mut round);
         for (at, action) in actions(&round).into_iter().enumerate() {
             if matches!(action, Build(_)) {
@@ -177,10 +177,10 @@ fn one_full_build_between_refreshes_causes_no_pause() {
 }
 
 #[test]
-fn a_built_in_mart_follows_a_change_after_a_quiet_second_at_once() {
+fn a_mart_with_a_short_debounce_follows_a_change_after_a_quiet_second_at_once() {
     let mut round = round(&[(5, &[]), (5, &[]), (15, &[])]);
-    let prompt = Pace { is_prompt: true, ..Pace::default() };
-    let paces = [prompt.clone(), Pace::default(), prompt];
+    let busy = Pace { early_builds: 3, ..Pace::default() };
+    let paces = [Pace::default(), busy, Pace::default()];
     round.now += 2 * S;
     change(&mut round);
     round.now = T + 2 * S;

@@ -6,8 +6,7 @@ use std::time::Duration;
 use futures::future::BoxFuture;
 use lakewright_catalog::records::GoldBuild;
 use lakewright_proto::time::DAY_US;
-use lakewright_proto::{Error, Layer, TenantId};
-use lakewright_query::marts::BuiltinPacks;
+use lakewright_proto::{Error, TenantId};
 use tokio::sync::{Notify, watch};
 
 use super::{Builder, JobState, JobStates};
@@ -39,7 +38,7 @@ impl Builder {
             loop {
                 let session = self.engine.session(tenant, None)?;
                 let mut round = Round::open(&self.services, &session, None, (self.clock)()).await?;
-                let mut due = plan(&round, jobs, busy, self.engine.options().builtin);
+                let mut due = plan(&round, jobs, busy);
                 due.retain(|step| !visited.contains(&round.nodes[step.at].name()));
                 let steps = next_steps(&round, due);
                 if steps.is_empty() {
@@ -154,7 +153,7 @@ fn next_steps(round: &Round, mut due: Vec<Step>) -> Vec<Step> {
 }
 
 /// Updates the state of each mart, and returns the builds that are due.
-fn plan(round: &Round, jobs: &mut JobStates, busy: &[String], builtin: BuiltinPacks) -> Vec<Step> {
+fn plan(round: &Round, jobs: &mut JobStates, busy: &[String]) -> Vec<Step> {
     let is_short_only = !busy.is_empty();
     let mut before = std::mem::take(jobs);
     let mut paces = Vec::with_capacity(round.nodes.len());
@@ -168,7 +167,7 @@ fn plan(round: &Round, jobs: &mut JobStates, busy: &[String], builtin: BuiltinPa
         if let Some(full) = node.last.as_ref().filter(|last| last.changed_keys().is_none()) {
             pace.full_took_us = full.took_us;
         }
-        pace.is_prompt = node.mart.layer == Layer::Gold && node.pack.is_builtin(builtin);
+
         paces.push(pace);
     }
     let is_deferred = |at: &usize| {
