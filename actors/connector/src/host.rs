@@ -2,6 +2,7 @@
 
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
+use std::time::Duration;
 
 use async_trait::async_trait;
 use lakewright_catalog::records::{QuotaGrant, QuotaRequest, Shard, Slice};
@@ -131,9 +132,10 @@ pub trait SourceHost: Send + Sync + 'static {
     fn inbox(&self) -> Result<Inbox, SourceError> {
         Err(SourceError::Fatal("this connector does not accept pushed records".to_owned()))
     }
-    /// Returns whether the inbox's reader should wait for notifications instead of polling.
-    fn notifies_arrivals(&self) -> bool {
-        false
+    /// Returns how long the inbox's reader may rely on notifications instead of listing it, or
+    /// `None` if no notification can be lost.
+    fn relisting(&self) -> Result<Option<Duration>, SourceError> {
+        Ok(Some(Duration::ZERO))
     }
     /// Returns the state of the connector's streams, for sources whose streams share one log.
     fn streams(&self) -> Result<Streams, SourceError> {

@@ -1,7 +1,6 @@
 //! A connector's pushed requests that await ingestion, stored as one object each.
 
 use std::collections::{HashMap, HashSet};
-use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, LazyLock, Weak};
 
 use bytes::Bytes;
@@ -16,6 +15,7 @@ use object_store::path::Path;
 use object_store::{ObjectMeta, ObjectStoreExt as _};
 use parking_lot::Mutex;
 use sha2::{Digest as _, Sha256};
+use tokio::sync::watch;
 use uuid::Uuid;
 
 /// Maximum concurrent object store requests.
@@ -35,7 +35,7 @@ static WATCHED: LazyLock<Mutex<HashMap<ConnectorId, Weak<Arrivals>>>> =
 /// Counts a connector's new requests, so that its reader need not list an empty inbox. The count
 /// is only a hint, because a notification from another node can be lost.
 #[derive(Debug, Default)]
-pub struct Arrivals(AtomicU64);
+pub struct Arrivals(watch::Sender<u64>);
 
 impl Arrivals {
     /// Starts counting, until the result is dropped.
@@ -51,13 +51,19 @@ impl Arrivals {
     /// Counts a request that has been stored.
     pub fn notify(connector: ConnectorId) {
         if let Some(arrivals) = WATCHED.lock().get(&connector).and_then(Weak::upgrade) {
-            arrivals.0.fetch_add(1, Ordering::Release);
+            arrivals.0.send_modify(|count| *count += 1);
         }
     }
 
     /// Returns the count so far.
     pub fn count(&self) -> u64 {
-        self.0.load(Ordering::Acquire)
+        *self.0.borrow()
+    }
+
+    /// Waits until the count exceeds `seen`.
+    pub async fn after(&self, seen: u64) {
+        // The channel cannot close while its sender is borrowed.
+        self.0.subscribe().wait_for(|count| *count > seen).await.ok();
     }
 }
 

@@ -349,6 +349,11 @@ pub trait ShardReader: Send {
     async fn ready(&mut self) -> Result<Option<Fetch>, SourceError>;
     /// Returns up to about `max_bytes` of records without waiting.
     async fn next(&mut self, max_bytes: usize) -> Result<Fetch, SourceError>;
+    /// Completes when an idle reader learns that it may have records, which ends the delay of
+    /// [`Fetch::Idle`]. It is only a hint, and must be cancellation-safe.
+    async fn arrival(&mut self) {
+        std::future::pending::<()>().await;
+    }
     /// Returns the columns that the source declared for the stream when the last batch was read.
     fn columns(&self) -> Vec<schema::SourceColumn> {
         Vec::new()

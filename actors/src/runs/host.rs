@@ -1,6 +1,7 @@
 //! Implements [`SourceHost`] on the catalog and the object store.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use async_trait::async_trait;
 use lakewright_catalog::command::{Command, Reply};
@@ -21,6 +22,10 @@ use lakewright_storage::shares::TenantShare;
 use super::live_keys::LiveKeys;
 use super::names::StreamNames;
 use crate::rules::declared_rule;
+
+/// The interval between listings of an idle inbox in a bucket, in case the notification of another
+/// node was lost.
+const RELIST: Duration = Duration::from_secs(60);
 
 /// Gives a source access to the catalog and object store.
 #[derive(Clone)]
@@ -173,8 +178,12 @@ impl SourceHost for NodeHost {
             .map_err(|e| SourceError::Fatal(e.to_string()))
     }
 
-    fn notifies_arrivals(&self) -> bool {
-        self.store.is_remote()
+    fn relisting(&self) -> Result<Option<Duration>, SourceError> {
+        if !self.store.is_remote() {
+            return Ok(Some(Duration::ZERO));
+        }
+        let nodes = self.catalog.view().members().map_err(read_error)?.len();
+        Ok((nodes > 1).then_some(RELIST))
     }
 
     fn streams(&self) -> Result<Streams, SourceError> {

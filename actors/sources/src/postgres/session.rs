@@ -6,6 +6,7 @@
 use std::collections::{HashMap, VecDeque};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Weak};
+use std::task::Poll;
 use std::time::{Duration, Instant};
 
 use futures::future::OptionFuture;
@@ -20,7 +21,9 @@ use super::position::Position;
 use super::publication::Publication;
 use super::server::{self, Server, Snapshot, wait};
 use super::survey::Survey;
+use super::table::Table;
 use super::wal::feed::{Feed, stream_error};
+use super::wal::lookahead::Announced;
 use super::wal::slot::{Slot, Slots, drop_slots};
 use super::wal::window::{MAX_REDECODED_BYTES, Window, Windows};
 use super::wal::{peek, standbys};
@@ -60,6 +63,7 @@ pub struct Session {
     temporary: String,
     followers: Mutex<Vec<Weak<Follower>>>,
     notices: Mutex<Vec<SourceNotice>>,
+    announced: Announced,
     cache: tokio::sync::Mutex<Cache>,
 }
 
@@ -102,6 +106,7 @@ impl Session {
             temporary: format!("lakewright_temporary_{:016x}", rand::random::<u64>()),
             followers: Mutex::default(),
             notices: Mutex::default(),
+            announced: Announced::default(),
             cache: tokio::sync::Mutex::default(),
         })
     }
@@ -276,6 +281,30 @@ impl Session {
         }
     }
 
+    /// Completes when the replication connection has received a change to `table` that committed
+    /// at or after `lsn`. Whichever reader waited last receives the changes for all.
+    pub async fn await_change(&self, table: &Table, lsn: u64) {
+        let is_changed = |all: &HashMap<u32, u64>| {
+            let mut relations = table.partitions.iter().map(|leaf| leaf.id).chain([table.id]);
+            relations.any(|id| all.get(&id).is_some_and(|committed| *committed >= lsn))
+        };
+        // The lock is never held while waiting, because that would stop the polls of other tables.
+        let receive = std::future::poll_fn(|cx| {
+            if let Ok(mut cache) = self.cache.try_lock()
+                && let Some(feed) = &mut cache.feed
+            {
+                feed.look_ahead(cx);
+            }
+            Poll::<()>::Pending
+        });
+        let mut announced = self.announced.subscribe();
+        let changed = async { announced.wait_for(is_changed).await.is_ok() };
+        tokio::select! {
+            _ = changed => {}
+            () = receive => {}
+        }
+    }
+
     /// Returns the windows in which a table can continue from `from`.
     pub async fn windows(
         &self,
@@ -342,7 +371,10 @@ impl Session {
             let connection = self.server.replication(self.host.reach().network()).await;
             let (names, from) =
                 ((slot, &*self.publication), if is_near { slot.start } else { from });
-            Feed::start(connection.map_err(stream_error)?, &self.client, names, from).await
+            let connection = connection.map_err(stream_error)?;
+            // A restored server uses the announced LSNs again.
+            self.announced.send_replace(HashMap::new());
+            Feed::start(connection, &self.client, names, from, self.announced.clone()).await
         };
         let started = started.await.inspect_err(|e| {
             tracing::info!(error = %e, "cannot stream the WAL; reading it with SQL instead");

@@ -23,8 +23,6 @@ const CONCURRENCY: usize = 8;
 
 /// How long deleted requests are remembered.
 const DELETED_TTL: Duration = Duration::from_secs(600);
-/// The interval between listings without a notification, in case one was lost.
-const RELIST: Duration = Duration::from_secs(60);
 
 /// The requests committed to Bronze with this position. A resumed reader deletes them first.
 #[derive(Debug, Default, Serialize, Deserialize)]
@@ -40,6 +38,9 @@ pub struct PushReader {
     arrivals: Arc<Arrivals>,
     /// The time of the last listing, and the count of arrivals before it.
     last_listing: Option<(Instant, u64)>,
+    /// How long that listing suffices. It is kept, because a node can leave after its notification
+    /// was lost.
+    relisting: Option<Duration>,
     /// Requests in unacknowledged batches.
     held: Vec<String>,
     /// Recently deleted requests and their deletion times. A retried write can recreate one.
@@ -69,6 +70,7 @@ impl PushReader {
             arrivals: Arrivals::watch(host.connector()),
             host,
             last_listing: None,
+            relisting: None,
             held: Vec::new(),
             past: HashMap::new(),
             queue: VecDeque::new(),
@@ -90,12 +92,14 @@ impl ShardReader for PushReader {
     async fn ready(&mut self) -> Result<Option<Fetch>, SourceError> {
         if self.queue.is_empty() {
             let arrivals = self.arrivals.count();
-            let is_quiet = self
-                .last_listing
-                .is_some_and(|(at, seen)| seen == arrivals && at.elapsed() < RELIST);
-            if std::mem::take(&mut self.is_listed) || is_quiet && self.host.notifies_arrivals() {
+            self.relisting = self.host.relisting()?.or(self.relisting);
+            let is_quiet = self.last_listing.is_some_and(|(at, seen)| {
+                seen == arrivals && self.relisting.is_none_or(|after| at.elapsed() < after)
+            });
+            if std::mem::take(&mut self.is_listed) || is_quiet {
                 return Ok(Some(Fetch::Idle(self.config.poll)));
             }
+            self.relisting = None;
             self.queue = self.inbox.ordered().await.map_err(inbox_error)?.into();
             self.past.retain(|_, at| at.elapsed() < DELETED_TTL);
             let (past, held) = (&self.past, &self.held);
@@ -134,6 +138,10 @@ impl ShardReader for PushReader {
             }
         }
         Ok(batch.finish(positions::encode(&Position { read: self.held.clone() })?))
+    }
+
+    async fn arrival(&mut self) {
+        self.arrivals.after(self.last_listing.map_or(0, |(_, seen)| seen)).await;
     }
 
     fn awaits_commit(&self) -> bool {

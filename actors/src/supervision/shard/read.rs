@@ -169,6 +169,7 @@ async fn read_with_pack(
         may_have_held: shard.next_delivery > 0 && !shard.is_loaded,
         request: None,
         is_recopying: false,
+        is_quiet: true,
     };
     let read = reading.run().await;
     reading.splitter.cut();
@@ -238,6 +239,9 @@ struct ReadLoop {
     /// The request of `connector verify` in progress, and whether its copy is.
     request: Option<Recopy>,
     is_recopying: bool,
+    /// Whether the last poll followed a whole delay and found no records. Only then does an arrival
+    /// end the next delay, so that a busy source is still read in batches.
+    is_quiet: bool,
 }
 
 impl ReadLoop {
@@ -292,6 +296,7 @@ impl ReadLoop {
             }
             match fetched {
                 Fetch::Batch(mut batch) => {
+                    self.is_quiet = false;
                     if let Some(request) = self.request.clone().filter(|_| self.is_recopying) {
                         let (by, export) = (Arc::clone(&self.validator), self.export.clone());
                         batch = recopy::select(by, export, request, batch).await?;
@@ -362,6 +367,7 @@ impl ReadLoop {
                     }
                 }
                 Fetch::Wait(wait, why) => {
+                    self.is_quiet = false;
                     drop(permit);
                     tracing::info!(shard = %self.shard.id, stream = self.shard.stream, why = lakewright_proto::quote::redact(&why, &[]), ?wait, "waiting for the source");
                     self.send(ReaderEvent::Flush).await?;
@@ -388,7 +394,14 @@ impl ReadLoop {
         loop {
             tokio::select! {
                 () = self.stop.cancelled() => return Ok(true),
-                () = tokio::time::sleep_until(until) => return Ok(false),
+                () = tokio::time::sleep_until(until) => {
+                    self.is_quiet = true;
+                    return Ok(false);
+                }
+                () = self.reader.arrival(), if self.is_quiet => {
+                    self.is_quiet = false;
+                    return Ok(false);
+                }
                 changed = self.acknowledged.changed() => {
                     if changed.is_err() {
                         return Err(committing_ended());

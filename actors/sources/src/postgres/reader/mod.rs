@@ -333,6 +333,11 @@ impl ShardReader for TableReader {
         Ok(Fetch::Again)
     }
 
+    async fn arrival(&mut self) {
+        self.session.await_change(&self.table, self.position.place.lsn).await;
+        self.stale_at = Instant::now();
+    }
+
     fn columns(&self) -> Vec<SourceColumn> {
         self.table.source_columns()
     }

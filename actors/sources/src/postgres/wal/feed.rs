@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::io;
+use std::task::Context;
 use std::time::{Duration, Instant};
 
 use lakewright_connector::SourceError;
@@ -11,12 +12,13 @@ use lakewright_proto::quote;
 use tokio_postgres::Client;
 use tokio_postgres::types::PgLsn;
 
+use super::lookahead::{Announced, Lookahead};
 use super::slot::Slot;
 use super::window::{Splitter, WINDOW_MESSAGES, Window, field};
 use crate::postgres::server::{SESSION, WAL_ENCODING};
 use crate::postgres::survey::Survey;
 
-/// The connection is read only during polls. The server closes it when those stop, because it
+/// The server is answered only during polls. It closes the connection when those stop, because it
 /// would otherwise keep the slot from other nodes and delay a shutdown.
 const SETTINGS: &str =
     "SET wal_sender_timeout = '20s'; SET application_name = 'lakewright replication'";
@@ -33,8 +35,7 @@ pub struct Feed {
     /// Where the next window starts.
     pub lsn: u64,
     confirmed: u64,
-    /// The Begin message that ended the last window.
-    begun: Option<bytes::Bytes>,
+    ahead: Lookahead,
     /// The last description of each relation, which a connection gets only once.
     relations: BTreeMap<u32, Vec<u8>>,
 }
@@ -50,6 +51,7 @@ impl Feed {
         client: &Client,
         (slot, publication): (&Slot, &str),
         from: u64,
+        announced: Announced,
     ) -> Result<Self, SourceError> {
         let names = quote::literal(&quote::identifier(publication));
         let command = format!(
@@ -64,7 +66,13 @@ impl Feed {
         // Only this connection can advance the slot from now on.
         let Slot { name: slot, start } = slot.reload(client).await?;
         let (lsn, relations) = (from.max(start), BTreeMap::new());
-        Ok(Self { connection, slot, lsn, confirmed: start, begun: None, relations })
+        let ahead = Lookahead::new(announced);
+        Ok(Self { connection, slot, lsn, confirmed: start, ahead, relations })
+    }
+
+    /// Announces the changes that have arrived since the last window.
+    pub fn look_ahead(&mut self, cx: &mut Context<'_>) {
+        self.ahead.fill(cx, &mut self.connection);
     }
 
     /// Lets the server discard the WAL before `lsn`, and keeps the connection open.
@@ -90,8 +98,8 @@ impl Feed {
                 && splitter.window.messages < WINDOW_MESSAGES
                 && started.elapsed() < PATIENCE
         {
-            let event = match self.begun.take() {
-                Some(message) => Ok(Ok(Event::Data(message))),
+            let event = match self.ahead.take() {
+                Some(event) => Ok(event),
                 None => tokio::time::timeout(silence, self.connection.next()).await,
             };
             let Ok(event) = event else {
@@ -115,7 +123,8 @@ impl Feed {
                 Event::Data(message) => {
                     match message[0] {
                         b'B' if u64::from_be_bytes(field(&message, 1)?) >= end => {
-                            (self.lsn, self.begun) = (end, Some(message));
+                            self.lsn = end;
+                            self.ahead.put_back(Event::Data(message));
                             break;
                         }
                         b'B' => is_in_transaction = true,

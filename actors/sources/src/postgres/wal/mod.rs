@@ -2,6 +2,7 @@
 
 pub mod changes;
 pub mod feed;
+pub mod lookahead;
 pub mod peek;
 pub mod slot;
 pub mod standbys;
