@@ -167,6 +167,7 @@ impl Merge {
             bytes: 0,
             rows: 0,
             began: None,
+            is_loading: false,
             over: false,
             last: self.last,
             took: self.took,
@@ -184,6 +185,7 @@ impl Merge {
             let changed = taken.as_ref().is_some_and(|t| self.is_outdated(t));
             let stopping = stopping || changed;
             pending.over = queue.is_empty() && self.are_over(&runs)?;
+            pending.is_loading = self.has_batch_run(&runs)?;
             match next(
                 &pending,
                 queue.len(),
@@ -258,8 +260,12 @@ impl Merge {
     /// Returns whether a batch run is active. Compacting would delay it, and its updates would
     /// fragment the files again.
     fn is_loading(&self) -> Result<bool, WorkError> {
+        self.has_batch_run(&self.runs)
+    }
+
+    fn has_batch_run(&self, runs: &BTreeSet<(TenantId, RunId)>) -> Result<bool, WorkError> {
         let view = self.services.catalog.view();
-        for run in &self.runs {
+        for run in runs {
             let is_active = |r: Run| {
                 r.mode == RunMode::Batch
                     && matches!(r.status, RunStatus::Running | RunStatus::Settling)

@@ -21,6 +21,8 @@ pub(super) struct Pending {
     pub rows: u64,
     /// When the first commit was merged.
     pub began: Option<Instant>,
+    /// Whether a batch run is active, so that more rows are about to follow.
+    pub is_loading: bool,
     /// Whether all contributing runs have finished.
     pub over: bool,
     /// The time of this owner's last Silver commit.
@@ -41,8 +43,9 @@ pub(super) enum Next {
 }
 
 /// Chooses the next action. While runs are active, a table commits at most once per `interval`;
-/// waiting is cheap because rows stream to files. Finished runs commit immediately. Each commit
-/// reads replaced rows and merges the key index, so slow commits lengthen the interval.
+/// waiting is cheap because rows stream to files. Finished runs commit immediately, as does a
+/// streaming run after a quiet interval. Each commit reads replaced rows and merges the key index,
+/// so slow commits lengthen the interval.
 pub(super) fn next(
     pending: &Pending,
     queued: usize,
@@ -61,7 +64,8 @@ pub(super) fn next(
         interval.max((pending.took * COMMIT_TIME_FACTOR).min(interval * MAX_INTERVAL_FACTOR));
     let due = match (pending.last, pending.began) {
         (Some(last), _) => last + interval,
-        (None, Some(began)) => began + interval / 4,
+        (None, Some(began)) if pending.is_loading => began + interval / 4,
+        (None, Some(began)) => began,
         (None, None) => now,
     };
     match queued {

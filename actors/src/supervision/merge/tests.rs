@@ -12,6 +12,7 @@ fn pending(commits: usize, last: Option<Instant>) -> Pending {
         bytes: 10,
         rows: 10,
         began: Some(Instant::now()),
+        is_loading: true,
         over: false,
         last,
         took: Duration::ZERO,
@@ -41,6 +42,15 @@ fn the_first_rows_wait_a_little_and_later_ones_for_the_interval() {
         Next::Wait(Some(now + INTERVAL))
     );
     assert_eq!(next(&pending(1, Some(now)), 0, false, now + INTERVAL, INTERVAL, 100), Next::Commit);
+}
+
+#[test]
+fn a_streaming_run_commits_at_once_after_a_quiet_interval() {
+    let now = Instant::now();
+    let streamed = |last| Pending { is_loading: false, began: Some(now), ..pending(1, last) };
+    assert_eq!(next(&streamed(None), 0, false, now, INTERVAL, 100), Next::Commit);
+    let due = Next::Wait(Some(now + INTERVAL));
+    assert_eq!(next(&streamed(Some(now)), 0, false, now, INTERVAL, 100), due);
 }
 
 #[test]
