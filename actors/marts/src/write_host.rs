@@ -71,7 +71,7 @@ impl Host {
 
 impl WriteHost for Host {
     fn store(&self) -> &Store {
-        &self.services.store
+        &self.services.caching_store
     }
 
     fn require_lake(&self) -> Result<(), Error> {

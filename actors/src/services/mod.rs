@@ -146,6 +146,8 @@ pub struct Services {
     pub catalog: Catalog,
     /// The object store.
     pub store: Store,
+    /// Its [caching](Store::caching) handle.
+    pub caching_store: Store,
     /// Kinds of sources.
     pub kinds: Vec<Arc<dyn ConnectorKind>>,
     /// Decrypts secrets.
@@ -214,6 +216,7 @@ impl Services {
             node: NodeId(1),
             cluster,
             catalog,
+            caching_store: store.caching(),
             store,
             kinds: Vec::new(),
             secrets,

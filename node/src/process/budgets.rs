@@ -15,6 +15,7 @@ use lakewright_server::platform::metric_names::{
     BUDGET_LIMIT, BUDGET_USED, CATALOG_BACKUP_FAILURES, CATALOG_QUEUE, CATALOG_SNAPSHOTS_RECEIVED,
     COUNT_LIMIT, COUNT_USED, EXCHANGE_PARCELS, MEMORY,
 };
+use lakewright_storage::object::RECENT_BYTES;
 use metrics::{counter, gauge};
 use tokio_util::sync::CancellationToken;
 
@@ -92,7 +93,7 @@ fn catalog_budgets(services: &Services, log: &LogStore, caches: &Caches) -> [Bud
     ]
 }
 
-fn ingestion_budgets(services: &Services) -> [Budget; 5] {
+fn ingestion_budgets(services: &Services) -> [Budget; 6] {
     let (credit, blocks, manifests) = (&services.credit, &services.blocks, &services.manifests);
     let (remote, (packs, most_packs)) = (&services.remote_credit, services.packs.budget());
     let (entries, most) =
@@ -107,5 +108,6 @@ fn ingestion_budgets(services: &Services) -> [Budget; 5] {
         },
         Budget { name: "cache_manifests", used: entries, limit: most },
         Budget { name: "cache_packs", used: packs, limit: most_packs },
+        Budget { name: "written_files", used: services.store.cached_bytes(), limit: RECENT_BYTES },
     ]
 }

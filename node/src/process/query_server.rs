@@ -86,8 +86,8 @@ pub fn engine(
         ..QueryOptions::default()
     };
     let services = &parts.services;
-    let deletes = Arc::new(StoredDeletes(services.store.clone()));
-    let store = Arc::clone(services.store.inner());
+    let deletes = Arc::new(StoredDeletes(services.caching_store.clone()));
+    let store = Arc::clone(services.caching_store.inner());
     let engine = QueryEngine::new(
         services.catalog.clone(),
         store,

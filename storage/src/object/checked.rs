@@ -69,7 +69,7 @@ async fn remove(store: &dyn ObjectStore, key: &Path) -> Result<()> {
     }
 }
 
-fn in_memory(meta: ObjectMeta, start: u64, bytes: Bytes) -> GetResult {
+pub(super) fn in_memory(meta: ObjectMeta, start: u64, bytes: Bytes) -> GetResult {
     let range = start..start + bytes.len() as u64;
     let payload = GetResultPayload::Stream(stream::once(ready(Ok(bytes))).boxed());
     GetResult { payload, meta, range, attributes: Default::default() }

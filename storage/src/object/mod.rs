@@ -19,6 +19,7 @@ pub mod metered;
 pub mod overlay;
 mod owner;
 pub mod parts;
+mod recent;
 mod store;
 
 #[cfg(test)]
@@ -29,4 +30,5 @@ pub use config::{StoreConfig, StoreIdentity, StoreUrl};
 pub use fault::FaultStore;
 pub use marker::ClusterMarker;
 pub use object_store::ObjectMeta;
+pub use recent::RECENT_BYTES;
 pub use store::Store;

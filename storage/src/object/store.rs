@@ -24,6 +24,7 @@ use super::marker::ClusterMarker;
 use super::metered::MeteredStore;
 use super::overlay::OverlayStore;
 use super::owner::Owner;
+use super::recent::RecentStore;
 use crate::error::{Result, StorageError};
 use crate::integrity::blocks::BlockSums;
 use crate::integrity::sidecar::{self, Sidecar};
@@ -40,6 +41,7 @@ pub struct Store {
     uploads: Option<Arc<Uploads>>,
     local: Option<Arc<DurableLocal>>,
     owner: Option<Arc<Owner>>,
+    recent: Option<Arc<RecentStore>>,
 }
 
 impl Store {
@@ -76,6 +78,7 @@ impl Store {
                 let store = Self::s3_at(Arc::clone(&s3), &prefix, &label).checked();
                 Ok(Self {
                     uploads: Some(Arc::new(Uploads { config: config.clone(), s3, bucket, prefix })),
+                    recent: Some(Arc::new(RecentStore::new(Arc::clone(&store.inner)))),
                     ..store
                 })
             }
@@ -127,7 +130,7 @@ impl Store {
 
     /// Returns a handle for reading through the [`Self::inner`] of another.
     pub fn sharing(inner: Arc<dyn ObjectStore>) -> Self {
-        Self { inner, label: Arc::from(""), owner: None, uploads: None, local: None }
+        Self { inner, label: Arc::from(""), owner: None, uploads: None, local: None, recent: None }
     }
 
     /// Adds the checksums of a lake, which the files of a source do not have.
@@ -143,6 +146,7 @@ impl Store {
             owner: None,
             uploads: None,
             local: None,
+            recent: None,
         }
     }
 
@@ -172,6 +176,21 @@ impl Store {
         }
     }
 
+    /// Returns a handle that reads small files from memory if another such handle has just written
+    /// them to a bucket. Code that looks for damage must not use it.
+    #[must_use]
+    pub fn caching(&self) -> Self {
+        match &self.recent {
+            Some(recent) => Self { inner: Arc::clone(recent) as _, ..self.clone() },
+            None => self.clone(),
+        }
+    }
+
+    /// Returns the memory that [`Self::caching`] uses.
+    pub fn cached_bytes(&self) -> u64 {
+        self.recent.as_ref().map_or(0, |recent| recent.files.used())
+    }
+
     /// Returns a view of the store with all keys under `prefix`.
     pub fn below(&self, prefix: &str) -> Result<Self> {
         let inner = PrefixStore::new(Arc::clone(&self.inner), path(prefix)?);
@@ -181,6 +200,7 @@ impl Store {
             owner: self.owner.clone(),
             uploads: None,
             local: None,
+            recent: None,
         })
     }
 
@@ -193,6 +213,7 @@ impl Store {
             owner: self.owner.clone(),
             uploads: None,
             local: None,
+            recent: None,
         })
     }
 

@@ -42,9 +42,21 @@ def test_a_denied_versioning_check_is_reported(node: Node) -> None:
     assert "cannot check the versioning of bucket lake (AccessDenied)" in node.logged()
 
 
+def test_a_node_does_not_fetch_the_small_files_that_it_has_written(
+    sales: Sales, meter: Meter
+) -> None:
+    with meter.recording() as calls:
+        sales.send(range(138, 140))
+        assert sales.query("SELECT count(note) AS n FROM sale") == [{"n": 140}]
+    files = [call for call in calls if "/entity=sale/" in call.target and not call.is_listing]
+    assert {call.method for call in files} == {"PUT"}
+
+
 def test_a_cold_query_fetches_each_small_file_once_and_concurrently(
     sales: Sales, meter: Meter
 ) -> None:
+    sales.node.stop()
+    sales.node.start()
     with meter.recording(rounds_of="/entity=sale/") as calls:
         assert sales.query("SELECT sum(id) AS n FROM sale") == [{"n": sum(range(140))}]
     fetched = [call.target for call in calls if call.round and "/_index/" not in call.target]
@@ -73,11 +85,10 @@ def test_clickhouse_reads_the_printed_path(sales: Sales, store: Seaweed, meter: 
 
 def test_a_push_stream_lists_only_after_a_request(node: Node, meter: Meter) -> None:
     node.token = Sales(node, "pushed", marts=False).token
-    started = time.monotonic()
     with meter.recording() as calls:
         start_push_stream(node, stream="sale", poll_seconds=0.1)
         wait_until("the reader starts", lambda: listings(calls, "inbox"))
         time.sleep(1.5)
-        assert listings(calls, "inbox") <= 2 + (time.monotonic() - started) // 60
+        assert listings(calls, "inbox") <= 2
     push(node, "pushed", {"id": 1, "version": 1})
     wait_until("the row arrives", lambda: node.sql("SELECT id FROM sale") == [(1,)])

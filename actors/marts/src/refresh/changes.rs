@@ -160,7 +160,8 @@ impl<'a> ChangedRows<'a> {
         let since = services.catalog.view().committed_version(self.table, last.snapshot)?;
         let until = services.catalog.view().committed_version(self.table, self.job.snapshot)?;
         let versions = since + 1..=until;
-        let files = added_files(&services.catalog, &services.store, changes, &versions).await?;
+        let files =
+            added_files(&services.catalog, &services.caching_store, changes, &versions).await?;
         if files.is_empty() {
             return Ok(None);
         }
@@ -183,7 +184,7 @@ impl<'a> ChangedRows<'a> {
         for entry in &files {
             let all = 0..entry.file.rows;
             let mut rows =
-                added_rows(&services.store, entry, all, versions.clone(), &columns).await?;
+                added_rows(&services.caching_store, entry, all, versions.clone(), &columns).await?;
             while let Some(batch) = rows.try_next().await? {
                 let kinds =
                     cast(batch.column(batch.schema_ref().index_of(CHANGE)?), &DataType::Utf8)?;
@@ -260,7 +261,7 @@ impl<'a> ChangedRows<'a> {
         let mut rows = RoaringTreemap::new();
         if let Some(file) = file {
             rows.insert_range(0..file.file.rows);
-            rows -= Part::open(&self.job.services.store, file).await?.deleted;
+            rows -= Part::open(&self.job.services.caching_store, file).await?.deleted;
         }
         Ok(rows)
     }
@@ -279,7 +280,7 @@ impl<'a> ChangedRows<'a> {
         skipped -= rows;
         // A SQL table's file may have been written before a column was renamed.
         let stored = decode_schema(&self.table.name, &self.table.schema_ipc)?;
-        let (store, columns) = (&self.job.services.store, projection(&names));
+        let (store, columns) = (&self.job.services.caching_store, projection(&names));
         let mut batches =
             current_rows(store, &file.file, &skipped, columns.as_deref(), &stored).await?;
         while let Some(batch) = batches.try_next().await? {

@@ -34,7 +34,7 @@ impl<'a> Replaced<'a> {
         let (mut parts, mut rows) = (Vec::new(), Vec::new());
         for file in &last.files {
             let (part, mut all) =
-                (Part::open(&job.services.store, file).await?, RoaringTreemap::new());
+                (Part::open(&job.services.caching_store, file).await?, RoaringTreemap::new());
             all.insert_range(0..part.file.rows);
             rows.push(all - &part.deleted);
             parts.push(part);
@@ -53,7 +53,7 @@ impl<'a> Replaced<'a> {
             let (part, mut found) = (Part::whole(&replaced.parts[at].file), RoaringTreemap::new());
             if keys.count() > 0 && keys.may_be_in(&part.file, columns) {
                 let (mut rows, mut first) =
-                    (part.read(&job.services.store, Some(columns)).await?, 0);
+                    (part.read(&job.services.caching_store, Some(columns)).await?, 0);
                 while let Some(batch) = rows.try_next().await? {
                     let has_key = keys.contains(select(&batch, columns)?.columns())?;
                     found.extend(has_key.values().set_indices().map(|row| first + row as u64));
@@ -80,7 +80,7 @@ impl<'a> Replaced<'a> {
                 continue;
             }
             let (mut batches, mut rows) =
-                (rows_at(&job.services.store, file, rows, None).await?, rows.iter());
+                (rows_at(&job.services.caching_store, file, rows, None).await?, rows.iter());
             while let Some(batch) = batches.try_next().await? {
                 let own = row_hashes(&columns, &conform(&batch, &columns.schema)?)?;
                 for (hash, row) in own.into_iter().zip(rows.by_ref()) {
@@ -231,7 +231,7 @@ impl<'a> Difference<'a> {
     pub async fn finish(self, refresh: Refresh) -> Result<CommitGold, Error> {
         let rewrites_all = self.rewrites_all();
         let Self { job, mut output, unmatched, is_one_file, grain, has_new_rows, .. } = self;
-        let (store, mart, tenant) = (&job.services.store, job.mart, job.session.tenant());
+        let (store, mart, tenant) = (&job.services.caching_store, job.mart, job.session.tenant());
         let is_checked = grain.map(|grain| grain.check(mart)).transpose()?.is_some();
         let (mut parts, mut vectors, mut continued) = (Vec::new(), Vec::new(), None);
         if let Some(unmatched) = unmatched {

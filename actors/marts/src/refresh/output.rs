@@ -82,7 +82,7 @@ impl<'a> Output<'a> {
             },
             _ => Key::Gold { tenant, mart: name, date: Day::of_micros(job.now), file },
         };
-        let writer = FileWriter::start(&services.store, key, &schema, &Profile::Gold)?;
+        let writer = FileWriter::start(&services.caching_store, key, &schema, &Profile::Gold)?;
         let is_value = |at: &usize| match schema.field(*at).name().as_str() {
             DAY => query.index_of(DAY).is_ok(),
             name => !BUILD_COLUMNS.contains(&name),
@@ -119,7 +119,7 @@ impl<'a> Output<'a> {
     /// Writes the live rows of a stored file for the build's day. With `as_new`, they also get its
     /// time and snapshot.
     pub async fn copy(&mut self, part: &Part, as_new: bool) -> Result<(), Error> {
-        let mut batches = part.read(&self.job.services.store, None).await?;
+        let mut batches = part.read(&self.job.services.caching_store, None).await?;
         while let Some(batch) = batches.try_next().await? {
             let old = conform(&batch, &self.columns.schema)?;
             let mut columns =

@@ -41,7 +41,7 @@ pub(super) async fn require_room(
     for file in &files {
         // A scan converts deleted rows too.
         let part = Part::whole(&file.file);
-        let mut batches = part.read(&services.store, Some(&names)).await?;
+        let mut batches = part.read(&services.caching_store, Some(&names)).await?;
         while let Some(batch) = batches.try_next().await? {
             for field in &fields {
                 let Some(old) = batch.column_by_name(field.name()) else { continue };

@@ -47,7 +47,8 @@ pub(super) async fn compact_if_due(
         }
         services.outages.check().map_err(WorkError::Lake)?;
         tracing::debug!(table = record.name, inputs = plan.inputs().len(), "compacting");
-        let context = silver_context(services, &record, bucket, epoch)?;
+        let mut context = silver_context(services, &record, bucket, epoch)?;
+        context.store = services.caching_store.clone();
         let step = Box::pin(async move { compact::execute(context, &state, &plan).await });
         // The table's next merge waits for this step.
         let (delta, inputs) = match expects_rows(services, &record)? {

@@ -269,7 +269,7 @@ async fn write_here(
     written: &mut Vec<String>,
 ) -> Result<Vec<IndexRun>, WorkError> {
     let table = services.catalog.view().table(table)?;
-    let (store, cache) = (services.store.clone(), Arc::clone(&services.blocks));
+    let (store, cache) = (services.caching_store.clone(), Arc::clone(&services.blocks));
     let target = IndexTarget { store, cache, tenant: table.tenant_id, table: table.name };
     Ok(run_merge(&target, plan, written).await?)
 }

@@ -337,7 +337,8 @@ impl Merge {
             )));
         }
         let from = state.watermark;
-        let context = silver_context(&self.services, &table, self.bucket, self.epoch)?;
+        let mut context = silver_context(&self.services, &table, self.bucket, self.epoch)?;
+        context.store = self.services.caching_store.clone();
         let revised_from = context.revised_from;
         let hand_over = self.take(&table, first).await?;
         let mut shape = hand_over.shape()?;

@@ -1,0 +1,156 @@
+//! Keeps the small files of tables that this node has just written, because the next merge, the
+//! next refresh and the next query read them.
+
+use std::fmt;
+use std::ops::Range;
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use bytes::Bytes;
+use futures::stream::BoxStream;
+use object_store::path::Path;
+use object_store::{
+    CopyOptions, GetOptions, GetResult, ListResult, MultipartUpload, ObjectMeta, ObjectStore,
+    PutMultipartOptions, PutOptions, PutPayload, PutResult, Result,
+};
+
+use super::checked::in_memory;
+use crate::cache::Cache;
+use crate::integrity::kind::ObjectKind;
+
+/// The memory for all files.
+pub const RECENT_BYTES: u64 = 32 << 20;
+/// The size of the largest file that is kept.
+const MAX_FILE_BYTES: usize = 256 << 10;
+/// The approximate memory of an entry, apart from its contents.
+const ENTRY_BYTES: usize = 512;
+
+/// Reads its own writes from memory. The keys of these files are never reused, so a deleted one
+/// only has to expire.
+pub(super) struct RecentStore {
+    lake: Arc<dyn ObjectStore>,
+    pub files: Cache<Path, (ObjectMeta, Bytes)>,
+}
+
+fn is_read_soon(key: &Path) -> bool {
+    use ObjectKind::{GoldDeletes, GoldRows, KeyIndex, SilverChanges, SilverDeletes, SilverRows};
+    matches!(
+        ObjectKind::of(key.as_ref()),
+        Some(SilverRows | SilverChanges | SilverDeletes | KeyIndex | GoldRows | GoldDeletes)
+    )
+}
+
+impl RecentStore {
+    pub fn new(lake: Arc<dyn ObjectStore>) -> Self {
+        Self { lake, files: Cache::new(RECENT_BYTES) }
+    }
+
+    /// Returns `None` if the lake must answer, as it does for a condition or an invalid range.
+    fn get(&self, key: &Path, options: &GetOptions) -> Option<GetResult> {
+        let (meta, bytes) = self.files.get(key)?;
+        if options.head || options.version.is_some() {
+            return None;
+        }
+        options.check_preconditions(&meta).ok()?;
+        let range = match &options.range {
+            Some(range) => range.as_range(meta.size).ok()?,
+            None => 0..meta.size,
+        };
+        Some(in_memory(meta, range.start, slice(&bytes, &range)?))
+    }
+}
+
+fn slice(bytes: &Bytes, range: &Range<u64>) -> Option<Bytes> {
+    let part = bytes.get(range.start as usize..range.end as usize)?;
+    Some(bytes.slice_ref(part))
+}
+
+impl fmt::Debug for RecentStore {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        fmt::Debug::fmt(&self.lake, f)
+    }
+}
+
+impl fmt::Display for RecentStore {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        fmt::Display::fmt(&self.lake, f)
+    }
+}
+
+#[async_trait]
+impl ObjectStore for RecentStore {
+    async fn put_opts(
+        &self,
+        location: &Path,
+        payload: PutPayload,
+        opts: PutOptions,
+    ) -> Result<PutResult> {
+        let size = payload.content_length();
+        let stored = self.lake.put_opts(location, payload.clone(), opts).await?;
+        if size <= MAX_FILE_BYTES && is_read_soon(location) {
+            let meta = ObjectMeta {
+                location: location.clone(),
+                last_modified: chrono::Utc::now(),
+                size: size as u64,
+                e_tag: stored.e_tag.clone(),
+                version: stored.version.clone(),
+            };
+            // The copy frees the spare capacity of the writer's buffer.
+            let bytes = Bytes::copy_from_slice(&Bytes::from(payload));
+            self.files.put(location.clone(), (meta, bytes), ENTRY_BYTES + size);
+        }
+        Ok(stored)
+    }
+
+    async fn put_multipart_opts(
+        &self,
+        location: &Path,
+        opts: PutMultipartOptions,
+    ) -> Result<Box<dyn MultipartUpload>> {
+        self.lake.put_multipart_opts(location, opts).await
+    }
+
+    async fn get_opts(&self, location: &Path, options: GetOptions) -> Result<GetResult> {
+        match self.get(location, &options) {
+            Some(found) => Ok(found),
+            None => self.lake.get_opts(location, options).await,
+        }
+    }
+
+    async fn get_ranges(&self, location: &Path, ranges: &[Range<u64>]) -> Result<Vec<Bytes>> {
+        let kept = self.files.get(location);
+        let parts: Option<Vec<Bytes>> =
+            kept.and_then(|(_, bytes)| ranges.iter().map(|range| slice(&bytes, range)).collect());
+        match parts {
+            Some(parts) => Ok(parts),
+            None => self.lake.get_ranges(location, ranges).await,
+        }
+    }
+
+    fn delete_stream(
+        &self,
+        locations: BoxStream<'static, Result<Path>>,
+    ) -> BoxStream<'static, Result<Path>> {
+        self.lake.delete_stream(locations)
+    }
+
+    fn list(&self, prefix: Option<&Path>) -> BoxStream<'static, Result<ObjectMeta>> {
+        self.lake.list(prefix)
+    }
+
+    fn list_with_offset(
+        &self,
+        prefix: Option<&Path>,
+        offset: &Path,
+    ) -> BoxStream<'static, Result<ObjectMeta>> {
+        self.lake.list_with_offset(prefix, offset)
+    }
+
+    async fn list_with_delimiter(&self, prefix: Option<&Path>) -> Result<ListResult> {
+        self.lake.list_with_delimiter(prefix).await
+    }
+
+    async fn copy_opts(&self, from: &Path, to: &Path, options: CopyOptions) -> Result<()> {
+        self.lake.copy_opts(from, to, options).await
+    }
+}
