@@ -72,7 +72,10 @@ impl KeySet {
     fn contains(&self, keys: &ArrayRef) -> DfResult<BooleanArray> {
         let (hashes, mask) = (Self::hashes(keys)?, self.words.len() - 1);
         let bit = |hash: &u64| (self.words[(hash >> 6) as usize & mask] >> (hash & 63)) & 1;
-        let pack = |chunk: &[u64]| chunk.iter().rfold(0, |word, hash| (word << 1) | bit(hash));
+        // Reading forwards lets the processor prefetch the keys.
+        let pack = |chunk: &[u64]| {
+            chunk.iter().enumerate().fold(0_u64, |word, (at, hash)| word | (bit(hash) << at))
+        };
         let found: Vec<u64> = hashes.chunks(64).map(|chunk| pack(chunk).to_le()).collect();
         Ok(BooleanArray::new(BooleanBuffer::new(found.into(), 0, keys.len()), keys.logical_nulls()))
     }
@@ -196,5 +199,26 @@ impl ExecutionPlan for JoinKeysExec {
             Role::Filter { distinct } => self.clone().filter(rows, distinct, partition),
         };
         Ok(Box::pin(RecordBatchStreamAdapter::new(self.schema(), rows)))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #![expect(clippy::unwrap_used, reason = "tests")]
+
+    use arrow_array::Int64Array;
+
+    use super::*;
+
+    #[test]
+    fn each_row_gets_the_bit_of_its_own_key() {
+        let mut set = KeySet::new(4, &TaskContext::default()).unwrap();
+        let members = [1_i64, 5, 64, 130, 149];
+        let built: ArrayRef = Arc::new(Int64Array::from(members.to_vec()));
+        set.insert(&built).unwrap();
+        let keys: Vec<Option<i64>> = (0..150).map(|key| (key != 5).then_some(key)).collect();
+        let expected: Vec<_> = keys.iter().map(|k| k.map(|key| members.contains(&key))).collect();
+        let probed: ArrayRef = Arc::new(Int64Array::from(keys));
+        assert_eq!(set.contains(&probed).unwrap(), BooleanArray::from(expected));
     }
 }
