@@ -5,8 +5,10 @@ mod days;
 mod decimals;
 mod grouping;
 mod groups;
+mod integers;
 mod operator;
 mod row_numbers;
+mod sparse;
 #[cfg(test)]
 mod tests;
 mod text;

@@ -1,0 +1,84 @@
+//! A hash table from integers to groups.
+//!
+//! Grouping by many integers waits mostly for cache misses and page faults. An entry of
+//! DataFusion's table takes 17 bytes in two places. Here it takes four.
+
+use std::hash::{BuildHasher as _, RandomState};
+
+/// The most keys, so that the slots can be numbered with 32 bits.
+pub(super) const MAX_KEYS: usize = 1 << 29;
+const MIN_SLOTS: usize = 4_096;
+/// Growth inserts every key again, so it takes large steps.
+const GROWTH: usize = 4;
+
+/// Uses linear probing, and is at most half full. The caller keeps the key of each group.
+pub(super) struct Sparse {
+    /// Their number is a power of two. The low bits, as many as number a slot, hold a group plus
+    /// one, or zero. The others come from the key's hash, and spare most comparisons of keys.
+    slots: Vec<u32>,
+    /// It is random, so that no set of keys always collides.
+    seed: u64,
+}
+
+impl Sparse {
+    /// The table reads the known keys at its first lookup.
+    pub fn new() -> Self {
+        Self { slots: Vec::new(), seed: RandomState::new().hash_one(0_u8) }
+    }
+
+    pub fn bytes(&self) -> usize {
+        self.slots.capacity() * size_of::<u32>()
+    }
+
+    /// Returns a key's position in `known`, where it is appended if it is new. The value at the
+    /// position `null` is not a key.
+    #[inline]
+    pub fn group(&mut self, key: i64, known: &mut Vec<i64>, null: Option<usize>) -> usize {
+        if 2 * known.len() >= self.slots.len() {
+            self.grow(known, null);
+        }
+        let group = self.find_or_insert(key, known);
+        if group == known.len() {
+            known.push(key);
+        }
+        group
+    }
+
+    #[cold]
+    fn grow(&mut self, known: &[i64], null: Option<usize>) {
+        let needed = (2 * known.len() + 1).next_power_of_two();
+        let slots = needed.max(GROWTH * self.slots.len()).max(MIN_SLOTS);
+        // Releases the old slots first. Zeroed pages would fault when read and again when written.
+        self.slots.clear();
+        self.slots.shrink_to_fit();
+        self.slots.resize(slots, 0);
+        for (group, key) in known.iter().enumerate() {
+            if Some(group) != null {
+                self.find_or_insert(*key, &known[..group]);
+            }
+        }
+    }
+
+    /// A new key gets the group that follows those of `known`.
+    #[inline]
+    fn find_or_insert(&mut self, key: i64, known: &[i64]) -> usize {
+        const GOLDEN: u64 = 0x9E37_79B9_7F4A_7C15;
+        let product = u128::from(key as u64 ^ self.seed) * u128::from(GOLDEN);
+        let folded = (product >> 64) as u64 ^ product as u64;
+        let hash = (folded.wrapping_mul(GOLDEN) >> 32) as u32;
+        let mask = (self.slots.len() - 1) as u32;
+        let mut at = hash & mask;
+        loop {
+            let slot = &mut self.slots[at as usize];
+            if *slot == 0 {
+                *slot = (hash & !mask) | (known.len() as u32 + 1);
+                return known.len();
+            }
+            let group = (*slot & mask) as usize - 1;
+            if (*slot ^ hash) <= mask && known[group] == key {
+                return group;
+            }
+            at = (at + 1) & mask;
+        }
+    }
+}
