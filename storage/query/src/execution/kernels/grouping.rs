@@ -2,6 +2,9 @@
 //!
 //! When memory runs out, the partial stage emits its groups and starts again. The final stage passes
 //! them and the rest of its input to DataFusion's operator, which can spill.
+//!
+//! If the rows of each key arrive together, the partial stage also emits its groups in pieces. Each
+//! piece can then reuse the memory of an earlier one, where a growing table faults in new pages.
 
 use std::sync::Arc;
 
@@ -29,6 +32,10 @@ const SAMPLE_ROWS: usize = 4_096;
 const NEW_KEYS: f64 = 0.99;
 /// The batches that are then passed on, before the next sample.
 const PASSED_BATCHES: usize = 16;
+/// The groups from which the partial stage may emit a piece.
+const PIECE_GROUPS: usize = 1 << 16;
+/// It does so if less than this share of a batch belongs to the groups of earlier batches.
+const RECURRING_ROWS: f64 = 0.01;
 
 /// Returns whether [`execute`] can run a hashed aggregate. It can reorder the rows of a group.
 pub(super) fn accepts(aggregate: &AggregateExec) -> bool {
@@ -106,6 +113,16 @@ impl Table {
     fn bytes(&self) -> usize {
         self.groups.bytes() + self.accumulators.iter().map(|one| one.size()).sum::<usize>()
     }
+
+    /// Returns whether the current batch shows that the groups are not worth keeping. The first
+    /// `earlier` of them existed before it.
+    fn is_full_piece(&self, earlier: usize) -> bool {
+        let rows = self.assigned.len();
+        let recurring = self.assigned.iter().filter(|group| **group < earlier);
+        earlier >= PIECE_GROUPS
+            && rows >= SAMPLE_ROWS
+            && (recurring.count() as f64) < RECURRING_ROWS * rows as f64
+    }
 }
 
 /// One partition of a stage.
@@ -128,15 +145,27 @@ impl Stage {
         *self.aggregate.mode() == AggregateMode::Partial
     }
 
+    fn group_count(&self) -> usize {
+        self.table.as_ref().map_or(0, |table| table.groups.count())
+    }
+
     /// Reads until there is output. Returns the stage too, unless that is all of its output.
     async fn advance(mut self) -> DfResult<(Batches, Option<Self>)> {
         while let Some(batch) = self.input.next().await.transpose()? {
             if batch.num_rows() == 0 {
                 continue;
             }
+            let earlier = self.group_count();
             if let Some(passed) = self.add(&batch)? {
                 self.baseline.record_output(passed.num_rows());
                 return Ok((stream::iter([Ok(passed)]).boxed(), Some(self)));
+            }
+            // Samples are kept, because only they can show that keys have begun to recur.
+            if self.is_partial()
+                && self.to_pass == 0
+                && self.table.as_ref().is_some_and(|table| table.is_full_piece(earlier))
+            {
+                return Ok((self.output()?, Some(self)));
             }
             if self.memory.try_resize(self.table.as_ref().map_or(0, Table::bytes)).is_err() {
                 return match self.is_partial() {
@@ -198,7 +227,7 @@ impl Stage {
     }
 
     fn output(&mut self) -> DfResult<Batches> {
-        self.baseline.record_output(self.table.as_ref().map_or(0, |table| table.groups.count()));
+        self.baseline.record_output(self.group_count());
         self.take_groups(self.aggregate.schema(), self.is_partial())
     }
 
@@ -230,5 +259,66 @@ impl Stage {
             self.metrics.register(Arc::clone(metric));
         }
         Ok(rows.boxed())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #![expect(clippy::unwrap_used, reason = "tests")]
+
+    use arrow_array::Int64Array;
+    use arrow_array::types::Int64Type;
+    use datafusion::datasource::memory::MemorySourceConfig;
+    use datafusion::functions_aggregate::count::count_udaf;
+    use datafusion::physical_expr::aggregate::AggregateExprBuilder;
+    use datafusion::physical_expr::expressions::col;
+    use datafusion::physical_plan::aggregates::PhysicalGroupBy;
+
+    use super::*;
+
+    const BATCH_ROWS: usize = 8_192;
+    const KEYS: usize = 2 * PIECE_GROUPS;
+
+    /// Checks the partial counts of keys below [`KEYS`]. Returns how many rows they took.
+    async fn partial_rows(keys: Vec<i64>) -> usize {
+        let mut uncounted = vec![0_i64; KEYS];
+        for key in &keys {
+            uncounted[*key as usize] += 1;
+        }
+        let keys: ArrayRef = Arc::new(Int64Array::from(keys));
+        let all = RecordBatch::try_from_iter([("k", keys)]).unwrap();
+        let starts = (0..all.num_rows()).step_by(BATCH_ROWS);
+        let batches: Vec<_> = starts.map(|at| all.slice(at, BATCH_ROWS)).collect();
+        let input = MemorySourceConfig::try_new_exec(&[batches], all.schema(), None).unwrap();
+        let key = col("k", &all.schema()).unwrap();
+        let count = AggregateExprBuilder::new(count_udaf(), vec![Arc::clone(&key)]);
+        let aggregate = AggregateExec::try_new(
+            AggregateMode::Partial,
+            PhysicalGroupBy::new_single(vec![(key, "k".to_owned())]),
+            vec![Arc::new(count.schema(all.schema()).alias("n").build().unwrap())],
+            vec![None],
+            input,
+            all.schema(),
+        );
+        let metrics = ExecutionPlanMetricsSet::new();
+        let output = execute(&aggregate.unwrap(), 0, Arc::default(), &metrics).unwrap();
+        let output: Vec<RecordBatch> = output.try_collect().await.unwrap();
+        for batch in &output {
+            let [keys, counts] = [0, 1].map(|at| batch.column(at).as_primitive::<Int64Type>());
+            for (key, count) in keys.values().iter().zip(counts.values()) {
+                uncounted[*key as usize] -= *count;
+            }
+        }
+        assert!(uncounted.iter().all(|rows| *rows == 0));
+        output.iter().map(RecordBatch::num_rows).sum()
+    }
+
+    #[tokio::test]
+    async fn groups_are_emitted_in_pieces_unless_their_keys_recur() {
+        let keys = 0..KEYS as i64;
+        let runs: Vec<i64> = keys.clone().flat_map(|key| [key, key]).collect();
+        assert_eq!(partial_rows(runs.repeat(2)).await, 2 * KEYS);
+        let recurring: Vec<i64> = keys.flat_map(|key| [key, 0]).collect();
+        assert_eq!(partial_rows(recurring.repeat(2)).await, KEYS);
     }
 }
