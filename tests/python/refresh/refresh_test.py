@@ -59,10 +59,13 @@ def test_status_reports_how_each_mart_was_built(node: Node) -> None:
 
 
 def test_the_duration_of_a_refresh_does_not_change_the_next(node: Node) -> None:
-    # Just over one batch, where a full build takes no longer than a refresh by key.
-    pairs = "SELECT s.id, n FROM sale s, generate_series(1, 10) AS series (n)"
-    shop = Shop(node, {"pairs": mart(pairs, by=None, grain=["id", "n"])})
-    for key in range(900, 904):
+    # Just over one batch, where a full build takes less time than a refresh by key.
+    shop = Shop(node, {})
+    shop.send("sale", *(shop.record(key) for key in range(900, 8400)))
+    shop.pin({"totals": mart(TOTALS, by=None, grain=["customer"])})
+    shop.settle()
+    node.cli("mart", "rebuild", "totals")
+    for key in range(4):
         shop.send("sale", shop.record(key))
         assert shop.reasons() == {}
     assert shop.wrong() == {}
