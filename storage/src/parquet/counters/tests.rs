@@ -1,5 +1,5 @@
 //! Derived columns have the values and statistics of the standard writer.
-#![expect(clippy::unwrap_used, reason = "tests")]
+#![expect(clippy::unwrap_used, clippy::panic, reason = "tests")]
 
 use arrow::compute::concat_batches;
 use arrow_array::RecordBatch;
