@@ -22,7 +22,7 @@ DEMO_ENV = $(if $(LAKEWRIGHT),LAKEWRIGHT_BINARY="$(LAKEWRIGHT)")
 pruned = $(1); status=$$?; tests/tools/prune_target.py; exit $$status
 
 .NOTPARALLEL:
-.PHONY: help setup demo demo-cluster demo-binary check test test-build test-rust test-python test-long test-cluster dist test-dist test-install manual reference sql-compare lint lint-types bench bench-stream bench-lineage bench-gold bench-seller bench-sql bench-dashboard bench-publish bench-copy bench-catalog bench-cluster bench-tenants bench-noisy bench-load bench-scale bench-search bench-sources soak-sources soak-catalog soak-crash soak-tables chaos container
+.PHONY: help setup demo demo-cluster demo-binary check test test-build test-rust test-python test-long test-cluster dist test-dist test-install manual reference sql-compare lint lint-types bench bench-stream bench-lineage bench-gold bench-seller bench-sql bench-dashboard bench-publish bench-copy bench-catalog bench-cluster bench-tenants bench-noisy bench-load bench-scale bench-small bench-search bench-sources soak-sources soak-catalog soak-crash soak-tables chaos container
 
 help: ## List the targets
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /  \1\t/' | expand -t 16
@@ -201,6 +201,11 @@ bench-scale: ## Measure a growing table, 1 GiB loads, a PostgreSQL snapshot and 
 	@tests/tools/setup.sh test
 	@$(call pruned,cargo build --release -p lakewright-node --bin lakewright)
 	@$(VENV)/bin/python tests/bench/scale.py $(BENCH_ARGS)
+
+bench-small: ## Measure one-row inserts, the time from ten rows to a view, and the CPU time of pushes (BENCH_ARGS="stream" runs one)
+	@tests/tools/setup.sh test
+	@$(call pruned,cargo build --release -p lakewright-node --bin lakewright)
+	@$(VENV)/bin/python tests/bench/small.py $(BENCH_ARGS)
 
 bench-search: ## Compare search with pgvector, LanceDB and FAISS; measure embedding speed and index lag (BEIR=FOLDER measures only relevance)
 	@tests/tools/setup.sh search

@@ -144,7 +144,7 @@ def files(work: Path, args: argparse.Namespace) -> Iterator[Target]:
     duckdb.execute(f"COPY (FROM '{csv}') TO '{parquet}'")
     expected = duckdb.execute(DEAL_TOTALS.format(f"'{csv}'")).fetchall()
     check("the generated row count", expected[0][0], count)
-    inputs = [(f"{args.mib:,} MiB of CSV", csv, 1.5), ("the same rows as Parquet", parquet, 1.2)]
+    inputs = [(f"{args.mib:,} MiB of CSV", csv, 1.5), ("the same rows as Parquet", parquet, 1.0)]
     for name, file, goal in inputs:
         with fresh_node(work, args.binary) as node:
             warm(file)
@@ -243,18 +243,19 @@ def time_loads(cluster: Cluster, file: Path, tokens: list[str]) -> Cost:
     return Cost(seconds, cpu)
 
 
-def time_last_load(rows: int, count: int, loads: int, cluster: Cluster) -> Cost:
+def time_each_load(rows: int, count: int, loads: int, cluster: Cluster) -> list[Cost]:
     """Gives each of `count` tenants several loads of new rows."""
     node, file = cluster.nodes[0], cluster.dir.parent / "events.csv"
     tokens = [node.tenant(f"tenant-{number}") for number in range(count)]
+    costs = []
     for start in range(0, loads * rows, rows):
         duckdb.execute(f"COPY ({EVENTS.format(0, f'range({start}, {start + rows})')}) TO '{file}'")
-        cost = time_loads(cluster, file, tokens)
+        costs.append(time_loads(cluster, file, tokens))
     totals = EVENT_TOTALS.format(f"({EVENTS.format(0, f'range({loads * rows})')})")
     expected = duckdb.execute(totals).fetchall()
     for token in tokens:
         check("events", node.sql(EVENT_TOTALS.format("events"), token), expected)
-    return cost
+    return costs
 
 
 def speed_up(
@@ -273,18 +274,18 @@ def nodes(work: Path, args: argparse.Namespace) -> Iterator[Target]:
     costs = {}
     for size in (1, 2, 4):
         with pinned_cluster(work, size, args.binary) as cluster:
-            # The second load counts, because a table gains key buckets only as it grows.
-            costs[size] = time_last_load(args.rows, 1, 2, cluster)
-    yield at_most("CPU per narrow row on one node, µs", costs[1].cpu[0] / args.rows * 1e6, 2)
-    ratio = costs[1].seconds / costs[2].seconds
-    yield "one load, speed of two nodes / one", f"{ratio:.2f}", "1.7", ratio >= 1.7
-    share = max(costs[4].cpu) / sum(costs[4].cpu)
+            costs[size] = time_each_load(args.rows, 1, 2, cluster)
+    yield at_most("CPU per narrow row on one node, µs", costs[1][-1].cpu[0] / args.rows * 1e6, 2)
+    for name, one, two in zip(("first", "second"), costs[1], costs[2], strict=True):
+        ratio = one.seconds / two.seconds
+        yield f"{name} load, speed of two nodes / one", f"{ratio:.2f}", "1.7", ratio >= 1.7
+    share = max(costs[4][-1].cpu) / sum(costs[4][-1].cpu)
     yield at_most("busiest of four nodes, share of the CPU time", share, 0.35)
 
 
 def tenants(work: Path, args: argparse.Namespace) -> Iterator[Target]:
     def measure(cluster: Cluster) -> float:
-        return time_last_load(max(args.rows // TENANTS, 1), TENANTS, 1, cluster).seconds
+        return time_each_load(max(args.rows // TENANTS, 1), TENANTS, 1, cluster)[0].seconds
 
     yield speed_up(f"{TENANTS} tenants", 1.7, work, args.binary, measure)
 

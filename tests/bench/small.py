@@ -1,0 +1,201 @@
+#!/usr/bin/env python3
+"""Measures small changes, on default settings. Every answer is checked before its time is printed.
+
+writes    One-row inserts into a SQL table, compared with PostgreSQL, and eight writers with one.
+stream    Ten rows after a quiet time, pushed and from PostgreSQL, to a materialized view.
+pushes    The CPU time of pushes to many tables, each of which gets ten rows every two seconds.
+"""
+
+import argparse
+import itertools
+import json
+import tempfile
+import time
+from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+from statistics import mean, median
+from typing import Any
+
+import psycopg
+import requests
+from lakewright import BINARY, fresh_node, lake
+from measure import Target, at_most, check, cpu_seconds, hold_to, quiet, say
+
+# isort: split
+# Importing `lakewright` adds the directory of this module to the path.
+from servers import listening
+
+ROWS = 100_000
+INSERTS = 1_000
+WRITERS = 8
+CHANGES = 9
+QUIET_SECONDS = 4
+TABLES = 20
+PUSH_SECONDS = 2
+PUSH_ROUNDS = 20
+
+Connection = psycopg.Connection[Any]
+Rows = list[tuple[int, int, int]]
+
+
+def connect(node: lake.Node) -> Connection:
+    return psycopg.connect(**node.postgres(), autocommit=True)
+
+
+def time_insert(db: Connection, key: int) -> float:
+    start = time.perf_counter()
+    db.execute("INSERT INTO t VALUES (%s, 1)", (key,))
+    return time.perf_counter() - start
+
+
+def writes(node: lake.Node) -> Iterator[Target]:
+    def write(number: int) -> None:
+        with connect(node) as db:
+            for key in range(2 * ROWS + number, 2 * ROWS + INSERTS, WRITERS):
+                time_insert(db, key)
+
+    with listening(fsync="on") as server, connect(node) as ours, server.create()[1] as theirs:
+        for db in (ours, theirs):
+            db.execute("CREATE TABLE t (id bigint PRIMARY KEY, units bigint)")
+            db.execute(f"INSERT INTO t SELECT i, 0 FROM generate_series(1, {ROWS}) g(i)")
+        keys = range(ROWS + 1, ROWS + 1 + INSERTS)
+        pairs = [(time_insert(ours, key), time_insert(theirs, key)) for key in keys]
+        own, peer = zip(*pairs, strict=True)
+        start = time.perf_counter()
+        with ThreadPoolExecutor(WRITERS) as pool:
+            list(pool.map(write, range(WRITERS)))
+        speed_up = INSERTS * mean(own) / (time.perf_counter() - start)
+        check("the inserts", ours.execute("SELECT sum(units) FROM t").fetchone(), (2 * INSERTS,))
+    say(
+        f"one insert: Lakewright {median(own) * 1e3:.1f} ms, PostgreSQL {median(peer) * 1e3:.2f} ms"
+    )
+    yield at_most("one insert / PostgreSQL", median(own) / median(peer), 5)
+    yield f"inserts per second, {WRITERS} writers / one", f"{speed_up:.2f}", "3", speed_up >= 3
+
+
+def await_sum(db: Connection, table: str, expected: int) -> None:
+    deadline = time.monotonic() + 120
+    while (found := db.execute(f"SELECT sum(units) FROM {table}").fetchone()) != (expected,):
+        if time.monotonic() > deadline:
+            check(table, found, (expected,))
+        time.sleep(0.01)
+
+
+def pusher(node: lake.Node, table: str) -> Callable[[Rows], None]:
+    """Creates a `push` connector with the name of its table."""
+    config = json.dumps({"stream": table})
+    node.cli("connector", "create", "--name", table, "--kind", "push", "--config", config)
+    url = f"http://{node.addresses()['admin']}/push/bench/{table}"
+    session = requests.Session()
+    session.headers["authorization"] = f"Bearer {node.token}"
+
+    def push(rows: Rows) -> None:
+        records = [{"id": key, "account": account, "units": units} for key, account, units in rows]
+        session.post(url, json=records, timeout=60).raise_for_status()
+
+    return push
+
+
+def start_stream(node: lake.Node, connector: str) -> None:
+    folder = node.source / connector
+    folder.mkdir()
+    pack = node.cli("pack", "infer", "--connector", connector, as_json=False).stdout
+    (folder / "entities.yaml").write_text(pack)
+    node.cli("pack", "load", str(folder), "--pin")
+    node.cli("run", "start", connector, "--mode", "streaming")
+
+
+def first_rows(count: int) -> Rows:
+    return [(key, key % 1000, 0) for key in range(count)]
+
+
+def change(turn: int, count: int) -> Rows:
+    """Returns five updates of a table's `count` first rows, and five new rows."""
+    keys = [*range(5 * turn, 5 * turn + 5), *range(count + 5 * turn, count + 5 * turn + 5)]
+    return [(key, key % 1000, 1) for key in keys]
+
+
+def time_to_view(node: lake.Node, table: str, send: Callable[[Rows], object]) -> Target:
+    times = []
+    with connect(node) as db:
+        await_sum(db, table, 0)
+        quiet(lambda: len(node.objects()))
+        query = f"SELECT account, sum(units) AS units FROM {table} GROUP BY 1"
+        db.execute(f"CREATE MATERIALIZED VIEW {table}_sums AS {query}")
+        for turn in range(CHANGES):
+            # The fraction keeps the changes out of step with the polls.
+            time.sleep(QUIET_SECONDS + turn / CHANGES)
+            start = time.perf_counter()
+            send(change(turn, ROWS))
+            await_sum(db, f"{table}_sums", 10 * (turn + 1))
+            times.append(time.perf_counter() - start)
+    say(f"{table}: " + ", ".join(f"{seconds:.2f}" for seconds in times) + " s")
+    return at_most(f"{table} rows until the view shows them, s", median(times), 0.3)
+
+
+def stream(node: lake.Node) -> Iterator[Target]:
+    push = pusher(node, "pushed")
+    push(first_rows(ROWS))
+    start_stream(node, "pushed")
+    yield time_to_view(node, "pushed", push)
+
+    with listening(wal_level="logical", fsync="on") as server:
+        url, source = server.create()
+        upsert = "INSERT INTO replicated VALUES {} ON CONFLICT (id) DO UPDATE SET units = 1"
+
+        def write(rows: Rows) -> None:
+            source.execute(upsert.format(", ".join(map(str, rows))))
+
+        source.execute("CREATE TABLE replicated (id int PRIMARY KEY, account int, units int)")
+        source.execute("CREATE PUBLICATION lakewright FOR TABLE replicated")
+        write(first_rows(ROWS))
+        config = json.dumps({"url": url})
+        node.cli("connector", "create", "--name", "db", "--kind", "postgres", "--config", config)
+        start_stream(node, "db")
+        yield time_to_view(node, "replicated", write)
+
+
+def pushes(node: lake.Node) -> Iterator[Target]:
+    count = 1_000
+    senders = {f"t{number}": pusher(node, f"t{number}") for number in range(TABLES)}
+    for table, push in senders.items():
+        push(first_rows(count))
+        start_stream(node, table)
+    quiet(lambda: len(node.objects()))
+    before = cpu_seconds(node.process.pid)
+    due = time.monotonic()
+    for turn, push in itertools.product(range(PUSH_ROUNDS), senders.values()):
+        push(change(turn, count))
+        due += PUSH_SECONDS / TABLES
+        time.sleep(max(due - time.monotonic(), 0))
+    time.sleep(2 * PUSH_SECONDS)
+    rate = TABLES * PUSH_ROUNDS / (cpu_seconds(node.process.pid) - before)
+    with connect(node) as db:
+        for table in senders:
+            await_sum(db, table, 10 * PUSH_ROUNDS)
+    yield "pushes per CPU second", f"{rate:.0f}", "200", rate >= 200
+
+
+def main() -> None:
+    parts = {part.__name__: part for part in (writes, stream, pushes)}
+    parser = argparse.ArgumentParser(
+        description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
+    )
+    parser.add_argument("parts", nargs="*", help="default: all")
+    parser.add_argument("--binary", type=Path, default=BINARY)
+    args = parser.parse_args()
+    if set(args.parts) - set(parts):
+        parser.error(f"the parts are {', '.join(parts)}")
+    targets: list[Target] = []
+    for name in args.parts or parts:
+        with (
+            tempfile.TemporaryDirectory(prefix="lakewright-small-") as work,
+            fresh_node(Path(work), args.binary) as node,
+        ):
+            targets.extend(parts[name](node))
+    hold_to(targets)
+
+
+if __name__ == "__main__":
+    main()
