@@ -283,6 +283,16 @@ marts:
     explain: marts/event.explain.sql
     requires: [billing_event]
     grain: [seller, charge_id]
+    by: charge_id
+
+  - name: feed_charge_links
+    description: "invoiced events with their sale and what their parents and children supply"
+    sql: marts/feed_charge_links.sql
+    days: latest
+    explain: marts/event.explain.sql
+    requires: [billing_event]
+    grain: [seller, charge_id]
+    by: charge_id
 
   - name: feed_events
     description: "current billing events with their seller and category"

@@ -10,9 +10,11 @@ from feed_histories import History, Row, stamp
 from feed_seller import TODAY, Seller, serve
 from lake import Node, wait_until
 
-UNKEYED = ["feed_charge_events", "feed_entries"]
+UNKEYED = ["feed_entries"]
+CHARGES = ["feed_charge_links", "feed_charge_events"]
 KEYED = [
     "feed_events",
+    *CHARGES,
     "feed_charges",
     "feed_sales",
     "feed_invoices",
@@ -66,6 +68,8 @@ def test_additions_corrections_and_retractions_equal_a_full_build(node: Node) ->
         seller.ingest({"BillingEvent": [row | update for row in rows]})
         marts = settled(seller)
         assert [marts[name]["full_reason"] for name in KEYED] == [None] * len(KEYED)
+        for name in CHARGES:
+            assert 0 < marts[name]["changed_keys"] < 100, name
         for name in UNKEYED:
             assert "failed" not in (marts[name]["full_reason"] or "")
             newest = f"_snapshot = {marts[name]['snapshot']}"
