@@ -3,9 +3,13 @@ WITH checks AS (
   SELECT rejected_at AS checked_at, reason AS kind, 'rejected_records' AS figure, connector_id, entity, source_key, address_shard, address_offset
   FROM system.dead_letters
   UNION ALL
-  SELECT checked_at, unnest(failed_rules), 'violations', connector_id, entity, source_key, address_shard, address_offset FROM system.data_quality_results
+  -- Most results have no finding. Unlike NOT is_valid, this condition skips their row groups.
+  SELECT checked_at, unnest(failed_rules), 'violations', connector_id, entity, source_key, address_shard, address_offset
+  FROM system.data_quality_results WHERE is_valid IS FALSE
   UNION ALL
-  SELECT checked_at, unnest(warnings), 'warnings', connector_id, entity, source_key, address_shard, address_offset FROM system.data_quality_results
+  -- Statistics do not cover lists, so two small columns tell which batches have warnings, before any key is read.
+  SELECT checked_at, unnest(warnings), 'warnings', connector_id, entity, source_key, address_shard, address_offset
+  FROM system.data_quality_results WHERE checked_at IN (SELECT checked_at FROM system.data_quality_results WHERE warnings <> [])
 ), findings AS (
   -- A record is checked by each entity that reads it, and again when it is replayed or redelivered.
   SELECT * FROM checks

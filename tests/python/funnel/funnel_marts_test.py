@@ -233,6 +233,15 @@ def test_compliance_counts_actions_and_bad_records(node: Node) -> None:
     tenant.cli("user", "create", "--email", email, "--role", "analyst")
     analyst = json.loads(tenant.cli("token", "create", "--user", email))["secret"]
     assert node.cli("run", "start", "opportunity", token=analyst, check=False).returncode
+    clean = {"Customer": {"Account": {"CompanyName": "Acme"}}, "LifeCycle": {"Stage": "Prospect"}}
+    tenant.feed({"opportunity": [OPPORTUNITY | clean | {"Id": "O0"}]})
+    tenant.rebuild("review_changes")
+    # Results without findings are read once, for their warnings.
+    query = (ROOT / "packs" / "aws-partner" / "marts" / "compliance_mart.sql").read_text()
+    (plan,) = tenant.query(f"EXPLAIN ANALYZE {query}")
+    scans = re.findall(r"table=data_quality_results.*?output_rows=(\d+)", plan["plan"])
+    assert sum(map(int, scans)) == len(tenant.query("SELECT 1 FROM system.data_quality_results"))
+
     flawed = OPPORTUNITY | {
         "Customer": {"Account": {"CompanyName": "Acme"}, "Contacts": [{"Email": "nobody"}]},
         "LifeCycle": {"Stage": "Paused"},
@@ -251,7 +260,7 @@ def test_compliance_counts_actions_and_bad_records(node: Node) -> None:
         counts.update({(kind, name): value for name, value in row.items() if value})
     assert counts == {
         ("pin_pack", "actions"): 1,
-        ("start_run", "actions"): 2,
+        ("start_run", "actions"): 3,
         ("start_run", "refused"): 1,
         ("contact_email", "violations"): 2,
         ("unknown:lifecycle_stage", "violations"): 2,
