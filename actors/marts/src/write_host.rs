@@ -70,6 +70,7 @@ impl Host {
 }
 
 impl WriteHost for Host {
+    #[expect(clippy::misnamed_getters, reason = "the next statement reads what this one writes")]
     fn store(&self) -> &Store {
         &self.services.caching_store
     }
