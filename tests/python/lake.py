@@ -57,10 +57,8 @@ def clock(ahead):
     # The tests themselves can run under `faketime`, whose offset this one replaces.
     ahead += int(os.environ.get("FAKETIME", "0").removesuffix("s"))
     env = {"LD_PRELOAD": found[0], "FAKETIME": f"{ahead:+}s", "FAKETIME_DONT_FAKE_MONOTONIC": "1"}
-    if ahead < 0:
-        # The allocator's threads wait until a time that has then passed, and would never sleep.
-        env["_RJEM_MALLOC_CONF"] = "background_thread:false"
-    return env
+    # With another clock, the timed waits of the allocator's threads end at once.
+    return env | {"_RJEM_MALLOC_CONF": "background_thread:false"}
 
 
 def until_noon() -> int:
