@@ -12,6 +12,8 @@ use moka::policy::EvictionPolicy;
 /// Idle time after which an entry expires.
 const IDLE: Duration = Duration::from_secs(15 * 60);
 
+type Builder<K, V> = moka::sync::CacheBuilder<K, V, moka::sync::Cache<K, V>>;
+
 /// A weighted LRU cache.
 pub struct Cache<K, V> {
     budget: u64,
@@ -24,13 +26,21 @@ impl<K: Hash + Eq + Send + Sync + 'static, V: Clone + Send + Sync + 'static> Cac
         Self::idle_for(budget, IDLE)
     }
 
+    /// Creates a cache whose entries expire after `lifetime` even if they are in use.
+    pub fn expiring(budget: u64, lifetime: Duration) -> Self {
+        Self::with(budget, moka::sync::Cache::builder().time_to_live(lifetime))
+    }
+
     fn idle_for(budget: u64, idle: Duration) -> Self {
-        let entries = moka::sync::Cache::builder()
+        Self::with(budget, moka::sync::Cache::builder().time_to_idle(idle))
+    }
+
+    fn with(budget: u64, entries: Builder<K, (V, u32)>) -> Self {
+        let entries = entries
             .max_capacity(budget)
             .weigher(|_, (_, weight): &(V, u32)| *weight)
             // A frequency-based policy would favour replaced files over new ones.
-            .eviction_policy(EvictionPolicy::lru())
-            .time_to_idle(idle);
+            .eviction_policy(EvictionPolicy::lru());
         Self { budget, entries: entries.build() }
     }
 
@@ -107,8 +117,9 @@ mod tests {
 
     #[test]
     fn idle_entries_expire_below_the_budget() {
-        let cache = Cache::idle_for(100, Duration::ZERO);
-        cache.put(1, 1, 30);
-        assert_eq!((cache.used(), cache.get(&1)), (0, None));
+        for cache in [Cache::idle_for(100, Duration::ZERO), Cache::expiring(100, Duration::ZERO)] {
+            cache.put(1, 1, 30);
+            assert_eq!((cache.used(), cache.get(&1)), (0, None));
+        }
     }
 }

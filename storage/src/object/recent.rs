@@ -4,6 +4,7 @@
 use std::fmt;
 use std::ops::Range;
 use std::sync::Arc;
+use std::time::Duration;
 
 use async_trait::async_trait;
 use bytes::Bytes;
@@ -20,6 +21,8 @@ use crate::integrity::kind::ObjectKind;
 
 /// The memory for all files.
 pub const RECENT_BYTES: u64 = 32 << 20;
+/// How long a file is kept. An erasure relies on this to remove its rows from memory.
+const LIFETIME: Duration = Duration::from_secs(15);
 /// The size of the largest file that is kept.
 const MAX_FILE_BYTES: usize = 256 << 10;
 /// The approximate memory of an entry, apart from its contents.
@@ -42,7 +45,7 @@ fn is_read_soon(key: &Path) -> bool {
 
 impl RecentStore {
     pub fn new(lake: Arc<dyn ObjectStore>) -> Self {
-        Self { lake, files: Cache::new(RECENT_BYTES) }
+        Self { lake, files: Cache::expiring(RECENT_BYTES, LIFETIME) }
     }
 
     /// Returns `None` if the lake must answer, as it does for a condition or an invalid range.
