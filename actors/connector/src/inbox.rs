@@ -2,6 +2,7 @@
 
 use std::collections::{HashMap, HashSet};
 use std::sync::{Arc, LazyLock, Weak};
+use std::time::Duration;
 
 use bytes::Bytes;
 use futures::TryStreamExt as _;
@@ -27,6 +28,9 @@ const PREFIX: usize = MARK.len() + 16;
 
 /// The content of a key whose request's digest is not known, as version 1.1 stored every key.
 const UNKNOWN_DIGEST: &[u8] = b"read";
+
+/// The time within which an abandoned write completes, if it does.
+const LATE_WRITE: Duration = Duration::from_secs(60);
 
 /// The connectors that have a reader in this process.
 static WATCHED: LazyLock<Mutex<HashMap<ConnectorId, Weak<Arrivals>>>> =
@@ -64,6 +68,32 @@ impl Arrivals {
     pub async fn after(&self, seen: u64) {
         // The channel cannot close while its sender is borrowed.
         self.0.subscribe().wait_for(|count| *count > seen).await.ok();
+    }
+}
+
+/// Counts a request that may have been stored, if it is dropped before [`Self::settle`]. A write
+/// that has failed or was cancelled can still complete, so that is done after a delay.
+pub struct Unsettled(Option<ConnectorId>);
+
+impl Unsettled {
+    /// Precedes the write of a request.
+    pub fn begin(connector: ConnectorId) -> Self {
+        Self(Some(connector))
+    }
+
+    /// Leaves the notification to the caller.
+    pub fn settle(mut self) {
+        self.0 = None;
+    }
+}
+
+impl Drop for Unsettled {
+    fn drop(&mut self) {
+        let Some(connector) = self.0 else { return };
+        tokio::spawn(async move {
+            tokio::time::sleep(LATE_WRITE).await;
+            Arrivals::notify(connector);
+        });
     }
 }
 

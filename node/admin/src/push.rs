@@ -21,7 +21,7 @@ use lakewright_catalog::keyspace::OpenRuns;
 use lakewright_catalog::records::{Connector, Status};
 use lakewright_connector::aws::secrets;
 use lakewright_connector::config_error;
-use lakewright_connector::inbox::{Added, Arrivals, Inbox, Request as StoredRequest};
+use lakewright_connector::inbox::{Added, Arrivals, Inbox, Request as StoredRequest, Unsettled};
 use lakewright_flight::ReadBarrier as _;
 use lakewright_proto::{ConnectorId, Error, ErrorCode, invalid};
 use lakewright_query::activity::Client;
@@ -268,6 +268,7 @@ impl PushEndpoint {
         let key = text(&parts.headers, &config.key_header);
         let object = encode(&config, &parts.headers, body.into())?;
         let needs_receipt = self.needs_receipt(&connector, &stream)?;
+        let unsettled = Unsettled::begin(connector.id);
         let added = inbox.add(key, object).await.map_err(Error::from)?;
         if added == Added::KeyReused {
             let message = format!(
@@ -285,6 +286,7 @@ impl PushEndpoint {
         }
         let owned = self.admin.services().check_store().await;
         owned.map_err(|e| Error::new(ErrorCode::Unavailable, e.message))?;
+        unsettled.settle();
         if let Err(e) = self.notify(&connector, &stream) {
             tracing::debug!(error = %e, "cannot notify the reader of a pushed request");
         }
