@@ -51,6 +51,7 @@ LONG = [
     "backup::a_cluster_goes_on_from_the_one_node",
     "backup::an_older_backup",
     "console/month_end",
+    *(f"loading/forecast::a_late_surprise*[{name}]" for name in ("code", "places", "repeated_key")),
     # Each opening of this lake builds many marts. A restore also runs every migration.
     "upgrade/meanings::*[stopped",
     "upgrade/meanings::*[killed",

@@ -4,6 +4,7 @@ import json
 import time
 from collections.abc import Callable
 from datetime import datetime
+from pathlib import Path
 
 import pytest
 import requests
@@ -48,19 +49,22 @@ def test_a_change_in_postgresql_wakes_its_reader(replicate: Callable[..., Replic
     assert elapsed.total_seconds() < POLL_SECONDS - 1
 
 
-def test_a_pushed_request_wakes_a_quiet_reader_only(node: Node) -> None:
+def test_a_pushed_request_wakes_a_quiet_reader_only(node: Node, tmp_path: Path) -> None:
     def push(key: int) -> None:
         url = f"http://{node.addresses()['admin']}/push/woken/hook"
         headers = {"authorization": f"Bearer {node.token}"}
         requests.post(url, json={"id": key}, headers=headers, timeout=60).raise_for_status()
 
     def records() -> int:
-        return node.sql("SELECT count(*) FROM bronze.push_sale")[0][0]
+        return node.sql("SELECT count(*) FROM sale")[0][0]
 
     node.token = node.tenant("woken")
     config = json.dumps({"stream": "sale", "poll_seconds": 60})
     node.cli("connector", "create", "--name", "hook", "--kind", "push", "--config", config)
     push(1)
+    pack = node.cli("pack", "infer", "--connector", "hook", as_json=False).stdout
+    (tmp_path / "entities.yaml").write_text(pack)
+    node.cli("pack", "load", str(tmp_path), "--pin")
     node.cli("run", "start", "hook", "--follow")
     node.cli("run", "start", "hook", "--mode", "streaming")
     # The reader's first poll must find nothing.

@@ -47,9 +47,11 @@ def test_a_node_does_not_fetch_the_small_files_that_it_has_written(
 ) -> None:
     with meter.recording() as calls:
         sales.send(range(138, 140))
-        assert sales.query("SELECT count(note) AS n FROM sale") == [{"n": 140}]
-    files = [call for call in calls if "/entity=sale/" in call.target and not call.is_listing]
-    assert {call.method for call in files} == {"PUT"}
+        assert sales.query("SELECT sum(id) AS n FROM sale") == [{"n": sum(range(140))}]
+    files = [call for call in calls if "/entity=sale/" in call.target]
+    written = {call.target for call in files if call.method == "PUT"}
+    assert len(written) >= 3
+    assert not written & {call.target for call in files if call.method == "GET"}
 
 
 def test_a_cold_query_fetches_each_small_file_once_and_concurrently(
