@@ -306,6 +306,11 @@ mod tests {
         ) {
             let (mut fast, mut plain) = (Column::new("v"), Column::new("v"));
             for (cell, origin) in cells.iter().zip(origins.into_iter().cycle()) {
+                // JSON has no number with a leading zero.
+                let digits = cell.trim_start_matches('-').as_bytes();
+                if origin == Origin::Literal && matches!(digits, [b'0', b'0'..=b'9', ..]) {
+                    continue;
+                }
                 fast.take(origin, cell);
                 plain.take_in_full(origin, cell);
             }
