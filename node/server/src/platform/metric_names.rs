@@ -185,7 +185,7 @@ metrics! {
     MART_STALE = "lakewright_mart_stale" Gauge;
     /// 1 if a mart's last build attempt failed, otherwise 0. Labels: tenant, mart.
     MART_FAILED = "lakewright_mart_failed" Gauge;
-    /// Builds of marts that took their plan from an earlier build. Labels: stage (planned, optimized).
+    /// Plans that builds of marts took from an earlier build. Labels: stage (planned, optimized, keyed).
     MART_PLANS_REUSED = "lakewright_mart_plans_reused_total" Counter;
     /// Rows that a mart's queries have read from their inputs on this node. Labels: tenant, mart.
     MART_ROWS_SCANNED = "lakewright_mart_rows_scanned_total" Counter;
