@@ -183,7 +183,7 @@ impl Ledger {
     }
 
     /// Returns the records that a file at a path must not overwrite: those of later files, and of
-    /// any that have arrived since and are not earlier.
+    /// any that are not earlier by their names and have taken their place after a later file.
     pub fn yields(&self, path: &str) -> RecordSet {
         let later = self.later(path);
         let stamp = Stamp::of(path);
@@ -195,12 +195,13 @@ impl Ledger {
             return records(later);
         };
         let readings = self.readings(&stamp);
+        let first_place = Stamp::of(&first.path);
         let mut protected = records(later.iter().copied());
         let mut follows_any = false;
         for (old, place) in self.stamped().filter(|(old, _)| !old.records.is_empty()) {
             if stamp.is_later(place, &readings) || old.has_path(path) {
                 follows_any = true;
-            } else if old.arrived > first.arrived {
+            } else if old.arrived > first.arrived && !first_place.is_later(place, &readings) {
                 protected = protected.with(&old.records);
             }
         }

@@ -264,6 +264,16 @@ fn order_comes_from_the_version_or_else_the_names_or_else_arrival() {
 }
 
 #[test]
+fn a_late_correction_overwrites_its_version_from_another_folder() {
+    let mut table = Table::default();
+    for arrival in ["a/week_8.csv=a1", "b/week_6.csv=b1", "a/notes.csv=c1"] {
+        table.receive(confirmed(MERGE), arrival);
+    }
+    let kept = table.files[0].records.clone().with(&table.files[2].records);
+    assert_eq!(Ledger::new(table.files).yields("/in/a/week_6.csv"), kept);
+}
+
+#[test]
 fn files_that_arrive_together_are_sorted_by_their_names() {
     for names in [
         &["part_9.csv", "part_10.csv"][..],
