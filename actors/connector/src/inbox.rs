@@ -1,8 +1,8 @@
 //! A connector's pushed requests that await ingestion, stored as one object each.
 
-use std::collections::{HashMap, HashSet};
-use std::sync::{Arc, LazyLock, Weak};
-use std::time::Duration;
+mod arrivals;
+
+use std::collections::HashSet;
 
 use bytes::Bytes;
 use futures::TryStreamExt as _;
@@ -14,10 +14,10 @@ use lakewright_storage::object::Store;
 use lakewright_storage::{StorageError, paths};
 use object_store::path::Path;
 use object_store::{ObjectMeta, ObjectStoreExt as _};
-use parking_lot::Mutex;
 use sha2::{Digest as _, Sha256};
-use tokio::sync::watch;
 use uuid::Uuid;
+
+pub use arrivals::{Arrivals, Unsettled};
 
 /// Maximum concurrent object store requests.
 const CONCURRENCY: usize = 16;
@@ -28,74 +28,6 @@ const PREFIX: usize = MARK.len() + 16;
 
 /// The content of a key whose request's digest is not known, as version 1.1 stored every key.
 const UNKNOWN_DIGEST: &[u8] = b"read";
-
-/// The time within which an abandoned write completes, if it does.
-const LATE_WRITE: Duration = Duration::from_secs(60);
-
-/// The connectors that have a reader in this process.
-static WATCHED: LazyLock<Mutex<HashMap<ConnectorId, Weak<Arrivals>>>> =
-    LazyLock::new(Mutex::default);
-
-/// Counts a connector's new requests, so that its reader need not list an empty inbox. The count
-/// is only a hint, because a notification from another node can be lost.
-#[derive(Debug, Default)]
-pub struct Arrivals(watch::Sender<u64>);
-
-impl Arrivals {
-    /// Starts counting, until the result is dropped.
-    pub fn watch(connector: ConnectorId) -> Arc<Self> {
-        let mut watched = WATCHED.lock();
-        watched.retain(|_, arrivals| arrivals.strong_count() > 0);
-        let slot = watched.entry(connector).or_default();
-        let arrivals = slot.upgrade().unwrap_or_default();
-        *slot = Arc::downgrade(&arrivals);
-        arrivals
-    }
-
-    /// Counts a request that has been stored.
-    pub fn notify(connector: ConnectorId) {
-        if let Some(arrivals) = WATCHED.lock().get(&connector).and_then(Weak::upgrade) {
-            arrivals.0.send_modify(|count| *count += 1);
-        }
-    }
-
-    /// Returns the count so far.
-    pub fn count(&self) -> u64 {
-        *self.0.borrow()
-    }
-
-    /// Waits until the count exceeds `seen`.
-    pub async fn after(&self, seen: u64) {
-        // The channel cannot close while its sender is borrowed.
-        self.0.subscribe().wait_for(|count| *count > seen).await.ok();
-    }
-}
-
-/// Counts a request that may have been stored, if it is dropped before [`Self::settle`]. A write
-/// that has failed or was cancelled can still complete, so that is done after a delay.
-pub struct Unsettled(Option<ConnectorId>);
-
-impl Unsettled {
-    /// Precedes the write of a request.
-    pub fn begin(connector: ConnectorId) -> Self {
-        Self(Some(connector))
-    }
-
-    /// Leaves the notification to the caller.
-    pub fn settle(mut self) {
-        self.0 = None;
-    }
-}
-
-impl Drop for Unsettled {
-    fn drop(&mut self) {
-        let Some(connector) = self.0 else { return };
-        tokio::spawn(async move {
-            tokio::time::sleep(LATE_WRITE).await;
-            Arrivals::notify(connector);
-        });
-    }
-}
 
 /// The content of a request.
 #[derive(Debug, PartialEq, Eq)]
@@ -153,6 +85,7 @@ pub enum Added {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Waiting {
     /// `NAME@TIMESTAMP` of the object. The timestamp distinguishes reuses of an idempotency key.
+    /// A name that is never reused lacks it, unless it was found by listing.
     pub id: String,
     /// The size in bytes.
     pub size: u64,
@@ -163,6 +96,11 @@ pub struct Waiting {
 /// Returns the object name in a request ID.
 pub fn name(id: &str) -> &str {
     id.split('@').next().unwrap_or_default()
+}
+
+/// Returns whether two IDs, of which one may lack its timestamp, identify the same request.
+pub fn is_same(one: &str, other: &str) -> bool {
+    one == other || name(one) == other || one == name(other)
 }
 
 /// The inbox of a connector.
@@ -214,8 +152,8 @@ impl Inbox {
                 None => self.keys.get(&name).await?,
             },
         };
-        let is_same = earlier == UNKNOWN_DIGEST || earlier == digest(object);
-        Ok(if is_same { Added::Repeated } else { Added::KeyReused })
+        let has_same_body = earlier == UNKNOWN_DIGEST || earlier == digest(object);
+        Ok(if has_same_body { Added::Repeated } else { Added::KeyReused })
     }
 
     /// Returns the digest of a request that is still waiting. That of a damaged one matches no
@@ -287,13 +225,14 @@ impl Inbox {
     /// Returns object store errors.
     #[boxed]
     pub async fn ordered(&self) -> Result<Vec<Waiting>, StorageError> {
-        // A listing is not atomic and can miss a request yet include a later one. A second listing
-        // has all predecessors of the first.
-        let first: HashSet<String> = self.waiting().await?.into_iter().map(|w| w.id).collect();
-        if first.is_empty() {
-            return Ok(Vec::new());
-        }
+        // A listing is not atomic and can miss a request yet include a later one. It has all
+        // predecessors of the requests that arrived before it began, and so has a second listing.
+        let begun = Uuid::now_v7();
         let mut all = self.waiting().await?;
+        let first: HashSet<String> = all.iter().map(|w| w.id.clone()).collect();
+        if !first.iter().all(|id| name(id).parse::<Uuid>().is_ok_and(|arrival| arrival < begun)) {
+            all = self.waiting().await?;
+        }
         let ties: Vec<_> = all.chunk_by_mut(|a, b| a.modified == b.modified).collect();
         for tied in ties {
             if tied.len() > 1 {

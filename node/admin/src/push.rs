@@ -267,6 +267,7 @@ impl PushEndpoint {
         self.count(connector.id, &inbox, body.len() as u64).await?;
         let key = text(&parts.headers, &config.key_header);
         let object = encode(&config, &parts.headers, body.into())?;
+        let size = object.len() as u64;
         let needs_receipt = self.needs_receipt(&connector, &stream)?;
         let unsettled = Unsettled::begin(connector.id);
         let added = inbox.add(key, object).await.map_err(Error::from)?;
@@ -287,10 +288,15 @@ impl PushEndpoint {
         let owned = self.admin.services().check_store().await;
         owned.map_err(|e| Error::new(ErrorCode::Unavailable, e.message))?;
         unsettled.settle();
+        let is_new = added != Added::Repeated;
+        match added {
+            Added::New(name) => Arrivals::announce(connector.id, name, size),
+            Added::Repeated | Added::KeyReused => Arrivals::notify(connector.id),
+        }
         if let Err(e) = self.notify(&connector, &stream) {
             tracing::debug!(error = %e, "cannot notify the reader of a pushed request");
         }
-        Ok(added != Added::Repeated)
+        Ok(is_new)
     }
 
     fn stream(&self, connector: &Connector, name: &str) -> Result<String, Error> {
@@ -304,9 +310,8 @@ impl PushEndpoint {
         Ok(run.is_none())
     }
 
-    /// Notifies the connector's reader. If that fails, it finds the request in its next listing.
+    /// Notifies a reader on another node. If that fails, it finds the request in its next listing.
     fn notify(&self, connector: &Connector, stream: &str) -> Result<(), Error> {
-        Arrivals::notify(connector.id);
         let (services, links) = (self.admin.services(), self.admin.links());
         let shards = services.catalog.view().shards(connector.tenant_id, connector.id, stream)?;
         let owners = shards.iter().filter_map(|s| s.assigned).filter(|node| *node != services.node);

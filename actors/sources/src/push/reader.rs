@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
 use futures::future::try_join_all;
-use lakewright_connector::inbox::{Arrivals, Inbox, Waiting, name};
+use lakewright_connector::inbox::{Arrivals, Inbox, Waiting, is_same, name};
 use lakewright_connector::{Fetch, ShardReader, SourceError, SourceHost};
 use lakewright_proto::SourcePosition;
 use lakewright_storage::StorageError;
@@ -23,6 +23,9 @@ const CONCURRENCY: usize = 8;
 
 /// How long deleted requests are remembered.
 const DELETED_TTL: Duration = Duration::from_secs(600);
+/// How long after a listing new requests are taken by name. The next one finds any write that an
+/// earlier process has abandoned.
+const LISTING_TTL: Duration = Duration::from_secs(600);
 
 /// The requests committed to Bronze with this position. A resumed reader deletes them first.
 #[derive(Debug, Default, Serialize, Deserialize)]
@@ -36,9 +39,10 @@ pub struct PushReader {
     config: Arc<Config>,
     host: Arc<dyn SourceHost>,
     arrivals: Arc<Arrivals>,
-    /// The time of the last listing, and the count of arrivals before it.
-    last_listing: Option<(Instant, u64)>,
-    /// How long that listing suffices. It is kept, because a node can leave after its notification
+    /// The count of the arrivals that have been queued.
+    seen: u64,
+    listed_at: Option<Instant>,
+    /// How long the last listing suffices. It is kept, because a node can leave after its notification
     /// was lost.
     relisting: Option<Duration>,
     /// Requests in unacknowledged batches.
@@ -46,8 +50,8 @@ pub struct PushReader {
     /// Recently deleted requests and their deletion times. A retried write can recreate one.
     past: HashMap<String, Instant>,
     queue: VecDeque<Waiting>,
-    /// Whether the queue was filled from a complete listing.
-    is_listed: bool,
+    /// Whether the queue was filled with all pending requests.
+    is_filled: bool,
 }
 
 fn inbox_error(e: StorageError) -> SourceError {
@@ -69,21 +73,45 @@ impl PushReader {
             config,
             arrivals: Arrivals::watch(host.connector()),
             host,
-            last_listing: None,
+            seen: 0,
+            listed_at: None,
             relisting: None,
             held: Vec::new(),
             past: HashMap::new(),
             queue: VecDeque::new(),
-            is_listed: false,
+            is_filled: false,
         };
         if let Some(position) = position {
             let Position { read } = positions::decode(Some(position))?;
-            let waiting = reader.inbox.waiting().await.map_err(inbox_error)?.into_iter();
-            reader.held = waiting.map(|w| w.id).filter(|id| read.contains(id)).collect();
+            let waiting = reader.inbox.waiting().await.map_err(inbox_error)?;
+            let is_waiting = |id: &&String| waiting.iter().any(|w| is_same(&w.id, id));
+            reader.held = read.iter().filter(is_waiting).cloned().collect();
             reader.acknowledge(position).await?;
             reader.inbox.forget_receipts(&read).await.map_err(inbox_error)?;
         }
         Ok(reader)
+    }
+
+    /// Queues the pending requests. `named` has the new ones, if all are known without a listing.
+    async fn fill(&mut self, named: Option<Vec<Waiting>>) -> Result<(), SourceError> {
+        let is_complete =
+            self.relisting.is_none() && self.listed_at.is_some_and(|at| at.elapsed() < LISTING_TTL);
+        let mut pending = match named.filter(|_| is_complete) {
+            Some(named) => named,
+            None => {
+                self.relisting = None;
+                let listed = self.inbox.ordered().await.map_err(inbox_error)?;
+                self.listed_at = Some(Instant::now());
+                self.past.retain(|_, at| at.elapsed() < DELETED_TTL);
+                listed
+            }
+        };
+        // A listing can find a request before it is announced.
+        pending.retain(|w| {
+            !self.held.iter().any(|id| is_same(id, &w.id)) && !self.past.contains_key(name(&w.id))
+        });
+        self.queue = pending.into();
+        Ok(())
     }
 }
 
@@ -91,21 +119,17 @@ impl PushReader {
 impl ShardReader for PushReader {
     async fn ready(&mut self) -> Result<Option<Fetch>, SourceError> {
         if self.queue.is_empty() {
-            let arrivals = self.arrivals.count();
+            let (arrivals, named) = self.arrivals.since(self.seen);
             self.relisting = self.host.relisting()?.or(self.relisting);
-            let is_quiet = self.last_listing.is_some_and(|(at, seen)| {
-                seen == arrivals && self.relisting.is_none_or(|after| at.elapsed() < after)
+            let is_quiet = self.listed_at.is_some_and(|at| {
+                self.seen == arrivals && self.relisting.is_none_or(|after| at.elapsed() < after)
             });
-            if std::mem::take(&mut self.is_listed) || is_quiet {
+            if std::mem::take(&mut self.is_filled) || is_quiet {
                 return Ok(Some(Fetch::Idle(self.config.poll)));
             }
-            self.relisting = None;
-            self.queue = self.inbox.ordered().await.map_err(inbox_error)?.into();
-            self.past.retain(|_, at| at.elapsed() < DELETED_TTL);
-            let (past, held) = (&self.past, &self.held);
-            self.queue.retain(|w| !held.contains(&w.id) && !past.contains_key(name(&w.id)));
-            self.is_listed = true;
-            self.last_listing = Some((Instant::now(), arrivals));
+            self.fill(named).await?;
+            self.seen = arrivals;
+            self.is_filled = true;
             if self.queue.is_empty() {
                 return Ok(Some(Fetch::Again));
             }
@@ -141,7 +165,7 @@ impl ShardReader for PushReader {
     }
 
     async fn arrival(&mut self) {
-        self.arrivals.after(self.last_listing.map_or(0, |(_, seen)| seen)).await;
+        self.arrivals.after(self.seen).await;
     }
 
     fn awaits_commit(&self) -> bool {
