@@ -23,6 +23,11 @@ const SINGLE_NODE: (Duration, usize) = (Duration::from_secs(1), 1);
 const CLUSTER: (Duration, usize) = (Duration::from_secs(10), 4);
 /// The wait after a scan as a multiple of its duration, which limits its share of a core.
 const SCAN_FACTOR: u32 = 50;
+/// The pause after a deletion from a bucket. Each first writes the journal, which takes two PUTs
+/// and is otherwise due only at this interval.
+const REMOTE_PAUSE: Duration = Duration::from_secs(60);
+/// The number of runs that is worth those requests without a pause.
+const MANY_RUNS: usize = 1_000;
 
 /// What earlier passes have seen.
 #[derive(Default)]
@@ -32,6 +37,8 @@ struct Reclaimer {
     readers: BTreeSet<IndexVersion>,
     /// Whether a scan is needed even if nothing has changed.
     is_due: bool,
+    /// When the last pause began.
+    paused_at: Option<Instant>,
 }
 
 /// Reclaims runs until the node stops.
@@ -63,13 +70,17 @@ impl Reclaimer {
             self.versions.len() <= delay || self.versions.front() != self.versions.back();
         self.versions.truncate(delay + 1);
         let Some(&upto) = self.versions.get(delay) else { return Ok(interval) };
-        if !self.is_due || !services.is_home(services.cluster.system_tenant) {
+        let is_paused = self.paused_at.is_some_and(|at| at.elapsed() < REMOTE_PAUSE);
+        if is_paused || !self.is_due || !services.is_home(services.cluster.system_tenant) {
             return Ok(interval);
         }
         let began = Instant::now();
         let due = services.read_catalog(move |c| Ok(c.reclaimable_runs(upto)?)).await?;
         let (wait, count) = ((began.elapsed() * SCAN_FACTOR).clamp(interval, CLUSTER.0), due.len());
         self.is_due = count > 0;
+        if services.store.is_remote() && (1..MANY_RUNS).contains(&count) {
+            self.paused_at = Some(Instant::now());
+        }
         Ok(if delete(services, due).await? < count { CLUSTER.0 } else { wait })
     }
 
