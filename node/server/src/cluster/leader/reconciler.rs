@@ -103,6 +103,8 @@ pub(in crate::cluster) struct Duties {
     unplaced: Vec<String>,
     agreement: Agreement,
     damping: Damping,
+    /// When assignments were last computed.
+    assigned_at: Option<Instant>,
 }
 
 impl Duties {
@@ -261,9 +263,14 @@ async fn oversee_once(
         // The next pass sees the new states and reassigns the work.
         return Ok(());
     }
-    let assignments = duties.assignments(&services.catalog.view(), &nodes, &heard.beats, now)?;
-    for assignment in assignments {
-        services.catalog.propose("leader", assignment).await?;
+    // A single node also runs unassigned work, so it need not read all of it after each commit.
+    if nodes.len() > 1 || duties.assigned_at.is_none_or(|at| now.duration_since(at) >= EVERY) {
+        duties.assigned_at = Some(now);
+        let assignments =
+            duties.assignments(&services.catalog.view(), &nodes, &heard.beats, now)?;
+        for assignment in assignments {
+            services.catalog.propose("leader", assignment).await?;
+        }
     }
     key_export::report(services, &links.health).await
 }
