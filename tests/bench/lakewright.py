@@ -1,6 +1,6 @@
 """Lakewright as the benchmarks drive it: every command line and every query stands here."""
 import contextlib, json, os, pathlib, re, shutil, sys, time, urllib.request
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from measure import cpu_seconds, memory_mib, reset_peak, written_bytes
 
@@ -13,8 +13,8 @@ TABLE = "silver.partner_central_opportunity"
 
 
 @contextlib.contextmanager
-def fresh_node(work: pathlib.Path, binary: pathlib.Path) -> Iterator[lake.Node]:
-    node = lake.Node(work / "lakewright", binary=binary.resolve())
+def fresh_node(work: pathlib.Path, binary: pathlib.Path, settings: Sequence[str] = ()) -> Iterator[lake.Node]:
+    node = lake.Node(work / "lakewright", list(settings), binary=binary.resolve())
     try:
         node.start()
         node.token = node.tenant("bench")

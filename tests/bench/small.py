@@ -4,15 +4,20 @@
 writes    One-row inserts into a SQL table, compared with PostgreSQL, and eight writers with one.
 stream    Ten rows after a quiet time, pushed and from PostgreSQL, to a materialized view.
 pushes    The CPU time of pushes to many tables, each of which gets ten rows every two seconds.
+bill      The S3 requests of one such table, by purpose, and their price for a month.
+view      The same, with a materialized view of the table.
 """
 
 import argparse
 import itertools
 import json
+import re
 import tempfile
 import time
+from collections import Counter
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack
 from pathlib import Path
 from statistics import mean, median
 from typing import Any
@@ -23,8 +28,10 @@ from lakewright import BINARY, fresh_node, lake
 from measure import Target, at_most, check, cpu_seconds, hold_to, quiet, say
 
 # isort: split
-# Importing `lakewright` adds the directory of this module to the path.
+# Importing `lakewright` adds the directory of these modules to the path.
+from object_store.meter import Call, Meter
 from servers import listening
+from stores import Seaweed
 
 ROWS = 100_000
 INSERTS = 1_000
@@ -34,6 +41,11 @@ QUIET_SECONDS = 4
 TABLES = 20
 PUSH_SECONDS = 2
 PUSH_ROUNDS = 20
+# A minute after its start, a node does hourly work, which would count as part of a short workload.
+WARM_UP_ROUNDS = 35
+MONTH_SECONDS = 30 * 86_400
+# Dollars per request in S3 Standard. A DELETE is free.
+PRICES = {"PUT": 5e-6, "LIST": 5e-6, "GET": 4e-7, "DELETE": 0}
 
 Connection = psycopg.Connection[Any]
 Rows = list[tuple[int, int, int]]
@@ -177,23 +189,88 @@ def pushes(node: lake.Node) -> Iterator[Target]:
     yield "pushes per CPU second", f"{rate:.0f}", "200", rate >= 200
 
 
+def kind(call: Call) -> str:
+    if call.has_write_price:
+        return "LIST" if call.is_listing else "PUT"
+    return "GET" if call.method in ("GET", "HEAD") else "DELETE"
+
+
+def purpose(call: Call) -> str:
+    """Returns the folder of a request's object or listing, without IDs, dates and numbers."""
+    key = re.split("node/", call.target, maxsplit=1)[-1].partition("&")[0]
+    folders = key.split("/") if call.is_listing else key.split("/")[:-1]
+    return "/".join(name for name in folders if not re.search(r"\d\d|=\d", name))
+
+
+def monthly_bill(node: lake.Node, meter: Meter, seconds: int, *, has_view: bool) -> Target:
+    def send(turns: range) -> None:
+        due = time.monotonic()
+        for turn in turns:
+            push(change(turn, count))
+            due += PUSH_SECONDS
+            time.sleep(max(due - time.monotonic(), 0))
+
+    rounds = seconds // PUSH_SECONDS
+    count = max(1_000, 5 * (WARM_UP_ROUNDS + rounds))
+    push = pusher(node, "pushed")
+    push(first_rows(count))
+    start_stream(node, "pushed")
+    with connect(node) as db:
+        await_sum(db, "pushed", 0)
+        if has_view:
+            query = "SELECT account, sum(units) AS units FROM pushed GROUP BY 1"
+            db.execute(f"CREATE MATERIALIZED VIEW sums AS {query}")
+        node.cli("table", "publish")
+        send(range(WARM_UP_ROUNDS))
+        with meter.recording() as calls:
+            send(range(WARM_UP_ROUNDS, WARM_UP_ROUNDS + rounds))
+        await_sum(db, "sums" if has_view else "pushed", 10 * (WARM_UP_ROUNDS + rounds))
+    counts = Counter((kind(call), purpose(call)) for call in calls)
+    dollars = Counter(
+        {key: n * PRICES[key[0]] * MONTH_SECONDS / seconds for key, n in counts.items()}
+    )
+    for (method, folder), price in dollars.most_common():
+        say(f"{counts[method, folder] / rounds:6.2f} per push  ${price:5.2f}  {method:6} {folder}")
+    name = "S3 requests of a busy table" + (" and its view" if has_view else "")
+    return at_most(f"{name}, $ per month", sum(dollars.values()), 20)
+
+
+def metered(work: Path, binary: Path, seconds: int, *, has_view: bool) -> Target:
+    with ExitStack() as stack:
+        (work / "store").mkdir()
+        store = Seaweed(work / "store")
+        stack.callback(store.stop)
+        meter = stack.enter_context(Meter(store.start().port))
+        stack.callback(meter.shutdown)
+        # The weekly scrub would start after ten minutes.
+        settings = [*store.settings(meter.server_port), "scrub.every=0s"]
+        node = stack.enter_context(fresh_node(work, binary, settings))
+        return monthly_bill(node, meter, seconds, has_view=has_view)
+
+
 def main() -> None:
-    parts = {part.__name__: part for part in (writes, stream, pushes)}
+    local = {part.__name__: part for part in (writes, stream, pushes)}
+    parts = [*local, "bill", "view"]
     parser = argparse.ArgumentParser(
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
     parser.add_argument("parts", nargs="*", help="default: all")
     parser.add_argument("--binary", type=Path, default=BINARY)
+    parser.add_argument(
+        "--seconds", type=int, default=120, help="for bill and view; 600 includes history tables"
+    )
     args = parser.parse_args()
     if set(args.parts) - set(parts):
         parser.error(f"the parts are {', '.join(parts)}")
     targets: list[Target] = []
     for name in args.parts or parts:
-        with (
-            tempfile.TemporaryDirectory(prefix="lakewright-small-") as work,
-            fresh_node(Path(work), args.binary) as node,
-        ):
-            targets.extend(parts[name](node))
+        with tempfile.TemporaryDirectory(prefix="lakewright-small-") as directory:
+            work = Path(directory)
+            if name in local:
+                with fresh_node(work, args.binary) as node:
+                    targets.extend(local[name](node))
+            else:
+                targets.append(metered(work, args.binary, args.seconds, has_view=name == "view"))
     hold_to(targets)
 
 
