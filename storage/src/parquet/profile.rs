@@ -110,9 +110,22 @@ impl Profile {
                 .set_statistics_enabled(EnabledStatistics::Page)
                 .set_data_page_row_count_limit(4_096),
         };
+        let b = match self {
+            Self::Gold | Self::Silver { .. } => choose_codecs(b, sample.schema_ref()),
+            Self::Bronze | Self::System { .. } => b,
+        };
         Ok(tune_from_sample(b, sample, matches!(self, Self::Silver { compacted: true, .. }))
             .build())
     }
+}
+
+/// Gives floats Snappy, the one faster codec that both Athena and Redshift read. Zstandard saves
+/// little of a fraction, whereas Snappy would add half or more to integers, decimals and times.
+fn choose_codecs(b: WriterPropertiesBuilder, schema: &Schema) -> WriterPropertiesBuilder {
+    let floats = schema.fields().iter().filter(|field| field.data_type().is_floating());
+    floats.fold(b, |b, field| {
+        b.set_column_compression(ColumnPath::from(field.name().as_str()), Compression::SNAPPY)
+    })
 }
 
 /// Disables dictionaries for mostly unique columns, and also statistics if their values are long.
@@ -256,10 +269,10 @@ pub fn file_schema(schema: &Schema) -> SchemaRef {
 
 #[cfg(test)]
 mod tests {
-    //! Which columns get a dictionary.
+    //! Which columns get a dictionary, and which codec.
     #![expect(clippy::unwrap_used, reason = "tests")]
 
-    use arrow_array::{Int64Array, StringArray};
+    use arrow_array::{Float64Array, Int64Array, StringArray};
 
     use super::*;
 
@@ -296,6 +309,19 @@ mod tests {
             }
         }
         found
+    }
+
+    #[test]
+    fn only_the_floats_of_scanned_files_get_snappy() {
+        let rates: ArrayRef = Arc::new(Float64Array::from(vec![0.5]));
+        let ids: ArrayRef = Arc::new(Int64Array::from(vec![1]));
+        let rows = RecordBatch::try_from_iter([("rate", rates), ("id", ids)]).unwrap();
+        let has_snappy = |profile: Profile| {
+            let properties = profile.properties(&rows).unwrap();
+            ["rate", "id"].map(|name| properties.compression(&name.into()) == Compression::SNAPPY)
+        };
+        assert_eq!(has_snappy(Profile::Gold), [true, false]);
+        assert_eq!(has_snappy(Profile::Bronze), [false, false]);
     }
 
     #[test]
