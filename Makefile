@@ -172,7 +172,7 @@ bench-tenants: ## Measure the memory and CPU usage of 10,000 idle tenants
 	@$(call pruned,cargo build --release -p lakewright-node --bin lakewright)
 	@cd tests/bench && $(VENV)/bin/python tenants.py $(TENANTS_ARGS)
 
-bench-sql: ## Check TPC-H and TPC-DS against DuckDB, and time TPC-H (BENCH_ARGS="--suite tpch --scale 0.1")
+bench-sql: ## Check TPC-H, TPC-DS and web log queries against DuckDB; time all but TPC-DS (BENCH_ARGS="--suite tpch --scale 0.1")
 	@tests/tools/setup.sh sql
 	@$(call pruned,cargo build --release -p lakewright-node --bin lakewright)
 	@.venv-sql/bin/python tests/bench/sql.py $(BENCH_ARGS)

@@ -1,6 +1,8 @@
 #!/usr/bin/env python3
 """Checks the TPC-H and TPC-DS queries against DuckDB, then times TPC-H.
 
+The suite `weblog` has queries shaped like ClickBench's. It is checked, and timed by CPU use.
+
 Lakewright answers over Flight SQL from tables created by `load`. DuckDB and DataFusion run in
 this process and read the source Parquet files; DuckDB also reads its own tables in memory. A cold
 query is the first after a restart of the node, or of a new DuckDB instance. These are not audited
@@ -21,12 +23,14 @@ from statistics import geometric_mean, median
 import datafusion
 import pyarrow.fs
 from lakewright import BINARY, ROOT, lake
-from measure import Target, at_most, hold_to, quiet, say, table
+from measure import Target, at_most, cpu_seconds, hold_to, quiet, say, table
 
 sys.path.insert(0, str(ROOT / "tests" / "python" / "analytics"))
 from stores import Seaweed  # noqa: E402
 from tpc_suites import Suite, fetch, offline_duckdb  # noqa: E402
+from web_log import WebLog  # noqa: E402
 
+SUITES = ["tpch", "tpcds", "weblog"]
 # Seconds by query and engine.
 Times = dict[int, dict[str, float]]
 # The numerator, the denominator and the goal of each ratio.
@@ -60,7 +64,8 @@ def copy_to_s3(node: lake.Node, cleanup: ExitStack) -> lake.Node:
     pyarrow.fs.copy_files(
         str(folder / "lake"), "lake/node", destination_filesystem=store.files(), use_threads=False
     )
-    copy = lake.Node(folder / "copy", [*store.settings(), "publish.enabled=false"], binary=BINARY)
+    settings = [*store.settings(), "publish.enabled=false"]
+    copy = lake.Node(folder / "copy", settings, binary=Path(node.binary))
     shutil.copytree(node.data, copy.data, ignore=shutil.ignore_patterns("lake", "*.sock"))
     copy.token = node.token
     copy.start()
@@ -128,6 +133,35 @@ def ratios(times: Times) -> Iterator[Target]:
             yield at_most(name, ratio, goal) if goal else (name, f"{ratio:.2f}", "", True)
 
 
+def cpu_time(run: Callable[[], object], clock: Callable[[], float], turns: int) -> float:
+    """Returns the CPU time of a warm run. It repeats short queries, since a clock tick is 10 ms."""
+    run()
+    start = clock()
+    runs = 0
+    while runs < turns or clock() - start < 0.2:
+        run()
+        runs += 1
+    return (clock() - start) / runs
+
+
+def cpu_ratios(suite: Suite, node: lake.Node, turns: int) -> Iterator[Target]:
+    def duckdb(query: str) -> object:
+        return suite.db.execute(query).to_arrow_table()
+
+    node_clock = partial(cpu_seconds, node.process.pid)
+    rows = []
+    shares = []
+    with node.connect() as connection:
+        for number, query in suite.queries.items():
+            ours = cpu_time(partial(fetch, connection, query), node_clock, turns)
+            theirs = cpu_time(partial(duckdb, query), time.process_time, turns)
+            shares.append(ours / theirs)
+            rows.append([number, f"{ours * 1000:.0f}", f"{theirs * 1000:.0f}", f"{shares[-1]:.2f}"])
+    table(["query", "warm, CPU ms", "DuckDB", "ratio"], rows)
+    yield at_most("weblog: CPU time, warm / DuckDB", geometric_mean(shares), 1.0)
+    yield "weblog: the worst query", f"{max(shares):.2f}", "", True
+
+
 def peers(suite: Suite) -> dict[str, Callable[[str], object]]:
     context, memory = datafusion.SessionContext(), offline_duckdb()
     for name, file in suite.files.items():
@@ -143,8 +177,9 @@ def peers(suite: Suite) -> dict[str, Callable[[str], object]]:
 def measure(name: str, args: argparse.Namespace) -> Iterator[Target]:
     with tempfile.TemporaryDirectory() as folder, ExitStack() as cleanup:
         work = Path(args.keep or folder).resolve() / f"{name}-{args.scale:g}"
-        node = lake.Node(work, binary=BINARY)
-        suite = Suite(name, args.scale, node.source)
+        node = lake.Node(work, binary=args.binary.resolve())
+        generate = WebLog if name == "weblog" else partial(Suite, name)
+        suite = generate(args.scale, node.source)
         node.start()
         cleanup.callback(node.kill)
         token = node.dir / "token"
@@ -152,10 +187,15 @@ def measure(name: str, args: argparse.Namespace) -> Iterator[Target]:
         if not token.exists():
             suite.load(node)
             token.write_text(node.token)
-        if name != "tpch":
+        if name == "tpcds":
             yield check(name, suite, node)
             return
         quiet(lambda: len(node.objects()), limit=600)
+        if name == "weblog":
+            yield (checked := check(name, suite, node))
+            if checked[-1]:
+                yield from cpu_ratios(suite, node, args.turns)
+            return
         nodes = {"warm": node} | ({} if args.no_s3 else {"on S3": copy_to_s3(node, cleanup)})
         for label, each in nodes.items():
             yield (checked := check(name if each is node else f"{name} {label}", suite, each))
@@ -181,13 +221,14 @@ def measure(name: str, args: argparse.Namespace) -> Iterator[Target]:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--suite", choices=["tpch", "tpcds"], help="default: both")
+    parser.add_argument("--suite", choices=SUITES, help="default: all")
+    parser.add_argument("--binary", type=Path, default=BINARY)
     parser.add_argument("--scale", type=float, default=1)
     parser.add_argument("--turns", type=int, default=3)
     parser.add_argument("--keep", type=Path, help="keep the lakes here, and reuse them next time")
     parser.add_argument("--no-s3", action="store_true", help="skip the copy on a local S3 server")
     args = parser.parse_args()
-    suites = [args.suite] if args.suite else ["tpch", "tpcds"]
+    suites = [args.suite] if args.suite else SUITES
     hold_to([t for name in suites for t in measure(name, args)])
 
 
