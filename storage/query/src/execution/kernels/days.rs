@@ -30,7 +30,11 @@ impl PerDay {
             Some(call) => call.fun().signature().volatility == Volatility::Immutable,
             None => part.is::<CastExpr>() || part.is::<Column>() || part.is::<Literal>(),
         };
-        if expr.children().is_empty() || expr.exists(|part| Ok(!is_pure(part))).ok()? {
+        // A scan casts a date to its own type if only the metadata of its field differs.
+        let is_copy = (expr.downcast_ref::<CastExpr>()).is_some_and(|cast| {
+            cast.expr().is::<Column>() && *cast.cast_type() == DataType::Date32
+        });
+        if is_copy || expr.children().is_empty() || expr.exists(|part| Ok(!is_pure(part))).ok()? {
             return None;
         }
         let [column] = <[Column; 1]>::try_from(Vec::from_iter(collect_columns(expr))).ok()?;

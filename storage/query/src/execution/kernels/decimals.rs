@@ -1,17 +1,44 @@
 //! Adds and subtracts decimals whose digits fit in 64 bits, as nearly all amounts do. Arrow aligns
 //! their scales with two checked 128-bit multiplications per row.
+//!
+//! Also converts the integers of a `sum` or `avg` to decimals, without Arrow's check of each value.
 
 use std::sync::Arc;
 
 use arrow::compute::kernels::numeric::{add, sub};
 use arrow_array::cast::AsArray as _;
-use arrow_array::types::Decimal128Type;
-use arrow_array::{Array as _, ArrayRef, Datum, Decimal128Array};
+use arrow_array::types::{Decimal128Type, Int64Type};
+use arrow_array::{Array as _, ArrayRef, Datum, Decimal128Array, RecordBatch};
 use arrow_buffer::NullBuffer;
 use arrow_schema::{ArrowError, DataType, Schema};
-use datafusion::logical_expr::Operator;
+use datafusion::error::Result as DfResult;
+use datafusion::logical_expr::{ColumnarValue, Operator};
 use datafusion::physical_expr::PhysicalExprRef;
-use datafusion::physical_expr::expressions::BinaryExpr;
+use datafusion::physical_expr::expressions::{BinaryExpr, CastExpr};
+
+/// A cast of 64-bit integers to decimals that hold them all.
+#[derive(Debug)]
+pub(super) struct Widening {
+    integers: PhysicalExprRef,
+    result: DataType,
+}
+
+impl Widening {
+    pub fn of(expr: &PhysicalExprRef, input: &Schema) -> Option<Self> {
+        let cast = expr.downcast_ref::<CastExpr>()?;
+        let fits = matches!(cast.cast_type(), DataType::Decimal128(19.., 0))
+            && cast.expr().data_type(input).ok()? == DataType::Int64;
+        fits.then(|| Self { integers: Arc::clone(cast.expr()), result: cast.cast_type().clone() })
+    }
+
+    /// Returns `None` for a constant.
+    pub fn evaluate(&self, batch: &RecordBatch) -> DfResult<Option<ArrayRef>> {
+        let ColumnarValue::Array(values) = self.integers.evaluate(batch)? else { return Ok(None) };
+        let Some(integers) = values.as_primitive_opt::<Int64Type>() else { return Ok(None) };
+        let decimals: Decimal128Array = integers.unary(i128::from);
+        Ok(Some(Arc::new(decimals.with_data_type(self.result.clone()))))
+    }
+}
 
 #[derive(Debug)]
 pub(super) struct Addition {

@@ -1,4 +1,4 @@
-//! Runs either stage of a parallel `GROUP BY` with [`Groups`] and DataFusion's accumulators.
+//! Runs either stage of a parallel `GROUP BY` with [`Groups`] and a [`State`] per function.
 //!
 //! When memory runs out, the partial stage emits its groups and starts again. The final stage passes
 //! them and the rest of its input to DataFusion's operator, which can spill.
@@ -14,7 +14,6 @@ use arrow_schema::SchemaRef;
 use datafusion::error::Result as DfResult;
 use datafusion::execution::memory_pool::{MemoryConsumer, MemoryReservation};
 use datafusion::execution::{SendableRecordBatchStream, TaskContext};
-use datafusion::logical_expr::{EmitTo, GroupsAccumulator};
 use datafusion::physical_expr::PhysicalExprRef;
 use datafusion::physical_plan::ExecutionPlan as _;
 use datafusion::physical_plan::aggregates::{AggregateExec, AggregateMode, aggregate_expressions};
@@ -22,8 +21,8 @@ use datafusion::physical_plan::metrics::{BaselineMetrics, ExecutionPlanMetricsSe
 use datafusion::physical_plan::stream::RecordBatchStreamAdapter;
 use futures::{StreamExt as _, TryStreamExt as _, stream};
 
-use super::accelerate;
 use super::groups::{Groups, is_one_integer};
+use super::states::State;
 use crate::execution::joins::{Batches, Once};
 
 /// Partial aggregation does not pay if a batch of at least this many rows consists of new keys.
@@ -37,11 +36,14 @@ const PIECE_GROUPS: usize = 1 << 16;
 /// It does so if less than this share of a batch belongs to the groups of earlier batches.
 const RECURRING_ROWS: f64 = 0.01;
 
+/// The functions that [`execute`] runs. Their accumulators do not inspect argument expressions.
+pub(super) const FUNCTIONS: [&str; 4] = ["count", "sum", "min", "max"];
+
 /// Returns whether [`execute`] can run a hashed aggregate. It can reorder the rows of a group.
 pub(super) fn accepts(aggregate: &AggregateExec) -> bool {
     let ignores_order = aggregate.aggr_expr().iter().all(|call| {
         let result = call.field();
-        matches!(call.fun().name(), "count" | "sum" | "min" | "max")
+        FUNCTIONS.contains(&call.fun().name())
             && !(call.is_distinct() || result.data_type().is_floating())
             && !result.data_type().is_nested()
             && call.groups_accumulator_supported()
@@ -67,10 +69,7 @@ pub(super) fn execute(
     metrics: &ExecutionPlanMetricsSet,
 ) -> DfResult<SendableRecordBatchStream> {
     let keys = aggregate.group_expr().input_exprs();
-    let mut arguments = aggregate_expressions(aggregate.aggr_expr(), aggregate.mode(), keys.len())?;
-    for argument in arguments.iter_mut().flatten() {
-        *argument = accelerate(Arc::clone(argument), &aggregate.input().schema())?.data;
-    }
+    let arguments = aggregate_expressions(aggregate.aggr_expr(), aggregate.mode(), keys.len())?;
     let consumer = MemoryConsumer::new(format!("GroupedHashAggregateStream[{partition}]"));
     let stage = Stage {
         aggregate: Arc::new(aggregate.clone()),
@@ -95,7 +94,7 @@ pub(super) fn execute(
 
 struct Table {
     groups: Groups,
-    accumulators: Vec<Box<dyn GroupsAccumulator>>,
+    states: Vec<State>,
     /// The group of each row of the current batch.
     assigned: Vec<usize>,
 }
@@ -103,15 +102,16 @@ struct Table {
 impl Table {
     fn new(aggregate: &AggregateExec) -> DfResult<Self> {
         let calls = aggregate.aggr_expr().iter();
+        let is_final = *aggregate.mode() != AggregateMode::Partial;
         Ok(Self {
             groups: Groups::new(key_schema(aggregate)?)?,
-            accumulators: calls.map(|c| c.create_groups_accumulator()).collect::<DfResult<_>>()?,
+            states: calls.map(|call| State::new(call, is_final)).collect::<DfResult<_>>()?,
             assigned: Vec::new(),
         })
     }
 
     fn bytes(&self) -> usize {
-        self.groups.bytes() + self.accumulators.iter().map(|one| one.size()).sum::<usize>()
+        self.groups.bytes() + self.states.iter().map(State::bytes).sum::<usize>()
     }
 
     /// Returns whether the current batch shows that the groups are not worth keeping. The first
@@ -192,12 +192,15 @@ impl Stage {
             table.groups.assign(&columns, &mut table.assigned)?;
         }
         let count = table.groups.count();
-        for (at, accumulator) in table.accumulators.iter_mut().enumerate() {
+        for (at, state) in table.states.iter_mut().enumerate() {
             let values = evaluate(&self.arguments[at])?;
-            if !self.is_partial() {
-                accumulator.merge_batch(&values, &table.assigned, None, count)?;
-                continue;
-            }
+            let accumulator = match state {
+                State::Accumulator(own) if self.is_partial() => own,
+                _ => {
+                    state.merge(&values, &table.assigned, count)?;
+                    continue;
+                }
+            };
             let filter = evaluate(self.aggregate.filter_expr()[at].as_slice())?;
             let filter = filter.first().map(|filter| filter.as_boolean());
             match passes {
@@ -209,7 +212,7 @@ impl Stage {
         if self.is_partial()
             && rows >= SAMPLE_ROWS
             && (count - before) as f64 > self.most_new_keys(count) * rows as f64
-            && table.accumulators.iter().all(|one| one.supports_convert_to_state())
+            && table.states.iter().all(State::converts_rows)
         {
             self.to_pass = PASSED_BATCHES;
         }
@@ -236,17 +239,19 @@ impl Stage {
         let Some(table) = self.table.take() else { return Ok(stream::empty().boxed()) };
         let _timer = self.baseline.elapsed_compute().timer();
         let mut columns = table.groups.into_keys()?;
-        for mut accumulator in table.accumulators {
-            match as_states {
-                true => columns.extend(accumulator.state(EmitTo::All)?),
-                false => columns.push(accumulator.evaluate(EmitTo::All)?),
-            }
+        for state in table.states {
+            columns.extend(state.into_columns(as_states)?);
         }
         self.memory.free();
-        let all = RecordBatch::try_new(schema, columns)?;
-        let (rows, size) = (all.num_rows(), self.context.session_config().batch_size());
-        let slices = (0..rows).step_by(size).map(move |at| Ok(all.slice(at, size.min(rows - at))));
-        Ok(stream::iter(slices).boxed())
+        let size = self.context.session_config().batch_size();
+        let mut slices = Vec::new();
+        for block in 0..columns[0].len() {
+            let arrays = columns.iter().map(|column| Arc::clone(&column[block])).collect();
+            let all = RecordBatch::try_new(Arc::clone(&schema), arrays)?;
+            let rows = all.num_rows();
+            slices.extend((0..rows).step_by(size).map(|at| all.slice(at, size.min(rows - at))));
+        }
+        Ok(stream::iter(slices).map(Ok).boxed())
     }
 
     fn hand_over(mut self) -> DfResult<Batches> {

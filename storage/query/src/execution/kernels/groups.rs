@@ -12,6 +12,7 @@ use datafusion::logical_expr::EmitTo;
 use datafusion::physical_plan::aggregates::group_values::{GroupValues, new_group_values};
 use datafusion::physical_plan::aggregates::order::GroupOrdering;
 
+use super::blocks::{Column, divide};
 use super::integers::Integers;
 use super::text::first_word;
 
@@ -60,7 +61,9 @@ impl Groups {
                 return Ok(());
             }
             // The hash table of one column also numbers its keys in order of arrival.
-            self.hashed.intern(&[integers.into_keys()?], groups)?;
+            for block in integers.into_keys()? {
+                self.hashed.intern(&[block], groups)?;
+            }
         }
         if let Some(cache) = self.cache.as_mut().filter(|_| self.hashed.len() <= CACHED_GROUPS)
             && cache.pack(keys).is_some()
@@ -72,10 +75,10 @@ impl Groups {
     }
 
     /// Returns the key of each group.
-    pub fn into_keys(mut self) -> DfResult<Vec<ArrayRef>> {
+    pub fn into_keys(mut self) -> DfResult<Vec<Column>> {
         match self.integers {
             Some(integers) => Ok(vec![integers.into_keys()?]),
-            None => self.hashed.emit(EmitTo::All),
+            None => Ok(self.hashed.emit(EmitTo::All)?.iter().map(divide).collect()),
         }
     }
 }

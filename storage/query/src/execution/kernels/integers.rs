@@ -2,11 +2,12 @@
 //! in a hash table.
 
 use arrow::compute::cast;
-use arrow_array::{Array as _, ArrayRef, Int64Array};
+use arrow_array::{Array as _, Int64Array};
 use arrow_buffer::{BooleanBuffer, NullBuffer};
 use arrow_schema::DataType;
 use datafusion::error::Result as DfResult;
 
+use super::blocks::{BLOCK, Blocks, Column};
 use super::sparse::{MAX_KEYS, Sparse};
 
 /// The consecutive integers of a page, and the most pages.
@@ -19,7 +20,7 @@ const SLOTS_PER_GROUP: usize = 16;
 /// The distinct keys of some rows, in order of arrival.
 pub(super) struct Integers {
     of: DataType,
-    keys: Vec<i64>,
+    keys: Blocks<i64>,
     null_group: Option<usize>,
     /// Finds all groups, if it is set.
     paged: Option<Paged>,
@@ -29,21 +30,21 @@ pub(super) struct Integers {
 impl Integers {
     pub fn new(of: DataType) -> Self {
         let paged = Some(Paged { directory: vec![0; PAGES], pages: Vec::new() });
-        Self { of, keys: Vec::new(), null_group: None, paged, sparse: Sparse::new() }
+        Self { of, keys: Blocks::default(), null_group: None, paged, sparse: Sparse::new() }
     }
 
     pub fn count(&self) -> usize {
-        self.keys.len()
+        self.keys.count()
     }
 
     pub fn bytes(&self) -> usize {
         let pages = self.paged.as_ref().map_or(0, Paged::bytes);
-        pages + self.sparse.bytes() + self.keys.capacity() * size_of::<i64>()
+        pages + self.sparse.bytes() + self.keys.bytes()
     }
 
     /// Replaces `groups` with the group of each row. Returns `None` if there are too many groups.
     pub fn assign(&mut self, keys: &Int64Array, groups: &mut Vec<usize>) -> Option<()> {
-        if self.keys.len() + keys.len() > MAX_KEYS {
+        if self.keys.count() + keys.len() > MAX_KEYS {
             return None;
         }
         groups.resize(keys.len(), 0);
@@ -70,7 +71,7 @@ impl Integers {
             *group = match nulls.is_some_and(|nulls| nulls.is_null(row)) {
                 true => *self.null_group.get_or_insert_with(|| {
                     self.keys.push(0);
-                    self.keys.len() - 1
+                    self.keys.count() - 1
                 }),
                 false => find(self, *key)?,
             };
@@ -78,10 +79,14 @@ impl Integers {
         Some(())
     }
 
-    pub fn into_keys(self) -> DfResult<ArrayRef> {
-        let count = self.keys.len();
-        let valid = self.null_group.map(|null| BooleanBuffer::collect_bool(count, |at| at != null));
-        Ok(cast(&Int64Array::new(self.keys.into(), valid.map(NullBuffer::new)), &self.of)?)
+    pub fn into_keys(self) -> DfResult<Column> {
+        let blocks = self.keys.into_blocks().enumerate().map(|(block, keys)| {
+            let null = self.null_group.filter(|group| group / BLOCK == block);
+            let valid =
+                null.map(|null| BooleanBuffer::collect_bool(keys.len(), |at| at != null % BLOCK));
+            Ok(cast(&Int64Array::new(keys.into(), valid.map(NullBuffer::new)), &self.of)?)
+        });
+        blocks.collect()
     }
 }
 
@@ -107,11 +112,11 @@ impl Paged {
     /// Returns a key's position in `known`, where it is appended if it is new, or `None` if the
     /// keys are too far apart.
     #[inline]
-    fn group(&mut self, key: i64, known: &mut Vec<i64>) -> Option<usize> {
+    fn group(&mut self, key: i64, known: &mut Blocks<i64>) -> Option<usize> {
         let number = key as u64 / PAGE_KEYS as u64;
         let position = &mut self.directory[number as usize % PAGES];
         if *position == 0 {
-            if self.pages.len() * PAGE_KEYS >= FREE_SLOTS + SLOTS_PER_GROUP * known.len() {
+            if self.pages.len() * PAGE_KEYS >= FREE_SLOTS + SLOTS_PER_GROUP * known.count() {
                 return None;
             }
             self.pages.push(Page { number, slots: vec![0; PAGE_KEYS] });
@@ -124,7 +129,7 @@ impl Paged {
         let slot = &mut page.slots[key as usize % PAGE_KEYS];
         if *slot == 0 {
             known.push(key);
-            *slot = known.len() as u32;
+            *slot = known.count() as u32;
         }
         Some(*slot as usize - 1)
     }
@@ -155,9 +160,11 @@ mod tests {
             }
         }
         assert!(integers.bytes() >= expected.len() * (size_of::<i64>() + size_of::<u32>()));
-        let distinct = integers.into_keys().unwrap();
+        let blocks = integers.into_keys().unwrap();
+        let distinct: Vec<_> =
+            blocks.iter().flat_map(|keys| keys.as_primitive::<Int64Type>()).collect();
         assert_eq!(distinct.len(), expected.len());
-        for (group, key) in distinct.as_primitive::<Int64Type>().iter().enumerate() {
+        for (group, key) in distinct.into_iter().enumerate() {
             assert_eq!(expected[&key], group);
         }
     }
@@ -165,7 +172,7 @@ mod tests {
     #[test]
     fn groups_survive_the_change_of_table_and_its_growth() {
         let close = (-1_250..1_250).map(Some);
-        let apart = (1..40_000).map(|n: i64| Some(n << 33));
+        let apart = (1..70_000).map(|n: i64| Some(n << 33));
         let extreme = [None, Some(i64::MIN), Some(i64::MAX)];
         let keys: Vec<_> = close.chain(apart).chain(extreme).collect();
         check(&keys.repeat(2));

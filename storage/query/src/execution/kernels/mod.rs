@@ -1,6 +1,7 @@
 //! Faster ways to evaluate common expressions. They are inserted just before a plan runs, so
 //! pruning, estimates and other nodes see only the original expressions.
 
+mod blocks;
 mod days;
 mod decimals;
 mod grouping;
@@ -9,6 +10,7 @@ mod integers;
 mod operator;
 mod row_numbers;
 mod sparse;
+mod states;
 #[cfg(test)]
 mod tests;
 mod text;
@@ -31,7 +33,7 @@ use datafusion::physical_expr::{PhysicalExpr, PhysicalExprRef, ScalarFunctionExp
 use datafusion::physical_expr_common::datum::apply;
 
 use days::PerDay;
-use decimals::Addition;
+use decimals::{Addition, Widening};
 use text::TextTest;
 
 pub(crate) use operator::with_kernels;
@@ -42,6 +44,7 @@ pub(crate) fn accelerate(
     input: &Schema,
 ) -> DfResult<Transformed<PhysicalExprRef>> {
     let kernel = text_kernel(&expr, input).or_else(|| PerDay::of(&expr, input).map(Kernel::PerDay));
+    let kernel = kernel.or_else(|| Widening::of(&expr, input).map(Kernel::Widening));
     if let Some(kernel) = kernel {
         return Ok(Transformed::yes(Arc::new(Accelerated { original: expr, kernel })));
     }
@@ -111,6 +114,7 @@ enum Kernel {
     },
     PerDay(PerDay),
     Addition(Addition),
+    Widening(Widening),
     /// Evaluates both operands for all rows. DataFusion would first copy every column of the rows
     /// that pass the left one.
     And,
@@ -140,6 +144,7 @@ impl Accelerated {
                 let (left, right) = (left.evaluate(batch)?, right.evaluate(batch)?);
                 apply(&left, &right, |left, right| addition.evaluate(left, right)).map(Some)
             }
+            Kernel::Widening(cast) => Ok(cast.evaluate(batch)?.map(ColumnarValue::Array)),
             Kernel::And => {
                 let [left, right] = self.original.children()[..] else { return Ok(None) };
                 let left = left.evaluate(batch)?.into_array(batch.num_rows())?;

@@ -8,7 +8,8 @@ use datafusion::common::tree_node::Transformed;
 use datafusion::error::Result as DfResult;
 use datafusion::execution::{SendableRecordBatchStream, TaskContext};
 use datafusion::physical_expr::PhysicalExprRef;
-use datafusion::physical_plan::aggregates::{AggregateExec, PhysicalGroupBy};
+use datafusion::physical_expr::aggregate::AggregateFunctionExpr;
+use datafusion::physical_plan::aggregates::{AggregateExec, AggregateMode, PhysicalGroupBy};
 use datafusion::physical_plan::coalesce_partitions::CoalescePartitionsExec;
 use datafusion::physical_plan::filter::{FilterExec, FilterExecBuilder};
 use datafusion::physical_plan::metrics::{ExecutionPlanMetricsSet, MetricsSet};
@@ -64,21 +65,48 @@ fn rebuilt(node: &Plan) -> DfResult<Option<Plan>> {
         for (key, name) in aggregate.group_expr().expr() {
             keys.push((convert(Arc::clone(key))?, name.clone()));
         }
+        let calls = accelerated_calls(aggregate)?;
         if is_changed {
             return Ok(Some(Arc::new(AggregateExec::try_new(
                 *aggregate.mode(),
                 PhysicalGroupBy::new_single(keys),
-                aggregate.aggr_expr().to_vec(),
+                calls.data,
                 aggregate.filter_expr().to_vec(),
                 input,
                 aggregate.input_schema(),
             )?)));
+        }
+        if calls.transformed {
+            return Ok(Some(Arc::new(aggregate.with_new_aggr_exprs(calls.data))));
         }
         return Ok(grouping::accepts(aggregate).then(|| Arc::clone(node)));
     } else if node.is::<CoalescePartitionsExec>() && has_key_filter(&input) {
         return Ok(Some(Arc::clone(node)));
     }
     Ok(SortedWindow::replacing(node))
+}
+
+/// Inserts kernels into the arguments of an aggregate that reads rows rather than partial states.
+fn accelerated_calls(
+    aggregate: &AggregateExec,
+) -> DfResult<Transformed<Vec<Arc<AggregateFunctionExpr>>>> {
+    use AggregateMode::{Partial, Single, SinglePartitioned};
+    let reads_rows = matches!(aggregate.mode(), Partial | Single | SinglePartitioned);
+    let mut calls = Transformed::no(aggregate.aggr_expr().to_vec());
+    for call in &mut calls.data {
+        if !(reads_rows && grouping::FUNCTIONS.contains(&call.fun().name())) {
+            continue;
+        }
+        let Ok([argument]) = <[PhysicalExprRef; 1]>::try_from(call.expressions()) else { continue };
+        let argument = accelerate(argument, &aggregate.input().schema())?;
+        if argument.transformed
+            && let Some(faster) = call.with_new_expressions(vec![argument.data], Vec::new())
+        {
+            *call = Arc::new(faster);
+            calls.transformed = true;
+        }
+    }
+    Ok(calls)
 }
 
 fn has_key_filter(plan: &Plan) -> bool {

@@ -5,6 +5,8 @@
 
 use std::hash::{BuildHasher as _, RandomState};
 
+use super::blocks::Blocks;
+
 /// The most keys, so that the slots can be numbered with 32 bits.
 pub(super) const MAX_KEYS: usize = 1 << 29;
 const MIN_SLOTS: usize = 4_096;
@@ -33,35 +35,35 @@ impl Sparse {
     /// Returns a key's position in `known`, where it is appended if it is new. The value at the
     /// position `null` is not a key.
     #[inline]
-    pub fn group(&mut self, key: i64, known: &mut Vec<i64>, null: Option<usize>) -> usize {
-        if 2 * known.len() >= self.slots.len() {
+    pub fn group(&mut self, key: i64, known: &mut Blocks<i64>, null: Option<usize>) -> usize {
+        if 2 * known.count() >= self.slots.len() {
             self.grow(known, null);
         }
-        let group = self.find_or_insert(key, known);
-        if group == known.len() {
+        let group = self.find_or_insert(key, known, known.count());
+        if group == known.count() {
             known.push(key);
         }
         group
     }
 
     #[cold]
-    fn grow(&mut self, known: &[i64], null: Option<usize>) {
-        let needed = (2 * known.len() + 1).next_power_of_two();
+    fn grow(&mut self, known: &Blocks<i64>, null: Option<usize>) {
+        let needed = (2 * known.count() + 1).next_power_of_two();
         let slots = needed.max(GROWTH * self.slots.len()).max(MIN_SLOTS);
         // Releases the old slots first. Zeroed pages would fault when read and again when written.
         self.slots.clear();
         self.slots.shrink_to_fit();
         self.slots.resize(slots, 0);
-        for (group, key) in known.iter().enumerate() {
+        for (group, key) in known.values().enumerate() {
             if Some(group) != null {
-                self.find_or_insert(*key, &known[..group]);
+                self.find_or_insert(key, known, group);
             }
         }
     }
 
-    /// A new key gets the group that follows those of `known`.
+    /// A new key gets the group `next`.
     #[inline]
-    fn find_or_insert(&mut self, key: i64, known: &[i64]) -> usize {
+    fn find_or_insert(&mut self, key: i64, known: &Blocks<i64>, next: usize) -> usize {
         const GOLDEN: u64 = 0x9E37_79B9_7F4A_7C15;
         let product = u128::from(key as u64 ^ self.seed) * u128::from(GOLDEN);
         let folded = (product >> 64) as u64 ^ product as u64;
@@ -71,8 +73,8 @@ impl Sparse {
         loop {
             let slot = &mut self.slots[at as usize];
             if *slot == 0 {
-                *slot = (hash & !mask) | (known.len() as u32 + 1);
-                return known.len();
+                *slot = (hash & !mask) | (next as u32 + 1);
+                return next;
             }
             let group = (*slot & mask) as usize - 1;
             if (*slot ^ hash) <= mask && known[group] == key {

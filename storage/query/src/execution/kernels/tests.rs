@@ -1,12 +1,13 @@
 //! Each kernel returns what DataFusion's own evaluation does.
 #![expect(clippy::unwrap_used, reason = "tests")]
 
-use arrow_array::{ArrayRef, Date32Array, StringArray};
+use arrow_array::{ArrayRef, Date32Array, Int64Array, StringArray};
 use datafusion::common::DFSchema;
 use datafusion::functions::expr_fn::{concat, date_part};
 use datafusion::logical_expr::execution_props::ExecutionProps;
 use datafusion::logical_expr::{Expr, cast, col, lit};
 use datafusion::physical_expr::create_physical_expr;
+use datafusion::physical_expr::expressions::CastExpr;
 use proptest::collection::vec;
 use proptest::option;
 
@@ -38,6 +39,25 @@ fn ilike_treats_all_letters_as_arrow_does() {
             assert!(!compare(&test, &(Arc::new(StringArray::from(vec!["", text])) as _)));
         }
     }
+}
+
+#[test]
+fn integers_are_widened_only_to_decimals_that_hold_them_all() {
+    let all: ArrayRef =
+        Arc::new(Int64Array::from(vec![None, Some(i64::MIN), None, Some(i64::MAX)]));
+    let small: ArrayRef = Arc::new(Int64Array::from(vec![1, 2]));
+    let decimal = |digits, scale| cast(col("x"), DataType::Decimal128(digits, scale));
+    assert!(compare(&decimal(19, 0), &all));
+    assert!(!compare(&decimal(18, 0), &small));
+    assert!(!compare(&decimal(38, 2), &small));
+}
+
+#[test]
+fn a_date_that_keeps_its_type_needs_no_kernel() {
+    let batch = RecordBatch::try_from_iter([("x", Arc::new(Date32Array::from(vec![1])) as _)]);
+    let date: PhysicalExprRef = Arc::new(Column::new("x", 0));
+    let copy = Arc::new(CastExpr::new(date, DataType::Date32, None));
+    assert!(!accelerate(copy, &batch.unwrap().schema()).unwrap().transformed);
 }
 
 proptest::proptest! {
