@@ -7,9 +7,9 @@ WITH checks AS (
   SELECT checked_at, unnest(failed_rules), 'violations', connector_id, entity, source_key, address_shard, address_offset
   FROM system.data_quality_results WHERE is_valid IS FALSE
   UNION ALL
-  -- Statistics do not cover lists, so two small columns tell which batches have warnings, before any key is read.
+  -- This condition skips the pages without a warning.
   SELECT checked_at, unnest(warnings), 'warnings', connector_id, entity, source_key, address_shard, address_offset
-  FROM system.data_quality_results WHERE checked_at IN (SELECT checked_at FROM system.data_quality_results WHERE warnings <> [])
+  FROM system.data_quality_results WHERE warnings <> []
 ), findings AS (
   -- A record is checked by each entity that reads it, and again when it is replayed or redelivered.
   SELECT * FROM checks

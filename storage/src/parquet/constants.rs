@@ -100,6 +100,15 @@ pub fn is_constant(column: &ArrayRef) -> bool {
         }
 }
 
+/// Returns whether this encoder has written a chunk of nulls or of empty lists. The ordinary encoder
+/// also counts a list's null element as a null, but it compresses, and adds a histogram of levels.
+pub fn is_absent_run(chunk: &ColumnChunkMetaData) -> bool {
+    let nulls = chunk.statistics().and_then(Statistics::null_count_opt);
+    chunk.compression() == Compression::UNCOMPRESSED
+        && chunk.definition_level_histogram().is_none()
+        && nulls == Some(chunk.num_values() as u64)
+}
+
 /// Returns whether all values of a column that has rows and no nulls equal the first.
 fn repeats_first(column: &ArrayRef) -> bool {
     let rest = column.len() - 1;

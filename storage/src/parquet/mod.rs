@@ -20,7 +20,7 @@ mod writer;
 #[cfg(test)]
 mod tests;
 
-pub use constants::is_constant;
+pub use constants::{is_absent_run, is_constant};
 pub use footer::{Footer, Owner, Span};
 pub use groups::{Chunk, GroupColumn};
 pub use input::Input;

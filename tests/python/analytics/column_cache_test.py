@@ -262,3 +262,26 @@ def test_marts_leave_half_of_the_cache_to_queries(tmp_path: Path) -> None:
         wait_until("the marts use the cache", lambda: used_bytes(node) - before > budget // 4)
         assert used_bytes(node) - before <= budget // 2
         assert node.sql("SELECT total FROM second_sums") == [(sum(range(30000)),)] * 12
+
+
+def test_filters_skip_empty_lists_and_prune_by_nulls_and_booleans(own_tenant: Node) -> None:
+    node = own_tenant
+    node.cli(
+        "sql",
+        """CREATE TABLE post AS SELECT n AS id, n <> 5 AS is_valid, nullif(n, 7) AS author,
+          CASE WHEN n IN (5, 6) THEN ARRAY['new'] WHEN n = 7 THEN ARRAY[NULL]::text[]
+               WHEN n % 2 = 0 THEN ARRAY[]::text[] END AS tags
+          FROM generate_series(1, 60000) AS series (n);
+        DELETE FROM post WHERE id = 6""",
+    )
+    # A constant column has its own encoder.
+    plain = "SELECT n, true, n, ARRAY[]::text[] FROM generate_series(60001, 90000) AS series (n)"
+    node.cli("sql", f"INSERT INTO post {plain}")
+    for condition, ids in [("tags <> []", [5, 7]), ("NOT is_valid", [5]), ("author IS NULL", [7])]:
+        query = f"SELECT id FROM post WHERE {condition} ORDER BY 1"
+        assert [node.sql(query) for _ in range(3)] == [[(n,) for n in ids]] * 3, query
+        assert 0 < scanned_rows(node, query, "output_rows") < 30_000, query
+    assert node.sql("SELECT count(*) FROM post WHERE tags <> ['new']") == [(60_000,)]
+    assert node.sql("SELECT count(*) FROM post WHERE is_valid AND author IS NOT NULL") == [
+        (89_997,)
+    ]

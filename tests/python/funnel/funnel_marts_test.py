@@ -236,11 +236,11 @@ def test_compliance_counts_actions_and_bad_records(node: Node) -> None:
     clean = {"Customer": {"Account": {"CompanyName": "Acme"}}, "LifeCycle": {"Stage": "Prospect"}}
     tenant.feed({"opportunity": [OPPORTUNITY | clean | {"Id": "O0"}]})
     tenant.rebuild("review_changes")
-    # Results without findings are read once, for their warnings.
+    # Results without findings are not read.
     query = (ROOT / "packs" / "aws-partner" / "marts" / "compliance_mart.sql").read_text()
     (plan,) = tenant.query(f"EXPLAIN ANALYZE {query}")
     scans = re.findall(r"table=data_quality_results.*?output_rows=(\d+)", plan["plan"])
-    assert sum(map(int, scans)) == len(tenant.query("SELECT 1 FROM system.data_quality_results"))
+    assert scans == ["0", "0"]
 
     flawed = OPPORTUNITY | {
         "Customer": {"Account": {"CompanyName": "Acme"}, "Contacts": [{"Email": "nobody"}]},

@@ -4,6 +4,7 @@ pub(crate) mod columns;
 pub(crate) mod deletes;
 pub(crate) mod disk_cache;
 pub(crate) mod footers;
+mod lists;
 mod owner;
 pub(crate) mod prune;
 mod read_ahead;

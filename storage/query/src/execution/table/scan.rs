@@ -38,6 +38,7 @@ use lakewright_storage::table::stored_schema::{decode_schema, query_schema};
 use parquet::file::metadata::ParquetMetaData;
 
 use super::columns::lookup::Lookup;
+use super::lists::FilledList;
 use super::prune::Bounds;
 use super::source::{LakeSource, SplitScans, is_outside, lake_file, read_footer, split_evenly};
 use crate::execution::log;
@@ -283,6 +284,17 @@ impl SnapshotTable {
             .iter()
             .find_map(|filter| Lookup::of(filter, schema, &self.stored, &self.estimate().0))
     }
+
+    /// Returns the first list in which a filter requires an element.
+    fn filled_list(&self, state: &dyn Session, filters: &[Expr]) -> Option<FilledList> {
+        // Pages are found by column name.
+        let is_adapted = altered::adapter(&self.stored).is_some();
+        if !state.config_options().execution.parquet.pruning || is_adapted {
+            return None;
+        }
+        let schema = self.schema.file_schema();
+        filters.iter().find_map(|filter| FilledList::of(filter, schema, state.execution_props()))
+    }
 }
 
 fn statistics(schema: &Schema, num_rows: Precision<usize>, bytes: u64) -> Statistics {
@@ -347,6 +359,7 @@ impl TableProvider for SnapshotTable {
             .with_stored_schema(&self.stored);
         let located = source.locate(self.lookup(state, filters), &wanted).await;
         let mut located = located.unwrap_or_default().into_iter();
+        let filled = self.filled_list(state, filters);
 
         let mut files = Vec::new();
         let mut rows = Precision::Exact(0);
@@ -357,6 +370,10 @@ impl TableProvider for SnapshotTable {
                     0 => continue,
                     count => (self.file(f)?.with_extension(candidates), Precision::Inexact(count)),
                 },
+            };
+            let file = match &filled {
+                Some(list) => file.with_extension(list.clone()),
+                None => file,
             };
             rows = rows.add(&count);
             files.push(if files.is_empty() {

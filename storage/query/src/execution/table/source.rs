@@ -44,6 +44,7 @@ use super::columns::CacheUser;
 use super::columns::lookup::{Candidates, Lookup};
 use super::columns::scan::CachedScan;
 use super::disk_cache::CachingReaders;
+use super::lists::FilledList;
 use super::read_ahead::{Loader, ReadAhead};
 use super::readers::LakeReaders;
 use super::row_selection::{only_rows, part_of_file, selection_bytes, without_deleted};
@@ -382,6 +383,7 @@ fn selects_all(file: &PartitionedFile) -> bool {
     file.extension::<DeletionVectorRef>().is_none()
         && file.extension::<SplitRows>().is_none()
         && file.extension::<Candidates>().is_none()
+        && file.extension::<FilledList>().is_none()
 }
 
 /// A file whose rows have not been selected yet.
@@ -402,7 +404,10 @@ impl MorselPlanner for Unopened {
                 return parquet.plan_file(file);
             }
             let footer = read_footer(&source.runtime, &file).await?;
-            let live = source.live_rows(&file, &footer).await?;
+            let mut live = source.live_rows(&file, &footer).await?;
+            if let Some(list) = file.extension::<FilledList>() {
+                list.narrow(&mut live, &footer);
+            }
             // The selection replaces the range.
             file.range = None;
             let memory = MemoryConsumer::new("DeletedRows").register(&source.runtime.memory_pool);

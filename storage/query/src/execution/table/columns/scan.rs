@@ -4,14 +4,16 @@
 use std::fmt;
 use std::sync::{Arc, OnceLock};
 
-use arrow_schema::SchemaRef;
+use arrow_schema::{Schema, SchemaRef};
 use datafusion::common::config::ParquetOptions;
+use datafusion::common::tree_node::{Transformed, TreeNode as _};
 use datafusion::datasource::physical_plan::parquet::{
     PagePruningAccessPlanFilter, ParquetAccessPlan, ParquetFileMetrics, RowGroupAccessPlanFilter,
     apply_file_schema_type_coercions,
 };
 use datafusion::datasource::physical_plan::{ParquetFileReaderFactory, ParquetSource};
 use datafusion::error::Result as DfResult;
+use datafusion::physical_expr::expressions::{CastExpr, Column};
 use datafusion::physical_expr::projection::ProjectionExprs;
 use datafusion::physical_expr::utils::{collect_columns, reassign_expr_columns};
 use datafusion::physical_expr::{PhysicalExprRef, PhysicalExprSimplifier, split_conjunction};
@@ -170,7 +172,9 @@ impl CachedScan {
         };
 
         let access = match predicate.as_ref().filter(|_| !is_located) {
-            Some(predicate) => self.prune(file, &footer, predicate, live.clone()),
+            Some(predicate) => {
+                self.prune(file, &footer, &without_idle_casts(predicate, &stored)?, live.clone())
+            }
             None => live.clone(),
         };
         let projection = projection.try_map_exprs(|expr| self.bind(expr, &columns))?;
@@ -211,6 +215,19 @@ impl CachedScan {
         PagePruningAccessPlanFilter::new(predicate, Arc::clone(schema))
             .prune_plan_with_page_index(access, schema, leaves, footer, &metrics)
     }
+}
+
+/// Removes the casts that only give a column the table's nullability and metadata. DataFusion prunes
+/// by `IS NULL` or a Boolean value only if that is a bare column.
+fn without_idle_casts(predicate: &PhysicalExprRef, file: &Schema) -> DfResult<PhysicalExprRef> {
+    let bare = Arc::clone(predicate).transform_up(|expr| {
+        let Some(cast) = expr.downcast_ref::<CastExpr>() else { return Ok(Transformed::no(expr)) };
+        let is_idle = cast.expr().is::<Column>()
+            && !cast.cast_type().is_nested()
+            && cast.expr().data_type(file)? == *cast.cast_type();
+        Ok(if is_idle { Transformed::yes(Arc::clone(cast.expr())) } else { Transformed::no(expr) })
+    });
+    Ok(bare?.data)
 }
 
 /// Estimates the memory that the columns at ascending positions need for all rows of a file.
