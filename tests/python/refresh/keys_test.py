@@ -77,3 +77,23 @@ def test_a_materialized_view_reads_only_what_a_change_affects(node: Node) -> Non
         assert Counter(node.sql(f"SELECT * EXCEPT (as_of_date) FROM {name}")) == Counter(
             node.sql(sql)
         )
+
+
+def test_many_scattered_keys_are_found_by_an_index(node: Node) -> None:
+    node.token = node.tenant("copies")
+    rows = "SELECT md5(n::text) AS id FROM generate_series({}, {}) AS series (n)"
+    node.cli("sql", f"CREATE TABLE usage AS {rows.format(1, 20000)}")
+    counts = "SELECT id, count(*) AS n FROM usage GROUP BY 1"
+    node.cli("sql", f"CREATE MATERIALIZED VIEW counts AS {counts}")
+
+    def rows_scanned() -> int:
+        wait_until("a refresh", lambda: not any(m["stale"] for m in node.json("mart", "list")), 120)
+        return scanned(node, "copies")["counts"]
+
+    totals = [rows_scanned()]
+    # Half of the first keys are old. The second lookup in a file builds its index.
+    for first in (19901, 20101):
+        node.cli("sql", f"INSERT INTO usage {rows.format(first, first + 199)}")
+        totals.append(rows_scanned())
+    assert 200 <= totals[-1] - totals[-2] < 1000, totals
+    assert Counter(node.sql("SELECT id, n FROM counts")) == Counter(node.sql(counts))

@@ -7,6 +7,7 @@ use arrow::compute::cast;
 use arrow_array::Array as _;
 use arrow_schema::{DataType, TimeUnit};
 use datafusion::common::ScalarValue;
+use datafusion::datasource::source_as_provider;
 use datafusion::error::Result as DfResult;
 use datafusion::logical_expr::{
     ColumnarValue, Expr, ExprSchemable as _, ScalarFunctionArgs, ScalarUDF, ScalarUDFImpl,
@@ -18,9 +19,18 @@ use lakewright_sql::declared;
 
 use super::columns::{are_interchangeable, is_text, is_time, truncated};
 use super::key_set::{HAS_KEY, HasKey, KeySet};
+use super::reads::snapshot_of;
+use crate::execution::table::columns::lookup::Lookup;
 
-/// Maximum values of an IN list, whose planning time grows with its length.
-const MAX_LISTED: u64 = 64;
+/// Maximum values of an IN list that no index serves. Its planning time grows with its length.
+const MAX_LISTED: usize = 64;
+
+/// Returns up to how many values an index of a scanned column is faster than a scan.
+fn indexed_values(scan: &TableScan, column: &str) -> Option<usize> {
+    let provider = source_as_provider(&scan.source).ok()?;
+    let position = provider.schema().index_of(column).ok()?;
+    Lookup::paying_values(&snapshot_of(provider.as_ref())?.estimate().0, position)
+}
 
 /// Returns a call of a [`Hint`] for each column of a scan that a part of the key is computed from.
 pub(super) fn hints(scan: &TableScan, key: &[Expr], set: &Arc<KeySet>) -> DfResult<Vec<Expr>> {
@@ -32,6 +42,7 @@ pub(super) fn hints(scan: &TableScan, key: &[Expr], set: &Arc<KeySet>) -> DfResu
             test: HasKey::new(set.project(&[at])?),
             column: name.clone(),
             of: column.get_type(scan.projected_schema.as_ref())?,
+            max_listed: indexed_values(scan, name).unwrap_or(0).max(MAX_LISTED) as u64,
             is_truncated: column != part,
             is_plain: scan.source.get_column_default(name).is_none()
                 || declared::of_scan(scan, name) == Some(SqlType::Uuid),
@@ -49,6 +60,7 @@ pub(super) struct Hint {
     test: HasKey,
     column: String,
     of: DataType,
+    max_listed: u64,
     /// Whether that part is the column rounded down to a unit of time.
     is_truncated: bool,
     /// False if the column's declared type changes the meaning of a constant.
@@ -76,7 +88,7 @@ impl Hint {
         if let (true, Ok(low), Ok(high)) = (is_ordered, low.cast_to(of), high.cast_to(of)) {
             hints.extend([column.clone().gt_eq(lit(low)), column.clone().lt_eq(lit(high))]);
         }
-        if values.count() <= MAX_LISTED && !is_time(of) {
+        if values.count() <= self.max_listed && !is_time(of) {
             // A value that the column's type cannot hold becomes null, and is in no row.
             let all = cast(&values.columns()?[0], of)?;
             let rows = (0..all.len()).filter(|row| all.is_valid(*row));

@@ -34,8 +34,12 @@ use crate::execution::statistics::Estimate;
 use crate::execution::table::owner::Owner;
 use crate::execution::table::source::{lake_file, read_footer};
 
-/// The most values of a lookup, and the most rows that it may select in one file.
+/// The most rows that a lookup may select in one file, and the values that it may have in any table.
 const MAX_MATCHES: usize = 1_024;
+/// The most values of a lookup in a large table.
+const MAX_VALUES: usize = 16_384;
+/// Scanning this many rows takes about as long as planning for one more value.
+const ROWS_PER_VALUE: f64 = 64.0;
 /// A column counts as a key if its values have at most this many rows on average.
 const MAX_REPEATS: f64 = 32.0;
 /// The most bytes that they have on average.
@@ -72,16 +76,13 @@ impl Lookup {
         let (name, values) = listed_values(filter)?;
         let (position, column) = schema.fields().find(name)?;
         let estimate = table.columns.get(position)?;
-        let rows = table.rows * (1.0 - estimate.null_fraction);
         // Equal floats and intervals can have different hashes.
         let is_exact = matches!(
             column.data_type(),
             DataType::Int32 | DataType::Int64 | DataType::Decimal128(..) | DataType::Utf8
         );
         if !is_exact
-            || estimate.width > MAX_WIDTH
-            || estimate.distinct? * MAX_REPEATS < rows
-            || values.len() > MAX_MATCHES
+            || values.len() > Self::paying_values(table, position)?.max(MAX_MATCHES)
             || values.iter().any(|value| value.data_type() != *column.data_type())
         {
             return None;
@@ -97,6 +98,14 @@ impl Lookup {
             table_rows: table.rows as u64,
             is_eager: false,
         })
+    }
+
+    /// Returns up to how many values a lookup costs less than a scan, if the column is a key.
+    pub fn paying_values(table: &Estimate, position: usize) -> Option<usize> {
+        let column = table.columns.get(position)?;
+        let rows = table.rows * (1.0 - column.null_fraction);
+        let is_key = column.width <= MAX_WIDTH && column.distinct? * MAX_REPEATS >= rows;
+        is_key.then(|| MAX_VALUES.min((table.rows / ROWS_PER_VALUE) as usize))
     }
 
     /// Makes the first lookup in a file build its index.
