@@ -44,7 +44,7 @@ impl Built {
 
 /// A build whose files are written.
 pub(crate) struct Prepared {
-    /// Replaces the files of the previous day with one.
+    /// Repairs the previous day, if its verification found a difference.
     pub ended: Option<CommitGold>,
     pub commit: CommitGold,
     /// What downstream marts read before the commit. `None` if they must wait for it.
@@ -72,9 +72,11 @@ async fn write(services: &Services, engine: &QueryEngine, task: &Task) -> Result
     let _held = OptionFuture::from(table.map(|table| services.rebuilds.hold(table.id))).await;
     services.outages.check().map_err(|why| Error::new(ErrorCode::Unavailable, why))?;
     let stored = Stored::last(&services.catalog.view(), task.tenant, mart)?;
-    let (ended, verified) = match stored.as_ref().filter(|last| task.begins_day(&last.build)) {
-        Some(last) => end_day(services, engine, task, last).boxed().await,
-        None => (None, Verified::No),
+    let (ended, verified) = match &stored {
+        Some(last) if task.verifies && task.begins_day(&last.build) => {
+            verify_last_day(services, engine, task, last).boxed().await
+        }
+        _ => (None, Verified::No),
     };
     let start = start(services, task, stored.as_ref(), verified)?;
     let mut commit = match start {
@@ -211,30 +213,24 @@ pub(crate) async fn await_release(engine: &QueryEngine, task: &Task) -> Result<(
     Ok(())
 }
 
-/// Verifies the previous day if it is the mart's turn, and returns the commit that leaves that day
-/// with one file. The new day does not depend on either.
-async fn end_day(
+/// Verifies the previous day, and returns the commit that repairs it. The new day does not depend on
+/// either.
+async fn verify_last_day(
     services: &Services,
     engine: &QueryEngine,
     task: &Task,
     last: &Stored,
 ) -> (Option<CommitGold>, Verified) {
-    let mart = task.mart.name.as_str();
-    if task.verifies {
-        match verify::last_day(services, engine, task, last).boxed().await {
-            Ok((_, Verified::No)) => {}
-            Ok(verified) => return verified,
-            Err(e) => {
-                tracing::warn!(mart, error = e.redacted(), "cannot verify the mart's previous day")
-            }
+    match verify::last_day(services, engine, task, last).boxed().await {
+        Ok((_, Verified::No)) => {}
+        Ok(verified) => return verified,
+        Err(e) => {
+            let mart = task.mart.name.as_str();
+            tracing::warn!(mart, error = e.redacted(), "cannot verify the mart's previous day");
         }
     }
-    let merged = days::merge(services, &task.mart, last).boxed().await.unwrap_or_else(|e| {
-        tracing::warn!(mart, error = %e, "cannot merge the files of the mart's previous day");
-        None
-    });
     // A turn that failed is over too, so that the other marts get theirs.
-    (merged, if task.verifies { Verified::Skipped } else { Verified::No })
+    (None, Verified::Skipped)
 }
 
 /// Commits a build. If another node already committed the same or a newer one, returns that.

@@ -58,7 +58,7 @@ pub use chain::{Staging, Status, build, catch_up, make_current, status};
 pub use plan::{State, When, when};
 pub use policies::PolicyJob;
 pub use proposal::{Candidate, Proposal};
-pub use refresh::days::{Detached, detach};
+pub use refresh::days::detach;
 pub use watch::{Builder, JobKind};
 pub use write_host::writes;
 

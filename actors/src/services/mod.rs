@@ -190,8 +190,6 @@ pub struct Services {
     pub rebuilds: Rebuilds,
     /// The node's source access policy. See [`Services::reach_of`] for a tenant's.
     pub reach: SourceReach,
-    /// Whether tables are published as Iceberg.
-    pub publishes: bool,
     /// Ingestion limits and intervals.
     pub options: IngestOptions,
     /// Signals shards to commit buffered records and stop.
@@ -239,7 +237,6 @@ impl Services {
             manifests: Arc::new(ManifestCache::new(1_000)),
             rebuilds: Rebuilds::default(),
             reach,
-            publishes: true,
             options: IngestOptions::default(),
             stop_fetching: CancellationToken::new(),
             stop_merging: CancellationToken::new(),

@@ -46,7 +46,6 @@ pub fn services(
         blocks: Arc::new(BlockCache::new(caches.key_index.as_usize())),
         manifests: Arc::new(ManifestCache::new(caches.manifests.0 / MANIFEST_ENTRY)),
         packs: PackCache::new(caches.packs.0),
-        publishes: config.publish.enabled,
         options: ingest_options(config),
         ..Services::new(
             cluster,

@@ -6,13 +6,14 @@ use std::sync::Arc;
 use iceberg::io::FileIO;
 use iceberg::spec::{
     DataContentType, DataFile, FormatVersion, Manifest, ManifestEntry, ManifestFile, ManifestList,
-    ManifestListWriter, ManifestWriterBuilder, PartitionSpec,
+    ManifestListWriter, ManifestWriterBuilder,
 };
 use lakewright_storage::error::{Result, StorageError};
 use lakewright_storage::integrity::embedded::Format;
 use lakewright_storage::object::Store;
 
 use crate::data::Writer;
+use crate::days::partition_spec;
 use crate::error::invalid;
 use crate::layout::{MANIFEST_LIST, metadata_key};
 
@@ -71,7 +72,7 @@ impl Writer<'_> {
             memory.new_output(BUFFER).map_err(invalid)?,
             Some(self.snapshot),
             Arc::clone(&self.schema),
-            PartitionSpec::unpartition_spec(),
+            partition_spec(&self.schema)?,
         );
         let is_data = entries.iter().chain(&removed).all(Entry::is_data);
         let mut writer = if is_data { builder.build_v2_data() } else { builder.build_v2_deletes() };

@@ -1,4 +1,4 @@
-//! Describes data files, and copies those whose column types Iceberg readers would misread.
+//! Describes data files, and copies those whose column types or day Iceberg readers would misread.
 //!
 //! A copy keeps every row in its position, so the original's deletion vector applies to it.
 
@@ -6,21 +6,23 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use arrow::compute::{CastOptions, cast_with_options};
-use arrow_array::{ArrayRef, RecordBatch, new_null_array};
-use arrow_schema::{DataType, Field, FieldRef, SchemaRef};
+use arrow_array::{ArrayRef, Date32Array, RecordBatch, new_null_array};
+use arrow_schema::{DataType, Field, FieldRef, Schema as ArrowSchema, SchemaRef};
 use futures::TryStreamExt as _;
 use iceberg::arrow::schema_to_arrow_schema;
 use iceberg::spec::{DataContentType, DataFile as Entry, DataFileFormat, Schema};
+use lakewright_catalog::SilverFile;
+use lakewright_catalog::reads::lake::days::COLUMN;
 use lakewright_storage::error::Result;
 use lakewright_storage::object::Store;
 use lakewright_storage::parquet::FileReader;
-use lakewright_storage::table::DataFile;
 use lakewright_storage::table::adapt::{ALTERED, adapt};
 use lakewright_storage::table::schemas::FORMER_NAMES;
 use tokio::sync::{Mutex, OnceCell};
 
+use crate::days::{PARTITION_DAY, moved_day};
 use crate::error::invalid;
-use crate::layout::{Names, data_tag, digest, file_name, version_of};
+use crate::layout::{Names, digest, file_name, rows_tag, version_of};
 use crate::members::Members;
 use crate::output::{Output, properties};
 use crate::{schema, statistics};
@@ -36,6 +38,8 @@ pub(crate) struct Writer<'a> {
     pub(crate) snapshot: i64,
     pub(crate) stored_schema: SchemaRef,
     pub(crate) schema: Arc<Schema>,
+    /// The day by which `schema` is partitioned, if it is.
+    pub(crate) day: Option<u32>,
     /// The member columns of `schema` and of the files that have been read since.
     pub(crate) members: Mutex<Members>,
     /// Whether the table is a change table, whose version rows SQL hides.
@@ -48,13 +52,15 @@ pub(crate) struct Writer<'a> {
 
 impl Writer<'_> {
     /// Returns the manifest entry of a file or of its converted copy.
-    pub(crate) async fn data_entry(&self, file: &DataFile) -> Result<Entry> {
+    pub(crate) async fn data_entry(&self, listed: &SilverFile) -> Result<Entry> {
+        let file = &listed.file;
         let (mut key, mut size) = (file.path.clone(), file.size);
         let mut reader = FileReader::open(self.store, &key, size).await?;
-        if !schema::is_readable(reader.schema(), &self.schema)
+        if moved_day(listed).is_some()
+            || !schema::is_readable(reader.schema(), &self.schema)
             || !self.members.lock().await.admit(reader.schema())
         {
-            (key, size) = Box::pin(self.copy(file, &reader)).await?;
+            (key, size) = Box::pin(self.copy(listed, &reader)).await?;
             reader = FileReader::open(self.store, &key, size).await?;
         }
         statistics::entry(reader.row_groups(), &self.schema)
@@ -62,20 +68,25 @@ impl Writer<'_> {
             .file_format(DataFileFormat::Parquet)
             .file_path(self.store.location(&key))
             .file_size_in_bytes(size)
+            .partition(self.partition())
             .build()
             .map_err(invalid)
     }
 
-    async fn copy(&self, file: &DataFile, reader: &FileReader) -> Result<(String, u64)> {
+    async fn copy(&self, listed: &SilverFile, reader: &FileReader) -> Result<(String, u64)> {
         let columns = digest(serde_json::to_vec(self.schema.as_struct()).map_err(invalid)?);
-        let suffix = format!("{}.{columns}.parquet", data_tag(&file.path, file.size));
+        let suffix = format!("{}.{columns}.parquet", rows_tag(listed));
         let leftovers = self.leftovers.get_or_try_init(|| self.list_leftovers()).await?;
         if let Some(finished) = leftovers.get(&suffix) {
             return Ok(finished.clone());
         }
         let _turn = CONVERTING.lock().await;
         let key = self.names.data(&format!(".{suffix}"));
-        let schema = Arc::new(schema_to_arrow_schema(&self.schema).map_err(invalid)?);
+        let published = schema_to_arrow_schema(&self.schema).map_err(invalid)?;
+        let mut fields = published.fields().to_vec();
+        fields.retain(|field| schema::id_of(field) != Some(PARTITION_DAY));
+        let schema = Arc::new(ArrowSchema::new(fields));
+        let day = moved_day(listed);
         let mut output = Output::start(self.store, &key, &schema, properties())?;
         let mut batches = reader.stream(None)?;
         while let Some(mut batch) = batches.try_next().await? {
@@ -83,8 +94,11 @@ impl Writer<'_> {
             if metadata.contains_key(ALTERED) || metadata.contains_key(FORMER_NAMES) {
                 batch = adapt(&batch, &self.stored_schema)?;
             }
-            let columns: Vec<ArrayRef> =
-                schema.fields().iter().map(|f| self.convert(&batch, f)).collect::<Result<_>>()?;
+            let columns: Vec<ArrayRef> = schema
+                .fields()
+                .iter()
+                .map(|f| self.convert(&batch, f, day))
+                .collect::<Result<_>>()?;
             let converted = RecordBatch::try_new(Arc::clone(&schema), columns)?;
             output.write(&converted).await?;
         }
@@ -92,7 +106,11 @@ impl Writer<'_> {
     }
 
     /// Casts a column to the table's type, as a query does, and then to the published type.
-    fn convert(&self, batch: &RecordBatch, field: &Field) -> Result<ArrayRef> {
+    /// `day` replaces the stored day.
+    fn convert(&self, batch: &RecordBatch, field: &Field, day: Option<u32>) -> Result<ArrayRef> {
+        if let Some(day) = day.filter(|_| field.name() == COLUMN) {
+            return Ok(Arc::new(Date32Array::from_value(day.cast_signed(), batch.num_rows())));
+        }
         let Some(values) = batch.column_by_name(field.name()) else {
             return Ok(new_null_array(field.data_type(), batch.num_rows()));
         };

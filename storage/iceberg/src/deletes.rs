@@ -52,6 +52,7 @@ impl Writer<'_> {
             .file_format(DataFileFormat::Parquet)
             .file_path(self.store.location(&key))
             .file_size_in_bytes(size)
+            .partition(self.partition())
             .record_count(rows.len())
             .lower_bounds(bounds.clone())
             .upper_bounds(bounds)

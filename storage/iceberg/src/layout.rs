@@ -16,6 +16,8 @@ use lakewright_storage::object::Store;
 use uuid::Uuid;
 use xxhash_rust::xxh3::xxh3_128;
 
+use crate::days::moved_day;
+
 pub(crate) const METADATA: &str = ".metadata.json";
 pub(crate) const MANIFEST_LIST: &str = ".list.avro";
 /// The start of 2020, in seconds since 1970. Readers limit numbers to 31 bits.
@@ -72,13 +74,27 @@ pub(crate) fn data_tag(path: &str, size: u64) -> String {
     digest(format!("data {} {size}", file_name(path)))
 }
 
+/// Identifies the published contents of a data file, which differ for each day that shares it.
+pub(crate) fn rows_tag(listed: &SilverFile) -> String {
+    on_day(data_tag(&listed.file.path, listed.file.size), moved_day(listed))
+}
+
+/// Gives each day its own tag.
+pub(crate) fn on_day(tag: String, day: Option<u32>) -> String {
+    match day {
+        Some(day) => digest(format!("{tag} {day}")),
+        None => tag,
+    }
+}
+
 /// Identifies the deleted rows of a data file.
-pub(crate) fn deletes_tag(SilverFile { file, vector }: &SilverFile) -> String {
+pub(crate) fn deletes_tag(listed: &SilverFile) -> String {
+    let SilverFile { file, vector } = listed;
     let mut inputs = format!("deletes {} {}", file.path, file.size);
     if let Some(vector) = vector {
         let _ = write!(inputs, " {} {}", vector.path, vector.cardinality);
     }
-    digest(inputs)
+    on_day(digest(inputs), moved_day(listed))
 }
 
 /// Returns the key of a manifest or manifest list, even if the lake has moved since it was named.

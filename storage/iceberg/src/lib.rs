@@ -7,6 +7,7 @@
 mod avro;
 mod cleanup;
 mod data;
+mod days;
 mod deletes;
 mod error;
 mod layout;

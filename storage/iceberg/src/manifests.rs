@@ -10,11 +10,12 @@ use futures::future::try_join_all;
 use iceberg::spec::ManifestFile;
 use lakewright_catalog::SilverFile;
 use lakewright_storage::error::Result;
-use xxhash_rust::xxh3::xxh3_64;
+use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 use crate::avro::{Entry, read_manifest};
 use crate::data::Writer;
-use crate::layout::{data_tag, deletes_tag, digest, tag_of};
+use crate::days::moved_day;
+use crate::layout::{data_tag, deletes_tag, digest, on_day, rows_tag, tag_of};
 
 /// The average number of files in a manifest.
 const GROUP_FILES: u64 = 64;
@@ -27,14 +28,21 @@ struct Group<'a> {
     deletes_tag: String,
 }
 
-fn groups(files: &mut [SilverFile]) -> Vec<Group<'_>> {
-    files.sort_by_key(|f| f.file.id);
-    let ends = |f: &SilverFile| xxh3_64(f.file.id.0.as_bytes()).is_multiple_of(GROUP_FILES);
+fn groups(files: &mut [SilverFile], day: Option<u32>) -> Vec<Group<'_>> {
+    files.sort_by_cached_key(|f| (f.file.id, moved_day(f)));
+    let ends = |f: &SilverFile| {
+        let seed = moved_day(f).map_or(0, u64::from);
+        xxh3_64_with_seed(f.file.id.0.as_bytes(), seed).is_multiple_of(GROUP_FILES)
+    };
     let mut all = Vec::new();
     for files in files.split_inclusive(ends) {
-        let data: String = files.iter().map(|f| data_tag(&f.file.path, f.file.size)).collect();
+        let data: String = files.iter().map(rows_tag).collect();
         let deletes: String = files.iter().map(deletes_tag).collect();
-        all.push(Group { files, data_tag: digest(data), deletes_tag: digest(deletes) });
+        all.push(Group {
+            files,
+            data_tag: on_day(digest(data), day),
+            deletes_tag: on_day(digest(deletes), day),
+        });
     }
     all
 }
@@ -60,7 +68,7 @@ impl Writer<'_> {
             previous.iter().filter_map(|m| Some((tag_of(&m.manifest_path)?, m))).collect();
         let is_reusable = |manifest: &&ManifestFile| !(purge && manifest.has_deleted_files());
         let (mut manifests, mut changed) = (Vec::new(), Vec::new());
-        for group in groups(files) {
+        for group in groups(files, self.day) {
             let needs_deletes = group.files.iter().any(|f| f.vector.is_some());
             if old.get(group.data_tag.as_str()).is_some_and(is_reusable)
                 && old.get(group.deletes_tag.as_str()).map_or(!needs_deletes, is_reusable)
@@ -103,7 +111,11 @@ impl Writer<'_> {
                 manifests.push(self.write_manifest(&tag, entries, Vec::new()).await?);
             }
         }
-        known.retain(|_, entry| !purge && !live.contains(entry.file.file_path()));
+        // A file that has moved to a new day is removed from the last.
+        let partition = self.partition();
+        known.retain(|_, Entry { file, .. }| {
+            !purge && (*file.partition() != partition || !live.contains(file.file_path()))
+        });
         let (data, deletes): (Vec<_>, Vec<_>) = known.into_values().partition(Entry::is_data);
         for (last, removed, kind) in [(last_data, data, "data"), (last_deletes, deletes, "deletes")]
         {
@@ -124,15 +136,16 @@ impl Writer<'_> {
         known: &HashMap<String, Entry>,
     ) -> Result<(Entry, Option<Entry>)> {
         let added = self.snapshot;
-        let data = match known.get(&data_tag(&file.file.path, file.file.size)) {
+        let data = match known.get(&rows_tag(file)) {
             Some(data) => {
+                let data = self.in_partition(data)?;
                 let deletes = known.get(&deletes_tag(file));
                 if deletes.is_some() || file.vector.is_none() {
-                    return Ok((data.clone(), deletes.cloned()));
+                    return Ok((data, deletes.map(|of| self.in_partition(of)).transpose()?));
                 }
-                data.clone()
+                data
             }
-            None => Entry { file: self.data_entry(&file.file).await?, added },
+            None => Entry { file: self.data_entry(file).await?, added },
         };
         let deletes = self.deletes_entry(file, data.file.file_path()).await?;
         Ok((data, deletes.map(|file| Entry { file, added })))

@@ -8,6 +8,7 @@ use lakewright_catalog::reads::lake::days::is_build_day;
 use lakewright_storage::error::Result;
 use lakewright_storage::table::schemas::{ELEMENT_ID, FIELD_ID, gold_columns};
 
+use crate::days::{PARTITION_DAY, is_partitioned};
 use crate::error::invalid;
 
 /// IDs reserved for each column's nested fields, most of which have no ID in the lake.
@@ -28,7 +29,7 @@ pub(crate) fn declared_columns(stored: &ArrowSchema) -> ArrowSchema {
 }
 
 /// Converts a table's schema. Every column is optional because older files may lack it.
-pub(crate) fn convert(table: &ArrowSchema) -> Result<Schema> {
+pub(crate) fn convert(table: &ArrowSchema, is_one_day: bool) -> Result<Schema> {
     let mut fields = Vec::new();
     for field in table.fields() {
         let name = field.name();
@@ -43,6 +44,7 @@ pub(crate) fn convert(table: &ArrowSchema) -> Result<Schema> {
             let element = Arc::make_mut(&mut list.element_field);
             element.id = id_of(stored).unwrap_or(element.id);
         }
+        let id = if is_one_day && is_build_day(field) { PARTITION_DAY } else { id };
         let mut column = NestedField::optional(id, name, kind);
         column.doc = field.metadata().get("description").cloned();
         fields.push(Arc::new(column));
@@ -116,14 +118,15 @@ fn promotes(from: &Type, to: &Type) -> bool {
 
 /// Returns whether `new` can follow `old` in the history of one Iceberg table.
 pub(crate) fn evolves(old: &Schema, new: &Schema) -> bool {
-    old.as_struct().fields().iter().all(|old| {
-        new.field_by_id(old.id).is_some_and(|new| promotes(&old.field_type, &new.field_type))
-    })
+    is_partitioned(old) == is_partitioned(new)
+        && old.as_struct().fields().iter().all(|old| {
+            new.field_by_id(old.id).is_some_and(|new| promotes(&old.field_type, &new.field_type))
+        })
 }
 
 /// Returns whether Iceberg readers get the right values from a file with these columns.
 pub(crate) fn is_readable(file: &ArrowSchema, schema: &Schema) -> bool {
-    let mut columns = schema.as_struct().fields().iter();
+    let mut columns = schema.as_struct().fields().iter().filter(|c| c.id != PARTITION_DAY);
     columns.all(|column| {
         // A column that has been renamed since is read by its ID.
         let is_source = |f: &Field| *f.name() == column.name || id_of(f) == Some(column.id);

@@ -9,6 +9,8 @@ use iceberg::spec::{DataFileBuilder, Datum, PrimitiveType, Schema};
 use parquet::file::metadata::RowGroupMetaData;
 use parquet::file::statistics::Statistics;
 
+use crate::days::PARTITION_DAY;
+
 /// Returns an entry with the counts and bounds of the top-level columns.
 pub(crate) fn entry(groups: &[RowGroupMetaData], schema: &Schema) -> DataFileBuilder {
     let rows: u64 = groups.iter().map(|group| group.num_rows().unsigned_abs()).sum();
@@ -17,6 +19,10 @@ pub(crate) fn entry(groups: &[RowGroupMetaData], schema: &Schema) -> DataFileBui
     for (index, chunk) in groups.iter().take(1).flat_map(RowGroupMetaData::columns).enumerate() {
         let [name] = chunk.column_path().parts() else { continue };
         let Some(column) = schema.as_struct().field_by_name(name) else { continue };
+        // The file's column of this name has the day on which it was written.
+        if column.id == PARTITION_DAY {
+            continue;
+        }
         let Some(kind) = column.field_type.as_primitive_type() else { continue };
         let counts = groups.iter().map(|group| group.column(index).statistics()?.null_count_opt());
         if let Some(count) = counts.sum::<Option<u64>>() {

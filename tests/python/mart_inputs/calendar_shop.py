@@ -8,7 +8,6 @@ from typing import Any
 from lake import Node, clock
 from shop import BY_REGION, Shop, mart, sales
 
-UNPUBLISHED = "publish.enabled=false"
 MARTS = {
     "regions": mart(BY_REGION, grain=["region"]),
     "total": mart("SELECT sum(n) AS n FROM regions"),
@@ -41,6 +40,11 @@ class CalendarShop(Shop):
 
     def stored(self, name: str) -> set[Path]:
         return set(self.node.lake.glob(f"gold/*/mart={name}/date=*/*.parquet"))
+
+    def published(self, name: str) -> str:
+        """Publishes a Gold table and returns its path."""
+        [state] = self.json("table", "publish", f"gold.{name}")
+        return str(state["path"])
 
     def queried(self) -> set[str]:
         """Returns the marts whose last build ran their query."""

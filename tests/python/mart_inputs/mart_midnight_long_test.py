@@ -9,10 +9,10 @@ from pathlib import Path
 import pyarrow.parquet as pq
 import pytest
 from backup_test import Lost
-from calendar_shop import MARTS, UNPUBLISHED, CalendarShop, start_on
+from calendar_shop import MARTS, CalendarShop, start_on
 from iceberg_tables.readers import assert_reads
 from lake import clock, wait_until
-from shop import BY_REGION, counters, mart, sales
+from shop import BY_REGION, counters, mart, sales, scanning_marts
 
 COMMITS = "SELECT mart, built_at FROM system.mart_builds WHERE as_of_date = current_date"
 BOTH = "SELECT (SELECT sum(n) FROM regions), (SELECT n FROM total)"
@@ -27,10 +27,10 @@ def node(tmp_path: Path) -> Iterator[Lost]:
 
 def assert_published(shop: CalendarShop, *tables: str) -> None:
     for table in tables:
-        [state] = shop.json("table", "publish", f"gold.{table}")
+        path = shop.published(table)
         columns = ("as_of_date", "region", "n", "_built_at", "_snapshot")
         rows = shop.sql(f"SELECT {', '.join(columns)} FROM {table}")
-        assert_reads(state["path"], [dict(zip(columns, row, strict=True)) for row in rows], table)
+        assert_reads(path, [dict(zip(columns, row, strict=True)) for row in rows], table)
 
 
 def test_iceberg_readers_get_each_day_without_a_query(node: Lost) -> None:
@@ -45,28 +45,18 @@ def test_iceberg_readers_get_each_day_without_a_query(node: Lost) -> None:
     assert shop.sql(COMMITS) == built, "a restart on the same day builds nothing"
 
 
-def test_shared_days_are_copied_when_publishing_begins(node: Lost) -> None:
-    node.settings.append(UNPUBLISHED)
+def test_shared_days_are_published_on_request(node: Lost) -> None:
     shop = CalendarShop(node)
     for day in ("2027-01-29", "2027-01-30"):
         shop.wake_on(day)
     shop.read(sales(a=("x", 5)))
     shop.settle()
     shop.wake_on("2027-01-31")
-    days = shop.days("regions__days")
-    assert days == {"01-28": 3, "01-29": 3, "01-30": 7, "01-31": 7}
-
-    node.settings.remove(UNPUBLISHED)
-    shop.wake_on("2027-01-31")
-    empty = "SELECT 1 FROM system.mart_builds WHERE files = 0"
-    wait_until("each day has a file", lambda: not shop.sql(empty))
-    shop.settle()
-    assert shop.days("regions__days") == days
+    assert shop.days("regions__days") == {"01-28": 3, "01-29": 3, "01-30": 7, "01-31": 7}
     assert_published(shop, "regions", "regions__days")
 
 
 def test_the_end_of_a_month_outlives_the_day_that_wrote_its_files(node: Lost) -> None:
-    node.settings.append(UNPUBLISHED)
     shop = CalendarShop(node)
     for day in ("2027-01-31", "2027-02-01", "2027-02-02"):
         shop.wake_on(day)
@@ -78,28 +68,28 @@ def test_the_end_of_a_month_outlives_the_day_that_wrote_its_files(node: Lost) ->
     days = shop.days("regions__days")
     assert days.pop("03-20", 7) == 7
     assert days == {"01-31": 3, "02-02": 7, "03-21": 7}
+    assert_published(shop, "regions", "regions__days")
 
 
 def test_an_erasure_reaches_every_day_that_shares_a_file(node: Lost) -> None:
-    node.settings.append(UNPUBLISHED)
     # No search for the person's values finds a reversed name.
     shop = CalendarShop(node, names=mart("SELECT reverse(id) AS name, n FROM sale"))
     shop.read(sales(zq1234567890=("x", 4)))
     shop.settle()
     for day in ("2027-01-29", "2027-01-30"):
         shop.wake_on(day)
+    shop.published("names__days")
     officer, root = ("--tenant", shop.slug), node.admin()
     roles = ("--role", "admin", "--role", "engineer")
     node.cli("user", "create", *officer, "--email", "o@example.com", *roles, token=root)
     token = node.json("token", "create", *officer, "--user", "o@example.com", token=root)["secret"]
     node.cli("erase", "run", "--yes", "--subject", "zq1234567890", token=token)
     assert shop.days("names__days") == {"01-28": 3, "01-29": 3, "01-30": 3}
-    for path in shop.stored("names"):
+    for path in node.lake.glob("gold/*/mart=names/**/*.parquet"):
         assert "0987654321qz" not in pq.ParquetFile(path).read()["name"].to_pylist(), path
 
 
 def test_a_restore_keeps_shared_days(node: Lost) -> None:
-    node.settings.append(UNPUBLISHED)
     shop = CalendarShop(node)
     shop.wake_on("2027-01-29")
     node.cli("backup", "create", token=node.admin())
@@ -112,6 +102,8 @@ def test_a_restore_keeps_shared_days(node: Lost) -> None:
     shop.wake_on("2027-01-30")
     days = {"01-28": 3, "01-29": 7, "01-30": 7}
     wait_until("the days are back", lambda: shop.days("regions__days") == days)
+    shop.settle()
+    assert_published(shop, "regions", "regions__days")
 
 
 def test_a_crash_leaves_all_of_a_chain_or_none(node: Lost) -> None:
@@ -150,15 +142,15 @@ def test_marts_are_verified_in_turn(node: Lost) -> None:
     shop.settle()
     keyed = {name for name, of in shop.marts().items() if of["changed_keys"]}
     assert keyed
+    verified = []
     for day in ("2027-01-29", "2027-01-30", "2027-01-31", "2027-02-01"):
         shop.wake_on(day)
-    verified = "SELECT mart FROM system.mart_builds WHERE full_reason = 'the daily verification'"
-    assert sorted(name for (name,) in shop.sql(verified)) == sorted(keyed)
+        verified += scanning_marts(node)
+    assert sorted(verified) == sorted(keyed)
     assert shop.sql("SELECT message FROM system.alerts WHERE kind ~ '^mart_'") == []
 
 
 def test_a_mart_keeps_its_turn_while_its_days_share_files(node: Lost) -> None:
-    node.settings.append(UNPUBLISHED)
     # One full build uses up the budget of a day.
     pairs = "SELECT region, sum((a.n * 7 + b.n) % 11) AS n FROM sale a JOIN sale b USING (region)"
     slow = mart(f"{pairs} GROUP BY region", by="region")
@@ -173,8 +165,7 @@ def test_a_mart_keeps_its_turn_while_its_days_share_files(node: Lost) -> None:
     verified = []
     for day in ("2027-01-29", "2027-01-30", "2027-01-31"):
         shop.wake_on(day)
-        scanned = counters(node, "lakewright_mart_rows_scanned_total", "mart")
-        verified.append(sorted(name for name, rows in scanned.items() if rows))
+        verified.append(scanning_marts(node))
     assert verified == [["first"], ["second"], []]
     assert shop.sql("SELECT message FROM system.alerts WHERE kind ~ '^mart_'") == []
 

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from calendar_shop import UNPUBLISHED, CalendarShop
+from calendar_shop import CalendarShop
 from lake import Node, wait_until
 from shop import BY_REGION, mart, sales
 
@@ -19,7 +19,6 @@ def node(tmp_path: Path) -> Iterator[Node]:
 
 
 def test_a_mart_without_the_date_keeps_its_files(node: Node) -> None:
-    node.settings.append(UNPUBLISHED)
     shop = CalendarShop(node)
     files = shop.stored("regions") | shop.stored("total") | shop.stored("archive")
     shop.wake_on("2027-01-29")

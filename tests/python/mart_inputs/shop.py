@@ -53,6 +53,12 @@ def counters(node: Node, metric: str, label: str) -> dict[str, int]:
     return {name: int(count) for name, count in found}
 
 
+def scanning_marts(node: Node) -> list[str]:
+    """Returns the marts whose query has read rows since the node started."""
+    scanned = counters(node, "lakewright_mart_rows_scanned_total", "mart")
+    return sorted(name for name, rows in scanned.items() if rows)
+
+
 class Shop:
     def __init__(self, node: Node, **marts: Row) -> None:
         self.node, self.slug, self.files = node, f"t{uuid.uuid4().hex[:8]}", 0

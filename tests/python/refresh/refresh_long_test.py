@@ -8,6 +8,7 @@ import pytest
 from backup_test import Lost
 from cluster import Cluster
 from lake import wait_until
+from mart_inputs.shop import scanning_marts
 from refresh_queries import COMMON, RARE
 from refresh_shop import SETTINGS, TOTALS, Shop, mart, start_on
 
@@ -82,9 +83,7 @@ def test_days_are_verified_and_expire(node: Lost) -> None:
     before = node.sql(rows)
     start_on(node, "2027-01-31")
     assert shop.reasons() == {}
-    ended = "SELECT full_reason, files FROM system.mart_builds WHERE as_of_date = '2027-01-30'"
-    assert ("the daily verification", 1) in node.sql(ended)
-    assert [files for _, files in node.sql(ended)] == [1, 1]
+    assert scanning_marts(node), "only the verification runs a query"
     shop.change()
     assert (shop.wrong(), shop.reasons(), alerts(shop), node.sql(rows)) == ({}, {}, [], before)
 

@@ -17,7 +17,6 @@ use lakewright_catalog::command::SubjectCommand;
 use lakewright_catalog::keyspace::{ErasureCounters, Sinks, Tenants};
 use lakewright_catalog::records::{ErasureStep, SubjectErasure};
 use lakewright_catalog::{Read as _, Rejection};
-use lakewright_marts::Detached;
 use lakewright_proto::{Error, ErrorCode, TenantId, boxed};
 use lakewright_query::QueryEngine;
 use lakewright_sinks::Follower;
@@ -151,7 +150,7 @@ impl Eraser {
                     rewrite::wait_for_silver(services, tenant, &person.subject()).boxed().await?;
                 }
                 // The day that will be built again must not pass its files to the day before.
-                lakewright_marts::detach(services, tenant, Detached::Newest).await?;
+                lakewright_marts::detach(services, tenant).await?;
                 person.survey(&self.engine).boxed().await?;
                 let findings = person.marts(&self.engine).with_reproducible().boxed().await?;
                 person.findings = findings;
@@ -168,7 +167,7 @@ impl Eraser {
                 ErasureStep::Rebuild
             }
             ErasureStep::Rebuild => {
-                lakewright_marts::detach(services, tenant, Detached::Newest).await?;
+                lakewright_marts::detach(services, tenant).await?;
                 // Past days come first, because the current day of another mart can read them.
                 let marts = person.marts(&self.engine);
                 let mut untraced = marts.erase(number, gold::Days::Past, &[]).boxed().await?;

@@ -14,7 +14,6 @@ pub(super) use lakewright_query::marts::{Part, projection};
 use lakewright_storage::error::Result;
 use lakewright_storage::object::Store;
 use lakewright_storage::pack::Mart;
-use lakewright_storage::table::DataFile;
 
 use crate::grain::{Grain, Share};
 
@@ -41,12 +40,6 @@ impl Stored {
         let mut files = view.table_snapshot(&table, None)?.files;
         files.retain(|f| build.files.contains(&f.file.id));
         Ok(Some(Self { table, build, files }))
-    }
-
-    /// Returns the only file, unless there are several or it has deleted rows.
-    pub fn whole_file(&self) -> Option<&DataFile> {
-        let [only] = self.files.as_slice() else { return None };
-        only.vector.is_none().then_some(&only.file)
     }
 
     /// Returns whether no file or deletion vector is known to be damaged.

@@ -87,7 +87,7 @@ pub(crate) fn note(build: &mut GoldBuild, last: Option<&GoldBuild>, verified: Ve
 }
 
 /// Computes the previous day in full at its own snapshot, and raises an alert if the stored rows
-/// differ. Returns the commit that replaces them, unless that would serve no reader.
+/// differ. Returns the commit that then replaces them.
 pub(crate) async fn last_day(
     services: &Services,
     engine: &QueryEngine,
@@ -101,9 +101,6 @@ pub(crate) async fn last_day(
     if let Some(alert) = compare(&job, last, &whole).await? {
         services.catalog.propose("node", Command::RaiseAlert(alert)).await?;
         return Ok((Some(whole), Verified::Different));
-    }
-    if !days::may_share(services) {
-        return Ok((Some(whole), Verified::Equal));
     }
     for file in &whole.files {
         services.store.delete(&file.path).await?;

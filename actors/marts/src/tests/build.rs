@@ -309,7 +309,7 @@ async fn daily_verification_reports_and_replaces_wrong_rows() {
 }
 
 #[tokio::test]
-async fn unkeyed_mart_that_stored_only_changes_ends_its_day_as_one_file() {
+async fn unkeyed_mart_that_stored_only_changes_keeps_them_when_its_day_ends() {
     let lake = Lake::new().await;
     let (stream, services) = (lake.stream("acme").await, &lake.services);
     let (tenant, now) = (stream.tenant, now_us());
@@ -325,12 +325,12 @@ async fn unkeyed_mart_that_stored_only_changes_ends_its_day_as_one_file() {
     };
     build_at(2).await;
     let changed = build_at(3).await;
-    assert!(changed.build.is_incremental() && changed.whole_file().is_none());
+    assert!(changed.build.is_incremental() && changed.files.len() == 2);
 
     let next = build_at(24 + 7).await;
     let files = services.catalog.view().table_snapshot(&next.table, None).unwrap().files;
-    assert_eq!(files.len(), 2, "one for each day");
-    assert!(files.iter().all(|of| of.vector.is_none() && of.file.rows == 5_000));
+    assert_eq!(files.len(), 3, "those of the first day, and one for the second");
+    assert!(changed.files.iter().all(|old| files.iter().any(|of| of.file.id == old.file.id)));
     assert!(services.catalog.view().all::<Alerts>().unwrap().is_empty());
 
     assert!(build_at(24 + 9).await.build.is_incremental());

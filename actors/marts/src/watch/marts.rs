@@ -14,7 +14,6 @@ use crate::chain::run::Step;
 use crate::chain::schedule::{Action, chains, decide};
 use crate::chain::{Node, Outcome, Round};
 use crate::plan::day;
-use crate::refresh::days::{self, Detached};
 
 /// How often the other marts are checked while a chain is being built.
 const DURING_BUILDS: Duration = Duration::from_millis(500);
@@ -33,7 +32,6 @@ impl Builder {
                 jobs.clear();
                 return Ok(());
             }
-            self.detach_published(tenant).await;
             let mut visited = busy.to_vec();
             loop {
                 let session = self.engine.session(tenant, None)?;
@@ -61,19 +59,6 @@ impl Builder {
                 visited.extend(names);
             }
         })
-    }
-
-    /// Gives Iceberg readers the days that shared files while publishing was off. Tries once a day.
-    async fn detach_published(&self, tenant: TenantId) {
-        let today = day((self.clock)());
-        if !self.services.publishes
-            || self.detached.lock().await.insert(tenant, today) == Some(today)
-        {
-            return;
-        }
-        if let Err(e) = days::detach(&self.services, tenant, Detached::All).await {
-            tracing::warn!(%tenant, error = %e, "cannot copy the shared days of marts; will retry");
-        }
     }
 
     async fn build_beside_others(

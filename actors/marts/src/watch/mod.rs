@@ -97,8 +97,6 @@ pub struct Builder {
     services: Arc<Services>,
     engine: Arc<QueryEngine>,
     clock: fn() -> i64,
-    /// The day on which each tenant's marts were last searched for shared days.
-    detached: tokio::sync::Mutex<HashMap<TenantId, u32>>,
 }
 
 impl TenantJob for Builder {
@@ -140,7 +138,7 @@ impl TenantJob for Builder {
 impl Builder {
     /// Creates the job of one kind.
     pub fn new(services: Arc<Services>, engine: Arc<QueryEngine>, care: JobKind) -> Self {
-        Self { care, services, engine, clock: cluster_us, detached: Default::default() }
+        Self { care, services, engine, clock: cluster_us }
     }
 
     /// Runs a tenant's due jobs and returns the updated state.

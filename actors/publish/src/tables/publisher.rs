@@ -136,10 +136,17 @@ impl Publisher {
     }
 
     /// Returns whether a table is published without a request. Idle tenants have many empty tables,
-    /// which only an external catalog needs in advance.
+    /// which only an external catalog needs in advance. So it is with the recent days of a mart, which
+    /// cost a copy each.
     pub(super) fn is_wanted(&self, target: &Publishable) -> bool {
-        target.publication.is_some()
-            || self.options.enabled && (target.table.files > 0 || self.mirror.is_some())
+        let Publishable { name, table, publication } = target;
+        let has_recent_days = || {
+            name.name != table.name
+                && self.services.catalog.view().expires_days(table).is_ok_and(|expires| expires)
+        };
+        publication.is_some()
+            || self.options.enabled
+                && (self.mirror.is_some() || table.files > 0 && !has_recent_days())
     }
 
     /// Returns the notice for a table's metadata file. A mart that only awaits its next build has

@@ -8,7 +8,7 @@ use lakewright_catalog::reads::lake::publish::Publishable;
 use lakewright_catalog::records::{MAX_PIN_US, Publication, SnapshotPin, TableName};
 use lakewright_catalog::{TableSnapshot, View};
 use lakewright_iceberg::{Request, delete_all, delete_unused, write, write_hint};
-use lakewright_proto::{Error, ErrorCode, Layer};
+use lakewright_proto::{Error, ErrorCode, Feature, Layer};
 use lakewright_storage::clock::cluster_us;
 use lakewright_storage::{StorageError, crash};
 use serde_json::{Value, json};
@@ -125,7 +125,10 @@ impl Publisher {
                 return Err(Error::new(ErrorCode::Conflict, message));
             }
             let (at, version) = view.store().clock()?;
-            let mut snapshot = view.table_snapshot(&target.table, Some(version))?;
+            let mut snapshot = match target.table.layer {
+                Layer::Gold => view.daily_snapshot(&target.table, version)?,
+                _ => view.table_snapshot(&target.table, Some(version))?,
+            };
             let is_table = name.name == target.table.name;
             let is_newest_day = is_table && view.publishes_days_apart(&target.table)?;
             let is_declared = is_table && view.publishes_as_declared(&target.table)?;
@@ -145,6 +148,8 @@ impl Publisher {
         if is_newest_day {
             snapshot.keep_newest_day();
         }
+        // Nodes of 1.1 would publish the table without its partition again.
+        let is_one_day = is_newest_day && services.catalog.supports(Feature::Version2)?;
         let request = Request {
             store,
             target: &target,
@@ -155,6 +160,7 @@ impl Publisher {
             now,
             purge,
             is_declared,
+            is_one_day,
         };
         let metadata = Box::new(write(&request, snapshot.files).await?);
         crash::point("publish.files.written");

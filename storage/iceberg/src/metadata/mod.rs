@@ -20,6 +20,7 @@ use uuid::Uuid;
 
 use crate::avro::read_list;
 use crate::data::Writer;
+use crate::days::{is_partitioned, partition_spec, split_day};
 use crate::error::invalid;
 use crate::layout::{METADATA, Names};
 use crate::manifests::has_live_files;
@@ -30,6 +31,9 @@ use summary::summary;
 
 /// The table property that warns the readers of a mart.
 pub const NOTICE: &str = "lakewright.notice";
+
+/// The `last-partition-id` of an unpartitioned table.
+const NO_PARTITION_ID: i32 = 999;
 
 /// A table version to publish.
 pub struct Request<'a> {
@@ -51,6 +55,8 @@ pub struct Request<'a> {
     pub purge: bool,
     /// Whether to show only the columns that the statements of a SQL table have declared.
     pub is_declared: bool,
+    /// Whether to partition the table by the day of a mart, which all files then have in common.
+    pub is_one_day: bool,
 }
 
 /// Writes the metadata of `files`. Readers do not see it until it is committed to the catalog.
@@ -101,13 +107,19 @@ async fn write_with(
         true => schema::declared_columns(&stored_schema),
         false => user_columns_first(&stored_schema),
     };
-    let columns = schema::convert(&columns)?;
+    let columns = schema::convert(&columns, request.is_one_day)?;
+    let mut partitioned = is_partitioned(&columns).then(|| split_day(files));
+    let (day, files) = match &mut partitioned {
+        Some((day, stored)) => (Some(*day), stored.as_mut_slice()),
+        None => (None, files),
+    };
     let members = Members::of(history.schemas.last());
     let writer = Writer {
         store,
         names: Names::new(&directory, target.metadata().map(|m| m.key.as_str()), read.version),
         snapshot: i64::try_from(read.version).map_err(invalid)?,
         schema: Arc::new(history.adopt(members.add_to(&columns)?)?),
+        day,
         members: Mutex::new(members),
         stored_schema,
         hides_versions: table.layer == Layer::Silver && table.is_append_only(),
@@ -175,6 +187,7 @@ fn encode(request: &Request<'_>, history: &History, schema: &Schema, id: i64) ->
     if !request.notice.is_empty() {
         properties[NOTICE] = request.notice.as_str().into();
     }
+    let spec = partition_spec(schema)?;
     let metadata = json!({
         "format-version": 2,
         "table-uuid": Uuid::new_v5(&table.id.0, identity.as_bytes()),
@@ -185,9 +198,9 @@ fn encode(request: &Request<'_>, history: &History, schema: &Schema, id: i64) ->
         "last-column-id": schema.highest_field_id(),
         "schemas": history.schemas,
         "current-schema-id": schema.schema_id(),
-        "partition-specs": [{ "spec-id": 0, "fields": [] }],
+        "partition-specs": [{ "spec-id": 0, "fields": spec.fields() }],
         "default-spec-id": 0,
-        "last-partition-id": 999,
+        "last-partition-id": spec.highest_field_id().unwrap_or(NO_PARTITION_ID),
         "sort-orders": [{ "order-id": 0, "fields": [] }],
         "default-sort-order-id": 0,
         "properties": properties,

@@ -63,6 +63,12 @@ impl View<'_> {
         Ok(self.between::<GoldBuilds>(&(table.id, 0), &(table.id, u32::MAX), 2)?.len() > 1)
     }
 
+    /// Returns whether a table is that of a mart with `days: latest`.
+    pub fn expires_days(&self, table: &Table) -> Result<bool> {
+        let last = self.previous::<GoldBuilds>(&table.id, &(table.id, u32::MAX))?;
+        Ok(last.is_some_and(|(_, build)| build.expires_days()))
+    }
+
     /// Returns whether a table is published with only the columns that its statements declare.
     pub fn publishes_as_declared(&self, table: &Table) -> Result<bool> {
         // Nodes of 1.1 would publish the others again.
@@ -77,9 +83,7 @@ impl View<'_> {
             return self.has_earlier_days(table);
         }
         // Nodes of 1.1 would withdraw the second name of a mart that keeps all days.
-        let last = || self.previous::<GoldBuilds>(&table.id, &(table.id, u32::MAX));
-        Ok(self.supports(Feature::Version2)?
-            || last()?.is_some_and(|(_, build)| build.expires_days()))
+        Ok(self.supports(Feature::Version2)? || self.expires_days(table)?)
     }
 
     /// Returns all of a tenant's tables that can be published.
