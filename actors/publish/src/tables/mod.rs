@@ -6,6 +6,7 @@
 
 mod job;
 mod mirror;
+mod pace;
 mod publisher;
 mod requests;
 mod steps;

@@ -20,6 +20,7 @@ use lakewright_storage::clock::cluster_us;
 use tokio::sync::{Mutex, Semaphore};
 
 use super::mirror::Mirror;
+use super::pace::Pace;
 
 /// Tables whose metadata a node writes at the same time.
 const MAX_WRITERS: usize = 8;
@@ -27,9 +28,6 @@ const MAX_WRITERS: usize = 8;
 const MAX_MIRROR_CALLS: usize = 8;
 /// How far in the future a snapshot may be dated before it is replaced, in microseconds.
 pub(super) const MAX_SKEW_US: i64 = 60 * 1_000_000;
-/// The intervals between two scheduled snapshots of a history table in a remote store.
-const HISTORY_INTERVALS: u32 = 10;
-const MAX_HISTORY_INTERVAL: Duration = Duration::from_secs(600);
 
 /// The settings of the publisher.
 #[derive(Clone, Copy, Debug)]
@@ -50,6 +48,7 @@ pub struct Publisher {
     pub(super) mirror: Option<Arc<dyn Mirror>>,
     pub(super) writers: Semaphore,
     pub(super) mirror_calls: Semaphore,
+    pub(super) pace: Pace,
     locks: parking_lot::Mutex<Locks>,
 }
 
@@ -68,6 +67,7 @@ impl Publisher {
             mirror,
             writers: Semaphore::new(MAX_WRITERS),
             mirror_calls: Semaphore::new(MAX_MIRROR_CALLS),
+            pace: Pace::new(),
             locks: parking_lot::Mutex::default(),
         })
     }
@@ -208,10 +208,13 @@ impl Publisher {
             Layer::Gold | Layer::Platinum => name.name != table.name,
             _ => true,
         };
-        if !is_history || !self.services.store.is_remote() {
-            return interval;
+        if !self.services.store.is_remote() {
+            interval
+        } else if is_history {
+            Pace::longest(interval)
+        } else {
+            target.metadata().map_or(interval, |last| self.pace.after(&last.key, interval))
         }
-        interval.saturating_mul(HISTORY_INTERVALS).min(MAX_HISTORY_INTERVAL).max(interval)
     }
 
     /// Returns when a table next needs any work.

@@ -142,7 +142,7 @@ impl Publisher {
         let last = target.metadata().map_or(0, |metadata| metadata.published_at);
         let now = cluster_us();
         let now = if last - now <= MAX_SKEW_US { now.max(last) } else { now };
-        let (store, incarnation) = (&services.store, services.cluster.incarnation);
+        let (store, incarnation) = (&services.caching_store, services.cluster.incarnation);
         let mut snapshot =
             snapshot.with_folded(store.inner().as_ref(), &services.manifests).await?;
         if is_newest_day {
@@ -162,7 +162,9 @@ impl Publisher {
             is_declared,
             is_one_day,
         };
-        let metadata = Box::new(write(&request, snapshot.files).await?);
+        let (metadata, puts) = write(&request, snapshot.files).await?;
+        self.pace.note(&metadata.key, puts);
+        let metadata = Box::new(metadata);
         crash::point("publish.files.written");
         self.propose(command(&target, PublishStep::Commit { metadata, purge })).await?;
         crash::point("publish.commit.after");

@@ -27,7 +27,7 @@ use crate::manifests::has_live_files;
 use crate::members::Members;
 use crate::schema;
 use history::{History, Snapshot};
-use summary::summary;
+use summary::{puts, summary};
 
 /// The table property that warns the readers of a mart.
 pub const NOTICE: &str = "lakewright.notice";
@@ -60,8 +60,12 @@ pub struct Request<'a> {
 }
 
 /// Writes the metadata of `files`. Readers do not see it until it is committed to the catalog.
+/// Also returns the PUTs that the snapshot takes.
 #[boxed]
-pub async fn write(request: &Request<'_>, mut files: Vec<SilverFile>) -> Result<IcebergMetadata> {
+pub async fn write(
+    request: &Request<'_>,
+    mut files: Vec<SilverFile>,
+) -> Result<(IcebergMetadata, u32)> {
     files.retain(|f| f.file.rows > 0);
     if let Some(previous) = request.target.metadata() {
         match Box::pin(write_after(request, previous, &mut files)).await {
@@ -82,7 +86,7 @@ async fn write_after(
     request: &Request<'_>,
     previous: &IcebergMetadata,
     files: &mut [SilverFile],
-) -> Result<IcebergMetadata> {
+) -> Result<(IcebergMetadata, u32)> {
     let mut history = read_history(request.store, &previous.key).await?;
     // A moved lake has other paths, and a restored one may lack the objects of earlier snapshots.
     if previous.store != request.store.location("") || previous.incarnation != request.incarnation {
@@ -99,7 +103,7 @@ async fn write_with(
     request: &Request<'_>,
     mut history: History,
     files: &mut [SilverFile],
-) -> Result<IcebergMetadata> {
+) -> Result<(IcebergMetadata, u32)> {
     let Request { store, target, read, .. } = *request;
     let (table, directory) = (&target.table, target.name.iceberg_directory(&target.table));
     let stored_schema = decode_schema(&table.name, &table.schema_ipc)?;
@@ -132,6 +136,7 @@ async fn write_with(
     };
     previous.retain(has_live_files);
     let manifests = writer.manifests(files, &previous, request.purge).await?;
+    let puts = puts(&manifests, files, read.version);
     if request.purge {
         history.snapshots.clear();
     }
@@ -162,7 +167,7 @@ async fn write_with(
     let encoded = encode(request, &history, &schema, current.snapshot_id)?;
     store.put(&key, encoded.into()).await?;
     let snapshot = SnapshotPin { at: read.at, ..current.pin() };
-    Ok(IcebergMetadata {
+    let metadata = IcebergMetadata {
         key,
         store: store.location(""),
         incarnation: request.incarnation,
@@ -171,7 +176,8 @@ async fn write_with(
         snapshot,
         oldest: older.first().map_or(snapshot, Snapshot::pin),
         notice: request.notice.clone(),
-    })
+    };
+    Ok((metadata, puts))
 }
 
 /// Encodes the metadata file. The library's builder would renumber the columns, so the library

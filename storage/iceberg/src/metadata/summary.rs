@@ -3,6 +3,8 @@
 use std::collections::BTreeMap;
 
 use iceberg::spec::{ManifestContentType, ManifestFile};
+use lakewright_catalog::SilverFile;
+use lakewright_storage::paths::Part;
 
 use super::Request;
 use super::history::{CATALOG_TIME, Snapshot};
@@ -10,6 +12,8 @@ use crate::layout::digest;
 
 /// The summary property that stays the same when files are replaced without changing a row.
 const CONTENT: &str = "lakewright.content";
+/// The manifest list, the metadata file and the version hint.
+const FIXED_PUTS: u64 = 3;
 
 #[derive(Default)]
 struct Count {
@@ -43,6 +47,17 @@ fn totals(all: &[ManifestFile], content: ManifestContentType, snapshot: u64) -> 
         }
     }
     sum
+}
+
+/// Returns the PUTs of a snapshot, without those of converted copies, which are made only once.
+pub(super) fn puts(manifests: &[ManifestFile], files: &[SilverFile], snapshot: u64) -> u32 {
+    let added = |content| totals(manifests, content, snapshot).added.files;
+    let written = manifests.iter().filter(|m| m.added_snapshot_id.unsigned_abs() == snapshot);
+    // A new file that is part of a bundle is written as an object.
+    let parts = files.iter().filter(|f| Part::of(&f.file.path).is_some()).count() as u64;
+    let extracted = parts.min(added(ManifestContentType::Data));
+    let all = FIXED_PUTS + written.count() as u64 + added(ManifestContentType::Deletes) + extracted;
+    u32::try_from(all).unwrap_or(u32::MAX)
 }
 
 pub(super) fn summary(
