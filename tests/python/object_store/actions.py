@@ -21,7 +21,7 @@ def start_push_stream(node: Node, **config: object) -> None:
     node.cli("run", "start", "hook", "--mode", "streaming")
 
 
-def push(node: Node, tenant: str, record: object) -> None:
+def push(node: Node, tenant: str, record: object, **headers: str) -> None:
     url = f"http://{node.addresses()['admin']}/push/{tenant}/hook"
-    headers = {"authorization": f"Bearer {node.token}"}
+    headers["authorization"] = f"Bearer {node.token}"
     requests.post(url, json=record, headers=headers, timeout=60).raise_for_status()

@@ -85,12 +85,37 @@ def test_clickhouse_reads_the_printed_path(sales: Sales, store: Seaweed, meter: 
     assert found == [list(range(140))] * 2
 
 
-def test_a_push_stream_lists_only_after_a_request(node: Node, meter: Meter) -> None:
+def test_a_small_change_is_published_with_six_puts(sales: Sales, meter: Meter) -> None:
+    sales.cli("table", "compact", "silver.sale")
+    sales.publish("silver.sale")
+    sales.send([0])
+    with meter.recording() as calls:
+        sales.publish("silver.sale")
+    own = [call for call in calls if "/entity=sale/" in call.target]
+    assert not listings(own, "")
+    assert 4 <= sum(call.has_write_price for call in own) <= 6
+    fetched = [call.target for call in own if call.method == "GET"]
+    assert len(fetched) <= 4 and all("/_iceberg/metadata/" in key for key in fetched), fetched
+
+
+def test_a_push_stream_is_listed_only_for_requests_with_keys(node: Node, meter: Meter) -> None:
     node.token = Sales(node, "pushed", marts=False).token
     with meter.recording() as calls:
         start_push_stream(node, stream="sale", poll_seconds=0.1)
         wait_until("the reader starts", lambda: listings(calls, "inbox"))
         time.sleep(1.5)
         assert listings(calls, "inbox") <= 2
-    push(node, "pushed", {"id": 1, "version": 1})
-    wait_until("the row arrives", lambda: node.sql("SELECT id FROM sale") == [(1,)])
+
+    def send(key: int, **headers: str) -> None:
+        push(node, "pushed", {"id": key, "version": 1}, **headers)
+        wait_until("the row arrives", lambda: node.sql("SELECT max(id) FROM sale") == [(key,)])
+
+    # The first request measures the backlog.
+    send(1)
+    with meter.recording() as calls:
+        send(2)
+        send(3)
+    assert not listings(calls, "inbox")
+    send(4, **{"idempotency-key": "four"})
+    send(5)
+    assert node.sql("SELECT count(*) FROM bronze.push_sale") == [(5,)]
