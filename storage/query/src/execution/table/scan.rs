@@ -20,7 +20,7 @@ use datafusion::datasource::source::DataSourceExec;
 use datafusion::datasource::table_schema::TableSchema;
 use datafusion::error::{DataFusionError, Result as DfResult};
 use datafusion::execution::object_store::ObjectStoreUrl;
-use datafusion::logical_expr::{Expr, TableProviderFilterPushDown, TableType};
+use datafusion::logical_expr::{Expr, TableProviderFilterPushDown, TableType, lit};
 use datafusion::physical_expr::{conjunction, create_physical_exprs};
 use datafusion::physical_plan::ExecutionPlan;
 use datafusion::physical_plan::empty::EmptyExec;
@@ -202,6 +202,10 @@ impl SnapshotTable {
         state: &dyn Session,
         filters: &[Expr],
     ) -> DfResult<Vec<&SilverFile>> {
+        // A refresh binds its keys after the optimizer has run, and there may be none.
+        if filters.contains(&lit(false)) {
+            return Ok(Vec::new());
+        }
         let times = Bounds::of(self.time_column(), filters);
         let is_in_time = |f: &&SilverFile| f.file.rows > 0 && times.meets(f.file.time_range);
         let mut files: Vec<&SilverFile> = self.snapshot.files.iter().filter(is_in_time).collect();

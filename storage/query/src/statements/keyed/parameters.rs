@@ -176,6 +176,9 @@ mod tests {
 
         let filter = seven.bind(plan.clone())?.display().to_string();
         assert!(filter.contains("t.id >= Int64(7) AND t.id <= Int64(7) AND t.id IN"), "{filter}");
+        let (_, none) = restricted(Vec::new())?;
+        let filter = none.bind(plan.clone())?.display().to_string();
+        assert_eq!(filter, "Filter: Boolean(false) AND has_changed_key(t.id)");
         let filter = null.bind(plan)?.display().to_string();
         assert_eq!(filter, "Filter: has_changed_key(t.id)");
         Ok(())

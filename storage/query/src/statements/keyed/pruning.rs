@@ -71,6 +71,9 @@ impl Hint {
     /// Returns the conditions. There are none if the argument is no longer the stored column.
     pub fn conditions(&self, args: &[Expr]) -> DfResult<Vec<Expr>> {
         let values = &self.test.keys;
+        if values.count() == 0 {
+            return Ok(vec![lit(false)]);
+        }
         let of = &self.of;
         let mut hints = Vec::new();
         let is_stored = |arg: &&Expr| arg.try_as_col().is_some_and(|own| own.name == self.column);
