@@ -46,9 +46,15 @@ pub struct ReferencedFiles {
 }
 
 impl ReferencedFiles {
-    /// Adds the entries of a manifest.
+    /// Adds the live entries of a manifest. The others are in `Dropped` while they are needed.
     pub fn add(&mut self, entries: &[FileEntry]) {
-        self.paths.extend(entries.iter().map(|e| e.file.path.clone()));
+        let live = entries.iter().filter(|e| e.removed.is_none());
+        self.paths.extend(live.map(|e| e.file.path.clone()));
+    }
+
+    /// Returns the keys of the referenced objects.
+    pub fn paths(&self) -> impl Iterator<Item = &str> {
+        self.paths.iter().map(String::as_str)
     }
 
     /// Returns whether the object is referenced.
