@@ -8,12 +8,14 @@ use chrono::NaiveDate;
 use lakewright_proto::{ConnectorId, Error, FileId, NodeId, TableId, TenantId};
 use uuid::Uuid;
 
+mod bundles;
 mod calendar;
 mod names;
 mod system;
 #[cfg(test)]
 mod tests;
 
+pub use bundles::{BUNDLE_ROOT, Part, bundle, bundle_id, bundles, part_key};
 pub use calendar::{Day, Month};
 use names::refuse;
 pub use names::{is_identifier, is_name_letter, source, validate_source, validate_table};
@@ -34,9 +36,10 @@ pub const NODE_ADDRESSES: &str = "_lakewright/nodes/addresses";
 /// Root of manifests, which list the older files of tables.
 pub const MANIFEST_ROOT: &str = "_lakewright/manifests";
 
-/// Roots of all objects that tables reference.
-pub const TABLE_ROOTS: [&str; 6] =
-    ["bronze", "silver", "gold", "platinum", "system", MANIFEST_ROOT];
+/// Roots of all objects that tables reference. Bundles come first, so that listing them in this
+/// order finds a part that is unpacked meanwhile.
+pub const TABLE_ROOTS: [&str; 7] =
+    [BUNDLE_ROOT, "bronze", "silver", "gold", "platinum", "system", MANIFEST_ROOT];
 
 /// Root of uploaded files that await ingestion.
 pub const UPLOAD_ROOT: &str = "uploads";
@@ -98,7 +101,7 @@ pub enum SilverPart {
     DeletionVector,
 }
 
-/// A parsed object key.
+/// A parsed object key. That of a [`Part`] is parsed without its place in the bundle.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Key {
     /// Raw records of one ingest day.
@@ -417,9 +420,11 @@ impl FromStr for Key {
     type Err = Error;
 
     fn from_str(s: &str) -> Result<Self, Error> {
+        let part = bundles::split_part(s);
+        let file = part.as_ref().map_or(s, |(file, ..)| file.as_str());
         // Accept only the canonical form.
-        parse(s)
-            .filter(|k| k.to_string() == s)
+        parse(file)
+            .filter(|k| k.to_string() == file)
             .ok_or_else(|| refuse("key", s, "it does not match the lake's layout"))
     }
 }

@@ -3,7 +3,7 @@
 use uuid::Uuid;
 
 use super::embedded::Format;
-use crate::paths::{Key, SilverPart};
+use crate::paths::{BUNDLE_ROOT, Key, SilverPart};
 
 /// The folder of sidecars in an upload, a model or a Lance dataset.
 pub const CHECKSUMS_FOLDER: &str = ".checksums";
@@ -51,6 +51,8 @@ kinds! {
     SearchSegment = "search_segment",
     /// A data file of a system table.
     SystemRows = "system_rows",
+    /// The small files of one command.
+    Bundle = "bundle",
     /// An older file list of a table.
     Manifest = "manifest",
     /// Old catalog records.
@@ -130,6 +132,7 @@ impl ObjectKind {
             ["uploads", _, _, _, ..] => Self::Upload,
             ["models", _, _, _, ..] => Self::Model,
             ["platinum", _, _, _, "vectors.lance", _, ..] => Self::Lance,
+            [BUNDLE_ROOT, _, _] => Self::Bundle,
             ["inbox", _, _, _] => Self::Inbox,
             ["ledgers", _, "loads", _] => Self::LoadList,
             ["ledgers", _, _, _] => Self::Ledger,
@@ -188,7 +191,7 @@ pub fn format_of(key: &str) -> Option<Format> {
         // These have a sidecar.
         Lance | Upload | Model => None,
         // These formats have checksums of their own.
-        KeyIndex | Manifest | BackupPart | Checksums => None,
+        KeyIndex | Bundle | Manifest | BackupPart | Checksums => None,
         // These hold at most the name of another object, and scratch tables are read as tables.
         IcebergHint | JournalHead | IdempotencyKey | Receipt | RestoreClaim | Temporary => None,
     }

@@ -51,7 +51,7 @@ fn failed(key: &Path, error: Error) -> Error {
         Some(
             AccessLog | Erasure | Inbox | Receipt | IdempotencyKey | Upload | Model | Checksums
             | Lance | BackupRecord | Journal | JournalHead | ClusterMarker | Node | Scrub
-            | Temporary,
+            | Temporary | Bundle,
         ) => {}
         Some(_) => suspect(key.as_ref()),
     }

@@ -4,11 +4,13 @@
 //! - [`local`] and [`bucket`]: the two backends.
 //! - [`marker`]: cluster ownership.
 //! - [`parts`]: multipart uploads.
+//! - [`bundle`]: one object for the small files of a command.
 //! - [`metered`]: calls, bytes and latency by operation.
 //! - [`overlay`]: temporary writes that leave the lake unchanged.
 //! - [`fault`]: fault injection for tests.
 
 pub mod bucket;
+pub mod bundle;
 mod checked;
 pub mod config;
 pub(crate) mod exact;

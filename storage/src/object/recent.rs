@@ -15,9 +15,11 @@ use object_store::{
     PutMultipartOptions, PutOptions, PutPayload, PutResult, Result,
 };
 
+use super::bundle::{cut, directory};
 use super::checked::in_memory;
 use crate::cache::Cache;
 use crate::integrity::kind::ObjectKind;
+use crate::paths::bundle_id;
 
 /// The memory for all files.
 pub const RECENT_BYTES: u64 = 32 << 20;
@@ -46,6 +48,21 @@ fn is_read_soon(key: &Path) -> bool {
 impl RecentStore {
     pub fn new(lake: Arc<dyn ObjectStore>) -> Self {
         Self { lake, files: Cache::expiring(RECENT_BYTES, LIFETIME) }
+    }
+
+    fn keep(&self, key: Path, file: &[u8], stored: &PutResult) {
+        if !is_read_soon(&key) {
+            return;
+        }
+        let meta = ObjectMeta {
+            location: key.clone(),
+            last_modified: chrono::Utc::now(),
+            size: file.len() as u64,
+            e_tag: stored.e_tag.clone(),
+            version: stored.version.clone(),
+        };
+        // The copy frees the rest of the writer's buffer.
+        self.files.put(key, (meta, Bytes::copy_from_slice(file)), ENTRY_BYTES + file.len());
     }
 
     /// Returns `None` if the lake must answer, as it does for a condition or an invalid range.
@@ -88,19 +105,14 @@ impl ObjectStore for RecentStore {
         payload: PutPayload,
         opts: PutOptions,
     ) -> Result<PutResult> {
-        let size = payload.content_length();
         let stored = self.lake.put_opts(location, payload.clone(), opts).await?;
-        if size <= MAX_FILE_BYTES && is_read_soon(location) {
-            let meta = ObjectMeta {
-                location: location.clone(),
-                last_modified: chrono::Utc::now(),
-                size: size as u64,
-                e_tag: stored.e_tag.clone(),
-                version: stored.version.clone(),
-            };
-            // The copy frees the spare capacity of the writer's buffer.
-            let bytes = Bytes::copy_from_slice(&Bytes::from(payload));
-            self.files.put(location.clone(), (meta, bytes), ENTRY_BYTES + size);
+        if bundle_id(location.as_ref()).is_some() {
+            let bundle = Bytes::from(payload);
+            for (key, part) in directory(&bundle).unwrap_or_default() {
+                self.keep(Path::parse(key)?, &cut(&bundle, &part), &stored);
+            }
+        } else if payload.content_length() <= MAX_FILE_BYTES {
+            self.keep(location.clone(), &Bytes::from(payload), &stored);
         }
         Ok(stored)
     }

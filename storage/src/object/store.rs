@@ -16,6 +16,7 @@ use object_store::{MultipartUpload, ObjectMeta, ObjectStore, ObjectStoreExt, Put
 use super::bucket::classes::Classes;
 use super::bucket::uploads::Uploads;
 use super::bucket::{lifecycle, probe, s3};
+use super::bundle::PartStore;
 use super::checked::CheckedStore;
 use super::config::{StoreConfig, StoreUrl};
 use super::exact;
@@ -133,9 +134,14 @@ impl Store {
         Self { inner, label: Arc::from(""), owner: None, uploads: None, local: None, recent: None }
     }
 
-    /// Adds the checksums of a lake, which the files of a source do not have.
+    /// Adds the checksums and bundles of a lake, which a source does not have.
     fn checked(self) -> Self {
-        Self { inner: Arc::new(CheckedStore::new(self.inner)), ..self }
+        Self { inner: Arc::new(CheckedStore::new(Arc::new(PartStore(self.inner)))), ..self }
+    }
+
+    /// Returns a handle whose calls go to a layer over [`Self::inner`].
+    pub(super) fn through(&self, layer: Arc<dyn ObjectStore>) -> Self {
+        Self { inner: layer, ..self.clone() }
     }
 
     fn unchecked(inner: Arc<dyn ObjectStore>, label: &str) -> Self {
@@ -181,7 +187,7 @@ impl Store {
     #[must_use]
     pub fn caching(&self) -> Self {
         match &self.recent {
-            Some(recent) => Self { inner: Arc::clone(recent) as _, ..self.clone() },
+            Some(recent) => self.through(Arc::clone(recent) as _),
             None => self.clone(),
         }
     }
@@ -351,7 +357,8 @@ impl Store {
         Ok(self.inner.head(&path(key)?).await?)
     }
 
-    /// Deletes an object. Succeeds if it does not exist.
+    /// Deletes an object. Succeeds if it does not exist. A part lasts as long as its
+    /// [bundle](super::bundle).
     #[boxed]
     pub async fn delete(&self, key: &str) -> Result<()> {
         self.check_owner().await?;

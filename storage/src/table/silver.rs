@@ -159,6 +159,13 @@ impl BucketState {
 }
 
 impl SilverDelta {
+    /// Returns the keys of all new files.
+    pub fn keys_mut(&mut self) -> Vec<&mut String> {
+        let files = self.added.iter_mut().chain(&mut self.changes).map(|file| &mut file.path);
+        let vectors = self.deletion_vectors.iter_mut().map(|vector| &mut vector.path);
+        files.chain(vectors).chain(self.index_added.iter_mut().map(|run| &mut run.path)).collect()
+    }
+
     /// Inserted minus deleted.
     pub fn live_rows_delta(&self) -> i64 {
         self.outcomes.iter().map(|(_, o)| o.inserted as i64 - o.deleted as i64).sum()

@@ -40,6 +40,8 @@ KINDS = {
     "search_segment:vectors": Kind("platinum/*/type=notes__vectors/*/*.zip", Outcome.REPAIRED),
     "gold_rows:statement": Kind("gold/*/mart=frozen*/date=*/*", Outcome.LOST),
     "system_rows": Kind("system/*/table=data_quality_results/year=*/*/*", Outcome.LOST),
+    # Without a referenced part. Those have the kinds above.
+    "bundle": Kind("bundles/*/*", Outcome.HARMLESS),
     "manifest": Kind("_lakewright/manifests/*/*/*", Outcome.LOST),
     "archive": Kind("_lakewright/archive/*", Outcome.LOST),
     "iceberg_metadata": Kind(f"{SALE}/_iceberg/metadata/*.json", Outcome.REPAIRED),

@@ -56,6 +56,10 @@ class Stocked:
         elif kind == "temporary":
             (folder := self.node.lake / "_lakewright/probe").mkdir(exist_ok=True)
             (folder / "left").write_text("by a crash")
+        elif kind == "bundle":
+            tenant = next(self.node.lake.glob("bronze/*")).name
+            (folder := self.node.lake / "bundles" / tenant).mkdir(parents=True, exist_ok=True)
+            (folder / "left").write_text("by a crash")
         elif kind not in self.stocked:
             self.stocked.add(kind)
             self.create(kind)

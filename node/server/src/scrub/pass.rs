@@ -85,6 +85,8 @@ fn stands_alone(kind: ObjectKind) -> bool {
         Bronze | SilverRows | SilverChanges | SilverDeletes | KeyIndex | GoldRows | GoldDeletes
         | PlatinumRows | SearchSegment | SystemRows | Manifest | Archive | IcebergMetadata
         | IcebergManifest | IcebergData | IcebergHint | BackupPart | ClusterMarker => false,
+        // Its parts are checked by their references.
+        Bundle => false,
         // The contents of these do not matter.
         IdempotencyKey | Receipt | RestoreClaim | Scrub | Temporary => false,
     }
