@@ -98,6 +98,12 @@ pub async fn sweep_all(services: &Arc<Services>, pause: Duration) -> Result<u64,
     for (tenant, _) in tenants {
         if services.is_home(tenant) && !services.stop_fetching.is_cancelled() {
             let now = services.catalog.store().clock()?.0;
+            match super::unpack_bundles::unpack_old(services, tenant, now).await {
+                Ok(n) => deleted += n,
+                Err(e) => {
+                    tracing::warn!(%tenant, error = %e, "failed to unpack old bundles; will retry")
+                }
+            }
             deleted += sweep_uncommitted(services, tenant, now).await?;
         }
     }

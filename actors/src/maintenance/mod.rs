@@ -14,6 +14,7 @@ pub mod fold_manifests;
 mod reclaim_index;
 pub mod repack_appended;
 pub mod repack_bronze;
+mod unpack_bundles;
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};

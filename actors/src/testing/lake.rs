@@ -19,6 +19,7 @@ use lakewright_proto::*;
 use lakewright_query::{QueryEngine, QueryOptions};
 use lakewright_storage::clock::now_us;
 use lakewright_storage::deletion_vector::StoredDeletes;
+use lakewright_storage::object::bundle::Bundle;
 use lakewright_storage::object::{ClusterMarker, Store};
 use lakewright_storage::pack::Pack;
 use lakewright_storage::parquet::{Footer, Owner, Profile, Span, write_file};
@@ -73,6 +74,8 @@ pub struct Stream {
     pub run: RunId,
     bucket_epoch: ShardEpoch,
     pub next: u64,
+    /// Whether the files of a commit share an object.
+    pub is_bundled: bool,
 }
 
 impl Lake {
@@ -175,7 +178,7 @@ impl Lake {
         let claim = Command::ClaimBucket { table: silver[0], bucket: 0, node: NodeId(1) };
         let Reply::Epoch(bucket_epoch) = self.propose(claim).await else { panic!("epoch") };
         let shard = self.services.catalog.view().get::<Shards>(&shards[0]).unwrap().unwrap();
-        Stream { tenant, shard, silver: silver[0], run, bucket_epoch, next: 0 }
+        Stream { tenant, shard, silver: silver[0], run, bucket_epoch, next: 0, is_bundled: false }
     }
 
     /// Commits `count` valid records.
@@ -221,8 +224,9 @@ impl Lake {
             day: Day::of_micros(ingested_at),
             file,
         };
-        let store = &services.store;
-        let bronze = write_file(
+        let bundle = Bundle::new(&services.store, s.tenant);
+        let store = &if s.is_bundled { bundle.store() } else { services.store.clone() };
+        let mut bronze = write_file(
             store,
             key,
             &output.bronze.schema(),
@@ -237,7 +241,7 @@ impl Lake {
         let key =
             Key::System { tenant: s.tenant, table: "data_quality_results".into(), month, file };
         let profile = Profile::System { time_column: "checked_at".into() };
-        let quality = write_file(
+        let mut quality = write_file(
             store,
             key,
             &schemas::quality_results(),
@@ -247,6 +251,7 @@ impl Lake {
         )
         .await
         .unwrap();
+        bundle.finish(vec![&mut bronze.path, &mut quality.path]).await.unwrap();
         let entity = EntityCounts { accepted: count, ..EntityCounts::default() };
         let command = CommitBronze {
             deliveries: Vec::new(),

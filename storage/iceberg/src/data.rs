@@ -14,7 +14,7 @@ use iceberg::spec::{DataContentType, DataFile as Entry, DataFileFormat, Schema};
 use lakewright_catalog::SilverFile;
 use lakewright_catalog::reads::lake::days::COLUMN;
 use lakewright_storage::error::Result;
-use lakewright_storage::object::Store;
+use lakewright_storage::object::{Store, bundle};
 use lakewright_storage::parquet::FileReader;
 use lakewright_storage::table::adapt::{ALTERED, adapt};
 use lakewright_storage::table::schemas::FORMER_NAMES;
@@ -62,6 +62,8 @@ impl Writer<'_> {
         {
             (key, size) = Box::pin(self.copy(listed, &reader)).await?;
             reader = FileReader::open(self.store, &key, size).await?;
+        } else {
+            bundle::extract(self.store, &key).await?;
         }
         statistics::entry(reader.row_groups(), &self.schema)
             .content(DataContentType::Data)

@@ -9,12 +9,14 @@ use futures::future::try_join_all;
 use lakewright_actors::pipeline::subject::Subject;
 use lakewright_actors::services::Services;
 use lakewright_catalog::command::SubjectCommand;
+use lakewright_catalog::is_orphan;
 use lakewright_catalog::keyspace::Dropped;
 use lakewright_catalog::reads::manifests;
 use lakewright_proto::{Error, ErrorCode, FileId, TenantId};
 use lakewright_storage::StorageError;
 use lakewright_storage::clock::cluster_us;
-use lakewright_storage::paths::{Key, belongs_to, tenant_roots};
+use lakewright_storage::object::{Store, bundle};
+use lakewright_storage::paths::{Key, Part, belongs_to, tenant_roots};
 
 use crate::commands::{BATCH, propose};
 
@@ -37,13 +39,12 @@ pub async fn obsolete(
 ) -> Result<Vec<String>, Error> {
     let mut orphans = Listing::new();
     for root in tenant_roots(tenant) {
-        let mut objects = services.store.list(&root);
-        while let Some(object) = objects.try_next().await? {
-            let path = object.location.to_string();
+        let mut objects = bundle::list_files(&services.store, &root);
+        while let Some((path, size)) = objects.try_next().await? {
             let kind = extension(&path);
             let is_wanted = matches!(kind, "parquet" | "run" | "zip");
             if let (Ok(key), true) = (path.parse::<Key>(), is_wanted) {
-                orphans.insert(path, (key.file(), object.size));
+                orphans.insert(path, (key.file(), size));
             }
         }
     }
@@ -62,7 +63,15 @@ pub async fn obsolete(
     if !orphans.is_empty() {
         tokio::time::sleep(GRACE).await;
         keep_unreferenced(services, tenant, &mut orphans).await?;
-        let ids: Vec<FileId> = orphans.values().map(|(id, _)| *id).collect();
+        // A bundle outlasts many forgotten parts, which are too old to be committed.
+        let now = services.catalog.store().clock()?.0;
+        let is_held = services.catalog.view().holds_objects(now)?;
+        let mut ids = Vec::new();
+        for (path, (id, _)) in &orphans {
+            if is_held || Part::of(path).is_none() || !is_orphan(*id, false, now) {
+                ids.push(*id);
+            }
+        }
         for some in ids.chunks(BATCH) {
             propose(services, SubjectCommand::Ban(tenant, some.to_vec())).await?;
         }
@@ -95,17 +104,39 @@ async fn keep_unreferenced(
         files.retain(|path, _| !named.contains(path));
         for manifest in &named.manifests {
             for entry in manifests::load(services.store.inner().as_ref(), manifest).await? {
-                files.remove(&entry.file.path);
+                // A replaced file can outlast its entry in `Dropped`, as the part of a bundle.
+                if entry.removed.is_none() {
+                    files.remove(&entry.file.path);
+                }
             }
         }
     }
     Ok(())
 }
 
+/// Deletes the bundles that have any of these files, and keeps their other parts.
+async fn unpack_without(store: &Store, paths: &[String]) -> Result<(), StorageError> {
+    let ended: BTreeSet<&str> = paths.iter().map(String::as_str).collect();
+    let places = paths.iter().filter_map(|path| Part::of(path));
+    let bundles = Vec::from_iter(BTreeSet::from_iter(places.map(|part| part.bundle)));
+    for some in bundles.chunks(bundle::CONCURRENCY) {
+        let unpacks: Vec<_> = some.iter().map(|key| unpack_one(store, key, &ended)).collect();
+        try_join_all(unpacks).await?;
+    }
+    Ok(())
+}
+
+async fn unpack_one(store: &Store, key: &str, ended: &BTreeSet<&str>) -> Result<(), StorageError> {
+    let mut kept = Vec::from_iter(bundle::parts(store, key).await?.into_iter().map(|of| of.0));
+    kept.retain(|part| !ended.contains(part.as_str()));
+    bundle::unpack(store, key, &kept).await
+}
+
 /// Deletes objects and partial files, unless a restore has given the store to another cluster.
 pub async fn delete(services: &Services, paths: &[String]) -> Result<(), Error> {
     services.check_store().await?;
     services.store.remove_partial_files().await?;
+    unpack_without(&services.store, paths).await?;
     for some in paths.chunks(CONCURRENCY) {
         let deletes: Vec<_> = some.iter().map(|path| services.store.delete(path)).collect();
         try_join_all(deletes).await?;

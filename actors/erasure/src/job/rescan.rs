@@ -10,6 +10,7 @@ use lakewright_storage::error::Result;
 use lakewright_storage::integrity::sidecar::is_sidecar;
 use lakewright_storage::keyindex::RunReader;
 use lakewright_storage::object::Store;
+use lakewright_storage::object::bundle::list_files;
 use lakewright_storage::parquet::FileReader;
 use lakewright_storage::paths;
 
@@ -62,9 +63,9 @@ pub(super) async fn rescan(
     let store = &services.store;
     let mut out = Rescan::default();
     for root in paths::tenant_roots(tenant) {
-        let mut objects = store.list(&root);
-        while let Some(object) = objects.try_next().await? {
-            let (path, size) = (object.location.to_string(), object.size);
+        // The parts are read one by one, which would leave the listing's requests waiting.
+        let files: Vec<(String, u64)> = list_files(store, &root).try_collect().await?;
+        for (path, size) in files {
             if is_sidecar(&path) {
                 continue;
             }

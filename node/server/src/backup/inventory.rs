@@ -13,9 +13,9 @@ use lakewright_catalog::{Catalog, Read as _, archive, written_at};
 use lakewright_proto::{ClusterId, Error, ErrorCode, FileId, ShardId, TableId, boxed};
 use lakewright_storage::StorageError;
 use lakewright_storage::damage::{self, Fault};
-use lakewright_storage::object::Store;
+use lakewright_storage::object::{ObjectMeta, Store, bundle};
 use lakewright_storage::parquet::{FileReader, Footer, Owner, Span};
-use lakewright_storage::paths::{Key, SilverPart, TABLE_ROOTS};
+use lakewright_storage::paths::{BUNDLE_ROOT, Key, Part, SilverPart, TABLE_ROOTS, bundle_id};
 
 /// Number of footers read concurrently.
 const READ_CONCURRENCY: usize = 16;
@@ -89,6 +89,20 @@ fn take_listed(named: &mut Named, path: &str, size: u64) -> Option<Missing> {
     named.remove(path)
 }
 
+/// Listed bundles by key.
+type Bundles = HashMap<String, ObjectMeta>;
+
+/// Takes the parts of listed bundles out of `named`, unless they are truncated.
+fn take_bundled(named: &mut Named, bundles: &Bundles) -> Vec<Missing> {
+    let stored = |path: &String| {
+        let part = Part::of(path)?;
+        let range = part.within(bundles.get(&part.bundle)?.size);
+        Some((path.clone(), range.end - range.start))
+    };
+    let parts: Vec<(String, u64)> = named.keys().filter_map(stored).collect();
+    parts.into_iter().filter_map(|(path, size)| take_listed(named, &path, size)).collect()
+}
+
 /// The differences between the store and the catalog.
 #[derive(Clone, Debug, Default)]
 pub struct Inventory {
@@ -115,32 +129,56 @@ pub async fn take(
 ) -> Result<Inventory, Error> {
     let since = backup_us - OLDEST_COMMITTED;
     let (mut named, known) = names(catalog, store, since).await?;
-    let (mut new, mut grown) = (Vec::new(), Vec::new());
+    let is_recent = |path: &str| written_at(path).is_some_and(|at| at >= since);
+    let mut out = Inventory::default();
+    let mut bundles = Bundles::new();
+    // The size and upload time of each file, by key.
+    let mut recent = BTreeMap::new();
     for root in TABLE_ROOTS {
         let mut objects = store.list(root);
         while let Some(object) = objects.try_next().await.map_err(Error::from)? {
             let path = object.location.to_string();
             take_listed(&mut named, &path, object.size);
-            let Ok(key) = path.parse::<Key>() else { continue };
-            let files = match &key {
-                Key::Bronze { .. } | Key::Gold { .. } => &mut new,
-                Key::System { .. } | Key::Silver { part: SilverPart::Changes(_), .. } => &mut grown,
-                _ => continue,
-            };
-            let is_new =
-                written_at(&path).is_some_and(|at| at >= since) && !known.contains(&key.file());
-            if is_new {
-                files.push((key, object.size, object.last_modified.timestamp_micros()));
+            if root == BUNDLE_ROOT {
+                bundles.insert(path, object);
+            } else if is_recent(&path) {
+                recent.insert(path, (object.size, object.last_modified.timestamp_micros()));
             }
         }
     }
-    // Every commit writes these files, so open them only in directories with missing files.
+    take_bundled(&mut named, &bundles);
+    bundles.retain(|path, _| bundle_id(path).is_some() && is_recent(path));
+    let read = stream::iter(bundles).map(|(path, object)| async move {
+        (bundle::parts(store, &path).await, path, object.last_modified.timestamp_micros())
+    });
+    let mut read = read.buffer_unordered(READ_CONCURRENCY);
+    while let Some((parts, path, at)) = read.next().await {
+        match parts {
+            Ok(parts) => recent.extend(parts.into_iter().map(|(part, size)| (part, (size, at)))),
+            Err(e) if e.is_lost() => out.unreadable.push((path, e.to_string())),
+            Err(e) => return Err(e.into()),
+        }
+    }
     let holes: HashSet<&str> = named.keys().map(|path| directory(path)).collect();
-    grown.retain(|(key, ..)| holes.contains(directory(&key.to_string())));
-    new.append(&mut grown);
-    let mut out = Inventory { missing: named.into_values().collect(), ..Inventory::default() };
+    let mut new = Vec::new();
+    for (path, (size, at)) in recent {
+        let Ok(key) = path.parse::<Key>() else { continue };
+        let is_wanted = match &key {
+            Key::Bronze { .. } | Key::Gold { .. } => true,
+            // Every commit writes these files, so open them only in directories with missing files.
+            Key::System { .. } | Key::Silver { part: SilverPart::Changes(_), .. } => {
+                holes.contains(directory(&path))
+            }
+            _ => false,
+        };
+        if is_wanted && is_recent(&path) && !known.contains(&key.file()) {
+            new.push((key, path, size, at));
+        }
+    }
+    out.missing = named.into_values().collect();
     out.missing.sort_by(|a, b| a.path.cmp(&b.path));
-    let opened = stream::iter(new).map(|(key, size, at)| open(store, cluster, key, size, at));
+    let opened =
+        stream::iter(new).map(|(key, path, size, at)| open(store, cluster, key, path, size, at));
     let mut opened = opened.buffer_unordered(READ_CONCURRENCY);
     while let Some(found) = opened.next().await {
         match found? {
@@ -175,12 +213,17 @@ pub(crate) async fn inspect(
 ) -> Result<Findings, Error> {
     let (mut named, _) = names(catalog, store, i64::MAX).await?;
     let mut present = Vec::new();
+    let mut bundles = Bundles::new();
     for root in TABLE_ROOTS {
         let mut objects = store.list(root);
         while let Some(object) = objects.try_next().await? {
             present.extend(take_listed(&mut named, object.location.as_ref(), object.size));
+            if root == BUNDLE_ROOT {
+                bundles.insert(object.location.to_string(), object);
+            }
         }
     }
+    present.extend(take_bundled(&mut named, &bundles));
     present.sort_by_cached_key(|object| std::cmp::Reverse(written_at(&object.path)));
     let (mut left, mut unread) = (budget, 0);
     for object in present {
@@ -294,10 +337,10 @@ async fn open(
     store: &Store,
     cluster: ClusterId,
     key: Key,
+    path: String,
     size: u64,
     written_at: i64,
 ) -> Result<Result<(Key, UnreferencedFile), Unreadable>, Error> {
-    let path = key.to_string();
     let reader = FileReader::open(store, &path, size).await;
     match reader.and_then(|r| Ok((r.rows(), r.footer()?))) {
         Ok((_, footer)) if footer.cluster != cluster => {

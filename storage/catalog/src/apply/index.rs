@@ -1,6 +1,7 @@
 //! Adds and replaces key index runs, and records who needs the replaced ones.
 
 use lakewright_proto::{ErrorCode, FileId};
+use lakewright_storage::paths::Part;
 use lakewright_storage::table::IndexRun;
 
 use super::silver::fence;
@@ -60,7 +61,8 @@ pub(super) fn replace_runs(
         tx.remove::<IndexRuns>(&key);
         drop_object(tx, table.id, bucket, *id, &entry.run.path)?;
         // Runs of the first format stay for a day, because backups without a pin may name them.
-        if entry.run.keys.is_some() {
+        // Deleting a part early would free nothing.
+        if entry.run.keys.is_some() && Part::of(&entry.run.path).is_none() {
             let run = ReplacedRun { table: table.id, added: entry.added, removed: tx.version };
             tx.put::<ReplacedRuns>(&(tx.now as u64, *id), &run)?;
         }

@@ -2,6 +2,7 @@
 
 use arrow_schema::SchemaRef;
 use lakewright_proto::{CommitSeq, ErrorCode, Feature, FileId, Layer, TableId, TenantId};
+use lakewright_storage::paths::Part;
 use lakewright_storage::table::stored_schema::decode_schema;
 use lakewright_storage::table::{DataFile, evolve};
 
@@ -288,8 +289,14 @@ pub(super) fn check_object(tx: &Tx<'_>, table: &Table, path: &str) -> Result<(),
 
 /// Rejects an object that may have been deleted as an orphan.
 pub(super) fn check_age(tx: &Tx<'_>, table: &Table, path: &str) -> Result<(), ApplyError> {
+    // A bundle is swept even during a rebuild, which writes no parts.
+    let is_late_part = |at: i64| -> Result<bool, ApplyError> {
+        Ok(at < tx.now - MAX_FILE_AGE
+            && Part::of(path).is_some()
+            && !tx.cluster()?.holds_objects(tx.now))
+    };
     match written_at(path) {
-        Some(at) if may_be_swept(tx, table, at)? => refuse(
+        Some(at) if may_be_swept(tx, table, at)? || is_late_part(at)? => refuse(
             ErrorCode::Conflict,
             format!("file {path} was written over 12 hours ago and may be swept; write it again"),
         ),

@@ -9,6 +9,7 @@ use lakewright_proto::{CommitSeq, FileId, boxed};
 use super::carry::{Retained, has_expired, layer_writer};
 use crate::error::{Result, StorageError};
 use crate::keyindex::{Entry, KeyIndex, Merged, RunReader, State};
+use crate::object::bundle::list_table;
 use crate::parquet::FileReader;
 use crate::paths::{Key, SilverPart, silver_root};
 use crate::silver::merge::context::SilverContext;
@@ -28,9 +29,10 @@ pub async fn salvage(
     withdrawn: &RecordSet,
 ) -> Result<BucketState> {
     let (mut runs, mut files) = (Vec::new(), BTreeMap::new());
-    let mut objects = c.store.list(&silver_root(c.tenant, &c.name));
-    while let Some(object) = objects.try_next().await? {
-        let (path, size) = (object.location.to_string(), object.size);
+    let listing = list_table(&c.store, c.tenant, &silver_root(c.tenant, &c.name));
+    // A part can be listed twice.
+    let objects: BTreeMap<String, u64> = listing.try_collect().await?;
+    for (path, size) in objects {
         let Ok(Key::Silver { part, file: id, .. }) = path.parse::<Key>() else { continue };
         let written = id.0.get_timestamp().map_or(0, |time| time.to_unix().0 as i64);
         match part {
