@@ -1,6 +1,7 @@
 """What a lake must hold: nothing lost, nothing doubled, ledgers exact, lineage closed, no named file missing; by the generator's truth row by row."""
 import json, pathlib
 
+from bundles import is_stored
 from lake import wait_until
 
 
@@ -30,7 +31,8 @@ def sound(node, ended=("succeeded",), tenant="acme"):
     assert not node.objects("_lakewright/scratch"), "the scratch table was left behind"
     for name in silver:
         closed_lineage(node, f"silver.{name}", tenant)
-    missing = {p for (p,) in node.sql("SELECT path FROM system.files")} - node.objects()
+    named, stored = node.sql("SELECT path FROM system.files"), node.objects()
+    missing = {p for (p,) in named if not is_stored(p, stored)}
     assert not missing, missing
     return made
 

@@ -9,11 +9,14 @@ import zipfile
 
 import fastavro
 import pyarrow.parquet
+from bundles import parts
 from lance.file import LanceFileReader
 
 
-def decoded(path: pathlib.Path) -> bytes:
-    raw = path.read_bytes()
+def decoded(path: pathlib.Path, part: bytes | None = None) -> bytes:
+    raw = path.read_bytes() if part is None else part
+    if part is None and path.suffix == ".bundle":
+        return raw + b"".join(decoded(path, own) for own in parts(raw).values())
     # A file that is still being written has no footer yet, so only its raw bytes are searched.
     if raw.startswith(b"PAR1") and raw.endswith(b"PAR1"):
         return raw + repr(pyarrow.parquet.ParquetFile(io.BytesIO(raw)).read().to_pydict()).encode()
