@@ -2,6 +2,7 @@
 
 from pathlib import Path
 
+from bundles import zero_parts
 from cluster import Cluster
 from lake import Node, generate, run_id, wait_until
 from lineage_server import LineageServer, validate
@@ -94,13 +95,12 @@ def test_glue_names_replays_views_and_failed_runs(tmp_path: Path, moto: Moto) ->
         assert server.of("replay.till.sales")[-1]["outputs"] == []
 
         # Unreadable quality results neither block the queue nor count as passed rules.
-        earlier = set(node.lake.rglob("*.parquet"))
+        earlier = set(node.lake.rglob("*.bundle"))
         connector(node, "feed", "sales", [{"id": "s4", "buyer": "b1", "total": 0}])
         run = run_id(node.cli("run", "start", "feed", "--mode", "streaming").stdout)
         wait_until("it is merged", lambda: node.sql("SELECT 1 FROM sale WHERE id = 's4'"))
-        for file in set(node.lake.rglob("*.parquet")) - earlier:
-            if "quality" in str(file.relative_to(node.lake)):
-                file.write_bytes(bytes(file.stat().st_size))
+        for file in set(node.lake.rglob("*.bundle")) - earlier:
+            zero_parts(file, "data_quality_results")
         node.cli("run", "cancel", run)
         read = server.of("merge.sale", "ABORT")[-1]["inputs"][0]["inputFacets"]
         (known,) = read["dataQualityAssertions"]["assertions"]

@@ -10,6 +10,7 @@ use lakewright_catalog::keyspace::Runs;
 use lakewright_catalog::records::{BronzeCommit, Run, RunMode, RunStatus, Table};
 use lakewright_proto::{CommitSeq, RunId, ShardEpoch, TableId, TenantId};
 use lakewright_storage::crash;
+use lakewright_storage::object::bundle::Bundle;
 use lakewright_storage::table::BucketState;
 use tokio::sync::{OwnedMutexGuard, watch};
 
@@ -26,6 +27,7 @@ use crate::handover::buffer::CommittedBatch;
 use crate::handover::held::KeyRange;
 use crate::placement::UnitId;
 use crate::services::Services;
+use crate::supervision::bundling;
 use crate::tasks;
 
 /// Bronze commits read from the queue at a time.
@@ -133,6 +135,7 @@ const MAX_COMPACTION_DELAY: Duration = Duration::from_secs(60);
 /// An open merge session.
 struct OpenSession {
     session: Sessions,
+    bundle: Option<Bundle>,
     table: Table,
     /// The table lock, which blocks rebuild swaps.
     _held: OwnedMutexGuard<()>,
@@ -338,7 +341,10 @@ impl Merge {
         }
         let from = state.watermark;
         let mut context = silver_context(&self.services, &table, self.bucket, self.epoch)?;
-        context.store = self.services.caching_store.clone();
+        let store = &self.services.caching_store;
+        let run = self.services.catalog.view().get::<Runs>(&(first.tenant_id, first.run))?;
+        let bundle = run.map_or(Ok(None), |run| bundling::start(&self.services, store, &run))?;
+        context.store = bundle.as_ref().map_or_else(|| store.clone(), Bundle::store);
         let revised_from = context.revised_from;
         let hand_over = self.take(&table, first).await?;
         let mut shape = hand_over.shape()?;
@@ -351,7 +357,16 @@ impl Merge {
         if session.count() > 1 {
             self.splitting = Splitting::Active;
         }
-        Ok(OpenSession { session, table, _held: held, from, to: from, revised_from, list_rows: 0 })
+        Ok(OpenSession {
+            session,
+            bundle,
+            table,
+            _held: held,
+            from,
+            to: from,
+            revised_from,
+            list_rows: 0,
+        })
     }
 
     /// Merges a commit. Returns false, deferring it, if it needs rows that this session writes.
@@ -453,10 +468,13 @@ impl Merge {
     }
 
     async fn commit(&mut self, taken: OpenSession) -> Result<(), WorkError> {
-        let OpenSession { session, table, _held, from, to, .. } = taken;
+        let OpenSession { session, bundle, table, _held, from, to, .. } = taken;
         let ended = Instant::now();
         self.services.outages.check().map_err(WorkError::Lake)?;
-        let delta = Box::pin(session.finish()).await?;
+        let mut delta = Box::pin(session.finish()).await?;
+        if let Some(bundle) = bundle {
+            Box::pin(bundle.finish(delta.keys_mut())).await?;
+        }
         self.last_rows = delta.outcomes.iter().map(|(_, counts)| counts.total()).sum();
         let months = delta.added.iter().map(|file| &file.partition).collect::<BTreeSet<_>>().len();
         self.last_months = months.max(1) as u64;

@@ -2,6 +2,7 @@
 
 use lakewright_catalog::records::{Delivery, EntityCounts, EntityProfile, Shard};
 use lakewright_proto::{FileId, Layer, RunId, ShardEpoch, SourcePosition, TableId};
+use lakewright_storage::object::bundle::Bundle;
 use lakewright_storage::parquet::{Footer, Origin, Owner, Profile, Span};
 use lakewright_storage::paths::{Day, Key, Month};
 use lakewright_storage::silver::MergeBatch;
@@ -9,10 +10,12 @@ use lakewright_storage::table::{DataFile, StreamCounts, schemas};
 use serde::{Deserialize, Serialize};
 
 use super::open_file::{OpenFile, append, finish, packed_payload};
+use super::schema::Validator;
 use crate::error::WorkError;
 use crate::pipeline::verdict::reject::ReasonCounts;
 use crate::pipeline::{EntityBatch, PipelineOutput};
 use crate::services::Services;
+use crate::supervision::bundling;
 
 /// What the footers of a commit's files state.
 #[derive(Serialize, Deserialize)]
@@ -55,6 +58,7 @@ pub(super) struct Draft {
     bronze: Option<OpenFile>,
     quality: Option<OpenFile>,
     dead_letters: Option<OpenFile>,
+    bundle: Option<Bundle>,
     written: Written,
     /// The validated rows of each table, in the order of [`Written::tables`].
     rows: Vec<Vec<MergeBatch>>,
@@ -66,12 +70,16 @@ impl Draft {
     /// Adds a batch that has records.
     pub async fn add(
         &mut self,
-        services: &Services,
+        by: &Validator,
         shard: &Shard,
         output: PipelineOutput,
         ingested_at: i64,
     ) -> Result<(), WorkError> {
-        let (store, tenant) = (&services.store, shard.tenant_id);
+        let (services, tenant) = (&by.services, shard.tenant_id);
+        if self.bundle.is_none() {
+            self.bundle = bundling::start(services, &services.store, &by.run)?;
+        }
+        let store = &self.bundle.as_ref().map_or_else(|| services.store.clone(), Bundle::store);
         let source = services.catalog.view().table(shard.bronze_table)?.subject;
         let key = |file| Key::Bronze { tenant, source, day: Day::of_micros(ingested_at), file };
         let system = |name: &'static str| {
@@ -181,6 +189,12 @@ impl Draft {
             finish(self.quality, &footer),
             finish(self.dead_letters, &footer)
         )?;
-        Ok((Written { files, quality, dead_letters, ..self.written }, self.rows))
+        let mut written = Written { files, quality, dead_letters, ..self.written };
+        if let Some(bundle) = self.bundle {
+            let all = [&mut written.files, &mut written.quality, &mut written.dead_letters];
+            let keys = all.into_iter().flatten().map(|file| &mut file.path).collect();
+            Box::pin(bundle.finish(keys)).await?;
+        }
+        Ok((written, self.rows))
     }
 }

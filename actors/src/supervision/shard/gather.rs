@@ -150,7 +150,7 @@ impl Admission {
         let (records, bytes) = (output.counts.read, output.counts.bytes);
         open.position = Some(position);
         if records > 0 {
-            open.draft.add(&by.services, &open.shard, output, ingested_at).await?;
+            open.draft.add(by, &open.shard, output, ingested_at).await?;
             open.count(records, bytes, ingested_at, checking.permit);
         }
         open.commit_if_due(Pressure::Flowing).await.map(|()| None)

@@ -192,7 +192,7 @@ async fn prepare(
             Ok(Some((outline, checked.output)))
         });
         let Some((outline, output)) = checked.await? else { return Ok(None) };
-        draft.add(&by.services, &by.shard, output, ingested_at).await?;
+        draft.add(by, &by.shard, output, ingested_at).await?;
         outlines.push(outline);
     }
     draft.seal().await?;
