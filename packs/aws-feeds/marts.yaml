@@ -267,6 +267,15 @@ marts:
     requires: [billing_event]
     grain: [seller, billing_event_id]
 
+  - name: feed_entry_links
+    description: "billing events other than payouts, with the ID of their charge"
+    sql: marts/feed_entry_links.sql
+    days: latest
+    explain: marts/event.explain.sql
+    requires: [billing_event]
+    grain: [seller, billing_event_id]
+    by: billing_event_id
+
   - name: feed_charges
     description: "invoiced events with their buyer, product and reseller"
     sql: marts/feed_charges.sql

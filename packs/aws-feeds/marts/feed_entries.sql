@@ -1,22 +1,15 @@
--- Each billing event other than a payout, with the charge that it invoices, forgives, collects or pays.
-WITH payouts AS (
+-- Each billing event other than a payout, with its charge. The charge's ID is stored in feed_entry_links, so that a
+-- refresh can select entries by it.
+WITH named AS (
   -- Some feeds reverse a failed payout with lines of the failure, so the lines of both are set aside.
+  SELECT seller, billing_event_id AS payout_id, billing_event_id, category, day FROM gold.feed_events WHERE category LIKE 'payout%'
+  UNION ALL
+  SELECT seller, parent_id, billing_event_id, category, day FROM gold.feed_events WHERE category = 'payout_failure'
+), payouts AS (
   SELECT seller, payout_id, bool_or(category = 'payout_failure') AS has_failed,
          min(CASE WHEN payout_id = billing_event_id THEN day END) AS day
-  FROM (SELECT seller, billing_event_id, category, day,
-               unnest(ARRAY[billing_event_id, CASE WHEN category = 'payout_failure' THEN parent_id END]) AS payout_id
-        FROM gold.feed_events WHERE category LIKE 'payout%') AS named
+  FROM named
   GROUP BY 1, 2
-), linked AS (
-  SELECT e.seller, e.billing_event_id, e.action, e.transaction_type, e.amount, e.currency, e.balance_impacting, e.day,
-         e.parent_id, e.payout_id, e.disbursement_amount, e.disbursement_currency,
-         -- A line can name a collection, a write-off or another line, which names the charge.
-         coalesce(own.charge_id, parent.charge_id, p.parent_id) AS charge_id
-  FROM gold.feed_events e
-  LEFT JOIN gold.feed_charges own ON own.seller = e.seller AND own.charge_id = e.billing_event_id
-  LEFT JOIN gold.feed_charges parent ON parent.seller = e.seller AND parent.charge_id = e.parent_id
-  LEFT JOIN gold.feed_events p ON p.seller = e.seller AND p.billing_event_id = e.parent_id
-  WHERE e.category NOT LIKE 'payout%'
 ), invoices AS (
   SELECT DISTINCT seller, issued_invoice_id AS invoice_id FROM gold.feed_charges WHERE is_invoiced
 )
@@ -37,7 +30,7 @@ SELECT e.seller, e.billing_event_id, e.charge_id, e.action, e.transaction_type,
             THEN coalesce(CASE WHEN disbursement_amount IS NOT NULL THEN disbursement_currency END, e.currency, c.currency, 'USD')
        END AS payout_currency,
        c.* EXCEPT (seller, charge_id, currency, category, in_balance, is_invoiced)
-FROM linked e
+FROM gold.feed_entry_links e
 LEFT JOIN gold.feed_charges c ON c.seller = e.seller AND c.charge_id = e.charge_id
 LEFT JOIN payouts p ON p.seller = e.seller AND p.payout_id = e.payout_id
 LEFT JOIN invoices i ON i.seller = c.seller AND i.invoice_id = c.issued_invoice_id

@@ -10,11 +10,10 @@ from feed_histories import History, Row, stamp
 from feed_seller import TODAY, Seller, serve
 from lake import Node, wait_until
 
-UNKEYED = ["feed_entries"]
-CHARGES = ["feed_charge_links", "feed_charge_events"]
+LINKED = ["feed_charge_links", "feed_charge_events", "feed_entry_links", "feed_entries"]
 KEYED = [
     "feed_events",
-    *CHARGES,
+    *LINKED,
     "feed_charges",
     "feed_sales",
     "feed_invoices",
@@ -39,7 +38,7 @@ def settled(seller: Seller) -> dict[str, Any]:
 
 
 def contents(seller: Seller) -> dict[str, Counter[tuple[Any, ...]]]:
-    return {name: Counter(seller.sql(f"SELECT * FROM {name}")) for name in UNKEYED + KEYED}
+    return {name: Counter(seller.sql(f"SELECT * FROM {name}")) for name in KEYED}
 
 
 def test_additions_corrections_and_retractions_equal_a_full_build(node: Node) -> None:
@@ -68,12 +67,8 @@ def test_additions_corrections_and_retractions_equal_a_full_build(node: Node) ->
         seller.ingest({"BillingEvent": [row | update for row in rows]})
         marts = settled(seller)
         assert [marts[name]["full_reason"] for name in KEYED] == [None] * len(KEYED)
-        for name in CHARGES:
+        for name in LINKED:
             assert 0 < marts[name]["changed_keys"] < 100, name
-        for name in UNKEYED:
-            assert "failed" not in (marts[name]["full_reason"] or "")
-            newest = f"_snapshot = {marts[name]['snapshot']}"
-            assert 0 < len(seller.sql(f"SELECT 1 FROM {name} WHERE {newest}")) < 100
 
     refreshed = contents(seller)
     assert [name for name in first if first[name] == refreshed[name]] == []
