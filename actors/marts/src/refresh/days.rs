@@ -59,7 +59,9 @@ pub(crate) async fn place(
         return Ok(Vec::new());
     }
     // Nodes of 1.1 would publish shared files with the date that they contain.
-    if is_kept && services.catalog.supports(Feature::Version2)? {
+    let may_share = services.catalog.supports(Feature::Version2)?
+        && !services.catalog.view().is_erasing(&commit.tenant)?;
+    if is_kept && may_share {
         refresh.base = Some(last.table.version);
         refresh.kept = Some(KeptFiles { day: last.build.stored_on(), ..KeptFiles::default() });
         commit.build.files.clone_from(&last.build.files);

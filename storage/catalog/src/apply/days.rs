@@ -1,15 +1,15 @@
 //! The days of a mart. Consecutive days with the same rows can share files, which only the last of
 //! them lists. When that day changes or expires, the day before it lists them again.
 
-use lakewright_proto::TenantId;
 use lakewright_proto::time::DAY_US;
+use lakewright_proto::{Feature, TenantId};
 use lakewright_storage::paths::Month;
 
 use super::gold::{record, record_unchanged, retire, watermark};
 use super::tables::{add_file, table_by_id, touch};
 use crate::Rejection;
 use crate::command::{CommitGold, ReplaceDay, Reply};
-use crate::keyspace::GoldBuilds;
+use crate::keyspace::{ErasureCounters, GoldBuilds};
 use crate::reads::lake::lifecycle::hold_on;
 use crate::records::{FileRange, GoldBuild, KeptFiles, Table};
 use crate::state::transaction::{ApplyError, Tx};
@@ -48,6 +48,11 @@ pub(super) fn keep(tx: &mut Tx<'_>, mut table: Table, c: &CommitGold) -> Result<
     let Some((key, last)) = last else { return Rejection::MartChanged.refuse(&[&table.name]) };
     if last.date == c.build.date {
         return record_unchanged(tx, table, &with_kept(&c.build, last.kept()));
+    }
+    // An erasure recomputes only the days that had files when it surveyed them.
+    let is_erasing = tx.get::<ErasureCounters>(&c.tenant)?.is_some_and(|of| !of.open.is_empty());
+    if is_erasing && tx.supports(Feature::Version2)? {
+        return Rejection::MartChanged.refuse(&[&table.name]);
     }
     let kept = KeptFiles { day: last.stored_on(), from: tx.version, until: None };
     tx.put::<GoldBuilds>(&key, &GoldBuild { files: Vec::new(), ..last })?;

@@ -5,10 +5,10 @@ use lakewright_proto::{ErrorCode, Layer, TableId};
 use super::compat_samples::command;
 use super::world::*;
 use crate::Read as _;
-use crate::command::{Command, CommitGold, MartCommand, ReplaceDay, Reply};
+use crate::command::{Command, CommitGold, MartCommand, ReplaceDay, Reply, SubjectCommand};
 use crate::keyspace::GoldBuilds;
 use crate::levels::LEVEL;
-use crate::records::{GoldInput, KeptFiles, NodeRecord, Refresh};
+use crate::records::{ErasureStep, GoldInput, KeptFiles, NodeRecord, Refresh, SubjectErasure};
 
 fn chain(builds: &[&CommitGold]) -> Command {
     Command::Marts(MartCommand::CommitChain(builds.iter().copied().cloned().collect()))
@@ -75,6 +75,31 @@ fn a_chain_commits_all_builds_or_none() {
     let view = w.store.view();
     let build = view.get::<GoldBuilds>(&(reader.spec.id, 100)).unwrap().unwrap();
     assert_eq!(build.inputs[0].looked_up, view.table(upstream.spec.id).unwrap().version);
+}
+
+#[test]
+fn a_day_keeps_its_files_during_an_erasure() {
+    let mut w = upgraded();
+    let first = latest(&mut w, 29, 10);
+    w.done(Command::CommitGold(first.clone()));
+    let request = SubjectErasure {
+        tenant: tenant(),
+        number: 1,
+        terms: Vec::new(),
+        reference: String::new(),
+        requested_by: String::new(),
+        requested_at: 0,
+        step: ErasureStep::Find,
+        waiting_for: None,
+        cleared: 0,
+        completed_at: None,
+        is_lifted: false,
+    };
+    w.done(Command::Subject(SubjectCommand::Request(Box::new(request))));
+    let next = keeping(&w, &first, 30);
+    assert_eq!(w.refused(next.clone()), ErrorCode::Conflict);
+    w.done(Command::Subject(SubjectCommand::Lift(tenant(), 1)));
+    w.done(next);
 }
 
 #[test]

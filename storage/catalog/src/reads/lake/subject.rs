@@ -17,4 +17,9 @@ impl View<'_> {
     pub fn erasure_floor(&self, tenant: &TenantId) -> Result<u64> {
         Ok(self.get::<ErasureCounters>(tenant)?.map_or(0, |counter| counter.floor))
     }
+
+    /// Returns whether a tenant has an unfinished erasure.
+    pub fn is_erasing(&self, tenant: &TenantId) -> Result<bool> {
+        Ok(self.get::<ErasureCounters>(tenant)?.is_some_and(|counter| !counter.open.is_empty()))
+    }
 }
