@@ -3,6 +3,7 @@
 
 writes    One-row inserts into a SQL table, compared with PostgreSQL, and eight writers with one.
 stream    Ten rows after a quiet time, pushed and from PostgreSQL, to a materialized view.
+loaded    The same delay for a table that two clients of pgbench change as fast as they can.
 pushes    The CPU time of pushes to many tables, each of which gets ten rows every two seconds.
 bill      The S3 requests of one such table, by purpose, and their price for a month.
 view      The same, with a materialized view of the table.
@@ -12,6 +13,7 @@ import argparse
 import itertools
 import json
 import re
+import subprocess
 import tempfile
 import time
 from collections import Counter
@@ -19,7 +21,7 @@ from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 from pathlib import Path
-from statistics import mean, median
+from statistics import mean, median, quantiles
 from typing import Any
 
 import psycopg
@@ -38,6 +40,7 @@ INSERTS = 1_000
 WRITERS = 8
 CHANGES = 9
 QUIET_SECONDS = 4
+PGBENCH_SECONDS = 40
 TABLES = 20
 PUSH_SECONDS = 2
 PUSH_ROUNDS = 20
@@ -168,6 +171,45 @@ def stream(node: lake.Node) -> Iterator[Target]:
         yield time_to_view(node, "replicated", write)
 
 
+def loaded(node: lake.Node) -> Iterator[Target]:
+    """Counts up the balance of an account that pgbench leaves alone, and times each step."""
+    sent: list[float] = []
+    delays: list[float] = []
+    with listening(wal_level="logical", fsync="on") as server, connect(node) as db:
+        url, source = server.create()
+        subprocess.run(["pgbench", "-i", "-q", url], check=True, capture_output=True)
+        source.execute("INSERT INTO pgbench_accounts VALUES (0, 0, 0, '')")
+        source.execute("CREATE PUBLICATION lakewright FOR TABLE pgbench_accounts")
+        config = json.dumps({"url": url})
+        node.cli("connector", "create", "--name", "db", "--kind", "postgres", "--config", config)
+        start_stream(node, "db")
+        await_sum(db, "(SELECT abalance AS units FROM pgbench_accounts) a", 0)
+        quiet(lambda: len(node.objects()))
+        query = "SELECT aid % 1000 AS branch, bid, sum(abalance) AS units FROM pgbench_accounts"
+        db.execute(f"CREATE MATERIALIZED VIEW sums AS {query} GROUP BY 1, 2")
+        command = ["pgbench", "-n", "-c", "2", "-T", str(PGBENCH_SECONDS), url]
+        deadline = time.monotonic() + PGBENCH_SECONDS + 120
+        with subprocess.Popen(command, stdout=subprocess.DEVNULL) as writers:
+            while (
+                writers.poll() is None or len(delays) < len(sent)
+            ) and time.monotonic() < deadline:
+                if writers.poll() is None:
+                    source.execute(
+                        "UPDATE pgbench_accounts SET abalance = abalance + 1 WHERE aid = 0"
+                    )
+                    sent.append(time.perf_counter())
+                [(shown,)] = db.execute("SELECT units FROM sums WHERE bid = 0").fetchall()
+                now = time.perf_counter()
+                delays += [now - start for start in sent[len(delays) : int(shown)]]
+                time.sleep(0.05)
+        check("the steps shown", len(delays), len(sent))
+        [(total,)] = source.execute("SELECT sum(abalance) FROM pgbench_accounts").fetchall()
+        await_sum(db, "sums", total)
+        [(written,)] = source.execute("SELECT count(*) FROM pgbench_history").fetchall()
+    say(f"{written / PGBENCH_SECONDS:,.0f} transactions a second; median {median(delays):.2f} s")
+    yield at_most("under pgbench, 99th percentile, s", quantiles(delays, n=100)[-1], 1)
+
+
 def pushes(node: lake.Node) -> Iterator[Target]:
     count = 1_000
     senders = {f"t{number}": pusher(node, f"t{number}") for number in range(TABLES)}
@@ -249,7 +291,7 @@ def metered(work: Path, binary: Path, seconds: int, *, has_view: bool) -> Target
 
 
 def main() -> None:
-    local = {part.__name__: part for part in (writes, stream, pushes)}
+    local = {part.__name__: part for part in (writes, stream, loaded, pushes)}
     parts = [*local, "bill", "view"]
     parser = argparse.ArgumentParser(
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
@@ -259,6 +301,7 @@ def main() -> None:
     parser.add_argument(
         "--seconds", type=int, default=120, help="for bill and view; 600 includes history tables"
     )
+    parser.add_argument("--set", action="append", default=[], help="KEY=VALUE, for a local lake")
     args = parser.parse_args()
     if set(args.parts) - set(parts):
         parser.error(f"the parts are {', '.join(parts)}")
@@ -267,7 +310,7 @@ def main() -> None:
         with tempfile.TemporaryDirectory(prefix="lakewright-small-") as directory:
             work = Path(directory)
             if name in local:
-                with fresh_node(work, args.binary) as node:
+                with fresh_node(work, args.binary, args.set) as node:
                     targets.extend(local[name](node))
             else:
                 targets.append(metered(work, args.binary, args.seconds, has_view=name == "view"))
