@@ -1,5 +1,6 @@
 //! Recovers daily mart builds created after the backup. Past days cannot be recomputed, so the
-//! newest full build of each is adopted. The current day is rebuilt at startup.
+//! newest full build of each is adopted, which may not be its last. The current day is rebuilt at
+//! startup.
 
 use std::collections::{BTreeMap, BTreeSet};
 

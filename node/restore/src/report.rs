@@ -247,6 +247,11 @@ false => "the old nodes cannot restart; join each one again with an empty data d
                  damaged or absent, also repeat loads, undos and legal holds; tokens revoked \
                  since then are valid again in that case, so revoke them"
             ));
+            // Shared days and the deleted rows of a refresh are known only to the journal.
+            out.push(format!(
+                "check the days of marts that ended after {since}: in `MART__days`, each may be \
+                 missing or have the rows of an earlier build of that day"
+            ));
         }
         out.extend(self.access_reviews.iter().cloned());
         out.extend(self.key_steps.iter().cloned());

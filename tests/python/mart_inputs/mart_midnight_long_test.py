@@ -106,6 +106,18 @@ def test_a_restore_keeps_shared_days(node: Lost) -> None:
     assert_published(shop, "regions", "regions__days")
 
 
+def test_a_restore_without_the_journal_reports_doubtful_days(node: Lost) -> None:
+    shop = CalendarShop(node)
+    node.cli("backup", "create", token=node.admin())
+    shop.wake_on("2027-01-29")
+    node.stop(60)
+    shutil.rmtree(node.data)
+    steps = node.restore("--yes", "--skip-journal")["next"]
+    assert any("days of marts that ended after 2027-01-28" in step for step in steps), steps
+    shop.wake_on("2027-01-30")
+    assert shop.days("regions__days") == {"01-28": 3, "01-30": 3}
+
+
 def test_a_crash_leaves_all_of_a_chain_or_none(node: Lost) -> None:
     shop = CalendarShop(node, regions=MARTS["regions"], total=MARTS["total"])
     for n, point in enumerate(("gold.files.written", "gold.commit.after"), 5):
