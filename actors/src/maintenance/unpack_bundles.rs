@@ -40,13 +40,13 @@ pub(super) async fn unpack_old(
         return Ok(0);
     }
     // No commit can add a part this old, so the references can only become fewer.
-    for table in tables(services, tenant)? {
+    for (table, is_deleted) in tables(services, tenant)? {
         let named = services.read_catalog(move |c| Ok(c.store().referenced_files(table)?)).await?;
-        keep(&mut old, &named);
+        keep(&mut old, &named, is_deleted);
         for manifest in &named.manifests {
             let mut listed = ReferencedFiles::default();
             listed.add(&manifests::load(services.store.inner().as_ref(), manifest).await?);
-            keep(&mut old, &listed);
+            keep(&mut old, &listed, is_deleted);
         }
     }
     // A restored catalog must know that the other parts were replaced.
@@ -60,17 +60,23 @@ pub(super) async fn unpack_old(
     Ok(count)
 }
 
-/// Returns a tenant's tables, with the deleted ones, which can be read or brought back.
-fn tables(services: &Services, tenant: TenantId) -> Result<Vec<TableId>, WorkError> {
+/// Returns a tenant's tables, and whether each is deleted. Those can be read or brought back.
+fn tables(services: &Services, tenant: TenantId) -> Result<Vec<(TableId, bool)>, WorkError> {
     let view = services.catalog.view();
+    let live = view.tables(tenant)?.into_iter().map(|table| (table.id, false));
     let dropped = view.all::<DroppedTables>()?.into_iter().map(|(_, table)| table);
-    let all = view.tables(tenant)?.into_iter().chain(dropped);
-    Ok(all.filter(|table| table.tenant_id == tenant).map(|table| table.id).collect())
+    let deleted = dropped.filter(|table| table.tenant_id == tenant).map(|table| (table.id, true));
+    Ok(live.chain(deleted).collect())
 }
 
-fn keep(old: &mut Kept, named: &ReferencedFiles) {
+/// Records the parts that a table references. The bundles of a deleted table wait instead, because
+/// nothing would delete an object that is written after the last sweep of its folder.
+fn keep(old: &mut Kept, named: &ReferencedFiles, is_deleted: bool) {
     for key in named.paths() {
-        if let Some(kept) = Part::of(key).and_then(|part| old.get_mut(&part.bundle)) {
+        let Some(part) = Part::of(key) else { continue };
+        if is_deleted {
+            old.remove(&part.bundle);
+        } else if let Some(kept) = old.get_mut(&part.bundle) {
             kept.insert(key.to_owned());
         }
     }
