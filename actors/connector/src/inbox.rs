@@ -225,14 +225,13 @@ impl Inbox {
     /// Returns object store errors.
     #[boxed]
     pub async fn ordered(&self) -> Result<Vec<Waiting>, StorageError> {
-        // A listing is not atomic and can miss a request yet include a later one. It has all
-        // predecessors of the requests that arrived before it began, and so has a second listing.
-        let begun = Uuid::now_v7();
-        let mut all = self.waiting().await?;
-        let first: HashSet<String> = all.iter().map(|w| w.id.clone()).collect();
-        if !first.iter().all(|id| name(id).parse::<Uuid>().is_ok_and(|arrival| arrival < begun)) {
-            all = self.waiting().await?;
+        // A listing is not atomic and can miss a request yet include a later one. A second listing
+        // has all predecessors of the first.
+        let first: HashSet<String> = self.waiting().await?.into_iter().map(|w| w.id).collect();
+        if first.is_empty() {
+            return Ok(Vec::new());
         }
+        let mut all = self.waiting().await?;
         let ties: Vec<_> = all.chunk_by_mut(|a, b| a.modified == b.modified).collect();
         for tied in ties {
             if tied.len() > 1 {
