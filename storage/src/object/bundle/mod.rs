@@ -88,15 +88,21 @@ pub fn list_files(store: &Store, prefix: &str) -> BoxStream<'static, Result<(Str
     store.list(prefix).map_ok(open).try_buffer_unordered(CONCURRENCY).try_flatten().boxed()
 }
 
-/// Like [`list_files`] for the folder of a table, whose parts are in the tenant's bundles.
+/// Like [`list_files`] for the folder of a table, whose parts are in the tenant's bundles. A bundle
+/// with a damaged list of parts counts as lost, so that it does not affect the other tables.
 pub fn list_table(
     store: &Store,
     tenant: TenantId,
     root: &str,
 ) -> BoxStream<'static, Result<(String, u64)>> {
     let folder = format!("{root}/");
-    let is_own = move |(key, _): &(String, u64)| std::future::ready(key.starts_with(&folder));
-    let bundled = list_files(store, &paths::bundles(tenant)).try_filter(is_own);
+    let is_wanted = move |file: &Result<(String, u64)>| {
+        std::future::ready(match file {
+            Ok((key, _)) => key.starts_with(&folder),
+            Err(e) => !e.is_lost(),
+        })
+    };
+    let bundled = list_files(store, &paths::bundles(tenant)).filter(is_wanted);
     bundled.chain(list_files(store, root)).boxed()
 }
 
@@ -119,8 +125,14 @@ pub async fn unpack(store: &Store, bundle: &str, kept: &[String]) -> Result<()> 
             let part = Part::of(key).filter(|part| part.bundle == bundle);
             let part =
                 part.ok_or_else(|| StorageError::corrupt(bundle, format!("it lacks {key}")))?;
-            // A damaged part is copied as it is, so that it cannot keep the others in the lake.
-            store.put(key, cut(&bytes, &part)).await?;
+            match store.get(key).await {
+                Ok(file) => store.put(key, file).await?,
+                // Another call has unpacked the bundle without it.
+                Err(e) if e.code() == ErrorCode::NotFound => {}
+                // It must neither keep the other parts in the lake nor replace an extracted copy.
+                Err(e) if e.is_lost() => drop(store.put_if_absent(key, cut(&bytes, &part)).await?),
+                Err(e) => return Err(e),
+            }
         }
     }
     store.delete(bundle).await

@@ -118,6 +118,9 @@ async fn a_truncated_bundle_is_damage_to_its_last_parts() {
         assert_eq!(lake.store.get_exact(key, 0..10).await.unwrap_err().code(), ErrorCode::DataLoss);
     }
     assert_eq!(parts(&lake.store, bundle).await.unwrap_err().code(), ErrorCode::DataLoss);
+    lake.write(&[10, 10]).await;
+    let files = list_table(&lake.store, lake.tenant, &silver_root(lake.tenant, "a"));
+    assert_eq!(files.try_collect::<Vec<_>>().await.unwrap().len(), 2);
 }
 
 #[test]
