@@ -51,13 +51,19 @@ pub(super) async fn unpack_old(
     }
     // A restored catalog must know that the other parts were replaced.
     services.catalog.persist().await?;
-    let count = old.len() as u64;
     let unpacked = stream::iter(old).map(|(bundle, kept)| {
-        let store = services.store.clone();
-        async move { unpack(&store, &bundle, &Vec::from_iter(kept)).await }
+        let services = Arc::clone(services);
+        async move {
+            // An erasure may be deleting a part that this would write again.
+            let is_erasing = services.catalog.view().is_erasing(&tenant)?;
+            if !is_erasing {
+                unpack(&services.store, &bundle, &Vec::from_iter(kept)).await?;
+            }
+            Ok::<u64, WorkError>(u64::from(!is_erasing))
+        }
     });
-    unpacked.buffer_unordered(CONCURRENCY).try_collect::<()>().await?;
-    Ok(count)
+    let counts: Vec<u64> = unpacked.buffer_unordered(CONCURRENCY).try_collect().await?;
+    Ok(counts.into_iter().sum())
 }
 
 /// Returns a tenant's tables, and whether each is deleted. Those can be read or brought back.
