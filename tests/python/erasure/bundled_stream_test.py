@@ -34,7 +34,10 @@ def test_a_small_change_writes_two_objects_that_iceberg_readers_never_see(node: 
     written = [key for key in stream.objects() - before if "/_iceberg/" not in key]
     own = sorted(key for key in written if key.startswith("bundles/"))
     parts = [list(bundles.parts((node.lake / key).read_bytes())) for key in own]
-    assert [len(keys) for keys in parts] == [3, 4], parts
+    bronze, silver = ([key.rpartition(".")[2] for key in keys] for keys in parts)
+    assert bronze == ["parquet"] * 3, parts
+    # Each data file with updated rows has a deletion vector.
+    assert set(silver) == {"parquet", "run", "puffin"} and silver.count("parquet") == 2, parts
     # A table's first snapshot is not delayed, and extracts its files.
     assert all(bundles.place(key) for key in set(written) - set(own)), written
 
