@@ -10,7 +10,7 @@ use arrow_array::{ArrayRef, Date32Array, RecordBatch, new_null_array};
 use arrow_schema::{DataType, Field, FieldRef, Schema as ArrowSchema, SchemaRef};
 use futures::TryStreamExt as _;
 use iceberg::arrow::schema_to_arrow_schema;
-use iceberg::spec::{DataContentType, DataFile as Entry, DataFileFormat, Schema};
+use iceberg::spec::{DataContentType, DataFile as Entry, DataFileFormat, Literal, Schema, Struct};
 use lakewright_catalog::SilverFile;
 use lakewright_catalog::reads::lake::days::COLUMN;
 use lakewright_storage::error::Result;
@@ -51,6 +51,11 @@ pub(crate) struct Writer<'a> {
 }
 
 impl Writer<'_> {
+    /// Returns the partition of all files of the snapshot.
+    pub(crate) fn partition(&self) -> Struct {
+        self.day.iter().map(|day| Some(Literal::date(day.cast_signed()))).collect()
+    }
+
     /// Returns the manifest entry of a file or of its converted copy.
     pub(crate) async fn data_entry(&self, listed: &SilverFile) -> Result<Entry> {
         let file = &listed.file;

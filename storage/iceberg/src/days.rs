@@ -8,14 +8,12 @@
 
 use std::sync::Arc;
 
-use iceberg::spec::{DataFileBuilder, Literal, PartitionSpec, Schema, Struct, Transform};
+use iceberg::spec::{PartitionSpec, Schema, Transform};
 use lakewright_catalog::SilverFile;
 use lakewright_catalog::reads::lake::days::COLUMN;
 use lakewright_storage::error::Result;
 use lakewright_storage::table::schemas::ELEMENT_ID;
 
-use crate::avro::Entry;
-use crate::data::Writer;
 use crate::error::invalid;
 
 /// The field ID of a partition's day. A list element adds its column's ID, which is never zero.
@@ -49,34 +47,4 @@ pub(crate) fn partition_spec(schema: &Schema) -> Result<PartitionSpec> {
         .add_partition_field(COLUMN, COLUMN, Transform::Identity)
         .and_then(|builder| builder.build())
         .map_err(invalid)
-}
-
-impl Writer<'_> {
-    /// Returns the partition of all files of the snapshot.
-    pub(crate) fn partition(&self) -> Struct {
-        self.day.iter().map(|day| Some(Literal::date(day.cast_signed()))).collect()
-    }
-
-    /// Returns an entry of the previous snapshot, which this one adds again if the day has changed.
-    pub(crate) fn in_partition(&self, entry: &Entry) -> Result<Entry> {
-        let old = &entry.file;
-        let partition = self.partition();
-        if *old.partition() == partition {
-            return Ok(entry.clone());
-        }
-        let file = DataFileBuilder::default()
-            .content(old.content_type())
-            .file_format(old.file_format())
-            .file_path(old.file_path().to_owned())
-            .file_size_in_bytes(old.file_size_in_bytes())
-            .partition(partition)
-            .record_count(old.record_count())
-            .value_counts(old.value_counts().clone())
-            .null_value_counts(old.null_value_counts().clone())
-            .lower_bounds(old.lower_bounds().clone())
-            .upper_bounds(old.upper_bounds().clone())
-            .build()
-            .map_err(invalid)?;
-        Ok(Entry { file, added: self.snapshot })
-    }
 }

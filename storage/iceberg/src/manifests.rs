@@ -7,7 +7,7 @@
 use std::collections::{HashMap, HashSet};
 
 use futures::future::try_join_all;
-use iceberg::spec::ManifestFile;
+use iceberg::spec::{DataFileBuilder, ManifestFile};
 use lakewright_catalog::SilverFile;
 use lakewright_storage::error::Result;
 use xxhash_rust::xxh3::xxh3_64_with_seed;
@@ -15,6 +15,7 @@ use xxhash_rust::xxh3::xxh3_64_with_seed;
 use crate::avro::{Entry, read_manifest};
 use crate::data::Writer;
 use crate::days::moved_day;
+use crate::error::invalid;
 use crate::layout::{data_tag, deletes_tag, digest, on_day, rows_tag, tag_of};
 
 /// The average number of files in a manifest.
@@ -56,6 +57,29 @@ pub(crate) fn has_live_files(manifest: &ManifestFile) -> bool {
 type Pending = Option<(String, Vec<Entry>)>;
 
 impl Writer<'_> {
+    /// Returns an entry of the previous snapshot, which this one adds again if the day has changed.
+    fn in_partition(&self, entry: &Entry) -> Result<Entry> {
+        let old = &entry.file;
+        let partition = self.partition();
+        if *old.partition() == partition {
+            return Ok(entry.clone());
+        }
+        let file = DataFileBuilder::default()
+            .content(old.content_type())
+            .file_format(old.file_format())
+            .file_path(old.file_path().to_owned())
+            .file_size_in_bytes(old.file_size_in_bytes())
+            .partition(partition)
+            .record_count(old.record_count())
+            .value_counts(old.value_counts().clone())
+            .null_value_counts(old.null_value_counts().clone())
+            .lower_bounds(old.lower_bounds().clone())
+            .upper_bounds(old.upper_bounds().clone())
+            .build()
+            .map_err(invalid)?;
+        Ok(Entry { file, added: self.snapshot })
+    }
+
     /// Returns the manifests of `files`, reusing what it can of the previous snapshot. With
     /// `purge`, none lists a removed file, because its column bounds may be erased values.
     pub(crate) async fn manifests(
