@@ -46,10 +46,9 @@ def test_rules_return_and_nobody_gains_access(shop: Shop) -> None:
     assert all(node.cli("sql", query, token=token, check=False).returncode for token in others)
 
     shop.alter("delete", "staff")
-    shop.alter("delete", "sites")
-    shop.load("sites.csv", "id,site / 71,fir / 93,oak")
+    assert "policy near of silver.staff" in shop.refused("delete", "sites")
     node.cli("table", "undelete", "staff")
-    assert "25" not in node.cli("sql", query, token=ann, check=False).stdout
+    assert node.sql(query, ann) == seen
 
 
 def test_dropping_a_group_does_not_lift_its_restriction(shop: Shop) -> None:
@@ -63,9 +62,9 @@ def test_dropping_a_group_does_not_lift_its_restriction(shop: Shop) -> None:
         CREATE POLICY near ON staff AS RESTRICTIVE TO crew USING (site = 'elm')""",
     )
     shop.alter("delete", "staff")
-    node.cli("sql", "DROP GROUP crew")
+    assert "names group crew" in node.cli("sql", "DROP GROUP crew", check=False).stderr
     node.cli("table", "undelete", "staff")
-    assert "fir" not in node.cli("sql", "SELECT site FROM staff", token=ann, check=False).stdout
+    assert node.sql("SELECT site FROM staff", ann) == [("elm",)]
 
 
 def test_later_records_and_pack_changes_are_kept(shop: Shop) -> None:
@@ -79,7 +78,8 @@ def test_later_records_and_pack_changes_are_kept(shop: Shop) -> None:
     shop.feed("bolt", "id,n / 25,3 / 47,4")
     pin("nut", "washer")
     shop.node.cli("table", "undelete", "bolt")
-    wait_until("the table catches up", lambda: shop.values("bolt") == [1, 3, 4])
+    shop.node.cli("run", "start", "from_bolt", "--follow")
+    assert shop.values("bolt") == [1, 3, 4]
     shop.feed("washer", "id,n / 11,7")
     for table in ("bolt", "nut", "washer"):
         shop.alter("delete", table)
