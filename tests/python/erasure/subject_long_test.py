@@ -195,8 +195,8 @@ def test_loaded_files_with_and_without_a_key(node: Node) -> None:
     assert node.sql("SELECT count(who) FROM visits") == [(2,)]
     # Other people now have the erased positions, and the person has one of theirs.
     visits.write_text("who,page\n" + other + own + other + other)
-    for file in (people, visits):
-        node.cli("load", str(file))
+    node.cli("load", str(people))
+    node.cli("load", str(visits), "--slice", "file")
     assert node.sql("SELECT id FROM people ORDER BY 1") == [(1,), (3,)]
     assert node.sql("SELECT count(who) FROM visits") == [(3,)]
     assert club.holders() == []
