@@ -151,7 +151,7 @@ def test_drill_and_staging(
         "SELECT confirmed_flush_lsn FROM pg_replication_slots WHERE database = current_database()"
     )
 
-    sync, restore, start, recover, verify = steps("Run a restore drill")
+    sync, second_sync, restore, start, recover, verify = steps("Run a restore drill")
     settings = [*service.settings, f"sources.directories={tmp_path}", *account.settings(sync[3])]
     production = stack.enter_context(Node(tmp_path / "production", settings))
     installed(production, tmp_path / "pack", by_model())
@@ -177,6 +177,7 @@ def test_drill_and_staging(
     (drill.dir / "drill.toml").touch()
     assert "own lake" in offline(drill, *restore[1:]).stderr
     account.sync(*sync[3:])
+    account.sync(*second_sync[3:])
     drill.settings += account.settings(sync[4])
     restored = offline(drill, *restore[1:])
     assert "is a clone" in restored.stdout, restored.stderr
