@@ -49,9 +49,9 @@ def test_a_mart_without_a_hint_is_refreshed_by_key_if_that_is_faster(tmp_path: P
             "small": "the query reads only one batch of rows",
             "ordered": "the query sorts its rows",
         }
-        # Other programs may read the file of a mart that has no `by`.
+        # A large mart stores only the changed rows, even without `by`.
         stamps = "SELECT count(DISTINCT _snapshot) FROM large"
-        assert node.sql("SELECT max(files) FROM system.mart_builds") == node.sql(stamps) == [(1,)]
+        assert node.sql("SELECT max(files) FROM system.mart_builds") == node.sql(stamps) == [(2,)]
         assert shop.wrong() == {}
 
         shop.send("sale", *(shop.record(key) for key in range(600)))
