@@ -1,6 +1,7 @@
 """A copy by blocks equals its source, however rows move while it runs."""
 
 import contextlib
+import itertools
 import json
 import os
 import re
@@ -17,6 +18,7 @@ from cdc.replica import Replica
 
 Replicate = Callable[..., Replica]
 RANGE = re.compile(rb"FROM ONLY (\w+) WHERE ctid >= '\((\d+),")
+START = b"SELECT txid_current(); ROLLBACK"
 # The tables have 44 blocks, and something happens when a copy has read at least this many.
 HALFWAY = 5
 ROWS = 2000
@@ -74,9 +76,19 @@ def test_a_copy_resumes_after_a_kill(replicate: Replicate, database: Database) -
     unlocked = {"parted_mid", "compacted", "keyed"}
     blockwise: set[str] = set()
     locks = contextlib.ExitStack()
+    starts = itertools.count(1)
+
+    def hold_back(started: int) -> None:
+        """Lets no copy read before all have started, as a later one would wait for the locks."""
+        if started == 1:
+            gate.execute("SELECT txid_current()")
+        elif started == len(names):
+            gate.rollback()
 
     def pause(body: bytes) -> bytes:
         name = None
+        if is_copying and START in body:
+            hold_back(next(starts))
         if found := RANGE.search(body):
             blockwise.add(found[1].decode())
             name = found[1].decode() if int(found[2]) >= HALFWAY else None
@@ -99,6 +111,7 @@ def test_a_copy_resumes_after_a_kill(replicate: Replicate, database: Database) -
         config = {"url": db.url.replace("postgres@", f"{db.name}@"), "poll_seconds": 0.2}
         db.node.cli("connector", "update", "db", "--config", json.dumps(config))
         db.infer()
+        gate = locks.enter_context(psycopg.connect(database.url(db.name)))
         is_copying = True
         db.stream()
         wait_until("each copy is halfway", lambda: not unlocked and all(map(db.records, names)), 60)
