@@ -93,9 +93,11 @@ def test_a_workbook_that_crashes_the_search_for_streams_is_skipped(tmp_path: Pat
             await_crash(node)
             node.start()
         assert "set aside" in node.cli("run", "start", "books", check=False).stderr
+        # A workbook with the same bytes would be skipped as a copy.
+        book.active.append([2])
         book.save(node.source / "sound.xlsx")
         node.settled(node.run(connector="books"))
-        assert ids(node) == [1] and alerts(node, "file_set_aside")
+        assert ids(node) == [1, 2] and alerts(node, "file_set_aside")
 
 
 def test_kills_set_nothing_aside(tmp_path: Path) -> None:
