@@ -13,6 +13,8 @@ pub mod pages;
 pub mod position;
 pub mod quote;
 pub mod reasons;
+pub mod remedy;
+pub mod sign_in;
 pub mod source_kind;
 pub mod sql_type;
 pub mod time;
@@ -28,6 +30,7 @@ pub use lakewright_macros::{async_impl, boxed};
 pub use layer::Layer;
 pub use operation::RecordOperation;
 pub use position::SourcePosition;
+pub use remedy::{Advice, Advise, Message, Remedy, Step};
 pub use source_kind::SourceKind;
 
 /// Expands to the product's version, as a literal that `concat!` accepts.
