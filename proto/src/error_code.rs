@@ -6,8 +6,11 @@ use std::fmt;
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
+use tonic::metadata::MetadataValue;
 
 pub use cause::Cause;
+
+use crate::remedy::{Advice, Message, Remedy};
 
 /// An error category. Every crate maps its errors to these codes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -121,6 +124,9 @@ pub struct Error {
     /// The specific cause, for code that must distinguish errors of one category.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<Box<Reason>>,
+    /// The clauses of the message that spell remedies.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub advice: Vec<Advice>,
     /// The underlying error, for this node's log. It is not sent, stored or compared.
     #[serde(skip)]
     pub cause: Option<Arc<Cause>>,
@@ -151,15 +157,58 @@ pub fn reason_of(status: &tonic::Status) -> Option<&str> {
     status.metadata().get(REASON_TRAILER)?.to_str().ok()
 }
 
+/// The gRPC trailer that has an error's advice, as JSON.
+const ADVICE_TRAILER: &str = "lakewright-advice-bin";
+/// gRPC's C library may refuse more than 8 KiB of trailers.
+pub const MAX_TRAILER_BYTES: usize = 7 << 10;
+
+/// Returns the advice that a server gave with a status.
+pub fn advice_of(status: &tonic::Status) -> Vec<Advice> {
+    let json = status.metadata().get_bin(ADVICE_TRAILER).and_then(|value| value.to_bytes().ok());
+    json.and_then(|json| serde_json::from_slice(&json).ok()).unwrap_or_default()
+}
+
+/// Returns an upper bound on the size of a status's message and advice in the trailers.
+pub fn trailer_bytes(status: &tonic::Status) -> usize {
+    let escaped = status.message().bytes().map(|b| if b.is_ascii_alphanumeric() { 1 } else { 3 });
+    let advice = status.metadata().get_bin(ADVICE_TRAILER);
+    escaped.sum::<usize>() + advice.map_or(0, |value| value.as_encoded_bytes().len())
+}
+
 /// Creates an error with the code `InvalidArgument`.
-pub fn invalid(message: impl Into<String>) -> Error {
+pub fn invalid(message: impl Into<Message>) -> Error {
     Error::new(ErrorCode::InvalidArgument, message)
 }
 
 impl Error {
     /// Creates an error.
-    pub fn new(code: ErrorCode, message: impl Into<String>) -> Self {
-        Self { code, message: message.into(), reason: None, cause: None }
+    pub fn new(code: ErrorCode, message: impl Into<Message>) -> Self {
+        let Message { text, advice } = message.into();
+        Self { code, message: text, reason: None, advice, cause: None }
+    }
+
+    /// Appends a clause that spells remedies, as [`crate::Advise::advise`] does.
+    #[must_use]
+    pub fn advise<R: Into<Remedy>>(
+        mut self,
+        wording: &str,
+        remedies: impl IntoIterator<Item = R>,
+    ) -> Self {
+        let advice = Advice::new(wording, remedies);
+        self.message.push_str(&advice.clause);
+        self.advice.push(advice);
+        self
+    }
+
+    /// Puts the message into a longer one, and keeps everything else.
+    #[must_use]
+    pub fn within(self, longer: impl FnOnce(String) -> String) -> Self {
+        Self { message: longer(self.message), ..self }
+    }
+
+    /// Returns the message with its advice.
+    pub fn to_message(&self) -> Message {
+        Message { text: self.message.clone(), advice: self.advice.clone() }
     }
 
     /// Describes the error of a query for the log. Only a fault of the node has its message, because
@@ -224,6 +273,18 @@ impl From<Error> for tonic::Status {
         if let Some(name) = e.reason.and_then(|reason| reason.name.parse().ok()) {
             status.metadata_mut().insert(REASON_TRAILER, name);
         }
+        if let Some(json) = serde_json::to_vec(&e.advice).ok().filter(|_| !e.advice.is_empty()) {
+            status.metadata_mut().insert_bin(ADVICE_TRAILER, MetadataValue::from_bytes(&json));
+            if trailer_bytes(&status) > MAX_TRAILER_BYTES {
+                status.metadata_mut().remove_bin(ADVICE_TRAILER);
+            }
+        }
         status
+    }
+}
+
+impl From<Error> for Message {
+    fn from(e: Error) -> Self {
+        Self { text: e.message, advice: e.advice }
     }
 }

@@ -1,5 +1,6 @@
 //! The gRPC messages, clients and servers generated from `proto/v1`.
 
+pub mod advice;
 mod pages;
 pub mod rpc;
 
