@@ -8,6 +8,9 @@ const NAMED: [(&str, &str); 4] =
 const MONTHS: &str =
     "January February March April May June July August September October November December";
 
+/// Precedes the first month of a fiscal year in a date pattern, as in `FYyyyy Qq from April`.
+const FISCAL_START: &str = " from ";
+
 /// A valid number or date pattern in spreadsheet notation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Format(String);
@@ -32,6 +35,27 @@ impl Format {
             "{text:?} is invalid; use integer, number, percent, usd, or a pattern of at most \
              {MAX_FORMAT_BYTES} bytes such as \"#,##0.00 EUR\", \"0.0%\" or \"mmm yyyy\""
         ))
+    }
+
+    /// Makes a date pattern count years and quarters from a month, which is from 1 to 12. Such a
+    /// year has the number of the calendar year in which it ends.
+    pub fn fiscal(pattern: &str, first_month: u32) -> Self {
+        match MONTHS.split(' ').zip(1..).find(|(_, number)| *number == first_month) {
+            Some((name, 2..)) => Self(format!("{pattern}{FISCAL_START}{name}")),
+            _ => Self(pattern.to_owned()),
+        }
+    }
+
+    /// Returns whether a spreadsheet has the pattern's notation, which it lacks for quarters and
+    /// fiscal years.
+    pub fn suits_spreadsheets(&self) -> bool {
+        self.layout().is_some() || !self.0.contains('q') && self.fiscal_start().is_none()
+    }
+
+    /// Returns the pattern without its first fiscal month, and that month's index.
+    fn fiscal_start(&self) -> Option<(&str, usize)> {
+        let (pattern, month) = self.0.rsplit_once(FISCAL_START)?;
+        Some((pattern, MONTHS.split(' ').position(|name| name == month)?))
     }
 
     /// Formats a value's text. A value that the pattern does not fit is returned unchanged.
@@ -64,10 +88,18 @@ impl Format {
         let (month, day) = rest.split_once('-')?;
         let index = month.parse::<usize>().ok()?.checked_sub(1)?;
         let name = MONTHS.split(' ').nth(index)?;
-        let mut text = self.0.replace('q', &(index / 3 + 1).to_string());
-        for (token, field) in
-            [("yyyy", year), ("dd", day), ("mmmm", name), ("mmm", &name[..3]), ("mm", month)]
-        {
+        let (pattern, first_index) = self.fiscal_start().unwrap_or((&self.0, 0));
+        let ends_next_year = first_index > 0 && index >= first_index;
+        let year = format!("{:04}", year.parse::<u32>().ok()? + u32::from(ends_next_year));
+        let quarter = (index + 12 - first_index) % 12 / 3 + 1;
+        let mut text = pattern.replace('q', &quarter.to_string());
+        for (token, field) in [
+            ("yyyy", year.as_str()),
+            ("dd", day),
+            ("mmmm", name),
+            ("mmm", &name[..3]),
+            ("mm", month),
+        ] {
             text = text.replace(token, field);
         }
         Some(text)

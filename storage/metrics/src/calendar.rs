@@ -20,6 +20,16 @@ impl Default for Calendar {
 }
 
 impl Calendar {
+    /// Returns whether the fiscal year differs from the calendar year.
+    pub fn is_fiscal(&self) -> bool {
+        self.fiscal_year_starts != 1
+    }
+
+    /// Returns the number of months by which the periods of a grain start after January.
+    pub(crate) fn offset(&self, grain: Grain) -> u32 {
+        if grain.is_fiscal() { self.fiscal_year_starts.saturating_sub(1) } else { 0 }
+    }
+
     /// Returns the local date.
     pub fn today(&self) -> NaiveDate {
         Utc::now().with_timezone(&self.zone.parse().unwrap_or(chrono_tz::UTC)).date_naive()
@@ -79,6 +89,11 @@ impl Grain {
     /// Returns the grain with this column name.
     pub fn by_name(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|grain| grain.name() == name)
+    }
+
+    /// Returns whether its periods follow the fiscal year.
+    pub fn is_fiscal(self) -> bool {
+        matches!(self, Self::FiscalQuarter | Self::FiscalYear)
     }
 
     /// Returns the length of one period.

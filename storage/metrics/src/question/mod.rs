@@ -59,9 +59,9 @@ pub struct Filter {
 pub struct Dates {
     /// The name of a [`Range`], or a [`Period`].
     pub range: String,
-    /// The first day, which replaces that of the range.
+    /// The first day or month, which replaces that of the range.
     pub from: String,
-    /// The last day, which replaces that of the range.
+    /// The last day or month, which replaces that of the range.
     pub to: String,
 }
 

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use super::period::fiscal_format;
 use crate::calendar::{Calendar, Grain};
 use crate::definitions::{Customer, KNOWN_AT, MISSING, Metric, Model, ORDER};
 use crate::formula::{At, Timing};
@@ -137,19 +138,23 @@ impl Outline {
                 ..Field::default()
             };
         }
-        let pattern = match Grain::by_name(column) {
-            Some(Grain::Month) => "mmm yyyy",
-            Some(Grain::Quarter) => "yyyy Qq",
-            Some(Grain::Year) => "yyyy",
-            _ => "",
+        let of_grain = match Grain::by_name(column) {
+            Some(Grain::Month) => Format::parse("mmm yyyy").ok(),
+            Some(Grain::Quarter) => Format::parse("yyyy Qq").ok(),
+            Some(Grain::Year) => Format::parse("yyyy").ok(),
+            Some(grain) if grain.is_fiscal() && self.time.is_some() => {
+                Some(fiscal_format(grain, self.calendar.offset(grain)))
+            }
+            _ => None,
         };
-        let (style, mut name) = (self.style(column), column.replace('_', " "));
+        let style = self.style(column);
+        let mut name = column.replace('_', " ");
         if let Some(first) = name.get_mut(..1) {
             first.make_ascii_uppercase();
         }
         Field {
             label: style.label.unwrap_or(name),
-            format: style.format.or_else(|| Format::parse(pattern).ok()),
+            format: style.format.or(of_grain),
             null_label: style.null_label,
         }
     }

@@ -4,6 +4,7 @@ use chrono::{Datelike as _, Days, Months, NaiveDate, TimeDelta, Weekday};
 use lakewright_proto::{Error, invalid};
 
 use crate::calendar::{Calendar, Grain, Span};
+use crate::style::Format;
 
 /// Consecutive periods of one grain, by their first days.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -12,6 +13,13 @@ pub struct Period {
     pub grain: Grain,
     first: NaiveDate,
     last: NaiveDate,
+    /// The months by which the year starts after January. It is 0 unless the grain is fiscal.
+    offset: u32,
+}
+
+/// Returns the format that names a fiscal period by its first day, as in "FY2027 Q1".
+pub(super) fn fiscal_format(grain: Grain, offset: u32) -> Format {
+    Format::fiscal(if grain == Grain::FiscalYear { "FYyyyy" } else { "FYyyyy Qq" }, offset + 1)
 }
 
 impl Period {
@@ -20,18 +28,18 @@ impl Period {
         let (first, last) = text.split_once("..").unwrap_or((text, text));
         match (single(first, calendar), single(last, calendar)) {
             (Some((grain, first)), Some((other, last))) if grain == other && first <= last => {
-                Ok(Self { grain, first, last })
+                Ok(Self { grain, first, last, offset: calendar.offset(grain) })
             }
             _ => Err(invalid(format!(
                 "invalid period {text:?}; use a form such as 2026, 2026-Q1, 2026-03, 2026-W10, \
-                 2026-03-02, 2026-01..2026-06 or fiscal_quarter=FIRST_DAY"
+                 2026-03-02, 2026-01..2026-06, FY2027 or FY2027-Q1"
             ))),
         }
     }
 
-    /// Returns the period with this first day.
+    /// Returns the period with this first day. A fiscal one needs [`Self::around`] for its label.
     pub fn starting(grain: Grain, day: NaiveDate) -> Self {
-        Self { grain, first: day, last: day }
+        Self { grain, first: day, last: day, offset: 0 }
     }
 
     /// Returns the period that has a day. The grain must not be fiscal.
@@ -41,6 +49,13 @@ impl Period {
             Span::Months(n) => day - Days::new(day.day0().into()) - Months::new(day.month0() % n),
         };
         Self::starting(grain, first)
+    }
+
+    /// Like [`Self::containing`], for any grain.
+    pub fn around(grain: Grain, day: NaiveDate, calendar: &Calendar) -> Self {
+        let offset = calendar.offset(grain);
+        let first = Self::containing(grain, day - Months::new(offset)).first + Months::new(offset);
+        Self { grain, first, last: first, offset }
     }
 
     /// Extends the period to the end of a later one of the same grain.
@@ -60,39 +75,36 @@ impl Period {
 
     /// Returns the text that [`Self::parse`] reads.
     pub fn name(self) -> String {
-        self.written(
-            "..",
-            match self.grain {
-                Grain::Day => "%F",
-                Grain::Week => "%G-W%V",
-                Grain::Month => "%Y-%m",
-                Grain::Quarter => "%Y-Q%q",
-                Grain::Year => "%Y",
-                Grain::FiscalQuarter => "fiscal_quarter=%F",
-                Grain::FiscalYear => "fiscal_year=%F",
-            },
-        )
+        let pattern = match self.grain {
+            Grain::Day => "%F",
+            Grain::Week => "%G-W%V",
+            Grain::Month => "%Y-%m",
+            Grain::Quarter => "%Y-Q%q",
+            Grain::Year => "%Y",
+            Grain::FiscalQuarter => "fiscal_quarter=%F",
+            Grain::FiscalYear => "fiscal_year=%F",
+        };
+        self.written("..", |day| day.format(pattern).to_string())
     }
 
     /// Returns the period in words.
     pub fn label(self) -> String {
-        self.written(
-            " to ",
-            match self.grain {
-                Grain::Day => "%-d %B %Y",
-                Grain::Week => "week %-V of %G",
-                Grain::Month => "%B %Y",
-                Grain::Quarter => "Q%q %Y",
-                Grain::Year => "%Y",
-                Grain::FiscalQuarter => "the fiscal quarter from %B %Y",
-                Grain::FiscalYear => "the fiscal year from %B %Y",
-            },
-        )
+        let pattern = match self.grain {
+            Grain::Day => "%-d %B %Y",
+            Grain::Week => "week %-V of %G",
+            Grain::Month => "%B %Y",
+            Grain::Quarter => "Q%q %Y",
+            Grain::Year => "%Y",
+            Grain::FiscalQuarter | Grain::FiscalYear => {
+                let format = fiscal_format(self.grain, self.offset);
+                return self.written(" to ", |day| format.apply(&day.to_string()));
+            }
+        };
+        self.written(" to ", |day| day.format(pattern).to_string())
     }
 
-    fn written(self, separator: &str, pattern: &str) -> String {
-        let mut ends =
-            Vec::from([self.first, self.last].map(|day| day.format(pattern).to_string()));
+    fn written(self, separator: &str, write: impl Fn(NaiveDate) -> String) -> String {
+        let mut ends = Vec::from([self.first, self.last].map(write));
         ends.dedup();
         ends.join(separator)
     }
@@ -120,6 +132,11 @@ impl Period {
         }
     }
 
+    /// Returns the first and the last day.
+    pub fn days(self) -> [NaiveDate; 2] {
+        [self.first, self.end() - Days::new(1)]
+    }
+
     /// Returns the SQL condition that selects it.
     pub fn condition(self) -> String {
         let (grain, first, last) = (self.grain.name(), self.first, self.last);
@@ -132,7 +149,8 @@ impl Period {
 
 fn single(text: &str, calendar: &Calendar) -> Option<(Grain, NaiveDate)> {
     if let Some((grain, day)) = text.split_once('=') {
-        let (grain, (_, day)) = (Grain::by_name(grain)?, single(day, calendar)?);
+        let grain = Grain::by_name(grain)?;
+        let (_, day) = of_calendar_year(day)?;
         let (Grain::FiscalQuarter | Grain::FiscalYear, Span::Months(length)) =
             (grain, grain.span())
         else {
@@ -141,6 +159,19 @@ fn single(text: &str, calendar: &Calendar) -> Option<(Grain, NaiveDate)> {
         let offset = day.month() + 12 - calendar.fiscal_year_starts;
         return (day.day() == 1 && offset.is_multiple_of(length)).then_some((grain, day));
     }
+    if let Some(name) = text.strip_prefix("FY").or(text.strip_prefix("fy")) {
+        // A fiscal year has the number of the calendar year in which it ends.
+        let lead = Months::new((12 - calendar.offset(Grain::FiscalYear)) % 12);
+        return match of_calendar_year(name)? {
+            (Grain::Year, day) => Some((Grain::FiscalYear, day - lead)),
+            (Grain::Quarter, day) => Some((Grain::FiscalQuarter, day - lead)),
+            _ => None,
+        };
+    }
+    of_calendar_year(text)
+}
+
+fn of_calendar_year(text: &str) -> Option<(Grain, NaiveDate)> {
     let (year, rest) = text.split_at_checked(4)?;
     let year = i32::from(year.parse::<u16>().ok()?);
     let month = |month: u32| NaiveDate::from_ymd_opt(year, month, 1);
@@ -173,6 +204,8 @@ mod tests {
             ("2026-02..2026-04", "month BETWEEN '2025-11-01' AND '2026-01-01'"),
             ("2024-03-01..2024-03-02", "day BETWEEN '2024-02-28' AND '2024-02-29'"),
             ("fiscal_quarter=2026-02-01", "fiscal_quarter = '2025-11-01'"),
+            ("FY2027-Q1", "fiscal_quarter = '2025-11-01'"),
+            ("FY2027", "fiscal_year = '2025-02-01'"),
         ] {
             assert_eq!(previous(text).as_deref(), Some(expected));
         }

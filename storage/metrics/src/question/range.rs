@@ -1,10 +1,10 @@
 //! The days that a question reads, including ranges that move with the current date.
 
-use chrono::{Days, NaiveDate};
+use chrono::NaiveDate;
 use lakewright_proto::{Error, invalid, quote};
 
 use super::{Bound, Comparison, Dates, Period, Question};
-use crate::calendar::Grain::{self, Day, Month, Quarter, Year};
+use crate::calendar::Grain::{self, Day, FiscalQuarter, FiscalYear, Month, Quarter, Year};
 use crate::calendar::{Calendar, Span};
 
 /// Consecutive periods, counted from the current one.
@@ -23,7 +23,7 @@ const fn range(name: &'static str, unit: Grain, first: i32, last: i32) -> Range 
 }
 
 /// All named ranges.
-pub const RANGES: [Range; 12] = [
+pub const RANGES: [Range; 16] = [
     range("last_30_days", Day, -29, 0),
     range("this_month", Month, 0, 0),
     range("last_month", Month, -1, -1),
@@ -32,6 +32,10 @@ pub const RANGES: [Range; 12] = [
     range("last_12_months", Month, -11, 0),
     range("this_year", Year, 0, 0),
     range("last_year", Year, -1, -1),
+    range("this_fiscal_quarter", FiscalQuarter, 0, 0),
+    range("last_fiscal_quarter", FiscalQuarter, -1, -1),
+    range("this_fiscal_year", FiscalYear, 0, 0),
+    range("last_fiscal_year", FiscalYear, -1, -1),
     range("next_30_days", Day, 0, 29),
     range("next_90_days", Day, 0, 89),
     range("next_quarter", Quarter, 1, 1),
@@ -43,41 +47,65 @@ impl Range {
         RANGES.into_iter().find(|range| range.name == name)
     }
 
+    /// Returns the ranges to offer for figures whose shortest period is `grain`.
+    pub fn offered(grain: Grain, calendar: &Calendar) -> impl Iterator<Item = Self> + use<> {
+        let has_fiscal_year = calendar.is_fiscal();
+        let fits = move |range: &Self| has_fiscal_year || !range.unit.is_fiscal();
+        RANGES.into_iter().filter(move |range| range.unit >= grain).filter(fits)
+    }
+
     /// Returns the SQL for the first and the last day, so that a saved query moves too.
-    fn sql(self, zone: &str) -> [String; 2] {
-        let (unit, zone) = (self.unit.name(), quote::literal(zone));
+    fn sql(self, calendar: &Calendar) -> [String; 2] {
+        let unit = self.unit.name().trim_start_matches("fiscal_");
         let (length, step) = match self.unit.span() {
             Span::Days(length) => (length as i32, "day"),
             Span::Months(length) => (length as i32, "month"),
         };
-        let current = format!("date_trunc('{unit}', now() AT TIME ZONE {zone})");
-        let start =
-            |at: i32| format!("CAST({current} + INTERVAL '{} {step}' AS DATE)", at * length);
+        let now = format!("now() AT TIME ZONE {}", quote::literal(&calendar.zone));
+        let offset = calendar.offset(self.unit) as i32;
+        let current = match offset {
+            0 => format!("date_trunc('{unit}', {now})"),
+            _ => format!("date_trunc('{unit}', ({now}) - INTERVAL '{offset} month')"),
+        };
+        let start = |at: i32| {
+            format!("CAST({current} + INTERVAL '{} {step}' AS DATE)", at * length + offset)
+        };
         [start(self.first), format!("{} - 1", start(self.last + 1))]
     }
 
-    fn on(self, today: NaiveDate) -> Period {
-        let current = Period::containing(self.unit, today);
+    fn on(self, today: NaiveDate, calendar: &Calendar) -> Period {
+        let current = Period::around(self.unit, today, calendar);
         current.shifted(self.first).through(current.shifted(self.last))
     }
 }
 
+/// Reads a day or a month, and returns its first and its last day. Empty text sets no limit.
+fn limit(text: &str) -> Result<Option<[NaiveDate; 2]>, Error> {
+    let text = text.trim();
+    if text.is_empty() {
+        return Ok(None);
+    }
+    let period = Period::parse(text, &Calendar::default()).ok();
+    match period.filter(|period| [Day, Month].contains(&period.grain) && !text.contains("..")) {
+        Some(period) => Ok(Some(period.days())),
+        None => Err(invalid(format!("{text:?} is not a date such as 2026-03-31"))),
+    }
+}
+
 impl Dates {
-    /// Returns `from` and `to`.
-    pub(super) fn limits(&self) -> Result<[Option<NaiveDate>; 2], Error> {
-        let [from, to] = [self.from.trim(), self.to.trim()].map(|text| {
-            // Longer years would overflow the arithmetic of periods.
-            let day = text.parse::<NaiveDate>().ok().filter(|_| !text.starts_with(['+', '-']));
-            match day.is_some() || text.is_empty() {
-                true => Ok(day),
-                false => Err(invalid(format!("{text:?} is not a date such as 2026-03-31"))),
-            }
-        });
-        Ok([from?, to?])
+    /// Returns the first day of `from` and the last day of `to`.
+    pub(crate) fn limits(&self) -> Result<[Option<NaiveDate>; 2], Error> {
+        let from = limit(&self.from)?.map(|[first, _]| first);
+        let to = limit(&self.to)?.map(|[_, last]| last);
+        if let Some((from, to)) = from.zip(to).filter(|(from, to)| from > to) {
+            let [from, to] = [from, to].map(|day| Period::starting(Day, day).label());
+            return Err(invalid(format!("the period starts on {from}, after it ends on {to}")));
+        }
+        Ok([from, to])
     }
 
     /// Returns the range, unless it is absent or moves.
-    fn fixed(&self, calendar: &Calendar) -> Result<Option<Period>, Error> {
+    pub(super) fn fixed(&self, calendar: &Calendar) -> Result<Option<Period>, Error> {
         if self.range.is_empty() || Range::named(&self.range).is_some() {
             return Ok(None);
         }
@@ -87,30 +115,48 @@ impl Dates {
     }
 
     /// Returns the first and the last day, if they are limited, or `None` for invalid dates.
-    pub(crate) fn bounds(
-        &self,
-        calendar: &Calendar,
-        today: NaiveDate,
-    ) -> Option<[Option<NaiveDate>; 2]> {
+    pub fn bounds(&self, calendar: &Calendar, today: NaiveDate) -> Option<[Option<NaiveDate>; 2]> {
         let [from, to] = self.limits().ok()?;
-        let moving = Range::named(&self.range).map(|range| range.on(today));
-        let range = self.fixed(calendar).ok()?.or(moving).map(days_of);
+        let moving = Range::named(&self.range).map(|range| range.on(today, calendar));
+        let range = self.fixed(calendar).ok()?.or(moving).map(Period::days);
         Some([from.or(range.map(|days| days[0])), to.or(range.map(|days| days[1]))])
     }
 
     /// Returns the SQL for the first and the last day, if they are limited.
     pub(crate) fn days(&self, calendar: &Calendar) -> Result<[Option<String>; 2], Error> {
-        let (period, limits) = (self.fixed(calendar)?, self.limits()?);
+        let period = self.fixed(calendar)?;
+        let limits = self.limits()?;
         let literal = |day: NaiveDate| format!("DATE '{day}'");
-        let moving = Range::named(&self.range).map(|range| range.sql(&calendar.zone));
-        let range = moving.or(period.map(|period| days_of(period).map(literal)));
+        let moving = Range::named(&self.range).map(|range| range.sql(calendar));
+        let range = moving.or(period.map(|period| period.days().map(literal)));
         Ok([0, 1]
             .map(|at: usize| limits[at].map(literal).or(range.as_ref().map(|sql| sql[at].clone()))))
     }
-}
 
-fn days_of(period: Period) -> [NaiveDate; 2] {
-    [period.start(), period.end() - Days::new(1)]
+    /// Returns the whole periods of a grain that the dates touch, if those have more days.
+    pub fn widened(&self, grain: Grain, calendar: &Calendar, today: NaiveDate) -> Option<Self> {
+        let asked = self.bounds(calendar, today)?;
+        let [first, last] = asked.map(|day| Some(Period::around(grain, day?, calendar)));
+        let covered = [first.map(Period::start), last.map(|period| period.days()[1])];
+        if covered == asked {
+            return None;
+        }
+        let [from, to] = covered.map(|day| day.map(|day| day.to_string()).unwrap_or_default());
+        Some(match first.zip(last) {
+            Some((first, last)) => Self { range: first.through(last).name(), ..Self::default() },
+            None => Self { range: String::new(), from, to },
+        })
+    }
+
+    /// Says that these dates are read in place of shorter ones.
+    pub(crate) fn widening_notice(&self, grain: Grain, calendar: &Calendar) -> String {
+        let start = if self.range.is_empty() { "the time " } else { "" };
+        let period = self.words(calendar);
+        format!(
+            "Covers {start}{period}, because the figures exist only for whole {}s",
+            grain.name()
+        )
+    }
 }
 
 impl Bound {
@@ -125,7 +171,8 @@ impl Bound {
         if *dates == Dates::default() {
             return Ok(Vec::new());
         }
-        let (period, limits) = (self.fixed_period()?, dates.limits()?);
+        let period = self.fixed_period()?;
+        let limits = dates.limits()?;
         if let Some(period) = period.filter(|p| limits == [None; 2] && self.allows(p.grain.name()))
         {
             return Ok(vec![period.condition()]);
@@ -141,11 +188,19 @@ impl Bound {
     /// Returns the period that the dates select, if they have an end or began before today.
     pub fn period(&self, today: NaiveDate) -> Result<Option<Period>, Error> {
         let dates = &self.question.dates;
-        let (fixed, [from, to]) = (self.fixed_period()?, dates.limits()?);
+        let fixed = self.fixed_period()?;
+        let [from, to] = dates.limits()?;
         if from.or(to).is_none() && fixed.is_some_and(|period| self.allows(period.grain.name())) {
             return Ok(fixed);
         }
-        let range = fixed.or(Range::named(&dates.range).map(|range| range.on(today))).map(days_of);
+        let calendar = &self.outline.calendar;
+        let moving = Range::named(&dates.range).map(|range| range.on(today, calendar));
+        let is_fiscal =
+            |period: &Period| period.grain.is_fiscal() && self.allows(period.grain.name());
+        if from.or(to).is_none() && moving.as_ref().is_some_and(is_fiscal) {
+            return Ok(moving);
+        }
+        let range = fixed.or(moving).map(Period::days);
         let days = match [from.or(range.map(|days| days[0])), to.or(range.map(|days| days[1]))] {
             [Some(from), to] => [from, to.unwrap_or(today)],
             [None, Some(to)] => [Period::containing(Month, to).start(), to],
@@ -157,32 +212,25 @@ impl Bound {
         let grains =
             [Year, Quarter, Month, Day].into_iter().filter(|grain| self.allows(grain.name()));
         let periods: Vec<Period> = grains.map(covering).collect();
-        let exact = periods.iter().find(|period| days_of(**period) == days);
+        let exact = periods.iter().find(|period| period.days() == days);
         Ok(exact.or(periods.last()).copied().filter(|_| days[0] <= days[1]))
     }
 
-    /// Names the period that is read, if it is longer than the dates because the metrics have no
-    /// finer one.
+    /// Returns the dates that are read, if they have more days than those of the question because
+    /// the metrics have no finer period.
+    pub fn widened(&self, today: NaiveDate) -> Option<Dates> {
+        self.question.dates.widened(self.grain()?, &self.outline.calendar, today)
+    }
+
+    /// Returns the notice for [`Self::widened`].
     pub fn widening(&self, today: NaiveDate) -> Option<String> {
-        let grain = self.grain()?;
-        let [from, to] = self.question.dates.bounds(&self.outline.calendar, today)?;
-        let starts_within = from.is_some_and(|day| Period::containing(grain, day).start() != day);
-        let ends_within =
-            to.is_some_and(|day| day < today && days_of(Period::containing(grain, day))[1] != day);
-        if !starts_within && !ends_within {
-            return None;
-        }
-        let last = Period::containing(grain, to.unwrap_or(today));
-        let period = match from {
-            Some(day) => Period::containing(grain, day).through(last).label(),
-            None => format!("the time up to the end of {}", last.label()),
-        };
-        Some(format!("Covers {period}, because the figures exist only for whole {}s", grain.name()))
+        Some(self.widened(today)?.widening_notice(self.grain()?, &self.outline.calendar))
     }
 
     /// Asks why the first metric changed in the question's period, under the same filters.
     pub fn compared(&self, today: NaiveDate) -> Result<Question, Error> {
-        let (mut question, mut to) = (self.question.clone(), self.period(today)?);
+        let mut question = self.question.clone();
+        let mut to = self.period(today)?;
         for filter in &self.question.filters {
             let Some(grain) = Grain::by_name(&filter.dimension) else { continue };
             let days =

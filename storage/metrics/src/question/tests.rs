@@ -1,7 +1,8 @@
 //! Tests of a question's address, words, periods and conditions.
 #![expect(clippy::unwrap_used, reason = "tests")]
 
-use super::{Bound, Measure, Outline, Question};
+use super::{Bound, Dates, Measure, Outline, Period, Question};
+use crate::Calendar;
 
 fn bind(query: &str) -> Bound {
     let measure = |name: &str, dimensions: &str| Measure {
@@ -39,7 +40,7 @@ fn an_address_preserves_the_question() {
 fn the_words_name_every_part() {
     assert_eq!(
         bind("net_sales&also=stock&from=2026-01-05&f=buyer%3DAda&f=buyer&where=1<2&known_at=2026-03-01").words(),
-        "Net sales and Stock by Month, from 5 January 2026 in whole months, \
+        "Net sales and Stock by Month, from 1 January 2026, \
          where Buyer is Ada or not set, and 1<2, as known at 2026-03-01"
     );
 }
@@ -62,6 +63,40 @@ fn a_comparison_starts_from_the_chosen_period() {
             (expected, 0)
         );
     }
+}
+
+#[test]
+fn the_words_name_the_days_that_are_read() {
+    for (query, expected) in [
+        ("net_sales&from=2025-11-20&to=2025-12-05", "from 20 November 2025 up to 5 December 2025"),
+        ("stock&from=2025-11-20&to=2025-12-05", "November 2025 to December 2025"),
+        ("stock&from=2025-11&to=2025-12", "from November 2025 up to December 2025"),
+        ("stock&to=2025-02-03", "up to 28 February 2025"),
+    ] {
+        assert!(bind(query).words().ends_with(&format!("Month, {expected}")), "{query}");
+    }
+    let reversed = bind("net_sales&from=2025-12-05&to=2025-11").conditions().unwrap_err();
+    assert!(reversed.message.ends_with("after it ends on 30 November 2025"));
+}
+
+#[test]
+fn a_fiscal_year_has_the_number_of_its_end() {
+    for (starts, today, range, label, first, last) in [
+        (4, "2026-04-01", "this_fiscal_quarter", "FY2027 Q1", "2026-04-01", "2026-06-30"),
+        (4, "2026-05-31", "last_fiscal_quarter", "FY2026 Q4", "2026-01-01", "2026-03-31"),
+        (2, "2027-01-31", "this_fiscal_quarter", "FY2027 Q4", "2026-11-01", "2027-01-31"),
+        (12, "2026-12-01", "last_fiscal_year", "FY2026", "2025-12-01", "2026-11-30"),
+        (1, "2026-12-31", "this_fiscal_year", "FY2026", "2026-01-01", "2026-12-31"),
+    ] {
+        let calendar = Calendar { fiscal_year_starts: starts, ..Calendar::default() };
+        let dates = Dates { range: range.to_owned(), ..Dates::default() };
+        let days = [first, last].map(|day| day.parse().unwrap());
+        assert_eq!(dates.bounds(&calendar, today.parse().unwrap()), Some(days.map(Some)));
+        let named = Period::parse(&label.replace(' ', "-"), &calendar).unwrap();
+        assert_eq!((named.days(), named.label().as_str()), (days, label));
+        assert_eq!(Period::around(named.grain, days[1], &calendar), named);
+    }
+    assert!(Period::parse("FY2026-03", &Calendar::default()).is_err());
 }
 
 #[test]

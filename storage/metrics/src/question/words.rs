@@ -1,9 +1,7 @@
 //! A question in words.
 
-use chrono::NaiveDate;
-
-use super::{Bound, Comparison, Filter, Period, Range};
-use crate::calendar::Grain;
+use super::{Bound, Comparison, Dates, Filter, Period};
+use crate::calendar::Calendar;
 
 /// Joins items as in "a, b and c".
 pub(super) fn list(items: impl Iterator<Item = String>, conjunction: &str) -> String {
@@ -13,6 +11,24 @@ pub(super) fn list(items: impl Iterator<Item = String>, conjunction: &str) -> St
         return last;
     }
     format!("{} {conjunction} {last}", items.join(", "))
+}
+
+impl Dates {
+    /// Describes the dates, as in "last quarter" or "from March 2026". It is empty for all time.
+    pub fn words(&self, calendar: &Calendar) -> String {
+        let label = |text: &str| {
+            let period = Period::parse(text.trim(), calendar);
+            period.map_or_else(|_| text.replace('_', " "), Period::label)
+        };
+        let mut words = Vec::new();
+        if !self.range.is_empty() && (self.from.is_empty() || self.to.is_empty()) {
+            words.push(label(&self.range));
+        }
+        for (start, text) in [("from", &self.from), ("up to", &self.to)] {
+            words.extend((!text.is_empty()).then(|| format!("{start} {}", label(text))));
+        }
+        words.join(" ")
+    }
 }
 
 impl Bound {
@@ -56,19 +72,11 @@ impl Bound {
         Some(format!("{} compared with {}", to?.label(), from.unwrap_or(to?.previous()).label()))
     }
 
+    /// Names the days that are read, which can be more than those asked for.
     fn date_words(&self) -> Option<String> {
-        let (dates, day) =
-            (&self.question.dates, |day: NaiveDate| Period::starting(Grain::Day, day).label());
-        let (moving, fixed) = (Range::named(&dates.range), self.fixed_period().ok()?);
-        let [from, to] = dates.limits().ok()?;
-        let range = moving.map(|range| range.name.replace('_', " ")).or(fixed.map(Period::label));
-        let mut words = Vec::from_iter(range.filter(|_| from.and(to).is_none()));
-        words.extend(from.map(|from| format!("from {}", day(from))));
-        words.extend(to.map(|to| format!("up to {}", day(to))));
-        let unit =
-            from.or(to).map(|_| Grain::Day).or(moving.map(|r| r.unit)).or(fixed.map(|p| p.grain))?;
-        let coarser = self.grain().filter(|grain| *grain > unit);
-        words.extend(coarser.map(|grain| format!("in whole {}s", grain.name().replace('_', " "))));
-        Some(words.join(" "))
+        let calendar = &self.outline.calendar;
+        let widened = self.widened(calendar.today());
+        let words = widened.as_ref().unwrap_or(&self.question.dates).words(calendar);
+        Some(words).filter(|words| !words.is_empty())
     }
 }

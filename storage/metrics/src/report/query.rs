@@ -7,7 +7,8 @@ use crate::question::OVER_TIME;
 use crate::question::{Bound, Dates, Field, Filter, Measure, Outline, Period, Question, Sort};
 use crate::{Calendar, Format, Grain, ORDER, Order};
 
-const DEFAULT_TREND: &str = "last_12_months";
+/// The length of a trend, which ends with the period of its figure.
+const TREND_MONTHS: i32 = 12;
 const NO_PERIOD: &str = "Not limited to the period";
 const AS_OF_TODAY: &str = "As of today, not of the chosen period";
 
@@ -35,7 +36,7 @@ pub struct BlockQuery {
     pub bound: Option<Bound>,
     /// A figure's first metric over time.
     pub trend: Option<Bound>,
-    /// The days that are read.
+    /// The days that are read. They are whole periods if the figures have no days.
     pub dates: Dates,
     /// The most rows to show. If there are more, the query returns at least one of them.
     pub limit: Option<usize>,
@@ -64,6 +65,14 @@ impl Selection {
     /// Fails if the dates are invalid, which a block without a time dimension would not report.
     pub fn check(&self, calendar: &Calendar) -> Result<(), Error> {
         self.dates.days(calendar).map(drop)
+    }
+}
+
+impl BlockQuery {
+    /// Asks for the parts of a figure that has a trend: its first metric over its own dates.
+    pub fn breakdown(&self) -> Result<Option<Bound>, Error> {
+        let with_dates = |question: Question| Question { dates: self.dates.clone(), ..question };
+        self.trend.as_ref().map(|trend| trend.with(with_dates)).transpose()
     }
 }
 
@@ -100,8 +109,14 @@ impl Block {
         }
         let period = match &question.dates {
             Dates { range, from, to } if from.is_empty() && to.is_empty() => range.clone(),
-            Dates { from, to, .. } if !from.is_empty() && !to.is_empty() => format!("{from}..{to}"),
-            _ => return Err(invalid("choose a period, or both a first and a last day")),
+            // Both are days, or both are months.
+            Dates { from, to, .. } if !from.is_empty() && from.len() == to.len() => {
+                format!("{from}..{to}")
+            }
+            dates => match dates.limits()? {
+                [Some(from), Some(to)] => format!("{from}..{to}"),
+                _ => return Err(invalid("choose a period, or both a first and a last day")),
+            },
         };
         let filters = question.filters.iter().map(|f| (f.dimension.clone(), f.values.clone()));
         Ok(Self {
@@ -124,6 +139,37 @@ impl Block {
             dates: self.dates(&Selection::default()),
             ..Question::of(&self.metrics)
         })
+    }
+
+    /// Returns a block that is blank only if the source of this one has never had data. A blank
+    /// answer alone does not show that, because its period or filters may select nothing.
+    pub fn probe(&self) -> Self {
+        let whole = Self { title: self.title.clone(), period: NONE.to_owned(), ..Self::default() };
+        if self.metrics.is_empty() {
+            let Self { show, sql, table, by, .. } = self.clone();
+            return Self { show, sql, table, by, limit: Some(1), ..whole };
+        }
+        // A balance can have returned to zero.
+        let by = vec![OVER_TIME.to_owned()];
+        Self { metrics: self.metrics.clone(), by, omits_zeros: true, limit: Some(1), ..whole }
+    }
+
+    /// Names the time that an answer covers, as in "last month". It is empty if nothing limits the
+    /// block or its report.
+    pub fn period_words(
+        &self,
+        query: &BlockQuery,
+        selection: &Selection,
+        calendar: &Calendar,
+    ) -> String {
+        if query.dates != Dates::default() || selection.dates == Dates::default() {
+            return query.dates.words(calendar);
+        }
+        let has_history = match &query.bound {
+            Some(ask) => ask.grain().is_some() && !ask.metrics[0].is_balance,
+            None => !self.time.is_empty(),
+        };
+        if has_history { "all time" } else { "as of today" }.to_owned()
     }
 
     /// Returns the heading and the format of a column. A question has an outline.
@@ -156,9 +202,13 @@ impl Block {
                 notices.push(self.unfiltered(filter, Some(&own.outline)));
             }
         }
-        let bound = question.bind(own.outline)?;
+        let mut bound = question.bind(own.outline)?;
+        let today = bound.outline.calendar.today();
         notices.extend(self.as_of_today(&bound.outline.calendar, selection));
-        notices.extend(bound.widening(bound.outline.calendar.today()));
+        notices.extend(bound.widening(today));
+        if let Some(whole) = bound.widened(today) {
+            bound.question.dates = whole;
+        }
         let values = bound.metrics.iter().map(|metric| metric.name.clone());
         let measures = Vec::from_iter(values.chain(bound.metrics.iter().map(Measure::missing)));
         let keys = Vec::from_iter(self.zeros_last(&bound).into_iter().chain(self.keys(&bound)?));
@@ -184,6 +234,13 @@ impl Block {
             notices.push(NO_PERIOD.to_owned());
         }
         notices.extend(self.as_of_today(calendar, selection));
+        // A row of a month belongs to all of its days, whichever of them the column has.
+        if self.time == Grain::Month.name()
+            && let Some(whole) = dates.widened(Grain::Month, calendar, calendar.today())
+        {
+            notices.push(whole.widening_notice(Grain::Month, calendar));
+            dates = whole;
+        }
         let day = format!("CAST({} AS DATE)", quote::identifier(&self.time));
         let limits = [">=", "<="].into_iter().zip(dates.days(calendar)?);
         let mut conditions =
@@ -310,11 +367,13 @@ impl Block {
         if self.show != Show::Figure || self.trend == NONE || bound.grain().is_none() {
             return Ok(None);
         }
-        let chosen = Period::parse(&selection.dates.range, &bound.outline.calendar).ok();
-        let range = match chosen.filter(|p| selection.replaces_periods && p.grain == Grain::Month) {
-            Some(month) => month.shifted(-11).through(month).name(),
-            None if self.trend.is_empty() => DEFAULT_TREND.to_owned(),
-            None => self.trend.clone(),
+        let calendar = &bound.outline.calendar;
+        let today = calendar.today();
+        let last_day = bound.question.dates.bounds(calendar, today).and_then(|[_, last]| last);
+        let last = Period::containing(Grain::Month, last_day.unwrap_or(today).min(today));
+        let range = match self.trend.is_empty() || selection.replaces_periods {
+            true => last.shifted(1 - TREND_MONTHS).through(last).name(),
+            false => self.trend.clone(),
         };
         let over_time = |mut question: Question| {
             question.metrics.truncate(1);
