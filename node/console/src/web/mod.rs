@@ -12,6 +12,7 @@ mod markup;
 mod pages;
 mod params;
 mod reads;
+mod remedies;
 pub(crate) mod submission;
 
 pub(crate) use advice::{advice, first_sentence, page_of_held, plain};
@@ -25,3 +26,4 @@ pub(crate) use markup::{Markup, icon};
 pub(crate) use pages::all_pages;
 pub(crate) use params::{Form, Params, segment, url};
 pub(crate) use reads::Reads;
+pub(crate) use remedies::problem;
