@@ -7,7 +7,7 @@ use lakewright_catalog::reads::users;
 use lakewright_catalog::records::{Role, Status, User};
 use lakewright_catalog::{Read as _, Rejection};
 use lakewright_proto::{Error, ErrorCode, TenantId, UserId, pages, reasons};
-use lakewright_server::auth::Action;
+use lakewright_server::auth::{Action, roles_with};
 use tonic::Request;
 
 use crate::access::not_found;
@@ -58,12 +58,14 @@ impl AdminService {
         let (principal, tenant) = (caller.principal, caller.tenant);
         let user = self.user(principal.tenant_id, &principal.user_id.to_string())?;
         let token = self.stored_token(principal.tenant_id, principal.token_id)?;
-        let permitted =
-            Action::ALL.iter().filter(|a| self.permit(&principal, **a, tenant.id).is_ok());
+        let (permitted, denied): (Vec<Action>, Vec<Action>) =
+            Action::ALL.into_iter().partition(|a| self.permit(&principal, *a, tenant.id).is_ok());
+        let with_roles = |action: Action| (action.name().to_owned(), roles_with(action));
         Ok(pb::GetCallerResponse {
             user: Some(convert::user(&user)),
             token: Some(self.describe_token(&token)?),
-            permissions: permitted.map(|action| action.name().to_owned()).collect(),
+            permissions: permitted.iter().map(|action| action.name().to_owned()).collect(),
+            required_roles: denied.into_iter().map(with_roles).collect(),
             tenant: Some(
                 self.get_tenant(request.map(|r| pb::GetTenantRequest { tenant: r.tenant })).await?,
             ),

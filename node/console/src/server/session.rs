@@ -18,14 +18,14 @@ use crate::web::backend::Backend;
 use crate::web::cookies::{Cookies, NOTICE, PREVIEW, SESSION, TENANT, THEME, YEAR_SECONDS, header};
 use crate::web::submission::Submission;
 use crate::web::{
-    Admin, Context, Error, Form, Page, Params, Reads, Response, Result, Session, icon, url,
+    Admin, Context, Error, Form, Markup, Page, Params, Reads, Response, Result, Session, icon, url,
 };
 
 #[derive(Template)]
 #[template(path = "frame/error.html")]
 struct Failure<'a> {
     title: &'a str,
-    message: &'a str,
+    message: Markup,
 }
 
 pub(super) async fn require(
@@ -101,6 +101,7 @@ async fn open(
         user: caller.user.unwrap_or_default(),
         tenant: caller.tenant.unwrap_or_default(),
         permissions: caller.permissions,
+        required_roles: caller.required_roles,
         submission: parts.extensions.get::<Submission>().cloned().unwrap_or_default(),
         is_for_script,
         is_update: is_for_script && !parts.headers.contains_key("x-console-figures"),
@@ -171,7 +172,7 @@ fn error_page(cx: &Context, error: &Error) -> Result<Response> {
         _ => "The request failed",
     };
     let page = Page::new("error", title).status(status);
-    cx.render(page, &Failure { title, message: &error.message })
+    cx.render(page, &Failure { title, message: cx.show_error(error) })
 }
 
 pub(super) async fn set_theme(cx: Context, form: Form) -> Response {

@@ -1,5 +1,6 @@
 //! The signed-in user and their request.
 
+use std::collections::HashMap;
 use std::sync::Arc;
 
 use arrow::array::Array as _;
@@ -35,6 +36,8 @@ pub(crate) struct Session {
     /// The selected tenant, which differs from the user's only for system administrators.
     pub tenant: pb::Tenant,
     pub permissions: Vec<String>,
+    /// The roles that have each permission that the user lacks.
+    pub required_roles: HashMap<String, String>,
     /// The reports in the menu, without their definitions.
     pub reports: Vec<pb::Report>,
     pub uri: Uri,

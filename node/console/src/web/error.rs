@@ -4,7 +4,8 @@ use arrow::error::ArrowError;
 use arrow_flight::error::FlightError;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
-use lakewright_proto::error_code::reason_of;
+use lakewright_proto::error_code::{advice_of, reason_of};
+use lakewright_proto::{Message, Remedy};
 use tonic::{Code, Status};
 
 pub(crate) type Result<T, E = Error> = std::result::Result<T, E>;
@@ -13,14 +14,18 @@ pub(crate) type Result<T, E = Error> = std::result::Result<T, E>;
 #[derive(Clone, Debug)]
 pub(crate) struct Error {
     pub code: Code,
+    /// The problem, without commands.
     pub message: String,
+    pub remedies: Vec<Remedy>,
     /// The name of its specific cause, if it has one.
     pub reason: Option<String>,
 }
 
 impl Error {
-    pub fn new(code: Code, message: impl Into<String>) -> Self {
-        Self { code, message: message.into(), reason: None }
+    pub fn new(code: Code, message: impl Into<Message>) -> Self {
+        let message = message.into();
+        let remedies = message.remedies().cloned().collect();
+        Self { code, message: message.problem(), remedies, reason: None }
     }
 
     pub fn invalid(message: impl Into<String>) -> Self {
@@ -82,13 +87,15 @@ impl IntoResponse for Error {
 impl From<Status> for Error {
     fn from(status: Status) -> Self {
         let reason = reason_of(&status).map(str::to_owned);
-        Self { code: status.code(), message: status.message().to_owned(), reason }
+        let message = Message::of(status.message(), &advice_of(&status));
+        Self { reason, ..Self::new(status.code(), message) }
     }
 }
 
 impl From<lakewright_proto::Error> for Error {
     fn from(e: lakewright_proto::Error) -> Self {
-        Self { code: e.code.to_grpc(), message: e.message, reason: e.reason.map(|own| own.name) }
+        let reason = e.reason.as_ref().map(|reason| reason.name.clone());
+        Self { reason, ..Self::new(e.code.to_grpc(), e) }
     }
 }
 

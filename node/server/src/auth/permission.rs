@@ -24,7 +24,7 @@ fn describe(action: Action) -> &'static str {
         A::ManageModels => "manage embedding models",
         A::ReadPacks => "view packs",
         A::ReadTables | A::ListTables => "view tables",
-        A::MaintainTables => "verify and compact tables",
+        A::MaintainTables => "change, delete or restore tables",
         A::QueryData
         | A::RunQueries
         | A::ReadRawData
@@ -256,7 +256,8 @@ pub fn authorize_as(
     ))
 }
 
-fn required_roles(action: Action) -> String {
+/// Names the roles that permit an action. It is empty if only a system administrator may perform it.
+pub fn roles_with(action: Action) -> String {
     let roles: Vec<_> = [
         (Role::Admin, "admin"),
         (Role::Operator, "operator"),
@@ -270,8 +271,13 @@ fn required_roles(action: Action) -> String {
     .filter(|(role, _)| allowed(*role, action))
     .map(|(_, name)| name)
     .collect();
+    roles.join(" or ")
+}
+
+fn required_roles(action: Action) -> String {
+    let roles = roles_with(action);
     if roles.is_empty() {
         return "this requires an administrator of the `system` tenant".to_owned();
     }
-    format!("this requires a user of the tenant with the role {}", roles.join(" or "))
+    format!("this requires a user of the tenant with the role {roles}")
 }
