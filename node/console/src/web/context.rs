@@ -1,6 +1,6 @@
 //! The signed-in user and their request.
 
-use std::collections::HashMap;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use arrow::array::Array as _;
@@ -37,7 +37,7 @@ pub(crate) struct Session {
     pub tenant: pb::Tenant,
     pub permissions: Vec<String>,
     /// The roles that have each permission that the user lacks.
-    pub required_roles: HashMap<String, String>,
+    pub required_roles: BTreeMap<String, String>,
     /// The reports in the menu, without their definitions.
     pub reports: Vec<pb::Report>,
     pub uri: Uri,
