@@ -24,8 +24,8 @@ pub(crate) struct Submission {
 
 impl Submission {
     /// Returns why the form was rejected, if it was.
-    pub fn rejection(&self) -> Option<&str> {
-        self.error.as_ref().map(|error| error.message.as_str())
+    pub fn rejection(&self) -> Option<&Error> {
+        self.error.as_ref()
     }
 
     /// Returns whether the form was rejected because its subject has changed.
