@@ -9,6 +9,7 @@ mod closed;
 mod compare;
 mod currencies;
 mod customer;
+mod dates;
 mod download;
 mod explain;
 mod explore;
