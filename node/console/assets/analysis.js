@@ -103,6 +103,24 @@ window.analysis = (() => {
     target.form.requestSubmit();
   });
 
+  // These lists load another page when they change. Some browsers change a closed list at each key,
+  // so a key opens it instead, and the next page gives it the focus again.
+  const INSTANT_LISTS = '.report-controls select, form.explore [name="pick"]';
+  const CHOOSING_KEY = /^(\S|Arrow\w+|Home|End|PageUp|PageDown)$/;
+  const FOCUSED_LIST = `focused list ${location.pathname}`;
+  const lists = [...document.querySelectorAll(INSTANT_LISTS)];
+  lists[sessionStorage.getItem(FOCUSED_LIST)]?.focus();
+  sessionStorage.removeItem(FOCUSED_LIST);
+  for (const [at, list] of lists.entries()) {
+    list.addEventListener("keydown", (event) => {
+      const hasModifier = event.altKey || event.ctrlKey || event.metaKey;
+      if (hasModifier || !CHOOSING_KEY.test(event.key) || !list.showPicker) return;
+      event.preventDefault();
+      list.showPicker();
+    });
+    list.addEventListener("change", () => sessionStorage.setItem(FOCUSED_LIST, at));
+  }
+
   // On a narrow screen, the explorer shows its controls on request, or while a filter is being chosen.
   const options = document.querySelector(".explorer > .options");
   if (options) {

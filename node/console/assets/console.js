@@ -110,6 +110,13 @@
     handle(form, event.submitter);
   });
 
+  // A form that selects what a page shows must agree with it, so Back must not restore later choices.
+  const selections = [...document.querySelectorAll('main form:not([method="post"])')];
+  for (const form of selections) form.autocomplete = "off";
+  addEventListener("pageshow", (event) => {
+    if (event.persisted) for (const form of selections) form.reset();
+  });
+
   async function copy(button) {
     const source = document.querySelector(button.dataset.copy);
     try {

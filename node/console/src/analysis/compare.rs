@@ -22,7 +22,8 @@ use super::result::{in_place, select};
 use crate::web::{Context, Error, Response, Result, fmt};
 
 /// The grains whose periods are offered.
-const GRAINS: [Grain; 3] = [Grain::Month, Grain::Quarter, Grain::Year];
+const GRAINS: [Grain; 5] =
+    [Grain::Month, Grain::Quarter, Grain::Year, Grain::FiscalQuarter, Grain::FiscalYear];
 /// The periods that are offered, and those whose changes are charted.
 const OFFERED: usize = 120;
 const CHARTED: usize = 12;
@@ -72,7 +73,8 @@ struct Comparison {
     words: String,
     /// The question to save. Unless a period was chosen, it follows the calendar.
     address: String,
-    grain: &'static str,
+    /// In words.
+    grain: String,
     grains: Vec<Cell>,
     /// The parameters of the question that have no field.
     hidden: Vec<(&'static str, String)>,
@@ -151,7 +153,10 @@ async fn periods(
     wanted: &str,
     body: &mut Comparison,
 ) -> Result<Vec<Offered>> {
-    let grains = Vec::from_iter(GRAINS.into_iter().filter(|grain| ask.allows(grain.name())));
+    let calendar = &ask.outline.calendar;
+    let is_offered = |grain: &Grain| calendar.is_fiscal() || !grain.is_fiscal();
+    let grains = GRAINS.into_iter().filter(is_offered).filter(|grain| ask.allows(grain.name()));
+    let grains = Vec::from_iter(grains);
     for grain in &grains {
         let href = cx.link(&[("grain", grain.name()), ("from", ""), ("to", "")]);
         body.grains.push(Cell { text: fmt::label(grain.name()), href });
@@ -159,7 +164,7 @@ async fn periods(
     let Some(&grain) = grains.iter().find(|grain| grain.name() == wanted).or(grains.first()) else {
         return Err(Error::invalid("this metric has no months, quarters or years to compare"));
     };
-    body.grain = grain.name();
+    body.grain = grain.name().replace('_', " ");
     let mut history =
         ask.with(|question| Question { by: vec![grain.name().to_owned()], ..question })?;
     history.question.conditions.push(format!(
@@ -180,7 +185,7 @@ async fn periods(
     let values: BTreeMap<NaiveDate, Option<f64>> = values.collect();
     // A period without rows is absent from the result.
     let empty = (ask.metrics[0].aggregate == "sum").then_some(0.0);
-    let newest = values.keys().next_back().map(|day| Period::starting(grain, *day));
+    let newest = values.keys().next_back().map(|day| Period::around(grain, *day, calendar));
     let all = successors(newest, |period| Some(period.previous()));
     let all = all.take_while(|period| Some(&period.start()) >= values.keys().next()).take(OFFERED);
     Ok(all

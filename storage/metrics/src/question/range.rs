@@ -105,7 +105,7 @@ impl Dates {
     }
 
     /// Returns the range, unless it is absent or moves.
-    pub(super) fn fixed(&self, calendar: &Calendar) -> Result<Option<Period>, Error> {
+    fn fixed(&self, calendar: &Calendar) -> Result<Option<Period>, Error> {
         if self.range.is_empty() || Range::named(&self.range).is_some() {
             return Ok(None);
         }
@@ -161,8 +161,14 @@ impl Dates {
 
 impl Bound {
     /// Returns the range, unless it is absent or moves.
-    pub(super) fn fixed_period(&self) -> Result<Option<Period>, Error> {
+    fn fixed_period(&self) -> Result<Option<Period>, Error> {
         self.question.dates.fixed(&self.outline.calendar)
+    }
+
+    /// Returns that range if no day limits it and the metrics have its grain.
+    fn selected_period(&self) -> Result<Option<Period>, Error> {
+        let is_whole = self.question.dates.limits()? == [None; 2];
+        Ok(self.fixed_period()?.filter(|period| is_whole && self.allows(period.grain.name())))
     }
 
     /// Returns the conditions that select the periods which the dates touch.
@@ -171,10 +177,7 @@ impl Bound {
         if *dates == Dates::default() {
             return Ok(Vec::new());
         }
-        let period = self.fixed_period()?;
-        let limits = dates.limits()?;
-        if let Some(period) = period.filter(|p| limits == [None; 2] && self.allows(p.grain.name()))
-        {
+        if let Some(period) = self.selected_period()? {
             return Ok(vec![period.condition()]);
         }
         let Some(grain) = self.grain().map(Grain::name) else {
@@ -190,7 +193,7 @@ impl Bound {
         let dates = &self.question.dates;
         let fixed = self.fixed_period()?;
         let [from, to] = dates.limits()?;
-        if from.or(to).is_none() && fixed.is_some_and(|period| self.allows(period.grain.name())) {
+        if self.selected_period()?.is_some() {
             return Ok(fixed);
         }
         let calendar = &self.outline.calendar;
@@ -219,6 +222,9 @@ impl Bound {
     /// Returns the dates that are read, if they have more days than those of the question because
     /// the metrics have no finer period.
     pub fn widened(&self, today: NaiveDate) -> Option<Dates> {
+        if self.selected_period().ok()?.is_some() {
+            return None;
+        }
         self.question.dates.widened(self.grain()?, &self.outline.calendar, today)
     }
 

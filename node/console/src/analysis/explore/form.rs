@@ -1,10 +1,11 @@
 //! The explorer's lists of metrics, dimensions, date ranges and filter values.
 
 use askama::Template;
-use lakewright_metrics::question::{self, Bound, Measure, RANGES, TOTAL};
+use lakewright_metrics::question::{self, Bound, Measure, Range, TOTAL};
 use lakewright_metrics::{Grain, TableModelName};
 use lakewright_proto::Action;
 
+use crate::analysis::dates::DateFields;
 use crate::analysis::look::Look;
 use crate::analysis::result::{Query, in_place, select};
 use crate::web::{Context, Params, Result, fmt};
@@ -40,7 +41,8 @@ pub(super) struct Controls {
     params: Params,
     /// The parameters of the question that have no control.
     hidden: Vec<(&'static str, String)>,
-    has_time: bool,
+    /// Absent if the metrics have no time.
+    dates: Option<DateFields>,
     is_table: bool,
     is_expanded: bool,
     menus: Vec<Menu>,
@@ -50,7 +52,8 @@ pub(super) struct Controls {
 
 impl Controls {
     pub async fn new(cx: &Context, ask: &Bound) -> Result<Self> {
-        let (params, mut filters) = (cx.params().clone(), Vec::new());
+        let params = cx.params().clone();
+        let mut filters = Vec::new();
         for name in &ask.metrics[0].dimensions {
             let chosen = ask.question.filters.iter().find(|filter| filter.dimension == *name);
             if chosen.is_some() || params.get("pick") == name.as_str() {
@@ -72,7 +75,9 @@ impl Controls {
         let hidden = ["split", "where", "known_at"].into_iter().flat_map(repeated).chain(layout);
         Ok(Self {
             is_table: TableModelName::parse(&ask.outline.model).is_some(),
-            has_time: ask.grain().is_some(),
+            dates: ask
+                .grain()
+                .map(|grain| DateFields::new(&ask.question.dates, grain, &ask.outline.calendar)),
             is_expanded: !params.get("where").is_empty() || !params.get("known_at").is_empty(),
             hidden: hidden.collect(),
             menus: menus(ask, params.get("pick")),
@@ -122,13 +127,14 @@ fn menus(ask: &Bound, picked: &str) -> Vec<Menu> {
     menus.push(menu("Filter by", "pick", ["", "(choose)"], &options, picked));
     if let Some(grain) = ask.grain() {
         let dates = &ask.question.dates;
-        let offered = RANGES.iter().filter(|range| range.unit != Grain::Day || grain == Grain::Day);
-        let mut names: Vec<&str> = offered.map(|range| range.name).collect();
-        if !dates.range.is_empty() && !names.contains(&dates.range.as_str()) {
-            names.push(&dates.range);
+        let calendar = &ask.outline.calendar;
+        let offered = Range::offered(grain, calendar);
+        let mut ranges =
+            Vec::from_iter(offered.map(|range| [range.name.to_owned(), fmt::label(range.name)]));
+        if !dates.range.is_empty() && ranges.iter().all(|[name, _]| *name != dates.range) {
+            let read = ask.widened(calendar.today()).unwrap_or_else(|| dates.clone());
+            ranges.push([dates.range.clone(), fmt::label(&read.words(calendar))]);
         }
-        let ranges =
-            Vec::from_iter(names.into_iter().map(|name| [name.to_owned(), fmt::label(name)]));
         let is_custom = !dates.from.is_empty() || !dates.to.is_empty();
         let none = ["", if is_custom { "Custom" } else { "All time" }];
         menus.push(menu("Date range", "range", none, &ranges, &dates.range));
@@ -142,8 +148,9 @@ async fn filter(
     name: &str,
     chosen: &[Option<String>],
 ) -> Result<Filter> {
-    let (is_open, mut values, mut note) =
-        (cx.param("pick") == name && ask.allows(name), Vec::new(), String::new());
+    let is_open = cx.param("pick") == name && ask.allows(name);
+    let mut values = Vec::new();
+    let mut note = String::new();
     let mut is_masked = false;
     if ask.allows(name) && !cx.can(Action::QueryData) && (is_open || chosen.contains(&None)) {
         let sql = ask.values(name, "")?;

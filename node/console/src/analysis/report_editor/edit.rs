@@ -7,8 +7,9 @@ use std::collections::BTreeMap;
 
 use askama::Template;
 use lakewright_api::admin as pb;
-use lakewright_metrics::question::RANGES;
+use lakewright_metrics::question::{Dates, Range};
 use lakewright_metrics::report::{Block, MAX_LIMIT, NONE, Report, Show};
+use lakewright_metrics::{Calendar, Grain};
 use tonic::Code;
 
 use super::forms::{self, Item, Options, item};
@@ -51,6 +52,8 @@ struct Offered {
     columns: Vec<Item>,
     dimensions: Vec<Item>,
     times: Vec<Item>,
+    /// The shortest period that it has.
+    grain: Option<Grain>,
 }
 
 #[derive(Default)]
@@ -63,6 +66,7 @@ struct Draft {
     is_outdated: bool,
     error: Option<Error>,
     preview: String,
+    calendar: Calendar,
 }
 
 #[derive(Template)]
@@ -76,6 +80,10 @@ struct Editor<'a> {
     blocks: Vec<Controls>,
 }
 
+fn calendar_of(stored: &pb::Report) -> Calendar {
+    Calendar { zone: stored.zone.clone(), fiscal_year_starts: stored.fiscal_year_starts }
+}
+
 pub(super) async fn show(cx: Context) -> Result<Response> {
     let stored = store::get(&cx, cx.path("id")).await?;
     if !stored.editable {
@@ -83,7 +91,9 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
         return Ok(cx.redirect(&store::address(&stored.id), notice));
     }
     let report = Report::parse(&stored.definition)?;
-    let draft = Draft { definition: stored.definition, etag: stored.etag, ..Draft::default() };
+    let calendar = calendar_of(&stored);
+    let draft =
+        Draft { definition: stored.definition, etag: stored.etag, calendar, ..Draft::default() };
     Box::pin(render(&cx, &report, &draft)).await
 }
 
@@ -105,7 +115,11 @@ pub(super) async fn submit(cx: Context, form: Form) -> Result<Response> {
     }
     draft.is_outdated = match store::get(&cx, cx.path("id")).await {
         Err(e) if e.code == Code::NotFound => true,
-        latest => latest?.etag != draft.etag,
+        latest => {
+            let latest = latest?;
+            draft.calendar = calendar_of(&latest);
+            latest.etag != draft.etag
+        }
     };
     Box::pin(render(&cx, &report, &draft)).await
 }
@@ -157,12 +171,17 @@ fn fill(report: &mut Report, form: &Params) -> Result<()> {
     }
     for (at, block) in report.blocks.iter_mut().enumerate() {
         let field = |name: &str| form.all(&format!("{name}.{at}")).first().map(|own| own.trim());
+        let ignored_dates = block.time.is_empty() && block.period == NONE;
         for (name, value) in
             [("title", &mut block.title), ("period", &mut block.period), ("time", &mut block.time)]
         {
             if let Some(text) = field(name) {
                 text.clone_into(value);
             }
+        }
+        // A date column has no other purpose than to follow a period.
+        if ignored_dates && !block.time.is_empty() && block.period == NONE {
+            block.period.clear();
         }
         if let Some(key) = field("order").filter(|key| *key != block.order.join(", ")) {
             block.order = Vec::from_iter((!key.is_empty()).then(|| key.to_owned()));
@@ -181,19 +200,31 @@ fn fill(report: &mut Report, form: &Params) -> Result<()> {
     Ok(())
 }
 
-fn periods(first: &[Item], chosen: &str) -> Options {
-    let ranges = RANGES.iter().map(|range| item(range.name, &fmt::label(range.name)));
-    Options::new(first.iter().cloned().chain(ranges), chosen)
+/// Lists the periods for figures whose shortest period is `grain`.
+fn periods(first: &[Item], chosen: &str, grain: Grain, calendar: &Calendar) -> Options {
+    let labelled = |range: &str| {
+        let dates = Dates { range: range.to_owned(), ..Dates::default() };
+        item(range, &fmt::label(&dates.words(calendar)))
+    };
+    let ranges = Range::offered(grain, calendar).map(|range| labelled(range.name));
+    let mut items = Vec::from_iter(first.iter().cloned().chain(ranges));
+    if items.iter().all(|(value, _)| value != chosen) {
+        items.push(labelled(chosen));
+    }
+    Options::new(items, chosen)
 }
 
 async fn render(cx: &Context, report: &Report, draft: &Draft) -> Result<Response> {
-    let (mut labels, mut blocks) = (BTreeMap::new(), Vec::new());
+    let mut labels = BTreeMap::new();
+    let mut blocks = Vec::new();
+    let mut grains = Vec::new();
     for block in &report.blocks {
         let offered = in_place(Box::pin(Offered::by(cx, block)).await)?.0.unwrap_or_default();
         for (name, label) in &offered.dimensions {
             labels.entry(name.clone()).or_insert_with(|| label.clone());
         }
-        blocks.push(Controls::new(block, offered));
+        grains.extend(offered.grain);
+        blocks.push(Controls::new(block, offered, &draft.calendar));
     }
     for name in &report.filters {
         labels.entry(name.clone()).or_insert_with(|| fmt::label(name));
@@ -202,8 +233,9 @@ async fn render(cx: &Context, report: &Report, draft: &Draft) -> Result<Response
         |(name, label): Item| Filter { is_chosen: report.filters.contains(&name), name, label };
     let mut filters = Vec::from_iter(labels.into_iter().map(filter));
     filters.sort_by(|a, b| a.label.cmp(&b.label));
-    let (path, periods) =
-        (store::address(cx.path("id")), periods(&[item("", "All time")], &report.period));
+    let path = store::address(cx.path("id"));
+    let grain = grains.into_iter().min().unwrap_or(Grain::Day);
+    let periods = periods(&[item("", "All time")], &report.period, grain, &draft.calendar);
     let mut frame = with_blocks(page("reports", "Edit")).parent("Reports", "/reports");
     frame = frame.parent(&report.title, &path);
     if let Some(error) = &draft.error {
@@ -225,6 +257,7 @@ impl Offered {
                 values: values.filter(|own| !block.by.contains(own.name())).count(),
                 columns: fields.iter().map(|own| named(own.name())).collect(),
                 dimensions: block.dimensions.iter().map(named).collect(),
+                grain: times.clone().next().map(|_| Grain::Day),
                 times: times.map(|own| named(own.name())).collect(),
             });
         };
@@ -237,12 +270,13 @@ impl Offered {
             columns: columns.map(|name| named(name)).collect(),
             dimensions: dimensions.map(named).collect(),
             times: Vec::new(),
+            grain: ask.grain(),
         })
     }
 }
 
 impl Controls {
-    fn new(block: &Block, offered: Offered) -> Self {
+    fn new(block: &Block, offered: Offered, calendar: &Calendar) -> Self {
         let labels = Vec::from_iter(offered.columns.iter().map(|(_, label)| label.as_str()));
         let (source, href) = match block.question() {
             Some(question) if labels.is_empty() => (block.metrics.join(", "), question.address()),
@@ -270,7 +304,12 @@ impl Controls {
             source,
             href,
             forms: forms::options(block, offered.values),
-            periods: periods(&[item("", "The report's"), item(NONE, "All time")], &block.period),
+            periods: periods(
+                &[item("", "The report's"), item(NONE, "All time")],
+                &block.period,
+                offered.grain.unwrap_or(Grain::Day),
+                calendar,
+            ),
             times: has_times.then(|| Options::new(times, &block.time)),
             orders: (block.show == Show::List).then_some(orders),
             limit: block.limit.map(|rows| rows.to_string()).unwrap_or_default(),

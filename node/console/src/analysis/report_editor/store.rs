@@ -2,9 +2,10 @@
 
 use lakewright_api::admin as pb;
 use lakewright_metrics::report::Report;
+use tonic::Code;
 
 use crate::analysis::clip;
-use crate::web::{Context, Result, segment};
+use crate::web::{Context, Error, Result, segment};
 
 /// Leaves room for the ending of a copy's title.
 const COPIED_TITLE_CHARS: usize = 88;
@@ -36,7 +37,14 @@ pub(super) async fn save(cx: &Context, id: &str, etag: &str, new: &Report) -> Re
         etag: etag.to_owned(),
         ..Default::default()
     };
-    Ok(cx.admin().save_report(request).await?.into_inner())
+    match cx.admin().save_report(request).await {
+        // The API also offers to replace it, which these forms cannot do.
+        Err(status) if status.code() == Code::AlreadyExists => {
+            let message = format!("you have already saved {}; choose another title", new.title);
+            Err(Error::new(Code::AlreadyExists, message))
+        }
+        saved => Ok(saved?.into_inner()),
+    }
 }
 
 /// Creates a private report that has an unused title, and no place in the menu or on Home.
