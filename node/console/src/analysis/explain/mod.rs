@@ -24,6 +24,8 @@ const MORE_SOURCES: u32 = 1_000;
 /// Maximum column definitions that are read to mark fields.
 const MAX_DEFINITIONS: usize = 6;
 const VALUE_CHARS: usize = 500;
+/// A computed number with more decimal places owes them to its arithmetic, not to its column.
+const DECLARED_PLACES: usize = 10;
 
 struct Fact {
     name: String,
@@ -177,6 +179,17 @@ fn plain(json: &str) -> String {
     }
 }
 
+/// Removes the zeros that pad a computed number, except for those of cents.
+fn without_padding(text: &str) -> String {
+    let is_padded = |(_, places): &(&str, &str)| {
+        places.len() > DECLARED_PLACES && places.bytes().all(|byte| byte.is_ascii_digit())
+    };
+    match text.split_once('.').filter(is_padded).filter(|_| text.parse::<f64>().is_ok()) {
+        Some((whole, places)) => format!("{whole}.{:0<2}", places.trim_end_matches('0')),
+        None => text.to_owned(),
+    }
+}
+
 fn cells(json: &str) -> BTreeMap<String, String> {
     let row: BTreeMap<String, &RawValue> = serde_json::from_str(json).unwrap_or_default();
     row.into_iter().map(|(name, value)| (name, plain(value.get()))).collect()
@@ -189,15 +202,18 @@ fn explanation(cx: &Context, found: &pb::ExplainResponse) -> Explanation {
         notices.pop();
     }
     let is_cell = !found.column.is_empty();
+    // A stored value is shown as it is.
+    let shown =
+        |text: &str| if found.origin.is_some() { text.to_owned() } else { without_padding(text) };
     let mut body = Explanation {
         reads_runs: cx.can(Action::ReadRuns),
         title: if is_cell { found.column.clone() } else { "Row".to_owned() },
-        value: is_cell.then(|| plain(&found.value_json)),
+        value: is_cell.then(|| shown(&plain(&found.value_json))),
         mart: found.mart.clone(),
         notices,
         is_truncated: found.truncated || found.sources_truncated,
         other_rows: found.other_rows,
-        other_amount: found.other_amount.clone(),
+        other_amount: shown(&found.other_amount),
         ..Explanation::default()
     };
     if found.contributing_now {
@@ -239,8 +255,9 @@ fn explanation(cx: &Context, found: &pb::ExplainResponse) -> Explanation {
     body.heads = names.into_iter().filter(|name| *name != "_key_scope").cloned().collect();
     body.heads.sort_by_key(|name| name == "_table");
     for row in &rows {
-        let value =
-            |name: &String| row.get(name).map(|value| clip(value, VALUE_CHARS)).unwrap_or_default();
+        let value = |name: &String| {
+            row.get(name).map(|value| clip(&shown(value), VALUE_CHARS)).unwrap_or_default()
+        };
         body.contributing.push(body.heads.iter().map(value).collect());
     }
     body
