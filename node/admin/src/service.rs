@@ -357,6 +357,7 @@ calls! {
         describe_sources(DescribeSourcesRequest) -> DescribeSourcesResponse, Unlogged, ReadOnly;
         connect_source(ConnectSourceRequest) -> ConnectSourceResponse, Unlogged;
         update_connector(UpdateConnectorRequest) -> Connector, Unlogged, OwnRetries;
+        change_credentials(ChangeCredentialsRequest) -> Connector, Unlogged;
         list_connectors(ListConnectorsRequest) -> ListConnectorsResponse, Unlogged, ReadOnly;
         get_connector(GetConnectorRequest) -> Connector, Unlogged, ReadOnly;
         test_connector(TestConnectorRequest) -> TestConnectorResponse, Unlogged;
