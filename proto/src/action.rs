@@ -83,6 +83,8 @@ actions! {
     ReadAlerts,
     /// Configure alert webhooks.
     ManageWebhooks,
+    /// Set up the mail server, allow outside recipients, and list and stop any user's mailings.
+    ManageMail,
     /// Replay and dismiss dead letters.
     ReplayDeadLetters,
     /// Push records into a connector over Flight.
