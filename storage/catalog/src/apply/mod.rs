@@ -308,6 +308,10 @@ fn apply_command(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyError
             suspects::record_crash(tx, *tenant, *process, inputs)
         }
         Command::NoteUnreadable(tenant, id) => runs::note_unreadable(tx, *tenant, *id),
+        Command::NoteReadable(tenant, id) => schedules::note_readable(tx, *tenant, *id),
+        Command::FailScheduledStart { tenant, connector, run, error } => {
+            schedules::fail_start(tx, *tenant, *connector, *run, error)
+        }
         Command::TakeQuota(ask) => quotas::take(tx, ask),
         Command::PutNode(node) => nodes::put(tx, node),
         Command::SetNodeState { node, state } => nodes::set_state(tx, *node, *state),
