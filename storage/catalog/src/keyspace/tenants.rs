@@ -90,6 +90,22 @@ spaces! {
         since: Watches, wakes: Tenant, owner: tenant(ErasedAt(48)), times: None,
     }
 
+    /// The e-mail schedules of saved reports.
+    Mailings = 0xf1 "mailings": BookmarkKey => Mailing {
+        since: Version2, wakes: Tenant, owner: tenant(Erased),
+        times: Some(|t, _, v| {
+            t.past([&mut v.served_until]);
+            if let Some(round) = &mut v.round {
+                t.past([&mut round.started_at, &mut round.retry_at]);
+            }
+        }),
+    }
+
+    /// SMTP servers.
+    MailServers = 0xf2 "mail_servers": TenantId => MailServer {
+        since: Version2, wakes: Tenant, owner: tenant(Erased), times: None,
+    }
+
     /// Groups, grants and row policies.
     TenantRules = 0xd8 "access_rules": TenantId => AccessRules {
         since: AccessRules, wakes: Nobody, owner: tenant(ErasedAt(15)), times: None,
