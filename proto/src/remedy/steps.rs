@@ -64,6 +64,7 @@ steps! {
     // Connectors and runs.
     Connect: "connect {}", "Add a connector", ManageConnectors;
     UpdateConnector: "connector update {}", "Change the connector", ManageConnectors;
+    ChangeCredentials: "connector set-secret {}", "Change the credentials", ManageConnectors;
     TestConnector: "connector test {}", "Test the connector", ManageConnectors;
     DiscoverStreams: "connector discover {}", "Choose the streams", ManageConnectors;
     ResetConnector: "connector reset {}", "Reset the connector", ManageConnectors;
@@ -95,6 +96,8 @@ steps! {
     LoadPack: "pack load {} --pin", "Choose a pack", ManagePacks;
     AddRates: "pack rates", "Add rates", ChangeRates;
     ListAlerts: "quality alerts", "See the alerts", ReadAlerts;
+    SetUpMail: "mail set", "Set up e-mail", ManageMail;
+    ListMailings: "mail list --all", "See the reports by e-mail", ManageMail;
 
     // Options of a load.
     ChooseTable: "--name", "Choose another table", LoadRecords;
