@@ -30,6 +30,7 @@ fn page_of(remedy: &Remedy) -> Option<String> {
     let of_table = |page: &str| resource.map_or("/tables".to_owned(), |t| table_page(t) + page);
     Some(match remedy.step {
         Step::Connect => "/new-connector".to_owned(),
+        Step::ChangeCredentials if resource.is_some() => in_list("/connectors") + "/credentials",
         Step::UpdateConnector
         | Step::TestConnector
         | Step::DiscoverStreams
@@ -57,6 +58,7 @@ fn page_of(remedy: &Remedy) -> Option<String> {
         Step::LoadPack => "/packs".to_owned(),
         Step::AddRates => "/rates".to_owned(),
         Step::ListAlerts => "/alerts".to_owned(),
+        Step::SetUpMail | Step::ListMailings => "/mail".to_owned(),
         _ => return None,
     })
 }
