@@ -450,6 +450,19 @@ pub enum Command {
     NoteStream(StreamKey, StreamChange),
     /// Records that a run could not start, because its connector's source was unreadable.
     NoteUnreadable(TenantId, ConnectorId),
+    /// Records that a connector's source has passed a test, so that a failed start is retried now.
+    NoteReadable(TenantId, ConnectorId),
+    /// Records a scheduled start that failed as a run without a stream.
+    FailScheduledStart {
+        /// The tenant.
+        tenant: TenantId,
+        /// The connector.
+        connector: ConnectorId,
+        /// The ID of the new run.
+        run: RunId,
+        /// Why it failed.
+        error: String,
+    },
     /// Advances a transaction on a Silver table.
     Operation(OperationCommand),
     /// Drops or renames a table of a pinned pack.
@@ -503,6 +516,8 @@ pub enum Command {
     NoteMigration(TenantId, u32),
     /// Records a tenant's applied configuration, final usage or export.
     Fleet(TenantId, super::FleetCommand),
+    /// Changes a tenant's mail server, or one of its mailings.
+    Mail(TenantId, super::MailCommand),
     /// Records that a tenant has pinned a built-in pack without edits.
     NoteBuiltinPack {
         /// The tenant.
