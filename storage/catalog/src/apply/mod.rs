@@ -38,6 +38,7 @@ pub(super) mod limits;
 pub(super) mod lineage;
 mod loading;
 mod lookups;
+mod mail;
 mod migrations;
 mod nodes;
 mod operations;
@@ -240,6 +241,7 @@ fn apply_command(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyError
         Command::Archive(c) => archive::apply(tx, c),
         Command::Usage(c) => usage::apply(tx, c),
         Command::Fleet(tenant, c) => fleet::apply(tx, *tenant, c),
+        Command::Mail(tenant, c) => mail::apply(tx, *tenant, c),
         Command::Index(c) => index::apply(tx, c),
         Command::Lifecycle(c) => lifecycle::apply(tx, c),
         Command::Publish(c) => publish::apply(tx, c),
