@@ -27,7 +27,12 @@ impl Command {
             Self::CreateTenant { tenant, .. } => Feature::Version2.when(tenant.migrated_to > 0),
             Self::NoteMigration(..) | Self::NoteBuiltinPack { .. } => Feature::Version2,
             Self::Rename(..) => Feature::Version2,
+            Self::NoteReadable(..) | Self::FailScheduledStart { .. } => Feature::Version2,
+            Self::AlterTable(alter) => {
+                Feature::Version2.when(matches!(alter.change, TableChange::DropWithChildren(..)))
+            }
             Self::Fleet(..) => Feature::Version2,
+            Self::Mail(..) => Feature::Version2,
             Self::CreateUser(user) => of_roles(&user.roles),
             Self::UpdateUser { roles: Some(roles), .. } => of_roles(roles),
             Self::Identity(IdentityCommand::SetProvider(_, provider, _)) => {
