@@ -70,6 +70,7 @@ impl fmt::Display for Command {
             Self::Index(c) => write!(f, "{c}"),
             Self::Usage(c) => write!(f, "{c}"),
             Self::Fleet(tenant, c) => c.describe(*tenant, f),
+            Self::Mail(_, c) => write!(f, "{c}"),
             Self::Archive(c) => write!(f, "{c}"),
             Self::Lifecycle(c) => write!(f, "{c}"),
             Self::Publish(c) => write!(f, "{c}"),
@@ -155,6 +156,10 @@ impl fmt::Display for Command {
                 write!(f, "commit staged rebuild {attempt}")
             }
             Self::NoteStream((_, id, stream), _) => write!(f, "note stream {id}/{stream}"),
+            Self::NoteReadable(_, id) => write!(f, "note that connector {id} is readable"),
+            Self::FailScheduledStart { connector, .. } => {
+                write!(f, "note a failed start of connector {connector}")
+            }
             Self::NoteUnreadable(_, id) => write!(f, "note that connector {id} is unreadable"),
             Self::RecordCrash { process, .. } => write!(f, "record the crash of process {process}"),
             Self::LockConfiguration(..) => f.write_str("lock the configuration"),
@@ -226,6 +231,7 @@ impl Command {
             Self::Operation(c) => c.is_audited(),
             Self::Publish(_) => false,
             Self::Fleet(_, c) => c.is_audited(),
+            Self::Mail(_, c) => c.is_audited(),
             Self::Damage(c) => c.accepting_tenant().is_some(),
             Self::Rewrite(c) => c.is_audited(),
             Self::Subject(c) => c.is_audited(),
@@ -267,6 +273,8 @@ impl Command {
                 | Self::NoteProbe(..)
                 | Self::NoteStream(..)
                 | Self::NoteUnreadable(..)
+                | Self::NoteReadable(..)
+                | Self::FailScheduledStart { .. }
                 | Self::RecordCrash { .. }
                 | Self::NoteResolved(..)
                 | Self::TakeQuota(_)
@@ -316,6 +324,7 @@ impl Command {
             | Self::DeleteSink(tenant, _)
             | Self::Dismiss(tenant, _)
             | Self::Fleet(tenant, _)
+            | Self::Mail(tenant, _)
             | Self::Grants(tenant, _)
             | Self::Delete { tenant, .. }
             | Self::ClearSchedule { tenant, .. }
