@@ -5,7 +5,6 @@
 
 mod analysis;
 mod ingestion;
-mod lifetimes;
 mod management;
 mod server;
 mod sheet;
@@ -18,7 +17,6 @@ pub use analysis::{
     ClosedMonths, ClosedNotes, as_text, bind_question, compare_question, currencies_without_rates,
     only_statement, to_csv, with_unknown_totals,
 };
-pub use lifetimes::{LINK_LIFETIME, LINK_TOKEN_NAME, SESSION_LIFETIME, SESSION_TOKEN_NAME};
 pub use server::serve;
 pub use sheet::{Sheet, SheetCell, Workbook, WriteSheet};
 pub use web::backend::{Backend, Connect, Connections, Grpc, ServeAssistant, Transport};

@@ -2,7 +2,7 @@
 
 use clap::Args;
 use lakewright_api::admin::{CreateTokenRequest, GetNodeRequest, GetTenantRequest};
-use lakewright_console::{LINK_LIFETIME, LINK_TOKEN_NAME, SESSION_LIFETIME};
+use lakewright_proto::sign_in::{LINK_LIFETIME, LINK_TOKEN_NAME, SESSION_LIFETIME};
 use lakewright_proto::{Error, ErrorCode};
 
 use crate::client::{explain, listener_url};

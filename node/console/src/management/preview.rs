@@ -1,8 +1,8 @@
 //! Shows the console to an administrator as another user sees it.
 
 use lakewright_api::admin as pb;
+use lakewright_proto::sign_in::SESSION_LIFETIME;
 
-use crate::lifetimes::SESSION_LIFETIME;
 use crate::web::cookies::{PREVIEW, SESSION};
 use crate::web::{Context, Response, Result};
 

@@ -3,8 +3,8 @@
 use askama::Template;
 use lakewright_api::admin as pb;
 use lakewright_proto::Action;
+use lakewright_proto::sign_in::{LINK_LIFETIME, LINK_TOKEN_NAME};
 
-use crate::lifetimes::{LINK_LIFETIME, LINK_TOKEN_NAME};
 use crate::web::{
     Admin, Context, Error, Form, Markup, PAGE_SIZE, Page, Response, Result, fmt, icon,
 };

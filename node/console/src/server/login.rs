@@ -13,10 +13,10 @@ use lakewright_api::admin as pb;
 use lakewright_api::admin::sign_in_request::Credentials;
 use lakewright_proto::error_code::reason_of;
 use lakewright_proto::reasons;
+use lakewright_proto::sign_in::{SESSION_LIFETIME, SESSION_TOKEN_NAME};
 use tonic::Code;
 
 use super::guard::local_path;
-use crate::lifetimes::{SESSION_LIFETIME, SESSION_TOKEN_NAME};
 use crate::web::backend::Backend;
 use crate::web::cookies::{Cookies, PREVIEW, SESSION, TENANT, THEME, YEAR_SECONDS, header};
 use crate::web::{Error, Form, Params, Response, Result, fragment, url};

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use base64::Engine as _;
 use lakewright_catalog::records::{Role, Status, Tenant, Token, User};
-use lakewright_console::{LINK_LIFETIME, LINK_TOKEN_NAME};
+use lakewright_proto::sign_in::{LINK_LIFETIME, LINK_TOKEN_NAME};
 use lakewright_proto::{Action, Error, ErrorCode, TenantId, reasons};
 use subtle::ConstantTimeEq as _;
 use zeroize::Zeroizing;

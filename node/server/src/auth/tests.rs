@@ -110,7 +110,7 @@ const FROZEN_HASH: &str = "0844ac528229aaa2b14e90a3c51e8123df36ef8e9591edac511f0
 fn an_unused_console_link_expires_after_fifteen_minutes() {
     for (minutes, accepted) in [(14, true), (15, false)] {
         let (auth, secret) = with(|r| {
-            r.token.name = lakewright_console::LINK_TOKEN_NAME.into();
+            r.token.name = lakewright_proto::sign_in::LINK_TOKEN_NAME.into();
             r.token.created_at = NOW - minutes * 60_000_000;
         });
         assert_eq!(auth.bearer(secret.expose()).is_ok(), accepted);

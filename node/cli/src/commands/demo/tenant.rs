@@ -4,7 +4,7 @@ use lakewright_api::admin::{
     CreateTenantRequest, CreateTokenRequest, CreateUserRequest, GetCallerRequest, GetTenantRequest,
     Role,
 };
-use lakewright_console::SESSION_LIFETIME;
+use lakewright_proto::sign_in::SESSION_LIFETIME;
 use lakewright_proto::{Action, Error, ErrorCode};
 use lakewright_server::config::admin_token_file;
 use tonic::{Code, Status};

@@ -1,4 +1,4 @@
-//! How long sessions and sign-in links are valid.
+//! The names and lifetimes of the tokens that serve as console sessions and sign-in links.
 
 use std::time::Duration;
 
