@@ -84,26 +84,6 @@ pub(super) fn parse_duration(text: &str) -> Result<i64, SetOptionError> {
              {text:?}"
         ))
     };
-    let mut rest = text.trim();
-    let mut total = 0f64;
-    while !rest.is_empty() {
-        let digits = rest.find(|c: char| !(c.is_ascii_digit() || c == '.')).ok_or_else(wrong)?;
-        let number: f64 = rest[..digits].parse().map_err(|_| wrong())?;
-        rest = rest[digits..].trim_start();
-        let letters = rest.find(|c: char| !c.is_ascii_alphabetic()).unwrap_or(rest.len());
-        let unit = match rest[..letters].to_ascii_lowercase().as_str() {
-            "ms" => 1e3,
-            "s" | "sec" | "second" | "seconds" => 1e6,
-            "m" | "min" | "minute" | "minutes" => 60e6,
-            "h" | "hour" | "hours" => 3_600e6,
-            "d" | "day" | "days" => 86_400e6,
-            _ => return Err(wrong()),
-        };
-        total += number * unit;
-        rest = rest[letters..].trim_start();
-    }
-    if total <= 0.0 || total > i64::MAX as f64 {
-        return Err(wrong());
-    }
-    Ok(total as i64)
+    let duration = humantime::parse_duration(&text.to_ascii_lowercase()).map_err(|_| wrong())?;
+    i64::try_from(duration.as_micros()).ok().filter(|micros| *micros > 0).ok_or_else(wrong)
 }

@@ -24,13 +24,7 @@ pub(crate) fn plural(n: impl Borrow<u64>, noun: &str) -> String {
 }
 
 pub(crate) fn bytes(n: impl Borrow<u64>) -> String {
-    let n: u64 = *n.borrow();
-    if n < 1024 {
-        return format!("{n} B");
-    }
-    let power = n.ilog(1024);
-    let unit = ["KiB", "MiB", "GiB", "TiB", "PiB", "EiB"][power as usize - 1];
-    format!("{:.1} {unit}", n as f64 / 1024_u64.pow(power) as f64)
+    bytesize::ByteSize(*n.borrow()).to_string()
 }
 
 pub(crate) fn duration(seconds: f64) -> String {

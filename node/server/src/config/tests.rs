@@ -229,20 +229,26 @@ fn sizes_and_durations_parse_and_format() {
         ("2KiB", 2048),
         ("64MiB", 64 << 20),
         ("1 GiB", 1 << 30),
+        ("1.5MiB", 3 << 19),
     ] {
         assert_eq!(ByteSize::parse(s).unwrap(), ByteSize(n), "{s}");
     }
-    for s in ["", "MiB", "-1", "1.5MiB", "1XB", "99999999999GiB"] {
+    for s in ["", "MiB", "-1", "64M", "1XB", "99999999999GiB"] {
         assert!(ByteSize::parse(s).is_err(), "{s}");
     }
     assert_eq!(ByteSize(64 << 20).to_string(), "64MiB");
     assert_eq!(ByteSize(1000).to_string(), "1000B");
-    for (s, ms) in
-        [("2s", 2000), ("500ms", 500), ("5m", 300_000), ("24h", 86_400_000), ("7d", 604_800_000)]
-    {
+    for (s, ms) in [
+        ("2s", 2000),
+        ("1.5s", 1500),
+        ("500ms", 500),
+        ("5m", 300_000),
+        ("24h", 86_400_000),
+        ("7d", 604_800_000),
+    ] {
         assert_eq!(parse_duration(s).unwrap(), Duration::from_millis(ms), "{s}");
     }
-    for s in ["", "2", "s", "2x", "-2s", "1.5s"] {
+    for s in ["", "2", "s", "2x", "-2s", "5M"] {
         assert!(parse_duration(s).is_err(), "{s}");
     }
 }
