@@ -75,6 +75,8 @@ pub(crate) struct RawEntity {
     pub only: Option<RawOnly>,
     #[serde(default)]
     pub missing: Missing,
+    #[serde(default)]
+    pub loose_names: bool,
     pub fields: Vec<Value>,
     #[serde(default)]
     pub rules: Vec<Value>,
