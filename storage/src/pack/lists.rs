@@ -136,7 +136,7 @@ impl Entity {
             };
         }
         for rule in &mut own.rules {
-            if let RuleCheck::Absent(path, _) | RuleCheck::Matches(path, _) = &mut rule.check {
+            if let RuleCheck::Absent(path, _) | RuleCheck::Matches(path, _) | RuleCheck::InCurrency(path, ..) = &mut rule.check {
                 *path = path.within(each);
             }
         }
