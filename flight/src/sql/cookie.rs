@@ -6,6 +6,8 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use base64::prelude::{BASE64_URL_SAFE_NO_PAD as BASE64, Engine as _};
+use cookie::time::Duration;
+use cookie::{Cookie, CookieBuilder};
 use lakewright_proto::{CommandId, Error, TenantId, UserId};
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
@@ -112,11 +114,10 @@ pub(super) struct Presented {
 
 impl Presented {
     pub(super) fn read(headers: &HeaderMap) -> Self {
+        let lines = headers.get_all(COOKIE).iter().filter_map(|line| line.to_str().ok());
+        let cookies = Vec::from_iter(lines.flat_map(Cookie::split_parse).flatten());
         let cookie = |wanted: &str| {
-            let lines = headers.get_all(COOKIE).iter().filter_map(|line| line.to_str().ok());
-            let mut pairs =
-                lines.flat_map(|line| line.split(';')).filter_map(|p| p.trim().split_once('='));
-            pairs.find(|(name, _)| *name == wanted).map(|(_, value)| value.trim_matches('"'))
+            cookies.iter().find(|cookie| cookie.name() == wanted).map(Cookie::value_trimmed)
         };
         let bearer = headers.get(AUTHORIZATION).and_then(|line| {
             let (scheme, value) = line.to_str().ok()?.split_once(' ')?;
@@ -148,9 +149,9 @@ impl Presented {
 
 /// Sets the cookies of a session.
 pub(super) fn set(headers: &mut HeaderMap, id: Uuid, copy: Option<&str>) {
-    append(headers, &format!("{ID_COOKIE}={id}; Path=/; HttpOnly"));
+    append(headers, Cookie::build((ID_COOKIE, id.to_string())).http_only(true));
     if let Some(copy) = copy {
-        append(headers, &format!("{COPY_COOKIE}={copy}; Path=/; HttpOnly"));
+        append(headers, Cookie::build((COPY_COOKIE, copy)).http_only(true));
     }
 }
 
@@ -158,13 +159,13 @@ pub(super) fn set(headers: &mut HeaderMap, id: Uuid, copy: Option<&str>) {
 pub(super) fn cleared() -> MetadataMap {
     let mut headers = HeaderMap::new();
     for name in [ID_COOKIE, COPY_COOKIE] {
-        append(&mut headers, &format!("{name}=; Path=/; Max-Age=0"));
+        append(&mut headers, Cookie::build(name).max_age(Duration::ZERO));
     }
     MetadataMap::from_headers(headers)
 }
 
-fn append(headers: &mut HeaderMap, cookie: &str) {
-    if let Ok(cookie) = cookie.parse() {
+fn append(headers: &mut HeaderMap, cookie: CookieBuilder<'_>) {
+    if let Ok(cookie) = cookie.path("/").to_string().parse() {
         headers.append(SET_COOKIE, cookie);
     }
 }

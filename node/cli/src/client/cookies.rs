@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::task::{Context, Poll};
 
+use cookie::Cookie;
 use futures::future::BoxFuture;
 use tonic::body::Body;
 use tonic::codegen::Service;
@@ -53,12 +54,11 @@ impl Service<Request<Body>> for WithCookies {
         let pending = self.channel.call(request);
         Box::pin(async move {
             let response = pending.await?;
-            for line in response.headers().get_all(SET_COOKIE) {
-                let pair = line.to_str().ok().and_then(|l| l.split(';').next()?.split_once('='));
-                match pair {
-                    Some((name, "")) => lock(&jar).remove(name),
-                    Some((name, value)) => lock(&jar).insert(name.to_owned(), value.to_owned()),
-                    None => None,
+            let lines = response.headers().get_all(SET_COOKIE).iter();
+            for cookie in lines.filter_map(|line| Cookie::parse(line.to_str().ok()?).ok()) {
+                match cookie.name_value() {
+                    (name, "") => lock(&jar).remove(name),
+                    (name, value) => lock(&jar).insert(name.to_owned(), value.to_owned()),
                 };
             }
             Ok(response)

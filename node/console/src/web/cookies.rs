@@ -3,9 +3,10 @@
 use axum::http::header::{COOKIE, HOST, ORIGIN, SET_COOKIE};
 use axum::http::{HeaderMap, HeaderValue};
 use axum::response::Response;
-use percent_encoding::percent_decode_str;
+use cookie::time::Duration;
+use cookie::{Cookie, SameSite};
 
-use super::params::{Params, segment};
+use super::params::Params;
 
 pub(crate) const SESSION: &str = "session";
 /// The token of a preview, which takes the place of the session's.
@@ -35,10 +36,9 @@ impl Cookies {
     pub fn new(headers: &HeaderMap, tls: bool) -> Self {
         let lines = headers.get_all(COOKIE).into_iter().map(|line| line.as_bytes());
         let text = lines.map(String::from_utf8_lossy).collect::<Vec<_>>().join(";");
-        let values = text.split(';').filter_map(|pair| {
-            let (name, value) = pair.trim().split_once('=')?;
-            Some((name.to_owned(), percent_decode_str(value).decode_utf8_lossy().into_owned()))
-        });
+        let values = Cookie::split_parse_encoded(text)
+            .flatten()
+            .map(|cookie| (cookie.name().to_owned(), cookie.value().to_owned()));
         let port = header(headers, HOST.as_str()).rsplit(':').next().unwrap_or_default();
         Self {
             values: Params(values.collect()),
@@ -55,22 +55,30 @@ impl Cookies {
     }
 
     pub fn set(&self, response: &mut Response, name: &str, value: &str, seconds: u64) {
-        self.write(response, name, value, seconds, "Strict");
+        self.write(response, name, value, seconds, SameSite::Strict);
     }
 
     /// Sets a cookie that the browser also sends when it returns from another site.
     pub fn set_lax(&self, response: &mut Response, name: &str, value: &str, seconds: u64) {
-        self.write(response, name, value, seconds, "Lax");
+        self.write(response, name, value, seconds, SameSite::Lax);
     }
 
-    fn write(&self, response: &mut Response, name: &str, value: &str, seconds: u64, site: &str) {
-        let cookie = format!(
-            "lakewright_{name}{}={}; Path=/; Max-Age={seconds}; HttpOnly; SameSite={site}{}",
-            self.port,
-            segment(value),
-            if self.secure { "; Secure" } else { "" }
-        );
-        if let Ok(cookie) = HeaderValue::try_from(cookie) {
+    fn write(
+        &self,
+        response: &mut Response,
+        name: &str,
+        value: &str,
+        seconds: u64,
+        site: SameSite,
+    ) {
+        let cookie = Cookie::build((format!("lakewright_{name}{}", self.port), value))
+            .path("/")
+            .max_age(Duration::seconds(seconds.try_into().unwrap_or(i64::MAX)))
+            .http_only(true)
+            .same_site(site)
+            .secure(self.secure)
+            .build();
+        if let Ok(cookie) = HeaderValue::try_from(cookie.encoded().to_string()) {
             response.headers_mut().append(SET_COOKIE, cookie);
         }
     }
