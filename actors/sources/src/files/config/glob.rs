@@ -1,4 +1,7 @@
 //! File patterns: `*` and `?` within a name, `**` across directories, `[a-z]`, `{a,b}`.
+//!
+//! `globset` would omit files that users' patterns select: its `?` and `[…]` match bytes instead of
+//! characters, and its `**.csv` does not cross directories.
 
 use regex::Regex;
 

@@ -24,6 +24,8 @@ fn patterns() {
         ("in/**", &["in/a", "in/b/c"], &["out/a"]),
         ("a?.{csv,tsv}{,.gz}", &["a1.csv", "a2.tsv.gz"], &["a.csv", "a12.csv", "a1.csv.zst"]),
         ("[!ab][0-9].x", &["c1.x"], &["a1.x", "cc.x"]),
+        ("M?rz-[äö].csv", &["März-ö.csv"], &["Mrz-ö.csv"]),
+        ("**.csv", &["a.csv", "a/b/c.csv"], &["a.json"]),
         ("a+(b).x", &["a+(b).x"], &["aab.x"]),
     ] {
         let re = glob::compile(pattern).unwrap();
