@@ -156,5 +156,5 @@ pub async fn infer(
     for notice in notices.into_iter().chain(nesting.notices) {
         client.notice(notice).await;
     }
-    Ok(nesting.text)
+    nesting.draft.render()
 }
