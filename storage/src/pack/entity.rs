@@ -112,13 +112,16 @@ pub struct Times {
 }
 
 /// The action for a value that cannot be parsed.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Deserialize, serde::Serialize)]
 pub enum OnError {
     /// The record becomes a dead letter.
+    #[serde(rename = "reject")]
     Reject,
-    /// Like `Flag`, except that a decimal with too many places is rounded.
+    /// Like `Flag`, except that a number with too many places is rounded.
+    #[serde(rename = "round_and_flag")]
     Round,
     /// The value is null and the record is flagged.
+    #[serde(rename = "null_and_flag")]
     Flag,
 }
 
@@ -258,6 +261,9 @@ pub enum RuleCheck {
     Required(Vec<usize>),
     /// The path has no value. The string is the rejection message.
     Absent(Path, String),
+    /// Any currency sign at the path agrees with a field (by index), or else with USD. The string
+    /// is the rejection message.
+    InCurrency(Path, Option<usize>, String),
     /// Every string at the path matches.
     Matches(Path, Regex),
     /// A field (by index) satisfies the comparison. Constants use the field's scale.
