@@ -253,10 +253,10 @@ fn apply_command(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyError
                 let assigned = tx.get::<super::keyspace::Shards>(shard)?.and_then(|s| s.assigned);
                 nodes::may_claim(assigned, *node, || format!("shard {shard}"))?;
             }
-            runs::finish(tx, *tenant, *run, *status, error.as_deref())?;
+            runs::finish(tx, *tenant, *run, *status, error.clone())?;
             // A load's failure belongs to its files, so it must not block the next load.
             if *breaks && !tx.has::<super::keyspace::OperationRuns>(&(*tenant, *run))? {
-                control::break_connector(tx, *tenant, *run, error.as_deref().unwrap_or_default())?;
+                control::break_connector(tx, *tenant, *run, &error.clone().unwrap_or_default())?;
             }
             Ok(Reply::Done)
         }
@@ -324,7 +324,7 @@ fn apply_command(tx: &mut Tx<'_>, command: &Command) -> Result<Reply, ApplyError
         Command::Assign { shards, buckets } => nodes::assign(tx, shards, buckets),
         Command::ShardRead { run, shard, epoch } => nodes::shard_read(tx, *run, *shard, *epoch),
         Command::RunWaits { run, shard, epoch, why } => {
-            runs::set_wait_reason(tx, *run, *shard, *epoch, why.as_deref())
+            runs::set_wait_reason(tx, *run, *shard, *epoch, why.as_ref())
         }
         Command::ReplaceBronze(c) => repack::replace_bronze(tx, c),
         Command::ReplaceAppended(c) => appended::replace(tx, c),
