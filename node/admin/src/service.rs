@@ -102,6 +102,8 @@ pub struct AdminService {
     links: Links,
     facts: Arc<NodeInfo>,
     backups: Arc<Backups>,
+    /// Runs the queries of answers. It is set once the SQL service exists.
+    pub queries: Arc<std::sync::OnceLock<lakewright_flight::InternalQueries>>,
     pub(crate) ecb: Arc<Ecb>,
     pub(crate) scrubber: Arc<Scrubber>,
     /// Permits for verifications and pack diffs.
@@ -152,6 +154,7 @@ impl AdminService {
             exporting: Arc::new(Turns::new(MAX_EXPORTS)),
             logins: Arc::new(logins),
             new_tokens: Arc::default(),
+            queries: Arc::default(),
             run_indexes: RunIndexes::default(),
             loads: Arc::default(),
         })
@@ -347,6 +350,8 @@ calls! {
         get_watch(BookmarkRequest) -> WatchStatus, Unlogged, ReadOnly;
         list_reports(ListReportsRequest) -> ListReportsResponse, Unlogged, ReadOnly;
         get_report(ReportRequest) -> Report, Unlogged, ReadOnly;
+        answer_report(AnswerReportRequest) -> ReportAnswer, Query, ReadOnly;
+        export_report(ExportReportRequest) -> ReportWorkbook, Export, ReadOnly;
         save_report(SaveReportRequest) -> Report, Unlogged;
         delete_report(ReportRequest) -> Report, Unlogged;
         invite_user(InviteUserRequest) -> CreateTokenResponse, Unlogged;
@@ -459,6 +464,7 @@ calls! {
         release_backup(ReleaseBackupRequest) -> ReleaseBackupResponse, Unlogged;
     }
     streams {
+        answer_question(AnswerQuestionRequest) -> AnswerQuestionStream of Answer, Query, ReadOnly;
         alter_table(AlterTableRequest) -> AlterTableStream of AlterTableResponse, Query;
         diff_pack(DiffPackRequest) -> DiffPackStream of DiffPackProgress, Query;
         verify_table_from_bronze(VerifyTableFromBronzeRequest) -> VerifyTableFromBronzeStream of VerifyTableProgress, Query;
