@@ -5,7 +5,6 @@ pub(crate) mod catalog;
 mod changes;
 mod chart;
 mod close;
-mod closed;
 mod compare;
 mod currencies;
 mod customer;
@@ -14,7 +13,6 @@ mod download;
 mod explain;
 mod explore;
 mod lineage;
-pub(crate) mod look;
 mod metrics;
 mod opportunity;
 pub(crate) mod report;
@@ -29,8 +27,9 @@ mod tables;
 use axum::Router;
 use axum::routing::{get, post};
 
-pub use self::ask::{bind_question, compare_question, with_unknown_totals};
-pub use self::closed::{ClosedMonths, ClosedNotes};
+pub(crate) use lakewright_reports::look;
+
+pub use self::ask::{bind_question, compare_question};
 pub use self::currencies::currencies_without_rates;
 pub(crate) use self::customer::lookup::lookup;
 pub(crate) use self::explore::table::address as explore_table;
