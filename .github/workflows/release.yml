@@ -22,7 +22,7 @@ jobs:
           - { arch: arm64, runner: ubuntu-24.04-arm }
     runs-on: ${{ matrix.runner }}
     # A build on a newer system would need more than glibc 2.34, which `make dist` rejects.
-    container: rust:1.100-bookworm
+    container: rust:1.100.1-bookworm
     timeout-minutes: 240
     steps:
       - uses: actions/checkout@v5

@@ -4,6 +4,7 @@
 mod crates;
 mod layout;
 mod query;
+mod toolchain;
 
 use std::fs;
 use std::path::{Path, PathBuf};
