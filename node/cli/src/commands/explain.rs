@@ -7,9 +7,9 @@ use serde_json::{Value, json};
 
 use crate::Context;
 use crate::client::suggestions::{What, explain_with_suggestions};
-use crate::output::Format;
 use crate::output::explain_views as views;
 use crate::output::explain_views::shown;
+use crate::output::{Format, explanation};
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum Cmd {
@@ -67,40 +67,34 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
         limit,
         question: String::new(),
     };
-    let found = match admin.explain(request).await {
-        Ok(found) => found.into_inner(),
+    let response = match admin.explain(request).await {
+        Ok(response) => response.into_inner(),
         Err(status) => {
             return Err(
                 explain_with_suggestions(&admin, What::Table, &tenant, &table, status).await
             );
         }
     };
-    found.caveats.iter().for_each(|caveat| ctx.out.notice(caveat));
+    response.caveats.iter().for_each(|caveat| ctx.out.notice(caveat));
     if ctx.out.format() == Format::Json {
-        ctx.out.json(&views::explanation(&found))?;
+        ctx.out.json(&views::explanation(&response))?;
     } else {
-        print_explanation(ctx, &found)?;
+        print_explanation(ctx, &response)?;
     }
-    if found.truncated {
+    if response.truncated {
         ctx.out.notice("output truncated; increase --limit to see more");
     }
     Ok(())
 }
 
-/// Prints the requested value followed by its origin, in human-readable form.
+/// Prints the facts about a value, followed by its history or the rows behind it.
 fn print_explanation(ctx: &Context, e: &ExplainResponse) -> Result<(), Error> {
     let out = &ctx.out;
-    if !e.column.is_empty() {
-        out.one(&json!({ "table": e.table, "column": e.column, "value": shown(&e.value_json), "made_by": e.made_by }))?;
+    let facts = explanation::facts(e);
+    if !facts.is_empty() {
+        out.line(&facts)?;
     }
-    if let Some(o) = &e.origin {
-        let mut origin = views::origin(o);
-        if let Some(fields) = origin.as_object_mut() {
-            fields.remove("payload");
-        }
-        out.one(&origin)?;
-        let verdict = e.verdict.clone().unwrap_or_default();
-        out.one(&json!({ "is_valid": verdict.is_valid, "failed_rules": verdict.failed_rules, "warnings": verdict.warnings, "flags": verdict.flags }))?;
+    if e.origin.is_some() {
         let mut history: Vec<Value> = e.history.iter().map(views::row_change).collect();
         for (entry, change) in history.iter_mut().zip(&e.history) {
             entry["value"] = shown(&change.value_json);
@@ -113,32 +107,26 @@ fn print_explanation(ctx: &Context, e: &ExplainResponse) -> Result<(), Error> {
         if !e.contributing_json.is_empty() {
             contributing(ctx, e, "")?;
         }
-        out.line(&String::from_utf8_lossy(&o.payload))?;
+        return Ok(());
     }
-    if let Some(mart) = &e.mart {
-        out.one(&views::mart(mart))?;
-        if e.column.is_empty() {
-            out.one(&shown(&e.row_json))?;
-        }
-        if e.contributing_now {
-            ctx.out.remark("the original contributing rows have expired; showing the current rows");
-        }
+    if e.mart.is_some() && e.column.is_empty() {
+        out.one(&shown(&e.row_json))?;
     }
-    if e.origin.is_none() {
-        contributing(ctx, e, "no contributing rows")?;
-        if e.other_rows > 0 {
-            out.remark(format!("({} other) {}", e.other_rows, e.other_amount).trim_end());
-        }
-        sources(ctx, e)?;
+    if e.contributing_now {
+        out.remark("the original contributing rows have expired; showing the current rows");
     }
-    Ok(())
+    contributing(ctx, e, "no contributing rows")?;
+    if e.other_rows > 0 {
+        out.remark(format!("({} other) {}", e.other_rows, e.other_amount).trim_end());
+    }
+    sources(ctx, e)
 }
 
 /// Prints where the source record of each Silver row is.
 fn sources(ctx: &Context, e: &ExplainResponse) -> Result<(), Error> {
     let row = |s: &SourceRow| {
         let o = s.origin.clone().unwrap_or_default();
-        let location = if o.expired.is_empty() { o.location } else { o.expired };
+        let location = if o.expired.is_empty() { explanation::place(&o) } else { &o.expired };
         json!({ "table": s.table, "key": s.key, "through": s.through.join(" <- "), "address": o.address, "location": location })
     };
     let columns = [

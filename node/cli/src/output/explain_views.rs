@@ -23,7 +23,7 @@ pub(crate) fn origin(o: &api::RecordOrigin) -> Value {
     json!({
         "address": o.address, "connector": o.connector, "stream": o.stream, "location": o.location, "request_id": o.request_id,
         "run_id": o.run_id, "bronze_commit": o.bronze_commit, "ingested_at": time(&o.ingested_at), "version": o.version, "pack": o.pack,
-        "payload_bytes": o.payload_bytes, "expired": o.expired,
+        "payload_bytes": o.payload_bytes, "expired": o.expired, "uploaded_file": o.uploaded_file,
         "payload": serde_json::from_str::<Value>(&text).unwrap_or_else(|_| json!(text)),
     })
 }

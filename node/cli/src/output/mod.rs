@@ -2,6 +2,7 @@
 
 pub(crate) mod errors;
 pub(crate) mod explain_views;
+pub(crate) mod explanation;
 pub(crate) mod grid;
 pub(crate) mod sql;
 pub(crate) mod sql_table;

@@ -16,6 +16,7 @@ use lakewright_api::admin as pb;
 use lakewright_catalog::Read as _;
 use lakewright_catalog::keyspace::{Connectors, Packs, Shards};
 use lakewright_catalog::records::{Privilege, Table};
+use lakewright_connector::delivery::names::uploaded_name;
 use lakewright_proto::{Error, ErrorCode, Layer, RecordAddress, ShardId, TenantId, quote};
 use lakewright_query::QuerySession;
 use lakewright_server::auth::Action;
@@ -199,6 +200,7 @@ impl AdminService {
         let services = self.services();
         let mut out =
             pb::RecordOrigin { address: address.to_string(), ..pb::RecordOrigin::default() };
+        let is_upload;
         let shard = {
             let view = services.catalog.view();
             let shard = view.get::<Shards>(&address.shard).map_err(Error::from)?;
@@ -207,6 +209,7 @@ impl AdminService {
                 .ok_or_else(|| not_found(format_args!("shard {}", address.shard)))?;
             let connector =
                 view.get::<Connectors>(&(tenant, shard.connector_id)).map_err(Error::from)?;
+            is_upload = connector.as_ref().is_some_and(|connector| connector.reads_uploads());
             out.connector = connector.map(|c| c.name).unwrap_or_default();
             out.stream = shard.stream.clone();
             if let Some(commit) = view.find_commit(address).map_err(Error::from)? {
@@ -228,6 +231,9 @@ impl AdminService {
                 let c = Columns(&batch);
                 let payload = c.bytes("payload", 0)?;
                 out.location = c.text("_location", 0)?;
+                if let Some((file, _)) = out.location.rsplit_once('@').filter(|_| is_upload) {
+                    out.uploaded_file = uploaded_name(file);
+                }
                 out.request_id = c.text("_request_id", 0)?;
                 out.payload_format = plain_format(&c.text("_payload_format", 0)?).to_owned();
                 out.payload_bytes = payload.len() as u64;
