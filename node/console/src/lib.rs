@@ -7,16 +7,13 @@ mod analysis;
 mod ingestion;
 mod management;
 mod server;
-mod sheet;
 mod web;
 
 // Templates name it as `crate::Action`.
 use lakewright_proto::Action;
 
 pub use analysis::{
-    ClosedMonths, ClosedNotes, as_text, bind_question, compare_question, currencies_without_rates,
-    only_statement, to_csv, with_unknown_totals,
+    as_text, bind_question, compare_question, currencies_without_rates, only_statement, to_csv,
 };
 pub use server::serve;
-pub use sheet::{Sheet, SheetCell, Workbook, WriteSheet};
 pub use web::backend::{Backend, Connect, Connections, Grpc, ServeAssistant, Transport};
