@@ -14,6 +14,7 @@ mod order;
 mod policies;
 mod question;
 mod reading;
+mod replacement;
 pub(crate) mod rule;
 mod stored_rows;
 mod types;
@@ -29,7 +30,7 @@ use lakewright_actors::transaction::Displaced;
 use lakewright_api::admin::{LoadOptions, LoadedTable};
 use lakewright_catalog::records::{RecordSet, Rule};
 use lakewright_connector::delivery;
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{Advise as _, Error, ErrorCode, Message, Step};
 use lakewright_storage::pack::KeyScope;
 use serde_json::Value;
 
@@ -47,14 +48,17 @@ use entries::{has_binary_hex, name_inputs};
 pub use inference::infer;
 use inference::{Examined, ambiguity_messages, examine};
 pub use question::rule_question;
+pub use replacement::table_file;
 
 /// A smaller file is stored too quickly to benefit from an early start.
 const EARLY_BYTES: u64 = 16 << 20;
 
-/// The notice of a new key.
-pub(crate) const REKEYED: &str = "the key changed, so the table is rebuilt from every record loaded \
-    so far, including those that later files updated or removed; to keep only the current files, \
-    load them with --replace";
+/// Returns the notice of a new key.
+pub(crate) fn rekeyed() -> Message {
+    "the key changed, so the table is rebuilt from every record loaded so far, including those that \
+     later files updated or removed"
+        .advise("; to keep only the current files, load them with {}", [Step::Replace])
+}
 
 /// A load in progress.
 #[derive(Clone, Copy)]
@@ -155,7 +159,10 @@ impl Job<'_> {
             Err(e) if is_revised && e.code == ErrorCode::InvalidArgument => {
                 let mut planned = Box::pin(self.attempt(group, to, false, &mut is_revised)).await?;
                 if let Planned::Ready(plan) = &mut planned {
-                    plan.summary.notices.push(format!("the columns were not inferred again: {e}"));
+                    plan.summary.notices.push(format!(
+                        "the columns were not inferred again: {}",
+                        self.client.text(e.to_message())
+                    ));
                 }
                 Ok(planned)
             }
@@ -168,6 +175,7 @@ impl Job<'_> {
         let (first, name) = (&group.inputs[0], group.name.clone());
         to.check_source(first.file.path.is_none().then(|| first.shown()))?;
         to.read_history(self.lake).await?;
+        to.replaced_file = self.replaced_file(to)?;
         self.order(group, to);
         nested::choose_path(self, group, to);
         self.use_table_settings(group, to)?;
@@ -182,14 +190,14 @@ impl Job<'_> {
         if let Some(pack) = to.other_pack.as_ref().filter(|_| stored.identity.is_keyed()) {
             if self.options.append {
                 return Err(invalid(format!(
-                    "cannot append to {name} because pack {pack} defines its key; omit --append"
+                    "cannot append to {name} because pack {pack} defines its key"
                 )));
             }
             stored.identity = Identity::Declared;
         }
         if self.options.replace && matches!(stored.entity.scope(), KeyScope::Path(_)) {
             return Err(invalid(format!(
-                "--replace cannot remove rows from {name}, because its key has a `scope`"
+                "a replacement cannot remove rows from {name}, because its key has a `scope`"
             )));
         }
         Ok(())
@@ -222,11 +230,9 @@ impl Job<'_> {
             return Ok(choice);
         }
         if to.records_rule && !to.sources(self.lake)?.is_empty() {
-            return Err(invalid(format!(
-                "a connector merges on the key of {0}; first confirm the rule with `lakewright \
-                 resolve {0}`",
-                to.name
-            )));
+            let error = invalid(format!("a connector merges on the key of {}", to.name));
+            let resolve = [Step::Resolve.on(&to.name)];
+            return Err(error.advise("; first confirm the rule with `{}`", resolve));
         }
         Ok(Choice::Append)
     }
@@ -254,7 +260,7 @@ impl Job<'_> {
             None => Box::pin(examine(client, &group, options, load)).await?,
         };
         if !found.table.ambiguities.is_empty() {
-            return Err(invalid(ambiguity_messages(&found.table).join("; ")));
+            return Err(invalid(ambiguity_messages(client, &found.table).join("; ")));
         }
         if found.identity == Identity::Appended && infers {
             // The version, which prevented this, is removed.
@@ -272,10 +278,8 @@ impl Job<'_> {
         let is_appended = identity == Identity::Appended
             || identity == Identity::Position && to.records_rule && to.rows() > 0;
         if is_appended && group.inputs[0].file.path.is_none() && !replaces && to.slice().is_none() {
-            return Err(invalid(format!(
-                "cannot append from a URL to {0}; first run `lakewright load --name {0} --key none`",
-                group.name
-            )));
+            let error = invalid(format!("cannot append from a URL to {}", group.name));
+            return Err(error.advise("; first run `{}`", [Step::RemoveKey.on(&group.name)]));
         }
         found.notices.extend(respelled.into_iter().flatten());
         let Selection { mut inputs, skipped, replaced, question } =
@@ -289,6 +293,7 @@ impl Job<'_> {
         let may_repeat = identity == Identity::Position
             && !replaces
             && to.slice().is_none()
+            && to.replaced_file.is_none()
             && group.inputs[0].file.path.is_some()
             && self.has_unlisted(&to)?;
         let is_renamed = may_repeat && Box::pin(self.rename_unlisted(&to, &mut inputs)).await?;
@@ -323,7 +328,7 @@ impl Job<'_> {
             Some(mut stored) => {
                 let is_explicit = !options.name.is_empty() || replaces;
                 let merged = extend_pack(&found.table, stored.files.clone(), is_explicit)?;
-                found.notices.extend(merged.remarks);
+                found.notices.extend(merged.remarks.into_iter().map(|remark| client.text(remark)));
                 merged.files.map(|files| stored.update(files)).transpose()?;
                 stored
             }
@@ -334,7 +339,7 @@ impl Job<'_> {
             && target.declare_key(columns)?
             && !replaces
         {
-            found.notices.push(REKEYED.to_owned());
+            found.notices.push(client.text(rekeyed()));
         }
         target.identity = identity;
         found.notices.extend(Box::pin(self.type_key(&to, &mut target, replaces)).await?);
@@ -371,6 +376,8 @@ impl Job<'_> {
             untyped,
         };
         Box::pin(self.displace(&mut plan, &replaced)).await?;
+        plan.summary.earlier_file = Box::pin(self.earlier_file(&plan)).await?;
+        self.suggest_table(&group, &mut plan)?;
         if is_renamed {
             Box::pin(self.require_rows_kept(&plan)).await?;
         }
@@ -386,6 +393,7 @@ impl Job<'_> {
     async fn check(self, mut plan: Plan) -> Result<Plan, Error> {
         policies::require_columns(self.lake, &plan).await?;
         if let Some(pack) = plan.to.other_pack.as_ref().filter(|_| plan.is_pack_changed()) {
+            values::require_known_headers(&plan, pack)?;
             return Err(invalid(format!(
                 "the files do not fit table {}, and `load` cannot change pack {pack}; they would need: {}",
                 plan.to.name,
@@ -394,20 +402,34 @@ impl Job<'_> {
         }
         if let Err(mut e) = plan.store_pack(self.lake, true).await {
             for change in plan.summary.type_changes.iter().filter(|change| change.is_avoidable) {
-                let remedy = "pass --reject-invalid to reject those records instead";
-                e.message += &format!("\n{}; {remedy}", change.message);
+                e = e
+                    .within(|text| format!("{text}\n{}", change.message))
+                    .advise("; pass {} to reject those records instead", [Step::RejectInvalid]);
             }
             return Err(e);
         }
         let masked = policies::keep_masks(self.lake, &plan, self.options.dry_run).await?;
         plan.summary.notices.extend(masked);
         let notices = stored_rows::notices(self.lake, &plan)?;
-        plan.summary.notices.extend(notices);
-        if self.options.dry_run && self.options.name.is_empty() && plan.summary.is_new {
-            plan.summary.similar_table =
-                describe::similar_table(self.lake, &plan.inputs[0].columns)?;
-        }
+        plan.summary.notices.extend(notices.into_iter().map(|notice| self.client.text(notice)));
         Ok(plan)
+    }
+
+    /// In a dry run for a new table, names an existing one that has the same columns.
+    fn suggest_table(self, group: &Group, plan: &mut Plan) -> Result<(), Error> {
+        let summary = &mut plan.summary;
+        if !(self.options.dry_run && self.options.name.is_empty() && summary.is_new) {
+            return Ok(());
+        }
+        let suffix = group.suffix().unwrap_or_default();
+        summary.similar_table =
+            describe::similar_table(self.lake, &group.inputs[0].columns, &suffix)?;
+        // The name applies to every table of the load.
+        if !suffix.is_empty() || !self.has_other_tables {
+            let name = summary.similar_table.strip_suffix(&suffix);
+            name.unwrap_or_default().clone_into(&mut summary.similar_name);
+        }
+        Ok(())
     }
 
     /// Starts to store a single large file under its likely name, so that this overlaps examining it.
