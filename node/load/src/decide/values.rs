@@ -7,10 +7,10 @@ use lakewright_actors::packs::infer::Table;
 use lakewright_actors::packs::infer::stored::{Stored, alias_in_use, lost_aliases};
 use lakewright_actors::transaction::losses;
 use lakewright_proto::Error;
-use lakewright_storage::pack::{FieldDef, FieldType, OnError, TypeOrigin};
+use lakewright_storage::pack::{FieldDef, FieldSource, FieldType, OnError, TypeOrigin};
 
-use super::Job;
 use super::types::examples;
+use super::{Job, Plan};
 use crate::destination::{Destination, parse};
 use crate::invalid;
 
@@ -24,6 +24,30 @@ fn misfits(target: &Stored, found: &Table, def: &FieldDef) -> Option<String> {
         let (name, kind, values) = (&def.name, def.kind, examples(&values));
         format!("warning: column {name} stays {kind}, so values such as {values} are {outcome}")
     })
+}
+
+/// Fails if the files have columns that the table of a `pack` lacks.
+pub(super) fn require_known_headers(plan: &Plan, pack: &str) -> Result<(), Error> {
+    let Some(stored) = &plan.to.stored else { return Ok(()) };
+    let columns = Vec::from_iter(stored.entity.fields().iter().map(|def| def.name.as_str()));
+    let mut headers = Vec::new();
+    for def in plan.target.entity.fields() {
+        if let FieldSource::Path(path, _) = &def.source
+            && !columns.contains(&def.name.as_str())
+        {
+            headers.extend(path.field_names().next().map(|header| format!("{header:?}")));
+        }
+    }
+    if headers.is_empty() {
+        return Ok(());
+    }
+    Err(invalid(format!(
+        "table {} has no column for {}, and a load cannot change pack {pack}; remove those columns \
+         from the files, or give them one of the names {}",
+        plan.to.name,
+        headers.join(", "),
+        columns.join(", ")
+    )))
 }
 
 /// Returns whether two columns could hold the same values.
