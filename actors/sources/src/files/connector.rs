@@ -13,7 +13,7 @@ use lakewright_connector::{
     Connector, ConnectorKind, Fetch, OpenShard, RunPlan, ShardReader, Slicing, SourceError,
     SourceHost, SourceShard, StreamInfo, StreamPlan, config_error,
 };
-use lakewright_proto::{Error, SourceKind, SourcePosition, TenantId};
+use lakewright_proto::{Advise as _, Error, SourceKind, SourcePosition, Step, TenantId};
 use lakewright_storage::object::StoreConfig;
 use serde_json::Value;
 use xxhash_rust::xxh3::xxh3_64;
@@ -201,7 +201,7 @@ impl FilesConnector {
             }
             match set_aside.filter(|_| sums.is_empty()) {
                 // Without a stream, no run would report it.
-                Some(name) => Err(SourceError::Fatal(format!("{name}: {SET_ASIDE_REASON}"))),
+                Some(name) => Err(SourceError::fatal(format!("{name}: {SET_ASIDE_REASON}"))),
                 None => Ok(sums),
             }
         });
@@ -277,9 +277,8 @@ impl Connector for FilesConnector {
     ) -> Result<Vec<SourceShard>, SourceError> {
         if scope == RunScope::Backfill {
             return Err(SourceError::Fatal(
-                "file sources have no API quota and do not support backfills; use `lakewright \
-                 run start ... --full`"
-                    .into(),
+                "file sources have no API quota and do not support backfills"
+                    .advise("; use `{}`", [Step::StartFullRun]),
             ));
         }
         let n = self.config.shards;
@@ -290,7 +289,7 @@ impl Connector for FilesConnector {
     async fn open(&self, open: OpenShard) -> Result<Box<dyn ShardReader>, SourceError> {
         let (stream, shard, position) = (open.stream.as_str(), &open.shard, open.position.as_ref());
         let unknown = || {
-            SourceError::Fatal(format!(
+            SourceError::fatal(format!(
                 "stream {stream} has no shard {:?}; it has {} shards",
                 shard.key, self.config.shards
             ))
