@@ -131,6 +131,11 @@ impl Input {
         Ok((Batches::open(&*self.connector()?, "records", path).await?, decoding))
     }
 
+    /// Returns the address of the record that the file corrects.
+    pub fn corrected(&self) -> Option<&str> {
+        self.file.origin.real_path.strip_prefix("deadletter:")
+    }
+
     /// Reads batches until `take` returns false, and returns the source's notices.
     pub async fn read(
         &self,
@@ -259,7 +264,7 @@ impl SourceHost for LocalHost {
     }
 
     async fn take(&self, ask: QuotaRequest) -> Result<QuotaGrant, SourceError> {
-        Err(SourceError::Fatal(format!("quota {} does not apply to files", ask.name)))
+        Err(SourceError::fatal(format!("quota {} does not apply to files", ask.name)))
     }
 
     fn quota_used(&self, _: &str) -> Result<(u64, u64), SourceError> {
@@ -267,7 +272,7 @@ impl SourceHost for LocalHost {
     }
 
     fn uploads(&self, name: &str) -> Result<Store, SourceError> {
-        Err(SourceError::Fatal(format!("upload {name} is not available locally")))
+        Err(SourceError::fatal(format!("upload {name} is not available locally")))
     }
 
     async fn known(&self, _: Rows<'_>) -> Result<Known, SourceError> {
