@@ -5,12 +5,12 @@ use std::collections::HashSet;
 use lakewright_actors::packs::infer::nested::{Nesting, Survey};
 use lakewright_actors::packs::infer::stored::Stored;
 use lakewright_actors::reprocess::survey::survey_bronze;
-use lakewright_api::admin::LoadedTable;
 use lakewright_api::admin::load_files_response::Event;
+use lakewright_api::admin::{LoadedChild, LoadedColumn, LoadedTable};
 use lakewright_catalog::command::{Command, OperationCommand, OperationStep};
 use lakewright_connector::records_path::{ALL_LISTS, WHOLE_DOCUMENT, is_in_column, nested_fields};
 use lakewright_proto::{Error, ErrorCode, RunId};
-use lakewright_storage::pack::Nested;
+use lakewright_storage::pack::{FieldDef, Nested};
 
 use super::Job;
 use crate::client::Client;
@@ -69,7 +69,17 @@ pub(super) fn describe(
     let pack = parse(&target.files)?;
     let children = pack.entities().iter().filter(|own| own.list().is_some());
     let children = children.filter(|own| own.root().name() == target.entity.name());
-    out.child_tables = children.map(|own| own.table().to_owned()).collect();
+    let column = |def: &FieldDef| LoadedColumn {
+        name: def.name.clone(),
+        data_type: def.kind.to_string(),
+        ..LoadedColumn::default()
+    };
+    for child in children {
+        let table = child.table().to_owned();
+        out.child_tables.push(table.clone());
+        let columns = child.fields().iter().map(column).collect();
+        out.children.push(LoadedChild { table, columns, rows: 0 });
+    }
     Ok(())
 }
 
@@ -79,7 +89,7 @@ impl Job<'_> {
         let (lake, options) = (self.lake, self.options);
         let is_used = !(options.records_path.is_empty() && options.nested.is_empty());
         if is_used && !lake.host.may_edit_packs() {
-            let why = "--records-path and --nested need the role engineer";
+            let why = "choosing the list of records or the form of nested data needs the role engineer";
             return Err(Error::new(ErrorCode::PermissionDenied, why));
         }
         Ok(())
@@ -109,14 +119,14 @@ impl Job<'_> {
         }
         let tables = self.lake.services.catalog.view().tables(self.lake.tenant)?;
         let mut taken: HashSet<String> = tables.into_iter().map(|table| table.name).collect();
-        let mut nesting = Nesting::new(target.text(), &mut taken, false);
+        let mut nesting = Nesting::new(target.draft()?, &mut taken, false);
         nesting.apply(target.entity.table(), &survey).map_err(invalid)?;
         if earlier.is_some() {
             // The first pass adds columns with the types that the new files declare. Only a column
             // that exists is widened for the values of the earlier records.
             nesting.apply(target.entity.table(), &survey).map_err(invalid)?;
         }
-        target.set_text(nesting.text)?;
+        target.set_draft(&nesting.draft)?;
         Ok(nesting.notices)
     }
 
@@ -145,7 +155,7 @@ impl Job<'_> {
         }
         let others = [&self.options.mode, &self.options.slice, &self.options.nested];
         if !self.options.key.is_empty() || others.iter().any(|option| !option.is_empty()) {
-            return Err(invalid("without files, pass --records-path with only --name"));
+            return Err(invalid("without files, the path of records cannot change with other settings"));
         }
         let mut to = Destination::find(self.lake, name, true)?;
         if to.table.is_none() {
