@@ -46,7 +46,14 @@ impl Command {
             Self::NoteLineage(_, crate::records::LineageFact::TestOf(_)) => Feature::Version2,
             Self::PutPack(pack) => Feature::Version2.when(pack.files.iter().any(|file| {
                 let text = String::from_utf8_lossy(&file.content).replace(['"', '\''], "");
-                let keys = ["format: nanoseconds", "type: nanoseconds", " lock:", "closes: false"];
+                let keys = [
+                    "format: nanoseconds",
+                    "type: nanoseconds",
+                    " lock:",
+                    "closes: false",
+                    " loose_names:",
+                    "is: in_currency",
+                ];
                 keys.iter().any(|key| text.contains(key))
             })),
             Self::Lifecycle(LifecycleCommand::SetPolicy { new, .. }) => {
