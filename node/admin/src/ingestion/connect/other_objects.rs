@@ -6,8 +6,7 @@ use lakewright_actors::runs::mapped_streams;
 use lakewright_api::admin as pb;
 use lakewright_proto::{Error, SourceKind, invalid};
 use lakewright_storage::pack::Nested;
-use lakewright_storage::pack::origin::edit_entity;
-use serde_yaml_ng::Value;
+use lakewright_storage::pack::draft::{Draft, Operation};
 
 use super::{Flow, Part};
 
@@ -52,7 +51,7 @@ impl Flow<'_> {
         let mut inferred =
             self.admin.infer_named_pack(self.call(infer), Some(name)).boxed().await?;
         for file in &mut inferred.files {
-            file.content = with_deletions(&String::from_utf8_lossy(&file.content))?.into_bytes();
+            file.content = with_deletions(file)?;
         }
         let files = inferred.files;
         self.load(pb::LoadPackRequest { files, pin_tenant: tenant, ..Default::default() }).await?;
@@ -62,12 +61,11 @@ impl Flow<'_> {
 }
 
 /// Makes the CRM's deletions remove the rows of an inferred entity.
-fn with_deletions(entities: &str) -> Result<String, Error> {
-    let document: Value = serde_yaml_ng::from_str(entities).map_err(|e| invalid(e.to_string()))?;
-    let table = document["entities"][0]["table"].as_str().unwrap_or_default();
-    let edited = edit_entity(entities, table, |entity| {
-        entity["operation"]["path"] = DELETED.into();
-        entity["operation"]["delete"] = vec!["true"].into();
-    });
-    edited.map_err(invalid)
+fn with_deletions(entities: &pb::PackFile) -> Result<Vec<u8>, Error> {
+    let mut draft = Draft::read(&[(entities.path.clone(), entities.content.clone())])?;
+    if let Some(root) = draft.entities.first_mut() {
+        let delete = vec!["true".to_owned()];
+        root.operation = Some(Operation { path: DELETED.to_owned(), delete, ..Default::default() });
+    }
+    Ok(draft.render()?.into_bytes())
 }
