@@ -69,12 +69,14 @@ steps! {
     DiscoverStreams: "connector discover {}", "Choose the streams", ManageConnectors;
     ResetConnector: "connector reset {}", "Reset the connector", ManageConnectors;
     DeleteConnector: "connector delete {}", "Delete the connector", ManageConnectors;
+    DeleteWithRecords: "connector delete {} --with-records", "Delete the connector and its records", ManageConnectors;
     ResumeConnector: "connector resume {}", "Resume the connector", RunConnectors;
     ClearBroken: "connector clear-broken {}", "Restart the connector", RunConnectors;
     StartRun: "run start {}", "Start a run", RunConnectors;
     StartFullRun: "run start --full", "Read the source again", RunConnectors;
     CancelRun: "run cancel {}", "Cancel the run", RunConnectors;
     ListRuns: "run list", "See the runs", ReadRuns;
+    ShowRun: "run show {}", "Open the run", ReadRuns;
     ListDeadLetters: "deadletter list", "See the rejected records", ReadRawData;
     ReplayDeadLetters: "deadletter replay", "Replay the rejected records", ReplayDeadLetters;
 
@@ -87,6 +89,11 @@ steps! {
     RetypeColumn: "table retype-column {} {} {}", "Change the type", ManagePacks;
     DeleteTable: "table delete {}", "Delete the table", MaintainTables;
     UndeleteTable: "table undelete {}", "Restore the table", MaintainTables;
+    ListDeletedTables: "table list --deleted", "See the deleted tables", MaintainTables;
+    DescribeTable: "table describe {}", "Open the table", ReadTables;
+    VerifyTable: "table verify {}", "Verify the table", MaintainTables;
+    PublishTable: "table publish {}", "Publish the table", MaintainTables;
+    AcceptLoss: "table rebuild {} --accept-loss", "Accept the loss", MaintainTables;
     RebuildTable: "table rebuild {}", "Rebuild the table", MaintainTables;
     RepairTable: "table verify {} --repair", "Repair the table", MaintainTables;
     ListMarts: "mart list", "See the tables", ListTables;
@@ -96,6 +103,54 @@ steps! {
     LoadPack: "pack load {} --pin", "Choose a pack", ManagePacks;
     AddRates: "pack rates", "Add rates", ChangeRates;
     ListAlerts: "quality alerts", "See the alerts", ReadAlerts;
+    PinPack: "pack pin {}", "Pin the pack", ManagePacks;
+    InferPack: "pack infer --connector {}", "Infer a pack", ManagePacks;
+    DeletePack: "pack delete", "Delete pack versions", ManagePacks;
+    FollowRates: "pack rates --follow {}", "Add rates", ChangeRates;
+    QueryMetric: "metric query", "Explore the metric", RunQueries;
+    ShowClosing: "metric closed {}", "Open the month", CloseMonths;
+    ExplainChange: "metric why {}", "Review", CloseMonths;
+    ListModels: "model list", "See the models", ManageModels;
+    RemoveModel: "model remove {}", "Remove the model", ManageModels;
+
+    // Administration.
+    SignIn: "login", "Sign in", ManageOwnTokens;
+    CreateToken: "token create", "Create a token", ManageOwnTokens;
+    RevokeToken: "token revoke {}", "Revoke the token", ManageOwnTokens;
+    DeleteToken: "token delete", "Delete tokens", ManageTokens;
+    CreateUser: "user create", "Invite a user", ManageUsers;
+    DeleteUser: "user delete", "Delete users", ManageUsers;
+    TrustEmail: "sso set --trust-email", "Trust the provider's addresses", ManageUsers;
+    ShowAccess: "access show", "See who has access", ManageAccess;
+    RestorePreset: "access preset {} --restore", "Give the preset to the group", ManageAccess;
+    DeleteWebhook: "webhook delete {}", "Delete the destination", ManageWebhooks;
+    DeleteRuns: "run delete --before {}", "Delete old runs", ManageConnectors;
+    ListErasures: "erase list", "See the erasures", ReadTables;
+    ReleaseHold: "hold release {}", "Release the hold", ManageRetention;
+    EnableRetention: "retention enable", "Turn retention on", ManageRetention;
+    KeepCurrentRows: "retention set --current-rows keep", "Keep current rows", ManageRetention;
+    ExpireCurrentRows: "retention set --current-rows expire", "Expire current rows", ManageRetention;
+    StopTiering: "storage set --ia-after never --glacier-after never", "Turn storage tiers off", ManageRetention;
+    CreateTenant: "tenant create", "Create a tenant", ManageTenants;
+    ResumeTenant: "tenant resume", "Resume the tenant", ManageTenants;
+    DeleteTenant: "tenant delete {}", "Delete tenants", ManageTenants;
+    ShowUsage: "tenant usage", "See the usage", ManageTenants;
+    ListPlans: "plan list", "See the plans", ManageTenants;
+
+    // The cluster.
+    ShowCluster: "cluster status", "Open the cluster", ReadNode;
+    ResumeNode: "cluster resume {}", "Resume the node", ManageNodes;
+    RemoveNode: "cluster remove {}", "Remove the node", ManageNodes;
+    CreateJoinToken: "cluster token", "Create a join token", ManageNodes;
+    ServeWithoutLeader: "cluster serve-without-leader", "Serve without a leader", ManageNodes;
+    ShowClock: "cluster clock", "Check the clock", ManageNodes;
+    AcceptClock: "cluster clock --accept", "Accept the clock", ManageNodes;
+    VerifyKey: "cluster verify-key FILE", "Verify the copy", ManageNodes;
+    ShowPlace: "cluster place", "See what is paused", ManageNodes;
+    DeclareMoved: "cluster place --moved", "Declare the lake moved", ManageNodes;
+    DeclareClone: "cluster place --clone", "Declare the lake a clone", ManageNodes;
+    CreateBackup: "backup create", "Back up the catalog", ManageBackups;
+    VerifyBackup: "backup verify", "Verify the backup", ManageBackups;
     SetUpMail: "mail set", "Set up e-mail", ManageMail;
     ListMailings: "mail list --all", "See the reports by e-mail", ManageMail;
 
@@ -116,12 +171,15 @@ steps! {
     SkipTotalRow: "--total-row skip", "Skip it as a total", LoadRecords;
     KeepTotalRow: "--total-row keep", "Keep it as a record", LoadRecords;
     ChooseRecords: "--records-path {}", "Choose the list of records", LoadRecords;
+    SplitLists: "--records-path '*'", "Give each list a table", LoadRecords;
     NoQuotes: "--no-quotes", "Read quotes as text", LoadRecords;
     BinaryHex: "--binary-hex", "Read binary values as hexadecimal", LoadRecords;
     IncludeWord: "--word", "Include Word files", LoadRecords;
 
     // Options of other commands.
     ReadAgain: "--full", "Read the source again", RunConnectors;
+    ReadStream: "--stream {}", "Start a run of the stream", RunConnectors;
+    ChooseMetrics: "--metric", "Choose the metrics", CloseMonths;
     ChooseFormat: "--source-format", "Choose the format of the values", ManagePacks;
     NullInvalid: "--null-invalid", "Set values that do not fit to null", ManagePacks;
     Round: "--round", "Round the values", ManagePacks;
