@@ -36,12 +36,14 @@ fn page_of(remedy: &Remedy) -> Option<String> {
         | Step::DiscoverStreams
         | Step::ResetConnector
         | Step::DeleteConnector
+        | Step::DeleteWithRecords
         | Step::ResumeConnector
         | Step::ClearBroken
         | Step::StartRun
         | Step::StartFullRun
         | Step::ReadAgain => in_list("/connectors"),
-        Step::CancelRun | Step::ListRuns => in_list("/runs"),
+        Step::ReadStream => "/connectors".to_owned(),
+        Step::CancelRun | Step::ListRuns | Step::ShowRun => in_list("/runs"),
         Step::ListDeadLetters | Step::ReplayDeadLetters => {
             url("/dead-letters", &[("run", resource.unwrap_or_default())])
         }
@@ -51,14 +53,28 @@ fn page_of(remedy: &Remedy) -> Option<String> {
         | Step::ListOperations
         | Step::RetypeColumn
         | Step::DeleteTable => of_table("/changes"),
-        Step::UndeleteTable => "/deleted-tables".to_owned(),
+        Step::DescribeTable => of_table(""),
+        Step::UndeleteTable | Step::ListDeletedTables => "/deleted-tables".to_owned(),
         Step::ListMarts | Step::RebuildMart => {
             resource.map_or("/tables".to_owned(), |mart| table_page(&format!("gold.{mart}")))
         }
-        Step::LoadPack => "/packs".to_owned(),
-        Step::AddRates => "/rates".to_owned(),
+        Step::LoadPack | Step::PinPack => "/packs".to_owned(),
+        Step::AddRates | Step::FollowRates => "/rates".to_owned(),
         Step::ListAlerts => "/alerts".to_owned(),
         Step::SetUpMail | Step::ListMailings => "/mail".to_owned(),
+        Step::QueryMetric => "/metrics".to_owned(),
+        Step::ShowClosing | Step::ExplainChange => {
+            let month = remedy.arguments.last().map_or("", String::as_str);
+            url("/close", &[("month", month)])
+        }
+        Step::ListModels | Step::RemoveModel => "/settings".to_owned(),
+        Step::CreateToken | Step::RevokeToken => "/tokens".to_owned(),
+        Step::CreateUser | Step::DeleteUser | Step::ShowAccess => "/users".to_owned(),
+        Step::DeleteWebhook => "/alerts/destinations".to_owned(),
+        Step::CreateTenant | Step::ResumeTenant | Step::ShowUsage => "/tenants".to_owned(),
+        Step::ShowCluster | Step::ResumeNode | Step::RemoveNode | Step::CreateBackup => {
+            "/cluster".to_owned()
+        }
         _ => return None,
     })
 }
@@ -123,11 +139,10 @@ impl Context {
     }
 }
 
-/// Gives the command of a step that has no page to a reader who may run it. It can be copied, and
-/// stays folded until it is wanted.
+/// Gives the command of a step that has no page to a reader who may run it.
 fn in_terminal(remedy: &Remedy) -> String {
     format!(
-        r#" <details class="next-step"><summary>{} in a terminal</summary><code>{}</code></details>"#,
+        r#" <span class="next-step">{} in a terminal: <code>{}</code></span>"#,
         remedy.step.label(),
         escape(&remedy.command())
     )
