@@ -173,7 +173,7 @@ pub enum Command {
         /// `Settling`, `Failed` or `Cancelled`.
         status: RunStatus,
         /// Why it failed.
-        error: Option<String>,
+        error: Option<lakewright_proto::Message>,
         /// Whether to mark the connector as broken in the same transaction.
         #[serde(default)]
         breaks: bool,
@@ -333,7 +333,7 @@ pub enum Command {
         /// The owner's fencing token.
         epoch: ShardEpoch,
         /// The reason, or `None` if reading has resumed.
-        why: Option<String>,
+        why: Option<lakewright_proto::Message>,
     },
     /// Records a webhook delivery attempt or skips alerts that do not match its filter.
     SettleAlerts {
