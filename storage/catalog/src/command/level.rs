@@ -6,7 +6,7 @@
 //! - Change a command's behaviour or stored records only where the addition is used, or guard the
 //!   change with `Tx::supports`.
 
-use lakewright_proto::Feature;
+use lakewright_proto::{Advice, Feature};
 use lakewright_storage::table::IndexRun;
 
 use super::*;
@@ -20,6 +20,21 @@ fn of_roles<'a>(roles: impl IntoIterator<Item = &'a crate::records::Role>) -> Fe
 }
 
 impl Command {
+    /// Returns the advice of the command's message. The previous release has only texts.
+    pub(crate) fn advice_mut(&mut self) -> Option<&mut Vec<Advice>> {
+        match self {
+            Self::NoteClosingCheck(check) => Some(&mut check.message.advice),
+            Self::RaiseAlert(alert) => Some(&mut alert.advice),
+            Self::Lifecycle(LifecycleCommand::Announce(.., alert)) => Some(&mut alert.advice),
+            Self::FinishRun { error: Some(message), .. }
+            | Self::RunWaits { why: Some(message), .. }
+            | Self::Publish(PublishCommand {
+                step: PublishStep::Withdraw(Some(message)), ..
+            }) => Some(&mut message.advice),
+            _ => None,
+        }
+    }
+
     /// Returns the feature that every node must support before the command is proposed. A field
     /// that was added to an older command counts only when it is set.
     pub fn feature(&self) -> Feature {
