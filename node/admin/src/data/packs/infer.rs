@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use arrow_schema::DataType;
 use lakewright_actors::packs::infer::nested::Nesting;
-use lakewright_actors::packs::infer::stored::{Stored, source_pack};
+use lakewright_actors::packs::infer::stored::{Stored, source_pack, source_text};
 use lakewright_actors::packs::infer::{Kind, Table, source, table_name};
 use lakewright_actors::reprocess::survey::survey_bronze;
 use lakewright_actors::runs::source::build_source;
@@ -101,12 +101,12 @@ impl AdminService {
             let columns = table.fields.iter().filter_map(|field| field.remark.clone());
             remarks.extend(columns.map(|remark| format!("{}: {remark}", table.name)));
         }
-        let text = source_pack(&pack, &tables, &stored)?;
+        let draft = source_pack(&pack, &tables, &stored)?;
         // The tables of this pack keep their names.
         let others = packs.iter().filter(|of| of.pack.name() != pack);
         let mut taken =
             others.flat_map(|of| of.pack.entities()).map(|of| of.table().to_owned()).collect();
-        let mut nesting = Nesting::new(text, &mut taken, true);
+        let mut nesting = Nesting::new(draft, &mut taken, true);
         for (table, survey) in tables.iter().zip(&mut surveys) {
             let old = stored.iter().find(|old| old.entity.streams() == [table.stream.as_str()]);
             if survey.is_needed() || old.is_some() && asked.is_some() {
@@ -127,7 +127,7 @@ impl AdminService {
             }
         }
         remarks.append(&mut nesting.notices);
-        let content = nesting.text.into_bytes();
+        let content = source_text(&nesting.draft, &stored)?;
         Ok(pb::InferPackResponse {
             files: vec![pb::PackFile { path: "entities.yaml".to_owned(), content }],
             remarks,
