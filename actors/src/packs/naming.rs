@@ -6,16 +6,15 @@ use lakewright_catalog::keyspace::{PackPins, Tables};
 use lakewright_catalog::records::{ConnectorStatus, OffsetSet};
 use lakewright_catalog::{Read as _, View};
 use lakewright_proto::{Error, Layer, RecordAddress, TenantId};
-use lakewright_storage::pack::edit::Value;
+use lakewright_storage::pack::draft::Draft;
 
-use super::alter::{ENTITIES, items, rewrite};
 use super::infer::distinct;
 use super::infer::stored::Files;
 
 /// Returns the directory of a table, which need not exist. A renamed table keeps its directory.
 pub fn directory(view: &View<'_>, tenant: TenantId, table: &str) -> Result<String, Error> {
-    if let Some(found) = view.table_by_name(tenant, Layer::Silver, table)? {
-        return Ok(found.directory().to_owned());
+    if let Some(stored) = view.table_by_name(tenant, Layer::Silver, table)? {
+        return Ok(stored.directory().to_owned());
     }
     let tables = view.scan::<Tables>(&(tenant, Layer::Silver))?;
     if tables.iter().all(|(_, other)| other.directory() != table) {
@@ -75,7 +74,7 @@ fn has_foreign_records(
 pub fn bind(view: &View<'_>, tenant: TenantId, table: &str, files: Files) -> Result<Files, Error> {
     let pins = view.scan::<PackPins>(&tenant)?;
     let (entity, streams, hash) = match view.table_by_name(tenant, Layer::Silver, table)? {
-        Some(found) => (found.subject, Some(found.streams), found.pack),
+        Some(stored) => (stored.subject, Some(stored.streams), stored.pack),
         None => {
             let name = unused(view, tenant, table)?;
             (name.clone(), (name != table).then(|| vec![name]), None)
@@ -87,13 +86,13 @@ pub fn bind(view: &View<'_>, tenant: TenantId, table: &str, files: Files) -> Res
             distinct(table.to_owned(), &mut pins.iter().map(|(key, _)| key.1.clone()).collect())
         }
     };
-    rewrite(files, ENTITIES, |document| {
-        document["pack"] = pack.into();
-        if let Some(found) = items(document, "entities").find(|found| found["table"] == table) {
-            found["name"] = entity.into();
-            if let Some(streams) = streams {
-                found["streams"] = Value::from(streams);
-            }
+    let mut draft = Draft::read(&files)?;
+    draft.pack = pack;
+    if let Ok(inferred) = draft.entity_mut(table) {
+        inferred.name = entity;
+        if let Some(streams) = streams {
+            inferred.streams = streams;
         }
-    })
+    }
+    draft.write(&files)
 }

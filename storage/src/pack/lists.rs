@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use serde_yaml_ng::Value;
 
 use super::entity::{Entity, FieldSource, KeyScope, RuleCheck, Transform};
@@ -22,7 +22,7 @@ pub const MAX_LIST_DEPTH: usize = 8;
 pub const PARENT_KEY: &str = "$parent_key";
 
 /// How inference treats objects and lists.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Deserialize, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Nested {
     /// Each is one `jsonb` column.
@@ -136,7 +136,10 @@ impl Entity {
             };
         }
         for rule in &mut own.rules {
-            if let RuleCheck::Absent(path, _) | RuleCheck::Matches(path, _) | RuleCheck::InCurrency(path, ..) = &mut rule.check {
+            if let RuleCheck::Absent(path, _)
+            | RuleCheck::Matches(path, _)
+            | RuleCheck::InCurrency(path, ..) = &mut rule.check
+            {
                 *path = path.within(each);
             }
         }

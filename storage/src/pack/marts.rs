@@ -197,12 +197,11 @@ pub(super) fn validate(
     let is_in_project = is_project(files);
     let defined: Vec<String> = raw.iter().map(|m| m.name.clone()).collect();
     for m in raw {
-        let line = text
-            .lines()
-            .position(|l| l.contains("name:") && l.contains(&m.name))
-            .map_or(0, |n| n as u32 + 1);
-        let mut error =
-            |message: String| errors.push(PackFault { file: file.to_owned(), line, message });
+        let name = m.name.clone();
+        let mut error = |message: String| {
+            let line = super::positions::line_of_name(text, &name);
+            errors.push(PackFault { file: file.to_owned(), line, message });
+        };
         // The names of dbt models often contain `__`.
         let is_model = is_in_project && crate::paths::is_identifier(&m.name);
         if let (false, Err(e)) = (is_model, crate::paths::validate_table(&m.name)) {

@@ -1,14 +1,14 @@
-//! Drops, renames and retypes a column in a pack's YAML.
+//! Drops, renames and retypes a column in a pack.
 
 use lakewright_proto::{Error, ErrorCode};
-use lakewright_storage::pack::edit::{Value, remove};
+use lakewright_storage::pack::draft::{ColumnDraft, Draft, EntityDraft, File};
 use lakewright_storage::pack::{
     Entity, FieldDef, FieldSource, FieldType, Format, OF_RECORD, OnError, Path, TypeOrigin,
 };
 
 use super::references::Rename;
-use super::{File, Files, NewType, edit_entity, invalid, remove_items};
-use crate::packs::infer::yaml::{edit_column, replace_path, written};
+use super::{Files, NewType, invalid};
+use crate::packs::infer::paths::written;
 use crate::pipeline::scan::names::fold_name;
 
 /// A column of a pack's entity.
@@ -31,7 +31,8 @@ impl<'a> Column<'a> {
         let all = || entity.fields().iter().filter(|def| !def.name.starts_with(OF_RECORD));
         let def = all().find(|def| def.name == name).ok_or_else(|| {
             let names: Vec<&str> = all().map(|def| def.name.as_str()).collect();
-            let (table, names) = (entity.table(), names.join(", "));
+            let table = entity.table();
+            let names = names.join(", ");
             let message = format!("table {table} has no column {name:?}; its columns are {names}");
             Error::new(ErrorCode::NotFound, message)
         })?;
@@ -67,19 +68,15 @@ impl<'a> Column<'a> {
         }
     }
 
-    fn edit(&self, change: impl FnOnce(&mut Value)) -> Result<Files, Error> {
-        edit_entity(self.files, self.entity.table(), change)
+    fn edit(&self, change: impl FnOnce(&mut EntityDraft)) -> Result<Files, Error> {
+        Draft::edit_entity(self.files, self.entity.table(), change)
     }
 
     /// Lists the source field under `known`, which inference leaves alone.
-    fn mark_known(&self, entity: &mut Value) {
-        let mut known = entity["known"].as_sequence().cloned().unwrap_or_default();
+    fn mark_known(&self, entity: &mut EntityDraft) {
         let paths = self.path().into_iter().flat_map(Path::alternatives);
         let added = paths.filter(|path| self.entity.known().iter().all(|other| other.0 != path.0));
-        known.extend(added.map(|path| Value::from(path.primary_text())));
-        if !known.is_empty() {
-            entity["known"] = Value::Sequence(known);
-        }
+        entity.known.extend(added.map(Path::primary_text));
     }
 
     /// Returns the pack without the column.
@@ -92,7 +89,7 @@ impl<'a> Column<'a> {
         // Listing the field under `known` would keep its other column from widening.
         let is_still_followed = self.entity.follows() && others.filter_map(path_of).any(reads_same);
         self.edit(|entity| {
-            remove_items(entity, "fields", |field| field["name"] == self.def.name);
+            entity.fields.retain(|column| column.name != self.def.name);
             if !is_still_followed {
                 self.mark_known(entity);
             }
@@ -102,10 +99,10 @@ impl<'a> Column<'a> {
     /// Returns the pack in which the column and the references to it have another name.
     pub fn renamed(&self, to: &str) -> Result<Files, Error> {
         let rename = Rename { table: self.entity.table(), column: Some(&self.def.name), to };
-        let name = &self.def.name;
-        let edited =
-            self.edit(|entity| edit_column(entity, name, |own| own["name"] = to.into()))?;
-        Ok(rename.apply(edited)?.0)
+        let mut draft = Draft::read(self.files)?;
+        let entity = draft.entity_mut(self.entity.table())?;
+        entity.edit_column(&self.def.name, |column| to.clone_into(&mut column.name));
+        Ok(rename.apply(draft, self.files)?.0)
     }
 
     /// Returns the pack in which the column also reads the top-level field `name`, unless that field
@@ -116,10 +113,10 @@ impl<'a> Column<'a> {
         let is_free = used.all(|other| fold_name(other) != fold_name(name));
         let fits = |path: &&Path| is_free && path.0.len() == 1 && self.def.kind != FieldType::Json;
         let Some(path) = self.path().filter(fits) else { return Ok(None) };
-        let aliases = self.def.aliases.iter().map(String::as_str).chain([name]);
+        let aliases = self.def.aliases.iter().cloned().chain([name.to_owned()]);
         let edited = self.edit(|entity| {
-            replace_path(entity, path, &format!("{} | $.{name}", written(path.alternatives())));
-            edit_column(entity, &self.def.name, |own| own["aliases"] = aliases.collect());
+            entity.replace_path(path, &format!("{} | $.{name}", written(path.alternatives())));
+            entity.edit_column(&self.def.name, |column| column.aliases = aliases.collect());
         });
         edited.map(Some)
     }
@@ -127,7 +124,8 @@ impl<'a> Column<'a> {
     /// Returns the pack in which the column has another type. With `nulls`, a value that does not
     /// fit never rejects its record.
     pub fn retyped(&self, new: &NewType, nulls: bool) -> Result<Files, Error> {
-        let (table, name) = (self.entity.table(), &self.def.name);
+        let table = self.entity.table();
+        let name = &self.def.name;
         if self.lends_format() && new.kind != self.def.kind {
             return Err(invalid(format!(
                 "the format of column {name} is needed to order the records of {table}; change \
@@ -138,53 +136,45 @@ impl<'a> Column<'a> {
             if self.entity.follows() {
                 self.mark_known(entity);
             }
-            edit_column(entity, name, |field| self.set_type(field, new, nulls));
+            entity.edit_column(name, |column| self.set_type(column, new, nulls));
         })
     }
 
-    fn set_type(&self, field: &mut Value, new: &NewType, nulls: bool) {
+    fn set_type(&self, column: &mut ColumnDraft, new: &NewType, nulls: bool) {
         let old = self.def.kind;
         let reads_text =
             new.kind.is_list() && (new.format.is_some() || self.def.reads_array_text());
         let is_parsed = reads_text || !NewType::is_text(new.kind);
-        field["type"] = new.name.as_str().into();
-        field["origin"] =
-            if new.is_fixed { TypeOrigin::Fixed } else { TypeOrigin::Declared }.into();
+        let typed = &mut column.typed;
+        typed.kind.clone_from(&new.name);
+        typed.origin = if new.is_fixed { TypeOrigin::Fixed } else { TypeOrigin::Declared };
+        typed.sql_type = None;
         // The format `timestamp` cuts instants to days, and the new type restores them.
-        if (old, new.kind) == (FieldType::Date, FieldType::Timestamp)
-            && field["format"] != "timestamp"
-        {
-            field["dates"] = true.into();
+        let cuts_instants = typed.format.as_deref() == Some("timestamp");
+        if new.kind != FieldType::Timestamp {
+            typed.dates = None;
+            typed.zone = None;
+        } else if old == FieldType::Date && !cuts_instants {
+            typed.dates = Some(true);
         }
-        let obsolete = [
-            (
-                "format",
-                !new.shares_format(old) || field["format"] == "timestamp" && new.kind != old,
-            ),
-            ("sql_type", true),
-            ("dates", new.kind != FieldType::Timestamp),
-            ("zone", new.kind != FieldType::Timestamp),
-            ("on_error", !is_parsed && !NewType::is_text(old)),
-        ];
-        for (key, _) in obsolete.into_iter().filter(|(_, is_obsolete)| *is_obsolete) {
-            remove(field, &[key]);
+        if new.format.is_some() || !new.shares_format(old) || cuts_instants && new.kind != old {
+            typed.format.clone_from(&new.format);
         }
-        if let Some(format) = &new.format {
-            field["format"] = format.as_str().into();
+        if !is_parsed && !NewType::is_text(old) {
+            typed.on_error = None;
         }
         // Text rejected no record, so neither does the new type unless the pack asks for it.
-        let is_unset = field["on_error"].is_null();
+        let is_unset = typed.on_error.is_none();
         let rejects = is_unset || self.def.on_error == OnError::Reject;
-        if nulls && rejects || is_parsed && is_unset && NewType::is_text(old) {
-            field["on_error"] = "null_and_flag".into();
-        }
         if new.rounds {
-            field["on_error"] = "round_and_flag".into();
+            typed.on_error = Some(OnError::Round);
+        } else if nulls && rejects || is_parsed && is_unset && NewType::is_text(old) {
+            typed.on_error = Some(OnError::Flag);
         }
-        let Some(from) = field["from"].as_str().map(str::to_owned) else { return };
+        let Some(from) = &mut column.from else { return };
         match (old.is_list() && !self.def.reads_array_text(), new.kind.is_list() && !reads_text) {
-            (false, true) => field["from"] = format!("{from}[*]").into(),
-            (true, false) => field["from"] = from.trim_end_matches("[*]").into(),
+            (false, true) => from.push_str("[*]"),
+            (true, false) => from.truncate(from.trim_end_matches("[*]").len()),
             _ => {}
         }
     }

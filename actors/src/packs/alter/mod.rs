@@ -9,19 +9,14 @@ mod types;
 
 pub use columns::Column;
 use lakewright_proto::{Error, invalid};
-use lakewright_storage::pack::edit::{Value, edit, parse as parse_yaml};
+use lakewright_storage::pack::draft::{Draft, ENTITIES, File, edit_indexes, indexes};
 use lakewright_storage::pack::{
-    Entity, FOLLOWED_RATES, KEY_REPAIRS, PLATINUM, Pack, RATES, SETTINGS, origin,
+    Entity, FOLLOWED_RATES, KEY_REPAIRS, PLATINUM, Pack, RATES, SETTINGS,
 };
 use references::Rename;
 pub use types::NewType;
 
 use super::infer::stored::Files;
-
-/// The file that defines the tables.
-pub(super) const ENTITIES: &str = "entities.yaml";
-
-type File = (String, Vec<u8>);
 
 /// Parses an edited pack.
 pub fn parse(files: &[File]) -> Result<Pack, Error> {
@@ -31,55 +26,9 @@ pub fn parse(files: &[File]) -> Result<Pack, Error> {
     })
 }
 
-/// Returns the items of the list under a key, if there is one.
-pub(super) fn items<'a>(parent: &'a mut Value, key: &str) -> std::slice::IterMut<'a, Value> {
-    let list = parent.get_mut(key).and_then(Value::as_sequence_mut);
-    list.map(|list| list.iter_mut()).unwrap_or_default()
-}
-
-fn remove_items(parent: &mut Value, key: &str, is_removed: impl Fn(&Value) -> bool) {
-    if let Some(list) = parent.get_mut(key).and_then(Value::as_sequence_mut) {
-        list.retain(|item| !is_removed(item));
-    }
-}
-
-/// Edits a YAML file, if the pack has it.
-pub(super) fn rewrite(
-    mut files: Files,
-    path: &str,
-    change: impl FnOnce(&mut Value),
-) -> Result<Files, Error> {
-    if let Some((_, content)) = files.iter_mut().find(|(name, _)| name == path) {
-        let text = edit(&String::from_utf8_lossy(content), change);
-        *content = text.map_err(|e| invalid(format!("{path}: {e}")))?.into_bytes();
-    }
-    Ok(files)
-}
-
-fn entities_text(files: &[File]) -> String {
-    let found = files.iter().find(|(path, _)| path == ENTITIES);
-    found.map(|(_, text)| String::from_utf8_lossy(text).into_owned()).unwrap_or_default()
-}
-
-fn with_entities_text(mut files: Files, text: String) -> Files {
-    files.retain(|(path, _)| path != ENTITIES);
-    files.insert(0, (ENTITIES.to_owned(), text.into_bytes()));
-    files
-}
-
-/// Changes a table's entity and keeps its decisions.
-fn edit_entity(
-    files: &[File],
-    table: &str,
-    change: impl FnOnce(&mut Value),
-) -> Result<Files, Error> {
-    let text = origin::edit_entity(&entities_text(files), table, change).map_err(invalid)?;
-    Ok(with_entities_text(files.to_vec(), text))
-}
-
 /// Lists the rules, lookups, columns and indexes of a pack that refer to a table or its column.
 pub fn users(files: &[File], table: &str, column: Option<&str>) -> Result<Vec<String>, Error> {
-    Ok(Rename { table, column, to: column.unwrap_or(table) }.apply(files.to_vec())?.1)
+    Ok(Rename { table, column, to: column.unwrap_or(table) }.apply(Draft::read(files)?, files)?.1)
 }
 
 /// Removes a table and its search indexes. Returns `None` if the pack defines nothing else.
@@ -91,20 +40,17 @@ pub fn drop_table(files: &[File], table: &str) -> Result<Option<Files>, Error> {
         let children = children.join(", ");
         return Err(invalid(format!("first delete the child tables of {table}: {children}")));
     }
-    let is_own = |item: &Value| item["table"] == table;
-    let mut files = rewrite(files.to_vec(), ENTITIES, |all| remove_items(all, "entities", is_own))?;
+    let mut draft = Draft::read(files)?;
+    draft.entities.retain(|entity| entity.table != table);
     // Otherwise inference would add the child table again.
     if let Some(list) = old.entities().iter().find(|of| of.table() == table).and_then(Entity::list)
     {
-        let path = Value::from(list.each.primary_text().strip_suffix("[*]").unwrap_or_default());
-        files = edit_entity(&files, list.parent.table(), |parent| {
-            let mut known = parent["known"].as_sequence().cloned().unwrap_or_default();
-            known.retain(|other| *other != path);
-            known.push(path);
-            parent["known"] = known.into();
-        })?;
+        let path = list.each.primary_text().strip_suffix("[*]").unwrap_or_default().to_owned();
+        let known = &mut draft.entity_mut(list.parent.table())?.known;
+        known.retain(|other| *other != path);
+        known.push(path);
     }
-    let files = rewrite(files, PLATINUM, |all| remove_items(all, "search", is_own))?;
+    let files = edit_indexes(draft.write(files)?, |all| all.retain(|index| index.table != table))?;
     let is_empty = old.entities().len() == 1
         && old.marts().is_empty()
         && files.iter().all(|(path, _)| {
@@ -121,48 +67,35 @@ pub fn return_table(old: &[File], pinned: Option<&[File]>, table: &str) -> Resul
     if drop_table(old, table)?.as_deref().map(hash).transpose()? == pinned.map(hash).transpose()? {
         return Ok(old.to_vec());
     }
-    let mut files = pinned.unwrap_or_default().to_vec();
-    for file @ (path, content) in old {
-        let is_kept = files.iter().any(|(own, _)| own == path);
-        let list = match path.as_str() {
-            ENTITIES => "entities",
-            PLATINUM => "search",
-            KEY_REPAIRS | RATES | FOLLOWED_RATES | SETTINGS if pinned.is_none() => {
-                files.push(file.clone());
-                continue;
-            }
-            _ => continue,
-        };
-        let mut document = parse_yaml(&String::from_utf8_lossy(content)).map_err(invalid)?;
-        let own = items(&mut document, list).filter(|item| item["table"] == table);
-        let own: Vec<Value> = own.map(|item| item.clone()).collect();
-        if own.is_empty() {
-            continue;
+    let mut earlier = Draft::read(old)?;
+    let files = match pinned {
+        Some(pinned) => {
+            let mut draft = Draft::read(pinned)?;
+            draft.entities.push(earlier.entity(table)?.clone());
+            draft.write(pinned)?
         }
-        if !is_kept {
-            let start = if path == ENTITIES { content.clone() } else { b"{}".to_vec() };
-            files.push((path.clone(), start));
+        None => {
+            let kept = [ENTITIES, KEY_REPAIRS, RATES, FOLLOWED_RATES, SETTINGS];
+            let files = old.iter().filter(|(path, _)| kept.contains(&path.as_str()));
+            earlier.entities.retain(|entity| entity.table == table);
+            earlier.write(&Vec::from_iter(files.cloned()))?
         }
-        files = rewrite(files, path, |all| {
-            let others = items(all, list).filter(|_| is_kept).map(|item| item.clone());
-            let joined: Vec<Value> = others.chain(own).collect();
-            all[list] = joined.into();
-        })?;
-    }
-    Ok(files)
+    };
+    let returned = indexes(old)?.into_iter().filter(|index| index.table == table);
+    edit_indexes(files, |all| all.extend(returned))
 }
 
 /// Renames an entity, also where its children name it.
 pub fn rename_entity(files: &[File], old: &str, new: &str) -> Result<Files, Error> {
-    rewrite(files.to_vec(), ENTITIES, |document| {
-        for entity in items(document, "entities") {
-            for key in ["name", "parent"] {
-                if entity[key] == old {
-                    entity[key] = new.into();
-                }
+    let mut draft = Draft::read(files)?;
+    for entity in &mut draft.entities {
+        for name in entity.parent.iter_mut().chain([&mut entity.name]) {
+            if *name == old {
+                new.clone_into(name);
             }
         }
-    })
+    }
+    draft.write(files)
 }
 
 /// Renames the table of an entity. The pack and the default search index follow if they are named
@@ -171,17 +104,16 @@ pub fn rename_table(files: &[File], entity: &str, new: &str) -> Result<Files, Er
     let pack = parse(files)?;
     let old = pack.entities().iter().find(|e| e.name() == entity).map(|e| e.table());
     let Some(old) = old.filter(|old| *old != new) else { return Ok(files.to_vec()) };
-    let edited = edit_entity(files, old, |entity| entity["table"] = new.into())?;
-    let (edited, _) = Rename { table: old, column: None, to: new }.apply(edited)?;
-    let edited = rewrite(edited, ENTITIES, |document| {
-        if document["pack"] == old {
-            document["pack"] = new.into();
-        }
-    })?;
-    rewrite(edited, PLATINUM, |document| {
+    let mut draft = Draft::read(files)?;
+    new.clone_into(&mut draft.entity_mut(old)?.table);
+    if draft.pack == old {
+        new.clone_into(&mut draft.pack);
+    }
+    let (edited, _) = Rename { table: old, column: None, to: new }.apply(draft, files)?;
+    edit_indexes(edited, |all| {
         let default = format!("{old}_text");
-        for index in items(document, "search").filter(|index| index["name"] == default) {
-            index["name"] = format!("{new}_text").into();
+        for index in all.iter_mut().filter(|index| index.name == default) {
+            index.name = format!("{new}_text");
         }
     })
 }

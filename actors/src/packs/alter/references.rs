@@ -1,12 +1,13 @@
-//! Finds and updates the places where a pack's YAML refers to a table or column by name.
+//! Finds and updates the places where a pack refers to a table or column by name.
 
 use std::collections::HashMap;
 
 use lakewright_proto::Error;
-use lakewright_storage::pack::PLATINUM;
-use lakewright_storage::pack::edit::Value;
+use lakewright_storage::pack::draft::{
+    ColumnDraft, Draft, EntityDraft, File, Lookup, edit_indexes,
+};
 
-use super::{ENTITIES, Files, items, rewrite};
+use super::Files;
 
 /// A new name for a table, or for one of its columns.
 pub(super) struct Rename<'a> {
@@ -15,110 +16,121 @@ pub(super) struct Rename<'a> {
     pub to: &'a str,
 }
 
-fn text(parent: &Value, key: &str) -> String {
-    parent[key].as_str().unwrap_or_default().to_owned()
-}
-
 impl Rename<'_> {
-    /// Updates the references, and describes the definitions that contain them.
-    pub fn apply(&self, files: Files) -> Result<(Files, Vec<String>), Error> {
-        let mut users = Vec::new();
-        let files = rewrite(files, ENTITIES, |document| {
-            items(document, "entities").for_each(|entity| self.in_entity(entity, &mut users));
-        })?;
-        let files = rewrite(files, PLATINUM, |document| {
-            for index in items(document, "search") {
-                if self.in_keys(&text(index, "table"), index, &["text", "columns"])
-                    || self.in_table(index)
-                {
-                    users.push(format!("index {}", text(index, "name")));
-                }
-            }
-        })?;
+    /// Writes a draft into its pack's files with updated references. Also describes the definitions
+    /// that contain them.
+    pub fn apply(&self, mut draft: Draft, files: &[File]) -> Result<(Files, Vec<String>), Error> {
+        let mut users = self.in_entities(&mut draft);
+        let files = self.in_indexes(draft.write(files)?, &mut users)?;
         Ok((files, users))
     }
 
-    fn in_entity(&self, entity: &mut Value, users: &mut Vec<String>) {
-        let (own, mut targets) = (text(entity, "table"), HashMap::new());
-        for rule in items(entity, "rules") {
-            if self.in_keys(&own, rule, &["required", "field"]) {
-                users.push(format!("rule {}", text(rule, "name")));
-            }
-        }
-        for lookup in items(entity, "lookups") {
-            let (mut previous, mut is_used) = (own.clone(), false);
-            for step in items(lookup, "steps") {
-                let joined = text(step, "table");
-                if let Some(on) = step.get_mut("on").and_then(Value::as_mapping_mut) {
-                    for (mut theirs, mut ours) in std::mem::take(on) {
-                        is_used |= self.in_value(&joined, &mut theirs);
-                        is_used |= self.in_value(&previous, &mut ours);
-                        on.insert(theirs, ours);
-                    }
+    pub fn in_entities(&self, draft: &mut Draft) -> Vec<String> {
+        let mut users = Vec::new();
+        draft.entities.iter_mut().for_each(|entity| self.in_entity(entity, &mut users));
+        users
+    }
+
+    pub fn in_indexes(&self, files: Files, users: &mut Vec<String>) -> Result<Files, Error> {
+        edit_indexes(files, |indexes| {
+            for index in indexes {
+                let columns = index.text.iter_mut().chain(index.columns.iter_mut().flatten());
+                if self.in_columns(&index.table, columns) || self.in_table(&mut index.table) {
+                    users.push(format!("index {}", index.name));
                 }
-                is_used |= self.in_table(step);
-                previous = joined;
             }
-            if self.in_keys(&previous, lookup, &["latest"]) || is_used {
-                users.push(format!("lookup {} of {own}", text(lookup, "name")));
+        })
+    }
+
+    fn in_entity(&self, entity: &mut EntityDraft, users: &mut Vec<String>) {
+        let table = &entity.table;
+        for rule in &mut entity.rules {
+            if self.in_columns(table, rule.required.iter_mut().flatten().chain(&mut rule.field)) {
+                users.push(format!("rule {}", rule.name));
             }
-            targets.insert(text(lookup, "name"), previous);
         }
-        for field in items(entity, "fields") {
+        let mut targets = HashMap::new();
+        for lookup in &mut entity.lookups {
+            let target = lookup.steps.last().map_or(table, |step| &step.table);
+            targets.insert(lookup.name.clone(), target.clone());
+            if self.in_lookup(table, lookup) {
+                users.push(format!("lookup {} of {table}", lookup.name));
+            }
+        }
+        for column in &mut entity.fields {
             // A table's references to itself end with it.
-            if self.in_field(&own, field, &targets) && (self.column.is_some() || own != self.table)
-            {
-                users.push(format!("column {own}.{}", text(field, "name")));
+            let is_foreign = self.column.is_some() || table != self.table;
+            if self.in_column(table, column, &targets) && is_foreign {
+                users.push(format!("column {table}.{}", column.name));
             }
         }
     }
 
-    /// `targets` has the last table of each of the entity's lookups.
-    fn in_field(&self, own: &str, field: &mut Value, targets: &HashMap<String, String>) -> bool {
-        let mut is_used = self.in_keys(own, field, &["currency", "rates_at"]);
-        for choice in items(field, "first_of") {
-            is_used |= self.in_keys(own, choice, &["field", "times", "currency"]);
+    fn in_lookup(&self, table: &str, lookup: &mut Lookup) -> bool {
+        let mut previous = table.to_owned();
+        let mut is_used = false;
+        for step in &mut lookup.steps {
+            for (mut theirs, mut ours) in std::mem::take(&mut step.on) {
+                is_used |= self.in_columns(&step.table, [&mut theirs]);
+                is_used |= self.in_columns(&previous, [&mut ours]);
+                step.on.insert(theirs, ours);
+            }
+            previous.clone_from(&step.table);
+            is_used |= self.in_table(&mut step.table);
         }
-        for key in ["lookup", "references"] {
-            let written = text(field, key);
-            let Some((head, column)) = written.split_once('.') else { continue };
-            let table =
-                if key == "lookup" { targets.get(head).map_or("", String::as_str) } else { head };
-            let new = match self.column {
-                _ if table != self.table => continue,
-                Some(old) if old == column => format!("{head}.{}", self.to),
-                None if key == "references" => format!("{}.{column}", self.to),
-                _ => continue,
-            };
-            field[key] = new.into();
+        self.in_columns(&previous, &mut lookup.latest) || is_used
+    }
+
+    /// `targets` has the last table of each of the entity's lookups.
+    fn in_column(
+        &self,
+        table: &str,
+        column: &mut ColumnDraft,
+        targets: &HashMap<String, String>,
+    ) -> bool {
+        let mut is_used =
+            self.in_columns(table, column.currency.iter_mut().chain(&mut column.rates_at));
+        for choice in &mut column.first_of {
+            let others = choice.times.iter_mut().chain(&mut choice.currency);
+            is_used |= self.in_columns(table, others.chain([&mut choice.field]));
+        }
+        if let Some((lookup, mut name)) = split(column.lookup.as_deref())
+            && targets.get(&lookup).is_some_and(|target| self.in_columns(target, [&mut name]))
+        {
+            column.lookup = Some(format!("{lookup}.{name}"));
+            is_used = true;
+        }
+        if let Some((mut target, mut name)) = split(column.references.as_deref())
+            && (self.in_columns(&target, [&mut name]) || self.in_table(&mut target))
+        {
+            column.references = Some(format!("{target}.{name}"));
             is_used = true;
         }
         is_used
     }
 
-    fn in_table(&self, parent: &mut Value) -> bool {
-        let is_used = self.column.is_none() && parent["table"] == self.table;
+    fn in_table(&self, name: &mut String) -> bool {
+        let is_used = self.column.is_none() && *name == self.table;
         if is_used {
-            parent["table"] = self.to.into();
+            self.to.clone_into(name);
         }
         is_used
     }
 
-    /// Updates the keys that name one or more columns of `table`.
-    fn in_keys(&self, table: &str, parent: &mut Value, keys: &[&str]) -> bool {
+    /// Updates the names of columns of `table`.
+    fn in_columns<'n>(&self, table: &str, names: impl IntoIterator<Item = &'n mut String>) -> bool {
         let mut is_used = false;
-        for key in keys {
-            is_used |= parent.get_mut(*key).is_some_and(|value| self.in_value(table, value));
-            items(parent, key).for_each(|value| is_used |= self.in_value(table, value));
+        for name in names {
+            if table == self.table && self.column == Some(name.as_str()) {
+                self.to.clone_into(name);
+                is_used = true;
+            }
         }
         is_used
     }
+}
 
-    fn in_value(&self, table: &str, value: &mut Value) -> bool {
-        let is_used = table == self.table && self.column.is_some() && value.as_str() == self.column;
-        if is_used {
-            *value = self.to.into();
-        }
-        is_used
-    }
+/// Splits a qualified name at its first dot.
+fn split(qualified: Option<&str>) -> Option<(String, String)> {
+    qualified?.split_once('.').map(|(head, name)| (head.to_owned(), name.to_owned()))
 }

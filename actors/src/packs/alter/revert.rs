@@ -2,24 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use lakewright_proto::{Error, invalid};
-use lakewright_storage::pack::edit::{Value, remove};
-use lakewright_storage::pack::origin::recorded_entity;
-use lakewright_storage::pack::{FieldType, KEY_REPAIRS, PLATINUM, Path};
+use lakewright_proto::Error;
+use lakewright_storage::pack::draft::{ColumnDraft, Draft, ENTITIES, EntityDraft, File, Follows};
+use lakewright_storage::pack::{FieldType, KEY_REPAIRS, PLATINUM, Path, TypeOrigin};
 
 use super::references::Rename;
 use super::types::infer;
-use super::{Column, File, Files, edit_entity, entities_text, parse, with_entities_text};
+use super::{Column, Files, parse};
 use crate::packs::infer::stored::{Stored, extend_pack};
-use crate::packs::infer::yaml::replace_path;
-
-/// A column's type and the settings that depend on it.
-const TYPE: &[&str] =
-    &["type", "format", "zone", "on_error", "unit", "dates", "sql_type", "origin"];
-/// The settings of a column that change together.
-const GROUPS: [&[&str]; 3] = [&["name", "aliases"], &["from"], TYPE];
-/// The settings of an entity that no operation changes, except through its columns.
-const DERIVED: [&str; 6] = ["name", "table", "fields", "known", "rules", "lookups"];
 
 /// A change between two versions of a pack, to be made in the current one.
 pub struct Reversal {
@@ -36,64 +26,71 @@ pub struct Reverted {
     pub conflicts: BTreeSet<String>,
 }
 
-fn list<'a>(entity: &'a Value, key: &str) -> &'a [Value] {
-    entity[key].as_sequence().map_or(&[], Vec::as_slice)
+fn path(column: &ColumnDraft) -> Option<Path> {
+    Path::parse(column.from.as_deref()?).ok()
 }
 
-fn name(column: &Value) -> String {
-    column["name"].as_str().unwrap_or_default().to_owned()
+/// Returns whether two columns read the same. A renamed one still has its first source field.
+fn has_same_source(a: &ColumnDraft, b: &ColumnDraft) -> bool {
+    let field = |of| path(of).map(|path| path.field_names().collect::<Vec<_>>().join("."));
+    field(a) == field(b) && a.lookup == b.lookup && a.first_of == b.first_of
 }
 
-fn path(column: &Value) -> Option<Path> {
-    Path::parse(column["from"].as_str()?).ok()
-}
-
-/// Finds a column of the version `own` in another. A renamed one still has its first source field.
-fn find(column: &Value, own: &[Value], other: &[Value]) -> Option<usize> {
-    let source = |column: &Value| {
-        let field = path(column).map(|path| path.field_names().collect::<Vec<_>>().join("."));
-        (field, column["lookup"].clone(), column["first_of"].clone())
-    };
-    let is_same = |a: &Value, b: &Value| a["name"] == b["name"] && source(a) == source(b);
+/// Finds a column of one `version` in an `other`.
+fn find(column: &ColumnDraft, version: &[ColumnDraft], other: &[ColumnDraft]) -> Option<usize> {
+    let is_same = |a: &ColumnDraft, b: &ColumnDraft| a.name == b.name && has_same_source(a, b);
     let is_renamed =
-        |of: &Value| source(of) == source(column) && !own.iter().any(|c| is_same(c, of));
-    let is_remapped =
-        |of: &Value| of["name"] == column["name"] && own.iter().all(|c| source(c) != source(of));
+        |of: &ColumnDraft| has_same_source(of, column) && !version.iter().any(|c| is_same(c, of));
+    let is_remapped = |of: &ColumnDraft| {
+        of.name == column.name && !version.iter().any(|c| has_same_source(c, of))
+    };
     let same = other.iter().position(|of| is_same(of, column));
     same.or_else(|| other.iter().position(is_renamed))
         .or_else(|| other.iter().position(is_remapped))
 }
 
-/// Changes a group of settings from one version's values to another's. Returns false if they have
-/// neither.
-fn change(current: &mut Value, from: &Value, to: &Value, keys: &[&str]) -> bool {
-    let is_equal = |a: &Value, b: &Value| keys.iter().all(|key| a.get(*key) == b.get(*key));
-    if is_equal(from, to) || is_equal(current, to) {
-        return true;
+/// Changes a setting from one version's value to another's. Returns false if it has neither.
+fn change<T: Clone + PartialEq>(current: &mut T, from: &T, to: &T) -> bool {
+    if from != to && current == from {
+        current.clone_from(to);
     }
-    if !is_equal(current, from) {
-        return false;
-    }
-    for key in keys {
-        match to.get(*key) {
-            Some(value) => current[*key] = value.clone(),
-            None => remove(current, &[*key]),
-        }
-    }
-    true
+    from == to || current == to
+}
+
+/// Changes a column's name together with its aliases.
+fn change_name(current: &mut ColumnDraft, from: &ColumnDraft, to: &ColumnDraft) -> bool {
+    let names = |column: &ColumnDraft| (column.name.clone(), column.aliases.clone());
+    let mut changed = names(current);
+    let is_clean = change(&mut changed, &names(from), &names(to));
+    current.name = changed.0;
+    current.aliases = changed.1;
+    is_clean
+}
+
+fn file<'a>(files: &'a [File], path: &str) -> Option<&'a File> {
+    files.iter().find(|file| file.0 == path)
 }
 
 /// Gives `files` the file that another version has at this path, if any.
 fn copy(files: &mut Files, path: &str, of: &[File]) {
     files.retain(|file| file.0 != path);
-    files.extend(of.iter().filter(|file| file.0 == path).cloned());
+    files.extend(file(of, path).cloned());
+}
+
+/// Returns a table's entity. Only a person's edit ends following, so that is not compared.
+fn comparable(draft: &Draft, table: &str) -> Result<EntityDraft, Error> {
+    let mut entity = draft.entity(table)?.clone();
+    if let Some(origin) = &mut entity.origin {
+        origin.follows.take_if(|follows| matches!(follows, Follows::UntilEdited(_)));
+    }
+    Ok(entity)
 }
 
 /// An entity whose columns are being reverted.
 struct Merge<'a> {
-    entity: Value,
-    from: &'a Value,
-    to: &'a Value,
+    entity: EntityDraft,
+    from: &'a EntityDraft,
+    to: &'a EntityDraft,
     conflicts: BTreeSet<String>,
     /// Old and new names.
     renames: Vec<(String, String)>,
@@ -101,14 +98,16 @@ struct Merge<'a> {
 
 impl Merge<'_> {
     fn columns(&mut self, kept: &BTreeSet<String>) {
-        let (from, to) = (list(self.from, "fields"), list(self.to, "fields"));
-        let (current, mut columns) = (list(&self.entity, "fields").to_vec(), Vec::new());
-        for own in &current {
-            match find(own, &current, from).filter(|_| !kept.contains(&name(own))) {
-                None => columns.push(own.clone()),
+        let from = &self.from.fields;
+        let to = &self.to.fields;
+        let current = self.entity.fields.clone();
+        let mut columns = Vec::new();
+        for column in &current {
+            match find(column, &current, from).filter(|_| !kept.contains(&column.name)) {
+                None => columns.push(column.clone()),
                 Some(at) => {
                     let wanted = find(&from[at], from, to).map(|at| &to[at]);
-                    columns.extend(self.column(own, &from[at], wanted));
+                    columns.extend(self.column(column, &from[at], wanted));
                 }
             }
         }
@@ -116,66 +115,81 @@ impl Merge<'_> {
         for wanted in to {
             let is_dropped = find(wanted, to, from).is_none();
             match find(wanted, to, &columns) {
-                Some(at) if !is_dropped || columns[at]["from"] == wanted["from"] => next = at + 1,
+                Some(at) if !is_dropped || columns[at].from == wanted.from => next = at + 1,
                 _ if !is_dropped => {}
-                None if columns.iter().all(|other| other["name"] != wanted["name"]) => {
+                None if columns.iter().all(|other| other.name != wanted.name) => {
                     columns.insert(next, wanted.clone());
                     next += 1;
                 }
-                _ => self.conflicts.extend([name(wanted)]),
+                _ => self.conflicts.extend([wanted.name.clone()]),
             }
         }
-        self.entity["fields"] = Value::Sequence(columns);
+        self.entity.fields = columns;
     }
 
     /// Returns a column without the operation's changes, or `None` if the operation added it.
-    fn column(&mut self, own: &Value, from: &Value, to: Option<&Value>) -> Option<Value> {
-        let mut new = own.clone();
+    fn column(
+        &mut self,
+        current: &ColumnDraft,
+        from: &ColumnDraft,
+        to: Option<&ColumnDraft>,
+    ) -> Option<ColumnDraft> {
+        let mut new = current.clone();
         // Text also holds the values for which inference has widened the column since.
-        let is_inferred = |of: &Value| of["origin"] == "inferred";
-        if let Some(to) = to.filter(|to| to["type"] == "string" && from["type"] != "string")
-            && [own, from, to].into_iter().all(is_inferred)
+        let is_text = |of: &ColumnDraft| of.typed.kind == "string";
+        if let Some(to) = to.filter(|to| is_text(to) && !is_text(from))
+            && [current, from, to].iter().all(|of| of.typed.origin == TypeOrigin::Inferred)
         {
-            change(&mut new, own, to, TYPE);
+            new.typed = to.typed.clone();
         }
         let is_clean = match to {
-            Some(to) => GROUPS.iter().all(|keys| change(&mut new, from, to, keys)),
-            None => own["name"] == from["name"] && own["origin"] == from["origin"],
+            Some(to) => {
+                change_name(&mut new, from, to)
+                    && change(&mut new.from, &from.from, &to.from)
+                    && change(&mut new.typed, &from.typed, &to.typed)
+            }
+            None => current.name == from.name && current.typed.origin == from.typed.origin,
         };
         if !is_clean {
-            self.conflicts.insert(name(own));
-            return Some(own.clone());
+            self.conflicts.insert(current.name.clone());
+            return Some(current.clone());
         }
         // A later description stays.
-        change(&mut new, from, to?, &["description"]);
-        if new["name"] != own["name"] {
-            self.renames.push((name(own), name(&new)));
+        change(&mut new.description, &from.description, &to?.description);
+        if new.name != current.name {
+            self.renames.push((current.name.clone(), new.name.clone()));
         }
-        let reads = new["from"].as_str().filter(|_| new["from"] != own["from"]);
-        if let Some((old, reads)) = path(own).zip(reads).filter(|_| new["type"] == own["type"]) {
-            replace_path(&mut self.entity, &old, reads);
+        if let Some((old, reads)) = path(current).zip(new.from.as_deref())
+            && new.from != current.from
+            && new.typed.kind == current.typed.kind
+        {
+            self.entity.replace_path(&old, reads);
         }
         Some(new)
     }
 
-    /// Reverts the other settings. Returns false if one of them has changed again.
-    fn settings(&mut self, current: &Value) -> bool {
-        let (from, to) = (self.from, self.to);
-        let (was, wanted) = (list(from, "known"), list(to, "known"));
-        let mut known = list(current, "known").to_vec();
-        known.retain(|path| wanted.contains(path) || !was.contains(path));
-        for path in wanted.iter().filter(|path| !was.contains(path)) {
+    /// Reverts the other settings, except those that an operation changes only through a column.
+    /// Returns false if one of them has changed again.
+    fn settings(&mut self, mut known: Vec<String>) -> bool {
+        let Self { entity, from, to, .. } = self;
+        known.retain(|path| to.known.contains(path) || !from.known.contains(path));
+        for path in to.known.iter().filter(|path| !from.known.contains(path)) {
             if !known.contains(path) {
                 known.push(path.clone());
             }
         }
-        match known.is_empty() {
-            true => remove(&mut self.entity, &["known"]),
-            false => self.entity["known"] = Value::Sequence(known),
-        }
-        let keys = [from, to].into_iter().filter_map(Value::as_mapping).flat_map(|all| all.keys());
-        let mut keys = keys.filter_map(Value::as_str).filter(|key| !DERIVED.contains(key));
-        keys.all(|key| change(&mut self.entity, from, to, &[key]))
+        entity.known = known;
+        change(&mut entity.parent, &from.parent, &to.parent)
+            && change(&mut entity.each, &from.each, &to.each)
+            && change(&mut entity.streams, &from.streams, &to.streams)
+            && change(&mut entity.key, &from.key, &to.key)
+            && change(&mut entity.version, &from.version, &to.version)
+            && change(&mut entity.partition, &from.partition, &to.partition)
+            && change(&mut entity.operation, &from.operation, &to.operation)
+            && change(&mut entity.only, &from.only, &to.only)
+            && change(&mut entity.missing, &from.missing, &to.missing)
+            && change(&mut entity.origin, &from.origin, &to.origin)
+            && change(&mut entity.other, &from.other, &to.other)
     }
 }
 
@@ -184,27 +198,42 @@ impl Reversal {
     /// changed again, or if a later definition needs the present columns.
     pub fn apply(&self, kept: &BTreeSet<String>) -> Result<Option<Reverted>, Error> {
         let table = self.table.as_str();
-        let read = |files: &Files| recorded_entity(&entities_text(files), table).map_err(invalid);
-        let (current, from, to) = (read(&self.current)?, &read(&self.from)?, &read(&self.to)?);
-        let (conflicts, renames) = (BTreeSet::new(), Vec::new());
-        let mut merge = Merge { entity: current.clone(), from, to, conflicts, renames };
+        let mut draft = Draft::read(&self.current)?;
+        let from = comparable(&Draft::read(&self.from)?, table)?;
+        let to = comparable(&Draft::read(&self.to)?, table)?;
+        let mut merge = Merge {
+            entity: comparable(&draft, table)?,
+            from: &from,
+            to: &to,
+            conflicts: BTreeSet::new(),
+            renames: Vec::new(),
+        };
         merge.columns(kept);
         let is_last = kept.is_empty()
-            && entities_text(&self.current) == entities_text(&self.from)
-            && parse(&self.current)?.entities().len() == 1;
-        if !merge.settings(&current) && !is_last {
+            && file(&self.current, ENTITIES) == file(&self.from, ENTITIES)
+            && draft.entities.len() == 1;
+        let entity = draft.entity_mut(table)?;
+        if !merge.settings(entity.known.clone()) && !is_last {
             return Ok(None);
         }
-        let mut files = edit_entity(&self.current, table, |entity| *entity = merge.entity)?;
+        if entity.follows_until_edited() {
+            merge.entity.follow_source();
+        }
+        *entity = merge.entity;
+        let mut files = self.current.clone();
         for (old, new) in &merge.renames {
-            files = Rename { table, column: Some(old), to: new }.apply(files)?.0;
+            let rename = Rename { table, column: Some(old), to: new };
+            rename.in_entities(&mut draft);
+            files = rename.in_indexes(files, &mut Vec::new())?;
         }
         if is_last {
             // This also restores the comments and the layout.
-            files = with_entities_text(files, entities_text(&self.to));
+            copy(&mut files, ENTITIES, &self.to);
             merge.conflicts.clear();
+        } else {
+            files = draft.write(&files)?;
         }
-        let repairs = |files: &Files| files.iter().find(|file| file.0 == KEY_REPAIRS).cloned();
+        let repairs = |files: &Files| file(files, KEY_REPAIRS).cloned();
         if repairs(&self.from) != repairs(&self.to) && repairs(&files) != repairs(&self.to) {
             // A repair belongs to the key's types, so it is reverted with all columns or not at all.
             let is_whole = kept.is_empty() && merge.conflicts.is_empty();

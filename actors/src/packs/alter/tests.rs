@@ -22,7 +22,10 @@ fn references_follow_a_rename_and_comments_stay() {
     ] {
         let edited = edited.unwrap();
         assert_ne!(parse(&edited).unwrap().hash(), pack.hash());
-        assert_eq!(entities_text(&edited).matches("# ").count(), BUILTIN.matches("# ").count());
+        assert_eq!(
+            String::from_utf8_lossy(&edited[0].1).matches("# ").count(),
+            BUILTIN.matches("# ").count()
+        );
     }
 }
 

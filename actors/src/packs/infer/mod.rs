@@ -1,15 +1,16 @@
 //! Infers a pack's columns, types, key and version from records.
 
 pub mod divided;
+mod entities;
 pub mod follow;
 pub mod forecast;
 pub mod keys;
 mod names;
 pub mod nested;
+pub(crate) mod paths;
 pub mod source;
 pub mod stored;
 mod types;
-pub mod yaml;
 
 use arrow_array::RecordBatch;
 use arrow_schema::ArrowError;

@@ -107,14 +107,3 @@ pub fn has_word(name: &str, words: &[&str]) -> bool {
     let name = format!("_{}_", plain(name));
     words.iter().any(|word| name.contains(&format!("_{word}_")))
 }
-
-/// Quotes a name if YAML would not read it as a string.
-pub fn yaml_name(name: &str) -> String {
-    let is_bare = name.starts_with(char::is_alphabetic)
-        && name.chars().all(|c| c.is_alphanumeric() || "_.-".contains(c))
-        && !["null", "true", "false"].iter().any(|word| name.eq_ignore_ascii_case(word));
-    match is_bare {
-        true => name.to_owned(),
-        false => format!("'{}'", name.replace('\'', "''")),
-    }
-}

@@ -7,24 +7,20 @@ mod revise;
 use std::collections::HashSet;
 
 use lakewright_proto::{Error, invalid};
-use lakewright_storage::pack::edit::{Value, remove};
-use lakewright_storage::pack::origin::edit_entity;
+use lakewright_storage::pack::draft::{Draft, EntityDraft, Missing};
 use lakewright_storage::pack::{
     Entity, FieldDef, FieldSource, FieldType, KeyOrigin, KeyScope, Pack, Path, Segment, TypeOrigin,
 };
 
-pub use self::again::source_pack;
+pub use self::again::{source_pack, source_text};
 pub use self::aliases::{alias_in_use, lost_aliases};
 pub use self::revise::Columns;
 use super::keys::Identity;
 use super::keys::naming::is_plausible;
 use super::names::{column_name, essence};
 use super::types::{field_of, widen_columns};
-use super::{Field, Table, yaml};
+use super::{Field, Table, entities, paths};
 use crate::pipeline::scan::names::fold_name;
-
-/// The file that defines the columns.
-const FILE: &str = "entities.yaml";
 
 /// The paths and contents of a pack's files.
 pub type Files = Vec<(String, Vec<u8>)>;
@@ -54,8 +50,8 @@ pub fn extend_pack(table: &Table, stored: Files, is_explicit: bool) -> Result<Me
                 table.name
             )));
         }
-        let text = table.upload_pack().into_bytes();
-        return Ok(Merged { files: Some(vec![(FILE.to_owned(), text)]), remarks: Vec::new() });
+        let files = new_pack(table, Identity::Position);
+        return Ok(Merged { files: Some(files), remarks: Vec::new() });
     };
     let added = table.new_fields(entity);
     // Detect unrelated files that happen to have the same name.
@@ -68,36 +64,24 @@ pub fn extend_pack(table: &Table, stored: Files, is_explicit: bool) -> Result<Me
             table.name
         )));
     }
-    let (text, mut remarks) = widen_columns(&text_of(&stored), table, entity)
+    let mut draft = Draft::read(&stored)?;
+    let edited = draft.entity_mut(&table.name)?;
+    let mut remarks = widen_columns(edited, table, entity)
         .map_err(|(fault, remedy)| invalid(format!("{fault}; {remedy}")))?;
     let names: Vec<&str> = added.iter().map(|f| f.name.as_str()).collect();
     remarks.extend((!added.is_empty()).then(|| format!("new columns: {}", names.join(", "))));
     if remarks.is_empty() {
         return Ok(Merged::default());
     }
-    let append = |entity: &mut Value| yaml::append_fields(entity, &added);
-    let text = edit_entity(&text, &table.name, append).map_err(invalid)?;
-    Ok(Merged { files: Some(with_text(stored, text)), remarks })
+    edited.fields.extend(added.iter().map(entities::column));
+    Ok(Merged { files: Some(draft.write(&stored)?), remarks })
 }
 
 /// Returns the pack of a new table whose rows have this identity.
 pub fn new_pack(table: &Table, identity: Identity) -> Files {
-    let text = match identity {
-        Identity::Position => table.upload_pack(),
-        _ => Table::pack(&table.name, std::slice::from_ref(table)),
-    };
-    with_text(Vec::new(), text)
-}
-
-fn text_of(files: &Files) -> String {
-    let found = files.iter().find(|(path, _)| path == FILE);
-    found.map(|(_, text)| String::from_utf8_lossy(text).into_owned()).unwrap_or_default()
-}
-
-fn with_text(mut files: Files, text: String) -> Files {
-    files.retain(|(path, _)| path != FILE);
-    files.push((FILE.to_owned(), text.into_bytes()));
-    files
+    let entity = table.entity(identity == Identity::Position);
+    // YAML holds every inferred value.
+    Draft::new(&table.name, vec![entity]).write(&[]).unwrap_or_default()
 }
 
 /// Reduces a header so that those which would get the same column are equal, such as `Close Date`,
@@ -134,7 +118,7 @@ pub(super) fn dropped_names(entity: &Entity) -> HashSet<String> {
 
 /// Formats a path as inference writes it.
 fn written(path: &Path) -> String {
-    yaml::written(path.alternatives())
+    paths::written(path.alternatives())
 }
 
 /// An existing table and its pack.
@@ -150,8 +134,8 @@ pub struct Stored {
 
 fn entity_of(files: &Files, table: &str) -> Result<Entity, Error> {
     let pack = Pack::parse(files).ok();
-    let found = pack.and_then(|pack| pack.entities().iter().find(|e| e.table() == table).cloned());
-    found.ok_or_else(|| {
+    let entity = pack.and_then(|pack| pack.entities().iter().find(|e| e.table() == table).cloned());
+    entity.ok_or_else(|| {
         invalid(format!(
             "pack {table} does not define a valid table {table}; choose a different name with --name"
         ))
@@ -165,7 +149,8 @@ impl Stored {
     /// Fails if the pack does not define the table.
     pub fn new(files: Files, table: &str, row_keys: Option<bool>) -> Result<Self, Error> {
         let entity = entity_of(&files, table)?;
-        let (origin, is_positional) = (entity.decisions().key, entity.decisions().is_positional);
+        let origin = entity.decisions().key;
+        let is_positional = entity.decisions().is_positional;
         let has_scope = matches!(entity.scope(), KeyScope::Path(_));
         let mut stored = Self { files, entity, identity: Identity::Declared };
         if stored.entity.is_per_record() {
@@ -199,28 +184,25 @@ impl Stored {
         Ok(())
     }
 
-    /// Returns its `entities.yaml`.
-    pub fn text(&self) -> String {
-        text_of(&self.files)
-    }
-
-    /// Replaces its `entities.yaml`.
+    /// Returns the pack's entities.
     ///
     /// # Errors
-    /// Fails if that does not define the table.
-    pub fn set_text(&mut self, text: String) -> Result<(), Error> {
-        if text == self.text() {
-            return Ok(());
-        }
-        self.update(with_text(self.files.clone(), text))
+    /// Fails if its files are invalid.
+    pub fn draft(&self) -> Result<Draft, Error> {
+        Draft::read(&self.files)
     }
 
-    /// Changes the table's entity as data.
+    /// Replaces the pack's entities.
     ///
     /// # Errors
     /// Fails, and changes nothing, if the resulting pack is invalid.
-    pub fn edit(&mut self, change: impl FnOnce(&mut Value)) -> Result<(), Error> {
-        self.set_text(edit_entity(&self.text(), self.entity.table(), change).map_err(invalid)?)
+    pub fn set_draft(&mut self, draft: &Draft) -> Result<(), Error> {
+        self.update(draft.write(&self.files)?)
+    }
+
+    /// Changes the table's entity, on the same condition.
+    fn edit(&mut self, change: impl FnOnce(&mut EntityDraft)) -> Result<(), Error> {
+        self.update(Draft::edit_entity(&self.files, self.entity.table(), change)?)
     }
 
     fn key_paths(&self) -> impl Iterator<Item = &Path> {
@@ -234,7 +216,7 @@ impl Stored {
 
     /// Returns the column that reads a path.
     pub fn column_at(&self, path: &Path) -> Option<&FieldDef> {
-        self.entity.fields().iter().find(|def| path_of(def).is_some_and(|own| own.0 == path.0))
+        self.entity.fields().iter().find(|def| path_of(def).is_some_and(|read| read.0 == path.0))
     }
 
     /// Counts the field names that some column reads, in any spelling.
@@ -264,8 +246,8 @@ impl Stored {
     pub fn field_of<'a>(&self, def: &FieldDef, table: &'a Table) -> Option<(usize, &'a Field)> {
         let is_flattened =
             def.origin != TypeOrigin::Written && path_of(def).is_some_and(|path| path.0.len() > 1);
-        let found = field_of(def, table, &self.entity).filter(|_| !is_flattened)?;
-        table.fields.iter().enumerate().find(|(_, field)| field.from == found.from)
+        let read = field_of(def, table, &self.entity).filter(|_| !is_flattened)?;
+        table.fields.iter().enumerate().find(|(_, field)| field.from == read.from)
     }
 
     /// Returns the indexes of the key columns in `table`, or none if one is missing.
@@ -311,7 +293,8 @@ impl Stored {
     /// # Errors
     /// Fails if the resulting pack is invalid.
     pub fn respell(&mut self, names: &[String]) -> Result<Vec<String>, Error> {
-        let (mut extended, mut notices) = (Vec::new(), Vec::new());
+        let mut extended = Vec::new();
+        let mut notices = Vec::new();
         let paths = || self.entity.fields().iter().filter_map(|def| Some((def, path_of(def)?)));
         let read: HashSet<_> = paths().flat_map(|(_, path)| sources(path)).map(fold_name).collect();
         let present: HashSet<_> = names.iter().map(|name| fold_name(name)).collect();
@@ -331,13 +314,13 @@ impl Stored {
             };
             let Some(at) = unread.iter().position(is_same) else { continue };
             let name = unread.remove(at);
-            let new = format!("{} | {}", written(path), yaml::path(&[name]));
+            let new = format!("{} | {}", written(path), paths::path(&[name]));
             extended.push((path.clone(), new));
             notices.push(format!("reading {name:?} as column {}", def.name));
         }
         if !notices.is_empty() {
             self.edit(|entity| {
-                extended.iter().for_each(|(old, new)| yaml::replace_path(entity, old, new))
+                extended.iter().for_each(|(old, new)| entity.replace_path(old, new))
             })?;
         }
         Ok(notices)
@@ -374,9 +357,9 @@ impl Stored {
         }
         let was_positional = self.is_positional();
         self.edit(|entity| {
-            yaml::declare_key(entity, if is_changed { &paths } else { &old }, is_changed);
+            entity.declare_key(if is_changed { &paths } else { &old }, is_changed);
             if was_positional {
-                remove(entity, &["missing"]);
+                entity.missing = Missing::Keep;
             }
         })?;
         self.identity = identity;

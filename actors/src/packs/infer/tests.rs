@@ -8,6 +8,7 @@ use lakewright_connector::csv::{Dialect, Quotes};
 use lakewright_connector::{DeclaredColumn, DeclaredType, PayloadFormat, RawBatch};
 use lakewright_proto::SourcePosition;
 use lakewright_storage::pack::Pack;
+use lakewright_storage::pack::draft::{Draft, ENTITIES};
 
 use super::types::widen_columns;
 use super::{
@@ -215,9 +216,11 @@ fn sampled_numbers_are_floats_only_when_lossless() {
 
 /// Returns the new type of the column `x`, or the value that it would misread.
 fn widened(pack: &str, later: RawBatch) -> String {
-    match widen_columns(pack, &infer(&[later], HINTS), &parse(pack).entities()[0]) {
-        Ok((text, notices)) => {
-            parse(&text);
+    let mut draft = Draft::read(&[(ENTITIES.to_owned(), pack.into())]).unwrap();
+    let table = infer(&[later], HINTS);
+    match widen_columns(&mut draft.entities[0], &table, &parse(pack).entities()[0]) {
+        Ok(notices) => {
+            parse(&draft.render().unwrap());
             let changes = notices.into_iter().filter(|text| !text.starts_with("in x, every"));
             changes.collect::<String>().replace("widened x to ", "")
         }
@@ -255,7 +258,7 @@ fn later_files_widen_a_column_unless_it_would_misread_them() {
         ("31/01/2026", "01/01/2026", "misreads 03/04/2026"),
         ("soon", "12.500", ""),
     ] {
-        let pack = Table::pack("t", &[infer(&[csv("x", first)], NO_HINTS)]);
+        let pack = Table::pack("t", &[infer(&[csv("x", first)], NO_HINTS)]).render().unwrap();
         assert_eq!(widened(&pack, csv("x", later)), expected, "{first}, then {later}");
         assert_eq!(widened(&pack, json("x", "[1]")), "jsonb", "{first}");
     }
@@ -263,7 +266,7 @@ fn later_files_widen_a_column_unless_it_would_misread_them() {
 
 #[test]
 fn types_that_the_user_chose_are_kept() {
-    let pack = Table::pack("t", &[infer(&[csv("x", "31.01.2026")], NO_HINTS)]);
+    let pack = Table::pack("t", &[infer(&[csv("x", "31.01.2026")], NO_HINTS)]).render().unwrap();
     assert_eq!(widened(&pack.replace("%Y", "%y"), csv("x", "28.02.26")), "");
     assert_eq!(widened(&pack.replace(", on_error: null_and_flag", ""), csv("x", "soon")), "");
 }
@@ -285,5 +288,8 @@ fn any_name_gives_a_valid_pack() {
     assert_ne!(table_name(&format!("{long}東.csv")), table_name(&format!("{long}西.csv")));
     let header = format!("null;True;a | b;name;Name;1{long};1{long}上");
     let table = infer(&[csv(&header, "1;2;3;4;5;6;7")], NO_HINTS);
-    assert_eq!(parse(&Table::pack("t", &[table])).entities()[0].fields().len(), 7);
+    assert_eq!(
+        parse(&Table::pack("t", &[table]).render().unwrap()).entities()[0].fields().len(),
+        7
+    );
 }

@@ -272,7 +272,7 @@ fn parse_value<V>(
         Ok(value) => return value,
         Err((Reason::Schema, why)) => {
             let read = match def.kind {
-                FieldType::Int => lenient::number(value, true),
+                FieldType::Int => lenient::number(value, def.on_error != OnError::Round),
                 FieldType::Decimal { .. } | FieldType::Float => lenient::number(value, false),
                 FieldType::Bool => lenient::boolean(value),
                 _ => lenient::other(value),
@@ -308,9 +308,13 @@ fn parse_value<V>(
         rows.flags.add(row, &format!("rounded:{}", def.display_name()));
         return rounded;
     }
-    if let (OnError::Round, Reason::OutOfRange, FieldType::Decimal { scale, .. }) =
-        (def.on_error, wrong.0, &def.kind)
-        && let Some(Ok(rounded)) = round(&number, *scale).map(|rounded| parse(&rounded))
+    let scale = match def.kind {
+        FieldType::Decimal { scale, .. } => Some(scale),
+        FieldType::Int => Some(0),
+        _ => None,
+    };
+    if let (OnError::Round, Reason::OutOfRange, Some(scale)) = (def.on_error, wrong.0, scale)
+        && let Some(Ok(rounded)) = round(&number, scale).map(|rounded| parse(&rounded))
     {
         rows.flag(row, &format!("rounded:{}", def.display_name()));
         return rounded;

@@ -84,7 +84,12 @@ impl Checked {
         let Self { by, evidence, fetched, .. } = self;
         // The position may already have the new columns when a stopped stream tries again.
         evidence.was_altered = fetched.was_altered || state.mismatch.is_some();
-        Ok(review(&by.text, by.pack.entities_for(&by.shard.stream), evidence, &state.schema))
+        Ok(review(
+            by.draft.as_ref(),
+            by.pack.entities_for(&by.shard.stream),
+            evidence,
+            &state.schema,
+        ))
     }
 
     /// Returns `None` if the batch needs a review in any case.
@@ -95,7 +100,7 @@ impl Checked {
         if !self.by.is_load {
             let state = self.by.state()?;
             let found = self.review(&state)?;
-            if found.text.is_some() || !found.mismatches.is_empty() || found.schema != state.schema
+            if found.draft.is_some() || !found.mismatches.is_empty() || found.schema != state.schema
             {
                 return Ok(None);
             }
@@ -149,7 +154,7 @@ impl Validator {
             true => Evidence::default(),
             false => {
                 let entities: Vec<_> = self.pack.entities_for(&self.shard.stream).collect();
-                let follows = !self.text.is_empty();
+                let follows = self.draft.is_some();
                 let columns = columns.clone();
                 match &related {
                     None => Evidence::of(batch, columns, &output, decoded, &entities, follows),

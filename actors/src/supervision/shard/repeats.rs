@@ -386,8 +386,8 @@ impl Repeats {
                 self.needs.get_or_insert(Needs::Pack(format!(
                     "the guessed key of {table} repeats within a file at {place}, so the table \
                      needs `key: {{per_record: true, rekey: true}}`, a unique key with `rekey: \
-                     true`, or, if the records are updates, the line `# The key is declared.` \
-                     below the key"
+                     true`, or, if the records are updates, `declared_key: true` in its \
+                     `origin`"
                 )));
                 return Ok(());
             }

@@ -14,6 +14,7 @@ use lakewright_catalog::records::{
 use lakewright_connector::SourceNotice;
 use lakewright_connector::schema::SourceColumn;
 use lakewright_proto::{Error, ErrorCode, Layer};
+use lakewright_storage::pack::draft::Draft;
 use lakewright_storage::pack::{Entity, Pack};
 use lakewright_storage::retry::Backoff;
 use lakewright_storage::silver::COLUMN_NAME_SEPARATOR;
@@ -26,7 +27,7 @@ use super::repeats::{KEY_REPEATED, Needs, Repeats, unchecked_keys};
 use super::waits::WaitReporter;
 use super::zoned_keys::ZonedKey;
 use crate::error::WorkError;
-use crate::packs::infer::follow::{FILE, Presence, Review};
+use crate::packs::infer::follow::{Presence, Review};
 use crate::packs::infer::forecast::{self, Forecast};
 use crate::packs::masks::Extension;
 use crate::pipeline::{Pipeline, PipelineOutput};
@@ -52,8 +53,8 @@ pub(super) struct Validator {
     pub run: Run,
     pub pipeline: Pipeline,
     pub pack: Arc<Pack>,
-    /// The pack's `entities.yaml` if an entity of the stream follows the source, or else empty.
-    pub text: String,
+    /// The pack's entities, if one of the stream follows the source.
+    pub draft: Option<Draft>,
     /// Whether the run belongs to a load, which has already fitted the pack to its files.
     pub is_load: bool,
     /// What such a load expects, if it has examined only the beginning of its file.
@@ -71,15 +72,24 @@ impl Validator {
         let config = services.catalog.view().transaction_of(run)?.and_then(|open| open.config);
         let forecast = config.as_deref().and_then(Forecast::in_config);
         let dated = DatedColumn::all(services, shard, &pack)?;
-        let (zoned, text) = (ZonedKey::all(services, shard, &pack)?, String::new());
-        let (services, shard, run) = (Arc::clone(services), shard.clone(), run.clone());
-        let mut own =
-            Self { services, shard, run, pipeline, pack, text, is_load, forecast, dated, zoned };
-        if !is_load && own.pack.entities_for(&own.shard.stream).any(Entity::follows) {
-            let file = own.files()?.into_iter().find(|(path, _)| path == FILE);
-            own.text = file.and_then(|(_, text)| String::from_utf8(text).ok()).unwrap_or_default();
+        let zoned = ZonedKey::all(services, shard, &pack)?;
+        let follows = !is_load && pack.entities_for(&shard.stream).any(Entity::follows);
+        let mut validator = Self {
+            services: Arc::clone(services),
+            shard: shard.clone(),
+            run: run.clone(),
+            pipeline,
+            pack,
+            draft: None,
+            is_load,
+            forecast,
+            dated,
+            zoned,
+        };
+        if follows {
+            validator.draft = Draft::read(&validator.files()?).ok();
         }
-        Ok(Arc::new(own))
+        Ok(Arc::new(validator))
     }
 
     fn files(&self) -> Result<Vec<(String, Vec<u8>)>, WorkError> {
@@ -115,7 +125,7 @@ impl Validator {
             })
         };
         let until = tokio::time::Instant::now() + REBUILD_WAIT;
-        while !self.text.is_empty() && is_pending() && tokio::time::Instant::now() < until {
+        while self.draft.is_some() && is_pending() && tokio::time::Instant::now() < until {
             tokio::time::sleep(POLL).await;
         }
     }
@@ -241,13 +251,13 @@ impl SchemaGuard {
             }
             let state = by.state()?;
             let found = checked.review(&state)?;
-            if found.text.is_none() && found.mismatches.is_empty() {
+            if found.draft.is_none() && found.mismatches.is_empty() {
                 self.admitted.clone_from(&checked.evidence.columns);
                 self.presence.clone_from(&checked.evidence.presence);
                 break Some((found, state));
             }
             if !by.is_replaced()? {
-                let Some(text) = found.text.filter(|_| found.mismatches.is_empty()) else {
+                let Some(draft) = found.draft.filter(|_| found.mismatches.is_empty()) else {
                     return Ok(Err(Mismatch { by, needs: Needs::Pack(listed(&found.mismatches)) }));
                 };
                 let changes = listed(&found.changes);
@@ -256,9 +266,7 @@ impl SchemaGuard {
                         "the pack needs more changes: {changes}"
                     )));
                 }
-                let mut files = by.files()?;
-                files.retain(|(path, _)| path != FILE);
-                files.insert(0, (FILE.to_owned(), text.into_bytes()));
+                let files = draft.write(&by.files()?)?;
                 Box::pin(by.pass_on_masks(&files, &checked.evidence.presence, &checked.output))
                     .await?;
                 match self.pin(files).await {

@@ -1,11 +1,9 @@
 //! Reads YAML into a tree in which every value has a line number.
-//!
-//! The parser reports locations only for errors, but it borrows keys and simple strings from the
-//! input, so their addresses identify their lines.
 
 use std::cell::Cell;
 use std::fmt;
 
+use lakewright_storage::pack::positions;
 use serde::de::{self, DeserializeSeed, MapAccess, SeqAccess, Visitor};
 
 /// The maximum size of a file, in bytes.
@@ -57,13 +55,11 @@ pub(super) fn read(bytes: &[u8]) -> Result<Node, LineError> {
         message: "the file is not valid UTF-8".to_owned(),
     })?;
     let text = text.trim_start_matches('\u{feff}');
-    let reader = Reader {
-        starts: text.split('\n').map(|line| line.as_ptr().addr()).collect(),
-        line: Cell::new(1),
-        size: Cell::new(0),
-    };
-    (&reader).deserialize(serde_yaml_ng::Deserializer::from_str(text)).map_err(|e| LineError {
-        line: e.location().map_or(reader.line.get(), |at| at.line() as u32),
+    let document = positions::Node::parse(text);
+    let size = Cell::new(0);
+    let reader = Reader { place: None, line: 1, size: &size }.at(document.as_ref());
+    reader.deserialize(serde_yaml_ng::Deserializer::from_str(text)).map_err(|e| LineError {
+        line: e.location().map_or(1, |at| at.line() as u32),
         message: format!("invalid YAML: {e}"),
     })
 }
@@ -73,26 +69,36 @@ pub(crate) fn item_lines(bytes: &[u8], key: &str) -> Result<Vec<u32>, LineError>
     Ok(read(bytes)?.list_at(key)?.iter().map(|item| item.line).collect())
 }
 
-struct Reader {
-    /// The address of each line.
-    starts: Vec<usize>,
-    /// The line of the last borrowed string.
-    line: Cell<u32>,
-    size: Cell<usize>,
+/// Reads one value.
+#[derive(Clone, Copy)]
+struct Reader<'a> {
+    /// Where it is written. The contents of an alias have only the alias's line.
+    place: Option<&'a positions::Node>,
+    line: u32,
+    /// The size of the tree so far.
+    size: &'a Cell<usize>,
 }
 
-impl Reader {
-    fn node<E: de::Error>(&self, line: Option<u32>, value: Value) -> Result<Node, E> {
+impl<'a> Reader<'a> {
+    fn at(self, place: Option<&'a positions::Node>) -> Self {
+        Self { place, line: place.map_or(self.line, |place| place.line), ..self }
+    }
+
+    fn entry(self, index: usize) -> Option<&'a positions::Entry> {
+        self.place?.entries.get(index)
+    }
+
+    fn node<E: de::Error>(self, value: Value) -> Result<Node, E> {
         let text = if let Value::Scalar(text) = &value { text.len() } else { 0 };
         self.size.set(self.size.get() + size_of::<Node>() + text);
         if self.size.get() > MAX_TREE_BYTES {
             return Err(E::custom("the file is too large after its aliases are expanded"));
         }
-        Ok(Node { line: line.unwrap_or(self.line.get()), value })
+        Ok(Node { line: self.line, value })
     }
 }
 
-impl<'de> DeserializeSeed<'de> for &Reader {
+impl<'de> DeserializeSeed<'de> for Reader<'_> {
     type Value = Node;
 
     fn deserialize<D: de::Deserializer<'de>>(self, input: D) -> Result<Node, D::Error> {
@@ -100,7 +106,7 @@ impl<'de> DeserializeSeed<'de> for &Reader {
     }
 }
 
-impl<'de> Visitor<'de> for &Reader {
+impl<'de> Visitor<'de> for Reader<'_> {
     type Value = Node;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -108,7 +114,7 @@ impl<'de> Visitor<'de> for &Reader {
     }
 
     fn visit_unit<E: de::Error>(self) -> Result<Node, E> {
-        self.node(None, Value::Null)
+        self.node(Value::Null)
     }
 
     fn visit_none<E: de::Error>(self) -> Result<Node, E> {
@@ -132,30 +138,31 @@ impl<'de> Visitor<'de> for &Reader {
     }
 
     fn visit_str<E: de::Error>(self, value: &str) -> Result<Node, E> {
-        self.node(None, Value::Scalar(value.to_owned()))
-    }
-
-    fn visit_borrowed_str<E: de::Error>(self, value: &'de str) -> Result<Node, E> {
-        self.line.set(self.starts.partition_point(|start| *start <= value.as_ptr().addr()) as u32);
-        self.visit_str(value)
+        self.node(Value::Scalar(value.to_owned()))
     }
 
     fn visit_seq<A: SeqAccess<'de>>(self, mut input: A) -> Result<Node, A::Error> {
         let mut items = Vec::new();
-        while let Some(item) = input.next_element_seed(self)? {
+        let item_at = |index| self.at(self.entry(index).map(|entry| &entry.value));
+        while let Some(item) = input.next_element_seed(item_at(items.len()))? {
             items.push(item);
         }
-        self.node(items.first().map(|item| item.line), Value::List(items))
+        self.node(Value::List(items))
     }
 
     fn visit_map<A: MapAccess<'de>>(self, mut input: A) -> Result<Node, A::Error> {
         let mut entries = Vec::new();
-        while let Some((key, node)) = input.next_entry_seed(self, self)? {
+        loop {
+            let written = self.entry(entries.len());
+            let key_reader = self.at(written.and_then(|entry| entry.key.as_ref()));
+            let value_reader = self.at(written.map(|entry| &entry.value));
+            let Some((key, node)) = input.next_entry_seed(key_reader, value_reader)? else {
+                return self.node(Value::Map(entries));
+            };
             let Value::Scalar(name) = key.value else {
                 return Err(de::Error::custom("a key must be a string"));
             };
             entries.push((name, Node { line: key.line, value: node.value }));
         }
-        self.node(entries.first().map(|(_, node)| node.line), Value::Map(entries))
     }
 }

@@ -1,13 +1,17 @@
-//! Edits a pack's YAML as data, and changes only the text that differs.
+//! Writes changed data into a YAML file that a person may have written, and replaces only the values
+//! that differ.
 
-mod spans;
+mod render;
 #[cfg(test)]
 mod tests;
 
 use std::ops::Range;
 
+pub use render::quoted;
+use render::{block, flow, item, members};
 pub use serde_yaml_ng::{Mapping, Value};
-use spans::{Entry, column, content_start, entries, line_end, line_start};
+
+use super::positions::{Entry, Node};
 
 /// The maximum number of edit passes before the whole document is rewritten.
 const MAX_STEPS: usize = 256;
@@ -25,6 +29,17 @@ pub fn edit(text: &str, change: impl FnOnce(&mut Value)) -> Result<String, Strin
     match patch(text.to_owned(), &wanted) {
         Some(patched) => Ok(patched),
         None => serde_yaml_ng::to_string(&wanted).map_err(|e| e.to_string()),
+    }
+}
+
+/// Writes a new document.
+///
+/// # Errors
+/// Fails if YAML cannot hold the value.
+pub fn render(document: &Value) -> Result<String, String> {
+    match block(document, 0) {
+        Some(text) => Ok(text + "\n"),
+        None => serde_yaml_ng::to_string(document).map_err(|e| e.to_string()),
     }
 }
 
@@ -50,62 +65,63 @@ fn patch(mut text: String, wanted: &Value) -> Option<String> {
         if current == *wanted {
             return Some(text);
         }
-        let whole = content_start(&text, 0)..text.len();
-        for (range, new) in differences(&text, whole, &current, wanted)?.into_iter().rev() {
+        let document = Node::parse(&text)?;
+        let line_break = if text.contains("\r\n") { "\r\n" } else { "\n" };
+        for (range, new) in differences(&text, &document, &current, wanted)?.into_iter().rev() {
             text.get(range.clone())?;
-            text.replace_range(range, &new);
+            text.replace_range(range, &new.replace('\n', line_break));
         }
     }
     None
 }
 
-/// Returns the keys and values of a collection.
-fn members(value: &Value) -> Vec<(Option<&Value>, &Value)> {
-    match value {
-        Value::Mapping(map) => map.iter().map(|(key, value)| (Some(key), value)).collect(),
-        Value::Sequence(items) => items.iter().map(|item| (None, item)).collect(),
-        _ => Vec::new(),
-    }
+fn line_start(text: &str, at: usize) -> usize {
+    text[..at].rfind('\n').map_or(0, |newline| newline + 1)
+}
+
+fn line_end(text: &str, at: usize) -> usize {
+    text[at..].find(['\r', '\n']).map_or(text.len(), |length| at + length)
 }
 
 /// Returns replacements that bring a value closer to `new`, in the order of the text.
-fn differences(
-    text: &str,
-    span: Range<usize>,
-    old: &Value,
-    new: &Value,
-) -> Option<Vec<Replacement>> {
-    let (own, before, after) = (text.get(span.clone())?, members(old), members(new));
+fn differences(text: &str, node: &Node, old: &Value, new: &Value) -> Option<Vec<Replacement>> {
+    let old_text = text.get(node.span.clone())?;
+    let before = members(old);
+    let after = members(new);
     let is_similar =
         !before.is_empty() && !after.is_empty() && old.is_mapping() == new.is_mapping();
-    if !is_similar || own.starts_with('*') {
+    if !is_similar || old_text.starts_with('*') {
         let written = match new {
-            Value::String(new) if own.starts_with('\'') => quoted(new),
+            Value::String(new) if old_text.starts_with('\'') => quoted(new),
             // A block sequence may have the indentation of its key, but a flow sequence may not.
-            _ if own.starts_with("- ") => format!(" {}", flow(new)?),
+            _ if old_text.is_empty() || old_text.starts_with("- ") => format!(" {}", flow(new)?),
             _ => flow(new)?,
         };
-        return Some(vec![(span, written)]);
+        return Some(vec![(node.span.clone(), written)]);
     }
-    let (found, is_flow) = (entries(text, span, old.is_mapping())?, own.starts_with(['[', '{']));
-    if found.len() != before.len() {
+    let entries = &node.entries;
+    if entries.len() != before.len() {
         return None;
     }
+    let is_flow = old_text.starts_with(['[', '{']);
+    let indent = entries[0].start - line_start(text, entries[0].start);
+    let separator = if is_flow { ", ".to_owned() } else { format!("\n{}", " ".repeat(indent)) };
+    let new_item = |value: &Value| match is_flow {
+        true => flow(value),
+        false => item(value, indent + 2).map(|written| format!("- {written}")),
+    };
     let changed = before.iter().zip(&after).position(|(was, is)| was != is);
     // An item is inserted in its place, so that the others keep their comments.
     let is_inserted = |at: &usize| {
-        let (was, mut later) = (before[*at].1, after[at + 1..].iter());
+        let was = before[*at].1;
+        let mut later = after[at + 1..].iter();
         old.is_sequence()
             && after.len() > before.len()
             && later.any(|(_, is)| *is == was || was.get("name").is_some_and(|n| is["name"] == *n))
     };
     if let Some(at) = changed.filter(is_inserted) {
-        let (start, item) = (found[at].start, flow(after[at].1)?);
-        let written = match is_flow {
-            true => format!("{item}, "),
-            false => format!("- {item}\n{}", " ".repeat(column(text, start))),
-        };
-        return Some(vec![(start..start, written)]);
+        let start = entries[at].start;
+        return Some(vec![(start..start, new_item(after[at].1)? + &separator)]);
     }
     let is_same_item = |at: &usize| {
         old.is_sequence()
@@ -115,7 +131,7 @@ fn differences(
     let edited = (0..before.len().min(after.len())).take_while(is_same_item);
     let mut all = Vec::new();
     for at in edited.filter(|at| before[*at] != after[*at]) {
-        all.extend(differences(text, found[at].value.clone(), before[at].1, after[at].1)?);
+        all.extend(differences(text, &entries[at].value, before[at].1, after[at].1)?);
     }
     if !all.is_empty() {
         return Some(all);
@@ -126,38 +142,29 @@ fn differences(
             Some(key) if old.get(*key).is_none() => {
                 added.push(format!("{}: {}", flow(key)?, flow(value)?));
             }
-            None if at >= before.len() => {
-                added.push(format!("{}{}", if is_flow { "" } else { "- " }, flow(value)?));
-            }
+            None if at >= before.len() => added.push(new_item(value)?),
             _ => {}
         }
     }
     // The columns stay at the end of an entity, where users append to them.
     let columns = before.iter().position(|(key, _)| key.is_some_and(|key| *key == "fields"));
     if let Some(at) = columns.filter(|at| *at > 0 && !is_flow && !added.is_empty()) {
-        let start = found[at].start;
-        let separator = format!("\n{}", " ".repeat(column(text, start)));
+        let start = entries[at].start;
         return Some(vec![(start..start, added.join(&separator) + &separator)]);
     }
     if !added.is_empty() {
-        let last = found.last()?;
-        let (at, separator) = match is_flow {
-            true => (last.value.end, ", ".to_owned()),
-            false => {
-                let indent = " ".repeat(column(text, last.start));
-                (line_end(text, last.value.end), format!("\n{indent}"))
-            }
-        };
+        let end = entries.last()?.value.span.end;
+        let at = if is_flow { end } else { line_end(text, end) };
         return Some(vec![(at..at, format!("{separator}{}", added.join(&separator)))]);
     }
     for (at, (key, value)) in before.iter().enumerate() {
         match key.map_or_else(|| new.get(at), |key| new.get(key)) {
             Some(wanted) if wanted == *value => {}
             Some(wanted) if key.is_some() || before.len() == after.len() => {
-                all.extend(differences(text, found[at].value.clone(), value, wanted)?);
+                all.extend(differences(text, &entries[at].value, value, wanted)?);
             }
             _ => {
-                all.push((removal(text, &found, at, is_flow)?, String::new()));
+                all.push((removal(text, entries, at, is_flow)?, String::new()));
                 break;
             }
         }
@@ -166,52 +173,15 @@ fn differences(
 }
 
 /// Returns the text to delete with one of several entries.
-fn removal(text: &str, found: &[Entry], at: usize, is_flow: bool) -> Option<Range<usize>> {
-    let Entry { start, value } = found.get(at)?;
+fn removal(text: &str, entries: &[Entry], at: usize, is_flow: bool) -> Option<Range<usize>> {
+    let Entry { start, value, .. } = entries.get(at)?;
+    let end = value.span.end;
     let line = line_start(text, *start);
     if !is_flow && text[line..*start].trim().is_empty() {
-        let end = text[value.end..].find('\n').map_or(text.len(), |n| value.end + n + 1);
-        return Some(line..end);
+        return Some(line..text[end..].find('\n').map_or(text.len(), |length| end + length + 1));
     }
-    match found.get(at + 1) {
+    match entries.get(at + 1) {
         Some(next) => Some(*start..next.start),
-        None => Some(found.get(at.checked_sub(1)?)?.value.end..value.end),
+        None => Some(entries.get(at.checked_sub(1)?)?.value.span.end..end),
     }
-}
-
-fn quoted(text: &str) -> String {
-    match text.contains(char::is_control) {
-        true => serde_json::Value::from(text).to_string(),
-        false => format!("'{}'", text.replace('\'', "''")),
-    }
-}
-
-/// Writes a value on one line.
-fn flow(value: &Value) -> Option<String> {
-    // Nodes that cannot read `origin` recognize an inferred column by its quoted type.
-    let is_inferred = value.get("origin").is_some();
-    let list = || {
-        let written = members(value).into_iter().map(|(key, value)| match key {
-            Some(key) if is_inferred && *key == "type" => {
-                Some(format!("type: {}", quoted(value.as_str()?)))
-            }
-            Some(key) => Some(format!("{}: {}", flow(key)?, flow(value)?)),
-            None => flow(value),
-        });
-        written.collect::<Option<Vec<_>>>().map(|all| all.join(", "))
-    };
-    Some(match value {
-        Value::Null => "null".to_owned(),
-        Value::Bool(flag) => flag.to_string(),
-        Value::Number(number) => number.to_string(),
-        Value::String(text) => {
-            let is_bare = text.starts_with(char::is_alphabetic)
-                && text.chars().all(|c| c.is_alphanumeric() || "_.-".contains(c))
-                && !["null", "true", "false"].iter().any(|word| text.eq_ignore_ascii_case(word));
-            if is_bare { text.clone() } else { quoted(text) }
-        }
-        Value::Sequence(_) => format!("[{}]", list()?),
-        Value::Mapping(_) => format!("{{{}}}", list()?),
-        Value::Tagged(_) => return None,
-    })
 }

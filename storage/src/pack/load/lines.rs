@@ -1,98 +1,71 @@
-//! Finds line numbers in `entities.yaml`. The parser reports them only for syntax errors.
+//! Finds the lines of an entity's settings and of exchange rates, for errors.
 
 use std::ops::Range;
 
-/// The line on which each entity, field, rule and known path begins.
+use crate::pack::positions::Node;
+
+/// The lines of a file, and the positions of its values.
 pub(crate) struct Lines<'a> {
-    text: Vec<&'a str>,
-    /// (entity, section, entry, line from 0), in order of lines.
-    entries: Vec<(usize, &'a str, usize, usize)>,
+    text: &'a str,
+    lines: Vec<&'a str>,
+    document: Option<Node>,
 }
 
 /// The section name for an entity's top-level keys.
 pub(crate) const HEAD: &str = "";
 
 impl<'a> Lines<'a> {
-    /// Indexes the block sequences under `entities`, `fields`, `rules`, `known` and `lookups`.
     pub(crate) fn new(text: &'a str) -> Self {
-        let text: Vec<&str> = text.lines().collect();
-        let mut entries: Vec<(usize, &str, usize, usize)> = Vec::new();
-        let mut entity: Option<(usize, usize)> = None;
-        let mut inside = false;
-        let mut section: Option<(&str, Option<usize>, usize)> = None;
-        for (line, whole) in text.iter().enumerate() {
-            let trimmed = whole.trim_start();
-            let indent = whole.len() - trimmed.len();
-            let dash = trimmed.starts_with("- ") || trimmed == "-";
-            if trimmed.is_empty() || trimmed.starts_with('#') {
-                continue;
-            }
-            if indent == 0 && !dash {
-                inside = trimmed.starts_with("entities:");
-                (entity, section) = (None, None);
-            } else if inside && dash && entity.is_none_or(|(_, at)| indent == at) {
-                entity = Some((entity.map_or(0, |(n, _)| n + 1), indent));
-                section = None;
-                entries.extend(entity.map(|(n, _)| (n, HEAD, 0, line)));
-            } else if let (false, Some(name)) = (
-                dash,
-                ["fields", "rules", "known", "lookups"]
-                    .iter()
-                    .find(|s| trimmed.strip_prefix(**s) == Some(":")),
-            ) {
-                section = Some((name, None, 0));
-            } else if let (true, Some((name, at, n)), Some((e, _))) =
-                (dash, section.as_mut(), entity)
-                && at.is_none_or(|at| at == indent)
-            {
-                *at = Some(indent);
-                entries.push((e, name, *n, line));
-                *n += 1;
-            }
-        }
-        Self { text, entries }
+        Self { text, lines: text.lines().collect(), document: Node::parse(text) }
     }
 
-    /// Returns the 1-based line of `near` in an entry, or else the entry's first line. Searches the
-    /// whole file if the entry is not indexed.
+    fn entities(&self) -> Option<&Node> {
+        self.document.as_ref()?.get("entities")
+    }
+
+    /// Returns the 1-based line of `near` in an entry of an entity's section, or else the entry's
+    /// first line. Searches the whole file if the entry is only reached through an alias.
     pub(crate) fn find(&self, entity: usize, section: &str, entry: usize, near: &str) -> u32 {
-        let Some(at) =
-            self.entries.iter().position(|e| (e.0, e.1, e.2) == (entity, section, entry))
-        else {
-            return self.anywhere(near);
+        let entity = self.entities().and_then(|all| all.item(entity));
+        let node = match section {
+            HEAD => entity,
+            _ => entity.and_then(|entity| entity.get(section)?.item(entry)),
         };
-        let start = self.entries[at].3;
-        let end = self.entries.get(at + 1).map_or(self.text.len(), |next| next.3);
-        let line = self.text[start..end]
-            .iter()
-            .position(|l| l.contains(near))
-            .map_or(start, |i| start + i);
-        line as u32 + 1
+        node.map_or_else(
+            || self.anywhere(near),
+            |node| self.within(node.line, node.span.clone(), near),
+        )
     }
 
-    /// Returns the 0-based lines of an entity. They are empty unless it is in a block sequence.
+    /// Returns the line of `near` in a span that starts on `line`, or else that line.
+    fn within(&self, line: u32, span: Range<usize>, near: &str) -> u32 {
+        let mut lines = self.text.get(span).unwrap_or_default().lines();
+        line + lines.position(|text| text.contains(near)).unwrap_or_default() as u32
+    }
+
+    /// Returns the 0-based lines of an entity, with the comments that follow it.
     pub(crate) fn entity_range(&self, entity: usize) -> Range<usize> {
-        let head = |n: usize| self.entries.iter().find(|e| (e.0, e.1) == (n, HEAD)).map(|e| e.3);
-        let Some(start) = head(entity) else { return 0..0 };
-        let limit = head(entity + 1).unwrap_or(self.text.len());
-        let is_outside = |at: &usize| self.text[*at].starts_with(char::is_alphabetic);
-        start..(start..limit).find(is_outside).unwrap_or(limit)
+        let Some((document, entities)) = self.document.as_ref().zip(self.entities()) else {
+            return 0..0;
+        };
+        let Some(first) = entities.item(entity).map(|node| node.line) else { return 0..0 };
+        let next_key = document.entries.iter().map(|entry| entry.line()).find(|line| *line > first);
+        let next = entities.item(entity + 1).map(|node| node.line).or(next_key);
+        let index = |line: u32| (line as usize).saturating_sub(1).min(self.lines.len());
+        index(first)..next.map_or(self.lines.len(), index)
     }
 
     /// Returns the text of those lines.
     pub(crate) fn entity(&self, entity: usize) -> &[&'a str] {
-        &self.text[self.entity_range(entity)]
+        &self.lines[self.entity_range(entity)]
     }
 
-    /// Returns the 1-based line of the first `near` after `key`, or else the line of `key`.
+    /// Returns the 1-based line of the first `near` under `key`, or else the line of `key`.
     pub(crate) fn below(&self, key: &str, near: &str) -> u32 {
-        let head = self.text.iter().position(|l| {
-            l.trim_start().strip_prefix(key).is_some_and(|rest| rest.starts_with(':'))
-        });
-        let Some(head) = head else { return self.anywhere(near) };
-        let line =
-            self.text[head..].iter().position(|l| l.contains(near)).map_or(head, |i| head + i);
-        line as u32 + 1
+        match self.document.as_ref().and_then(|document| document.search(key)) {
+            Some(entry) => self.within(entry.line(), entry.start..entry.value.span.end, near),
+            None => self.anywhere(near),
+        }
     }
 
     /// Returns the 1-based line of the first `near`, or 0 if there is none.
@@ -100,6 +73,6 @@ impl<'a> Lines<'a> {
         if near.is_empty() {
             return 0;
         }
-        self.text.iter().position(|l| l.contains(near)).map_or(0, |i| i as u32 + 1)
+        self.lines.iter().position(|line| line.contains(near)).map_or(0, |index| index as u32 + 1)
     }
 }

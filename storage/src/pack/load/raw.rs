@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use serde::de::Error as _;
-use serde::{Deserialize, Deserializer};
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_yaml_ng::Value;
 
 use crate::pack::origin::{RawOrigin, TypeOrigin};
@@ -35,12 +35,18 @@ pub(crate) enum Versions {
 
 /// The treatment of a column that is missing from a file.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) enum Missing {
+pub enum Missing {
     /// Keep existing values.
     #[default]
     Keep,
     /// Set the column to null.
     Null,
+}
+
+impl Serialize for Missing {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        (*self == Self::Keep).then_some("keep").serialize(serializer)
+    }
 }
 
 impl<'de> Deserialize<'de> for Missing {

@@ -1,4 +1,5 @@
-//! The comments and the layout by which a pack without `origin` states its decisions.
+//! Reads the decisions that packs of release 1.1 and earlier state by comments and layout. Nothing
+//! writes these any more.
 
 use std::collections::HashMap;
 
@@ -6,12 +7,12 @@ use xxhash_rust::xxh3::xxh3_64;
 
 use super::{Decisions, KeyOrigin, TypeOrigin};
 
-pub(super) const FOLLOWS: &str = "# Follows the source's schema until edited:";
-pub(super) const DECLARED_KEY: &str = "# The key is declared.";
-pub(super) const DECLARED_TYPE: &str = " # The type is declared.";
-pub(super) const POSITIONAL: &str = "# No unique key was found";
-pub(super) const KEY_LINE: &str = "    key: {";
-pub(super) const FIELDS_LINE: &str = "    fields:";
+const FOLLOWS: &str = "# Follows the source's schema until edited:";
+const DECLARED_KEY: &str = "# The key is declared.";
+const DECLARED_TYPE: &str = " # The type is declared.";
+const POSITIONAL: &str = "# No unique key was found";
+const KEY_LINE: &str = "    key: {";
+const FIELDS_LINE: &str = "    fields:";
 
 /// The text of an entity.
 pub(super) struct Comments<'a> {
@@ -21,16 +22,24 @@ pub(super) struct Comments<'a> {
 }
 
 /// Splits the line of a column into its name and the rest.
-pub(super) fn column(line: &str) -> Option<(&str, &str)> {
+fn column(line: &str) -> Option<(&str, &str)> {
     let (name, rest) = line.trim().strip_prefix("- {name: ")?.split_once(',')?;
     Some((name.trim_matches(['\'', '"']), rest))
 }
 
 /// Returns the comment with the checksum of an entity's text.
-pub(super) fn marker(lines: &[&str]) -> String {
+fn marker(lines: &[&str]) -> String {
     let content: String =
         lines.iter().map(|line| line.trim()).filter(|line| !line.starts_with('#')).collect();
     format!("{FOLLOWS} {:08x}", xxh3_64(content.as_bytes()) >> 32)
+}
+
+/// Returns a line of an entity without the comments that could contradict its `origin`, or `None`
+/// if it is one. The comment that the entity follows its source stays, because its absence opts out.
+pub(in crate::pack) fn without_decision(line: &str) -> Option<String> {
+    let is_decision =
+        [DECLARED_KEY, POSITIONAL].iter().any(|text| line.trim_start().starts_with(text));
+    (!is_decision).then(|| line.replace(DECLARED_TYPE, ""))
 }
 
 impl<'a> Comments<'a> {
@@ -60,7 +69,8 @@ impl<'a> Comments<'a> {
     }
 
     pub fn declares_type(&self, name: &str) -> bool {
-        let end = self.columns.get(name).and_then(|rest| rest.rsplit_once('}'));
+        let rest = self.columns.get(name).filter(|rest| rest.starts_with(" type:"));
+        let end = rest.and_then(|rest| rest.rsplit_once('}'));
         end.is_some_and(|(_, end)| end.trim_start().starts_with('#'))
     }
 

@@ -1,11 +1,9 @@
 //! Who chose an entity's key and column types, and whether it follows its source. A pack records
 //! these decisions under `origin`. Only `comments` examines its text.
 
-mod comments;
-mod record;
+pub(super) mod comments;
 
-pub use record::{edit_entity, follow_source, inherit, recorded_entity};
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use serde_yaml_ng::Value;
 use xxhash_rust::xxh3::xxh3_64;
 
@@ -26,7 +24,7 @@ const ANNOTATIONS: [&str; 5] = ["description", "pii", "personal", "references", 
 const RECORDED: [&str; 4] = ["origin", "aliases", "unit", "dates"];
 
 /// Who chose a column's type.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum TypeOrigin {
     /// The author of the pack. A load does not change the column.
@@ -40,36 +38,40 @@ pub enum TypeOrigin {
     Fixed,
 }
 
-impl From<TypeOrigin> for Value {
-    fn from(origin: TypeOrigin) -> Self {
-        Self::from(match origin {
-            TypeOrigin::Written => "written",
-            TypeOrigin::Inferred => "inferred",
-            TypeOrigin::Declared => "declared",
-            TypeOrigin::Fixed => "fixed",
-        })
-    }
-}
-
 /// Whether an entity follows its source's schema.
-#[derive(Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(untagged)]
-enum Follows {
+pub enum Follows {
+    /// Whatever is edited.
     Always(bool),
     /// While its mapping has this checksum.
     UntilEdited(String),
 }
 
 /// An entity's `origin`.
-#[derive(Default, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(default, deny_unknown_fields)]
-pub(crate) struct RawOrigin {
+pub struct RawOrigin {
     /// The paths that inference chose, so that another key is known to be the user's.
-    guessed_key: Vec<String>,
-    declared_key: bool,
-    positional: bool,
-    follows: Option<Follows>,
-    nested: Nested,
+    #[serde(skip_serializing_if = "is_default")]
+    pub guessed_key: Vec<String>,
+    /// Whether the user or the source chose the key.
+    #[serde(skip_serializing_if = "is_default")]
+    pub declared_key: bool,
+    /// Whether the guessed key is a placeholder for the connector's `row_keys`.
+    #[serde(skip_serializing_if = "is_default")]
+    pub positional: bool,
+    /// Whether connectors adapt the entity to their source.
+    #[serde(skip_serializing_if = "is_default")]
+    pub follows: Option<Follows>,
+    /// What inference makes of objects and lists.
+    #[serde(skip_serializing_if = "is_default")]
+    pub nested: Nested,
+}
+
+/// Returns whether a setting need not be written.
+pub(super) fn is_default<T: Default + PartialEq>(setting: &T) -> bool {
+    *setting == T::default()
 }
 
 /// The decisions about one entity.
@@ -86,7 +88,7 @@ pub struct Decisions {
     /// What inference makes of objects and lists.
     pub nested: Nested,
     /// Who chose the type of each column.
-    types: Vec<TypeOrigin>,
+    pub(super) types: Vec<TypeOrigin>,
 }
 
 fn list(value: &Value) -> &[Value] {
@@ -124,16 +126,16 @@ fn canonical(value: &Value) -> String {
 }
 
 /// The letter keeps a YAML formatter from taking the checksum for a number.
-fn checksum(entity: &Value) -> String {
+pub(super) fn checksum(entity: &Value) -> String {
     let mapping = MAPPING.map(|key| canonical(&entity[key])).concat();
     format!("c{:07x}", xxh3_64(mapping.as_bytes()) >> 36)
 }
 
 /// Returns whether an entity records its decisions in settings.
-fn is_recorded(entity: &Value) -> bool {
-    let has_own = |field: &Value| RECORDED.iter().any(|key| field.get(*key).is_some());
+pub(super) fn is_recorded(entity: &Value) -> bool {
+    let records = |field: &Value| RECORDED.iter().any(|key| field.get(*key).is_some());
     entity.get("origin").or(entity["version"].get("optional")).is_some()
-        || list(&entity["fields"]).iter().any(has_own)
+        || list(&entity["fields"]).iter().any(records)
 }
 
 impl Entity {
@@ -174,7 +176,7 @@ impl Entity {
 
 impl Decisions {
     /// Reads the decisions about an entity, which is written on these lines.
-    fn read(entity: &Value, lines: &[&str]) -> Self {
+    pub(super) fn read(entity: &Value, lines: &[&str]) -> Self {
         let comments = Comments::new(lines);
         let type_origin = |field: &Value| {
             let name = field["name"].as_str().unwrap_or_default();
@@ -190,7 +192,9 @@ impl Decisions {
         let primary = |path: &str| Path::parse(path).map(|path| path.0);
         let is_guessed = !origin.guessed_key.is_empty()
             && key_paths(entity).map(primary).eq(origin.guessed_key.iter().map(|p| primary(p)))
-            && ["rekey", "unique", "scope"].iter().all(|own| entity["key"].get(*own).is_none());
+            && ["rekey", "unique", "scope"]
+                .iter()
+                .all(|setting| entity["key"].get(*setting).is_none());
         Self {
             is_inferred: types.iter().any(|origin| *origin != TypeOrigin::Written),
             follows: match origin.follows {

@@ -217,8 +217,7 @@ pub(super) fn parse(
     let mut errors = Vec::new();
     let mut indexes: Vec<SearchIndex> = Vec::new();
     let of = |what: &str, name: &str, why: &str| {
-        let line = text.lines().position(|l| l.contains("name:") && l.contains(name));
-        error(line.map_or(0, |n| n as u32 + 1), format!("{what} {name}: {why}"))
+        error(super::positions::line_of_name(text, name), format!("{what} {name}: {why}"))
     };
     for mut index in raw.search {
         if index.model.is_none() && !default_model.is_empty() {

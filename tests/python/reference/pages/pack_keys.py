@@ -59,7 +59,9 @@ def row(name: str, kind: str, about: str, is_required: bool) -> tuple[str, ...]:
 
 
 def render() -> Iterator[str]:
-    source = "".join(map(rust.source, rust.files("storage/src/pack")))
+    # Drafts hold the same keys while a command edits them.
+    files = [path for path in rust.files("storage/src/pack") if "/draft/" not in path]
+    source = "".join(map(rust.source, files))
     declared, aliases = {}, {}
     for attributes, name, body in re.findall(DECLARATION, source, re.M | re.S):
         if converted := re.search(r'from = "(\w+)"', attributes):

@@ -6,12 +6,12 @@
 
 use lakewright_catalog::records::StreamColumn;
 use lakewright_connector::{DeclaredColumn, DeclaredType};
-use lakewright_storage::pack::edit::remove;
+use lakewright_storage::pack::edit::quoted;
 use lakewright_storage::pack::{FieldDef, FieldSource, FieldType, OnError, Path, Segment};
 
 use super::{Subject, path_of, root, sources, types};
 use crate::packs::infer::Kind;
-use crate::packs::infer::yaml::{self, replace_path, written};
+use crate::packs::infer::paths::written;
 use crate::pipeline::scan::names::fold_name;
 
 impl Subject<'_> {
@@ -71,11 +71,11 @@ impl Subject<'_> {
             if waits {
                 self.review.mismatches.push(format!(
                     "{source:?} was renamed to {new:?}, so column {name} needs `from: {}`",
-                    yaml::quoted(&both)
+                    quoted(&both)
                 ));
             } else {
                 self.review.changes.push(format!("reading {new:?} as column {}", def.name));
-                self.edit(|entity| replace_path(entity, path, &both))?;
+                self.edit(|entity| entity.replace_path(path, &both))?;
             }
             return self.compare_type(def, old, at);
         }
@@ -116,9 +116,9 @@ impl Subject<'_> {
             columns.iter().any(|column| column.id != now.id && root(way) == Some(&column.name))
         };
         if self.draft.is_some() && path.alternatives().any(is_other) {
-            let own = written(path.alternatives().filter(|way| !is_other(way)));
+            let remaining = written(path.alternatives().filter(|way| !is_other(way)));
             self.review.changes.push(message);
-            return self.edit(|entity| replace_path(entity, path, &own));
+            return self.edit(|entity| entity.replace_path(path, &remaining));
         }
         if old.is_some_and(|old| old.id != now.id)
             && self.before.columns.iter().any(|old| columns.iter().any(|new| new.id == old.id))
@@ -143,10 +143,7 @@ impl Subject<'_> {
             return Ok(());
         }
         self.review.changes.push(change);
-        self.edit_field(def, |field| match new {
-            Some(new) => field["sql_type"] = new.to_string().into(),
-            None => remove(field, &["sql_type"]),
-        })
+        self.edit_field(def, |field| field.typed.sql_type = new.map(ToString::to_string))
     }
 
     /// Reports a column that stays text, and sorts as text, although its source gained a type.
@@ -214,7 +211,7 @@ impl Subject<'_> {
                 self.widen(def, kind)?;
                 // The database has converted its dates, and the table must agree with it.
                 if is_database && (def.kind, kind) == (FieldType::Date, Kind::Timestamp) {
-                    self.edit_field(def, |field| field["dates"] = false.into())?;
+                    self.edit_field(def, |field| field.typed.dates = Some(false))?;
                 }
             }
             return Ok(());

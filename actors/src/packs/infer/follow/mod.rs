@@ -9,23 +9,21 @@ mod presence;
 mod sample;
 mod types;
 
+use std::borrow::Cow;
 use std::collections::{BTreeSet, HashMap};
 
 use lakewright_catalog::records::{StreamColumn, StreamSchema};
 use lakewright_connector::SourceNotice;
 use lakewright_connector::schema::SourceColumn;
-use lakewright_storage::pack::edit::{Value, remove};
-use lakewright_storage::pack::origin::edit_entity;
+use lakewright_storage::pack::draft::{ColumnDraft, Draft, EntityDraft};
 use lakewright_storage::pack::{
     Entity, FieldDef, FieldSource, FieldType, Path, Segment, TypeOrigin,
 };
 
 pub use self::presence::Presence;
 use super::nested::Survey;
-use super::{Kind, Table, yaml};
+use super::{Kind, Table, entities};
 
-/// The pack file that defines the entities.
-pub const FILE: &str = "entities.yaml";
 /// Earlier names remembered for each column.
 const FORMER_NAMES: usize = 8;
 
@@ -53,8 +51,8 @@ pub struct Evidence {
 /// The result of a comparison.
 #[derive(Debug, Default)]
 pub struct Review {
-    /// The adapted `entities.yaml`. The batch must be compared with it again.
-    pub text: Option<String>,
+    /// The adapted entities. The batch must be compared with them again.
+    pub draft: Option<Draft>,
     /// Describes the adaptations.
     pub changes: Vec<String>,
     /// The edits that the user must make before the batch can be ingested.
@@ -70,37 +68,38 @@ struct Subject<'a> {
     entity: &'a Entity,
     evidence: &'a Evidence,
     before: &'a StreamSchema,
-    /// The `entities.yaml`, if this entity follows the source.
-    draft: Option<String>,
+    /// The pack's entities, if this one follows the source. They are copied when they change.
+    draft: Option<Cow<'a, Draft>>,
     review: &'a mut Review,
 }
 
-/// Compares a stream's entities with a batch. `text` is their `entities.yaml`, or empty to adapt
-/// none, and `before` is the last schema that they fitted.
+/// Compares a stream's entities with a batch. Without the `pinned` draft, none is adapted.
+/// `before` is the last schema that they fitted.
 pub fn review<'a>(
-    text: &str,
+    pinned: Option<&Draft>,
     entities: impl Iterator<Item = &'a Entity>,
     evidence: &Evidence,
     before: &StreamSchema,
 ) -> Review {
     let mut review = Review { schema: next_schema(evidence, before), ..Review::default() };
     for entity in entities {
-        let text = review.text.as_deref().unwrap_or(text);
-        let old = (entity.follows() && !text.is_empty()).then(|| text.to_owned());
-        let mut subject =
-            Subject { entity, evidence, before, draft: old.clone(), review: &mut review };
+        let adapted = review.draft.take();
+        let old = adapted.as_ref().or(pinned).filter(|_| entity.follows());
+        let draft = old.map(Cow::Borrowed);
+        let mut subject = Subject { entity, evidence, before, draft, review: &mut review };
         let mut compared = subject.compare_declared();
-        if compared.is_ok() && subject.draft == old {
+        if compared.is_ok() && !subject.differs_from(old) {
             compared = subject.compare_observed();
         }
-        if compared.is_ok() && subject.draft == old {
+        if compared.is_ok() && !subject.differs_from(old) {
             compared = subject.compare_nested();
         }
         subject.report_nulls();
         subject.report_ended();
-        let new = subject.draft.filter(|new| Some(new) != old.as_ref());
+        let is_changed = subject.differs_from(old);
+        let new = subject.draft.filter(|_| is_changed).map(Cow::into_owned);
         review.mismatches.extend(compared.err());
-        review.text = new.or(review.text.take());
+        review.draft = new.or(adapted);
     }
     review
 }
@@ -152,6 +151,10 @@ pub(crate) fn sources(def: &FieldDef) -> impl Iterator<Item = &str> {
 }
 
 impl Subject<'_> {
+    fn differs_from(&self, old: Option<&Draft>) -> bool {
+        matches!(&self.draft, Some(Cow::Owned(new)) if Some(new) != old)
+    }
+
     /// Returns a column's name for messages.
     fn name(&self, def: &FieldDef) -> String {
         format!("{}.{}", self.entity.table(), def.display_name())
@@ -176,9 +179,9 @@ impl Subject<'_> {
     }
 
     /// Edits the entity in the draft.
-    fn edit(&mut self, change: impl FnOnce(&mut Value)) -> Result<(), String> {
+    fn edit(&mut self, change: impl FnOnce(&mut EntityDraft)) -> Result<(), String> {
         if let Some(draft) = &mut self.draft {
-            *draft = edit_entity(draft, self.entity.table(), change)?;
+            change(draft.to_mut().entity_mut(self.entity.table()).map_err(|e| e.message)?);
         }
         Ok(())
     }
@@ -186,9 +189,9 @@ impl Subject<'_> {
     fn edit_field(
         &mut self,
         def: &FieldDef,
-        change: impl FnOnce(&mut Value),
+        change: impl FnOnce(&mut ColumnDraft),
     ) -> Result<(), String> {
-        self.edit(|entity| yaml::edit_column(entity, &def.name, change))
+        self.edit(|entity| entity.edit_column(&def.name, change))
     }
 
     fn widen(&mut self, def: &FieldDef, kind: Kind) -> Result<(), String> {
@@ -198,9 +201,9 @@ impl Subject<'_> {
         let change = format!("widened {} to {kind}", def.name);
         self.review.changes.push(change);
         self.edit_field(def, |field| {
-            yaml::set_kind(field, def, kind);
+            entities::set_kind(field, def, kind);
             if def.kind.is_list() && !matches!(kind, Kind::Native(_)) {
-                remove(field, &["sql_type"]);
+                field.typed.sql_type = None;
             }
         })
     }

@@ -1,5 +1,6 @@
 //! Compares an inferred entity with the values of a batch.
 
+use std::borrow::Cow;
 use std::collections::{BTreeSet, HashSet};
 
 use arrow_array::cast::AsArray as _;
@@ -7,14 +8,13 @@ use arrow_array::{Array as _, BinaryViewArray, RecordBatch};
 use lakewright_connector::schema::SourceColumn;
 use lakewright_connector::{DeclaredColumn, DeclaredType, PayloadFormat, RawBatch};
 use lakewright_proto::RecordOperation;
-use lakewright_storage::pack::origin::edit_entity;
 use lakewright_storage::pack::{Entity, FieldDef, FieldSource, FieldType, Path};
 
-use super::{Evidence, FILE, Presence, Subject, path_of, sample};
+use super::{Evidence, Presence, Subject, path_of, sample};
 use crate::packs::infer::nested::{Nesting, Survey};
 use crate::packs::infer::stored::Stored;
 use crate::packs::infer::types::{field_of, widen_columns};
-use crate::packs::infer::{Ambiguity, Field, FormatHints, Inference, Kind, Table, yaml};
+use crate::packs::infer::{Ambiguity, Field, FormatHints, Inference, Kind, Table, entities};
 use crate::pipeline::{EntityBatch, PipelineOutput};
 
 /// The values that an alert quotes for one column.
@@ -153,9 +153,10 @@ impl Subject<'_> {
     /// Makes one kind of change to the draft, since each affects how the next is decided.
     pub(super) fn compare_observed(&mut self) -> Result<(), String> {
         let (entity, evidence) = (self.entity, self.evidence);
-        let Some((draft, observed)) = self.draft.clone().zip(evidence.observed.as_ref()) else {
+        let Some((draft, observed)) = self.draft.as_ref().zip(evidence.observed.as_ref()) else {
             return Ok(());
         };
+        let mut edited = draft.entity(entity.table()).map_err(|e| e.message)?.clone();
         let mut table = Table { name: entity.table().to_owned(), ..observed.clone() };
         table.learn_from(entity, true);
         let observed = &table.clone();
@@ -165,7 +166,7 @@ impl Subject<'_> {
         added.retain(|field| self.is_wanted(field, table.records));
         let has_ids = evidence.columns.iter().any(|column| column.id.is_some());
         // A batch that is rejected entirely is more likely misplaced than a new schema.
-        if (may_have_alias || !added.is_empty()) && !has_ids && self.respell(&draft, &table)?
+        if (may_have_alias || !added.is_empty()) && !has_ids && self.respell(&table)?
             || !evidence.has_accepted
         {
             return Ok(());
@@ -184,10 +185,9 @@ impl Subject<'_> {
                 return Ok(());
             }
         }
-        let (mut text, mut changes) =
-            widen_columns(&draft, &table, entity).map_err(|(fault, _)| {
-                format!("{fault}, so correct the files or change the column's `format`")
-            })?;
+        let mut changes = widen_columns(&mut edited, &table, entity).map_err(|(fault, _)| {
+            format!("{fault}, so correct the files or change the column's `format`")
+        })?;
         if !changes.is_empty() {
             let cause = |def: &FieldDef| text_cause(def, field_of(def, &table, entity)?);
             changes.extend(entity.fields().iter().filter_map(cause));
@@ -198,11 +198,11 @@ impl Subject<'_> {
         if !added.is_empty() {
             let names: Vec<&str> = added.iter().map(|field| field.name.as_str()).collect();
             let change = format!("new columns: {}", names.join(", "));
-            text = edit_entity(&text, entity.table(), |own| yaml::append_fields(own, &added))?;
+            edited.fields.extend(added.iter().map(entities::column));
             changes.push(change);
         }
         if !changes.is_empty() {
-            self.draft = Some(text);
+            self.edit(|entity| *entity = edited)?;
             self.review.changes.append(&mut changes);
         }
         Ok(())
@@ -210,12 +210,14 @@ impl Subject<'_> {
 
     /// Adapts the columns and child tables that hold the entity's nested data.
     pub(super) fn compare_nested(&mut self) -> Result<(), String> {
-        let (table, evidence, mut taken) = (self.entity.table(), self.evidence, HashSet::new());
-        let survey = evidence.nested.iter().find(|own| own.0 == table && evidence.has_accepted);
-        let Some((draft, (_, survey))) = self.draft.clone().zip(survey) else { return Ok(()) };
-        let mut nesting = Nesting::new(draft, &mut taken, true);
+        let table = self.entity.table();
+        let evidence = self.evidence;
+        let survey = evidence.nested.iter().find(|(of, _)| of == table && evidence.has_accepted);
+        let Some((draft, (_, survey))) = self.draft.as_deref().zip(survey) else { return Ok(()) };
+        let mut taken = HashSet::new();
+        let mut nesting = Nesting::new(draft.clone(), &mut taken, true);
         nesting.apply(table, survey)?;
-        self.draft = Some(nesting.text);
+        self.draft = Some(Cow::Owned(nesting.draft));
         self.review.changes.append(&mut nesting.notices);
         Ok(())
     }
@@ -233,16 +235,17 @@ impl Subject<'_> {
     }
 
     /// Matches the fields with the columns by other names. Returns whether that changed the draft.
-    fn respell(&mut self, draft: &str, table: &Table) -> Result<bool, String> {
-        let files = vec![(FILE.to_owned(), draft.as_bytes().to_vec())];
+    fn respell(&mut self, table: &Table) -> Result<bool, String> {
+        let Some(draft) = &self.draft else { return Ok(false) };
+        let files = draft.write(&[]).map_err(|e| e.message)?;
         let mut stored = Stored::new(files, &table.name, None).map_err(|e| e.message)?;
         let names: Vec<String> = table.fields.iter().map(|field| field.from.clone()).collect();
         let mut changes = stored.respell(&names).map_err(|e| e.message)?;
         changes.extend(stored.separate_aliases(&names).map_err(|e| e.message)?);
-        let Some((_, text)) = stored.files.first().filter(|_| !changes.is_empty()) else {
+        if changes.is_empty() {
             return Ok(false);
-        };
-        self.draft = Some(String::from_utf8_lossy(text).into_owned());
+        }
+        self.draft = Some(Cow::Owned(stored.draft().map_err(|e| e.message)?));
         self.review.changes.append(&mut changes);
         Ok(true)
     }

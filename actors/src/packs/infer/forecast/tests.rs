@@ -40,7 +40,7 @@ fn is_foreseen(first: &[String], later: &[String]) -> bool {
         return false;
     }
     let pack = Table::pack("t", std::slice::from_ref(&table));
-    let pipeline = pipeline_of(&pack, "t");
+    let pipeline = pipeline_of(&pack.render().unwrap(), "t");
     let validate = |batch: &RawBatch| pipeline.normalise(batch, ShardId(1), 0, 0).unwrap();
     let forecast = Forecast::of(&table, &[validate(&beginning)]);
     let config = serde_json::json!({ SETTING: forecast }).to_string();

@@ -49,7 +49,7 @@ fn only_a_column_named_after_the_table_is_guessed() {
 #[test]
 fn a_sampled_key_may_repeat_only_with_a_version() {
     let repeated = table("t", "id,n 1,1 1,2");
-    assert!(Table::pack("t", &[repeated]).contains("key: {per_record: true}"));
+    assert!(Table::pack("t", &[repeated]).render().unwrap().contains("key: {per_record: true}"));
     let versioned = table("t", "id,updatedAt 1,2026-01-01T10:00:00Z 1,2026-01-02T10:00:00Z");
     assert_eq!((versioned.key, versioned.version), (vec![0], Some(1)));
 }

@@ -7,29 +7,25 @@ mod survey;
 
 use std::collections::HashSet;
 
-use lakewright_storage::pack::edit::{Value, edit, parse, remove};
+use lakewright_storage::pack::draft::{ColumnDraft, ColumnType, Draft, EntityDraft, Origin};
 use lakewright_storage::pack::marks::source_path;
-use lakewright_storage::pack::origin::{edit_entity, recorded_entity};
 use lakewright_storage::pack::{
-    Entity, FieldDef, FieldSource, FieldType, Link, Nested, PARENT_KEY, Pack, Path, Segment,
-    TypeOrigin,
+    Entity, FieldDef, FieldSource, FieldType, Link, PARENT_KEY, Pack, Path, Segment, TypeOrigin,
 };
 
 use self::survey::Shape;
 pub use self::survey::Survey;
-use super::names::{column_name, distinct, stream_table_name, yaml_name};
+use super::names::{column_name, distinct, stream_table_name};
 use super::types::widen_matching;
-use super::{Field, Table, yaml};
+use super::{Field, Table, entities};
 
 /// Further fields stay in their `jsonb` column.
 const MAX_COLUMNS: usize = 1_600;
-/// The settings that a child's copy of a key column shares with it.
-const KEY_SETTINGS: [&str; 7] = ["type", "from", "format", "zone", "on_error", "dates", "sql_type"];
 
-/// An `entities.yaml` that is being adapted to a survey.
+/// A pack that is being adapted to a survey.
 pub struct Nesting<'a> {
-    /// The text.
-    pub text: String,
+    /// Its entities.
+    pub draft: Draft,
     /// Describes the changes.
     pub notices: Vec<String>,
     taken: &'a mut HashSet<String>,
@@ -43,15 +39,15 @@ fn path(steps: &[Segment]) -> Path {
 /// Joins the names of the fields that lead from an entity's rows to a path.
 fn words(within: &Entity, path: &Path) -> String {
     let outer = within.list().map_or(0, |list| list.each.0.len());
-    let own = self::path(&path.0[outer..]);
-    let names: Vec<&str> = own.field_names().collect();
+    let inner = self::path(&path.0[outer..]);
+    let names: Vec<&str> = inner.field_names().collect();
     if names.is_empty() { "value".to_owned() } else { names.join("_") }
 }
 
 /// Returns whether the user has dropped the column or table of a path, or all of those around it.
 fn is_dropped(entity: &Entity, path: &Path) -> bool {
     let is_read = |known: &Path| {
-        entity.fields().iter().filter_map(source_path).any(|own| own.0.starts_with(&known.0))
+        entity.fields().iter().filter_map(source_path).any(|read| read.0.starts_with(&known.0))
     };
     let is_list = |known: &Path| path.0.strip_prefix(&known.0[..]) == Some(&[Segment::Each][..]);
     let mut around = entity.known().iter().filter(|known| path.0.starts_with(&known.0));
@@ -70,8 +66,8 @@ impl Survey {
 
 impl<'a> Nesting<'a> {
     /// New tables avoid the `taken` names. With `is_sample`, types leave room for other records.
-    pub fn new(text: String, taken: &'a mut HashSet<String>, is_sample: bool) -> Self {
-        Self { text, notices: Vec::new(), taken, is_sample }
+    pub fn new(draft: Draft, taken: &'a mut HashSet<String>, is_sample: bool) -> Self {
+        Self { draft, notices: Vec::new(), taken, is_sample }
     }
 
     /// Records the survey's mode for a table, and adds or widens what the survey has found.
@@ -79,23 +75,18 @@ impl<'a> Nesting<'a> {
     /// # Errors
     /// Fails if a column would misread the values.
     pub fn apply(&mut self, table: &str, survey: &Survey) -> Result<(), String> {
-        if self
-            .entity(|own| own.table() == table)?
-            .is_some_and(|own| own.decisions().nested != survey.mode)
-        {
-            self.text = edit_entity(&self.text, table, |entity| match survey.mode {
-                Nested::Json => remove(&mut entity["origin"], &["nested"]),
-                mode => entity["origin"]["nested"] = mode.as_str().into(),
-            })?;
+        let root = self.edited(table)?;
+        if root.origin.as_ref().map(|origin| origin.nested).unwrap_or_default() != survey.mode {
+            root.origin.get_or_insert_default().nested = survey.mode;
         }
-        for (each, found) in survey.tables() {
+        for (each, surveyed) in survey.tables() {
             let each = Path::parse(each).ok();
             let mut entity = self.entity_at(table, each.as_ref())?;
             if let Some(each) = each.filter(|each| entity.is_none() && survey.leads_to(each)) {
                 entity = self.add_child(table, &each)?;
             }
             let Some(entity) = entity else { continue };
-            self.adapt(&entity, survey, Table { name: entity.table().to_owned(), ..found })?;
+            self.adapt(&entity, survey, Table { name: entity.table().to_owned(), ..surveyed })?;
         }
         for child in self.pack()?.entities() {
             if child.list().is_some() && child.root().table() == table && child.is_inferred() {
@@ -106,17 +97,20 @@ impl<'a> Nesting<'a> {
     }
 
     fn pack(&self) -> Result<Pack, String> {
-        let files = [("entities.yaml".to_owned(), self.text.clone().into_bytes())];
+        let files = self.draft.write(&[]).map_err(|e| e.message)?;
         Pack::parse(&files).map_err(|faults| format!("the pack would have {faults}"))
     }
 
-    fn entity(&self, is_wanted: impl Fn(&Entity) -> bool) -> Result<Option<Entity>, String> {
-        Ok(self.pack()?.entities().iter().find(|entity| is_wanted(entity)).cloned())
+    fn edited(&mut self, table: &str) -> Result<&mut EntityDraft, String> {
+        self.draft.entity_mut(table).map_err(|e| e.message)
     }
 
     /// Returns a table's own entity, or its child for these elements.
     fn entity_at(&self, table: &str, each: Option<&Path>) -> Result<Option<Entity>, String> {
-        self.entity(|own| own.root().table() == table && own.list().map(|list| &list.each) == each)
+        let is_wanted = |entity: &&Entity| {
+            entity.root().table() == table && entity.list().map(|list| &list.each) == each
+        };
+        Ok(self.pack()?.entities().iter().find(is_wanted).cloned())
     }
 
     /// Adds the entity for a list, with the columns that identify its rows.
@@ -126,35 +120,26 @@ impl<'a> Nesting<'a> {
         let Some(parent) = parent.filter(|parent| !is_dropped(parent, each)) else {
             return Ok(None);
         };
-        let pack = self.pack()?;
-        self.taken
-            .extend(pack.entities().iter().flat_map(|e| [e.name(), e.table()]).map(str::to_owned));
+        self.taken.extend(self.draft.entities.iter().flat_map(|e| [&e.name, &e.table]).cloned());
         let name = stream_table_name(&format!("{}_{}", parent.table(), words(&parent, each)));
         let name = distinct(name, self.taken);
-        let quoted = yaml_name(&name);
-        let mut child = parse(&format!("{{name: {quoted}, table: {quoted}}}"))?;
-        child["parent"] = parent.name().into();
-        child["each"] = each.primary_text().into();
-        child["origin"] = parse("{}")?;
         let mut names = HashSet::new();
         let mut fields = self.key_columns(parent.root(), &mut names)?;
         for level in &levels {
             let list = level.field_names().last().unwrap_or_default();
             let name = distinct(column_name(&format!("{list}_position")), &mut names);
             let from = if level == each { "$position".to_owned() } else { level.position_member() };
-            fields.push(link_column(&name, "int64", &from)?);
+            fields.push(ColumnDraft::inferred(name, from, "int64".to_owned()));
         }
-        child["fields"] = fields.into();
-        let mut wanted = parse(&self.text)?;
-        if let Some(all) = wanted["entities"].as_sequence_mut() {
-            all.push(child);
-        }
-        // An edit alone would write the entity on one line.
-        let outline =
-            format!("{}  - name: {quoted}\n    fields:\n      - {{name: x}}\n", self.text);
-        let fits =
-            parse(&outline).is_ok_and(|own| own["entities"][pack.entities().len()].is_mapping());
-        self.text = edit(if fits { &outline } else { &self.text }, |document| *document = wanted)?;
+        self.draft.entities.push(EntityDraft {
+            name: name.clone(),
+            table: name.clone(),
+            parent: Some(parent.name().to_owned()),
+            each: Some(each.primary_text()),
+            origin: Some(Origin::default()),
+            fields,
+            ..EntityDraft::default()
+        });
         self.notices.push(format!("new table {name} for the elements of {each}"));
         self.entity_at(table, Some(each))
     }
@@ -164,27 +149,31 @@ impl<'a> Nesting<'a> {
         &self,
         root: &Entity,
         names: &mut HashSet<String>,
-    ) -> Result<Vec<Value>, String> {
+    ) -> Result<Vec<ColumnDraft>, String> {
         let has_key = !root.is_per_record() && !root.decisions().is_positional;
         let key: Option<Vec<&FieldDef>> = root.key_paths().map(|p| root.key_column(p)).collect();
         let Some(key) = key.filter(|_| has_key) else {
             let name = distinct("parent_key".to_owned(), names);
-            return Ok(vec![link_column(&name, "string", PARENT_KEY)?]);
+            return Ok(vec![ColumnDraft::inferred(
+                name,
+                PARENT_KEY.to_owned(),
+                "string".to_owned(),
+            )]);
         };
-        let written = recorded_entity(&self.text, root.table())?;
         let mut columns = Vec::new();
-        for own in written["fields"].as_sequence().into_iter().flatten() {
-            let Some(def) = key.iter().find(|def| own["name"] == def.name.as_str()) else {
+        for original in &self.draft.entity(root.table()).map_err(|e| e.message)?.fields {
+            if key.iter().all(|def| def.name != original.name) {
                 continue;
-            };
-            let name = match def.name.as_str() {
+            }
+            let name = match original.name.as_str() {
                 "id" => column_name(&format!("{}_id", root.table())),
                 name => name.to_owned(),
             };
-            let mut column = link_column(&distinct(name, names), "string", "")?;
-            copy_settings(own, &mut column);
+            let mut column =
+                ColumnDraft::inferred(distinct(name, names), String::new(), String::new());
+            copy_settings(original, &mut column);
             if key.len() == 1 {
-                column["references"] = format!("{}.{}", root.table(), def.name).into();
+                column.references = Some(format!("{}.{}", root.table(), original.name));
             }
             columns.push(column);
         }
@@ -195,58 +184,53 @@ impl<'a> Nesting<'a> {
     fn link(&mut self, child: &Entity) -> Result<(), String> {
         let mut names = child.fields().iter().map(|def| def.name.clone()).collect();
         let wanted = self.key_columns(child.root(), &mut HashSet::new())?;
-        self.text = edit_entity(&self.text, child.table(), |entity| {
-            for mut column in wanted {
-                let from = column["from"].as_str().and_then(|from| Path::parse(from).ok());
-                let is_same = |def: &&FieldDef| match &def.source {
-                    FieldSource::Path(own, _) => from.as_ref().is_some_and(|from| from.0 == own.0),
-                    source => {
-                        from.is_none() && matches!(source, FieldSource::Link(Link::ParentKey))
-                    }
-                };
-                match child.fields().iter().find(is_same) {
-                    Some(def) if def.origin == TypeOrigin::Inferred => {
-                        yaml::edit_column(entity, &def.name, |own| copy_settings(&column, own));
-                    }
-                    None if from.is_none_or(|from| !is_dropped(child, &from)) => {
-                        let name = column["name"].as_str().unwrap_or_default().to_owned();
-                        column["name"] = distinct(name, &mut names).into();
-                        if let Some(all) = entity["fields"].as_sequence_mut() {
-                            all.push(column);
-                        }
-                    }
-                    _ => {}
+        let entity = self.edited(child.table())?;
+        for mut column in wanted {
+            let from = column.from.as_deref().and_then(|from| Path::parse(from).ok());
+            let is_same = |def: &&FieldDef| match &def.source {
+                FieldSource::Path(read, _) => from.as_ref().is_some_and(|from| from.0 == read.0),
+                source => from.is_none() && matches!(source, FieldSource::Link(Link::ParentKey)),
+            };
+            match child.fields().iter().find(is_same) {
+                Some(def) if def.origin == TypeOrigin::Inferred => {
+                    entity.edit_column(&def.name, |copy| copy_settings(&column, copy));
                 }
+                None if from.is_none_or(|from| !is_dropped(child, &from)) => {
+                    column.name = distinct(column.name, &mut names);
+                    entity.fields.push(column);
+                }
+                _ => {}
             }
-        })?;
+        }
         Ok(())
     }
 
-    /// Widens an entity's columns for the values that were `found`, and adds the missing ones.
-    fn adapt(&mut self, entity: &Entity, survey: &Survey, found: Table) -> Result<(), String> {
+    /// Widens an entity's columns for the `surveyed` values, and adds the missing ones.
+    fn adapt(&mut self, entity: &Entity, survey: &Survey, surveyed: Table) -> Result<(), String> {
         let field_of = |def: &FieldDef| {
-            let own = source_path(def)?.primary_text();
-            found.fields.iter().find(|field| field.from == own)
+            let from = source_path(def)?.primary_text();
+            surveyed.fields.iter().find(|field| field.from == from)
         };
-        let (text, mut changes) =
-            widen_matching(&self.text, &found, entity, &field_of).map_err(|(fault, _)| fault)?;
+        let mut changes =
+            widen_matching(self.edited(entity.table())?, &surveyed, entity, &field_of)
+                .map_err(|(fault, _)| fault)?;
         // One path cannot be read both as a scalar and as an object or list.
         let conflicts = |def: &FieldDef, new: &Path| {
-            source_path(def).into_iter().flat_map(Path::alternatives).any(|own| {
-                own.0.starts_with(&new.0)
-                    || def.kind != FieldType::Json && new.0.starts_with(&own.0)
+            source_path(def).into_iter().flat_map(Path::alternatives).any(|read| {
+                read.0.starts_with(&new.0)
+                    || def.kind != FieldType::Json && new.0.starts_with(&read.0)
             })
         };
         let mut names = entity.fields().iter().map(|def| def.name.clone()).collect();
         let mut added = Vec::new();
-        for field in found.fields.iter().filter(|field| field.nulls < found.records) {
+        for field in surveyed.fields.iter().filter(|field| field.nulls < surveyed.records) {
             let Ok(path) = Path::parse(&field.from) else { continue };
             let is_leaf = survey.needs_column(&field.from);
             let is_read = entity.fields().iter().any(|def| conflicts(def, &path));
             if is_leaf && survey.leads_to(&path) && !is_read && !is_dropped(entity, &path) {
-                let mut own = field.clone();
-                own.name = distinct(column_name(&words(entity, &path)), &mut names);
-                added.push(own);
+                let mut new = field.clone();
+                new.name = distinct(column_name(&words(entity, &path)), &mut names);
+                added.push(new);
             }
         }
         let room = MAX_COLUMNS.saturating_sub(entity.fields().len());
@@ -256,22 +240,23 @@ impl<'a> Nesting<'a> {
             let names: Vec<&str> = added.iter().map(|field| field.name.as_str()).collect();
             changes.push(format!("new columns: {}", names.join(", ")));
         }
-        self.text = edit_entity(&text, entity.table(), |own| yaml::append_paths(own, &added))?;
+        // The name of a surveyed field is already a path.
+        let column = |field: &Field| ColumnDraft {
+            from: Some(field.from.clone()),
+            ..entities::column(field)
+        };
+        self.edited(entity.table())?.fields.extend(added.iter().map(column));
         self.notices.extend(changes.iter().map(|change| format!("{}: {change}", entity.table())));
         Ok(())
     }
 }
 
-fn link_column(name: &str, kind: &str, from: &str) -> Result<Value, String> {
-    let (name, from) = (yaml_name(name), yaml::quoted(from));
-    parse(&format!("{{name: {name}, type: {kind}, from: {from}, origin: inferred}}"))
-}
-
-fn copy_settings(from: &Value, to: &mut Value) {
-    for key in KEY_SETTINGS {
-        match from.get(key) {
-            Some(setting) => to[key] = setting.clone(),
-            None => remove(to, &[key]),
-        }
-    }
+/// Makes a child's copy of a key column read the same values.
+fn copy_settings(original: &ColumnDraft, copy: &mut ColumnDraft) {
+    copy.from.clone_from(&original.from);
+    copy.typed = ColumnType {
+        unit: copy.typed.unit.take(),
+        origin: copy.typed.origin,
+        ..original.typed.clone()
+    };
 }

@@ -1,11 +1,10 @@
 //! A renamed column also reads the field with its new name, until that proves to be another field.
 
 use lakewright_proto::{Error, invalid};
-use lakewright_storage::pack::edit::{Value, remove};
 use lakewright_storage::pack::{Entity, FieldDef};
 
 use super::{Stored, path_of, sources};
-use crate::packs::infer::yaml;
+use crate::packs::infer::paths;
 use crate::pipeline::scan::names::fold_name;
 
 /// Returns the columns that no longer read one of their aliases.
@@ -34,7 +33,8 @@ impl Stored {
     pub fn separate_aliases(&mut self, names: &[String]) -> Result<Vec<String>, Error> {
         let is_present = |source: &&str| names.iter().any(|n| fold_name(n) == fold_name(source));
         let renamed = self.entity.fields().iter().filter(|def| !def.aliases.is_empty());
-        let (renamed, mut notices): (Vec<FieldDef>, _) = (renamed.cloned().collect(), Vec::new());
+        let renamed: Vec<FieldDef> = renamed.cloned().collect();
+        let mut notices = Vec::new();
         for def in &renamed {
             let Some(path) = path_of(def) else { continue };
             let present: Vec<&str> = sources(path).filter(is_present).collect();
@@ -47,16 +47,13 @@ impl Stored {
                 continue;
             }
             let is_other = |name: &str| others.iter().any(|other| other == name);
-            let own = path.alternatives().filter(|way| !way.field_names().any(is_other));
+            let remaining = path.alternatives().filter(|way| !way.field_names().any(is_other));
             self.edit(|entity| {
-                yaml::replace_path(entity, path, &yaml::written(own));
-                yaml::edit_column(entity, &def.name, |column| match kept.is_empty() {
-                    true => remove(column, &["aliases"]),
-                    false => column["aliases"] = Value::from(kept),
-                });
+                entity.replace_path(path, &paths::written(remaining));
+                entity.edit_column(&def.name, |column| column.aliases = kept);
             })?;
-            let (name, others) = (&def.name, others.join(", "));
-            notices.push(format!("the field {others} is not the renamed column {name}"));
+            let others = others.join(", ");
+            notices.push(format!("the field {others} is not the renamed column {}", def.name));
         }
         Ok(notices)
     }

@@ -3,15 +3,15 @@
 use std::collections::HashMap;
 
 use lakewright_proto::Error;
-use lakewright_storage::pack::edit::{Value, remove};
-use lakewright_storage::pack::origin::{UNIT_PREFIX, recorded_entity};
+use lakewright_storage::pack::draft::{EntityDraft, Missing};
+use lakewright_storage::pack::origin::UNIT_PREFIX;
 use lakewright_storage::pack::{
     FieldDef, FieldSource, FieldType, Format, KeyOrigin, OnError, TypeOrigin,
 };
 
-use super::{Stored, extend_pack, invalid, new_pack, path_of, text_of, written};
+use super::{Stored, extend_pack, invalid, path_of, written};
 use crate::packs::infer::keys::Identity;
-use crate::packs::infer::{Field, Kind, Table, yaml};
+use crate::packs::infer::{Field, Kind, Table, entities, paths};
 
 /// What a replacement keeps of a table's inferred columns.
 pub enum Columns {
@@ -95,9 +95,9 @@ impl Stored {
     pub fn declare_types(&mut self, columns: &[String]) -> Result<(), Error> {
         self.edit(|entity| {
             for name in columns {
-                yaml::edit_column(entity, name, |column| {
-                    if column["origin"].is_null() || column["origin"] == "inferred" {
-                        column["origin"] = TypeOrigin::Declared.into();
+                entity.edit_column(name, |column| {
+                    if column.typed.origin != TypeOrigin::Fixed {
+                        column.typed.origin = TypeOrigin::Declared;
                     }
                 });
             }
@@ -125,14 +125,14 @@ impl Stored {
         let all: Vec<(FieldDef, Field)> = self.entity.fields().iter().filter_map(new).collect();
         self.edit(|entity| {
             for (def, field) in &all {
-                yaml::edit_column(entity, &def.name, |column| yaml::set_type(column, def, field));
+                entity.edit_column(&def.name, |column| entities::set_type(column, field));
             }
         })
     }
 
     /// Makes a column reject the records whose values do not fit its type.
     pub fn reject_invalid(&mut self, column: &str) -> Result<(), Error> {
-        self.edit(|entity| yaml::edit_column(entity, column, |own| remove(own, &["on_error"])))
+        self.edit(|entity| entity.edit_column(column, |column| column.typed.on_error = None))
     }
 
     /// Stops a record from inheriting values from the unrelated row that had its position.
@@ -146,7 +146,7 @@ impl Stored {
                 self.entity.table()
             )));
         }
-        self.edit(|entity| entity["missing"] = Value::Null)
+        self.edit(|entity| entity.missing = Missing::Null)
     }
 
     /// Fits the `columns` and the version to records that replace all rows, and the key unless
@@ -158,27 +158,23 @@ impl Stored {
         keeps_key: bool,
         columns: &Columns,
     ) -> Result<Vec<String>, Error> {
-        let fresh = text_of(&new_pack(table, identity));
-        let fresh = recorded_entity(&fresh, &table.name).map_err(invalid)?;
+        let fresh = table.entity(identity == Identity::Position);
         let keeps_version = identity.is_keyed() && self.has_version_in(table);
-        let version = table.version.and_then(|at| self.version_path(table, at, columns));
+        let version = table.version.and_then(|at| {
+            Some(entities::version(self.version_path(table, at, columns)?, &table.fields[at]))
+        });
         let was_positional = self.is_positional();
         self.edit(|entity| {
             if !keeps_key {
-                entity["key"] = fresh["key"].clone();
-                let old = std::mem::replace(&mut entity["origin"], fresh["origin"].clone());
-                if let Some(follows) = old.get("follows") {
-                    entity["origin"]["follows"] = follows.clone();
-                }
+                entity.key = fresh.key;
+                let follows = entity.origin.take().and_then(|origin| origin.follows);
+                entity.origin.insert(fresh.origin.unwrap_or_default()).follows = follows;
                 if was_positional {
-                    remove(entity, &["missing"]);
+                    entity.missing = Missing::Keep;
                 }
             }
             if !keeps_version {
-                yaml::set_version(
-                    entity,
-                    version.as_deref().zip(table.version.map(|at| &table.fields[at])),
-                );
+                entity.version = version;
             }
         })?;
         if !keeps_key {
@@ -208,7 +204,8 @@ impl Stored {
 
     /// Returns the path that will read a field, unless its column was dropped or stays text.
     fn version_path(&self, table: &Table, at: usize, columns: &Columns) -> Option<String> {
-        let reads = |def: &&FieldDef| self.field_of(def, table).is_some_and(|found| found.0 == at);
+        let reads =
+            |def: &&FieldDef| self.field_of(def, table).is_some_and(|(index, _)| index == at);
         if let Some(def) = self.entity.fields().iter().find(reads) {
             let is_typed = def.kind != FieldType::Text
                 || table.fields[at].has_nanoseconds()
@@ -216,7 +213,7 @@ impl Stored {
             return path_of(def).filter(|_| is_typed).map(written);
         }
         let from = &table.fields[at].from;
-        table.new_fields(&self.entity).iter().any(|f| f.from == *from).then(|| yaml::path(&[from]))
+        table.new_fields(&self.entity).iter().any(|f| f.from == *from).then(|| paths::path(&[from]))
     }
 
     fn drop_absent_columns(&mut self, table: &Table) -> Vec<String> {
@@ -228,11 +225,8 @@ impl Stored {
             !is_annotated && !key.contains(&def.name) && self.field_of(def, table).is_none()
         });
         absent.retain(|def| {
-            let without = |entity: &mut Value| {
-                if let Some(columns) = entity["fields"].as_sequence_mut() {
-                    columns.retain(|column| column["name"] != def.name);
-                }
-            };
+            let without =
+                |entity: &mut EntityDraft| entity.fields.retain(|column| column.name != def.name);
             // The pack is invalid without a column that a rule or an index uses.
             is_inferred(def) && self.edit(without).is_ok()
         });

@@ -1,7 +1,6 @@
 //! Tests that decisions survive the formatting of a pack, and apply to later files.
 
 use lakewright_storage::pack::edit::{self, Value};
-use lakewright_storage::pack::origin::recorded_entity;
 use lakewright_storage::pack::{FieldType, KeyOrigin, TypeOrigin};
 use proptest::prelude::*;
 
@@ -55,7 +54,7 @@ fn text(files: &Files) -> String {
 }
 
 fn followed(header: &str, rows: &str) -> String {
-    source_pack("t", &[infer(&[csv(header, rows)], NO_HINTS)], &[]).unwrap()
+    source_pack("t", &[infer(&[csv(header, rows)], NO_HINTS)], &[]).unwrap().render().unwrap()
 }
 
 /// Fits a pack to a file as a load does. Returns the notices, or the reason for a refusal.
@@ -119,21 +118,20 @@ proptest! {
             prop_assert_eq!(change(&mut plain, step), change(&mut formatted, step));
             prop_assert_eq!(plain.entity.decisions(), formatted.entity.decisions());
             prop_assert_eq!(formatted.entity.follows(), has_key);
-            let entity = |of: &Stored| recorded_entity(&text(&of.files), "t").unwrap();
-            prop_assert_eq!(entity(&plain), entity(&formatted));
+            prop_assert_eq!(plain.draft().unwrap(), formatted.draft().unwrap());
         }
     }
 }
 
 #[test]
-fn only_an_edit_of_the_mapping_or_the_comment_ends_following() {
+fn only_an_edit_of_the_mapping_ends_following() {
     let pack = followed("id;n", "1;2");
     for (old, new, follows) in [
         ("name: n,", "name: n, description: Count, pii: true,", true),
         ("'", "\"", true),
         ("\n", "\r\n# note\r\n", true),
         ("name: n,", "name: m,", false),
-        ("# Follows", "#", false),
+        (", origin: inferred}", ", origin: inferred} # note", true),
     ] {
         assert_eq!(open(&pack.replace(old, new)).entity.follows(), follows, "{new}");
     }

@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use chrono::NaiveDate;
 use lakewright_connector::DeclaredType;
-use lakewright_storage::pack::edit::Value;
-use lakewright_storage::pack::origin::{UNIT_PREFIX, edit_entity};
+use lakewright_storage::pack::draft::{ColumnDraft, EntityDraft};
+use lakewright_storage::pack::origin::UNIT_PREFIX;
 use lakewright_storage::pack::{
     Entity, FORMAT_SEPARATOR, FieldDef, FieldSource, FieldType, Format, ISO_FORMAT,
     NANOSECOND_FORMAT, OnError, Segment, TypeOrigin, VersionType,
@@ -17,7 +17,7 @@ use super::field::Field;
 use super::guess::{guess, numeric_loss};
 use super::kind::{FLOAT_DIGITS, Kind};
 use super::numeric_size::Size;
-use crate::packs::infer::{Table, yaml};
+use crate::packs::infer::{Table, entities};
 use crate::pipeline::scan::names::fold_name;
 use crate::pipeline::values::lenient::{self, LenientValue};
 use crate::pipeline::values::parse;
@@ -68,21 +68,21 @@ struct Change<'a> {
 }
 
 impl Change<'_> {
-    fn apply(&self, column: &mut Value) {
+    fn apply(&self, column: &mut ColumnDraft) {
         if let Some(kind) = self.kind {
-            yaml::set_kind(column, self.def, kind);
+            entities::set_kind(column, self.def, kind);
             // Nobody chose text, so a replacement may restore the type.
             if matches!(kind, Kind::Text | Kind::Json) && self.def.origin == TypeOrigin::Declared {
-                column["origin"] = TypeOrigin::Inferred.into();
+                column.typed.origin = TypeOrigin::Inferred;
             }
         }
-        let described = self.unit.as_ref().filter(|_| self.def.description.is_empty());
-        let description = described.map(|unit| format!("{UNIT_PREFIX}{unit}"));
-        for (key, setting) in
-            [("format", &self.format), ("description", &description), ("unit", &self.unit)]
-        {
-            if let Some(setting) = setting {
-                column[key] = setting.as_str().into();
+        if let Some(format) = &self.format {
+            column.typed.format = Some(format.clone());
+        }
+        if let Some(unit) = &self.unit {
+            column.typed.unit = Some(unit.clone());
+            if self.def.description.is_empty() {
+                column.description = Some(format!("{UNIT_PREFIX}{unit}"));
             }
         }
     }
@@ -107,30 +107,30 @@ impl Change<'_> {
     }
 }
 
-/// Widens column types in a pack's YAML. Returns the new text and a notice per affected column.
+/// Widens column types in the `draft` of an entity. Returns a notice per affected column.
 ///
 /// # Errors
 /// Fails if a column would read the new values as different ones. The error has the fault and
 /// the remedy for a load.
 pub fn widen_columns(
-    text: &str,
+    draft: &mut EntityDraft,
     table: &Table,
     entity: &Entity,
-) -> Result<(String, Vec<String>), (String, &'static str)> {
+) -> Result<Vec<String>, (String, &'static str)> {
     let is_top_level =
         |def: &FieldDef| matches!(&def.source, FieldSource::Path(path, _) if path.0.len() == 1);
-    widen_matching(text, table, entity, &|def| {
+    widen_matching(draft, table, entity, &|def| {
         field_of(def, table, entity).filter(|_| is_top_level(def))
     })
 }
 
 /// Like [`widen_columns`], for the columns to which `source` gives a field of the table.
 pub fn widen_matching<'a>(
-    text: &str,
+    draft: &mut EntityDraft,
     table: &'a Table,
     entity: &Entity,
     source: &dyn Fn(&FieldDef) -> Option<&'a Field>,
-) -> Result<(String, Vec<String>), (String, &'static str)> {
+) -> Result<Vec<String>, (String, &'static str)> {
     let mut changes = Vec::new();
     let mut needs_nanoseconds = false;
     for def in entity.fields() {
@@ -192,17 +192,15 @@ pub fn widen_matching<'a>(
     let mut notices: Vec<String> = changes.iter().flat_map(Change::notices).collect();
     notices.extend(needs_nanoseconds.then(|| "widened the version to nanoseconds".to_owned()));
     if notices.is_empty() {
-        return Ok((text.to_owned(), notices));
+        return Ok(notices);
     }
-    let edited = edit_entity(text, entity.table(), |entity| {
-        if needs_nanoseconds {
-            entity["version"]["type"] = yaml::NANOSECOND_VERSION.into();
-        }
-        for change in &changes {
-            yaml::edit_column(entity, &change.def.name, |column| change.apply(column));
-        }
-    });
-    Ok((edited.map_err(|fault| (fault, "correct the pack"))?, notices))
+    if let Some(version) = draft.version.as_mut().filter(|_| needs_nanoseconds) {
+        entities::NANOSECOND_VERSION.clone_into(&mut version.kind);
+    }
+    for change in &changes {
+        draft.edit_column(&change.def.name, |column| change.apply(column));
+    }
+    Ok(notices)
 }
 
 impl Field {

@@ -2,15 +2,15 @@
 
 use std::sync::Arc;
 
-use lakewright_actors::packs::infer::follow::FILE;
 use lakewright_actors::transaction::Undo;
 use lakewright_api::admin as pb;
 use lakewright_catalog::Read as _;
 use lakewright_catalog::keyspace::{PackPins, Packs};
 use lakewright_catalog::records::Table;
-use lakewright_proto::{Error, Layer, TenantId, invalid};
+use lakewright_proto::{Error, Layer, TenantId};
 use lakewright_query::LoadedPack;
-use lakewright_storage::pack::{Entity, Pack, origin};
+use lakewright_storage::pack::draft::{ENTITIES, inherit};
+use lakewright_storage::pack::{Entity, Pack};
 
 use crate::service::AdminService;
 
@@ -32,7 +32,9 @@ impl AdminService {
         pack: &Pack,
         files: &mut [pb::PackFile],
     ) -> Result<bool, Error> {
-        let Some(file) = files.iter_mut().find(|file| file.path == FILE) else { return Ok(false) };
+        let Some(file) = files.iter_mut().find(|file| file.path == ENTITIES) else {
+            return Ok(false);
+        };
         let catalog = &self.services().catalog;
         let pin =
             |tenant: TenantId| catalog.view().get::<PackPins>(&(tenant, pack.name().to_owned()));
@@ -41,10 +43,9 @@ impl AdminService {
             return Ok(false);
         }
         let mut pinned = catalog.view().get::<Packs>(&hash)?.into_iter().flat_map(|of| of.files);
-        let Some(old) = pinned.find(|old| old.path == FILE) else { return Ok(false) };
+        let Some(old) = pinned.find(|old| old.path == ENTITIES) else { return Ok(false) };
         let text = String::from_utf8_lossy(&file.content);
-        let new = origin::inherit(&String::from_utf8_lossy(&old.content), &text);
-        let new = new.map_err(invalid)?.into_bytes();
+        let new = inherit(&String::from_utf8_lossy(&old.content), &text)?.into_bytes();
         let is_changed = new != file.content;
         file.content = new;
         Ok(is_changed)
