@@ -175,7 +175,7 @@ impl Subject<'_> {
     }
 
     fn notice(&mut self, kind: &'static str, message: String) {
-        self.review.notices.push(SourceNotice { kind, message });
+        self.review.notices.push(SourceNotice::new(kind, message));
     }
 
     /// Edits the entity in the draft.
