@@ -413,7 +413,7 @@ impl Repeats {
         if self.reports >= MAX_REPORTS {
             message += "; this run reports further repeats once an hour";
         }
-        Box::pin(by.alert(&SourceNotice { kind: KEY_REPEATED, message })).await
+        Box::pin(by.alert(&SourceNotice::new(KEY_REPEATED, message))).await
     }
 }
 
