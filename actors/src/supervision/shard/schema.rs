@@ -13,7 +13,7 @@ use lakewright_catalog::records::{
 };
 use lakewright_connector::SourceNotice;
 use lakewright_connector::schema::SourceColumn;
-use lakewright_proto::{Error, ErrorCode, Layer};
+use lakewright_proto::{Advise as _, Error, ErrorCode, Layer, Step};
 use lakewright_storage::pack::draft::Draft;
 use lakewright_storage::pack::{Entity, Pack};
 use lakewright_storage::retry::Backoff;
@@ -178,7 +178,7 @@ impl Validator {
             if let Some(message) =
                 change.pass_on_masks(catalog, self.shard.tenant_id, false).await?
             {
-                self.alert(&SourceNotice { kind: "schema_changed", message }).await?;
+                self.alert(&SourceNotice::new("schema_changed", message)).await?;
             }
         }
         Ok(())
@@ -275,7 +275,7 @@ impl SchemaGuard {
                         let (pack, stream) = (by.pack.name(), &by.shard.stream);
                         let message =
                             format!("pack {pack} was updated for stream {stream}: {changes}");
-                        by.alert(&SourceNotice { kind: "schema_changed", message }).await?;
+                        by.alert(&SourceNotice::new("schema_changed", message)).await?;
                     }
                     // After another stream's update, this one appears to narrow that table.
                     Err(_) if by.is_replaced()? => {}
@@ -301,7 +301,7 @@ impl SchemaGuard {
         }
         for Midnights { notice, mix } in checked.midnights {
             let catalog = &self.validator.services.catalog;
-            if let Some(mix) = mix.filter(|_| !self.raised.contains(&notice.message)) {
+            if let Some(mix) = mix.filter(|_| !self.raised.contains(&notice.message.text)) {
                 catalog.propose("node", Command::AlterTable(mix)).await?;
             }
             self.raise(&[notice]).await?;
@@ -331,7 +331,7 @@ impl SchemaGuard {
 
     async fn raise(&mut self, notices: &[SourceNotice]) -> Result<(), WorkError> {
         for notice in notices {
-            if self.raised.insert(notice.message.clone()) {
+            if self.raised.insert(notice.message.text.clone()) {
                 self.validator.alert(notice).await?;
             }
         }
@@ -368,26 +368,27 @@ impl Mismatch {
             Needs::Pack(change) => {
                 let why = format!(
                     "pack {} no longer fits stream {}: {change}; the stream resumes from its \
-                     checkpoint after `lakewright pack load DIR --pin`",
+                     checkpoint",
                     pack.name(),
                     shard.stream
-                );
-                if self.by.state()?.mismatch.as_ref() != Some(&why) {
-                    let notice = SourceNotice { kind: "schema_mismatch", message: why.clone() };
+                )
+                .advise(" after `{}`", [Step::LoadPack.on("DIR")]);
+                if self.by.state()?.mismatch.as_ref() != Some(&why.text) {
+                    let notice = SourceNotice::new("schema_mismatch", why.clone());
                     self.by.alert(&notice).await?;
-                    self.by.note(StreamChange::Mismatch(why.clone())).await?;
+                    self.by.note(StreamChange::Mismatch(why.text.clone())).await?;
                 }
                 why
             }
             Needs::File(why) => {
                 // A batch run has the alert of its failure.
                 if run.mode != RunMode::Batch && attempts == 0 {
-                    let notice = SourceNotice { kind: KEY_REPEATED, message: why.clone() };
+                    let notice = SourceNotice::new(KEY_REPEATED, why.clone());
                     self.by.alert(&notice).await?;
                 }
-                why.clone()
+                why.into()
             }
-            Needs::Examination => forecast::MISSED.to_owned(),
+            Needs::Examination => forecast::MISSED.into(),
         };
         if run.mode == RunMode::Batch {
             // The connector is not broken, so the next run needs only that change.
@@ -406,7 +407,7 @@ impl Mismatch {
             services.catalog.propose("node", finish).await?;
             return Ok(false);
         }
-        waits.report_reason(&why).await;
+        waits.report_advised(&why).await;
         let mut changed = services.catalog.store().subscribe();
         let replaced = async {
             while matches!(self.by.is_replaced(), Ok(false)) && changed.changed().await.is_ok() {}
