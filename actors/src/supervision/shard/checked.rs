@@ -95,7 +95,7 @@ impl Checked {
     /// Returns `None` if the batch needs a review in any case.
     pub fn fit(&mut self) -> Result<Option<Fit>, WorkError> {
         let midnights = self.midnights.iter().map(|own| &own.notice);
-        let notices = midnights.map(|own| own.message.clone()).collect();
+        let notices = midnights.map(|own| own.message.text.clone()).collect();
         let mut fit = Fit { pack: self.by.pack.hash().to_owned(), schema: None, notices };
         if !self.by.is_load {
             let state = self.by.state()?;
@@ -104,7 +104,7 @@ impl Checked {
             {
                 return Ok(None);
             }
-            fit.notices.extend(found.notices.into_iter().map(|own| own.message));
+            fit.notices.extend(found.notices.into_iter().map(|own| own.message.text));
             fit.schema = Some(state.schema);
         }
         let is_whole = self.output.portions.is_empty();
