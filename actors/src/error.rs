@@ -2,7 +2,7 @@
 
 use lakewright_catalog::ProposeError;
 use lakewright_connector::SourceError;
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{Error, ErrorCode, Message};
 use lakewright_storage::StorageError;
 
 /// An error from an actor's background task.
@@ -25,7 +25,22 @@ pub enum WorkError {
     Superseded(String),
     /// A permanent error that requires user action.
     #[error("{0}")]
-    Broken(String),
+    Broken(Message),
+}
+
+impl WorkError {
+    /// Creates an error that requires user action.
+    pub fn broken(message: impl Into<Message>) -> Self {
+        Self::Broken(message.into())
+    }
+
+    /// Returns the error's text with its remedies.
+    pub fn to_message(&self) -> Message {
+        match self {
+            Self::Broken(message) => message.clone(),
+            other => other.to_string().into(),
+        }
+    }
 }
 
 /// Returns the message, which tenants see in runs and alerts. Only the log gets the causes.
@@ -47,7 +62,10 @@ impl From<Error> for WorkError {
     fn from(e: Error) -> Self {
         match e.code {
             ErrorCode::Fenced => Self::Superseded(log_causes(e)),
-            ErrorCode::InvalidArgument | ErrorCode::PermissionDenied => Self::Broken(log_causes(e)),
+            ErrorCode::InvalidArgument | ErrorCode::PermissionDenied => {
+                let advice = e.advice.clone();
+                Self::Broken(Message { text: log_causes(e), advice })
+            }
             _ => Self::Restart(log_causes(e)),
         }
     }
@@ -60,7 +78,7 @@ impl From<WorkError> for Error {
             WorkError::Superseded(_) => ErrorCode::Conflict,
             _ => ErrorCode::Unavailable,
         };
-        Self::new(code, e.to_string())
+        Self::new(code, e.to_message())
     }
 }
 

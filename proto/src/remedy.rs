@@ -87,12 +87,35 @@ impl Advice {
 
 /// A text for users, with the advice that it contains.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(from = "StoredMessage", into = "StoredMessage")]
 pub struct Message {
     /// The whole text, including the clauses of `advice`.
     pub text: String,
     /// The clauses that spell remedies.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub advice: Vec<Advice>,
+}
+
+/// Without advice, a message is stored as a string, which is all that releases before 2.0 know.
+#[derive(Serialize, Deserialize)]
+#[serde(untagged)]
+enum StoredMessage {
+    Text(String),
+    Advised { text: String, advice: Vec<Advice> },
+}
+
+impl From<Message> for StoredMessage {
+    fn from(Message { text, advice }: Message) -> Self {
+        if advice.is_empty() { Self::Text(text) } else { Self::Advised { text, advice } }
+    }
+}
+
+impl From<StoredMessage> for Message {
+    fn from(stored: StoredMessage) -> Self {
+        match stored {
+            StoredMessage::Text(text) => text.into(),
+            StoredMessage::Advised { text, advice } => Self { text, advice },
+        }
+    }
 }
 
 impl Message {
@@ -138,6 +161,14 @@ impl Message {
 impl<T: Into<String>> From<T> for Message {
     fn from(text: T) -> Self {
         Self { text: text.into(), advice: Vec::new() }
+    }
+}
+
+impl std::ops::Deref for Message {
+    type Target = str;
+
+    fn deref(&self) -> &str {
+        &self.text
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{Advise as _, Error, ErrorCode, Message, Step};
 
 /// Why a source could not be read.
 #[derive(Clone, Debug, thiserror::Error)]
@@ -21,10 +21,15 @@ pub enum SourceError {
     Persistent(String),
     /// An error that requires user action, such as fixing credentials or settings.
     #[error("{0}")]
-    Fatal(String),
+    Fatal(Message),
 }
 
 impl SourceError {
+    /// Creates an error that requires user action.
+    pub fn fatal(message: impl Into<Message>) -> Self {
+        Self::Fatal(message.into())
+    }
+
     /// Creates a retryable error.
     pub fn retry(message: String, is_persistent: bool) -> Self {
         match is_persistent {
@@ -47,15 +52,15 @@ impl SourceError {
     /// Creates the error for an unknown stream.
     pub fn no_stream(name: &str, known: &[&str]) -> Self {
         let known = known.join(", ");
-        Self::Fatal(format!("stream {name:?} does not exist; available streams: {known}"))
+        Self::fatal(format!("stream {name:?} does not exist; available streams: {known}"))
     }
 
     /// Creates the error for a backfill of a source that has no quota to conserve.
     pub fn no_backfill(source: &str) -> Self {
-        Self::Fatal(format!(
-            "{source} has no API quota and does not support backfills; use `lakewright run \
-             start ... --full`"
-        ))
+        Self::Fatal(
+            format!("{source} has no API quota and does not support backfills")
+                .advise("; use `{}`", [Step::StartFullRun]),
+        )
     }
 }
 
@@ -63,7 +68,8 @@ impl From<SourceError> for Error {
     fn from(e: SourceError) -> Self {
         match e {
             SourceError::Retry { message, .. } => Self::new(ErrorCode::Unavailable, message),
-            other => Self::new(ErrorCode::InvalidArgument, other.to_string()),
+            SourceError::Persistent(message) => Self::new(ErrorCode::InvalidArgument, message),
+            SourceError::Fatal(message) => Self::new(ErrorCode::InvalidArgument, message),
         }
     }
 }

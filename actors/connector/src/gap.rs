@@ -6,6 +6,7 @@
 use std::fmt::Display;
 
 use lakewright_catalog::records::SOURCE_GAP;
+use lakewright_proto::{Advise as _, Step};
 
 use crate::SourceNotice;
 
@@ -16,6 +17,8 @@ pub enum Recovery<'a> {
     NewCopy,
     /// The user must follow this instruction.
     Manual(&'a str),
+    /// The user must follow this instruction, and then start a full run.
+    FullRun(&'a str),
     /// The source no longer has the data.
     Impossible,
 }
@@ -26,8 +29,13 @@ impl SourceNotice {
         let remedy = match recovery {
             Recovery::NewCopy => "the stream is being copied again to repair its tables",
             Recovery::Manual(instruction) => instruction,
+            Recovery::FullRun(instruction) => {
+                let message = format!("{missing}; {instruction}")
+                    .advise(", then start a run with {}", [Step::ReadAgain]);
+                return Self::new(SOURCE_GAP, message);
+            }
             Recovery::Impossible => "the source no longer has this data, so it must be sent again",
         };
-        Self { kind: SOURCE_GAP, message: format!("{missing}; {remedy}") }
+        Self::new(SOURCE_GAP, format!("{missing}; {remedy}"))
     }
 }

@@ -130,7 +130,7 @@ pub trait SourceHost: Send + Sync + 'static {
     }
     /// Returns the inbox of requests pushed to the connector.
     fn inbox(&self) -> Result<Inbox, SourceError> {
-        Err(SourceError::Fatal("this connector does not accept pushed records".to_owned()))
+        Err(SourceError::fatal("this connector does not accept pushed records".to_owned()))
     }
     /// Returns how long the inbox's reader may rely on notifications instead of listing it, or
     /// `None` if no notification can be lost.

@@ -60,7 +60,7 @@ impl RequestError {
     pub fn source_error(self) -> SourceError {
         match self {
             Self::Wait(after, message) => SourceError::Retry { message, after: Some(after) },
-            Self::Expired(why) => SourceError::Fatal(why),
+            Self::Expired(why) => SourceError::fatal(why),
             Self::Failed(e) => e,
         }
     }

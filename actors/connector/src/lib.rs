@@ -30,7 +30,7 @@ use std::time::Duration;
 use arrow_array::{Int64Array, StringArray, TimestampMicrosecondArray};
 use async_trait::async_trait;
 use lakewright_catalog::records::RunScope;
-use lakewright_proto::{Error, RecordOperation, SourcePosition, TenantId};
+use lakewright_proto::{Error, Message, RecordOperation, SourcePosition, TenantId};
 use lakewright_storage::records::Payloads;
 use serde::{Deserialize, Serialize};
 
@@ -114,7 +114,14 @@ pub struct SourceNotice {
     /// A stable code, such as `file_skipped` or `bad_compression`.
     pub kind: &'static str,
     /// Describes the event, the affected object and the action taken.
-    pub message: String,
+    pub message: Message,
+}
+
+impl SourceNotice {
+    /// Creates a notice.
+    pub fn new(kind: &'static str, message: impl Into<Message>) -> Self {
+        Self { kind, message: message.into() }
+    }
 }
 
 /// Returns whether a kind of notice means that a file cannot be read in full.

@@ -25,7 +25,7 @@ impl StorageLimitJob {
         }
         for (_, run) in view.scan::<OpenRuns>(&tenant)? {
             if view.run(tenant, run)?.is_some_and(|run| run.mode == RunMode::Streaming) {
-                let error = Some(Rejection::PlanLimit.error(&[&limit, &"bytes"]).message);
+                let error = Some(Rejection::PlanLimit.error(&[&limit, &"bytes"]).into());
                 commands.push(Command::FinishRun {
                     tenant,
                     run,

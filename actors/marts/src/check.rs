@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use lakewright_catalog::reads::lake::renamed::Renamed;
 use lakewright_metrics::report;
-use lakewright_proto::{Error, Layer, boxed, invalid, quote};
+use lakewright_proto::{Advise as _, Error, Layer, Step, boxed, invalid, quote};
 use lakewright_query::marts::VIEWS;
 use lakewright_query::{LoadedPack, QueryEngine, QuerySession};
 use lakewright_storage::pack::Mart;
@@ -136,11 +136,9 @@ pub async fn unstorable_marts(
             None => false,
         };
         if !was_failing && pinned.superseded_table(&pack, &mart)?.is_none() {
-            let remedy = format!(
-                "or discard its stored days with `lakewright table delete {}.{}`",
-                mart.layer, mart.name
-            );
-            refused.push((mart.name, Error { message: format!("{}, {remedy}", e.message), ..e }));
+            let discard = Step::DeleteTable.on(format_args!("{}.{}", mart.layer, mart.name));
+            let e = e.within(|text| format!("{text}, or discard its stored days"));
+            refused.push((mart.name, e.advise(" with `{}`", [discard])));
         }
     }
     Ok(refused)
@@ -239,10 +237,8 @@ fn check_names(
                         .any(|old| old.name == mart.name && old.sql == mart.sql)
             };
             if let Some(writer) = writer.filter(|w| mart.layer == Layer::Gold && is_unrelated(w)) {
-                let message = format!(
-                    "{name} still has the rows of pack {}; remove them with `lakewright table delete {name}`",
-                    writer.pack.name()
-                );
+                let message = format!("{name} still has the rows of pack {}", writer.pack.name())
+                    .advise("; remove them with `{}`", [Step::DeleteTable.on(&name)]);
                 checked.refused.push((subject, invalid(message)));
             }
             continue;

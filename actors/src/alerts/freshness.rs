@@ -13,7 +13,7 @@ use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::{Conditions, PackPins, TableFreshness, Tenants};
 use lakewright_catalog::records::{Alert, Status};
 use lakewright_catalog::{Catalog, Read as _};
-use lakewright_proto::{TenantId, boxed};
+use lakewright_proto::{Advise as _, Step, TenantId, boxed};
 
 use crate::error::WorkError;
 use crate::pipeline::pack_cache::PackCache;
@@ -196,12 +196,12 @@ pub fn evaluate(now: i64, known: &TableState<'_>, tenant: TenantId) -> Option<Al
         (Some(rule), Some(at), false) if now - at > rule.max_age => (
             "freshness",
             format!(
-                "silver.{table} last received a record {} ago, but rule {} allows {}; check \
-                 its source with `lakewright run list`",
+                "silver.{table} last received a record {} ago, but rule {} allows {}",
                 span(now - at),
                 rule.name,
                 span(rule.max_age)
-            ),
+            )
+            .advise("; check its source with `{}`", [Step::ListRuns]),
         ),
         (Some(rule), Some(at), true) if now - at <= rule.max_age => (
             "freshness_restored",
@@ -209,11 +209,12 @@ pub fn evaluate(now: i64, known: &TableState<'_>, tenant: TenantId) -> Option<Al
                 "silver.{table} is fresh again: the last record arrived {} ago (rule {})",
                 span(now - at),
                 rule.name
-            ),
+            )
+            .into(),
         ),
         // Clear the alert so that it can fire if the rule is added again.
         (None, _, true) => {
-            ("freshness_restored", format!("silver.{table} no longer has a freshness rule"))
+            ("freshness_restored", format!("silver.{table} no longer has a freshness rule").into())
         }
         _ => return None,
     };

@@ -12,7 +12,7 @@ use futures::TryStreamExt as _;
 use futures::stream::{self, StreamExt};
 use lakewright_catalog::command::{Command, PublishCommand, PublishStep};
 use lakewright_catalog::records::{DroppedFile, MAX_PIN_US, Publication};
-use lakewright_proto::{FileId, TableId, boxed};
+use lakewright_proto::{Advise as _, FileId, Step, TableId, boxed};
 use lakewright_storage::paths::UPLOAD_ROOT;
 use lakewright_storage::waiting;
 
@@ -135,9 +135,9 @@ fn is_pinned(publication: &Publication, dropped_at: i64, now: i64) -> bool {
 async fn withdraw(services: &Services, publication: &Publication) -> Result<(), WorkError> {
     let name = publication.name.qualified();
     let alert = format!(
-        "the Iceberg table {name} was withdrawn because it has been out of date for 7 days; run \
-         `lakewright table publish {name}` to publish it again or to see the cause"
-    );
+        "the Iceberg table {name} was withdrawn because it has been out of date for 7 days"
+    )
+    .advise("; run `{}` to publish it again or to see the cause", [Step::PublishTable.on(&name)]);
     let command = PublishCommand::on(publication, PublishStep::Withdraw(Some(alert)));
     services.catalog.propose("node", Command::Publish(command)).await?;
     Ok(())

@@ -96,7 +96,7 @@ async fn write(
     let file = FileId::generate();
     let first = plan.inputs.first().map(|e| e.file.path.as_str()).unwrap_or_default();
     let Key::Bronze { tenant, source, day, .. } = first.parse::<Key>()? else {
-        return Err(WorkError::Broken(format!("{first} is not a Bronze file")));
+        return Err(WorkError::broken(format!("{first} is not a Bronze file")));
     };
     let key = Key::Bronze { tenant, source, day, file };
     let layout = layout_of(services, plan).await?;
@@ -123,7 +123,7 @@ async fn write(
             }
         }
         if reader.rows() != entry.file.rows {
-            return Err(WorkError::Broken(format!(
+            return Err(WorkError::broken(format!(
                 "{} has {} rows; expected {}",
                 entry.file.path,
                 reader.rows(),
@@ -192,7 +192,7 @@ async fn copy_row_groups(
             chunks.into_iter().map(|chunk| GroupColumn::Chunk(Box::new(chunk))).collect();
         let times = rows
             .column_by_name(TIME)
-            .ok_or_else(|| WorkError::Broken(format!("{path} has no _ingested_at column")))?;
+            .ok_or_else(|| WorkError::broken(format!("{path} has no _ingested_at column")))?;
         columns.insert(time, GroupColumn::Values(Arc::clone(times)));
         writer.write_group(columns, count).await?;
     }
@@ -226,13 +226,13 @@ pub fn follow(batch: &RecordBatch, shard: &Shard, next: u64, path: &str) -> Resu
     let column =
         |name: &str| batch.column_by_name(name).and_then(|c| c.as_primitive_opt::<Int64Type>());
     let (Some(shards), Some(offsets)) = (column("_shard"), column("_offset")) else {
-        return Err(WorkError::Broken(format!("{path} has no _shard or _offset column")));
+        return Err(WorkError::broken(format!("{path} has no _shard or _offset column")));
     };
     let expected = (next..).map(|n| (shard.id.0 as i64, n as i64));
     let same =
         shards.values().iter().zip(offsets.values()).zip(expected).all(|((s, o), e)| (*s, *o) == e);
     if !same {
-        return Err(WorkError::Broken(format!(
+        return Err(WorkError::broken(format!(
             "{path} does not contain the records of shard {} starting at offset {next}",
             shard.id
         )));

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use lakewright_catalog::keyspace::{Connectors, PackPins, Packs};
 use lakewright_catalog::records::{OperationKind, Run, Shard};
 use lakewright_catalog::{Catalog, Read as _};
-use lakewright_proto::{Error, ErrorCode, Feature, TenantId};
+use lakewright_proto::{Advise as _, Error, ErrorCode, Feature, Step, TenantId};
 use lakewright_storage::cache::Cache;
 use lakewright_storage::pack::Pack;
 
@@ -50,11 +50,11 @@ impl PackCache {
         }
         let record = catalog.view().get::<Packs>(&hash)?;
         let record = record
-            .ok_or_else(|| WorkError::Broken(format!("pack {hash} is not in the catalog")))?;
+            .ok_or_else(|| WorkError::broken(format!("pack {hash} is not in the catalog")))?;
         let files: Vec<(String, Vec<u8>)> =
             record.files.into_iter().map(|f| (f.path, f.content)).collect();
         let pack = Arc::new(
-            Pack::parse(&files).map_err(|e| WorkError::Broken(format!("pack {hash}: {e}")))?,
+            Pack::parse(&files).map_err(|e| WorkError::broken(format!("pack {hash}: {e}")))?,
         );
         let bytes = files.iter().map(|(_, content)| content.len()).sum();
         self.packs.force_put(hash, Arc::clone(&pack), bytes);
@@ -102,8 +102,8 @@ impl PackCache {
         let pack = self.of_stream(catalog, shard.tenant_id, &shard.stream)?.ok_or_else(|| {
             WorkError::from(Error::new(
                 ErrorCode::InvalidArgument,
-                "the tenant has no pack to map its records; run `lakewright pack load DIR \
-                 --pin --tenant SLUG`",
+                "the tenant has no pack to map its records"
+                    .advise("; run `{} --tenant SLUG`", [Step::LoadPack.on("DIR")]),
             ))
         })?;
         pipeline(catalog, shard, run, &pack)
@@ -144,7 +144,7 @@ pub fn pipeline(
         scan: scan as i64,
     };
     let mut pipeline = Pipeline::new(pack, &shard.stream, context)
-        .map_err(|e| WorkError::Broken(e.to_string()))?;
+        .map_err(|e| WorkError::broken(e.to_string()))?;
     let load = catalog.view().operation_run(shard.tenant_id, run.replay_of.unwrap_or(run.id))?;
     pipeline.set_key_rules(|entity| {
         super::keys::KeyRule::of(catalog, &connector, &key_scope, run, entity)

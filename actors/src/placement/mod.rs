@@ -123,9 +123,7 @@ impl fmt::Display for Unplaced {
                 "all active nodes are query-only (labelled query but not ingest)"
             }
             Self::NoSuchLabels => "no active ingestion node has all the required labels",
-            Self::Refused => {
-                "no node may read the source (see `lakewright run show` or the alert for details)"
-            }
+            Self::Refused => "no node may read the source (see the run or the alert for details)",
         })
     }
 }

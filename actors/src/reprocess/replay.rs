@@ -9,7 +9,8 @@ use lakewright_catalog::keyspace::{Connectors, OpenRuns, Runs, Shards};
 use lakewright_catalog::records::{EntityCounts, Run, RunMode, RunStatus, Shard};
 use lakewright_catalog::{ProposeError, Read as _};
 use lakewright_proto::{
-    Error, ErrorCode, FileId, Layer, NodeId, RecordAddress, RunId, ShardId, TenantId, boxed,
+    Advise as _, Error, ErrorCode, FileId, Layer, NodeId, RecordAddress, RunId, ShardId, Step,
+    TenantId, boxed,
 };
 use lakewright_storage::clock::now_us;
 use lakewright_storage::parquet::{Footer, Owner, Profile, Span, write_file};
@@ -123,13 +124,11 @@ async fn run_replay(
         Ok(()) => (RunStatus::Settling, None),
         // The commit may be in the log. Leave the run open for the next startup to resolve.
         Err(ReplayError::Unknown(e)) => {
-            let message = format!(
-                "replay run {run} may or may not have committed ({e}); check with `lakewright \
-                 run show {run}`"
-            );
+            let message = format!("the replay may or may not have committed ({e})")
+                .advise("; check with `{}`", [Step::ShowRun.on(run)]);
             return Err(Error::new(ErrorCode::UnknownOutcome, message));
         }
-        Err(ReplayError::Failed(e)) => (RunStatus::Failed, Some(e.to_string())),
+        Err(ReplayError::Failed(e)) => (RunStatus::Failed, Some(e.to_string().into())),
     };
     let finish = Command::FinishRun { tenant, run, status, error, breaks: false, read_by: None };
     services.catalog.propose(principal, finish).await?;
@@ -141,11 +140,14 @@ async fn run_replay(
 pub async fn end_interrupted(services: &Services, node: NodeId) -> Result<(), Error> {
     for run in interrupted(services, node)? {
         let (tenant, id) = (run.tenant_id, run.id);
-        let error = Some(format!(
-            "the node stopped during the replay after committing {} records; replay the \
+        let error = Some(
+            format!(
+                "the node stopped during the replay after committing {} records; replay the \
              remaining dead letters",
-            run.counts.read
-        ));
+                run.counts.read
+            )
+            .into(),
+        );
         let finish = Command::FinishRun {
             tenant,
             run: id,
@@ -202,7 +204,7 @@ async fn replay_shards(
             let view = services.catalog.view();
             let shard = view.get::<Shards>(&id)?.filter(|s| s.tenant_id == tenant);
             let record = view.get::<Runs>(&(tenant, run))?;
-            let missing = || WorkError::Broken(format!("shard {id} does not exist"));
+            let missing = || WorkError::broken(format!("shard {id} does not exist"));
             (shard.ok_or_else(missing)?, record.ok_or_else(missing)?)
         };
         replay_shard(services, &shard, &record, offsets).await?;

@@ -6,7 +6,7 @@ use lakewright_catalog::records::{
     EntityLedger, OperationKind, OperationState, RecordSet, Revision, Table,
 };
 use lakewright_catalog::{Read as _, View};
-use lakewright_proto::{Error, ErrorCode, Layer, ShardId};
+use lakewright_proto::{Advise as _, Error, ErrorCode, Layer, ShardId, Step};
 use lakewright_storage::pack::{Entity, EntityChange};
 
 use crate::packs::tables::{ORDERING, entity_of};
@@ -83,9 +83,10 @@ pub(super) fn require_readable(
     }
     let why = format!(
         "the change needs earlier records of {}, whose files are lost; see \
-         system.damaged_objects, or load the table with --replace",
+         system.damaged_objects",
         table.name
-    );
+    )
+    .advise(", or load the table with {}", [Step::Replace]);
     Err(Error::new(ErrorCode::DataLoss, why))
 }
 

@@ -114,7 +114,7 @@ impl SourceHost for NodeHost {
 
     fn uploads(&self, name: &str) -> Result<Store, SourceError> {
         let place = lakewright_storage::paths::uploads(self.tenant, name);
-        self.store.below(&place).map_err(|e| SourceError::Fatal(format!("{name}: {e}")))
+        self.store.below(&place).map_err(|e| SourceError::fatal(format!("{name}: {e}")))
     }
 
     fn stored_shards(&self, stream: &str) -> Result<Vec<Shard>, SourceError> {
@@ -175,7 +175,7 @@ impl SourceHost for NodeHost {
 
     fn inbox(&self) -> Result<Inbox, SourceError> {
         Inbox::new(&self.store, self.tenant, self.connector)
-            .map_err(|e| SourceError::Fatal(e.to_string()))
+            .map_err(|e| SourceError::fatal(e.to_string()))
     }
 
     fn relisting(&self) -> Result<Option<Duration>, SourceError> {
@@ -205,7 +205,7 @@ impl SourceHost for NodeHost {
                 return Ok(if keys.has_other_stream() { Known::new() } else { known });
             }
         }
-        Err(SourceError::Fatal(format!(
+        Err(SourceError::fatal(format!(
             "{} has more than {} existing keys, too many to compare with a full listing; raise \
              max_keys if the connector supports it",
             request.stream, request.max_keys

@@ -72,7 +72,7 @@ impl OffloadedSource {
         let future = self.workers.clone().of_tenant(self.tenant, call);
         let request = AbortOnDropHandle::new(self.workers.spawn(future));
         request.await.unwrap_or_else(|e| {
-            Err(SourceError::Fatal(format!("internal error in the connector: {e}")))
+            Err(SourceError::fatal(format!("internal error in the connector: {e}")))
         })
     }
 }

@@ -1,7 +1,7 @@
 //! Plans the revision that puts an operation into effect or withdraws it.
 
 use lakewright_catalog::records::{Operation, OperationState, Revision, Table};
-use lakewright_proto::Error;
+use lakewright_proto::{Error, Step};
 
 use super::conflict;
 use crate::packs::tables::{entity_of, plan_revision};
@@ -52,9 +52,10 @@ pub(super) fn set_pack(
     {
         return Err(conflict(format!(
             "cannot change the key or version of {}, because source records of the table have \
-             expired from Bronze; load its files again with --replace",
+             expired from Bronze; load its files again",
             table.name
-        )));
+        ))
+        .advise(" with {}", [Step::Replace]));
     }
     revision.tables = plan_revision(services, table, &new, renames)?;
     hash.clone_into(&mut revision.pack);

@@ -66,7 +66,8 @@ impl From<WorkError> for Failure {
             | WorkError::Source(why)
             | WorkError::CatalogUnavailable(why)
             | WorkError::Lake(why) => Self::Fatal(Error::new(ErrorCode::Unavailable, why)),
-            WorkError::Broken(why) | WorkError::Superseded(why) => Self::Refused(why),
+            WorkError::Broken(why) => Self::Refused(why.text),
+            WorkError::Superseded(why) => Self::Refused(why),
         }
     }
 }

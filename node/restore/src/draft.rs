@@ -94,7 +94,7 @@ impl<'a> CommitBuilder<'a> {
         let checked = tokio::task::spawn_blocking(move || checks.normalise_bronze(&rows));
         let output = checked
             .await
-            .map_err(|e| WorkError::Broken(format!("record validation failed: {e}")))??;
+            .map_err(|e| WorkError::broken(format!("record validation failed: {e}")))??;
         let (store, tenant, at) =
             (&self.target.services.store, self.target.shard.tenant_id, self.ingested_at);
         if self.target.origin.packed {
@@ -148,7 +148,7 @@ impl<'a> CommitBuilder<'a> {
         )?;
         let table = table
             .ok_or_else(|| {
-                WorkError::Broken(format!("table silver.{} is not in the backup", batch.table))
+                WorkError::broken(format!("table silver.{} is not in the backup", batch.table))
             })?
             .id;
         let at = self.entities.iter().position(|(t, ..)| *t == table).unwrap_or_else(|| {

@@ -30,7 +30,7 @@ pub(super) async fn end_runs(services: &Services) -> Result<Vec<Run>, Error> {
     for run in over {
         let error = run
             .replay_of
-            .map(|_| "the cluster was restored from a backup; start a new replay".to_owned());
+            .map(|_| "the cluster was restored from a backup; start a new replay".into());
         let finish = Command::FinishRun {
             tenant: run.tenant_id,
             run: run.id,

@@ -166,6 +166,11 @@ impl Catalog {
     ) -> Result<Reply, ProposeError> {
         let expected = self.condition(None, expected.as_ref()).map_err(ProposeError::NotDone)?;
         command.limit_statistics();
+        if let Some(advice) = command.advice_mut().filter(|advice| !advice.is_empty())
+            && self.require(Feature::Version2).is_err()
+        {
+            advice.clear();
+        }
         let stamp = self.stamp().map_err(ProposeError::NotDone)?;
         let envelope = Envelope { stamp, expected, ..Envelope::new(principal, command) };
         self.propose_envelope(&envelope).await

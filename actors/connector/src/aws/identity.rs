@@ -47,7 +47,7 @@ impl Identity {
             return Ok(valid.clone());
         }
         let provider = self.access.sdk_config(self.network).await.credentials_provider();
-        let provider = provider.ok_or_else(|| SourceError::Fatal(NO_CREDENTIALS.to_owned()))?;
+        let provider = provider.ok_or_else(|| SourceError::fatal(NO_CREDENTIALS.to_owned()))?;
         let renewed = provider.provide_credentials().await.map_err(|e| {
             let message = match &self.access.role {
                 Some((role, _)) => format!("cannot assume role {role}: {}", causes(&e)),

@@ -266,7 +266,7 @@ where
     E: ProvideErrorMetadata + std::error::Error + 'static,
 {
     match is_rejection(e) {
-        true => SourceError::Fatal(message),
+        true => SourceError::fatal(message),
         false => SourceError::retry(message, is_persistent(e)),
     }
 }

@@ -89,7 +89,7 @@ pub async fn resolve(
 ) -> Result<String, SourceError> {
     let Some(settings) = settings_of(secret) else { return Ok(secret.to_owned()) };
     let reference = Reference::parse(settings, tenant, reach).map_err(|errors| {
-        SourceError::Fatal(format!("invalid {MARKER} reference: {}", errors.join("; ")))
+        SourceError::fatal(format!("invalid {MARKER} reference: {}", errors.join("; ")))
     })?;
     let key: (TenantId, [u8; 32]) = (tenant, Sha256::digest(secret).into());
     let slot = CACHE.get(&key).unwrap_or_else(|| {
@@ -168,17 +168,17 @@ impl Reference {
         };
         let client = network.client_without_redirects().build();
         let request = client
-            .map_err(|e| SourceError::Fatal(format!("cannot create the HTTP client: {e}")))?
+            .map_err(|e| SourceError::fatal(format!("cannot create the HTTP client: {e}")))?
             .post(url)
             .header("content-type", "application/x-amz-json-1.1")
             .header("x-amz-target", "secretsmanager.GetSecretValue")
             .body(json!({ "SecretId": self.id }).to_string());
         let request =
-            signer.sign("secretsmanager", request).map_err(|e| SourceError::Fatal(e.message))?;
+            signer.sign("secretsmanager", request).map_err(|e| SourceError::fatal(e.message))?;
         let response = send(request).await.map_err(RequestError::source_error)?;
         let body: Value = response.json().unwrap_or_default();
         if response.status.is_success() {
-            return select(&body, self.key.as_deref()).map_err(SourceError::Fatal);
+            return select(&body, self.key.as_deref()).map_err(SourceError::fatal);
         }
         // Only the code is reported, because the message can quote the signed request.
         let code = body["__type"].as_str().unwrap_or("no error code");
@@ -203,7 +203,7 @@ fn endpoint(region: &str) -> Result<String, SourceError> {
         Some(("cn", _)) => "amazonaws.com.cn",
         Some(("eusc", _)) => "amazonaws.eu",
         Some(_) => "amazonaws.com",
-        None => return Err(SourceError::Fatal(format!("{region:?} is not an AWS region"))),
+        None => return Err(SourceError::fatal(format!("{region:?} is not an AWS region"))),
     };
     Ok(format!("https://secretsmanager.{region}.{domain}/"))
 }

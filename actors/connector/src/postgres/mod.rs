@@ -123,7 +123,7 @@ impl Login {
         else {
             let message =
                 "specify a user and exactly one host; sockets and hostaddr are not supported";
-            return Err(SourceError::Fatal(message.to_owned()));
+            return Err(SourceError::fatal(message.to_owned()));
         };
         let (port, mut config) = (config.get_ports().first().copied(), config.clone());
         let port = port.unwrap_or(5432);
@@ -131,11 +131,11 @@ impl Login {
             let token = identity.signer().await?.database_token(host, port, user);
             // The token is sent as a clear-text password.
             config
-                .password(token.map_err(|e| SourceError::Fatal(e.message))?)
+                .password(token.map_err(|e| SourceError::fatal(e.message))?)
                 .ssl_mode(SslMode::Require);
         }
         let tls =
-            tls(verify).map_err(|e| SourceError::Fatal(format!("TLS cannot be set up: {e}")))?;
+            tls(verify).map_err(|e| SourceError::fatal(format!("TLS cannot be set up: {e}")))?;
         Ok(Self { config, host: host.clone(), port, user: user.to_owned(), tls })
     }
 }
@@ -153,7 +153,7 @@ pub async fn connect(
     reach: NetworkPolicy,
 ) -> Result<Client, SourceError> {
     let Login { config, host, tls, .. } = Login::new(config, verify, iam).await?;
-    let mut failure = SourceError::Fatal(format!("{host} is a private address; {ALLOW_PRIVATE}"));
+    let mut failure = SourceError::fatal(format!("{host} is a private address; {ALLOW_PRIVATE}"));
     for address in look_up(&host, reach).await? {
         // Connect to the validated address, because a second DNS lookup could return another.
         let mut config = config.clone();
@@ -211,7 +211,7 @@ pub fn postgres_error(error: tokio_postgres::Error) -> SourceError {
         // A table or column was dropped during the read. The retry reloads the schema.
         Some(("42", "P01" | "703")) => retry(message),
         // Unsupported feature, failed login, unknown database, or a privilege or name error.
-        Some(("0A" | "28" | "3D" | "42", _)) => SourceError::Fatal(message),
+        Some(("0A" | "28" | "3D" | "42", _)) => SourceError::fatal(message),
         _ => retry(message),
     }
 }

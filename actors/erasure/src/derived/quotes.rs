@@ -20,7 +20,8 @@ fn find(catalog: &Catalog, tenant: TenantId, subject: &Subject) -> Result<Vec<Qu
         found.extend(quotes(&alert.message).then_some(QuotedValue::Alert(at)));
     })?;
     let of_run = |run: Run| {
-        run.error.iter().chain(&run.gaps).any(quotes).then_some(QuotedValue::Run(run.id))
+        let mut messages = run.error.iter().chain(&run.gaps);
+        messages.any(|message| quotes(&message.text)).then_some(QuotedValue::Run(run.id))
     };
     catalog.each::<Runs>(&tenant, |_, run| found.extend(of_run(run)))?;
     catalog.each::<PastRuns>(&tenant, |_, run| found.extend(of_run(run)))?;

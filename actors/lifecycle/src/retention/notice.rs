@@ -3,6 +3,7 @@
 use lakewright_catalog::command::LifecycleCommand;
 use lakewright_catalog::records::{Alert, ExpiryNotice, ROWS_EXPIRING, Table};
 use lakewright_proto::time::DAY_US;
+use lakewright_proto::{Advise as _, Step};
 use lakewright_storage::error::Result;
 
 use super::{Due, SILVER_ROUNDS, silver};
@@ -43,11 +44,11 @@ pub(super) async fn expire(
     let name = format!("{}.{}", table.layer, table.name);
     let message = format!(
         "{rows} current rows of {name} reach the {}-day retention period within {} days, and are \
-         deleted from tomorrow on unless a source delivers them again; to keep them, run \
-         `lakewright retention set --current-rows keep`",
+         deleted from tomorrow on unless a source delivers them again",
         pass.policy.silver_days,
         horizon / DAY_US
-    );
+    )
+    .advise("; to keep them, run `{}`", [Step::KeepCurrentRows]);
     let alert = Box::new(Alert::new(pass.tenant, ROWS_EXPIRING, name, message));
     pass.propose(LifecycleCommand::Announce(table.id, before + horizon, alert)).await?;
     Ok(due)

@@ -63,7 +63,7 @@ async fn explain_newest(
         }
     }
     let Closing { month, known_at, .. } = closing;
-    let check = ClosingCheck { tenant, month, known_at, restated, message: String::new() };
+    let check = ClosingCheck { tenant, month, known_at, restated, message: "".into() };
     services.catalog.propose("node", Command::ExplainRestatements(check)).await?;
     Ok(true)
 }

@@ -19,7 +19,7 @@ use lakewright_catalog::keyspace::{Closings, PackPins};
 use lakewright_catalog::records::{Closing, Privilege};
 use lakewright_catalog::{Read as _, View};
 use lakewright_metrics::Definitions;
-use lakewright_proto::{Error, ErrorCode, TenantId, boxed, invalid};
+use lakewright_proto::{Error, ErrorCode, Step, TenantId, boxed, invalid};
 use lakewright_query::{QueryEngine, QuerySession};
 pub use watch::Watch;
 
@@ -167,12 +167,12 @@ async fn all_figures(
     models: &BTreeMap<String, Vec<String>>,
     month: &str,
 ) -> Result<BTreeMap<String, Figure>, Error> {
-    let hint = "select other metrics with --metric";
     let mut all = BTreeMap::new();
     for (model, metrics) in models {
         let computed = figures::compute(plans, session, model, metrics, month).await;
         let computed = computed.map_err(|e| {
-            Error::new(e.code, format!("cannot compute model {model}: {}; or {hint}", e.message))
+            Error::new(e.code, format!("cannot compute model {model}: {}", e.message))
+                .advise("; or select other metrics with {}", [Step::ChooseMetrics])
         })?;
         Box::pin(rates::require(session, definitions, month, &computed)).await?;
         all.extend(computed);
@@ -245,9 +245,7 @@ fn select(
         1..=Closing::MAX_FIGURES => {
             Ok(chosen.iter().map(|(model, m)| format!("{}.{}", model.name, m.name)).collect())
         }
-        _ => Err(invalid(format!(
-            "a closing is limited to {} figures; select them with --metric",
-            Closing::MAX_FIGURES
-        ))),
+        _ => Err(invalid(format!("a closing is limited to {} figures", Closing::MAX_FIGURES))
+            .advise("; select them with {}", [Step::ChooseMetrics])),
     }
 }

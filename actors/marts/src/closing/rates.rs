@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lakewright_metrics::Definitions;
 use lakewright_metrics::question::{Omission, Question};
-use lakewright_proto::{Error, invalid};
+use lakewright_proto::{Error, Step, invalid};
 use lakewright_query::QuerySession;
 
 use super::figures;
@@ -35,14 +35,15 @@ pub(super) async fn require(
     if currencies.is_empty() {
         return Err(invalid(format!(
             "cannot close {month}: {metric} includes amounts without a currency; correct them at \
-             their source, or select other metrics with --metric"
-        )));
+             their source"
+        ))
+        .advise(", or select other metrics with {}", [Step::ChooseMetrics]));
     }
     let codes = Vec::from_iter(currencies.iter().map(|code| code.as_str())).join(",");
     Err(invalid(format!(
         "cannot close {month}: {metric} is unknown without an exchange rate for {}; enter the \
-         rates, or use those of the European Central Bank with `lakewright pack rates --follow \
-         {codes}`",
+         rates, or use those of the European Central Bank",
         Omission::list_currencies(currencies)
-    )))
+    ))
+    .advise(" with `{}`", [Step::FollowRates.on(codes)]))
 }

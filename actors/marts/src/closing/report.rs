@@ -7,7 +7,7 @@ use bigdecimal::Signed as _;
 use chrono::{DateTime, SecondsFormat};
 use lakewright_catalog::records::{Closing, ClosingCheck, Restatement};
 use lakewright_metrics::{Definitions, Formula};
-use lakewright_proto::Error;
+use lakewright_proto::{Advise as _, Error, Step};
 use lakewright_query::marts::VIEWS;
 use lakewright_storage::pack::Pack;
 
@@ -71,20 +71,21 @@ pub(super) async fn report(
     }
     if listed.len() > MAX_EXPLAINED {
         let rest = listed.split_off(MAX_EXPLAINED).len();
-        listed.push(format!("`lakewright metric closed {}` shows {rest} more", closing.month));
+        listed.push(format!("and {rest} more"));
     }
     let Closing { tenant, month, known_at, .. } = closing.clone();
     let example = changed.iter().map(|(name, _)| name).find(|name| restated.contains_key(*name));
     let message = match example.or(restated.keys().next()) {
-        None => format!("the figures of {month} equal the closed figures again"),
-        Some(name) => format!(
-            "closed month {month} was restated: {}. List the rows with `lakewright metric why \
-             {name} --since {} --where \"{}\"`",
-            listed.join("; "),
-            DateTime::from_timestamp_micros(known_at)
-                .unwrap_or_default()
-                .to_rfc3339_opts(SecondsFormat::Micros, true),
-            figures::condition(&month)
+        None => format!("the figures of {month} equal the closed figures again").into(),
+        Some(name) => format!("closed month {month} was restated: {}", listed.join("; ")).advise(
+            &format!(
+                ". List the rows with `{{}} --since {} --where \"{}\"`",
+                DateTime::from_timestamp_micros(known_at)
+                    .unwrap_or_default()
+                    .to_rfc3339_opts(SecondsFormat::Micros, true),
+                figures::condition(&month)
+            ),
+            [Step::ExplainChange.on(name).with(&month)],
         ),
     };
     ClosingCheck { tenant, month, known_at, restated, message }

@@ -13,7 +13,7 @@ use bigdecimal::{BigDecimal, RoundingMode, Zero as _};
 use futures::TryStreamExt as _;
 use lakewright_metrics::question::{Bound, Period, Question};
 use lakewright_metrics::{Definitions, Formula, Grain, KNOWN_AT, MISSING, Metric, Model, Part};
-use lakewright_proto::{Error, boxed, invalid, quote};
+use lakewright_proto::{Error, Step, boxed, invalid, quote};
 use lakewright_query::QuerySession;
 
 use crate::omissions;
@@ -75,11 +75,11 @@ pub async fn compare(
     let conditions = bound.conditions()?;
     let formula = weights::over_sums(&metric.formula).map_err(|aggregate| {
         invalid(format!(
-            "metric {} uses {}, whose change cannot be divided among groups; compare the groups \
-             with `lakewright metric query`",
+            "metric {} uses {}, whose change cannot be divided among groups",
             metric.name,
             aggregate.name().to_uppercase()
         ))
+        .advise("; compare the groups with `{}`", [Step::QueryMetric])
     })?;
     let parts = formula.parts();
     let (extended, measures) = with_parts(&definitions, model, metric, &parts);
@@ -146,10 +146,8 @@ async fn require_rates(session: &QuerySession, ask: &Bound, period: &str) -> Res
     ask.question.conditions.push(period.to_owned());
     let found = omissions::find(session, &ask).await?;
     match found.list.iter().find(|omission| omission.is_unknown()) {
-        Some(omission) => Err(invalid(format!(
-            "for {period}, {omission}; add the rates with `lakewright pack rates`, or filter out \
-             those amounts"
-        ))),
+        Some(omission) => Err(invalid(format!("for {period}, {omission}"))
+            .advise("; add the rates with `{}`, or filter out those amounts", [Step::AddRates])),
         None => Ok(()),
     }
 }

@@ -66,7 +66,7 @@ impl Pinned {
                         "{} has {} buckets; only single-bucket tables can be rebuilt from Bronze",
                         table.name, table.buckets
                     );
-                    return Err(WorkError::Broken(why));
+                    return Err(WorkError::broken(why));
                 }
                 let changes = view.table_snapshot(&view.table(changes)?, None)?;
                 let live = Live {

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use lakewright_actors::services::Services;
 use lakewright_catalog::command::Command;
 use lakewright_catalog::records::{Alert, ClusterRecord, Integration, TableName};
-use lakewright_proto::{Error, ErrorCode, TenantId, async_impl};
+use lakewright_proto::{Advise as _, Error, ErrorCode, Message, Step, TenantId, async_impl};
 use lakewright_query::SEARCH as LAYERS;
 use parking_lot::Mutex;
 use serde_json::{Value, json};
@@ -143,9 +143,10 @@ impl Glue {
             Ok(removed) => {
                 let message = format!(
                     "removed Glue optimizers that could delete the lake's files ({}); ensure that \
-                     their role cannot write to the bucket, and run `lakewright table verify`",
+                     their role cannot write to the bucket",
                     removed.join(", ")
-                );
+                )
+                .advise(", and run `{}`", [Step::VerifyTable]);
                 self.alert(entry, "glue_optimizer_removed", message).await;
             }
             Err(e) => {
@@ -158,7 +159,8 @@ impl Glue {
         }
     }
 
-    async fn alert(&self, entry: &Entry, kind: &'static str, message: String) {
+    async fn alert(&self, entry: &Entry, kind: &'static str, message: impl Into<Message>) {
+        let message = message.into();
         let subject = format!("{}.{}", entry.database, entry.table);
         tracing::warn!(table = subject, "{message}");
         {

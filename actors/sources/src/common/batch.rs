@@ -89,7 +89,7 @@ impl BatchBuilder {
             return Ok(());
         }
         let internal =
-            |e: String| SourceError::Fatal(format!("cannot build a batch from {label}: {e}"));
+            |e: String| SourceError::fatal(format!("cannot build a batch from {label}: {e}"));
         self.render_columns();
         let id = self.payload.append_block(Buffer::from_vec(block));
         for s in spans {

@@ -3,16 +3,16 @@
 use std::fmt::Display;
 
 use lakewright_connector::SourceError;
-use lakewright_proto::SourcePosition;
+use lakewright_proto::{Advise as _, SourcePosition, Step};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 /// Creates the error for a position that this build cannot decode.
 pub fn unreadable(why: impl Display) -> SourceError {
-    SourceError::Fatal(format!(
-        "cannot decode the stream's position ({why}); run `lakewright connector reset` to \
-         start from the beginning"
-    ))
+    SourceError::fatal(
+        format!("cannot decode the stream's position ({why})")
+            .advise("; run `{}` to start from the beginning", [Step::ResetConnector]),
+    )
 }
 
 /// Decodes a stored position, or returns the initial one.
@@ -27,5 +27,5 @@ pub fn decode<T: DeserializeOwned + Default>(
 pub fn encode<T: Serialize>(position: &T) -> Result<SourcePosition, SourceError> {
     let text = serde_json::to_string(position);
     text.map(SourcePosition)
-        .map_err(|e| SourceError::Fatal(format!("cannot encode the position: {e}")))
+        .map_err(|e| SourceError::fatal(format!("cannot encode the position: {e}")))
 }

@@ -11,6 +11,7 @@ use std::time::Duration;
 use async_trait::async_trait;
 use lakewright_connector::host::SecretStore;
 use lakewright_connector::{SourceError, SourceHost};
+use lakewright_proto::{Advise as _, Step};
 use lakewright_storage::clock::now_us;
 use parking_lot::Mutex;
 use tokio::sync::oneshot;
@@ -97,10 +98,10 @@ impl Credentials {
                 Err(e) => e.to_string(),
             };
             if Instant::now() >= deadline {
-                return Err(SourceError::Fatal(format!(
-                    "cannot store the rotated {field}: {why}; set new credentials with \
-                     `lakewright connector update`"
-                )));
+                return Err(SourceError::fatal(
+                    format!("cannot store the rotated {field}: {why}; set new credentials")
+                        .advise(" with `{}`", [Step::UpdateConnector]),
+                ));
             }
             sleep(10 * RETRY_DELAY).await;
         }

@@ -9,8 +9,7 @@ use memchr::{memchr, memchr_iter, memchr2};
 /// The notice kind for bytes that are not text in their encoding.
 pub const BAD_ENCODING: &str = "bad_encoding";
 /// What the user of a file does about [`InvalidText`].
-pub const REMEDY: &str = "name the file's encoding, such as windows-1252, shift_jis or utf-16le, \
-    with --encoding (for a connector, in `encoding`)";
+pub const REMEDY: &str = "name the file's encoding, such as windows-1252, shift_jis or utf-16le";
 
 const BLOCK_BYTES: usize = 64 << 10;
 /// The length of the start of a page in which HTML and XML must declare their encoding.
@@ -127,8 +126,7 @@ pub fn decode(bytes: &[u8], declared: Option<&'static Encoding>) -> io::Result<S
 /// Explains why UTF-8 is refused by a table that remembers another encoding, which would garble it.
 pub fn conflict(recorded: &'static Encoding) -> String {
     format!(
-        "the table's encoding is {}, but the file is valid UTF-8; name the file's encoding with \
-         --encoding (for a connector, in `encoding`)",
+        "the table's encoding is {}, but the file is valid UTF-8; name the file's encoding",
         recorded.name()
     )
 }

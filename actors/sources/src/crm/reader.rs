@@ -147,7 +147,7 @@ impl CrmReader {
             return Vec::new();
         }
         (self.position.labels, self.position.whole_at) = (labelling.digest, 0);
-        let notice = |message| SourceNotice { kind: "names_missing", message };
+        let notice = |message| SourceNotice::new("names_missing", message);
         labelling.refusals.into_iter().map(notice).collect()
     }
 
@@ -206,7 +206,7 @@ impl CrmReader {
                         format!(
                             "the CRM cannot list deleted {object}, so only full reads remove them"
                         ),
-                        Recovery::Manual("lower reconcile_hours or start a run with --full"),
+                        Recovery::Manual("lower reconcile_hours, or start a full run"),
                     );
                     let position = self.encoded().map_err(RequestError::Failed)?;
                     return Ok(Some(Fetch::Progress(position, vec![notice])));
@@ -330,7 +330,7 @@ impl ShardReader for CrmReader {
                 Pass::All { token: Some(_), is_export: true, .. } => {
                     Err(SourceError::Retry { message: why, after: Some(RESTART_DELAY) })
                 }
-                _ => Err(SourceError::Fatal(why)),
+                _ => Err(SourceError::fatal(why)),
             },
             // Retry here so that the snapshot keeps its progress.
             Err(RequestError::Failed(SourceError::Retry { message, after }))

@@ -106,19 +106,19 @@ impl SourceHost for NoHost {
     }
 
     async fn take(&self, ask: QuotaRequest) -> Result<QuotaGrant, SourceError> {
-        Err(SourceError::Fatal(ask.name))
+        Err(SourceError::fatal(ask.name))
     }
 
     fn quota_used(&self, name: &str) -> Result<(u64, u64), SourceError> {
-        Err(SourceError::Fatal(name.to_owned()))
+        Err(SourceError::fatal(name.to_owned()))
     }
 
     fn uploads(&self, name: &str) -> Result<Store, SourceError> {
-        Err(SourceError::Fatal(name.to_owned()))
+        Err(SourceError::fatal(name.to_owned()))
     }
 
     async fn known(&self, rows: Rows<'_>) -> Result<Known, SourceError> {
-        Err(SourceError::Fatal(rows.stream.to_owned()))
+        Err(SourceError::fatal(rows.stream.to_owned()))
     }
 }
 

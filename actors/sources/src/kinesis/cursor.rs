@@ -9,6 +9,7 @@ use bytes::Bytes;
 use chrono::Utc;
 use lakewright_connector::gap::Recovery;
 use lakewright_connector::{Fetch, SourceError, SourceNotice};
+use lakewright_proto::{Advise as _, Step};
 
 use super::aggregated::unpack;
 use super::api::{self, Api, Start};
@@ -173,10 +174,11 @@ impl Cursor {
             let message = format!(
                 "aggregated records outside their shard's hash key range were skipped in {}; the \
                  Kinesis Producer Library resends them, but for other producers set \
-                 `keep_misrouted` and run `lakewright connector reset`",
+                 `keep_misrouted`",
                 self.api.config.of
-            );
-            self.report(SourceNotice { kind: "records_misrouted", message });
+            )
+            .advise(" and run `{}`", [Step::ResetConnector]);
+            self.report(SourceNotice::new("records_misrouted", message));
         }
         self.position = Position {
             after: record.sequence_number,

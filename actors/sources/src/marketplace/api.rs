@@ -47,11 +47,11 @@ impl RequestError {
     /// Converts the error of a listing.
     pub fn source_error(self) -> SourceError {
         match self {
-            Self::Gone => SourceError::Fatal(
+            Self::Gone => SourceError::fatal(
                 "AWS Marketplace returned ResourceNotFoundException for a list request".to_owned(),
             ),
             Self::Throttled(message) => SourceError::Retry { message, after: None },
-            Self::Unsupported(message) => SourceError::Fatal(message),
+            Self::Unsupported(message) => SourceError::fatal(message),
             Self::Failed(e) => e,
         }
     }
@@ -60,7 +60,8 @@ impl RequestError {
     pub fn refusal(&self) -> Option<&str> {
         match self {
             Self::Gone => Some("the resource does not exist"),
-            Self::Unsupported(why) | Self::Failed(SourceError::Fatal(why)) => Some(why),
+            Self::Unsupported(why) => Some(why),
+            Self::Failed(SourceError::Fatal(why)) => Some(&why.text),
             _ => None,
         }
     }
@@ -115,7 +116,7 @@ where
             RequestError::Unsupported(message)
         }
         "AccessDeniedException" | "InvalidParameterException" | "UnrecognizedClientException" => {
-            RequestError::Failed(SourceError::Fatal(message))
+            RequestError::Failed(SourceError::fatal(message))
         }
         _ => RequestError::Failed(SourceError::retry(message, is_persistent(e))),
     }

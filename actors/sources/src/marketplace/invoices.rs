@@ -105,7 +105,7 @@ impl InvoiceReader {
                 Err(RequestError::Gone) => {}
                 Err(RequestError::Unsupported(why)) => notices.push(SourceNotice::gap(
                     format!("the invoices of {agreement} were skipped: {why}"),
-                    Recovery::Manual("check it in AWS Marketplace, then start a run with --full"),
+                    Recovery::FullRun("check it in AWS Marketplace"),
                 )),
                 Err(e) if done == 0 => return Err(e),
                 // The next call retries this agreement.

@@ -180,9 +180,7 @@ impl MarketplaceReader {
                         self.has_reported_terms = true;
                         self.notices.push(SourceNotice::gap(
                             format!("agreements such as {} have no terms: {why}", listed.id),
-                            Recovery::Manual(
-                                "allow GetAgreementTerms, then start a run with --full",
-                            ),
+                            Recovery::FullRun("allow GetAgreementTerms"),
                         ));
                     }
                 }
@@ -206,7 +204,7 @@ impl MarketplaceReader {
         if !skipped.is_empty() {
             self.notices.push(SourceNotice::gap(
                 format!("these records were skipped: {}", skipped.join(", ")),
-                Recovery::Manual("check them in AWS Marketplace, then start a run with --full"),
+                Recovery::FullRun("check them in AWS Marketplace"),
             ));
         }
         let payload = payload.finish();

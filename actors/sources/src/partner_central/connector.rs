@@ -197,7 +197,7 @@ impl Connector for PartnerCentral {
         let call = Call::ListOpportunities { after: None, token: None };
         let response =
             source.caller.call(&call, QuotaClass::Live, 1).await.map_err(to_source_error)?;
-        let page = pages::parse(Stream::Opportunity, &response.body).map_err(SourceError::Fatal)?;
+        let page = pages::parse(Stream::Opportunity, &response.body).map_err(SourceError::fatal)?;
         Box::pin(permissions::check(&source.caller, &source.config.streams, &page)).await?;
         let some = if page.token.is_some() { "at least " } else { "" };
         let (own, all) = source.host.quota_used(&quota_name(&source.account))?;
@@ -269,7 +269,7 @@ pub fn to_source_error(e: RequestError) -> SourceError {
             message: format!("{why}; try again in {} s", wait.as_secs().max(1)),
             after: Some(wait),
         },
-        RequestError::Refused(why) | RequestError::Unknown(why) => SourceError::Fatal(why),
+        RequestError::Refused(why) | RequestError::Unknown(why) => SourceError::fatal(why),
         RequestError::FetchFailed(why) => SourceError::Retry { message: why, after: None },
         RequestError::NotFound => {
             SourceError::Fatal("the record does not exist in the source".into())

@@ -79,7 +79,7 @@ impl Position {
     /// Encodes the position for storage.
     pub fn encode(&self) -> Result<SourcePosition, SourceError> {
         let bytes = serde_json::to_string(self)
-            .map_err(|e| SourceError::Fatal(format!("cannot encode the position: {e}")))?;
+            .map_err(|e| SourceError::fatal(format!("cannot encode the position: {e}")))?;
         Ok(SourcePosition(bytes))
     }
 

@@ -210,7 +210,7 @@ impl Connector for Database {
         // One table does not fail the others.
         if !tables.is_empty() && refusals.len() == tables.len() {
             refusals.truncate(REPORTED_REFUSALS);
-            return Err(SourceError::Fatal(refusals.join("; ")));
+            return Err(SourceError::fatal(refusals.join("; ")));
         }
         summary.extend(refusals);
         Ok(summary.join("; "))
@@ -268,6 +268,7 @@ impl Connector for Database {
         let plan = |(stream, position): &(String, Option<SourcePosition>)| {
             let table = publication.find(stream)?;
             if let Err(SourceError::Fatal(detail)) = table.check() {
+                let detail = detail.text;
                 return Ok(StreamPlan { stream: stream.clone(), detail, ..StreamPlan::default() });
             }
             let (records, detail) = match position {

@@ -77,7 +77,7 @@ impl Table {
             true => String::new(),
             false => format!(" and on each of its {}", self.leaf_kind()),
         };
-        SourceError::Fatal(format!(
+        SourceError::fatal(format!(
             "the key ({}) of table {} is null or repeated in some rows; correct them, or set \
              REPLICA IDENTITY FULL on the table{leaves}",
             self.key.join(", "),

@@ -38,7 +38,7 @@ impl Publication {
         }
         if tables.is_empty() {
             let name = quote::identifier(name);
-            return Err(SourceError::Fatal(format!(
+            return Err(SourceError::fatal(format!(
                 "publication {name} does not exist or has no tables; run CREATE PUBLICATION \
                  {name} FOR TABLE …"
             )));

@@ -187,7 +187,7 @@ impl Records {
         }
         self.batch.push(self.block, &self.spans, &self.label, "")?;
         if self.batch.rows != self.envelopes.len() {
-            return Err(SourceError::Fatal(format!("{} has invalid columns", self.label)));
+            return Err(SourceError::fatal(format!("{} has invalid columns", self.label)));
         }
         Ok((!self.batch.is_empty()).then(|| RawBatch {
             key: Some(self.keys.finish()),

@@ -63,7 +63,7 @@ pub fn locked() -> SourceError {
 }
 
 pub fn invalid_text() -> SourceError {
-    SourceError::Fatal("the table has text that is not UTF-8; correct it in PostgreSQL".to_owned())
+    SourceError::fatal("the table has text that is not UTF-8; correct it in PostgreSQL".to_owned())
 }
 
 /// Classifies an error. A lock or slot held by another session causes a wait.
@@ -73,7 +73,7 @@ pub fn query_error(error: tokio_postgres::Error) -> SourceError {
     } else if error.code() == Some(&SqlState::CHARACTER_NOT_IN_REPERTOIRE) {
         invalid_text()
     } else if error.code() == Some(&SqlState::UNTRANSLATABLE_CHARACTER) {
-        SourceError::Fatal(format!("PostgreSQL: {}", describe(&error)))
+        SourceError::fatal(format!("PostgreSQL: {}", describe(&error)))
     } else if error.code() == Some(&SqlState::OBJECT_IN_USE) {
         wait(format!("PostgreSQL: {}", describe(&error)))
     } else {

@@ -13,6 +13,7 @@ use futures::future::OptionFuture;
 use lakewright_connector::gap::Recovery;
 use lakewright_connector::host::Streams;
 use lakewright_connector::{SourceError, SourceHost, SourceNotice};
+use lakewright_proto::{Advise as _, Step};
 use parking_lot::Mutex;
 use tokio_postgres::Client;
 
@@ -210,9 +211,11 @@ impl Session {
             let mut since = before.remove(&table.stream).unwrap_or(is_expected.then(Instant::now));
             if since.take_if(|at| at.elapsed() > UNREAD_GRACE).is_some() {
                 let missing = format!("{} is published, but no run reads it", table.sql());
-                let remedy =
-                    format!("map it in a pack and start a run with --stream {}", table.stream);
-                self.notices.lock().push(SourceNotice::gap(missing, Recovery::Manual(&remedy)));
+                let mut gap = SourceNotice::gap(missing, Recovery::Manual("map it in a pack"));
+                gap.message = gap
+                    .message
+                    .advise(" and start a run with {}", [Step::ReadStream.on(&table.stream)]);
+                self.notices.lock().push(gap);
             }
             cache.appeared.insert(table.stream.clone(), since);
         }

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use lakewright_connector::SourceNotice;
 use lakewright_connector::host::Streams;
+use lakewright_proto::{Advise as _, Message, Step};
 
 use super::position::Position;
 use super::publication::Publication;
@@ -34,7 +35,7 @@ struct Retention {
     id: (u64, u32),
     /// The stream that reports it. All nodes choose the same one.
     reporter: String,
-    message: String,
+    message: Message,
 }
 
 impl Survey {
@@ -86,12 +87,12 @@ impl Survey {
         }
         let names: Vec<&str> = idle.iter().take(REPORTED_STREAMS).map(|need| need.1).collect();
         let message = format!(
-            "PostgreSQL retains {} MiB of WAL for streams that are not running ({}{}); run them, \
-             or release each with `lakewright connector reset CONNECTOR --stream NAME`",
+            "PostgreSQL retains {} MiB of WAL for streams that are not running ({}{}); run them",
             (self.now.lsn - oldest) >> 20,
             names.join(", "),
             if idle.len() > names.len() { " and others" } else { "" },
-        );
+        )
+        .advise(", or release each with `{} CONNECTOR --stream NAME`", [Step::ResetConnector]);
         Some(Retention { id, reporter: streams.running.iter().min()?.clone(), message })
     }
 
@@ -100,6 +101,6 @@ impl Survey {
     pub fn report_retention(&self, stream: &str, position: &mut Position) -> Option<SourceNotice> {
         let retention = self.retention.as_ref().filter(|r| r.reporter == stream)?;
         let is_new = position.retention.replace(retention.id) != Some(retention.id);
-        is_new.then(|| SourceNotice { kind: "wal_retained", message: retention.message.clone() })
+        is_new.then(|| SourceNotice::new("wal_retained", retention.message.clone()))
     }
 }

@@ -229,19 +229,19 @@ impl Table {
         if !self.has_all_changes {
             let why = "the publication omits some operations; alter it with SET (publish = 'insert, \
                  update, delete, truncate')";
-            return Err(SourceError::Fatal(why.to_owned()));
+            return Err(SourceError::fatal(why.to_owned()));
         }
         if self.is_locked {
             return Err(locked());
         }
         if let Some(why) = &self.refusal {
-            return Err(SourceError::Fatal(why.clone()));
+            return Err(SourceError::fatal(why.clone()));
         }
         let unlogged = self.partitions.iter().find(|leaf| !leaf.is_logged);
         if let Some(name) =
             unlogged.map(|leaf| &leaf.name).or((!self.is_logged).then_some(&self.name))
         {
-            return Err(SourceError::Fatal(format!(
+            return Err(SourceError::fatal(format!(
                 "the WAL lacks changes to table {}, because {name} is unlogged or foreign; alter \
                  it with SET LOGGED, or detach it",
                 self.sql()
@@ -250,7 +250,7 @@ impl Table {
         if !self.columns.is_empty() && self.key.iter().all(|name| self.has_column(name)) {
             return Ok(());
         }
-        Err(SourceError::Fatal(format!(
+        Err(SourceError::fatal(format!(
             "the publication omits the key or all columns of table {}; publish them, or leave the \
              table out of `streams`",
             self.sql()

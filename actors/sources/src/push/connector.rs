@@ -75,7 +75,7 @@ impl Connector for Push {
         if scope == RunScope::Backfill {
             let message =
                 "push connectors do not support backfills, because each request is read only once";
-            return Err(SourceError::Fatal(message.to_owned()));
+            return Err(SourceError::fatal(message.to_owned()));
         }
         Ok(vec![SourceShard::only()])
     }

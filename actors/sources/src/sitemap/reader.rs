@@ -56,10 +56,7 @@ impl PageReader {
             // The pack rejects a record with an error, which keeps the page's row from being deleted.
             Err(message) => {
                 let record = serde_json::json!({ "path": url.as_str(), "error": message });
-                (
-                    record.to_string().into_bytes(),
-                    vec![SourceNotice { kind: BAD_DOCUMENT, message }],
-                )
+                (record.to_string().into_bytes(), vec![SourceNotice::new(BAD_DOCUMENT, message)])
             }
         };
         Ok(Fetch::Batch(RawBatch {
@@ -87,7 +84,7 @@ impl ShardReader for PageReader {
                     "skipped {count} sitemap entries that are not URLs on the sitemap's host, \
                      such as {first}"
                 );
-                let notice = SourceNotice { kind: "page_skipped", message };
+                let notice = SourceNotice::new("page_skipped", message);
                 return Ok(Some(Fetch::Progress(position, vec![notice])));
             }
         }

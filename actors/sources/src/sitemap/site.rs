@@ -65,7 +65,7 @@ impl Site {
                     why = format!("the server returned {}", response.status);
                     pause = response.retry_after().unwrap_or(pause);
                 }
-                Err(SourceError::Persistent(why) | SourceError::Fatal(why)) => {
+                Err(why @ (SourceError::Persistent(_) | SourceError::Fatal(_))) => {
                     return Err(SourceError::Persistent(format!("{url}: {why}")));
                 }
                 Err(e) => why = e.to_string(),
@@ -77,7 +77,7 @@ impl Site {
 
     /// Lists the pages of the sitemap and its nested sitemaps.
     pub async fn list(&self) -> Result<Listing, SourceError> {
-        let root = Url::parse(&self.config.url).map_err(|e| SourceError::Fatal(e.to_string()))?;
+        let root = Url::parse(&self.config.url).map_err(|e| SourceError::fatal(e.to_string()))?;
         let (mut maps, mut read, mut listing) = (vec![root.clone()], 0, Listing::default());
         // Compare paths in percent-encoded form.
         let mut prefix = root.clone();
@@ -90,7 +90,7 @@ impl Site {
                 false => Err(format!("the server returned {status}")),
             };
             let listed = listed
-                .map_err(|why| SourceError::Fatal(format!("cannot read sitemap {url}: {why}")))?;
+                .map_err(|why| SourceError::fatal(format!("cannot read sitemap {url}: {why}")))?;
             let (Listed::Pages(entries) | Listed::Maps(entries)) = &listed;
             for entry in entries {
                 match (same_origin_url(&root, entry), &listed) {
@@ -107,7 +107,7 @@ impl Site {
                     _ => {}
                 }
                 if maps.len() > MAX_SITEMAPS || listing.pages.len() > MAX_PAGES {
-                    return Err(SourceError::Fatal(format!(
+                    return Err(SourceError::fatal(format!(
                         "{root} lists more than {MAX_SITEMAPS} sitemaps or {MAX_PAGES} pages; use \
                          one of its nested sitemaps or set path_prefix"
                     )));

@@ -92,7 +92,7 @@ impl Api {
     fn error(&self, action: &str, code: &str, why: &str) -> SourceError {
         let message = format!("sqs:{action} failed for {}: {why}", self.config.queue_url);
         match code.contains("AccessDenied") {
-            true => SourceError::Fatal(format!("{message}; grant the connector this permission")),
+            true => SourceError::fatal(format!("{message}; grant the connector this permission")),
             false => SourceError::Retry { message, after: None },
         }
     }

@@ -90,7 +90,7 @@ impl Connector for Queue {
         self.check_stream(stream)?;
         if scope == RunScope::Backfill {
             let message = "SQS does not support backfills, because messages are deleted once read";
-            return Err(SourceError::Fatal(message.to_owned()));
+            return Err(SourceError::fatal(message.to_owned()));
         }
         Ok(vec![SourceShard::only()])
     }

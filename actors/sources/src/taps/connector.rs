@@ -108,7 +108,7 @@ impl Connector for TapConnector {
             let mut reader =
                 TapReader::new(Arc::clone(&self.0), stream.clone(), Position::default(), false);
             let Ok(probed) = tokio::time::timeout_at(deadline, reader.probe()).await else { break };
-            probed.map_err(|e| SourceError::Fatal(format!("stream {}: {e}", stream.name)))?;
+            probed.map_err(|e| SourceError::fatal(format!("stream {}: {e}", stream.name)))?;
             tried += 1;
         }
         let (tap, streams) = (&self.0.config.tap, streams.len());

@@ -99,7 +99,7 @@ impl Pass {
                     "{} emitted unreadable {kind:?} messages, which were skipped",
                     tap.config.tap
                 ),
-                Recovery::Manual("disable them in the tap, then start a run with --full"),
+                Recovery::FullRun("disable them in the tap"),
             ));
             self.unknown.push(kind);
         }
@@ -292,7 +292,7 @@ impl TapReader {
         if is_snapshot && pass.is_incomplete {
             let message =
                 format!("{}: no rows were deleted because messages were skipped", self.stream.name);
-            notices.push(SourceNotice { kind: "absence_refused", message });
+            notices.push(SourceNotice::new("absence_refused", message));
         } else if is_snapshot {
             self.exported = Some(position);
             return Ok((!notices.is_empty()).then_some(Fetch::Progress(before, notices)));
@@ -311,7 +311,7 @@ impl TapReader {
              skipped",
             self.tap.config.tap
         );
-        Ok(vec![SourceNotice { kind: "stream_unknown", message }])
+        Ok(vec![SourceNotice::new("stream_unknown", message)])
     }
 }
 

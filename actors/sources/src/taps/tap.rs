@@ -195,7 +195,7 @@ impl Tap {
         found.cloned().ok_or_else(|| {
             let known: Vec<&str> = streams.iter().map(|s| s.name.as_str()).collect();
             let (tap, known) = (&self.config.tap, known.join(", "));
-            SourceError::Fatal(format!("{tap} has no stream {name:?}; available streams: {known}"))
+            SourceError::fatal(format!("{tap} has no stream {name:?}; available streams: {known}"))
         })
     }
 

@@ -50,7 +50,7 @@ pub async fn tables(
         let declared = match source.columns(stream).await {
             Err(SourceError::Fatal(why)) if !source.streams_share_fate() => {
                 sampled.refusals.push(format!("stream {stream} is omitted: {why}"));
-                refusal.get_or_insert(SourceError::Fatal(why));
+                refusal.get_or_insert(SourceError::fatal(why));
                 continue;
             }
             declared => declared?,
@@ -62,7 +62,7 @@ pub async fn tables(
         let delay = match sample_stream(source, stream, &mut inference, &mut survey).await {
             Err(SourceError::Fatal(why)) if !source.streams_share_fate() => {
                 sampled.refusals.push(format!("stream {stream} is omitted: {why}"));
-                refusal.get_or_insert(SourceError::Fatal(why));
+                refusal.get_or_insert(SourceError::fatal(why));
                 continue;
             }
             delay => delay?,
@@ -143,7 +143,7 @@ async fn sample_stream(
         }
     }
     match damage.filter(|_| inference.is_empty()) {
-        Some(notice) => Err(SourceError::Fatal(notice.message)),
+        Some(notice) => Err(SourceError::fatal(notice.message)),
         None => Ok(delay),
     }
 }

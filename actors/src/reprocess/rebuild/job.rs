@@ -10,7 +10,7 @@ use lakewright_catalog::keyspace::Queue;
 use lakewright_catalog::records::{
     Damage, OpenOperation, OperationState, RECORDS_CHANGED, Revision, Slice, Table,
 };
-use lakewright_proto::{CommitSeq, Error, Feature, RunId, TableId, boxed};
+use lakewright_proto::{Advise as _, CommitSeq, Error, Feature, RunId, Step, TableId, boxed};
 use lakewright_storage::StorageError;
 use lakewright_storage::silver::SilverContext;
 use lakewright_storage::silver::rebuild::Rebuild;
@@ -58,7 +58,7 @@ pub(super) async fn rebuild(services: &Arc<Services>, table: TableId) -> Result<
     let revision = open.as_ref().and_then(|open| open.revision.as_ref());
     if revision.is_some_and(|revision| record.pack.as_ref() != Some(&revision.from_pack)) {
         let why = format!("the pack of table {} changed during the operation; retry", record.name);
-        return Err(WorkError::Broken(why));
+        return Err(WorkError::broken(why));
     }
     let Some(wanted) = record.pending_rebuild.clone() else { return Ok(()) };
     if services.catalog.view().awaits_parent(&record)? {
@@ -93,10 +93,11 @@ pub(super) async fn rebuild(services: &Arc<Services>, table: TableId) -> Result<
     if is_incomplete {
         let what = "kept some rows as they were, because files of their records are lost; see \
                     system.damaged_objects";
-        super::raise_rebuild_incomplete(services, &built.table, what).await?;
+        super::raise_rebuild_incomplete(services, &built.table, what.into()).await?;
     } else if wanted.reason == RETURNED_LATE {
         let what = "may lack records that arrived and expired from Bronze while no pinned pack \
-                    defined the table; read the source again with `lakewright run start --full`";
+                    defined the table"
+            .advise("; read the source again with `{}`", [Step::StartFullRun]);
         super::raise_rebuild_incomplete(services, &built.table, what).await?;
     }
     swap_in(services, built, transaction, &mut children).await
@@ -257,7 +258,7 @@ pub async fn rebuild_lost_table(
     if let Some(retained) = &retained {
         // Damage to one table must not stop the restore of the others.
         let classify = |e: StorageError| match e {
-            StorageError::Corrupt { .. } => WorkError::Broken(e.to_string()),
+            StorageError::Corrupt { .. } => WorkError::broken(e.to_string()),
             _ => WorkError::from(e),
         };
         let live = salvage(
@@ -320,7 +321,7 @@ fn read_from(view: &View<'_>, table: TableId) -> Result<(Table, BucketState), Wo
             "{} has {} buckets; only single-bucket tables can be rebuilt from Bronze",
             table.name, table.buckets
         );
-        return Err(WorkError::Broken(why));
+        return Err(WorkError::broken(why));
     }
     let state = view.bucket_state(table.id, 0)?;
     Ok((table, state))
@@ -376,7 +377,7 @@ impl Job {
         let retained = job.selection.retained(&services.catalog.view(), &job.table)?;
         if let Some(retained) = &retained {
             if let Some(lost) = lost_file(services, &job.table)? {
-                return Err(WorkError::Broken(lost.describe()));
+                return Err(WorkError::broken(lost.describe()));
             }
             let earlier = before_failed_load(services, &job.table, revision)?;
             let live = earlier.as_ref().unwrap_or(&state);

@@ -39,7 +39,9 @@ use lakewright_catalog::command::{Command, OperationStep};
 use lakewright_catalog::keyspace::{Alerts, OpenOperations, TableEvents, TableIds, Tables};
 use lakewright_catalog::records::{Alert, OpenOperation, Table, TableEvent};
 use lakewright_catalog::{Read as _, View};
-use lakewright_proto::{Error, ErrorCode, Layer, TableId, TenantId, boxed};
+use lakewright_proto::{
+    Advise as _, Error, ErrorCode, Layer, Message, Step, TableId, TenantId, boxed,
+};
 use tokio::sync::watch::Receiver;
 use tokio::time::Instant;
 
@@ -176,9 +178,9 @@ async fn raise_rebuild_failed(services: &Services, table: &Table, e: &WorkError)
 async fn raise_rebuild_incomplete(
     services: &Services,
     table: &Table,
-    what: &str,
+    what: Message,
 ) -> Result<(), WorkError> {
-    let message = format!("the rebuild of silver.{} {what}", table.name);
+    let message = what.within(|what| format!("the rebuild of silver.{} {what}", table.name));
     let alert = Alert::new(table.tenant_id, "rebuild_incomplete", table.name.as_str(), message);
     services.catalog.propose("node", Command::RaiseAlert(alert)).await?;
     Ok(())
@@ -219,9 +221,10 @@ pub async fn await_table(services: &Services, id: TableId) -> Result<(), Error> 
 async fn raise_rebuild_rejected(services: &Services, table: &Table, records: u64) {
     let message = format!(
         "the rebuild of silver.{} rejected {records} previously accepted records under the \
-         current rules; see `lakewright deadletter list`",
+         current rules",
         table.name
-    );
+    )
+    .advise("; see `{}`", [Step::ListDeadLetters]);
     let alert = Alert::new(table.tenant_id, "rebuild_rejected", table.name.as_str(), message);
     if let Err(e) = services.catalog.propose("node", Command::RaiseAlert(alert)).await {
         tracing::warn!(error = %Error::from(e), "an alert could not be raised");

@@ -17,7 +17,7 @@ use lakewright_catalog::command::{Command, DamageCommand};
 use lakewright_catalog::keyspace::Damages;
 use lakewright_catalog::records::{Contents, Damage, Table};
 use lakewright_catalog::{Read as _, View};
-use lakewright_proto::{Error, ErrorCode, TableId, TenantId, boxed};
+use lakewright_proto::{Advise as _, Error, ErrorCode, Step, TableId, TenantId, boxed};
 use lakewright_storage::damage::{Fault, ObjectKind, next_suspects};
 
 use self::locate::{Located, locate};
@@ -158,10 +158,10 @@ pub fn require_index(view: &View<'_>, table: &Table) -> Result<(), Error> {
         return Ok(());
     }
     let why = format!(
-        "table {0} has lost its key index and rows; put back the files in system.damaged_objects, \
-         or run `lakewright table rebuild silver.{0} --accept-loss`",
+        "table {0} has lost its key index and rows; put back the files in system.damaged_objects",
         table.name
-    );
+    )
+    .advise(", or run `{}`", [Step::AcceptLoss.on(format_args!("silver.{}", table.name))]);
     Err(Error::new(ErrorCode::DataLoss, why))
 }
 

@@ -168,7 +168,7 @@ async fn repair(services: &Arc<Services>, id: TableId) -> Result<(), WorkError> 
         ));
     }
     if let Some(why) = doubt.as_ref().filter(|_| !is_accepted) {
-        return Err(WorkError::Broken(format!(
+        return Err(WorkError::broken(format!(
             "{why}; put the file back from a copy, load the table with --replace, or run \
              `lakewright table rebuild silver.{} --accept-loss`",
             table.name
@@ -238,7 +238,7 @@ async fn lookup_sources(
         let Reproduction { made, doubt, .. } =
             reproduce(services, &source, &live, &context).await?;
         if doubt.is_some() && source.id != table.id {
-            return Err(WorkError::Broken(format!(
+            return Err(WorkError::broken(format!(
                 "its lookups read lost rows of {}",
                 source.name
             )));

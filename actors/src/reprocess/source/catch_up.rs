@@ -71,8 +71,8 @@ impl Verification<'_> {
             let is_done = state.recopy.is_none_or(|open| open.id != request);
             match run.status {
                 RunStatus::Failed | RunStatus::Cancelled => {
-                    let why = run.error.unwrap_or_else(|| format!("run {id} was cancelled"));
-                    return Err(WorkError::Broken(why));
+                    let why = run.error.unwrap_or_else(|| format!("run {id} was cancelled").into());
+                    return Err(WorkError::broken(why));
                 }
                 RunStatus::Succeeded if is_done => return Ok(run),
                 // It had finished reading before the request arrived.
@@ -83,7 +83,7 @@ impl Verification<'_> {
             let limit = if state.mismatch.is_some() { MISMATCH_WAIT } else { MAX_WAIT };
             match waits {
                 Some(waits) if progressed.elapsed() > limit => {
-                    return Err(WorkError::Broken(waits.why));
+                    return Err(WorkError::broken(waits.why));
                 }
                 Some(_) => {}
                 None => progressed = Instant::now(),

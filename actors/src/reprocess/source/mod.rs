@@ -18,7 +18,7 @@ use futures::TryStreamExt as _;
 use lakewright_catalog::records::{Connector as Record, Run, RunScope, Shard};
 use lakewright_catalog::{SilverFile, TableSnapshot};
 use lakewright_connector::{Connector, Fetch, OpenShard, SourceError, SourceShard};
-use lakewright_proto::{Error, ErrorCode, Layer, boxed};
+use lakewright_proto::{Advise as _, Error, ErrorCode, Layer, Step, boxed};
 use lakewright_storage::deletion_vector;
 use lakewright_storage::silver::current_rows;
 use lakewright_storage::table::stored_schema::decode_schema;
@@ -54,11 +54,12 @@ impl Verification<'_> {
     #[boxed]
     pub async fn run(&self, repairs: bool) -> Result<Vec<(Comparison, u64)>, Error> {
         if self.source.key(self.stream).await.is_ok_and(|key| key.is_empty()) {
-            let why = format!(
-                "cannot verify stream {0}, because its table has no key; to copy it again, start a \
-                 run with --stream {0} --full",
-                self.stream
-            );
+            let why =
+                format!("cannot verify stream {0}, because its table has no key", self.stream)
+                    .advise(
+                        "; to copy it again, start a run with {} {}",
+                        [Step::ReadStream.on(self.stream), Step::ReadAgain.into()],
+                    );
             return Err(Error::new(ErrorCode::Unmet, why));
         }
         // The comparison reads in key order, which skips rows whose key is null or repeated.

@@ -9,7 +9,7 @@ use lakewright_catalog::keyspace::Runs;
 use lakewright_catalog::records::{Connector as Record, Run, RunMode, RunStatus};
 use lakewright_catalog::{Catalog, Read as _};
 use lakewright_connector::Connector;
-use lakewright_proto::{RunId, ShardId};
+use lakewright_proto::{Message, RunId, ShardId};
 use ractor::{Actor, ActorCell, ActorProcessingErr, ActorRef, SupervisionEvent};
 use tokio_util::task::AbortOnDropHandle;
 
@@ -187,7 +187,9 @@ impl ConnectorState {
             return self.wait_for_source(myself, key, why.clone());
         }
         let is_permanent = matches!(error.downcast_ref::<WorkError>(), Some(WorkError::Broken(_)));
-        self.apply_restart_policy(myself, key, &error.to_string(), is_permanent);
+        let reason =
+            error.downcast_ref().map_or_else(|| error.to_string().into(), WorkError::to_message);
+        self.apply_restart_policy(myself, key, &reason, is_permanent);
     }
 
     /// Returns whether a run waits indefinitely for its source. A load does not, because it locks
@@ -226,7 +228,7 @@ impl ConnectorState {
         &mut self,
         myself: &ActorRef<ConnectorMsg>,
         key: (RunId, ShardId),
-        reason: &str,
+        reason: &Message,
         is_permanent: bool,
     ) {
         match self.shards.record_failure(&key, reason, is_permanent, &self.services.options.restart)
@@ -251,7 +253,7 @@ impl ConnectorState {
                     Some(self.record.id),
                 );
                 if let Some(open) = self.runs.get_mut(&key.0) {
-                    open.failure = Some((key.1, reason.to_owned()));
+                    open.failure = Some((key.1, reason.clone()));
                 }
             }
         }
@@ -321,7 +323,7 @@ impl ConnectorState {
         }
         let source = match self.source_of(&run) {
             Ok(source) => source,
-            Err(e) => return self.apply_restart_policy(myself, key, &e.to_string(), false),
+            Err(e) => return self.apply_restart_policy(myself, key, &e.to_string().into(), false),
         };
         let args = ShardArgs {
             services: Arc::clone(&self.services),
@@ -332,7 +334,7 @@ impl ConnectorState {
         };
         match ShardActor::spawn_linked(None, ShardActor, args, myself.get_cell()).await {
             Ok((actor, _)) => self.shards.record_start(key, actor),
-            Err(e) => self.apply_restart_policy(myself, key, &e.to_string(), false),
+            Err(e) => self.apply_restart_policy(myself, key, &e.to_string().into(), false),
         }
     }
 }
@@ -342,7 +344,7 @@ async fn finish(
     services: Arc<Services>,
     record: Record,
     run: Run,
-    failure: Option<(ShardId, String)>,
+    failure: Option<(ShardId, Message)>,
     breaks: bool,
 ) -> Result<(), WorkError> {
     let status = if failure.is_some() { RunStatus::Failed } else { RunStatus::Settling };
@@ -396,7 +398,7 @@ pub(super) async fn try_mark_broken(
     for id in runs {
         let is_open = catalog.view().get::<Runs>(&(tenant, *id))?.is_some_and(|r| !r.is_over());
         if is_open {
-            let error = Some(reason.to_owned());
+            let error = Some(reason.into());
             let finish = Command::FinishRun {
                 tenant,
                 run: *id,

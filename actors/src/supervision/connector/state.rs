@@ -4,7 +4,7 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 
 use lakewright_catalog::NodeAssignments;
 use lakewright_catalog::records::{Run, RunMode, Shard, ShardStatus};
-use lakewright_proto::ShardId;
+use lakewright_proto::{Message, ShardId};
 
 use crate::supervision::shard::ShardEnd;
 
@@ -35,7 +35,7 @@ pub(super) struct OpenRun {
     /// Whether `FinishRun` was proposed.
     pub finishing: bool,
     /// The shard that failed permanently on this node, and its error.
-    pub failure: Option<(ShardId, String)>,
+    pub failure: Option<(ShardId, Message)>,
 }
 
 impl OpenRun {

@@ -42,7 +42,7 @@ pub(crate) fn silver_context_over(
         None => None,
     };
     let changes = changes
-        .ok_or_else(|| WorkError::Broken(format!("table {} has no change table", table.name)))?;
+        .ok_or_else(|| WorkError::broken(format!("table {} has no change table", table.name)))?;
     let pack =
         table.pack.as_ref().map(|hash| services.packs.pack(&services.catalog, hash)).transpose()?;
     let entity =

@@ -150,10 +150,10 @@ impl Merge {
     /// Runs one session. If its key buckets fail, the next session reads their rows from Bronze.
     async fn attempt(&mut self) -> Result<Option<MergeEnd>, WorkError> {
         match Box::pin(self.session()).await {
-            Err(WorkError::Restart(error) | WorkError::Broken(error))
+            Err(error @ (WorkError::Restart(_) | WorkError::Broken(_)))
                 if self.splitting == Splitting::Active =>
             {
-                tracing::warn!(table = %self.table, error, "repeating a merge in one session");
+                tracing::warn!(table = %self.table, %error, "repeating a merge in one session");
                 (self.splitting, self.held) = (Splitting::Failed, None);
                 Ok(None)
             }

@@ -14,7 +14,9 @@ use lakewright_catalog::Read as _;
 use lakewright_catalog::keyspace::{Queue, Shards, Tables};
 use lakewright_catalog::records::{Run, Shard};
 use lakewright_connector::{PayloadFormat, RawBatch, Rows, ShardReader, SourceNotice};
-use lakewright_proto::{CommitSeq, Layer, RecordOperation, SourcePosition, TableId};
+use lakewright_proto::{
+    Advise as _, CommitSeq, Layer, Message, RecordOperation, SourcePosition, Step, TableId,
+};
 use parking_lot::Mutex;
 
 use self::absent::{Absent, Listing};
@@ -50,17 +52,18 @@ impl Claim {
     }
 
     /// Returns why `missing` of `live` rows must not be deleted after an export of `listed` keys.
-    fn objection(&self, listed: usize, missing: usize, live: usize) -> Option<String> {
+    fn objection(&self, listed: usize, missing: usize, live: usize) -> Option<Message> {
         let is_limited = !(self.replaces || self.is_vouched);
         if listed == 0 && missing > 0 && !self.is_vouched {
             // An empty export usually indicates an upstream failure.
-            return Some("the export is empty".to_owned());
+            return Some("the export is empty".into());
         }
         (is_limited && missing > DELETE_THRESHOLD && missing * 100 > live * PERCENT).then(|| {
             format!(
                 "the export lacks {missing} of {live} rows, more than {PERCENT}%; if this is \
-                 intended, delete the table and reload the export with `run start --full`"
+                 intended, delete the table and reload the export"
             )
+            .advise(" with `{}`", [Step::StartFullRun])
         })
     }
 }
@@ -149,11 +152,18 @@ impl Export {
     }
 
     /// Ends the export without deleting anything.
-    pub fn refuse(&self, shard: &Shard, position: SourcePosition, why: &str) -> Ending {
+    pub fn refuse(
+        &self,
+        shard: &Shard,
+        position: SourcePosition,
+        why: impl Into<Message>,
+    ) -> Ending {
         self.take();
-        let message = format!("{}: no rows were deleted because {why}", shard.stream);
+        let message = why
+            .into()
+            .within(|why| format!("{}: no rows were deleted because {why}", shard.stream));
         Ending {
-            notices: vec![SourceNotice { kind: "absence_refused", message }],
+            notices: vec![SourceNotice::new("absence_refused", message)],
             ..Ending::at(position)
         }
     }
@@ -163,11 +173,13 @@ impl Export {
         &self,
         (shard, position): (&Shard, SourcePosition),
         replaces: bool,
-        why: &str,
+        why: Message,
     ) -> Result<Ending, WorkError> {
         if replaces {
-            let message = format!("{}: the old rows were not removed because {why}", shard.stream);
-            return Err(WorkError::Broken(message));
+            let message = why.within(|why| {
+                format!("{}: the old rows were not removed because {why}", shard.stream)
+            });
+            return Err(WorkError::broken(message));
         }
         Ok(self.refuse(shard, position, why))
     }
@@ -189,10 +201,11 @@ impl Export {
         }
         if unknown > 0 {
             let why = format!("{unknown} records in the export have no readable key");
-            return self.refuse_or_fail((shard, position), replaces, &why);
+            return self.refuse_or_fail((shard, position), replaces, why.into());
         }
         if replaces && is_vouched && tables(services, shard)?.is_empty() {
-            let why = "no pack maps the stream; pin a pack, then start a run with --full";
+            let why = "no pack maps the stream; pin a pack"
+                .advise(", then start a run with {}", [Step::ReadAgain]);
             return Ok(self.refuse(shard, position, why));
         }
         let scope = services.catalog.view().key_scope(shard)?;
@@ -207,10 +220,11 @@ impl Export {
         live.include_loads()?;
         let mut absent = Box::pin(keys.compare(live, letters)).await?;
         if let Some(why) = claim.objection(listed, absent.missing, absent.live) {
-            return self.refuse_or_fail((shard, position), replaces, &why);
+            return self.refuse_or_fail((shard, position), replaces, why);
         }
         if self.position.is_none() && absent.missing > MAX_ATOMIC_DELETES {
-            let why = "the stream's first export is empty; start a run with --full to confirm it";
+            let why = "the stream's first export is empty"
+                .advise("; start a run with {} to confirm it", [Step::ReadAgain]);
             return Ok(self.refuse(shard, position, why));
         }
         tracing::info!(run = %run.id, stream = shard.stream, rows = absent.missing, "deleting rows that are missing from the full export");

@@ -292,7 +292,7 @@ impl CommitBuffer {
                 "{name} has no column {}; updated rows keep their values, and new rows have null",
                 known.join(", ")
             );
-            let notice = SourceNotice { kind: "column_missing", message };
+            let notice = SourceNotice::new("column_missing", message);
             by.alert_once(&notice, &known.join(", ")).await?;
         }
         Ok(())

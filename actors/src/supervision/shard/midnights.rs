@@ -86,6 +86,6 @@ impl DatedColumn {
             self.mix.name, self.def.name
         );
         let mix = is_mixed.then(|| self.mix.clone());
-        Some(Midnights { notice: SourceNotice { kind, message }, mix })
+        Some(Midnights { notice: SourceNotice::new(kind, message), mix })
     }
 }

@@ -76,10 +76,10 @@ pub(super) async fn read_shard(
         let started = Instant::now();
         let read = read_with_pack(&services, &source, &run, &shard, epoch, &stop, &waits).await;
         match &read {
-            Err(WorkError::Broken(why) | WorkError::Restart(why))
+            Err(why @ (WorkError::Broken(_) | WorkError::Restart(_)))
                 if source.has_new_secrets(started).await =>
             {
-                return Err(WorkError::Source(why.clone()));
+                return Err(WorkError::Source(why.to_string()));
             }
             Err(WorkError::Restart(why) | WorkError::Source(why)) => waits.report_reason(why).await,
             Err(e @ WorkError::Lake(_)) => {

@@ -9,7 +9,7 @@ use lakewright_catalog::Read as _;
 use lakewright_catalog::command::{Command, Reply};
 use lakewright_catalog::keyspace::Runs;
 use lakewright_catalog::records::{Alert, Connector, Shard};
-use lakewright_proto::{Error, RunId, ShardEpoch};
+use lakewright_proto::{Error, Message, RunId, ShardEpoch};
 use lakewright_storage::silver::rebuild::samples::shortened;
 
 use crate::alerts::sources::report_failure;
@@ -55,7 +55,12 @@ impl WaitReporter {
 
     /// Reports the reason for a retry.
     pub async fn report_reason(&self, why: &str) {
-        self.store_reason(Some(shortened(why, MAX_REASON_CHARS))).await;
+        self.report_advised(&why.into()).await;
+    }
+
+    /// Reports a reason with its remedies.
+    pub async fn report_advised(&self, why: &Message) {
+        self.store_reason(Some(Message::of(shortened(why, MAX_REASON_CHARS), &why.advice))).await;
     }
 
     /// Raises an alert if the source has been failing for long.
@@ -87,7 +92,7 @@ impl WaitReporter {
     }
 
     /// Stores the reason if it changed. A failure does not affect the run.
-    async fn store_reason(&self, why: Option<String>) {
+    async fn store_reason(&self, why: Option<Message>) {
         let stored =
             match self.services.catalog.view().get::<Runs>(&(self.shard.tenant_id, self.run)) {
                 Ok(Some(run)) if !run.is_over() => run.waits,

@@ -1,6 +1,6 @@
 //! Stores a bounded number of alerts per tenant. An ongoing condition raises only one alert.
 
-use lakewright_proto::{Feature, RunId};
+use lakewright_proto::{Feature, Message, RunId};
 
 use crate::command::Reply;
 use crate::keyspace::*;
@@ -61,13 +61,13 @@ fn list_gap(tx: &mut Tx<'_>, run: RunId, alert: &Alert) -> Result<bool, ApplyErr
     let (Some(mut run), true) = (tx.get::<Runs>(&key)?, tx.supports(Feature::RunGaps)?) else {
         return Ok(true);
     };
-    if run.gaps.contains(&alert.message) {
+    if run.gaps.iter().any(|gap| gap.text == alert.message) {
         return Ok(false);
     }
     if run.gaps.len() == MAX_GAPS {
         run.gaps.remove(0);
     }
-    run.gaps.push(alert.message.clone());
+    run.gaps.push(Message::of(&alert.message, &alert.advice));
     tx.put::<Runs>(&key, &run)?;
     Ok(true)
 }
@@ -77,7 +77,7 @@ pub(super) fn connector_broken(
     tx: &mut Tx<'_>,
     connector: &Connector,
     run: Option<RunId>,
-    reason: &str,
+    reason: &Message,
 ) -> Result<(), ApplyError> {
     if matches!(connector.status, ConnectorStatus::Broken { .. }) {
         return Ok(());
@@ -86,7 +86,12 @@ pub(super) fn connector_broken(
     let message = format!(
         "connector {name:?} is broken and does not run: {reason}. Mend the cause, then `lakewright connector clear-broken {name}`"
     );
-    let about = Alert::new(connector.tenant_id, "connector_broken", name.as_str(), message);
+    let about = Alert::new(
+        connector.tenant_id,
+        "connector_broken",
+        name.as_str(),
+        Message::of(message, &reason.advice),
+    );
     raise(tx, &Alert { run, connector: Some(connector.id), ..about })?;
     Ok(())
 }

@@ -91,7 +91,7 @@ pub(super) fn note_check(tx: &mut Tx<'_>, check: &ClosingCheck) -> Done {
     let Some((key, closing)) = changed else { return Ok(Reply::Done) };
     tx.put::<Closings>(&key, &Closing { restated: restated.clone(), ..closing })?;
     let kind = if restated.is_empty() { "metric_restored" } else { "metric_restated" };
-    raise(tx, &Alert::new(*tenant, kind, month, message))
+    raise(tx, &Alert::new(*tenant, kind, month, message.clone()))
 }
 
 pub(super) fn note_checked(

@@ -1,6 +1,8 @@
 //! Cluster, tenants, users, tokens, connectors.
 
-use lakewright_proto::{ConnectorId, ErrorCode, Feature, RunId, TenantId, TokenId, UserId};
+use lakewright_proto::{
+    ConnectorId, ErrorCode, Feature, Message, RunId, TenantId, TokenId, UserId,
+};
 
 use super::release::release_of;
 use super::tables::ensure_table;
@@ -320,14 +322,14 @@ pub(super) fn break_connector(
     tx: &mut Tx<'_>,
     tenant: TenantId,
     run: RunId,
-    reason: &str,
+    reason: &Message,
 ) -> Result<(), ApplyError> {
     let run = tx.need::<Runs>(&(tenant, run), || format!("run {run}"))?;
     let key = (tenant, run.connector_id);
     let mut connector =
         tx.need::<Connectors>(&key, || format!("connector {}", run.connector_id))?;
     super::alerts::connector_broken(tx, &connector, Some(run.id), reason)?;
-    connector.status = ConnectorStatus::Broken { reason: reason.to_owned(), since: tx.now };
+    connector.status = ConnectorStatus::Broken { reason: reason.clone(), since: tx.now };
     tx.put::<Connectors>(&key, &connector)?;
     Ok(())
 }

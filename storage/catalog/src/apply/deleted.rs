@@ -38,7 +38,7 @@ pub(super) fn delete(
                 tenant,
                 open,
                 RunStatus::Cancelled,
-                Some("its connector was deleted"),
+                Some("its connector was deleted".into()),
             )?;
         }
     }

@@ -61,8 +61,7 @@ pub(super) fn apply(tx: &mut Tx<'_>, c: &PublishCommand) -> Result<Reply, ApplyE
         PublishStep::Withdraw(alert) => {
             (p.current, p.announced, p.released) = (None, None, Vec::new());
             p.revision = tx.version;
-            let text = alert.as_deref();
-            raised = text.map(|text| Alert::new(tenant, "publish_withdrawn", shown, text));
+            raised = alert.clone().map(|text| Alert::new(tenant, "publish_withdrawn", shown, text));
         }
         PublishStep::Forget => {
             tx.remove::<Publications>(&key);

@@ -1,7 +1,8 @@
 //! The run lifecycle. A run reads its shards, waits for the Silver merges and is then finalized.
 
 use lakewright_proto::{
-    CommitSeq, ConnectorId, ErrorCode, Feature, RunId, ShardEpoch, ShardId, TableId, TenantId,
+    CommitSeq, ConnectorId, ErrorCode, Feature, Message, RunId, ShardEpoch, ShardId, TableId,
+    TenantId,
 };
 use lakewright_storage::table::StreamCounts;
 
@@ -191,7 +192,7 @@ pub(super) fn finish(
     tenant: TenantId,
     id: RunId,
     status: RunStatus,
-    error: Option<&str>,
+    error: Option<Message>,
 ) -> Result<(), ApplyError> {
     let key = (tenant, id);
     let mut run = tx.need::<Runs>(&key, || format!("run {id}"))?;
@@ -205,7 +206,7 @@ pub(super) fn finish(
         );
     }
     run.status = status;
-    run.error = error.map(str::to_owned);
+    run.error = error;
     run.waits = None;
     if status != RunStatus::Settling {
         super::anomalies::forget(tx, tenant, id)?;
@@ -231,7 +232,7 @@ pub(super) fn set_wait_reason(
     run: RunId,
     id: ShardId,
     epoch: ShardEpoch,
-    why: Option<&str>,
+    why: Option<&Message>,
 ) -> Result<Reply, ApplyError> {
     let shard = tx.need::<Shards>(&id, || format!("shard {id}"))?;
     super::ingest::fence(&shard, epoch)?;
@@ -245,7 +246,7 @@ pub(super) fn set_wait_reason(
         Some(why) => {
             let since =
                 run.waits.as_ref().filter(|w| is_one || w.shard == id).map_or(tx.now, |w| w.since);
-            run.waits = Some(RunWaits { shard: id, why: why.to_owned(), since });
+            run.waits = Some(RunWaits { shard: id, why: why.clone(), since });
         }
         // A shard can clear only the reason that it set.
         None if run.waits.as_ref().is_some_and(|w| w.shard == id) => run.waits = None,

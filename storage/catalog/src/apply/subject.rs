@@ -196,9 +196,14 @@ fn edit<S: KeySpace>(tx: &mut Tx<'_>, key: &S::Key, change: impl FnOnce(&mut S::
 
 fn clear(tx: &mut Tx<'_>, tenant: TenantId, value: &QuotedValue) -> Done {
     let erase = |text: &mut String| ERASED.clone_into(text);
-    let erase_run = |run: &mut Run| run.error.iter_mut().chain(&mut run.gaps).for_each(erase);
+    let erase_run = |run: &mut Run| {
+        run.error.iter_mut().chain(&mut run.gaps).for_each(|message| *message = ERASED.into())
+    };
     match value.clone() {
-        QuotedValue::Alert(at) => edit::<Alerts>(tx, &(tenant, at), |a| erase(&mut a.message)),
+        QuotedValue::Alert(at) => edit::<Alerts>(tx, &(tenant, at), |alert| {
+            erase(&mut alert.message);
+            alert.advice.clear();
+        }),
         QuotedValue::Run(run) => {
             edit::<Runs>(tx, &(tenant, run), erase_run)?;
             edit::<PastRuns>(tx, &(tenant, run), erase_run)

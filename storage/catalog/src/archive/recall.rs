@@ -37,7 +37,7 @@ impl CatalogStore {
             if matches!(key[0], Runs::PREFIX | PastRuns::PREFIX) {
                 // These texts can quote a person who is being erased, and no command keeps them.
                 let mut run = Runs::decode(&value)?;
-                run.error.iter_mut().chain(&mut run.gaps).for_each(String::clear);
+                run.error.iter_mut().chain(&mut run.gaps).for_each(|message| *message = "".into());
                 value = Runs::encode(&run)?;
             } else if key[0] == Dropped::PREFIX {
                 // The paths of a whole sweep could exceed the size of a command.

@@ -1,6 +1,6 @@
 //! Explains why an open run is not making progress.
 
-use lakewright_proto::CommitSeq;
+use lakewright_proto::{Advise as _, CommitSeq, Message, Step};
 use lakewright_storage::clock::now_us;
 use lakewright_storage::error::Result;
 
@@ -20,7 +20,7 @@ const MERGE_GRACE_US: i64 = 30_000_000;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WaitReason {
     /// A message for the user.
-    pub why: String,
+    pub why: Message,
     /// Start of the wait in microseconds since 1970, if known.
     pub since: Option<i64>,
 }
@@ -34,24 +34,24 @@ impl View<'_> {
         if run.is_over() || run.replay_of.is_some() {
             return Ok(None);
         }
-        let because = |why: String| Ok(Some(WaitReason { why, since: None }));
+        let because = |why: Message| Ok(Some(WaitReason { why, since: None }));
         if self.get::<Tenants>(&run.tenant_id)?.is_some_and(|t| t.status == Status::Suspended) {
             return because(
-                "the tenant is suspended; an administrator can run `lakewright tenant resume`"
-                    .to_owned(),
+                "the tenant is suspended"
+                    .advise("; an administrator can run `{}`", [Step::ResumeTenant]),
             );
         }
         let connector = self.get::<Connectors>(&(run.tenant_id, run.connector_id))?;
         if let Some(connector) = connector.filter(|c| c.status == ConnectorStatus::Paused) {
             if self.site()?.pauses(&Integration::Connector(connector.tenant_id, connector.id)) {
                 return because(
-                    Rejection::PausedInCopy.error(&[&"connector", &connector.name]).message,
+                    Rejection::PausedInCopy.error(&[&"connector", &connector.name]).into(),
                 );
             }
-            return because(format!(
-                "its connector is paused; run `lakewright connector resume {}`",
-                connector.name
-            ));
+            return because(
+                "its connector is paused"
+                    .advise("; run `{}`", [Step::ResumeConnector.on(&connector.name)]),
+            );
         }
         if let Some(RunWaits { why, since, .. }) = &run.waits {
             return Ok(Some(WaitReason { why: why.clone(), since: Some(*since) }));
@@ -66,9 +66,10 @@ impl View<'_> {
         if free == 0 {
             return Ok(None);
         }
-        because(format!(
-            "no node is assigned to {free} of its shards; see `lakewright cluster status`"
-        ))
+        because(
+            format!("no node is assigned to {free} of its shards")
+                .advise("; see `{}`", [Step::ShowCluster]),
+        )
     }
 
     /// Returns why a run that has finished reading is not yet finalized.
@@ -76,7 +77,7 @@ impl View<'_> {
         let condition = (run.tenant_id, LAKE_UNAVAILABLE.to_owned(), LAKE.to_owned());
         if let Some(since) = self.get::<Conditions>(&condition)? {
             let why = "the remaining records cannot be merged because the lake cannot be written";
-            return Ok(Some(WaitReason { why: why.to_owned(), since: Some(since) }));
+            return Ok(Some(WaitReason { why: why.into(), since: Some(since) }));
         }
         for (table, last) in &run.awaits {
             let oldest = self.between::<Queue>(&(*table, CommitSeq(0)), &(*table, *last), 1)?;
@@ -84,7 +85,7 @@ impl View<'_> {
             let since = self.bronze_commit(*seq)?.committed_at;
             if now_us() - since > MERGE_GRACE_US {
                 let name = self.table(*table)?.name;
-                let why = format!("its records are not yet merged into silver.{name}");
+                let why = format!("its records are not yet merged into silver.{name}").into();
                 return Ok(Some(WaitReason { why, since: Some(since) }));
             }
         }

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use lakewright_proto::{ConnectorId, Feature, TenantId, TokenId, UserId};
+use lakewright_proto::{ConnectorId, Feature, Message, TenantId, TokenId, UserId};
 use serde::{Deserialize, Serialize};
 
 use super::cluster::serde_bytes_vec;
@@ -211,7 +211,7 @@ pub enum ConnectorStatus {
     /// Disabled after repeated failures until an operator clears it.
     Broken {
         /// The last failure.
-        reason: String,
+        reason: Message,
         /// Microseconds since 1970.
         since: i64,
     },

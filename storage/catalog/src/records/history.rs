@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lakewright_proto::TenantId;
+use lakewright_proto::{Message, TenantId};
 use serde::{Deserialize, Serialize};
 
 /// A change to a Silver table that has no commit record.
@@ -118,5 +118,5 @@ pub struct ClosingCheck {
     /// All figures that differ.
     pub restated: BTreeMap<String, Restatement>,
     /// The message of the alert.
-    pub message: String,
+    pub message: Message,
 }

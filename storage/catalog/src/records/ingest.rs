@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use lakewright_proto::{
-    CommitSeq, ConnectorId, FileId, NodeId, RunId, ShardEpoch, ShardId, SourcePosition, TableId,
-    TenantId,
+    CommitSeq, ConnectorId, FileId, Message, NodeId, RunId, ShardEpoch, ShardId, SourcePosition,
+    TableId, TenantId,
 };
 use lakewright_storage::parquet::{Origin, OriginRun};
 use lakewright_storage::table::{OutcomeCounts, RunMode, RunScope, StreamCounts};
@@ -184,7 +184,7 @@ pub struct Run {
     /// The Silver tables that it feeds.
     pub feeds: Vec<TableId>,
     /// Why it failed.
-    pub error: Option<String>,
+    pub error: Option<Message>,
     /// Incremental, full or backfill.
     #[serde(default)]
     pub scope: RunScope,
@@ -199,7 +199,7 @@ pub struct Run {
     pub waits: Option<RunWaits>,
     /// The most recent gaps that its source reported, oldest first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub gaps: Vec<String>,
+    pub gaps: Vec<Message>,
     /// Whether it has read records of a held or staged delivery. Written from level 18.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_held: bool,
@@ -223,7 +223,7 @@ pub struct RunWaits {
     /// The blocked shard that reported most recently.
     pub shard: ShardId,
     /// A message for the user.
-    pub why: String,
+    pub why: Message,
     /// Microseconds since 1970.
     pub since: i64,
 }

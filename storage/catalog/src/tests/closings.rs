@@ -110,7 +110,7 @@ fn duplicate_and_outdated_checks_raise_no_alert() {
             month: "2026-01".to_owned(),
             known_at,
             restated: value.into_iter().map(|v| ("m.total".to_owned(), figure(v))).collect(),
-            message: String::new(),
+            message: "".into(),
         }));
     }
     let alerts = w.store.view().scan::<Alerts>(&tenant()).unwrap();
@@ -145,7 +145,7 @@ fn restatement(value: &str, why: &str) -> ClosingCheck {
         month: "2026-01".to_owned(),
         known_at: 1,
         restated: [("m.total".to_owned(), figure)].into(),
-        message: String::new(),
+        message: "".into(),
     }
 }
 

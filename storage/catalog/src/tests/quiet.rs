@@ -49,7 +49,7 @@ fn a_long_run_is_not_pruned_when_it_fails() {
         let (run, _) = w.start(Some(full));
         w.finish(run, RunStatus::Failed);
     }
-    let error = Some("no".to_owned());
+    let error = Some("no".into());
     w.done(Command::FinishRun {
         tenant: tenant(),
         run: old,

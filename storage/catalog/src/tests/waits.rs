@@ -17,13 +17,13 @@ fn a_run_reports_its_wait_until_it_resumes_or_ends() {
         run,
         shard,
         epoch,
-        why: why.map(str::to_owned),
+        why: why.map(Into::into),
     };
     w.done(waits(epoch, Some("no way in")));
     let since = w.run(run).waits.unwrap().since;
     w.done(waits(epoch, Some("the quota is used up")));
     let reported = w.run(run).waits.unwrap();
-    assert_eq!((reported.why.as_str(), reported.since), ("the quota is used up", since));
+    assert_eq!((reported.why.text.as_str(), reported.since), ("the quota is used up", since));
 
     let taken = w.claim(shard);
     assert_eq!(w.refused(waits(epoch, None)), ErrorCode::Fenced);
@@ -62,5 +62,8 @@ fn each_gap_raises_one_alert_and_the_run_lists_the_latest() {
         w.done(Command::RaiseAlert(Alert { run: Some(run), ..gap }));
     }
     assert_eq!(w.store.view().scan::<Alerts>(&tenant()).unwrap().len(), 12);
-    assert_eq!(w.run(run).gaps, (2..12).map(|n| format!("gap {n}")).collect::<Vec<_>>());
+    assert_eq!(
+        w.run(run).gaps,
+        (2..12).map(|n| format!("gap {n}").into()).collect::<Vec<lakewright_proto::Message>>()
+    );
 }

@@ -8,13 +8,14 @@ mod redacted;
 pub(crate) mod rejections;
 mod templates;
 
-use lakewright_proto::Error;
+use lakewright_proto::{Advise as _, Error, Message, Remedy};
 
 use super::records::{Alert, AuditEntry};
 
 /// Returns a rejected command's error as it is shown to the caller.
 pub(super) fn display_rejection(error: Error) -> Error {
-    with_message(Error { message: reword(templates::REJECTIONS, &error.message), ..error })
+    let Message { text, advice } = display(templates::REJECTIONS, &error.message);
+    with_message(Error { message: text, advice, ..error })
 }
 
 /// Adds the text of a rejection that was stored as a name with arguments.
@@ -23,6 +24,9 @@ fn with_message(mut error: Error) -> Error {
         if let Some(arguments) = error.arguments(name) {
             let message = fill(text, &arguments.iter().map(String::as_str).collect::<Vec<_>>());
             error.message = message;
+            if let Some((wording, step)) = rejections::remedy(name) {
+                error = error.advise(wording, [step]);
+            }
         }
     }
     error
@@ -38,8 +42,28 @@ impl AuditEntry {
 impl Alert {
     /// Returns the message as it is shown to users.
     pub fn display_message(&self) -> String {
-        reword(templates::ALERTS, &self.message)
+        self.to_message().text
     }
+
+    /// Returns that message with its remedies.
+    pub fn to_message(&self) -> Message {
+        let mut message = display(templates::ALERTS, &self.message);
+        message.advice.extend_from_slice(&self.advice);
+        message
+    }
+}
+
+/// Returns a message that `apply` has stored, with the remedies that its text spells.
+pub(crate) fn display(templates: &[(&str, &str)], message: &str) -> Message {
+    for (stored, problem, wording, steps) in templates::ADVISED {
+        let Some(values) = arguments(stored, message) else { continue };
+        let unused = &values[problem.matches("{}").count()..];
+        let resources = Vec::from_iter(unused.iter().map(ToString::to_string));
+        let remedies =
+            steps.iter().map(|step| Remedy { step: *step, arguments: resources.clone() });
+        return fill(problem, &values).advise(wording, remedies);
+    }
+    reword(templates, message).into()
 }
 
 fn reword(templates: &[(&str, &str)], message: &str) -> String {
@@ -73,8 +97,18 @@ fn fill(template: &str, arguments: &[&str]) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::templates::{ALERTS, REJECTIONS};
-    use super::{fill, reword};
+    use super::templates::{ADVISED, ALERTS, REJECTIONS};
+    use super::{display, fill, reword};
+
+    #[test]
+    fn a_stored_command_becomes_a_remedy() {
+        for (stored, _, _, steps) in ADVISED {
+            let arguments = &["ä1", "b2", "c3"][..stored.matches("{}").count()];
+            let shown = display(&[], &fill(stored, arguments));
+            assert_eq!(Vec::from_iter(shown.remedies().map(|remedy| remedy.step)), *steps);
+            assert!(!shown.problem().contains("lakewright"), "{shown}");
+        }
+    }
 
     #[test]
     fn every_template_is_reachable_and_keeps_its_arguments() {

@@ -1,6 +1,6 @@
 //! The form of an alert for readers to whom no mask or row policy applies, such as webhooks.
 
-use lakewright_proto::quote;
+use lakewright_proto::{Advise as _, Message, Step, quote};
 
 use crate::records::Alert;
 
@@ -15,13 +15,16 @@ impl Alert {
         let kind = self.kind.as_str();
         let has_values = matches!(kind, "metric_restated" | "sink_failed");
         let message = if Self::QUOTING.contains(&kind) || has_values {
-            "the details may quote data; an analyst or engineer can read them with `lakewright \
-             quality alerts`"
-                .to_owned()
+            "the details may quote data"
+                .advise("; an analyst or engineer can read them with `{}`", [Step::ListAlerts])
         } else {
-            quote::redact(&self.display_message(), &Vec::from_iter(self.subject.split('/')))
+            let whole = self.to_message();
+            Message::of(
+                quote::redact(&whole, &Vec::from_iter(self.subject.split('/'))),
+                &whole.advice,
+            )
         };
-        Self { message, ..self.clone() }
+        Self { message: message.text, advice: message.advice, ..self.clone() }
     }
 }
 

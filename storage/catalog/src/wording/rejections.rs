@@ -3,12 +3,12 @@
 
 use std::fmt::Display;
 
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{Error, ErrorCode, Step};
 
 use crate::state::transaction::ApplyError;
 
 macro_rules! rejections {
-    ($($name:ident: $code:ident, $text:literal;)*) => {
+    ($($name:ident: $code:ident, $text:literal $(, $wording:literal => $step:ident)?;)*) => {
         /// The reason why the catalog rejected a command.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         pub enum Rejection {
@@ -18,6 +18,14 @@ macro_rules! rejections {
         /// The name, code and text of each rejection. Each `{}` is an argument.
         pub(super) const ALL: &[(&str, ErrorCode, &str)] =
             &[$((stringify!($name), ErrorCode::$code, $text)),*];
+
+        /// The clause that follows the text of a rejection with a remedy.
+        pub(super) fn remedy(name: &str) -> Option<(&'static str, Step)> {
+            $($(if name == stringify!($name) {
+                return Some(($wording, Step::$step));
+            })?)*
+            None
+        }
     };
 }
 
@@ -48,7 +56,7 @@ impl Rejection {
 rejections! {
     OtherClusterKey: InvalidArgument, "the copy holds key {}, but the cluster uses key {}";
     ClockUnconfirmed: Unmet,
-        "nothing expires until a jump of the clock is confirmed; see `lakewright cluster clock`";
+        "nothing expires until a jump of the clock is confirmed", "; see `{}`" => ShowClock;
     ClockChanged: Conflict,
         "the catalog's clock changed concurrently; retry";
     BuildInFuture: Conflict,
@@ -76,11 +84,11 @@ rejections! {
     TablesChanged: Conflict,
         "the tables were changed concurrently; try again";
     PlanLimit: ResourceExhausted,
-        "the tenant has reached its plan's limit of {} {}; see `lakewright tenant usage`";
+        "the tenant has reached its plan's limit of {} {}", "; see `{}`" => ShowUsage;
     PlanMissing: NotFound,
-        "plan {} does not exist; see `lakewright plan list`";
+        "plan {} does not exist", "; see `{}`" => ListPlans;
     NotDeleted: NotFound,
-        "no deleted table {} can be brought back; see `lakewright table list --deleted`";
+        "no deleted table {} can be brought back", "; see `{}`" => ListDeletedTables;
     TableSucceeded: AlreadyExists,
         "{} has taken the deleted table's name or stream; delete it first, which can also be undone";
     ConnectorSucceeded: AlreadyExists,
@@ -96,11 +104,13 @@ rejections! {
     ShardReleased: Unavailable,
         "a table of shard {} was undeleted, so its records are read again";
     PausedInCopy: Unmet,
-        "{} {} is paused because this lake is a copy; see `lakewright cluster place`";
+        "{} {} is paused because this lake is a copy", "; see `{}`" => ShowPlace;
     LakeUndecided: Unmet,
-        "first run `lakewright cluster place` with --moved or --clone";
+        "the lake is not yet declared moved or cloned",
+        "; first run `{}` with --moved or --clone" => ShowPlace;
     LakeIsClone: Unmet,
-        "the lake was declared a clone; resume each integration with --resume";
+        "the lake was declared a clone",
+        "; resume each integration with `{} --resume`" => ShowPlace;
     LakeIsOriginal: Unmet,
         "this is the cluster's own lake; to make a clone, copy it to another path or bucket";
     ShardAdvanced: Conflict,

@@ -1,6 +1,8 @@
 //! Pairs of a stored message and its displayed form. Each `{}` is an argument, and both forms have
 //! the same arguments in the same order. The first matching pair applies.
 
+use lakewright_proto::Step;
+
 pub(super) const REJECTIONS: &[(&str, &str)] = &[
     ("a tenant {} exists already", "tenant {} already exists"),
     (
@@ -39,15 +41,6 @@ pub(super) const REJECTIONS: &[(&str, &str)] = &[
          each would be there twice; make a new connector",
         "cannot change key_scope of connector {} from {}, because its existing rows would be \
          duplicated; create a new connector",
-    ),
-    (
-        "connector {} is paused; `lakewright connector resume {}`",
-        "connector {} is paused; run `lakewright connector resume {}`",
-    ),
-    (
-        "connector {} is broken ({}); mend it, then `lakewright connector clear-broken {}`",
-        "connector {} is broken ({}); fix the cause, then run `lakewright connector \
-         clear-broken {}`",
     ),
     (
         "{} is the last administrator of this installation: nobody could make another one",
@@ -90,30 +83,8 @@ pub(super) const REJECTIONS: &[(&str, &str)] = &[
         "table {} cannot get these columns: {}; plan the pack again",
         "cannot change the columns of table {}: {}; pin the pack again",
     ),
-    (
-        "{} has at most {} tenants: delete those that are no more (`lakewright tenant delete`)",
-        "{} can have at most {} tenants; delete unused ones with `lakewright tenant delete`",
-    ),
-    (
-        "{} has at most {} users: delete those who have left (`lakewright user delete`)",
-        "{} can have at most {} users; delete unused ones with `lakewright user delete`",
-    ),
-    (
-        "{} has at most {} tokens: delete those that have ended (`lakewright token delete`)",
-        "{} can have at most {} tokens; delete expired or revoked ones with `lakewright token \
-         delete`",
-    ),
-    (
-        "{} has at most {} tables: delete those that no pack names any more (`lakewright table \
-         delete`)",
-        "{} can have at most {} tables; delete unused ones with `lakewright table delete`",
-    ),
     ("a tenant has at most {}", "a tenant can have at most {}"),
     ("{} reads {}: delete that first", "{} depends on {} and must be deleted first"),
-    (
-        "the tenant is suspended; an administrator has to activate it first",
-        "the tenant is suspended; an administrator must run `lakewright tenant resume`",
-    ),
     (
         "{} secrets are sealed with another key than {}",
         "{} secrets are not yet encrypted with key {}",
@@ -125,12 +96,6 @@ pub(super) const REJECTIONS: &[(&str, &str)] = &[
          and a new node.id",
     ),
     (
-        "node {} is a member with another disk; if that is lost, `lakewright cluster remove {}` \
-         and join with another node.id",
-        "node {} is already a member with a different data directory; if that directory is \
-         lost, run `lakewright cluster remove {}` and join with a new node.id",
-    ),
-    (
         "node {} was removed; it can only join anew, with another node.id",
         "node {} was removed; it can rejoin only with a new node.id",
     ),
@@ -139,12 +104,6 @@ pub(super) const REJECTIONS: &[(&str, &str)] = &[
         "node {} is the only active node, so its work cannot be reassigned",
     ),
     ("node {} takes no work now", "node {} is not accepting work"),
-    (
-        "the join token is not known, was used or has expired; `lakewright cluster token` makes \
-         another",
-        "the join token is unknown, already used or expired; create one with `lakewright \
-         cluster token`",
-    ),
     (
         "gold.{} has rows of day {} already, and this build is of {}",
         "gold.{} already has rows for day {}, which is later than this build's day {}",
@@ -173,12 +132,6 @@ pub(super) const REJECTIONS: &[(&str, &str)] = &[
 
 pub(super) const ALERTS: &[(&str, &str)] = &[
     (
-        "connector {} is broken and does not run: {}. Mend the cause, then `lakewright \
-         connector clear-broken {}`",
-        "connector {} is broken and has stopped: {}. Fix the cause, then run `lakewright \
-         connector clear-broken {}`",
-    ),
-    (
         "run {} is unlike the last ones for {}: records without a value: {}",
         "run {} differs from recent runs for {}: null rate of {}",
     ),
@@ -190,5 +143,112 @@ pub(super) const ALERTS: &[(&str, &str)] = &[
          not found, or by their words alone",
         "search index {} has lagged behind {} for longer than search.probe_every; new rows are \
          missing from results or are found only by keyword search",
+    ),
+];
+
+/// Stored messages that spell a command: the stored form, the problem, and the clause with its steps.
+/// An argument that the problem does not use is the resource of the steps.
+pub(super) const ADVISED: &[(&str, &str, &str, &[Step])] = &[
+    (
+        "connector {} is paused; `lakewright connector resume {}`",
+        "connector {} is paused",
+        "; run `{}`",
+        &[Step::ResumeConnector],
+    ),
+    (
+        "connector {} is broken ({}); mend it, then `lakewright connector clear-broken {}`",
+        "connector {} is broken ({}); fix the cause",
+        ", then run `{}`",
+        &[Step::ClearBroken],
+    ),
+    (
+        "connector {} is broken and does not run: {}. Mend the cause, then `lakewright \
+         connector clear-broken {}`",
+        "connector {} is broken and has stopped: {}. Fix the cause",
+        ", then run `{}`",
+        &[Step::ClearBroken],
+    ),
+    (
+        "{} has at most {} tenants: delete those that are no more (`lakewright tenant delete`)",
+        "{} can have at most {} tenants; delete unused ones",
+        " with `{}`",
+        &[Step::DeleteTenant],
+    ),
+    (
+        "{} has at most {} users: delete those who have left (`lakewright user delete`)",
+        "{} can have at most {} users; delete unused ones",
+        " with `{}`",
+        &[Step::DeleteUser],
+    ),
+    (
+        "{} has at most {} tokens: delete those that have ended (`lakewright token delete`)",
+        "{} can have at most {} tokens; delete expired or revoked ones",
+        " with `{}`",
+        &[Step::DeleteToken],
+    ),
+    (
+        "{} has at most {} tables: delete those that no pack names any more (`lakewright table \
+         delete`)",
+        "{} can have at most {} tables; delete unused ones",
+        " with `{}`",
+        &[Step::DeleteTable],
+    ),
+    (
+        "{} has at most {} runs: delete old ones (`lakewright run delete --before {}`)",
+        "{} can have at most {} runs: delete old ones",
+        " (`{}`)",
+        &[Step::DeleteRuns],
+    ),
+    (
+        "{} has at most {} packs: delete old versions (`lakewright pack delete`)",
+        "{} can have at most {} packs: delete old versions",
+        " (`{}`)",
+        &[Step::DeletePack],
+    ),
+    (
+        "the tenant is suspended; an administrator has to activate it first",
+        "the tenant is suspended",
+        "; an administrator must run `{}`",
+        &[Step::ResumeTenant],
+    ),
+    (
+        "the data is under legal hold {}; release it with `lakewright hold release {}`",
+        "the data is under legal hold {}",
+        "; release it with `{}`",
+        &[Step::ReleaseHold],
+    ),
+    (
+        "{} unfinished; see `lakewright erase list`",
+        "{} unfinished",
+        "; see `{}`",
+        &[Step::ListErasures],
+    ),
+    (
+        "node {} is a member with another disk; if that is lost, `lakewright cluster remove {}` \
+         and join with another node.id",
+        "node {} is already a member with a different data directory",
+        "; if that directory is lost, run `{}` and join with a new node.id",
+        &[Step::RemoveNode],
+    ),
+    (
+        "the join token is not known, was used or has expired; `lakewright cluster token` makes \
+         another",
+        "the join token is unknown, already used or expired",
+        "; create one with `{}`",
+        &[Step::CreateJoinToken],
+    ),
+    (
+        "the lake was declared a clone; see `lakewright cluster place`",
+        "the lake was declared a clone",
+        "; see `{}`",
+        &[Step::ShowPlace],
+    ),
+    (
+        "the lake was opened in a new place, so {} are paused; if the original has stopped for good, \
+         resume them with `lakewright cluster place --moved`, and otherwise run `lakewright cluster \
+         place --clone`",
+        "the lake was opened in a new place, so {} are paused",
+        "; if the original has stopped for good, resume them with `{}`, and otherwise run `{}`",
+        &[Step::DeclareMoved, Step::DeclareClone],
     ),
 ];

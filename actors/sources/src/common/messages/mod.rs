@@ -73,7 +73,7 @@ impl MessageBatch {
             Ok(plain) => plain,
             Err(why) => {
                 let message = format!("a gzip message is stored as a dead letter because {why}");
-                self.note(SourceNotice { kind: "bad_compression", message });
+                self.note(SourceNotice::new("bad_compression", message));
                 return self.record(body, origin);
             }
         };

@@ -237,7 +237,9 @@ impl HubSpot {
         let is_login_valid = response.status != StatusCode::UNAUTHORIZED;
         match check_status(response) {
             Ok(response) => response.json().map(Ok),
-            Err(RequestError::Failed(SourceError::Fatal(why))) if is_login_valid => Ok(Err(why)),
+            Err(RequestError::Failed(SourceError::Fatal(why))) if is_login_valid => {
+                Ok(Err(why.text))
+            }
             Err(e) => Err(e),
         }
     }

@@ -216,7 +216,7 @@ impl Crm for Salesforce {
         match &page {
             // Only a refusal shows that an object or organisation has no Bulk API.
             Err(RequestError::Failed(SourceError::Fatal(why))) => {
-                tracing::info!(object, why, "the bulk job was refused; using the REST API");
+                tracing::info!(object, %why, "the bulk job was refused; using the REST API");
                 return self.all_by_rest(object, "").await;
             }
             Err(RequestError::Expired(_)) => self.objects.forget(object),

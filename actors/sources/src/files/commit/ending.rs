@@ -3,6 +3,7 @@
 use std::time::{Duration, Instant};
 
 use lakewright_connector::SourceError;
+use lakewright_proto::{Advise as _, Step};
 
 use super::engine::Engine;
 use crate::common::batch::BatchBuilder;
@@ -10,7 +11,7 @@ use crate::files::decode::entry::Entry;
 use crate::files::decode::open::content::Body;
 use crate::files::decode::open::{OpenFile, entry_of, named};
 use crate::files::find::listing::{FileInfo, Root, now_micros};
-use crate::files::find::source::{FILE_SKIPPED, FILE_UNREADABLE, FileError};
+use crate::files::find::source::{FILE_SKIPPED, FILE_UNREADABLE, FileError, with_remedy};
 
 impl Engine {
     pub(super) fn end_of_file(
@@ -63,10 +64,10 @@ impl Engine {
             for column in rows.mixed_binary() {
                 let text = format!(
                     "{}: binary column {column:?} has text values, and values that are or resemble \
-                     hexadecimal; if it is a key, use `load --binary-hex` or the connector's \
-                     `binary_hex`, so that each value has one form",
+                     hexadecimal; if it is a key, give each value one form",
                     c.label.trim_end_matches('@')
-                );
+                )
+                .advise(" with `load {}` or the connector's `binary_hex`", [Step::BinaryHex]);
                 self.note("mixed_binary", text);
             }
         }
@@ -171,7 +172,7 @@ impl Engine {
                 };
                 // With bookmarks, every run tries the file again and fails with its notice.
                 if !(denied && known.denied) || self.bookmarks.is_some() {
-                    self.note(kind, text);
+                    self.note(kind, with_remedy(kind, text));
                 }
                 let seen = entry_of(now);
                 let e = Entry {

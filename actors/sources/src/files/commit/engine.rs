@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use lakewright_connector::delivery::Finished;
 use lakewright_connector::suspects::{Suspects, Watched};
 use lakewright_connector::{DeclaredColumn, RawBatch, SourceError, SourceNotice};
-use lakewright_proto::SourcePosition;
+use lakewright_proto::{Message, SourcePosition};
 
 use super::ending::retry_error;
 use super::intake::Intake;
@@ -214,9 +214,9 @@ impl Engine {
         retry_error(&self.stream, FileError::of(e))
     }
 
-    pub(super) fn note(&mut self, kind: &'static str, message: String) {
+    pub(super) fn note(&mut self, kind: &'static str, message: impl Into<Message>) {
         if self.notices.len() < MAX_NOTICES {
-            self.notices.push(SourceNotice { kind, message });
+            self.notices.push(SourceNotice::new(kind, message));
         }
     }
 

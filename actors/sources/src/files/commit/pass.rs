@@ -88,7 +88,10 @@ impl Engine {
                 if self.shard.0 == 0 && self.config.stream_by.is_none() && self.passed.insert(cause)
                 {
                     let refusal = subscription_refusal(&self.config.url);
-                    self.note(FILE_SKIPPED, format!("skipped some files: {refusal}"));
+                    self.note(
+                        FILE_SKIPPED,
+                        refusal.within(|text| format!("skipped some files: {text}")),
+                    );
                 }
                 continue;
             }

@@ -47,7 +47,7 @@ impl FilesReader {
         });
         let (engine, done) = worked
             .await
-            .map_err(|e| SourceError::Fatal(format!("internal error while reading files: {e}")))?;
+            .map_err(|e| SourceError::fatal(format!("internal error while reading files: {e}")))?;
         self.engine = Some(engine);
         match done {
             Err(SourceError::Retry { message, .. }) if clock::is_skew_error(&message) => {

@@ -25,7 +25,7 @@ use crate::files::decode::open::verify::verify;
 use crate::files::find::listing::{FileInfo, now_micros};
 use crate::files::find::manifests::read_all;
 use crate::files::find::names::natural_order;
-use crate::files::find::source::{FILE_SKIPPED, FileError, SourceFile};
+use crate::files::find::source::{FILE_SKIPPED, FileError, SourceFile, with_remedy};
 
 /// The most files that a stream's exports may have, including their earlier versions.
 pub(super) const MAX_PARTS: usize = 250_000;
@@ -152,7 +152,7 @@ impl Engine {
             return Ok(true);
         }
         if parts.len() > MAX_PARTS {
-            return Err(SourceError::Fatal(format!(
+            return Err(SourceError::fatal(format!(
                 "the exports in {} have over {MAX_PARTS} files; move earlier versions elsewhere",
                 self.config.url
             )));
@@ -357,7 +357,7 @@ impl Engine {
     }
 
     fn skip_export(&mut self, first: &FileInfo, kind: &'static str, why: &str) {
-        self.note(kind, format!("skipped the export of {}: {why}", first.name));
+        self.note(kind, with_remedy(kind, format!("skipped the export of {}: {why}", first.name)));
     }
 
     /// Gives the files of an export their bookmarks.

@@ -24,7 +24,7 @@ impl Engine {
         }
         if self.config.upload().is_some() {
             // The load must fail, because it has promised to read this file.
-            return Err(SourceError::Fatal(format!("{}: {SET_ASIDE_REASON}", listed.name)));
+            return Err(SourceError::fatal(format!("{}: {SET_ASIDE_REASON}", listed.name)));
         }
         let fault = FileError::Bad(FILE_SET_ASIDE, SET_ASIDE_REASON.to_owned());
         self.handle_error(listed, listed, None, fault).map(|()| false)

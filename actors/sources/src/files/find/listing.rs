@@ -140,7 +140,7 @@ impl Listing {
             // The sender of an upload has already chosen its files.
             return Ok(Self { asked: None, is_complete: config.settle_ms == 0, ..listing });
         }
-        let fatal = |e: String| SourceError::Fatal(e);
+        let fatal = |e: String| SourceError::fatal(e);
         let root = match StoreUrl::parse(&config.url).map_err(|e| fatal(e.message))? {
             StoreUrl::Local(dir) => Root::Local(dir, Arc::clone(reach)),
             StoreUrl::S3 { .. } => {
@@ -154,7 +154,7 @@ impl Listing {
 
     /// Creates a listing over an open root.
     pub fn over(root: Root, config: &FilesConfig) -> Result<Self, SourceError> {
-        let pattern = glob::compile(&config.file_pattern()).map_err(SourceError::Fatal)?;
+        let pattern = glob::compile(&config.file_pattern()).map_err(SourceError::fatal)?;
         // Windows programs often use upper-case names such as `DEALS.CSV`.
         let any_case =
             RegexBuilder::new(pattern.as_str()).case_insensitive(config.pattern.is_none()).build();
@@ -332,7 +332,7 @@ impl Listing {
         if let (Some(url), Extent::Whole, 0) = (url, extent, visited)
             && doubtful.contains_key(SUBSCRIPTIONS_FOLDER)
         {
-            return Err(SourceError::Fatal(subscription_refusal(url)));
+            return Err(SourceError::fatal(subscription_refusal(url)));
         }
         *self.doubtful.lock() = doubtful;
         failure.map_or(Ok(()), |message| Err(SourceError::Retry { message, after: None }))
@@ -346,7 +346,7 @@ impl Listing {
             return Ok(());
         };
         match handle.block_on(lake.is_aliased_by(settings)) {
-            Ok(true) => Err(SourceError::Fatal(lake_access_message(&settings.url))),
+            Ok(true) => Err(SourceError::fatal(lake_access_message(&settings.url))),
             Ok(false) => {
                 self.is_elsewhere.get_or_init(|| ());
                 Ok(())
@@ -410,7 +410,7 @@ impl Listing {
                     }
                     Ok(_) if self.matches(&path) => {
                         if let Some(table) = &delta {
-                            return Err(SourceError::Fatal(delta_refusal(
+                            return Err(SourceError::fatal(delta_refusal(
                                 &table.to_string_lossy(),
                             )));
                         }
@@ -476,7 +476,7 @@ impl Listing {
             }
         };
         if let Some(table) = refused.filter(|_| self.pattern.is_some()) {
-            return Err(SourceError::Fatal(delta_refusal(&format!("{store}/{table}"))));
+            return Err(SourceError::fatal(delta_refusal(&format!("{store}/{table}"))));
         }
         listed.map_err(|e| self.remote_failure(store, handle, &e))
     }

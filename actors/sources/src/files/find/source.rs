@@ -9,6 +9,7 @@ use std::time::UNIX_EPOCH;
 
 use bytes::Bytes;
 use lakewright_connector::wording::s3_reason;
+use lakewright_proto::{Advise as _, Message, Step};
 use lakewright_storage::StorageError;
 use lakewright_storage::object::Store;
 use object_store::path::Path;
@@ -83,6 +84,23 @@ pub enum FileError {
     Transient(String),
     /// The file is unusable until it changes. Holds the notice kind and message.
     Bad(&'static str, String),
+}
+
+/// Ends the report of a [`FileError::Bad`] with the option that lets the file be read, if there is one.
+pub fn with_remedy(kind: &str, report: String) -> Message {
+    match kind {
+        BAD_ENCODING => {
+            report.advise(" with {} (for a connector, in `encoding`)", [Step::ChooseEncoding])
+        }
+        "bad_total" => report.advise(
+            "; choose {} or {} (for a connector, in `total_row`)",
+            [Step::SkipTotalRow, Step::KeepTotalRow],
+        ),
+        "bad_binary" => {
+            report.advise("; use `load {}` or the connector's `binary_hex`", [Step::BinaryHex])
+        }
+        _ => report.into(),
+    }
 }
 
 /// Distinguishes disk and network errors from decoder errors.

@@ -3,6 +3,7 @@
 
 use std::sync::LazyLock;
 
+use lakewright_proto::{Advise as _, Message, Step};
 use regex::Regex;
 
 /// The folder under which AWS delivers every subscription.
@@ -23,11 +24,17 @@ pub fn is_subscription_file(path: &str) -> bool {
 }
 
 /// Explains why the files of a data subscription are not read.
-pub fn subscription_refusal(place: &str) -> String {
+pub fn subscription_refusal(place: &str) -> Message {
     format!(
         "{place} holds AWS data subscriptions, whose files contain changes, deletions and \
-         repeated rows; read them with `lakewright connect aws services= subscriptions_url=URL`, \
-         where URL is the bucket or directory that contains {SUBSCRIPTIONS_FOLDER}"
+         repeated rows; read them with the AWS connector"
+    )
+    .advise(
+        &format!(
+            ": `{{}} services= subscriptions_url=URL`, where URL is the bucket or directory that \
+             contains {SUBSCRIPTIONS_FOLDER}"
+        ),
+        [Step::Connect.on("aws")],
     )
 }
 

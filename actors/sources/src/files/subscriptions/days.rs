@@ -194,7 +194,7 @@ impl Days {
             } else {
                 self.accounts = None;
                 return match self.failure.take() {
-                    Some(why) => Err(SourceError::Fatal(why)),
+                    Some(why) => Err(SourceError::fatal(why)),
                     None => Ok(Some(Fetch::Idle(self.poll))),
                 };
             }
@@ -297,7 +297,7 @@ impl Days {
              active, and can use its bucket and key",
             current.folder.path_of(day)
         );
-        self.notices.push(SourceNotice { kind: DAY_UNFINISHED, message });
+        self.notices.push(SourceNotice::new(DAY_UNFINISHED, message));
         current.cursor.report = Some(Report::Overdue);
         self.keep(current);
     }
@@ -317,7 +317,7 @@ impl Days {
                  not deliver it, set the connector's skip_through to {}",
                 finished.pred_opt().unwrap_or(day)
             );
-            self.notices.push(SourceNotice { kind: DAY_UNFINISHED, message });
+            self.notices.push(SourceNotice::new(DAY_UNFINISHED, message));
             current.cursor.report = Some(Report::Blocking);
             self.keep(current);
         }
@@ -340,9 +340,8 @@ impl Days {
     }
 
     fn report_gap(&mut self, missing: &str) {
-        let remedy =
-            "skip_through passed over them; once they are complete, start a run with --full";
-        self.notices.push(SourceNotice::gap(missing, Recovery::Manual(remedy)));
+        let remedy = "skip_through passed over them; wait until they are complete";
+        self.notices.push(SourceNotice::gap(missing, Recovery::FullRun(remedy)));
     }
 }
 

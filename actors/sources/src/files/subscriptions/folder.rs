@@ -28,7 +28,7 @@ pub fn accounts(root: &Listing) -> Result<Vec<String>, SourceError> {
     let mut accounts = root.folders("")?;
     accounts.retain(|name| name.len() == 12 && name.bytes().all(|b| b.is_ascii_digit()));
     if accounts.len() > MAX_ACCOUNTS {
-        return Err(SourceError::Fatal(format!(
+        return Err(SourceError::fatal(format!(
             "the folder has {} accounts and the limit is {MAX_ACCOUNTS}; use several buckets",
             accounts.len()
         )));

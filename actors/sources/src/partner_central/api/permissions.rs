@@ -69,7 +69,7 @@ pub async fn check(
     }
     let Some(first) = refused.values().next() else { return Ok(()) };
     let names: Vec<&str> = refused.keys().map(String::as_str).collect();
-    Err(SourceError::Fatal(format!(
+    Err(SourceError::fatal(format!(
         "allow {} in the IAM policy, or limit `streams` ({first})",
         names.join(", ")
     )))

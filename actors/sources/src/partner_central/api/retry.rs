@@ -129,7 +129,7 @@ impl ApiClient {
                     return Err(RequestError::Failed(SourceError::Persistent(why)));
                 }
                 Err(CallError::Fatal(why)) => {
-                    return Err(RequestError::Failed(SourceError::Fatal(why)));
+                    return Err(RequestError::Failed(SourceError::fatal(why)));
                 }
                 Err(CallError::Session { why, expired }) => {
                     self.renew(session.number).await?;

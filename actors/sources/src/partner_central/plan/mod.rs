@@ -60,7 +60,7 @@ pub async fn plan(
                 works.extend(
                     by_change
                         .iter()
-                        .map(|(stream, _)| (*stream, Err(SourceError::Fatal(why.clone())))),
+                        .map(|(stream, _)| (*stream, Err(SourceError::fatal(why.clone())))),
                 );
             }
         }
@@ -102,7 +102,7 @@ impl Estimator<'_> {
             );
             to_source_error(e)
         })?;
-        pages::parse(stream, &response.body).map(Some).map_err(SourceError::Fatal)
+        pages::parse(stream, &response.body).map(Some).map_err(SourceError::fatal)
     }
 
     /// Estimates a stream that needs a full listing.

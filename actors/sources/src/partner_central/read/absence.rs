@@ -44,7 +44,7 @@ pub fn compare(
         found.refused = Some(format!(
             "{absent} of {all} known keys are missing from the source, which exceeds the \
              limit of {max_percent}%, so no rows were deleted; if the deletions are intended, \
-             raise max_delete_percent and run with --full"
+             raise max_delete_percent and start a full run"
         ));
         found.absent.clear();
     }

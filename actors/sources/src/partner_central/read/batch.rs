@@ -93,7 +93,7 @@ impl Records {
 
     /// Adds a warning for the user.
     pub fn notice(&mut self, kind: &'static str, message: String) {
-        self.notices.push(SourceNotice { kind, message });
+        self.notices.push(SourceNotice::new(kind, message));
     }
 
     fn push(&mut self, payload: &[u8], location: &str, request_id: Option<&str>) {

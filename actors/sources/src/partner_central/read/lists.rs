@@ -135,7 +135,7 @@ impl ListReader {
                 "the source lists more than {} keys, too many to reconcile; raise max_keys",
                 self.source.config.max_keys
             );
-            return Err(RequestError::Failed(SourceError::Fatal(message)));
+            return Err(RequestError::Failed(SourceError::fatal(message)));
         }
         self.request_id = response.request_id;
         self.at = match page.token {

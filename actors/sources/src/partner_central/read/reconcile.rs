@@ -194,7 +194,7 @@ impl Sweep {
                 "the source lists more than {} keys, too many to reconcile; raise max_keys",
                 source.config.max_keys
             );
-            return Err(RequestError::Failed(SourceError::Fatal(message)));
+            return Err(RequestError::Failed(SourceError::fatal(message)));
         }
         self.stage = page.token.map_or(Stage::Listed, Stage::Listing);
         Ok(())

@@ -28,7 +28,7 @@ impl TableReader {
         let now = server::now(&self.session.client).await?;
         let (version, is_keyless) = (self.position.place.version, self.table.is_keyless());
         if is_keyless && now.is_standby {
-            return Err(SourceError::Fatal(format!(
+            return Err(SourceError::fatal(format!(
                 "table {} has no key, so it cannot be copied from a standby; add a primary key, \
                  or connect to the primary",
                 self.table.sql()

@@ -160,7 +160,7 @@ impl TableReader {
             "{} has no key, and a row that was updated or deleted there is not in Silver",
             self.table.sql()
         );
-        let remedy = "if a later pack accepts the old row, start a run with --full to remove it";
-        SourceNotice::gap(missing, Recovery::Manual(remedy))
+        let remedy = "to remove it, check that a later pack accepts the old row";
+        SourceNotice::gap(missing, Recovery::FullRun(remedy))
     }
 }

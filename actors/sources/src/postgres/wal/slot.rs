@@ -93,7 +93,7 @@ impl<'a> Slots<'a> {
             END FROM pg_replication_slots WHERE NOT starts_with(slot_name::text, $1)";
         let fault: Option<String> =
             self.client.query_one_scalar(sql, &[&self.prefix]).await.map_err(query_error)?;
-        fault.map_or(Ok(()), |fault| Err(SourceError::Fatal(fault)))
+        fault.map_or(Ok(()), |fault| Err(SourceError::fatal(fault)))
     }
 
     /// Fails if the server is a standby on which the connector cannot decode.

@@ -8,6 +8,7 @@ use std::sync::Arc;
 use bytes::{Buf as _, Bytes};
 use lakewright_connector::SourceError;
 use lakewright_connector::postgres::retry;
+use lakewright_proto::{Advise as _, Step};
 use tokio::fs::File;
 use tokio::io::{AsyncReadExt as _, AsyncSeekExt as _, AsyncWriteExt as _};
 use tokio::sync::Mutex;
@@ -160,10 +161,10 @@ impl Splitter {
             self.spill().await.map_err(file_error)?;
         }
         if self.spilled > MAX_SPILL_BYTES {
-            return Err(SourceError::Fatal(format!(
-                "the pending changes exceed {} GiB; start a run with --full to copy the tables",
-                MAX_SPILL_BYTES >> 30
-            )));
+            return Err(SourceError::fatal(
+                format!("the pending changes exceed {} GiB", MAX_SPILL_BYTES >> 30)
+                    .advise("; start a run with {} to copy the tables", [Step::ReadAgain]),
+            ));
         }
         Ok(())
     }

@@ -156,7 +156,7 @@ impl Process {
         let (mut child, group) = Group::spawn(&mut command, &folder.0)
             .map_err(|e| io_error(&format!("{} cannot be run", config.tap), &e))?;
         let (Some(output), Some(errors)) = (child.stdout.take(), child.stderr.take()) else {
-            return Err(SourceError::Fatal("cannot capture the process output".to_owned()));
+            return Err(SourceError::fatal("cannot capture the process output".to_owned()));
         };
         let log = Log::default();
         let logging = tokio::spawn(follow(errors, Arc::clone(&rewrites), Arc::clone(&log)));

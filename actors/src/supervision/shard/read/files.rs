@@ -7,7 +7,7 @@ use lakewright_catalog::keyspace::Connectors;
 use lakewright_catalog::records::{Disposition, Question, Rule, Table};
 use lakewright_connector::RawBatch;
 use lakewright_connector::delivery::{Arrival, FileEvent, Policy, Survey, Target};
-use lakewright_proto::Layer;
+use lakewright_proto::{Advise as _, Layer, Step};
 use lakewright_storage::clock::now_us;
 use lakewright_storage::pack::Entity;
 
@@ -104,10 +104,8 @@ impl ReadLoop {
         let questions = Vec::from_iter(batch.arrivals.iter().filter_map(|of| of.question.clone()));
         match questions.first().filter(|_| self.validator.is_load) {
             None => Ok(questions),
-            Some(Question { file, reason, .. }) => Err(WorkError::Broken(format!(
-                "cannot load {file}, because {reason}; pass --append to add the records, --key \
-                 COLUMNS to merge them, or --replace to keep only the current objects"
-            ))),
+            Some(Question { file, reason, .. }) => Err(WorkError::broken(format!("cannot load {file}, because {reason}").advise("; pass {} to add the records, {} to merge them, or {} to keep only the current \
+                 objects", [Step::Append, Step::ChooseKey, Step::Replace]))),
         }
     }
 

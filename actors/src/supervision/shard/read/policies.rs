@@ -203,7 +203,7 @@ impl ReadLoop {
                     }
                     if !(can_hold && begins) {
                         let advice = "add the column, with explicit nulls if they are meant, or change the policy";
-                        return Err(WorkError::Broken(format!("{file} {reason}; {advice}")));
+                        return Err(WorkError::broken(format!("{file} {reason}; {advice}")));
                     }
                     match questions.iter_mut().find(|asked| asked.file == file) {
                         // Confirming the table's rule must not apply it.

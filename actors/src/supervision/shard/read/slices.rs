@@ -88,7 +88,7 @@ impl ReadLoop {
             }
         };
         let message = format!("skipped the export of {name}: {why}");
-        by.report(&SourceNotice { kind: "file_skipped", message }).await
+        by.report(&SourceNotice::new("file_skipped", message)).await
     }
 
     /// Applies or holds the export that ends at `offset`. The next fetch notices a stop.
@@ -106,7 +106,7 @@ impl ReadLoop {
         if by.is_load {
             let fault = fault.or(has_changed.then(|| "it changed while it was read".to_owned()));
             let refusal =
-                |why| WorkError::Broken(format!("cannot load the export of {name}: {why}"));
+                |why| WorkError::broken(format!("cannot load the export of {name}: {why}"));
             return fault.map_or(Ok(()), |why| Err(refusal(why)));
         }
         // If it has changed, the next listing finds the new version.

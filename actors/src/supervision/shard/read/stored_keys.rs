@@ -26,7 +26,7 @@ impl ReadLoop {
             return Ok(());
         };
         let stream = &self.shard.stream;
-        Err(WorkError::Broken(format!("stream {stream} has no key, so it needs {need}")))
+        Err(WorkError::broken(format!("stream {stream} has no key, so it needs {need}")))
     }
 
     /// Gives the reader up to the wanted number of keys for each digest, once Silver has the

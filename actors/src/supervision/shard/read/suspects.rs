@@ -2,6 +2,7 @@
 
 use lakewright_connector::SourceNotice;
 use lakewright_connector::suspects::Watched;
+use lakewright_proto::{Advise as _, Step};
 
 use super::ReadLoop;
 use crate::error::WorkError;
@@ -15,12 +16,15 @@ impl ReadLoop {
         }
         let message = format!(
             "the next records of stream {} are set aside, because a node crashed twice while \
-             reading them; they remain at the source. To try again, run `lakewright connector \
-             clear-broken`, or `resume` if the connector is not broken",
+             reading them; they remain at the source",
             self.shard.stream
+        )
+        .advise(
+            ". To try again, run `{}`, or `resume` if the connector is not broken",
+            [Step::ClearBroken],
         );
-        let notice = SourceNotice { kind: "records_set_aside", message };
+        let notice = SourceNotice::new("records_set_aside", message);
         self.validator.alert(&notice).await?;
-        Err(WorkError::Broken(notice.message))
+        Err(WorkError::broken(notice.message))
     }
 }

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use lakewright_proto::{TableId, TenantId};
+use lakewright_proto::{Message, TableId, TenantId};
 use serde::{Deserialize, Serialize};
 
 use crate::records::{IcebergMetadata, Publication, TableName};
@@ -42,7 +42,7 @@ pub enum PublishStep {
     /// Records that unused objects below this catalog version were deleted.
     Cleaned(u64),
     /// Ends all snapshots, optionally with the text of an alert.
-    Withdraw(Option<String>),
+    Withdraw(Option<Message>),
     /// Deletes the record.
     Forget,
 }

@@ -165,7 +165,7 @@ pub struct Bookmarks {
 }
 
 fn invalid_head(e: serde_json::Error) -> SourceError {
-    SourceError::Fatal(format!("the file history in the stream's position is invalid: {e}"))
+    SourceError::fatal(format!("the file history in the stream's position is invalid: {e}"))
 }
 
 impl Bookmarks {
@@ -200,7 +200,7 @@ impl Bookmarks {
                 if stored.is_some() {
                     let text = "the file history is missing or damaged in the object store, and \
                                 is rebuilt from the current files; an upload that has exceeded \
-                                `upload_hours` since the last run needs a run with --full";
+                                `upload_hours` since the last run needs a full run";
                     self.note("file_ledger_lost", text.to_owned());
                 }
                 let mut head =
@@ -283,8 +283,8 @@ impl Bookmarks {
     fn forget_listed(&mut self) {
         if !std::mem::replace(&mut self.marks.head.is_partial, true) {
             let text = "the file history is full, so its oldest files are read again if they are \
-                        renamed or touched, and an upload that exceeds `upload_hours` needs a run \
-                        with --full; move old files out of the folder";
+                        renamed or touched, and an upload that exceeds `upload_hours` needs a full \
+                run; move old files out of the folder";
             self.note("file_ledger_full", text.to_owned());
         }
     }
@@ -296,7 +296,7 @@ impl Bookmarks {
     }
 
     fn note(&mut self, kind: &'static str, message: String) {
-        self.notices.push(SourceNotice { kind, message });
+        self.notices.push(SourceNotice::new(kind, message));
     }
 
     /// Returns all of them, oldest first.

@@ -20,7 +20,7 @@ pub mod skip;
 use std::collections::BTreeMap;
 
 use lakewright_connector::SourceError;
-use lakewright_proto::SourcePosition;
+use lakewright_proto::{Advise as _, SourcePosition, Step};
 use serde::{Deserialize, Serialize};
 
 use self::recent::Recent;
@@ -104,10 +104,10 @@ impl Position {
     pub fn decode(p: Option<&SourcePosition>) -> Result<Self, SourceError> {
         let Some(p) = p else { return Ok(Self::default()) };
         let bad = |why: String| {
-            SourceError::Fatal(format!(
-                "the stored position is not valid for the files connector ({why}); run \
-                 `lakewright connector reset`"
-            ))
+            SourceError::fatal(
+                format!("the stored position is not valid for the files connector ({why})")
+                    .advise("; run `{}`", [Step::ResetConnector]),
+            )
         };
         let mut position: Self = serde_json::from_str(&p.0).map_err(|e| bad(e.to_string()))?;
         if position.v != 1 {
@@ -131,7 +131,7 @@ impl Position {
         }
         serde_json::to_string(&whole)
             .map(SourcePosition)
-            .map_err(|e| SourceError::Fatal(format!("cannot encode the position: {e}")))
+            .map_err(|e| SourceError::fatal(format!("cannot encode the position: {e}")))
     }
 
     /// Marks every file as unread.

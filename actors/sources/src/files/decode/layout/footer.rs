@@ -245,7 +245,7 @@ pub fn split(
     if let (Some(row), None) = (tail[..records].last().filter(is_doubtful), setting) {
         let why = format!(
             "the last row, {}, is not the sum of the rows above it, so it may be a total or a \
-             record; choose --total-row skip or --total-row keep (for a connector, in `total_row`)",
+             record",
             report::quote(row)
         );
         return Err(FileError::Bad("bad_total", why));

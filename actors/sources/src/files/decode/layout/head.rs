@@ -4,6 +4,7 @@ use std::collections::HashSet;
 use std::ops::Range;
 
 use lakewright_connector::SourceNotice;
+use lakewright_proto::{Advise as _, Step};
 
 use super::report;
 use super::shape::{Row, Shape};
@@ -42,9 +43,9 @@ impl Head {
             }
             HeaderRows::Lines(first, last) => {
                 let before = |line: u64| all.partition_point(|row| row.number < line);
-                Some(before(first)..before(last + 1)).filter(|r| !r.is_empty()).ok_or_else(
-                    || format!("line {first} has no column names; correct `header` (--header)"),
-                )?
+                Some(before(first)..before(last + 1))
+                    .filter(|r| !r.is_empty())
+                    .ok_or_else(|| format!("line {first} has no column names; correct `header`"))?
             }
         };
         let header = &all[rows.clone()];
@@ -103,8 +104,9 @@ fn doubt(header: &[Row], below: &[Row]) -> Option<SourceNotice> {
             (what, first.number.to_string())
         }
     };
-    let message = format!("{what}; if that is wrong, set `header` (load --header {remedy})");
-    Some(SourceNotice { kind: "header_guessed", message })
+    let message =
+        what.advise("; if that is wrong, set `header` (load {})", [Step::ChooseHeader.on(remedy)]);
+    Some(SourceNotice::new("header_guessed", message))
 }
 
 /// Returns the indexes of the header rows. Without a header, the range is empty and starts at the

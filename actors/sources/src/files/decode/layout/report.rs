@@ -23,7 +23,7 @@ pub fn quote(row: &Row) -> String {
 pub fn lines(kind: &'static str, what: &str, rows: &[Row]) -> Vec<SourceNotice> {
     let notice = |rows: &[Row]| {
         let quoted: Vec<String> = rows.iter().map(quote).collect();
-        SourceNotice { kind, message: format!("{what}: {}", quoted.join("; ")) }
+        SourceNotice::new(kind, format!("{what}: {}", quoted.join("; ")))
     };
     rows.chunks(LINES).map(notice).collect()
 }

@@ -248,7 +248,7 @@ fn skipped(names: &[String], why: &str) -> Option<SourceNotice> {
     let more =
         if others.is_empty() { String::new() } else { format!(" and {} more", others.len()) };
     let message = format!("skipped the archive's members {named:?}{more}: {why}");
-    (!names.is_empty()).then_some(SourceNotice { kind: CONTENT_SKIPPED, message })
+    (!names.is_empty()).then_some(SourceNotice::new(CONTENT_SKIPPED, message))
 }
 
 /// Names the first member in each gap between the listed ones. The library keeps one member of each

@@ -20,7 +20,7 @@ use crate::common::document;
 use crate::files::config::{FilesConfig, Format};
 use crate::files::find::auxiliary::Omission;
 use crate::files::find::listing::FileInfo;
-use crate::files::find::source::{FILE_SKIPPED, FileError, SourceFile};
+use crate::files::find::source::{FILE_SKIPPED, FileError, SourceFile, with_remedy};
 use archive::{Member, Members};
 use coding::Coding;
 use content::{Body, Content, Opened};
@@ -175,7 +175,7 @@ fn open_member(
                     "skipped {name}: {}; to read it, list it in `members`",
                     Omission::REASON
                 );
-                notices.push(notice(FILE_SKIPPED, text));
+                notices.push(SourceNotice::new(FILE_SKIPPED, text));
             }
             start = Start::default();
             continue;
@@ -195,7 +195,10 @@ fn open_member(
             }
             Err(FileError::Bad(kind, why)) => {
                 let outcome = if is_damage(kind) { "cannot read" } else { "skipped" };
-                notices.push(notice(kind, format!("{outcome} {name}: {why}")));
+                notices.push(SourceNotice::new(
+                    kind,
+                    with_remedy(kind, format!("{outcome} {name}: {why}")),
+                ));
             }
             Err(fault) => return Err(fault),
         }
@@ -208,16 +211,14 @@ pub fn named(
     name: &str,
     notices: Vec<SourceNotice>,
 ) -> impl Iterator<Item = SourceNotice> + use<'_> {
-    notices.into_iter().map(move |n| notice(n.kind, format!("{name}: {}", n.message)))
+    notices
+        .into_iter()
+        .map(move |n| SourceNotice::new(n.kind, n.message.within(|text| format!("{name}: {text}"))))
 }
 
 /// Creates the entry for an unread file.
 pub fn entry_of(f: &FileInfo) -> Entry {
     Entry { size: f.size, time: f.time, modified: f.modified, id: f.id.clone(), ..Entry::default() }
-}
-
-fn notice(kind: &'static str, message: String) -> SourceNotice {
-    SourceNotice { kind, message }
 }
 
 /// Returns whether a file is still what its entry describes, apart from appended bytes.
@@ -267,7 +268,7 @@ pub fn open(
                     "{} is now decoded as {encoding}; reading it again from the start",
                     now.name
                 );
-                reported.push(notice("encoding_changed", message));
+                reported.push(SourceNotice::new("encoding_changed", message));
             }
             None
         }

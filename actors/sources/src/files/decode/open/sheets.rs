@@ -97,7 +97,7 @@ pub fn choose(
                 "skipped the sheets {}; set `stream_by: sheet` to read each sheet as a stream",
                 names(&unread)
             );
-            let notice = SourceNotice { kind: CONTENT_SKIPPED, message };
+            let notice = SourceNotice::new(CONTENT_SKIPPED, message);
             Ok((main.map(|tab| tab.name), (!unread.is_empty()).then_some(notice)))
         }
     }

@@ -48,7 +48,7 @@ pub fn verify(
 
 fn require_intact(notices: &[SourceNotice]) -> Result<(), FileError> {
     let damage = notices.iter().find(|notice| is_damage(notice.kind));
-    damage.map_or(Ok(()), |notice| Err(FileError::Bad(notice.kind, notice.message.clone())))
+    damage.map_or(Ok(()), |notice| Err(FileError::Bad(notice.kind, notice.message.problem())))
 }
 
 /// Opens a file again, and reads all of its unread records.

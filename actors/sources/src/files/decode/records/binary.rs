@@ -121,7 +121,7 @@ impl BinaryColumns {
             self.has_collided = true;
             ArrowError::CastError(format!(
                 "binary column {name:?} has a text value that equals the hexadecimal form of \
-                 another; use `load --binary-hex` or the connector's `binary_hex`"
+                 another"
             ))
         })?;
         Ok(Arc::new(texts))

@@ -8,7 +8,7 @@ use std::collections::{HashMap, HashSet};
 
 use lakewright_connector::records_path::ADDED_VALUES;
 use lakewright_connector::{METADATA_MEMBER, SourceError, SourceNotice, python};
-use lakewright_proto::SourcePosition;
+use lakewright_proto::{Advise as _, SourcePosition, Step};
 use serde::de::{Deserialize, Deserializer, IgnoredAny, MapAccess, Visitor};
 use serde_json::Value;
 use serde_json::value::RawValue;
@@ -196,7 +196,7 @@ impl Document {
         let bytes = envelope.bytes().ok_or_else(|| {
             FileError::beyond_limit(format!(
                 "the document has more than max_record_bytes beside its list {list:?}; to give \
-                 each list a table, pass `--records-path '*'` to `load`, or name the other lists \
+                 each list a table, load it with the records path '*', or name the other lists \
                  in the connector's `skip_lists`"
             ))
         })?;
@@ -244,12 +244,15 @@ impl Document {
         let average = records.bytes / records.count.max(1) + 1;
         document.block_bytes = BLOCK_BYTES / (1 + document.shared.len() / average);
         named.truncate(MAX_NAMED);
-        document.notice = (!named.is_empty()).then(|| SourceNotice {
-            kind: CONTENT_SKIPPED,
-            message: format!(
-                "read the list {list:?}, and gave {named:?} no columns; to give each list a table, \
-                 pass `--records-path '*'` to `load`, or set a files connector's `records_path`"
-            ),
+        document.notice = (!named.is_empty()).then(|| {
+            SourceNotice::new(
+                CONTENT_SKIPPED,
+                format!("read the list {list:?}, and gave {named:?} no columns").advise(
+                    "; to give each list a table, pass `{}` to `load`, or set a files connector's \
+ `records_path`",
+                    [Step::SplitLists],
+                ),
+            )
         });
         Ok(document)
     }

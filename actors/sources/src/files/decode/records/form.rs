@@ -5,6 +5,7 @@ use std::io::Read;
 
 use lakewright_connector::SourceNotice;
 use lakewright_connector::records_path::{ALL_LISTS, WHOLE_DOCUMENT, is_in_column};
+use lakewright_proto::{Advise as _, Step};
 
 use super::envelope::Envelope;
 use super::sample::Sample;
@@ -207,12 +208,15 @@ struct List<'a> {
 
 fn nested_notice(keys: &[&str]) -> SourceNotice {
     let message = format!(
-        "read the document as one record, because it has several lists, such as {:?}; to give each \
-         list a table, pass `--records-path '*'` to `load`, or set a files connector's \
-         `records_path`",
+        "read the document as one record, because it has several lists, such as {:?}",
         &keys[..keys.len().min(MAX_NAMED)]
+    )
+    .advise(
+        "; to give each list a table, pass `{}` to `load`, or set a files connector's \
+         `records_path`",
+        [Step::SplitLists],
     );
-    SourceNotice { kind: LISTS_NESTED, message }
+    SourceNotice::new(LISTS_NESTED, message)
 }
 
 /// Returns the offset just inside an array whose content starts with `first`.

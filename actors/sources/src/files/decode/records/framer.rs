@@ -7,6 +7,7 @@ use std::io::{self, Read};
 
 use lakewright_connector::csv::{Dialect, Quotes, cells};
 use lakewright_connector::{PayloadFormat, SourceError, SourceNotice};
+use lakewright_proto::{Advise as _, Step};
 
 use super::document::Document;
 use super::envelope::BAD_JSON;
@@ -292,10 +293,14 @@ impl Framer {
     pub fn take_doubt(&mut self) -> Option<SourceNotice> {
         let message = format!(
             "read the record at byte {} as one row, although the lines of its quoted cell resemble \
-             records; if they are, use `load --no-quotes` or set the connector's `csv.quotes` to false",
+             records",
             self.doubtful.take()?
+        )
+        .advise(
+            "; if they are, use `load {}` or set the connector's `csv.quotes` to false",
+            [Step::NoQuotes],
         );
-        Some(SourceNotice { kind: "quoted_lines", message })
+        Some(SourceNotice::new("quoted_lines", message))
     }
 
     /// Reports, at the end of the file, a list or document that is cut off.
@@ -305,10 +310,7 @@ impl Framer {
             (_, true) => "the file ends within a JSON document",
             _ => return Vec::new(),
         };
-        vec![SourceNotice {
-            kind: BAD_JSON,
-            message: format!("{message}; export or copy it again"),
-        }]
+        vec![SourceNotice::new(BAD_JSON, format!("{message}; export or copy it again"))]
     }
 
     fn push(

@@ -48,7 +48,7 @@ impl Listing {
         let root = match &self.root {
             Root::Local(root, reach) => Root::Local(root.join(folder), reach.clone()),
             Root::Remote(store, handle) => {
-                let store = store.below(folder).map_err(|e| SourceError::Fatal(e.to_string()))?;
+                let store = store.below(folder).map_err(|e| SourceError::fatal(e.to_string()))?;
                 Root::Remote(store, handle.clone())
             }
         };
