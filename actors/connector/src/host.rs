@@ -9,6 +9,7 @@ use lakewright_catalog::records::{QuotaGrant, QuotaRequest, Shard, Slice};
 use lakewright_proto::{ConnectorId, ShardId, SourcePosition, TenantId};
 use lakewright_storage::object::Store;
 use lakewright_storage::shares::TenantShare;
+use parking_lot::Mutex;
 
 use crate::SourceError;
 use crate::access::SourceReach;
@@ -46,6 +47,32 @@ pub trait SecretStore: Send + Sync + 'static {
         old: Option<&str>,
         new: Option<&str>,
     ) -> Result<bool, SourceError>;
+}
+
+/// The secrets that a source has rotated before its connector is saved.
+#[derive(Default)]
+pub struct UnsavedSecrets(Mutex<HashMap<String, Option<String>>>);
+
+#[async_trait]
+impl SecretStore for UnsavedSecrets {
+    fn read(&self, field: &str) -> Result<Option<String>, SourceError> {
+        Ok(self.0.lock().get(field).cloned().flatten())
+    }
+
+    async fn swap(
+        &self,
+        field: &str,
+        old: Option<&str>,
+        new: Option<&str>,
+    ) -> Result<bool, SourceError> {
+        let mut fields = self.0.lock();
+        let value = fields.entry(field.to_owned()).or_default();
+        let is_expected = value.as_deref() == old;
+        if is_expected {
+            *value = new.map(str::to_owned);
+        }
+        Ok(is_expected)
+    }
 }
 
 /// The catalog's state of a connector's single-shard streams, on all nodes.
