@@ -7,6 +7,7 @@
 
 mod corrections;
 mod deliveries;
+pub mod files;
 mod history;
 mod losses;
 mod recovery;
@@ -28,13 +29,13 @@ use lakewright_catalog::records::{
 };
 pub use lakewright_catalog::records::{Effect, LoadedFile, Operation, OperationKind};
 use lakewright_catalog::{ProposeError, Read as _, View};
-use lakewright_proto::{Error, ErrorCode, Layer, RunId, TenantId, boxed};
+use lakewright_proto::{Advise as _, Error, ErrorCode, Layer, RunId, Step, TenantId, boxed};
 use lakewright_storage::crash;
 use serde_json::Value;
 use tokio::sync::OwnedMutexGuard;
 
 pub use self::corrections::Displaced;
-pub use self::deliveries::find as find_delivery;
+pub use self::deliveries::{find as find_delivery, left_out};
 pub use self::history::{history, is_blank, loads};
 pub use self::losses::{Loss, MAX_SAMPLES, changed_values, losses, records_of_keys};
 use self::recovery::{conclude, is_abandoned, merged, rebuilt, take_over};
@@ -160,10 +161,8 @@ impl Transaction {
                 Err(conflict(format!("table {table} was not changed: {why}")))
             }
             Some(open) => Ok(open),
-            None => Err(Error::new(
-                ErrorCode::UnknownOutcome,
-                format!("another node ended the operation; see `lakewright undo {table} --list`"),
-            )),
+            None => Err(Error::new(ErrorCode::UnknownOutcome, "another node ended the operation")
+                .advise("; see `{}`", [lakewright_proto::Step::ListOperations.on(table)])),
         }
     }
 
