@@ -1,6 +1,7 @@
 //! Conversions between catalog records and API messages.
 
 use lakewright_api::admin as pb;
+use lakewright_api::advice;
 pub(crate) use lakewright_api::time;
 use lakewright_catalog::command::Tagged as _;
 use lakewright_catalog::records::{
@@ -105,7 +106,11 @@ pub(super) fn connector(c: &Connector, secrets: &[&str], shards: Vec<Shard>) -> 
         ConnectorStatus::Deleted { .. } => (pb::ConnectorStatus::Deleted, None),
         ConnectorStatus::Broken { reason, since } => (
             pb::ConnectorStatus::Broken,
-            Some(pb::Broken { reason: reason.clone(), since: Some(time(*since)) }),
+            Some(pb::Broken {
+                reason: reason.text.clone(),
+                advice: advice::encode(&reason.advice),
+                since: Some(time(*since)),
+            }),
         ),
     };
     pb::Connector {
@@ -173,7 +178,13 @@ pub(super) fn run(r: &Run, connector: &str) -> pb::IngestionRun {
         started_at: Some(time(r.started_at)),
         ended_at: r.ended_at.map(time),
         replay_of: r.replay_of.map(|r| r.to_string()).unwrap_or_default(),
-        error: r.error.clone().unwrap_or_default(),
+        error: r.error.clone().unwrap_or_default().text,
+        advice: r
+            .error
+            .iter()
+            .chain(&r.gaps)
+            .flat_map(|text| advice::encode(&text.advice))
+            .collect(),
         damage: String::new(),
         held: String::new(),
         connector: connector.to_owned(),
@@ -186,9 +197,9 @@ pub(super) fn run(r: &Run, connector: &str) -> pb::IngestionRun {
         }),
         ledger,
         scope: run_scope(r.scope) as i32,
-        waits_for: r.waits.as_ref().map(|w| w.why.clone()).unwrap_or_default(),
+        waits_for: r.waits.as_ref().map(|w| w.why.text.clone()).unwrap_or_default(),
         waits_since: r.waits.as_ref().map(|w| time(w.since)),
-        gaps: r.gaps.clone(),
+        gaps: r.gaps.iter().map(ToString::to_string).collect(),
         events: r.events.clone(),
     }
 }
@@ -214,11 +225,13 @@ fn ledger_entry(entity: &str, l: &EntityLedger) -> pb::LedgerEntry {
 }
 
 pub(super) fn alert(a: &Alert) -> pb::Alert {
+    let message = a.to_message();
     pb::Alert {
         at: Some(time(a.at)),
         kind: a.kind.clone(),
         subject: a.subject.clone(),
-        message: a.display_message(),
+        advice: advice::encode(&message.advice),
+        message: message.text,
         connector_id: a.connector.map(|c| c.to_string()).unwrap_or_default(),
         run_id: a.run.map(|r| r.to_string()).unwrap_or_default(),
     }
