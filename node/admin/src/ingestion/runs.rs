@@ -15,7 +15,7 @@ use lakewright_catalog::records::{
 };
 use lakewright_catalog::{Catalog, Read as _, WaitReason};
 use lakewright_connector::SourceError;
-use lakewright_proto::{Error, ErrorCode, RunId, TenantId};
+use lakewright_proto::{Advise as _, Error, ErrorCode, Message, RunId, Step, TenantId};
 use lakewright_server::auth::Action;
 use lakewright_storage::table::OutcomeCounts;
 use tokio::sync::{mpsc, watch};
@@ -38,12 +38,14 @@ impl AdminService {
         let view = self.services().catalog.view();
         let connector = view.get::<Connectors>(&(run.tenant_id, run.connector_id)).ok().flatten();
         let waits = view.wait_reason(run).ok().flatten();
-        pb::IngestionRun {
+        let mut message = pb::IngestionRun {
             damage: super::damage::describe(self, run).ok().flatten().unwrap_or_default(),
             waits_since: waits.as_ref().and_then(|w| w.since).map(convert::time),
-            waits_for: waits.map(|w| w.why).unwrap_or_default(),
             ..convert::run(run, connector.as_ref().map_or("", |c| c.name.as_str()))
-        }
+        };
+        let why = waits.map(|w| w.why).unwrap_or_default();
+        message.waits_for = lakewright_api::advice::text(why, &mut message.advice);
+        message
     }
 
     /// Returns the `named` streams, or all. It asks the source in either case, so that an unreachable
@@ -127,7 +129,8 @@ impl AdminService {
                 if view.pinned_packs(record.tenant_id).map_err(Error::from)?.is_empty() {
                     return Err(Error::new(
                         ErrorCode::InvalidArgument,
-                        "the tenant has no pinned packs; run `lakewright pack load DIR --pin`",
+                        "the tenant has no pinned packs"
+                            .advise("; run `{}`", [Step::LoadPack.on("DIR")]),
                     ));
                 }
             }
@@ -332,7 +335,7 @@ async fn pause(changed: &mut watch::Receiver<u64>, is_over: impl Fn() -> bool) {
 
 /// Applies the catalog's preconditions for starting a run.
 fn may_start(tenant: &Tenant, connector: &Connector, open: Option<&RunId>) -> Result<(), Error> {
-    let refuse = |message: String| Err(Error::new(ErrorCode::Conflict, message));
+    let refuse = |message: Message| Err(Error::new(ErrorCode::Conflict, message));
     let name = &connector.name;
     match (&connector.status, open) {
         _ if tenant.status != TenantStatus::Active => {
@@ -340,13 +343,16 @@ fn may_start(tenant: &Tenant, connector: &Connector, open: Option<&RunId>) -> Re
             Err(Error::new(ErrorCode::PermissionDenied, message))
         }
         (ConnectorStatus::Deleted { .. }, _) => Err(not_found(format_args!("connector {name:?}"))),
-        (ConnectorStatus::Paused, _) => refuse(format!(
-            "connector {name:?} is paused; run `lakewright connector resume {name}`"
-        )),
-        (ConnectorStatus::Broken { reason, .. }, _) => refuse(format!(
-            "connector {name:?} is broken ({reason}); fix the cause, then run `lakewright \
-             connector clear-broken {name}`"
-        )),
+        (ConnectorStatus::Paused, _) => refuse(
+            format!("connector {name:?} is paused")
+                .advise("; run `{}`", [Step::ResumeConnector.on(name)]),
+        ),
+        (ConnectorStatus::Broken { reason, .. }, _) => refuse(
+            reason
+                .clone()
+                .within(|reason| format!("connector {name:?} is broken ({reason}); fix the cause"))
+                .advise(", then run `{}`", [Step::ClearBroken.on(name)]),
+        ),
         (ConnectorStatus::Active, Some(run)) => {
             let message = format!("run {run} of {name} is still reading; wait for it or cancel it");
             Err(Error::new(ErrorCode::AlreadyExists, message))
@@ -373,11 +379,12 @@ pub(super) fn find(catalog: &Catalog, tenant: TenantId, id: RunId) -> Result<Run
 }
 
 fn unreadable(connector: &str, e: &SourceError) -> Error {
-    let message = format!(
-        "cannot read from connector {connector:?}, so no run was started: {e}; check it with \
-         `lakewright connector test {connector}`, or change it with `lakewright connector \
-         update {connector} --config ...`"
-    );
+    let message = Message::from(Error::from(e.clone()))
+        .within(|e| format!("cannot read from connector {connector:?}, so no run was started: {e}"))
+        .advise(
+            "; check it with `{}`, or change it with `{} --config ...`",
+            [Step::TestConnector.on(connector), Step::UpdateConnector.on(connector)],
+        );
     Error::new(ErrorCode::Unavailable, message)
 }
 
@@ -402,10 +409,10 @@ fn progress(run: &Run, estimate: Option<(u64, u64)>, waits: Option<WaitReason>) 
         rejected: run.counts.rejected,
         unmapped: run.counts.unmapped,
         settling,
-        error: run.error.clone().unwrap_or_default(),
+        error: run.error.clone().unwrap_or_default().text,
         alerts: Vec::new(),
         alerts_truncated: false,
-        waits_for: waits.map(|w| w.why).unwrap_or_default(),
+        waits_for: waits.map(|w| w.why.text).unwrap_or_default(),
     }
 }
 
