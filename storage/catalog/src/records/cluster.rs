@@ -2,7 +2,9 @@
 
 use std::fmt;
 
-use lakewright_proto::{ClusterId, CommandId, ConnectorId, Error, RunId, TenantId};
+use lakewright_proto::{
+    Advice, ClusterId, CommandId, ConnectorId, Error, Message, RunId, TenantId,
+};
 use serde::{Deserialize, Serialize};
 
 /// The cluster's identity and counters.
@@ -198,6 +200,7 @@ pub const CONDITIONS: &[(&str, &str)] = &[
     (super::POLICY_BROKEN, super::POLICY_RESTORED),
     (super::LAKE_COPIED, super::LAKE_DECLARED),
     (KEY_NOT_EXPORTED, KEY_EXPORTED),
+    (super::MAIL_FAILED, super::MAIL_RESTORED),
 ];
 
 /// An event that needs attention.
@@ -219,6 +222,9 @@ pub struct Alert {
     /// The related connector, if any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub connector: Option<ConnectorId>,
+    /// The clauses of the message that spell remedies. Written from level 27.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub advice: Vec<Advice>,
 }
 
 impl Alert {
@@ -227,14 +233,16 @@ impl Alert {
         tenant: TenantId,
         kind: impl Into<String>,
         subject: impl Into<String>,
-        message: impl Into<String>,
+        message: impl Into<Message>,
     ) -> Self {
+        let Message { text, advice } = message.into();
         Self {
             at: 0,
             tenant,
             kind: kind.into(),
             subject: subject.into(),
-            message: message.into(),
+            message: text,
+            advice,
             run: None,
             connector: None,
         }
