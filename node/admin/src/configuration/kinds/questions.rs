@@ -1,13 +1,13 @@
-//! The caller's saved questions, reports and watches. Only its owner may list a question; others
-//! open it by its link.
+//! The caller's saved questions and reports, with their watches and mailings. Only its owner may
+//! list a question; others open it by its link.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use lakewright_api::admin as pb;
 use lakewright_catalog::Read as _;
-use lakewright_catalog::command::Command;
-use lakewright_catalog::keyspace::{Bookmarks, Watches};
-use lakewright_catalog::records::{Bookmark, BookmarkKey, Watch};
+use lakewright_catalog::command::{Command, MailCommand};
+use lakewright_catalog::keyspace::{Bookmarks, Mailings, Watches};
+use lakewright_catalog::records::{Bookmark, BookmarkKey, MailSchedule, Recipient, Watch};
 use lakewright_metrics::report::{Report, Saved};
 use lakewright_proto::{Error, invalid};
 use lakewright_server::auth::Action;
@@ -19,6 +19,7 @@ use crate::configuration::definitions;
 use crate::configuration::files::{Files, within};
 use crate::tenancy::bookmarks::{check_bookmark, new_key};
 use crate::tenancy::reports;
+use crate::tenancy::watches::mail::{Directory, schedule};
 use crate::tenancy::watches::{self, MAX_WATCHES};
 
 const FILE: &str = "questions.yaml";
@@ -38,6 +39,47 @@ struct Alert {
     current_period: bool,
 }
 
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+struct Mail {
+    every: String,
+    day: Day,
+    time: String,
+    to: Vec<String>,
+}
+
+/// YAML distinguishes a day of the month from a name.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[serde(untagged)]
+enum Day {
+    Number(u8),
+    Name(String),
+}
+
+impl Default for Day {
+    fn default() -> Self {
+        Self::Name(String::new())
+    }
+}
+
+impl Mail {
+    fn describe(stored: MailSchedule, recipients: &[Recipient], directory: &Directory) -> Self {
+        let pb::MailSchedule { every, day, time } = schedule::message(stored);
+        let day = day.parse::<u8>().map_or(Day::Name(day), Day::Number);
+        let to = recipients.iter().filter_map(|recipient| directory.address(recipient)).collect();
+        Self { every, day, time, to }
+    }
+
+    fn parse(&self, directory: &Directory) -> Result<(MailSchedule, Vec<Recipient>), Error> {
+        let day = match &self.day {
+            Day::Number(number) => number.to_string(),
+            Day::Name(name) => name.clone(),
+        };
+        let given = pb::MailSchedule { every: self.every.clone(), day, time: self.time.clone() };
+        Ok((schedule::parse(&given)?, directory.recipients(&self.to)?))
+    }
+}
+
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Question {
@@ -54,6 +96,8 @@ struct Question {
     pinned: bool,
     #[serde(default, skip_serializing_if = "is_default")]
     watch: Option<Alert>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    mail: Option<Mail>,
 }
 
 struct Stored {
@@ -62,7 +106,7 @@ struct Stored {
     shown: Question,
 }
 
-fn describe(bookmark: &Bookmark, watch: Option<&Watch>) -> Question {
+fn describe(bookmark: &Bookmark, watch: Option<&Watch>, mail: Option<Mail>) -> Question {
     let (page, query) = bookmark.address.split_once('?').unwrap_or_default();
     let pairs: Vec<(String, String)> = serde_urlencoded::from_str(query).unwrap_or_default();
     // A watch whose webhook was deleted sends nothing.
@@ -77,7 +121,8 @@ fn describe(bookmark: &Bookmark, watch: Option<&Watch>) -> Question {
     });
     if let Ok(Some(Saved::Own(report))) = Saved::parse(&bookmark.address) {
         let report = Some(Report::clone(&report));
-        return Question { page: String::new(), parameters: None, report, pinned: false, watch };
+        let page = String::new();
+        return Question { page, parameters: None, report, pinned: false, watch, mail };
     }
     Question {
         report: None,
@@ -85,14 +130,19 @@ fn describe(bookmark: &Bookmark, watch: Option<&Watch>) -> Question {
         parameters: Some(pairs.into_iter().map(|pair| BTreeMap::from([pair])).collect()),
         pinned: bookmark.is_pinned,
         watch,
+        mail,
     }
 }
 
 fn read(cx: Context<'_>) -> Result<BTreeMap<String, Stored>, Error> {
-    let (view, mut all) = (cx.admin.services().catalog.view(), BTreeMap::new());
-    for (key, own) in view.scan::<Bookmarks>(&(cx.id(), cx.caller.principal.user_id))? {
-        let shown = describe(&own, view.get::<Watches>(&key)?.as_ref());
-        all.insert(own.name, Stored { key, address: own.address, shown });
+    let directory = Directory::read(cx.admin, cx.id())?;
+    let view = cx.admin.services().catalog.view();
+    let mut all = BTreeMap::new();
+    for (key, bookmark) in view.scan::<Bookmarks>(&(cx.id(), cx.caller.principal.user_id))? {
+        let mailing = view.get::<Mailings>(&key)?;
+        let mail = mailing.map(|old| Mail::describe(old.schedule, &old.recipients, &directory));
+        let shown = describe(&bookmark, view.get::<Watches>(&key)?.as_ref(), mail);
+        all.insert(bookmark.name, Stored { key, address: bookmark.address, shown });
     }
     Ok(all)
 }
@@ -138,12 +188,20 @@ pub(crate) async fn plan<'a>(
     }
     let mut declared = Vec::from_iter(declared);
     declared.sort_by_key(|(_, own)| own.pinned);
+    let directory = Directory::read(cx.admin, cx.id())?;
     for (name, new) in declared {
         let fault = |e| within(&format!("{KIND} {name}"), e);
         let old = stored.remove(&name);
+        let mail = new.mail.as_ref().map(|mail| mail.parse(&directory));
+        let mail = mail.transpose().map_err(fault)?;
+        let mail = mail.map(|(times, recipients)| Mail::describe(times, &recipients, &directory));
         let (bookmark, watch) = records(&name, new, old.as_ref()).map_err(fault)?;
-        let (before, after) =
-            (old.as_ref().map(|own| &own.shown), describe(&bookmark, watch.as_ref()));
+        if mail.is_some() && !Saved::is_address(&bookmark.address) {
+            return Err(fault(invalid("only a report can have `mail`")));
+        }
+        let before = old.as_ref().map(|old| &old.shown);
+        let after = describe(&bookmark, watch.as_ref(), mail);
+        let sets_mail = before.and_then(|before| before.mail.as_ref()) != after.mail.as_ref();
         let Some(change) = Change::of(KIND, &name, [before, Some(&after)], Vec::new())? else {
             continue;
         };
@@ -162,7 +220,9 @@ pub(crate) async fn plan<'a>(
                     true => definitions.session(cx)?,
                     false => cx.admin.session_of(cx.caller, None)?,
                 };
-            watches::check_question(session, &bookmark.address, watch).await.map_err(fault)?;
+            let checked =
+                watches::check_question(cx.admin, cx.caller, session, &bookmark.address, watch);
+            checked.await.map_err(fault)?;
         }
         let sets_watch = !keeps_watch && (watch.is_some() || old.is_some());
         let key = old.map_or_else(|| new_key(cx.caller), |own| own.key);
@@ -172,13 +232,24 @@ pub(crate) async fn plan<'a>(
             let by = &cx.caller.principal;
             cx.admin.propose(by, "", save).await?;
             if sets_watch {
-                cx.admin.propose(by, "", Command::SetWatch(key, watch)).await?;
+                cx.admin.propose(by, "", Command::SetWatch(key.clone(), watch)).await?;
+            }
+            if sets_mail {
+                let command = mail_command(cx, key, after.mail.as_ref())?;
+                cx.admin.propose(by, "", command).await?;
             }
             Ok(())
         });
         steps.rehearse(rehearsed);
     }
     Ok(())
+}
+
+/// Resolves the recipients again, because earlier steps may have created their users.
+fn mail_command(cx: Context<'_>, key: BookmarkKey, mail: Option<&Mail>) -> Result<Command, Error> {
+    let Some(mail) = mail else { return Ok(Command::Mail(cx.id(), MailCommand::Delete(key))) };
+    let (times, recipients) = mail.parse(&Directory::read(cx.admin, cx.id())?)?;
+    Ok(Command::Mail(cx.id(), MailCommand::Set(key, times, recipients)))
 }
 
 fn records(
@@ -212,14 +283,15 @@ fn of_page(
     let query = serde_urlencoded::to_string(pairs).map_err(|e| invalid(e.to_string()))?;
     let address = format!("/{}?{query}", new.page);
     let mut bookmark = Bookmark { name: name.to_owned(), address, is_pinned: new.pinned };
-    let asked = describe(&bookmark, None);
+    let asked = describe(&bookmark, None, None);
     // Another encoding of the same address is no change.
     if let Some(old) =
         old.filter(|old| old.shown.page == asked.page && old.shown.parameters == asked.parameters)
     {
         bookmark.address.clone_from(&old.address);
     }
-    if !matches!(Saved::parse(&bookmark.address), Ok(Some(Saved::OfPack(_)))) || new.pinned {
+    let saved = Saved::parse(&bookmark.address);
+    if !matches!(saved, Ok(Some(Saved::OfPack(_) | Saved::Figure { .. }))) || new.pinned {
         check_bookmark(&bookmark)?;
     }
     Ok(bookmark)
