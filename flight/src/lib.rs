@@ -23,6 +23,7 @@ pub use session::command::{Command, SessionCommand, WRITES};
 pub use session::control::Status;
 pub use session::options::{Options, SetOptionError};
 pub use session::settings::Assignment;
+pub use sql::internal::{InternalQueries, InternalQuery};
 pub use sql::routing::Forwarded;
 pub use state::{
     BulkIngest, FlightParts, Ingested, Nodes, ReadBarrier, Rows, SqlService, Writers, Writing,

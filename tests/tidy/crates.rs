@@ -7,7 +7,7 @@ use std::process::Command;
 use super::{assert_none, root, tracked};
 
 /// The workspace members. A crate may depend only on those listed before it.
-const LAYERS: [&str; 34] = [
+const LAYERS: [&str; 35] = [
     "packaging/workspace-hack",
     "proto/macros",
     "proto",
@@ -30,6 +30,7 @@ const LAYERS: [&str; 34] = [
     "actors/lifecycle",
     "flight",
     "flight/postgres",
+    "node/reports",
     "node/console",
     "node/load",
     "node/raft",

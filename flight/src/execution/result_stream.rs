@@ -62,7 +62,7 @@ pub(crate) fn with_metrics(started: StartedQuery, tenant: &str) -> MeteredStream
 }
 
 /// Computes batches while earlier ones are being sent. Single-batch results skip the extra task.
-fn prefetch(
+pub(crate) fn prefetch(
     mut batches: MeteredStream,
 ) -> impl Stream<Item = Result<RecordBatch, Error>> + Send + 'static {
     let started = async move {

@@ -7,6 +7,7 @@ mod cookie;
 mod fresh;
 pub(crate) mod gate;
 pub(crate) mod ingest;
+pub(crate) mod internal;
 mod login;
 pub(crate) mod marks;
 mod metadata;

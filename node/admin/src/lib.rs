@@ -6,6 +6,7 @@
 #![allow(clippy::redundant_clone, reason = "it proves again that each boxed future is `Send`")]
 
 mod access;
+mod answers;
 pub(crate) mod cluster;
 mod configuration;
 mod convert;
@@ -32,6 +33,7 @@ mod sql;
 mod subject;
 pub mod tenancy;
 
+pub use answers::sql_user;
 pub use error_details::add_error_details;
 pub use ingest::BulkIngestEndpoint;
 pub use logins::Logins;

@@ -46,7 +46,6 @@ pub(super) fn start(
         admin,
         login,
         flight: Arc::new(flight),
-        write_sheet: |sheet| super::workbook::write(sheet).map_err(|e| e.to_string()),
         serve_assistant: |to, request| {
             lakewright_mcp::respond(
                 list_tools(),

@@ -11,4 +11,3 @@ pub mod serve;
 mod sql_writers;
 mod systemd;
 mod tasks;
-mod workbook;

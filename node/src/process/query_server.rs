@@ -5,18 +5,18 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use lakewright_admin::{AdminService, BulkIngestEndpoint};
+use lakewright_admin::{AdminService, BulkIngestEndpoint, sql_user};
 use lakewright_catalog::Catalog;
 use lakewright_flight::session::auth::{Account, Proven};
 use lakewright_flight::{Authenticate, FlightLimits, FlightParts, SqlService, SqlUser};
 use lakewright_postgres::{Limits, Socket, Tls};
 use lakewright_proto::{Error, NodeId, async_impl};
-use lakewright_query::activity::{Activity, Client};
+use lakewright_query::activity::Client;
 use lakewright_query::{QueryEngine, QueryOptions};
 use lakewright_search::embed::Embeddings;
 use lakewright_search::service::Service;
 use lakewright_server::auth::ticket_ring::TicketRing;
-use lakewright_server::auth::{Action, Authenticator, LoginLog, Principal, authorize, scram};
+use lakewright_server::auth::{Authenticator, LoginLog, scram};
 use lakewright_server::cluster::forwarding::ClusterNodes;
 use lakewright_server::config::Config;
 use lakewright_server::platform::startup_error;
@@ -179,7 +179,7 @@ pub fn service(
     };
     let current = Arc::new(parts.links.barrier.clone());
     let catalog = engine.catalog().clone();
-    let (logins, activity) = (LoginLog::new(&engine), Arc::clone(engine.activity()));
+    let logins = LoginLog::new(&engine);
     let (node, links) = (parts.services.node, &parts.links);
     let nodes = ClusterNodes { node, peers: Arc::clone(&links.peers), log: links.here.clone() };
     let service = SqlService::from(FlightParts {
@@ -190,9 +190,8 @@ pub fn service(
         current,
         auth: Arc::new(QueryAuthenticator {
             authenticator: authenticator.with_previews(),
-            admin,
+            admin: admin.clone(),
             logins,
-            activity,
             catalog,
         }),
         keys: Arc::new(ring),
@@ -202,19 +201,16 @@ pub fn service(
         limits,
     });
     links.forwarded.open(service.forwarded());
+    // The SQL service depends on the admin service, so that gets it only now.
+    let _ = admin.queries.set(service.internal());
     Ok(service)
 }
-
-/// System tables that require the same permission as their admin API calls.
-const GUARDED: [(&str, Action); 3] =
-    [("access_log", Action::ReadAudit), ("users", Action::ReadUsers), ("audit", Action::ReadAudit)];
 
 /// Authenticates callers and requires permission to query.
 struct QueryAuthenticator {
     authenticator: Authenticator,
     admin: AdminService,
     logins: LoginLog,
-    activity: Arc<Activity>,
     catalog: Catalog,
 }
 
@@ -241,34 +237,6 @@ impl Authenticate for QueryAuthenticator {
             Some(user) => self.authenticator.basic(user, token)?,
             None => self.authenticator.bearer(token)?,
         };
-        let rights =
-            self.admin.denials().audit(&principal, protocol, self.admin.reader(&principal))?;
-        let hidden = GUARDED
-            .iter()
-            .filter(|(_, action)| authorize(&principal, *action, principal.tenant_id).is_err());
-        let hidden = hidden.map(|(table, _)| *table).collect();
-        let client = Client { token: Some(principal.token_id), ..Client::default() };
-        let plan = self.activity.limits(principal.tenant_id)?;
-        let previewer = principal.previewer.clone();
-        let may_send = previewer.is_none() && BulkIngestEndpoint::admit(&principal).is_ok();
-        let may_write = previewer.is_none()
-            && [Action::ManagePacks, Action::ManageAccess]
-                .into_iter()
-                .any(|action| authorize(&principal, action, principal.tenant_id).is_ok());
-        let Principal { tenant_id, tenant_slug: slug, email: principal, user_id, .. } = principal;
-        Ok(SqlUser {
-            tenant_id,
-            slug,
-            principal,
-            user_id,
-            hidden,
-            rights,
-            previewer,
-            may_send,
-            may_write,
-            is_stale: false,
-            client,
-            plan,
-        })
+        self.admin.denials().audit(&principal, protocol, sql_user(&self.admin, &principal))
     }
 }

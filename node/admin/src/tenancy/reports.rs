@@ -7,7 +7,7 @@ use lakewright_catalog::Read as _;
 use lakewright_catalog::command::{Command, Resource, Tagged as _};
 use lakewright_catalog::keyspace::{Bookmarks, Watches};
 use lakewright_catalog::records::{Bookmark, BookmarkKey};
-use lakewright_metrics::report::{self, Block, PackReport, Report, Saved};
+use lakewright_metrics::report::{self, Block, Headline, PackReport, Report, Saved};
 use lakewright_metrics::{Definitions, SCHEMA, TableModelName};
 use lakewright_proto::{Error, ErrorCode, Layer, invalid, pages};
 use lakewright_query::{LoadedPack, QuerySession};
@@ -17,17 +17,18 @@ use tonic::Request;
 
 use super::bookmarks::{MAX_ADDRESS_BYTES, id_of, new_key};
 use crate::access::{Caller, not_found};
+use crate::answers::{Answers, Subject, off_thread};
 use crate::pages::page;
-use crate::service::AdminService;
+use crate::service::{AdminService, Responses};
 
 /// Where a report is defined.
-pub(super) enum Source {
+pub(crate) enum Source {
     Pack(PackReport),
     User(BookmarkKey, Bookmark),
 }
 
 /// A report and its source.
-pub(super) struct Found {
+pub(crate) struct Found {
     pub report: Arc<Report>,
     pub source: Source,
 }
@@ -42,7 +43,7 @@ impl Found {
         Some(Self { report, source: Source::User(key, bookmark) })
     }
 
-    fn id(&self) -> String {
+    pub(crate) fn id(&self) -> String {
         match &self.source {
             Source::Pack(own) => own.name.clone(),
             Source::User(key, _) => id_of(key),
@@ -130,19 +131,35 @@ fn of_packs(packs: &[Arc<LoadedPack>], definitions: &Definitions) -> Vec<PackRep
     report::of_packs(&pinned, definitions, BUILTIN)
 }
 
-/// Returns the report that a saved item has or names, unless the item is a question.
+fn of_pack(session: &QuerySession, name: &str) -> Result<Option<Arc<Report>>, Error> {
+    let all = of_packs(&session.packs()?, &*session.definitions()?);
+    Ok(all.into_iter().find(|stored| stored.name == name).map(|stored| stored.report))
+}
+
+/// Returns the report that a saved item has or names, unless the item is a question or a figure.
 pub(super) fn at_address(
     session: &QuerySession,
     address: &str,
 ) -> Result<Option<Arc<Report>>, Error> {
-    let name = match Saved::parse(address)? {
-        None => return Ok(None),
-        Some(Saved::Own(report)) => return Ok(Some(report)),
-        Some(Saved::OfPack(name)) => name,
-    };
-    let (packs, definitions) = (session.packs()?, session.definitions()?);
-    let found = of_packs(&packs, &definitions).into_iter().find(|own| own.name == name);
-    Ok(Some(found.ok_or_else(|| not_found(format_args!("report {name:?}")))?.report))
+    match Saved::parse(address)? {
+        None | Some(Saved::Figure { .. }) => Ok(None),
+        Some(Saved::Own(report)) => Ok(Some(report)),
+        Some(Saved::OfPack(name)) => {
+            let missing = || not_found(format_args!("report {name:?}"));
+            of_pack(session, &name)?.ok_or_else(missing).map(Some)
+        }
+    }
+}
+
+/// Returns the report with an ID if it is a pack's or the user's own. Another owner could change
+/// theirs to send what only the watcher may read.
+pub(super) fn watchable(answers: &Answers, id: &str) -> Result<Arc<Report>, Error> {
+    if let Some(report) = of_pack(answers.session(), id)? {
+        return Ok(report);
+    }
+    let (admin, caller) = answers.asker();
+    let stored = admin.user_reports(caller, false)?.into_iter().find(|stored| stored.id() == id);
+    Ok(stored.ok_or_else(|| not_found(format_args!("report {id:?}")))?.report)
 }
 
 /// Returns the saved item that stores a report.
@@ -218,6 +235,46 @@ impl AdminService {
         off_thread(move || admin.whole_report(&caller, &admin.report(&caller, &id)?)).await
     }
 
+    pub(crate) async fn answer_question(
+        &self,
+        request: Request<pb::AnswerQuestionRequest>,
+    ) -> Result<Responses<pb::Answer>, Error> {
+        let answers = Answers::of_call(self, &request, &request.get_ref().tenant, false)?;
+        answers.question(request.into_inner()).await
+    }
+
+    pub(crate) async fn answer_report(
+        &self,
+        request: Request<pb::AnswerReportRequest>,
+    ) -> Result<pb::ReportAnswer, Error> {
+        let answers = Answers::of_call(self, &request, &request.get_ref().tenant, false)?;
+        answers.report(request.into_inner()).await
+    }
+
+    pub(crate) async fn export_report(
+        &self,
+        request: Request<pb::ExportReportRequest>,
+    ) -> Result<pb::ReportWorkbook, Error> {
+        let answers = Answers::of_call(self, &request, &request.get_ref().tenant, true)?;
+        let r = request.into_inner();
+        let subject = Subject::of(r.id.clone(), r.page(), String::new())?;
+        let export = answers.export(&subject, &r.selection.unwrap_or_default()).await?;
+        Ok(pb::ReportWorkbook { file_name: export.file_name, content: export.bytes })
+    }
+
+    /// Returns the reports that offer blocks to a page. A user's report adds only to their own.
+    pub(crate) fn reports_with_headlines(
+        &self,
+        caller: &Caller,
+        page: Headline,
+    ) -> Result<Vec<pb::Report>, Error> {
+        let reader = Reader::new(self.session_of(caller, None)?)?;
+        let mut all = self.listed_reports(caller, &reader, false)?;
+        all.retain(|found| found.report.blocks.iter().any(|block| block.headline.contains(&page)));
+        all.sort_by_cached_key(Found::sort_key);
+        all.iter().map(|found| self.report_message(caller, found, Some(&reader))).collect()
+    }
+
     pub(crate) async fn save_report(
         &self,
         request: Request<pb::SaveReportRequest>,
@@ -264,11 +321,14 @@ impl AdminService {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
         let found = self.report(&caller, &request.get_ref().id)?;
         let key = found.owned(&caller)?;
+        for (watched, _) in self.watched_figures(&caller, &found.id())? {
+            self.propose(&caller.principal, "", Command::SetBookmark(watched, None)).await?;
+        }
         self.propose(&caller.principal, "", Command::SetBookmark(key, None)).await?;
         self.whole_report(&caller, &found)
     }
 
-    fn report(&self, caller: &Caller, id: &str) -> Result<Found, Error> {
+    pub(crate) fn report(&self, caller: &Caller, id: &str) -> Result<Found, Error> {
         self.find_report(caller, id)?.ok_or_else(|| not_found(format_args!("report {id:?}")))
     }
 
@@ -320,7 +380,7 @@ impl AdminService {
         Ok(all)
     }
 
-    fn whole_report(&self, caller: &Caller, found: &Found) -> Result<pb::Report, Error> {
+    pub(crate) fn whole_report(&self, caller: &Caller, found: &Found) -> Result<pb::Report, Error> {
         self.report_message(caller, found, Some(&Reader::new(self.session_of(caller, None)?)?))
     }
 
@@ -356,13 +416,4 @@ impl AdminService {
         }
         Ok(message)
     }
-}
-
-/// The first call parses the tenant's packs, so it runs off the request threads.
-async fn off_thread<T: Send + 'static>(
-    read: impl FnOnce() -> Result<T, Error> + Send + 'static,
-) -> Result<T, Error> {
-    tokio::task::spawn_blocking(read)
-        .await
-        .map_err(|e| Error::new(ErrorCode::Internal, format!("cannot read the reports: {e}")))?
 }

@@ -1,18 +1,14 @@
-//! Reads the first rows of a read-only query as text, for assistants and reports.
+//! Reads the first rows of a read-only query as text, for assistants.
 
 use arrow::util::display::array_value_to_string;
 use arrow_array::Array as _;
 use arrow_flight::sql::client::FlightSqlServiceClient;
 use futures::TryStreamExt as _;
-use lakewright_console::{Transport, with_unknown_totals};
-use lakewright_metrics::question::{Bound, Omissions};
+use lakewright_console::Transport;
 use lakewright_proto::Error;
 use serde_json::{Value, json};
 
 use super::sql::explain_flight;
-
-/// Maximum bytes of the rows in which omissions are counted.
-const MAX_COUNTED_BYTES: usize = 8 << 20;
 
 /// The first rows of a query as text.
 #[derive(Default)]
@@ -24,9 +20,20 @@ pub(crate) struct Rows {
 }
 
 impl Rows {
-    fn total(&self, column: &str) -> f64 {
-        let at = self.columns.iter().position(|name| name == column);
-        self.rows.iter().filter_map(|row| row[at?].as_deref()?.parse::<f64>().ok()).sum()
+    /// Keeps the rows of an answer that fit a number of bytes.
+    pub fn of(result: &lakewright_reports::rows::Rows, max_bytes: usize) -> Self {
+        let mut bytes = 0;
+        let fitting = result.rows.iter().take_while(|row| {
+            bytes += size(row);
+            bytes <= max_bytes
+        });
+        let rows = Vec::from_iter(fitting.cloned());
+        Self {
+            columns: result.schema.fields().iter().map(|field| field.name().clone()).collect(),
+            is_truncated: result.is_truncated || rows.len() < result.rows.len(),
+            rows,
+            freshness: serde_json::from_str(&result.passport.json).unwrap_or_default(),
+        }
     }
 
     pub fn view(&self) -> Value {
@@ -52,18 +59,16 @@ fn reader(flight: &Transport) -> FlightSqlServiceClient<Transport> {
 pub(crate) async fn read(
     flight: &Transport,
     query: &str,
-    zone: Option<&str>,
     limit: u32,
     max_bytes: usize,
 ) -> Result<Rows, Error> {
-    read_shortening(flight, query, zone, limit, max_bytes, |_, _| ()).await
+    read_shortening(flight, query, limit, max_bytes, |_, _| ()).await
 }
 
 /// Like [`read`], but passes each text of a row that does not fit to `shorten`, with its column.
 pub(crate) async fn read_shortening(
     flight: &Transport,
     query: &str,
-    zone: Option<&str>,
     limit: u32,
     max_bytes: usize,
     mut shorten: impl FnMut(&str, &mut String),
@@ -71,9 +76,6 @@ pub(crate) async fn read_shortening(
     // Only a query can start with a parenthesis, so the server accepts no other statement.
     let query = format!("({query}\n)");
     let mut client = reader(flight);
-    if let Some(zone) = zone {
-        client.set_header("lakewright-timezone", zone);
-    }
     let info = client.execute(query, None).await.map_err(|e| explain_flight(&e))?;
     let schema = info.clone().try_decode_schema().map_err(|e| explain_flight(&e.into()))?;
     let mut found = Rows {
@@ -107,30 +109,4 @@ pub(crate) async fn read_shortening(
         }
     }
     Ok(found)
-}
-
-/// Returns a caveat for each metric that omits rows from an answer, or is unknown.
-pub(crate) async fn omissions(
-    flight: &Transport,
-    ask: &Bound,
-    found: &Rows,
-) -> Result<Vec<String>, Error> {
-    let lacking = Box::pin(find_omissions(flight, ask, found)).await?;
-    Ok(lacking.list.iter().map(ToString::to_string).collect())
-}
-
-/// Returns what the metrics of an answer lack.
-pub(crate) async fn find_omissions(
-    flight: &Transport,
-    ask: &Bound,
-    found: &Rows,
-) -> Result<Omissions, Error> {
-    let counted = if found.is_truncated {
-        // The groups without a value come last.
-        let all = read(flight, &ask.statement()?, None, u32::MAX, MAX_COUNTED_BYTES).await?;
-        ask.omissions(|column| all.total(column))
-    } else {
-        ask.omissions(|column| found.total(column))
-    };
-    Ok(with_unknown_totals(reader(flight), counted).await)
 }

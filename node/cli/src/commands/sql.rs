@@ -228,19 +228,6 @@ pub(crate) async fn show(
     out: Output,
     max_rows: usize,
 ) -> Result<(), Error> {
-    show_styled(client, info, out, max_rows, Vec::new(), &mut Ok).await
-}
-
-/// Like [`show`], with a label and a format for each column of table output. `shown` returns
-/// the part of a batch to print.
-pub(crate) async fn show_styled(
-    client: &mut Client,
-    info: FlightInfo,
-    out: Output,
-    max_rows: usize,
-    styles: Vec<lakewright_metrics::Style>,
-    shown: &mut (dyn FnMut(RecordBatch) -> Result<RecordBatch, Error> + Send),
-) -> Result<(), Error> {
     let passport = print_notices(&info, out);
     // Only the passport of a query lists tables.
     if passport["tables"].is_null()
@@ -255,18 +242,17 @@ pub(crate) async fn show_styled(
     }
     let mut printer =
         Printer::new(out, if out.format() == Format::Table { max_rows } else { usize::MAX })
-            .with_styles(styles)
             .with_masked(serde_json::from_value(passport["masked"].clone()).unwrap_or_default());
     for endpoint in info.endpoint {
         let Some(ticket) = endpoint.ticket else { continue };
         let mut batches = client.do_get(ticket).await.map_err(|e| explain_flight(&e))?;
         while let Some(batch) = batches.try_next().await.map_err(|e| explain_flight(&e))? {
-            if !printer.write(&shown(batch)?)? {
+            if !printer.write(&batch)? {
                 return printer.finish();
             }
         }
         if let Some(schema) = batches.schema() {
-            printer.schema(&shown(RecordBatch::new_empty(schema.clone()))?)?;
+            printer.schema(&RecordBatch::new_empty(schema.clone()))?;
         }
     }
     printer.finish()

@@ -138,7 +138,7 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
 }
 
 /// Describes when a watch sends a message.
-fn occasions(watch: &pb::Watch) -> String {
+pub(super) fn occasions(watch: &pb::Watch) -> String {
     let limits = [("above", &watch.above), ("below", &watch.below)]
         .into_iter()
         .filter(|(_, limit)| !limit.is_empty());
@@ -167,6 +167,7 @@ pub(super) async fn set_watch(cx: &Context, form: &Params, page: &str) -> Result
         .set_watch(pb::SetWatchRequest {
             tenant: cx.tenant(),
             id: id.to_owned(),
+            figure: form.get("figure").to_owned(),
             watch,
             etag: form.get("etag").to_owned(),
             ..Default::default()

@@ -63,8 +63,6 @@ pub struct Backend {
     pub login: Grpc,
     /// Flight SQL.
     pub flight: Connect,
-    /// The encoder of Excel downloads.
-    pub write_sheet: crate::sheet::WriteSheet,
     /// The server of the Model Context Protocol.
     pub serve_assistant: ServeAssistant,
     /// The lake, which the console uses only for uploaded files that await loading.

@@ -26,12 +26,13 @@ pub struct Omission {
     /// The metric's name.
     pub metric: String,
     field: Field,
-    rows: f64,
+    /// The rows without a value in the groups that have a total.
+    pub rows: f64,
     reason: Option<String>,
     /// The groups that have no total, by their keys.
-    unknown: BTreeMap<Row, Parts>,
+    pub unknown: BTreeMap<Row, Parts>,
     /// The currencies that lack a rate. An empty one stands for amounts that name none.
-    currencies: BTreeSet<String>,
+    pub currencies: BTreeSet<String>,
 }
 
 impl Omission {

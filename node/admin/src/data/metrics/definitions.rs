@@ -85,7 +85,7 @@ fn parts(formula: &Formula) -> Vec<String> {
     formula.parts().iter().map(ToString::to_string).collect()
 }
 
-fn metric_message(model: &Model, metric: &Metric) -> pb::Metric {
+pub(crate) fn metric_message(model: &Model, metric: &Metric) -> pb::Metric {
     let unconverted = model.unconverted.as_ref().and_then(|of| of.metric(&metric.name));
     pb::Metric {
         name: metric.name.clone(),
@@ -107,7 +107,7 @@ fn metric_message(model: &Model, metric: &Metric) -> pb::Metric {
     }
 }
 
-fn model_message(model: &Model, calendar: &Calendar) -> pb::MetricModel {
+pub(crate) fn model_message(model: &Model, calendar: &Calendar) -> pb::MetricModel {
     let dimension = |name: &str| pb::MetricDimension {
         name: name.to_owned(),
         description: model.descriptions.get(name).cloned().unwrap_or_default(),

@@ -2,5 +2,5 @@
 
 mod close;
 mod compare;
-mod definitions;
+pub(crate) mod definitions;
 mod why;

@@ -16,17 +16,16 @@ use lakewright_catalog::records::{
 };
 use lakewright_metrics::Grain;
 use lakewright_metrics::question::Period;
-use lakewright_proto::{Error, ErrorCode, TenantId, TokenId, boxed};
+use lakewright_proto::{Error, ErrorCode, TenantId, boxed};
 use lakewright_query::activity::{Actor, Client};
-use lakewright_server::auth::{Authenticator, Principal};
 use lakewright_storage::clock::{cluster_us, now_us};
 use sha2::{Digest as _, Sha256};
 
-use super::answer::Answer;
-use super::{KIND, digest};
-use crate::access::{Caller, not_found};
+use super::KIND;
+use super::messages::Crossing;
+use super::subject::Reading;
+use crate::answers::{Answers, owner};
 use crate::service::AdminService;
-use crate::tenancy::reports;
 
 /// A period or a week can begin without a change of the data.
 const INTERVAL: Duration = Duration::from_secs(3_600);
@@ -164,7 +163,7 @@ impl WatchJob {
         watch: &Watch,
         state: WatchState,
     ) -> Result<Option<Due>, Error> {
-        let owner = self.owner(key)?;
+        let owner = owner(&self.admin, key.0, key.1)?;
         let session = self.admin.session_of(&owner, None)?;
         let week = Period::containing(Grain::Week, session.definitions()?.calendar.today())
             .start()
@@ -173,54 +172,22 @@ impl WatchJob {
         if !needs_digest && watch.above.is_none() && watch.below.is_none() {
             return Ok(None);
         }
-        let watched = reports::at_address(&session, &bookmark.address)?;
-        let (due, tables) = if let Some(report) = watched {
-            let digest = digest::read(&session, &report, watch).await?;
-            (Due { message: digest.message, state: WatchState { week, ..state } }, digest.tables)
-        } else {
-            let answer = Answer::read(session, &bookmark.address, watch).await?;
-            let crossing = answer.crossing(watch);
-            let due = if crossing.hash != state.crossed {
-                let state = WatchState { crossed: crossing.hash, ..state };
-                Due { message: crossing.message, state }
-            } else if needs_digest {
-                Due { message: answer.digest(watch).await?, state: WatchState { week, ..state } }
-            } else {
-                return Ok(None);
-            };
-            (due, answer.session.relations_of(&answer.sql).await?)
+        let answers = Answers::unlogged(&self.admin, &owner, session.clone())?;
+        let reading = Reading::at(&answers, &bookmark.address, watch).await?;
+        let due = match reading.crossing(watch).filter(|crossing| crossing.hash != state.crossed) {
+            Some(Crossing { hash, message }) => {
+                Due { message, state: WatchState { crossed: hash, ..state } }
+            }
+            None if needs_digest => {
+                let message = reading.digest(&session, watch).await?;
+                Due { message, state: WatchState { week, ..state } }
+            }
+            None => return Ok(None),
         };
-        let tables = Vec::from_iter(tables);
+        let tables = Vec::from_iter(reading.tables(&session).await?);
         let client = Client { protocol: KIND, is_export: true, ..Client::default() };
         let actor = Actor { tenant: key.0, user: owner.principal.email, client };
         self.admin.engine().activity().call(&actor, "Watch", tables, None);
         Ok(Some(due))
-    }
-
-    /// Returns the owner as a caller with their current roles, unless they cannot sign in.
-    fn owner(&self, key: &BookmarkKey) -> Result<Caller, Error> {
-        let user = self.admin.user(key.0, &key.1.to_string())?;
-        let tenant = self
-            .admin
-            .services()
-            .catalog
-            .view()
-            .get::<Tenants>(&key.0)?
-            .ok_or_else(|| not_found("the tenant"))?;
-        Authenticator::check_active(&user, &tenant)?;
-        let principal = Principal {
-            tenant_id: tenant.id,
-            tenant_slug: tenant.slug.clone(),
-            user_id: user.id,
-            email: user.email,
-            token_id: TokenId(uuid::Uuid::nil()),
-            token_ends: None,
-            roles: user.roles,
-            is_system_admin: false,
-            is_of_system: false,
-            configures: None,
-            previewer: None,
-        };
-        Ok(Caller { principal, tenant })
     }
 }

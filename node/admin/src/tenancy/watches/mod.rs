@@ -1,8 +1,9 @@
 //! Watches of saved questions and reports. The [`job`] computes each with its owner's rights.
 
-mod answer;
-mod digest;
+mod figures;
 mod job;
+mod messages;
+mod subject;
 
 pub use job::WatchJob;
 use lakewright_api::admin as pb;
@@ -10,17 +11,18 @@ use lakewright_catalog::Read as _;
 use lakewright_catalog::command::{Command, Resource, Tagged as _};
 use lakewright_catalog::keyspace::{Bookmarks, Watches, Webhooks};
 use lakewright_catalog::records::{Bookmark, BookmarkKey, Integration, Watch, WatchState, Webhook};
-use lakewright_metrics::report::{Report, Saved};
-use lakewright_proto::{Error, ErrorCode, invalid};
+use lakewright_metrics::report::Saved;
+use lakewright_proto::{Error, ErrorCode, Feature, invalid};
 use lakewright_query::QuerySession;
 use lakewright_server::auth::Action;
 use lakewright_storage::clock::now_us;
 use tonic::Request;
 
-use self::answer::Answer;
+use self::subject::Reading;
 use super::bookmarks::new_key;
-use super::reports::{self, Source};
+use super::reports::Source;
 use crate::access::Caller;
+use crate::answers::Answers;
 use crate::service::AdminService;
 
 /// Alert kind: a message of a watch.
@@ -40,14 +42,14 @@ fn threshold(text: &str) -> Result<Option<String>, Error> {
         && text.bytes().all(|b| b.is_ascii_digit() || b"-.".contains(&b));
     match text {
         "" => Ok(None),
-        _ if is_plain && answer::number(text).is_some() => Ok(Some(text.to_owned())),
+        _ if is_plain && messages::number(text).is_some() => Ok(Some(text.to_owned())),
         _ => Err(invalid("a threshold must be a number such as 12000 or 0.25")),
     }
 }
 
 pub(crate) fn record(asked: pb::Watch) -> Result<Watch, Error> {
     let (above, below) = (threshold(&asked.above)?, threshold(&asked.below)?);
-    match [&above, &below].map(|limit| limit.as_deref().and_then(answer::number)) {
+    match [&above, &below].map(|limit| limit.as_deref().and_then(messages::number)) {
         [None, None] if !asked.weekly => {
             return Err(invalid("choose a threshold or the weekly digest"));
         }
@@ -70,22 +72,32 @@ pub(crate) fn record(asked: pb::Watch) -> Result<Watch, Error> {
 
 /// Fails unless a session can answer the question or the report of a watch.
 pub(crate) async fn check_question(
+    admin: &AdminService,
+    caller: &Caller,
     session: QuerySession,
     address: &str,
     watch: &Watch,
 ) -> Result<(), Error> {
-    match reports::at_address(&session, address)? {
-        Some(report) => digest::read(&session, &report, watch).await.map(drop),
-        None => Answer::read(session, address, watch).await.map(drop),
-    }
+    Reading::at(&Answers::unlogged(admin, caller, session)?, address, watch).await.map(drop)
 }
 
 /// The saved item that holds a watch.
 struct Watched {
     key: BookmarkKey,
     bookmark: Bookmark,
-    /// Whether it only names a pack's report, and so exists only while that is watched.
+    /// Whether it only names a pack's report or a figure, and so exists only while that is watched.
     is_reference: bool,
+    /// The ID of the report, or empty for a question.
+    report: String,
+}
+
+/// Its owner could change an item to send what only the watcher may read.
+fn require_owner(caller: &Caller, key: &BookmarkKey) -> Result<(), Error> {
+    if key.1 == caller.principal.user_id {
+        return Ok(());
+    }
+    let message = "only its owner can watch a saved item; save a copy";
+    Err(Error::new(ErrorCode::PermissionDenied, message))
 }
 
 impl AdminService {
@@ -95,7 +107,8 @@ impl AdminService {
     ) -> Result<pb::WatchStatus, Error> {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
         let r = request.into_inner();
-        let Watched { key, bookmark, is_reference } = self.watched(&caller, &r.id)?;
+        let Watched { key, bookmark, is_reference, .. } =
+            self.watched_part(&caller, &r.id, &r.figure)?;
         let watch = r.watch.map(record).transpose()?;
         if let Some(watch) = &watch {
             let (status, webhook) =
@@ -110,7 +123,11 @@ impl AdminService {
                 let message = format!("a tenant can have at most {MAX_WATCHES} watches");
                 return Err(Error::new(ErrorCode::ResourceExhausted, message));
             }
-            check_question(self.session_of(&caller, None)?, &bookmark.address, watch).await?;
+            if !r.figure.is_empty() {
+                self.services().catalog.require(Feature::Version2)?;
+            }
+            let session = self.session_of(&caller, None)?;
+            check_question(self, &caller, session, &bookmark.address, watch).await?;
         }
         let (by, expected) = (&caller.principal, Resource::Watch(key.clone()).at(&r.etag));
         let command = match watch {
@@ -131,40 +148,71 @@ impl AdminService {
         request: Request<pb::BookmarkRequest>,
     ) -> Result<pb::WatchStatus, Error> {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
-        self.watch_status(&self.watched(&caller, &request.get_ref().id)?.key)
+        let r = request.into_inner();
+        let watched = self.watched_part(&caller, &r.id, &r.figure)?;
+        let figures = self.watched_figures(&caller, &watched.report)?.into_iter();
+        let figures = figures.map(|(_, title)| title).collect();
+        Ok(pb::WatchStatus { figures, ..self.watch_status(&watched.key)? })
     }
 
+    /// Returns the item that holds the watch of a saved item or a report.
     fn watched(&self, caller: &Caller, id: &str) -> Result<Watched, Error> {
-        let (key, bookmark) = match self.bookmark(caller.tenant.id, id) {
-            Err(e) if e.code == ErrorCode::NotFound => {
-                let Some(found) = self.find_report(caller, id)? else { return Err(e) };
-                match found.source {
-                    Source::User(key, bookmark) => (key, bookmark),
-                    Source::Pack(own) => return self.reference(caller, own.name, &found.report),
-                }
-            }
-            found => found?,
-        };
-        // Its owner could change it to send what only the watcher may read.
-        if key.1 != caller.principal.user_id {
-            return Err(Error::new(
-                ErrorCode::PermissionDenied,
-                "only its owner can watch a saved item; save a copy",
-            ));
-        }
-        Ok(Watched { key, bookmark, is_reference: false })
+        self.watched_part(caller, id, "")
     }
 
-    /// Returns the caller's item for a pack's report, or the one to create.
-    fn reference(&self, caller: &Caller, name: String, report: &Report) -> Result<Watched, Error> {
-        let address = Saved::OfPack(name).address()?;
-        let owner = (caller.tenant.id, caller.principal.user_id);
-        let all = self.services().catalog.view().scan::<Bookmarks>(&owner)?;
-        let stored = all.into_iter().find(|(_, own)| own.address == address);
-        let name = format!("{} report", report.title);
-        let (key, bookmark) = stored
+    /// Like [`Self::watched`], for the figure with a title, unless that is empty.
+    fn watched_part(&self, caller: &Caller, id: &str, figure: &str) -> Result<Watched, Error> {
+        let Some(stored) = self.find_report(caller, id)? else {
+            let (key, bookmark) = self.bookmark(caller.tenant.id, id)?;
+            require_owner(caller, &key)?;
+            if !figure.is_empty() {
+                return Err(invalid("only a report has figures that can be watched separately"));
+            }
+            return Ok(Watched { key, bookmark, is_reference: false, report: String::new() });
+        };
+        let report = stored.id();
+        if let Source::User(key, _) = &stored.source {
+            require_owner(caller, key)?;
+        }
+        let title = &stored.report.title;
+        let (saved, name) = match stored.source {
+            _ if !figure.is_empty() => {
+                let saved = Saved::Figure { report: report.clone(), title: figure.to_owned() };
+                (saved, format!("{title} report: {figure}"))
+            }
+            Source::Pack(_) => (Saved::OfPack(report.clone()), format!("{title} report")),
+            Source::User(key, bookmark) => {
+                return Ok(Watched { key, bookmark, is_reference: false, report });
+            }
+        };
+        let address = saved.address()?;
+        // Configuration files encode an address in another way.
+        let is_same = |item: &Bookmark| {
+            let parsed = Saved::parse(&item.address).ok().flatten();
+            parsed.is_some_and(|parsed| parsed.address().is_ok_and(|text| text == address))
+        };
+        let existing = self.items_of(caller)?.into_iter().find(|(_, item)| is_same(item));
+        let (key, bookmark) = existing
             .unwrap_or_else(|| (new_key(caller), Bookmark { name, address, is_pinned: false }));
-        Ok(Watched { key, bookmark, is_reference: true })
+        Ok(Watched { key, bookmark, is_reference: true, report })
+    }
+
+    fn items_of(&self, caller: &Caller) -> Result<Vec<(BookmarkKey, Bookmark)>, Error> {
+        let owner = (caller.tenant.id, caller.principal.user_id);
+        Ok(self.services().catalog.view().scan::<Bookmarks>(&owner)?)
+    }
+
+    /// Returns the item and the title of each figure of a report that the caller watches.
+    pub(super) fn watched_figures(
+        &self,
+        caller: &Caller,
+        id: &str,
+    ) -> Result<Vec<(BookmarkKey, String)>, Error> {
+        let figure = |(key, item): (BookmarkKey, Bookmark)| match Saved::parse(&item.address) {
+            Ok(Some(Saved::Figure { report, title })) if report == id => Some((key, title)),
+            _ => None,
+        };
+        Ok(self.items_of(caller)?.into_iter().filter_map(figure).collect())
     }
 
     /// Returns a watch's webhook, or why nothing can be sent to it.
@@ -218,6 +266,7 @@ impl AdminService {
             problem,
             webhooks,
             etag,
+            ..Default::default()
         })
     }
 }

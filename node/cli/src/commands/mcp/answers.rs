@@ -2,15 +2,16 @@
 
 use lakewright_api::admin as pb;
 use lakewright_console::{Connections, bind_question, compare_question, only_statement};
-use lakewright_metrics::question::{Bound, Comparison, Question, Sort};
+use lakewright_metrics::question::{Bound, Comparison, Question};
 use lakewright_proto::{Error, ErrorCode, invalid, quote};
+use lakewright_reports::wire::{encode_question, receive};
 use serde_json::{Value, json};
 
 use super::brief::{TEXT_CHARS, brief, clip_text};
 use super::tools::Arguments;
 use crate::client::explain;
 use crate::commands::metric::compare;
-use crate::commands::report::answer::{self, Reading};
+use crate::commands::report::view::{self, Reading};
 use crate::commands::rows::{self, Rows};
 use crate::output::explain_views;
 
@@ -99,7 +100,7 @@ impl Assistant {
         limit: u32,
         max_bytes: usize,
     ) -> Result<Rows, Error> {
-        rows::read(&self.to.flight, query, None, limit, max_bytes).await
+        rows::read(&self.to.flight, query, limit, max_bytes).await
     }
 
     async fn bind(&self, question: Question) -> Result<Bound, Error> {
@@ -163,14 +164,27 @@ impl Assistant {
 
     async fn query_metrics(&self, args: &Arguments<'_>) -> Result<Linked, Error> {
         let ask = self.bind(question(args, args.list("metrics"))?).await?;
-        let measures =
-            Vec::from_iter(ask.metrics.iter().flat_map(|m| [m.name.clone(), m.missing()]));
-        let found = self
-            .rows(&ask.select(&measures, Sort::Newest)?, args.limit(DEFAULT_ROWS), MAX_BYTES)
-            .await?;
+        let request = pb::AnswerQuestionRequest {
+            order: pb::AnswerOrder::Newest.into(),
+            max_rows: args.limit(DEFAULT_ROWS),
+            ..encode_question(&ask.question)
+        };
+        let response = self.to.admin.clone().admin().answer_question(request).await;
+        let response = response.map_err(|s| explain(&s))?.into_inner();
+        let (result, notes) = receive(&ask, response, MAX_BYTES).await.map_err(|s| explain(&s))?;
+        let mut table = Rows::of(&result, MAX_BYTES);
+        // Each metric is followed by its count of omitted rows.
+        let keys = ask.question.by.len();
+        let count = ask.metrics.len();
+        let pairs = (keys..keys + count).flat_map(|at| [at, at + count]);
+        let order = Vec::from_iter((0..keys).chain(pairs));
+        table.columns = order.iter().map(|at| table.columns[*at].clone()).collect();
+        for row in &mut table.rows {
+            *row = order.iter().map(|at| row[*at].clone()).collect();
+        }
         let mut notices = self.unknown_values(&ask).await?;
-        notices.extend(rows::omissions(&self.to.flight, &ask, &found).await?);
-        Ok((described(found.view(), &ask, notices), ask.question.address(), Vec::new()))
+        notices.extend(notes.sentences());
+        Ok((described(table.view(), &ask, notices), ask.question.address(), Vec::new()))
     }
 
     async fn compare(&self, args: &Arguments<'_>) -> Result<Linked, Error> {
@@ -191,7 +205,7 @@ impl Assistant {
         let request = pb::ListReportsRequest::default();
         let found = lakewright_api::whole_list!(admin, list_reports, reports, request);
         let found = found.map_err(|s| explain(&s))?.into_inner().reports;
-        let reports = found.iter().map(answer::summary).collect::<Result<Value, _>>()?;
+        let reports = found.iter().map(view::summary).collect::<Result<Value, _>>()?;
         let answer = json!({ "reports": reports, "freshness": self.freshness("SELECT 1").await? });
         Ok((answer, "/reports".to_owned(), Vec::new()))
     }
@@ -206,7 +220,7 @@ impl Assistant {
             max_rows: args.limit(DEFAULT_BLOCK_ROWS),
             max_bytes: MAX_BYTES,
         };
-        let found = answer::read(&self.to, &reading).await?;
+        let found = view::read(&self.to.admin, &reading).await?;
         let mut params = Vec::from_iter(reading.filters.into_iter().map(|pair| ("f", pair)));
         params.extend(Some(("range", reading.period)).filter(|(_, range)| !range.is_empty()));
         Ok((found.view(), format!("/reports/{}", found.id), params))
@@ -239,7 +253,7 @@ impl Assistant {
         let clip = |column: &str, text: &mut String| {
             is_clipped |= column != "passage" && clip_text(text);
         };
-        let found = rows::read_shortening(&self.to.flight, &query, None, limit, MAX_BYTES, clip);
+        let found = rows::read_shortening(&self.to.flight, &query, limit, MAX_BYTES, clip);
         let mut answer = found.await?.view();
         if is_clipped {
             answer["truncated"] = json!(true);

@@ -1,17 +1,18 @@
-//! `lakewright metric query`: answers a question over Flight SQL.
+//! `lakewright metric query`: prints the answer to a question.
 
-use std::collections::BTreeMap;
-
-use arrow::util::display::array_value_to_string;
-use arrow_array::RecordBatch;
-use lakewright_console::with_unknown_totals;
+use lakewright_api::admin as pb;
 use lakewright_metrics::MISSING;
-use lakewright_metrics::question::{Bound, Measure, Question, Sort};
+use lakewright_metrics::question::{Bound, Question, Sort};
 use lakewright_proto::Error;
+use lakewright_reports::rows::Passport;
+use lakewright_reports::wire::{decode_notes, decode_rows, encode_question};
 use serde_json::json;
 
 use crate::Context;
+use crate::client::explain;
 use crate::commands::sql;
+use crate::output::Format;
+use crate::output::sql::Printer;
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct Args {
@@ -58,41 +59,50 @@ pub(super) async fn run(ctx: &Context, args: Args) -> Result<(), Error> {
     let ask =
         super::bind(ctx, question.filtered(args.filters).during(&args.period.unwrap_or_default()))
             .await?;
-    let mut measures = printed(&ask, &args.metrics, args.missing);
+    let measures = printed(&ask, &args.metrics, args.missing);
     if args.sql {
         let query = ask.select(&measures, Sort::Defined)?;
         return ctx.out.summary(&query, &json!({ "sql": query }));
     }
     let styled = ask.question.by.iter().chain(&measures).filter(|_| !args.raw);
     let styles = styled.map(|name| ask.outline.style(name)).collect();
-    let shown = Vec::from_iter(0..ask.question.by.len() + measures.len());
-    let mut omitted =
-        BTreeMap::from_iter(ask.metrics.iter().map(Measure::missing).map(|name| (name, 0.0_f64)));
-    omitted.keys().for_each(|name| add(&mut measures, name.clone()));
-    let query = ask.select(&measures, Sort::Defined)?;
-    let mut client = sql::connect_to_tenant(ctx).await?;
-    let info = sql::begin(&mut client, query).await?;
-    ctx.out.hint(&ask.words());
-    if let Some(widening) = ask.widening(ask.outline.calendar.today()) {
-        ctx.out.notice(&widening);
+    if !ctx.tenant().is_empty() {
+        Box::pin(sql::connect_to_tenant(ctx)).await?;
     }
-    let mut count = |batch: RecordBatch| {
-        for (name, total) in &mut omitted {
-            let value = |row| {
-                array_value_to_string(batch.column_by_name(name)?, row).ok()?.parse::<f64>().ok()
-            };
-            *total += (0..batch.num_rows()).filter_map(value).sum::<f64>();
-        }
-        batch.project(&shown).map_err(|e| sql::explain_flight(&e.into()))
+    let max_rows = if ctx.out.format() == Format::Table { args.max_rows } else { usize::MAX };
+    let request = pb::AnswerQuestionRequest {
+        tenant: ctx.tenant(),
+        order: pb::AnswerOrder::Defined.into(),
+        // The printer reports the limit when it gets a further row.
+        max_rows: u32::try_from(max_rows.saturating_add(1)).unwrap_or_default(),
+        ..encode_question(&ask.question)
     };
-    sql::show_styled(&mut client, info, ctx.out, args.max_rows, styles, &mut count).await?;
-    let omissions = ask.omissions(|name| omitted.get(name).copied().unwrap_or_default());
-    if !omissions.list.is_empty() {
-        let flight = ctx.flight_transport().await?.flight();
-        for omission in with_unknown_totals(flight, omissions).await.list {
-            ctx.out.notice(&omission.to_string());
+    let response = ctx.admin_transport().await?.admin().answer_question(request).await;
+    let mut response = response.map_err(|s| explain(&s))?.into_inner();
+    let first = response.message().await.map_err(|s| explain(&s))?.unwrap_or_default();
+    let passport = Passport::parse(first.passport_json)?;
+    ctx.out.hint(&ask.words());
+    passport.notices.iter().for_each(|notice| ctx.out.notice(notice));
+    let shown = |ipc: &[u8]| -> Result<_, Error> {
+        let batch = decode_rows(ipc)?;
+        let names = ask.question.by.iter().chain(&measures);
+        let positions = names.map(|name| batch.schema_ref().index_of(name));
+        let projected = positions.collect::<Result<Vec<_>, _>>().and_then(|at| batch.project(&at));
+        projected.map_err(|e| sql::explain_flight(&e.into()))
+    };
+    let mut printer =
+        Printer::new(ctx.out, max_rows).with_styles(styles).with_masked(passport.masked);
+    printer.schema(&shown(&first.rows)?)?;
+    let mut last = pb::Answer::default();
+    while let Some(message) = response.message().await.map_err(|s| explain(&s))? {
+        if message.rows.is_empty() {
+            last = message;
+        } else {
+            printer.write(&shown(&message.rows)?)?;
         }
     }
+    printer.finish()?;
+    decode_notes(Some(&ask), last).sentences().iter().for_each(|note| ctx.out.notice(note));
     Ok(())
 }
 

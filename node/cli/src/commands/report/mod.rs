@@ -1,17 +1,16 @@
 //! `lakewright report`.
 
-pub(super) mod answer;
+pub(super) mod view;
 
 use std::path::{Path, PathBuf};
 
-use answer::{BlockAnswer, Reading};
 use clap::Subcommand;
 use lakewright_api::admin as pb;
-use lakewright_console::Connections;
 use lakewright_metrics::question::Field;
 use lakewright_proto::{Error, invalid};
 use serde_json::{Value, json};
 
+use self::view::{BlockAnswer, Reading};
 use super::sql;
 use crate::Context;
 use crate::client::explain;
@@ -26,6 +25,8 @@ pub(crate) enum Cmd {
     List,
     /// Answer the blocks of a report.
     Show(ShowArgs),
+    /// Write a report to an Excel file.
+    Export(ExportArgs),
     /// Save a report of your own from a YAML file.
     Save {
         /// The file with the definition.
@@ -39,17 +40,43 @@ pub(crate) enum Cmd {
         /// The report's ID or title.
         report: String,
     },
-    /// Send the figures of a report to a webhook every Monday.
-    Watch {
-        /// The report's ID or title.
-        report: String,
-        /// A webhook that has the kind `watch`.
-        #[arg(long, required_unless_present = "stop")]
-        webhook: Option<String>,
-        /// Stop sending them.
-        #[arg(long, conflicts_with = "webhook")]
-        stop: bool,
-    },
+    /// Send the figures of a report to a webhook every Monday, or one when it crosses a threshold.
+    Watch(WatchArgs),
+}
+
+#[derive(Debug, clap::Args)]
+pub(crate) struct WatchArgs {
+    /// The report's ID or title.
+    report: String,
+    /// A webhook that has the kind `watch`.
+    #[arg(long, required_unless_present = "stop")]
+    webhook: Option<String>,
+    /// Watch only the figure with this title.
+    #[arg(long, value_name = "TITLE")]
+    figure: Option<String>,
+    /// Send the figure when it rises above this number, instead of every Monday.
+    #[arg(long, value_name = "NUMBER", requires = "figure", allow_negative_numbers = true)]
+    above: Option<String>,
+    /// Send the figure when it falls below this number, instead of every Monday.
+    #[arg(long, value_name = "NUMBER", requires = "figure", allow_negative_numbers = true)]
+    below: Option<String>,
+    /// Stop sending them.
+    #[arg(long, conflicts_with_all = ["webhook", "above", "below"])]
+    stop: bool,
+}
+
+#[derive(Debug, clap::Args)]
+pub(crate) struct ExportArgs {
+    /// The report's ID or title.
+    report: String,
+    /// The file to write. Defaults to one that is named after the report and the date.
+    file: Option<PathBuf>,
+    /// A period such as 2026-03, 2026-Q1 or last_month, or none. Defaults to the report's.
+    #[arg(long)]
+    period: Option<String>,
+    /// Keep the rows with a value, or with null if it is omitted. Repeat to allow several values.
+    #[arg(long = "filter", value_name = "DIMENSION=VALUE")]
+    filters: Vec<String>,
 }
 
 #[derive(Debug, clap::Args)]
@@ -78,9 +105,10 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
         Cmd::List => list(ctx).await,
         Cmd::Show(args) if args.definition => definition(ctx, args.report).await,
         Cmd::Show(args) => Box::pin(show(ctx, args)).await,
+        Cmd::Export(args) => Box::pin(export(ctx, args)).await,
         Cmd::Save { file, replace } => save(ctx, &file, replace).await,
         Cmd::Delete { report } => delete(ctx, report).await,
-        Cmd::Watch { report, webhook, stop } => watch(ctx, report, webhook.filter(|_| !stop)).await,
+        Cmd::Watch(args) => watch(ctx, args).await,
     }
 }
 
@@ -92,7 +120,7 @@ async fn list(ctx: &Context) -> Result<(), Error> {
     let request = pb::ListReportsRequest { tenant: ctx.tenant(), ..Default::default() };
     let found = lakewright_api::whole_list!(ctx.admin().await?, list_reports, reports, request)
         .map_err(|s| explain(&s))?;
-    let rows = found.get_ref().reports.iter().map(answer::summary);
+    let rows = found.get_ref().reports.iter().map(view::summary);
     let columns = [("ID", "id"), ("TITLE", "title"), ("PACK", "pack"), ("OWNER", "owner")];
     ctx.out.list(&rows.collect::<Result<Vec<_>, _>>()?, &columns, "no reports")
 }
@@ -115,7 +143,7 @@ async fn save(ctx: &Context, file: &Path, replace: bool) -> Result<(), Error> {
         pb::SaveReportRequest { tenant, definition, replace, request_id, ..Default::default() };
     let saved = ctx.admin().await?.save_report(request).await.map_err(|s| explain(&s))?;
     let saved = saved.into_inner();
-    ctx.out.summary(&format!("saved {} as {}", saved.title, saved.id), &answer::summary(&saved)?)
+    ctx.out.summary(&format!("saved {} as {}", saved.title, saved.id), &view::summary(&saved)?)
 }
 
 async fn delete(ctx: &Context, id: String) -> Result<(), Error> {
@@ -126,17 +154,54 @@ async fn delete(ctx: &Context, id: String) -> Result<(), Error> {
     ctx.out.summary(&format!("deleted {}", deleted.title), &json!({ "deleted": deleted.id }))
 }
 
-async fn watch(ctx: &Context, id: String, webhook: Option<String>) -> Result<(), Error> {
-    let sentence = match &webhook {
-        Some(name) => format!("the figures of {id} go to {name} now and every Monday"),
-        None => format!("{id} is no longer watched"),
+async fn watch(ctx: &Context, args: WatchArgs) -> Result<(), Error> {
+    let WatchArgs { report, webhook, figure, above, below, .. } = args;
+    let weekly = above.is_none() && below.is_none();
+    let occasion = if weekly { "now and every Monday" } else { "when it crosses a threshold" };
+    let sentence = match (&webhook, &figure) {
+        (Some(name), None) => format!("the figures of {report} go to {name} {occasion}"),
+        (Some(name), Some(title)) => format!("{title} goes to {name} {occasion}"),
+        (None, title) => format!("{} is no longer watched", title.as_ref().unwrap_or(&report)),
     };
-    let shown = json!({ "report": id, "webhook": webhook });
-    let watch = webhook.map(|webhook| pb::Watch { webhook, weekly: true, ..Default::default() });
-    let (tenant, request_id) = (ctx.tenant(), request_id());
-    let request = pb::SetWatchRequest { tenant, id, watch, request_id, ..Default::default() };
+    let shown = json!({ "report": report, "webhook": webhook, "figure": figure });
+    let watch = webhook.map(|webhook| pb::Watch {
+        webhook,
+        above: above.unwrap_or_default(),
+        below: below.unwrap_or_default(),
+        weekly,
+        ..Default::default()
+    });
+    let request = pb::SetWatchRequest {
+        tenant: ctx.tenant(),
+        id: report,
+        figure: figure.unwrap_or_default(),
+        watch,
+        request_id: request_id(),
+        ..Default::default()
+    };
     ctx.admin().await?.set_watch(request).await.map_err(|s| explain(&s))?;
     ctx.out.summary(&sentence, &shown)
+}
+
+async fn export(ctx: &Context, args: ExportArgs) -> Result<(), Error> {
+    let admin = ctx.admin_transport().await?;
+    let named = pb::ReportRequest { tenant: ctx.tenant(), id: args.report, ..Default::default() };
+    let period = args.period.unwrap_or_default();
+    let chosen = view::choose(&admin, named, &period, &args.filters).await?;
+    let request = pb::ExportReportRequest {
+        tenant: ctx.tenant(),
+        id: chosen.stored.id,
+        selection: chosen.selection,
+        ..Default::default()
+    };
+    let workbook = admin.admin().export_report(request).await.map_err(|s| explain(&s))?;
+    let workbook = workbook.into_inner();
+    let suggested = Path::new(&workbook.file_name).file_name().unwrap_or_default();
+    let file = args.file.unwrap_or_else(|| suggested.into());
+    std::fs::write(&file, &workbook.content)
+        .map_err(|e| invalid(format!("cannot write {}: {e}", file.display())))?;
+    let file = file.display().to_string();
+    ctx.out.summary(&format!("wrote {file}"), &json!({ "file": file }))
 }
 
 async fn show(ctx: &Context, args: ShowArgs) -> Result<(), Error> {
@@ -147,11 +212,6 @@ async fn show(ctx: &Context, args: ShowArgs) -> Result<(), Error> {
     if !ctx.tenant().is_empty() {
         Box::pin(sql::connect_to_tenant(ctx)).await?;
     }
-    let to = Connections {
-        admin: ctx.admin_transport().await?,
-        flight: ctx.flight_transport().await?,
-        console_url: None,
-    };
     let reading = Reading {
         tenant: ctx.tenant(),
         id: args.report,
@@ -161,12 +221,12 @@ async fn show(ctx: &Context, args: ShowArgs) -> Result<(), Error> {
         max_rows: args.max_rows,
         max_bytes: MAX_BLOCK_BYTES,
     };
-    let found = answer::read(&to, &reading).await?;
+    let answer = view::read(&ctx.admin_transport().await?, &reading).await?;
     match format {
-        Format::Json => ctx.out.json(&found.view())?,
-        _ => found.blocks.iter().try_for_each(|block| print(ctx, block))?,
+        Format::Json => ctx.out.json(&answer.view())?,
+        _ => answer.blocks.iter().try_for_each(|block| print(ctx, block))?,
     }
-    let failure = found.blocks.into_iter().find_map(|own| Some((own.title, own.error?)));
+    let failure = answer.blocks.into_iter().find_map(|block| Some((block.title, block.error?)));
     failure.map_or(Ok(()), |(title, e)| {
         Err(Error { message: format!("block {title:?}: {}", e.message), ..e })
     })
@@ -185,20 +245,20 @@ fn print(ctx: &Context, block: &BlockAnswer) -> Result<(), Error> {
     };
     let row = |row: &Vec<Option<String>>| -> Value {
         let cells = row.iter().zip(&block.fields).map(|(value, field)| cell(value, field));
-        block.found.columns.iter().cloned().zip(cells).collect()
+        block.table.columns.iter().cloned().zip(cells).collect()
     };
-    let mut rows = Vec::from_iter(block.found.rows.iter().map(row));
+    let mut rows = Vec::from_iter(block.table.rows.iter().map(row));
     for total in block.unknown.iter().filter(|_| is_styled) {
         rows[total.row][&total.column] = json!(total.text);
     }
     let labels = block.fields.iter().map(|field| field.label.as_str());
-    let columns = Vec::from_iter(labels.zip(block.found.columns.iter().map(String::as_str)));
+    let columns = Vec::from_iter(labels.zip(block.table.columns.iter().map(String::as_str)));
     match block.gap.as_ref().or(block.error.as_ref().map(|e| &e.message)) {
         Some(cause) => ctx.out.notice(&format!("{}: {cause}", block.title)),
         None => ctx.out.list(&rows, &columns, "no rows")?,
     }
-    let rest = format!("only the first {} rows are shown", block.found.rows.len());
-    for notice in block.notices.iter().chain(block.found.is_truncated.then_some(&rest)) {
+    let rest = format!("only the first {} rows are shown", block.table.rows.len());
+    for notice in block.notices.iter().chain(block.table.is_truncated.then_some(&rest)) {
         ctx.out.notice(&format!("{}: {notice}", block.title));
     }
     if is_styled {

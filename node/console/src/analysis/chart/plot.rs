@@ -13,6 +13,7 @@ use super::totals::additive_columns;
 use super::{compact, in_unit};
 use crate::analysis::clip;
 use crate::analysis::look::Look;
+pub(crate) use crate::analysis::look::number;
 use crate::analysis::result::{ResultSet, Row};
 use crate::web::{Result, fmt};
 
@@ -70,11 +71,6 @@ impl Value<'_> {
     fn title(&self, legend: &[String]) -> String {
         format!("{}, {}: {}", self.label, legend[self.series], self.text)
     }
-}
-
-/// Rejects NaN and numbers whose differences could overflow.
-pub(crate) fn number(text: &str) -> Option<f64> {
-    text.parse().ok().filter(|value: &f64| value.abs() < 1e300)
 }
 
 /// Returns the seconds since 1970 in the time zone in which the value is displayed.

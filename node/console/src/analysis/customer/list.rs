@@ -6,13 +6,14 @@ use std::collections::HashMap;
 use askama::Template;
 use chrono::{Datelike as _, NaiveDate};
 use lakewright_metrics::question::{Bound, Question};
+use lakewright_reports::notes::Notes;
 
 use super::directory::{Customer, Directory, ID, href};
 use super::parts::Parts;
-use crate::analysis::ask::{bind, omissions};
+use crate::analysis::ask::{Answered, bind, request};
 use crate::analysis::look::{DASH, Look};
+use crate::analysis::result::ResultSet;
 use crate::analysis::result::passport::HIDDEN;
-use crate::analysis::result::{ResultSet, select};
 use crate::analysis::{catalog, page};
 use crate::web::{Context, PAGE_SIZE, Response, Result, fmt};
 
@@ -181,16 +182,21 @@ async fn columns(cx: &Context, parts: &mut Parts) -> Result<Vec<Column>> {
             Reading::FirstDay => question.grouped_by("day"),
         };
         let ask = bind(cx, question).await?;
-        let Ok(sql) = ask.statement() else { continue };
-        let Some(result) = parts.admit(figure.label, select(cx, &sql, usize::MAX).await)? else {
+        if ask.statement().is_err() {
             continue;
-        };
+        }
+        let mut notes = Notes::default();
+        let answered = Box::pin(request(cx, &ask)).await.map(|answered: Answered| {
+            notes = answered.notes;
+            answered.result
+        });
+        let Some(result) = parts.admit(figure.label, answered)? else { continue };
         if result.is_truncated {
             parts.notes.push(format!("{} is not shown: it has too many rows.", figure.label));
             continue;
         }
         let cells = match figure.reading {
-            Reading::Amount(_) => Box::pin(amounts(cx, &ask, &result)).await?,
+            Reading::Amount(_) => amounts(&ask, &result, &notes),
             Reading::FirstDay => first_days(&result),
         };
         columns.push(Column { figure, cells });
@@ -199,15 +205,16 @@ async fn columns(cx: &Context, parts: &mut Parts) -> Result<Vec<Column>> {
 }
 
 /// Returns each customer's amount, or its parts by currency if a rate is lacking.
-async fn amounts(cx: &Context, ask: &Bound, result: &ResultSet) -> Result<HashMap<String, Cell>> {
+fn amounts(ask: &Bound, result: &ResultSet, notes: &Notes) -> HashMap<String, Cell> {
     let metric = &ask.metrics[0];
-    let lacking = Box::pin(omissions(cx, ask, result)).await?;
-    let (look, mut cells) = (Look::of(ask, &metric.name), HashMap::new());
+    let look = Look::of(ask, &metric.name);
+    let mut cells = HashMap::new();
     for row in &result.rows {
         let [Some(id), value, omitted] = row.as_slice() else { continue };
         let rank = value.as_deref().and_then(|text| text.parse::<f64>().ok());
         let rank = rank.filter(|amount| *amount != 0.0);
-        let mut terms = Vec::from_iter(lacking.show(&metric.name, row));
+        let mut terms =
+            Vec::from_iter(notes.omissions.iter().filter_map(|all| all.show(&metric.name, row)));
         if result.passport.is_masked(&metric.name) {
             terms = vec![HIDDEN.to_owned()];
         } else if terms.is_empty() && omitted.as_deref().is_some_and(|rows| rows != "0") {
@@ -220,7 +227,7 @@ async fn amounts(cx: &Context, ask: &Bound, result: &ResultSet) -> Result<HashMa
             cells.insert(id.clone(), Cell { text: terms.join(" + "), rank });
         }
     }
-    Ok(cells)
+    cells
 }
 
 /// Reads rows that are in the order of their customers and days.

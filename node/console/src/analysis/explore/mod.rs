@@ -19,7 +19,7 @@ use super::look::Look;
 use super::result::grid::Grid;
 use super::result::passport::Passport;
 use super::result::{ResultSet, Row, in_place, select};
-use super::{Link, catalog, closed, page};
+use super::{Link, catalog, page};
 use crate::web::{Context, Response, Result};
 
 /// Further metrics are only in the table.
@@ -101,8 +101,8 @@ pub(super) async fn show(cx: &Context) -> Result<Response> {
 }
 
 async fn values(cx: &Context, ask: &Bound) -> Result<Values> {
-    let (mut result, keys) = (answer(cx, ask).await?, &ask.question.by);
-    Box::pin(closed::apply_to(cx, ask, &mut result)).await?;
+    let mut result = answer(cx, ask).await?;
+    let keys = &ask.question.by;
     let (mut plots, fits) = (Vec::new(), Pivot::fits(ask, &result));
     let is_drawn = (1..=2).contains(&keys.len()) && !(fits && Pivot::is_shaded(&result));
     if is_drawn && !result.rows.is_empty() {

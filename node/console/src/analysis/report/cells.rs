@@ -2,10 +2,10 @@
 
 use askama::Template;
 use lakewright_metrics::report::{Block, Link};
+use lakewright_reports::answer::{Answer, Column};
 
-use super::answer::{Answer, Column};
+use super::answers::Answers;
 use super::matrix::Matrix;
-use super::run::Runner;
 use crate::analysis::chart::plot::{Plot, number};
 use crate::analysis::clip;
 use crate::analysis::result::Row;
@@ -61,10 +61,10 @@ fn href(answer: &Answer, column: &Column, row: &Row) -> Option<String> {
     Some(url(path, &Vec::from_iter(names.iter().copied().zip(values))))
 }
 
-pub(super) fn list(block: &Block, answer: &Answer, runner: &Runner<'_>) -> Result<Plot> {
+pub(super) fn list(block: &Block, answer: &Answer, answers: &Answers<'_>) -> Result<Plot> {
     let columns = answer.listed(block);
     let links = columns.iter().filter_map(|column| column.link);
-    let open = Vec::from_iter(links.filter(|link| runner.can_open(*link)));
+    let open = Vec::from_iter(links.filter(|link| answers.can_open(*link)));
     let class = |column: &Column, text: &str| match column.kind.is_numeric() {
         true => "num".to_owned(),
         false if text.chars().count() <= UNBROKEN_CHARS => "nowrap".to_owned(),

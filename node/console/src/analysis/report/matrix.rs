@@ -3,8 +3,8 @@
 use std::collections::HashMap;
 
 use lakewright_metrics::report::{Block, Show};
+use lakewright_reports::answer::{Answer, Column};
 
-use super::answer::{Answer, Column};
 use crate::analysis::chart::plot::number;
 use crate::analysis::chart::rank::MAX_SERIES;
 use crate::analysis::result::Row;

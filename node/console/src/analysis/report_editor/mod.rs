@@ -9,7 +9,7 @@ use askama::Template;
 use axum::Router;
 use axum::routing::{get, post};
 use lakewright_api::admin as pb;
-use lakewright_metrics::report::Report;
+use lakewright_metrics::report::{Report, Show};
 use lakewright_proto::Action;
 
 use self::store::address;
@@ -46,6 +46,15 @@ struct List {
     others: [Shelf; 2],
 }
 
+/// A figure that has a watch of its own.
+struct WatchedFigure {
+    title: String,
+    webhook: String,
+    /// When a message is sent.
+    occasions: String,
+    status: pb::WatchStatus,
+}
+
 #[derive(Template)]
 #[template(path = "analysis/report_editor/actions.html")]
 struct Actions<'a> {
@@ -54,6 +63,16 @@ struct Actions<'a> {
     path: String,
     /// `None` for the report of another user.
     status: Option<pb::WatchStatus>,
+    watched: Vec<WatchedFigure>,
+    /// The titles of the other figures.
+    unwatched: Vec<String>,
+}
+
+impl Actions<'_> {
+    fn is_interrupted(&self) -> bool {
+        let mut all = self.status.iter().chain(self.watched.iter().map(|figure| &figure.status));
+        all.any(|status| !status.problem.is_empty())
+    }
 }
 
 async fn list(cx: Context) -> Result<Response> {
@@ -82,10 +101,22 @@ pub(crate) async fn actions(cx: &Context, report: &pb::Report) -> Result<String>
     let request =
         pb::BookmarkRequest { tenant: cx.tenant(), id: report.id.clone(), ..Default::default() };
     let status = match report.editable || !report.pack.is_empty() {
-        true => Some(cx.admin().get_watch(request).await?.into_inner()),
+        true => Some(cx.admin().get_watch(request.clone()).await?.into_inner()),
         false => None,
     };
-    Ok(Actions { cx, report, path: address(&report.id), status }.render()?)
+    let mut watched = Vec::new();
+    for title in status.as_ref().map(|status| status.figures.clone()).unwrap_or_default() {
+        let request = pb::BookmarkRequest { figure: title.clone(), ..request.clone() };
+        let status = cx.admin().get_watch(request).await?.into_inner();
+        let Some(watch) = status.watch.clone() else { continue };
+        let occasions = saved::occasions(&watch);
+        watched.push(WatchedFigure { title, webhook: watch.webhook, occasions, status });
+    }
+    let blocks = Report::parse(&report.definition)?.blocks.into_iter();
+    let titles = blocks.filter(|block| block.show == Show::Figure).map(|block| block.title);
+    let mut unwatched = Vec::from_iter(titles);
+    unwatched.retain(|title| watched.iter().all(|figure| figure.title != *title));
+    Ok(Actions { cx, report, path: address(&report.id), status, watched, unwatched }.render()?)
 }
 
 async fn copy(cx: Context) -> Result<Response> {

@@ -8,24 +8,21 @@ pub(super) mod script;
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::sync::Arc;
 
-use arrow::array::{Array as _, AsArray as _, RecordBatch};
+use arrow::array::RecordBatch;
 use arrow::datatypes::SchemaRef;
-use arrow::util::display::{ArrayFormatter, FormatOptions};
 use futures::stream::{self, BoxStream};
 use futures::{StreamExt as _, TryStreamExt as _};
+pub(super) use lakewright_reports::rows::{Row, printable, text_rows as rows};
 
 use self::passport::Passport;
 use crate::web::{Context, Error, Flight, Result};
-use lakewright_proto::Action;
 
 /// Maximum rows on a page.
 pub(super) const MAX_ROWS: usize = 1_000;
 /// A page takes no further row once its cells have this many bytes.
-const MAX_BYTES: usize = 16 << 20;
+pub(super) const MAX_BYTES: usize = 16 << 20;
 /// The bytes that a cell's markup is assumed to add.
-const CELL_BYTES: usize = 100;
-
-pub(super) type Row = Vec<Option<String>>;
+pub(super) const CELL_BYTES: usize = 100;
 
 /// A planned statement. It runs when `batches` is polled, and is cancelled when that is dropped.
 pub(crate) struct Query {
@@ -49,10 +46,7 @@ impl Query {
 
     /// Makes the page follow the tables that the statement reads.
     pub fn read_by(mut self, cx: &Context) -> Self {
-        self.passport.is_restricted = !cx.can(Action::QueryData);
-        for table in &self.passport.tables {
-            cx.session.reads.add(self.passport.snapshot, table.name());
-        }
+        self.passport.read_by(cx);
         self
     }
 
@@ -91,11 +85,6 @@ impl ResultSet {
         self.rows.truncate(MAX_ROWS);
     }
 
-    /// Adds up the numbers in a column.
-    pub fn total(&self, column: &str) -> f64 {
-        self.rows.iter().filter_map(|row| self.get(row, column)?.parse::<f64>().ok()).sum()
-    }
-
     /// Returns a row's value in the named column, or `None` if it is null or absent.
     pub fn get<'a>(&self, row: &'a [Option<String>], column: &str) -> Option<&'a str> {
         row.get(self.schema.index_of(column).ok()?)?.as_deref()
@@ -114,42 +103,6 @@ pub(super) fn in_place<T>(result: Result<T>) -> Result<(Option<T>, String)> {
         Err(e) if e.code == tonic::Code::Unauthenticated => Err(e),
         Err(e) => Ok((None, e.message)),
     }
-}
-
-/// Formats the rows of a batch. Binary values are shown as text.
-pub(super) fn rows(batch: &RecordBatch) -> Result<impl Iterator<Item = Result<Row>> + '_> {
-    const OPTIONS: &FormatOptions<'static> = &FormatOptions::new().with_null("NULL");
-    let mut columns = Vec::new();
-    for column in batch.columns() {
-        let formatter = ArrayFormatter::try_new(column.as_ref(), OPTIONS)?;
-        columns.push((column.logical_nulls(), column.as_binary_opt::<i32>(), formatter));
-    }
-    Ok((0..batch.num_rows()).map(move |at| -> Result<Row> {
-        let mut row = Vec::with_capacity(columns.len());
-        for (nulls, binary, formatter) in &columns {
-            row.push(match binary {
-                _ if nulls.as_ref().is_some_and(|nulls| nulls.is_null(at)) => None,
-                Some(binary) => Some(printable(binary.value(at))),
-                None => Some(formatter.value(at).try_to_string()?),
-            });
-        }
-        Ok(row)
-    }))
-}
-
-/// Decodes UTF-8, and writes invalid bytes and control characters as `\xNN`.
-pub(super) fn printable(bytes: &[u8]) -> String {
-    let mut text = String::with_capacity(bytes.len());
-    for chunk in bytes.utf8_chunks() {
-        for c in chunk.valid().chars() {
-            match c.is_ascii_control() && !c.is_ascii_whitespace() {
-                true => text.push_str(&format!("\\x{:02x}", u32::from(c))),
-                false => text.push(c),
-            }
-        }
-        text.extend(chunk.invalid().iter().map(|byte| format!("\\x{byte:02x}")));
-    }
-    text
 }
 
 /// Returns two hashes that identify a row when its query runs again, in any order. The second

@@ -4,13 +4,13 @@ use std::collections::BTreeSet;
 
 use askama::Template;
 use lakewright_metrics::question::Question;
+use lakewright_proto::Action;
 use serde::Deserialize;
 
 use crate::analysis::catalog::link;
-use crate::web::{Error, Markup, Result, fmt};
+pub(crate) use crate::analysis::look::HIDDEN;
+use crate::web::{Context, Error, Markup, Result, fmt};
 
-/// The text of a masked value.
-pub(crate) const HIDDEN: &str = "(hidden)";
 /// The customers that a warning names.
 const NAMED_CUSTOMERS: usize = 10;
 
@@ -110,6 +110,14 @@ impl Passport {
             return Ok(Self::default());
         }
         serde_json::from_slice(json).map_err(|e| Error::internal(format!("invalid passport: {e}")))
+    }
+
+    /// Makes the page follow the tables, and shows only what its reader may see.
+    pub fn read_by(&mut self, cx: &Context) {
+        self.is_restricted = !cx.can(Action::QueryData);
+        for table in &self.tables {
+            cx.session.reads.add(self.snapshot, table.name());
+        }
     }
 
     pub fn can_trace(&self) -> bool {

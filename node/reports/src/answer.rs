@@ -7,26 +7,30 @@ use arrow::datatypes::DataType;
 use lakewright_metrics::question::Omissions;
 use lakewright_metrics::report::{self, Block, BlockQuery, Show};
 use lakewright_metrics::{Format, MISSING, Order};
+use lakewright_proto::{Error, invalid};
 
-use crate::analysis::chart::plot::number;
-use crate::analysis::chart::{compact, in_unit};
-use crate::analysis::look::Look;
-use crate::analysis::result::{ResultSet, Row};
-use crate::web::{Error, Result, fmt};
+use crate::look::{Look, compact, in_unit, label, number};
+use crate::notes::Notes;
+use crate::rows::{Row, Rows};
 
 const DATE: &str = "dd mmm yyyy";
 
-pub(super) struct Column {
+/// A column of an answer.
+pub struct Column {
     /// The position in a row.
     pub at: usize,
+    /// The name in the query.
     pub name: String,
+    /// The type.
     pub kind: DataType,
+    /// The heading and the format.
     pub look: Look,
     /// The defined format.
     pub format: Option<Format>,
     /// The values that the dimension declares, in their order.
     pub listed: Vec<String>,
     is_masked: bool,
+    /// The kind of page to which its cells link.
     pub link: Option<report::Link>,
     /// The columns that identify the linked page.
     pub key: Vec<String>,
@@ -39,11 +43,12 @@ impl Column {
             "true" if self.kind == DataType::Boolean => "Yes".to_owned(),
             "false" if self.kind == DataType::Boolean => "No".to_owned(),
             // Declared values are codes, such as `closed_lost`.
-            _ if self.listed.iter().any(|code| code == value) => fmt::label(value),
+            _ if self.listed.iter().any(|code| code == value) => label(value),
             _ => value.to_owned(),
         }
     }
 
+    /// Formats a value.
     pub fn show(&self, value: Option<&str>) -> String {
         let Some(value) = value else { return self.look.missing(self.is_masked).to_owned() };
         let text = self.look.show(&self.word(value));
@@ -55,14 +60,17 @@ impl Column {
         }
     }
 
+    /// Formats the column's value in a row.
     pub fn text(&self, row: &Row) -> String {
         self.show(row[self.at].as_deref())
     }
 
+    /// Returns the column's number in a row.
     pub fn number(&self, row: &Row) -> Option<f64> {
         number(row[self.at].as_deref()?)
     }
 
+    /// Returns whether its numbers are shown as percentages.
     pub fn is_percentage(&self) -> bool {
         self.look.show("0").contains('%')
     }
@@ -87,6 +95,7 @@ impl Column {
         !self.listed.is_empty() || self.kind.is_numeric() || self.kind.is_temporal()
     }
 
+    /// Orders two values. Null comes last.
     pub fn compare(&self, a: Option<&str>, b: Option<&str>) -> Ordering {
         let place = |value: Option<&str>| {
             let listed = self.listed.iter().position(|code| Some(code.as_str()) == value);
@@ -108,19 +117,22 @@ impl Column {
     }
 }
 
-pub(super) struct Answer {
+/// The answer to a block.
+pub struct Answer {
+    /// What was asked.
     pub query: BlockQuery,
-    pub result: ResultSet,
+    /// The rows.
+    pub result: Rows,
+    /// What the rows alone do not show.
+    pub notes: Notes,
     /// A figure's value in each period.
-    pub trend: Option<ResultSet>,
+    pub trend: Option<Rows>,
     /// What that lacks. It is known only for a download.
     pub trend_omissions: Option<Omissions>,
     /// Whether the first metric is read at the end of a period.
     pub is_balance: bool,
     /// Whether the series of bars are known to add up.
     pub adds_up: bool,
-    /// What the metrics lack.
-    pub omissions: Option<Omissions>,
     columns: Vec<Column>,
     /// The positions of the dimensions, the values and the columns of a list.
     keys: Vec<usize>,
@@ -129,12 +141,18 @@ pub(super) struct Answer {
 }
 
 impl Answer {
-    pub fn new(block: &Block, query: BlockQuery, mut result: ResultSet) -> Result<Self> {
+    pub(crate) fn new(
+        block: &Block,
+        query: BlockQuery,
+        result: Rows,
+        notes: Notes,
+    ) -> Result<Self, Error> {
         let outline = query.bound.as_ref().map(|ask| &ask.outline);
         let by = query.bound.as_ref().map_or(&block.by, |ask| &ask.question.by);
         let mut columns = Vec::new();
         for (at, field) in result.schema.fields().iter().enumerate() {
-            let (name, kind) = (field.name(), field.data_type());
+            let name = field.name();
+            let kind = field.data_type();
             let field = block.field(name, outline);
             let format = field.format.clone();
             let look = Look::of_field(field, block.show == Show::List || !by.contains(name));
@@ -160,15 +178,15 @@ impl Answer {
             });
         }
         let position = |name: &String| {
-            let found = result.schema.index_of(name);
-            found.map_err(|_| Error::invalid(format!("the answer has no column {name}")))
+            let at = result.schema.index_of(name);
+            at.map_err(|_| invalid(format!("the answer has no column {name}")))
         };
-        let keys = by.iter().map(position).collect::<Result<Vec<_>>>()?;
+        let keys = by.iter().map(position).collect::<Result<Vec<_>, _>>()?;
         let mut shown = block
             .columns
             .iter()
             .map(|column| position(&column.name))
-            .collect::<Result<Vec<_>>>()?;
+            .collect::<Result<Vec<_>, _>>()?;
         let is_count = |column: &Column| outline.is_some() && column.name.ends_with(MISSING);
         let all = Vec::from_iter(columns.iter().filter(|c| !is_count(c)).map(|column| column.at));
         let is_value = |at: &usize| !keys.contains(at) && columns[*at].kind.is_numeric();
@@ -178,8 +196,6 @@ impl Answer {
         if shown.is_empty() {
             shown = all;
         }
-        let omissions = query.bound.as_ref().map(|ask| ask.omissions(|name| result.total(name)));
-        result.is_truncated &= !block.drop_zeros(&query, &mut result.rows);
         let is_balance = query.bound.as_ref().is_some_and(|ask| ask.metrics[0].is_balance);
         Ok(Self {
             query,
@@ -188,7 +204,7 @@ impl Answer {
             trend_omissions: None,
             is_balance,
             adds_up: false,
-            omissions,
+            notes,
             columns,
             keys,
             values,
@@ -200,14 +216,17 @@ impl Answer {
         positions.iter().map(|at| &self.columns[*at]).collect()
     }
 
+    /// Returns the dimensions.
     pub fn keys(&self) -> Vec<&Column> {
         self.at(&self.keys)
     }
 
+    /// Returns the numbers that a chart can draw.
     pub fn values(&self) -> Vec<&Column> {
         self.at(&self.values)
     }
 
+    /// Returns the columns that the block chooses, or all but the counts of omitted rows.
     pub fn shown(&self) -> Vec<&Column> {
         self.at(&self.shown)
     }
@@ -222,22 +241,24 @@ impl Answer {
 
     /// Returns the parts by currency that stand for a total, if it is unknown.
     pub fn parts(&self, column: &Column, row: &Row) -> Option<String> {
-        self.omissions.as_ref()?.show(&column.name, row).filter(|_| row[column.at].is_none())
+        self.notes.omissions.as_ref()?.show(&column.name, row).filter(|_| row[column.at].is_none())
     }
 
     /// Returns whether any total is unknown for lack of an exchange rate.
     pub fn has_unknown_total(&self) -> bool {
-        self.omissions.iter().flat_map(|all| &all.list).any(|omission| omission.is_unknown())
+        self.notes.omitted().any(|omission| omission.is_unknown())
     }
 
-    pub fn first_value(&self) -> Result<&Column> {
+    /// Returns the column of a figure.
+    pub fn first_value(&self) -> Result<&Column, Error> {
         let first = self.values.first().map(|at| &self.columns[*at]);
-        first.ok_or_else(|| Error::invalid("the answer has no numeric column to show"))
+        first.ok_or_else(|| invalid("the answer has no numeric column to show"))
     }
 
     /// Returns whether there is nothing to list, or nothing but zeros to draw.
     pub fn is_blank(&self, block: &Block) -> bool {
-        let (rows, values) = (&self.result.rows, self.values());
+        let rows = &self.result.rows;
+        let values = self.values();
         let is_zero = |row: &Row| values.iter().all(|c| c.number(row).is_none_or(|n| n == 0.0));
         let is_total = self.query.bound.is_some() && self.keys.is_empty();
         let is_drawn = (block.show != Show::List || is_total) && !values.is_empty();

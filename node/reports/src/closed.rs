@@ -6,12 +6,11 @@ use chrono::{Days, NaiveDate};
 use lakewright_api::admin as pb;
 use lakewright_metrics::Grain;
 use lakewright_metrics::question::{Bound, Measure, Period};
-use lakewright_proto::{Action, boxed};
-use tonic::Status;
+use lakewright_proto::Error;
 
-use super::look::{DASH, Look};
-use super::result::{ResultSet, Row};
-use crate::web::{Admin, Context, Result};
+use crate::look::{DASH, Look};
+use crate::notes::Notes;
+use crate::rows::{Row, Rows};
 
 /// The replaced figures that the notes of one answer list.
 const MAX_LISTED: usize = 3;
@@ -19,12 +18,12 @@ const MAX_LISTED: usize = 3;
 const TOLERANCE: f64 = 1e-12;
 
 /// The newest closing of each month, by its first day.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct ClosedMonths(BTreeMap<NaiveDate, pb::Closing>);
 
 /// What the closings mean for an answer.
 #[derive(Default)]
-pub struct ClosedNotes {
+pub(crate) struct ClosedNotes {
     /// Sentences without their full stops.
     pub notices: Vec<String>,
     /// Whether a closed figure has replaced a current one.
@@ -66,37 +65,44 @@ fn month_of(ask: &Bound, asked: Option<Period>, metric: &Measure, row: &Row) -> 
 }
 
 impl ClosedMonths {
-    /// Reads the closed figures of these metrics, which may be qualified. A reader gets none of a
-    /// metric that a row policy limits for them.
-    #[boxed]
-    pub async fn fetch(admin: Admin, tenant: String, metrics: Vec<String>) -> Result<Self, Status> {
-        let bare =
-            metrics.iter().map(|name| name.rsplit('.').next().unwrap_or_default().to_owned());
-        let metrics = Vec::from_iter(BTreeSet::from_iter(bare));
-        let request = pb::ListClosingsRequest { tenant, metrics, ..Default::default() };
-        let listed = lakewright_api::whole_list!(admin.clone(), list_closings, closings, request)?;
+    /// Keeps the last of the revisions of each month, which are in ascending order.
+    pub fn new(closings: Vec<pb::Closing>) -> Self {
         let dated =
             |closing: pb::Closing| Some((format!("{}-01", closing.month).parse().ok()?, closing));
-        Ok(Self(listed.into_inner().closings.into_iter().filter_map(dated).collect()))
+        let mut months = BTreeMap::new();
+        months.extend(closings.into_iter().filter_map(dated));
+        Self(months)
     }
 
-    /// Like [`Self::fetch`]. Without metrics, only a reader who may close months gets the closings.
-    pub(super) async fn of_reader(cx: &Context, metrics: Vec<String>) -> Result<Self> {
-        if metrics.is_empty() && !cx.can(Action::CloseMonths) {
-            return Ok(Self::default());
-        }
-        Ok(Self::fetch(cx.admin(), cx.tenant(), metrics).await?)
-    }
-
-    /// Returns the closings, oldest first.
-    pub(super) fn all(&self) -> impl Iterator<Item = (String, &pb::Closing)> {
+    /// Returns the closings with the names of their months, oldest first.
+    pub fn all(&self) -> impl Iterator<Item = (String, &pb::Closing)> {
         self.0.iter().map(|(month, closing)| (label(*month), closing))
+    }
+
+    /// Returns whether a row of the answer to a question can be the total of a closed month.
+    pub(crate) fn may_replace(&self, ask: &Bound) -> bool {
+        let by = &ask.question.by;
+        !self.0.is_empty() && by.len() <= 1 && by.iter().all(|name| Grain::by_name(name).is_some())
+    }
+
+    /// Like [`Self::replace`], for rows with their types.
+    pub(crate) fn apply(
+        &self,
+        ask: &Bound,
+        result: &mut Rows,
+        notes: &mut Notes,
+    ) -> Result<(), Error> {
+        let ClosedNotes { notices, has_replaced } = self.replace(ask, &mut result.rows);
+        notes.notices.extend(notices);
+        notes.has_closed_totals |= has_replaced;
+        let keys = ask.question.by.len();
+        if has_replaced { result.retype(keys..keys + ask.metrics.len()) } else { Ok(()) }
     }
 
     /// Replaces the totals of closed months in the rows of a question, which start with its
     /// dimensions and metrics. A closing has no other values, so those are only marked.
-    pub fn apply(&self, ask: &Bound, rows: &mut [Row]) -> ClosedNotes {
-        if !ask.question.known_at.is_empty() {
+    pub(crate) fn replace(&self, ask: &Bound, rows: &mut [Row]) -> ClosedNotes {
+        if !ask.question.known_at.is_empty() || ask.grain().is_none() {
             return ClosedNotes::default();
         }
         let asked = ask.period(ask.outline.calendar.today()).ok().flatten();
@@ -115,9 +121,10 @@ impl ClosedMonths {
                 if !is_same(closed.as_deref(), row[at].as_deref()) {
                     let current = std::mem::replace(&mut row[at], closed);
                     let current = current.map_or_else(|| DASH.to_owned(), |now| look.show(&now));
-                    let (metric, month) = (&look.label, label(month));
                     notices.push(format!(
-                        "{metric} of {month} is shown as closed; it is now {current}"
+                        "{} of {} is shown as closed; it is now {current}",
+                        look.label,
+                        label(month)
                     ));
                 }
             }
@@ -143,17 +150,4 @@ impl ClosedMonths {
     fn figure(&self, month: NaiveDate, metric: &str) -> Option<&pb::ClosedFigure> {
         self.0.get(&month)?.figures.iter().find(|figure| figure.metric == metric)
     }
-}
-
-/// Applies the closings to the answer of a page with one question, and says which period it covers.
-/// Returns whether any figure was replaced.
-pub(super) async fn apply_to(cx: &Context, ask: &Bound, result: &mut ResultSet) -> Result<bool> {
-    result.passport.notices.extend(ask.widening(ask.outline.calendar.today()));
-    if ask.grain().is_none() {
-        return Ok(false);
-    }
-    let closed = ClosedMonths::of_reader(cx, ask.question.metrics.clone()).await?;
-    let notes = closed.apply(ask, &mut result.rows);
-    result.passport.notices.extend(notes.notices);
-    Ok(notes.has_replaced)
 }

@@ -1,30 +1,31 @@
-//! Encodes the console's Excel downloads.
+//! Encodes sheets as an XLSX file.
 
 use std::collections::BTreeSet;
 
-use lakewright_console::{Sheet, SheetCell, Workbook};
 use rust_xlsxwriter::{Format, Worksheet, XlsxError};
+
+use super::{Sheet, SheetCell};
 
 const ABOUT: &str = "About";
 /// Excel's limit on a sheet's name, in UTF-16 code units.
 const MAX_NAME_UNITS: usize = 31;
 
-pub(super) fn write(contents: Workbook) -> Result<Vec<u8>, XlsxError> {
+pub(super) fn write(sheets: Vec<Sheet>, lines: Vec<String>) -> Result<Vec<u8>, XlsxError> {
     let mut book = rust_xlsxwriter::Workbook::new();
     // The text format keeps Excel from converting a cell when it is edited.
     let as_text = Format::new().set_num_format("@");
     // Excel reserves the name History.
     let mut taken = BTreeSet::from([ABOUT.to_lowercase(), "history".to_owned()]);
-    for sheet in contents.sheets {
+    for sheet in sheets {
         let out = book.add_worksheet();
         if !sheet.name.is_empty() {
             out.set_name(sheet_name(&sheet.name, &mut taken))?;
         }
         write_sheet(out, sheet, &as_text)?;
     }
-    if !contents.about.is_empty() {
+    if !lines.is_empty() {
         let about = book.add_worksheet().set_name(ABOUT)?;
-        for (row, line) in (0_u32..).zip(contents.about) {
+        for (row, line) in (0_u32..).zip(lines) {
             about.write_string_with_format(row, 0, line, &as_text)?;
         }
     }
