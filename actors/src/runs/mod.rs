@@ -20,7 +20,9 @@ use lakewright_catalog::records::{Alert, Connector as Record, Run, RunMode, RunS
 use lakewright_catalog::{Read as _, View};
 use lakewright_connector::names::sanitize;
 use lakewright_connector::{ConnectorKind, StreamInfo};
-use lakewright_proto::{Error, ErrorCode, Feature, Layer, RunId, TableId, TenantId, boxed};
+use lakewright_proto::{
+    Advise as _, Error, ErrorCode, Feature, Layer, Message, RunId, Step, TableId, TenantId, boxed,
+};
 use lakewright_storage::paths;
 use lakewright_storage::table::schemas;
 use lakewright_storage::table::stored_schema::encode_schema;
@@ -57,8 +59,8 @@ async fn start_as(
     trigger: &str,
 ) -> Result<RunId, Error> {
     if services.catalog.view().pinned_packs(record.tenant_id).map_err(Error::from)?.is_empty() {
-        let message = "the tenant has no pack to map its records; run `lakewright pack load DIR --pin \
-             --tenant SLUG`";
+        let message = "the tenant has no pack to map its records"
+            .advise("; run `{} --tenant SLUG`", [Step::LoadPack.on("DIR")]);
         return Err(Error::new(ErrorCode::InvalidArgument, message));
     }
     let source = build_source(services, record)?;
@@ -75,10 +77,8 @@ async fn start_as(
                 (Some(_), false) => {
                     return Err(Error::new(
                         ErrorCode::InvalidArgument,
-                        format!(
-                            "connector {:?} has several streams; select one with --stream",
-                            record.name
-                        ),
+                        format!("connector {:?} has several streams; select one", record.name)
+                            .advise(" with {}", [Step::ReadStream]),
                     ));
                 }
                 (None, _) => {
@@ -203,7 +203,7 @@ async fn raise_alert(
     run: RunId,
     kind: &str,
     stream: &str,
-    message: String,
+    message: impl Into<Message>,
 ) {
     let about = Alert::new(record.tenant_id, kind, format!("{}/{stream}", record.name), message);
     let alert = Alert { run: Some(run), connector: Some(record.id), ..about };
@@ -214,7 +214,12 @@ async fn raise_alert(
 
 /// Raises an alert for a failing run whose connector stays active, unless the previous run failed
 /// too. Call this before finishing the run, so that clients following it see the alert.
-pub(crate) async fn raise_run_failed(services: &Services, record: &Record, run: &Run, error: &str) {
+pub(crate) async fn raise_run_failed(
+    services: &Services,
+    record: &Record,
+    run: &Run,
+    error: &Message,
+) {
     if was_reported(services, run).unwrap_or_default() {
         return;
     }
@@ -223,7 +228,15 @@ pub(crate) async fn raise_run_failed(services: &Services, record: &Record, run: 
          resumes from the last checkpoint",
         run.entity
     );
-    raise_alert(services, record, run.id, "run_failed", &run.entity, message).await;
+    raise_alert(
+        services,
+        record,
+        run.id,
+        "run_failed",
+        &run.entity,
+        Message::of(message, &error.advice),
+    )
+    .await;
 }
 
 /// Returns whether this run or the previous one has already reported a failure.
@@ -269,20 +282,10 @@ pub fn bronze_table(
     let marks = kinds.iter().any(|k| k.name() == kind && k.prefixes_streams());
     let own = stream.strip_prefix(kind).and_then(|rest| rest.strip_prefix('_'));
     let subject = paths::source(kind, own.filter(|_| marks).unwrap_or(stream))?;
-    Ok(TableSpec {
-        id: TableId::generate(),
-        layer: Layer::Bronze,
-        name: subject.replace(['.', '-'], "_"),
-        root: paths::bronze_root(tenant, &subject),
-        subject,
-        schema_ipc: encode_schema(&schemas::bronze()).map_err(Error::from)?,
-        streams: Vec::new(),
-        changes: None,
-        lookups: None,
-        rebuild: None,
-        key_types: None,
-        parent: None,
-    })
+    let name = subject.replace(['.', '-'], "_");
+    let root = paths::bronze_root(tenant, &subject);
+    let spec = TableSpec::new(Layer::Bronze, &name, root, encode_schema(&schemas::bronze())?);
+    Ok(TableSpec { subject, ..spec })
 }
 
 /// Returns [`bronze_table`], with a suffix if its name belongs to a stream that differs only in
@@ -307,20 +310,8 @@ pub fn resolve_bronze_table(
 /// Returns the system tables of a new tenant.
 pub fn system_tables(tenant: TenantId) -> Result<Vec<TableSpec>, Error> {
     let spec = |name: &str, schema: arrow_schema::SchemaRef| -> Result<TableSpec, Error> {
-        Ok(TableSpec {
-            id: TableId::generate(),
-            layer: Layer::System,
-            name: name.to_owned(),
-            subject: name.to_owned(),
-            root: paths::system_root(tenant, name),
-            schema_ipc: encode_schema(&schema).map_err(Error::from)?,
-            streams: Vec::new(),
-            changes: None,
-            lookups: None,
-            rebuild: None,
-            key_types: None,
-            parent: None,
-        })
+        let root = paths::system_root(tenant, name);
+        Ok(TableSpec::new(Layer::System, name, root, encode_schema(&schema)?))
     };
     Ok(vec![
         spec("data_quality_results", schemas::quality_results())?,
