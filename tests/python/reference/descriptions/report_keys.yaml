@@ -9,7 +9,7 @@ Report:
     position: [integer, "The place in the menu. Without one, the report is only in the list of all reports, as are other users' reports."]
     period: [string, "The [period](../guides/questions.md) until the reader chooses another. Defaults to all time."]
     filters: [list of string, The dimensions by which the reader can filter all blocks.]
-    needs: ["list of [Need](#need)", What to do if there is no data.]
+    needs: ["list of [Need](#need)", What to do if no period has data.]
     shared: [boolean, Lists your own report for the users who may read one of its blocks.]
     blocks: ["list of [Block](#block)", "The blocks, in order."]
 Need:
@@ -44,7 +44,7 @@ Block:
     columns: ["list of [Block column](#block-column)", "The columns to show, in order. Defaults to all."]
     stacked: [boolean, "Declares that the series of `bars` are parts of a whole. Ratios are never stacked."]
     totals: [list of string, The steps of a waterfall that are levels instead of changes.]
-    trend: [string, "The period of a figure's monthly trend, or `none`. Defaults to `last_12_months`."]
+    trend: [string, "The period of a figure's monthly trend, or `none`. Defaults to the 12 months that end with its period."]
     good: [string, "The direction in which a figure's change is good: `down` or, by default, `up`."]
     empty: [string, The text in place of an answer without rows.]
     width: [string, "`half` or `full`. The default depends on `show`."]
