@@ -48,6 +48,8 @@ pub struct Measure {
     pub needs_rates: bool,
     /// Whether it is read at the end of a period.
     pub is_balance: bool,
+    /// Whether its values add up over groups and over time.
+    pub is_additive: bool,
 }
 
 /// How a column of an answer is shown.
@@ -93,6 +95,7 @@ impl Outline {
             aggregate: metric.formula.builder_aggregate().to_owned(),
             dimensions: metric.dimensions.clone(),
             needs_rates: metric.lacks_rate.is_some(),
+            is_additive: metric.timing.is_plain() && metric.formula.is_additive(),
             is_balance: metric.timing == Timing { at: Some(At::Last), ..Timing::default() },
             unconverted_dimensions: model
                 .unconverted
