@@ -202,6 +202,7 @@ impl Block {
             ),
             Show::Waterfall | Show::Funnel => (by <= 1, "at most one dimension in `by`"),
             Show::Grid => (by == 2, "two dimensions in `by`"),
+            Show::Budget => (super::budget::fits(self), super::budget::SHAPE),
             Show::List => (true, ""),
         };
         require(fits, &format!("`show: {}` requires {needed}", self.show.name()))?;
