@@ -174,7 +174,11 @@ impl Block {
 
     /// Returns the heading and the format of a column. A question has an outline.
     pub fn field(&self, name: &str, outline: Option<&Outline>) -> Field {
-        let mut field = outline.unwrap_or(&Outline::default()).field(name);
+        let of_budget = outline.filter(|_| self.show == Show::Budget);
+        let mut field = match of_budget {
+            Some(outline) => super::budget::field(name, outline),
+            None => outline.unwrap_or(&Outline::default()).field(name),
+        };
         if let Some(column) = self.columns.iter().find(|column| column.name == name) {
             if !column.label.is_empty() {
                 field.label.clone_from(&column.label);
