@@ -5,10 +5,11 @@ use lakewright_metrics::Calendar;
 use lakewright_metrics::question::{Comparison, Dates, Period, Question};
 use lakewright_metrics::report::{Block, Need, Show, Width};
 use lakewright_proto::Action;
+use lakewright_reports::answer::Answer;
+use lakewright_reports::task::{Done, MASKED, Outcome};
 
-use super::answer::Answer;
-use super::caveats::{Caveats, main_omission};
-use super::run::{Done, MASKED, Outcome, Runner};
+use super::answers::Answers;
+use super::caveats::Caveats;
 use super::{cells, charts, figure};
 use crate::analysis::Link;
 use crate::analysis::chart::plot::Plot;
@@ -117,7 +118,7 @@ pub(super) fn dates_in_words(dates: &Dates, calendar: &Calendar) -> String {
 }
 
 struct Painter<'a> {
-    runner: &'a Runner<'a>,
+    answers: &'a Answers<'a>,
     cx: &'a Context,
     calendar: &'a Calendar,
     place: Place,
@@ -137,15 +138,25 @@ impl Painter<'_> {
         };
         match &done.outcome {
             Outcome::Answered(answer) => self.fill(&mut card, done, answer),
-            Outcome::Waiting | Outcome::Withheld => card.blank = "No data yet.".to_owned(),
+            Outcome::Waiting(_) | Outcome::Withheld => card.blank = "No data yet.".to_owned(),
             Outcome::Masked => card.blank = format!("{MASKED}."),
             Outcome::Gap(gap) => {
                 card.remedies.push(Remedy::of_gap(self.cx, &gap.message, !gap.packs.is_empty()))
             }
-            Outcome::Failed(error) => card.error.clone_from(error),
+            Outcome::Failed(error) => card.error = error.to_message().problem(),
         }
-        if !done.has_content() && !matches!(done.outcome, Outcome::Masked) {
+        if !done.has_content() && !done.has_source && !matches!(done.outcome, Outcome::Masked) {
             card.remedies.extend(block.needs.iter().map(|need| Remedy::of(self.cx, need)));
+        }
+        let compared = done.answer().filter(|_| block.show == Show::Budget);
+        if let Some(ask) = compared.and_then(|answer| answer.query.bound.as_ref()) {
+            let text = if done.has_content() { "Change the budget" } else { "Enter a budget" };
+            let href = url("/budget", &[("metric", ask.question.metrics[0].as_str())]);
+            if self.cx.can(Action::LoadRecords) {
+                card.why = Some(Link { text: text.to_owned(), href });
+            } else if !done.has_content() {
+                card.notes.push("Finance or an operator can enter a budget.".to_owned());
+            }
         }
         if self.place == Place::Home {
             card.href = format!("/reports/{}", segment(&done.task.report));
@@ -166,9 +177,9 @@ impl Painter<'_> {
         }
         card.href =
             answer.query.bound.as_ref().map(|ask| ask.question.address()).unwrap_or_default();
-        card.is_incomplete = main_omission(answer).is_some();
+        card.is_incomplete = answer.notes.main_omission().is_some();
         card.notes = Vec::from_iter(
-            answer.query.notices.iter().map(|text| format!("{}.", text.trim_end_matches('.'))),
+            answer.notes.notices.iter().map(|text| format!("{}.", text.trim_end_matches('.'))),
         );
         if answer.is_blank(block) && card.is_figure {
             card.blank.clone_from(&block.empty);
@@ -199,13 +210,13 @@ impl Painter<'_> {
                 Ok(Plot { html, note: String::new() })
             }
             // A chart would draw an unknown total as nothing.
-            _ if answer.has_unknown_total() => cells::list(block, answer, self.runner),
+            _ if answer.has_unknown_total() => cells::list(block, answer, self.answers),
             Show::Lines => charts::lines(answer),
             Show::Bars => charts::bars(block, answer, period),
             Show::Waterfall => charts::waterfall(block, answer),
             Show::Funnel => charts::funnel(block, answer),
             Show::Grid => cells::grid(block, answer),
-            Show::List => cells::list(block, answer, self.runner),
+            Show::List | Show::Budget => cells::list(block, answer, self.answers),
         }
     }
 
@@ -226,8 +237,8 @@ impl Painter<'_> {
 }
 
 /// Renders the blocks that the reader may see, with their warnings.
-pub(super) async fn render(runner: &Runner<'_>, done: &[Done], place: Place) -> Result<String> {
-    let painter = Painter { runner, cx: runner.cx, calendar: &runner.calendar, place };
+pub(super) fn render(answers: &Answers<'_>, done: &[Done], place: Place) -> Result<String> {
+    let painter = Painter { answers, cx: answers.cx, calendar: &answers.calendar, place };
     let (mut sections, mut withheld) = (Vec::<Section>::new(), 0);
     for done in done {
         if matches!(done.outcome, Outcome::Withheld) {
@@ -242,9 +253,9 @@ pub(super) async fn render(runner: &Runner<'_>, done: &[Done], place: Place) -> 
     }
     let opening =
         sections.first().is_some_and(|first| first.has_figures).then(|| sections.remove(0));
-    let caveats = Box::pin(Caveats::of(runner, done)).await?;
-    let is_told = place == Place::Home && !runner.cx.can(Action::ReadAlerts);
-    let changed = runner.closed.all().filter(|(_, closing)| is_told && closing.restated > 0);
+    let caveats = Caveats::of(answers, done)?;
+    let is_told = place == Place::Home && !answers.cx.can(Action::ReadAlerts);
+    let changed = answers.closed.all().filter(|(_, closing)| is_told && closing.restated > 0);
     let restated = Vec::from_iter(changed.map(|(text, closing)| Link {
         text,
         href: url("/close", &[("month", closing.month.as_str())]),
