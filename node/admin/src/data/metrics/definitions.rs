@@ -96,6 +96,7 @@ pub(crate) fn metric_message(model: &Model, metric: &Metric) -> pb::Metric {
         dimensions: metric.dimensions.clone(),
         unconverted_dimensions: unconverted.map(|of| of.dimensions.clone()).unwrap_or_default(),
         needs_rates: metric.lacks_rate.is_some(),
+        additive: metric.timing.is_plain() && metric.formula.is_additive(),
         pack: metric.origin.pack.clone(),
         file: metric.origin.file.clone(),
         line: metric.origin.line,
