@@ -45,6 +45,16 @@ blocks:
       - {name: churned_mrr, label: Churn}
       - {name: fx_mrr, label: Exchange rates}
       - {name: mrr, label: Closing}
+  - title: Recognized revenue against budget
+    show: budget
+    metrics: [recognition.recognized_revenue]
+    by: [month]
+    empty: There is no budget to compare with.
+  - title: MRR against budget
+    show: budget
+    metrics: [revenue.mrr]
+    by: [month]
+    empty: There is no budget to compare with.
   - title: MRR lost
     description: Customers that left or pay less, latest first.
     metrics: [revenue.lost_mrr]
