@@ -21,6 +21,7 @@ pub fn outline(model: pb::MetricModel, metrics: Vec<pb::Metric>) -> Outline {
         dimensions: metric.dimensions,
         unconverted_dimensions: metric.unconverted_dimensions,
         needs_rates: metric.needs_rates,
+        is_additive: metric.additive,
     };
     let key = unless_empty(model.customer_key);
     Outline {
