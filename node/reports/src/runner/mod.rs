@@ -1,6 +1,7 @@
 //! Answers questions and blocks with one reader's rights.
 
 mod block;
+mod budget;
 mod omissions;
 mod question;
 
