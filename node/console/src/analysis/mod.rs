@@ -62,6 +62,7 @@ pub(crate) fn routes() -> Router {
         .route("/metrics/delete", post(explore::table::delete))
         .route("/customers", get(customer::show))
         .route("/opportunity", get(opportunity::show))
+        .route("/invoice", get(customer::invoice::show))
         .route("/offer", get(customer::offer::show))
         .route("/compare", get(compare::show))
         .route("/explain", get(explain::stored).post(explain::queried))
