@@ -183,6 +183,9 @@ impl Runner {
         let default_limit = if block.show == Show::List { LISTED_ROWS } else { MAX_LIMIT };
         let shown = block.limit.into_iter().chain(run.max_rows).min().unwrap_or(default_limit);
         let query = self.query_of(block, &task.selection)?;
+        if block.show == Show::Budget {
+            return self.compare_with_budget(block, query, shown).await;
+        }
         let max_rows = if query.bound.is_some() { shown.max(MAX_LIMIT) } else { shown };
         let running = self.reader.query(&query.sql, query.zone.as_deref()).await?;
         let mut result = running.fetch(max_rows, run.max_bytes).await?;
