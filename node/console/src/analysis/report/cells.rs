@@ -52,6 +52,7 @@ struct Grid<'a> {
 fn href(answer: &Answer, column: &Column, row: &Row) -> Option<String> {
     let (path, names): (_, &[&str]) = match column.link? {
         Link::Customer => ("/customers", &["customer_id"]),
+        Link::Invoice => ("/invoice", &["id"]),
         Link::Offer => ("/offer", &["id"]),
         Link::Opportunity => ("/opportunity", &["id"]),
         Link::Payout => ("/close/payout", &["seller", "id", "currency"]),
