@@ -63,7 +63,7 @@ pub(crate) enum Cmd {
         /// Set values that do not fit the type to null, instead of refusing the change.
         #[arg(long)]
         null_invalid: bool,
-        /// Round values that have more places than the decimal type, now and in later loads.
+        /// Round values that have more places than the type, now and in later loads.
         #[arg(long)]
         round: bool,
     },

@@ -50,7 +50,7 @@ impl AdminService {
             ),
         };
         let target = self.target(table)?;
-        let (files, response) = Box::pin(self.plan_column(&target, change)).await?;
+        let (files, response) = Box::pin(self.plan_column(caller, &target, change)).await?;
         let pack = Box::pin(self.store_pack(caller, files, Some(&table.name), is_plan)).await?;
         let Some(lock) = lock else { return Ok(response) };
         let mut renames = Vec::new();
@@ -71,10 +71,12 @@ impl AdminService {
 
     async fn plan_column(
         &self,
+        caller: &Caller,
         target: &Target,
         change: &Change,
     ) -> Result<(Files, pb::AlterTableResponse), Error> {
-        let (table, shown) = (&target.table, describe(&target.table.name, change));
+        let table = &target.table;
+        let shown = describe(&table.name, change);
         let stored = Stored::new(target.pack.files.clone(), &table.name, None)?;
         // Pinning a pack keeps the columns that it no longer defines.
         let schema = decode_schema(&table.name, &table.schema_ipc)?;
@@ -111,7 +113,11 @@ impl AdminService {
             refuse_broken(&shown, &[format!("{}: {}", dependents.join(", "), e.message)])?;
         }
         let pack = LoadedPack::new(parsed?, edit.files.clone());
-        refuse_broken(&shown, &Box::pin(self.broken_by(table, &readers, &pack)).await?)?;
+        let mut broken = Box::pin(self.broken_by(table, &readers, &pack)).await?;
+        if matches!(change, Change::RenameColumn(_)) {
+            broken.extend(Box::pin(self.saved_items_using(caller, table, name, &pack)).await?);
+        }
+        refuse_broken(&shown, &broken)?;
         dependents.extend(readers.names());
         let session = self.engine().session(table.tenant_id, None)?;
         dependents.extend(session.column_dependents(table, name)?);
@@ -174,17 +180,18 @@ impl AdminService {
 
     /// Returns an erasure that would no longer suppress a person's records without a column.
     fn erasure_by(&self, of: &Table, name: &str) -> Result<Option<u32>, Error> {
-        let (renamings, mut found) = (renamings(self.services(), of.tenant_id)?, None);
+        let renamings = renamings(self.services(), of.tenant_id)?;
+        let mut number = None;
         self.services().catalog.each::<SubjectErasures>(&of.tenant_id, |_, request| {
             let reads = request.terms_after(&renamings).iter().any(|term| {
                 matches!(&term.scope, TermScope::Column { table, column }
                     if column == name && table.as_ref().is_none_or(|table| *table == of.name))
             });
             if reads && !request.is_lifted {
-                found = Some(request.number);
+                number = Some(request.number);
             }
         })?;
-        Ok(found)
+        Ok(number)
     }
 
     async fn rename_column(
@@ -200,8 +207,8 @@ impl AdminService {
         let fallback = Column::find(&renamed.files, &renamed.entity, &change.name)?
             .with_fallback(&change.name)?;
         if let Some(files) = fallback {
-            let (pack, extended) =
-                (Arc::new(alter::parse(&files)?), Stored::new(files, &table.name, None)?);
+            let pack = Arc::new(alter::parse(&files)?);
+            let extended = Stored::new(files, &table.name, None)?;
             let is_reordered =
                 !EntityChange::between(&renamed.entity, &extended.entity).other.is_empty();
             let has_expired = self.services().catalog.view().retained_offsets(table)?.is_some();

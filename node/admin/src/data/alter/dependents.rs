@@ -11,7 +11,9 @@ use lakewright_query::marts::VIEWS;
 use lakewright_query::views::{Views, base};
 use lakewright_storage::pack::Mart;
 
+use super::saved_items::{self, SavedItem};
 use super::{Target, conflict};
+use crate::access::Caller;
 use crate::service::AdminService;
 
 /// The readers of a table, direct or not.
@@ -103,6 +105,45 @@ impl AdminService {
             own_policies: rules
                 .policies_where(|of, names| of == own && (names.names_table || is_reader(names))),
         })
+    }
+
+    /// Returns the saved questions and the reports that name a table.
+    pub(super) fn saved_items(
+        &self,
+        caller: &Caller,
+        table: &Table,
+    ) -> Result<Vec<SavedItem>, Error> {
+        let pinned = self.engine().packs(table.tenant_id)?;
+        let view = self.services().catalog.view();
+        saved_items::naming(&view, table, &pinned, caller.principal.user_id)
+    }
+
+    /// Returns the saved questions and the reports that need a column which a new pack version lacks.
+    pub(super) async fn saved_items_using(
+        &self,
+        caller: &Caller,
+        table: &Table,
+        column: &str,
+        new: &Arc<LoadedPack>,
+    ) -> Result<Vec<String>, Error> {
+        let items = self.saved_items(caller, table)?;
+        if items.is_empty() {
+            return Ok(Vec::new());
+        }
+        let tenant = table.tenant_id;
+        let proposal = Proposal::of(tenant, &Candidate::new(self.services(), tenant, new)?);
+        let before = self.engine().session_without(tenant, None, &[])?;
+        let after = proposal.session(self.engine())?.without_restrictions()?;
+        let mut users = Vec::new();
+        for item in items {
+            for probe in item.probes(column) {
+                if after.plan(&probe).await.is_err() && before.plan(&probe).await.is_ok() {
+                    users.push(item.title);
+                    break;
+                }
+            }
+        }
+        Ok(users)
     }
 
     /// Plans the readers against a new pack version, and returns those that fail, with the cause.

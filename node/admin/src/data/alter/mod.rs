@@ -2,8 +2,8 @@
 
 mod columns;
 mod dependents;
-mod saved_items;
 mod family;
+mod saved_items;
 mod tables;
 pub(super) mod undelete;
 mod values;

@@ -20,6 +20,7 @@ use lakewright_storage::paths::validate_table;
 use serde_json::Value;
 
 use super::dependents::refuse_broken;
+use super::family::{self, Removal};
 use super::{Target, conflict};
 use crate::access::Caller;
 use crate::service::AdminService;
@@ -33,7 +34,15 @@ struct Plan {
     /// The pack's next version, if it has one.
     pack: Option<records::Pack>,
     swap: PackSwap,
+    /// The child tables that are dropped too, each before its parent.
+    children: Vec<Table>,
     notes: Vec<String>,
+}
+
+impl Plan {
+    fn tables(&self) -> impl Iterator<Item = &Table> {
+        self.children.iter().chain([&self.target.table])
+    }
 }
 
 /// Returns the catalog's record of an edited pack.
@@ -49,7 +58,7 @@ pub(super) fn record_of(tenant: TenantId, pack: &Pack, files: Files) -> records:
 }
 
 impl AdminService {
-    /// Drops a table that a pinned pack defines, or only describes the effect.
+    /// Drops a table that a pinned pack defines with its child tables, or only describes the effect.
     pub(crate) async fn drop_table(
         &self,
         caller: &Caller,
@@ -57,25 +66,49 @@ impl AdminService {
         table: &Table,
         is_plan: bool,
     ) -> Result<pb::DeleteResponse, Error> {
-        let (what, catalog) = (format!("table silver.{}", table.name), &self.services().catalog);
         let mut plan = self.plan_drop(table).await?;
         if !is_plan {
-            let lock = self
-                .lock_table(caller, &table.name, OperationKind::Drop, format!("delete {what}"))
-                .await?;
+            let mut names = Vec::from_iter(plan.tables().map(|member| member.name.clone()));
+            // A fixed order prevents deadlocks.
+            names.sort_unstable();
+            let mut locks = Vec::new();
+            for name in names {
+                let summary = format!("delete table silver.{name}");
+                locks.push(self.lock_table(caller, &name, OperationKind::Drop, summary).await?);
+            }
             plan = self.plan_drop(table).await?;
-            let deadline = Instant::now() + MERGE_WAIT;
+            self.await_merges(&plan).await?;
+            let children = Vec::from_iter(plan.children.iter().map(|child| child.id));
+            let change = match children.is_empty() {
+                true => TableChange::Drop(plan.swap.clone()),
+                false => TableChange::DropWithChildren(plan.swap.clone(), children),
+            };
+            self.swap_pack(by, table, plan.pack.take(), plan.target.command(change)).await?;
+            for lock in locks {
+                lock.finish().await?;
+            }
+        }
+        let what = match plan.children.len() {
+            0 => format!("table silver.{}", table.name),
+            1 => format!("table silver.{} and its child table", table.name),
+            count => format!("table silver.{} and its {count} child tables", table.name),
+        };
+        plan.notes.push(super::undelete::undelete_note(table));
+        Ok(pb::DeleteResponse { what, id: table.id.to_string(), notes: plan.notes, is_gone: false })
+    }
+
+    /// Waits briefly for the records that are still being merged into the tables of a plan.
+    async fn await_merges(&self, plan: &Plan) -> Result<(), Error> {
+        let catalog = &self.services().catalog;
+        let deadline = Instant::now() + MERGE_WAIT;
+        for id in Vec::from_iter(plan.tables().map(|table| table.id)) {
             while Instant::now() < deadline
-                && !catalog.view().queue_after(table.id, CommitSeq(0), 1)?.is_empty()
+                && !catalog.view().queue_after(id, CommitSeq(0), 1)?.is_empty()
             {
                 tokio::time::sleep(Duration::from_millis(50)).await;
             }
-            self.swap_pack(by, table, plan.pack, plan.target.command(TableChange::Drop(plan.swap)))
-                .await?;
-            lock.finish().await?;
         }
-        plan.notes.push(super::undelete::undelete_note(table));
-        Ok(pb::DeleteResponse { what, id: table.id.to_string(), notes: plan.notes, is_gone: false })
+        Ok(())
     }
 
     pub(super) async fn rename_table(
@@ -86,7 +119,7 @@ impl AdminService {
         is_plan: bool,
     ) -> Result<pb::AlterTableResponse, Error> {
         let new = new.strip_prefix("silver.").unwrap_or(new);
-        let mut plan = self.plan_rename(table, new).await?;
+        let mut plan = self.plan_rename(caller, table, new).await?;
         if !is_plan {
             let mut locks = Vec::new();
             // A fixed order prevents deadlocks.
@@ -94,7 +127,7 @@ impl AdminService {
                 let summary = format!("rename table {} to {new}", table.name);
                 locks.push(self.lock_table(caller, name, OperationKind::Alter, summary).await?);
             }
-            plan = self.plan_rename(table, new).await?;
+            plan = self.plan_rename(caller, table, new).await?;
             let by = Requester::from(caller.principal.email.as_str());
             let rename = plan.target.command(TableChange::Rename(new.to_owned(), plan.swap));
             self.swap_pack(&by, table, plan.pack, rename).await?;
@@ -130,17 +163,37 @@ impl AdminService {
     }
 
     async fn plan_drop(&self, table: &Table) -> Result<Plan, Error> {
-        let (target, tenant) = (self.target(table)?, table.tenant_id);
+        let target = self.target(table)?;
+        let tenant = table.tenant_id;
         let change = format!("delete table {}", table.name);
         let mut broken = Box::pin(self.readers_of(&target)).await?.names();
-        let users = alter::users(&target.pack.files, &table.name, None)?;
-        broken.extend(users.into_iter().filter(|user| !user.starts_with("index ")));
+        let members = family::members(&target.pack.pack, &table.name);
+        let mut children = Vec::new();
+        for name in members.iter().filter(|name| **name != table.name) {
+            let child = self.target(&self.table(tenant, &format!("silver.{name}"))?)?;
+            broken.extend(Box::pin(self.readers_of(&child)).await?.names());
+            children.push(child.table);
+        }
+        // The family's policies may read each other's tables, because they go and return together.
+        let rules = self.engine().session(tenant, None)?.stored_rules()?;
+        let qualified = BTreeSet::from_iter(members.iter().map(|name| format!("silver.{name}")));
+        let family_policies = rules.policies_where(|of, _| qualified.contains(of));
+        broken.retain(|reader| !family_policies.contains(reader));
+        let removal = Removal::of(&target.pack.pack, &target.pack.files, &table.name)?;
+        for (name, version) in &removal.steps {
+            let users = alter::users(version, name, None)?;
+            broken.extend(users.into_iter().filter(|user| !user.starts_with("index ")));
+        }
+        let mut listed = BTreeSet::new();
+        broken.retain(|reader| listed.insert(reader.clone()));
         refuse_broken(&change, &broken)?;
-        let files = alter::drop_table(&target.pack.files, &table.name)?;
-        let mut plan = self.plan_swap(target, files, &change)?;
-        let (Target { table, pack }, notes) = (&plan.target, &mut plan.notes);
+        let mut plan = Plan { children, ..self.plan_swap(target, removal.rest, &change)? };
+        let Target { table, pack } = &plan.target;
+        let notes = &mut plan.notes;
         notes.push(format!("It contains {} rows. Its change history is also deleted.", table.rows));
-        let rules = self.engine().session(table.tenant_id, None)?.stored_rules()?;
+        for Table { name, rows, .. } in plan.children.iter().rev() {
+            notes.push(format!("Its child table {name} is also deleted, with {rows} rows."));
+        }
         if rules.relations().contains(&format!("silver.{}", table.name)) {
             notes.push(
                 "A new table of its name gets its policies and masks, but not its grants."
@@ -182,7 +235,7 @@ impl AdminService {
         Ok(plan)
     }
 
-    async fn plan_rename(&self, table: &Table, new: &str) -> Result<Plan, Error> {
+    async fn plan_rename(&self, caller: &Caller, table: &Table, new: &str) -> Result<Plan, Error> {
         validate_table(new)?;
         let (target, tenant, old) = (self.target(table)?, table.tenant_id, table.name.as_str());
         let taken = |what: &str| {
@@ -199,7 +252,8 @@ impl AdminService {
         }
         let change = format!("rename table {old}");
         let readers = Box::pin(self.readers_of(&target)).await?;
-        refuse_broken(&change, &[readers.names(), readers.own_policies].concat())?;
+        let saved = self.saved_items(caller, table)?.into_iter().map(|item| item.title).collect();
+        refuse_broken(&change, &[readers.names(), readers.own_policies, saved].concat())?;
         let files = alter::rename_table(&target.pack.files, &table.subject, new)?;
         let (current, _) = plan_for(self.services(), tenant, &target.pack.pack)?;
         let renames_pack = target.pack.pack.name() == old;
@@ -253,7 +307,7 @@ impl AdminService {
             connector: self.load_connector_of(&target.table)?.map(|connector| connector.id),
         };
         let pack = new.zip(files).map(|(new, files)| record_of(tenant, &new, files));
-        Ok(Plan { target, pack, swap, notes: Vec::new() })
+        Ok(Plan { target, pack, swap, children: Vec::new(), notes: Vec::new() })
     }
 
     /// Returns the connector that `load` created for a table.

@@ -11,7 +11,7 @@ use lakewright_actors::packs::infer::stored::Stored;
 use lakewright_actors::transaction::{Loss, MAX_SAMPLES, compare_as_text, losses, preview};
 use lakewright_api::admin as pb;
 use lakewright_catalog::records::Table;
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{Advise as _, Error, ErrorCode, Feature, Step};
 use lakewright_storage::pack::FieldType;
 
 use super::columns::Edit;
@@ -43,11 +43,15 @@ impl AdminService {
         let format = Some(change.source_format.as_str()).filter(|format| !format.is_empty());
         let mut new =
             NewType::resolve(&change.new_type, format, column.def.kind, &Vec::from_iter(examined))?;
-        let is_decimal = matches!(new.kind, FieldType::Decimal { .. });
-        if change.round && !is_decimal {
-            return Err(invalid("--round needs a decimal type, such as decimal(18,0)".to_owned()));
+        let can_round = matches!(new.kind, FieldType::Decimal { .. } | FieldType::Int);
+        if change.round && !can_round {
+            return Err(invalid("values can be rounded only to a decimal or a whole number"));
         }
-        (new.is_fixed, new.rounds) = (change.null_invalid, change.round);
+        if change.round && new.kind == FieldType::Int {
+            self.services().catalog.require(Feature::Version2)?;
+        }
+        new.is_fixed = change.null_invalid;
+        new.rounds = change.round;
         let conversion = column.conversion_to(new.kind).filter(|_| format.is_none());
         new.format = conversion.map(str::to_owned).or(new.format);
         let mut edit = Edit { files: column.retyped(&new, true)?, ..Edit::default() };
@@ -95,12 +99,16 @@ impl AdminService {
             let (count, shown) = self.current_losses(table, loss).await?;
             if count > 0 && !change.null_invalid {
                 let has_number = loss.samples.iter().any(|value| value.parse::<f64>().is_ok());
-                let may_round = is_decimal && has_number && !change.round;
-                let other = if may_round { ", or --round to round them" } else { "" };
-                return refuse(format!(
-                    "the type does not fit {shown}; load corrected rows, or add --null-invalid \
-                     to set these values to null{other}"
-                ));
+                let mut message = format!(
+                    "cannot retype column {}.{name} to {}: the type does not fit {shown}; load \
+                     corrected rows",
+                    table.name, new.name
+                )
+                .advise(", or add {} to set these values to null", [Step::NullInvalid]);
+                if can_round && has_number && !change.round {
+                    message = message.advise(", or {} to round them", [Step::Round]);
+                }
+                return Err(invalid(message));
             }
             edit.invalid_values = count;
             edit.notes.extend((count > 0).then(|| format!("Null replaces {shown}.")));
@@ -135,24 +143,25 @@ impl AdminService {
     /// Counts and describes the lost values that no later record has replaced.
     async fn current_losses(&self, table: &Table, loss: &Loss) -> Result<(u64, String), Error> {
         let lost: HashSet<&String> = loss.samples.iter().collect();
-        let (mut count, mut found) = (0, BTreeSet::new());
+        let mut count = 0;
+        let mut current = BTreeSet::new();
         self.each_value(table, &loss.column, |value| {
             if lost.contains(&value) {
                 count += 1;
-                found.insert(value);
+                current.insert(value);
             }
             true
         })
         .await?;
         let is_partial = loss.samples.len() >= MAX_SAMPLES;
-        if is_partial && found.is_empty() {
-            found.extend(loss.samples.iter().cloned());
+        if is_partial && current.is_empty() {
+            current.extend(loss.samples.iter().cloned());
         }
         let (bound, count) = if is_partial { ("up to ", loss.count) } else { ("", count) };
         let shown: Vec<String> =
-            found.iter().take(SHOWN).map(|value| format!("\"{value:.60}\"")).collect();
-        let (plural, more) =
-            (if count == 1 { "" } else { "s" }, if found.len() > SHOWN { ", ..." } else { "" });
+            current.iter().take(SHOWN).map(|value| format!("\"{value:.60}\"")).collect();
+        let plural = if count == 1 { "" } else { "s" };
+        let more = if current.len() > SHOWN { ", ..." } else { "" };
         Ok((count, format!("{bound}{count} value{plural} ({}{more})", shown.join(", "))))
     }
 
