@@ -79,6 +79,9 @@ async fn names(cx: &Context, text: &str, failures: &mut Vec<String>) -> Result<(
         }
         kinds.push(metrics(cx, &wanted).await?);
     }
+    if wanted.starts_with("ren") && cx.can(Action::ManagePacks) {
+        kinds.push(renames(cx).await?);
+    }
     kinds.extend([tables(cx).await?, connectors(cx).await?, runs(cx, &wanted).await?]);
     if cx.can(Action::RunQueries) {
         kinds.push(columns(cx, &wanted).await?);
@@ -122,6 +125,21 @@ async fn tables(cx: &Context) -> Result<Vec<Hit>> {
     tables.sort_by_key(|t| (t.layer() == pb::Layer::Bronze, t.name.len()));
     let names = tables.iter().map(qualified);
     Ok(names.map(|name| hit("table", &name, "Table", table_path(&name))).collect())
+}
+
+/// Offers to rename each Silver table, or one of its columns.
+async fn renames(cx: &Context) -> Result<Vec<Hit>> {
+    let mut tables = lists::tables(cx).await?;
+    tables.retain(|table| table.layer() == pb::Layer::Silver && !table.name.contains("__"));
+    let hits = tables.iter().map(|table| {
+        let name = &table.name;
+        let href = format!("{}/alter", table_path(&qualified(table)));
+        Hit {
+            alias: format!("rename table {name}, rename column, rename a table, rename a column"),
+            ..hit("arrow-right", &format!("Rename {name}"), "The table or a column", href)
+        }
+    });
+    Ok(hits.collect())
 }
 
 async fn connectors(cx: &Context) -> Result<Vec<Hit>> {
