@@ -15,6 +15,7 @@ mod rates;
 mod runs;
 mod schedule;
 mod settings;
+mod table_alteration;
 mod table_changes;
 mod upload_state;
 mod uploads;
@@ -59,6 +60,7 @@ pub(crate) fn routes() -> Router {
         .route("/settings/search", post(settings::set_model))
         .route("/settings/models", post(model_upload::receive))
         .route("/drift", get(packs::drift))
+        .route("/tables/{name}/alter", get(table_alteration::preview).post(table_alteration::confirm))
         .route("/deleted-tables", get(deleted_tables::list).post(deleted_tables::undelete))
         .route("/tables/{name}/changes", get(table_changes::show).post(table_changes::act))
         .route("/load", get(load::choose).post(load::receive))
