@@ -78,6 +78,7 @@ pages:
   ManagePacks: [POST /packs, "POST /packs/{hash}", "POST /packs/{hash}/pin", GET /drift,
     POST /settings/calendar, POST /settings/pack, POST /settings/search,
     POST /metrics/save, POST /metrics/delete,
+    "GET /tables/{name}/alter?do=rename", "POST /tables/{name}/alter?do=rename",
     "POST /tables/{name}/changes?do=undo"]
   ManageTenants: [POST /tenants, "POST /tenants/{slug}"]
   ManageUsers: ["POST /users?role=viewer", "POST /users/{id}?role=viewer", "POST /users/{id}/invite",
