@@ -124,8 +124,8 @@ pub(super) fn connector(c: &Connector, secrets: &[&str], shards: Vec<Shard>) -> 
         created_at: Some(time(c.created_at)),
         version: c.version,
         shards: shards.into_iter().map(shard).collect(),
-        recent_runs: Vec::new(),
         etag: c.etag(),
+        ..Default::default()
     }
 }
 
@@ -187,6 +187,8 @@ pub(super) fn run(r: &Run, connector: &str) -> pb::IngestionRun {
             .collect(),
         damage: String::new(),
         held: String::new(),
+        held_records: 0,
+        held_table: String::new(),
         connector: connector.to_owned(),
         counts: Some(pb::RunCounts {
             read: r.counts.read,
@@ -274,6 +276,7 @@ pub(super) fn layer_of(l: pb::Layer) -> Option<Layer> {
 pub(super) fn table(t: &Table) -> pb::Table {
     pb::Table {
         open_dead_letters: 0,
+        held_files: 0,
         id: t.id.to_string(),
         tenant_id: t.tenant_id.to_string(),
         layer: layer(t.layer) as i32,
