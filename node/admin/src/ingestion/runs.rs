@@ -45,6 +45,10 @@ impl AdminService {
         };
         let why = waits.map(|w| w.why).unwrap_or_default();
         message.waits_for = lakewright_api::advice::text(why, &mut message.advice);
+        if let Ok(Some((table, records))) = super::held::records(&view, run) {
+            message.held_table = table;
+            message.held_records = records;
+        }
         message
     }
 
@@ -354,7 +358,8 @@ fn may_start(tenant: &Tenant, connector: &Connector, open: Option<&RunId>) -> Re
                 .advise(", then run `{}`", [Step::ClearBroken.on(name)]),
         ),
         (ConnectorStatus::Active, Some(run)) => {
-            let message = format!("run {run} of {name} is still reading; wait for it or cancel it");
+            let message = format!("run {run} of {name} is still reading; wait for it or cancel it")
+                .identifying(Step::ShowRun, run);
             Err(Error::new(ErrorCode::AlreadyExists, message))
         }
         (ConnectorStatus::Active, None) => Ok(()),
