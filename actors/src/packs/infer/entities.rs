@@ -87,7 +87,7 @@ impl Table {
             }
             None => format!(
                 "No unique key was found for {name}: every record becomes a row. To merge \
-                 updates, set `key: {{path: ...}}`."
+                 updates, give the table a key."
             ),
         })
     }
