@@ -15,7 +15,7 @@ use lakewright_api::admin as pb;
 use lakewright_api::admin::alter_table_request::Change;
 use lakewright_catalog::command::{AlterTable, Command, TableChange};
 use lakewright_catalog::records::{HoldScope, OperationKind, Table};
-use lakewright_proto::{Error, ErrorCode, boxed, invalid};
+use lakewright_proto::{Error, ErrorCode, Step, boxed, invalid};
 use lakewright_query::LoadedPack;
 use lakewright_query::tables::TableEdit;
 use lakewright_server::auth::{Action, Principal};
@@ -151,10 +151,8 @@ impl AdminService {
             .into_iter()
             .find(|hold| matches!(hold.scope, HoldScope::Subject(_)));
         if let Some(hold) = view.hold_on(&view.table(changes)?)?.or(on_person) {
-            return Err(conflict(format!(
-                "{shown} is under legal hold {0:?}; release it with `lakewright hold release {0}`",
-                hold.name
-            )));
+            return Err(conflict(format!("{shown} is under legal hold {:?}", hold.name))
+                .advise("; release it with `{}`", [Step::ReleaseHold.on(&hold.name)]));
         }
         Ok(Target { table, pack })
     }
