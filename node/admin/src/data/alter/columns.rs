@@ -166,8 +166,7 @@ impl AdminService {
         }
         if column.def.pii {
             notes.push(
-                "Readers of the table's files can see its values until `lakewright table rebuild`."
-                    .to_owned(),
+                "Readers of the table's files can see its values until it is rebuilt.".to_owned(),
             );
         }
         if column.def.personal {
