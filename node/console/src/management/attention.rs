@@ -19,8 +19,9 @@ const ACTIVE_RUNS: u32 = 1000;
 /// Dismissals among which to find those of connectors.
 const RECENT_DISMISSALS: u32 = 1000;
 const MART_FAILED: &str = "mart_failed";
-/// Alerts that describe normal processing, or whose state is read from the runs instead.
-const NOT_PROBLEMS: [&str; 10] = [
+/// Alerts that describe normal processing, or whose state is read from runs or tables instead.
+const NOT_PROBLEMS: [&str; 12] = [
+    "delivery_held",
     "schema_mismatch",
     "source_unavailable",
     "connector_broken",
@@ -31,6 +32,7 @@ const NOT_PROBLEMS: [&str; 10] = [
     "line_completed",
     "title_passed",
     "webhook_test",
+    "node_dead",
 ];
 
 /// An open problem and the page on which to resolve it.
@@ -48,8 +50,8 @@ pub(super) struct Problem {
     pub retry: Option<(&'static str, String)>,
     /// The kind of its alerts and the ID of their connector, if they can be dismissed.
     pub dismissible: Option<(String, String)>,
-    /// Whether `detail` is shown with its commands, because the reader runs the nodes.
-    pub has_commands: bool,
+    /// The remedies that its messages spell.
+    pub advice: Vec<pb::Advice>,
 }
 
 /// Reports broken connectors, streams whose latest run failed, and waiting runs.
@@ -71,6 +73,7 @@ pub(super) async fn of_connectors(
                 tone: "bad",
                 title: format!("Connector {name} is broken"),
                 detail: broken.reason.clone(),
+                advice: broken.advice.clone(),
                 since: broken.since,
                 action: "Open connector",
                 href: format!("/connectors/{}", segment(name)),
@@ -173,7 +176,8 @@ fn of_runs(runs: &[pb::IngestionRun]) -> Option<Problem> {
             format!("/connectors/{}", segment(name)),
         ),
     };
-    Some(Problem { tone, title, detail, more, since, action, href, ..Problem::default() })
+    let advice = runs.iter().flat_map(|run| run.advice.clone()).collect();
+    Some(Problem { tone, title, detail, more, since, action, href, advice, ..Problem::default() })
 }
 
 pub(super) fn of_table(cx: &Context, table: &pb::Table) -> Option<Problem> {
@@ -192,6 +196,29 @@ pub(super) fn of_table(cx: &Context, table: &pb::Table) -> Option<Problem> {
         since: table.updated_at,
         action,
         href,
+        ..Problem::default()
+    })
+}
+
+pub(super) fn of_held_files(cx: &Context, table: &pb::Table) -> Option<Problem> {
+    if table.held_files == 0 {
+        return None;
+    }
+    let name = qualified(table);
+    let mut detail = "The table lacks their records, which could double or delete rows.".to_owned();
+    let action = match cx.can(Action::MaintainTables) {
+        true => "Decide",
+        false => {
+            detail += &format!(" {}", cx.who_can(Action::MaintainTables));
+            "See why"
+        }
+    };
+    Some(Problem {
+        tone: "warn",
+        title: format!("{name} has {}", fmt::plural(table.held_files, "held file")),
+        detail,
+        action,
+        href: format!("/tables/{}/changes", segment(&name)),
         ..Problem::default()
     })
 }
@@ -239,8 +266,6 @@ fn of_group(cx: &Context, alerts: &[pb::Alert], dismissible_kinds: &[String]) ->
     let history = ("View alerts", url("/alerts", &[("kind", kind.as_str())]));
     let (action, href) = if kind == "metric_restated" && cx.can(Action::CloseMonths) {
         ("Review", url("/close", &[("month", subject.as_str())]))
-    } else if let Some(page) = crate::web::page_of_held(&alerts[0].message) {
-        ("Decide", page)
     } else if alerts.len() > 1 {
         title = format!("{title} and {} more", alerts.len() - 1);
         history
@@ -266,7 +291,7 @@ fn of_group(cx: &Context, alerts: &[pb::Alert], dismissible_kinds: &[String]) ->
         href,
         retry,
         dismissible,
-        has_commands: false,
+        advice: alerts.iter().flat_map(|alert| alert.advice.clone()).collect(),
     })
 }
 
@@ -279,7 +304,7 @@ pub(super) fn of_cluster(cx: &Context, node: &pb::Node, cluster: &pb::Cluster) -
         since,
         action: "Open cluster",
         href: "/cluster".to_owned(),
-        has_commands: runs_nodes,
+        advice: node.advice.clone(),
         ..Problem::default()
     };
     let mut all = Vec::new();
