@@ -193,6 +193,17 @@ pub trait Advise: Into<Message> {
         message.advice.push(advice);
         message
     }
+
+    /// Marks the ID that the text has after a noun, as in `run ID failed`. The console omits it, and
+    /// offers the step that opens the resource.
+    fn identifying(self, open: Step, id: impl fmt::Display) -> Message {
+        let mut message: Message = self.into();
+        let clause = format!(" {id}");
+        if message.text.contains(&clause) {
+            message.advice.push(Advice { clause, remedies: vec![open.on(id)] });
+        }
+        message
+    }
 }
 
 impl Advise for &str {}

@@ -66,7 +66,7 @@ impl EntityPlan {
         let columns = self.evolution.iter().flat_map(|e| &e.refused).map(|r| {
             format!(
                 "cannot change column {} from {} to {} while the table has rows; give the field \
-                 another name, or run `lakewright table retype-column` first",
+                 another name, or change the column's type first",
                 r.column, r.is, r.wanted
             )
         });
@@ -201,8 +201,7 @@ fn plan_entities(
             && may_lack_expired(view, tenant, entity, table.as_ref())?;
         if lacks_expired {
             notices.push(format!(
-                "table {} may lack records that have expired from Bronze; `lakewright run start \
-                 --full` reads a source again",
+                "table {} may lack records that have expired from Bronze; a full run reads a source again",
                 entity.table()
             ));
         }

@@ -36,7 +36,7 @@ impl SqlSession {
             return Ok(());
         }
         let message = "tables are read-only in this session; to write them, connect with the role \
-            engineer through a SQL driver or `lakewright sql`, and otherwise use WITH or a view";
+            engineer through a SQL driver or the CLI, and otherwise use WITH or a view";
         Err(invalid(message).because(reasons::READ_ONLY, &[]))
     }
 

@@ -133,11 +133,7 @@ impl FlightState {
         // The build's error can quote values that the reader may not see.
         let (code, names, cause) = match self.stopping.run_until_cancelled(build).await {
             Some(Ok(Ok(failed))) if failed.is_empty() => return Ok(Vec::new()),
-            Some(Ok(Ok(failed))) => (
-                ErrorCode::Unmet,
-                failed,
-                "the build fails (see `lakewright mart list`)".to_owned(),
-            ),
+            Some(Ok(Ok(failed))) => (ErrorCode::Unmet, failed, "the build fails".to_owned()),
             Some(Ok(Err(_))) | None => {
                 (ErrorCode::Unavailable, all, "this node cannot build marts now".to_owned())
             }

@@ -4,7 +4,7 @@ use std::fmt::Display;
 
 use jsonwebtoken::jwk::{AlgorithmParameters, Jwk};
 use jsonwebtoken::{DecodingKey, Validation};
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{Error, ErrorCode, Step};
 use lakewright_server::auth::oidc::{IdentityProvider, Person};
 use serde::Deserialize;
 use serde_json::Value;
@@ -161,8 +161,9 @@ fn require_verified(
         Some(false) => Err(rejected(format_args!("the address {email} is not verified"))),
         // Entra ID's optional claim says that the directory owns the address's domain.
         None if provider.trust_email || flag("xms_edov") == Some(true) => Ok(()),
-        None => Err(rejected(
-            "it lacks the claim email_verified; see `lakewright sso set --trust-email`",
-        )),
+        None => {
+            Err(rejected("it lacks the claim email_verified")
+                .advise("; see `{}`", [Step::TrustEmail]))
+        }
     }
 }

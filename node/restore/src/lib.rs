@@ -313,7 +313,7 @@ impl Restore {
             report.key_steps = new_key::adopt(&services.catalog, &self.keys).await?;
         }
         site::record_restore(&self.config, &services, report.is_copy, self.choice.clone()).await?;
-        report.copy_notice = services.catalog.view().site()?.notice();
+        report.copy_notice = services.catalog.view().site()?.notice().map(|notice| notice.text);
         report.runs = runs::end_runs(&services).await?;
         report.held_until =
             services.catalog.view().cluster().map_err(Error::from)?.and_then(|c| c.held_until);

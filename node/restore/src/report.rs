@@ -86,7 +86,7 @@ pub struct Report {
     /// Whether the lake is in a new place.
     pub is_copy: bool,
     /// What a copy has paused, and how to resume it.
-    pub copy_notice: Option<&'static str>,
+    pub copy_notice: Option<String>,
     /// Runs that resume at startup.
     pub runs: Vec<Run>,
     /// The end of the deletion hold, in microseconds since the Unix epoch.

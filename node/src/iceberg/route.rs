@@ -1,6 +1,6 @@
 //! Parses the URLs of the Iceberg REST API. Namespaces are layers.
 
-use lakewright_proto::{Error, ErrorCode, Layer};
+use lakewright_proto::{Advise as _, Error, ErrorCode, Layer, Step};
 use percent_encoding::{NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
 use tonic::codegen::http::{Method, Uri};
 
@@ -45,7 +45,8 @@ impl Route {
         Ok(match path {
             ["namespaces", _, "tables", _, "metrics"] if method == Method::POST => Self::ScanReport,
             _ if method != Method::GET && method != Method::HEAD => {
-                let message = "this catalog is read-only; use a connector or `lakewright load`";
+                let message =
+                    "this catalog is read-only; use a connector".advise(" or `{}`", [Step::Load]);
                 return Err(Error::new(ErrorCode::PermissionDenied, message).into());
             }
             ["config"] => Self::Config { warehouse: argument(uri, "warehouse").map(decode) },

@@ -72,7 +72,7 @@ pub async fn status(
             status.is_stale = !due.is_empty() || status.error.is_some();
         }
         if status.last.is_none() {
-            status.waiting = Some(session.why_unbuilt(&pack, &status.mart).await?);
+            status.waiting = Some(session.why_unbuilt(&pack, &status.mart).await?.problem());
         }
         all.push(status);
     }

@@ -12,7 +12,7 @@ use lakewright_catalog::command::{Command, CommitRebuild, DamageCommand};
 use lakewright_catalog::keyspace::{Damages, ErasureCounters, TableIds};
 use lakewright_catalog::records::{Alert, Contents, Damage, ErasureStep, RECORDS_CHANGED, Table};
 use lakewright_catalog::{Read as _, View};
-use lakewright_proto::{CommitSeq, Error, ErrorCode, TableId, boxed};
+use lakewright_proto::{Advise as _, CommitSeq, Error, ErrorCode, Step, TableId, boxed};
 use lakewright_storage::crash;
 use lakewright_storage::damage::check;
 use lakewright_storage::retry::Backoff;
@@ -168,11 +168,12 @@ async fn repair(services: &Arc<Services>, id: TableId) -> Result<(), WorkError> 
         ));
     }
     if let Some(why) = doubt.as_ref().filter(|_| !is_accepted) {
-        return Err(WorkError::broken(format!(
-            "{why}; put the file back from a copy, load the table with --replace, or run \
-             `lakewright table rebuild silver.{} --accept-loss`",
-            table.name
-        )));
+        return Err(WorkError::broken(
+            format!(
+                "{why}; put the file back from a copy, load the table again, or accept the loss"
+            )
+            .advise(" with `{}`", [Step::AcceptLoss.on(format_args!("silver.{}", table.name))]),
+        ));
     }
     // A store that damages whatever it receives must exhaust the budget.
     for (path, size) in objects(&made) {

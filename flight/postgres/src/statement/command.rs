@@ -2,6 +2,7 @@
 //! The session classifies the others.
 
 use lakewright_flight::{Command as Shared, SessionCommand, WRITES};
+use lakewright_proto::{Advise as _, Step};
 use lakewright_query::query_error;
 use lakewright_query::tables::WriteStatement;
 use lakewright_sql::dialect::Original;
@@ -141,7 +142,7 @@ impl Command {
 }
 
 fn read_only(what: &str) -> SqlError {
-    let hint = "SQL can create views and tables, and `lakewright load` loads data";
+    let hint = "SQL can create views and tables".advise(", and `{}` loads data", [Step::Load]);
     SqlState::READ_ONLY.error(format!("cannot execute {what}: {hint}"))
 }
 

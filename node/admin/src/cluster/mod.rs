@@ -66,7 +66,8 @@ impl AdminService {
             clock::rewind(catalog, Some(caller.principal.email.as_str())).await?;
         }
         let now = clock::Reading::take(catalog)?;
-        let (state, problem) = now.problem().unwrap_or(("ok", String::new()));
+        let (state, problem) =
+            now.problem().map_or(("ok", String::new()), |(state, problem)| (state, problem.text));
         Ok(pb::ClockStatus {
             state: state.to_owned(),
             clock: Some(time(now.clock)),

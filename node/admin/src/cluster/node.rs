@@ -1,6 +1,7 @@
 //! The RPC that reports a node's status.
 
 use lakewright_api::admin as pb;
+use lakewright_api::advice;
 use lakewright_catalog::Read as _;
 use lakewright_catalog::keyspace::Tables;
 use lakewright_catalog::records::NodeState;
@@ -45,7 +46,8 @@ impl AdminService {
             health: pb::NodeHealth::Ok as i32,
             ready: Some(readiness == Readiness::Ready),
             problems: Vec::new(),
-            warnings: health.key_warning(self.services()).into_iter().collect(),
+            warnings: Vec::new(),
+            advice: Vec::new(),
             raft: Some(self.raft_state()),
             started_at: Some(time(facts.started_at)),
             zone: facts.zone.clone(),
@@ -54,9 +56,17 @@ impl AdminService {
             layers: Vec::new(),
         };
         let tenant_filter = (!principal.is_system_admin).then_some(principal.tenant_id);
-        node.problems = health.problems(self.services(), tenant_filter);
-        let of_copy = self.services().catalog.view().site()?.notice().map(str::to_owned);
-        node.warnings.extend(of_copy.filter(|notice| !node.problems.contains(notice)));
+        let problems = health.problems(self.services(), tenant_filter);
+        let of_copy = self.services().catalog.view().site()?.notice();
+        // Tenants can do nothing about the key.
+        let of_key = health.key_warning(self.services()).filter(|_| principal.is_of_system);
+        for warning in of_key.into_iter().chain(of_copy.filter(|notice| !problems.contains(notice)))
+        {
+            node.warnings.push(advice::text(warning, &mut node.advice));
+        }
+        for problem in problems {
+            node.problems.push(advice::text(problem, &mut node.advice));
+        }
         // The paths name tables that other roles may not know of.
         let maintains = authorize(&principal, Action::MaintainTables, principal.tenant_id).is_ok();
         if (maintains || principal.is_system_admin) && is_confirmed {

@@ -34,7 +34,7 @@ impl AdminService {
             cluster_id: view.public_id(&self.services().cluster)?.to_string(),
             places: urls.into_iter().collect(),
             paused: view.paused_integrations(None)?.into_keys().collect(),
-            notice: site.notice().unwrap_or_default().to_owned(),
+            notice: site.notice().unwrap_or_default().text,
         })
     }
 

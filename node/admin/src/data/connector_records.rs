@@ -8,7 +8,7 @@ use lakewright_api::admin as pb;
 use lakewright_catalog::Read as _;
 use lakewright_catalog::keyspace::Tables;
 use lakewright_catalog::records::{ConnectorStatus, Table};
-use lakewright_proto::{ConnectorId, Error, ErrorCode, RecordAddress, RunId};
+use lakewright_proto::{Advise as _, ConnectorId, Error, ErrorCode, RecordAddress, RunId, Step};
 use lakewright_server::auth::{Action, authorize};
 
 use crate::access::Caller;
@@ -47,11 +47,10 @@ impl AdminService {
             let mut undone = HashSet::new();
             while let Some(run) = self.last_run_in(&table, connector.id)? {
                 if !undone.insert(run) {
-                    let message = format!(
-                        "run {run} still has records in {0} after its undo; see `lakewright undo \
-                         {0} --list`",
-                        table.name
-                    );
+                    let message =
+                        format!("run {run} still has records in {0} after its undo", table.name)
+                            .identifying(Step::ShowRun, run)
+                            .advise("; see `{}`", [Step::ListOperations.on(&table.name)]);
                     return Err(Error::new(ErrorCode::Conflict, message));
                 }
                 let by = &caller.principal.email;

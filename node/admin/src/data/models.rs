@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use futures::{StreamExt as _, TryStreamExt as _};
 use lakewright_api::admin as pb;
-use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_proto::{Advise as _, Error, ErrorCode, Step, TenantId};
 use lakewright_search::encoder::{CONFIG, OPTIONAL, TOKENIZER, WEIGHTS};
 use lakewright_search::models::is_valid_name;
 use lakewright_server::auth::Action;
@@ -45,14 +45,15 @@ impl AdminService {
         let config = Path::from(format!("{place}/{CONFIG}"));
         let store = self.services().store.inner();
         if first.clear && store.list(Some(&Path::from(place.as_str()))).next().await.is_none() {
-            let message = format!("model {name} does not exist; see `lakewright model list`");
+            let message =
+                format!("model {name} does not exist").advise("; see `{}`", [Step::ListModels]);
             return Err(Error::new(ErrorCode::NotFound, message));
         }
         match store.head(&config).await {
             Ok(_) if !first.clear => {
-                let message = format!(
-                    "model {name} already exists; run `lakewright model remove {name}` first, \
-                     or choose another name"
+                let message = format!("model {name} already exists").advise(
+                    "; run `{}` first, or choose another name",
+                    [Step::RemoveModel.on(name)],
                 );
                 Err(Error::new(ErrorCode::AlreadyExists, message))
             }

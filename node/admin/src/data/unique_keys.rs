@@ -13,7 +13,9 @@ use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::{Connectors, Packs, Tables, Tenants};
 use lakewright_catalog::reads::lake::scopes::{Feed, source_scope};
 use lakewright_catalog::records::{Alert, Connector, OperationKind, Table, Tenant};
-use lakewright_proto::{ConnectorId, Error, ErrorCode, Layer, TableId, boxed, quote};
+use lakewright_proto::{
+    Advise as _, ConnectorId, Error, ErrorCode, Layer, Step, TableId, boxed, quote,
+};
 use lakewright_server::auth::{Action, authorize};
 use lakewright_storage::pack::{Entity, FieldSource, FieldType, KeyOrigin, KeyRepair, Path};
 use tokio::sync::mpsc;
@@ -61,10 +63,11 @@ impl KeyReport {
     pub fn fault(&self, table: &str) -> Option<String> {
         (self.duplicates > 0).then(|| {
             format!(
-                "the key is not unique (duplicate rows: {}, such as {}); run `lakewright table \
-                 verify {table} --repair` to keep the newest row of each key",
+                "the key is not unique (duplicate rows: {}, such as {})",
                 self.duplicates, self.example
             )
+            .advise("; run `{}` to keep the newest row of each key", [Step::RepairTable.on(table)])
+            .text
         })
     }
 }
@@ -187,9 +190,9 @@ impl AdminService {
         }
         let (count, name) = (self.check_keys(&tenant, table).await?.duplicates, &table.name);
         if count > known {
-            let message = format!(
-                "{count} rows of {name} repeat the key of another row; run `lakewright table \
-                 verify {name} --repair` to merge them and to compare keys by value"
+            let message = format!("{count} rows of {name} repeat the key of another row").advise(
+                "; run `{}` to merge them and to compare keys by value",
+                [Step::RepairTable.on(name)],
             );
             let alert = Alert::new(tenant.id, "key_duplicated", name.as_str(), message);
             services.catalog.propose("node", Command::RaiseAlert(alert)).await?;

@@ -6,7 +6,7 @@ use lakewright_actors::reprocess::source::{Comparison, Verification};
 use lakewright_actors::runs::source::build_source;
 use lakewright_api::admin as pb;
 use lakewright_catalog::records::ConnectorStatus;
-use lakewright_proto::{Error, ErrorCode, Layer};
+use lakewright_proto::{Advise as _, Error, ErrorCode, Layer, Step};
 use lakewright_server::auth::Action;
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
@@ -34,8 +34,8 @@ impl AdminService {
             return Err(Error::new(ErrorCode::InvalidArgument, why));
         }
         if record.status == ConnectorStatus::Paused {
-            let why =
-                format!("connector {name:?} is paused; run `lakewright connector resume {name}`");
+            let why = format!("connector {name:?} is paused")
+                .advise("; run `{}`", [Step::ResumeConnector.on(name)]);
             return Err(Error::new(ErrorCode::Conflict, why));
         }
         let found = source.discover().await.map_err(|e| {

@@ -11,7 +11,7 @@ use lakewright_catalog::command::Credential;
 use lakewright_catalog::keyspace::{IdentityProviders, Tokens, Users};
 use lakewright_catalog::reads::tokens;
 use lakewright_catalog::records::{Tenant, TokenKind};
-use lakewright_proto::{Error, TenantId, invalid};
+use lakewright_proto::{Error, Step, TenantId, invalid};
 use lakewright_query::activity::Actor;
 use lakewright_server::auth::Action;
 use lakewright_server::secrets::Purpose;
@@ -98,7 +98,7 @@ impl AdminService {
         let r = request.into_inner();
         let is_part = |part: &str| part.len() == 4 && part.bytes().all(|b| ALPHABET.contains(&b));
         if !r.code.split('-').map(is_part).eq([true; 3]) {
-            return Err(invalid("this is not a code from `lakewright login`"));
+            return Err(invalid("this is not a code").advise(" from `{}`", [Step::SignIn]));
         }
         let user = self.user(by.tenant_id, &by.user_id.to_string())?;
         let ends = by.cap_expiry(Some(now_us() + FLOW_LIFETIME_US));

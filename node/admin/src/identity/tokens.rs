@@ -8,7 +8,7 @@ use lakewright_catalog::keyspace::{TokenIds, Tokens, Users};
 use lakewright_catalog::reads::tokens;
 use lakewright_catalog::records::{Token, TokenKind, User};
 use lakewright_catalog::{Read as _, View};
-use lakewright_proto::{Error, ErrorCode, TenantId, TokenId, pages};
+use lakewright_proto::{Advise as _, Error, ErrorCode, Step, TenantId, TokenId, pages};
 use lakewright_query::activity::Client;
 use lakewright_server::auth::{Action, LINK_TOKEN_NAME, Principal, TokenSecret};
 use lakewright_storage::clock::now_us;
@@ -159,8 +159,12 @@ impl AdminService {
         let Some((token, secret)) = issued else {
             let text = format!(
                 "this request already created token {created}, whose secret cannot be shown \
-                 again; if you lost it, run `lakewright token revoke {created}` and retry with a \
-                 new request_id"
+                 again"
+            )
+            .identifying(Step::RevokeToken, &created)
+            .advise(
+                "; if you lost it, run `{}` and retry with a new request_id",
+                [Step::RevokeToken.on(&created)],
             );
             return Err(Error::new(ErrorCode::AlreadyExists, text));
         };

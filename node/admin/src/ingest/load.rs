@@ -9,7 +9,7 @@ use lakewright_actors::packs::infer::stored::Files;
 use lakewright_api::admin as pb;
 use lakewright_catalog::records::{Connector, ConnectorStatus, Role, Run, Table};
 use lakewright_load::{Host, Lake};
-use lakewright_proto::{Error, ErrorCode, Layer, async_impl};
+use lakewright_proto::{Error, ErrorCode, Layer, Step, async_impl};
 use lakewright_query::{LoadedPack, SessionRequest, TableOverrides};
 use lakewright_server::auth::{Action, authorize};
 use lakewright_storage::pack::Pack;
@@ -36,10 +36,8 @@ impl AdminService {
         let request = Request::from_parts(metadata, extensions, ());
         let caller = self.caller(&request, &options.tenant, Action::ReadTenant)?;
         if caller.tenant.slug == SYSTEM {
-            return Err(invalid(
-                "cannot load data into the system tenant; select another tenant with --tenant, or \
-                 create one with `lakewright tenant create`",
-            ));
+            return Err(invalid("cannot load data into the system tenant; select another tenant")
+                .advise(" with --tenant, or create one with `{}`", [Step::CreateTenant]));
         }
         // Without files, only the key changes.
         let actions: &[Action] = match first.end && first.file.is_none() {

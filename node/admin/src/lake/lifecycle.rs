@@ -7,7 +7,7 @@ use lakewright_lifecycle::retention::{self, Mode};
 use lakewright_lifecycle::{Pass, cost, tiers};
 use lakewright_proto::ids::validate_slug;
 use lakewright_proto::time::DAY_US;
-use lakewright_proto::{Error, Feature, TenantId, invalid};
+use lakewright_proto::{Advise as _, Error, Feature, Step, TenantId, invalid};
 use lakewright_server::auth::Action;
 use tonic::Request;
 
@@ -48,10 +48,9 @@ impl AdminService {
         let period =
             |p: LifecyclePolicy| (p.retention && p.expires_current_rows()).then_some(p.silver_days);
         if let Some(days) = period(new).filter(|days| period(old) != Some(*days)) {
-            let message = format!(
-                "current rows expire when no source has delivered them for {days} days; to \
-                 expire only history, run `lakewright retention set --current-rows keep`"
-            );
+            let message =
+                format!("current rows expire when no source has delivered them for {days} days")
+                    .advise("; to expire only history, run `{}`", [Step::KeepCurrentRows]);
             let alert = Alert::new(tenant, ROWS_EXPIRING, "silver", message);
             self.services().catalog.propose("retention", Command::RaiseAlert(alert)).await?;
         }
@@ -73,7 +72,8 @@ impl AdminService {
         }
         let pass = self.lifecycle_pass(caller.tenant.id, r.change.clone(), r.after_days).await?;
         if !r.dry_run && !pass.policy.retention {
-            return Err(invalid("retention is off; turn it on with `lakewright retention enable`"));
+            return Err(invalid("retention is off")
+                .advise("; turn it on with `{}`", [Step::EnableRetention]));
         }
         let tables = Box::pin(retention::run(&pass, mode)).await?.into_iter();
         let tables = tables.map(|(table, due)| pb::ExpiredData {

@@ -14,7 +14,7 @@ use lakewright_catalog::Read as _;
 use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::{TenantRules, Tenants};
 use lakewright_catalog::records::{Release, Tenant};
-use lakewright_proto::{Error, Feature, TenantId};
+use lakewright_proto::{Advise as _, Error, Feature, Step, TenantId};
 use lakewright_query::LoadedPack;
 use lakewright_server::packs::BUILTIN;
 use lakewright_storage::clock::cluster_us;
@@ -53,9 +53,7 @@ pub(super) async fn run(admin: &AdminService, tenant: &Tenant) -> Result<(), Err
             let name = pack.pack.name();
             let message = format!(
                 "pack {name} was edited, so it lacks the corrections of this release, and its totals \
-                 are unknown while any of their sources lacks an exchange rate; move your edits to a pack of your own, \
-                 and run `lakewright pack load {name} --pin`"
-            );
+                 are unknown while any of their sources lacks an exchange rate; move your edits to a pack of your own").advise(", and run `{}`", [Step::LoadPack.on(name)]);
             alert(admin, tenant.id, &format!("pack {name}"), &message).await?;
         }
     }

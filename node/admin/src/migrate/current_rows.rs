@@ -3,7 +3,7 @@
 
 use lakewright_catalog::command::{Command, LifecycleCommand};
 use lakewright_catalog::records::{LifecyclePolicy, Tenant};
-use lakewright_proto::Error;
+use lakewright_proto::{Advise as _, Error, Step};
 
 use crate::service::AdminService;
 
@@ -15,8 +15,8 @@ pub(super) async fn run(admin: &AdminService, tenant: &Tenant) -> Result<(), Err
     if old.silver_days == 0 || !old.current_rows.unwrap_or(!has_default_period) {
         return Ok(());
     }
-    let message = "the Silver period applies only to history; to delete current rows too, run \
-                   `lakewright retention set --current-rows expire`";
+    let message = "the Silver period applies only to history"
+        .advise("; to delete current rows too, run `{}`", [Step::ExpireCurrentRows]);
     super::alert(admin, tenant.id, "retention", message).await?;
     let new = LifecyclePolicy { current_rows: Some(false), ..old };
     let command = LifecycleCommand::SetPolicy { tenant: tenant.id, old, new };

@@ -42,7 +42,7 @@ use lakewright_catalog::Read as _;
 use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::Tenants;
 use lakewright_catalog::records::{Alert, Tenant};
-use lakewright_proto::{Error, ErrorCode, Feature, TenantId, boxed};
+use lakewright_proto::{Error, ErrorCode, Feature, Message, TenantId, boxed};
 
 use crate::service::AdminService;
 use text::Stored;
@@ -115,10 +115,10 @@ async fn alert(
     admin: &AdminService,
     tenant: TenantId,
     subject: &str,
-    message: &str,
+    message: impl Into<Message>,
 ) -> Result<(), Error> {
     let alert = Alert::new(tenant, UPGRADE_INCOMPLETE, subject, message);
-    let is_same = |open: &Alert| open.subject == subject && open.message == message;
+    let is_same = |open: &Alert| open.subject == subject && open.message == alert.message;
     if admin.unresolved(tenant, i64::MIN)?.iter().any(is_same) {
         return Ok(());
     }

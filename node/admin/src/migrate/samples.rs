@@ -2,18 +2,17 @@
 //! remove them, because that restates closed months.
 
 use lakewright_catalog::records::Tenant;
-use lakewright_proto::Error;
+use lakewright_proto::{Advise as _, Error, Step};
 
 use crate::service::AdminService;
 
 pub(super) async fn run(admin: &AdminService, tenant: &Tenant) -> Result<(), Error> {
     let names = lakewright_query::sample_connectors(&admin.services().catalog.view(), tenant.id)?;
     for name in names {
-        let message = format!(
-            "the sample records of connector {name} count in this tenant's totals; remove them \
-             with `lakewright connector delete {name} --with-records`"
-        );
-        super::alert(admin, tenant.id, &format!("connector {name}"), &message).await?;
+        let message =
+            format!("the sample records of connector {name} count in this tenant's totals")
+                .advise("; remove them with `{}`", [Step::DeleteWithRecords.on(&name)]);
+        super::alert(admin, tenant.id, &format!("connector {name}"), message).await?;
     }
     Ok(())
 }

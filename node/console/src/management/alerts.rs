@@ -9,6 +9,7 @@ use crate::web::{Context, Markup, PAGE_SIZE, Page, Response, Result, fmt, icon};
 #[derive(Template)]
 #[template(path = "management/alerts.html")]
 struct Alerts<'a> {
+    cx: &'a Context,
     alerts: Vec<pb::Alert>,
     kind: &'a str,
     pager: Markup,
@@ -29,7 +30,8 @@ pub(super) async fn list(cx: Context) -> Result<Response> {
     for alert in &mut page.alerts {
         alert.subject = with_names(&alert.subject, &connectors);
     }
-    let body = Alerts { pager: cx.pager(&page.next_page_token), alerts: page.alerts, kind };
+    let body =
+        Alerts { cx: &cx, pager: cx.pager(&page.next_page_token), alerts: page.alerts, kind };
     cx.render(Page::new("", "Alerts").parent("Home", "/"), &body)
 }
 

@@ -44,6 +44,13 @@ impl Error {
         Self::new(Code::Internal, message)
     }
 
+    /// Reports a failure whose cause means nothing to the reader, and so goes to the log.
+    fn of_library(what: &str, cause: &dyn std::error::Error) -> Self {
+        let cause = lakewright_proto::quote::redact(&cause.to_string(), &[]);
+        tracing::warn!(cause, "{what}");
+        Self::internal(format!("{what}; a system administrator can find the cause in the log"))
+    }
+
     pub fn http_status(&self) -> StatusCode {
         match self.code {
             Code::InvalidArgument | Code::OutOfRange => StatusCode::BAD_REQUEST,
@@ -110,19 +117,19 @@ impl From<FlightError> for Error {
         match e {
             FlightError::Tonic(status) => (*status).into(),
             FlightError::Arrow(e) => e.into(),
-            e => Self::internal(format!("cannot read the query result: {e}")),
+            e => Self::of_library("the result of the query cannot be read", &e),
         }
     }
 }
 
 impl From<ArrowError> for Error {
     fn from(e: ArrowError) -> Self {
-        Self::internal(format!("cannot read the query result: {e}"))
+        Self::of_library("the result of the query cannot be read", &e)
     }
 }
 
 impl From<askama::Error> for Error {
     fn from(e: askama::Error) -> Self {
-        Self::internal(format!("cannot render the page: {e}"))
+        Self::of_library("the page cannot be shown", &e)
     }
 }

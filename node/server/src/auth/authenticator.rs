@@ -5,7 +5,7 @@ use std::sync::Arc;
 use base64::Engine as _;
 use lakewright_catalog::records::{Role, Status, Tenant, Token, User};
 use lakewright_proto::sign_in::{LINK_LIFETIME, LINK_TOKEN_NAME};
-use lakewright_proto::{Action, Error, ErrorCode, TenantId, reasons};
+use lakewright_proto::{Action, Error, ErrorCode, Step, TenantId, reasons};
 use subtle::ConstantTimeEq as _;
 use zeroize::Zeroizing;
 
@@ -137,20 +137,17 @@ impl Authenticator {
     fn principal(&self, r: &TokenRecord) -> Result<Principal, Error> {
         // The token was once valid, so it is safe to report why it is rejected.
         if r.token.revoked_at.is_some() {
-            return Err(unauthenticated(format!(
-                "token {:?} was revoked; create a new one with `lakewright token create`",
-                r.token.name
-            )));
+            return Err(unauthenticated(format!("token {:?} was revoked", r.token.name))
+                .advise("; create a new one with `{}`", [Step::CreateToken]));
         }
         // A link's stored expiry limits the session that it opens. The link itself ends sooner.
         let link_ends = (r.token.name == LINK_TOKEN_NAME)
             .then(|| r.token.created_at + LINK_LIFETIME.as_micros() as i64);
         if r.token.expires_at.into_iter().chain(link_ends).any(|at| at <= self.directory.now()) {
-            return Err(unauthenticated(format!(
-                "token {:?} has expired; run `lakewright login`, or create a new one with \
-                 `lakewright token create`",
-                r.token.name
-            )));
+            return Err(unauthenticated(format!("token {:?} has expired", r.token.name)).advise(
+                "; run `{}`, or create a new one with `{}`",
+                [Step::SignIn, Step::CreateToken],
+            ));
         }
         Self::check_active(&r.user, &r.tenant)?;
         self.uses.note((r.tenant.id, r.token.id), self.directory.now());
@@ -181,12 +178,9 @@ impl Authenticator {
 
 /// Returns the same error for all unknown credentials, to avoid leaking information.
 fn invalid_credentials() -> Error {
-    unauthenticated(
-        "invalid token or user name; send `authorization: Bearer lw_...` (see `lakewright token \
-         create`)"
-            .to_owned(),
-    )
-    .because(reasons::UNKNOWN_TOKEN, &[])
+    unauthenticated("invalid token or user name".to_owned())
+        .advise("; send `authorization: Bearer lw_...` (see `{}`)", [Step::CreateToken])
+        .because(reasons::UNKNOWN_TOKEN, &[])
 }
 
 fn unauthenticated(message: String) -> Error {

@@ -9,7 +9,7 @@ use lakewright_api::admin::BackupVerification;
 use lakewright_catalog::CACHE_BYTES;
 use lakewright_catalog::command::Command;
 use lakewright_catalog::records::Alert;
-use lakewright_proto::{Error, ErrorCode, boxed};
+use lakewright_proto::{Advise as _, Error, ErrorCode, Step, boxed};
 use lakewright_storage::damage::{Fault, suspect};
 
 use super::journal::checksum_at;
@@ -56,9 +56,8 @@ impl Backups {
             result.differences.extend((number < MAX_NAMED).then_some(text));
         }
         if let Some(first) = result.differences.first() {
-            let text = format!(
-                "a restore would differ from the live cluster: {first}; see `lakewright backup verify`"
-            );
+            let text = format!("a restore would differ from the live cluster: {first}")
+                .advise("; see `{}`", [Step::VerifyBackup]);
             let alert =
                 Alert::new(services.cluster.system_tenant, "backup_differs", "catalog", text);
             services.catalog.propose("node", Command::RaiseAlert(alert)).await?;
@@ -72,7 +71,7 @@ impl Backups {
         let mut result =
             BackupVerification { backup: backup.as_ref().map(message), ..Default::default() };
         let differs = |result, why: &str| {
-            let differences = vec![format!("{why}; run `lakewright backup create`")];
+            let differences = vec![why.advise("; run `{}`", [Step::CreateBackup]).text];
             Ok(BackupVerification { differences, ..result })
         };
         let Some(backup) = backup else { return differs(result, "the lake has no valid backup") };

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use lakewright_flight::ReadBarrier;
-use lakewright_proto::{Error, ErrorCode, async_impl};
+use lakewright_proto::{Advise as _, Error, ErrorCode, Step, async_impl};
 use lakewright_raft::{MetaLog as _, RaftMetaLog};
 use tokio::time::timeout;
 
@@ -61,12 +61,10 @@ impl ReadBarrier for Barrier {
             Ok(()) => Ok(true),
             Err(_) if self.health.serves_without_leader() => Ok(false),
             Err(cause) => {
-                let message = format!(
-                    "this node cannot confirm that its data and access rules are current; use \
-                     another node, or run `lakewright cluster serve-without-leader` on its machine \
-                     ({})",
-                    cause.message
-                );
+                let message = "this node cannot confirm that its data and access rules are \
+ current; use another node"
+                    .advise(", or run `{}` on its machine", [Step::ServeWithoutLeader])
+                    .within(|text| format!("{text} ({})", cause.message));
                 Err(Error::new(ErrorCode::Unavailable, message))
             }
         }

@@ -9,7 +9,7 @@ use lakewright_actors::services::Services;
 use lakewright_catalog::Read as _;
 use lakewright_catalog::keyspace::Nodes;
 use lakewright_catalog::records::{NodeRecord, NodeState, Site};
-use lakewright_proto::{NodeId, TenantId};
+use lakewright_proto::{Advise as _, Message, NodeId, Step, TenantId};
 use lakewright_raft::RaftMetaLog;
 use parking_lot::Mutex;
 
@@ -116,40 +116,38 @@ impl Health {
     }
 
     /// Returns a warning if the loss of the nodes' disks could prevent a restore.
-    pub fn key_warning(&self, services: &Services) -> Option<String> {
+    pub fn key_warning(&self, services: &Services) -> Option<Message> {
         let cluster = services.catalog.view().cluster().ok()??;
         let message = "the cluster key has never been exported, and the lake cannot be restored \
-                       without it; copy cluster.key from a node's data directory to a safe place, \
-                       then run `lakewright cluster verify-key FILE`";
+                       without it; copy cluster.key from a node's data directory to a safe place";
         (self.has_disposable_key && cluster.exported_key != Some(cluster.key_fingerprint))
-            .then(|| message.to_owned())
+            .then(|| message.advise(", then run `{}`", [Step::VerifyKey]))
     }
 
     /// Describes what needs attention. `viewer` is `None` for system administrators.
-    pub fn problems(&self, services: &Services, viewer: Option<TenantId>) -> Vec<String> {
-        let mut problems = Vec::new();
+    pub fn problems(&self, services: &Services, viewer: Option<TenantId>) -> Vec<Message> {
+        let mut problems: Vec<Message> = Vec::new();
         if self.log.leader_id().is_none() || self.is_isolated() {
             let refused =
                 if self.serves_without_leader() { "writes" } else { "queries and writes" };
             let cause = self.log.no_leader_error().message;
-            problems.push(format!("{refused} are unavailable: {cause}"));
+            problems.push(format!("{refused} are unavailable: {cause}").into());
             let seconds = self.lifted_for().as_secs();
             if seconds > 0 {
-                problems
-                    .push(format!("an operator has allowed stale reads for another {seconds} s"));
+                problems.push(
+                    format!("an operator has allowed stale reads for another {seconds} s").into(),
+                );
             }
         }
-        problems.extend(services.outages.problem(viewer));
+        problems.extend(services.outages.problem(viewer).map(Message::from));
         if awaits_decision(services, viewer) {
-            problems.push(Site::UNDECIDED.to_owned());
+            problems.push(Site::undecided());
         }
         let clock = Reading::take(&services.catalog).ok().and_then(Reading::problem);
         problems.extend(clock.map(|(_, message)| message));
         if is_draining(services) {
-            let node = services.node;
-            problems.push(format!(
-                "the node is draining; undo this with `lakewright cluster resume {node}`"
-            ));
+            let resume = Step::ResumeNode.on(services.node);
+            problems.push("the node is draining".advise("; undo this with `{}`", [resume]));
         }
         problems
     }

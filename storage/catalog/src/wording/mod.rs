@@ -8,7 +8,7 @@ mod redacted;
 pub(crate) mod rejections;
 mod templates;
 
-use lakewright_proto::{Advise as _, Error, Message, Remedy};
+use lakewright_proto::{Advise as _, Error, Message, Remedy, Step};
 
 use super::records::{Alert, AuditEntry};
 
@@ -49,7 +49,10 @@ impl Alert {
     pub fn to_message(&self) -> Message {
         let mut message = display(templates::ALERTS, &self.message);
         message.advice.extend_from_slice(&self.advice);
-        message
+        match self.run {
+            Some(run) => message.identifying(Step::ShowRun, run),
+            None => message,
+        }
     }
 }
 

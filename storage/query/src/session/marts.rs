@@ -5,7 +5,7 @@ use std::sync::Arc;
 use arrow_array::RecordBatch;
 use futures::future::BoxFuture;
 use lakewright_catalog::records::GoldBuild;
-use lakewright_proto::{Error, Layer, TableId, boxed};
+use lakewright_proto::{Error, Layer, Message, TableId, boxed};
 use lakewright_sql::statement::Sql;
 use lakewright_storage::pack::Mart;
 
@@ -169,7 +169,7 @@ impl QuerySession {
 
     /// Returns why a mart has never been built.
     #[boxed]
-    pub async fn why_unbuilt(&self, pack: &Arc<LoadedPack>, mart: &Mart) -> Result<String, Error> {
+    pub async fn why_unbuilt(&self, pack: &Arc<LoadedPack>, mart: &Mart) -> Result<Message, Error> {
         unbuilt::why_unbuilt(&self.planner.scope, pack, mart).await
     }
 

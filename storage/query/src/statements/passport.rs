@@ -44,8 +44,7 @@ pub(crate) async fn passport(
         let rebuilding = planner.scope.catalog.view().rebuilding(planner.scope.tenant, name)?;
         passport.notices.extend(rebuilding.map(|table| {
             format!(
-                "silver.{0} is being rebuilt, and may lack rows or values until then (see \
-                 `lakewright table describe {0}`)",
+                "silver.{0} is being rebuilt, and may lack rows or values until then",
                 table.name
             )
         }));
@@ -55,7 +54,7 @@ pub(crate) async fn passport(
             build.stale = Box::pin(has_new_input(&planner.scope, &table.table)).await?;
         }
     }
-    passport.notices.extend(planner.scope.mart_notices(&passport.tables)?);
+    planner.scope.add_mart_notices(&mut passport)?;
     Ok(passport)
 }
 

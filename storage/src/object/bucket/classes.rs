@@ -4,7 +4,7 @@ use aws_sdk_s3::Client;
 use aws_sdk_s3::error::{ProvideErrorMetadata, SdkError};
 use aws_sdk_s3::operation::head_object::HeadObjectOutput;
 use aws_sdk_s3::types::MetadataDirective;
-use lakewright_proto::{Error, ErrorCode, boxed};
+use lakewright_proto::{Error, ErrorCode, Step, boxed};
 
 use super::lifecycle::{Lake, versioning_warning};
 use super::s3;
@@ -84,9 +84,7 @@ fn cause<E: ProvideErrorMetadata + std::error::Error + 'static>(e: &SdkError<E>)
 }
 
 fn failure(key: &str, why: &str) -> Error {
-    let message = format!(
-        "cannot change the storage class of {key} ({why}); if the store has no storage classes, \
-         run `lakewright storage set --ia-after never --glacier-after never`"
-    );
+    let message = format!("cannot change the storage class of {key} ({why})");
     Error::new(ErrorCode::Unavailable, message)
+        .advise("; if the store has no storage classes, run `{}`", [Step::StopTiering])
 }

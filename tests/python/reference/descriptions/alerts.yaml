@@ -139,6 +139,8 @@ sections:
     lake_declared: The lake has been declared moved or cloned.
     clock_settled: The clock has been corrected or confirmed.
     key_not_exported: The cluster key may exist only on [disposable disks](../operations/cluster.md#keep-a-copy-of-the-key).
+    node_dead: A node has not responded for 30 seconds.
+    node_back: That node responds again, or was removed.
     key_exported: A copy of the cluster key has been verified, or the nodes read it from elsewhere.
     clock_agrees: The clocks agree again.
     backup_old: Catalog backups are failing, and the latest is older than twice `catalog.backup_every`.

@@ -11,7 +11,7 @@ mod numbered;
 mod overlap;
 mod sample;
 
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{Advise as _, Error, ErrorCode, Message, Step};
 
 pub use check::{Evidence, KeyCheck};
 pub(crate) use check::{KeyColumns, Keys};
@@ -69,7 +69,7 @@ pub struct Load<'a> {
     pub replaces: bool,
 }
 
-fn refuse<T>(message: String) -> Result<T, Error> {
+fn refuse<T>(message: impl Into<Message>) -> Result<T, Error> {
     Err(Error::new(ErrorCode::InvalidArgument, message))
 }
 
@@ -89,7 +89,7 @@ impl Load<'_> {
             match exact.or_else(|| fields().position(|f| spelling(&f.from) == spelling(name))) {
                 Some(at) => Ok(at),
                 None => refuse(format!(
-                    "--key {name} is not a column of {}; the files have {}",
+                    "the key {name} is not a column of {}; the files have {}",
                     table.name,
                     list(&table.fields)
                 )),
@@ -148,7 +148,7 @@ impl Load<'_> {
             return refuse(format!("{repeats}, and {name} has one row per key; {COMBINE}"));
         }
         let merged = repeats.map(|repeats| format!("{repeats}; the latest is kept"));
-        let undo = format!("`lakewright load --name {name} --key none`");
+
         match (self.choice, self.stored.map(|stored| stored.identity)) {
             (Choice::Key(names), _) if !names.is_empty() => Ok((Identity::Declared, merged)),
             (Choice::Key(_) | Choice::Append, None) | (_, Some(Identity::Record)) => {
@@ -156,9 +156,10 @@ impl Load<'_> {
             }
             (Choice::Key(_), _) if self.replaces => Ok((Identity::Record, None)),
             // A file that was loaded before would be added a second time.
-            (Choice::Key(_), _) => refuse(format!(
-                "table {name} already exists; run {undo} without files to restore every record \
-                 loaded so far, or add --replace to keep only these files"
+            (Choice::Key(_), _) => refuse(format!("table {name} already exists").advise(
+                "; run `{}` without files to restore every record loaded so far, or add {} to keep \
+                 only these files",
+                [Step::RemoveKey.on(name), Step::Replace.into()],
             )),
             // The caller verifies that no record would update a row.
             (Choice::Append, Some(Identity::Declared)) => Ok((Identity::Declared, merged)),
@@ -189,10 +190,10 @@ impl Load<'_> {
             let identity = self.stored.map_or(Identity::Position, Stored::identity_without_key);
             return Ok((identity, (!names.is_empty()).then_some(notice)));
         }
-        refuse(format!(
-            "table {} has the guessed key {names}, but {why}; pass --append to add every record, \
-             --key COLUMNS to confirm or change the key, or --replace to keep only these files",
-            table.name
+        refuse(format!("table {} has the guessed key {names}, but {why}", table.name).advise(
+            "; pass {} to add every record, {} to confirm or change the key, or {} to keep only \
+             these files",
+            [Step::Append, Step::ChooseKey, Step::Replace],
         ))
     }
 

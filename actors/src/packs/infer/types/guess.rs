@@ -125,7 +125,7 @@ fn without_format(column: &Column) -> Guess {
         () => return Guess::of(Kind::Text),
     };
     Guess::text(format!(
-        "{what} in an unknown format or in several ({}); see `lakewright table retype-column`",
+        "{what} in an unknown format or in several ({}); their type can be changed later",
         texts().take(3).collect::<Vec<_>>().join("; ")
     ))
 }
@@ -142,7 +142,7 @@ fn number(column: &Column, reading: &Reading, hints: FormatHints) -> Guess {
     let has_others = |comma: &&str| column.samples.iter().any(|(_, text)| text != comma);
     if let Some(comma) = column.lone_comma().filter(has_others) {
         return Guess::text(format!(
-            "{comma} among integers; for a fraction, pass --decimals comma"
+            "{comma} among integers; for a fraction, choose the decimal comma"
         ));
     }
     if numbers.is_ambiguous() && hints.points.is_none() {

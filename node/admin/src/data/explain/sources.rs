@@ -75,9 +75,7 @@ impl AdminService {
         });
         found.sources_truncated = found.truncated && !truncated;
         if found.sources_truncated {
-            found
-                .notices
-                .push(format!("only the first {limit} sources are listed; increase --limit"));
+            found.notices.push(format!("only the first {limit} sources are listed"));
         }
         let contributing_json = json(&rows)?.into_iter().map(text).collect::<Result<_, _>>()?;
         Ok(pb::ExplainResponse {

@@ -9,7 +9,7 @@ use lakewright_catalog::records::{Closing, Privilege};
 use lakewright_marts::closing::{self, Draft};
 use lakewright_marts::make_current;
 use lakewright_marts::why::difference;
-use lakewright_proto::{Error, ErrorCode, Layer, TenantId, invalid};
+use lakewright_proto::{Advise as _, Error, ErrorCode, Layer, Step, TenantId, invalid};
 use lakewright_query::QuerySession;
 use lakewright_server::auth::{Action, Principal, authorize};
 use tonic::Request;
@@ -66,10 +66,8 @@ impl AdminService {
         let mut metrics = r.metrics.clone();
         if let Some(last) = last {
             if !r.again {
-                let message = format!(
-                    "month {} is already closed; use --again to store its current figures",
-                    r.month
-                );
+                let message = format!("month {} is already closed", r.month)
+                    .advise("; use {} to store its current figures", [Step::CloseAgain]);
                 return Err(Error::new(ErrorCode::AlreadyExists, message));
             }
             self.may_replace(principal, last)?;

@@ -5,7 +5,7 @@ use lakewright_catalog::command::Deletion;
 use lakewright_catalog::keyspace::{BronzeCommits, TableIds, Tables};
 use lakewright_catalog::records::{BronzeCommit, Table};
 use lakewright_catalog::{Catalog, Read as _};
-use lakewright_proto::{CommitSeq, Error, ErrorCode, TenantId};
+use lakewright_proto::{Advise as _, CommitSeq, Error, ErrorCode, Step, TenantId};
 use lakewright_storage::Result;
 
 use crate::access::{Caller, not_found};
@@ -36,11 +36,9 @@ impl AdminService {
         if let Some(table) =
             response.map_err(|e| Error::new(ErrorCode::Unavailable, e.to_string()))?
         {
-            let message = format!(
-                "silver.{table} has rows built with this version of pack {}; run `lakewright \
-                 table rebuild {table}` before deleting it",
-                pack.name
-            );
+            let message =
+                format!("silver.{table} has rows built with this version of pack {}", pack.name)
+                    .advise("; run `{}` before deleting it", [Step::RebuildTable.on(&table)]);
             return Err(Error::new(ErrorCode::Conflict, message));
         }
         let notes = vec!["No table depends on it.".to_owned()];

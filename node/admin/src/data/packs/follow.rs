@@ -9,7 +9,7 @@ use lakewright_actors::transaction::changed_values;
 use lakewright_api::admin as pb;
 use lakewright_catalog::command::Command;
 use lakewright_catalog::records::Alert;
-use lakewright_proto::{Error, ErrorCode, Layer, TenantId, boxed};
+use lakewright_proto::{Advise as _, Error, ErrorCode, Layer, Step, TenantId, boxed};
 use lakewright_storage::pack::{FieldDef, FieldType, Pack};
 
 use super::new_record;
@@ -81,11 +81,12 @@ impl AdminService {
                 return Err(alias_in_use(&loss.column));
             }
             if let Some(loss) = changed.iter().find(|loss| is_rounded(&loss.column)) {
-                let message = format!(
-                    "float64 would round {} stored values, so choose a type with `lakewright table \
-                     retype-column {} {} TYPE`",
-                    loss.count, table.name, loss.column
-                );
+                let message =
+                    format!("float64 would round {} stored values, so choose a type", loss.count)
+                        .advise(
+                            " with `{} TYPE`",
+                            [Step::RetypeColumn.on(&table.name).with(&loss.column)],
+                        );
                 return Err(Error::new(ErrorCode::InvalidArgument, message));
             }
         }
@@ -114,7 +115,7 @@ impl AdminService {
             {
                 warnings.push(format!(
                     "the key of {name} becomes a string, but 7 and 7.0 remain one key; to separate \
-                     them, run `lakewright table retype-column {name} COLUMN string`"
+                     them, change the type of that column to string"
                 ));
             }
         }

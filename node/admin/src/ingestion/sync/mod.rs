@@ -9,7 +9,7 @@ use futures::future::join_all;
 use lakewright_api::admin::{self as pb, SyncState};
 use lakewright_catalog::command::Requester;
 use lakewright_catalog::records::{Connector, Delivery};
-use lakewright_proto::{Error, ErrorCode, RunId, invalid};
+use lakewright_proto::{Error, ErrorCode, RunId, Step, invalid};
 use lakewright_server::auth::Action;
 use tokio::sync::{mpsc, watch};
 use tokio::time::{Instant, sleep, timeout_at};
@@ -62,9 +62,8 @@ impl AdminService {
         // Some sources read nothing for an unknown stream, which would count as a success.
         if let Some(unknown) = r.streams.iter().find(|name| !names.contains(name)) {
             let name = &connector.name;
-            return Err(invalid(format!(
-                "the connector has no stream {unknown:?}; see `lakewright connector discover {name}`"
-            )));
+            return Err(invalid(format!("the connector has no stream {unknown:?}"))
+                .advise("; see `{}`", [Step::DiscoverStreams.on(name)]));
         }
         names.retain(|name| r.streams.is_empty() || r.streams.contains(name));
         if names.is_empty() {
@@ -118,9 +117,10 @@ impl ConnectorSync {
                 ErrorCode::Unmet,
                 format!(
                     "rejected records: {rejected}, but at most {max} are allowed; the other \
-                     records are in the tables; see `lakewright deadletter list --open`"
+                     records are in the tables"
                 ),
-            )),
+            )
+            .advise("; see `{} --open`", [Step::ListDeadLetters])),
         }
     }
 

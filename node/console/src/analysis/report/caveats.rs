@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use askama::Template;
 use lakewright_metrics::question::Omission;
 use lakewright_metrics::report::Link;
-use lakewright_proto::Action;
+
 use lakewright_reports::task::Done;
 
 use super::answers::Answers;
@@ -23,14 +23,14 @@ pub(super) struct Caveats {
     /// The currencies that lack a rate, and the page that adds them.
     currencies: String,
     rates: String,
-    is_viewer: bool,
+
     /// The tables of all blocks.
     pub read: Passport,
 }
 
 impl Caveats {
     pub fn of(answers: &Answers<'_>, done: &[Done]) -> Result<Self> {
-        let mut all = Self { is_viewer: !answers.cx.can(Action::QueryData), ..Self::default() };
+        let mut all = Self::default();
         let mut currencies = BTreeSet::new();
         let has_pages = answers.can_open(Link::Customer);
         for answer in done.iter().filter_map(Done::answer) {

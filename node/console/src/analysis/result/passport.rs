@@ -13,6 +13,7 @@ use crate::web::{Context, Error, Markup, Result, fmt};
 
 /// The customers that a warning names.
 const NAMED_CUSTOMERS: usize = 10;
+const UPDATING: &str = "These figures are being updated, and may lack the latest data.";
 
 #[derive(Clone, Default, Deserialize, Template)]
 #[serde(default)]
@@ -28,9 +29,38 @@ pub(crate) struct Passport {
     /// The columns whose values are hidden from them.
     pub masked: Vec<String>,
     pub notices: Vec<String>,
+    /// The marts that are out of date. `notices` sums them up.
+    pub delays: Vec<Delay>,
     pub sources: Vec<Source>,
     #[serde(skip)]
     pub omissions: Vec<Omitted>,
+}
+
+/// A mart that is out of date.
+#[derive(Clone, Default, Deserialize)]
+#[serde(default)]
+pub(crate) struct Delay {
+    notice: String,
+    /// The mart whose build has failed.
+    failed: Option<String>,
+}
+
+impl Delay {
+    /// Returns a notice that is the same for all marts with this cause.
+    fn summary(&self) -> String {
+        match &self.failed {
+            Some(mart) => format!(
+                "These figures are out of date, because the last build of {mart} failed. An \
+                 operator or engineer can retry it."
+            ),
+            None => UPDATING.to_owned(),
+        }
+    }
+}
+
+/// Returns the class of a notice's banner.
+pub(crate) fn tone(notice: &str) -> &'static str {
+    if notice == UPDATING { "calm" } else { "warn" }
 }
 
 /// A connector that fills the tables.
@@ -109,7 +139,12 @@ impl Passport {
         if json.is_empty() {
             return Ok(Self::default());
         }
-        serde_json::from_slice(json).map_err(|e| Error::internal(format!("invalid passport: {e}")))
+        let mut passport: Self = serde_json::from_slice(json)
+            .map_err(|_| Error::internal("the description of the result is invalid"))?;
+        let delays = &passport.delays;
+        passport.notices.retain(|notice| delays.iter().all(|delay| delay.notice != *notice));
+        passport.notices.extend(BTreeSet::from_iter(delays.iter().map(Delay::summary)));
+        Ok(passport)
     }
 
     /// Makes the page follow the tables, and shows only what its reader may see.

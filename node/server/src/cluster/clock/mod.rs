@@ -16,7 +16,7 @@ use lakewright_catalog::keyspace::{Conditions, Schedules};
 use lakewright_catalog::records::{Alert, CLOCK_JUMPED, CLOCK_SETTLED, ClockJump};
 use lakewright_catalog::{Catalog, Read as _};
 use lakewright_proto::time::Rewinding;
-use lakewright_proto::{ConnectorId, Error, TenantId, boxed};
+use lakewright_proto::{Advise as _, ConnectorId, Error, Message, Step, TenantId, boxed};
 use lakewright_storage::clock::{cluster_us, now_us};
 
 use super::links::Links;
@@ -55,19 +55,21 @@ impl Reading {
     }
 
     /// Returns the name and description of the problem, if there is one.
-    pub fn problem(self) -> Option<(&'static str, String)> {
-        let remedy = "correct it or, if it is right, run `lakewright cluster clock --accept`";
+    pub fn problem(self) -> Option<(&'static str, Message)> {
+        let advised = |problem: String| {
+            problem.advise("; correct it or, if it is right, run `{}`", [Step::AcceptClock])
+        };
         if self.is_behind() {
             let by = span(self.catalog - self.clock);
             let effect = "so marts and schedules may wait";
             return Some((
                 "behind",
-                format!("the clock is {by} behind the catalog, {effect}; {remedy}"),
+                advised(format!("the clock is {by} behind the catalog, {effect}")),
             ));
         }
         let by = span(self.jump.filter(|jump| jump.is_in_doubt())?.by);
         let effect = "so nothing expires or is deleted";
-        Some(("jumped", format!("the clock has jumped ahead by {by}, {effect}; {remedy}")))
+        Some(("jumped", advised(format!("the clock has jumped ahead by {by}, {effect}"))))
     }
 }
 

@@ -7,6 +7,7 @@
 
 pub mod agreement;
 mod damping;
+mod dead_nodes;
 pub mod health;
 mod key_export;
 pub mod plan;

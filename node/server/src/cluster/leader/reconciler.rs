@@ -272,6 +272,7 @@ async fn oversee_once(
             services.catalog.propose("leader", assignment).await?;
         }
     }
+    super::dead_nodes::report(services).await?;
     key_export::report(services, &links.health).await
 }
 

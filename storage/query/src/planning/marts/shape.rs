@@ -200,7 +200,9 @@ pub(crate) async fn unstored_mart(
         MartRows::Stored if is_built => return Ok(None),
         MartRows::Stored if !scope.overlay.is_in_mart() && !scope.views.is_writing => {
             let why = unbuilt::why_unbuilt(scope, &pack, &mart).await?;
-            return Err(invalid(format!("mart {layer}.{base} has never been built: {why}")));
+            return Err(invalid(
+                why.within(|why| format!("mart {layer}.{base} has never been built: {why}")),
+            ));
         }
         MartRows::Computed if is_built || scope.is_required(&pack, &mart)? => {
             return computed(scope, &pack, &mart, name).await.map(Some);

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use lakewright_catalog::Read as _;
 use lakewright_catalog::keyspace::Alerts;
-use lakewright_proto::Error;
+use lakewright_proto::{Advise as _, Error, Message, Step};
 use lakewright_storage::pack::Mart;
 
 use super::shape;
@@ -16,14 +16,12 @@ pub(crate) async fn why_unbuilt(
     scope: &Scope,
     pack: &Arc<LoadedPack>,
     mart: &Mart,
-) -> Result<String, Error> {
+) -> Result<Message, Error> {
     if !scope.is_required(pack, mart)? {
-        return Ok(format!("it is built once {} has rows", mart.requires.join(" or ")));
+        return Ok(format!("it is built once {} has rows", mart.requires.join(" or ")).into());
     }
-    let due = format!(
-        "its first build is pending; `lakewright mart rebuild {}` builds it now",
-        mart.name
-    );
+    let due = "its first build is pending"
+        .advise("; `{}` builds it now", [Step::RebuildMart.on(&mart.name)]);
     let (mut pending, mut marts) =
         (vec![(Arc::clone(pack), mart.clone())], vec![mart.name.clone()]);
     let (mut tables, mut has_rows) = (Vec::new(), false);
@@ -32,7 +30,7 @@ pub(crate) async fn why_unbuilt(
     while let Some((pack, mart)) = pending.pop() {
         let shape = match shape::shape(scope, &pack, &mart).await {
             Ok(shape) => shape,
-            Err(e) => return Ok(format!("its query is invalid: {}", e.message)),
+            Err(e) => return Ok(format!("its query is invalid: {}", e.message).into()),
         };
         for (layer, name) in &shape.reads {
             let name = stored_table(*layer, name).to_owned();
@@ -54,9 +52,9 @@ pub(crate) async fn why_unbuilt(
     }
     let failure = failures.iter().rfind(|(_, alert)| marts.contains(&alert.subject));
     Ok(match failure {
-        Some((_, alert)) => alert.display_message(),
+        Some((_, alert)) => alert.to_message(),
         None if !has_rows && !tables.is_empty() => {
-            format!("it is built once {} has rows", tables.join(" or "))
+            format!("it is built once {} has rows", tables.join(" or ")).into()
         }
         None => due,
     })

@@ -5,6 +5,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use chrono::DateTime;
 use lakewright_catalog::Catalog;
 use lakewright_catalog::keyspace::{Alerts, SilverCommits};
 use lakewright_catalog::records::{Alert, GoldBuild, TableName};
@@ -13,7 +14,7 @@ use lakewright_proto::{CommitSeq, Error, Layer, TenantId};
 use lakewright_storage::clock::cluster_us;
 use lakewright_storage::pack::Mart;
 
-use super::{TablePassport, rfc3339};
+use super::{Delay, Passport, TablePassport};
 use crate::relations::marts::{LoadedPack, days, last_build};
 use crate::relations::resources::Resources;
 use crate::relations::scope::Scope;
@@ -22,13 +23,15 @@ use crate::relations::scope::Scope;
 const SEARCHED_ALERTS: usize = 200;
 
 impl Scope {
-    /// Returns the notices about the marts among these tables.
-    pub(crate) fn mart_notices(&self, tables: &[TablePassport]) -> Result<Vec<String>, Error> {
-        if tables.iter().all(|table| table.build.is_none()) {
-            return Ok(Vec::new());
+    /// Adds the notices about the marts among a passport's tables.
+    pub(crate) fn add_mart_notices(&self, passport: &mut Passport) -> Result<(), Error> {
+        if passport.tables.iter().all(|table| table.build.is_none()) {
+            return Ok(());
         }
         let marts = Marts { catalog: &self.catalog, tenant: self.tenant, packs: self.packs()? };
-        marts.notices(tables, true)
+        let notices = marts.notices(&passport.tables, true, &mut passport.delays)?;
+        passport.notices.extend(notices);
+        Ok(())
     }
 }
 
@@ -58,7 +61,11 @@ impl Resources {
         if !with_waiting && marts.are_sound_since(last_build(&view, table.id)?)? {
             return Ok(Vec::new());
         }
-        marts.notices(&[TablePassport::read(&view, &table, cluster_us())?], with_waiting)
+        marts.notices(
+            &[TablePassport::read(&view, &table, cluster_us())?],
+            with_waiting,
+            &mut Vec::new(),
+        )
     }
 }
 
@@ -74,8 +81,14 @@ impl Marts<'_> {
         self.packs.iter().flat_map(|loaded| loaded.pack.marts())
     }
 
-    fn notices(&self, tables: &[TablePassport], with_waiting: bool) -> Result<Vec<String>, Error> {
-        let (mut notices, mut behind) = (Vec::new(), Vec::new());
+    fn notices(
+        &self,
+        tables: &[TablePassport],
+        with_waiting: bool,
+        delays: &mut Vec<Delay>,
+    ) -> Result<Vec<String>, Error> {
+        let mut notices = Vec::new();
+        let mut behind = Vec::new();
         for table in tables {
             let (layer, name) = (table.layer, days::base(table.layer, &table.table));
             let Some(build) = &table.build else { continue };
@@ -93,16 +106,19 @@ impl Marts<'_> {
                 let is_late = with_waiting && self.misses_target(&marts, &build.made_of)?;
                 let is_blocked = with_waiting && self.awaits_rebuild(&build.made_of)?;
                 if is_late || is_blocked || failed.is_some() || alerts.len() == SEARCHED_ALERTS {
-                    let cause = match failed {
+                    let cause = match &failed {
                         Some(failed) => format!("the last build of {failed} failed"),
                         None if is_blocked => "a table that it reads is being rebuilt".to_owned(),
                         None => "its inputs, its definition or the date have changed".to_owned(),
                     };
-                    notices.push(format!(
-                        "{layer}.{name} is out of date, because {cause}; its rows were built at {} \
-                         (see `lakewright mart list`)",
-                        rfc3339(build.built_at)
-                    ));
+                    let built_at =
+                        DateTime::from_timestamp_micros(build.built_at).unwrap_or_default();
+                    let notice = format!(
+                        "{layer}.{name} is out of date, because {cause}; its rows were built on {}",
+                        built_at.format("%-d %B %Y, %H:%M UTC")
+                    );
+                    notices.push(notice.clone());
+                    delays.push(Delay { notice, failed });
                 }
             }
             behind.extend(marts);

@@ -6,7 +6,7 @@ mod tables;
 #[cfg(test)]
 mod tests;
 
-use lakewright_proto::{Error, ErrorCode, Layer};
+use lakewright_proto::{Advise as _, Error, ErrorCode, Layer, Message, Step};
 use serde_json::{Value, json};
 
 /// The freshness and quality of one table.
@@ -84,10 +84,21 @@ pub struct Passport {
     pub sources: Vec<SourcePassport>,
     /// Likely mistakes in the query, and warnings about the marts that it reads.
     pub notices: Vec<String>,
+    /// The notices which say that a mart is out of date.
+    pub delays: Vec<Delay>,
     /// The columns of the result that are computed from masked ones.
     pub masked: Vec<String>,
     /// Whether the reader is a viewer whose grants allow tracing the result.
     pub is_traceable: bool,
+}
+
+/// A mart that is out of date. A client can sum up several in place of their notices.
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize)]
+pub struct Delay {
+    /// Its notice.
+    pub notice: String,
+    /// The mart whose build has failed, or `None` if a build is only awaited.
+    pub failed: Option<String>,
 }
 
 /// Freshness and quality requirements for the tables of a query.
@@ -126,6 +137,9 @@ impl Passport {
         let mut out = json!({"passport": 1, "at": rfc3339(self.at), "snapshot": self.snapshot, "tables": tables});
         if !self.notices.is_empty() {
             out["notices"] = json!(self.notices);
+        }
+        if !self.delays.is_empty() {
+            out["delays"] = json!(self.delays);
         }
         if !self.sources.is_empty() {
             let source = |s: &SourcePassport| {
@@ -189,7 +203,9 @@ impl Passport {
         if violations.is_empty() {
             return Ok(());
         }
-        Err(Error::new(ErrorCode::Unmet, violations.join("; ")))
+        let mut advice = Vec::new();
+        let texts = Vec::from_iter(violations.into_iter().map(|one| one.into_text(&mut advice)));
+        Err(Error::new(ErrorCode::Unmet, Message::of(texts.join("; "), &advice)))
     }
 
     /// Lists the requirements violated by a table that is read directly or through `mart`.
@@ -198,7 +214,7 @@ impl Passport {
         t: &TablePassport,
         mart: Option<(&TablePassport, &BuildPassport)>,
         wanted: &Requirements,
-    ) -> Vec<String> {
+    ) -> Vec<Message> {
         let who = mart.map_or_else(
             || t.name(),
             |(m, _)| format!("{} is built from {}, which", m.name(), t.name()),
@@ -227,24 +243,35 @@ impl Passport {
             };
             let remedy = match mart {
                 Some((m, build)) if build.stale => {
-                    format!("rebuild the mart (`lakewright mart rebuild {}`)", m.table)
+                    "rebuild the mart".advise(" (`{}`)", [Step::RebuildMart.on(&m.table)])
                 }
-                _ => "start a run of its source (`lakewright run start`), increase the limit if \
-                 the source has no new records"
-                    .to_owned(),
+                _ => {
+                    "start a run of its source".advise(" (`{}`)", [Step::StartRun]).within(|text| {
+                        format!("{text}, increase the limit if the source has no new records")
+                    })
+                }
             };
-            violations.push(format!("{state}; {remedy}, or SET require_freshness = NONE"));
+            violations
+                .push(remedy.within(|remedy| {
+                    format!("{state}; {remedy}, or SET require_freshness = NONE")
+                }));
         }
         let Some((least, (valid, all))) = wanted.quality.zip(t.quality) else { return violations };
         if t.quality_score().is_some_and(|score| score < least) {
-            violations.push(format!(
-                "{who} has a quality score of {:.4} ({valid} of {all} records of run {} are \
-                 valid), but require_quality is {least}; inspect the errors with `lakewright \
-                 deadletter list --open` and `lakewright quality`, then fix the pack and run \
-                 `lakewright deadletter replay`, or SET require_quality = NONE",
-                valid as f64 / all as f64,
-                t.quality_run.as_deref().unwrap_or("-")
-            ));
+            violations.push(
+                format!(
+                    "{who} has a quality score of {:.4} ({valid} of {all} records of run {} are \
+                 valid), but require_quality is {least}; inspect the errors",
+                    valid as f64 / all as f64,
+                    t.quality_run.as_deref().unwrap_or("-")
+                )
+                .identifying(Step::ShowRun, t.quality_run.as_deref().unwrap_or("-"))
+                .advise(
+                    " with `{} --open` and `{}`, then fix the pack and run `{}`",
+                    [Step::ListDeadLetters, Step::ShowQuality, Step::ReplayDeadLetters],
+                )
+                .within(|text| format!("{text}, or SET require_quality = NONE")),
+            );
         }
         violations
     }

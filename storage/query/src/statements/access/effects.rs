@@ -429,7 +429,7 @@ pub(crate) fn configuration_effects<'a>(
                 name.insert_str(0, "group ");
             }
             if started.elapsed() > REPORT_TIME {
-                let text = "not examined in time; see `lakewright access show`".to_owned();
+                let text = "not examined in time".to_owned();
                 affected.entry(text).or_default().push(name);
                 continue;
             }

@@ -154,7 +154,8 @@ fn step(t: &mut Syntax<'_, '_>) -> Result<Option<(Step, &'static str)>, Error> {
         t.words("with");
         t.words("nologin");
         if t.any(&["login", "password"]) {
-            return Err(invalid("SQL creates only groups; use `lakewright user create`"));
+            return Err(invalid("SQL creates only groups")
+                .advise("; use `{}`", [lakewright_proto::Step::CreateUser]));
         }
         let members = if t.any(&["user", "role"]) { grantees(t)? } else { Vec::new() };
         (Step::CreateGroup { name, members }, "CREATE ROLE")

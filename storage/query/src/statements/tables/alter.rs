@@ -263,8 +263,7 @@ impl Alteration {
             _ => {
                 return Err(invalid(
                     "this form of ALTER is not supported for a Silver table, only RENAME, DROP COLUMN \
-                     and ALTER COLUMN TYPE; `lakewright load` adds columns",
-                ));
+                     and ALTER COLUMN TYPE").advise("; `{}` adds columns", [lakewright_proto::Step::Load]));
             }
         })
     }

@@ -340,9 +340,10 @@ impl Execution<'_> {
         match self.find(name, false)? {
             Some(Found::Saved(key, view)) => Ok((key, Arc::unwrap_or_clone(view))),
             _ => Err(read_only(format!(
-                "{} is a Silver table, whose rows are read-only in SQL; use `lakewright load`",
+                "{} is a Silver table, whose rows are read-only in SQL",
                 name.0.join(".")
-            ))),
+            ))
+            .advise("; use `{}`", [lakewright_proto::Step::Load])),
         }
     }
 

@@ -35,7 +35,7 @@ pub(crate) async fn effects(
 ) -> Vec<String> {
     access_effects(planner, old, new).await.unwrap_or_else(|e| {
         tracing::warn!(target: log::COMMIT, error = %e, "cannot report the effects of a change of access");
-        vec!["the effects could not be computed; see `lakewright access show`".to_owned()]
+        vec!["the effects could not be computed".to_owned()]
     })
 }
 
