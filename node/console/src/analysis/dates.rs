@@ -9,7 +9,7 @@ use lakewright_metrics::{Calendar, Grain};
 #[derive(Template)]
 #[template(path = "analysis/parts/dates.html")]
 pub(crate) struct DateFields {
-    pub has_months: bool,
+    has_months: bool,
     from: String,
     to: String,
 }
@@ -27,5 +27,9 @@ impl DateFields {
             day.map(|day| day.format(pattern).to_string()).unwrap_or_default()
         };
         Self { has_months, from: write(first), to: write(last) }
+    }
+
+    pub fn unit(&self) -> &'static str {
+        if self.has_months { "months" } else { "dates" }
     }
 }

@@ -211,6 +211,10 @@ impl Runner {
 
     #[boxed]
     async fn add_trend(&self, answer: &mut Answer) -> Result<(), Error> {
+        // The rows of a sheet must be the parts of its figure.
+        if self.purpose == Purpose::Download {
+            answer.query.trend = answer.query.breakdown()?;
+        }
         let Some(trend) = &answer.query.trend else { return Ok(()) };
         let mut periods = self.select(&first_metric(trend)?, MAX_TREND_PERIODS).await?;
         let mut notes = Notes::default();
@@ -218,6 +222,7 @@ impl Runner {
         if self.purpose == Purpose::Download {
             notes.notices.retain(|notice| !answer.notes.notices.contains(notice));
             answer.notes.notices.extend(notes.notices);
+            answer.notes.has_closed_totals |= notes.has_closed_totals;
             let counted = trend.omissions(|name| periods.total(name));
             answer.trend_omissions = Some(self.omissions(trend, counted, false).await?);
         }

@@ -2,6 +2,7 @@
 
 use arrow::datatypes::DataType;
 use chrono::{NaiveDate, NaiveDateTime, NaiveTime};
+use lakewright_metrics::Format;
 
 /// The significant digits that Excel keeps.
 const EXCEL_DIGITS: usize = 15;
@@ -23,7 +24,7 @@ pub enum SheetCell {
 pub fn excel_pattern(pattern: &str, of: &DataType) -> Option<String> {
     let codes = match pattern.contains("yyyy") {
         true if matches!(of, DataType::Date32 | DataType::Timestamp(..))
-            && !pattern.contains('q') =>
+            && Format::parse(pattern).is_ok_and(|format| format.suits_spreadsheets()) =>
         {
             "ymd -"
         }

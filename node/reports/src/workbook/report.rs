@@ -3,15 +3,15 @@
 use std::collections::BTreeSet;
 
 use arrow::datatypes::DataType;
-use lakewright_metrics::Grain;
-use lakewright_metrics::question::Period;
+use lakewright_metrics::question::{Bound, Dates, Period};
 use lakewright_metrics::report::{Block, MAX_LIMIT};
+use lakewright_metrics::{Calendar, Grain};
 use lakewright_proto::{Error, ErrorCode, boxed};
 
 use super::{Book, SheetCell, cell, excel_pattern, file_name, number_format};
 use crate::answer::{Answer, Column};
 use crate::look::{DASH, count, label};
-use crate::rows::{Passport, Row};
+use crate::rows::{Passport, Row, Rows};
 use crate::runner::Runner;
 use crate::task::{Done, MASKED, Outcome, Task};
 
@@ -40,6 +40,12 @@ fn heading(column: &Column) -> (String, String) {
 fn value(column: &Column, text: Option<&str>) -> SheetCell {
     match (text, &column.kind) {
         (Some(text), DataType::Utf8) => SheetCell::Text(column.word(text)),
+        // Excel cannot format a date as a quarter or a fiscal year.
+        (Some(_), DataType::Date32)
+            if column.format.as_ref().is_some_and(|format| !format.suits_spreadsheets()) =>
+        {
+            SheetCell::Text(column.show(text))
+        }
         (None, _) if column.show(None) != DASH => SheetCell::Text(column.show(None)),
         _ => cell(text.map(str::to_owned), &column.kind),
     }
@@ -51,23 +57,54 @@ fn figure(answer: &Answer, column: &Column, row: &Row) -> SheetCell {
     parts.map_or_else(|| value(column, row[column.at].as_deref()), SheetCell::Text)
 }
 
+/// Names the part of a period that a figure's dates select.
+fn part_label(ask: &Bound, first_day: Option<&str>) -> Option<String> {
+    let period =
+        Period::starting(Grain::by_name(ask.question.by.first()?)?, first_day?.parse().ok()?);
+    let calendar = &ask.outline.calendar;
+    let [from, to] = ask.question.dates.bounds(calendar, calendar.today())?;
+    let [first, last] = period.days();
+    let days = [from.map_or(first, |day| day.max(first)), to.map_or(last, |day| day.min(last))];
+    let [start, end] = days.map(|day| Period::starting(Grain::Day, day));
+    Some(if days == period.days() { period } else { start.through(end) }.label())
+}
+
+/// Adds the periods of a figure, and then the figure under a name that says how they relate.
+fn add_figure(book: &mut Book, answer: &Answer, ask: &Bound, periods: &Rows) -> Result<(), Error> {
+    let column = answer.first_value()?;
+    let mut add = |name: &str, cell: SheetCell| {
+        book.add_row([SheetCell::Text(name.to_owned()), cell].into_iter())
+    };
+    for row in &periods.rows {
+        let parts = answer.trend_omissions.as_ref().and_then(|all| all.show(&column.name, row));
+        let amount = parts.map_or_else(|| value(column, row[1].as_deref()), SheetCell::Text);
+        add(part_label(ask, row[0].as_deref()).as_deref().unwrap_or("No date"), amount)?;
+    }
+    let Some(whole) = answer.result.rows.first() else { return Ok(()) };
+    let metric = &ask.metrics[0];
+    // A closed month shows its closed total, but a longer period has the later changes too.
+    let has_remainder = answer.notes.has_closed_totals || periods.is_truncated;
+    if let Some(total) = column.number(whole).filter(|_| metric.is_additive && has_remainder) {
+        let remainder = ((total - periods.total(&metric.name)) * 1e6).round() / 1e6;
+        let name = if periods.is_truncated { "Later periods" } else { "Changes after closing" };
+        if remainder != 0.0 {
+            add(name, SheetCell::Number(remainder))?;
+        }
+    }
+    let name = match (metric.is_additive, metric.is_balance) {
+        (true, _) => "Total",
+        (_, true) => "End of the period",
+        _ => "Whole period",
+    };
+    add(name, figure(answer, column, whole))
+}
+
 fn add_sheet(book: &mut Book, block: &Block, answer: &Answer) -> Result<(), Error> {
     let rows = &answer.result.rows;
-    if let (Some(ask), Some(trend)) = (&answer.query.trend, &answer.trend) {
-        let (column, grain) =
-            (answer.first_value()?, ask.question.by.first().and_then(|name| Grain::by_name(name)));
-        book.add_sheet(&block.title, vec![("Period".to_owned(), "@".to_owned()), heading(column)]);
-        let total = rows.first().map_or(SheetCell::Empty, |row| figure(answer, column, row));
-        book.add_row([SheetCell::Text(block.title.clone()), total].into_iter())?;
-        for row in &trend.rows {
-            let period = grain.zip(row[0].as_deref().and_then(|day| day.parse().ok()));
-            let label =
-                period.map(|(grain, day)| SheetCell::Text(Period::starting(grain, day).label()));
-            let parts = answer.trend_omissions.as_ref().and_then(|all| all.show(&column.name, row));
-            let amount = parts.map_or_else(|| value(column, row[1].as_deref()), SheetCell::Text);
-            book.add_row([label.unwrap_or(SheetCell::Empty), amount].into_iter())?;
-        }
-        return Ok(());
+    if let (Some(ask), Some(periods)) = (&answer.query.trend, &answer.trend) {
+        let period = ("Period".to_owned(), "@".to_owned());
+        book.add_sheet(&block.title, vec![period, heading(answer.first_value()?)]);
+        return add_figure(book, answer, ask, periods);
     }
     let columns = answer.listed(block);
     book.add_sheet(&block.title, columns.iter().map(|column| heading(column)).collect());
@@ -75,8 +112,14 @@ fn add_sheet(book: &mut Book, block: &Block, answer: &Answer) -> Result<(), Erro
 }
 
 /// Describes what a block's sheet has.
-fn describe(answer: &Answer) -> String {
-    let mut parts = Vec::from_iter(answer.query.bound.as_ref().map(|ask| ask.words()));
+fn describe(task: &Task, answer: &Answer, calendar: &Calendar) -> String {
+    let query = &answer.query;
+    let mut parts = Vec::from_iter(query.bound.as_ref().map(|ask| ask.words()));
+    // The words of a question have its dates, if it has any.
+    if query.bound.is_none() || query.dates == Dates::default() {
+        let period = task.block.period_words(query, &task.selection, calendar);
+        parts.extend((!period.is_empty()).then(|| label(&period)));
+    }
     parts.push(match answer.result.is_truncated {
         true if answer.result.rows.len() == 1 => "Only the first 1 row".to_owned(),
         true => format!("Only the first {} rows", count(answer.result.rows.len())),
@@ -146,7 +189,7 @@ pub async fn export(runner: &Runner, title: &str, tasks: Vec<Task>) -> Result<Ex
                 add_sheet(&mut book, block, answer)?;
                 is_incomplete |= answer.result.is_truncated;
                 is_incomplete |= answer.notes.main_omission().is_some();
-                describe(answer)
+                describe(&done.task, answer, &runner.calendar)
             }
             Outcome::Withheld => continue,
             Outcome::Masked => {

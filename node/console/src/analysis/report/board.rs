@@ -1,9 +1,9 @@
 //! Lays out the answers of a page: figures in strips, and the other blocks as cards.
 
 use askama::Template;
-use lakewright_metrics::Calendar;
-use lakewright_metrics::question::{Comparison, Dates, Period, Question};
+use lakewright_metrics::question::{Comparison, Period, Question};
 use lakewright_metrics::report::{Block, Need, Show, Width};
+use lakewright_metrics::{Calendar, Grain};
 use lakewright_proto::Action;
 use lakewright_reports::answer::Answer;
 use lakewright_reports::task::{Done, MASKED, Outcome};
@@ -78,6 +78,8 @@ struct Card {
     remedies: Vec<Remedy>,
     notes: Vec<String>,
     why: Option<Link>,
+    /// The months that the page behind `why` compares.
+    compared: String,
 }
 
 /// Consecutive figures, or consecutive other blocks.
@@ -104,17 +106,6 @@ pub(super) enum Place {
     Report,
     Home,
     MonthEnd,
-}
-
-pub(super) fn dates_in_words(dates: &Dates, calendar: &Calendar) -> String {
-    let named = |text: &str| {
-        Period::parse(text, calendar).map_or_else(|_| text.replace('_', " "), Period::label)
-    };
-    let parts = [("", &dates.range), ("from ", &dates.from), ("up to ", &dates.to)];
-    let given = parts.iter().filter(|(_, text)| !text.is_empty());
-    fmt::label(
-        &Vec::from_iter(given.map(|(start, text)| format!("{start}{}", named(text)))).join(" "),
-    )
 }
 
 struct Painter<'a> {
@@ -165,16 +156,23 @@ impl Painter<'_> {
     }
 
     fn fill(&self, card: &mut Card, done: &Done, answer: &Answer) {
-        let (block, selection) = (&done.task.block, &done.task.selection);
+        let block = &done.task.block;
+        let selection = &done.task.selection;
         let dates = &answer.query.dates;
         let today = self.calendar.today();
         let period = answer.query.bound.as_ref().and_then(|ask| ask.period(today).ok()?);
         let is_present = card.is_figure
             && answer.is_balance
             && period.is_some_and(|own| own.start() <= today && today < own.end());
-        if !is_present && (self.place == Place::Home || *dates != selection.dates) {
-            card.period = dates_in_words(dates, self.calendar);
-        }
+        // Home has no period of its own, from which a block could differ.
+        let words = match self.place {
+            Place::Home if !is_present => dates.words(self.calendar),
+            Place::Report | Place::MonthEnd if *dates != selection.dates => {
+                block.period_words(&answer.query, selection, self.calendar)
+            }
+            _ => String::new(),
+        };
+        card.period = fmt::label(&words);
         card.href =
             answer.query.bound.as_ref().map(|ask| ask.question.address()).unwrap_or_default();
         card.is_incomplete = answer.notes.main_omission().is_some();
@@ -200,7 +198,10 @@ impl Painter<'_> {
             let rows = fmt::plural(answer.result.rows.len() as u64, "row");
             card.notes.push(format!("This shows the first {rows}; the download has more."));
         }
-        card.why = self.comparison(block, answer);
+        if let Some((link, compared)) = self.comparison(block, answer) {
+            card.why = Some(link);
+            card.compared = compared;
+        }
     }
 
     fn draw(&self, block: &Block, answer: &Answer, period: Option<Period>) -> Result<Plot> {
@@ -220,19 +221,33 @@ impl Painter<'_> {
         }
     }
 
-    /// Links a waterfall to the latest change of the level with which it ends.
-    fn comparison(&self, block: &Block, answer: &Answer) -> Option<Link> {
+    /// Links a waterfall to the change of the level with which it ends, and names the two months.
+    /// They are those at the ends of its period. Home asks about the latest change.
+    fn comparison(&self, block: &Block, answer: &Answer) -> Option<(Link, String)> {
         let ask = answer.query.bound.as_ref().filter(|ask| ask.allows("month"))?;
         let last = ask.metrics.last().filter(|last| block.totals.contains(&last.name))?;
+        let today = self.calendar.today();
+        let month = |day| Period::containing(Grain::Month, day);
+        let (comparison, compared) = match ask.question.dates.bounds(self.calendar, today)? {
+            [Some(first), end] if self.place != Place::Home && first <= today => {
+                let from = month(first).previous();
+                let to = month(end.unwrap_or(today).min(today));
+                let compared = format!("{} compared with {}", to.label(), from.label());
+                (Comparison { from: from.name(), to: to.name() }, compared)
+            }
+            _ => (Comparison::default(), "In the last complete month".to_owned()),
+        };
         let question = Question {
             metrics: vec![ask.question.metrics.last()?.clone()],
             filters: ask.question.filters.clone(),
             conditions: ask.question.conditions.clone(),
-            comparison: Some(Comparison::default()),
+            comparison: Some(comparison),
             ..Question::default()
         };
         let text = format!("Why did {} change?", Look::of(ask, &last.name).label);
-        self.cx.can(Action::CompareMetrics).then(|| Link { text, href: question.address() })
+        self.cx
+            .can(Action::CompareMetrics)
+            .then(|| (Link { text, href: question.address() }, compared))
     }
 }
 

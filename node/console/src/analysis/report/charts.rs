@@ -6,14 +6,15 @@ use chrono::{Days, NaiveDate};
 use lakewright_metrics::Grain;
 use lakewright_metrics::question::Period;
 use lakewright_metrics::report::Block;
+use lakewright_reports::answer::{Answer, Column};
 
-use super::answer::{Answer, Column};
 use super::matrix::{Line, Matrix};
 use crate::analysis::chart::bars::{Bar, Bars, Style};
 use crate::analysis::chart::columns::{self, Columns, Segment, stacked};
 use crate::analysis::chart::periods::all_periods;
 use crate::analysis::chart::plot::{Dressing, Plot, dressed};
 use crate::analysis::chart::rank::{MAX_SERIES, TOP_LABELS};
+use crate::analysis::result::passport::Passport;
 use crate::analysis::result::{ResultSet, Row};
 use crate::web::{Error, Result};
 
@@ -38,7 +39,7 @@ pub(super) fn lines(answer: &Answer) -> Result<Plot> {
     };
     let result = ResultSet {
         schema: answer.result.schema.project(&Vec::from_iter(columns.iter().map(|c| c.at)))?.into(),
-        passport: answer.result.passport.clone(),
+        passport: Passport { masked: answer.result.passport.masked.clone(), ..Passport::default() },
         rows: answer.result.rows.iter().map(cells).collect(),
         is_truncated: false,
     };
@@ -119,6 +120,10 @@ fn over_time(block: &Block, matrix: &Matrix<'_>, period: Option<Period>) -> Resu
         let year =
             year.filter(|year| text.len() > year.len() && text.contains(year)).unwrap_or_default();
         let line = matrix.lines.iter().find(|line| line.key == key.as_deref());
+        let year = match Grain::by_name(&matrix.axis.name).is_some_and(Grain::is_fiscal) {
+            true => text.split_once(' ').map_or("", |(fiscal_year, _)| fiscal_year),
+            false => year,
+        };
         columns::Column {
             label: text.replacen(year, "", 1).trim_matches([' ', '-']).to_owned(),
             group: year.to_owned(),

@@ -1,15 +1,15 @@
 //! The period and the filters that a reader chooses for all blocks of a report.
 
 use askama::Template;
-use chrono::{Datelike as _, Months, NaiveDate};
 use futures::FutureExt as _;
-use lakewright_metrics::question::{Dates, Filter, Period, Question, RANGES};
+use lakewright_metrics::question::{Dates, Filter, Question, Range};
 use lakewright_metrics::report::{Block, Report, Selection};
 use lakewright_metrics::{Calendar, Grain};
 use lakewright_proto::quote::identifier;
+use lakewright_reports::task::Done;
 
-use super::board::dates_in_words;
-use super::run::{Done, Runner};
+use super::answers::Answers;
+use crate::analysis::dates::DateFields;
 use crate::analysis::look::Look;
 use crate::analysis::result::{in_place, select};
 use crate::web::{Context, Result, fmt};
@@ -37,7 +37,7 @@ struct Picker {
 pub(super) struct Controls {
     /// Empty if no block follows the report's period.
     periods: Vec<Offer>,
-    dates: Dates,
+    dates: Option<DateFields>,
     pickers: Vec<Picker>,
     /// Filters from the address for which there is no picker.
     others: Vec<Offer>,
@@ -59,31 +59,33 @@ pub(super) fn selection(cx: &Context, report: &Report) -> Selection {
     selection
 }
 
-/// Returns the current fiscal year, unless it is the calendar year.
-fn fiscal_year(calendar: &Calendar) -> Option<Period> {
-    let (today, month) = (calendar.today(), Some(calendar.fiscal_year_starts).filter(|m| *m > 1)?);
-    let start = NaiveDate::from_ymd_opt(today.year(), month, 1)?;
-    Some(Period::starting(
-        Grain::FiscalYear,
-        if start > today { start - Months::new(12) } else { start },
-    ))
+/// Returns the shortest period that a block has, if it follows the report's.
+fn grain_of(done: &Done) -> Option<Grain> {
+    let block = &done.task.block;
+    if !block.period.is_empty() {
+        return None;
+    }
+    match done.answer().and_then(|answer| answer.query.bound.as_ref()) {
+        Some(ask) => ask.grain(),
+        None if block.time == Grain::Month.name() => Some(Grain::Month),
+        None => (!block.time.is_empty()).then_some(Grain::Day),
+    }
 }
 
-fn periods(report: &Report, chosen: &Dates, calendar: &Calendar) -> Vec<Offer> {
+/// Lists the periods that figures of a grain have, and names the chosen one by what is read.
+fn periods(report: &Report, chosen: &Dates, grain: Grain, calendar: &Calendar) -> Vec<Offer> {
     // A report looks either back or ahead.
     let is_ahead = |name: &str| name.starts_with("next_");
     let fits =
         |name: &&str| name.starts_with("this_") || is_ahead(name) == is_ahead(&report.period);
-    let names = RANGES.iter().map(|range| range.name).filter(fits);
+    let names = Range::offered(grain, calendar).map(|range| range.name).filter(fits);
     let mut all = Vec::from_iter(names.map(|name| (name.to_owned(), fmt::label(name))));
-    if let Some(year) = fiscal_year(calendar) {
-        all.push((year.name(), "This fiscal year".to_owned()));
-        all.push((year.previous().name(), "Last fiscal year".to_owned()));
-    }
     all.push((ALL_TIME.to_owned(), "All time".to_owned()));
     let current = if *chosen == Dates::default() { ALL_TIME } else { &chosen.range };
     if all.iter().all(|(value, _)| value != current) {
-        all.insert(0, (current.to_owned(), dates_in_words(chosen, calendar)));
+        let widened = chosen.widened(grain, calendar, calendar.today());
+        let words = widened.as_ref().unwrap_or(chosen).words(calendar);
+        all.insert(0, (current.to_owned(), fmt::label(&words)));
     }
     all.into_iter()
         .map(|(value, text)| Offer { is_selected: value == current, value, text })
@@ -134,21 +136,18 @@ async fn picker(
 
 impl Controls {
     pub async fn new(
-        runner: &Runner<'_>,
+        answers: &Answers<'_>,
         report: &Report,
         selection: &Selection,
         done: &[Done],
     ) -> Result<Self> {
-        let (cx, mut controls) =
-            (runner.cx, Self { dates: selection.dates.clone(), ..Self::default() });
-        let follows = |done: &Done| {
-            let block = &done.task.block;
-            let bound = done.answer().and_then(|answer| answer.query.bound.as_ref());
-            block.period.is_empty()
-                && bound.map_or(!block.time.is_empty(), |ask| ask.grain().is_some())
-        };
-        if done.iter().any(follows) || selection.dates != report.selection().dates {
-            controls.periods = periods(report, &selection.dates, &runner.calendar);
+        let cx = answers.cx;
+        let mut controls = Self::default();
+        let grain = done.iter().filter_map(grain_of).min();
+        if grain.is_some() || selection.dates != report.selection().dates {
+            let grain = grain.unwrap_or(Grain::Day);
+            controls.periods = periods(report, &selection.dates, grain, &answers.calendar);
+            controls.dates = Some(DateFields::new(&selection.dates, grain, &answers.calendar));
         }
         let mut jobs = Vec::new();
         for dimension in &report.filters {
@@ -160,7 +159,7 @@ impl Controls {
                 );
             }
         }
-        for found in runner.together(jobs).await {
+        for found in answers.together(jobs).await {
             controls.pickers.extend(in_place(found)?.0.filter(|picker| !picker.offers.is_empty()));
         }
         for Filter { dimension, values } in &selection.filters {

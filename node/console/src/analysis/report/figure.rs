@@ -5,12 +5,12 @@ use chrono::NaiveDate;
 use lakewright_metrics::Grain;
 use lakewright_metrics::question::{Bound, Period};
 use lakewright_metrics::report::{Block, Direction};
+use lakewright_reports::answer::{Answer, Column};
+use lakewright_reports::rows::Rows;
 
-use super::answer::{Answer, Column};
 use crate::analysis::chart::periods::all_periods;
 use crate::analysis::chart::plot::number;
 use crate::analysis::chart::spark::Spark;
-use crate::analysis::result::ResultSet;
 use crate::web::{Error, Result};
 
 /// From this size, a figure has no decimal places.
@@ -43,7 +43,7 @@ struct Trend {
 }
 
 impl Trend {
-    fn of(ask: &Bound, result: &ResultSet) -> Option<Self> {
+    fn of(ask: &Bound, result: &Rows) -> Option<Self> {
         let column = ask.question.by.first()?;
         let known = Vec::from_iter(result.rows.iter().filter_map(|row| {
             Some((

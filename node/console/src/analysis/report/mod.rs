@@ -1,6 +1,6 @@
-//! Shows reports. Their blocks run on each request with the reader's rights, and none is kept.
+//! Shows reports. The admin API answers their blocks on each request, and none is kept.
 
-mod answer;
+mod answers;
 mod board;
 mod caveats;
 mod cells;
@@ -9,8 +9,6 @@ mod controls;
 mod figure;
 pub(crate) mod headlines;
 mod matrix;
-mod run;
-mod workbook;
 
 use std::collections::BTreeSet;
 
@@ -18,12 +16,16 @@ use askama::Template;
 use axum::Router;
 use axum::routing::get;
 use lakewright_api::admin as pb;
+use lakewright_metrics::Calendar;
 use lakewright_metrics::report::{Report, Selection};
 use lakewright_proto::Action;
+use lakewright_reports::rows::Passport;
+use lakewright_reports::task::{Done, Outcome};
+use lakewright_reports::wire::encode_selection;
 
+use self::answers::Answers;
 use self::board::{Place, Remedy};
 use self::controls::{Controls, is_narrowed, selection};
-use self::run::{Done, Outcome, Purpose, Runner, Task};
 use super::report_editor;
 use crate::web::{Context, Page, Response, Result, icon, segment};
 
@@ -44,6 +46,8 @@ struct Shown<'a> {
     download: String,
     actions: String,
     controls: Controls,
+    /// Why the chosen dates are invalid. There are no blocks then.
+    mistake: Option<String>,
     blocks: String,
 }
 
@@ -72,35 +76,46 @@ async fn show(cx: Context) -> Result<Response> {
 pub(super) async fn show_named(cx: &Context, id: &str) -> Result<Response> {
     let (stored, report) = fetch(cx, id).await?;
     let selection = selection(cx, &report);
-    let tasks = Task::all(&stored, &report, &selection);
-    let runner = Runner::new(cx, Purpose::Page, &tasks).await?;
-    let done = runner.run(tasks).await?;
-    let (blocks, controls, actions) = futures::try_join!(
-        Box::pin(blocks(&runner, &report, &selection, &done)),
-        Box::pin(Controls::new(&runner, &report, &selection, &done)),
+    let calendar =
+        Calendar { zone: stored.zone.clone(), fiscal_year_starts: stored.fiscal_year_starts };
+    let mistake = selection.check(&calendar).err().map(|e| e.to_message().problem());
+    // The controls that correct a mistake depend on the answers too.
+    let answered = if mistake.is_some() { report.selection() } else { selection.clone() };
+    let request = pb::AnswerReportRequest {
+        id: stored.id.clone(),
+        selection: Some(encode_selection(&answered)),
+        ..Default::default()
+    };
+    let (answers, done) = Box::pin(Answers::fetch(cx, request)).await?;
+    let blocks = match mistake {
+        Some(_) => String::new(),
+        None => blocks(&answers, &report, &selection, &done)?,
+    };
+    let (controls, actions) = futures::try_join!(
+        Box::pin(Controls::new(&answers, &report, &selection, &done)),
         Box::pin(report_editor::actions(cx, &stored)),
     )?;
     let query = cx.session.uri.query().map(|query| format!("?{query}")).unwrap_or_default();
-    let download = match done.iter().any(|done| done.answer().is_some()) {
+    let download = match mistake.is_none() && done.iter().any(|done| done.answer().is_some()) {
         true => format!("/reports/{}/download{query}", segment(&stored.id)),
         false => String::new(),
     };
     let page = Page::new("reports", &report.title).report(&stored.id).parent("Reports", "/reports");
-    cx.render(with_blocks(page), &Shown { report: &report, download, actions, controls, blocks })
+    let body = Shown { report: &report, download, actions, controls, mistake, blocks };
+    cx.render(with_blocks(page), &body)
 }
 
-/// Renders the blocks of a report with its own period.
+/// Renders the blocks of a report's definition with its own period.
 pub(super) async fn blocks_html(cx: &Context, stored: &pb::Report) -> Result<String> {
-    let report = Report::parse(&stored.definition)?;
-    let tasks = Task::all(stored, &report, &report.selection());
-    let runner = Runner::new(cx, Purpose::Page, &tasks).await?;
-    let done = runner.run(tasks).await?;
-    board::render(&runner, &done, Place::Report).await
+    let definition = stored.definition.clone();
+    let request = pb::AnswerReportRequest { definition, ..Default::default() };
+    let (answers, done) = Box::pin(Answers::fetch(cx, request)).await?;
+    board::render(&answers, &done, Place::Report)
 }
 
 /// Renders the blocks, or else says why there is nothing to show.
-async fn blocks(
-    runner: &Runner<'_>,
+fn blocks(
+    answers: &Answers<'_>,
     report: &Report,
     selection: &Selection,
     done: &[Done],
@@ -112,21 +127,22 @@ async fn blocks(
         return Ok(Absent { heading, remedies: Vec::new(), models }.render()?);
     }
     // A row policy can hide all records of a source that is connected.
-    let may_be_hidden = !runner.cx.can(Action::QueryData)
-        && done
-            .iter()
-            .filter_map(Done::answer)
-            .any(|answer| answer.result.passport.overall().current_at().is_some());
+    let may_be_hidden = !answers.cx.can(Action::QueryData)
+        && Passport::current_at(
+            done.iter().filter_map(|done| Some(&done.answer()?.result.passport)),
+        )
+        .is_some();
     if may_be_hidden
         || report.needs.is_empty()
         || is_narrowed(report, selection)
+        || done.iter().any(|done| done.has_source)
         || done.iter().any(|done| done.has_content() || matches!(done.outcome, Outcome::Masked))
     {
-        return board::render(runner, done, Place::Report).await;
+        return board::render(answers, done, Place::Report);
     }
-    let mut remedies = Vec::from_iter(report.needs.iter().map(|need| Remedy::of(runner.cx, need)));
+    let mut remedies = Vec::from_iter(report.needs.iter().map(|need| Remedy::of(answers.cx, need)));
     remedies.extend(done.iter().find_map(|done| match &done.outcome {
-        Outcome::Gap(gap) => Some(Remedy::of_gap(runner.cx, &gap.message, !gap.packs.is_empty())),
+        Outcome::Gap(gap) => Some(Remedy::of_gap(answers.cx, &gap.message, !gap.packs.is_empty())),
         _ => None,
     }));
     Ok(Absent { heading: "No data for this report yet", remedies, models: Vec::new() }.render()?)
@@ -134,6 +150,7 @@ async fn blocks(
 
 async fn download(cx: Context) -> Result<Response> {
     let (stored, report) = fetch(&cx, cx.path("id")).await?;
-    let tasks = Task::all(&stored, &report, &selection(&cx, &report));
-    Box::pin(workbook::send(&cx, &report.title, tasks)).await
+    let selection = Some(encode_selection(&selection(&cx, &report)));
+    let request = pb::ExportReportRequest { id: stored.id, selection, ..Default::default() };
+    Box::pin(answers::download(&cx, request)).await
 }
