@@ -24,6 +24,11 @@ pub(super) fn corrected_by(operation: &Operation) -> Option<&str> {
     operation.files.first()?.path.strip_prefix(MARK)
 }
 
+/// Returns whether a loaded file is a correction.
+pub(super) fn is_correction(file: &LoadedFile) -> bool {
+    file.path.starts_with(MARK)
+}
+
 fn log(view: &View<'_>, table: &Table) -> Result<Vec<Operation>, Error> {
     Ok(view.operations(table.id).collect::<Result<_, _>>()?)
 }
@@ -177,20 +182,24 @@ pub(super) fn check_order(
     table: &Table,
     operation: &Operation,
 ) -> Result<(), Error> {
-    let Operation { id, records, boundary, .. } = operation;
+    let Operation { summary, records, boundary, .. } = operation;
     if operation.state != OperationState::Committed {
         let is_lost = corrected_by(operation).is_some()
             && boundary.without(&view.withdrawn_from(table)?).is_empty();
         let why = "the record that it corrects was since corrected again, replaced or undone";
-        return if is_lost { Err(conflict(format!("cannot redo {id}: {why}"))) } else { Ok(()) };
+        return if is_lost {
+            Err(conflict(format!("cannot redo {summary}: {why}")))
+        } else {
+            Ok(())
+        };
     }
     for later in log(view, table)? {
         let is_load = (later.kind, later.state) == (OperationKind::Load, OperationState::Committed);
         if is_load && records.without(&later.replaced) != *records {
             let verb = if corrected_by(&later).is_some() { "corrected" } else { "replaced" };
             return Err(conflict(format!(
-                "operation {} ({}) has {verb} a record of {id}; undo that first",
-                later.id, later.summary
+                "{} has {verb} a record of {summary}; undo that first",
+                later.summary
             )));
         }
     }

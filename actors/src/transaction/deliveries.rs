@@ -27,6 +27,26 @@ pub(super) fn is_unfinished(of: &Delivery) -> bool {
     of.is_staged && of.question.is_none()
 }
 
+/// Returns a folder's files that were skipped, or undone without bringing other records back. A user
+/// can still decide what each of them means.
+pub fn left_out(view: &View<'_>, table: &Table) -> Result<Vec<Delivery>, Error> {
+    let withdrawn = view.withdrawn_from(table)?;
+    let mut files = Vec::new();
+    for operation in view.operations(table.id) {
+        let operation = operation?;
+        if operation.state != State::Undone || !operation.boundary.is_empty() {
+            continue;
+        }
+        let Some(delivery) = find(view, table, operation.id)? else { continue };
+        let is_loaded = view.get::<Shards>(&delivery.shard)?.is_some_and(|shard| shard.is_loaded);
+        let is_plain = !is_loaded && !delivery.is_pending() && delivery.file.export.is_none();
+        if is_plain && delivery.records().without(&withdrawn).is_empty() {
+            files.push(delivery);
+        }
+    }
+    Ok(files)
+}
+
 /// Returns whether a later delivery of the same file is in effect.
 pub(super) fn has_successor(view: &View<'_>, of: &Delivery) -> Result<bool, Error> {
     let (from, withdrawn) = ((of.shard, of.number + 1), view.withdrawn(of.shard)?);

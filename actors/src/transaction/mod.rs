@@ -29,7 +29,7 @@ use lakewright_catalog::records::{
 };
 pub use lakewright_catalog::records::{Effect, LoadedFile, Operation, OperationKind};
 use lakewright_catalog::{ProposeError, Read as _, View};
-use lakewright_proto::{Advise as _, Error, ErrorCode, Layer, RunId, Step, TenantId, boxed};
+use lakewright_proto::{Error, ErrorCode, Layer, RunId, TenantId, boxed};
 use lakewright_storage::crash;
 use serde_json::Value;
 use tokio::sync::OwnedMutexGuard;

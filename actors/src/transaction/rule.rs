@@ -6,6 +6,7 @@ use lakewright_catalog::records::{
     Delivery, OperationKind, Question, RecordSet, Rule, Slice, Table,
 };
 use lakewright_connector::delivery::exports::held_exports;
+use lakewright_connector::delivery::names::without_number;
 use lakewright_connector::delivery::{Delivered, Ledger, Policy};
 use lakewright_proto::{Error, RunId, TenantId, boxed};
 
@@ -82,6 +83,32 @@ async fn next_held(
         }
     };
     Ok(Some((held, replaced)))
+}
+
+/// Returns the records that a skipped file replaces by the table's current rule.
+pub(super) async fn replaced_by_skipped(
+    services: &Services,
+    table: &Table,
+    skipped: &Delivery,
+) -> Result<RecordSet, Error> {
+    let slice = match table.rule() {
+        Some(Rule::Replace(slice)) if slice != Slice::Manifest => slice,
+        _ => return Ok(RecordSet::default()),
+    };
+    let name = without_number(&skipped.file.name);
+    let ledger = whole_ledger(services, table).await?;
+    let file = ledger.all().iter().find(|file| file.ids == Some((skipped.id(), skipped.run)));
+    let file = file.ok_or_else(|| conflict(format!("the table no longer remembers {name}")))?;
+    let replaced = match file.is_replaced {
+        true => None,
+        false => Box::pin(slice_of(services, table, &ledger, slice, file)).await?,
+    };
+    // The rule would have let a later version replace it.
+    let mut later = ledger.files().filter(|other| other.arrived > file.arrived);
+    let is_outdated = later.any(|other| slice == Slice::Table || other.has_path(&file.path));
+    replaced
+        .filter(|_| !is_outdated)
+        .ok_or_else(|| conflict(format!("a later file has taken the place of {name}")))
 }
 
 /// Returns the records that a held file replaces together with the other parts of its export.

@@ -6,9 +6,10 @@ use lakewright_catalog::records::{
 };
 use lakewright_catalog::{Read as _, View};
 use lakewright_connector::delivery::names::{without_number, without_tag};
-use lakewright_proto::{Error, ErrorCode, RecordAddress, RunId};
+use lakewright_proto::{Error, ErrorCode, RecordAddress, RunId, Step};
 use lakewright_storage::pack::Entity;
 
+use super::files::intersects;
 use super::history::{find, history};
 use super::revision::withdrawn_after;
 use super::slices::has_exports;
@@ -71,14 +72,30 @@ fn named(view: &View<'_>, table: &Table, target: &Target) -> Result<Vec<Delivery
 pub(super) fn held(view: &View<'_>, table: &Table, target: &Target) -> Result<Delivery, Error> {
     let mut all = named(view, table, target)?;
     all.retain(|of| of.question.is_some());
-    let (name, count) = (&table.name, all.len());
+    let name = &table.name;
+    let count = all.len();
     all.pop().filter(|_| count == 1).ok_or_else(|| match count {
         0 => Error::new(ErrorCode::NotFound, format!("table {name} has no such held delivery")),
-        _ => conflict(format!(
-            "{count} deliveries are held; list them with `lakewright resolve {name}`, and select \
-             one with --delivery"
-        )),
+        _ => conflict(format!("{count} deliveries are held")).advise(
+            "; list them with `{}`, and select one with --delivery",
+            [Step::Resolve.on(name)],
+        ),
     })
+}
+
+/// Like [`held`], but a name or ID can also be that of a file that was left out.
+pub(super) fn unapplied(
+    view: &View<'_>,
+    table: &Table,
+    target: &Target,
+) -> Result<Delivery, Error> {
+    match held(view, table, target) {
+        Err(e) if e.code == ErrorCode::NotFound && !matches!(target, Target::Default) => {
+            let left_out = deliveries::left_out(view, table)?;
+            named(view, table, target)?.into_iter().rfind(|of| left_out.contains(of)).ok_or(e)
+        }
+        outcome => outcome,
+    }
 }
 
 /// Returns the export of a folder's run that has delivered nothing else, and so stands for it.
@@ -137,8 +154,8 @@ pub(super) fn choose(
         }
     }
     let name = &table.name;
-    let message = format!("table {name} has {what} to {verb}; see `lakewright undo {name} --list`");
-    Err(Error::new(ErrorCode::NotFound, message))
+    let error = Error::new(ErrorCode::NotFound, format!("table {name} has {what} to {verb}"));
+    Err(error.advise("; see `{}`", [Step::ListOperations.on(name)]))
 }
 
 /// Returns a note if undoing a file leaves an earlier version of it, or a repeated load, in effect.
@@ -163,14 +180,17 @@ pub(super) fn check_order(
     entity: &Entity,
     operation: &Operation,
 ) -> Result<(), Error> {
-    let (id, own, withdrawn) = (operation.id, &operation.records, view.withdrawn_from(table)?);
+    let id = operation.id;
+    let summary = &operation.summary;
+    let own = &operation.records;
+    let withdrawn = view.withdrawn_from(table)?;
     for later in view.operations(table.id) {
         let later = later?;
         let covers = operation.kind == Kind::Replace || own.without(&later.boundary) != *own;
         if later.is_boundary() && later.number > operation.number && covers {
             return Err(conflict(format!(
-                "operation {} has replaced the rows of {id}; undo that first",
-                later.id
+                "{} has replaced the rows of {summary}; undo that first",
+                later.summary
             )));
         }
         // No records of its own show whether a later export belongs to the same slice.
@@ -179,26 +199,27 @@ pub(super) fn check_order(
         let is_later = later.state == State::Committed && later.number > operation.number;
         if is_empty_export(operation) && is_later && may_follow {
             return Err(conflict(format!(
-                "operation {} may have replaced the slice that {id} emptied; undo that first",
-                later.id
+                "{} may have replaced the slice that {summary} emptied; undo that first",
+                later.summary
             )));
         }
         let is_sliced = later.state == State::Committed && has_exports(&later);
         if is_sliced && later.id != id && own.without(&later.boundary) != *own {
             return Err(conflict(format!(
-                "load {} has replaced the rows of {id}; undo that first",
-                later.id
+                "load {} has replaced the rows of {summary}; undo that first",
+                later.summary
             )));
         }
         let is_part = later.id != id && later.runs.iter().any(|run| operation.runs.contains(run));
         if is_part && later.kind == Kind::Load && has_exports(&later) {
-            let why = format!("load {} has exports, so it can only be undone as a whole", later.id);
+            let load = &later.summary;
+            let why = format!("load {load} has exports, so it can only be undone as a whole");
             return Err(conflict(why));
         }
         if is_part && later.kind == Kind::Load && !later.replaced.is_empty() {
             return Err(conflict(format!(
                 "load {} has withdrawn earlier records, so it can only be undone as a whole",
-                later.id
+                later.summary
             )));
         }
         let is_replacing = later.kind == Kind::Run
@@ -210,7 +231,7 @@ pub(super) fn check_order(
         {
             return Err(conflict(format!(
                 "delivery {} has replaced the earlier rows; undo that first",
-                later.id
+                later.summary
             )));
         }
     }
@@ -229,13 +250,24 @@ pub(super) fn check_order(
     {
         return Err(conflict(format!("a later version of {name} is in effect; undo that first")));
     }
+    if corrects && operation.state == State::Undone {
+        for other in view.operations(table.id) {
+            let other = other?;
+            if other.state == State::Committed && intersects(&other.replaced, &operation.replaced) {
+                return Err(conflict(format!(
+                    "{} has since replaced the same file; undo that first",
+                    other.summary
+                )));
+            }
+        }
+    }
     if operation.state == State::Committed && delivery.is_some() {
         if own.without(&withdrawn).is_empty() {
-            return Err(conflict(format!("the records of {id} are already withdrawn")));
+            return Err(conflict(format!("the records of {summary} are already withdrawn")));
         }
     } else if operation.state == State::Committed && own.without(&withdrawn) != *own {
         return Err(conflict(format!(
-            "the records of {id} were already withdrawn through another table"
+            "the records of {summary} were already withdrawn through another table"
         )));
     }
     let Some(run) = view.run(table.tenant_id, delivery.as_ref().map_or(id, |of| of.run))? else {
@@ -250,9 +282,8 @@ pub(super) fn check_order(
             return Ok(());
         }
     } else if !run.is_over() {
-        return Err(conflict(format!(
-            "run {id} is still reading; wait for it, or run `lakewright run cancel {id}`"
-        )));
+        let error = conflict("the run is still reading; wait for it");
+        return Err(error.advise(", or run `{}`", [Step::CancelRun.on(id)]));
     }
     let connector =
         view.get::<Connectors>(&(table.tenant_id, run.connector_id))?.filter(|c| c.kind == "files");
@@ -282,14 +313,12 @@ pub(super) fn check_order(
             !withdrawn.exclude(shard.id, &[(range.end, shard.next_offset - range.end)]).is_empty();
         if operation.state == State::Committed && has_deleted && has_later {
             return Err(conflict(format!(
-                "later runs rely on the rows that run {id} deleted; undo those first"
+                "later runs rely on the rows that {summary} deleted; undo those first"
             )));
         }
         if operation.state == State::Undone && last.version > Some(operation.reversed) {
-            return Err(conflict(format!(
-                "the source was read again after run {id} was undone; use `lakewright run start \
-                 --full` instead"
-            )));
+            let error = conflict("the source was read again after the run was undone");
+            return Err(error.advise("; use `{}` instead", [Step::StartFullRun]));
         }
     }
     Ok(())

@@ -12,16 +12,17 @@ use lakewright_catalog::records::{
     self, Delivery, Disposition, Effect, Operation, OperationState as State, PackFile, RecordSet,
     Revision, Table,
 };
-use lakewright_proto::{Error, ErrorCode, RecordAddress, boxed};
+use lakewright_proto::{Error, RecordAddress, boxed, invalid};
 use lakewright_storage::pack::Pack;
 
 use super::target::{self, Target, check_order, choose};
-use super::{Transaction, Trial, conflict, corrections, deliveries, revision, rule, slices};
+use super::{Transaction, Trial, conflict, corrections, deliveries, files, revision, rule, slices};
 use crate::packs::alter::rename_table;
 use crate::packs::tables::entity_of;
 use crate::reprocess::repair::Retry;
 use crate::services::Services;
 use crate::services::rebuilds::{Correction, Successor};
+use crate::supervision::shard::intake::whole_ledger;
 
 /// A planned undo or redo.
 pub struct Undo {
@@ -73,18 +74,41 @@ impl Undo {
         Ok(undo)
     }
 
-    /// Plans to apply or skip one held delivery.
+    /// Plans to apply or skip one held delivery, or to apply one that was left out.
     #[boxed]
     pub async fn resolve(tx: Transaction, target: &Target, answer: &str) -> Result<Self, Error> {
-        let held = target::held(&tx.services.catalog.view(), &tx.state()?.0, target)?;
+        let table = tx.state()?.0;
         match answer {
-            records::Question::APPLY => Box::pin(Self::accept(tx, held)).await,
-            records::Question::SKIP => Box::pin(Self::skip(tx, held)).await,
-            _ => {
-                let why = format!("the choices for {} are apply and skip", held.file.name);
-                Err(Error::new(ErrorCode::InvalidArgument, why))
+            records::Question::APPLY => {
+                let file = target::unapplied(&tx.services.catalog.view(), &table, target)?;
+                if file.is_pending() {
+                    return Box::pin(Self::accept(tx, file)).await;
+                }
+                let replaced =
+                    Box::pin(rule::replaced_by_skipped(&tx.services, &table, &file)).await?;
+                Box::pin(Self::release(tx, file, replaced)).await
             }
+            records::Question::SKIP => {
+                let held = target::held(&tx.services.catalog.view(), &table, target)?;
+                Box::pin(Self::skip(tx, held)).await
+            }
+            _ => Err(invalid("the choices for a held file are apply and skip")),
         }
+    }
+
+    /// Plans to apply a held or skipped file in the place of the `earlier` one with this name or ID.
+    #[boxed]
+    pub async fn replace(tx: Transaction, target: &Target, earlier: &str) -> Result<Self, Error> {
+        let table = tx.state()?.0;
+        let file = target::unapplied(&tx.services.catalog.view(), &table, target)?;
+        if file.file.export.is_some() {
+            return Err(invalid("an export replaces its slice, and no single file"));
+        }
+        let ledger = whole_ledger(&tx.services, &table).await?;
+        let earlier = files::named(&tx.services.catalog.view(), &table, &ledger, earlier)?;
+        let mut plan = Box::pin(Self::release(tx, file, earlier.records)).await?;
+        plan.notes.push(format!("it replaces the {} records of {}", earlier.count, earlier.name));
+        Ok(plan)
     }
 
     /// Plans to leave out a held delivery.
@@ -121,7 +145,7 @@ impl Undo {
         Box::pin(Self::release(tx, held, replaced)).await
     }
 
-    /// Plans to put a held or staged delivery in the place of the `replaced` records. Those of its
+    /// Plans to put a held, staged or skipped delivery in the place of the `replaced` records. Those of its
     /// own among them stay withdrawn.
     pub(super) async fn release(
         tx: Transaction,
@@ -131,12 +155,14 @@ impl Undo {
         let table = tx.state()?.0;
         let log = deliveries::Log::read(&tx.services.catalog.view(), &table)?;
         let mut operation = log.describe(&held);
-        // The pack followed the file when it was read, and must still fit its records.
-        let offset = held.offsets.ranges().last().map_or(0, |last| last.end - 1);
-        let commit =
-            tx.services.catalog.view().find_commit(RecordAddress { shard: held.shard, offset })?;
-        operation.pack_after = commit.map(|commit| commit.pack);
-        operation.pack_before.clone_from(&operation.pack_after);
+        // The pack followed the file when it was read, and must still fit its records. A skip may
+        // have taken that change back, which is then redone.
+        if held.is_pending() {
+            let offset = held.offsets.ranges().last().map_or(0, |last| last.end - 1);
+            let last = RecordAddress { shard: held.shard, offset };
+            operation.pack_after = tx.services.catalog.view().find_commit(last)?.map(|of| of.pack);
+            operation.pack_before.clone_from(&operation.pack_after);
+        }
         let earlier = replaced.without(&operation.records);
         operation.boundary = corrections::with_corrections(&log.operations, &earlier);
         let mut release = Box::pin(Self::reverse(tx, operation, true)).await?;

@@ -4,6 +4,7 @@ use std::collections::HashSet;
 use std::fmt;
 
 use lakewright_catalog::records::{Question, RecordSet, Slice};
+use lakewright_proto::{Advice, Message, Remedy, Step};
 
 use super::exports::held_exports;
 use super::ledger::records;
@@ -130,16 +131,37 @@ impl Choice {
         })
     }
 
+    /// Words the question about a table with the commands that answer it.
+    pub fn message(&self, table: &str, is_keyed: bool) -> Message {
+        let resolve = Step::Resolve.on(table);
+        let command = |answer: &Answer| {
+            let mut words = vec![resolve.command(), answer.arguments()];
+            if *answer == Answer::Merge && !is_keyed {
+                words.push(Remedy::from(Step::ChooseKey).command());
+            }
+            words.join(" ")
+        };
+        let clause = self.describe_answers(command);
+        let text = self.describe_problem() + &clause;
+        Message { text, advice: vec![Advice { clause, remedies: vec![resolve] }] }
+    }
+
     /// Words the question. `command` returns the command that gives an answer.
     pub fn describe(&self, command: impl Fn(&Answer) -> String) -> String {
-        let Self { file, reason, rows, .. } = self;
-        let others = match self.files - 1 {
-            0 => String::new(),
-            count => format!(", and {count} more file(s) wait too"),
-        };
-        let mut text = format!(
-            "{file} {reason}{others}. The table has {rows} rows; confirm once what its files mean:"
-        );
+        self.describe_problem() + &self.describe_answers(command)
+    }
+
+    fn describe_problem(&self) -> String {
+        let Self { file, reason, .. } = self;
+        match self.files - 1 {
+            0 => format!("{file} {reason}"),
+            count => format!("{file} {reason}, and {count} more file(s) wait too"),
+        }
+    }
+
+    fn describe_answers(&self, command: impl Fn(&Answer) -> String) -> String {
+        let mut text =
+            format!(". The table has {} rows; confirm once what its files mean:", self.rows);
         for (at, (answer, rows)) in self.answers.iter().enumerate() {
             let mark = if at == 0 { " (likely)" } else { "" };
             text +=

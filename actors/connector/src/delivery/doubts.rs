@@ -79,7 +79,7 @@ pub(super) fn is_variant(a: &str, b: &str) -> bool {
 }
 
 /// Returns whether one name adds words but no number to the other, as `a_1_copy.csv` does.
-fn is_named_after(a: &str, b: &str) -> bool {
+pub fn is_named_after(a: &str, b: &str) -> bool {
     let digits = |path: &str| -> String {
         stem(file_name(path)).text.chars().filter(char::is_ascii_digit).collect()
     };

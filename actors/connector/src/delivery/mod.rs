@@ -27,6 +27,7 @@ use lakewright_catalog::records::{Export, LoadedFile, Question, RecordSet, Rule,
 
 pub use self::choice::{Answer, Choice};
 use self::doubts::Earlier;
+pub use self::doubts::is_named_after;
 pub use self::event::{Arrival, Examiner, FileEvent, Finished, Target};
 use self::exports::Candidate;
 pub use self::ledger::{Delivered, Ledger, content_id};

@@ -224,18 +224,17 @@ impl Connector for FilesConnector {
             check_readable(self.listing()?).await?;
         }
         let place = if self.config.is_local() { "directory" } else { "prefix" };
-        if files == 0 {
-            return Ok(format!(
-                "{place} {} can be listed; no file in it matches {}",
-                self.config.url,
-                self.config.file_pattern()
-            ));
-        }
-        Ok(format!(
-            "{place} {} has {files} file(s) matching {} ({bytes} bytes)",
-            self.config.url,
-            self.config.file_pattern()
-        ))
+        let url = &self.config.url;
+        Ok(match (&self.config.pattern, files) {
+            (None, 0) => format!("{place} {url} can be listed; it has no file of a readable type"),
+            (Some(pattern), 0) => {
+                format!("{place} {url} can be listed; no file in it matches {pattern}")
+            }
+            (None, _) => format!("{place} {url} has {files} file(s) to read ({bytes} bytes)"),
+            (Some(pattern), _) => {
+                format!("{place} {url} has {files} file(s) matching {pattern} ({bytes} bytes)")
+            }
+        })
     }
 
     async fn discover(&self) -> Result<Vec<StreamInfo>, SourceError> {

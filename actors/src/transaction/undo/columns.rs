@@ -113,8 +113,7 @@ impl Undo {
                     child.fields().iter().find(|is| is.name == was.name && is.kind != was.kind);
                 notes.extend(is.map(|FieldDef { name, kind, .. }| {
                     format!(
-                        "column {name} of the child table {} stays {kind}; `lakewright table \
-                         retype-column` changes it back to {}",
+                        "column {name} of the child table {} stays {kind}; retype it to make it {} again",
                         child.table(),
                         was.kind
                     )

@@ -135,7 +135,7 @@ pub async fn ledger(
 
 /// Reads the ledger of all of a table's files.
 #[boxed]
-pub(crate) async fn whole_ledger(services: &Services, table: &Table) -> Result<Ledger, Error> {
+pub async fn whole_ledger(services: &Services, table: &Table) -> Result<Ledger, Error> {
     let mut feeds = Vec::new();
     for stream in &table.streams {
         feeds.extend(services.catalog.view().feeds(table.tenant_id, stream)?);

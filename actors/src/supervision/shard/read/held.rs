@@ -4,6 +4,7 @@
 
 use lakewright_catalog::records::Question;
 use lakewright_connector::SourceNotice;
+use lakewright_proto::{Advice, Advise as _, Message, Step};
 
 use super::files::ruling_table;
 use super::{ReadLoop, shard_record};
@@ -13,6 +14,20 @@ use crate::supervision::shard::intake::question;
 
 /// The kind of the alert and of the run's event.
 const DELIVERY_HELD: &str = "delivery_held";
+
+/// Words the question about a file that no rule answers.
+fn about_file(table: &str, asked: &Question) -> Message {
+    let Question { file, reason, .. } = asked;
+    let resolve = Step::Resolve.on(table);
+    let quoted = file.replace('\'', r"'\''");
+    let clause = format!("; decide with `{} apply|skip --file '{quoted}'`", resolve.command());
+    Message {
+        text: format!(
+            "{file} is held in Bronze and has changed no row of {table}: {reason}{clause}"
+        ),
+        advice: vec![Advice { clause, remedies: vec![resolve] }],
+    }
+}
 
 impl ReadLoop {
     /// Returns the questions of the shard's held deliveries with their numbers, oldest first.
@@ -38,11 +53,13 @@ impl ReadLoop {
             None | Some(Err(_)) => return Ok(false),
             Some(Ok(Ok(()))) => self.validator.count("slice_replaced", None).await?,
             Some(Ok(Err(e))) => {
-                let message = format!(
-                    "the held files of {0} cannot be applied: {1}; see `lakewright resolve {0}`",
-                    table.name, e.message
-                );
-                let notice = SourceNotice { kind: DELIVERY_HELD, message };
+                let message = e
+                    .to_message()
+                    .within(|why| {
+                        format!("the held files of {} cannot be applied: {why}", table.name)
+                    })
+                    .advise("; see `{}`", [Step::Resolve.on(&table.name)]);
+                let notice = SourceNotice::new(DELIVERY_HELD, message);
                 self.validator.alert_once(&notice, &notice.message).await?;
             }
         }
@@ -59,26 +76,21 @@ impl ReadLoop {
         if !held.is_empty() && !self.await_merge(offset).await? {
             return Ok(false);
         }
-        let Some((table, _)) = ruling_table(&self.validator)? else { return Ok(true) };
+        let Some((table, policy)) = ruling_table(&self.validator)? else { return Ok(true) };
         let name = &table.name;
         let mut is_asked = false;
         for (number, asked) in held {
             let message = if !asked.is_about_rule() {
-                let file = asked.file.replace('\'', r"'\''");
-                format!(
-                    "{} is held in Bronze and has changed no row of {name}: {}; decide with \
-                     `lakewright resolve {name} apply|skip --file '{file}'`",
-                    asked.file, asked.reason
-                )
+                about_file(name, &asked)
             } else if std::mem::replace(&mut is_asked, true) {
                 continue;
             } else {
                 let Some(choice) = question(&self.services, &table).await? else { continue };
-                let text = choice
-                    .describe(|answer| format!("lakewright resolve {name} {}", answer.arguments()));
-                format!("a file is held in Bronze and has changed no row of {name}: {text}")
+                choice.message(name, policy.is_keyed).within(|text| {
+                    format!("a file is held in Bronze and has changed no row of {name}: {text}")
+                })
             };
-            let notice = SourceNotice { kind: DELIVERY_HELD, message };
+            let notice = SourceNotice::new(DELIVERY_HELD, message);
             self.validator.alert_once(&notice, &format!("{} {number}", self.shard.id)).await?;
         }
         Ok(true)

@@ -7,7 +7,7 @@ use lakewright_catalog::command::OperationStep as Step;
 use lakewright_catalog::records::{Disposition, LoadedFile, Question, Rule, Slice, Table};
 use lakewright_connector::delivery::Finished;
 use lakewright_connector::{RawBatch, SourceNotice};
-use lakewright_proto::ErrorCode;
+use lakewright_proto::{Advise as _, ErrorCode, Message};
 
 use super::files::ruling_table;
 use super::{ReadLoop, shard_record};
@@ -65,16 +65,19 @@ impl ReadLoop {
         let is_listed = slice == Slice::Manifest;
         let withdrawn = by.services.catalog.view().withdrawn_from(&table)?;
         let has_rows = !earlier.without(&withdrawn).is_empty();
-        let why = match fault {
-            Some(fault) => fault,
+        let why: Message = match fault {
+            Some(fault) => fault.into(),
             None if !has_rows => return Ok(()),
-            None if slice == Slice::Table => "it has no records, so the rows stay".to_owned(),
+            None if slice == Slice::Table => "it has no records, so the rows stay".into(),
             // A load already holds the table.
-            None if !is_listed || by.is_load => format!(
-                "it has no records, so its earlier rows stay; to delete them, load it with \
-                 `lakewright load PATH --name {} --reload`",
-                table.name
-            ),
+            None if !is_listed || by.is_load => "it has no records, so its earlier rows stay"
+                .advise(
+                    &format!(
+                        "; to delete them, load it with `{{}} PATH --name {} --reload`",
+                        table.name
+                    ),
+                    [lakewright_proto::Step::Load],
+                ),
             None => {
                 let export = Some(Box::new(export));
                 let file = LoadedFile { name: name.clone(), export, ..LoadedFile::default() };
@@ -82,12 +85,12 @@ impl ReadLoop {
                 match self.stop.run_until_cancelled(outcome).await {
                     None | Some(Err(_)) => return Ok(()),
                     Some(Ok(Ok(()))) => return by.count("slice_replaced", None).await,
-                    Some(Ok(Err(e))) if e.code == ErrorCode::Conflict => e.message,
+                    Some(Ok(Err(e))) if e.code == ErrorCode::Conflict => e.to_message(),
                     Some(Ok(Err(e))) => return Err(e.into()),
                 }
             }
         };
-        let message = format!("skipped the export of {name}: {why}");
+        let message = why.within(|why| format!("skipped the export of {name}: {why}"));
         by.report(&SourceNotice::new("file_skipped", message)).await
     }
 
