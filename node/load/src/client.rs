@@ -6,8 +6,10 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use lakewright_api::admin::load_files_response::Event;
-use lakewright_api::admin::{LoadFilesRequest, LoadFilesResponse, LoadProgress, LoadQuestion};
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_api::admin::{
+    LoadFilesRequest, LoadFilesResponse, LoadProgress, LoadQuestion, LoadResult,
+};
+use lakewright_proto::{Advice, Error, ErrorCode, Message};
 use lakewright_storage::shares::TenantShare;
 use tokio::sync::{Mutex, mpsc};
 use tokio_util::sync::CancellationToken;
@@ -21,6 +23,8 @@ const QUEUE: usize = 64;
 const PATIENCE: Duration = Duration::from_secs(600);
 /// A longer wait is explained to the user.
 const SILENCE: Duration = Duration::from_secs(5);
+/// The most clauses of advice that a load reports.
+const MAX_ADVICE: usize = 100;
 /// The interval between progress events.
 pub(crate) const PROGRESS: Duration = Duration::from_millis(250);
 
@@ -36,6 +40,8 @@ pub struct Client {
     stop: CancellationToken,
     /// The user's answers by question, because a table can be planned more than once.
     answered: Arc<Mutex<HashMap<String, usize>>>,
+    /// The advice in the texts so far.
+    advice: Arc<parking_lot::Mutex<Vec<Advice>>>,
 }
 
 fn cancelled() -> Error {
@@ -51,8 +57,15 @@ impl Client {
     /// Creates a client in this process.
     pub fn local() -> (Self, Events) {
         let (events, receiver) = mpsc::channel(QUEUE);
-        let stop = CancellationToken::new();
-        (Self { events, requests: None, share: None, stop, answered: Arc::default() }, receiver)
+        let client = Self {
+            events,
+            requests: None,
+            share: None,
+            stop: CancellationToken::new(),
+            answered: Arc::default(),
+            advice: Arc::default(),
+        };
+        (client, receiver)
     }
 
     pub(crate) fn remote(
@@ -60,9 +73,38 @@ impl Client {
         share: TenantShare,
         stop: CancellationToken,
     ) -> (Self, Events) {
-        let (events, receiver) = mpsc::channel(QUEUE);
+        let (client, receiver) = Self::local();
         let requests = Some(Arc::new(Mutex::new(requests)));
-        (Self { events, requests, share: Some(share), stop, answered: Arc::default() }, receiver)
+        (Self { requests, share: Some(share), stop, ..client }, receiver)
+    }
+
+    /// Returns the text of a message, and keeps its advice for the end of the load.
+    pub(crate) fn text(&self, message: impl Into<Message>) -> String {
+        let Message { text, advice } = message.into();
+        let mut kept = self.advice.lock();
+        for clause in advice {
+            if kept.len() < MAX_ADVICE && !kept.contains(&clause) {
+                kept.push(clause);
+            }
+        }
+        text
+    }
+
+    /// Sends the result or the error, with the advice of all texts.
+    pub(crate) async fn finish(&self, result: Result<LoadResult, Error>) {
+        let mut advice = std::mem::take(&mut *self.advice.lock());
+        let event = match result {
+            Ok(result) => {
+                let advice = lakewright_api::advice::encode(&advice);
+                Ok(Event::Result(LoadResult { advice, ..result }))
+            }
+            Err(mut error) => {
+                advice.append(&mut error.advice);
+                error.advice = Message::of(error.message.as_str(), &advice).advice;
+                Err(error)
+            }
+        };
+        self.respond(event).await;
     }
 
     /// Waits until the client has left or the node stops.
@@ -85,7 +127,7 @@ impl Client {
         self.respond(Ok(event)).await;
     }
 
-    pub(crate) async fn respond(&self, event: Result<Event, Error>) {
+    async fn respond(&self, event: Result<Event, Error>) {
         let message = event.map(|e| LoadFilesResponse { event: Some(e) }).map_err(Status::from);
         let patience = if self.stop.is_cancelled() { PROGRESS } else { PATIENCE };
         if self.events.send_timeout(message, patience).await.is_err() {
@@ -93,8 +135,8 @@ impl Client {
         }
     }
 
-    pub(crate) async fn notice(&self, message: impl Into<String>) {
-        self.send(Event::Notice(message.into())).await;
+    pub(crate) async fn notice(&self, message: impl Into<Message>) {
+        self.send(Event::Notice(self.text(message))).await;
     }
 
     /// Waits in a queue, and says for `what` if that takes long.

@@ -16,9 +16,9 @@ use lakewright_catalog::records::{
     Connector, ConnectorStatus, Operation, OperationKind, OperationState, Rule, Slice, Table,
 };
 use lakewright_catalog::{Read as _, View};
-use lakewright_connector::delivery::Ledger;
+use lakewright_connector::delivery::{Delivered, Ledger};
 use lakewright_connector::names::is_stream_of;
-use lakewright_proto::{Error, Layer, RunId, boxed};
+use lakewright_proto::{Error, Layer, Remedy, RunId, Step, boxed};
 use lakewright_storage::pack::{Entity, FieldType, Pack};
 use serde_json::Value;
 
@@ -43,6 +43,8 @@ pub(crate) struct Destination {
     pub loads: Vec<Operation>,
     /// The ledger that the table's loads share with its watched folder. Only planning reads it.
     pub ledger: Arc<Ledger>,
+    /// The earlier file that the user wants this load to replace.
+    pub replaced_file: Option<Delivered>,
     last_row_keys: Option<bool>,
     /// The confirmed rule that this load follows. `--append` and `--replace` follow none.
     pub rule: Option<Chosen>,
@@ -78,6 +80,19 @@ fn is_source(
     let all = shards(view, table.tenant_id, &table.streams)?;
     let is_loaded = all.iter().any(|shard| shard.connector_id == connector.id && shard.is_loaded);
     Ok(!connector.reads_uploads() && !is_loaded && url.is_some_and(|url| url != own))
+}
+
+/// Refuses a table of another `owner`, which the user may still choose by name if it `accepts_files`.
+fn taken(table: &str, owner: &str, accepts_files: bool) -> Error {
+    let error = invalid(format!("table {table} belongs to {owner}"));
+    let choose = Remedy::from(Step::ChooseTable);
+    match accepts_files {
+        true => error.advise(
+            "; choose another table with {}, or pass {} to load into it",
+            [choose, Step::UseTable.on(table)],
+        ),
+        false => error.advise("; choose another table with {}", [choose]),
+    }
 }
 
 /// A pack has a number after its table's name if another pack had that name.
@@ -158,11 +173,7 @@ impl Destination {
         if accepts_files && is_chosen {
             return Ok(to);
         }
-        let remedy = accepts_files.then(|| format!(", or pass --name {name} to load into it"));
-        Err(invalid(format!(
-            "table {name} belongs to pack {pack}; choose another table with --name{}",
-            remedy.unwrap_or_default()
-        )))
+        Err(taken(name, &format!("pack {pack}"), accepts_files))
     }
 
     /// Looks up a table whose settings change, whether or not a load could add to it.
@@ -332,11 +343,7 @@ impl Destination {
         let name = &self.name;
         match self.sources(lake)?.first().filter(|_| self.last_row_keys.is_none()) {
             None => Ok(()),
-            Some(source) => Err(invalid(format!(
-                "table {name} belongs to connector {}; choose another table with --name, or pass \
-                 --name {name} to load into it",
-                source.name
-            ))),
+            Some(source) => Err(taken(name, &format!("connector {}", source.name), true)),
         }
     }
 
@@ -354,11 +361,10 @@ impl Destination {
         if connector.kind == "files" && url.map_or(own.starts_with("upload:"), |url| url == own) {
             return Ok(());
         }
-        Err(invalid(format!(
-            "connector {0} already reads {own}; choose another table name with --name, or run \
-             `lakewright connector delete {0}`",
-            self.name
-        )))
+        Err(invalid(format!("connector {} already reads {own}", self.name)).advise(
+            "; choose another table name with {}, or run `{}`",
+            [Step::ChooseTable.into(), Step::DeleteConnector.on(&self.name)],
+        ))
     }
 
     /// Returns the connector. A new one continues the keys of a deleted one.
@@ -380,10 +386,9 @@ impl Destination {
         for shard in shards(&view, lake.tenant, std::slice::from_ref(name))? {
             let reader = view.get::<Connectors>(&(lake.tenant, shard.connector_id))?;
             if reader.is_some_and(|c| c.name.starts_with("demo-") && deleted_at(&c).is_none()) {
-                return Err(invalid(format!(
-                    "stream {name} would include the sample records of `lakewright demo`; choose \
-                     another table with --name"
-                )));
+                let why = format!("stream {name} would include the sample records of the demo");
+                let choose = [Step::ChooseTable];
+                return Err(invalid(why).advise("; choose another table with {}", choose));
             }
         }
         Stored::new(bind(&view, lake.tenant, name, files)?, name, None)
@@ -394,14 +399,14 @@ impl Destination {
     pub async fn check(&self, lake: &Lake, sql: &str) -> Result<Vec<Vec<String>>, Error> {
         lake.host.query(sql).await.map_err(|e| {
             let why = format!("the files cannot be compared with {}: {e}", self.name);
-            let (code, hint) = match crate::is_lost(&e) {
-                true => (
-                    lakewright_proto::ErrorCode::DataLoss,
-                    "; pass --key COLUMNS if the key was guessed, or --replace",
+            let why = format!("nothing was loaded, because {why}");
+            match crate::is_lost(&e) {
+                true => Error::new(lakewright_proto::ErrorCode::DataLoss, why).advise(
+                    "; pass {} if the key was guessed, or {}",
+                    [Step::ChooseKey, Step::Replace],
                 ),
-                false => (e.code, ""),
-            };
-            Error::new(code, format!("nothing was loaded, because {why}{hint}"))
+                false => e.within(|_| why),
+            }
         })
     }
 

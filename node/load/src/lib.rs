@@ -20,9 +20,9 @@ pub use lakewright_storage::records::AllValues;
 
 pub use client::{Client, Events};
 pub use commit::bulk::{Bulk, LoadedColumn};
-pub use decide::{infer, rule_question};
-pub use find::LocalFile;
+pub use decide::{infer, rule_question, table_file};
 pub use find::arguments::{Documents, Found, find};
+pub use find::{LocalFile, incomplete_replacement};
 pub use host::{Host, Lake};
 pub use options::mode_name;
 pub use session::Loads;

@@ -18,10 +18,16 @@ pub(crate) fn given(text: &str) -> Option<&str> {
 pub(crate) fn validate(options: &LoadOptions) -> Result<(), Error> {
     given(&options.name).map(validate_table).transpose()?;
     if options.append && (options.replace || !options.key.is_empty()) {
-        return Err(invalid("--append cannot be combined with --key or --replace"));
+        return Err(invalid("records that are appended can have no key, and replace no rows"));
     }
     if (options.append || options.replace) && rule(options)?.is_some() {
-        return Err(invalid("--append and --replace cannot be combined with --mode or --slice"));
+        return Err(invalid("a load that appends or replaces all rows cannot also set the rule"));
+    }
+    let has_other_meaning = options.append || options.replace || rule(options)?.is_some();
+    if has_other_meaning && !options.replace_file.is_empty() {
+        return Err(invalid(
+            "a load that replaces one file cannot also append, replace all rows or set the rule",
+        ));
     }
     Nested::parse(&options.nested)?;
     rule(options)?;
@@ -67,12 +73,12 @@ pub(crate) fn rule(options: &LoadOptions) -> Result<Option<Chosen>, Error> {
         ("" | "replace", "file") => Rule::Replace(Slice::File),
         ("" | "replace", slice) => {
             let name = slice.strip_prefix("column:").and_then(given).ok_or_else(|| {
-                invalid("--slice must be table, manifest, folder, file or column:NAME")
+                invalid("the slice must be table, manifest, folder, file or column:NAME")
             })?;
             return Ok(Some(Chosen::Column(name.to_owned())));
         }
-        ("append" | "merge", _) => return Err(invalid("only the mode replace has a --slice")),
-        _ => return Err(invalid("--mode must be merge, append or replace")),
+        ("append" | "merge", _) => return Err(invalid("only the mode replace has a slice")),
+        _ => return Err(invalid("the mode must be merge, append or replace")),
     };
     Ok(Some(Chosen::Rule(rule)))
 }
@@ -91,13 +97,13 @@ pub(crate) fn formats(options: &LoadOptions) -> Result<FormatHints, Error> {
         "" => None,
         "day-first" => Some(DayPosition::First),
         "month-first" => Some(DayPosition::Second),
-        _ => return Err(invalid("--dates must be day-first or month-first")),
+        _ => return Err(invalid("the order of dates must be day-first or month-first")),
     };
     let points = match options.decimals.as_str() {
         "" => None,
         "point" => Some(DecimalSeparator::Point),
         "comma" => Some(DecimalSeparator::Comma),
-        _ => return Err(invalid("--decimals must be point or comma")),
+        _ => return Err(invalid("the decimal separator must be point or comma")),
     };
     Ok(FormatHints { days, points })
 }

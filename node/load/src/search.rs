@@ -191,7 +191,7 @@ pub(crate) async fn enable(
         options.search.iter().find(|name| targets.iter().all(|(t, _)| t.column(name).is_none()));
     if unknown.is_some() || is_requested && targets.is_empty() {
         let why = unknown.map_or_else(
-            || "--model needs --search COLUMN".to_owned(),
+            || "a model needs a column to search".to_owned(),
             |name| format!("{name:?} is not a text column"),
         );
         return Err(invalid(format!(

@@ -7,14 +7,14 @@ mod grants;
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::sync::{Arc, Weak};
 
-use lakewright_actors::packs::infer::distinct;
+use lakewright_actors::packs::infer::{distinct, stream_table_name};
 use lakewright_actors::repair::Retry;
 use lakewright_actors::services::in_progress::Work;
 use lakewright_actors::transaction::Transaction;
 use lakewright_api::admin::load_files_response::Event;
 use lakewright_api::admin::{LoadFilesRequest, LoadOptions, LoadResult, LoadedTable};
 use lakewright_catalog::records::OperationKind;
-use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_proto::{Error, ErrorCode, Layer, Step, TenantId};
 use parking_lot::Mutex;
 use tokio::runtime::Handle;
 use tokio::sync::Semaphore;
@@ -27,7 +27,7 @@ use crate::decode::groups::{self, Group};
 use crate::destination::{Destination, stream};
 use crate::find::listing::Listing;
 use crate::find::spool::Spool;
-use crate::find::{LocalFile, no_records};
+use crate::find::{LocalFile, incomplete_replacement, no_records};
 use crate::host::Lake;
 use crate::upload::Uploads;
 use crate::{commit, internal, invalid, options, search};
@@ -71,7 +71,7 @@ impl Loads {
         services.work.spawn(async move {
             let _busy = busy;
             let result = loads.run(lake, client.clone(), first).await;
-            client.respond(result.map(Event::Result)).await;
+            client.finish(result).await;
         });
         events
     }
@@ -184,14 +184,17 @@ impl Job<'_> {
         let mut result = LoadResult::default();
         let sets_rule = !options.mode.is_empty() || !options.slice.is_empty();
         if sets_rule && !lake.host.may_edit_packs() {
-            let option = if options.slice.is_empty() { "--mode" } else { "--slice" };
-            let why = format!("{option} needs the role engineer");
+            let why = "setting the rule of a table needs the role engineer";
             return Err(Error::new(ErrorCode::PermissionDenied, why));
         }
         if lake.host.is_granted() {
             grants::require_plain(options, &files)?;
         }
         self.require_nested_options()?;
+        let is_data = |file: &LocalFile| file.path.is_some() && file.origin.directory.is_empty();
+        if !options.replace_file.is_empty() && (files.is_empty() || !files.iter().all(is_data)) {
+            return Err(invalid("only local data files can take the place of an earlier file"));
+        }
         if files.is_empty() && !options.records_path.is_empty() {
             result.tables.push(Box::pin(self.change_path()).await?);
         } else if files.is_empty() {
@@ -199,13 +202,16 @@ impl Job<'_> {
         } else {
             let mut skipped = self.follow_manifests(&mut files)?;
             if let Some(why) = skipped.first().filter(|_| options.replace) {
-                return Err(invalid(format!("{why}; --replace needs records from every file")));
+                return Err(incomplete_replacement(why));
             }
             let (collections, mut rest) = documents::separate(files, options)?;
             Box::pin(self.sign(&mut rest)).await?;
             let groups::Found { groups, skipped: unread, has_empty_page, empty_parts } =
                 groups::find(Some(lake), client, &rest, options).await?;
             skipped.extend(unread);
+            if !options.replace_file.is_empty() && !collections.is_empty() {
+                return Err(invalid("documents cannot take the place of an earlier file"));
+            }
             if lake.host.is_granted() {
                 grants::require_one_table(options, &groups, &collections)?;
             }
@@ -224,7 +230,7 @@ impl Job<'_> {
             if let Err(e) = release(&mut locks).await {
                 tracing::warn!(error = %e, "a load's locks are released in the background");
             }
-            result = LoadResult { tables: loaded?, skipped: tables.skipped };
+            result = LoadResult { tables: loaded?, skipped: tables.skipped, ..result };
             for outcome in emptied {
                 match result.tables.iter_mut().find(|own| own.table == outcome.table) {
                     Some(own) => own.deleted += outcome.deleted,
@@ -358,12 +364,35 @@ impl Job<'_> {
                 locks.insert(table, transaction);
             }
         }
-        Err(Error::new(ErrorCode::Conflict, "other loads keep changing these tables; pass --name"))
+        let error = Error::new(ErrorCode::Conflict, "other loads keep changing these tables");
+        Err(error.advise("; pass {}", [Step::ChooseTable]))
+    }
+
+    /// Loads a workbook into the tables of an earlier one if the user has named one of those.
+    fn join_siblings(self, groups: &mut [Group]) -> Result<(), Error> {
+        let view = self.lake.services.catalog.view();
+        let exists = |name: &str| {
+            view.table_by_name(self.lake.tenant, Layer::Silver, name).map(|table| table.is_some())
+        };
+        let chosen = &self.options.name;
+        let stem = groups.iter().find_map(|group| chosen.strip_suffix(&group.suffix()?));
+        let Some(stem) = stem else { return Ok(()) };
+        let mut is_meant = exists(chosen)?;
+        for group in groups.iter() {
+            is_meant &= !exists(&group.name)?;
+        }
+        for group in groups.iter_mut().filter(|_| is_meant) {
+            if let Some(suffix) = group.suffix() {
+                group.name = stream_table_name(&format!("{stem}{suffix}"));
+            }
+        }
+        Ok(())
     }
 
     /// Settles the names that depend on the existing tables.
     async fn resolve(self, mut tables: Tables) -> Result<Tables, Error> {
         let lake = self.lake;
+        self.join_siblings(&mut tables.groups)?;
         let stems: Vec<String> = tables
             .groups
             .iter()

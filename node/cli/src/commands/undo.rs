@@ -60,12 +60,15 @@ pub(crate) struct ResolveArgs {
     /// With `merge`, the comma-separated key columns, if the table lacks the right key.
     #[arg(long, value_name = "COLUMNS", value_delimiter = ',', requires = "choice")]
     key: Vec<String>,
-    /// The file to apply or skip, if several are held.
+    /// The file to apply or skip, if several are held, or a skipped one to apply.
     #[arg(long, value_name = "NAME", requires = "choice")]
     file: Option<String>,
     /// Its ID, if several versions are held.
     #[arg(long, value_name = "ID", requires = "choice", conflicts_with = "file")]
     delivery: Option<String>,
+    /// With `apply`, the name or ID of the earlier file whose rows it replaces.
+    #[arg(long, value_name = "FILE", requires = "choice")]
+    replace_file: Option<String>,
     /// Show the effect without changing the table.
     #[arg(long)]
     dry_run: bool,
@@ -152,10 +155,14 @@ async fn list_held(ctx: &Context, admin: Admin, table: String) -> Result<(), Err
 }
 
 pub(crate) async fn resolve(ctx: &Context, args: ResolveArgs) -> Result<(), Error> {
-    let ResolveArgs { table, choice, slice, key, file, delivery, dry_run, yes } = args;
+    let ResolveArgs { table, choice, slice, key, file, delivery, replace_file, dry_run, yes } =
+        args;
     let admin = ctx.admin().await?;
     let tenant = ctx.tenant();
     let Some(choice) = choice else { return Box::pin(list_held(ctx, admin, table)).await };
+    if replace_file.is_some() && choice != "apply" {
+        return Err(invalid("--replace-file belongs to the choice apply"));
+    }
     if !matches!(choice.as_str(), "apply" | "skip") {
         if file.is_some() || delivery.is_some() {
             return Err(invalid(format!(
@@ -184,6 +191,7 @@ pub(crate) async fn resolve(ctx: &Context, args: ResolveArgs) -> Result<(), Erro
         table,
         id,
         redo: false,
+        replace_file: replace_file.unwrap_or_default(),
         dry_run,
         file,
         choice,

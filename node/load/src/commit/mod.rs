@@ -59,11 +59,10 @@ async fn wait(lake: &Lake, id: RunId, mut show: impl FnMut(&Run)) -> Result<Run,
                 return Err(forecast_missed());
             }
             Some(_) => {
-                let why = run.error.as_deref().unwrap_or("it was cancelled");
-                return Err(Error::new(
-                    ErrorCode::Unavailable,
-                    format!("run {id} did not succeed: {why}"),
-                ));
+                let why = run.error.unwrap_or_else(|| "it was cancelled".into());
+                let why = why.within(|why| format!("the run did not succeed: {why}"));
+                let show = [lakewright_proto::Step::ShowRun.on(id)];
+                return Err(Error::new(ErrorCode::Unavailable, why).advise("; see `{}`", show));
             }
             None => {
                 let view = catalog.view();
@@ -155,7 +154,7 @@ impl Job<'_> {
         plan: &Plan,
         mut transaction: Transaction,
     ) -> Result<LoadedTable, Error> {
-        let mut summary = Summary::new(plan);
+        let mut summary = Summary::new(plan, self.client);
         if plan.inputs.is_empty() && !plan.is_pack_changed() {
             transaction.finish().await?;
             return Ok(summary.finish());
@@ -211,12 +210,12 @@ impl Job<'_> {
             match rebuilt {
                 Ok(effect) => {
                     hash = typed.unwrap_or(hash);
-                    summary.table.deleted += effect.deleted;
+                    summary.add_withdrawal(effect);
                 }
                 Err(why) if typed.is_some() => {
                     summary.notice(format!("empty columns remain text: {why}"));
                 }
-                Err(why) => summary.notice(why.message),
+                Err(why) => summary.notice(why.to_message()),
             }
         } else if let Some(effect) = Box::pin(transaction.commit(files)).await? {
             summary.set_effect(effect);
@@ -267,7 +266,7 @@ impl Job<'_> {
                 let settling: i64 = run.ledger.values().map(|own| own.residue().max(0)).sum();
                 let done = earlier + run.counts.read.saturating_sub(settling as u64);
                 let waits = lake.services.catalog.view().wait_reason(run).ok().flatten();
-                let waits_for = waits.map(|reason| reason.why).unwrap_or_default();
+                let waits_for = waits.map(|reason| reason.why.text).unwrap_or_default();
                 client.progress(LoadProgress {
                     done,
                     total: start.total.max(done),
@@ -285,12 +284,15 @@ impl Job<'_> {
             }
             let mut alerts = lake.host.alerts(&run)?;
             if let Some(fault) = alerts.iter().find(|alert| is_damage(&alert.kind)) {
-                return Err(invalid(format!("nothing was loaded, because {}", fault.message)));
+                let why = fault.to_message();
+                return Err(invalid(
+                    why.within(|why| format!("nothing was loaded, because {why}")),
+                ));
             }
             // This alert says that rows keep their values, but a replacement keeps none.
             let replaces = plan.replaces || plan.slices.is_some();
             alerts.retain(|alert| !replaces || alert.kind != "column_missing");
-            alerts.iter().for_each(|alert| summary.alert(&alert.kind, &alert.message, inputs));
+            alerts.iter().for_each(|alert| summary.alert(&alert.kind, alert.to_message(), inputs));
             if run.counts.rejected > 0 {
                 let limit = if plan.replaces { MAX_KEYS } else { REASONS };
                 for row in dead_letters(lake, &run, summary.parent_entity(), limit).await? {

@@ -8,10 +8,11 @@ use lakewright_actors::transaction::records_of_keys;
 use lakewright_api::admin::{LoadRejection, LoadedTable};
 use lakewright_catalog::records::{Effect, RecordSet, Run};
 use lakewright_proto::quote::literal;
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{Advise as _, Error, ErrorCode, Message, Step};
 use lakewright_sources::files::{BAD_JSON, CONTENT_SKIPPED, LISTS_NESTED, describe_place};
 use lakewright_storage::table::OutcomeCounts;
 
+use crate::client::Client;
 use crate::decide::entries::tag;
 use crate::decide::{Job, Plan};
 use crate::decode::input::Input;
@@ -28,6 +29,7 @@ const QUERY_KEYS: usize = 2_000;
 /// The totals of a table's runs.
 pub(super) struct Summary<'a> {
     plan: &'a Plan,
+    client: Client,
     pub table: LoadedTable,
     /// The number of records in Bronze, including the markers of deleted rows.
     ingested: u64,
@@ -58,9 +60,10 @@ fn locate(location: &str, inputs: &[Input]) -> Option<String> {
 }
 
 impl<'a> Summary<'a> {
-    pub fn new(plan: &'a Plan) -> Self {
+    pub fn new(plan: &'a Plan, client: &Client) -> Self {
         Self {
             plan,
+            client: client.clone(),
             table: plan.summary.clone(),
             ingested: 0,
             unmapped: 0,
@@ -107,6 +110,17 @@ impl<'a> Summary<'a> {
         }
     }
 
+    /// Adds the effect of withdrawing earlier records after the new ones were merged.
+    pub fn add_withdrawal(&mut self, effect: Effect) {
+        let table = &mut self.table;
+        table.deleted += effect.deleted;
+        if self.plan.to.replaced_file.is_some() {
+            // A row falls back on another record, which may be a new one with a lower version.
+            table.updated += effect.updated;
+            table.stale = table.stale.saturating_sub(effect.updated);
+        }
+    }
+
     /// Like [`Self::set_effect`], but leaves out the rows of other slices.
     pub fn set_slice_effect(&mut self, effect: Effect, superseded: u64) {
         let other = self.plan.summary.read + self.table.rejected + self.unmapped + superseded;
@@ -131,13 +145,15 @@ impl<'a> Summary<'a> {
     }
 
     /// Reports an alert of a run, as a warning if the table lacks rows for some of the data.
-    pub fn alert(&mut self, kind: &str, message: &str, inputs: &[Input]) {
+    pub fn alert(&mut self, kind: &str, message: impl Into<Message>, inputs: &[Input]) {
         let is_warning = [BAD_JSON, CONTENT_SKIPPED, LISTS_NESTED].contains(&kind);
         let label = if is_warning { "warning: " } else { "" };
-        self.notice(format!("{label}{}", with_paths(message, inputs)));
+        let text = self.client.text(message);
+        self.notice(format!("{label}{}", with_paths(&text, inputs)));
     }
 
-    pub fn notice(&mut self, message: String) {
+    pub fn notice(&mut self, message: impl Into<Message>) {
+        let message = self.client.text(message);
         if !self.table.notices.contains(&message) {
             self.table.notices.push(message);
         }
@@ -168,11 +184,13 @@ impl<'a> Summary<'a> {
         }
         let kept = self.records_to_keep(job).await?;
         Ok(kept.unwrap_or_else(|why| {
-            self.table.error = format!(
+            let error = format!(
                 "{} was not replaced, because it could lose the rows of {rejected} rejected \
-                 records: {why}; correct them, or pass --reject-invalid to replace it without them",
+                 records: {why}; correct them",
                 to.name
-            );
+            )
+            .advise(", or pass {} to replace it without them", [Step::RejectInvalid]);
+            self.table.error = self.client.text(error);
             RecordSet::default()
         }))
     }
@@ -198,13 +216,11 @@ impl<'a> Summary<'a> {
         }
         let (old, new) = (Arc::new(parse(&old.files)?), Arc::new(parse(&self.plan.target.files)?));
         let kept = records_of_keys(&lake.services, table, [&old, &new], &live).await?;
-        self.table.notices.extend(kept.is_some().then(|| {
-            format!(
-                "kept {} earlier rows whose new records were rejected; pass --reject-invalid to \
-                 delete them",
-                live.len()
-            )
-        }));
+        if kept.is_some() {
+            let notice =
+                format!("kept {} earlier rows whose new records were rejected", live.len());
+            self.notice(notice.advise("; pass {} to delete them", [Step::RejectInvalid]));
+        }
         Ok(kept.ok_or("their earlier records have expired or do not fit the new types"))
     }
 
@@ -237,28 +253,28 @@ impl<'a> Summary<'a> {
         let name = &to.name;
         let replaced = self.table.updated + self.table.deleted;
         let is_guess = target.identity == Identity::Guessed && to.rule.is_none() && !replaces;
+        let is_guess = is_guess && to.replaced_file.is_none();
         if is_guess && target.entity.version().is_none() && replaced > 0 {
-            self.table.notices.push(format!(
-                "replaced {replaced} rows with the same guessed key; to undo this load: lakewright \
-                 undo {name}; to restore every record: lakewright load --name {name} --key none"
+            self.notice(format!("replaced {replaced} rows with the same guessed key").advise(
+                "; to undo this load: {}; to restore every record: {}",
+                [Step::Undo.on(name), Step::RemoveKey.on(name)],
             ));
         }
     }
 
     pub fn finish(mut self) -> LoadedTable {
         if self.unmapped > 0 {
-            self.table.notices.push(format!(
-                "skipped {} of the records, which an erasure suppresses or the pack excludes; see \
-                 `lakewright erase list`",
+            let notice = format!(
+                "skipped {} of the records, which an erasure suppresses or the pack excludes",
                 self.unmapped
-            ));
+            );
+            self.notice(notice.advise("; see `{}`", [Step::ListErasures]));
         }
         if self.incomplete > 0 {
-            self.table.notices.push(format!(
-                "warning: {} lists have elements that their child tables rejected; see \
-                 `lakewright deadletter list`",
-                self.incomplete
-            ));
+            let count = self.incomplete;
+            let notice =
+                format!("warning: {count} lists have elements that their child tables rejected");
+            self.notice(notice.advise("; see `{}`", [Step::ListDeadLetters]));
         }
         if self.is_failure() {
             self.set_effect(Effect::default());

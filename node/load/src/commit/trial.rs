@@ -40,22 +40,29 @@ fn add_reasons(summary: &mut Summary<'_>, letters: &RecordBatch, inputs: &[Input
     }
 }
 
+/// Returns SQL conditions, of which a row meets one if it comes from some records.
+pub(crate) fn address_tests(records: &RecordSet) -> Vec<String> {
+    let mut tests = Vec::new();
+    for (ShardId(shard), offsets) in records.shards() {
+        tests.extend(offsets.ranges().map(|range| {
+            format!(
+                "_address_shard = {shard} AND _address_offset BETWEEN {} AND {}",
+                range.start,
+                range.end - 1
+            )
+        }));
+    }
+    tests
+}
+
 /// Counts the rows that come from some records.
 pub(crate) async fn count_rows(
     lake: &Lake,
     to: &Destination,
     records: &RecordSet,
 ) -> Result<u64, Error> {
-    let (mut tests, mut count) = (Vec::new(), 0);
-    for (ShardId(shard), offsets) in records.shards() {
-        tests.extend(offsets.ranges().map(|own| {
-            format!(
-                "_address_shard = {shard} AND _address_offset BETWEEN {} AND {}",
-                own.start,
-                own.end - 1
-            )
-        }));
-    }
+    let tests = address_tests(records);
+    let mut count = 0;
     for tests in tests.chunks(QUERY_RANGES) {
         let query =
             format!("SELECT count(*) FROM silver.\"{}\" WHERE {}", to.name, tests.join(" OR "));
@@ -85,12 +92,16 @@ impl Job<'_> {
         earlier: &RecordSet,
     ) -> Result<Summary<'a>, Error> {
         let (Self { lake, client, .. }, name) = (self, &plan.to.name);
-        let (mut summary, pack) = (Summary::new(plan), Arc::new(parse(&plan.target.files)?));
+        let mut summary = Summary::new(plan, client);
+        let pack = Arc::new(parse(&plan.target.files)?);
+        // With a key, a row of the replaced file may stay, or fall back on an earlier record.
+        let rebuilds = plan.to.replaced_file.is_some() && plan.target.identity.is_keyed();
         let connector = plan.to.any_connector(lake);
         let replaced = match plan.to.table.as_ref().filter(|_| plan.replaces) {
             Some(table) => Some(
                 lake.services.catalog.view().scope_records(table, &connector)?.without(earlier),
             ),
+            None if rebuilds => Some(plan.displaced.records.clone()),
             None => plan.slices.clone(),
         };
         let mut trial =
@@ -118,6 +129,10 @@ impl Job<'_> {
                 done += batch.records();
                 let incomplete: u64 = output.lists.iter().map(|own| own.counts.rejected).sum();
                 summary.incomplete += incomplete;
+                for child in &mut summary.table.children {
+                    let lists = output.lists.iter().filter(|list| list.table == child.table);
+                    child.rows += lists.map(|list| list.counts.accepted).sum::<u64>();
+                }
                 summary.table.rejected += output.counts.rejected.saturating_sub(incomplete);
                 summary.unmapped += output.counts.unmapped;
                 add_reasons(&mut summary, &output.dead_letters, inputs);
@@ -131,18 +146,20 @@ impl Job<'_> {
             batches
                 .notices
                 .iter()
-                .for_each(|notice| summary.alert(notice.kind, &notice.message, inputs));
+                .for_each(|notice| summary.alert(notice.kind, notice.message.clone(), inputs));
         }
         summary.table.read += if plan.summary.documents > 0 { plan.records } else { done };
         summary.add_outcomes(Box::pin(trial.finish()).await?);
-        if plan.slices.is_some() {
+        if plan.slices.is_some() || rebuilds {
             let LoadedTable { inserted, updated, deleted, unchanged, .. } = summary.table;
             summary.set_slice_effect(Effect { inserted, updated, deleted, unchanged }, 0);
         }
         if plan.slices.is_some() && summary.table.slice.starts_with("column:") {
-            summary.notice("the counts omit the rows that the values of the slice replace".into());
+            summary.notice("the counts omit the rows that the values of the slice replace");
         }
-        summary.table.deleted += count_rows(lake, &plan.to, &plan.displaced.records).await?;
+        if !rebuilds {
+            summary.table.deleted += count_rows(lake, &plan.to, &plan.displaced.records).await?;
+        }
         Ok(summary)
     }
 }

@@ -12,16 +12,11 @@ use super::{Job, Plan};
 use crate::decode::input::Input;
 use crate::invalid;
 
-/// Returns the address of the record that a file corrects.
-pub(super) fn corrected(input: &Input) -> Option<&str> {
-    input.file.origin.real_path.strip_prefix("deadletter:")
-}
-
 impl Job<'_> {
     /// Sets `plan.displaced`. `versions` has the records of the files' earlier versions.
     pub(super) async fn displace(self, plan: &mut Plan, versions: &RecordSet) -> Result<(), Error> {
         let (services, is_keyed) = (&self.lake.services, plan.target.identity.is_keyed());
-        if let Some(address) = plan.inputs.iter().find_map(corrected) {
+        if let Some(address) = plan.inputs.iter().find_map(Input::corrected) {
             let is_plain = !plan.replaces && plan.inputs.len() == 1 && plan.records == 1;
             let Some(table) = plan.to.table.as_ref().filter(|_| is_plain) else {
                 return Err(invalid(format!(
@@ -37,6 +32,14 @@ impl Job<'_> {
             let mut replaced = Displaced::default();
             replaced.add_versions(&services.catalog.view(), table, versions)?;
             *slices = replaced.records.with(versions);
+        }
+        if let Some((table, file)) = plan.to.table.as_ref().zip(plan.to.replaced_file.as_ref()) {
+            // A file that is skipped as a copy replaces nothing.
+            if !plan.inputs.is_empty() {
+                let replaced = file.records.clone().with(versions);
+                plan.displaced.add_versions(&services.catalog.view(), table, &replaced)?;
+            }
+            return Ok(());
         }
         let adds = !is_keyed && !plan.replaces && plan.slices.is_none();
         let Some(table) = plan.to.table.as_ref().filter(|_| adds) else {

@@ -14,11 +14,10 @@ use lakewright_connector::RawBatch;
 use lakewright_connector::delivery::{
     Choice, Delivered, Incoming, Ledger, Outcome, Policy, Survey, content_id, decide,
 };
-use lakewright_proto::Error;
+use lakewright_proto::{Advise as _, Error, Message, Step};
 use xxhash_rust::xxh3::Xxh3;
 
 use super::archives::Members;
-use super::corrections::corrected;
 use super::entries::{digest, name_inputs, source};
 use super::{Examined, Job};
 use crate::decode::groups::{Group, full_path};
@@ -99,16 +98,14 @@ fn readings<'a>(ledger: &'a Ledger, file: &'a Incoming) -> impl Iterator<Item = 
     ledger.files().filter(is_same).filter(|old| old.has_path(&file.path))
 }
 
-fn describe_copies(mut names: Vec<&str>) -> Option<String> {
+fn describe_copies(mut names: Vec<&str>) -> Option<Message> {
     let more = match names.split_off(names.len().min(MAX_NAMED)).len() {
         0 => String::new(),
         count => format!(" and {count} more files"),
     };
     (!names.is_empty()).then(|| {
-        format!(
-            "skipped {}{more}: the same content is already loaded; pass --reload to load it again",
-            names.join(", ")
-        )
+        format!("skipped {}{more}: the same content is already loaded", names.join(", "))
+            .advise("; pass {} to load it again", [Step::Reload])
     })
 }
 
@@ -133,6 +130,7 @@ impl Job<'_> {
         let implied = if identity.is_keyed() { Rule::Merge } else { Rule::Append };
         let is_stated = options.append || options.replace || !options.key.is_empty();
         policy.is_confirmed = is_stated
+            || to.replaced_file.is_some()
             || to.records_rule
             || to.slice().is_some()
             || identity == Identity::Declared
@@ -246,8 +244,9 @@ impl Job<'_> {
         }
         let mut firsts = members.iter().map(|indexes| &group.inputs[indexes[0]]).zip(&files);
         policy.is_forced |= firsts
-            .all(|(input, file)| corrected(input).is_some() || self.rereads(&ledger, input, file));
-        if policy.needs_survey(files.len()) {
+            .all(|(input, file)| input.corrected().is_some() || self.rereads(&ledger, input, file));
+        // Later files are compared with a replacement, which confirms no rule.
+        if policy.needs_survey(files.len()) || to.replaced_file.is_some() {
             for (file, indexes) in files.iter_mut().zip(&members) {
                 for at in indexes {
                     let input = &group.inputs[*at];
@@ -266,12 +265,16 @@ impl Job<'_> {
             let records = decided.files.iter().map(|at| files[*at].records).sum();
             match &decided.outcome {
                 Outcome::Copy(_) => copies.push(shown),
-                Outcome::Outdated(later) => found.notices.push(format!(
-                    "skipped {shown}: {later} is a later export; to load it, pass it alone with --reload"
-                )),
-                Outcome::Incomplete(why) => found.notices.push(format!(
-                    "warning: skipped the export of {shown}: {why}; if it is complete, pass --reload"
-                )),
+                Outcome::Outdated(later) => {
+                    let notice = format!("skipped {shown}: {later} is a later export")
+                        .advise("; to load it, pass it alone with {}", [Step::Reload]);
+                    found.notices.push(self.client.text(notice));
+                }
+                Outcome::Incomplete(why) => {
+                    let notice = format!("warning: skipped the export of {shown}: {why}")
+                        .advise("; if it is complete, pass {}", [Step::Reload]);
+                    found.notices.push(self.client.text(notice));
+                }
                 Outcome::Held(_) => {}
                 Outcome::Append | Outcome::Merge(_) | Outcome::Replace(_) => {
                     let fault = first.manifest.as_ref().and_then(|of| of.count_fault(records));
@@ -284,7 +287,8 @@ impl Job<'_> {
                 }
             }
         }
-        found.notices.extend(describe_copies(copies));
+        found.notices.extend(describe_copies(copies).map(|notice| self.client.text(notice)));
+        let successors = self.successors(to)?.filter(|_| policy.is_keyed && !policy.has_version);
         for (place, (file, indexes)) in files.iter().zip(&members).enumerate() {
             let Some(decided) = applied.get(&place) else {
                 selection.skipped += file.records;
@@ -305,7 +309,7 @@ impl Job<'_> {
                     }
                 }
                 // A file that is read again takes the place of its earlier reading.
-                Outcome::Append if policy.is_forced && corrected(first).is_none() => {
+                Outcome::Append if policy.is_forced && first.corrected().is_none() => {
                     let is_other = |old: &&Delivered| {
                         found.identity == Identity::Record
                             || old.file.name != first.listed_name()
@@ -322,7 +326,7 @@ impl Job<'_> {
                 content: Some(content_id(first.file.hash, &first.file.origin.partitions)),
                 evidence: file.survey.evidence(),
                 export: decided.export.clone(),
-                yields_to: yields_to.clone(),
+                yields_to: successors.as_ref().unwrap_or(&yields_to).clone(),
                 ..group.inputs[*at].clone()
             }));
         }

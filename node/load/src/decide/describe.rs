@@ -54,10 +54,12 @@ pub(super) fn table(to: &Destination, target: &Stored, found: &Examined) -> Load
     }
 }
 
-/// Returns the latest loaded table that has nearly the same fields, or an empty string.
-pub(super) fn similar_table(lake: &Lake, names: &[String]) -> Result<String, Error> {
+/// Returns the latest loaded table that has nearly the same fields, or an empty string. Its name
+/// must end with `suffix`.
+pub(super) fn similar_table(lake: &Lake, names: &[String], suffix: &str) -> Result<String, Error> {
     let mut tables = lake.services.catalog.view().tables(lake.tenant)?;
     tables.retain(|table| table.layer == Layer::Silver && table.changes.is_some());
+    tables.retain(|table| table.name.ends_with(suffix));
     tables.sort_by_key(|table| std::cmp::Reverse(table.updated_at));
     let mut best = (0, String::new());
     for table in tables.into_iter().take(MAX_COMPARED) {

@@ -6,7 +6,7 @@ use std::time::Instant;
 
 use lakewright_actors::packs::infer::keys::Identity;
 use lakewright_api::admin::{LoadFile, LoadRejection, LoadedTable};
-use lakewright_proto::Error;
+use lakewright_proto::{Advise as _, Error, Step};
 use lakewright_sources::document::is_word;
 use serde_json::json;
 
@@ -52,10 +52,9 @@ impl Job<'_> {
         if target.entity.operation().is_none()
             || target.entity.fields().iter().all(|f| f.name != "file")
         {
-            return Err(invalid(format!(
-                "pack {table} already exists and has no table of documents with that name; choose \
-                 another table with --name"
-            )));
+            let why =
+                format!("pack {table} already exists and has no table of documents with that name");
+            return Err(invalid(why).advise("; choose another table with {}", [Step::ChooseTable]));
         }
         for key in self.removed_documents(&to, collection, &skipped).await? {
             writeln!(out, "{}", json!({ "file": key, "op": "delete" })).map_err(write_error)?;
@@ -113,7 +112,7 @@ impl Job<'_> {
             return match unreadable.iter().find(|document| stored.contains(&document.location)) {
                 None => Ok(Vec::new()),
                 Some(LoadRejection { location, detail }) => Err(invalid(format!(
-                    "nothing was loaded, because --replace would lose the row of {location}: {detail}"
+                    "nothing was loaded, because the replacement would lose the row of {location}: {detail}"
                 ))),
             };
         }
@@ -125,18 +124,15 @@ impl Job<'_> {
         let (deleted, word): (Vec<String>, Vec<String>) =
             deleted.into_iter().partition(|key| lists_word || !is_word(key));
         if !word.is_empty() {
-            let notice = format!(
-                "{table}: kept {} Word documents, because this load has none; use --replace to \
-                 delete them",
-                word.len()
-            );
+            let count = word.len();
+            let notice =
+                format!("{table}: kept {count} Word documents, because this load has none")
+                    .advise("; use {} to delete them", [Step::Replace]);
             self.client.notice(notice).await;
         }
         if !kept.is_empty() && !collection.roots.is_empty() {
-            let notice = format!(
-                "{table}: kept {} documents from other locations; use --replace to delete them",
-                kept.len()
-            );
+            let notice = format!("{table}: kept {} documents from other locations", kept.len())
+                .advise("; use {} to delete them", [Step::Replace]);
             self.client.notice(notice).await;
         }
         Ok(deleted)

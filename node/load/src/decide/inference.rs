@@ -8,7 +8,7 @@ use lakewright_actors::packs::infer::{
     Ambiguity, DayPosition, DecimalSeparator, FormatHints, Table,
 };
 use lakewright_api::admin::LoadOptions;
-use lakewright_proto::Error;
+use lakewright_proto::{Advise as _, Error, Step};
 use lakewright_storage::pack::Nested;
 
 use super::nested;
@@ -81,23 +81,24 @@ pub(super) async fn conclude(
     // A remark explains the inferred type, which an existing column need not have.
     let added = load.stored.map(|stored| table.new_fields(&stored.entity));
     let remarks = added.as_ref().unwrap_or(&table.fields).iter().filter_map(|f| f.remark.clone());
-    let notices = remarks.chain(notice).collect();
+    let mut notices: Vec<String> = remarks.collect();
+    notices.extend(notice.map(|notice| client.text(notice)));
     Ok(Examined { table, identity, evidence, records, notices, forecast: None })
 }
 
 /// Describes each ambiguity and the option that resolves it.
-pub(super) fn ambiguity_messages(table: &Table) -> Vec<String> {
+pub(super) fn ambiguity_messages(client: &Client, table: &Table) -> Vec<String> {
     let describe = |doubt: &Ambiguity| match doubt {
-        Ambiguity::DayPosition(column, value) => format!(
-            "column {column} has the ambiguous date {value}; use --dates day-first or --dates \
-             month-first"
-        ),
-        Ambiguity::DecimalSeparator(column, value) => format!(
-            "column {column} has the ambiguous number {value}; use --decimals point or \
-             --decimals comma"
-        ),
+        Ambiguity::DayPosition(column, value) => {
+            format!("column {column} has the ambiguous date {value}")
+                .advise("; use {} or {}", [Step::DayFirst, Step::MonthFirst])
+        }
+        Ambiguity::DecimalSeparator(column, value) => {
+            format!("column {column} has the ambiguous number {value}")
+                .advise("; use {} or {}", [Step::DecimalPoint, Step::DecimalComma])
+        }
     };
-    table.ambiguities.iter().map(describe).collect()
+    table.ambiguities.iter().map(|doubt| client.text(describe(doubt))).collect()
 }
 
 async fn ask(client: &Client, doubt: &Ambiguity, answers: &mut FormatHints) -> Result<(), Error> {
@@ -137,7 +138,7 @@ pub async fn infer(
     for group in &groups {
         let load = Load { choice: &choice, stored: None, replaces: false };
         let mut found = examine(&client, group, options, load).await?;
-        notices.extend(ambiguity_messages(&found.table));
+        notices.extend(ambiguity_messages(&client, &found.table));
         notices.extend(found.notices);
         notices.extend(found.table.guessed_key().filter(|_| choice == Choice::Automatic));
         if let Some(sheet) = group.sheet() {

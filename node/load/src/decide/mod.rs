@@ -328,7 +328,7 @@ impl Job<'_> {
             Some(mut stored) => {
                 let is_explicit = !options.name.is_empty() || replaces;
                 let merged = extend_pack(&found.table, stored.files.clone(), is_explicit)?;
-                found.notices.extend(merged.remarks.into_iter().map(|remark| client.text(remark)));
+                found.notices.extend(merged.remarks);
                 merged.files.map(|files| stored.update(files)).transpose()?;
                 stored
             }

@@ -31,13 +31,8 @@ pub fn rule_question(table: &str, choice: &Choice, is_keyed: bool) -> RuleQuesti
         files: choice.files as u64,
         rows: choice.rows,
         answers: offered.map(answer).collect(),
-        text: choice.describe(|answer| resolve_command(table, answer, is_keyed)),
+        text: choice.message(table, is_keyed).text,
     }
-}
-
-fn resolve_command(table: &str, answer: &Answer, is_keyed: bool) -> String {
-    let key = if *answer == Answer::Merge && !is_keyed { " --key COLUMNS" } else { "" };
-    format!("lakewright resolve {table} {}{key}", answer.arguments())
 }
 
 fn shell_word(text: &str) -> String {

@@ -26,7 +26,9 @@ impl Job<'_> {
         let earlier = to.settings();
         let has_settings = self.lake.services.catalog.supports(Feature::Version2)?;
         if !has_settings && !self.options.total_row.is_empty() {
-            return Err(invalid("--total-row is available once all nodes have been upgraded"));
+            return Err(invalid(
+                "the choice about a total row is available once all nodes have been upgraded",
+            ));
         }
         for input in &mut group.inputs {
             // A URL feeds one table, so the reader has to report the sheets that it skips.

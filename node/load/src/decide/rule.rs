@@ -4,9 +4,8 @@ use lakewright_actors::supervision::shard::intake::foreign::Fields;
 use lakewright_actors::transaction::slices;
 use lakewright_api::admin::{LoadOptions, LoadedTable};
 use lakewright_catalog::records::{Rule, Slice};
-use lakewright_proto::Error;
+use lakewright_proto::{Error, Step};
 
-use super::corrections::corrected;
 use super::{Job, Plan, Planned};
 use crate::decode::groups::Group;
 use crate::decode::input::Input;
@@ -33,11 +32,12 @@ pub(crate) fn describe(to: &Destination, summary: &mut LoadedTable) -> Result<()
     let table = &to.name;
     match implied {
         _ if summary.is_mode_set || !to.records_rule => Ok(()),
-        Rule::Append => Err(invalid(format!("{table} has no key to merge on; add --key COLUMNS"))),
-        _ => Err(invalid(format!(
-            "{table} has a key; run `lakewright resolve {table} append` to make a row of every \
-             record loaded so far"
-        ))),
+        Rule::Append => Err(invalid(format!("{table} has no key to merge on"))
+            .advise("; add {}", [Step::ChooseKey])),
+        _ => Err(invalid(format!("{table} has a key")).advise(
+            "; run `{} append` to make a row of every record loaded so far",
+            [Step::Resolve.on(table)],
+        )),
     }
 }
 
@@ -54,11 +54,10 @@ fn require_parts(to: &Destination, slice: Slice, inputs: &[Input]) -> Result<(),
         Slice::Column(_) => None,
     };
     match inputs.iter().find_map(|input| Some((input.shown(), lacks(input)?))) {
-        Some((file, what)) => Err(invalid(format!(
-            "the slice of {} requires {file} to have {what}; pass --append to add its records \
-             regardless",
-            to.name
-        ))),
+        Some((file, what)) => {
+            let why = format!("the slice of {} requires {file} to have {what}", to.name);
+            Err(invalid(why).advise("; pass {} to add its records regardless", [Step::Append]))
+        }
         None => Ok(()),
     }
 }
@@ -90,7 +89,8 @@ impl Job<'_> {
     fn choose_rule(self, group: &mut Group, to: &mut Destination) -> Result<(), Error> {
         let is_exception = self.options.append
             || self.options.replace
-            || group.inputs.iter().any(|input| corrected(input).is_some());
+            || !self.options.replace_file.is_empty()
+            || group.inputs.iter().any(|input| input.corrected().is_some());
         if !is_exception {
             let recorded = to.table.as_ref().and_then(|table| table.rule());
             let is_listed =
@@ -149,11 +149,13 @@ impl Job<'_> {
         match updated + deleted + stale {
             0 => Ok(()),
             count => Err(invalid(format!(
-                "cannot append to {table} because {count} records repeat its key {}; omit \
-                 --append to update those rows, or remove the key with `lakewright load --name \
-                 {table} --key none`",
+                "cannot append to {table} because {count} records repeat its key {}",
                 plan.summary.key.join(",")
-            ))),
+            ))
+            .advise(
+                "; omit --append to update those rows, or remove the key with `{}`",
+                [Step::RemoveKey.on(table)],
+            )),
         }
     }
 
@@ -167,10 +169,16 @@ impl Job<'_> {
             None => Ok(()),
             Some(input) => Err(invalid(format!(
                 "nothing was loaded, because {} has none of the table's columns, apart from any \
-                 key; choose another table with --name, or pass --reload to add its columns to {}",
-                input.shown(),
-                to.name
-            ))),
+                 key",
+                input.shown()
+            ))
+            .advise(
+                &format!(
+                    "; choose another table with {{}}, or pass {{}} to add its columns to {}",
+                    to.name
+                ),
+                [Step::ChooseTable, Step::Reload],
+            )),
         }
     }
 }

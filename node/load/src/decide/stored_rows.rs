@@ -1,11 +1,9 @@
 //! Reports how a load affects the rows that the table already has.
 
-use std::collections::BTreeSet;
-
 use lakewright_actors::packs::infer::keys::Identity;
 use lakewright_actors::packs::infer::stored::Stored;
 use lakewright_actors::pipeline::arrival::database_of;
-use lakewright_proto::Error;
+use lakewright_proto::{Advise as _, Error, Message, Step};
 use lakewright_storage::table::KeyKind;
 
 use super::Plan;
@@ -13,7 +11,7 @@ use crate::host::Lake;
 use crate::invalid;
 
 /// Returns the notices. Fails if a record could not be matched with its row.
-pub(super) fn notices(lake: &Lake, plan: &Plan) -> Result<Vec<String>, Error> {
+pub(super) fn notices(lake: &Lake, plan: &Plan) -> Result<Vec<Message>, Error> {
     let Plan { to, target, stream, .. } = plan;
     let Some(stored) = to.stored.as_ref().filter(|_| to.rows() > 0) else { return Ok(Vec::new()) };
     let connector = to.any_connector(lake);
@@ -22,11 +20,12 @@ pub(super) fn notices(lake: &Lake, plan: &Plan) -> Result<Vec<String>, Error> {
     let is_shared = feeds.iter().any(|of| !of.is_loaded() && of.scope() == scope);
     // Unlike a folder's next export, a database sends only the rows that change.
     if plan.replaces && is_shared && database_of(&feeds).count() > 0 {
-        return Err(invalid(format!(
-            "cannot replace {0}, because its rows are replicated from a database; omit --replace to \
-             update rows by key, or take back an earlier load with `lakewright undo {0}`",
-            to.name
-        )));
+        let why =
+            format!("cannot replace {}, because its rows are replicated from a database", to.name);
+        return Err(invalid(why).advise(
+            "; omit --replace to update rows by key, or take back an earlier load with `{}`",
+            [Step::Undo.on(&to.name)],
+        ));
     }
     // A database supplies its keys as text, which for other types is not their canonical form.
     let is_plain =
@@ -42,20 +41,25 @@ pub(super) fn notices(lake: &Lake, plan: &Plan) -> Result<Vec<String>, Error> {
         )));
     }
     let merged = target.entity.key_repair().and_then(|repair| repair.scopes.get(&scope));
-    let mut notices = BTreeSet::new();
+    let mut notices: Vec<Message> = Vec::new();
     let is_keyed = target.identity != Identity::Position && !target.entity.is_per_record();
     for of in feeds.iter().filter(|of| !of.is_loaded() && of.shard.next_offset > 0) {
         let name = &of.connector.name;
         if of.scope() != *merged.unwrap_or(&scope) {
             notices.extend((is_keyed || plan.replaces).then(|| {
                 format!("the rows of connector {name} have another key scope and do not change")
+                    .into()
             }));
         } else if plan.replaces {
-            notices.insert(format!("this also replaces the rows of connector {name}; `lakewright undo {}` restores them", to.name));
+            let notice = format!("this also replaces the rows of connector {name}");
+            notices.push(notice.advise("; `{}` restores them", [Step::Undo.on(&to.name)]));
         }
     }
     let cleared = cleared_columns(plan, stored).filter(|_| is_keyed && !plan.replaces);
-    Ok(notices.into_iter().chain(cleared).collect())
+    notices.sort_by(|a, b| a.text.cmp(&b.text));
+    notices.dedup();
+    notices.extend(cleared.map(Message::from));
+    Ok(notices)
 }
 
 /// Warns about the first JSON file that lacks stored columns.

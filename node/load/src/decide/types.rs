@@ -7,7 +7,7 @@ use lakewright_actors::packs::infer::stored::{Columns, Files, Stored};
 use lakewright_actors::packs::infer::{Field, Kind, Table};
 use lakewright_actors::transaction::{compare_as_text, losses};
 use lakewright_api::admin::LoadTypeChange;
-use lakewright_proto::Error;
+use lakewright_proto::{Advise as _, Error, Step};
 use lakewright_storage::pack::{FieldDef, FieldType, OnError, TypeOrigin};
 
 use super::{Examined, Job};
@@ -282,13 +282,12 @@ impl Job<'_> {
             let Some(reset) = target.entity.key_reset(created) else { return Ok(None) };
             reset.write(target.entity.name(), &mut files)?;
         } else if target.entity.compares_spelling(created) {
-            return Ok(Some(format!(
-                "{0} compares its key as text, so 7 and 7.0 are two rows; to compare it by value: \
-                 lakewright table verify {0} --repair",
-                to.name
-            )));
+            let notice = format!("{} compares its key as text, so 7 and 7.0 are two rows", to.name)
+                .advise("; to compare it by value: {}", [Step::RepairTable.on(&to.name)]);
+            return Ok(Some(self.client.text(notice)));
         } else if target.entity.key_types().len() < old.entity.key_types().len() {
-            warning = compare_as_text(services, table, &mut files, false).await?;
+            let message = compare_as_text(services, table, &mut files, false).await?;
+            warning = message.map(|message| self.client.text(message));
         }
         if files != target.files {
             target.update(files)?;

@@ -10,7 +10,7 @@ use lakewright_catalog::Read as _;
 use lakewright_catalog::keyspace::Deliveries;
 use lakewright_catalog::records::OffsetSet;
 use lakewright_connector::delivery::{Answer, Choice};
-use lakewright_proto::Error;
+use lakewright_proto::{Error, Step};
 
 use super::entries::{path_tag, source};
 use super::{Job, Plan};
@@ -108,8 +108,12 @@ impl Job<'_> {
         }
         Err(invalid(format!(
             "nothing was loaded, because the files would overwrite {updated} rows of {} that came \
-             from the same paths; pass --append to keep both, or --replace to keep only these files",
+             from the same paths",
             plan.to.name
-        )))
+        ))
+        .advise(
+            "; pass {} to keep both, or {} to keep only these files",
+            [Step::Append, Step::Replace],
+        ))
     }
 }

@@ -86,7 +86,7 @@ impl Collection {
         }
         let fields = match document::fields(path, &bytes, self.encoding.or(recorded)) {
             Err(e @ document::DocumentError::Encoding(_)) => {
-                return Err(format!("{e}; name the file's encoding with --encoding"));
+                return Err(format!("{e}; choose the file's encoding"));
             }
             fields => fields.map_err(|e| e.to_string())?,
         };

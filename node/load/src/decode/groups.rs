@@ -11,9 +11,9 @@ use lakewright_actors::packs::infer::{
 };
 use lakewright_api::admin::LoadOptions;
 use lakewright_catalog::records::{Rule, Slice};
-use lakewright_connector::RawBatch;
 use lakewright_connector::delivery::is_stamped;
-use lakewright_proto::{Error, ErrorCode, Layer};
+use lakewright_connector::{RawBatch, SourceNotice};
+use lakewright_proto::{Error, ErrorCode, Layer, Message, Step};
 use lakewright_sources::files::{
     CONTENT_SKIPPED, FilesConfig, Omission, archive_members, is_month, is_workbook, natural_order,
 };
@@ -22,8 +22,8 @@ use serde_json::{Value, json};
 use super::input::{DAMAGED_FILE, Input};
 use super::json_lists::{self, Recorded, table_of_list};
 use crate::client::Client;
-use crate::find::LocalFile;
 use crate::find::arguments::may_have_records;
+use crate::find::{LocalFile, incomplete_replacement};
 use crate::host::Lake;
 use crate::invalid;
 use crate::options::given;
@@ -166,15 +166,18 @@ impl Group {
             let is_whole = notices.iter().all(|own| own.kind == CONTENT_SKIPPED);
             let read = paths.read.as_deref().or(input.config["records_path"].as_str());
             let is_page = is_whole && read.is_some() && read == input.records_path.as_deref();
-            let notices: Vec<String> = notices.into_iter().map(|n| n.message).collect();
+            let mut advice = Vec::new();
+            let text = |notice: SourceNotice| notice.message.into_text(&mut advice);
+            let notices: Vec<String> = notices.into_iter().map(text).collect();
             let member =
                 input.member.as_ref().map(|member| format!("/{member}")).unwrap_or_default();
             let empty = format!("no records found in {}{member}", input.shown());
             if is_page || notices.is_empty() && input.file.listed.is_some() {
                 let empty = [vec![empty], notices].concat().join("; ");
-                return Err(Error::new(ErrorCode::NotFound, empty));
+                return Err(Error::new(ErrorCode::NotFound, Message::of(empty, &advice)));
             }
-            return Err(invalid(if notices.is_empty() { empty } else { notices.join("; ") }));
+            let why = if notices.is_empty() { empty } else { notices.join("; ") };
+            return Err(invalid(Message::of(why, &advice)));
         }
         let fields = inference.finish("", FormatHints::default()).fields;
         let (path, name) = (full_path(&input), own_name(&input));
@@ -227,6 +230,12 @@ impl Group {
         config["records_path"].as_str().filter(|_| config["skip_lists"].is_array())
     }
 
+    /// Returns what follows the name of the file in that of the table, if the file has several.
+    pub fn suffix(&self) -> Option<String> {
+        let part = self.list().map(str::to_owned).or_else(|| self.sheet().map(table_name))?;
+        stream_table_name(&format!("a_{part}")).strip_prefix('a').map(str::to_owned)
+    }
+
     /// Returns the part before the first dot, if the table is named after a dotted file name.
     pub fn short_name(&self) -> Option<String> {
         let first = &self.inputs[0];
@@ -247,10 +256,8 @@ impl Group {
         );
         let uploads = lake.host.query(&query).await.map_err(|e| {
             let file = self.inputs[0].shown();
-            invalid(format!(
-                "cannot check whether {file} belongs to table {short}: {}; pass --name",
-                e.message
-            ))
+            e.within(|why| format!("cannot check whether {file} belongs to table {short}: {why}"))
+                .advise("; pass {}", [Step::ChooseTable])
         })?;
         let files = uploads.iter().flatten().filter_map(|name| Some(name.split_once('-')?.1));
         let related = files.filter(|file| table_name(file) == short);
@@ -297,6 +304,7 @@ impl Group {
 
 /// Returns a group for each of a document's `lists` or a workbook's tables, or else one group.
 async fn tables_of(
+    client: &Client,
     input: Input,
     lists: Vec<Input>,
     skipped: &mut Vec<String>,
@@ -324,7 +332,7 @@ async fn tables_of(
                 }
                 Ok(_) => skipped.push(format!("{title}: it has only one column")),
                 Err(e) if e.is(DAMAGED_FILE) => return Err(e),
-                Err(e) => skipped.push(format!("{title}: {}", e.message)),
+                Err(e) => skipped.push(format!("{title}: {}", client.text(e.to_message()))),
             }
         }
     }
@@ -448,7 +456,7 @@ pub(crate) async fn find(
         let is_remote = input.file.path.is_none();
         let (path, is_listed) = (full_path(&input), input.file.listed.is_some());
         let is_part = !is_remote && may_be_empty(&input, recorded.slice, options);
-        let found = Box::pin(tables_of(input.clone(), lists, &mut skipped)).await;
+        let found = Box::pin(tables_of(client, input.clone(), lists, &mut skipped)).await;
         // An export may have empty parts, but no unreadable ones.
         let is_empty_part = match &found {
             Err(e) if is_listed => e.code == ErrorCode::NotFound,
@@ -463,12 +471,12 @@ pub(crate) async fn find(
             Err(e)
                 if e.code == ErrorCode::NotFound && !options.replace && !recorded.is_replaced =>
             {
-                client.notice(e.message).await;
+                client.notice(e.to_message()).await;
                 has_empty_page = true;
                 continue;
             }
             Err(e) if !is_remote && !is_listed && !e.is(DAMAGED_FILE) => {
-                unread.push((path, e.message.clone()));
+                unread.push((path, client.text(e.to_message())));
                 skipped.push(e.message);
                 continue;
             }
@@ -484,10 +492,11 @@ pub(crate) async fn find(
             }
         }
     }
-    for (path, why) in unread.iter().filter(|_| options.replace) {
+    for (path, why) in unread.iter().filter(|_| options.replace || !options.replace_file.is_empty())
+    {
         let is_alike = |input: &Input| full_path(input).extension() == path.extension();
         if may_have_records(path) || groups.iter().flat_map(|group| &group.inputs).any(is_alike) {
-            return Err(invalid(format!("{why}; --replace needs records from every file")));
+            return Err(incomplete_replacement(why));
         }
     }
     name_tables(&mut groups, given(&options.name));

@@ -76,10 +76,8 @@ impl Recorded {
             return Ok(Vec::new());
         }
         if lists.len() > MAX_LISTS {
-            return Err(invalid(format!(
-                "{} has more than {MAX_LISTS} lists; name one with --records-path",
-                input.shown()
-            )));
+            let error = invalid(format!("{} has more than {MAX_LISTS} lists", input.shown()));
+            return Err(error.advise("; name one with {}", [lakewright_proto::Step::ChooseRecords]));
         }
         let of_list = |path: &String| {
             let mut own = input.clone();

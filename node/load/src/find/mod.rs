@@ -58,6 +58,11 @@ pub(crate) fn file_name(path: &Path) -> String {
     path.file_name().unwrap_or_default().to_string_lossy().into_owned()
 }
 
+/// Refuses a replacement because one of its files cannot be read.
+pub fn incomplete_replacement(why: &str) -> Error {
+    invalid(format!("{why}; a replacement needs records from every file"))
+}
+
 pub(crate) fn no_records(files: &[LocalFile], skipped: &[String]) -> Error {
     let names: Vec<&str> = files.iter().map(|file| file.origin.name.as_str()).collect();
     match skipped {

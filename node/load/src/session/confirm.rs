@@ -6,9 +6,9 @@ use lakewright_actors::transaction::settle;
 use lakewright_api::admin::LoadedTable;
 use lakewright_api::admin::load_files_response::Event;
 use lakewright_catalog::records::{OperationKind, Rule, Slice};
-use lakewright_proto::{Error, Layer};
+use lakewright_proto::{Error, Layer, Step};
 
-use crate::decide::{Job, REKEYED, rule};
+use crate::decide::{Job, rekeyed, rule};
 use crate::destination::Destination;
 use crate::find::{LocalFile, exports};
 use crate::options::Chosen;
@@ -60,10 +60,10 @@ impl Job<'_> {
         match sources.iter().find(|source| declared_rule(source).is_some_and(|own| own != rule)) {
             None => Ok(()),
             Some(source) => Err(invalid(format!(
-                "the mode of connector {} sets the rule of {}; first remove `mode` from its \
-                 settings with `lakewright connector update`",
+                "the mode of connector {} sets the rule of {}; first remove `mode` from its settings",
                 source.name, to.name
-            ))),
+            ))
+            .advise(" with `{}`", [Step::UpdateConnector.on(&source.name)])),
         }
     }
 
@@ -135,7 +135,7 @@ impl Job<'_> {
             transaction.finish().await?;
         } else {
             commit::alter(lake, transaction, table, target.files).await?;
-            outcome.notices.extend((is_rekeyed == Some(true)).then(|| REKEYED.to_owned()));
+            outcome.notices.extend((is_rekeyed == Some(true)).then(|| self.client.text(rekeyed())));
         }
         self.confirm_rule(&to, target.identity).await?;
         outcome.rows = Destination::existing(lake, table)?.rows();

@@ -116,10 +116,9 @@ impl Job<'_> {
         let in_effect = earlier.without(&withdrawn);
         // Without a manifest, it may be a saved error message.
         if !in_effect.is_empty() && manifest.is_none() && !options.reload {
-            return Err(invalid(format!(
-                "nothing was loaded, because {shown} has no records; pass --reload to delete the \
-                 rows of its earlier version"
-            )));
+            let error = invalid(format!("nothing was loaded, because {shown} has no records"));
+            let reload = [lakewright_proto::Step::Reload];
+            return Err(error.advise("; pass {} to delete the rows of its earlier version", reload));
         }
         match transaction {
             Some(transaction) if in_effect.is_empty() => transaction.finish().await.map(|()| 0),

@@ -36,6 +36,10 @@ pub(crate) struct LoadArgs {
     /// Replace all rows of the table with these records.
     #[arg(long, requires = "files")]
     pub replace: bool,
+    /// Replace only the rows of one earlier file, given by its name or by its ID from
+    /// `undo --list --files`.
+    #[arg(long, value_name = "FILE", requires = "files", conflicts_with_all = ["append", "replace", "mode", "slice"])]
+    pub replace_file: Option<String>,
     /// Confirm the table's rule: what this and every later file means, also in its watched folder.
     /// Needs no files.
     #[arg(long, value_enum, conflicts_with_all = ["append", "replace"])]
@@ -202,8 +206,9 @@ pub(crate) async fn run(ctx: &Context, args: LoadArgs) -> Result<(), Error> {
         false => lakewright_load::Documents::Default,
     };
     let found = lakewright_load::find(&args.files, documents)?;
-    if let Some(why) = found.unreadable.first().filter(|_| args.replace) {
-        return Err(invalid(format!("{why}; --replace needs records from every file")));
+    let is_replacement = args.replace || args.replace_file.is_some();
+    if let Some(why) = found.unreadable.first().filter(|_| is_replacement) {
+        return Err(lakewright_load::incomplete_replacement(why));
     }
     found.notices.iter().chain(&found.unreadable).for_each(|notice| ctx.out.remark(notice));
     let (ctx, is_new) = local::ready(ctx).await?;
@@ -216,6 +221,7 @@ pub(crate) async fn run(ctx: &Context, args: LoadArgs) -> Result<(), Error> {
         tenant: ctx.tenant(),
         append: args.append,
         replace: args.replace,
+        replace_file: args.replace_file.unwrap_or_default(),
         unreadable: found.unreadable.iter().take(1).cloned().collect(),
         mode: value_name(args.mode),
         slice: args.slice.unwrap_or_default(),
@@ -236,7 +242,7 @@ pub(crate) async fn run(ctx: &Context, args: LoadArgs) -> Result<(), Error> {
     if is_refused && is_new && !is_planned {
         local::end(ctx).await?;
     }
-    let LoadResult { tables, mut skipped } = result?;
+    let LoadResult { tables, mut skipped, .. } = result?;
     skipped.extend(found.unreadable);
     let failure = tables.iter().find(|table| !table.error.is_empty());
     if !args.dry_run {

@@ -62,7 +62,8 @@ pub(super) fn plan(out: Output, table: &LoadedTable) -> Result<(), Error> {
         out.remark(&format!("{}{message}", if *is_avoidable { "warning: " } else { "" }));
     }
     if let Some(other) = Some(&table.similar_table).filter(|other| !other.is_empty()) {
-        out.remark(&format!("table {other} has similar columns; to load into it: --name {other}"));
+        let name = if table.similar_name.is_empty() { other } else { &table.similar_name };
+        out.remark(&format!("table {other} has similar columns; to load into it: --name {name}"));
     }
     Ok(())
 }

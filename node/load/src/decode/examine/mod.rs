@@ -188,7 +188,11 @@ impl<'a> Pass<'a> {
         let (mut start, before) = (None, self.found.inference.records());
         while let Some(batch) = records.next().await? {
             let (mut begun, count) = (Instant::now(), batch.records());
-            let batch = self.spellings.unify(batch);
+            let mut batch = self.spellings.unify(batch);
+            // The strings of a correction are typed into a form, so they declare no type.
+            if self.inputs[file].corrected().is_some() && batch.format == PayloadFormat::Json {
+                batch.format = PayloadFormat::SheetJson;
+            }
             let first = start.unwrap_or(before);
             let has_begun = self.found.inference.records() - first >= FirstRows::LAST
                 && (start.is_some() || file >= self.found.beginnings.len());
