@@ -4,6 +4,7 @@ pub(crate) mod alter;
 mod connector_records;
 pub(crate) mod delete_table;
 pub(crate) mod explain;
+mod history;
 pub(crate) mod lineage;
 pub(crate) mod marts;
 pub(crate) mod metrics;

@@ -1,10 +1,12 @@
 //! Table RPCs.
 
+use std::collections::HashMap;
 use std::sync::Arc;
 
 use lakewright_actors::reprocess::verify::verify_index;
 use lakewright_actors::supervision::merge::key_buckets::key_buckets;
 use lakewright_actors::supervision::shard::intake;
+use lakewright_actors::transaction::files::held_by_stream;
 use lakewright_api::admin as pb;
 use lakewright_api::cluster::CompactRequest;
 use lakewright_catalog::Read as _;
@@ -13,6 +15,7 @@ use lakewright_catalog::records::Table;
 use lakewright_proto::{CommitSeq, Error, ErrorCode, Layer, TableId, TenantId, pages};
 use lakewright_query::SEARCH;
 use lakewright_server::auth::{Action, authorize};
+use lakewright_storage::pack::FieldType;
 use lakewright_storage::table::stored_schema::decode_schema;
 use tokio::sync::oneshot;
 use tonic::Request;
@@ -48,8 +51,17 @@ impl AdminService {
         first.ok_or_else(|| not_found(format_args!("table {name:?}")))
     }
 
-    fn table_message(&self, caller: &Caller, table: &Table) -> Result<pb::Table, Error> {
+    /// `held` has the number of held files of each stream.
+    fn table_message(
+        &self,
+        caller: &Caller,
+        table: &Table,
+        held: &HashMap<String, u64>,
+    ) -> Result<pb::Table, Error> {
         let mut message = convert::table(table);
+        if table.layer == Layer::Silver && table.buckets > 0 && table.parent.is_none() {
+            message.held_files = table.streams.iter().filter_map(|stream| held.get(stream)).sum();
+        }
         if table.layer == Layer::Silver
             && authorize(&caller.principal, Action::ReadQuality, table.tenant_id).is_ok()
         {
@@ -79,14 +91,26 @@ impl AdminService {
         }
         let key = |t: &Table| pages::key(&[&(t.layer as u8), &t.name]);
         let (rows, next_page_token) = page(all, r.page_size, &r.page_token, key)?;
+        let held = held_by_stream(&self.services().catalog.view(), caller.tenant.id)?;
         Ok(pb::ListTablesResponse {
             tables: rows
                 .iter()
-                .map(|t| self.table_message(&caller, t))
+                .map(|t| self.table_message(&caller, t, &held))
                 .collect::<Result<_, _>>()?,
             next_page_token,
             latest_version,
         })
+    }
+
+    /// Returns the columns that a Silver table's pack declares as JSON, which are stored as text.
+    fn json_columns(&self, table: &Table) -> Result<Vec<String>, Error> {
+        let Some(hash) = table.pack.as_ref().filter(|_| table.layer == Layer::Silver) else {
+            return Ok(Vec::new());
+        };
+        let pack = self.services().packs.pack(&self.services().catalog, hash)?;
+        let entities = pack.entities().iter().filter(|entity| entity.name() == table.subject);
+        let columns = entities.flat_map(|entity| entity.fields());
+        Ok(columns.filter(|def| def.kind == FieldType::Json).map(|def| def.name.clone()).collect())
     }
 
     pub(crate) async fn describe_table(
@@ -99,7 +123,9 @@ impl AdminService {
             return Err(not_found(format_args!("table {:?}", request.get_ref().table)));
         }
         let schema = decode_schema(&table.name, &table.schema_ipc).map_err(Error::from)?;
+        let json_columns = self.json_columns(&table)?;
         let columns = schema.fields().iter().map(|f| pb::Column {
+            is_json: json_columns.contains(f.name()),
             id: f
                 .metadata()
                 .get("PARQUET:field_id")
@@ -127,6 +153,7 @@ impl AdminService {
                 lag_commits: waiting,
                 key_buckets,
             };
+        let held = held_by_stream(&view, caller.tenant.id)?;
         drop(view);
         let rule = intake::policy_of(self.services(), &table)?.map(|policy| policy.rule);
         let slice = match rule {
@@ -139,7 +166,7 @@ impl AdminService {
             slice,
             records_path: table.records_path.clone().unwrap_or_default(),
             mode: rule.map(lakewright_load::mode_name).unwrap_or_default().to_owned(),
-            table: Some(self.table_message(&caller, &table)?),
+            table: Some(self.table_message(&caller, &table, &held)?),
             columns,
             buckets: buckets.into_iter().map(bucket).collect(),
             rebuild: self.table_rebuild(&table).filter(|_| caller.can(Action::ReadTables)),

@@ -1,16 +1,23 @@
 //! Lists, undoes and redoes the operations of a table.
 
+use std::collections::HashMap;
+
 use lakewright_actors::repair::Retry;
 use lakewright_actors::supervision::shard::intake;
-use lakewright_actors::transaction::{Effect, Target, Transaction, Undo, find_delivery, history};
+use lakewright_actors::transaction::{
+    Effect, Target, Transaction, Undo, files, find_delivery, history, left_out, slices,
+};
 use lakewright_api::admin as pb;
-use lakewright_catalog::records::{Delivery, Operation, OperationKind, OperationState, Table};
-use lakewright_proto::{Error, ErrorCode, TenantId};
+use lakewright_catalog::records::{
+    Delivery, Operation, OperationKind, OperationState, Question, Rule, Table,
+};
+use lakewright_proto::{Error, ErrorCode, TenantId, invalid};
 use lakewright_server::auth::{Action, authorize};
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Status};
 
+use super::history::add_files;
 use crate::convert;
 use crate::pages::{newest_first, page};
 use crate::service::AdminService;
@@ -37,7 +44,7 @@ fn message(operation: &Operation, withdrawn: bool) -> pb::TableOperation {
 
 /// Adds page keys that put held deliveries first, and keep the order of the files of one instant.
 fn with_keys(operations: Vec<pb::TableOperation>) -> Vec<(String, pb::TableOperation)> {
-    let mut ranks = std::collections::HashMap::<String, u32>::new();
+    let mut ranks = HashMap::<String, u32>::new();
     let keyed = operations.into_iter().map(|of| {
         let instant = format!("{}{}", u8::from(of.state != "held"), newest_first(of.started_at));
         let rank = ranks.entry(instant.clone()).or_default();
@@ -91,25 +98,54 @@ impl AdminService {
             }
         } as usize;
         let question = Box::pin(self.rule_question(&table)).await?;
-        let found = history(self.services(), &table, limit + 1, request.get_ref().files)?;
-        let (view, mut operations) = (self.services().catalog.view(), Vec::new());
+        let policy = intake::policy_of(self.services(), &table)?;
+        let table_files = match policy {
+            Some(_) => files::listed(&intake::whole_ledger(self.services(), &table).await?),
+            None => Vec::new(),
+        };
+        let recent = history(self.services(), &table, limit + 1, r.files)?;
+        let view = self.services().catalog.view();
         let withdrawn = view.withdrawn_from(&table)?;
-        for of in open.iter().chain(&found) {
+        let undecided = Vec::from_iter(left_out(&view, &table)?.iter().map(Delivery::id));
+        let mut operations = Vec::new();
+        for of in open.iter().chain(&recent) {
             let mut listed = message(of, of.records.without(&withdrawn).is_empty());
             if let Some(question) = find_delivery(&view, &table, of.id)?.and_then(|of| of.question)
             {
                 listed.choices = question.answers().into_iter().map(str::to_owned).collect();
-                (listed.state, listed.question) = ("held".to_owned(), question.reason);
+                listed.state = "held".to_owned();
+                listed.question = question.reason;
+            } else if undecided.contains(&of.id) {
+                listed.choices = vec![Question::APPLY.to_owned()];
             }
             operations.push(listed);
         }
         let end = limit + operations.iter().filter(|of| of.state == "held").count();
         let truncated = operations.len() > end;
         operations.truncate(end);
-        let (found, next_page_token) =
+        let (keyed, next_page_token) =
             page(with_keys(operations), r.page_size, &r.page_token, |(key, _)| key.clone())?;
-        let operations = found.into_iter().map(|(_, operation)| operation).collect();
-        Ok(pb::ListOperationsResponse { operations, truncated, question, next_page_token })
+        let mut operations = Vec::from_iter(keyed.into_iter().map(|(_, operation)| operation));
+        let by_id: HashMap<String, &Operation> =
+            recent.iter().map(|operation| (operation.id.to_string(), operation)).collect();
+        for listed in &mut operations {
+            if let Some(operation) = by_id.get(&listed.id) {
+                add_files(listed, operation, &table_files);
+            }
+        }
+        let rule = match policy.filter(|policy| policy.is_confirmed).map(|policy| policy.rule) {
+            Some(Rule::Replace(slice)) => slices::name_of(Some(&table), slice)?,
+            Some(rule) => lakewright_load::mode_name(rule).to_owned(),
+            None => String::new(),
+        };
+        Ok(pb::ListOperationsResponse {
+            operations,
+            truncated,
+            question,
+            rule,
+            has_key: policy.is_some_and(|policy| policy.is_keyed),
+            next_page_token,
+        })
     }
 
     pub(crate) async fn undo_operation(
@@ -144,6 +180,9 @@ impl AdminService {
             ("", file) => Target::File(file.to_owned()),
             (id, _) => Target::Id(id.parse()?),
         };
+        if !r.replace_file.is_empty() && r.choice != Question::APPLY {
+            return Err(invalid("only the choice apply can replace a file"));
+        }
         let mut retry = Retry::new(self.services());
         let mut undo = loop {
             let kind = OperationKind::Undo;
@@ -151,6 +190,9 @@ impl AdminService {
                 Transaction::begin(self.services(), by, tenant, table, kind, String::new()).await?;
             let planned = match r.choice.as_str() {
                 "" => Undo::plan(tx, &target, r.redo).await,
+                _ if !r.replace_file.is_empty() => {
+                    Undo::replace(tx, &target, &r.replace_file).await
+                }
                 choice => Undo::resolve(tx, &target, choice).await,
             };
             if planned.is_ok() || !retry.is_due(tenant).await {
@@ -162,10 +204,7 @@ impl AdminService {
             undo.pack().map(|hash| self.pack_or_files(tenant, hash, Vec::new())).transpose()?;
         if let Some(pack) = &pack {
             Box::pin(self.check_pack(tenant, pack, Some(table))).await.map_err(|e| {
-                Error::new(
-                    e.code,
-                    format!("cannot restore the columns of {table}, because {}", e.message),
-                )
+                e.within(|why| format!("cannot restore the columns of {table}, because {why}"))
             })?;
         }
         let operation =

@@ -1,9 +1,21 @@
 //! Explains that a table lacks the records of held files, and how to decide about them.
 
+use lakewright_actors::transaction::files::held_records;
+use lakewright_catalog::View;
 use lakewright_catalog::records::{Delivery, Run};
-use lakewright_proto::Error;
+use lakewright_proto::{Error, Step};
 
 use crate::service::AdminService;
+
+/// Returns the table that lacks held records of a run, and their number.
+pub(super) fn records(view: &View<'_>, run: &Run) -> Result<Option<(String, u64)>, Error> {
+    match held_records(view, run)? {
+        0 => Ok(None),
+        count => {
+            Ok(view.sliced_table(run.tenant_id, &run.entity)?.map(|table| (table.name, count)))
+        }
+    }
+}
 
 /// Describes the first table of a run's stream that has a held delivery which `counts`.
 pub(super) async fn describe(
@@ -21,7 +33,10 @@ pub(super) async fn describe(
         let name = &table.name;
         let why = match Box::pin(admin.rule_question(table)).await? {
             Some(question) => question.text,
-            None => format!("{}: {}; see `lakewright resolve {name}`", held.file, held.reason),
+            None => {
+                let command = Step::Resolve.on(name).command();
+                format!("{}: {}; see `{command}`", held.file, held.reason)
+            }
         };
         return Ok(Some(format!("table {name} has held files: {why}")));
     }

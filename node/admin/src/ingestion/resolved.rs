@@ -1,8 +1,9 @@
 //! Decides from the catalog whether the cause of an alert has gone.
 
 use lakewright_actors::runs::mapped_streams;
+use lakewright_actors::transaction::files::held_by_stream;
 use lakewright_catalog::Read as _;
-use lakewright_catalog::keyspace::{Connectors, Deliveries, Publications, Schedules, SourceShards};
+use lakewright_catalog::keyspace::{Connectors, Publications, Schedules};
 use lakewright_catalog::records::{Alert, ConnectorStatus};
 use lakewright_proto::{ConnectorId, Error, Layer, TenantId};
 use lakewright_query::marts::last_build;
@@ -25,14 +26,9 @@ impl AdminService {
                 return Ok(true);
             }
             if alert.kind == "delivery_held" {
-                for (_, shard) in view.scan::<SourceShards>(&key)? {
-                    let all =
-                        view.between::<Deliveries>(&(shard, 0), &(shard, u64::MAX), usize::MAX)?;
-                    if all.iter().any(|(_, delivery)| delivery.question.is_some()) {
-                        return Ok(false);
-                    }
-                }
-                return Ok(true);
+                // The subject is the connector's ID and the stream.
+                let stream = subject.split_once('/').map_or(subject, |(_, stream)| stream);
+                return Ok(!held_by_stream(&view, tenant)?.contains_key(stream));
             }
             if alert.kind == "schedule_failed" {
                 return Ok(view.get::<Schedules>(&key)?.is_none_or(|s| s.last_error.is_none()));
