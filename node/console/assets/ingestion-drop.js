@@ -33,7 +33,9 @@
       return;
     }
     const enctype = "multipart/form-data";
-    const form = create("form", { method: "post", action: "/load", enctype, hidden: true });
+    // The page's own form may name a file to replace.
+    const action = document.querySelector("form.drop-zone")?.getAttribute("action") ?? "/load";
+    const form = create("form", { method: "post", action, enctype, hidden: true });
     form.append(create("input", { type: "file", name: "files", multiple: true, files }));
     document.body.append(form);
     show(`Uploading ${files.length === 1 ? files[0].name : `${files.length} files`}…`);

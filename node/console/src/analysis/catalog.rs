@@ -85,3 +85,8 @@ pub(crate) fn type_name(arrow: &str) -> String {
         other => other.to_lowercase(),
     }
 }
+
+/// Returns the type of a table's column, as packs name it.
+pub(crate) fn column_type(column: &pb::Column) -> String {
+    if column.is_json { "jsonb".to_owned() } else { type_name(&column.r#type) }
+}

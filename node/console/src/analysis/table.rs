@@ -2,7 +2,7 @@
 
 use askama::Template;
 use lakewright_api::admin as pb;
-use lakewright_proto::{Action, quote};
+use lakewright_proto::{Action, Step, quote};
 use tonic::Code;
 
 use super::catalog::{self, link, relation};
@@ -52,6 +52,8 @@ struct Table {
     can_rebuild: bool,
     dead_letters_href: String,
     notices: Vec<String>,
+    /// The number of held files, and how to decide about them.
+    held: Option<(u64, Markup)>,
     preview: Option<Preview>,
     columns: Vec<Column>,
     has_scores: bool,
@@ -97,14 +99,15 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
         });
     }
     let silver = body.stored.as_ref().filter(|table| table.layer() == pb::Layer::Silver);
+    // An operator replaces files there.
+    let can_change = cx.can(Action::ManagePacks) || cx.can(Action::ManageConnectors);
     let entity = silver.map(|table| table.subject.clone()).unwrap_or_default();
-    if !entity.is_empty() && !body.name.ends_with("__changes") && cx.can(Action::ManagePacks) {
+    if !entity.is_empty() && !body.name.ends_with("__changes") && can_change {
         let href = format!("{}/changes", body.href);
         body.actions.push(Link { text: "Undo or change".to_owned(), href });
     }
-    if !entity.is_empty() && !body.name.ends_with("__changes") && cx.can(Action::ReadRuns) {
-        let notice = held_notice(&cx, body.name.clone()).await?;
-        body.notices.extend(notice);
+    if let Some(table) = body.stored.as_ref().filter(|table| table.held_files > 0) {
+        body.held = Some((table.held_files, cx.buttons([&Step::Resolve.on(&table.name)])));
     }
     body.dead_letters_href = url("/dead-letters", &[("entity", entity.as_str())]);
     body.has_scores = !entity.is_empty() && cx.can(Action::ReadQuality);
@@ -113,16 +116,6 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
     }
     body.notices.retain(|notice| !notice.is_empty());
     cx.render(page("tables", &body.name).parent("Tables", "/tables"), &body)
-}
-
-/// Says so if a Silver table lacks the records of held files.
-async fn held_notice(cx: &Context, table: String) -> Result<Option<String>> {
-    let request =
-        pb::ListOperationsRequest { tenant: cx.tenant(), table, limit: 1, ..Default::default() };
-    let operations = cx.admin().list_operations(request).await?.into_inner().operations;
-    Ok(operations.iter().find(|operation| operation.state == "held").map(|held| {
-        format!("The table lacks {}, which is held. Decide under “Undo or change”.", held.summary)
-    }))
 }
 
 async fn describe(cx: &Context, name: &str) -> Result<Table> {
@@ -156,7 +149,7 @@ async fn describe(cx: &Context, name: &str) -> Result<Table> {
     }
     let is_raw = body.name.starts_with("bronze.");
     for column in found.columns.into_iter().filter(|column| is_raw || !column.system) {
-        let kind = catalog::type_name(&column.r#type);
+        let kind = catalog::column_type(&column);
         body.columns.push(Column {
             name: column.name,
             kind,

@@ -6,14 +6,16 @@ use askama::Template;
 use axum::body::Body;
 use axum::http::HeaderMap;
 use lakewright_api::admin as pb;
+use lakewright_proto::Step as RemedyStep;
 
 use super::correction::Correction;
+use super::load_notices::{Notices, take_step};
 use super::loader::LoadOptions;
 use super::multipart::Multipart;
 use super::upload_state::{State, Step};
 use super::uploads::{MAX_UPLOAD_BYTES, Upload};
-use super::{dead_letters, entries, view};
-use crate::web::{self, Context, Error, Form, Response, Result, fmt};
+use super::{dead_letters, entries, table_files, view};
+use crate::web::{self, Context, Error, Form, Response, Result, fmt, url};
 
 /// Work that takes longer is followed on a progress page.
 const PATIENCE: Duration = Duration::from_secs(2);
@@ -24,6 +26,9 @@ struct Choose {
     /// The ID and file names of each unfinished upload.
     pending: Vec<(String, String)>,
     has_templates: bool,
+    /// The table and the file that the upload is to replace.
+    replaced: Option<(String, pb::TableFile)>,
+    action: String,
 }
 
 #[derive(Template)]
@@ -34,6 +39,25 @@ struct Show<'a> {
     files: String,
     is_loading: bool,
     is_loaded: bool,
+    notices: Notices<'a>,
+    /// The files that the upload can replace.
+    earlier_files: Vec<pb::TableFile>,
+}
+
+impl Show<'_> {
+    /// Returns the name that loads the upload into similar tables, and those tables.
+    fn similar(&self) -> Option<(&str, Vec<&str>)> {
+        let tables = self.state.report.tables.iter().filter(|table| !table.similar_name.is_empty());
+        let name = tables.clone().next()?.similar_name.as_str();
+        let reached = tables.filter(|table| table.similar_name == name);
+        Some((name, reached.map(|table| table.similar_table.as_str()).collect()))
+    }
+}
+
+/// Returns how many rows of a keyed table's earlier file the upload cannot have a record for.
+fn missing_rows(table: &pb::LoadedTable) -> u64 {
+    let earlier = table.earlier_file.as_ref().map_or(0, |earlier| earlier.rows);
+    earlier.saturating_sub(table.read.saturating_sub(table.inserted))
 }
 
 /// Asks the API whether the user may upload. A request without a file stores nothing.
@@ -63,7 +87,19 @@ pub(super) async fn choose(cx: Context) -> Result<Response> {
     let describe = |upload: &Upload| (upload.id.clone(), file_list(upload.state()));
     let pending = Upload::pending(&cx).await?.iter().map(describe).collect();
     let has_templates = entries::takes_direct_sales(&cx).await?;
-    cx.render(view::page("load", "Load files"), &Choose { pending, has_templates })
+    let table = cx.param("table");
+    let id = cx.param("replace");
+    let mut replaced = None;
+    if !id.is_empty() {
+        let mut files = table_files::replaceable(&cx, table).await?.into_iter();
+        let gone = || Error::not_found(format!("{table} no longer has the file to replace"));
+        replaced = Some((table.to_owned(), files.find(|file| file.id == id).ok_or_else(gone)?));
+    }
+    let action = url("/load", &[("table", table), ("replace", id)]);
+    cx.render(
+        view::page("load", "Load files"),
+        &Choose { pending, has_templates, replaced, action },
+    )
 }
 
 pub(super) async fn receive(cx: Context, headers: HeaderMap, body: Body) -> Result<Response> {
@@ -87,7 +123,12 @@ pub(super) async fn receive(cx: Context, headers: HeaderMap, body: Body) -> Resu
         form.drain().await;
         stored
     });
-    proceed(&cx, stored.await.map_err(stopped)??, Step::Previewing, LoadOptions::default()).await
+    let options = LoadOptions {
+        name: cx.param("table").to_owned(),
+        replace_file: cx.param("replace").to_owned(),
+        ..LoadOptions::default()
+    };
+    proceed(&cx, stored.await.map_err(stopped)??, Step::Previewing, options).await
 }
 
 async fn admit(cx: &Context, length: u64) -> Result<()> {
@@ -141,17 +182,47 @@ async fn proceed(
     Ok(cx.redirect(&page, ""))
 }
 
+/// Returns the files that an upload can replace: those of its first existing table.
+async fn earlier_files(cx: &Context, state: &State) -> Result<Vec<pb::TableFile>> {
+    let existing = state.report.tables.iter().find(|table| !table.is_new && table.documents == 0);
+    let table = match (existing, &state.report.question) {
+        (Some(existing), _) => existing.table.as_str(),
+        (None, Some(question)) => question.table.as_str(),
+        (None, None) if state.report.tables.is_empty() => state.options.name.trim(),
+        (None, None) => "",
+    };
+    if table.is_empty() || state.step() != Step::Ready || state.corrects.is_some() {
+        return Ok(Vec::new());
+    }
+    let mut files = table_files::replaceable(cx, table).await?;
+    // The chosen file may be older than these, or have the ID that it has in another table.
+    let chosen = existing.and_then(|table| table.earlier_file.as_ref()?.file.clone());
+    if let Some(chosen) = chosen.filter(|_| !state.options.replace_file.is_empty()) {
+        let at = files.iter().position(|file| file.id == chosen.id).unwrap_or(files.len());
+        files.retain(|file| file.id != chosen.id);
+        files.insert(at, pb::TableFile { id: state.options.replace_file.clone(), ..chosen });
+    }
+    Ok(files)
+}
+
 pub(super) async fn show(cx: Context) -> Result<Response> {
     let upload = Upload::get(&cx).await?;
     let state = upload.state();
-    let (is_loading, is_loaded) = (state.step() == Step::Loading, state.step() == Step::Loaded);
-    let files = file_list(state);
-    let page = view::page("load", &files).parent("Load files", "/load");
-    cx.render(page, &Show { cx: &cx, state, files, is_loading, is_loaded })
+    let is_loaded = state.step() == Step::Loaded;
+    let body = Show {
+        cx: &cx,
+        state,
+        files: file_list(state),
+        is_loading: state.step() == Step::Loading,
+        is_loaded,
+        notices: Notices { cx: &cx, advice: &state.report.advice, is_preview: !is_loaded },
+        earlier_files: earlier_files(&cx, state).await?,
+    };
+    cx.render(view::page("load", &body.files).parent("Load files", "/load"), &body)
 }
 
-pub(super) async fn act(cx: Context, form: Form) -> Result<Response> {
-    let upload = Upload::get(&cx).await?;
+/// Returns the options of a form, as changed by the button that has sent it.
+fn options_of(form: &Form, previewed: &LoadOptions) -> Result<LoadOptions> {
     let mode = form.get("mode");
     if !["", "append", "replace", "reload"].contains(&mode) {
         return Err(Error::invalid(format!(
@@ -164,8 +235,12 @@ pub(super) async fn act(cx: Context, form: Form) -> Result<Response> {
         rule @ ("append" | "merge") => (rule, ""),
         slice => ("", slice),
     };
-    let options = LoadOptions {
-        name: form.get(if form.get("into").is_empty() { "name" } else { "into" }).to_owned(),
+    let button_or = |button: &str, field: &str| {
+        form.get(if form.get(button).is_empty() { field } else { button }).to_owned()
+    };
+    let mut options = LoadOptions {
+        name: button_or("into", "name"),
+        replace_file: button_or("instead", "replace_file"),
         key: form.get("key").to_owned(),
         mode: mode.to_owned(),
         rule: rule.to_owned(),
@@ -179,7 +254,29 @@ pub(super) async fn act(cx: Context, form: Form) -> Result<Response> {
         nested: form.get("nested").to_owned(),
         records_path: form.get("records_path").to_owned(),
         rejects_invalid: form.get("invalid") == "reject" || form.get("do") == "reject",
+        no_quotes: !form.get("no_quotes").is_empty(),
+        binary_hex: !form.get("binary_hex").is_empty(),
     };
+    if let Some(step) = RemedyStep::named(form.get("step")) {
+        take_step(&mut options, step);
+    }
+    // A replacement excludes the other meanings of an upload, so the latest choice stands.
+    let is_exception = matches!(options.mode.as_str(), "append" | "replace");
+    if !options.replace_file.is_empty() && options.replace_file != previewed.replace_file {
+        options.rule.clear();
+        options.slice.clear();
+        if is_exception {
+            options.mode.clear();
+        }
+    } else if is_exception || !options.rule.is_empty() || !options.slice.is_empty() {
+        options.replace_file.clear();
+    }
+    Ok(options)
+}
+
+pub(super) async fn act(cx: Context, form: Form) -> Result<Response> {
+    let upload = Upload::get(&cx).await?;
+    let options = options_of(&form, &upload.state().options)?;
     // A load must do what its preview showed.
     let is_previewed = upload.state().options == options;
     let step = match form.get("do") {

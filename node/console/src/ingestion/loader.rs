@@ -4,6 +4,8 @@ use futures::SinkExt as _;
 use futures::channel::mpsc;
 use lakewright_api::admin as pb;
 use lakewright_api::admin::load_files_response::Event;
+use lakewright_proto::Message;
+use lakewright_proto::error_code::advice_of;
 use lakewright_storage::object::Store;
 use lakewright_storage::waiting::Part;
 
@@ -49,6 +51,13 @@ pub(super) struct LoadOptions {
     pub records_path: String,
     #[prost(string, tag = "14")]
     pub total_row: String,
+    /// The ID of the earlier file to replace.
+    #[prost(string, tag = "15")]
+    pub replace_file: String,
+    #[prost(bool, tag = "16")]
+    pub no_quotes: bool,
+    #[prost(bool, tag = "17")]
+    pub binary_hex: bool,
 }
 
 impl LoadOptions {
@@ -78,6 +87,9 @@ impl LoadOptions {
             slice: self.slice.trim().to_owned(),
             nested: self.nested.clone(),
             records_path: self.records_path.trim().to_owned(),
+            replace_file: self.replace_file.clone(),
+            no_quotes: self.no_quotes,
+            binary_hex: self.binary_hex,
             dry_run,
             ..Default::default()
         }
@@ -140,27 +152,31 @@ pub(super) struct Report {
     /// Set if nothing can be loaded until the user answers it.
     #[prost(message, optional, tag = "4")]
     pub question: Option<pb::RuleQuestion>,
+    /// The remedies in its texts, or in the upload's error.
+    #[prost(message, repeated, tag = "5")]
+    pub advice: Vec<pb::Advice>,
 }
 
 async fn receive(
     mut admin: Admin,
     requests: mpsc::Receiver<pb::LoadFilesRequest>,
 ) -> Result<Report, tonic::Status> {
-    let (mut events, mut notices) = (admin.load_files(requests).await?.into_inner(), Vec::new());
+    let mut events = admin.load_files(requests).await?.into_inner();
+    let mut notices = Vec::new();
     while let Some(message) = events.message().await? {
         match message.event {
             Some(Event::Notice(notice)) => notices.push(notice),
             Some(Event::Held(question)) => {
                 return Ok(Report { question: Some(question), ..Report::default() });
             }
-            Some(Event::Result(pb::LoadResult { tables, skipped })) => {
+            Some(Event::Result(pb::LoadResult { tables, skipped, advice })) => {
                 // The result lists the skipped files and documents.
                 notices.retain(|notice| !skipped.contains(notice));
                 for document in tables.iter().flat_map(|table| &table.skipped_documents) {
                     let listed = format!("{}: {}", document.location, document.detail);
                     notices.retain(|notice| !notice.ends_with(&listed));
                 }
-                return Ok(Report { tables, skipped, notices, question: None });
+                return Ok(Report { tables, skipped, notices, question: None, advice });
             }
             _ => {}
         }
@@ -195,9 +211,9 @@ pub(super) async fn load(
     admin: Admin,
     options: pb::LoadOptions,
     files: Files,
-) -> Result<Report, String> {
+) -> Result<Report, Message> {
     let (sender, requests) = mpsc::channel(1);
     let (sent, report) = tokio::join!(send(sender, options, files), receive(admin, requests));
     sent.map_err(|e| format!("cannot read the upload: {e}"))?;
-    report.map_err(|status| status.message().to_owned())
+    report.map_err(|status| Message::of(status.message(), &advice_of(&status)))
 }

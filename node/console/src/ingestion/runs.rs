@@ -2,7 +2,7 @@
 
 use askama::Template;
 use lakewright_api::admin as pb;
-use lakewright_proto::Action;
+use lakewright_proto::{Action, Step};
 
 use super::view;
 use crate::web::{self, Context, Error, Markup, PAGE_SIZE, Response, Result, fmt};
@@ -73,6 +73,11 @@ impl Show<'_> {
         ]
     }
 
+    /// Returns the button that leads to the decision about the run's held files.
+    fn decision(&self) -> Markup {
+        self.cx.buttons([&Step::Resolve.on(&self.run.held_table)])
+    }
+
     fn balance(&self) -> Markup {
         let pb::RunCounts { accepted, rejected, unmapped, read, .. } = self.counts;
         let is_merged = self.run.ledger.iter().all(|entry| entry.residue == 0);
@@ -100,8 +105,8 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
         };
         let listed = cx.admin().list_alerts(request).await?.into_inner();
         (alerts, has_more_alerts) = (listed.alerts, !listed.next_page_token.is_empty());
-        // The page already shows the run's error.
-        alerts.retain(|alert| alert.kind != "run_failed");
+        // The page shows the run's error, and whether its files are still held.
+        alerts.retain(|alert| !matches!(alert.kind.as_str(), "run_failed" | "delivery_held"));
     }
     let page =
         view::page("runs", &format!("Run {}", fmt::short_id(&run.id))).parent("Runs", "/runs");

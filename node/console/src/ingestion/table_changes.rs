@@ -1,41 +1,33 @@
-//! A Silver table's operations, and undoing, retyping, deleting and confirming its rule. Each
+//! A Silver table's operations, and undoing, deleting and deciding about its files. Each
 //! change is previewed first.
 
 use askama::Template;
 use lakewright_api::admin as pb;
+use lakewright_proto::Action;
 use tonic::{Code, Streaming};
 
-use super::view;
-use crate::analysis::catalog::type_name;
+use super::{table_alteration, table_files, view};
 use crate::web::{Context, Error, Form, Params, Response, Result, fmt, segment};
-
-const TYPES: [(&str, &str); 7] = [
-    ("string", "Text"),
-    ("int64", "Whole number"),
-    ("decimal", "Decimal number"),
-    ("float64", "Floating-point number"),
-    ("bool", "True or false"),
-    ("date", "Date"),
-    ("timestamp", "Date and time"),
-];
 
 #[derive(Template)]
 #[template(path = "ingestion/table/changes.html")]
 struct Changes<'a> {
     cx: &'a Context,
-    operations: Vec<pb::TableOperation>,
-    truncated: bool,
-    question: Option<pb::RuleQuestion>,
-    columns: Vec<Choice>,
-    types: Vec<Choice>,
-    form: &'a Params,
-    error: String,
+    history: pb::ListOperationsResponse,
+    /// The files in effect, which a held one can replace.
+    earlier_files: Vec<pb::TableFile>,
+    /// The rules that the user can choose, if the table takes files.
+    rules: Vec<String>,
+    alter_forms: String,
+    error: Option<Error>,
 }
 
-struct Choice {
-    value: String,
-    label: String,
-    is_selected: bool,
+impl Changes<'_> {
+    /// Returns whether the user can upload a file in the place of another.
+    fn can_replace(&self) -> bool {
+        let has_exports = matches!(self.history.rule.as_str(), "folder" | "manifest");
+        self.cx.can(Action::ManageConnectors) && !has_exports
+    }
 }
 
 /// What a change does or would do.
@@ -62,57 +54,42 @@ fn href(cx: &Context) -> String {
 }
 
 pub(super) async fn show(cx: Context) -> Result<Response> {
-    render(&cx, &Params::default(), None).await
+    render(&cx, None).await
 }
 
-async fn render(cx: &Context, form: &Params, error: Option<Error>) -> Result<Response> {
+async fn render(cx: &Context, error: Option<Error>) -> Result<Response> {
     let table = cx.path("name").to_owned();
-    let request = pb::ListOperationsRequest {
-        tenant: cx.tenant(),
-        table: table.clone(),
-        limit: 100,
-        ..Default::default()
-    };
-    let pb::ListOperationsResponse { operations, truncated, question, .. } =
-        lakewright_api::whole_list!(cx.admin(), list_operations, operations, request)?.into_inner();
+    let history = table_files::operations(cx, &table).await?.into_inner();
     let request = pb::DescribeTableRequest { tenant: cx.tenant(), table };
     let described = cx.admin().describe_table(request).await?.into_inner();
-    let choice = |field: &str, value: &str, label: String| Choice {
-        value: value.to_owned(),
-        label,
-        is_selected: form.get(field) == value,
-    };
-    let columns = described
-        .columns
-        .iter()
-        .filter(|column| !column.system && !column.name.starts_with('_'))
-        .map(|c| choice("column", &c.name, format!("{}: {}", c.name, type_name(&c.r#type))))
-        .collect();
-    let types = TYPES.map(|(name, label)| choice("type", name, label.to_owned())).into();
+    let alter_forms = table_alteration::forms(cx).await?;
     let mut page = view::page("tables", "Undo or change").parent(cx.path("name"), href(cx));
     if let Some(error) = &error {
         page = page.status(error.http_status());
     }
-    let error = error.map(|e| e.message).unwrap_or_default();
-    cx.render(page, &Changes { cx, operations, truncated, question, columns, types, form, error })
+    let earlier_files = table_files::in_effect(&history.operations);
+    let rules = table_files::other_rules(&history, &described.columns);
+    cx.render(page, &Changes { cx, history, earlier_files, rules, alter_forms, error })
 }
 
 pub(super) async fn act(cx: Context, form: Form) -> Result<Response> {
     let is_preview = form.get("confirmed").is_empty();
-    let (user, params) = (cx.clone(), Params::clone(&form));
+    let user = cx.clone();
+    let params = Params::clone(&form);
     // A change can rebuild the table, and closing the tab must not cancel it.
     let call = tokio::spawn(async move {
         match params.get("do") {
-            "undo" | "redo" | "apply" | "skip" => Box::pin(undo(&user, &params, is_preview)).await,
+            "undo" | "redo" | "apply" | "replace" | "skip" => {
+                Box::pin(undo(&user, &params, is_preview)).await
+            }
             "rule" => Box::pin(confirm_rule(&user, &params, is_preview)).await,
-            "retype" => Box::pin(retype(&user, &params, is_preview)).await,
             "delete" => Box::pin(delete(&user, &params, is_preview)).await,
             other => Err(Error::invalid(format!("unknown change {other:?}"))),
         }
     });
     match call.await.map_err(|e| Error::internal(format!("the change failed: {e}")))? {
         Err(e) if e.code == Code::PermissionDenied => Err(e),
-        Err(e) => render(&cx, &form, Some(e)).await,
+        Err(e) => render(&cx, Some(e)).await,
         Ok(effect) if is_preview => {
             let page = view::page("tables", effect.button).parent(cx.path("name"), href(&cx));
             cx.render(page, &Confirm { effect, fields: form.iter().collect(), href: href(&cx) })
@@ -131,27 +108,27 @@ async fn outcome<T>(response: tonic::Response<Streaming<T>>) -> Result<T> {
 }
 
 async fn undo(cx: &Context, form: &Params, dry_run: bool) -> Result<Effect> {
-    let redo = form.get("do") == "redo";
-    let (button, choice) = match form.get("do") {
-        "undo" => ("Undo", ""),
-        "redo" => ("Redo", ""),
-        choice => ("Apply", choice),
+    let (button, verb, choice) = match form.get("do") {
+        "undo" => ("Undo", "undo", ""),
+        "redo" => ("Redo", "redo", ""),
+        "skip" => ("Skip", "skip", "skip"),
+        "replace" => ("Replace", "replace a file with", "apply"),
+        _ => ("Apply", "apply", "apply"),
     };
-    let (choice, file) = (choice.to_owned(), String::new());
-    let id = form.get(if dry_run { "operation" } else { "confirmed" }).to_owned();
-    let (tenant, table) = (cx.tenant(), cx.path("name").to_owned());
+    let replace_file = if form.get("do") == "replace" { form.get("replace_file") } else { "" };
     let request = pb::UndoOperationRequest {
-        tenant,
-        table,
-        id,
-        redo,
+        tenant: cx.tenant(),
+        table: cx.path("name").to_owned(),
+        id: form.get(if dry_run { "operation" } else { "confirmed" }).to_owned(),
+        redo: form.get("do") == "redo",
         dry_run,
-        file,
-        choice,
+        choice: choice.to_owned(),
+        replace_file: replace_file.to_owned(),
         ..Default::default()
     };
     let done = outcome(cx.admin().undo_operation(request).await?).await?;
     let operation = done.operation.unwrap_or_default();
+    let title = if form.get("title").is_empty() { &operation.summary } else { form.get("title") };
     let counts = [
         ("Rows inserted", done.inserted),
         ("Updated", done.updated),
@@ -159,7 +136,7 @@ async fn undo(cx: &Context, form: &Params, dry_run: bool) -> Result<Effect> {
         ("Unchanged", done.unchanged),
     ];
     Ok(Effect {
-        action: format!("{} “{}”", form.get("do"), operation.summary),
+        action: format!("{verb} “{title}”"),
         button,
         id: operation.id,
         counts: counts.map(|(label, rows)| (label, fmt::count(rows))).into(),
@@ -167,23 +144,24 @@ async fn undo(cx: &Context, form: &Params, dry_run: bool) -> Result<Effect> {
     })
 }
 
-/// Answers the table's question, which applies its held files.
+/// Confirms the table's rule, which applies its held files.
 async fn confirm_rule(cx: &Context, form: &Params, is_preview: bool) -> Result<Effect> {
     let table = cx.path("name").to_owned();
+    let name = table.strip_prefix("silver.").unwrap_or(&table).to_owned();
     let request =
         pb::ListOperationsRequest { tenant: cx.tenant(), table, limit: 1, ..Default::default() };
-    let question = cx.admin().list_operations(request).await?.into_inner().question;
-    let question = question.ok_or_else(|| Error::invalid("the question is already answered"))?;
-    let is_chosen =
-        |answer: &&pb::RuleAnswer| format!("{}{}", answer.mode, answer.slice) == form.get("answer");
-    let answer = question.answers.iter().find(is_chosen);
-    let answer = answer.ok_or_else(|| Error::invalid("choose one of the answers"))?;
+    let history = cx.admin().list_operations(request).await?.into_inner();
+    let rule = form.get("answer");
+    if rule.is_empty() {
+        return Err(Error::invalid("choose a rule"));
+    }
     if !is_preview {
+        let is_mode = matches!(rule, "append" | "merge");
         let options = pb::LoadOptions {
             tenant: cx.tenant(),
-            name: question.table.clone(),
-            mode: answer.mode.clone(),
-            slice: answer.slice.clone(),
+            name: name.clone(),
+            mode: if is_mode { rule } else { "" }.to_owned(),
+            slice: if is_mode { "" } else { rule }.to_owned(),
             ..Default::default()
         };
         let request =
@@ -192,49 +170,28 @@ async fn confirm_rule(cx: &Context, form: &Params, is_preview: bool) -> Result<E
             cx.admin().load_files(futures::stream::iter([request])).await?.into_inner();
         while events.message().await?.is_some() {}
     }
-    Ok(Effect {
-        action: answer.effect.clone(),
-        button: "Confirm the rule",
-        id: question.table.clone(),
-        counts: vec![
-            ("Held files", fmt::count(question.files)),
-            ("Rows now", fmt::count(question.rows)),
-            ("Estimated rows afterwards", fmt::count(answer.rows)),
-        ],
-        notes: Vec::new(),
-    })
-}
-
-async fn retype(cx: &Context, form: &Params, plan: bool) -> Result<Effect> {
-    let change = Some(pb::alter_table_request::Change::RetypeColumn(pb::ColumnRetype {
-        column: form.get("column").to_owned(),
-        new_type: form.get("type").to_owned(),
-        source_format: form.get("format").trim().to_owned(),
-        null_invalid: !form.get("null_invalid").is_empty(),
-        round: false,
-    }));
-    let table = if plan { cx.path("name") } else { form.get("confirmed") }.to_owned();
-    let request =
-        pb::AlterTableRequest { tenant: cx.tenant(), table, change, plan, ..Default::default() };
-    let mut done = outcome(cx.admin().alter_table(request).await?).await?;
-    if !done.dependents.is_empty() {
-        done.notes.push(format!("These keep working: {}.", done.dependents.join(", ")));
+    let mut counts = Vec::new();
+    if let Some(question) = &history.question {
+        counts.push(("Held files", fmt::count(question.files)));
+        counts.push(("Rows now", fmt::count(question.rows)));
+        let answer = question.answers.iter().find(|answer| table_files::rule_of(answer) == rule);
+        counts.extend(answer.map(|answer| ("Estimated rows afterwards", fmt::count(answer.rows))));
     }
-    done.notes.push(
-        "Rejected records that fit the new type are loaded too, even if they were dismissed. \
-         Corrected records keep their corrections."
-            .to_owned(),
-    );
-    let counts = vec![
-        ("Rows", fmt::count(done.rows)),
-        ("Values that become null", fmt::count(done.invalid_values)),
-    ];
+    let mut notes = vec![format!(
+        "{} The rule applies to all held and later files.",
+        table_files::rule_help(rule)
+    )];
+    if history.has_key && !matches!(rule, "merge" | "table") {
+        let note =
+            "The table can lose its key. Records that the key has merged then become rows again.";
+        notes.push(note.to_owned());
+    }
     Ok(Effect {
-        action: done.change,
-        button: "Change type",
-        id: done.table_id,
+        action: format!("set the rule “{}”", table_files::rule_name(rule)),
+        button: "Confirm the rule",
+        id: name,
         counts,
-        notes: done.notes,
+        notes,
     })
 }
 

@@ -213,7 +213,7 @@ impl Upload {
             Box::pin(loader::load(admin, state.options.message(&tenant, is_preview), files));
         let result = self.saved.renewing(tokio::time::timeout(LOAD_TIMEOUT, loading)).await;
         let result = result.unwrap_or_else(|_| {
-            Err("the load was cancelled after an hour; check the table's runs".to_owned())
+            Err("the load was cancelled after an hour; check the table's runs".into())
         });
         let is_loaded =
             !is_preview && result.as_ref().is_ok_and(|report| report.question.is_none());
@@ -222,8 +222,10 @@ impl Upload {
         }
         let state = &mut self.saved.state;
         state.set_step(if is_loaded { Step::Loaded } else { Step::Ready });
-        state.error = result.as_ref().err().cloned().unwrap_or_default();
-        state.report = result.unwrap_or_default();
+        match result {
+            Ok(report) => state.report = report,
+            Err(why) => state.error = lakewright_api::advice::text(why, &mut state.report.advice),
+        }
         if let Err(e) = self.saved.save().await {
             tracing::warn!(error = %e, "cannot store the result of an upload");
         }

@@ -19,6 +19,7 @@ pub(super) fn run_label(run: &pb::IngestionRun) -> Label {
     let (tone, text) = match run.status() {
         RunStatus::Failed => ("bad", "Failed"),
         RunStatus::Cancelled => ("", "Cancelled"),
+        RunStatus::Succeeded if run.held_records > 0 => ("warn", "Held"),
         RunStatus::Succeeded if run.counts.is_some_and(|c| c.rejected > 0) => {
             ("warn", "Has rejects")
         }

@@ -85,6 +85,7 @@ async fn problems(cx: &Context, node: &pb::Node) -> Result<Vec<Problem>> {
     all.extend(attention::of_connectors(cx, &tenant, &connectors).await?);
     for table in lists::tables(cx).await? {
         all.extend(attention::of_table(cx, &table));
+        all.extend(attention::of_held_files(cx, &table));
     }
     all.extend(attention::of_alerts(cx).await?);
     all.sort_by_key(|problem| Reverse(problem.since.map_or(i64::MAX, |at| at.seconds)));
@@ -98,7 +99,10 @@ fn row(run: pb::IngestionRun) -> (pb::IngestionRun, pb::RunCounts, Markup) {
         pb::RunStatus::Running | pb::RunStatus::Settling => "info",
         _ => "",
     };
-    let badge = fmt::badge(tone, &fmt::label(&lists::word(run.status().as_str_name())));
+    let badge = match run.status() == pb::RunStatus::Succeeded && run.held_records > 0 {
+        true => fmt::badge("warn", "Held"),
+        false => fmt::badge(tone, &fmt::label(&lists::word(run.status().as_str_name()))),
+    };
     let counts = run.counts.unwrap_or_default();
     (run, counts, badge)
 }
