@@ -239,7 +239,7 @@ true => "the original's nodes are unaffected; new nodes need an empty data direc
 false => "the old nodes cannot restart; join each one again with an empty data directory",
 }.to_owned(),
 ];
-        out.extend(self.copy_notice.map(str::to_owned));
+        out.extend(self.copy_notice.clone());
         if self.journal_gap.is_some() {
             out.push(format!(
                 "repeat any changes made after {since} to tenants, users, roles, connectors, \

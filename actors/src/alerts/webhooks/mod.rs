@@ -171,8 +171,7 @@ pub fn delivery_of(
         Ok(()) => WebhookOutcome::Delivered,
         Err(DeliveryError { why, is_final: true, .. }) => {
             let error = format!(
-                "{why}, so the webhook is disabled; run `lakewright webhook delete {name}`, then \
-                 recreate it if needed"
+                "{why}, so the webhook is disabled; delete {name}, then recreate it if needed"
             );
             WebhookOutcome::Failed { error, retry_at: NEVER }
         }

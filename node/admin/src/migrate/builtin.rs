@@ -54,7 +54,7 @@ pub(super) async fn run(admin: &AdminService, tenant: &Tenant) -> Result<(), Err
             let message = format!(
                 "pack {name} was edited, so it lacks the corrections of this release, and its totals \
                  are unknown while any of their sources lacks an exchange rate; move your edits to a pack of your own").advise(", and run `{}`", [Step::LoadPack.on(name)]);
-            alert(admin, tenant.id, &format!("pack {name}"), &message).await?;
+            alert(admin, tenant.id, &format!("pack {name}"), message).await?;
         }
     }
     Ok(())
@@ -136,7 +136,7 @@ pub(super) async fn follow(
             "pack {name} lacks the corrections of this release, because {why}\nChange what is \
              listed; the pack is then replaced automatically"
         );
-        alert(admin, tenant, &format!("pack {name}"), &message).await?;
+        alert(admin, tenant, &format!("pack {name}"), message).await?;
     }
     let retry_at = after(now, RETRY_AFTER);
     *last = Some(Attempt { definitions: definitions(admin, tenant)?, retry_at });
