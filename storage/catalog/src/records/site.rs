@@ -1,6 +1,6 @@
 //! Where the lake is stored, and what a copy of it must leave to the original.
 
-use lakewright_proto::{ClusterId, ConnectorId, TenantId};
+use lakewright_proto::{Advise as _, ClusterId, ConnectorId, Message, Step, TenantId};
 use serde::{Deserialize, Serialize};
 
 /// Alert kind: the lake was opened in a new place.
@@ -48,6 +48,8 @@ pub enum Integration {
     Webhook(TenantId, String),
     /// The Glue Data Catalog.
     Glue,
+    /// A tenant's mail server.
+    Mail(TenantId),
 }
 
 impl Integration {
@@ -57,6 +59,7 @@ impl Integration {
             Self::Connector(tenant, _) | Self::Sink(tenant, _) | Self::Webhook(tenant, _) => {
                 Some(*tenant)
             }
+            Self::Mail(tenant) => Some(*tenant),
             Self::Glue => None,
         }
     }
@@ -89,11 +92,21 @@ pub struct Site {
 }
 
 impl Site {
-    /// The instructions for a lake that is not yet declared moved or cloned.
+    /// The instructions for a lake that is not yet declared moved or cloned, as `apply` stores them.
     pub const UNDECIDED: &str = "the lake was opened in a new place, so the connectors, sinks, webhooks and Glue updates \
          that could affect the original are paused; if the original has stopped for good, resume \
          them with `lakewright cluster place --moved`, and otherwise run `lakewright cluster \
          place --clone`";
+
+    /// Returns those instructions with their remedies.
+    pub fn undecided() -> Message {
+        let problem = "the lake was opened in a new place, so the connectors, sinks, webhooks and \
+                       Glue updates that could affect the original are paused";
+        problem.advise(
+            "; if the original has stopped for good, resume them with `{}`, and otherwise run `{}`",
+            [Step::DeclareMoved, Step::DeclareClone],
+        )
+    }
 
     /// Returns whether the lake has yet to be declared moved or cloned.
     pub fn is_undecided(&self) -> bool {
@@ -106,10 +119,10 @@ impl Site {
     }
 
     /// Says what a copy has paused, and how to resume it.
-    pub fn notice(&self) -> Option<&'static str> {
-        let of_clone = "the lake is a clone; `lakewright cluster place` lists and resumes the \
-                        integrations that are paused to protect the original";
-        self.is_undecided().then_some(Self::UNDECIDED).or(self.clone_id.map(|_| of_clone))
+    pub fn notice(&self) -> Option<Message> {
+        let of_clone = "the lake is a clone, so integrations are paused to protect the original"
+            .advise("; `{}` lists and resumes them", [Step::ShowPlace]);
+        self.is_undecided().then(Self::undecided).or(self.clone_id.map(|_| of_clone))
     }
 
     /// Returns whether an integration must not contact its system.
