@@ -187,6 +187,10 @@ pub const BACKUP_NEW: &str = "backup_new";
 pub const KEY_NOT_EXPORTED: &str = "key_not_exported";
 /// Alert kind: the cluster key also exists elsewhere.
 pub const KEY_EXPORTED: &str = "key_exported";
+/// Alert kind: a node has stopped responding. Raised from level 27.
+pub const NODE_DEAD: &str = "node_dead";
+/// Alert kind: that node responds again, or was removed.
+pub const NODE_BACK: &str = "node_back";
 
 /// Pairs of alert kinds that start and end a condition. Only transitions raise alerts, so restarted
 /// or concurrent monitors create no duplicates.
@@ -200,6 +204,7 @@ pub const CONDITIONS: &[(&str, &str)] = &[
     (super::POLICY_BROKEN, super::POLICY_RESTORED),
     (super::LAKE_COPIED, super::LAKE_DECLARED),
     (KEY_NOT_EXPORTED, KEY_EXPORTED),
+    (NODE_DEAD, NODE_BACK),
     (super::MAIL_FAILED, super::MAIL_RESTORED),
 ];
 
