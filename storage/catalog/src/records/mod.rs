@@ -19,6 +19,7 @@ mod index;
 mod ingest;
 mod lifecycle;
 mod lineage;
+mod mail;
 mod masks;
 mod nodes;
 mod operation;
@@ -48,7 +49,7 @@ pub(crate) use cluster::serde_bytes_vec as bytes;
 pub use cluster::{
     Alert, Answer, AuditEntry, BACKUP_NEW, BACKUP_OLD, CLOCK_AGREES, CLOCK_DIFFERS, CONDITIONS,
     ClusterRecord, CreatedObject, KEY_EXPORTED, KEY_NOT_EXPORTED, LAKE, LAKE_AVAILABLE,
-    LAKE_UNAVAILABLE, RecentAnswer, RingKey, SOURCE_GAP, SealedSecret,
+    LAKE_UNAVAILABLE, NODE_BACK, NODE_DEAD, RecentAnswer, RingKey, SOURCE_GAP, SealedSecret,
 };
 pub use configuration::{AppliedNames, ConfigurationLock};
 pub use control::{
@@ -73,6 +74,7 @@ pub use lakewright_storage::table::{
 };
 pub use lifecycle::*;
 pub use lineage::*;
+pub use mail::*;
 pub use masks::*;
 pub use nodes::{JoinToken, NodeRecord, NodeState};
 pub use operation::*;
