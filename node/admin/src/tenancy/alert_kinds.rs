@@ -19,9 +19,10 @@ const KINDS: &str = "\
     index_recall index_recall_restored key_duplicated key_exported key_not_exported \
     key_repeated key_scope_changed lake_away lake_back lake_copied \
     lake_declared lance_failed ledger_residue line_completed lineage_dropped lists_nested \
+    mail_failed mail_restored \
     mart_check_failed mart_differs mart_failed metric_check_failed metric_restated \
     metric_restored midnight_ambiguous midnight_read_as_date mixed_binary names_missing \
-    no_records object_damaged object_lost \
+    no_records node_back node_dead object_damaged object_lost \
     object_repaired object_unreadable page_skipped policy_broken policy_restored \
     publish_stalled publish_withdrawn quoted_lines rates_outdated rates_restored rebuild_failed \
     rebuild_incomplete rebuild_rejected record_refused records_misrouted records_set_aside \
