@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use futures::future::BoxFuture;
 use lakewright_catalog::records::{AccessRules, Grantee, Privilege};
-use lakewright_proto::{Error, ErrorCode, invalid, quote};
+use lakewright_proto::{Advise as _, Error, ErrorCode, Step, invalid, quote};
 
 use super::change::{self, RuleChange};
 use super::effects::Comparison;
@@ -34,7 +34,7 @@ const SHARES: [Share; 11] = [
         privileges: WITH_LOAD,
         schema: "silver",
         relations: "direct_contract direct_invoice direct_payment manual_entry account_mapping \
-            listing_fee_rate fee_override deal_override",
+            listing_fee_rate fee_override deal_override metric_budget",
     },
     Share { presets: &["finance"], privileges: WITH_LOAD, schema: "system", relations: "rates" },
     Share {
@@ -85,7 +85,7 @@ const SHARES: [Share; 11] = [
             forecast_errors renewal_risks private_offers retention_mart product_retention_mart \
             receivable_months metered_usage monthly_usage usage_adjustments recognition_mart \
             cash_range expected_payments listing_fees listing_fee_rates fee_differences \
-            fee_checks deal_reconciliation deal_bridge tax_ledger",
+            fee_checks deal_reconciliation deal_bridge tax_ledger feed_postings",
     },
     Share {
         presets: &["finance"],
@@ -149,9 +149,9 @@ fn memberships(rules: &AccessRules, choice: &PresetChoice) -> Result<Vec<String>
     let name = &choice.name;
     require_preset(name)?;
     if !choice.restores && rules.groups.get(name).is_some_and(|own| own.preset.is_none()) {
-        let message = format!(
-            "group {name} already exists without the preset; to give the preset to all its \
-             members, run `lakewright access preset {name} --restore`"
+        let message = format!("group {name} already exists without the preset").advise(
+            "; to give the preset to all its members, run `{}`",
+            [Step::RestorePreset.on(name)],
         );
         return Err(Error::new(ErrorCode::AlreadyExists, message));
     }
