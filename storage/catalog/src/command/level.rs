@@ -68,6 +68,7 @@ impl Command {
                     "closes: false",
                     " loose_names:",
                     "is: in_currency",
+                    "format: month",
                 ];
                 keys.iter().any(|key| text.contains(key))
             })),
