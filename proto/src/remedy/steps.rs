@@ -78,6 +78,7 @@ steps! {
     ListRuns: "run list", "See the runs", ReadRuns;
     ShowRun: "run show {}", "Open the run", ReadRuns;
     ListDeadLetters: "deadletter list", "See the rejected records", ReadRawData;
+    ShowQuality: "quality", "See the quality results", ReadQuality;
     ReplayDeadLetters: "deadletter replay", "Replay the rejected records", ReplayDeadLetters;
 
     // Tables. The resource is the name of a Silver table without its schema, unless the command needs one.
