@@ -47,6 +47,7 @@ fn page_of(remedy: &Remedy) -> Option<String> {
         Step::ListDeadLetters | Step::ReplayDeadLetters => {
             url("/dead-letters", &[("run", resource.unwrap_or_default())])
         }
+        Step::ShowQuality => "/tables".to_owned(),
         Step::Load => "/load".to_owned(),
         Step::Resolve
         | Step::Undo
