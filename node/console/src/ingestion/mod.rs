@@ -1,5 +1,6 @@
 //! The ingestion screens: connectors, runs, dead letters, packs and file uploads.
 
+mod budget;
 mod connectors;
 mod correction;
 mod dead_letters;
@@ -54,6 +55,7 @@ pub(crate) fn routes() -> Router {
         .route("/rates", get(rates::show).post(rates::act))
         .route("/rates/upload", post(rates::upload))
         .route("/entries", get(entries::show).post(entries::add))
+        .route("/budget", get(budget::show).post(budget::save))
         .route("/entries/template", get(entries::template))
         .route("/entries/upload", post(entries::upload))
         .route("/settings", get(settings::show))
