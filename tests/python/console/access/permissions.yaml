@@ -74,7 +74,8 @@ pages:
   ManageOwnTokens: [GET /tokens, POST /tokens, "POST /tokens/{id}/revoke", POST /approve]
   ManageTokens: [POST /tokens/limit, "POST /users/{id}/preview"]
   ChangeRates: [POST /rates, POST /rates/upload]
-  LoadRecords: [GET /entries, POST /entries, GET /entries/template, POST /entries/upload]
+  LoadRecords: [GET /entries, POST /entries, GET /entries/template, POST /entries/upload,
+    GET /budget, POST /budget]
   ManagePacks: [POST /packs, "POST /packs/{hash}", "POST /packs/{hash}/pin", GET /drift,
     POST /settings/calendar, POST /settings/pack, POST /settings/search,
     POST /metrics/save, POST /metrics/delete,
@@ -108,5 +109,5 @@ pages:
     GET /reports, "GET /reports/{id}/edit", "POST /reports/{id}/edit", "POST /reports/{id}/copy",
     "POST /reports/{id}/delete", "POST /reports/{id}/watch", GET /add-to-report, POST /add-to-report, GET /offer,
     GET /saved, POST /saved, "GET /saved/{id}", "GET /saved/{id}/result", "POST /saved/{id}/delete",
-    "POST /saved/{id}/watch", GET /customers, GET /opportunity, GET /close/payout, GET /close/statement,
+    "POST /saved/{id}/watch", GET /customers, GET /invoice, GET /opportunity, GET /close/payout, GET /close/statement,
     "GET /close/download?month=2026-01", "GET /reports/{id}", "GET /reports/{id}/download"]
