@@ -2,16 +2,19 @@
 
 mod budget;
 mod connectors;
+mod credentials;
 mod correction;
 mod dead_letters;
 mod deleted_tables;
 mod entries;
+mod first_run;
 mod load;
 mod load_notices;
 mod loader;
 mod model_upload;
 mod multipart;
 mod new_connector;
+mod new_tables;
 mod packs;
 mod rates;
 mod runs;
@@ -40,7 +43,9 @@ pub(crate) fn routes() -> Router {
         .route("/connectors", get(connectors::list))
         .route("/connectors/{name}", get(connectors::show).post(connectors::act))
         .route("/new-connector", get(new_connector::show).post(new_connector::create))
-        .route("/new-connector/progress", get(new_connector::progress))
+        .route("/new-connector/tables", get(new_tables::show).post(new_tables::read))
+        .route("/new-connector/progress", get(first_run::show))
+        .route("/connectors/{name}/credentials", get(credentials::show).post(credentials::change))
         .route("/runs", get(runs::list))
         .route("/runs/{id}", get(runs::show))
         .route("/runs/{id}/cancel", post(runs::cancel))
