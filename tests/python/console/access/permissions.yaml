@@ -10,7 +10,8 @@ calls:
   ManageAccess: ChangeAccess ListAccessRules ExportConfiguration
     ListTableRules ListTableReaders
   ManageBackups: CreateBackup ListBackups ExportBackup VerifyBackup ReleaseBackup RunScrub GetScrub
-  ManageConnectors: CreateConnector UpdateConnector TestConnector DiscoverConnector PlanConnector
+  ManageConnectors: CreateConnector UpdateConnector ChangeCredentials
+    TestConnector DiscoverConnector PlanConnector
     SetSchedule ClearSchedule ResetConnector DeleteConnector InferPack DeleteSink UploadFile
     ConnectSource
   ManageConnectors QueryData: CreateSink
@@ -67,7 +68,9 @@ pages:
     "POST /rules/{name}"]
   MaintainTables: [GET /deleted-tables, POST /deleted-tables]
   ManageBackups: [GET /cluster/backups, POST /cluster/backups]
-  ManageConnectors: [GET /new-connector, "POST /new-connector?kind=files", GET /load, POST /load]
+  ManageConnectors: ["GET /new-connector/tables?connector=c", "POST /new-connector/tables?connector=c",
+    "GET /connectors/{name}/credentials", "POST /connectors/{name}/credentials",
+    GET /new-connector, "POST /new-connector?kind=files", GET /load, POST /load]
   ManageConnectors ManagePacks: [POST /dead-letters/record]
   ManageModels: [POST /settings/models]
   ManageNodes: ["POST /cluster/nodes/{id}?state=active"]
