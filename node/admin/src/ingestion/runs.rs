@@ -64,7 +64,9 @@ impl AdminService {
         if found.is_err() {
             catalog.propose("node", Command::NoteUnreadable(record.tenant_id, record.id)).await?;
         }
-        let found = found.map_err(|e| unreadable(&record.name, &e))?;
+        let found = found.map_err(|e| {
+            runs::source::advise_credentials(self.services(), record, unreadable(&record.name, &e))
+        })?;
         if named.is_empty() {
             return runs::stream_names(self.services(), record.tenant_id, &found);
         }
