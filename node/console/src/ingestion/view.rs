@@ -60,13 +60,8 @@ pub(super) fn refresh(runs: &[pb::IngestionRun]) -> u32 {
 }
 
 pub(super) fn connector_badge(connector: &pb::Connector) -> Markup {
-    let mut streams = std::collections::HashSet::new();
-    let is_failing = connector
-        .recent_runs
-        .iter()
-        .any(|run| streams.insert(&run.entity) && run.status() == RunStatus::Failed);
-    match connector.status() {
-        ConnectorStatus::Active if is_failing => fmt::badge("bad", "Failing"),
+    match connector.state() {
+        ConnectorStatus::Failing => fmt::badge("bad", "Failing"),
         ConnectorStatus::Paused => fmt::badge("warn", "Paused"),
         ConnectorStatus::Broken => fmt::badge("bad", "Broken"),
         ConnectorStatus::Deleted => fmt::badge("", "Deleted"),
