@@ -129,7 +129,8 @@ pub(super) async fn failed_streams(
     let mut latest = runs(cx, tenant, connector, pb::RunStatus::Unspecified, RECENT_RUNS).await?;
     let mut streams = HashSet::new();
     latest.retain(|run| run.replay_of.is_empty() && streams.insert(run.entity.clone()));
-    latest.retain(|run| run.status() == pb::RunStatus::Failed);
+    // A failed start has no stream. Its alert reports it until a start succeeds.
+    latest.retain(|run| run.status() == pb::RunStatus::Failed && !run.entity.is_empty());
     Ok(latest)
 }
 
