@@ -19,12 +19,14 @@ const MAX_RECORDS: usize = 50;
 /// A shorter text is not looked up among customers, invoices and offers.
 const MIN_LOOKUP_CHARS: usize = 2;
 /// The label, path and required permission of each command.
-const COMMANDS: [(&str, &str, Action); 6] = [
+const COMMANDS: [(&str, &str, Action); 8] = [
     ("New connector", "/new-connector", Action::ManageConnectors),
     ("Alerts", "/alerts", Action::ReadAlerts),
     ("Alert destinations", "/alerts/destinations", Action::ReadAlerts),
     ("Row policies", "/rules", Action::ManageAccess),
     ("Change password", "/login?method=change", Action::ManageOwnTokens),
+    ("Exchange rates", "/rates", Action::ChangeRates),
+    ("Budget", "/budget", Action::LoadRecords),
     ("Backups", "/cluster/backups", Action::ManageBackups),
 ];
 
