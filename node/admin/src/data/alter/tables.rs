@@ -226,9 +226,8 @@ impl AdminService {
                 found.filter(|c| !matches!(c.status, ConnectorStatus::Deleted { .. }))
             {
                 notes.push(format!(
-                    "Connector {} is kept, and `lakewright pack pin {:.12}` recreates the table \
-                     from its unexpired Bronze records.",
-                    kept.name, plan.swap.old
+                    "Connector {} and its unexpired Bronze records are kept.",
+                    kept.name
                 ));
             }
         }
