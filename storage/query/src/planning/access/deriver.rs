@@ -14,6 +14,7 @@ use lakewright_storage::pack::{Clustering, Mart};
 use parking_lot::Mutex;
 use xxhash_rust::xxh3::xxh3_128;
 
+use super::locked_values;
 use crate::planning::marts::columns::{self, Role, Trace};
 use crate::planning::planned::Planned;
 use crate::planning::planner::Planner;
@@ -212,6 +213,7 @@ impl Deriver {
             trace => trace?,
         };
         let mut found = self.of_trace(&trace, Some(pack), BTreeMap::new()).await?;
+        locked_values::resolve(&mut found, pack, mart);
         if mart.clustering.is_some() {
             let all: BTreeSet<_> = found.columns.values().flatten().cloned().collect();
             found.columns = Clustering::schema()

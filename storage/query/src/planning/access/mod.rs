@@ -10,4 +10,5 @@ pub(crate) mod binding;
 pub(crate) mod deriver;
 pub(crate) mod guarded;
 pub(crate) mod indexes;
+mod locked_values;
 pub(crate) mod protection;

@@ -1,6 +1,6 @@
 //! The one place that decides what a restricted user gets when a name resolves to stored rows.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use arrow_schema::Schema;
@@ -14,6 +14,7 @@ use lakewright_proto::{Error, ErrorCode, Layer, quote};
 
 use super::deriver::Deriver;
 use super::guarded::Guarded;
+use super::locked_values::has_content;
 use crate::planning::catalog;
 use crate::planning::planner::Planner;
 use crate::relations::access::derivation::{ANY_COLUMN, Source};
@@ -22,7 +23,7 @@ use crate::relations::access::privileges::lacking;
 use crate::relations::access::table_masks::TableMasks;
 use crate::relations::access::{Address, Derivation, Rights, denied};
 use crate::relations::marts::overlay::MartRows;
-use crate::relations::marts::{closed_rows, days, last_build};
+use crate::relations::marts::{days, last_build};
 use crate::relations::scope::Scope;
 use crate::relations::tables::ctid::CTID;
 use crate::relations::views::names::key;
@@ -154,11 +155,6 @@ pub(super) fn protect(
         None if layer == Layer::Gold => table_masks.cause(&key(Some(schema), name), column),
         None => None,
     };
-    let has_lock = |layer: Layer, name: &str| {
-        scope.definition(layer, name).ok().flatten().is_some_and(|(_, mart)| mart.lock.is_some())
-    };
-    let reads_locked_mart = inputs.values().any(|(layer, name)| closed_rows::is(*layer, name))
-        && (has_lock(layer, name) || inputs.values().any(|(layer, name)| has_lock(*layer, name)));
     for column in columns.fields().iter().map(|field| field.name()) {
         let cause = match derivation.as_ref().map(|found| found.columns.get(column)) {
             // A trace shows the whole row, including its keys and raw columns.
@@ -167,9 +163,7 @@ pub(super) fn protect(
             None => masks.cause(layer, name, column)?,
             Some(None) if KEYS.contains(&column.as_str()) => masks.raw(),
             Some(None) => masks.untraced(),
-            Some(Some(origins))
-                if lacks_live_values(origins, reads_locked_mart) && !masks.reads_untraced() =>
-            {
+            Some(Some(origins)) if has_content(origins) && !masks.reads_untraced() => {
                 masks.untraced()
             }
             Some(Some(origins)) => origins
@@ -194,20 +188,6 @@ pub(super) fn protect(
         policies,
         is_traceable,
     })
-}
-
-/// Returns whether a column has locked values without the live ones, which alone show their masks.
-fn lacks_live_values(origins: &BTreeSet<(Source, String)>, reads_locked_mart: bool) -> bool {
-    let is_closed = |source: &Source| match source {
-        Source::Other(layer, table) => closed_rows::is(*layer, table),
-        _ => false,
-    };
-    let has_content =
-        origins.iter().any(|(source, column)| is_closed(source) && column == closed_rows::CONTENT);
-    // A SQL table is an origin of its own columns.
-    let has_other_input =
-        origins.iter().any(|(source, _)| !is_closed(source) && !matches!(source, Source::Table(_)));
-    has_content && !(reads_locked_mart && has_other_input)
 }
 
 /// Fails if the snapshot's rows of a mart predate its definition, which then cannot explain them.

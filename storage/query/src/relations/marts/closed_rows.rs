@@ -9,9 +9,6 @@ use lakewright_storage::table::stored_schema::query_schema;
 use super::packs::unstored;
 use crate::relations::relation::Relation;
 
-/// The column that has the values of other marts.
-pub(crate) const CONTENT: &str = "content";
-
 pub(crate) fn is(layer: Layer, name: &str) -> bool {
     layer == Layer::System && name == CLOSED_ROWS
 }
