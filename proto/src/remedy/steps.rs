@@ -77,6 +77,7 @@ steps! {
     CancelRun: "run cancel {}", "Cancel the run", RunConnectors;
     ListRuns: "run list", "See the runs", ReadRuns;
     ShowRun: "run show {}", "Open the run", ReadRuns;
+    ListRejectedOfRun: "deadletter list --run {}", "See the rejected records", ReadRawData;
     ListDeadLetters: "deadletter list", "See the rejected records", ReadRawData;
     ShowQuality: "quality", "See the quality results", ReadQuality;
     ReplayDeadLetters: "deadletter replay", "Replay the rejected records", ReplayDeadLetters;
@@ -112,6 +113,7 @@ steps! {
     ShowClosing: "metric closed {}", "Open the month", CloseMonths;
     ExplainChange: "metric why {}", "Review", CloseMonths;
     ListModels: "model list", "See the models", ManageModels;
+    AddModel: "model add {}", "Add the model", ManageModels;
     RemoveModel: "model remove {}", "Remove the model", ManageModels;
 
     // Administration.
@@ -124,6 +126,7 @@ steps! {
     TrustEmail: "sso set --trust-email", "Trust the provider's addresses", ManageUsers;
     ShowAccess: "access show", "See who has access", ManageAccess;
     RestorePreset: "access preset {} --restore", "Give the preset to the group", ManageAccess;
+    ListQueries: "queries list", "See the running queries", RunQueries;
     DeleteWebhook: "webhook delete {}", "Delete the destination", ManageWebhooks;
     DeleteRuns: "run delete --before {}", "Delete old runs", ManageConnectors;
     ListErasures: "erase list", "See the erasures", ReadTables;
@@ -151,6 +154,7 @@ steps! {
     DeclareMoved: "cluster place --moved", "Declare the lake moved", ManageNodes;
     DeclareClone: "cluster place --clone", "Declare the lake a clone", ManageNodes;
     CreateBackup: "backup create", "Back up the catalog", ManageBackups;
+    SaveCatalog: "backup create --offline --to FILE", "Save the catalog of a stopped node", ManageBackups;
     VerifyBackup: "backup verify", "Verify the backup", ManageBackups;
     SetUpMail: "mail set", "Set up e-mail", ManageMail;
     ListMailings: "mail list --all", "See the reports by e-mail", ManageMail;
