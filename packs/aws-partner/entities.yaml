@@ -660,6 +660,7 @@ entities:
   - name: DirectContract
     table: direct_contract
     streams: [direct_contract]
+    loose_names: true
     key: {path: $.contract_id, rekey: true, unique: true}
     fields:
       - {name: contract_id, type: string, from: $.contract_id, description: "unique across channels"}
@@ -671,24 +672,27 @@ entities:
       - {name: website, type: string, from: $.website, description: "the customer's website, which also links it"}
       - {name: product, type: string, from: $.product, description: "title or entity ID of the product"}
       - {name: currency, type: enum, from: $.currency, description: "null means USD"}
-      - {name: signed_on, type: date, from: $.signed_on, description: "day of signature; defaults to start_date"}
-      - {name: start_date, type: date, from: $.start_date, description: "first day of the term"}
-      - {name: end_date, type: date, from: $.end_date, description: "last day of the term"}
+      - {name: signed_on, type: date, from: $.signed_on, format: &day '%d.%m.%Y | %d %B %Y | %d-%B-%Y | %B %d, %Y | %Y/%m/%d | iso', description: "day of signature; defaults to start_date"}
+      - {name: start_date, type: date, from: $.start_date, format: *day, description: "first day of the term"}
+      - {name: end_date, type: date, from: $.end_date, format: *day, description: "last day of the term"}
       - {name: value, type: 'decimal(38,2)', from: $.value, format: '1,234.56', description: "value of the whole term, before tax and without what it takes over from its predecessor"}
       - {name: monthly_fee, type: 'decimal(38,2)', from: $.monthly_fee, format: '1,234.56', description: "a monthly price that value omits; until an end_date, it is a commitment"}
       - {name: recurring, type: bool, from: $.recurring, description: "false for a service or another sale without MRR"}
       - {name: predecessor_id, type: string, from: $.predecessor_id, description: "the contract that it renews or replaces"}
-      - {name: cancelled_on, type: date, from: $.cancelled_on, description: "first day without service, if it ended early"}
+      - {name: cancelled_on, type: date, from: $.cancelled_on, format: *day, description: "first day without service, if it ended early"}
       - {name: auto_renew, type: bool, from: $.auto_renew, description: "whether the forecast expects its renewal"}
       - {name: aws_agreement_id, type: string, from: $.aws_agreement_id, description: "the AWS agreement that is the same contract"}
       - {name: crm_deal_id, type: string, from: $.crm_deal_id, description: "the deal in the CRM"}
     rules:
       - {name: required_fields, type: schema, required: [contract_id, customer_id, start_date]}
+      - {name: value_in_currency, type: schema, path: $.value, is: in_currency, field: currency, says: &currency "the column currency does not name that currency"}
+      - {name: monthly_fee_in_currency, type: schema, path: $.monthly_fee, is: in_currency, field: currency, says: *currency}
       - {name: value_not_negative, type: business, field: value, is: ">= 0"}
 
   - name: DirectInvoice
     table: direct_invoice
     streams: [direct_invoice]
+    loose_names: true
     key: {path: $.invoice_id, and: ["$.line | $.invoice_id"], rekey: true, unique: true}
     fields:
       - {name: invoice_id, type: string, from: $.invoice_id, description: "unique across channels"}
@@ -699,13 +703,13 @@ entities:
         description: "invoice, credit_memo or write_off; by default, a negative amount is a credit memo"
       - {name: contract_id, type: string, from: $.contract_id, description: "the contract; without one, the row needs a customer or corrects"}
       - {name: corrects, type: string, from: $.corrects, description: "the invoice that is credited or written off"}
-      - {name: invoice_date, type: date, from: $.invoice_date, description: "day of issue"}
-      - {name: due_date, type: date, from: $.due_date, description: "defaults to invoice_date"}
+      - {name: invoice_date, type: date, from: $.invoice_date, format: *day, description: "day of issue"}
+      - {name: due_date, type: date, from: $.due_date, format: *day, description: "defaults to invoice_date"}
       - {name: amount, type: 'decimal(38,2)', from: $.amount, format: '1,234.56', description: "amount before tax"}
       - {name: tax, type: 'decimal(38,2)', from: $.tax, format: '1,234.56', description: "tax that you collect"}
       - {name: currency, type: enum, from: $.currency, description: "defaults to the contract's, or else USD"}
-      - {name: service_start, type: date, from: $.service_start, description: "first day of the period that is charged"}
-      - {name: service_end, type: date, from: $.service_end, description: "its last day"}
+      - {name: service_start, type: date, from: $.service_start, format: *day, description: "first day of the period that is charged"}
+      - {name: service_end, type: date, from: $.service_end, format: *day, description: "its last day"}
       - {name: channel, type: string, from: $.channel, description: "for a row without a contract; null means direct"}
       - {name: customer_id, type: string, from: "$.customer_id | $.crm_account_id | $.aws_account_id", description: "for a row without a contract, as in direct_contract"}
       - {name: customer_name, type: string, from: $.customer_name, pii: true, description: "the customer's name"}
@@ -717,30 +721,36 @@ entities:
       - {name: belongs_to, type: string, from: "$.contract_id | $.corrects | $.customer_id | $.crm_account_id | $.aws_account_id", description: "computed: the contract, corrected invoice or customer"}
     rules:
       - {name: required_fields, type: schema, required: [invoice_id, invoice_date, amount, belongs_to]}
+      - {name: amount_in_currency, type: schema, path: $.amount, is: in_currency, field: currency, says: *currency}
+      - {name: tax_in_currency, type: schema, path: $.tax, is: in_currency, field: currency, says: *currency}
       - {name: known_kind, type: format, path: $.kind, matches: "(?i)invoice|credit([ _-]?(memo|note))?|write[ _-]?off"}
 
   - name: DirectPayment
     table: direct_payment
     streams: [direct_payment]
+    loose_names: true
     key: {path: $.payment_id, and: [$.invoice_id], rekey: true, unique: true}
     fields:
       - {name: payment_id, type: string, from: $.payment_id, description: "a payment of several invoices has a row for each"}
       - {name: invoice_id, type: string, from: $.invoice_id, description: "the invoice that is paid, or the credit memo that is refunded"}
-      - {name: paid_on, type: date, from: $.paid_on, description: "day of the payment"}
+      - {name: paid_on, type: date, from: $.paid_on, format: *day, description: "day of the payment"}
       - {name: amount, type: 'decimal(38,2)', from: $.amount, format: '1,234.56', description: "amount with tax and before the fee, in the invoice's currency; negative for a refund"}
       - {name: fee, type: 'decimal(38,2)', from: $.fee, format: '1,234.56', description: "what the payment provider withheld"}
       - {name: currency, type: enum, from: $.currency, description: "a payment in another currency than its invoice's is posted to suspense"}
     rules:
       - {name: required_fields, type: schema, required: [payment_id, invoice_id, paid_on, amount]}
+      - {name: amount_in_currency, type: schema, path: $.amount, is: in_currency, field: currency, says: *currency}
+      - {name: fee_in_currency, type: schema, path: $.fee, is: in_currency, field: currency, says: *currency}
 
   # Each row debits one account and credits another, so it always balances. See docs/marts/journal.md.
   - name: ManualEntry
     table: manual_entry
     streams: [manual_entry]
+    loose_names: true
     key: {path: $.entry_id, rekey: true, unique: true}
     fields:
       - {name: entry_id, type: string, from: $.entry_id, description: "your ID for the entry"}
-      - {name: day, type: date, from: $.day, description: "day of the entry"}
+      - {name: day, type: date, from: $.day, format: *day, description: "day of the entry"}
       - {name: debit_account, type: string, from: $.debit_account, description: "an account in journal_accounts"}
       - {name: credit_account, type: string, from: $.credit_account, description: "another such account"}
       - {name: amount, type: 'decimal(38,2)', from: $.amount, format: '1,234.56', description: "amount in USD"}
@@ -750,17 +760,35 @@ entities:
       - {name: channel, type: string, from: $.channel, description: "for an entry without an agreement"}
     rules:
       - {name: required_fields, type: schema, required: [entry_id, day, debit_account, credit_account, amount, reason, author]}
+      - {name: amount_in_usd, type: schema, path: $.amount, is: in_currency, says: "it must be in USD"}
 
   - name: AccountMapping
     table: account_mapping
     streams: [account_mapping]
+    loose_names: true
     key: {path: $.account, and: ["$.product | $.account", "$.valid_from | $.account"], rekey: true, unique: true}
     fields:
       - {name: account, type: string, from: $.account, description: "a built-in account, or a new one for manual entries"}
       - {name: account_number, type: string, from: $.account_number, description: "its number in your chart of accounts"}
       - {name: account_name, type: string, from: $.account_name, description: "its name there"}
       - {name: product, type: string, from: $.product, description: "limits the row to the product with this title"}
-      - {name: valid_from, type: date, from: $.valid_from, description: "first day on which the row applies"}
-      - {name: valid_until, type: date, from: $.valid_until, description: "last such day"}
+      - {name: valid_from, type: date, from: $.valid_from, format: *day, description: "first day on which the row applies"}
+      - {name: valid_until, type: date, from: $.valid_until, format: *day, description: "last such day"}
     rules:
       - {name: required_fields, type: schema, required: [account, account_number]}
+
+  # What a report's budget blocks compare metrics with. See docs/guides/budgets.md.
+  - name: MetricBudget
+    table: metric_budget
+    streams: [metric_budget]
+    loose_names: true
+    key: {path: $.metric, and: [$.month, "$.dimension | $.metric", "$.dimension_value | $.metric"], rekey: true, unique: true}
+    fields:
+      - {name: metric, type: string, from: $.metric, description: "the metric's name or label, such as MRR"}
+      - {name: month, type: date, from: $.month, format: month, description: "first day of the month"}
+      - {name: amount, type: 'decimal(28,4)', from: $.amount, format: '1,234.56', description: "the planned value; null removes it"}
+      - {name: dimension, type: string, from: $.dimension, description: "such as product; null for the metric's total"}
+      - {name: dimension_value, type: string, from: $.dimension_value, description: "such as the product's title"}
+    rules:
+      - {name: required_fields, type: schema, required: [metric, month]}
+      - {name: amount_in_usd, type: schema, path: $.amount, is: in_currency, says: "it must be in USD, and a percentage must be a fraction such as 0.95"}

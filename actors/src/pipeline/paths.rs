@@ -22,7 +22,9 @@ pub(super) fn paths(entity: &Entity) -> Vec<&Path> {
         _ => None,
     }));
     out.extend(entity.rules().iter().filter_map(|r| match &r.check {
-        RuleCheck::Matches(path, _) | RuleCheck::Absent(path, _) => Some(path),
+        RuleCheck::Matches(path, _)
+        | RuleCheck::Absent(path, _)
+        | RuleCheck::InCurrency(path, ..) => Some(path),
         _ => None,
     }));
     out

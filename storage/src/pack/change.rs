@@ -168,6 +168,9 @@ fn rule_signature(entity: &Entity, rule: &Rule) -> String {
             format!("{:?}", columns.iter().map(|i| name(*i)).collect::<Vec<_>>())
         }
         RuleCheck::Compare(column, comparison) => format!("{} {comparison:?}", name(*column)),
+        RuleCheck::InCurrency(path, column, says) => {
+            format!("{path} in {:?}: {says}", column.map(name))
+        }
         other => format!("{other:?}"),
     };
     format!("{:?} {check}", rule.kind)

@@ -53,6 +53,22 @@ impl Path {
         std::iter::once(self).chain(&self.1)
     }
 
+    /// Lets a top-level field such as `due_date` fall back to `due date`, `due-date` and `duedate`.
+    pub(super) fn with_spellings(self) -> Self {
+        let mut ways = Vec::new();
+        for way in self.alternatives() {
+            ways.push(Self(way.0.clone(), Vec::new()));
+            // A name that starts with `_` is not a user's.
+            if let [Segment::Field(name)] = way.0.as_slice()
+                && name.find('_').is_some_and(|at| at > 0)
+            {
+                let spellings = [" ", "-", ""].map(|gap| Segment::Field(name.replace('_', gap)));
+                ways.extend(spellings.map(|field| Self(vec![field], Vec::new())));
+            }
+        }
+        Self(self.0, ways.split_off(1))
+    }
+
     /// Returns whether `text` is this path or one of its fallbacks.
     pub fn has_alternative(&self, text: &str) -> bool {
         self.alternatives().any(|way| way.primary_text() == text)

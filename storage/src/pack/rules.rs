@@ -46,9 +46,15 @@ impl Validator<'_> {
                 let found: Vec<Option<usize>> = required.iter().map(|n| index(n)).collect();
                 RuleCheck::Required(found.into_iter().collect::<Option<_>>()?)
             }
-            (RuleKind::Schema, None, None, None, Some(is), None)
-                if is == "absent" && r.path.is_some() && r.says.is_some() =>
+            (RuleKind::Schema, None, None, currency, Some(is), None)
+                if (is == "in_currency" || is == "absent" && currency.is_none())
+                    && r.path.is_some()
+                    && r.says.is_some() =>
             {
+                let currency = match currency {
+                    Some(name) => Some(index(name)?),
+                    None => None,
+                };
                 let path = self.path(r.path.as_deref().unwrap_or_default())?;
                 if self.as_read(&path).is_list() {
                     self.error(
@@ -57,7 +63,11 @@ impl Validator<'_> {
                     );
                     return None;
                 }
-                RuleCheck::Absent(path, r.says.clone().unwrap_or_default())
+                let says = r.says.clone().unwrap_or_default();
+                match is.as_str() {
+                    "absent" => RuleCheck::Absent(path, says),
+                    _ => RuleCheck::InCurrency(path, currency, says),
+                }
             }
             (RuleKind::Format, None, Some(pattern), None, None, None) => {
                 let path = self.path(r.path.as_deref().unwrap_or_default())?;
@@ -129,8 +139,11 @@ impl Validator<'_> {
                 return None;
             }
         };
-        if r.says.is_some() && !matches!(check, RuleCheck::Absent(..)) {
-            self.error("says:", format!("rule {:?}: `says` requires `is: absent`", r.name));
+        if r.says.is_some() && !matches!(check, RuleCheck::Absent(..) | RuleCheck::InCurrency(..)) {
+            self.error(
+                "says:",
+                format!("rule {:?}: `says` requires `is: absent` or `is: in_currency`", r.name),
+            );
         }
         Some(Rule { name: r.name.clone(), kind, check })
     }

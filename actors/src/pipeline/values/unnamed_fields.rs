@@ -79,7 +79,10 @@ impl Extra {
             }
         }
         for rule in entity.rules() {
-            if let RuleCheck::Matches(path, _) | RuleCheck::Absent(path, _) = &rule.check {
+            if let RuleCheck::Matches(path, _)
+            | RuleCheck::Absent(path, _)
+            | RuleCheck::InCurrency(path, ..) = &rule.check
+            {
                 known.add_alternatives(path);
             }
         }

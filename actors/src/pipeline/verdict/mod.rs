@@ -1,5 +1,6 @@
 //! Record validation: rules, flags, rejections and their output rows.
 
+mod currency;
 pub mod ids;
 pub mod marks;
 pub mod missing_columns;

@@ -5,13 +5,16 @@ use std::cmp::Ordering;
 use std::sync::Arc;
 
 use arrow_array::cast::AsArray;
-use arrow_array::{Array, ArrayRef, RecordBatch};
+use arrow_array::{Array, ArrayRef, RecordBatch, StringArray};
 use arrow_schema::{ArrowError, DataType, Field};
 use lakewright_storage::pack::{Comparison, Entity, FLOAT_RULE_SCALE, Path, Rule, RuleCheck};
+use lakewright_storage::records::member_texts;
 
+use super::currency;
 use super::reject::{Reason, Reject};
 use super::row_state::RowState;
 use crate::pipeline::values::extract::{text_lists, texts};
+use crate::pipeline::values::lenient::is_null_marker;
 use crate::pipeline::values::typed::{decimals, floats, ints};
 
 /// Applies an entity's rules to all records.
@@ -27,6 +30,10 @@ pub fn apply(
             RuleCheck::Matches(path, regex) => matches(rule, path, regex, batch, rows)?,
             RuleCheck::Compare(field, comparison) => {
                 compare(rule, &columns[*field], *comparison, rows)
+            }
+            RuleCheck::InCurrency(path, field, says) => {
+                let codes = field.map(|field| member_texts(&columns[field])).transpose()?;
+                in_currency(rule, path, says, &texts(batch, path)?, codes.as_ref(), rows);
             }
             RuleCheck::Absent(..) | RuleCheck::MaxAge(_) => {}
         }
@@ -59,6 +66,26 @@ pub fn refuse(entity: &Entity, batch: &RecordBatch, rows: &mut RowState) -> Resu
         }
     }
     Ok(())
+}
+
+fn in_currency(
+    rule: &Rule,
+    path: &Path,
+    says: &str,
+    amounts: &StringArray,
+    codes: Option<&StringArray>,
+    rows: &mut RowState,
+) {
+    for (row, amount) in amounts.iter().enumerate() {
+        let Some(amount) = amount.filter(|text| !is_null_marker(text)) else { continue };
+        let code = codes.map_or(Some("USD"), |all| all.is_valid(row).then(|| all.value(row)));
+        if rows.is_delete(row) || rows.is_rejected(row) || currency::agrees(amount, code) {
+            continue;
+        }
+        let name = path.field_names().last().unwrap_or_default();
+        let detail = format!("{name} is {amount:.60}, but {says}");
+        rows.reject(row, Reject { reason: Reason::Schema, detail, rule: Some(rule.name.clone()) });
+    }
 }
 
 fn required(

@@ -48,7 +48,10 @@ fn read_paths(entity: &Entity) -> Vec<&Path> {
     paths.extend(entity.only().map(|only| &only.path));
     paths.extend(entity.fields().iter().filter_map(path_of));
     for rule in entity.rules() {
-        if let RuleCheck::Matches(path, _) | RuleCheck::Absent(path, _) = &rule.check {
+        if let RuleCheck::Matches(path, _)
+        | RuleCheck::Absent(path, _)
+        | RuleCheck::InCurrency(path, ..) = &rule.check
+        {
             paths.push(path);
         }
     }

@@ -29,6 +29,8 @@ pub enum Format {
     Boolean,
     /// Standard timestamps, of which a date reads the day in UTC.
     Timestamp,
+    /// Months such as `2026-03` and `Mar 2026`, or standard dates, as the first day of the month.
+    Month,
     /// Standard timestamps, which a string keeps with nine decimal places.
     Nanoseconds,
     /// Standard timestamps, interpreted in this time zone if they have no offset.
@@ -94,6 +96,7 @@ impl Format {
                 Ok(Self::Nanoseconds)
             }
             FieldType::Date if zone.is_none() && format == "timestamp" => Ok(Self::Timestamp),
+            FieldType::Date if zone.is_none() && format == "month" => Ok(Self::Month),
             FieldType::Int | FieldType::Float | FieldType::Decimal { .. } if zone.is_none() => {
                 if format == "boolean" {
                     return Ok(Self::Boolean);
@@ -154,6 +157,7 @@ impl Format {
         match self {
             Self::Number { point, group } => normalize_number(text, *point, *group, out),
             Self::Array | Self::Boolean | Self::Timestamp | Self::Nanoseconds => false,
+            Self::Month => month(text).is_some_and(|first| write!(out, "{first}").is_ok()),
             Self::Iso => {
                 out.push_str(text);
                 true
@@ -168,6 +172,18 @@ impl Format {
             }
         }
     }
+}
+
+/// Returns the first day of a month. Spreadsheets save one as `Mar-26`.
+fn month(text: &str) -> Option<NaiveDate> {
+    const MONTHS: [&str; 6] = ["%Y-%m", "%m/%Y", "%m.%Y", "%B %Y", "%B-%Y", "%B-%y"];
+    let read = |pattern: &&str| {
+        let day = NaiveDate::parse_from_str(&format!("1 {text}"), &format!("%d {pattern}"));
+        day.ok().filter(|day| day.year() >= FIRST_YEAR)
+    };
+    let standard = || local_time(text).map(|at| at.date()).or_else(|| text.parse().ok());
+    let day = MONTHS.iter().find_map(read).or_else(standard)?;
+    day.with_day(1).filter(|day| day.year() >= FIRST_YEAR)
 }
 
 /// Infers the separators from a sample, which needs four integer digits to show its grouping.

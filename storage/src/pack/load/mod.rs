@@ -95,8 +95,13 @@ impl Pack {
         let mut raw: RawPack = serde_yaml_ng::from_str(text)
             .map_err(|e| error(e.location().map_or(0, |l| l.line() as u32), e.to_string()))?;
         let user_rates = rates::user_rates(files).map_err(PackFaults)?;
-        let mut check =
-            Validator { lines: Lines::new(text), at: (0, HEAD, 0), each: None, errors: Vec::new() };
+        let mut check = Validator {
+            lines: Lines::new(text),
+            at: (0, HEAD, 0),
+            each: None,
+            has_loose_names: false,
+            errors: Vec::new(),
+        };
         if raw.entities.is_empty() && files.len() == 1 {
             let message = "the pack defines no entities, marts or metrics".to_owned();
             return Err(error(check.lines.anywhere("entities"), message));
@@ -239,6 +244,8 @@ pub(super) struct Validator<'a> {
     pub(super) at: (usize, &'static str, usize),
     /// The current entity's `each`.
     pub(super) each: Option<Path>,
+    /// The current entity's `loose_names`.
+    has_loose_names: bool,
     errors: Vec<PackFault>,
 }
 
@@ -252,7 +259,8 @@ impl Validator<'_> {
     /// Parses a path in the current entry.
     pub(super) fn path(&mut self, text: &str) -> Option<Path> {
         let checked = |path: Path| self.as_read(&path).check_lists(text).map(|()| path);
-        Path::parse(text).and_then(checked).map_err(|e| self.error(text, e)).ok()
+        let path = Path::parse(text).and_then(checked).map_err(|e| self.error(text, e)).ok()?;
+        Some(if self.has_loose_names { path.with_spellings() } else { path })
     }
 
     /// Deserializes one entry separately, so that its errors do not hide others.
@@ -285,6 +293,7 @@ impl Validator<'_> {
                 );
             }
             heads.push((e.name.clone(), e.table.clone()));
+            self.has_loose_names = e.loose_names;
             let list = self.list(&e, &mut entities);
             if list.is_none() && e.parent.is_some() {
                 continue;

@@ -26,6 +26,7 @@ RawEntity:
     operation: Identifies records that delete a row.
     only: Maps only the matching records. Deletes always pass.
     missing: If a file lacks a column, `keep` (default) retains the existing values and `null` clears them.
+    loose_names: Lets a path such as `$.due_date` also read the fields `Due Date`, `due-date` and `dueDate`.
     fields: The table's columns.
     rules: Data quality rules.
     known: Paths of source fields that are deliberately unmapped. They are omitted from `_extra`. A [schema change](../guides/schema-changes.md) never adds or widens a listed field, or stops the stream for it.
@@ -84,7 +85,7 @@ RawField:
     lookup: Copies `LOOKUP.COLUMN` from another table. A value read by `from` takes precedence.
     currency: For `first_of`, the column with the currency code. Without one, amounts are not converted.
     rates_at: For `first_of`, the date column that selects the rate. Without a date, the latest rate applies.
-    format: A sample number such as `'1.234,56'`, or a strftime pattern for dates and timestamps, which can have [several](../guides/packs.md#types). `boolean` reads true and false as 1 and 0 in a number, and `timestamp` reads the UTC day into a date. `'{a,b}'` reads a PostgreSQL array into a list, and `nanoseconds` pads the timestamps in a string to nine places.
+    format: A sample number such as `'1.234,56'`, or a strftime pattern for dates and timestamps, which can have [several](../guides/packs.md#types). `boolean` reads true and false as 1 and 0 in a number, `timestamp` reads the UTC day into a date, and `month` reads `2026-03` or `Mar 2026` as its first day. `'{a,b}'` reads a PostgreSQL array into a list, and `nanoseconds` pads the timestamps in a string to nine places.
     zone: Time zone for timestamps without an offset. Defaults to UTC.
     map: Replaces source values before they are parsed.
     otherwise: Default for missing values and for those dropped by `only_mapped`.
@@ -111,10 +112,10 @@ RawRule:
     required: For `schema`, the columns that must have a value.
     path: For `format`, or `schema` with `is`, the path to test.
     matches: For `format`, a regular expression that must match the entire value.
-    field: For `business`, the column to test.
-    is: For `business`, one of `> n`, `>= n`, `< n`, `<= n`, `!= n` and `not null`. For `schema`, `absent`.
+    field: For `business`, the column to test. For `in_currency`, the column with the currency code, which is otherwise USD.
+    is: For `business`, one of `> n`, `>= n`, `< n`, `<= n`, `!= n` and `not null`. For `schema`, `absent`, or `in_currency`, which rejects an amount such as `€500` unless that is its currency.
     max_age: For `freshness`, a duration such as `30m`, `24h` or `7d`.
-    says: "The rejection message. Required with `is: absent`."
+    says: "The rejection message. Required for `schema` with `is`."
 RawLookup:
   title: Lookup
   keys:
