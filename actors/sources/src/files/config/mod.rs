@@ -256,8 +256,8 @@ impl fmt::Debug for FilesConfig {
 /// The URL prefix for files uploaded to the lake.
 const UPLOAD: &str = "upload:";
 
-/// All valid configuration keys.
-const KEYS: &[&str] = &[
+/// The keys that say where files are and how they are reached, whatever they contain.
+pub(super) const LOCATION_KEYS: &[&str] = &[
     "url",
     "endpoint",
     "region",
@@ -269,6 +269,12 @@ const KEYS: &[&str] = &[
     "sts_endpoint_url",
     "allow_http",
     "virtual_hosted",
+    "key_scope",
+    "poll_ms",
+];
+
+/// The other valid keys.
+const READING_KEYS: &[&str] = &[
     "pattern",
     "format",
     "compression",
@@ -282,7 +288,6 @@ const KEYS: &[&str] = &[
     "row_keys",
     "stream",
     "stream_by",
-    "key_scope",
     "max_record_bytes",
     "shards",
     "csv",
@@ -292,7 +297,6 @@ const KEYS: &[&str] = &[
     "binary_hex",
     "members",
     "settle_ms",
-    "poll_ms",
     "upload_hours",
     "ascending_names",
     "applies_all",
@@ -314,13 +318,14 @@ impl FilesConfig {
                 "the configuration must be an object that contains at least url".to_owned(),
             ]);
         };
+        let keys = [LOCATION_KEYS, READING_KEYS].concat();
         let mut errors: Vec<String> = map
             .keys()
-            .filter(|k| !KEYS.contains(&k.as_str()))
-            .map(|k| format!("{k}: unknown key; valid keys are {}", KEYS.join(", ")))
+            .filter(|k| !keys.contains(&k.as_str()))
+            .map(|k| format!("{k}: unknown key; valid keys are {}", keys.join(", ")))
             .collect();
         // Parse each key separately to report every invalid value.
-        for (k, v) in map.iter().filter(|(k, _)| KEYS.contains(&k.as_str())) {
+        for (k, v) in map.iter().filter(|(k, _)| keys.contains(&k.as_str())) {
             let one = Value::Object([(k.clone(), v.clone())].into_iter().collect());
             if let Err(e) = serde_json::from_value::<Self>(one) {
                 // Do not echo the value, which may be a credential.

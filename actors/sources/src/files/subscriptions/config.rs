@@ -4,26 +4,10 @@ use chrono::NaiveDate;
 use serde_json::Value;
 
 use crate::common::settings;
-use crate::files::config::FilesConfig;
+use crate::files::config::{FilesConfig, LOCATION_KEYS};
 use crate::files::find::subscriptions::SUBSCRIPTIONS_FOLDER;
 
 const SKIP_THROUGH: &str = "skip_through";
-/// The settings that have the same meaning for a `files` connector.
-const SHARED_KEYS: [&str; 13] = [
-    "url",
-    "endpoint",
-    "region",
-    "access_key_id",
-    "secret_access_key",
-    "session_token",
-    "role_arn",
-    "external_id",
-    "sts_endpoint_url",
-    "allow_http",
-    "virtual_hosted",
-    "key_scope",
-    "poll_ms",
-];
 /// AWS delivers once a day.
 const DEFAULT_POLL_MS: u64 = 60_000;
 
@@ -54,8 +38,8 @@ impl SubscriptionsConfig {
         if skip_through.is_err() {
             errors.push(format!("{SKIP_THROUGH}: must be a date such as 2026-11-19"));
         }
-        for key in shared.keys().filter(|key| !SHARED_KEYS.contains(&key.as_str())) {
-            let valid = SHARED_KEYS.join(", ");
+        for key in shared.keys().filter(|key| !LOCATION_KEYS.contains(&key.as_str())) {
+            let valid = LOCATION_KEYS.join(", ");
             errors.push(format!("{key}: unknown key; valid keys are {valid}, {SKIP_THROUGH}"));
         }
         let url = settings::text(&mut shared, "url", &mut errors).unwrap_or_default();
