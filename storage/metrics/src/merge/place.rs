@@ -12,6 +12,12 @@ use crate::parse::{RawExtension, RawMetric};
 /// The built-in models that inference prefers. The first is also preferred to the others.
 const CORE_MODELS: [&str; 6] =
     ["opportunities", "revenue", "contracts", "pipeline", "marketing", "compliance"];
+/// The other built-in models, in the order in which tenants got them.
+const GENERATIONS: [&str; 2] = [
+    "opportunity_outcomes recognition booking_entries renewals settlement receivables transfers taxes",
+    "forecast forecast_accuracy metering renewal_risk offers offer_acceptances retention \
+     receivable_history",
+];
 
 /// Adds the metrics to their models and returns those that fit none.
 pub(super) fn place<'a>(
@@ -77,6 +83,18 @@ fn is_visible(draft: &Draft<'_>, metric: &RawMetric) -> bool {
             })
 }
 
+/// Ranks a model for a metric. A built-in model that `connect` or an upgrade adds must not take over
+/// a tenant's metric, so it yields to the earlier ones. An unlisted model is the latest.
+fn generation(draft: &Draft<'_>, metric: &RawMetric) -> usize {
+    let name = draft.model.name.as_str();
+    let pack = &draft.model.origin.pack;
+    if !is_builtin(pack) || *pack == metric.origin.pack || CORE_MODELS.contains(&name) {
+        return 0;
+    }
+    let lists = |models: &&str| models.split(' ').any(|model| model == name);
+    GENERATIONS.iter().position(lists).unwrap_or(GENERATIONS.len())
+}
+
 fn choose(drafts: &[Draft<'_>], metric: &RawMetric) -> Result<usize, LineError> {
     let mut found: Vec<(usize, &Draft<'_>)> =
         drafts.iter().enumerate().filter(|(_, draft)| is_visible(draft, metric)).collect();
@@ -113,13 +131,8 @@ fn choose(drafts: &[Draft<'_>], metric: &RawMetric) -> Result<usize, LineError> 
             let known = draft.dimensions();
             metric.dimensions.iter().flatten().all(|name| known.contains(&name.value))
         },
-        // `connect` adds this pack, which must not take over a tenant's metrics.
-        &|draft| draft.model.origin.pack != "aws-outlook",
-        // Nor must the journal's models, which repeat the columns of the models that they sum up.
-        &|draft| {
-            let origin = &draft.model.origin;
-            is_same_pack(draft) || !is_builtin(&origin.pack) || origin.file != "metrics/books.yaml"
-        },
+        &|draft| generation(draft, metric) == 0,
+        &|draft| generation(draft, metric) == 1,
         &is_same_pack,
         &|draft| is_same_pack(draft) && draft.model.origin.file == metric.origin.file,
         &has_columns,
