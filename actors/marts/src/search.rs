@@ -16,7 +16,7 @@ use lakewright_catalog::command::{Command, CommitGold, TableSpec};
 use lakewright_catalog::keyspace::GoldBuilds;
 use lakewright_catalog::records::{GoldBuild, GoldInput, Table};
 use lakewright_catalog::{Read as _, View};
-use lakewright_proto::{CommitSeq, Error, ErrorCode, FileId, Layer, TableId, TenantId};
+use lakewright_proto::{CommitSeq, Error, ErrorCode, FileId, Layer, TenantId};
 use lakewright_query::marts::Input;
 use lakewright_query::{IndexedRows, QueryEngine, QuerySession, SessionRequest};
 use lakewright_search::chunks::chunks;
@@ -420,18 +420,7 @@ pub async fn build(
 
 /// Builds the spec of a Platinum table derived from another table.
 pub fn spec(tenant: TenantId, name: &str, of: &str, columns: &Schema) -> Result<TableSpec, Error> {
-    Ok(TableSpec {
-        id: TableId::generate(),
-        layer: Layer::Platinum,
-        name: name.to_owned(),
-        subject: of.to_owned(),
-        root: platinum_root(tenant, name),
-        schema_ipc: encode_schema(columns)?,
-        streams: Vec::new(),
-        changes: None,
-        lookups: None,
-        rebuild: None,
-        key_types: None,
-        parent: None,
-    })
+    let root = platinum_root(tenant, name);
+    let spec = TableSpec::new(Layer::Platinum, name, root, encode_schema(columns)?);
+    Ok(TableSpec { subject: of.to_owned(), ..spec })
 }

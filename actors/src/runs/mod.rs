@@ -21,7 +21,7 @@ use lakewright_catalog::{Read as _, View};
 use lakewright_connector::names::sanitize;
 use lakewright_connector::{ConnectorKind, StreamInfo};
 use lakewright_proto::{
-    Advise as _, Error, ErrorCode, Feature, Layer, Message, RunId, Step, TableId, TenantId, boxed,
+    Advise as _, Error, ErrorCode, Feature, Layer, Message, RunId, Step, TenantId, boxed,
 };
 use lakewright_storage::paths;
 use lakewright_storage::table::schemas;

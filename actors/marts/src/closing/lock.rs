@@ -208,19 +208,8 @@ impl Appendix {
 }
 
 fn spec(tenant: TenantId) -> Result<TableSpec, Error> {
-    Ok(TableSpec {
-        // A file names its table before the first closing has created that.
-        id: TableId(Uuid::new_v5(&tenant.0, CLOSED_ROWS.as_bytes())),
-        layer: Layer::System,
-        name: CLOSED_ROWS.to_owned(),
-        subject: CLOSED_ROWS.to_owned(),
-        root: paths::system_root(tenant, CLOSED_ROWS),
-        schema_ipc: encode_schema(&closed_rows())?,
-        streams: Vec::new(),
-        changes: None,
-        lookups: None,
-        rebuild: None,
-        key_types: None,
-        parent: None,
-    })
+    let root = paths::system_root(tenant, CLOSED_ROWS);
+    let spec = TableSpec::new(Layer::System, CLOSED_ROWS, root, encode_schema(&closed_rows())?);
+    // A file names its table before the first closing has created that.
+    Ok(TableSpec { id: TableId(Uuid::new_v5(&tenant.0, CLOSED_ROWS.as_bytes())), ..spec })
 }

@@ -10,7 +10,7 @@ use arrow_schema::{ArrowError, DataType, Field, Schema, SchemaRef, TimeUnit};
 use lakewright_catalog::command::TableSpec;
 use lakewright_catalog::records::Table;
 use lakewright_proto::sql_type::SqlType;
-use lakewright_proto::{Error, ErrorCode, Layer, TableId, TenantId};
+use lakewright_proto::{Error, ErrorCode, Layer, TenantId};
 use lakewright_storage::pack::Mart;
 use lakewright_storage::paths::{gold_root, platinum_root};
 use lakewright_storage::table::evolve::{evolve, gains_places, widens, with_dates};
@@ -167,23 +167,11 @@ pub(crate) fn spec(
 
 /// Describes a mart's table with the given columns.
 pub(crate) fn spec_of(tenant: TenantId, mart: &Mart, schema_ipc: Vec<u8>) -> TableSpec {
-    TableSpec {
-        id: TableId::generate(),
-        layer: mart.layer,
-        name: mart.name.clone(),
-        subject: mart.name.clone(),
-        root: match mart.layer {
-            Layer::Platinum => platinum_root(tenant, &mart.name),
-            _ => gold_root(tenant, &mart.name),
-        },
-        schema_ipc,
-        streams: Vec::new(),
-        changes: None,
-        lookups: None,
-        rebuild: None,
-        key_types: None,
-        parent: None,
-    }
+    let root = match mart.layer {
+        Layer::Platinum => platinum_root(tenant, &mart.name),
+        _ => gold_root(tenant, &mart.name),
+    };
+    TableSpec::new(mart.layer, &mart.name, root, schema_ipc)
 }
 
 /// Returns the allowed rounding error. A scale of 4 or more indicates a quotient, which may be

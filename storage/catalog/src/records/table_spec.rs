@@ -38,3 +38,23 @@ pub struct TableSpec {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub parent: Option<String>,
 }
+
+impl TableSpec {
+    /// Describes a table that no stream feeds. It has a new ID, and is its own subject.
+    pub fn new(layer: Layer, name: &str, root: String, schema_ipc: Vec<u8>) -> Self {
+        Self {
+            id: TableId::generate(),
+            layer,
+            name: name.to_owned(),
+            subject: name.to_owned(),
+            root,
+            schema_ipc,
+            streams: Vec::new(),
+            changes: None,
+            lookups: None,
+            rebuild: None,
+            key_types: None,
+            parent: None,
+        }
+    }
+}

@@ -298,18 +298,7 @@ fn lasting_inputs(scope: &Scope, all: &[GoldInput], own: TableId) -> Result<Vec<
 }
 
 fn spec(scope: &Scope, layout: &Layout) -> Result<TableSpec, Error> {
-    Ok(TableSpec {
-        id: layout.table,
-        layer: Layer::Gold,
-        name: layout.key.clone(),
-        subject: layout.key.clone(),
-        root: gold_root(scope.tenant, &layout.key),
-        schema_ipc: encode_schema(&layout.schema)?,
-        streams: Vec::new(),
-        changes: None,
-        lookups: None,
-        rebuild: None,
-        key_types: None,
-        parent: None,
-    })
+    let root = gold_root(scope.tenant, &layout.key);
+    let spec = TableSpec::new(Layer::Gold, &layout.key, root, encode_schema(&layout.schema)?);
+    Ok(TableSpec { id: layout.table, ..spec })
 }
