@@ -127,6 +127,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 ("DELETED", "deleted_at"),
                 ("EXPIRES", "expires_at"),
                 ("ID", "id"),
+                ("CHILD TABLES", "children"),
             ];
             return ctx.out.list(&rows, &columns, "no deleted table can be brought back");
         }
@@ -248,6 +249,7 @@ fn deleted_json(t: &api::DeletedTable) -> serde_json::Value {
         "rows": t.rows,
         "deleted_at": views::time(&t.deleted_at),
         "expires_at": views::time(&t.kept_until),
+        "children": Vec::from_iter(t.children.iter().map(|child| &child.table)),
     })
 }
 

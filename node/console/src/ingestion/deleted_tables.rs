@@ -2,9 +2,10 @@
 
 use askama::Template;
 use lakewright_api::admin as pb;
+use lakewright_proto::Action;
 
 use super::view;
-use crate::web::{Context, Form, Response, Result, fmt, segment};
+use crate::web::{Context, Error, Form, Response, Result, fmt, segment};
 
 #[derive(Template)]
 #[template(path = "ingestion/table/deleted.html")]
@@ -13,6 +14,10 @@ struct Deleted {
 }
 
 pub(super) async fn list(cx: Context) -> Result<Response> {
+    if !cx.can(Action::MaintainTables) {
+        let who = cx.who_can(Action::MaintainTables);
+        return Err(Error::denied(format!("You cannot see or restore deleted tables. {who}")));
+    }
     let request = pb::ListDeletedTablesRequest { tenant: cx.tenant(), ..Default::default() };
     let tables = lakewright_api::whole_list!(cx.admin(), list_deleted_tables, tables, request)?
         .into_inner()

@@ -51,7 +51,13 @@ pub(super) fn apply(tx: &mut Tx<'_>, c: &AlterTable) -> Result<Reply, ApplyError
         TableChange::Drop(swap) => {
             let (table, _) = tables_of(tx, c)?;
             unpin(tx, &table, swap)?;
-            undelete::delete(tx, c.tenant, c.table, undelete::Definition::Pack(swap))?;
+            undelete::delete(tx, c.tenant, c.table, undelete::Definition::Pack(swap, &[]))?;
+            swap
+        }
+        TableChange::DropWithChildren(swap, children) => {
+            let (table, _) = tables_of(tx, c)?;
+            unpin(tx, &table, swap)?;
+            undelete::delete(tx, c.tenant, c.table, undelete::Definition::Pack(swap, children))?;
             swap
         }
         TableChange::Rename(to, swap) => {

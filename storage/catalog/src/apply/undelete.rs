@@ -9,7 +9,7 @@ use super::tables::{pin_pack, table_by_id};
 use crate::Rejection;
 use crate::command::{AlterTable, PackReturn, PackSwap, Reply, Revocation};
 use crate::keyspace::*;
-use crate::reads::lake::deleted::obstacle;
+use crate::reads::lake::deleted::{deleted_children, obstacle};
 use crate::reads::lake::lifecycle::shards_of;
 use crate::records::*;
 use crate::state::transaction::{ApplyError, Tx};
@@ -20,35 +20,32 @@ type Done = Result<(), ApplyError>;
 /// What defined a table until its deletion.
 pub(super) enum Definition<'a> {
     Nothing,
-    Pack(&'a PackSwap),
+    /// The pack, and the child tables that it loses too, each before its parent.
+    Pack(&'a PackSwap, &'a [TableId]),
     Sql(&'a SqlTable),
 }
 
-/// Deletes a table at a user's request.
+/// Deletes a table and its child tables at a user's request.
 pub(super) fn delete(tx: &mut Tx<'_>, tenant: TenantId, id: TableId, by: Definition<'_>) -> Done {
-    let (swap, sql) = match by {
-        Definition::Nothing => (None, None),
-        Definition::Pack(swap) => (Some(swap), None),
-        Definition::Sql(own) => (None, Some(own.clone())),
-    };
-    let table = table_by_id(tx, id)?;
-    let name = (tenant, table.name.clone());
-    let mut deleted = DeletedTable {
-        deleted_at: tx.now,
-        was_pinned: swap.is_some(),
-        sql,
-        connector: swap.and_then(|swap| swap.connector),
-        records: in_effect(tx, &table)?,
-        withdrawn: RecordSet::default(),
-        rules: AccessRules::default(),
-        policy_inputs: BTreeMap::new(),
-        presets: Default::default(),
-        arrival: tx.get::<TableFreshness>(&name)?,
-        quality: tx.get::<TableQuality>(&name)?,
-        table,
-    };
-    save_rules(&mut deleted, tx.get::<TenantRules>(&tenant)?.unwrap_or_default());
-    deleted.policy_inputs = policy_inputs(tx, &deleted)?;
+    // All are described first, because a deletion changes the rules that refer to its table.
+    let mut deleted = describe(tx, tenant, id)?;
+    let mut children = Vec::new();
+    match by {
+        Definition::Nothing => {}
+        Definition::Sql(sql) => deleted.sql = Some(sql.clone()),
+        Definition::Pack(swap, child_ids) => {
+            deleted.was_pinned = true;
+            deleted.connector = swap.connector;
+            for child in child_ids {
+                let child = describe(tx, tenant, *child)?;
+                children.push(DeletedTable { was_pinned: true, deleted_with: Some(id), ..child });
+            }
+        }
+    }
+    for child in children {
+        super::erasures::begin_table(tx, tenant, child.table.id)?;
+        tx.put::<DeletedTables>(&(tenant, child.table.id), &child)?;
+    }
     super::erasures::begin_table(tx, tenant, id)?;
     if let Some(connector) = deleted.connector {
         super::deleted::delete(tx, tenant, connector)?;
@@ -59,6 +56,30 @@ pub(super) fn delete(tx: &mut Tx<'_>, tenant: TenantId, id: TableId, by: Definit
         tx.put::<DeletedTables>(&(tenant, id), &deleted)?;
     }
     Ok(())
+}
+
+/// Returns what a table loses by its deletion, apart from its definition.
+fn describe(tx: &Tx<'_>, tenant: TenantId, id: TableId) -> Result<DeletedTable, ApplyError> {
+    let table = table_by_id(tx, id)?;
+    let name = (tenant, table.name.clone());
+    let mut deleted = DeletedTable {
+        deleted_at: tx.now,
+        was_pinned: false,
+        sql: None,
+        connector: None,
+        records: in_effect(tx, &table)?,
+        withdrawn: RecordSet::default(),
+        rules: AccessRules::default(),
+        policy_inputs: BTreeMap::new(),
+        presets: Default::default(),
+        arrival: tx.get::<TableFreshness>(&name)?,
+        quality: tx.get::<TableQuality>(&name)?,
+        deleted_with: None,
+        table,
+    };
+    save_rules(&mut deleted, tx.get::<TenantRules>(&tenant)?.unwrap_or_default());
+    deleted.policy_inputs = policy_inputs(tx, &deleted)?;
+    Ok(deleted)
 }
 
 fn in_effect(tx: &Tx<'_>, table: &Table) -> Result<RecordSet, ApplyError> {
@@ -194,15 +215,19 @@ fn revoke_in_schema(tx: &mut Tx<'_>, tenant: TenantId, grant: &Grant) -> Done {
     Ok(())
 }
 
-/// Makes the selected deletions final.
+/// Makes the selected deletions final, with those of the tables that can only return with them.
 pub(super) fn finalize(
     tx: &mut Tx<'_>,
     tenant: TenantId,
     selects: impl Fn(&DeletedTable) -> bool,
 ) -> Done {
-    for (key, deleted) in tx.scan::<DeletedTables>(&tenant)? {
-        if selects(&deleted) {
-            tx.remove::<DeletedTables>(&key);
+    let all = tx.scan::<DeletedTables>(&tenant)?;
+    let head = |deleted: &DeletedTable| deleted.deleted_with.unwrap_or(deleted.table.id);
+    let selected = all.iter().map(|(_, deleted)| deleted).filter(|deleted| selects(deleted));
+    let heads: BTreeSet<TableId> = selected.map(head).collect();
+    for (key, deleted) in &all {
+        if heads.contains(&head(deleted)) {
+            tx.remove::<DeletedTables>(key);
         }
     }
     Ok(())
@@ -213,29 +238,29 @@ pub(super) fn undelete(
     c: &AlterTable,
     pack: Option<&PackReturn>,
 ) -> Result<Reply, ApplyError> {
-    let (tenant, key) = (c.tenant, (c.tenant, c.table));
+    let tenant = c.tenant;
     tx.need::<Tenants>(&tenant, || "the tenant".into())?;
-    let Some(mut deleted) = tx.get::<DeletedTables>(&key)? else {
+    let Some(deleted) = tx.get::<DeletedTables>(&(tenant, c.table))? else {
         return Rejection::NotDeleted.refuse(&[&c.name]);
     };
-    if let Some((rejection, cause)) = obstacle(tx, &deleted)? {
-        return rejection.refuse(&[&cause]);
+    let is_sql_table = deleted.sql.is_some();
+    let mut family = deleted_children(tx, &deleted)?;
+    family.insert(0, deleted);
+    for member in &family {
+        if let Some((rejection, cause)) = obstacle(tx, member)? {
+            return rejection.refuse(&[&cause]);
+        }
     }
-    super::limits::admit_table(tx, tenant)?;
-    tx.remove::<DeletedTables>(&key);
-    if let Some(id) = deleted.table.changes {
-        let changes = tx.need::<DroppedTables>(&id, || format!("a deleted table {id}"))?;
-        put_back(tx, &Table { updated_at: deleted.table.updated_at, ..changes })?;
+    for member in &family {
+        return_storage(tx, member)?;
     }
-    put_back(tx, &deleted.table)?;
-    super::sql_tables::put_back(tx, &deleted)?;
-    if let Some(connector) = deleted.connector {
-        return_connector(tx, &deleted, connector)?;
-    }
-    check_policies(tx, &mut deleted)?;
-    super::grants::edit(tx, tenant, |rules| return_rules(&deleted, rules))?;
-    if deleted.table.layer == Layer::Silver {
-        resume(tx, &deleted)?;
+    // Their policies can read each other.
+    for member in &mut family {
+        check_policies(tx, member)?;
+        super::grants::edit(tx, tenant, |rules| return_rules(member, rules))?;
+        if member.table.layer == Layer::Silver {
+            resume(tx, member)?;
+        }
     }
     if let Some(PackReturn { old, new, tables }) = pack {
         let name = tx.need::<Packs>(new, || format!("pack {new}"))?.name;
@@ -243,11 +268,28 @@ pub(super) fn undelete(
             return Rejection::PinChanged.refuse(&[&name]);
         }
         pin_pack(tx, tenant, new, tables)?;
-        if deleted.sql.is_some() {
+        if is_sql_table {
             super::views::retain_recent(tx, tenant, new)?;
         }
     }
     Ok(Reply::Done)
+}
+
+/// Brings back a table, its changes and the connector of its loads.
+fn return_storage(tx: &mut Tx<'_>, deleted: &DeletedTable) -> Done {
+    let tenant = deleted.table.tenant_id;
+    super::limits::admit_table(tx, tenant)?;
+    tx.remove::<DeletedTables>(&(tenant, deleted.table.id));
+    if let Some(id) = deleted.table.changes {
+        let changes = tx.need::<DroppedTables>(&id, || format!("a deleted table {id}"))?;
+        put_back(tx, &Table { updated_at: deleted.table.updated_at, ..changes })?;
+    }
+    put_back(tx, &deleted.table)?;
+    super::sql_tables::put_back(tx, deleted)?;
+    match deleted.connector {
+        Some(connector) => return_connector(tx, deleted, connector),
+        None => Ok(()),
+    }
 }
 
 fn put_back(tx: &mut Tx<'_>, table: &Table) -> Done {

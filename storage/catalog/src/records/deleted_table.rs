@@ -34,6 +34,9 @@ pub struct DeletedTable {
     pub arrival: Option<Arrival>,
     /// The summary of its last run.
     pub quality: Option<QualitySummary>,
+    /// For a child table, the ancestor with which it was deleted and returns. Written from level 27.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub deleted_with: Option<TableId>,
 }
 
 /// A table that SQL created, whose Gold table is named after its key.

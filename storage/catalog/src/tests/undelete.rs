@@ -1,6 +1,6 @@
 //! Tests of bringing back deleted tables.
 
-use lakewright_proto::ErrorCode;
+use lakewright_proto::{ErrorCode, RunId};
 
 use super::compat_samples::{command, space};
 use super::world::*;
@@ -33,11 +33,23 @@ pub(super) fn samples() -> Vec<(String, Vec<u8>)> {
         presets: ["sales".to_owned()].into(),
         arrival: None,
         quality: None,
+        deleted_with: None,
+    };
+    let swap =
+        PackSwap { old: "p1".into(), new: None, tables: vec![], indexes: vec![], connector: None };
+    let failed_start = Command::FailScheduledStart {
+        tenant: tenant(),
+        connector: connector(),
+        run: RunId(id(0x77)),
+        error: "away".into(),
     };
     vec![
         space::<DeletedTables>(&deleted),
         command("Grants-deleted", Command::Grants(tenant(), GrantCommand::RevokeOnDeleted(vec![]))),
         command("AlterTable-undelete", undelete(Some(pack))),
+        command("AlterTable-children", alter(TableChange::DropWithChildren(swap, vec![silver()]))),
+        command("NoteReadable", Command::NoteReadable(tenant(), connector())),
+        command("FailScheduledStart", failed_start),
         command("AlterTable-midnights", alter(TableChange::MixMidnights(101))),
         command("Reseal-discard", Command::Reseal(Reseal { discards: true, ..Reseal::default() })),
     ]

@@ -1,4 +1,4 @@
-//! Lists deleted tables and brings them back.
+//! Lists deleted tables and brings them back, with the child tables that were deleted with them.
 
 use lakewright_actors::maintenance::erase_deleted::KEPT_US;
 use lakewright_actors::packs::alter;
@@ -12,29 +12,46 @@ use lakewright_catalog::{Read as _, Rejection};
 use lakewright_proto::{Error, ErrorCode, Layer};
 use lakewright_query::views::Views;
 use lakewright_server::auth::Action;
-use lakewright_storage::pack::EntityChange;
+use lakewright_storage::pack::{Entity, EntityChange};
 use tonic::Request;
 
 use super::conflict;
+use super::family::Removal;
 use super::tables::record_of;
 use crate::access::Caller;
 use crate::pages::{newest_first, page};
 use crate::service::AdminService;
 
-fn message(deleted: &DeletedTable) -> pb::DeletedTable {
+/// Describes a deleted table. Its children are among `others`.
+fn message(deleted: &DeletedTable, others: &[DeletedTable]) -> pb::DeletedTable {
     let table = &deleted.table;
+    let children = others.iter().filter(|other| other.deleted_with == Some(table.id));
+    let mut children = Vec::from_iter(children.map(|child| message(child, &[])));
+    children.sort_by(|a, b| a.table.cmp(&b.table));
     pb::DeletedTable {
         id: table.id.to_string(),
         table: deleted.qualified(),
         rows: table.rows,
         deleted_at: Some(time(deleted.deleted_at)),
         kept_until: Some(time(deleted.deleted_at + KEPT_US)),
+        children,
     }
+}
+
+/// Returns the table with which a deleted table returns: itself, or the ancestor that took it along.
+fn head_of<'a>(deleted: &'a DeletedTable, all: &'a [DeletedTable]) -> &'a DeletedTable {
+    all.iter().find(|other| Some(other.table.id) == deleted.deleted_with).unwrap_or(deleted)
+}
+
+fn is_table_of(table: &Table, entity: &Entity) -> bool {
+    table.buckets > 0
+        && table.subject == entity.name()
+        && table.streams.iter().any(|stream| entity.streams().contains(stream))
 }
 
 /// Returns the note that says how a deletion is undone.
 pub(crate) fn undelete_note(table: &Table) -> String {
-    format!("For a day, `lakewright table undelete {}` brings it back.", table.name)
+    format!("For a day, you can undelete {}.", table.name)
 }
 
 impl AdminService {
@@ -44,9 +61,10 @@ impl AdminService {
     ) -> Result<pb::ListDeletedTablesResponse, Error> {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::MaintainTables)?;
         let all = self.services().catalog.view().deleted_tables(caller.tenant.id)?;
+        let heads = all.iter().filter(|deleted| deleted.deleted_with.is_none());
         let r = request.get_ref();
         let (tables, next_page_token) = page(
-            all.iter().map(message).collect(),
+            heads.map(|deleted| message(deleted, &all)).collect(),
             r.page_size,
             &r.page_token,
             |t: &pb::DeletedTable| newest_first(t.deleted_at) + &t.id,
@@ -73,45 +91,98 @@ impl AdminService {
                 }
             }
         }
+        let mut ancestors = Vec::new();
+        while let Some(parent) = self.deleted_parent(ancestors.last().unwrap_or(&deleted))? {
+            ancestors.push(parent);
+        }
+        for ancestor in ancestors.iter().rev() {
+            Box::pin(self.undelete(&caller, ancestor)).await?;
+            notes.push(format!("It belongs to {}, which is also back.", ancestor.qualified()));
+        }
+        let children = self.services().catalog.view().deleted_children(&deleted)?;
         notes.extend(Box::pin(self.undelete(&caller, &deleted)).await?);
-        Ok(pb::UndeleteTableResponse { table: Some(message(&deleted)), notes })
+        Ok(pb::UndeleteTableResponse { table: Some(message(&deleted, &children)), notes })
     }
 
-    /// Finds a deleted table by ID, or the last one with a name.
+    /// Finds a deleted table by ID, or the last one with a name. A child table stands for the
+    /// ancestor with which it was deleted.
     fn deleted_table(&self, caller: &Caller, wanted: &str) -> Result<DeletedTable, Error> {
         let all = self.services().catalog.view().deleted_tables(caller.tenant.id)?;
-        let found = all.into_iter().find(|own| {
-            own.table.id.to_string() == wanted
-                || own.qualified() == wanted
-                || own.address().1 == wanted
+        let named = all.iter().find(|deleted| {
+            deleted.table.id.to_string() == wanted
+                || deleted.qualified() == wanted
+                || deleted.address().1 == wanted
         });
-        found.ok_or_else(|| Rejection::NotDeleted.error(&[&wanted]))
+        let named = named.ok_or_else(|| Rejection::NotDeleted.error(&[&wanted]))?;
+        Ok(head_of(named, &all).clone())
     }
 
-    /// Brings back one table, and returns notes for the user.
+    /// Returns what must return before a child table, if its parent was deleted after it.
+    fn deleted_parent(&self, child: &DeletedTable) -> Result<Option<DeletedTable>, Error> {
+        if !child.was_pinned || child.table.parent.is_none() {
+            return Ok(None);
+        }
+        let pack = alter::parse(&self.files_of(&child.table.pack.clone().unwrap_or_default())?)?;
+        let Some(list) = entity_of(&pack, &child.table)?.list() else { return Ok(None) };
+        let view = self.services().catalog.view();
+        let tenant = child.table.tenant_id;
+        if view.tables(tenant)?.iter().any(|table| is_table_of(table, &list.parent)) {
+            return Ok(None);
+        }
+        let all = view.deleted_tables(tenant)?;
+        let parent = all.iter().rev().find(|other| {
+            other.deleted_at >= child.deleted_at && is_table_of(&other.table, &list.parent)
+        });
+        Ok(parent.map(|parent| head_of(parent, &all).clone()))
+    }
+
+    fn files_of(&self, hash: &String) -> Result<Files, Error> {
+        let stored = self.services().catalog.view().get::<Packs>(hash)?;
+        let pack = stored.ok_or_else(|| Rejection::DefinitionDeleted.error(&[hash]))?;
+        Ok(pack.files.into_iter().map(|file| (file.path, file.content)).collect())
+    }
+
+    /// Brings back a table and its child tables in one command, and returns notes for the user.
     async fn undelete(
         &self,
         caller: &Caller,
         deleted: &DeletedTable,
     ) -> Result<Vec<String>, Error> {
-        let (catalog, tenant) = (&self.services().catalog, caller.tenant.id);
-        let (table, name) = (&deleted.table, deleted.table.name.clone());
-        let summary = format!("undelete table {name}");
-        let lock = self.lock_table(caller, &name, OperationKind::Alter, summary).await?;
-        catalog.view().check_undelete(deleted)?;
+        let catalog = &self.services().catalog;
+        let tenant = caller.tenant.id;
+        let table = &deleted.table;
+        let mut family = catalog.view().deleted_children(deleted)?;
+        family.push(deleted.clone());
+        // A fixed order prevents deadlocks.
+        family.sort_by(|a, b| a.table.name.cmp(&b.table.name));
+        let mut locks = Vec::new();
+        for member in &family {
+            let name = &member.table.name;
+            let summary = format!("undelete table {name}");
+            locks.push(self.lock_table(caller, name, OperationKind::Alter, summary).await?);
+        }
         let views = self.views(tenant)?;
-        if views.all.get(&name).is_some_and(|view| table.layer == Layer::Gold || !view.is_table()) {
-            let why = format!("view {name} has taken the table's name; drop or rename it first");
-            return Err(Error::new(ErrorCode::AlreadyExists, why));
+        for member in &family {
+            catalog.view().check_undelete(member)?;
+            let Table { name, layer, .. } = &member.table;
+            if views.all.get(name).is_some_and(|view| *layer == Layer::Gold || !view.is_table()) {
+                let why =
+                    format!("view {name} has taken the table's name; drop or rename it first");
+                return Err(Error::new(ErrorCode::AlreadyExists, why));
+            }
         }
         let (record, pin) = match &deleted.sql {
             Some(own) => Some(self.plan_sql_return(&views, table, own).await?),
-            None => deleted.was_pinned.then(|| self.plan_return(table)).transpose()?,
+            None => deleted.was_pinned.then(|| self.plan_return(table, &family)).transpose()?,
         }
         .unzip();
         let pack = record.as_ref().filter(|_| deleted.was_pinned);
         let mut notes =
             Vec::from_iter(pack.map(|of| format!("Pack {} defines it again.", of.name)));
+        for child in family.iter().filter(|member| member.deleted_with.is_some()) {
+            notes.push(format!("Its child table {} is also back.", child.table.name));
+        }
+        let name = table.name.clone();
         let change = TableChange::Undelete(pin);
         let command = Command::AlterTable(AlterTable { tenant, table: table.id, name, change });
         let by = Requester::from(caller.principal.email.as_str());
@@ -124,8 +195,12 @@ impl AdminService {
                 "It shows its earlier rows until a rebuild has added later records.".to_owned(),
             );
         }
-        lock.finish().await?;
-        Box::pin(self.migrate_undeleted(deleted)).await?;
+        for lock in locks {
+            lock.finish().await?;
+        }
+        for member in &family {
+            Box::pin(self.migrate_undeleted(member)).await?;
+        }
         Ok(notes)
     }
 
@@ -147,38 +222,41 @@ impl AdminService {
         Ok((record, pin))
     }
 
-    /// Plans the pack version that defines a deleted table again.
-    fn plan_return(&self, table: &Table) -> Result<(Pack, PackReturn), Error> {
-        let (catalog, tenant) = (&self.services().catalog, table.tenant_id);
-        let files_of = |hash: &String| -> Result<Files, Error> {
-            let found = catalog.view().get::<Packs>(hash)?;
-            let pack = found.ok_or_else(|| Rejection::DefinitionDeleted.error(&[hash]))?;
-            Ok(pack.files.into_iter().map(|file| (file.path, file.content)).collect())
-        };
-        let files = files_of(&table.pack.clone().unwrap_or_default())?;
+    /// Plans the pack version that defines a deleted table and the rest of its `family` again.
+    fn plan_return(
+        &self,
+        head: &Table,
+        family: &[DeletedTable],
+    ) -> Result<(Pack, PackReturn), Error> {
+        let catalog = &self.services().catalog;
+        let tenant = head.tenant_id;
+        let files = self.files_of(&head.pack.clone().unwrap_or_default())?;
         let last = alter::parse(&files)?;
         let old = catalog.view().get::<PackPins>(&(tenant, last.name().to_owned()))?;
-        let pinned = old.as_ref().map(files_of).transpose()?;
-        let files = alter::return_table(&files, pinned.as_deref(), &table.name)?;
+        let pinned = old.as_ref().map(|hash| self.files_of(hash)).transpose()?;
+        let files = Removal::of(&last, &files, &head.name)?.reverse(pinned)?;
         let new = alter::parse(&files)?;
-        let (was, is) = (entity_of(&last, table)?, entity_of(&new, table)?);
-        let change = EntityChange::between(was, is);
-        if !change.refused.is_empty() || was.silver_schema() != is.silver_schema() {
-            return Err(conflict(format!(
-                "the pinned version of pack {} would give table {} other columns or keys; pin the \
-                 version that followed the deletion first",
-                new.name(),
-                table.name
-            )));
-        }
         let (mut tables, _) = plan_for(self.services(), tenant, &new)?;
-        // The table and its changes were planned as new ones, with other column IDs.
-        for id in table.changes.into_iter().chain([table.id]) {
-            let stored = catalog.view().get::<DroppedTables>(&id)?;
-            let stored = stored.ok_or_else(|| Rejection::NotDeleted.error(&[&table.name]))?;
-            if let Some(spec) = tables.iter_mut().find(|spec| spec.name == stored.name) {
-                spec.schema_ipc = stored.schema_ipc;
-                spec.rebuild = change.reason().filter(|_| id == table.id);
+        for DeletedTable { table, .. } in family {
+            let before = entity_of(&last, table)?;
+            let after = entity_of(&new, table)?;
+            let change = EntityChange::between(before, after);
+            if !change.refused.is_empty() || before.silver_schema() != after.silver_schema() {
+                return Err(conflict(format!(
+                    "the pinned version of pack {} would give table {} other columns or keys; pin \
+                     the version that followed the deletion first",
+                    new.name(),
+                    table.name
+                )));
+            }
+            // The table and its changes were planned as new ones, with other column IDs.
+            for id in table.changes.into_iter().chain([table.id]) {
+                let stored = catalog.view().get::<DroppedTables>(&id)?;
+                let stored = stored.ok_or_else(|| Rejection::NotDeleted.error(&[&table.name]))?;
+                if let Some(spec) = tables.iter_mut().find(|spec| spec.name == stored.name) {
+                    spec.schema_ipc = stored.schema_ipc;
+                    spec.rebuild = change.reason().filter(|_| id == table.id);
+                }
             }
         }
         let pin = PackReturn { old, new: new.hash().to_owned(), tables };

@@ -34,10 +34,13 @@ pub enum TableChange {
         /// Its new name.
         to: String,
     },
-    /// Brings back the deleted table, with its definition if a pinned pack had one.
+    /// Brings back the deleted table and the child tables that were deleted with it, with their
+    /// definitions if a pinned pack had them.
     Undelete(Option<PackReturn>),
     /// Records that the column with this ID has both dates and instants at midnight UTC.
     MixMidnights(i32),
+    /// Drops the table and these child tables, each of which precedes its parent.
+    DropWithChildren(PackSwap, Vec<TableId>),
 }
 
 /// The pack version that defines an undeleted table again.
@@ -71,6 +74,13 @@ impl fmt::Display for AlterTable {
         let Self { table, name, .. } = self;
         match &self.change {
             TableChange::Drop(_) => write!(f, "delete table {table} (silver.{name})"),
+            TableChange::DropWithChildren(_, children) => {
+                write!(
+                    f,
+                    "delete table {table} (silver.{name}) and {} child tables",
+                    children.len()
+                )
+            }
             TableChange::Undelete(_) => write!(f, "undelete table {table} ({name})"),
             TableChange::MixMidnights(id) => {
                 write!(f, "mark the midnights of column {id} of {name} as ambiguous")

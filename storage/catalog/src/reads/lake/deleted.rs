@@ -56,7 +56,22 @@ pub(crate) fn obstacle(
     Ok(None)
 }
 
+/// Returns the child tables that were deleted with a table.
+pub(crate) fn deleted_children(
+    catalog: &impl Read,
+    deleted: &DeletedTable,
+) -> Result<Vec<DeletedTable>> {
+    let all = catalog.scan::<DeletedTables>(&deleted.table.tenant_id)?;
+    let all = all.into_iter().map(|(_, other)| other);
+    Ok(all.filter(|other| other.deleted_with == Some(deleted.table.id)).collect())
+}
+
 impl View<'_> {
+    /// Returns the child tables that were deleted with a table.
+    pub fn deleted_children(&self, deleted: &DeletedTable) -> Result<Vec<DeletedTable>> {
+        deleted_children(self, deleted)
+    }
+
     /// Returns the deleted tables that a tenant can bring back, last deleted first.
     pub fn deleted_tables(&self, tenant: TenantId) -> Result<Vec<DeletedTable>> {
         let found = self.scan::<DeletedTables>(&tenant)?;
