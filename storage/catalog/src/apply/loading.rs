@@ -144,7 +144,7 @@ fn restore_quality(
     let ledger = run.as_ref().and_then(|run| run.ledger.get(&table.subject));
     let is_rejected = ledger.is_some_and(|ledger| ledger.checked.accepted == 0);
     if has_failed || is_rejected && table.rows == loading.rows {
-        let restored = QualitySummary { run: earlier.run, mended: earlier.mended, ..current };
+        let restored = QualitySummary { run: earlier.run, replayed: earlier.replayed, ..current };
         tx.put::<TableQuality>(&key, &restored)?;
     }
     Ok(())

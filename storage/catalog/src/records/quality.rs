@@ -36,7 +36,8 @@ pub struct QualitySummary {
     /// The last run that ingested records. Its ledger holds their counts.
     pub run: RunId,
     /// Its rejected records that replays have accepted since.
-    pub mended: EntityCounts,
+    #[serde(rename = "mended")]
+    pub replayed: EntityCounts,
     /// Dead letters of all runs that no replay has accepted.
     pub open_letters: u64,
     /// How many of those were closed in another way when they were last counted.
@@ -47,7 +48,7 @@ pub struct QualitySummary {
 impl QualitySummary {
     /// Creates an empty summary.
     pub fn new(run: RunId) -> Self {
-        Self { run, mended: EntityCounts::default(), open_letters: 0, resolved: None }
+        Self { run, replayed: EntityCounts::default(), open_letters: 0, resolved: None }
     }
 
     /// Returns the number of dead letters that need attention.
@@ -59,7 +60,7 @@ impl QualitySummary {
     pub fn record_commit(&mut self, run: RunId, checked: &EntityCounts) {
         if self.run != run {
             self.run = run;
-            self.mended = EntityCounts::default();
+            self.replayed = EntityCounts::default();
         }
         self.open_letters += checked.rejected;
     }
@@ -67,8 +68,8 @@ impl QualitySummary {
     /// Adds the counts of a dead-letter replay.
     pub fn record_replay(&mut self, of: Option<RunId>, checked: &EntityCounts) {
         if of == Some(self.run) {
-            self.mended.accepted += checked.accepted;
-            self.mended.flagged += checked.flagged;
+            self.replayed.accepted += checked.accepted;
+            self.replayed.flagged += checked.flagged;
         }
         self.open_letters = self.open_letters.saturating_sub(checked.accepted);
     }

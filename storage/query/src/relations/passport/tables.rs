@@ -71,7 +71,7 @@ fn of_silver(view: &View<'_>, tenant: TenantId, table: &Table) -> Result<TablePa
     if let Some(standing) = view.get::<TableQuality>(&(tenant, base))? {
         let run = view.get::<Runs>(&(tenant, standing.run))?;
         let ledger = run.as_ref().and_then(|r| r.ledger.get(&merged.subject));
-        out.quality = ledger.map(|l| valid_counts(&l.checked, &standing.mended));
+        out.quality = ledger.map(|l| valid_counts(&l.checked, &standing.replayed));
         out.quality_run = Some(standing.run.to_string());
         out.open_dead_letters = Some(standing.unresolved());
     }
