@@ -14,18 +14,15 @@ use lakewright_catalog::keyspace::{Connectors, OpenRuns, Runs, Schedules, Tenant
 use lakewright_catalog::records::{
     Alert, Connector, ConnectorStatus, Fired, RunMode, RunScope, Schedule, Status,
 };
-use lakewright_proto::{ConnectorId, Error, ErrorCode, RunId, boxed};
+use lakewright_proto::{ConnectorId, Error, ErrorCode, Feature, RunId, boxed};
 use parking_lot::Mutex;
 
 pub use plan::{Rule, is_due, start_delay, starts};
 
 use crate::error::WorkError;
 use crate::runs;
-use crate::runs::source::build_source;
+use crate::runs::source::{advise_credentials, build_source};
 use crate::services::Services;
-
-/// The trigger recorded for scheduled runs.
-pub const TRIGGER: &str = "schedule";
 
 /// The poll interval.
 const INTERVAL: Duration = Duration::from_secs(1);
@@ -133,8 +130,8 @@ async fn fire(
             (started, Fired::Started { next_at, missed })
         }
         Err(e) => {
-            raise_schedule_failed(services, schedule, connector, &e).await;
-            (0, Fired::Failed { error: e.message, retry_at: now + RETRY_DELAY_US })
+            report_failure(services, schedule, connector, &e).await;
+            (0, Fired::Failed { error: e.into(), retry_at: now + RETRY_DELAY_US })
         }
     };
     let (tenant, due) = (schedule.tenant_id, schedule.next_at);
@@ -163,7 +160,8 @@ async fn start(
     };
     let found = tokio::time::timeout(DISCOVERY_TIMEOUT, source.discover()).await.map_err(late)?;
     let found = found.map_err(|e| {
-        Error::new(ErrorCode::Unavailable, format!("the source of {:?}: {e}", connector.name))
+        Error::new(ErrorCode::Unavailable, Error::from(e))
+            .within(|cause| format!("the source of {:?}: {cause}", connector.name))
     })?;
     let offered = runs::stream_names(services, connector.tenant_id, &found)?;
     let (streams, mut all) = starts(&offered, open, already_started);
@@ -176,7 +174,7 @@ async fn start(
             Some(stream),
             RunMode::Batch,
             RunScope::Incremental,
-            TRIGGER,
+            Schedule::TRIGGER,
         )
         .await
         {
@@ -207,7 +205,9 @@ fn stream_states(
             break;
         }
         last = run.id.0.as_u128().saturating_sub(1);
-        if run.connector_id == key.1 && run.trigger == TRIGGER && run.started_at >= schedule.next_at
+        if run.connector_id == key.1
+            && run.trigger == Schedule::TRIGGER
+            && run.started_at >= schedule.next_at
         {
             started.insert(run.entity);
         }
@@ -215,8 +215,8 @@ fn stream_states(
     Ok((open, started))
 }
 
-/// Raises at most one alert per occurrence.
-async fn raise_schedule_failed(
+/// Records a failed run and raises an alert, once until a start succeeds.
+async fn report_failure(
     services: &Services,
     schedule: &Schedule,
     connector: &Connector,
@@ -226,15 +226,33 @@ async fn raise_schedule_failed(
     if schedule.last_error.is_some() {
         return;
     }
-    let message = format!(
-        "failed to start the scheduled run of {:?}; retrying every minute: {e}",
-        connector.name
-    );
-    let about = Alert::new(schedule.tenant_id, "schedule_failed", connector.name.as_str(), message);
+    if let Err(e) = record_failed_start(services, connector, e).await {
+        tracing::warn!(error = %e, "a failed start could not be recorded");
+    }
+    let name = connector.name.as_str();
+    let failure = advise_credentials(services, connector, e.clone()).within(|cause| {
+        format!("failed to start the scheduled run of {name:?}; retrying every minute: {cause}")
+    });
+    let about = Alert::new(schedule.tenant_id, "schedule_failed", name, failure.to_message());
     let alert = Alert { connector: Some(connector.id), ..about };
     if let Err(e) = services.catalog.propose("schedule", Command::RaiseAlert(alert)).await {
         tracing::warn!(error = %Error::from(e), "an alert could not be raised");
     }
+}
+
+async fn record_failed_start(
+    services: &Services,
+    connector: &Connector,
+    e: &Error,
+) -> Result<(), Error> {
+    if services.catalog.supports(Feature::Version2)? {
+        let tenant = connector.tenant_id;
+        let run = services.catalog.view().next_run_id(tenant)?;
+        let error = advise_credentials(services, connector, e.clone()).into();
+        let command = Command::FailScheduledStart { tenant, connector: connector.id, run, error };
+        services.catalog.propose("schedule", command).await?;
+    }
+    Ok(())
 }
 
 #[cfg(test)]

@@ -60,7 +60,7 @@ async fn missed_occurrences_start_one_run() {
     assert!(s.next_at > now && s.missed >= 9, "{s:?}");
     assert_eq!(start_due(&world.services, &Waiting::default(), now).await.unwrap(), 0);
     let run = world.sealed(all_runs(&world, world.tenant)[0].id).await;
-    assert_eq!((run.trigger.as_str(), run.counts.read), (TRIGGER, 1));
+    assert_eq!((run.trigger.as_str(), run.counts.read), (Schedule::TRIGGER, 1));
 
     // Simulate a crash after the run started. Only the schedule needs to advance.
     set(&world, connector, run.started_at - MINUTE).await;
@@ -146,6 +146,9 @@ async fn unavailable_source_alerts_once_and_is_retried() {
         ["schedule_failed"]
     );
     assert!(read(&world, connector).last_error.is_some());
+    let failed = all_runs(&world, world.tenant);
+    assert_eq!(failed.len(), 1, "the retries add no run");
+    assert!(failed[0].error.as_ref().is_some_and(|error| error.text.contains("gone")));
     std::fs::create_dir(&gone).unwrap();
     std::fs::write(gone.join("a.ndjson"), "{\"id\": 1, \"v\": 1}\n").unwrap();
     assert_eq!(start_due(&world.services, &Waiting::default(), now + 3 * MINUTE).await.unwrap(), 1);

@@ -5,7 +5,7 @@ use lakewright_api::admin as pb;
 use lakewright_catalog::Read as _;
 use lakewright_catalog::command::{Command, Resource, Tagged as _};
 use lakewright_catalog::keyspace::{Connectors, Schedules};
-use lakewright_catalog::records::Schedule;
+use lakewright_catalog::records::{Connector, ConnectorStatus, Schedule};
 use lakewright_proto::{Error, ErrorCode, pages};
 use lakewright_server::auth::Action;
 use lakewright_storage::clock::now_us;
@@ -58,7 +58,7 @@ impl AdminService {
         self.make(&by, Command::SetSchedule(schedule)).await?;
         let key = (connector.tenant_id, connector.id);
         let set = self.services().catalog.view().get::<Schedules>(&key).map_err(Error::from)?;
-        set.map(|s| message(&s, &connector.name)).ok_or_else(|| not_found("the new schedule"))
+        set.map(|s| message(&s, &connector)).ok_or_else(|| not_found("the new schedule"))
     }
 
     pub(crate) async fn list_schedules(
@@ -71,7 +71,7 @@ impl AdminService {
         let mut all = Vec::new();
         for (key, schedule) in view.scan::<Schedules>(&caller.tenant.id).map_err(Error::from)? {
             let connector = view.get::<Connectors>(&key).map_err(Error::from)?;
-            all.push(message(&schedule, connector.as_ref().map_or("", |c| c.name.as_str())));
+            all.extend(connector.map(|connector| message(&schedule, &connector)));
         }
         let key = |s: &pb::Schedule| pages::key(&[&s.connector, &s.connector_id]);
         let (schedules, next_page_token) = page(all, r.page_size, &r.page_token, key)?;
@@ -91,18 +91,23 @@ impl AdminService {
     }
 }
 
-fn message(s: &Schedule, connector: &str) -> pb::Schedule {
+fn message(s: &Schedule, connector: &Connector) -> pb::Schedule {
+    let mut advice = Vec::new();
+    let last_error =
+        lakewright_api::advice::text(s.last_error.clone().unwrap_or_default(), &mut advice);
+    let will_start = s.next_at < i64::MAX && connector.status == ConnectorStatus::Active;
     pb::Schedule {
         connector_id: s.connector_id.to_string(),
-        connector: connector.to_owned(),
+        connector: connector.name.clone(),
         cron: s.cron.clone(),
         zone: s.zone.clone(),
         jitter_seconds: (s.jitter_us / SECOND) as u64,
         created_at: Some(time(s.created_at)),
-        next_at: (s.next_at < i64::MAX).then(|| time((s.next_at + start_delay(s)).max(s.retry_at))),
+        next_at: will_start.then(|| time((s.next_at + start_delay(s)).max(s.retry_at))),
         last_at: s.last_at.map(time),
         missed: s.missed,
-        last_error: s.last_error.clone().unwrap_or_default(),
+        last_error,
+        advice,
         etag: s.etag(),
     }
 }

@@ -64,6 +64,8 @@ pub(crate) fn connector(c: &api::Connector) -> Value {
         "kind": word(c.kind().as_str_name(), "CONNECTOR_KIND_"),
         "config_json": embedded(&c.config_json),
         "status": word(c.status().as_str_name(), "CONNECTOR_STATUS_"),
+        "state": word(c.state().as_str_name(), "CONNECTOR_STATUS_"),
+        "failure": c.failure.as_ref().map(|failure| &failure.reason),
         "broken": broken, "version": c.version, "created_at": time(&c.created_at),
         "shards": c.shards.iter().map(shard).collect::<Vec<_>>(),
     })

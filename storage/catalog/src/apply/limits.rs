@@ -70,7 +70,9 @@ pub(super) fn admit(tx: &mut Tx<'_>, command: &Command) -> Result<(), ApplyError
         Command::CreateToken { token, .. } => {
             (token.tenant_id, &TOKENS, prefix_key::<TokenIds>(&token.tenant_id))
         }
-        Command::StartRun { tenant, .. } => (*tenant, &RUNS, prefix_key::<Runs>(tenant)),
+        Command::StartRun { tenant, .. } | Command::FailScheduledStart { tenant, .. } => {
+            (*tenant, &RUNS, prefix_key::<Runs>(tenant))
+        }
         Command::PutPack(pack)
         | Command::ReplacePack(_, _, pack, _)
         | Command::PinViews(PinViews { pack: Some(pack), .. }) => {

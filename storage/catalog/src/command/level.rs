@@ -27,6 +27,10 @@ impl Command {
             Self::RaiseAlert(alert) => Some(&mut alert.advice),
             Self::Lifecycle(LifecycleCommand::Announce(.., alert)) => Some(&mut alert.advice),
             Self::FinishRun { error: Some(message), .. }
+            | Self::MoveSchedule {
+                fired: crate::records::Fired::Failed { error: message, .. },
+                ..
+            }
             | Self::RunWaits { why: Some(message), .. }
             | Self::Publish(PublishCommand {
                 step: PublishStep::Withdraw(Some(message)), ..

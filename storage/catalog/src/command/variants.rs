@@ -461,7 +461,7 @@ pub enum Command {
         /// The ID of the new run.
         run: RunId,
         /// Why it failed.
-        error: String,
+        error: lakewright_proto::Message,
     },
     /// Advances a transaction on a Silver table.
     Operation(OperationCommand),

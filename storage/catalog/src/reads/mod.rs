@@ -3,6 +3,7 @@
 pub(crate) mod audit;
 pub(crate) mod deletable;
 pub(crate) mod erasable;
+pub mod failures;
 pub mod known_at;
 pub mod lake;
 pub(crate) mod lineage;

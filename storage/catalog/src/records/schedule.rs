@@ -1,6 +1,6 @@
 //! Connector schedules.
 
-use lakewright_proto::{ConnectorId, TenantId};
+use lakewright_proto::{ConnectorId, Message, TenantId};
 use serde::{Deserialize, Serialize};
 
 /// A connector's schedule and its progress.
@@ -25,9 +25,14 @@ pub struct Schedule {
     /// Number of missed occurrences. The following start covers them.
     pub missed: u64,
     /// The error if the start for `next_at` failed.
-    pub last_error: Option<String>,
+    pub last_error: Option<Message>,
     /// Retry time after a failure, in microseconds since 1970.
     pub retry_at: i64,
+}
+
+impl Schedule {
+    /// The trigger that scheduled runs record.
+    pub const TRIGGER: &str = "schedule";
 }
 
 /// The result of a scheduled start.
@@ -43,7 +48,7 @@ pub enum Fired {
     /// They could not be started.
     Failed {
         /// The error message.
-        error: String,
+        error: Message,
         /// When to try again.
         retry_at: i64,
     },

@@ -29,8 +29,8 @@ fn a_schedule_advances_once_per_occurrence() {
     w.done(Command::SetSchedule(a_schedule()));
     w.done(fired(10, Fired::Failed { error: "away".into(), retry_at: 12 }));
     assert_eq!(
-        (read(&w).next_at, read(&w).retry_at, read(&w).last_error.as_deref()),
-        (10, 12, Some("away"))
+        (read(&w).next_at, read(&w).retry_at, read(&w).last_error),
+        (10, 12, Some("away".into()))
     );
     assert_eq!(
         w.refused(fired(10, Fired::Started { next_at: 10, missed: 0 })),

@@ -1,16 +1,11 @@
 //! Lists the health, drift, packs and usage of tenants. It names things, and quotes no message,
 //! because a message can quote a row.
 
-use std::collections::BTreeSet;
-
 use lakewright_api::{admin as pb, time};
 use lakewright_catalog::Read as _;
-use lakewright_catalog::keyspace::{
-    Conditions, Connectors, Erasures, OpenRuns, Runs, Schedules, StreamReads, TableFreshness,
-    Tenants,
-};
-use lakewright_catalog::records::{ConnectorStatus, RunMode, RunScope, Tenant};
-use lakewright_proto::{ConnectorId, Error, TenantId, pages};
+use lakewright_catalog::keyspace::{Conditions, Connectors, Erasures, TableFreshness, Tenants};
+use lakewright_catalog::records::Tenant;
+use lakewright_proto::{Error, TenantId, pages};
 use lakewright_query::activity::Client;
 use lakewright_server::auth::{Action, Principal};
 use tonic::Request;
@@ -104,28 +99,12 @@ impl AdminService {
         let arrivals = catalog.view().scan::<TableFreshness>(&tenant)?;
         status.last_record_at = arrivals.iter().map(|(_, arrival)| arrival.at).max().map(time);
         let conditions = catalog.view().scan::<Conditions>(&tenant)?;
-        let mut unavailable = BTreeSet::new();
-        for ((_, kind, subject), _) in conditions {
-            match kind.as_str() {
-                "freshness" => status.stale_tables.push(subject),
-                "source_unavailable" => {
-                    unavailable.extend(subject.split('/').next().map(str::to_owned));
-                }
-                _ => {}
-            }
-        }
-        let failed = self.connectors_with_failed_reads(tenant)?;
+        let stale = conditions.into_iter().filter(|((_, kind, _), _)| kind == "freshness");
+        status.stale_tables.extend(stale.map(|((.., table), _)| table));
         let connectors = catalog.view().scan::<Connectors>(&tenant)?;
         for (_, connector) in connectors {
-            let is_failing = match connector.status {
-                ConnectorStatus::Broken { .. } => true,
-                ConnectorStatus::Active => {
-                    failed.contains(&connector.id) || unavailable.contains(&connector.name)
-                }
-                ConnectorStatus::Paused | ConnectorStatus::Deleted { .. } => false,
-            };
-            // A failed load is rolled back, and its user has seen the error.
-            if is_failing && !connector.reads_uploads() {
+            // The next load restarts a broken connector of loads.
+            if !connector.reads_uploads() && catalog.view().failure(&connector)?.is_some() {
                 status.failing_connectors.push(connector.name);
             }
         }
@@ -143,30 +122,5 @@ impl AdminService {
             names.dedup();
         }
         Ok(())
-    }
-
-    /// Returns the connectors whose last attempt to read a stream or to start a run failed.
-    fn connectors_with_failed_reads(
-        &self,
-        tenant: TenantId,
-    ) -> Result<BTreeSet<ConnectorId>, Error> {
-        let view = self.services().catalog.view();
-        let mut failed = BTreeSet::new();
-        for ((_, connector, stream), read) in view.scan::<StreamReads>(&tenant)? {
-            let open = (tenant, connector, RunScope::Incremental.open_name(&stream));
-            let open = view.get::<OpenRuns>(&open)?;
-            let open = open.map(|run| view.get::<Runs>(&(tenant, run))).transpose()?.flatten();
-            // A streaming run never succeeds, so its start ends the failure.
-            let has_resumed = open.is_some_and(|run| run.mode == RunMode::Streaming);
-            if read.failed_at.is_some() && !has_resumed {
-                failed.insert(connector);
-            }
-        }
-        for ((_, connector), schedule) in view.scan::<Schedules>(&tenant)? {
-            if schedule.last_error.is_some() {
-                failed.insert(connector);
-            }
-        }
-        Ok(failed)
     }
 }

@@ -4,9 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use lakewright_catalog::keyspace::{
-    Conditions, Connectors, OpenRuns, Runs, Schedules, SourceShards, StreamReads,
-};
+use lakewright_catalog::keyspace::{Connectors, OpenRuns, Runs, SourceShards, StreamReads};
 use lakewright_catalog::records::{Connector, ConnectorStatus, RunMode, RunScope};
 use lakewright_catalog::{Read as _, View};
 use lakewright_proto::{Layer, TenantId};
@@ -106,25 +104,19 @@ impl Sources<'_, '_> {
             return Ok(None);
         }
         let mut read = view.get::<StreamReads>(&key)?.unwrap_or_default();
-        let unstarted = view.get::<StreamReads>(&(tenant, id, String::new()))?;
-        read.failed_at = read.failed_at.or(unstarted.and_then(|start| start.failed_at));
         let open = view.get::<OpenRuns>(&(tenant, id, RunScope::Incremental.open_name(stream)))?;
         let open = open.map(|run| view.get::<Runs>(&(tenant, run))).transpose()?.flatten();
         if let Some(run) = open.filter(|run| run.mode == RunMode::Streaming) {
             match view.wait_reason(&run)? {
-                None => (read.succeeded_at, read.failed_at) = (Some(self.now), None),
+                None => read.succeeded_at = Some(self.now),
                 Some(wait) => {
                     read.succeeded_at =
                         read.succeeded_at.max(wait.since.filter(|_| run.commits > 0))
                 }
             }
         }
-        let outage =
-            (tenant, "source_unavailable".to_owned(), format!("{}/{stream}", connector.name));
-        let is_failing = read.failed_at.is_some()
-            || matches!(connector.status, ConnectorStatus::Broken { .. })
-            || view.get::<Conditions>(&outage)?.is_some()
-            || view.get::<Schedules>(&(tenant, id))?.is_some_and(|due| due.last_error.is_some());
+        let is_failing = view.source_failure(connector)?.is_some()
+            || view.is_stream_failing(connector, stream)?;
         Ok(Some(SourcePassport {
             name: connector.name.clone(),
             last_read_at: read.succeeded_at,
