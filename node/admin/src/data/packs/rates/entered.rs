@@ -7,6 +7,8 @@ use lakewright_api::admin as pb;
 use lakewright_proto::{Error, invalid};
 use lakewright_storage::pack::RateSheet;
 
+use super::codes::require_assigned;
+
 /// The accepted names of each column of a file.
 const COLUMNS: [&[&str]; 3] = [&["currency"], &["from", "valid_from", "date"], &["rate"]];
 
@@ -90,6 +92,10 @@ pub(super) fn apply(sheet: &mut RateSheet, r: &pb::ConfigureRatesRequest) -> Res
         read_file(&mut entered, &r.csv)?;
     }
     for ((code, from), rate) in entered {
+        // A pack's files can introduce any code.
+        if !sheet.rates.contains_key(&code) {
+            require_assigned(&code)?;
+        }
         if code == base && rate != RateSheet::ONE {
             return Err(invalid(format!(
                 "amounts are converted to {base}, so its rate is always 1"

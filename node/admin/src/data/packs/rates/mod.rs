@@ -1,5 +1,6 @@
 //! The RPC that lists and changes exchange rates, and the job that follows published ones.
 
+mod codes;
 mod entered;
 
 use std::sync::Arc;
@@ -77,7 +78,10 @@ impl AdminService {
         let is_read =
             r.remove.len() + r.set.len() + r.csv.len() + r.follow.len() + r.unfollow.len() == 0;
         let caller = match self.caller(&request, &r.tenant, Action::ChangeRates) {
-            Err(_) if is_read => self.caller(&request, &r.tenant, Action::ReadPacks)?,
+            // Whoever closes a month must see its rates.
+            Err(_) if is_read => self
+                .caller(&request, &r.tenant, Action::CloseMonths)
+                .or_else(|_| self.caller(&request, &r.tenant, Action::ReadPacks))?,
             caller => caller?,
         };
         let (r, tenant) = (request.into_inner(), caller.tenant.id);
