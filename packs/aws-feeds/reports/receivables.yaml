@@ -76,7 +76,7 @@ blocks:
       - {name: currency, label: Currency}
       - {name: due_date, label: Due}
       - {name: days_overdue, label: Days overdue, format: integer}
-      - {name: invoice_id, label: Invoice}
+      - {name: invoice_id, label: Invoice, link: invoice, key: [invoice_id]}
       - {name: product, label: Product}
   - title: Tax by jurisdiction
     description: Tax on the period's invoices, less refunds.

@@ -64,7 +64,7 @@ blocks:
     columns:
       - {name: customer_name, link: customer, key: [customer_id]}
       - {name: product}
-      - {name: invoice_id}
+      - {name: invoice_id, link: invoice, key: [invoice_id]}
       - {name: doubtful_payouts, label: Amount}
   - title: Largest payouts
     metrics: [forecast.expected_payouts]

@@ -85,7 +85,7 @@ blocks:
     empty: No checked invoice has another fee.
     columns:
       - {name: day}
-      - {name: invoice_id, label: Invoice}
+      - {name: invoice_id, label: Invoice, link: invoice, key: [invoice_id]}
       - *customer
       - *why
       - {name: sales, label: Sales}

@@ -40,7 +40,7 @@ blocks:
     columns:
       - {name: original_month, label: Corrects, format: mmm yyyy}
       - &customer {name: customer_name, label: Customer, link: customer, key: [customer_id]}
-      - {name: invoice_id, label: Invoice}
+      - {name: invoice_id, label: Invoice, link: invoice, key: [invoice_id]}
       - {name: entry}
       - {name: account_number, label: Account}
       - {name: account_name, label: Name}

@@ -17,3 +17,23 @@ blocks:
     time: day
     order: [day, entry_id, line_id]
     empty: Nothing was posted in this period.
+    columns:
+      - {name: day}
+      - {name: entry_id}
+      - {name: account_number}
+      - {name: account_name}
+      - {name: debit_usd}
+      - {name: credit_usd}
+      - {name: currency}
+      - {name: amount_local}
+      - {name: entry}
+      - {name: corrects_month}
+      - {name: customer_name}
+      - {name: contract_id}
+      - {name: invoice_id, link: invoice, key: [invoice_id]}
+      - {name: channel}
+      - {name: author}
+      - {name: reason}
+      - {name: source_table}
+      - {name: source_id}
+      - {name: line_id}

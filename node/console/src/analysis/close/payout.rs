@@ -3,6 +3,7 @@
 use askama::Template;
 use lakewright_proto::quote::literal;
 
+use crate::analysis::customer::invoice;
 use crate::analysis::look::Look;
 use crate::analysis::page;
 use crate::analysis::result::grid::{Grid, grain_link};
@@ -39,7 +40,10 @@ async fn invoices(cx: &Context, sql: &str) -> Result<(Grid, ResultSet)> {
         looks.push(if field.data_type().is_numeric() { look.or(MONEY) } else { look });
     }
     let link = |row: &Row, column: &str| {
-        let column = if matches!(column, "invoice" | "customer") { "amount" } else { column };
+        if column == "invoice" {
+            return result.get(row, column).map(invoice::address);
+        }
+        let column = if column == "customer" { "amount" } else { column };
         let href = url("/explain", &[("table", "gold.payout_invoices"), ("column", column)]);
         grain_link(&result, row, href, &GRAIN.map(str::to_owned))
     };

@@ -6,6 +6,7 @@ use chrono::NaiveDate;
 use lakewright_api::admin as pb;
 use lakewright_proto::quote::literal;
 
+use super::invoice;
 use crate::analysis::catalog::{self, qualified};
 use crate::analysis::look::Look;
 use crate::analysis::opportunity;
@@ -52,6 +53,8 @@ pub(super) struct Event {
     pub amount: String,
     pub reference: String,
     pub href: String,
+    /// The invoice that a payout is for, or empty.
+    pub invoice: String,
     /// The badge of an open invoice.
     pub status: Markup,
 }
@@ -72,6 +75,7 @@ impl Event {
                 "/close/payout",
                 &[("seller", seller), ("id", text("reference")), ("currency", text("unit"))],
             ),
+            None if kind == INVOICE => invoice::address(text("reference")),
             None if kind == OPPORTUNITY => opportunity::address(text("reference")),
             None => String::new(),
         };
@@ -83,17 +87,13 @@ impl Event {
             amount,
             reference: text("reference").to_owned(),
             href,
+            invoice: text("invoice_id").to_owned(),
             status: Markup::default(),
         }
     }
 
     pub fn date(&self) -> String {
         self.day.map_or_else(|| "No date".to_owned(), |day| day.format("%-d %B %Y").to_string())
-    }
-
-    /// Returns the fragment by which a search result links to an invoice.
-    pub fn anchor(&self) -> Option<String> {
-        (self.kind == INVOICE).then(|| format!("invoice-{}", self.reference))
     }
 
     pub fn badge(&self) -> Markup {
@@ -118,7 +118,7 @@ impl Source {
     /// Reads the newest events that satisfy a condition.
     pub async fn read(&self, cx: &Context, condition: &str) -> Result<ResultSet> {
         let sql = format!(
-            "SELECT * FROM (\n{}) AS events WHERE {condition} ORDER BY day DESC, reference, verb",
+            "SELECT * FROM (\n{}) AS events WHERE {condition} ORDER BY day DESC, reference, verb, amount",
             self.sql
         );
         select(cx, &sql, MAX_ROWS).await

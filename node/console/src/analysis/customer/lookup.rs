@@ -2,11 +2,11 @@
 
 use super::directory::{Directory, containing, href};
 use super::events::readable;
-use super::offer;
+use super::{invoice, offer};
 use crate::analysis::result::{Row, in_place, select};
-use crate::web::{Context, Result, segment, url};
+use crate::web::{Context, Result, url};
 
-const INVOICES: [&str; 2] = ["gold.contract_invoices", "gold.contract_details"];
+const INVOICES: [&str; 2] = [invoice::TABLE, "gold.contract_details"];
 const OPPORTUNITIES: &str = "silver.partner_central_opportunity";
 
 /// Something that has a page.
@@ -30,10 +30,9 @@ pub(crate) struct Matches {
 struct Kind {
     label: &'static str,
     icon: &'static str,
-    /// A query with the columns `id`, `name`, `customer` and `customer_id`.
+    /// A query with the columns `id`, `name` and `customer`.
     sql: String,
-    /// Takes the ID and that of the customer.
-    href: fn(&str, &str) -> String,
+    href: fn(&str) -> String,
 }
 
 /// Returns up to `limit` matches of each kind. A masked value matches nothing.
@@ -43,46 +42,46 @@ pub(crate) async fn lookup(cx: &Context, text: &str, limit: usize) -> Result<Mat
         label: "Customer",
         icon: "building",
         sql: format!(
-            "SELECT customer_id AS id, customer_name AS name, '' AS customer, customer_id FROM {table}"
+            "SELECT customer_id AS id, customer_name AS name, '' AS customer FROM {table}"
         ),
-        href: |id, _| href(id),
+        href,
     }));
     kinds.extend(INVOICES.iter().all(|table| tables.contains(*table)).then(|| Kind {
         label: "Invoice",
         icon: "file",
         sql: format!(
-            "SELECT invoice_id AS id, invoice_id AS name, customer_name AS customer, customer_id \
-             FROM {} i JOIN {} d ON d.agreement_id = i.agreement_id WHERE customer_id IS NOT NULL",
+            "SELECT invoice_id AS id, invoice_id AS name, customer_name AS customer \
+             FROM {} i LEFT JOIN {} d ON d.agreement_id = i.agreement_id",
             INVOICES[0], INVOICES[1]
         ),
-        href: |id, customer| format!("{}#invoice-{}", href(customer), segment(id)),
+        href: invoice::address,
     }));
     kinds.extend(tables.contains(offer::TABLE).then(|| Kind {
         label: "Offer",
         icon: "scroll",
         sql: format!(
-            "SELECT offer_id AS id, offer AS name, customer_name AS customer, customer_id FROM {}",
+            "SELECT offer_id AS id, offer AS name, customer_name AS customer FROM {}",
             offer::TABLE
         ),
-        href: |id, _| url("/offer", &[("id", id)]),
+        href: |id| url("/offer", &[("id", id)]),
     }));
     kinds.extend(tables.contains(OPPORTUNITIES).then(|| Kind {
         label: "Opportunity",
         icon: "users",
         sql: format!(
             "SELECT pc_opportunity_id AS id, project_title AS name, \
-                    customer_company_name AS customer, '' AS customer_id \
+                    customer_company_name AS customer \
              FROM {OPPORTUNITIES} WHERE catalog IS DISTINCT FROM 'Sandbox'"
         ),
-        href: |id, _| url("/opportunity", &[("id", id)]),
+        href: |id| url("/opportunity", &[("id", id)]),
     }));
     let mut all = Matches::default();
     for kind in kinds {
         // An exact name is the shortest, so the limit keeps it.
         let sql = format!(
-            "SELECT id, name, customer, customer_id FROM ({}) AS named \
+            "SELECT id, name, customer FROM ({}) AS named \
              WHERE id IS NOT NULL AND {} \
-             GROUP BY 1, 2, 3, 4 ORDER BY length(coalesce(name, id)), 2, 1 LIMIT {limit}",
+             GROUP BY 1, 2, 3 ORDER BY length(coalesce(name, id)), 2, 1 LIMIT {limit}",
             kind.sql,
             containing(&["name", "id"], text)
         );
@@ -103,8 +102,8 @@ pub(crate) async fn lookup(cx: &Context, text: &str, limit: usize) -> Result<Mat
 
 impl Kind {
     fn read(&self, row: &Row) -> Match {
-        let [id, name, customer, customer_id] =
-            [0, 1, 2, 3].map(|at: usize| row[at].as_deref().unwrap_or_default());
+        let [id, name, customer] =
+            [0, 1, 2].map(|at: usize| row[at].as_deref().unwrap_or_default());
         Match {
             icon: self.icon,
             id: id.to_owned(),
@@ -113,7 +112,7 @@ impl Kind {
                 "" => self.label.to_owned(),
                 _ => format!("{} for {customer}", self.label),
             },
-            href: (self.href)(id, customer_id),
+            href: (self.href)(id),
         }
     }
 }

@@ -3,6 +3,7 @@
 mod closed_deals;
 mod directory;
 mod events;
+pub(super) mod invoice;
 mod list;
 pub(super) mod lookup;
 pub(super) mod movers;

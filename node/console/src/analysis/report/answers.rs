@@ -70,6 +70,10 @@ impl<'a> Answers<'a> {
             Link::Customer => {
                 self.cx.can(Action::QueryData) || self.tables.iter().any(lists_customers)
             }
+            Link::Invoice => {
+                let invoices = crate::analysis::customer::invoice::TABLE;
+                self.tables.iter().any(|table| catalog::qualified(table) == invoices)
+            }
             Link::Offer => {
                 self.tables.iter().any(|table| catalog::qualified(table) == offer::TABLE)
             }
