@@ -18,7 +18,8 @@ pub struct Recipe {
     pub kind: Arc<dyn ConnectorKind>,
     pub config: Value,
     pub host: NodeHost,
-    pub secrets: CatalogSecrets,
+    /// The stored secrets, unless the host has others.
+    pub secrets: Option<CatalogSecrets>,
 }
 
 impl Recipe {
@@ -30,7 +31,10 @@ impl Recipe {
             let message = format!("connector {:?}: {}", self.name, refused.join("; "));
             return Err(Error::new(ErrorCode::PermissionDenied, message));
         }
-        let host = NodeHost { secrets: Some(self.secrets.resolving(values)), ..self.host.clone() };
+        let mut host = self.host.clone();
+        if let Some(stored) = &self.secrets {
+            host.secrets = Some(stored.resolving(values));
+        }
         Ok(Arc::from(self.kind.build(&config, Arc::new(host))?))
     }
 }

@@ -80,6 +80,12 @@ impl StreamNames {
         name.filter(|_| !is_named(&self.connector, stream)).unwrap_or(stream)
     }
 
+    /// Returns the stream that only this connector reads, once a pack maps it. There is none if the
+    /// user has named the stream.
+    pub fn unshared(&self, name: &str) -> Option<String> {
+        (!is_named(&self.connector, name)).then(|| self.qualified(name))
+    }
+
     /// Returns the stream of a source name.
     pub fn in_lake(&self, view: &View<'_>, name: &str) -> Result<String, StorageError> {
         let Connector { tenant_id, id, .. } = self.connector;

@@ -1,12 +1,13 @@
-//! Builds a source from a connector's catalog record.
+//! Builds a source from a connector's record, which need not be saved.
 
 use std::sync::Arc;
 
 use lakewright_catalog::keyspace::Secrets;
 use lakewright_catalog::records::{Connector as Record, Integration};
 use lakewright_catalog::{Read as _, Rejection};
+use lakewright_connector::host::SecretStore;
 use lakewright_connector::{Connector, ConnectorKind};
-use lakewright_proto::{Error, ErrorCode};
+use lakewright_proto::{Error, ErrorCode, Step};
 
 use crate::runs::current::{CurrentSource, Recipe};
 use crate::runs::host::NodeHost;
@@ -57,12 +58,38 @@ pub(super) fn build_here(
     services: &Services,
     record: &Record,
 ) -> Result<Arc<dyn Connector>, Error> {
+    build_with(services, record, configuration(services, record)?, None)
+}
+
+/// Adds to a source's failure how to change its credentials, if the connector has any.
+pub fn advise_credentials(services: &Services, record: &Record, failure: Error) -> Error {
+    let stored = services.catalog.view().scan::<Secrets>(&(record.tenant_id, record.id));
+    // An external ID alone signs nobody in.
+    let signs_in = |field: &str| field != "external_id";
+    match stored.is_ok_and(|all| all.iter().any(|((.., field), _)| signs_in(field))) {
+        true => failure.advise(
+            "; if its credentials have changed, run `{}`",
+            [Step::ChangeCredentials.on(&record.name)],
+        ),
+        false => failure,
+    }
+}
+
+/// Builds the source of settings that need not be saved. `config` includes the secrets, and `rotated`
+/// receives those that the source replaces. Without it, they replace the stored ones.
+pub fn build_with(
+    services: &Services,
+    record: &Record,
+    config: serde_json::Value,
+    rotated: Option<Arc<dyn SecretStore>>,
+) -> Result<Arc<dyn Connector>, Error> {
     // Even a check can rotate a refresh token, and a deletion drops the replication slot.
     if services.catalog.view().site()?.pauses(&Integration::Connector(record.tenant_id, record.id))
     {
         return Err(Rejection::PausedInCopy.error(&[&"connector", &record.name]));
     }
-    let (kind, config) = (kind_of(services, record)?, configuration(services, record)?);
+    let kind = Arc::clone(kind_of(services, record)?);
+    let secrets = rotated.is_none().then(|| CatalogSecrets::of(services, record));
     let reach = Arc::new(services.reach_of(record.tenant_id)?);
     let host = NodeHost {
         tenant: record.tenant_id,
@@ -72,10 +99,9 @@ pub(super) fn build_here(
         store: services.store.clone(),
         reach,
         share: services.work.shares().of(record.tenant_id),
-        secrets: None,
+        secrets: rotated,
     };
-    let (name, secrets) = (record.name.clone(), CatalogSecrets::of(services, record));
-    let source =
-        CurrentSource::new(Recipe { name, kind: Arc::clone(kind), config, host, secrets })?;
+    let name = record.name.clone();
+    let source = CurrentSource::new(Recipe { name, kind, config, host, secrets })?;
     Ok(Arc::new(OffloadedSource::new(source, services, record)))
 }

@@ -4,16 +4,13 @@
 //! different nodes. A source therefore takes a [`Lease`], reads the token, uses it and stores its
 //! successor before it releases the lease.
 
-use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use async_trait::async_trait;
-use lakewright_connector::host::SecretStore;
+use lakewright_connector::host::{SecretStore, UnsavedSecrets};
 use lakewright_connector::{SourceError, SourceHost};
 use lakewright_proto::{Advise as _, Step};
 use lakewright_storage::clock::now_us;
-use parking_lot::Mutex;
 use tokio::sync::oneshot;
 use tokio::time::{Instant, sleep, timeout};
 
@@ -30,32 +27,6 @@ const LEASE_TIMEOUT: Duration = Duration::from_secs(60);
 /// The reason for waiting for a lease.
 pub const IN_USE: &str = "another stream is using the connector's single-use credentials";
 
-/// The secrets of a connector that is not in the catalog.
-#[derive(Default)]
-struct Unsaved(Mutex<HashMap<String, Option<String>>>);
-
-#[async_trait]
-impl SecretStore for Unsaved {
-    fn read(&self, field: &str) -> Result<Option<String>, SourceError> {
-        Ok(self.0.lock().get(field).cloned().flatten())
-    }
-
-    async fn swap(
-        &self,
-        field: &str,
-        old: Option<&str>,
-        new: Option<&str>,
-    ) -> Result<bool, SourceError> {
-        let mut fields = self.0.lock();
-        let value = fields.entry(field.to_owned()).or_default();
-        let is_expected = value.as_deref() == old;
-        if is_expected {
-            *value = new.map(str::to_owned);
-        }
-        Ok(is_expected)
-    }
-}
-
 /// A connector's current secrets. The default keeps them in memory.
 #[derive(Clone)]
 pub struct Credentials(Arc<dyn SecretStore>);
@@ -67,7 +38,7 @@ pub struct Lease {
 
 impl Default for Credentials {
     fn default() -> Self {
-        Self(Arc::new(Unsaved::default()))
+        Self(Arc::new(UnsavedSecrets::default()))
     }
 }
 

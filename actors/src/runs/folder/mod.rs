@@ -16,7 +16,7 @@ use lakewright_catalog::records::{Connector as Record, RunScope};
 use lakewright_connector::{
     Connector, OpenShard, RunPlan, ShardReader, SourceError, SourceShard, StreamInfo,
 };
-use lakewright_proto::{Error, SourceKind, SourcePosition};
+use lakewright_proto::{Error, SourceKind, SourcePosition, boxed};
 use lakewright_storage::object::StoreUrl;
 use serde_json::Value;
 use tokio_util::task::AbortOnDropHandle;
@@ -71,6 +71,13 @@ pub(super) fn across_nodes(
     here: Arc<dyn Connector>,
 ) -> Result<Arc<dyn Connector>, Error> {
     Ok(find(services, record, &here)?.map_or(here, |folder| Arc::new(folder)))
+}
+
+/// Tests a connector that is not saved on the other nodes, if it reads a local folder.
+#[boxed]
+pub async fn test_elsewhere(services: &Services, record: &Record) -> Option<String> {
+    local_url(record)?;
+    survey::test_on_peers(services, record).await
 }
 
 /// Returns why this node must leave a connector's shards to others.

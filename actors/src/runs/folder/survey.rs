@@ -35,6 +35,9 @@ struct Question {
     version: u64,
     /// Asks for a [`Description`] instead of a [`Sight`].
     describes: bool,
+    /// The connector, if it is not saved.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    unsaved: Option<Record>,
 }
 
 /// The results of a test and of discovery.
@@ -102,13 +105,14 @@ async fn look(source: &dyn Connector) -> Sight {
 
 /// Answers another node's question about a folder.
 pub async fn answer(services: &Services, body: &[u8]) -> Result<Vec<u8>, Error> {
-    let Question { key, version, describes } = serde_json::from_slice(body).map_err(malformed)?;
+    let Question { key, version, describes, unsaved } =
+        serde_json::from_slice(body).map_err(malformed)?;
     let mut versions = services.catalog.store().subscribe();
     let caught_up = versions.wait_for(|own| *own >= version);
     if !tokio::time::timeout(CATCH_UP_WITHIN, caught_up).await.is_ok_and(|own| own.is_ok()) {
         return Err(Error::new(ErrorCode::Unavailable, "the node is behind the leader; retry"));
     }
-    let record = record(&services.catalog.view(), &key)?;
+    let record = unsaved.map_or_else(|| record(&services.catalog.view(), &key), Ok)?;
     let encoded = match build_here(services, &record) {
         Err(e) if e.code == ErrorCode::PermissionDenied && !describes => {
             serde_json::to_vec(&Sight::Forbidden)
@@ -126,6 +130,24 @@ pub async fn answer(services: &Services, body: &[u8]) -> Result<Vec<u8>, Error> 
     encoded.map_err(malformed)
 }
 
+/// Tests an unsaved connector's local folder on the other nodes, and returns the first summary.
+pub(super) async fn test_on_peers(services: &Services, record: &Record) -> Option<String> {
+    let peers = services.folder_peers.as_ref()?;
+    let question = serde_json::to_vec(&Question {
+        key: (record.tenant_id, record.id),
+        version: services.catalog.store().published_version(),
+        describes: true,
+        unsaved: Some(record.clone()),
+    });
+    let question = question.ok()?;
+    let mut others = services.catalog.view().members().ok()?;
+    others.retain(|node| node.id != services.node && node.state != NodeState::Dead);
+    let asks = others.iter().map(|node| peers.ask(node.id, question.clone()));
+    let asks = Vec::from_iter(asks.map(|ask| tokio::time::timeout(LOOK_WITHIN, ask)));
+    let mut answers = join_all(asks).await.into_iter().flatten().flatten();
+    answers.find_map(|answer| Some(serde_json::from_slice::<Description>(&answer).ok()?.summary))
+}
+
 impl Folder {
     /// Returns the connector's current record and readers.
     pub(super) fn stored(&self) -> Result<(Record, Nodes), Error> {
@@ -141,7 +163,8 @@ impl Folder {
 
     async fn ask<T: DeserializeOwned>(&self, node: NodeId, describes: bool) -> Result<T, Error> {
         let version = self.catalog.store().published_version();
-        let body = serde_json::to_vec(&Question { key: self.key, version, describes });
+        let body =
+            serde_json::to_vec(&Question { key: self.key, version, describes, unsaved: None });
         let answer = self.peers.ask(node, body.map_err(malformed)?).await?;
         serde_json::from_slice(&answer).map_err(malformed)
     }

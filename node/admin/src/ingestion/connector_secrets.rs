@@ -9,6 +9,16 @@ use serde_json::{Map, Value};
 
 use crate::service::AdminService;
 
+/// The secret that a source may replace at each login.
+pub(super) const REFRESH_TOKEN: &str = "refresh_token";
+
+/// Parses a connector's settings. The parser's message quotes no value.
+pub(super) fn parse_config(config_json: &str) -> Result<Value, Error> {
+    serde_json::from_str(config_json).map_err(|e| {
+        Error::new(ErrorCode::InvalidArgument, format!("the configuration is not valid JSON: {e}"))
+    })
+}
+
 /// The secrets that a connector had before an update.
 pub(crate) struct StoredSecrets {
     /// Their names.
@@ -52,7 +62,7 @@ impl AdminService {
         keep(kind.name(), &before, new, &had).map_err(invalid)?;
         kept.retain(|field| new.get(field).is_some());
         // A login would spend a single-use token that running streams need.
-        let is_verified = kept.iter().any(|field| field == "refresh_token");
+        let is_verified = kept.iter().any(|field| field == REFRESH_TOKEN);
         if is_verified {
             inherit_account(&before, new).map_err(invalid)?;
         }

@@ -3,22 +3,26 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use lakewright_actors::runs::source::build_source;
+use lakewright_actors::runs::source::{advise_credentials, build_source};
 use lakewright_api::admin as pb;
 use lakewright_catalog::Read as _;
-use lakewright_catalog::command::{Command, Resource};
+use lakewright_catalog::command::{Command, Requester, Resource};
 use lakewright_catalog::keyspace::{Connectors, SourceShards};
 use lakewright_catalog::records::{Connector, ConnectorStatus, SealedSecret};
 use lakewright_connector::ConnectorKind;
 use lakewright_connector::aws::secrets::{references, resolve_all, with_values};
 use lakewright_proto::ids::validate_slug;
-use lakewright_proto::{ConnectorId, Error, ErrorCode, Feature, SourceKind, TenantId, reasons};
+use lakewright_proto::{ConnectorId, Error, ErrorCode, SourceKind, Step, TenantId, reasons};
 use lakewright_server::auth::{Action, authorize};
 use serde_json::Value;
 use tonic::Request;
 
-use super::connector_delete::{deleted_at, keep_scope};
-use super::connector_secrets::StoredSecrets;
+use super::connector_delete::deleted_at;
+use super::connector_draft::Draft;
+use super::connector_secrets::parse_config;
+use super::connector_state;
+use super::credentials::Credentials;
+use super::stream_tables::StreamTables;
 use crate::access::{Caller, not_found};
 use crate::convert;
 use crate::pages::page;
@@ -34,12 +38,6 @@ pub(crate) fn check_name(name: &str) -> Result<(), Error> {
         validate_slug("connector name", name)?;
     }
     Ok(())
-}
-
-fn parse(config_json: &str) -> Result<Value, Error> {
-    serde_json::from_str(config_json).map_err(|e| {
-        Error::new(ErrorCode::InvalidArgument, format!("the configuration is not valid JSON: {e}"))
-    })
 }
 
 impl AdminService {
@@ -87,7 +85,12 @@ impl AdminService {
                 }
             }
         }
-        Ok(convert::connector(connector, self.kind(&connector.kind)?.secret_keys(), shards))
+        drop(view);
+        let mut message =
+            convert::connector(connector, self.kind(&connector.kind)?.secret_keys(), shards);
+        message.credentials = Credentials { admin: self, connector }.describe()?;
+        connector_state::describe(self.services(), connector, &mut message)?;
+        Ok(message)
     }
 
     /// Validates and completes a configuration, then extracts and encrypts its secrets.
@@ -166,7 +169,7 @@ impl AdminService {
         let Some(stream) = config["stream"].as_str().map(str::to_owned) else { return Ok(()) };
         let view = self.services().catalog.view();
         for feed in view.feeds(tenant, &stream)? {
-            if !feed.is_loaded() && parse(&feed.connector.config_json)?["row_keys"] != true {
+            if !feed.is_loaded() && parse_config(&feed.connector.config_json)?["row_keys"] != true {
                 return Ok(());
             }
         }
@@ -196,34 +199,10 @@ impl AdminService {
         }
         check_name(&r.name)?;
         let kind = convert::source_kind(r.kind()).map_or("unspecified", SourceKind::name);
-        let kind = Arc::clone(self.kind(kind)?);
-        if kind.name() == SourceKind::DataSubscriptions.name() {
-            // A node of the previous release could be assigned its shards.
-            self.services().catalog.require(Feature::Version2)?;
-        }
-        let id = ConnectorId::generate();
-        // The catalog refuses a duplicate name, so do not spend a single-use token on it.
-        let is_new = self.connector(caller.tenant.id, &r.name).is_err();
-        let mut config = parse(&r.config_json)?;
-        self.default_row_keys(caller.tenant.id, kind.name(), &mut config)?;
-        let (config_json, secrets) =
-            self.prepare_config(&kind, caller.tenant.id, id, 1, config.clone(), is_new).await?;
-        let connector = Connector {
-            id,
-            tenant_id: caller.tenant.id,
-            name: r.name.clone(),
-            kind: kind.name().to_owned(),
-            config_json,
-            status: ConnectorStatus::Active,
-            created_at: 0,
-            version: 1,
-        };
-        let (connector, alert) = self.inherit_scope(connector, &config)?;
-        let created = self.make(&by, Command::CreateConnector { connector, secrets }).await?;
-        if let Some(alert) = alert {
-            self.services().catalog.propose("node", Command::RaiseAlert(alert)).await?;
-        }
-        self.connector_message(&self.past_connector(caller.tenant.id, &created.id)?, false)
+        let config = parse_config(&r.config_json)?;
+        let draft = Draft::create(self, caller.tenant.id, &r.name, kind, config).await?;
+        let id = draft.save(&by).await?;
+        self.connector_message(&self.past_connector(caller.tenant.id, &id)?, false)
     }
 
     pub(crate) async fn update_connector(
@@ -232,7 +211,7 @@ impl AdminService {
     ) -> Result<pb::Connector, Error> {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageConnectors)?;
         let r = request.into_inner();
-        let mut connector = self.connector(caller.tenant.id, &r.connector)?;
+        let connector = self.connector(caller.tenant.id, &r.connector)?;
         let by = self.requester(&caller, &r.request_id, &r)?;
         if self.services().catalog.previous_result(&by)?.is_some() {
             return self.connector_message(&connector, false);
@@ -245,27 +224,29 @@ impl AdminService {
             );
             return Err(Error::new(ErrorCode::Conflict, message));
         }
-        let kind = Arc::clone(self.kind(&connector.kind)?);
-        let mut config = parse(&r.config_json)?;
-        self.default_row_keys(caller.tenant.id, kind.name(), &mut config)?;
-        let StoredSecrets { all: mut forget, kept, is_verified } =
-            self.keep_secrets(&*kind, &connector, &mut config, r.drop_secrets)?;
-        if let (Value::Object(stored), Some(settings)) =
-            (parse(&connector.config_json)?, config.as_object_mut())
-        {
-            lakewright_sources::files::FilesConfig::keep_earlier_defaults(&stored, settings);
+        let config = parse_config(&r.config_json)?;
+        let id = Draft::change(self, connector, config, r.drop_secrets).await?.save(&by).await?;
+        self.connector_message(&self.connector(caller.tenant.id, &id)?, false)
+    }
+
+    pub(crate) async fn change_credentials(
+        &self,
+        request: Request<pb::ChangeCredentialsRequest>,
+    ) -> Result<pb::Connector, Error> {
+        let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageConnectors)?;
+        let r = request.into_inner();
+        let connector = self.connector(caller.tenant.id, &r.connector)?;
+        let by = Requester::from(caller.principal.email.as_str())
+            .expecting(Resource::Connector(connector.tenant_id, connector.id).at(&r.etag));
+        // The test can spend a single-use token, so an outdated request must not get that far.
+        self.services().catalog.condition(by.id(), by.expected.as_ref())?;
+        Box::pin(Credentials { admin: self, connector: &connector }.change(&by, &r.values)).await?;
+        connector_state::note_test(self.services(), &connector, true).await;
+        let id = connector.id.to_string();
+        if matches!(connector.status, ConnectorStatus::Broken { .. }) {
+            return self.set_connector_status(&caller, &id, "", ConnectorStatus::Active).await;
         }
-        let version = connector.version + 1;
-        let (config_json, mut secrets) = self
-            .prepare_config(&kind, connector.tenant_id, connector.id, version, config, !is_verified)
-            .await?;
-        forget.retain(|had| secrets.iter().all(|(field, _)| field != had));
-        // The source may have rotated a kept secret since it was read.
-        secrets.retain(|(field, _)| !kept.contains(field));
-        connector.config_json = keep_scope(&connector, config_json);
-        let (tenant, id) = (connector.tenant_id, connector.id.to_string());
-        self.make(&by, Command::UpdateConnector { connector, secrets, forget }).await?;
-        self.connector_message(&self.connector(tenant, &id)?, false)
+        self.connector_message(&self.connector(caller.tenant.id, &id)?, false)
     }
 
     pub(crate) async fn list_connectors(
@@ -325,10 +306,15 @@ impl AdminService {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageConnectors)?;
         let record = self.connector(caller.tenant.id, &request.get_ref().connector)?;
         let source = build_source(self.services(), &record)?;
-        Ok(match source.test().await {
-            Ok(message) => pb::TestConnectorResponse { ok: true, message },
-            Err(e) => pb::TestConnectorResponse { ok: false, message: e.to_string() },
-        })
+        let outcome = source.test().await;
+        connector_state::note_test(self.services(), &record, outcome.is_ok()).await;
+        let ok = outcome.is_ok();
+        let mut advice = Vec::new();
+        let message = outcome.unwrap_or_else(|e| {
+            let cause = advise_credentials(self.services(), &record, e.into());
+            lakewright_api::advice::text(cause, &mut advice)
+        });
+        Ok(pb::TestConnectorResponse { ok, message, advice })
     }
 
     pub(crate) async fn discover_connector(
@@ -341,14 +327,9 @@ impl AdminService {
         let streams = source
             .discover()
             .await
-            .map_err(|e| Error::new(ErrorCode::Unavailable, e.to_string()))?;
-        let stream = |s: lakewright_connector::StreamInfo| pb::Stream {
-            name: s.name,
-            description: s.description,
-            estimated_records: s.estimate.map(|e| e.0),
-            estimated_bytes: s.estimate.map(|e| e.1),
-        };
-        Ok(pb::DiscoverConnectorResponse { streams: streams.into_iter().map(stream).collect() })
+            .map_err(|e| Error::new(ErrorCode::Unavailable, Error::from(e)))?;
+        let streams = StreamTables::read(self.services(), &record)?.describe(streams)?;
+        Ok(pb::DiscoverConnectorResponse { streams })
     }
 
     /// Sets a connector's status, ending its active runs if the status stops it.
@@ -417,12 +398,9 @@ impl AdminService {
         let r = request.into_inner();
         let record = self.connector(caller.tenant.id, &r.connector)?;
         if matches!(record.status, ConnectorStatus::Broken { .. }) {
-            let message = format!(
-                "connector {:?} is broken, not paused; fix the cause, then run `lakewright \
-                 connector clear-broken`",
-                record.name
-            );
-            return Err(Error::new(ErrorCode::Conflict, message));
+            let message = format!("connector {:?} is broken, not paused", record.name);
+            return Err(Error::new(ErrorCode::Conflict, message)
+                .advise("; fix the cause, then run `{}`", [Step::ClearBroken.on(&record.name)]));
         }
         self.set_connector_status(&caller, &r.connector, &r.request_id, ConnectorStatus::Active)
             .await

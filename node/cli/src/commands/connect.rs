@@ -28,6 +28,9 @@ pub(crate) struct ConnectArgs {
     /// What objects and lists become in the tables that are inferred.
     #[arg(long, value_enum)]
     nested: Option<load::Nested>,
+    /// Give a stream a new table with this name. Can be repeated.
+    #[arg(long = "table", value_name = "STREAM=TABLE", value_parser = table_choice)]
+    tables: Vec<(String, String)>,
     /// Print what the AWS role needs, instead of connecting.
     #[arg(long, value_enum)]
     print: Option<Document>,
@@ -41,6 +44,11 @@ enum Document {
     Policy,
     /// The role's trust policy, with the external ID.
     TrustPolicy,
+}
+
+fn table_choice(text: &str) -> Result<(String, String), &'static str> {
+    let (stream, table) = text.rsplit_once('=').ok_or("expected STREAM=TABLE")?;
+    Ok((stream.to_owned(), table.to_owned()))
 }
 
 pub(crate) async fn run(ctx: &Context, args: ConnectArgs) -> Result<(), Error> {
@@ -77,6 +85,7 @@ pub(crate) async fn run(ctx: &Context, args: ConnectArgs) -> Result<(), Error> {
         settings,
         name: args.name.unwrap_or_default(),
         nested: load::value_name(args.nested),
+        tables: args.tables.into_iter().collect(),
         cron: args.schedule.map(|cron| if cron == "none" { String::new() } else { cron }),
         ..Default::default()
     };
@@ -90,7 +99,7 @@ pub(crate) async fn run(ctx: &Context, args: ConnectArgs) -> Result<(), Error> {
     }
     if !failures.is_empty() {
         return Err(invalid(format!(
-            "the test failed; correct this and repeat the command:\n- {}",
+            "the test failed, so nothing was saved; correct this and repeat the command:\n- {}",
             failures.join("\n- ")
         )));
     }

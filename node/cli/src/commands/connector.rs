@@ -55,6 +55,16 @@ pub(crate) enum Cmd {
         #[arg(long)]
         drop_secrets: bool,
     },
+    /// Change a password, token or key, after testing it at the source.
+    ///
+    /// Prompts for each value, or reads one line for each from standard input.
+    SetSecret {
+        /// Connector name or ID.
+        name: String,
+        /// The credentials to change, such as `access_key_id secret_access_key`. Defaults to the
+        /// connector's only secret.
+        keys: Vec<String>,
+    },
     /// List connectors.
     List(LimitArgs),
     /// Show one connector and its shards.
@@ -188,6 +198,19 @@ pub(super) fn json_or_file(s: &str) -> Result<String, String> {
     }
 }
 
+/// Describes a connector. People see one status, its current state. Programs get both fields.
+fn shown(ctx: &Context, connector: &api::Connector) -> serde_json::Value {
+    let mut shown = views::connector(connector);
+    if ctx.out.format() == Format::Table
+        && let Some(fields) = shown.as_object_mut()
+        && let Some(state) = fields.remove("state")
+    {
+        fields.remove("broken");
+        fields.insert("status".to_owned(), state);
+    }
+    shown
+}
+
 pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
     let mut admin = ctx.admin().await?;
     let tenant = ctx.tenant();
@@ -231,7 +254,13 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 }
             };
         }
+        Cmd::SetSecret { name, keys } => {
+            let connector = super::connector_secret::run(ctx, &name, &keys).await?;
+            let summary = format!("the credentials passed the test, and connector {name} has them");
+            return ctx.out.summary(&summary, &shown(ctx, &connector));
+        }
         Cmd::List(args) => {
+            let is_table = ctx.out.format() == Format::Table;
             return match pages!(
                 admin,
                 args.limit,
@@ -240,12 +269,12 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
                 connectors
             ) {
                 Ok(found) => {
-                    let rows: Vec<_> = found.iter().map(views::connector).collect();
+                    let rows: Vec<_> = found.iter().map(|c| shown(ctx, c)).collect();
                     let columns = [
                         ("NAME", "name"),
                         ("KIND", "kind"),
                         ("STATUS", "status"),
-                        ("BROKEN", "broken"),
+                        if is_table { ("FAILURE", "failure") } else { ("BROKEN", "broken") },
                         ("VERSION", "version"),
                         ("ID", "id"),
                     ];
@@ -428,7 +457,7 @@ pub(crate) async fn run(ctx: &Context, cmd: Cmd) -> Result<(), Error> {
     };
     match response {
         Ok(c) => {
-            let shown = views::connector(&c.into_inner());
+            let shown = shown(ctx, &c.into_inner());
             summary.map_or_else(|| ctx.out.one(&shown), |summary| ctx.out.summary(&summary, &shown))
         }
         Err(status) => {

@@ -71,7 +71,7 @@ async fn sign_in(
     let mut login = ctx.login().await?;
     let mut interval = Duration::ZERO;
     let credentials = if let Some(email) = args.email.clone() {
-        let password = read_password().await?;
+        let password = read_hidden("Password").await?;
         Credentials::Password(pb::PasswordCredentials { email, password, new_password: None })
     } else {
         let request = pb::BeginSingleSignOnRequest {
@@ -153,14 +153,15 @@ fn failed(status: &Status) -> Error {
     }
 }
 
-async fn read_password() -> Result<String, Error> {
+/// Reads one line, which a terminal does not show.
+pub(super) async fn read_hidden(prompt: &str) -> Result<String, Error> {
     let is_terminal = io::stdin().is_terminal();
     let stty = |mode: &str| Command::new("stty").arg(mode).status().is_ok_and(|s| s.success());
     if is_terminal {
         if !stty("-echo") {
             return Err(invalid("cannot hide the password without stty; pipe it to this command"));
         }
-        let _ = write!(io::stderr(), "Password: ");
+        let _ = write!(io::stderr(), "{prompt}: ");
     }
     // A blocking task would keep the process alive after Ctrl-C.
     let (send, line) = tokio::sync::oneshot::channel();

@@ -6,7 +6,7 @@ use askama::Template;
 use lakewright_api::admin as pb;
 use lakewright_proto::Action;
 
-use super::{new_connector, view};
+use super::{new_connector, new_tables, view};
 use crate::web::{
     self, Context, Error, Form, Markup, Params, Response, Result, all_pages, fmt, segment,
 };
@@ -35,9 +35,22 @@ struct List<'a> {
 
 /// Returns why a connector is not reading, or an empty string.
 fn obstacle(connector: &pb::Connector) -> String {
-    let broken = connector.broken.iter().map(|broken| &broken.reason);
-    let waits = connector.recent_runs.iter().map(|run| &run.waits_for);
-    broken.chain(waits).find(|why| !why.is_empty()).cloned().unwrap_or_default()
+    let waiting = connector.recent_runs.iter().find(|run| !run.waits_for.is_empty());
+    match (&connector.failure, waiting) {
+        (Some(failure), _) => web::problem(&failure.reason, &failure.advice),
+        (None, Some(run)) => web::problem(&run.waits_for, &run.advice),
+        (None, None) => String::new(),
+    }
+}
+
+/// Says when a schedule starts its next run.
+fn next_run(connector: &pb::Connector, schedule: &pb::Schedule) -> Markup {
+    let words = match connector.state() {
+        pb::ConnectorStatus::Paused => "Not while paused",
+        pb::ConnectorStatus::Broken => "Not until it is fixed",
+        _ => return fmt::time(schedule.next_at),
+    };
+    Markup(words.to_owned())
 }
 
 fn estimated_duration(plan: &pb::StreamPlan) -> String {
@@ -51,12 +64,13 @@ pub(super) async fn list(cx: Context) -> Result<Response> {
         page_token: cx.page_token(),
         recent_runs: RECENT_RUNS,
     };
-    let found = cx.admin().list_connectors(request).await?.into_inner();
+    let listed = cx.admin().list_connectors(request).await?.into_inner();
     let sources = new_connector::describe(&cx, None).await?.sources;
-    let (schedules, pager) = (schedules(&cx).await?, cx.pager(&found.next_page_token));
+    let schedules = schedules(&cx).await?;
+    let pager = cx.pager(&listed.next_page_token);
     cx.render(
         view::page("connectors", "Connectors"),
-        &List { cx: &cx, connectors: found.connectors, sources, schedules, pager },
+        &List { cx: &cx, connectors: listed.connectors, sources, schedules, pager },
     )
 }
 
@@ -65,9 +79,6 @@ pub(super) async fn list(cx: Context) -> Result<Response> {
 struct Feedback {
     test: Option<pb::TestConnectorResponse>,
     estimates: Option<Vec<pb::StreamPlan>>,
-    error: Option<Error>,
-    /// The refused form, so that it can be corrected.
-    form: Params,
 }
 
 #[derive(Template)]
@@ -84,15 +95,17 @@ struct Show<'a> {
     feedback: Feedback,
     /// Whether `load` owns the connector. Its files exist only during a load.
     is_upload: bool,
+    /// The page that chooses its tables, if it has not run and they are inferred.
+    tables_href: Option<String>,
     is_paused: bool,
     can_run: bool,
     can_manage: bool,
 }
 
 impl Show<'_> {
-    /// Returns a field of the refused form, or else its stored value.
-    fn value(&self, name: &str, stored: impl std::fmt::Display) -> String {
-        self.feedback.form.all(name).first().map_or_else(|| stored.to_string(), |v| (*v).to_owned())
+    /// A failed test gives the current cause, so an earlier failure is not shown beside it.
+    fn has_failed_test(&self) -> bool {
+        self.feedback.test.as_ref().is_some_and(|test| !test.ok)
     }
 }
 
@@ -114,18 +127,20 @@ async fn render(cx: &Context, feedback: Feedback) -> Result<Response> {
     let schedule = schedules(cx).await?.remove(&connector.id).unwrap_or_default();
     let config: serde_json::Value =
         serde_json::from_str(&connector.config_json).unwrap_or_default();
-    let mut page = view::page("connectors", &connector.name).parent("Connectors", "/connectors");
-    if let Some(error) = &feedback.error {
-        page = page.status(error.http_status());
-    }
-    connector.recent_runs.clone_from(&runs);
+    let page = view::page("connectors", &connector.name).parent("Connectors", "/connectors");
     let shard_count = connector.shards.len();
     connector.shards.truncate(MAX_SHARDS_SHOWN);
     let exists = connector.status() != pb::ConnectorStatus::Deleted;
-    let title = new_connector::title(&new_connector::describe(cx, None).await?.sources, &connector);
+    let sources = new_connector::describe(cx, None).await?.sources;
+    let title = new_connector::title(&sources, &connector);
+    let infers_tables =
+        new_connector::source_of(&sources, &connector).is_some_and(|source| source.infers_tables);
+    let tables_href = (infers_tables && shard_count == 0)
+        .then(|| new_tables::href(&connector.name, &schedule.cron));
     let body = Show {
         cx,
         title,
+        tables_href,
         href: href(cx),
         is_upload: config["url"].as_str().is_some_and(|url| url.starts_with("upload:")),
         is_paused: connector.status() == pb::ConnectorStatus::Paused,
@@ -146,19 +161,12 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
 }
 
 pub(super) async fn act(cx: Context, form: Form) -> Result<Response> {
-    let result = match form.get("do") {
+    match form.get("do") {
         "test" => test(&cx).await,
         "estimate" => estimate(&cx).await,
         "start" => start(&cx, &form).await,
         "infer" => infer(&cx).await,
         _ => change(&cx, &form).await,
-    };
-    match result {
-        Err(e) if e.code != tonic::Code::Unauthenticated => {
-            let form = Params::clone(&form);
-            render(&cx, Feedback { error: Some(e), form, ..Feedback::default() }).await
-        }
-        result => result,
     }
 }
 
@@ -230,7 +238,9 @@ fn number(form: &Params, name: &str) -> Result<u64> {
 }
 
 async fn change(cx: &Context, form: &Params) -> Result<Response> {
-    let (tenant, connector, request_id) = (cx.tenant(), cx.path("name").to_owned(), String::new());
+    let tenant = cx.tenant();
+    let connector = cx.path("name").to_owned();
+    let request_id = String::new();
     let mut admin = cx.admin();
     let notice = match form.get("do") {
         "pause" => {
@@ -255,7 +265,6 @@ async fn change(cx: &Context, form: &Params) -> Result<Response> {
                 .await?;
             "Removed the schedule."
         }
-
         "schedule" => {
             let request = pb::SetScheduleRequest {
                 tenant,
@@ -274,7 +283,7 @@ async fn change(cx: &Context, form: &Params) -> Result<Response> {
                 tenant,
                 connector,
                 config_json: form.get("config").to_owned(),
-                if_version: number(form, "version")?,
+                etag: form.get("etag").to_owned(),
                 ..Default::default()
             };
             admin.update_connector(request).await?;

@@ -1,15 +1,13 @@
-//! The guided form that connects a source, and the progress of its first runs.
+//! The guided form that connects a source.
 
 use askama::Template;
 use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use axum::response::IntoResponse as _;
 use lakewright_api::admin as pb;
-use lakewright_metrics::question::Omission;
 use lakewright_proto::Action;
 
-use super::view;
-use crate::analysis::currencies_without_rates;
-use crate::web::{self, Context, Error, Form, Params, Response, Result, fmt, segment, url};
+use super::{first_run, new_tables, view};
+use crate::web::{self, Context, Error, Form, Params, Response, Result, segment};
 
 const SCHEDULES: [(&str, &str); 4] = [
     ("0 * * * *", "Hourly"),
@@ -19,8 +17,6 @@ const SCHEDULES: [(&str, &str); 4] = [
 ];
 /// The marts that the home page charts.
 const HOME_MARTS: [&str; 2] = ["pipeline_mart", "revenue_mart"];
-const MAX_CONNECTORS: usize = 8;
-const MAX_RUNS: u32 = 1_000;
 
 pub(super) async fn describe(
     cx: &Context,
@@ -30,11 +26,18 @@ pub(super) async fn describe(
     Ok(cx.admin().describe_sources(request).await?.into_inner())
 }
 
+/// Returns the form of a connector's kind.
+pub(super) fn source_of<'a>(
+    sources: &'a [pb::SourceForm],
+    connector: &pb::Connector,
+) -> Option<&'a pb::SourceForm> {
+    let kind = connector.kind().as_str_name().trim_start_matches("CONNECTOR_KIND_").to_lowercase();
+    sources.iter().find(|source| source.name == kind)
+}
+
 /// Returns the name of a connector's kind.
 pub(super) fn title(sources: &[pb::SourceForm], connector: &pb::Connector) -> String {
-    let kind = connector.kind().as_str_name().trim_start_matches("CONNECTOR_KIND_").to_lowercase();
-    let source = sources.iter().find(|source| source.name == kind);
-    source.map_or(kind, |source| source.title.clone())
+    source_of(sources, connector).map(|source| source.title.clone()).unwrap_or_default()
 }
 
 #[derive(Template)]
@@ -46,6 +49,7 @@ struct Sources {
 #[derive(Template)]
 #[template(path = "ingestion/connect/form.html")]
 struct Guide<'a> {
+    cx: &'a Context,
     source: pb::SourceForm,
     aws: pb::DescribeSourcesResponse,
     form: &'a Params,
@@ -82,7 +86,7 @@ fn settings(source: &pb::SourceForm, form: &Params) -> pb::SourceSettings {
         ..Default::default()
     };
     // A checkbox group also sends an empty value, which distinguishes "none" from "not shown".
-    let mut groups = vec!["streams"];
+    let mut groups = Vec::<&str>::new();
     for field in &source.fields {
         let value = if field.secret { form.get(&field.key) } else { form.get(&field.key).trim() };
         if !field.choices.is_empty() {
@@ -142,7 +146,7 @@ async fn respond(cx: &Context, kind: &str, form: &Params, action: &str) -> Resul
     };
     let schedules = SCHEDULES.map(|(cron, label)| (cron, label, cron == form.get("cron"))).to_vec();
     let mut guide =
-        Guide { source, aws, form, outcome: Default::default(), error: None, schedules };
+        Guide { cx, source, aws, form, outcome: Default::default(), error: None, schedules };
     match Box::pin(act(cx, &mut guide, action)).await {
         Ok(Some(response)) => return Ok(response),
         Ok(None) => {}
@@ -178,76 +182,23 @@ async fn act(cx: &Context, guide: &mut Guide<'_>, action: &str) -> Result<Option
         name: form.get("name").trim().to_owned(),
         cron: Some(form.get("cron").trim_start_matches("none").to_owned()),
         create_only: action != "connect",
-        offer_tables: true,
+        review_tables: true,
         ..Default::default()
     };
     guide.outcome = cx.admin().connect_source(request).await?.into_inner();
-    let pb::ConnectSourceResponse { checks, tables, notices, .. } = &guide.outcome;
-    if !tables.is_empty() || checks.iter().any(|check| !check.ok) {
+    let outcome = &guide.outcome;
+    if outcome.checks.iter().any(|check| !check.ok) {
         return Ok(None);
     }
-    let names: Vec<_> =
-        checks.iter().map(|check| ("connector", check.connector.as_str())).collect();
-    Ok(Some(match names.as_slice() {
-        _ if action == "connect" => {
-            let summaries =
-                checks.iter().map(|check| format!("{}: {}", check.connector, check.message));
-            let all: Vec<String> = notices.iter().cloned().chain(summaries).collect();
-            cx.redirect(&url("/new-connector/progress", &names), &all.join(". "))
+    Ok(Some(match outcome.checks.as_slice() {
+        [only] if !outcome.tables.is_empty() => {
+            cx.redirect(&new_tables::href(&only.connector, form.get("cron")), "")
         }
-        [(_, name)] => {
-            cx.redirect(&format!("/connectors/{}?new=1", segment(name)), "Created the connector.")
+        _ if action == "connect" => first_run::redirect(cx, outcome),
+        [only] => {
+            let to = format!("/connectors/{}?new=1", segment(&only.connector));
+            cx.redirect(&to, "Created the connector.")
         }
         _ => cx.redirect("/connectors", "Created the connectors."),
     }))
-}
-
-#[derive(Template)]
-#[template(path = "ingestion/connect/progress.html")]
-struct Progress<'a> {
-    cx: &'a Context,
-    /// The latest run of each stream.
-    runs: Vec<pb::IngestionRun>,
-    ended: usize,
-    succeeded: usize,
-    read: String,
-    /// The currencies that have no rate, and the page that offers the bank's.
-    currencies: String,
-    rates_href: String,
-}
-
-pub(super) async fn progress(cx: Context) -> Result<Response> {
-    let mut runs = Vec::new();
-    for connector in cx.params().all("connector").into_iter().take(MAX_CONNECTORS) {
-        let request = pb::ListRunsRequest {
-            tenant: cx.tenant(),
-            connector: connector.to_owned(),
-            page_size: MAX_RUNS,
-            ..Default::default()
-        };
-        let mut own = cx.admin().list_runs(request).await?.into_inner().runs;
-        own.sort_by(|a, b| a.entity.cmp(&b.entity));
-        own.dedup_by(|a, b| a.entity == b.entity);
-        runs.extend(own);
-    }
-    let ended = runs.iter().filter(|run| run.ended_at.is_some()).count();
-    let succeeded = runs.iter().filter(|run| run.status() == pb::RunStatus::Succeeded).count();
-    let read: u64 = runs.iter().map(|run| run.counts.unwrap_or_default().read).sum();
-    let page = view::page("connectors", "First run").parent("Connectors", "/connectors");
-    let codes = match cx.flight() {
-        Ok(flight) if ended == runs.len() && cx.can(Action::ManagePacks) => {
-            currencies_without_rates(cx.admin(), flight, cx.tenant()).await
-        }
-        _ => Vec::new(),
-    };
-    let body = Progress {
-        cx: &cx,
-        runs,
-        ended,
-        succeeded,
-        read: fmt::plural(read, "record"),
-        currencies: Omission::list_currencies(&codes),
-        rates_href: url("/rates", &[("currency", codes.join(",").as_str())]),
-    };
-    cx.render(page, &body)
 }

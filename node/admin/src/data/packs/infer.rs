@@ -25,14 +25,16 @@ impl AdminService {
         &self,
         request: Request<pb::InferPackRequest>,
     ) -> Result<pb::InferPackResponse, Error> {
-        self.infer_named_pack(request, None).await
+        self.infer_named_pack(request, None, &[]).await
     }
 
-    /// Infers a pack, which by default is named after the connector.
+    /// Infers a pack, which by default is named after the connector. `table_names` can select the
+    /// streams, and name the table of each.
     pub(crate) async fn infer_named_pack(
         &self,
         request: Request<pb::InferPackRequest>,
         pack: Option<String>,
+        table_names: &[(String, String)],
     ) -> Result<pb::InferPackResponse, Error> {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::ManageConnectors)?;
         let r = request.into_inner();
@@ -50,6 +52,9 @@ impl AdminService {
         };
         let streams: Vec<String> = match r.stream.is_empty() {
             false => vec![r.stream],
+            true if !table_names.is_empty() => {
+                table_names.iter().map(|(stream, _)| stream.clone()).collect()
+            }
             true => {
                 let found = source.discover().await.map_err(&unreadable)?;
                 stream_names(self.services(), caller.tenant.id, &found)?
@@ -81,6 +86,12 @@ impl AdminService {
                     "connector {name} has no records to sample; try again when the source has data"
                 ),
             ));
+        }
+        for table in &mut tables {
+            if let Some((_, name)) = table_names.iter().find(|(stream, _)| *stream == table.stream)
+            {
+                table.name.clone_from(name);
+            }
         }
         let mut remarks = [delays, refusals].concat();
         remarks.extend(empty.iter().map(|s| format!("stream {s} is omitted: it has no records")));

@@ -1,6 +1,7 @@
 //! Each source's form and built-in pack, and the connectors that a completed form describes.
 
 use lakewright_api::admin as pb;
+use lakewright_catalog::records::Connector;
 use lakewright_connector::access::external_id;
 use lakewright_connector::aws;
 use lakewright_proto::{Error, SourceKind, TenantId, invalid};
@@ -243,6 +244,7 @@ pub(super) fn all() -> Vec<pb::SourceForm> {
             title: source.title.to_owned(),
             icon: source.icon.to_owned(),
             about: source.about.to_owned(),
+            infers_tables: source.pack.is_none() && name != SELLER_NAME,
             fields: source.fields.iter().map(|f| field(f, false)).chain(credentials).collect(),
         }
     };
@@ -260,6 +262,14 @@ pub(super) struct Part {
 }
 
 impl Part {
+    /// Describes a stored connector.
+    pub fn of(connector: &Connector) -> Result<Self, Error> {
+        let kind = SourceKind::named(&connector.kind)
+            .ok_or_else(|| invalid(format!("unknown source {:?}", connector.kind)))?;
+        let config = serde_json::from_str(&connector.config_json).unwrap_or_default();
+        Ok(Self { name: connector.name.clone(), kind, config, pack: form_of(kind).pack })
+    }
+
     pub fn has_agreements(&self) -> bool {
         matches!(self.kind, SourceKind::Marketplace | SourceKind::DataSubscriptions)
             || self.pack == Some("aws-feeds")

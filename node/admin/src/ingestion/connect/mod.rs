@@ -1,29 +1,35 @@
-//! Connects a source in one call. Each step is an ordinary RPC with the caller's rights, and can be
-//! repeated, so a second call completes an interrupted one.
+//! Connects a source in one call: it tests the settings, saves them if they all pass, pins packs and
+//! starts the runs. Each step has the caller's rights and can be repeated, so a second call completes
+//! an interrupted one.
+//!
+//! A *part* is one of the connectors that a form describes.
 
+mod checks;
 mod forms;
 mod other_objects;
 mod policy;
 
 use futures::FutureExt as _;
-use lakewright_actors::packs::infer::table_name;
+use lakewright_actors::packs::infer::{stream_table_name, table_name};
 use lakewright_actors::packs::naming::unused;
 use lakewright_actors::runs::mapped_streams;
 use lakewright_actors::runs::names::StreamNames;
-use lakewright_actors::runs::source::configuration;
-use lakewright_api::admin as pb;
+use lakewright_api::{admin as pb, advice};
 use lakewright_catalog::Read as _;
+use lakewright_catalog::command::Requester;
 use lakewright_catalog::keyspace::{PackPins, SourceShards};
-use lakewright_catalog::records::{Connector, ConnectorStatus};
+use lakewright_catalog::records::ConnectorStatus;
 use lakewright_connector::access::external_id;
-use lakewright_proto::{Error, ErrorCode, SourceKind, TenantId, invalid};
+use lakewright_proto::{
+    Advise as _, Error, ErrorCode, Message, SourceKind, Step, TenantId, invalid,
+};
 use lakewright_server::auth::Action;
 use lakewright_server::packs::BUILTIN;
-use lakewright_sources::files::FilesConfig;
 use serde_json::Value;
 use tonic::Request;
 
-use crate::convert::connector_kind;
+use super::connector_state::note_test;
+use super::stream_tables::{Assignment, StreamTables};
 use crate::service::AdminService;
 use forms::Part;
 
@@ -61,24 +67,41 @@ impl AdminService {
         request: Request<pb::ConnectSourceRequest>,
     ) -> Result<pb::ConnectSourceResponse, Error> {
         let r = request.get_ref();
-        let tenant = self.caller(&request, &r.tenant, Action::ManageConnectors)?.tenant.id;
-        let mut parts = forms::parts(&r.settings.clone().unwrap_or_default(), &r.name, tenant)?;
-        for part in &mut parts {
-            self.name_stream(tenant, part)?;
-        }
-        self.require_no_samples(tenant, &parts)?;
+        let caller = self.caller(&request, &r.tenant, Action::ManageConnectors)?;
+        let tenant = caller.tenant.id;
         let mut flow = Flow { admin: self, request: &request, tenant, done: Default::default() };
+        let parts = flow.parts()?;
+        self.require_no_samples(tenant, &parts)?;
+        let mut drafts = Vec::new();
         for part in &parts {
-            flow.check(part).boxed().await?;
+            drafts.extend(flow.check(part).boxed().await?);
         }
         if flow.done.checks.iter().any(|check| check.ok) {
             flow.suggest_services(&parts);
         }
-        if r.create_only || !flow.done.tables.is_empty() || flow.done.checks.iter().any(|c| !c.ok) {
+        if flow.done.checks.iter().any(|check| !check.ok) {
+            return Ok(flow.done);
+        }
+        let by = Requester::from(caller.principal.email.as_str());
+        let mut is_any_new = false;
+        for draft in drafts {
+            is_any_new |= draft.is_new();
+            let connector = draft.connector.clone();
+            draft.save(&by).boxed().await?;
+            if !r.create_only {
+                note_test(self.services(), &connector, true).await;
+            }
+        }
+        if r.create_only || flow.offer_tables(&parts).boxed().await? {
             return Ok(flow.done);
         }
         for part in &parts {
-            flow.pin(part).boxed().await?;
+            flow.pin(part).boxed().await.map_err(|e| match is_any_new {
+                true => e.within(|cause| {
+                    format!("connector {} is saved, but has no tables: {cause}", part.name)
+                }),
+                false => e,
+            })?;
             if matches!(part.kind, SourceKind::Salesforce | SourceKind::HubSpot) {
                 flow.pin_other_objects(part).boxed().await?;
             }
@@ -156,126 +179,57 @@ impl Flow<'_> {
         )
     }
 
+    fn notify(&mut self, notice: impl Into<Message>) {
+        let text = advice::text(notice, &mut self.done.advice);
+        self.done.notices.push(text);
+    }
+
     fn names(&self, part: &Part) -> (String, String) {
         (self.tenant.to_string(), part.name.clone())
     }
 
     fn has_run(&self, part: &Part) -> Result<bool, Error> {
-        let connector = self.admin.connector(self.tenant, &part.name)?;
+        let Ok(connector) = self.admin.connector(self.tenant, &part.name) else { return Ok(false) };
         let view = self.admin.services().catalog.view();
         Ok(!view.scan::<SourceShards>(&(self.tenant, connector.id))?.is_empty())
     }
 
-    /// Stores and tests a connector, or lists the tables to choose from.
-    async fn check(&mut self, part: &Part) -> Result<(), Error> {
-        let (r, stored) = (self.request.get_ref(), self.store(part).boxed().await);
-        let outcome = match stored {
-            // The login at the source failed.
-            Err(e) if e.code == ErrorCode::Unavailable && !r.create_only => Err(e.message),
-            Err(e) => return Err(e),
-            Ok(()) if r.create_only => Ok(String::new()),
-            Ok(())
-                if r.offer_tables
-                    && part.kind == SourceKind::Postgres
-                    && part.config["streams"].is_null()
-                    && !self.has_run(part)? =>
-            {
-                self.done.tables = self.streams(part).await.unwrap_or_default();
-                match self.done.tables.len() {
-                    0 => self.test(part).await?,
-                    _ => Ok("the database can be read".to_owned()),
-                }
+    /// Returns the connectors of the request's form, or else the stored one that it names.
+    fn parts(&self) -> Result<Vec<Part>, Error> {
+        let r = self.request.get_ref();
+        if let Some(settings) = &r.settings {
+            let mut parts = forms::parts(settings, &r.name, self.tenant)?;
+            for part in &mut parts {
+                self.admin.name_stream(self.tenant, part)?;
             }
-            Ok(()) if part.reads_files() => self.test_files(part).boxed().await?,
-            Ok(()) => self.test(part).await?,
-        };
-        let (connector, ok) = (part.name.clone(), outcome.is_ok());
-        let (Ok(message) | Err(message)) = outcome;
-        self.done.checks.push(pb::ConnectorCheck { connector, ok, message });
-        Ok(())
+            return Ok(parts);
+        }
+        if r.name.is_empty() {
+            return Err(invalid("specify the settings of a source, or the name of a connector"));
+        }
+        let mut part = Part::of(&self.admin.connector(self.tenant, &r.name)?)?;
+        if part.kind == SourceKind::Postgres && !r.tables.is_empty() && !self.has_run(&part)? {
+            part.config["streams"] = r.tables.keys().cloned().collect();
+        }
+        Ok(vec![part])
     }
 
-    async fn test(&self, part: &Part) -> Result<Result<String, String>, Error> {
-        let (tenant, connector) = self.names(part);
-        let test = self
-            .admin
-            .test_connector(self.call(pb::TestConnectorRequest { tenant, connector }))
-            .await?;
-        Ok(if test.ok { Ok(test.message) } else { Err(test.message) })
-    }
-
-    /// Tests a connector that reads files, and stores its bucket's region if none was given.
-    async fn test_files(&self, part: &Part) -> Result<Result<String, String>, Error> {
-        let outcome = self.test(part).await?;
-        if outcome.is_ok() || self.has_run(part)? {
-            return Ok(outcome);
+    /// Lists the streams with their tables if the caller wants to see them before the first run.
+    async fn offer_tables(&mut self, parts: &[Part]) -> Result<bool, Error> {
+        let r = self.request.get_ref();
+        let [part] = parts else { return Ok(false) };
+        let is_unchosen = part.kind == SourceKind::Postgres && part.config["streams"].is_null();
+        let is_wanted = r.review_tables && part.pack.is_none() || r.offer_tables && is_unchosen;
+        if is_wanted && !self.has_run(part)? {
+            self.done.tables = self.streams(part).await?;
         }
-        let services = self.admin.services();
-        let stored = configuration(services, &self.admin.connector(self.tenant, &part.name)?)?;
-        let Ok(files) = FilesConfig::parse(&stored) else { return Ok(outcome) };
-        let reach = services.reach_of(self.tenant)?;
-        let Some(region) = files.other_region(&reach).await else { return Ok(outcome) };
-        if let Some(given) = part.config["region"].as_str() {
-            return Ok(Err(format!(
-                "the bucket is in region {region}, not {given}; omit the region to have it found"
-            )));
-        }
-        let mut located = part.clone();
-        located.config["region"] = region.into();
-        self.store(&located).boxed().await?;
-        self.test(&located).await
-    }
-
-    /// Adds to each failed API how to connect without it, because a seller need not use both.
-    fn suggest_services(&mut self, parts: &[Part]) {
-        let apis = parts.iter().zip(&mut self.done.checks).filter(|(part, _)| !part.reads_files());
-        let (passed, failed): (Vec<_>, Vec<_>) = apis.partition(|(_, check)| check.ok);
-        let others = passed.iter().map(|(part, _)| part.kind.name()).collect::<Vec<_>>().join(",");
-        for (_, check) in failed {
-            check.message.push_str(&format!(
-                "; if the account does not use this service, leave it out (services={others})"
-            ));
-        }
+        Ok(!self.done.tables.is_empty())
     }
 
     async fn streams(&self, part: &Part) -> Result<Vec<pb::Stream>, Error> {
         let (tenant, connector) = self.names(part);
         let request = self.call(pb::DiscoverConnectorRequest { tenant, connector });
         Ok(self.admin.discover_connector(request).await?.streams)
-    }
-
-    /// Creates or updates a connector.
-    async fn store(&self, part: &Part) -> Result<(), Error> {
-        let (tenant, name) = self.names(part);
-        let old = self.admin.connector(self.tenant, &name).ok();
-        let Some(old) =
-            old.filter(|old| old.kind == part.kind.name() && !self.request.get_ref().create_only)
-        else {
-            let (kind, config_json) = (connector_kind(part.kind).into(), part.config.to_string());
-            let create = pb::CreateConnectorRequest {
-                tenant,
-                name,
-                kind,
-                config_json,
-                ..Default::default()
-            };
-            self.admin.create_connector(self.call(create)).boxed().await?;
-            return Ok(());
-        };
-        let config = if self.has_run(part)? {
-            extended(&old, part, self.admin.kind(part.kind.name())?.secret_keys())?
-        } else {
-            part.config.clone()
-        };
-        let update = pb::UpdateConnectorRequest {
-            tenant,
-            connector: name,
-            config_json: config.to_string(),
-            if_version: old.version,
-            ..Default::default()
-        };
-        self.admin.update_connector(self.call(update)).boxed().await?;
-        Ok(())
     }
 
     /// Pins the built-in pack or an inferred one. A pinned pack is never replaced.
@@ -285,26 +239,15 @@ impl Flow<'_> {
         if let Some(name) = part.pack {
             load.name = name.to_owned();
         } else {
-            let (streams, mapped) =
-                (self.streams(part).await?, mapped_streams(self.admin.services(), self.tenant)?);
-            let (known, unknown): (Vec<_>, Vec<_>) = streams
-                .into_iter()
-                .map(|stream| stream.name)
-                .partition(|name| mapped.contains(name));
-            if !known.is_empty() {
-                let why = format!("a pinned pack already maps {}", known.join(", "));
-                if !unknown.is_empty() && !self.has_run(part)? {
-                    return Err(invalid(format!(
-                        "{why}, but not {}; leave out one group, or pin a pack for all",
-                        unknown.join(", ")
-                    )));
-                }
-                self.done.notices.push(format!("{why}, so the rows go to its tables"));
+            let Assignment { mapped, inferred: tables } = self.assign_tables(part).await?;
+            let has_own_tables = self.has_run(part)? || self.is_pinned(&table_name(&part.name))?;
+            if !mapped.is_empty() && (tables.is_empty() || has_own_tables) {
                 return Ok(());
             }
             let nested = self.request.get_ref().nested.clone();
             let infer = pb::InferPackRequest { tenant, connector, nested, ..Default::default() };
-            let inferred = self.admin.infer_pack(self.call(infer)).boxed().await?;
+            let inferred =
+                self.admin.infer_named_pack(self.call(infer), None, &tables).boxed().await?;
             self.done.notices.extend(inferred.remarks);
             load.files = inferred.files;
             load.name = self.load(pb::LoadPackRequest { check_only: true, ..load.clone() }).await?;
@@ -318,6 +261,28 @@ impl Flow<'_> {
             )));
         }
         Ok(())
+    }
+
+    /// Chooses the table of each stream, and reports those that the names do not imply.
+    async fn assign_tables(&mut self, part: &Part) -> Result<Assignment, Error> {
+        let streams = self.streams(part).await?;
+        let connector = self.admin.connector(self.tenant, &part.name)?;
+        let tables = StreamTables::read(self.admin.services(), &connector)?;
+        let assignment = tables.assign(streams, &self.request.get_ref().tables)?;
+        if self.has_run(part)? {
+            return Ok(assignment);
+        }
+        for pb::Stream { source_name, table, .. } in &assignment.mapped {
+            self.done.notices.push(format!("{source_name} is added to the existing table {table}"));
+        }
+        let names = StreamNames::of(&connector);
+        for (stream, table) in &assignment.inferred {
+            let source_name = names.at_source(stream);
+            if *table != stream_table_name(source_name) {
+                self.done.notices.push(format!("{source_name} gets the new table {table}"));
+            }
+        }
+        Ok(assignment)
     }
 
     fn is_pinned(&self, pack: &str) -> Result<bool, Error> {
@@ -341,7 +306,9 @@ impl Flow<'_> {
                 if e.code == ErrorCode::Unavailable {
                     return Err(e);
                 }
-                self.done.notices.push(format!("the figures of {name} are missing: {}", e.message));
+                self.notify(
+                    e.within(|cause| format!("the figures of {name} are missing: {cause}")),
+                );
                 break;
             }
         }
@@ -383,9 +350,9 @@ impl Flow<'_> {
         let start = self.call(pb::StartRunRequest { tenant, connector, ..Default::default() });
         match self.admin.start_run(start).boxed().await {
             Ok(started) => self.report_runs(part, started.runs)?,
-            Err(e) if e.code == ErrorCode::AlreadyExists => self.done.notices.push(e.message),
+            Err(e) if e.code == ErrorCode::AlreadyExists => self.notify(e),
             Err(e) if e.code == ErrorCode::NotFound => {
-                self.done.notices.push(format!("{} has no data yet: {}", part.name, e.message))
+                self.notify(e.within(|cause| format!("{} has no data yet: {cause}", part.name)))
             }
             Err(e) => return Err(e),
         }
@@ -406,32 +373,13 @@ impl Flow<'_> {
         let (awaited, omitted): (Vec<_>, Vec<_>) = runs.into_iter().partition(is_awaited);
         self.done.runs.extend(awaited);
         if !omitted.is_empty() {
-            self.done.notices.push(format!(
-                "no table has the rows of {}; once they can be read, pin the pack that `lakewright \
-                 pack infer --connector {}` prints, or leave them out of `streams`",
-                Vec::from_iter(omitted.into_iter().map(|run| run.entity)).join(", "),
-                part.name
-            ));
+            let streams = Vec::from_iter(omitted.into_iter().map(|run| run.entity)).join(", ");
+            let notice = format!("no table has the rows of {streams}").advise(
+                "; once they can be read, pin the pack that `{}` prints, or leave them out of `streams`",
+                [Step::InferPack.on(&part.name)],
+            );
+            self.notify(notice);
         }
         Ok(())
     }
-}
-
-/// Replaces the secrets of a connector that has run. Changing a setting could make it read
-/// another source from its old position.
-fn extended(old: &Connector, part: &Part, secrets: &[&str]) -> Result<Value, Error> {
-    let mut config: serde_json::Map<String, Value> =
-        serde_json::from_str(&old.config_json).unwrap_or_default();
-    for (key, value) in part.config.as_object().into_iter().flatten() {
-        let stored = config.insert(key.clone(), value.clone());
-        if stored.as_ref() != Some(value) && !secrets.contains(&key.as_str()) {
-            let message = format!(
-                "connector {:?} has run with another {key}; choose another name, or edit its \
-                 configuration",
-                old.name
-            );
-            return Err(Error::new(ErrorCode::AlreadyExists, message));
-        }
-    }
-    Ok(config.into())
 }

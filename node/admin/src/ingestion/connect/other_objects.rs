@@ -49,7 +49,7 @@ impl Flow<'_> {
             nested,
         };
         let mut inferred =
-            self.admin.infer_named_pack(self.call(infer), Some(name)).boxed().await?;
+            self.admin.infer_named_pack(self.call(infer), Some(name), &[]).boxed().await?;
         for file in &mut inferred.files {
             file.content = with_deletions(file)?;
         }
