@@ -1,24 +1,38 @@
 //! The macros that turn the table of calls into the gRPC service.
 
-/// Runs a handler: directly if its call has a mark, and otherwise once for each request ID.
-macro_rules! run {
-    ($admin:ident, $once:ident, $by:ident, $call:ident($request:ident)) => {{
-        let (admin, mut request) = ($admin.clone(), $request);
-        let caller = $by.as_ref().map(|origin| &origin.0);
-        match $admin.retryable(caller, stringify!($call), request.get_mut()) {
-            Ok(id) => $admin.$once(id, Box::pin(async move { admin.$call(request).await })).await,
-            Err(e) => Err(e),
-        }
-    }};
-    ($admin:ident, $once:ident, $by:ident, $call:ident($request:ident), $mark:ident) => {
-        $admin.$call($request).await
+/// Returns what has the method of a call: the service, or a handler that wraps it.
+macro_rules! handler {
+    ($admin:ident) => {
+        $admin
+    };
+    ($admin:ident, $handler:ident) => {
+        $handler(std::borrow::Borrow::<AdminService>::borrow(&$admin))
     };
 }
 
-/// Forwards each RPC to the inherent method of the same name. Each declares its access.
+/// Runs a handler: directly if its call has a mark, and otherwise once for each request ID.
+macro_rules! run {
+    ($admin:ident, $once:ident, $by:ident, [$($handler:ident)?] $call:ident($request:ident)) => {{
+        let (admin, mut request) = ($admin.clone(), $request);
+        let caller = $by.as_ref().map(|origin| &origin.0);
+        match $admin.retryable(caller, stringify!($call), request.get_mut()) {
+            Ok(id) => {
+                let call = async move { handler!(admin $(, $handler)?).$call(request).await };
+                $admin.$once(id, Box::pin(call)).await
+            }
+            Err(e) => Err(e),
+        }
+    }};
+    ($admin:ident, $once:ident, $by:ident, [$($handler:ident)?] $call:ident($request:ident), $mark:ident) => {
+        handler!($admin $(, $handler)?).$call($request).await
+    };
+}
+
+/// Forwards each RPC to the method of the same name, of the service or of the handler after `=>`.
+/// Each declares its access.
 macro_rules! calls {
     (
-        answers { $($call:ident($ask:ident) -> $answer:ident, $call_access:ident $(, $call_mark:ident)?;)* }
+        answers { $($call:ident($ask:ident) -> $answer:ident, $call_access:ident $(, $call_mark:ident)? $(=> $call_handler:ident)?;)* }
         streams { $($follow:ident($of:ident) -> $stream:ident of $part:ident, $follow_access:ident $(, $follow_mark:ident)?;)* }
         uploads { $($take:ident($piece:ident) -> $taken:ident, $take_access:ident;)* }
     ) => {
@@ -29,11 +43,8 @@ macro_rules! calls {
                 self.admit_call(by.as_ref(), stringify!($call), &[$(Mark::$call_mark)?])?;
                 let _busy = self.services().in_progress.begin(Work::Request);
                 let mut request = request;
-                // The other calls return values of records, which a stored response would keep.
-                if matches!(Access::$call_access, Access::Unlogged) {
-                    self.derive_request_id(stringify!($call), &mut request);
-                }
-                let result = run!(self, once, by, $call(request) $(, $call_mark)?);
+                self.derive_request_id(stringify!($call), Access::$call_access == Access::Unlogged, &mut request);
+                let result = run!(self, once, by, [$($call_handler)?] $call(request) $(, $call_mark)?);
                 if let (Some(by), Access::Query | Access::Export) = (&by, Access::$call_access) {
                     self.record(by, stringify!($call), Access::$call_access, result.as_ref().err().cloned()).await;
                 }
@@ -67,7 +78,9 @@ macro_rules! calls {
             async fn $follow(&self, request: Request<pb::$of>) -> Result<Response<Self::$stream>, Status> {
                 let by = origin(&request);
                 self.admit_call(by.as_ref(), stringify!($follow), &[$(Mark::$follow_mark)?])?;
-                let result = run!(self, once_streaming, by, $follow(request) $(, $follow_mark)?).map(detailed);
+                let mut request = request;
+                self.derive_request_id(stringify!($follow), Access::$follow_access == Access::Unlogged, &mut request);
+                let result = run!(self, once_streaming, by, [] $follow(request) $(, $follow_mark)?).map(detailed);
                 if let (Some(by), Access::Query | Access::Export) = (&by, Access::$follow_access) {
                     self.record(by, stringify!($follow), Access::$follow_access, result.as_ref().err().cloned()).await;
                 }
@@ -77,4 +90,4 @@ macro_rules! calls {
     };
 }
 
-pub(super) use {calls, run};
+pub(super) use {calls, handler, run};
