@@ -9,7 +9,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use lakewright_catalog::Read as _;
 use lakewright_catalog::keyspace::{BronzeCommits, Buckets, SilverCommits};
 use lakewright_catalog::records::{BronzeCommit, SilverCommit, Table};
-use lakewright_proto::{CommitSeq, NodeId, ShardEpoch, TableId, boxed};
+use lakewright_proto::{Advise as _, CommitSeq, NodeId, ShardEpoch, Step, TableId, boxed};
 use lakewright_storage::damage::check;
 use lakewright_storage::keyindex::BlockCache;
 use lakewright_storage::object::Store;
@@ -247,9 +247,7 @@ async fn rebuild_and_compare(
     {
         report.comparison.fault(format!(
             "the table lacks {} records of its streams, which arrived while no pinned pack defined \
-             it; run `lakewright table rebuild {}`",
-            missed.records, pinned.table.name
-        ));
+             it", missed.records).advise("; run `{}`", [Step::RebuildTable.on(&pinned.table.name)]).text);
     }
     if report.comparison.fault_count > 0
         && services.catalog.view().table(table)?.last_rebuild != pinned.table.last_rebuild

@@ -48,8 +48,8 @@ pub async fn compare_as_text(
         *files = as_text;
     } else {
         warnings.push(format!(
-            "{kept}, because its records spell a key in several ways; to separate them, run \
-             `lakewright table retype-column {} COLUMN string` afterwards",
+            "{kept}, because its records spell a key in several ways; to separate them, change \
+             that column of {} to string afterwards",
             table.name
         ));
     }

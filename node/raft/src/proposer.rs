@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
-use lakewright_proto::{Error, ErrorCode, boxed};
+use lakewright_proto::{Advise as _, Error, ErrorCode, Step, boxed};
 use openraft::async_runtime::WatchReceiver as _;
 use openraft::errors::{ClientWriteError, LinearizableReadError, RaftError};
 use openraft::impls::ProgressResponder;
@@ -155,9 +155,13 @@ impl RaftMetaLog {
             self.members().into_iter().filter(|m| m.voter).map(|m| m.id.to_string()).collect();
         let message = format!(
             "the cluster has no leader: a majority of the voting nodes ({}) must be running \
-             and connected. If the majority is permanently lost, stop a surviving node and \
-             save its catalog with `lakewright backup create --offline --to FILE`",
+             and connected",
             voters.join(", ")
+        )
+        .advise(
+            ". If the majority is permanently lost, stop a surviving node and save its catalog \
+             with `{}`",
+            [Step::SaveCatalog],
         );
         Error::new(ErrorCode::Unavailable, message)
     }

@@ -17,7 +17,7 @@ use lakewright_catalog::Read as _;
 use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::{Alerts, Tenants, Webhooks};
 use lakewright_catalog::records::{Alert, Integration, Status, Webhook, WebhookOutcome};
-use lakewright_proto::{Error, ErrorCode, TenantId, boxed};
+use lakewright_proto::{Advise as _, Error, ErrorCode, Step, TenantId, boxed};
 
 pub use lakewright_storage::network::NetworkPolicy;
 pub use plan::{ATTEMPTS, NEVER, next_attempt};
@@ -170,9 +170,7 @@ pub fn delivery_of(
     match sent {
         Ok(()) => WebhookOutcome::Delivered,
         Err(DeliveryError { why, is_final: true, .. }) => {
-            let error = format!(
-                "{why}, so the webhook is disabled; delete {name}, then recreate it if needed"
-            );
+            let error = format!("{why}, so the webhook {name} is disabled");
             WebhookOutcome::Failed { error, retry_at: NEVER }
         }
         Err(DeliveryError { why: error, after, .. }) => {
@@ -204,7 +202,9 @@ pub async fn settle(
     let is_first = webhook.last_error.is_none() || webhook.attempts > 0;
     let end = match &step {
         WebhookOutcome::Failed { error, retry_at: NEVER } => {
-            Some(Alert::new(tenant, "webhook_gone", name, error.as_str()))
+            let wording = "; run `{}`, then recreate it if needed";
+            let message = error.as_str().advise(wording, [Step::DeleteWebhook.on(name)]);
+            Some(Alert::new(tenant, "webhook_gone", name, message))
         }
         WebhookOutcome::GivenUp { error } if is_first => dropped(error),
         _ if !failed && at > from => dropped("the queue was full"),

@@ -213,7 +213,7 @@ async fn status_410_disables_the_webhook_and_raises_an_alert() {
     let reported = read(&lake, tenant, "gone").last_error.unwrap();
     assert!(
         reported.starts_with("the endpoint returned 410 Gone")
-            && reported.contains("webhook delete gone"),
+            && reported.ends_with("the webhook gone is disabled"),
         "{reported}"
     );
     assert_eq!(there.subjects(), ["first", "second", "gone"]);

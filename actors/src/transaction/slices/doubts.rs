@@ -21,8 +21,8 @@ impl Comparison<'_> {
         let table = &self.table.name;
         Ok(self.overwriting(replaced).await?.map(|name| {
             format!(
-                "{name} would overwrite rows of another slice by a guessed key; run `lakewright \
-                 load --name {table} --key none` to keep both, or `--key COLUMNS` to confirm a key"
+                "{name} would overwrite rows of another slice by a guessed key; remove the key of \
+                 {table} to keep both, or confirm a key"
             )
         }))
     }

@@ -1,7 +1,7 @@
 //! RPCs that list and cancel running queries.
 
 use lakewright_api::admin as pb;
-use lakewright_proto::{Error, ErrorCode, invalid};
+use lakewright_proto::{Error, ErrorCode, Step, invalid};
 use lakewright_query::activity::{self, QueryInfo, Target};
 use lakewright_server::auth::{Action, authorize};
 use tonic::Request;
@@ -56,11 +56,10 @@ impl AdminService {
         request: Request<pb::CancelQueryRequest>,
     ) -> Result<pb::CancelQueryResponse, Error> {
         let caller = self.caller(&request, &request.get_ref().tenant, Action::ReadTenant)?;
-        let id: uuid::Uuid = request
-            .get_ref()
-            .id
-            .parse()
-            .map_err(|_| invalid("invalid query ID; see `lakewright queries list`"))?;
+        let id: uuid::Uuid =
+            request.get_ref().id.parse().map_err(|_| {
+                invalid("invalid query ID").advise("; see `{}`", [Step::ListQueries])
+            })?;
         let cancel = activity::Request::Cancel(own_queries(&caller)?, Target::Query(id));
         let done = self.engine().activity().ask(caller.tenant.id, cancel).await?;
         if done.is_cancelled {

@@ -65,7 +65,9 @@ impl ReadBarrier for Barrier {
  current; use another node"
                     .advise(", or run `{}` on its machine", [Step::ServeWithoutLeader])
                     .within(|text| format!("{text} ({})", cause.message));
-                Err(Error::new(ErrorCode::Unavailable, message))
+                let mut error = Error::new(ErrorCode::Unavailable, message);
+                error.advice.extend(cause.advice);
+                Err(error)
             }
         }
     }

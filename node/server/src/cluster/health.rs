@@ -130,8 +130,9 @@ impl Health {
         if self.log.leader_id().is_none() || self.is_isolated() {
             let refused =
                 if self.serves_without_leader() { "writes" } else { "queries and writes" };
-            let cause = self.log.no_leader_error().message;
-            problems.push(format!("{refused} are unavailable: {cause}").into());
+            let error = self.log.no_leader_error();
+            problems
+                .push(error.within(|cause| format!("{refused} are unavailable: {cause}")).into());
             let seconds = self.lifted_for().as_secs();
             if seconds > 0 {
                 problems.push(

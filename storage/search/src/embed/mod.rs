@@ -4,7 +4,7 @@ mod refusals;
 
 use std::sync::Arc;
 
-use lakewright_proto::{Error, ErrorCode, TenantId, boxed};
+use lakewright_proto::{Advise as _, Error, ErrorCode, Step, TenantId, boxed};
 use lakewright_storage::pack::Model;
 use object_store::ObjectStore;
 
@@ -82,10 +82,10 @@ impl Embedder {
 
     fn service(&self, model: &Model) -> Result<&Service, Error> {
         self.service.as_ref().ok_or_else(|| {
-            let message = format!(
-                "model {0} is not installed; download it from huggingface.co with `lakewright \
-                 model add OWNER/{0}`, or set embeddings.url to an embedding service",
-                model.name
+            let message = format!("model {} is not installed", model.name).advise(
+                "; download it from huggingface.co with `{}`, or set embeddings.url to an \
+                 embedding service",
+                [Step::AddModel.on(format_args!("OWNER/{}", model.name))],
             );
             Error::new(ErrorCode::NotFound, message)
         })

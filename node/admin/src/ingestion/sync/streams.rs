@@ -5,7 +5,7 @@ use lakewright_api::admin::SyncState;
 use lakewright_catalog::Read as _;
 use lakewright_catalog::keyspace::OpenRuns;
 use lakewright_catalog::records::{Connector, Run, RunMode, RunScope, RunStatus};
-use lakewright_proto::{Error, ErrorCode, RunId};
+use lakewright_proto::{Advise as _, Error, ErrorCode, RunId, Step};
 
 use super::ConnectorSync;
 use crate::ingestion::runs::find;
@@ -118,9 +118,11 @@ fn notices(run: &Run) -> Vec<String> {
         run.gaps.iter().map(|gap| format!("gap in {stream}: {gap}")).collect();
     if counts.rejected > 0 {
         let (count, id) = (counts.rejected, run.id);
-        all.push(format!(
-            "rejected records of {stream}: {count}; see `lakewright deadletter list --run {id}`"
-        ));
+        all.push(
+            format!("rejected records of {stream}: {count}")
+                .advise("; see `{}`", [Step::ListRejectedOfRun.on(id)])
+                .text,
+        );
     }
     if counts.unmapped > 0 {
         all.push(format!("records of {stream} that no pack maps: {}", counts.unmapped));

@@ -60,7 +60,7 @@ impl Delay {
 
 /// Returns the class of a notice's banner.
 pub(crate) fn tone(notice: &str) -> &'static str {
-    if notice == UPDATING { "calm" } else { "warn" }
+    if notice == UPDATING { "info" } else { "warn" }
 }
 
 /// A connector that fills the tables.
