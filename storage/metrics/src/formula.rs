@@ -67,6 +67,11 @@ impl Formula {
         }
     }
 
+    /// Returns whether the values of periods add up too.
+    pub fn is_additive(&self) -> bool {
+        self.is_sum() && self.parts().iter().all(|part| part.timing.is_plain())
+    }
+
     /// Returns whether the formula divides by an aggregate.
     pub fn is_quotient(&self) -> bool {
         match self {

@@ -1,5 +1,5 @@
 //! The records that finance enters itself, in a form or from a template: direct sales, manual
-//! entries and account numbers.
+//! entries, account numbers, budgets and overrides.
 
 use askama::Template;
 use axum::body::{Body, to_bytes};
@@ -7,6 +7,7 @@ use axum::http::HeaderMap;
 use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use axum::response::IntoResponse as _;
 use lakewright_api::admin as pb;
+use lakewright_metrics::report::budget::TABLE as BUDGET;
 use lakewright_proto::Action;
 use lakewright_proto::quote::identifier;
 use serde_json::{Map, Value};
@@ -14,6 +15,7 @@ use tonic::Code;
 
 use super::multipart::Multipart;
 use super::{loader, view};
+use crate::analysis::catalog;
 use crate::web::{Context, Error, Form, Response, Result, fmt, optional, url};
 
 const MAX_FILE_BYTES: usize = 16 << 20;
@@ -23,7 +25,7 @@ const COMPUTED: [&str; 2] = ["author", "belongs_to"];
 /// The key of a manual entry. The form generates it, so that sending it twice posts once.
 const ENTRY_ID: &str = "entry_id";
 
-/// A table of the pack `aws-partner`.
+/// A table of a built-in pack.
 struct Sheet {
     table: &'static str,
     title: &'static str,
@@ -31,7 +33,7 @@ struct Sheet {
     required: &'static [&'static str],
 }
 
-static SHEETS: [Sheet; 5] = [
+static SHEETS: [Sheet; 9] = [
     Sheet {
         table: "manual_entry",
         title: "Manual entries",
@@ -64,6 +66,30 @@ static SHEETS: [Sheet; 5] = [
         description: "Payments of the invoices that you issue yourself.",
         required: &["payment_id", "invoice_id", "paid_on", "amount"],
     },
+    Sheet {
+        table: BUDGET,
+        title: "Budget",
+        description: "A row plans one metric in one month, in total or for one value of a dimension.",
+        required: &["metric", "month"],
+    },
+    Sheet {
+        table: "listing_fee_rate",
+        title: "Fee rates",
+        description: "Your own rates of AWS's listing fee, against which its fees are checked.",
+        required: &["kind", "valid_from", "percent"],
+    },
+    Sheet {
+        table: "fee_override",
+        title: "Fee overrides",
+        description: "What you know about the listing fee of one agreement.",
+        required: &["agreement_id"],
+    },
+    Sheet {
+        table: "deal_override",
+        title: "Deal overrides",
+        description: "Links a deal with its agreement, or accepts a difference between them.",
+        required: &["record_id"],
+    },
 ];
 
 /// A column as a field of the form.
@@ -82,7 +108,8 @@ struct Input {
 #[template(path = "ingestion/entries.html")]
 struct Entries<'a> {
     sheet: &'a Sheet,
-    sheets: &'a [Sheet],
+    /// Those whose tables the user can see.
+    sheets: Vec<&'a Sheet>,
     error: String,
     inputs: Vec<Input>,
     headings: Vec<String>,
@@ -114,8 +141,7 @@ pub(super) async fn takes_direct_sales(cx: &Context) -> Result<bool> {
 /// Returns the table's own columns.
 async fn columns(cx: &Context, sheet: &Sheet) -> Result<Vec<pb::Column>> {
     let table = format!("silver.{}", sheet.table);
-    let missing =
-        format!("table {table} is not shared with you, or the pack aws-partner is not pinned");
+    let missing = format!("table {table} is not shared with you, or its pack is not pinned");
     let request = pb::DescribeTableRequest { tenant: cx.tenant(), table };
     let described = optional(cx.admin().describe_table(request).await)?;
     let mut columns = described.ok_or_else(|| Error::not_found(missing))?.columns;
@@ -196,7 +222,10 @@ async fn render(cx: &Context, sheet: &Sheet, error: String) -> Result<Response> 
     if cx.can(Action::CloseMonths) {
         page = page.parent("Month end", "/close");
     }
-    cx.render(page, &Entries { sheet, sheets: &SHEETS, error, inputs, headings, rows })
+    let tables = catalog::tables(cx, pb::Layer::Silver).await?;
+    let is_listed = |other: &&Sheet| tables.iter().any(|table| table.name == other.table);
+    let sheets = SHEETS.iter().filter(is_listed).collect();
+    cx.render(page, &Entries { sheet, sheets, error, inputs, headings, rows })
 }
 
 pub(super) async fn show(cx: Context) -> Result<Response> {
@@ -218,12 +247,31 @@ pub(super) async fn add(cx: Context, form: Form) -> Result<Response> {
     let mut record = Map::new();
     for column in columns(&cx, sheet).await?.into_iter().filter(is_entered) {
         let value = form.get(&column.name).trim();
-        record.extend((!value.is_empty()).then(|| (column.name, Value::from(value))));
+        record.insert(column.name, Value::from(Some(value).filter(|value| !value.is_empty())));
     }
+    let loaded = Box::pin(store_records(&cx, sheet.table, &[Value::Object(record)])).await?;
+    Ok(confirm(&cx, sheet, &loaded))
+}
+
+/// Loads the records of a form.
+pub(super) async fn store_records(
+    cx: &Context,
+    table: &str,
+    records: &[Value],
+) -> Result<pb::LoadedTable> {
     // A file with the name of an earlier one could be taken for its correction.
     let name = format!("form-{:016x}.ndjson", rand::random::<u64>());
-    let content = format!("{}\n", Value::Object(record));
-    Box::pin(store(&cx, sheet, &name, content.as_bytes())).await
+    let lines = Vec::from_iter(records.iter().map(Value::to_string));
+    Box::pin(store(cx, table, &name, (lines.join("\n") + "\n").as_bytes())).await
+}
+
+fn confirm(cx: &Context, sheet: &Sheet, loaded: &pb::LoadedTable) -> Response {
+    let added = fmt::plural(loaded.inserted, "row");
+    let notice = format!(
+        "Added {added} and changed {}. The figures follow after their next refresh.",
+        loaded.updated
+    );
+    cx.redirect(&url("/entries", &[("table", sheet.table)]), &notice)
 }
 
 pub(super) async fn upload(cx: Context, headers: HeaderMap, body: Body) -> Result<Response> {
@@ -236,44 +284,39 @@ pub(super) async fn upload(cx: Context, headers: HeaderMap, body: Body) -> Resul
     let name = form.next_file().await?.ok_or_else(|| Error::invalid("choose a file"))?;
     let mut content = Vec::new();
     form.copy(&mut content).await?;
-    match Box::pin(store(&cx, sheet, &name, &content)).await {
+    match Box::pin(store(&cx, sheet.table, &name, &content)).await {
         Err(e) if e.code == Code::InvalidArgument => Box::pin(render(&cx, sheet, e.message)).await,
-        stored => stored,
+        loaded => Ok(confirm(&cx, sheet, &loaded?)),
     }
 }
 
 /// Loads a file as a whole, or not at all.
-async fn store(cx: &Context, sheet: &Sheet, name: &str, content: &[u8]) -> Result<Response> {
+async fn store(cx: &Context, table: &str, name: &str, content: &[u8]) -> Result<pb::LoadedTable> {
     // The user may be unable to see dead letters, so a file is loaded only if it has none.
-    let trial = load(cx, sheet, name, content, true).await?;
+    let trial = load(cx, table, name, content, true).await?;
     if trial.rejected > 0 {
         let reasons = trial.reasons.iter().map(|why| format!("{}: {}", why.location, why.detail));
         let reasons = Vec::from_iter(reasons).join("; ");
         let rows = fmt::plural(trial.rejected, "invalid row");
         return Err(Error::invalid(format!("nothing was saved because of {rows}. {reasons}")));
     }
-    let table = load(cx, sheet, name, content, false).await?;
-    if !table.error.is_empty() {
-        return Err(Error::invalid(table.error));
+    let loaded = load(cx, table, name, content, false).await?;
+    if !loaded.error.is_empty() {
+        return Err(Error::invalid(loaded.error));
     }
-    let added = fmt::plural(table.inserted, "row");
-    let notice = format!(
-        "Added {added} and changed {}. The figures follow after their next refresh.",
-        table.updated
-    );
-    Ok(cx.redirect(&url("/entries", &[("table", sheet.table)]), &notice))
+    Ok(loaded)
 }
 
 async fn load(
     cx: &Context,
-    sheet: &Sheet,
+    table: &str,
     name: &str,
     content: &[u8],
     dry_run: bool,
 ) -> Result<pb::LoadedTable> {
     let options = pb::LoadOptions {
         tenant: cx.tenant(),
-        name: sheet.table.to_owned(),
+        name: table.to_owned(),
         dry_run,
         // An earlier file can be sent again to undo a later one.
         reload: true,

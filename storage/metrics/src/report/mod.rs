@@ -3,6 +3,7 @@
 //! A [`Report`] has no results. Each reader turns a [`Block`] and a [`Selection`] into a
 //! [`BlockQuery`], and runs that with their own rights.
 
+pub mod budget;
 mod check;
 mod gaps;
 mod packs;
@@ -168,6 +169,8 @@ pub enum Show {
     Funnel,
     /// One value by two dimensions, shaded.
     Grid,
+    /// A metric beside its budget.
+    Budget,
     /// Rows.
     #[default]
     List,
@@ -175,13 +178,14 @@ pub enum Show {
 
 impl Show {
     /// All forms.
-    pub const ALL: [Self; 7] = [
+    pub const ALL: [Self; 8] = [
         Self::Figure,
         Self::Lines,
         Self::Bars,
         Self::Waterfall,
         Self::Funnel,
         Self::Grid,
+        Self::Budget,
         Self::List,
     ];
 
@@ -194,6 +198,7 @@ impl Show {
             Self::Waterfall => "waterfall",
             Self::Funnel => "funnel",
             Self::Grid => "grid",
+            Self::Budget => "budget",
             Self::List => "list",
         }
     }
@@ -256,6 +261,8 @@ pub struct Column {
 pub enum Link {
     /// The key is the customer's ID.
     Customer,
+    /// The key is the invoice's ID.
+    Invoice,
     /// The key is the private offer's ID.
     Offer,
     /// The key is the opportunity's ID.

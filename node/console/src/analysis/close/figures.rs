@@ -61,7 +61,10 @@ pub(super) fn describe(metrics: &[pb::Metric], figure: &pb::ClosedFigure) -> (Li
         closed: shown(&look, &figure.value),
         current: shown(&look, if figure.restated { &figure.current } else { &figure.value }),
         change: shown(&look, &figure.change),
-        cause: with_amounts(&figure.why),
+        cause: match figure.why.as_str() {
+            "" if figure.restated => "Not yet determined".to_owned(),
+            why => with_amounts(why),
+        },
         links: Vec::new(),
     };
     (line, look)

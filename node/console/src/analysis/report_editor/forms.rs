@@ -47,6 +47,7 @@ fn label(show: Show) -> &'static str {
         Show::Waterfall => "Waterfall",
         Show::Funnel => "Funnel",
         Show::Grid => "Shaded grid",
+        Show::Budget => "Against budget",
         Show::List => "List",
     }
 }
@@ -85,7 +86,7 @@ pub(super) fn suits(block: &Block, values: usize, show: Show) -> bool {
     let block = shaped(block, show);
     let has_values = match show {
         Show::List => true,
-        Show::Figure | Show::Grid => values == 1,
+        Show::Figure | Show::Grid | Show::Budget => values == 1,
         Show::Lines | Show::Bars => values == 1 || values > 1 && block.by.len() == 1,
         Show::Waterfall | Show::Funnel => values > 0 && (values > 1) == block.by.is_empty(),
     };
