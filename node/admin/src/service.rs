@@ -27,13 +27,14 @@ use lakewright_server::startup::RunningNode;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Response, Status, Streaming};
 
-use self::dispatch::{calls, run};
+use self::dispatch::{calls, handler, run};
 use crate::ecb::Ecb;
 use crate::error_details;
 use crate::logins::Logins;
 use crate::new_tokens::NewTokens;
 use crate::run_index::RunIndexes;
 use crate::subject::Subject;
+use crate::tenancy::watches::mail::{MailServerCalls, MailingCalls};
 
 /// The responses of a streaming call.
 pub(crate) type Responses<T> = ReceiverStream<Result<T, Status>>;
@@ -348,6 +349,14 @@ calls! {
         delete_bookmark(BookmarkRequest) -> Bookmark, Unlogged;
         set_watch(SetWatchRequest) -> WatchStatus, Unlogged;
         get_watch(BookmarkRequest) -> WatchStatus, Unlogged, ReadOnly;
+        set_mailing(SetMailingRequest) -> Mailing, Unlogged => MailingCalls;
+        list_mailings(ListMailingsRequest) -> ListMailingsResponse, Unlogged, ReadOnly => MailingCalls;
+        send_mailing(MailingRequest) -> Mailing, Unlogged => MailingCalls;
+        delete_mailing(MailingRequest) -> Mailing, Unlogged => MailingCalls;
+        set_mail_server(SetMailServerRequest) -> MailServer, Unlogged => MailServerCalls;
+        get_mail_server(GetMailServerRequest) -> MailServer, Unlogged, ReadOnly => MailServerCalls;
+        test_mail_server(TestMailServerRequest) -> TestMailServerResponse, Unlogged => MailServerCalls;
+        delete_mail_server(DeleteMailServerRequest) -> MailServer, Unlogged => MailServerCalls;
         list_reports(ListReportsRequest) -> ListReportsResponse, Unlogged, ReadOnly;
         get_report(ReportRequest) -> Report, Unlogged, ReadOnly;
         answer_report(AnswerReportRequest) -> ReportAnswer, Query, ReadOnly;
