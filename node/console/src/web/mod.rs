@@ -8,6 +8,7 @@ pub(crate) mod cookies;
 mod error;
 pub(crate) mod fmt;
 mod layout;
+pub(crate) mod mailings;
 mod markup;
 mod pages;
 mod params;
