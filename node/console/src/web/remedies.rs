@@ -44,7 +44,7 @@ fn page_of(remedy: &Remedy) -> Option<String> {
         | Step::ReadAgain => in_list("/connectors"),
         Step::ReadStream => "/connectors".to_owned(),
         Step::CancelRun | Step::ListRuns | Step::ShowRun => in_list("/runs"),
-        Step::ListDeadLetters | Step::ReplayDeadLetters => {
+        Step::ListDeadLetters | Step::ListRejectedOfRun | Step::ReplayDeadLetters => {
             url("/dead-letters", &[("run", resource.unwrap_or_default())])
         }
         Step::ShowQuality => "/tables".to_owned(),
@@ -68,7 +68,7 @@ fn page_of(remedy: &Remedy) -> Option<String> {
             let month = remedy.arguments.last().map_or("", String::as_str);
             url("/close", &[("month", month)])
         }
-        Step::ListModels | Step::RemoveModel => "/settings".to_owned(),
+        Step::ListModels | Step::AddModel | Step::RemoveModel => "/settings".to_owned(),
         Step::CreateToken | Step::RevokeToken => "/tokens".to_owned(),
         Step::CreateUser | Step::DeleteUser | Step::ShowAccess => "/users".to_owned(),
         Step::DeleteWebhook => "/alerts/destinations".to_owned(),
