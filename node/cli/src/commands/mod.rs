@@ -24,6 +24,7 @@ pub(crate) mod lifecycle;
 pub(crate) mod lineage;
 pub(crate) mod load;
 pub(crate) mod login;
+pub(crate) mod mail;
 pub(crate) mod mart;
 pub mod mcp;
 pub(crate) mod metric;
