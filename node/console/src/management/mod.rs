@@ -13,6 +13,7 @@ mod help;
 mod home;
 mod invitations;
 mod lists;
+mod mail;
 mod presets;
 mod preview;
 mod retry;
@@ -34,6 +35,7 @@ pub(crate) fn routes() -> Router {
         .route("/alerts/dismiss", post(attention::dismiss))
         .route("/retry", post(retry::submit))
         .route("/alerts/destinations", get(destinations::list).post(destinations::act))
+        .route("/mail", get(mail::show).post(mail::act))
         .route("/audit", get(audit::list))
         .route("/access-log", get(access_log::list))
         .route("/rules", get(rules::list))
