@@ -43,11 +43,13 @@ calls:
   ReadTenant: GetCaller GetTenant ListTenants GetTenantStorage GetLifecyclePolicy GetStorageCost
     ListQueries CancelQuery GetTenantUsage GetUserAccess GetTokenLimit ApplyConfiguration
     ApplyFleet
+  ManageMail: SetMailServer GetMailServer TestMailServer DeleteMailServer
   ReadUsers: GetUser ListUsers GetIdentityProvider
   ReplayDeadLetters: ReplayDeadLetters DismissDeadLetters
   RunConnectors: VerifyConnector PauseConnector ResumeConnector ClearBroken StartRun CancelRun
     RebuildMart DismissAlerts SyncConnector
   RunQueries: SaveBookmark GetBookmark ListBookmarks DeleteBookmark SetWatch GetWatch
+    SetMailing ListMailings SendMailing DeleteMailing
     ListReports GetReport SaveReport DeleteReport
 
 # Encoded requests, for the calls whose permission an empty one does not determine.
@@ -88,6 +90,7 @@ pages:
   ManageUsers: ["POST /users?role=viewer", "POST /users/{id}?role=viewer", "POST /users/{id}/invite",
     "POST /users/{id}/delete", "POST /invite?role=viewer"]
   ManageWebhooks: [POST /alerts/destinations]
+  ManageMail: [GET /mail, POST /mail]
   CloseMonths: [GET /close, "POST /close?month=2026-01&digest=0", "GET /close/review?month=2026-01",
     "GET /close/restated?month=2026-01"]
   CompareMetrics: [GET /compare]
@@ -109,6 +112,7 @@ pages:
   RunConnectors: ["POST /tables/{name}/rebuild", "POST /connectors/{name}?do=pause",
     "POST /runs/{id}/cancel", "POST /retry?mart=m", POST /alerts/dismiss]
   RunQueries: [GET /sql, POST /sql, "POST /sql/csv?q=SELECT+1", GET /sql/schema, GET /search,
+    GET /mailings, POST /mailings, "GET /reports/{id}/mail", "POST /reports/{id}/mail",
     GET /reports, "GET /reports/{id}/edit", "POST /reports/{id}/edit", "POST /reports/{id}/copy",
     "POST /reports/{id}/delete", "POST /reports/{id}/watch", GET /add-to-report, POST /add-to-report, GET /offer,
     GET /saved, POST /saved, "GET /saved/{id}", "GET /saved/{id}/result", "POST /saved/{id}/delete",
