@@ -146,7 +146,7 @@ def test_what_is_open_is_said_and_can_be_told(here):
     (here.at / "a.csv").write_text("id,due,amount\nA1,03/04/2026,12.500\nA2,05/04/2026,1.250\n")
     done = here("pack", "infer", "a.csv")
     assert "--dates day-first" in done.stderr and "--decimals comma" in done.stderr
-    assert "type: 'string', from: '$.due'" in done.stdout
+    assert "from: '$.due', type: string" in done.stdout
     told = ["--dates", "month-first", "--decimals", "comma"]
     assert "format: '%m/%d/%Y'" in here("pack", "infer", "a.csv", *told).stdout
     refused = here("load", "a.csv", check=False)

@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import select
 import signal
 import sys
@@ -147,7 +148,7 @@ def test_a_tap_goes_on_where_the_last_commit_was(tmp_path):
         assert created(node, "tap-numbers", {"log": str(log)}).returncode == 0
         # The tap says that prices may have decimals, though none has.
         found = node.cli("pack", "infer", "--tenant", "acme", "--connector", "crm", as_json=False)
-        assert "name: price, type: 'decimal(38,6)'" in found.stdout, found.stdout
+        assert "from: '$.price', type: 'decimal(38,6)'" in found.stdout, found.stdout
         pinned(node, tmp_path / "numbers", PACK)
         node.kill()
         node.start(crash_at="bronze.commit.after:3")
@@ -283,8 +284,7 @@ def test_floats_and_a_key_that_a_tap_tells_only_as_it_reads(tmp_path):
         assert created(node, "tap-numbers", {}).returncode == 0
         prints((1, 1, 1, 0.1, 1 / 3), (2, 1, 2, None, 1e-25))
         pack = node.cli("pack", "infer", "--connector", "crm", as_json=False).stdout
-        # Without its marker the pack is hand-written, so the connector does not widen it.
-        pack = "".join(line for line in pack.splitlines(True) if "# Follows" not in line)
+        pack = re.sub(r"follows: \w+", "follows: false", pack)
         pinned(node, tmp_path / "crm", pack)
         assert read() == [(1, Decimal("0.1"), 1 / 3), (2, None, 1e-25)]
         prints((3, 1, 2, 2 / 3, float("nan")))

@@ -81,6 +81,31 @@ def test_a_chosen_type_applies_to_later_files(shop: Shop) -> None:
     assert shop.values("parts") == ["2", "ask", "ask"]
 
 
+def test_decimals_are_rounded_to_whole_numbers(shop: Shop) -> None:
+    shop.load("parts.csv", "id,n / 11,2.5 / 25,-2.5 / 31,7.49 / 47,3")
+    assert "--round" in shop.refused("retype-column", "parts", "n", "bigint")
+    assert shop.alter("retype-column", "parts", "n", "bigint", "--round")["invalid_values"] == 0
+    shop.load("parts.csv", "id,n / 52,9.75")
+    assert shop.node.sql("SELECT DISTINCT pg_typeof(n) FROM parts") == [("bigint",)]
+    assert shop.values("parts") == [-3, 3, 3, 7, 10]
+    shop.verify("parts")
+
+
+def test_inference_records_no_decision_in_a_comment(shop: Shop) -> None:
+    folder = Path(shop.write("fees/0.csv", "id,n / 11,1")).parent
+    config = json.dumps({"url": str(folder), "stream": "fees", "settle_ms": 0})
+    shop.node.cli("connector", "create", "--name=from_fees", "--kind=files", "--config", config)
+    assert "#" not in infer(shop)
+    annotated = infer(shop).replace("origin: inferred}", "origin: inferred}  # checked")
+    shop.pin("p", {"entities.yaml": annotated})
+    shop.node.cli("run", "start", "from_fees", "--follow")
+    assert infer(shop) == annotated, "the same entities are the same version"
+    shop.write("fees/1.csv", "id,n / 25,2.5")
+    shop.node.cli("run", "start", "from_fees", "--follow")
+    assert shop.values("fees") == [1, 2.5]
+    assert shown(shop, "from_fees").count("origin: inferred}  # checked") == 2
+
+
 def test_two_fields_of_a_renamed_column_are_never_mixed(shop: Shop) -> None:
     shop.load("parts.csv", "id,qty / 11,1")
     shop.alter("rename-column", "parts", "qty", "n")

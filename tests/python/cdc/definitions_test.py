@@ -23,7 +23,7 @@ def test_an_empty_table_declares_its_types_through_domains(replicate: Replicate)
             id int PRIMARY KEY, zip text, net net, sent answer, place point, label label)""",
         copy=False,
     )
-    types = dict(re.findall(r"name: (\w+), type: '?(\w+)", db.infer()))
+    types = dict(re.findall(r"\{name: (\w+), .*?, type: '?(\w+)", db.infer()))
     assert [types[name] for name in ("zip", "net", "place")] == ["string", "decimal", "string"]
     for key in (1, 2):
         insert = f"INSERT INTO parcel VALUES ({key}, '00501', 1.125, true, '(3,14)', '[1]')"

@@ -1,6 +1,7 @@
 """Schema changes and repairs with migrations, concurrent writes, crashes and table commands."""
 
 import itertools
+import re
 import threading
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
@@ -62,7 +63,7 @@ def test_text_that_gains_a_type_is_reported(replicate: Replicate) -> None:
 
 def test_a_dropped_source_column_stops_a_hand_written_pack(replicate: Replicate) -> None:
     db = replicate(table("t"), copy=False)
-    pack = db.infer().replace("# Follows", "#")
+    pack = re.sub(r"follows: \w+", "follows: false", db.infer())
     db.pin(pack)
     db.run()
     db.execute("ALTER TABLE t DROP note; INSERT INTO t VALUES (21)")

@@ -1,6 +1,7 @@
 """The pack of a watched folder or a tap follows the schema of later records."""
 
 import json
+import re
 from collections.abc import Iterator
 from decimal import Decimal
 from typing import Any
@@ -116,12 +117,12 @@ def test_a_hand_written_pack_reports_a_nested_field_that_disappears(node: Node) 
 def test_a_wider_parquet_type_waits_for_a_hand_written_pack(node: Node) -> None:
     source = Source(node, "parquet")
     pq.write_table(pa.table({"id": [1, 2], "n": [1, 2]}), source.folder / "a.parquet")
-    pack = source.infer().replace("# Follows", "#")
+    pack = re.sub(r"follows: \w+", "follows: false", source.infer())
     source.run(pack)
     pq.write_table(pa.table({"id": [3], "n": [Decimal("0.5")]}), source.folder / "b.parquet")
     assert source.run(check=False)
     assert "events.n needs `type: 'decimal(20,1)'`" in source.alerts("schema_mismatch")
-    source.run(pack.replace("n, type: 'int64'", "n, type: 'decimal(20,1)'"))
+    source.run(pack.replace("'$.n', type: int64", "'$.n', type: 'decimal(20,1)'"))
     assert source.rows("n") == [(1,), (2,), (Decimal("0.5"),)]
 
 

@@ -2,6 +2,7 @@
 
 import datetime
 import json
+import re
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -112,7 +113,7 @@ def test_a_guessed_key_that_repeats_within_a_file_stops_an_edited_pack(loader: L
     node, folder = loader.node, watch(loader.node, "tickets")
     folder.write("1.csv", "ticket_id,n / 31,1 / 47,2")
     pack = node.cli("pack", "infer", "--connector", "tickets", as_json=False).stdout
-    pin(loader, pack.replace("# Follows", "# Followed"))
+    pin(loader, re.sub(r"follows: \w+", "follows: false", pack))
     read(folder, "2.csv", "ticket_id,n / 47,3 / 47,3")
     between = "".join(f"{key},0 / " for key in range(100, 400))
     folder.write("3.csv", f"ticket_id,n / 52,4 / {between}52,5")
@@ -138,8 +139,7 @@ def test_a_repeated_key_stops_an_inferred_stream_before_it_loses_a_row(loader: L
         assert node.cli(*run, check=False).returncode
         assert loader.values("orders") == [1, 2]
     (message,) = [text for text in alerts(node, "schema_mismatch") if "stream orders" in text]
-    key = "key: {path: '$.order_id'}"
-    pin(loader, pack.replace(key, f"{key}\n    {message.split('`')[5]}"))
+    pin(loader, pack.replace("origin: {", f"origin: {{{message.split('`')[5]}, "))
     node.cli(*run)
     assert loader.values("orders") == [2, 3]
 

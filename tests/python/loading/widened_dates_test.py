@@ -74,7 +74,7 @@ def test_a_chosen_timestamp_keeps_dates_too(own_tenant: Node, is_by_command: boo
     if is_by_command:
         node.cli("table", "retype-column", "sale", "due", "timestamp", "--yes")
     else:
-        edit("'date'", "'timestamp'")
+        edit("type: date", "type: timestamp")
     node.cli("table", "rename-column", "sale", "due", "sold", "--yes")
     assert days(node, WEST, "sale") == ["2026-03-01"]
     assert "dates: false" not in str(loader.load("sale.csv", "id,due / B,2026-03-02"))

@@ -157,6 +157,23 @@ class Loaded(Lifetime):
         beginning = None if replaces else load
         self.load(Load(load.file, rows, replaces, changes=self.changes, beginning=beginning))
 
+    def step_replace_file(self) -> None:
+        """The replacement takes the file's place, which is before a later load."""
+        old = self.draw(f"old{next(self.numbers)}")
+        self.load(old)
+        self.step_load()
+        before = self.model()
+        at = self.log.index(old)
+        new = self.draw(f"new{next(self.numbers)}")
+        flags = ["--replace-file", f"{old.file}.csv"]
+        (preview,) = self.node.json(*self.command(new), *flags, "--dry-run")
+        self.node.cli(*self.command(new), *flags)
+        self.log[at] = new
+        self.check_counts(preview, before)
+        self.check()
+        self.undo()
+        self.log[at] = old
+
     def step_malformed_line(self) -> None:
         self.load(load := self.draw())
         before, shorter = self.model(), Load(load.file, load.rows[1:], changes=self.changes)
@@ -258,6 +275,17 @@ class Loaded(Lifetime):
         name = f"sales{next(self.numbers)}"
         self.alter("rename", name)
         self.name = name
+
+    def step_rename_and_reuse_the_name(self) -> None:
+        """Another table takes the old name, and neither gets the other's rows."""
+        old = self.name
+        self.step_rename_table()
+        path = self.node.source / "stranger.csv"
+        path.write_text("slot,amount\n11,7\n")
+        self.node.cli("load", str(path), "--name", old)
+        self.step_load()
+        assert self.node.sql(f"SELECT slot, amount FROM {old}") == [(11, 7)]
+        self.node.cli("table", "delete", old, "--yes")
 
     def step_rename_in_files(self) -> None:
         """Renames the table and a column with `renamed_from`, then applies the earlier files."""
