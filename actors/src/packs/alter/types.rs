@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use arrow_array::BinaryViewArray;
 use lakewright_connector::csv::{Dialect, Quotes};
 use lakewright_connector::{PayloadFormat, RawBatch};
-use lakewright_proto::{Error, SourcePosition};
+use lakewright_proto::{Error, SourcePosition, Step};
 use lakewright_storage::pack::{ARRAY_FORMAT, FORMAT_SEPARATOR, FieldType, ISO_FORMAT, field_type};
 use lakewright_storage::table::literals;
 
@@ -132,7 +132,8 @@ impl NewType {
             Some(Ambiguity::DayPosition(_, value)) => (value, "%d/%m/%Y or %m/%d/%Y"),
             Some(Ambiguity::DecimalSeparator(_, value)) => (value, "1,234.56 or 1.234,56"),
         };
-        Err(invalid(format!("{value:?} is ambiguous; specify --source-format, such as {examples}")))
+        Err(invalid(format!("{value:?} is ambiguous; specify its format, such as {examples}"))
+            .advise(", with {}", [Step::ChooseFormat]))
     }
 
     /// Infers a format for each way in which the dates are punctuated.
