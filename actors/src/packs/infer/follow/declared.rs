@@ -6,6 +6,7 @@
 
 use lakewright_catalog::records::StreamColumn;
 use lakewright_connector::{DeclaredColumn, DeclaredType};
+use lakewright_proto::{Advise as _, Step};
 use lakewright_storage::pack::edit::quoted;
 use lakewright_storage::pack::{FieldDef, FieldSource, FieldType, OnError, Path, Segment};
 
@@ -154,10 +155,10 @@ impl Subject<'_> {
         if is_typed && matches!(def.kind, FieldType::Text | FieldType::Json) {
             let (table, column) = (self.entity.table(), def.display_name());
             let message = format!(
-                "{:?} changed from {} to {}, but {table}.{column} is still {}; change it with \
-                 `lakewright table retype-column {table} {column} TYPE`",
+                "{:?} changed from {} to {}, but {table}.{column} is still {}",
                 now.name, old.declared, now.declared, def.kind
-            );
+            )
+            .advise("; change it with `{} TYPE`", [Step::RetypeColumn.on(table).with(column)]);
             self.notice("schema_changed", message);
         }
     }
