@@ -15,6 +15,7 @@ use std::collections::{BTreeSet, HashMap};
 use lakewright_catalog::records::{StreamColumn, StreamSchema};
 use lakewright_connector::SourceNotice;
 use lakewright_connector::schema::SourceColumn;
+use lakewright_proto::Message;
 use lakewright_storage::pack::draft::{ColumnDraft, Draft, EntityDraft};
 use lakewright_storage::pack::{
     Entity, FieldDef, FieldSource, FieldType, Path, Segment, TypeOrigin,
@@ -174,7 +175,7 @@ impl Subject<'_> {
         def.origin == TypeOrigin::Fixed || sources(def).any(|source| self.is_known(source))
     }
 
-    fn notice(&mut self, kind: &'static str, message: String) {
+    fn notice(&mut self, kind: &'static str, message: impl Into<Message>) {
         self.review.notices.push(SourceNotice::new(kind, message));
     }
 
