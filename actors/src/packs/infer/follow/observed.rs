@@ -141,8 +141,7 @@ fn text_cause(def: &FieldDef, field: &Field) -> Option<String> {
         texts.take(SHOWN_VALUES).map(|(text, _)| format!("{text:?}")).collect();
     (!values.is_empty()).then(|| {
         format!(
-            "{} is text because of {} (`lakewright table retype-column` restores its type without \
-             such values)",
+            "{} is text because of {} (changing its type back drops such values)",
             def.name,
             values.join(", ")
         )
@@ -179,7 +178,7 @@ impl Subject<'_> {
                 self.widen(def, Kind::Float)?;
                 self.review.changes.push(format!(
                     "{} is now approximate because a value has more places than its decimal type \
-                     (`lakewright table retype-column` with more places makes it exact again)",
+                     (a type with more places makes it exact again)",
                     def.name
                 ));
                 return Ok(());
