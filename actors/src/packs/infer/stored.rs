@@ -6,7 +6,7 @@ mod revise;
 
 use std::collections::HashSet;
 
-use lakewright_proto::{Error, invalid};
+use lakewright_proto::{Error, Step, invalid};
 use lakewright_storage::pack::draft::{Draft, EntityDraft, Missing};
 use lakewright_storage::pack::{
     Entity, FieldDef, FieldSource, FieldType, KeyOrigin, KeyScope, Pack, Path, Segment, TypeOrigin,
@@ -45,10 +45,10 @@ pub fn extend_pack(table: &Table, stored: Files, is_explicit: bool) -> Result<Me
     let Some(entity) = entity else {
         if known.is_some() {
             return Err(invalid(format!(
-                "pack {0} already exists and has no table {0}; choose a different name with \
-                 --name",
+                "pack {0} already exists and has no table {0}",
                 table.name
-            )));
+            ))
+            .advise("; choose a different name with {}", [Step::ChooseTable]));
         }
         let files = new_pack(table, Identity::Position);
         return Ok(Merged { files: Some(files), remarks: Vec::new() });
@@ -58,11 +58,11 @@ pub fn extend_pack(table: &Table, stored: Files, is_explicit: bool) -> Result<Me
     let lacking = (entity.fields().len() + added.len()).saturating_sub(table.fields.len());
     let is_other = added.len() * 4 >= table.fields.len() && lacking * 4 >= entity.fields().len();
     if is_other && !is_explicit {
-        return Err(invalid(format!(
-            "table {0} already exists with different columns; choose another table with \
-             --name, or pass --name {0} to add these columns",
-            table.name
-        )));
+        return Err(invalid(format!("table {} already exists with different columns", table.name))
+            .advise(
+                "; choose another table with {}, or pass {} to add these columns",
+                [Step::ChooseTable.into(), Step::UseTable.on(&table.name)],
+            ));
     }
     let mut draft = Draft::read(&stored)?;
     let edited = draft.entity_mut(&table.name)?;
@@ -136,9 +136,8 @@ fn entity_of(files: &Files, table: &str) -> Result<Entity, Error> {
     let pack = Pack::parse(files).ok();
     let entity = pack.and_then(|pack| pack.entities().iter().find(|e| e.table() == table).cloned());
     entity.ok_or_else(|| {
-        invalid(format!(
-            "pack {table} does not define a valid table {table}; choose a different name with --name"
-        ))
+        invalid(format!("pack {table} does not define a valid table {table}"))
+            .advise("; choose a different name with {}", [Step::ChooseTable])
     })
 }
 
