@@ -147,7 +147,7 @@ pub fn widen_matching<'a>(
                  example, {value:?})",
                 table.name, def.name
             );
-            (fault, "use the format of the earlier files, or choose another table with --name")
+            (fault, "use the format of the earlier files, or choose another table")
         };
         let kind = match table.is_typed {
             true => super::arrow::wider(def, field)
