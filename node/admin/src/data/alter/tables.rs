@@ -276,7 +276,9 @@ impl AdminService {
             if view.connector_by_name(tenant, new)?.is_some() {
                 return taken("connector");
             }
-            plan.notes.push(format!("To update the table from a file with another name, use `lakewright load --name {new}`."));
+            plan.notes.push(format!(
+                "To update the table from a file with another name, load it into {new}."
+            ));
         }
         plan.notes.extend(
             plan.swap.indexes.iter().map(|name| format!("Index {name} is rebuilt as {new}_text.")),
