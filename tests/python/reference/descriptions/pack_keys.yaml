@@ -91,7 +91,7 @@ RawField:
     otherwise: Default for missing values and for those dropped by `only_mapped`.
     flag_unknown: Flags records whose value is not in `map`.
     only_mapped: Drops values that are not in `map`.
-    on_error: Action for an invalid value, one of `reject` (default), `null_and_flag` and `round_and_flag`. The last rounds a decimal with too many places, with ties away from zero, and is otherwise like `null_and_flag`.
+    on_error: Action for an invalid value, one of `reject` (default), `null_and_flag` and `round_and_flag`. The last rounds a number with too many places, with ties away from zero, and is otherwise like `null_and_flag`.
     pii: Marks the column as PII.
     personal: Marks the column as identifying the person that the row is about. An erasure removes the rows that match here, and only clears other columns. Implies `pii`.
     payload: Marks the column as a raw payload, which change detection and change tables omit.
