@@ -1,14 +1,12 @@
 //! Adds `google.rpc` details to the errors of the admin API.
 
 use lakewright_api::rpc::{self, ErrorInfo, RetryInfo};
-use lakewright_proto::error_code::reason_of;
+use lakewright_proto::error_code::{MAX_TRAILER_BYTES, reason_of, trailer_bytes};
 use lakewright_proto::{Error, ErrorCode, reasons};
 use tonic::codegen::http::Response;
 use tonic::{Code, Status};
 
 const DOMAIN: &str = "lakewright";
-/// gRPC's C library may refuse more than 8 KiB of trailers, and the details repeat the message.
-const MAX_TRAILER_BYTES: usize = 7 << 10;
 
 /// Converts an error to a status with details.
 pub(crate) fn status(error: Error) -> Status {
@@ -49,9 +47,8 @@ fn with_code(status: Status, code: ErrorCode) -> Status {
     let can_retry = code == ErrorCode::Unavailable || cause == Some(reasons::REQUEST_UNFINISHED);
     let retry_delay = Some(prost_types::Duration { seconds: 1, nanos: 0 });
     let details = rpc::encode(&status, &info, can_retry.then_some(RetryInfo { retry_delay }));
-    // The message is percent-encoded, and the details are in Base64.
-    let escaped = status.message().bytes().map(|b| if b.is_ascii_alphanumeric() { 1 } else { 3 });
-    if escaped.sum::<usize>() + details.len() * 4 / 3 > MAX_TRAILER_BYTES {
+    // The details repeat the message, in Base64.
+    if trailer_bytes(&status) + details.len() * 4 / 3 > MAX_TRAILER_BYTES {
         return status;
     }
     let metadata = status.metadata().clone();

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use lakewright_proto::error_code::advice_of;
 use prost::Message;
 use prost_types::{Any, Duration};
 
@@ -42,13 +43,16 @@ pub struct RetryInfo {
 }
 
 const ERROR_INFO: &str = "type.googleapis.com/google.rpc.ErrorInfo";
+const ADVICE: &str = "type.googleapis.com/lakewright.admin.v1.Advice";
 const RETRY_INFO: &str = "type.googleapis.com/google.rpc.RetryInfo";
 
-/// Encodes the details of a status.
+/// Encodes the details of a status, which include its advice.
 pub fn encode(status: &tonic::Status, info: &ErrorInfo, retry: Option<RetryInfo>) -> Vec<u8> {
     let any = |url: &str, value| Any { type_url: url.to_owned(), value };
     let mut details = vec![any(ERROR_INFO, info.encode_to_vec())];
     details.extend(retry.map(|retry| any(RETRY_INFO, retry.encode_to_vec())));
+    let advice = crate::advice::encode(&advice_of(status));
+    details.extend(advice.iter().map(|advice| any(ADVICE, advice.encode_to_vec())));
     Status { code: status.code() as i32, message: status.message().to_owned(), details }
         .encode_to_vec()
 }

@@ -9,7 +9,7 @@ use lakewright_catalog::keyspace::{Connectors, Secrets};
 use lakewright_catalog::records::{Alert, Connector, ConnectorStatus};
 use lakewright_catalog::{Read as _, Rejection};
 use lakewright_connector::{Connector as Source, SourceError};
-use lakewright_proto::{ConnectorId, Error, TenantId};
+use lakewright_proto::{Advise as _, ConnectorId, Error, Step, TenantId};
 use lakewright_server::auth::Action;
 use serde_json::Value;
 use sha2::{Digest as _, Sha256};
@@ -129,12 +129,7 @@ impl AdminService {
         let Some(last) = earlier.first().filter(|_| new.configured_scope().is_none()) else {
             return Ok((new, None));
         };
-        let mut advice = Some(format!(
-            "their rows are kept separate; if the account is the same, set key_scope to {0:?} \
-             before a run, or afterwards use `lakewright table verify TABLE --repair \
-             --merge-scope {0}`",
-            last.key_scope()
-        ));
+        let mut advice = Some("their rows are kept separate".advise(&format!("; if the account is the same, set key_scope to {:?} before a run, or afterwards use `{{}}`", last.key_scope()), [Step::MergeScope.on(last.key_scope())]));
         let own = credentials_digests(config);
         for old in &earlier {
             let key = (old.tenant_id, old.id, field.to_owned());
@@ -147,16 +142,15 @@ impl AdminService {
             if (is_unknown || is_same) && aws_account(old) == aws_account(&new) {
                 new.config_json = with_default_scope(new.config_json, old.key_scope());
                 let warning = "it takes over the rows; if the account differs, set a new key_scope before a run";
-                advice = (digest.as_ref() != own.first()).then(|| warning.to_owned());
+                advice = (digest.as_ref() != own.first()).then(|| warning.into());
                 break;
             }
         }
         let alert = advice.map(|advice| {
-            let message = format!(
-                "connector {:?} may read another account than the deleted connector of that name: \
+            let message = advice.within(|advice| format!(
+"connector {:?} may read another account than the deleted connector of that name: \
                  {advice}",
-                new.name
-            );
+                new.name));
             let about = Alert::new(new.tenant_id, "key_scope_changed", new.name.as_str(), message);
             Alert { connector: Some(new.id), ..about }
         });

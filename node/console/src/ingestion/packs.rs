@@ -81,7 +81,7 @@ async fn render(cx: &Context, diff: Option<pb::DiffPackReport>) -> Result<Respon
             pb::PlanPackRequest { tenant: cx.tenant(), pack: pack.hash.clone(), files: Vec::new() };
         match cx.admin().plan_pack(request).await {
             Ok(found) => plan = Some(found.into_inner()),
-            Err(status) => status.message().clone_into(&mut plan_error),
+            Err(status) => plan_error = crate::web::Error::from(status).message,
         }
     }
     let is_refused = plan

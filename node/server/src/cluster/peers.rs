@@ -198,7 +198,9 @@ pub async fn within<T>(
     match tokio::time::timeout(limit, pending).await {
         Ok(Ok(answer)) => Ok(answer.into_inner()),
         Ok(Err(status)) => {
-            Err(Error::new(ErrorCode::from_grpc(status.code()), error_chain(&status)))
+            let advice = lakewright_proto::error_code::advice_of(&status);
+            let error = Error::new(ErrorCode::from_grpc(status.code()), error_chain(&status));
+            Err(Error { advice, ..error })
         }
         Err(_) => Err(Error::new(
             ErrorCode::Unavailable,

@@ -17,7 +17,9 @@ use lakewright_catalog::Read as _;
 use lakewright_catalog::keyspace::{Connectors, Packs, Shards};
 use lakewright_catalog::records::{Privilege, Table};
 use lakewright_connector::delivery::names::uploaded_name;
-use lakewright_proto::{Error, ErrorCode, Layer, RecordAddress, ShardId, TenantId, quote};
+use lakewright_proto::{
+    Advise as _, Error, ErrorCode, Layer, RecordAddress, ShardId, Step, TenantId, quote,
+};
 use lakewright_query::QuerySession;
 use lakewright_server::auth::Action;
 use lakewright_storage::nearest::nearest;
@@ -143,9 +145,10 @@ impl AdminService {
                     .map(|i| Columns(&found).text("_key_scope", i))
                     .collect::<Result<_, _>>()?;
                 let message = format!(
-                    "key {key:?} exists in several scopes, including {}; select one with --scope",
+                    "key {key:?} exists in several scopes, including {}",
                     scopes.join(" and ")
-                );
+                )
+                .advise("; select one with {}", [Step::ChooseScope]);
                 return Err(Error::new(ErrorCode::InvalidArgument, message));
             }
         };
