@@ -14,7 +14,8 @@
   const fieldsOf = (form) => [...form.elements].filter((field) => field.name);
   const isBox = (field) => field.type === "checkbox" || field.type === "radio";
   // A password never returns from the server.
-  const isTyped = (field) => !["hidden", "password", "file", "submit", "button"].includes(field.type);
+  const isTyped = (field) =>
+    !["hidden", "password", "file", "submit", "button"].includes(field.type) && !("secret" in field.dataset);
   const hiddenOf = (form) =>
     fieldsOf(form).filter((field) => field.type === "hidden").map((field) => `${field.name}=${field.value}`);
 
