@@ -30,7 +30,6 @@ struct Adding<'a> {
     title: String,
     forms: Options,
     reports: Options,
-    error: String,
 }
 
 /// A block in the form that suits it best.
@@ -116,7 +115,6 @@ async fn respond(cx: &Context, params: &Params, saves: bool) -> Result<Response>
         address => Proposal::of_question(cx, address).await?,
     };
     let mut frame = page("reports", "Add to report").parent("Reports", "/reports");
-    let mut error = String::new();
     if saves {
         params.get("title").trim().clone_into(&mut block.title);
         block = forms::shown_as(&block, params.get("show"))?;
@@ -124,7 +122,7 @@ async fn respond(cx: &Context, params: &Params, saves: bool) -> Result<Response>
             Ok(report) => {
                 return Ok(cx.redirect(&store::address(&report.id), "Added to the report."));
             }
-            Err(e) => (frame, error) = (frame.status(e.http_status()), e.message),
+            Err(e) => frame = frame.rejected(e),
         }
     }
     let own = store::list(cx).await?.into_iter().filter(|report| report.editable);
@@ -137,7 +135,6 @@ async fn respond(cx: &Context, params: &Params, saves: bool) -> Result<Response>
         forms: forms::options(&block, values),
         title: block.title,
         reports: Options::new(reports, &chosen),
-        error,
     };
     cx.render(frame, &body)
 }
