@@ -238,9 +238,12 @@ async fn render(cx: &Context, report: &Report, draft: &Draft) -> Result<Response
     let periods = periods(&[item("", "All time")], &report.period, grain, &draft.calendar);
     let mut frame = with_blocks(page("reports", "Edit")).parent("Reports", "/reports");
     frame = frame.parent(&report.title, &path);
-    if let Some(error) = &draft.error {
-        frame = frame.status(error.http_status());
-    }
+    frame = match &draft.error {
+        // The editor then offers to save a copy.
+        Some(error) if draft.is_outdated => frame.status(error.http_status()),
+        Some(error) => frame.rejected(error.clone()),
+        None => frame,
+    };
     cx.render(frame, &Editor { path, report, draft, periods, filters, blocks })
 }
 
