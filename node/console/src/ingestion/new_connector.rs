@@ -121,7 +121,11 @@ async fn finish(cx: &Context) -> Result<Response> {
                 ..Default::default()
             };
             problems.extend(
-                cx.admin().rebuild_mart(request).await.err().map(|s| s.message().to_owned()),
+                cx.admin()
+                    .rebuild_mart(request)
+                    .await
+                    .err()
+                    .map(|s| crate::web::Error::from(s).message),
             );
         }
     }
