@@ -98,6 +98,7 @@ steps! {
     AcceptLoss: "table rebuild {} --accept-loss", "Accept the loss", MaintainTables;
     RebuildTable: "table rebuild {}", "Rebuild the table", MaintainTables;
     RepairTable: "table verify {} --repair", "Repair the table", MaintainTables;
+    MergeScope: "table verify TABLE --repair --merge-scope {}", "Merge the rows", MaintainTables;
     ListMarts: "mart list", "See the tables", ListTables;
     RebuildMart: "mart rebuild {}", "Build it now", RunConnectors;
 
@@ -184,6 +185,7 @@ steps! {
     // Options of other commands.
     ReadAgain: "--full", "Read the source again", RunConnectors;
     ReadStream: "--stream {}", "Start a run of the stream", RunConnectors;
+    ChooseScope: "--scope", "Choose the scope", TraceValues;
     ChooseMetrics: "--metric", "Choose the metrics", CloseMonths;
     ChooseFormat: "--source-format", "Choose the format of the values", ManagePacks;
     NullInvalid: "--null-invalid", "Set values that do not fit to null", ManagePacks;
