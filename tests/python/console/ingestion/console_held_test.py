@@ -44,7 +44,7 @@ def test_a_held_file_of_a_folder_is_decided_on_its_tables_page(site: Site, token
     assert followed.returncode and "lakewright resolve costs append" in followed.stderr
     changes = "/tables/silver.costs/changes"
     assert links(client.get("/"), changes)
-    assert "today.csv~2, which is held" in words(client.get("/tables/silver.costs"))
+    assert "lacks the records of 1 held file" in words(client.get("/tables/silver.costs"))
     assert "Each file adds its records Likely About 4 rows" in words(client.get(changes))
     answer = {"do": "rule", "answer": "append"}
     assert "Nothing has changed yet" in words(client.post(changes, answer))

@@ -1,0 +1,68 @@
+"""A load, or a folder's held or skipped file, takes the place of one earlier file."""
+
+from .doors import Doors
+from .folder import Folder, csv
+from .server import Server
+
+
+def load(items: Doors, name: str, lines: str, *flags: str) -> str:
+    return items.load({name: csv(lines)}, *flags)
+
+
+def test_replacements_keep_the_place_of_their_files(node: Server) -> None:
+    items = Doors(node)
+    load(items, "jan.csv", "id,n 11,1 12,1 13,1", "--key", "id")
+    load(items, "feb.csv", "id,n 12,2 14,2")
+    load(items, "x.csv", "id,n 11,5 12,5", "--replace-file", "jan.csv")
+    assert items.rows() == [(11, 5), (12, 2), (14, 2)]
+    # The row that February no longer has falls back on January's replacement.
+    load(items, "y.csv", "id,n 11,6", "--replace-file", "feb.csv")
+    assert items.rows() == [(11, 6), (12, 5)]
+    load(items, "z.csv", "id,n 11,7 12,7", "--replace-file", "x.csv")
+    assert items.rows() == [(11, 6), (12, 7)]
+    node.cli("table", "verify", "items", "--from-bronze")
+
+
+def test_a_replacement_is_never_guessed_or_applied_twice(node: Server) -> None:
+    items = Doors(node)
+    for month in (1, 2):
+        load(items, "export.csv", f"month,n {month},1 {month},1", "--mode", "append")
+    before = items.rows()
+    fixed = "month,n 2,9 2,9"
+    assert "several files named" in load(items, "a.csv", fixed, "--replace-file", "export.csv")
+    assert "does not have other.csv" in load(items, "a.csv", fixed, "--replace-file", "other.csv")
+    listed = node.json("undo", "items", "--list", "--files")
+    february = next(entry["id"] for entry in listed if entry["kind"] == "delivery")
+    replace = ("--replace-file", february)
+    assert "already loaded" in load(items, "export.csv", "month,n 2,1 2,1", *replace)
+    rejected = load(items, "a.csv", "month,n 2,ask 2,ask", *replace, "--reject-invalid")
+    assert "were rejected" in rejected
+    assert items.rows() == before
+
+    load(items, "a.csv", fixed, *replace)
+    assert "already replaced" in load(items, "b.csv", "month,n 2,8", *replace)
+    first = node.json("undo", "items", "--yes")["operation"]["id"]
+    assert items.rows() == before
+    load(items, "b.csv", "month,n 2,8", *replace)
+    assert "replaced the same file" in node.error("undo", "items", "-y", "--redo", "--run", first)
+    assert items.rows() == [(1, 1), (1, 1), (2, 8)]
+
+
+def test_a_skipped_file_follows_a_later_rule_with_its_columns(node: Server) -> None:
+    items = Folder(node, "shop,n a,1 a,1")
+    items.read(w1="shop,n,note a,5,x a,5,y")
+    assert items.resolve("skip") == "a,1 a,1"
+    items.resolve("replace", "--slice", "file")
+    assert items.resolve("apply", "--file", "w1.csv") == "a,5,x a,5,y"
+    assert items.undo() == "a,1 a,1"
+    items.verify()
+
+
+def test_a_held_file_replaces_a_file_of_another_name(node: Server) -> None:
+    items = Folder(node, "shop,n a,1 a,1 b,2")
+    items.read(w2="shop,n c,3 c,3")
+    items.read(again="shop,n a,1 a,1 b,2 b,4")
+    assert items.held() == ["again.csv"]
+    assert items.resolve("apply", "--replace-file", "w1.csv") == "a,1 a,1 b,2 b,4 c,3 c,3"
+    assert items.held() == []
+    items.verify()
