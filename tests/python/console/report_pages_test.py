@@ -66,11 +66,16 @@ blocks:
     limit: 3
   - {title: Broken, sql: "SELECT 1 / (count(*) - count(*)) AS n FROM silver.sale", period: none}
 """
-EMPTY = """
+LATER = """
 title: Later
 period: "2030"
-needs: [{upload: plan, columns: [day, amount], text: Upload your plan.}]
+needs: [{upload: sale, text: Upload your sales.}]
 blocks: [{title: Takings, show: figure, metrics: [sales.takings]}]
+"""
+EMPTY = """
+title: Plan
+needs: [{upload: plan, columns: [day, amount], text: Upload your plan.}]
+blocks: [{title: Planned, sql: SELECT id FROM silver.sale WHERE id < 0}]
 """
 STACKS = """
 title: Stacks
@@ -152,8 +157,8 @@ def shop(site: Site) -> Shop:
     (pack / "reports").mkdir(parents=True)
     shop = Shop(site, token, pack.parent, site.http(token))
     shop.load([*SALES, UNPRICED])
-    files = {"metrics": METRICS, "reports/shop": REPORT, "reports/later": EMPTY}
-    files |= {"reports/stacks": STACKS, "reports/long": LONG}
+    files = {"metrics": METRICS, "reports/shop": REPORT, "reports/later": LATER}
+    files |= {"reports/stacks": STACKS, "reports/long": LONG, "reports/plan": EMPTY}
     for name, text in files.items():
         (pack / f"{name}.yaml").write_text(text)
     site.cli(token, "pack", "load", pack, "--pin")
@@ -244,7 +249,7 @@ def test_the_workbook_has_a_sheet_for_each_answer(shop: Shop) -> None:
         *("Takings", "June", "Counted", "Lines", "Stacks", "Buyers  all any"),
         *("Funnel", "Grid", "Steps", "Largest", "About"),
     ]
-    assert book["Takings"]["B2"].value == total()
+    assert [*book["Takings"].values][-1] == ("Total", total())
     assert ("Direct", "Signed", total(reseller=None, stage="signed")) in book["Grid"].values
     assert book["Largest"].max_row == len(SALES) + 2
     assert {cell.data_type for cell in book["Largest"]["B"]} == {"s"}
@@ -253,10 +258,12 @@ def test_the_workbook_has_a_sheet_for_each_answer(shop: Shop) -> None:
 
 
 def test_a_report_without_data_says_what_it_needs(shop: Shop) -> None:
-    page = shop.web.get("/reports/later").text.partition("<main")[2]
+    page = shop.web.get("/reports/plan").text.partition("<main")[2]
     assert "Upload your plan. The table must be named plan and have the columns day, amount" in page
     assert 'href="/load"' in page and not blocks(page)
-    assert amount(blocks(shop.web.get("/reports/later?range=all").text)["Takings"])
+    # Only its period is empty.
+    later = shop.web.get("/reports/later").text
+    assert "Takings" in blocks(later) and "Upload your" not in later
 
 
 def test_a_viewer_gets_only_the_granted_blocks(shop: Shop) -> None:

@@ -51,7 +51,7 @@ def test_what_does_not_apply_is_stated(shop: Shop) -> None:
     assert "Revenue omits 1 row without a price" in blocks["Revenue"]["notices"]
     assert blocks["Largest"]["notices"] == []
     assert blocks["Renewals"]["error"] == "this needs the pack aws-outlook, which is not pinned"
-    assert shop.blocks("shop", "--period=2020")["Buyers"]["notices"] == ["Upload your sales."]
+    assert shop.blocks("shop", "--period=2020")["Buyers"]["notices"] == []
     for flag, why in [
         ("--filter=reseller=North", "available: buyer"),
         ("--period=soon", "invalid period"),

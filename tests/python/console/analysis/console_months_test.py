@@ -68,7 +68,7 @@ def test_a_closed_figure_is_shown_until_its_restatement_is_accepted(site: Site, 
     card = ok(client.get("/close?month=2025-01"))
     assert note in card and 'title="$300,000.00"' in card
     workbook = openpyxl.load_workbook(io.BytesIO(client.get("/close/download?month=2025-01").body))
-    assert ("Revenue", 300_000) in workbook["Revenue"].values
+    assert [*workbook["Revenue"].values][1:] == [("January 2025", 300_000), ("Total", 300_000)]
     about = " ".join(str(cell) for row in workbook["About"].values for cell in row)
     assert note in about and "January 2025 was closed by" in about
     [figure, _] = json.loads(site.cli(token, "report", "show", "sales", "--period", month))[
