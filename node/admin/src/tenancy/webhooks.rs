@@ -78,19 +78,11 @@ impl AdminService {
         let sealed =
             self.seal_for(Purpose::Webhook { tenant, name: &r.name, version: 1 }, &secret)?;
         let webhook = Webhook {
-            tenant_id: tenant,
-            name: r.name.clone(),
             url,
             kinds: r.kinds,
             secret: SealedSecret { sealed, version: 1 },
-            created_at: 0,
-            next: 0,
-            attempts: 0,
-            retry_at: 0,
-            last_error: None,
-            delivered: 0,
-            given_up: 0,
             format,
+            ..Webhook::named(tenant, &r.name)
         };
         let first = self.make(&by, Command::CreateWebhook(webhook)).await?;
         let created = self.webhook(tenant, &r.name)?;

@@ -72,7 +72,7 @@ pub(super) fn delete(tx: &mut Tx<'_>, tenant: TenantId, name: &str) -> Done {
     let key = (tenant, name.to_owned());
     tx.need::<Webhooks>(&key, || format!("webhook {name:?}"))?;
     tx.remove::<Webhooks>(&key);
-    super::site::forget_webhook(tx, tenant, name)?;
+    super::site::forget(tx, &Integration::Webhook(tenant, name.to_owned()))?;
     super::bookmarks::forget_webhook(tx, tenant, name)?;
     super::lineage::trim(tx, tenant)?;
     Ok(Reply::Done)

@@ -74,6 +74,25 @@ pub struct Webhook {
 }
 
 impl Webhook {
+    /// Returns a webhook for all alerts that has no address, secret or deliveries yet.
+    pub fn named(tenant_id: TenantId, name: &str) -> Self {
+        Self {
+            tenant_id,
+            name: name.to_owned(),
+            url: String::new(),
+            kinds: Vec::new(),
+            secret: SealedSecret { sealed: Vec::new(), version: 1 },
+            created_at: 0,
+            next: 0,
+            attempts: 0,
+            retry_at: 0,
+            last_error: None,
+            delivered: 0,
+            given_up: 0,
+            format: WebhookFormat::Alerts,
+        }
+    }
+
     /// Returns whether an alert is sent to it.
     pub fn receives(&self, alert: &Alert) -> bool {
         match alert.kind.as_str() {

@@ -6,7 +6,7 @@ use lakewright_api::admin as pb;
 use lakewright_catalog::Read as _;
 use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::Webhooks;
-use lakewright_catalog::records::{SealedSecret, Webhook, WebhookFormat};
+use lakewright_catalog::records::{Webhook, WebhookFormat};
 use lakewright_proto::{Error, invalid};
 use lakewright_server::auth::Action;
 use reqwest::Url;
@@ -189,25 +189,6 @@ fn resolve(cx: Context<'_>, hook: Hook, old: Option<&Resolved>) -> Result<Resolv
     Ok(Resolved { url, format, kinds, secret })
 }
 
-/// Returns a record that takes a new webhook's place in a rehearsal.
-fn outline(cx: Context<'_>, name: &str) -> Webhook {
-    Webhook {
-        tenant_id: cx.id(),
-        name: name.to_owned(),
-        url: String::new(),
-        kinds: Vec::new(),
-        secret: SealedSecret { sealed: Vec::new(), version: 1 },
-        created_at: 0,
-        next: 0,
-        attempts: 0,
-        retry_at: 0,
-        last_error: None,
-        delivered: 0,
-        given_up: 0,
-        format: WebhookFormat::Alerts,
-    }
-}
-
 fn plan_one<'a>(
     cx: Context<'a>,
     name: &str,
@@ -250,7 +231,7 @@ fn plan_one<'a>(
     cx.admin.check_webhook(&cx.caller.tenant, &r, &stored_kinds)?;
     if old.is_none() {
         steps.add(Phase::After, change, cx.admin.create_webhook(cx.request(r)));
-        steps.rehearse(Command::CreateWebhook(outline(cx, name)));
+        steps.rehearse(Command::CreateWebhook(Webhook::named(cx.id(), name)));
         return Ok(());
     }
     let r = pb::UpdateWebhookRequest {
