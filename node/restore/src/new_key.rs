@@ -4,7 +4,8 @@ use lakewright_catalog::command::{Command, LifecycleCommand, Reseal, SubjectComm
 use lakewright_catalog::keyspace::{Connectors, Sinks, SubjectErasures, Tenants};
 use lakewright_catalog::reads::sealed::{StaleSecrets, find_stale_secrets};
 use lakewright_catalog::records::{
-    ConnectorStatus, ErasureStep, Hold, HoldScope, IdentityProvider, SubjectErasure, Tenant,
+    ConnectorStatus, ErasureStep, Hold, HoldScope, IdentityProvider, MailServer, SubjectErasure,
+    Tenant,
 };
 use lakewright_catalog::{Catalog, Read as _, View};
 use lakewright_proto::Error;
@@ -88,6 +89,9 @@ impl Plan {
         }
         let webhooks = lost.webhooks.iter().filter(|(key, _)| key.0 == tenant);
         steps.extend(webhooks.map(|(key, _)| format!("create webhook {} again", key.1)));
+        if keys.contains(&&MailServer::secret_key(tenant)) {
+            steps.push("set the password of the mail server".to_owned());
+        }
         if keys.contains(&&IdentityProvider::secret_key(tenant)) {
             steps.push("set the client secret of the identity provider".to_owned());
         }

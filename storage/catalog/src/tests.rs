@@ -35,6 +35,7 @@ mod keys;
 mod levels;
 mod lineage;
 mod loading;
+mod mail;
 mod nodes;
 mod ownership;
 mod probes;

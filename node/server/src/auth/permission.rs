@@ -37,6 +37,7 @@ fn describe(action: Action) -> &'static str {
         A::ReadQuality => "view quality results",
         A::ReadAlerts => "view alerts",
         A::ManageWebhooks => "manage webhooks",
+        A::ManageMail => "manage e-mail",
         A::ReplayDeadLetters => "replay or dismiss dead letters",
         A::IngestData => "push records",
         A::ReadLineage => "view lineage",
@@ -71,6 +72,7 @@ pub fn allowed(role: Role, action: Action) -> bool {
                 | A::ListTables
                 | A::ReadAlerts
                 | A::ManageWebhooks
+                | A::ManageMail
                 | A::ManageRetention
                 | A::ReadAudit
                 | A::MonitorTenant
@@ -216,6 +218,7 @@ fn allowed_while_configuring(action: Action) -> bool {
             | A::MaintainTables
             | A::ReadAlerts
             | A::ManageWebhooks
+            | A::ManageMail
             | A::ManageRetention
     )
 }

@@ -1,4 +1,4 @@
-//! Stores and deletes bookmarks and their watches.
+//! Stores and deletes bookmarks, with their watches and mailings.
 
 use lakewright_proto::{TenantId, UserId};
 
@@ -21,7 +21,7 @@ pub(super) fn set(
         remove_watch(tx, key)?;
     }
     tx.remove::<Bookmarks>(key);
-    let Some(new) = new else { return Ok(Reply::Done) };
+    let Some(new) = new else { return super::mail::remove(tx, key).map(|()| Reply::Done) };
     let others = tx.scan::<Bookmarks>(&(key.0, key.1))?;
     if others.iter().any(|(_, other)| other.name == new.name) {
         return Rejection::BookmarkExists.refuse(&[]);
@@ -42,6 +42,7 @@ pub(super) fn forget_user(tx: &mut Tx<'_>, user: (TenantId, UserId)) -> Result<(
     for (key, _) in tx.scan::<Bookmarks>(&user)? {
         tx.remove::<Bookmarks>(&key);
         remove_watch(tx, &key)?;
+        super::mail::remove(tx, &key)?;
     }
     Ok(())
 }

@@ -6,7 +6,7 @@ use lakewright_proto::TenantId;
 
 use crate::Rejection;
 use crate::command::{Reply, SiteCommand};
-use crate::keyspace::{Conditions, Connectors, Sinks, Sites, Tenants, Webhooks};
+use crate::keyspace::{Conditions, Connectors, MailServers, Sinks, Sites, Tenants, Webhooks};
 use crate::records::*;
 use crate::state::transaction::{ApplyError, Tx};
 use crate::state::view::Read as _;
@@ -86,6 +86,9 @@ fn pause(tx: &mut Tx<'_>, site: &mut Site, has_glue: bool) -> Result<(), ApplyEr
     for ((tenant, name), _) in tx.all::<Webhooks>()? {
         inherit(Integration::Webhook(tenant, name), false);
     }
+    for (tenant, _) in tx.all::<MailServers>()? {
+        inherit(Integration::Mail(tenant), false);
+    }
     if has_glue {
         inherit(Integration::Glue, false);
     }
@@ -144,15 +147,11 @@ pub(super) fn check_status(
     Ok(tx.put::<Sites>(&String::new(), &site)?)
 }
 
-/// Forgets a deleted webhook, so that a new one of its name is not paused.
-pub(super) fn forget_webhook(
-    tx: &mut Tx<'_>,
-    tenant: TenantId,
-    name: &str,
-) -> Result<(), ApplyError> {
-    let (mut site, own) = (current(tx)?, Integration::Webhook(tenant, name.to_owned()));
-    if site.pauses(&own) {
-        site.paused.retain(|paused| paused.integration != own);
+/// Forgets a deleted integration, so that a new one of its name is not paused.
+pub(super) fn forget(tx: &mut Tx<'_>, deleted: &Integration) -> Result<(), ApplyError> {
+    let mut site = current(tx)?;
+    if site.pauses(deleted) {
+        site.paused.retain(|paused| paused.integration != *deleted);
         tx.put::<Sites>(&String::new(), &site)?;
     }
     Ok(())

@@ -53,6 +53,8 @@ impl Envelope {
                 _ => Deferred,
             },
             Command::MoveSequence(c) if c.is_durable => Required,
+            // A restored cluster must not send a message again.
+            Command::Mail(_, c) if !c.is_audited() => Preferred,
             command if !command.is_audited() => Deferred,
             _ if self.principal == "node" => Preferred,
             _ => Required,

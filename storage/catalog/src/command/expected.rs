@@ -48,6 +48,8 @@ tagged! {
     Bookmark: |bookmark| bookmark;
     Watch: |w| (&w.webhook, &w.above, &w.below, w.is_weekly, w.is_current);
     Webhook: |w| (&w.url, &w.kinds, w.format, w.secret.version);
+    MailServer: |server| server;
+    Mailing: |m| (m.schedule, &m.recipients);
     NodeRecord: |node| (node.id, node.state);
     u64: |number| number;
 }
@@ -90,6 +92,10 @@ pub enum Resource {
     Webhook(TenantId, String),
     /// The state of a node.
     Member(NodeId),
+    /// A tenant's mail server.
+    MailServer(TenantId),
+    /// The e-mail schedule of a saved report.
+    Mailing(BookmarkKey),
 }
 
 impl Resource {
@@ -121,6 +127,8 @@ impl Resource {
                 catalog.get::<space::Webhooks>(&(*tenant, name.clone()))?.etag()
             }
             Self::Member(node) => catalog.get::<space::Nodes>(node)?.etag(),
+            Self::MailServer(tenant) => catalog.get::<space::MailServers>(tenant)?.etag(),
+            Self::Mailing(key) => catalog.get::<space::Mailings>(key)?.etag(),
         })
     }
 }

@@ -46,6 +46,7 @@ impl View<'_> {
     fn integration_name(&self, integration: &Integration) -> Result<Option<String>> {
         let (tenant, name) = match integration {
             Integration::Glue => return Ok(Some("glue".to_owned())),
+            Integration::Mail(tenant) => (tenant, Some("mail/server".to_owned())),
             Integration::Webhook(tenant, name) => (tenant, Some(format!("webhook/{name}"))),
             Integration::Connector(tenant, id) => {
                 let found = self.get::<Connectors>(&(*tenant, *id))?;

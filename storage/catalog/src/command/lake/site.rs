@@ -43,6 +43,9 @@ impl fmt::Display for SiteCommand {
                 write!(f, "resume webhook {name} of tenant {tenant}")
             }
             Self::Resume(Integration::Glue) => write!(f, "resume Glue"),
+            Self::Resume(Integration::Mail(tenant)) => {
+                write!(f, "resume the e-mail of tenant {tenant}")
+            }
         }
     }
 }
