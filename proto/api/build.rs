@@ -7,6 +7,9 @@ use std::path::PathBuf;
 
 use prost::Message as _;
 
+/// The number of that type in `descriptor.proto`.
+const TYPE_BOOL: i32 = 8;
+
 fn main() -> Result<(), Box<dyn std::error::Error>> {
     println!("cargo:rerun-if-changed=../v1");
     let admin = protox::compile(["../v1/admin.proto"], ["../v1"])?;
@@ -25,8 +28,14 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
                 true => "Some(&mut self.request_id)",
                 false => "None",
             };
-            let method = format!("fn request_id_mut(&mut self) -> Option<&mut String> {{ {id} }}");
-            writeln!(implementations, "impl crate::CallRequest for {name} {{ {method} }}")?;
+            let mut body =
+                format!("fn request_id_mut(&mut self) -> Option<&mut String> {{ {id} }}");
+            let flags = message.field.iter().filter(|field| field.r#type() as i32 == TYPE_BOOL);
+            let mut names = flags.map(|field| field.name());
+            if let Some(flag) = names.find(|name| ["dry_run", "plan"].contains(name)) {
+                write!(body, "fn confirms_change(&self) -> bool {{ !self.{flag} }}")?;
+            }
+            writeln!(implementations, "impl crate::CallRequest for {name} {{ {body} }}")?;
         }
     }
     fs::write(out.join("requests.rs"), implementations)?;

@@ -87,7 +87,18 @@ fn interrupted<E>(_: E) -> Error {
 impl AdminService {
     /// Gives a request that has no ID one that follows from its action, caller and content. The same
     /// call for the same action is then a retry.
-    pub(crate) fn derive_request_id(&self, call: &str, request: &mut Request<impl CallRequest>) {
+    ///
+    /// A logged call gets one only if it confirms a change. The others return values of records,
+    /// which a stored response would keep.
+    pub(crate) fn derive_request_id(
+        &self,
+        call: &str,
+        is_unlogged: bool,
+        request: &mut Request<impl CallRequest>,
+    ) {
+        if !is_unlogged && !request.get_ref().confirms_change() {
+            return;
+        }
         let action = request.metadata().get(ACTION_METADATA);
         let Some((action, caller)) = action.zip(request.extensions().get::<Principal>()) else {
             return;

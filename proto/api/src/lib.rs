@@ -33,6 +33,11 @@ pub trait CallRequest: prost::Message {
     /// Returns the field `request_id`, if the message has it.
     fn request_id_mut(&mut self) -> Option<&mut String>;
 
+    /// Returns whether the message can ask for a preview, and does not.
+    fn confirms_change(&self) -> bool {
+        false
+    }
+
     /// Removes and returns `request_id`. It is empty if the message has no such field.
     fn take_request_id(&mut self) -> String {
         self.request_id_mut().map(std::mem::take).unwrap_or_default()
