@@ -149,6 +149,10 @@ pub(super) fn require_safe(
         match change.kind.as_str() {
             "identity provider" => require_known_issuer(cx, &change.after)?,
             "webhook" if !may(Action::ManageWebhooks) => require_no_data(cx, change)?,
+            "mail server" if !may(Action::ManageMail) => {
+                let why = "an administrator must apply this change, because reports are sent to it";
+                return Err(refusal(format!("mail server: {why}")));
+            }
             _ => {}
         }
     }

@@ -11,6 +11,8 @@ const EXPORTED: &[(&str, &str)] = &[
     ("connectors", "kinds/connectors.rs"),
     ("identity_providers", "kinds/provider.rs"),
     ("lifecycle_policies", "kinds/retention.rs"),
+    ("mail_servers", "kinds/mail.rs"),
+    ("mailings", "kinds/questions.rs"),
     ("pack_pins", "definitions"),
     ("packs", "definitions"),
     ("schedules", "kinds/schedules.rs"),

@@ -16,7 +16,8 @@ use super::change::{Change, Context, Phase, Step, Steps};
 use super::definitions;
 use super::files::{Files, within};
 use super::kinds::{
-    access, connectors, provider, questions, retention, schedules, settings, sinks, users, webhooks,
+    access, connectors, mail, provider, questions, retention, schedules, settings, sinks, users,
+    webhooks,
 };
 
 /// Returns the tenant's configuration.
@@ -30,6 +31,7 @@ pub(super) async fn export(cx: Context<'_>) -> Result<Files, Error> {
     connectors::export(cx, &mut files)?;
     schedules::export(cx, &mut files)?;
     webhooks::export(cx, &mut files)?;
+    mail::export(cx, &mut files)?;
     sinks::export(cx, &mut files)?;
     questions::export(cx, &mut files)?;
     retention::export(cx, &mut files)?;
@@ -57,6 +59,7 @@ pub(super) async fn plan(cx: Context<'_>, mut files: Files) -> Result<Plan<'_>, 
     let connectors = Box::pin(connectors::plan(cx, files, &mut steps)).await?;
     schedules::plan(cx, files, &connectors, &mut steps)?;
     let destinations = webhooks::plan(cx, files, &mut steps)?;
+    mail::plan(cx, files, &mut steps)?;
     Box::pin(sinks::plan(cx, files, &definitions.vector_indexes(), &mut steps)).await?;
     Box::pin(questions::plan(cx, files, &definitions, &destinations, &mut steps)).await?;
     Box::pin(retention::plan(cx, files, &mut steps)).await?;

@@ -126,7 +126,7 @@ impl Reader {
     }
 }
 
-fn of_packs(packs: &[Arc<LoadedPack>], definitions: &Definitions) -> Vec<PackReport> {
+pub(super) fn of_packs(packs: &[Arc<LoadedPack>], definitions: &Definitions) -> Vec<PackReport> {
     let pinned = Vec::from_iter(packs.iter().map(|own| (own.pack.name(), own.files.as_slice())));
     report::of_packs(&pinned, definitions, BUILTIN)
 }

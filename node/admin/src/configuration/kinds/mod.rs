@@ -3,6 +3,7 @@
 pub(super) mod access;
 mod connector_secrets;
 pub(super) mod connectors;
+pub(super) mod mail;
 pub(super) mod provider;
 pub(super) mod questions;
 pub(super) mod retention;

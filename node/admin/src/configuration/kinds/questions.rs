@@ -19,7 +19,7 @@ use crate::configuration::definitions;
 use crate::configuration::files::{Files, within};
 use crate::tenancy::bookmarks::{check_bookmark, new_key};
 use crate::tenancy::reports;
-use crate::tenancy::watches::mail::{Directory, schedule};
+use crate::tenancy::watches::mail::{Directory, is_report, schedule};
 use crate::tenancy::watches::{self, MAX_WATCHES};
 
 const FILE: &str = "questions.yaml";
@@ -141,6 +141,8 @@ fn read(cx: Context<'_>) -> Result<BTreeMap<String, Stored>, Error> {
     for (key, bookmark) in view.scan::<Bookmarks>(&(cx.id(), cx.caller.principal.user_id))? {
         let mailing = view.get::<Mailings>(&key)?;
         let mail = mailing.map(|old| Mail::describe(old.schedule, &old.recipients, &directory));
+        // One whose recipients were all deleted sends nothing.
+        let mail = mail.filter(|mail| !mail.to.is_empty());
         let shown = describe(&bookmark, view.get::<Watches>(&key)?.as_ref(), mail);
         all.insert(bookmark.name, Stored { key, address: bookmark.address, shown });
     }
@@ -196,7 +198,7 @@ pub(crate) async fn plan<'a>(
         let mail = mail.transpose().map_err(fault)?;
         let mail = mail.map(|(times, recipients)| Mail::describe(times, &recipients, &directory));
         let (bookmark, watch) = records(&name, new, old.as_ref()).map_err(fault)?;
-        if mail.is_some() && !Saved::is_address(&bookmark.address) {
+        if mail.is_some() && !is_report(&bookmark.address) {
             return Err(fault(invalid("only a report can have `mail`")));
         }
         let before = old.as_ref().map(|old| &old.shown);

@@ -1,4 +1,4 @@
-//! Sends the messages of watches, at least once.
+//! Sends the messages of watches, at least once, and then serves the mailings.
 //!
 //! Operators can read stored alerts, so a message goes directly to its webhook. A retry computes it
 //! again, with the rights that its owner has then.
@@ -10,7 +10,7 @@ use lakewright_actors::alerts::webhooks::{ATTEMPTS, Sender, next_attempt};
 use lakewright_actors::services::jobs::{Cadence, TenantJob, after};
 use lakewright_catalog::Read as _;
 use lakewright_catalog::command::Command;
-use lakewright_catalog::keyspace::{Bookmarks, Tenants, Watches};
+use lakewright_catalog::keyspace::{Bookmarks, Mailings, Tenants, Watches};
 use lakewright_catalog::records::{
     Alert, Bookmark, BookmarkKey, Status, Watch, WatchState, Webhook,
 };
@@ -21,9 +21,9 @@ use lakewright_query::activity::{Actor, Client};
 use lakewright_storage::clock::{cluster_us, now_us};
 use sha2::{Digest as _, Sha256};
 
-use super::KIND;
 use super::messages::Crossing;
 use super::subject::Reading;
+use super::{KIND, mail};
 use crate::answers::{Answers, owner};
 use crate::service::AdminService;
 
@@ -68,8 +68,9 @@ impl TenantJob for WatchJob {
 
     fn applies(&self, tenant: TenantId) -> Result<bool, Error> {
         let view = self.admin.services().catalog.view();
-        Ok(!view.scan::<Watches>(&tenant)?.is_empty()
-            && view.get::<Tenants>(&tenant)?.is_some_and(|t| t.status == Status::Active))
+        let is_idle =
+            view.scan::<Watches>(&tenant)?.is_empty() && view.scan::<Mailings>(&tenant)?.is_empty();
+        Ok(!is_idle && view.get::<Tenants>(&tenant)?.is_some_and(|t| t.status == Status::Active))
     }
 
     #[boxed]
@@ -95,7 +96,8 @@ impl TenantJob for WatchJob {
             }
             next = next.min(pause.until);
         }
-        Ok(Some(next))
+        let next_mail = mail::serve(&self.admin, tenant).await?;
+        Ok(Some(next.min(next_mail.unwrap_or(next))))
     }
 }
 

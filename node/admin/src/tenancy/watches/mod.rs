@@ -2,6 +2,7 @@
 
 mod figures;
 mod job;
+pub(crate) mod mail;
 mod messages;
 mod subject;
 
@@ -9,7 +10,7 @@ pub use job::WatchJob;
 use lakewright_api::admin as pb;
 use lakewright_catalog::Read as _;
 use lakewright_catalog::command::{Command, Resource, Tagged as _};
-use lakewright_catalog::keyspace::{Bookmarks, Watches, Webhooks};
+use lakewright_catalog::keyspace::{Bookmarks, Mailings, Watches, Webhooks};
 use lakewright_catalog::records::{Bookmark, BookmarkKey, Integration, Watch, WatchState, Webhook};
 use lakewright_metrics::report::Saved;
 use lakewright_proto::{Error, ErrorCode, Feature, invalid};
@@ -130,8 +131,9 @@ impl AdminService {
             check_question(self, &caller, session, &bookmark.address, watch).await?;
         }
         let (by, expected) = (&caller.principal, Resource::Watch(key.clone()).at(&r.etag));
+        let is_mailed = self.services().catalog.view().get::<Mailings>(&key)?.is_some();
         let command = match watch {
-            None if is_reference => Command::SetBookmark(key.clone(), None),
+            None if is_reference && !is_mailed => Command::SetBookmark(key.clone(), None),
             watch => {
                 if is_reference {
                     self.propose(by, "", Command::SetBookmark(key.clone(), Some(bookmark))).await?;
