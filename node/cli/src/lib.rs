@@ -173,6 +173,7 @@ async fn dispatch(
         Command::Sink(c) => commands::sink::run(ctx, c).await,
         Command::Lance(c) => commands::lance::run(ctx, c).await,
         Command::Webhook(c) => commands::webhook::run(ctx, c).await,
+        Command::Mail(c) => Box::pin(commands::mail::run(ctx, c)).await,
         Command::Deadletter(c) => commands::deadletter::run(ctx, c).await,
         Command::Lineage(c) => commands::lineage::run(ctx, c).await,
         Command::Sql(args) => commands::sql::run(ctx, args).await,

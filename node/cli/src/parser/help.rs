@@ -51,6 +51,7 @@ const GROUPS: [(&str, &[&str]); 7] = [
             "storage",
             "monitoring",
             "webhook",
+            "mail",
         ],
     ),
     ("Other", &["completions", "help"]),

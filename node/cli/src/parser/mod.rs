@@ -7,8 +7,9 @@ use clap::{Parser, Subcommand};
 use crate::client::args::{CheckConfigArgs, CompletionsArgs, ConfigArgs, Globals};
 use crate::commands::{
     access, audit, backup, cluster, connect, connector, console, deadletter, erase, explain, lance,
-    lifecycle, lineage, load, login, mart, mcp, metric, model, monitoring, pack, plan, quality,
-    query, report, run, schedule, sink, sql, sso, table, tenant, token, undo, user, webhook,
+    lifecycle, lineage, load, login, mail, mart, mcp, metric, model, monitoring, pack, plan,
+    quality, query, report, run, schedule, sink, sql, sso, table, tenant, token, undo, user,
+    webhook,
 };
 
 /// Lakewright: a self-hosted, multi-tenant ingestion lakehouse.
@@ -97,6 +98,9 @@ pub(crate) enum Command {
     /// List, read and save reports.
     #[command(subcommand)]
     Report(report::Cmd),
+    /// Send reports by e-mail on a schedule.
+    #[command(subcommand)]
+    Mail(mail::Cmd),
     /// Serve read-only tools to an assistant over the Model Context Protocol.
     Mcp(mcp::Args),
     /// Manage embedding models for semantic search.
