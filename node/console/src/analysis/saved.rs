@@ -40,7 +40,6 @@ struct Naming<'a> {
     name: &'a str,
     address: &'a str,
     pins: bool,
-    error: String,
 }
 
 async fn own(cx: &Context) -> Result<Vec<pb::Bookmark>> {
@@ -82,7 +81,7 @@ pub(super) async fn save(cx: Context, form: Form) -> Result<Response> {
     }
     let pins = form.get("pinned") == "on";
     let name = form.get(if form.get("words").is_empty() { "name" } else { "words" });
-    let mut body = Naming { pins, name, address: &address, error: String::new() };
+    let mut body = Naming { pins, name, address: &address };
     let mut frame = page("saved", "Save").parent("Saved", "/saved");
     if !form.get("title").is_empty() {
         body.name = form.get("title");
@@ -96,14 +95,12 @@ pub(super) async fn save(cx: Context, form: Form) -> Result<Response> {
             replace: !form.get("replace").is_empty(),
             ..Default::default()
         };
-        let error = match cx.admin().save_bookmark(request).await {
+        match cx.admin().save_bookmark(request).await {
             Ok(saved) => {
                 return Ok(cx.redirect(&format!("/saved/{}", saved.into_inner().id), "Saved."));
             }
-            Err(status) => Error::from(status),
-        };
-        frame = frame.status(error.http_status());
-        body.error = error.message;
+            Err(status) => frame = frame.rejected(Error::from(status)),
+        }
     }
     cx.render(frame, &body)
 }

@@ -171,7 +171,8 @@ pub(super) async fn set_model(cx: Context, form: Form) -> Result<Response> {
         }
         let (name, value) = (EMBEDDING_MODEL.to_owned(), model.to_owned());
         let settings = vec![pb::PackSetting { name, value, ..Default::default() }];
-        let request = pb::ConfigurePackRequest { settings, ..configuring(&cx, &pack.name) };
+        let etag = form.get(&format!("etag.{}", pack.name)).to_owned();
+        let request = pb::ConfigurePackRequest { settings, etag, ..configuring(&cx, &pack.name) };
         if let Err(status) = cx.admin().configure_pack(request).await {
             let mut error = Error::from(status);
             if !changed.is_empty() {

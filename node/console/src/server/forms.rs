@@ -2,6 +2,8 @@
 //!
 //! The calls of a form carry its ID, so sending it again repeats their responses and changes nothing.
 //! After an error, the form's page is shown again, and `forms.js` restores what the user changed.
+//! A form that exists only as the answer to another cannot be fetched again, so its handler renders
+//! it with `Page::rejected`.
 
 use axum::Router;
 use axum::body::Body;
@@ -15,37 +17,50 @@ use super::guard::local_path;
 use super::session::is_from_script;
 use crate::web::cookies::header;
 use crate::web::submission::{ACTION, PAGE, Submission, TYPED};
-use crate::web::{Error, Form, Response};
+use crate::web::{Error, Form, Params, Response};
 
 pub(super) async fn serve(screens: Router, request: Request) -> Response {
     let content_type = header(request.headers(), "content-type");
     let is_form = content_type.starts_with("application/x-www-form-urlencoded");
+    let is_upload = content_type.starts_with("multipart/form-data");
     // A script stays on its page, which can send the same form again on purpose.
-    if request.method() != Method::POST || !is_form || is_from_script(request.headers()) {
+    if request.method() != Method::POST
+        || !(is_form || is_upload)
+        || is_from_script(request.headers())
+    {
         return route(screens, request).await;
     }
     let (mut parts, body) = request.into_parts();
-    let form = match Form::from_request(Request::new(body), &()).await {
-        Ok(form) => form,
-        Err(e) => return e.into_response(),
+    let (submission, body) = if is_upload {
+        // Its body is streamed to the handler, so its address has these fields.
+        (submission_of(&Params::of_query(&parts.uri)), body)
+    } else {
+        let form = match Form::from_request(Request::new(body), &()).await {
+            Ok(form) => form,
+            Err(e) => return e.into_response(),
+        };
+        let fields = form.iter().filter(|(name, _)| ![ACTION, PAGE, TYPED].contains(name));
+        let fields = serde_urlencoded::to_string(Vec::from_iter(fields)).unwrap_or_default();
+        parts.headers.remove(CONTENT_LENGTH);
+        (submission_of(&form), Body::from(fields))
     };
-    let submission = Submission {
-        action: form.get(ACTION).to_owned(),
-        page: match form.get(PAGE) {
+    parts.extensions.insert(submission.clone());
+    let headers = parts.headers.clone();
+    let response = route(screens.clone(), Request::from_parts(parts, body)).await;
+    let Some(error) = response.extensions().get::<Error>().cloned() else { return response };
+    show_again(screens, headers, submission, error).await.unwrap_or(response)
+}
+
+fn submission_of(fields: &Params) -> Submission {
+    Submission {
+        action: fields.get(ACTION).to_owned(),
+        page: match fields.get(PAGE) {
             "" => String::new(),
             page => local_path(page).to_owned(),
         },
-        typed: form.get(TYPED).to_owned(),
+        typed: fields.get(TYPED).to_owned(),
         error: None,
-    };
-    let fields = form.iter().filter(|(name, _)| ![ACTION, PAGE, TYPED].contains(name));
-    let fields = serde_urlencoded::to_string(Vec::from_iter(fields)).unwrap_or_default();
-    parts.headers.remove(CONTENT_LENGTH);
-    parts.extensions.insert(submission.clone());
-    let headers = parts.headers.clone();
-    let response = route(screens.clone(), Request::from_parts(parts, Body::from(fields))).await;
-    let Some(error) = response.extensions().get::<Error>().cloned() else { return response };
-    show_again(screens, headers, submission, error).await.unwrap_or(response)
+    }
 }
 
 /// Returns the form's page with the error, unless that page is unknown or fails too.
@@ -58,6 +73,7 @@ async fn show_again(
     let status = error.http_status();
     let mut request = Request::new(Body::empty());
     headers.remove(CONTENT_TYPE);
+    headers.remove(CONTENT_LENGTH);
     *request.headers_mut() = headers;
     *request.uri_mut() = submission.page.parse().ok()?;
     let rejected = Submission { action: String::new(), error: Some(error), ..submission };
