@@ -12,7 +12,8 @@ const TOPICS: [(&str, &str); 7] = [
     (
         "Failures",
         "run_failed connector_broken schedule_failed source_unavailable source_restored source_gap \
-        schema_mismatch mart_failed rebuild_failed sink_failed sink_restored lake_away lake_back",
+        schema_mismatch mart_failed rebuild_failed sink_failed sink_restored lake_away lake_back \
+        mail_failed mail_restored",
     ),
     (
         "Unreadable files",

@@ -57,6 +57,13 @@ const TASKS: &[Task] = &[
         needs: Action::RunQueries,
     },
     Task {
+        title: "Send a report by e-mail every week or month",
+        how: "Open the report and choose E-mail.",
+        action: "Choose a report",
+        href: "/reports",
+        needs: Action::RunQueries,
+    },
+    Task {
         title: "Get a message about a figure",
         how: "Save its chart, and choose Watch.",
         action: "Open your charts",

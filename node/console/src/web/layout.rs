@@ -8,7 +8,7 @@ use lakewright_proto::Action;
 
 use super::context::Context;
 use super::cookies::{NOTICE, THEME};
-use super::error::Result;
+use super::error::{Error, Result};
 use super::markup::icon;
 use super::submission::identify_forms;
 
@@ -68,6 +68,7 @@ const MENU: [(&str, &[Screen]); 5] = [
             screen("users", "Users", "users", &[Action::ReadUsers]),
             screen("rules", "Row rules and masks", "eye", &[Action::ManageAccess]),
             screen("settings", "Settings", "sliders", &[Action::ReadPacks]),
+            screen("mail", "E-mail", "inbox", &[Action::ManageMail]),
             screen("tokens", "Tokens", "key", &[]),
             screen("audit", "Audit log", "scroll", &[Action::ReadAudit]),
             screen("access-log", "Access log", "clock", &[Action::ReadAudit, Action::ReadTables]),
@@ -85,12 +86,20 @@ pub(crate) struct Page {
     parents: Vec<(String, String)>,
     assets: Vec<&'static str>,
     status: StatusCode,
+    rejection: Option<Error>,
 }
 
 impl Page {
     pub fn new(menu: &'static str, title: impl Into<String>) -> Self {
-        let (report, title) = (String::new(), title.into());
-        Self { menu, report, title, parents: vec![], assets: vec![], status: StatusCode::OK }
+        Self {
+            menu,
+            report: String::new(),
+            title: title.into(),
+            parents: Vec::new(),
+            assets: Vec::new(),
+            status: StatusCode::OK,
+            rejection: None,
+        }
     }
 
     /// Marks a report in the menu.
@@ -110,6 +119,11 @@ impl Page {
             self.assets.push(name);
         }
         self
+    }
+
+    /// Says why a form was rejected, on a page that has rendered it again with its entries.
+    pub fn rejected(self, error: Error) -> Self {
+        Self { status: error.http_status(), rejection: Some(error), ..self }
     }
 
     pub fn status(self, status: StatusCode) -> Self {

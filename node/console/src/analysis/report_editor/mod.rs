@@ -3,6 +3,7 @@
 mod add;
 mod edit;
 mod forms;
+mod mailing;
 mod store;
 
 use askama::Template;
@@ -14,7 +15,7 @@ use lakewright_proto::Action;
 
 use self::store::address;
 use super::{page, saved};
-use crate::web::{Context, Error, Form, Response, Result, icon};
+use crate::web::{Context, Error, Form, Response, Result, icon, mailings};
 
 pub(super) fn routes() -> Router {
     Router::new()
@@ -23,6 +24,8 @@ pub(super) fn routes() -> Router {
         .route("/reports/{id}/copy", post(copy))
         .route("/reports/{id}/delete", post(delete))
         .route("/reports/{id}/watch", post(watch))
+        .route("/reports/{id}/mail", get(mailing::show).post(mailing::submit))
+        .route("/mailings", get(mailing::list).post(mailing::stop_listed))
         .route("/add-to-report", get(add::show).post(add::submit))
 }
 
@@ -116,7 +119,9 @@ pub(crate) async fn actions(cx: &Context, report: &pb::Report) -> Result<String>
     let titles = blocks.filter(|block| block.show == Show::Figure).map(|block| block.title);
     let mut unwatched = Vec::from_iter(titles);
     unwatched.retain(|title| watched.iter().all(|figure| figure.title != *title));
-    Ok(Actions { cx, report, path: address(&report.id), status, watched, unwatched }.render()?)
+    let actions = Actions { cx, report, path: address(&report.id), status, watched, unwatched };
+    let buttons = actions.render()?;
+    Ok(buttons + &mailing::button(cx, report).await?)
 }
 
 async fn copy(cx: Context) -> Result<Response> {
@@ -146,9 +151,12 @@ async fn delete(cx: Context, form: Form) -> Result<Response> {
         let message = "this report has changed since you opened it, so it was not deleted";
         return Err(Error::new(tonic::Code::Aborted, message));
     }
+    let scheduled = mailings::list(&cx, false).await?.mailings;
+    let is_mailed = scheduled.iter().any(|mailing| mailing.report == stored.id);
+    let ending = if is_mailed { ", which is no longer sent by e-mail" } else { "" };
     let request = pb::ReportRequest { tenant: cx.tenant(), id: stored.id, ..Default::default() };
     let report = cx.admin().delete_report(request).await?.into_inner();
-    Ok(cx.redirect("/reports", &format!("Deleted {}.", report.title)))
+    Ok(cx.redirect("/reports", &format!("Deleted {}{ending}.", report.title)))
 }
 
 async fn watch(cx: Context, form: Form) -> Result<Response> {
