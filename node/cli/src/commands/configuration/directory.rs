@@ -51,7 +51,7 @@ fn is_optional(path: &str) -> bool {
     path.starts_with("packs/") && [".yaml", ".yml", ".sql"].iter().any(|end| path.ends_with(end))
         || path.starts_with("sql/views/") && path.ends_with(".yaml")
         || path.starts_with("sql/tables/") && path.ends_with(".yaml")
-        || ["sql/schemas.yaml", "sql/sequences.yaml", "sso.yaml"].contains(&path)
+        || ["mail.yaml", "sql/schemas.yaml", "sql/sequences.yaml", "sso.yaml"].contains(&path)
 }
 
 /// Fails if a file is in a linked folder, whose files belong to another directory.
