@@ -132,6 +132,9 @@ sections:
     watch: A [watched question](../guides/console-sharing.md#watch-it) has a message. It goes only to the chosen webhook, and is not stored.
     alerts_dismissed: An operator [dismisses](../guides/console.md#what-needs-attention) the open alerts of one kind.
     webhook_test: A user runs `lakewright webhook test`.
+  E-mail:
+    mail_failed: A user's [scheduled report](../guides/reports.md#send-it-by-e-mail) has not reached a recipient.
+    mail_restored: None of that user's scheduled reports fails any longer.
   Cluster (`system` tenant only):
     clock_differs: A node's clock differs from the leader's by more than 3 seconds.
     clock_jumped: The clock has jumped ahead by more than 14 days, or is more than 15 minutes behind the catalog.
