@@ -357,6 +357,10 @@ Administration:
   node/admin/src/tenancy/webhooks.rs:
     Alert kinds per webhook filter: <MAX_KINDS>
     Webhook URL: <MAX_TEXT|bytes>
+  storage/catalog/src/records/mail.rs:
+    Reports sent by e-mail per tenant: <MAX_PER_TENANT>
+  node/admin/src/tenancy/watches/mail/context.rs:
+    Recipients per report: <MAX_RECIPIENTS>
   actors/src/alerts/webhooks/send.rs:
     Webhook response time: <TIMEOUT|seconds>
   storage/src/retry.rs:
