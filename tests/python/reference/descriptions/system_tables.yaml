@@ -24,7 +24,7 @@ access_log:
     tables: The tables and views that it read, also through history, indexes and metrics.
     rows, took_ms: Rows produced and elapsed milliseconds, for SQL.
     error: The name of the error, or why a login was refused.
-    protocol: "`admin`, `console`, `flight_sql`, `iceberg`, `postgres` or `push`."
+    protocol: "`admin`, `console`, `flight_sql`, `iceberg`, `mail`, `postgres` or `push`."
     address: The IP address of the client, or of its proxy if that is not [trusted](../operations/network.md#trusted-proxies).
     token_id: The token that was used.
     node: The node that served it.
