@@ -8,6 +8,7 @@ import pytest
 from grpc import StatusCode
 from lake import ROOT, Node
 from mock_provider import mock_provider
+from reports.mail_server import MailServer
 
 from .client import ROLES, Api, Json, methods, root
 
@@ -37,7 +38,9 @@ def test_every_update_checks_its_etag(api: tuple[Node, Api, Api]) -> None:
         own("ConfigurePack", pack="aws-partner", settings=[{"name": "grace_days", "value": days}])
         for days in "567"
     ]
-    with mock_provider() as provider:
+    mailed = own("SaveReport", definition=report("mailed", 1))["id"]
+    with mock_provider() as provider, MailServer() as smtp:
+        server = {"host": "127.0.0.1", "port": smtp.port, "security": "none"}
         own("CreateWebhook", name="h", url=provider.url, kinds=["watch"])
 
         def changes(n: int) -> dict[str, Json]:
@@ -66,6 +69,12 @@ def test_every_update_checks_its_etag(api: tuple[Node, Api, Api]) -> None:
                 "UpdateLifecyclePolicy": {"change": {"gold_days": n * 100}},
                 "SetPlan": {"plan": {"name": "p", "max_users": n}},
                 "UpdateWebhook": {"name": "h", "url": f"{provider.url}/{n}"},
+                "SetMailServer": {"server": server | {"sender": f"r{n}@acme.example"}},
+                "SetMailing": {
+                    "report": mailed,
+                    "schedule": {"every": "month", "day": str(n)},
+                    "recipients": ["u@acme.example"],
+                },
             }
 
         tagged = {
