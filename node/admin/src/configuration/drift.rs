@@ -29,7 +29,7 @@ const UNTRACKED: [&str; 2] = ["questions.yaml", "access/external.yaml"];
 /// The file that names the version of a built-in pack.
 const BUILTIN: &str = "builtin.yaml";
 /// The files that are one resource.
-const WHOLE: [&str; 1] = ["sso.yaml"];
+const WHOLE: [&str; 2] = ["mail.yaml", "sso.yaml"];
 
 /// Digests by the name of their resource.
 type Digests = BTreeMap<String, String>;
