@@ -19,7 +19,6 @@ struct Changes<'a> {
     /// The rules that the user can choose, if the table takes files.
     rules: Vec<String>,
     alter_forms: String,
-    error: Option<Error>,
 }
 
 impl Changes<'_> {
@@ -64,12 +63,12 @@ async fn render(cx: &Context, error: Option<Error>) -> Result<Response> {
     let described = cx.admin().describe_table(request).await?.into_inner();
     let alter_forms = table_alteration::forms(cx).await?;
     let mut page = view::page("tables", "Undo or change").parent(cx.path("name"), href(cx));
-    if let Some(error) = &error {
-        page = page.status(error.http_status());
+    if let Some(error) = error {
+        page = page.rejected(error);
     }
     let earlier_files = table_files::in_effect(&history.operations);
     let rules = table_files::other_rules(&history, &described.columns);
-    cx.render(page, &Changes { cx, history, earlier_files, rules, alter_forms, error })
+    cx.render(page, &Changes { cx, history, earlier_files, rules, alter_forms })
 }
 
 pub(super) async fn act(cx: Context, form: Form) -> Result<Response> {
