@@ -173,13 +173,13 @@ class Node:
     def addresses(self):
         return json.loads((self.data / "addresses.json").read_text())
 
-    def cli(self, *args, token=None, check=True, as_json=True, timeout=120):
+    def cli(self, *args, token=None, check=True, as_json=True, timeout=120, stdin=None):
         a = self.addresses()
         scheme, ca = ("https://", {"LAKEWRIGHT_CA": str(self.ca)}) if self.ca else ("http://", {})
         env = dict(os.environ, LAKEWRIGHT_SERVER=scheme + a["admin"], LAKEWRIGHT_FLIGHT=scheme + a["flight"], **ca,
                    LAKEWRIGHT_TOKEN=token or self.token or (self.data / "admin.token").read_text().strip())
         command = [self.binary, *(["--output", "json"] if as_json else []), *args]
-        done = subprocess.run(command, env=env, capture_output=True, text=True, timeout=timeout)
+        done = subprocess.run(command, env=env, input=stdin, capture_output=True, text=True, timeout=timeout)
         if check and done.returncode:
             raise AssertionError(f"{' '.join(args)}: {done.stderr}\n{self.tail()}")
         return done

@@ -27,4 +27,5 @@ def connect_records(page: Page, folder: Path, records: Iterable[object]) -> None
     page.fill("[name=url]", str(folder))
     page.fill("[name=stream]", folder.name)
     press(page, "Test and connect")
+    press(page, "Read these tables")
     expect(page.locator("main")).to_contain_text("Your data is ready", timeout=240_000)

@@ -108,15 +108,19 @@ class Nested(Loaded):
         self.load(load := self.draw(), extra="{broken\n")
         self.load(Load(load.file, [*load.rows, (99, "red", "7")], changes=self.changes))
 
-    def step_drop_table(self) -> None:
-        for child in reversed(self.children):
-            self.node.cli("table", "delete", child, "--yes")
-        super().step_drop_table()
-
     def step_undelete(self) -> None:
-        self.node.cli("table", "delete", self.children[-1], "--yes")
-        self.step_load()
-        self.node.cli("table", "undelete", self.children[-1])
+        """A table returns with the children that went with it, whichever of them is named."""
+        family = [self.name, *self.children]
+        first = self.rng.randrange(len(family))
+        self.node.cli("sql", "DROP MATERIALIZED VIEW IF EXISTS size")
+        self.node.cli("table", "delete", family[first], "--yes")
+        if first > 0 and self.rng.random() < 0.5:
+            self.node.cli("table", "delete", self.name, "--yes")
+        elif first > 0:
+            self.step_load()
+        if self.rng.random() < 0.3:
+            self.node.restore()
+        self.node.cli("table", "undelete", self.rng.choice(family[first:]))
 
     def step_erase(self) -> None:
         super().step_erase()

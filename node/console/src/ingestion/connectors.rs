@@ -43,14 +43,13 @@ fn obstacle(connector: &pb::Connector) -> String {
     }
 }
 
-/// Says when a schedule starts its next run.
-fn next_run(connector: &pb::Connector, schedule: &pb::Schedule) -> Markup {
-    let words = match connector.state() {
-        pb::ConnectorStatus::Paused => "Not while paused",
-        pb::ConnectorStatus::Broken => "Not until it is fixed",
-        _ => return fmt::time(schedule.next_at),
-    };
-    Markup(words.to_owned())
+/// Says why a connector's schedule starts no run, if it does not.
+fn halt(connector: &pb::Connector) -> Option<&'static str> {
+    match connector.state() {
+        pb::ConnectorStatus::Paused => Some("Not while paused"),
+        pb::ConnectorStatus::Broken => Some("Not until it is fixed"),
+        _ => None,
+    }
 }
 
 fn estimated_duration(plan: &pb::StreamPlan) -> String {

@@ -196,14 +196,15 @@ def test_postgresql_tables_are_picked(site: Site, visit: Visit, database: server
     page = visit(token)
     page.goto(site.url + "/new-connector?kind=postgres")
     page.get_by_label("URL", exact=True).fill(url.replace("postgres@", "guarded@"))
-    for password, outcome in (("wrong", "failed the test"), ("sesame-open", "passed the test")):
+    page.get_by_label("Keep up to date").select_option("none")
+    for password, outcome in (("wrong", "failed the test"), ("sesame-open", "reads nothing until")):
+        assert site.node.json("connector", "list", token=token) == []
         page.get_by_label("Password").fill(password)
         page.keyboard.press("Enter")
         expect(page.get_by_text(outcome)).to_be_visible()
-    page.get_by_label("salaries").uncheck()
+    page.get_by_role("checkbox", name="salaries").uncheck()
     review(page, "tables")
     assert "sesame" not in page.content()
-    page.get_by_label("Keep up to date").select_option("none")
     press(page, "Read these tables")
     expect(page.get_by_role("heading", name="Your data is ready")).to_be_visible()
     assert site.node.sql("SELECT id FROM orders", token) == [(7,)]

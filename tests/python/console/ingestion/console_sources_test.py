@@ -1,6 +1,7 @@
 """Connectors, runs, dead letters and packs, without JavaScript."""
 
 import json
+import re
 
 from console_site import PAYLOAD, Site
 from ingestion_pages import (
@@ -41,7 +42,7 @@ def test_a_connector_from_creation_to_deletion(site: Site) -> None:
     assert submit(client, page, "start").status == 409
     assert "shop Active" in words(submit(client, page, "resume"))
     refused = submit(client, page, "schedule", cron="often")
-    assert refused.status == 400 and 'value="often"' in refused.text
+    assert refused.status == 400 and "invalid cron expression" in words(refused)
     submit(client, page, "schedule", cron="0 0 29 2 *", zone="Europe/Berlin")
     assert "0 0 29 2 *" in words(client.get("/connectors"))
     assert "On demand" in words(submit(client, page, "unschedule"))
@@ -49,9 +50,11 @@ def test_a_connector_from_creation_to_deletion(site: Site) -> None:
     assert "1 read" in words(submit(client, page, "start"))
 
     config = json.dumps({"url": str(source / "missing")})
-    statuses = [submit(client, page, "configure", config=config, version="1").status for _ in "12"]
+    etag = re.findall('name="etag" value="([^"]+)"', client.get(page.path).text)[-1]
+    statuses = [submit(client, page, "configure", config=config, etag=etag).status for _ in "12"]
     assert statuses == [200, 409]
-    assert "The test failed" in words(submit(client, page, "test"))
+    tested = words(submit(client, page, "test"))
+    assert "shop Failing" in tested and "The test failed" in tested
 
     analyst = site.http(site.user("sources", "analyst"))
     assert 'name="do"' not in analyst.get(page.path).text

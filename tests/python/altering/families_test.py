@@ -1,0 +1,63 @@
+"""A table is deleted and restored together with its child tables."""
+
+import json
+
+from .shop import Shop
+
+FAMILY = ["carts", "carts_items", "carts_items_taxes"]
+
+
+def load_cart(shop: Shop, cart: int) -> None:
+    items = [{"sku": f"s{n}", "taxes": [{"rate": cart + n}]} for n in range(2)]
+    path = shop.write(f"{cart}.ndjson", json.dumps({"id": cart, "items": items}))
+    shop.node.cli("load", path, "--name", "carts", "--nested", "tables", "--key", "id")
+
+
+def silver(shop: Shop) -> list[str]:
+    names = (table["table"].removeprefix("silver.") for table in shop.node.json("table", "list"))
+    return sorted(name for name in names if name in FAMILY)
+
+
+def test_a_family_goes_and_returns_in_one_step(shop: Shop) -> None:
+    node = shop.node
+    load_cart(shop, 70)
+    node.cli("sql", "CREATE VIEW rates AS SELECT rate FROM carts_items_taxes")
+    assert "view rates" in shop.refused("delete", "carts")
+    assert silver(shop) == FAMILY
+    node.cli(
+        "sql",
+        """DROP VIEW rates; ALTER TABLE carts_items ENABLE ROW LEVEL SECURITY;
+        CREATE POLICY known ON carts_items USING (id IN (SELECT id FROM carts))""",
+    )
+    policies = node.sql(query := "SELECT tablename, policyname FROM pg_policies")
+
+    notes = " ".join(shop.alter("delete", "carts")["notes"])
+    assert "carts_items is also deleted, with 2 rows" in notes and "carts_items_taxes" in notes
+    assert silver(shop) == []
+    (deleted,) = node.json("table", "list", "--deleted")
+    assert deleted["children"] == [f"silver.{name}" for name in FAMILY[1:]]
+
+    assert node.json("table", "undelete", "carts_items_taxes")["table"] == "silver.carts"
+    assert node.json("table", "list", "--deleted") == [] and node.sql(query) == policies
+    node.cli("sql", "DROP POLICY known ON carts_items")
+    load_cart(shop, 80)
+    assert shop.values("carts_items_taxes", "rate") == [70, 71, 80, 81]
+    shop.verify("carts_items_taxes")
+
+
+def test_a_child_that_was_deleted_first_brings_its_parent_back(shop: Shop) -> None:
+    load_cart(shop, 70)
+    shop.alter("delete", "carts_items")
+    assert silver(shop) == ["carts"]
+    shop.alter("delete", "carts")
+    assert "silver.carts, which is also back" in str(shop.node.json("table", "undelete", FAMILY[1]))
+    assert shop.values("carts_items_taxes", "rate") == [70, 71]
+
+
+def test_nothing_returns_while_a_childs_name_is_taken(shop: Shop) -> None:
+    load_cart(shop, 70)
+    shop.alter("delete", "carts")
+    shop.load("carts_items.csv", "id,n / 11,1 / 25,2")
+    refused = shop.node.cli("table", "undelete", "carts", check=False)
+    assert "silver.carts_items" in refused.stderr and silver(shop) == ["carts_items"]
+    assert shop.values("carts_items") == [1, 2]
