@@ -53,7 +53,7 @@ impl RequestError {
 
     /// Creates an error that requires user action.
     pub fn fatal(message: impl Into<String>) -> Self {
-        Self::Failed(SourceError::Fatal(message.into()))
+        Self::Failed(SourceError::fatal(message))
     }
 
     /// Converts the error for callers that do not handle waiting or expiry.

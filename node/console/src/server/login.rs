@@ -111,7 +111,7 @@ impl<'a> Login<'a> {
                     _ if reason_of(&status) == Some(reasons::UNKNOWN_TOKEN) => {
                         "This token is not valid. Check that it was copied completely."
                     }
-                    _ => status.message(),
+                    _ => return self.fail(status.into()),
                 };
                 return self.fail(Error::new(status.code(), message));
             }

@@ -9,7 +9,7 @@ use datafusion::common::ScalarValue;
 use datafusion::logical_expr::{Expr, LogicalPlan, Projection, lit};
 use futures::future::BoxFuture;
 use lakewright_proto::time::DAY_US;
-use lakewright_proto::{Error, ErrorCode, Layer, boxed};
+use lakewright_proto::{Error, ErrorCode, Layer, Message, boxed};
 use lakewright_storage::pack::{Clustering, Days, Mart};
 use lakewright_storage::table::schemas::gold_columns;
 use lakewright_storage::table::stored_schema::query_schema;
@@ -32,7 +32,7 @@ const MAX_CHAIN: usize = 64;
 /// The approximate size of a cached column or table name.
 const NAME_BYTES: usize = 160;
 
-fn invalid(message: String) -> Error {
+fn invalid(message: impl Into<Message>) -> Error {
     Error::new(ErrorCode::InvalidArgument, message)
 }
 
