@@ -1,6 +1,5 @@
 //! What every screen uses: the request context, errors, the layout and formatting.
 
-mod advice;
 mod asset;
 pub(crate) mod backend;
 mod context;
@@ -16,7 +15,6 @@ mod reads;
 mod remedies;
 pub(crate) mod submission;
 
-pub(crate) use advice::{advice, first_sentence, page_of_held, plain};
 pub(crate) use asset::Asset;
 pub(crate) use axum::response::Response;
 pub(crate) use backend::{Admin, Flight};
