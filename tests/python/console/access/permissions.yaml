@@ -50,7 +50,7 @@ calls:
     RebuildMart DismissAlerts SyncConnector
   RunQueries: SaveBookmark GetBookmark ListBookmarks DeleteBookmark SetWatch GetWatch
     SetMailing ListMailings SendMailing DeleteMailing
-    ListReports GetReport SaveReport DeleteReport
+    ListReports GetReport SaveReport DeleteReport AnswerQuestion AnswerReport ExportReport
 
 # Encoded requests, for the calls whose permission an empty one does not determine.
 requests:
