@@ -6,7 +6,10 @@ models:
     table: gold.listing_fees
     time: day
     closes: false
-    lacks_rate: {currency: [usd_rate]}
+    lacks_rate:
+      currency: [usd_rate]
+      # The tier of a fee needs the rate of the day on which its offer was accepted.
+      CASE WHEN reason = 'the total value lacks an exchange rate' THEN currency END: [difference, renewal_saving]
     unconverted:
       currency: currency
       amounts:
@@ -122,7 +125,7 @@ metrics:
   - name: fee_overcharge
     label: Overcharged so far
     format: usd
-    description: "certain and probable overcharges on issued invoices"
+    description: "certain and probable overcharges on the invoices that were checked"
     model: fee_differences
     default_by: [customer_name]
     expression: SUM(so_far_usd) WHERE fee_status <> 'undercharged'

@@ -55,9 +55,10 @@ class Synced:
         metering = (f"url={METERING_URL}", "stream=marketplace_usage", "--name", "metering")
         self.cli("connect", "files", *metering, *options)
 
-    def add_rates(self, pack: str = "aws-partner") -> None:
+    def add_rates(self, pack: str = "aws-partner", since: str = "2000-01-01") -> None:
         path = self.node.dir / "rates.yaml"
-        lines = (f"{code}: [{{from: 2000-01-01, rate: {rate}}}]\n" for code, rate in RATES.items())
+        starts = dict.fromkeys(RATES, since) | {"USD": "2000-01-01"}
+        lines = (f"{code}: [{{from: {starts[code]}, rate: {RATES[code]}}}]\n" for code in RATES)
         path.write_text("".join(lines))
         self.cli("pack", "load", pack, "--pin", "--rates", str(path))
 
