@@ -66,4 +66,4 @@ def test_a_query_follows_the_calendar(lake: Node) -> None:
     with receiving() as inbox:
         tenant.run("webhook", "create", "team", inbox.url, "--kind=watch")
         tenant.run("report", "watch", "Calls", "--webhook=team")
-        assert inbox.next() == ["Calls", "Units (2025-01): 110"]
+        assert inbox.next() == ["Calls", "Units (January 2025): 110"]

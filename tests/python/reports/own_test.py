@@ -75,15 +75,20 @@ def test_watched_reports_send_their_figures_and_are_exported(shop: Shop) -> None
         shop.run("report", "watch", "Board", "--webhook=team")
         assert inbox.next() == [
             "Board",
-            "Revenue (2025-01): $140.10",
-            "Goal: 42",
+            "Revenue (January 2025): $140.10",
+            "  Revenue by Buyer, January 2025 compared with December 2024: "
+            "+$133.10 (from $7.00 to $140.10)",
+            "  Ada: +$100.10",
+            "  Bo: +$40.00",
+            "  O'Neil: -$7.00",
+            "Goal (as of today): 42",
             "Note: Goal: As of today, not of the chosen period",
         ]
         shop.run("report", "watch", "shop", "--webhook=team")
-        assert inbox.next() == [
+        assert [line for line in inbox.next() if not line.startswith(" ")] == [
             "Shop",
             "Revenue (2025): $215.10",
-            "Orders: 8",
+            "Orders (as of today): 8",
             "Note: Orders: Not limited to the period",
             "Note: Revenue omits 2 rows without a price",
         ]

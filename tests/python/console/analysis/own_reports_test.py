@@ -1,5 +1,6 @@
 """People build, share and edit their own reports from an uploaded table."""
 
+import re
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
@@ -190,6 +191,18 @@ def test_a_watched_report_sends_its_figures(site: Site, token: str, visit: Visit
         page.get_by_role("button", name="Watch").click()
         press(page, "Start watching")
         assert "467" in " ".join(inbox.next())
+
+        page.get_by_role("button", name="Watching").click()
+        press(page, "Set threshold")
+        expect(page.get_by_text("choose a threshold")).to_be_visible()
+        page.get_by_label("When above").fill("400")
+        press(page, "Set threshold")
+        assert inbox.next()[1].endswith("467, which is above 400")
+    page.reload()
+    page.get_by_role("button", name="Watching").click()
+    expect(page.get_by_text("when a figure is above 400")).to_be_visible()
+    page.get_by_role("button", name=re.compile("Stop watching .")).click()
+    expect(page.get_by_text("Stopped watching.")).to_be_visible()
     page.get_by_role("button", name="Watching").click()
     press(page, "Stop watching")
     expect(page.get_by_role("button", name="Watch", exact=True)).to_be_visible()
