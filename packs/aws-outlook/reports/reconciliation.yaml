@@ -5,7 +5,7 @@ needs:
   - {connect: aws, text: "Connect AWS Marketplace with its seller data feeds, which report the fees."}
 blocks:
   - title: Overcharged fees
-    description: So far, including probable renewals.
+    description: Of the fees that could be checked, including probable renewals.
     show: figure
     metrics: [fee_differences.fee_overcharge]
     period: none
