@@ -777,7 +777,7 @@ entities:
     rules:
       - {name: required_fields, type: schema, required: [account, account_number]}
 
-  # What a report's budget blocks compare metrics with. See docs/guides/budgets.md.
+  # What a report's budget blocks compare metrics with. See docs/guides/month-end.md.
   - name: MetricBudget
     table: metric_budget
     streams: [metric_budget]

@@ -44,6 +44,7 @@ def test_an_amount_stays_in_its_currency_until_it_has_a_rate(office: Office) -> 
     ("line", "why"),
     [
         ("Euro,2026-01-01,1", 'line 3: "Euro" is not a currency'),
+        ("EUT,2026-01-01,1", "EUT is not the code of a currency"),
         ("EUR,01-02-26,1", "is not a date"),
         ("EUR,2026-01-01,0", "is not a rate"),
         ('EUR,2026-01-01,"1,100"', "is not a rate"),

@@ -62,12 +62,14 @@ def test_go_to_leads_to_an_open_invoice_and_its_status(client: Client, synced: S
         href = hits(client, invoice.id)[
             f"{invoice.id}: Invoice for {invoice.agreement.company.name}"
         ]
-        path, _, anchor = href.partition("#")
-        row = find(f'<tr id="{anchor}">(.*?)</tr>', ok(client.get(path)))[0]
+        page = words(ok(client.get(href)))
+        currency = invoice.agreement.currency
+        assert f"Amount before tax {invoice.amount:,.2f} {currency}" in page
         if status := expected[invoice.id]:
-            assert f"{status}, due {invoice.due:%-d %b %Y}" in row
+            assert f"{status}, due {invoice.due:%-d %b %Y}" in page
         else:
-            assert "due" not in row
+            assert ", due" not in page
+            assert f"Paid out by AWS {invoice.payable:,.2f} {currency}" in page
 
 
 def test_go_to_finds_customers_offers_and_reports(client: Client, synced: Synced) -> None:

@@ -125,6 +125,26 @@ def test_locked_lines_keep_their_masks_and_lose_an_erased_person(books: Books) -
     assert "mentions" not in [exception["kind"] for exception in certificate["exceptions"]]
 
 
+def test_a_mart_that_mixes_locked_lines_keeps_their_mask(books: Books) -> None:
+    mixed = """SELECT j.line_id, c.contract_id || j.invoice_id AS mixed, j.invoice_id AS plain
+               FROM journal j JOIN closed_lines c ON c.line_id = j.line_id"""
+    (books.pack / "mixed.sql").write_text(mixed)
+    with (books.pack / "marts.yaml").open("a") as marts:
+        marts.write("  - {name: mixed, description: Mixed, sql: mixed.sql}\n")
+        # Nor does a lock on other rows lift it.
+        marts.write("  - {name: own, description: Locked, sql: mixed.sql, lock: {by: line_id}}\n")
+    books.json("pack", "load", str(books.pack), "--pin")
+    books.json("metric", "close", JAN)
+    reader = books.viewer(
+        "GRANT USAGE ON SCHEMA gold TO reader; GRANT SELECT ON mixed, own TO reader"
+    )
+    for mart in ("mixed", "own"):
+        books.json("mart", "rebuild", mart)
+        query = f"SELECT DISTINCT mixed, plain FROM {mart}"
+        assert books.sql(query) == [("ada@example.coma", "a")]
+        assert books.node.sql(query, reader) == [(None, "a")]
+
+
 def test_the_privilege_load_adds_signed_files_to_one_table(books: Books) -> None:
     grants = "GRANT SELECT, UNMASK, BYPASSRLS, LOAD ON silver.sale TO reader"
     clerk = books.viewer(f"{grants}; GRANT SELECT, UNMASK, BYPASSRLS ON silver.note TO reader")

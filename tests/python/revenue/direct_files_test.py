@@ -1,0 +1,65 @@
+"""A file of direct sales gives the same rows however it is saved, or is refused with its cause."""
+
+import json
+from collections.abc import Iterator
+from datetime import date
+from decimal import Decimal
+
+import pytest
+from lake import INGEST_PACK, Node
+
+HEADER = "invoice_id,customer_id,invoice_date,amount,currency"
+
+
+@pytest.fixture(scope="module")
+def seller(shared_node: Node) -> Iterator[Node]:
+    shared_node.token = shared_node.tenant("direct-files")
+    shared_node.cli("pack", "load", str(INGEST_PACK), "--pin")
+    yield shared_node
+
+
+def load(node: Node, text: str, table: str = "direct_invoice", *flags: str) -> str:
+    """Returns all that the command prints."""
+    (file := node.dir / "sales.csv").write_text(text)
+    done = node.cli("load", str(file), "--name", table, "--reload", *flags, check=False)
+    return json.dumps(json.loads(done.stdout or "0"), ensure_ascii=False) + done.stderr
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        f"{HEADER}\n@,acme,2026-01-31,1200.50,EUR",
+        'Invoice ID,Customer ID,Invoice Date,Amount,Currency\n@,acme,31 Jan 2026,"€1,200.50",eur',
+        "\ufeffinvoiceId;customer-id;InvoiceDate;AMOUNT;currency\r\n@;acme;31.01.2026;1200.50 EUR;EUR",
+        f'{HEADER}\n@,acme,"January 31, 2026",1200.5,EUR',
+    ],
+)
+def test_spellings_give_the_same_row(seller: Node, text: str) -> None:
+    number = f"I-{len(text)}"
+    printed = load(seller, text.replace("@", number))
+    columns = "customer_id, invoice_date, amount, upper(currency)"
+    rows = seller.sql(f"SELECT {columns} FROM direct_invoice WHERE invoice_id = '{number}'")
+    assert rows == [("acme", date(2026, 1, 31), Decimal("1200.50"), "EUR")], printed
+
+
+@pytest.mark.parametrize(
+    ("text", "cause"),
+    [
+        ("invoice_id,customer_id,invoice_date,amount\nX,a,2026-01-31,€500", "amount is €500, but"),
+        (f"{HEADER}\nX,a,2026-01-31,£500,EUR", "the column currency does not name that currency"),
+        (f"{HEADER},Tax\nX,a,2026-01-31,500,,€95", "tax is €95, but"),
+        (f"{HEADER}\nX,a,31/01/2026,500,", "31/01/2026"),
+        (f"{HEADER},Due On\nX,a,2026-01-31,500,,2026-02-28", 'has no column for "Due On"'),
+    ],
+)
+def test_a_refusal_names_its_cause(seller: Node, text: str, cause: str) -> None:
+    assert cause in load(seller, text)
+    assert seller.sql("SELECT amount FROM direct_invoice WHERE invoice_id = 'X'") == []
+
+
+def test_a_manual_entry_is_in_dollars(seller: Node) -> None:
+    header = "Entry ID,Day,Debit Account,Credit Account,Amount,Reason"
+    printed = load(seller, f"{header}\nM-1,2026-01-31,fees,bank,€5,Charges", "manual_entry")
+    assert "it must be in USD" in printed
+    load(seller, f"{header}\nM-2,2026-01-31,fees,bank,$5,Charges", "manual_entry")
+    assert seller.sql("SELECT entry_id, amount FROM manual_entry") == [("M-2", 5)]
