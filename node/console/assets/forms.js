@@ -84,6 +84,9 @@
     if (rejection.dataset.typed) restore(rejection);
   }
 
+  // This covers scripts, the address bar and Back. A reload has already chosen its request.
+  if (main.dataset.origin) addEventListener("beforeunload", leave);
+  // Safari on iOS does not send that event.
   document.addEventListener("click", (event) => {
     if (!event.defaultPrevented && event.target.closest("a[href]")) leave();
   });
@@ -92,9 +95,15 @@
     const form = event.target;
     if (event.defaultPrevented) return;
     const method = event.submitter?.getAttribute("formmethod") ?? form.getAttribute("method");
-    if (method === "post" && !form.hasAttribute("enctype")) {
+    const page = main.dataset.origin ?? location.pathname + location.search;
+    if (method === "post" && form.hasAttribute("enctype")) {
+      // The server reads these before it streams the files.
+      const address = new URL(form.getAttribute("action"), location.href);
+      address.searchParams.set("form.id", id);
+      address.searchParams.set("form.page", page);
+      form.setAttribute("action", address.pathname + address.search);
+    } else if (method === "post") {
       const typed = JSON.stringify(describe(form));
-      const page = main.dataset.origin ?? location.pathname + location.search;
       const add = ({ formData }) => {
         formData.set("form.id", id);
         formData.set("form.page", page);

@@ -3,6 +3,7 @@
 import html
 import re
 from datetime import UTC, datetime
+from pathlib import Path
 
 import pytest
 from console_logins import PASSWORD, accept, invite, is_signed_in, with_password
@@ -53,6 +54,50 @@ def test_an_invitation_survives_a_reload_and_back(site: Site, admin: str, visit:
     expect(page.locator("h1")).to_have_text("Invite a colleague")
     assert len(tokens_named(site, admin, "invitation")) == 1
     assert accept(Client(site.url), link.split("invitation=")[1]).path == "/find"
+
+
+@pytest.mark.parametrize(
+    ("away", "back"),
+    [("location.href = '/users'", "history.back()"), ("history.back()", "history.forward()")],
+)
+def test_the_history_never_holds_the_answer_to_a_form(
+    admin: str, visit: Visit, away: str, back: str
+) -> None:
+    page = visit(admin)
+    page.goto("/tokens?show=sessions")
+    page.get_by_role("button", name="New token").click()
+    page.get_by_label("Name", exact=True).fill("history")
+    press(page, "Create token")
+    for script in (away, back):
+        with page.expect_event("load"):
+            page.evaluate(f"setTimeout(() => {{ {script} }})")
+    expect(page.locator("h1")).to_have_text("Tokens")
+
+
+def test_a_rejected_upload_returns_to_its_page(
+    site: Site, admin: str, visit: Visit, tmp_path: Path
+) -> None:
+    (tmp_path / "config.json").write_text('{"model_type": "other"}')
+    page = visit(site.user("forms", "engineer"))
+    page.goto("/settings")
+    page.get_by_label("Folder of a new model").set_input_files(tmp_path)
+    press(page, "Upload model")
+    expect(page.get_by_role("alert")).to_contain_text("bert")
+    page.reload()
+    expect(page.locator("h1")).to_have_text("Settings")
+
+
+def test_a_confirmed_undo_that_is_sent_twice_runs_once(site: Site, tmp_path: Path) -> None:
+    owner = site.tenant("twice")
+    for number in (1, 2):
+        (tmp_path / f"{number}.csv").write_text(f"id,name\n{number},a\n")
+        site.cli(owner, "load", tmp_path / f"{number}.csv", "--name=item", "--key=id")
+    latest = site.node.json("undo", "item", "--dry-run", token=owner)["operation"]["id"]
+    form = {"do": "undo", "confirmed": latest, "form.id": "one"}
+    client = site.http(owner)
+    assert [client.post("/tables/silver.item/changes", form).status for _ in range(2)] == [200, 200]
+    assert client.post("/tables/silver.item/changes", form | {"form.id": "two"}).status != 200
+    assert site.node.sql("SELECT id FROM item", owner) == [(1,)]
 
 
 def test_a_rejected_form_returns_with_what_was_typed(site: Site, admin: str, visit: Visit) -> None:
