@@ -86,6 +86,7 @@ fn scheduled() -> World {
         roles: vec![Role::Viewer],
         status: Status::Active,
         created_at: 0,
+        former_emails: Vec::new(),
     }));
     let address = "/report?name=r".to_owned();
     let item = Bookmark { name: "r".to_owned(), address, is_pinned: false };
