@@ -132,7 +132,7 @@ def test_the_calls_are_refused_and_logged_as_queries_are(closed: Closed) -> None
     logged = shop.json(
         "sql",
         "SELECT count(*) AS n FROM system.access_log WHERE kind = 'export' "
-        "AND user_email LIKE 'reader@%' AND CAST(tables AS TEXT) LIKE '%silver.sale%'",
+        "AND principal LIKE 'reader@%' AND 'silver.sale' = ANY(tables)",
     )
     assert logged[0]["n"] > 0
 
