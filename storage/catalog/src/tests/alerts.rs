@@ -16,6 +16,38 @@ fn raise(w: &mut World, kind: &str, subject: &str) {
     w.done(Command::RaiseAlert(Alert::new(tenant(), kind, subject, "m")));
 }
 
+fn refused() -> Message {
+    "the password is wrong".advise("; run `{}`", [Step::UpdateConnector.on("shop")])
+}
+
+fn failure(run: RunId) -> Command {
+    let status = RunStatus::Failed;
+    let error = Some(refused());
+    Command::FinishRun { tenant: tenant(), run, status, error, breaks: true, read_by: None }
+}
+
+pub(super) fn samples() -> Vec<(String, Vec<u8>)> {
+    use super::compat_samples::command;
+    let alert = Alert::new(tenant(), "k", "s", refused());
+    vec![
+        command("RaiseAlert-advised", Command::RaiseAlert(alert)),
+        command("FinishRun-advised", failure(RunId(id(7)))),
+    ]
+}
+
+#[test]
+fn a_failure_keeps_its_remedy_in_the_run_and_the_alert() {
+    let mut w = World::new();
+    let (run, _) = w.start_run();
+    w.done(failure(run));
+    assert_eq!(w.run(run).error, Some(refused()));
+    let (_, alert) = w.store.view().scan::<Alerts>(&tenant()).unwrap().remove(0);
+    let message = alert.to_message();
+    let steps = Vec::from_iter(message.remedies().map(|remedy| remedy.step));
+    assert_eq!(steps, [Step::ClearBroken, Step::UpdateConnector]);
+    assert!(message.problem().ends_with("has stopped: the password is wrong. Fix the cause"));
+}
+
 #[test]
 fn a_tenant_keeps_its_newest_ten_thousand_alerts() {
     let mut w = World::new();
