@@ -14,6 +14,7 @@ use lakewright_actors::repair::require_index;
 use lakewright_actors::transaction::Transaction;
 use lakewright_actors::transaction::slices::SlicedLoad;
 use lakewright_api::admin::{LoadProgress, LoadedTable};
+use lakewright_api::advice;
 use lakewright_catalog::Read as _;
 use lakewright_catalog::records::{Rule, Run, RunStatus};
 use lakewright_connector::is_damage;
@@ -284,7 +285,7 @@ impl Job<'_> {
             }
             let mut alerts = lake.host.alerts(&run)?;
             if let Some(fault) = alerts.iter().find(|alert| is_damage(&alert.kind)) {
-                let why = fault.to_message();
+                let why = advice::message(&fault.message, &fault.advice);
                 return Err(invalid(
                     why.within(|why| format!("nothing was loaded, because {why}")),
                 ));
@@ -292,7 +293,9 @@ impl Job<'_> {
             // This alert says that rows keep their values, but a replacement keeps none.
             let replaces = plan.replaces || plan.slices.is_some();
             alerts.retain(|alert| !replaces || alert.kind != "column_missing");
-            alerts.iter().for_each(|alert| summary.alert(&alert.kind, alert.to_message(), inputs));
+            for alert in &alerts {
+                summary.alert(&alert.kind, advice::message(&alert.message, &alert.advice), inputs);
+            }
             if run.counts.rejected > 0 {
                 let limit = if plan.replaces { MAX_KEYS } else { REASONS };
                 for row in dead_letters(lake, &run, summary.parent_entity(), limit).await? {
