@@ -64,8 +64,7 @@ pub(super) async fn forms(cx: &Context) -> Result<String> {
     let request = pb::DescribeTableRequest { tenant: cx.tenant(), table: table.to_owned() };
     let mut columns = cx.admin().describe_table(request).await?.into_inner().columns;
     columns.retain(|column| !column.system && !column.name.starts_with('_'));
-    let columns =
-        columns.iter().map(|c| (c.name.clone(), type_name(&c.r#type).to_string())).collect();
+    let columns = columns.iter().map(|c| (c.name.clone(), type_name(&c.r#type))).collect();
     let types = TYPES.map(|(name, label)| (name.to_owned(), label)).into();
     let forms = Forms { href: href(table), columns, types, typed: cx.params() };
     forms.render().map_err(|e| Error::internal(e.to_string()))
