@@ -8,6 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 import grpc
 import pytest
 from console_site import Site
+from google.protobuf.message_factory import GetMessageClass
 from google.rpc.error_details_pb2 import ErrorInfo
 from grpc import StatusCode
 from grpc_status import rpc_status
@@ -43,6 +44,17 @@ def test_a_retry_gets_the_first_response_and_changes_nothing(api: Api) -> None:
     api("ChangeAccess", sql="DROP GROUP retried")
     assert api("ChangeAccess", **create) == first
     assert "retried" not in groups(api)
+
+
+def test_an_error_has_its_remedy_in_the_details(api: Api) -> None:
+    error = api.refusal("UndeleteTable", table="never")
+    detail = rpc_status.from_call(error).details[-1]
+    alert = methods()["ListAlerts"].output_type.fields_by_name["alerts"].message_type
+    advice = GetMessageClass(alert.fields_by_name["advice"].message_type)()
+    assert detail.Unpack(advice) and error.details().endswith(advice.clause)
+    (remedy,) = advice.remedies
+    assert (remedy.step, remedy.permission) == ("ListDeletedTables", "MaintainTables")
+    assert remedy.command == "lakewright table list --deleted"
 
 
 def test_a_request_that_failed_runs_again(api: Api) -> None:

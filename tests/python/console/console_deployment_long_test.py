@@ -83,5 +83,8 @@ def test_a_dead_node_is_reported_to_an_operator_and_removed(tmp_path: pathlib.Pa
         advice = "A system administrator can restart or remove it"
         wait_until("the node is dead", lambda: advice in operator.get("/").text, 120)
         assert 'value="left">Remove' in system.get("/cluster").text
+        alerts = "/alerts?kind=node_"
+        wait_until("the alert", lambda: "Remove the node" in system.get(alerts + "dead").text, 120)
         assert "2 of 2" in system.post("/cluster/nodes/3", {"state": "left"}).text
         assert advice not in operator.get("/").text
+        wait_until("it ends", lambda: "node 3 was removed" in system.get(alerts + "back").text)

@@ -180,7 +180,8 @@ async fn all_figures(
     let is_long =
         |figure: &Figure| figure.value.as_ref().is_some_and(|v| v.len() > MAX_FIGURE_BYTES);
     match all.iter().find(|(_, figure)| is_long(figure)) {
-        Some((name, _)) => Err(invalid(format!("{name} exceeds {MAX_FIGURE_BYTES} bytes; {hint}"))),
+        Some((name, _)) => Err(invalid(format!("{name} exceeds {MAX_FIGURE_BYTES} bytes"))
+            .advise("; select other metrics with {}", [Step::ChooseMetrics])),
         None => Ok(all),
     }
 }
