@@ -78,7 +78,7 @@ impl Job<'_> {
         let Plan { to, inputs, .. } = plan;
         let is_preview = self.options.dry_run;
         let file = match &to.replaced_file {
-            Some(file) => Some(file.clone()).filter(|_| !inputs.is_empty()),
+            Some(file) => (!inputs.is_empty()).then(|| file.clone()),
             None => is_preview.then(|| namesake(plan)).flatten(),
         };
         let Some(file) = file else { return Ok(None) };
