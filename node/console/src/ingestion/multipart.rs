@@ -23,7 +23,7 @@ pub(super) struct Multipart {
 }
 
 pub(super) fn write_error(e: &io::Error) -> Error {
-    Error::internal(format!("cannot store the file in the lake: {e}"))
+    Error::of_library("cannot store the file in the lake", &e)
 }
 
 fn read_error(_: multer::Error) -> Error {
