@@ -224,8 +224,7 @@ pub(super) async fn replay(cx: Context) -> Result<Response> {
     let mut admin = cx.admin();
     // The call starts one run after another, so closing the tab must not cancel it.
     let call = tokio::spawn(async move { admin.replay_dead_letters(request).await });
-    let done =
-        call.await.map_err(|e| Error::internal(format!("the replay failed: {e}")))??.into_inner();
+    let done = call.await.map_err(|e| Error::of_library("the replay failed", &e))??.into_inner();
     let rejected: u64 = done.runs.iter().filter_map(|run| run.counts).map(|c| c.rejected).sum();
     let mut notice = vec![format!("Replayed {}.", fmt::plural(done.records, "record"))];
     for (count, label) in [(rejected, "Rejected again"), (done.skipped, "Too large to replay")] {

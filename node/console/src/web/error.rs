@@ -45,7 +45,7 @@ impl Error {
     }
 
     /// Reports a failure whose cause means nothing to the reader, and so goes to the log.
-    fn of_library(what: &str, cause: &dyn std::error::Error) -> Self {
+    pub fn of_library(what: &str, cause: &dyn std::fmt::Display) -> Self {
         let cause = lakewright_proto::quote::redact(&cause.to_string(), &[]);
         tracing::warn!(cause, "{what}");
         Self::internal(format!("{what}; a system administrator can find the cause in the log"))
