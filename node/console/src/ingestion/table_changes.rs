@@ -86,7 +86,7 @@ pub(super) async fn act(cx: Context, form: Form) -> Result<Response> {
             other => Err(Error::invalid(format!("unknown change {other:?}"))),
         }
     });
-    match call.await.map_err(|e| Error::internal(format!("the change failed: {e}")))? {
+    match call.await.map_err(|e| Error::of_library("the change failed", &e))? {
         Err(e) if e.code == Code::PermissionDenied => Err(e),
         Err(e) => render(&cx, Some(e)).await,
         Ok(effect) if is_preview => {
