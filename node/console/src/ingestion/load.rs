@@ -166,7 +166,7 @@ pub(super) async fn correct(cx: Context, form: Form) -> Result<Response> {
 }
 
 fn stopped(e: tokio::task::JoinError) -> Error {
-    Error::internal(format!("the upload failed: {e}"))
+    Error::of_library("the upload failed", &e)
 }
 
 async fn proceed(
