@@ -141,6 +141,6 @@ pub(super) async fn confirm(cx: Context, form: Form) -> Result<Response> {
     };
     // A change can rebuild the table, and closing the tab must not cancel it.
     let call = tokio::spawn(alter(cx.clone(), form.get(TABLE_ID).to_owned(), change, false));
-    let done = call.await.map_err(|e| Error::internal(format!("the change failed: {e}")))??;
+    let done = call.await.map_err(|e| Error::of_library("the change failed", &e))??;
     Ok(cx.redirect(&href(&table), &format!("Done: {}.", done.change)))
 }
