@@ -94,17 +94,19 @@ impl Checked {
 
     /// Returns `None` if the batch needs a review in any case.
     pub fn fit(&mut self) -> Result<Option<Fit>, WorkError> {
-        let midnights = self.midnights.iter().map(|own| &own.notice);
-        let notices = midnights.map(|own| own.message.text.clone()).collect();
+        let midnights = self.midnights.iter().map(|midnight| &midnight.notice);
+        let notices = midnights.map(|notice| notice.message.text.clone()).collect();
         let mut fit = Fit { pack: self.by.pack.hash().to_owned(), schema: None, notices };
         if !self.by.is_load {
             let state = self.by.state()?;
-            let found = self.review(&state)?;
-            if found.draft.is_some() || !found.mismatches.is_empty() || found.schema != state.schema
+            let reviewed = self.review(&state)?;
+            if reviewed.draft.is_some()
+                || !reviewed.mismatches.is_empty()
+                || reviewed.schema != state.schema
             {
                 return Ok(None);
             }
-            fit.notices.extend(found.notices.into_iter().map(|own| own.message.text));
+            fit.notices.extend(reviewed.notices.into_iter().map(|notice| notice.message.text));
             fit.schema = Some(state.schema);
         }
         let is_whole = self.output.portions.is_empty();
@@ -116,7 +118,8 @@ impl Checked {
 impl Validator {
     /// Looks up whether some records have crashed a node.
     pub fn watch(&self, from: u64, records: u64) -> Watched {
-        let (catalog, tenant) = (self.services.catalog.clone(), self.shard.tenant_id);
+        let catalog = self.services.catalog.clone();
+        let tenant = self.shard.tenant_id;
         let input = SourceInput::Records { shard: self.shard.id, from, until: from + records };
         Suspects { catalog, tenant }.watch(input)
     }
@@ -132,10 +135,12 @@ impl Validator {
 
     /// Validates a batch. Call this on the blocking pool.
     pub fn check(self: Arc<Self>, fetched: Fetched) -> Result<Box<Checked>, Error> {
-        let (begun, tenant) = (ThreadTime::now(), self.shard.tenant_id);
+        let begun = ThreadTime::now();
+        let tenant = self.shard.tenant_id;
         let Fetched { batch, columns, offset, ingested_at, .. } = &fetched;
         let mut output = self.pipeline.normalise(batch, self.shard.id, *offset, *ingested_at)?;
-        let misses_forecast = self.forecast.as_ref().is_some_and(|own| !own.holds(&output));
+        let misses_forecast =
+            self.forecast.as_ref().is_some_and(|forecast| !forecast.holds(&output));
         let decoded = output.decoded.take();
         let midnights =
             self.dated.iter().filter_map(|of| of.midnights(decoded.as_ref()?)).collect();
@@ -149,22 +154,23 @@ impl Validator {
         }
         // The pack must not follow a foreign file, or the next one would have the table's columns.
         let related = without_foreign(batch)?;
-        let evidence = match self.is_load || related.as_ref().is_some_and(|own| own.records() == 0)
-        {
-            true => Evidence::default(),
-            false => {
-                let entities: Vec<_> = self.pack.entities_for(&self.shard.stream).collect();
-                let follows = self.draft.is_some();
-                let columns = columns.clone();
-                match &related {
-                    None => Evidence::of(batch, columns, &output, decoded, &entities, follows),
-                    Some(own) => {
-                        let rows = self.pipeline.normalise(own, self.shard.id, 0, *ingested_at)?;
-                        Evidence::of(own, columns, &rows, None, &entities, follows)
+        let evidence =
+            match self.is_load || related.as_ref().is_some_and(|batch| batch.records() == 0) {
+                true => Evidence::default(),
+                false => {
+                    let entities: Vec<_> = self.pack.entities_for(&self.shard.stream).collect();
+                    let follows = self.draft.is_some();
+                    let columns = columns.clone();
+                    match &related {
+                        None => Evidence::of(batch, columns, &output, decoded, &entities, follows),
+                        Some(related) => {
+                            let rows =
+                                self.pipeline.normalise(related, self.shard.id, 0, *ingested_at)?;
+                            Evidence::of(related, columns, &rows, None, &entities, follows)
+                        }
                     }
                 }
-            }
-        };
+            };
         self.services.work.charge_cpu(tenant, begun.elapsed());
         Ok(Box::new(Checked {
             output,

@@ -162,7 +162,7 @@ impl Validator {
         let Ok(next) = Pack::parse(files) else { return Ok(()) };
         for rows in &output.entities {
             let both = [&*self.pack, &next]
-                .map(|pack| pack.entities().iter().find(|own| own.table() == rows.table));
+                .map(|pack| pack.entities().iter().find(|entity| entity.table() == rows.table));
             let [Some(old), Some(new)] = both else { continue };
             let lists: HashSet<&str> = rows.missing.iter().flatten().flatten().collect();
             let mut lacking = Vec::from_iter(
@@ -174,7 +174,8 @@ impl Validator {
                     .filter(|def| presence.has_ended(def))
                     .map(|def| def.name.clone()),
             );
-            let (change, catalog) = (Extension { old, new, lacking }, &self.services.catalog);
+            let change = Extension { old, new, lacking };
+            let catalog = &self.services.catalog;
             if let Some(message) =
                 change.pass_on_masks(catalog, self.shard.tenant_id, false).await?
             {
@@ -227,7 +228,8 @@ impl SchemaGuard {
         let reviewed = loop {
             let by = Arc::clone(&self.validator);
             if checked.by.pack.hash() != by.pack.hash() {
-                let (by, fetched) = (Arc::clone(&by), checked.fetched);
+                let by = Arc::clone(&by);
+                let fetched = checked.fetched;
                 let again = tokio::task::spawn_blocking(move || by.check(fetched)).await;
                 checked = again
                     .map_err(|e| WorkError::Restart(format!("record validation failed: {e}")))??;
@@ -250,17 +252,20 @@ impl SchemaGuard {
                 break None;
             }
             let state = by.state()?;
-            let found = checked.review(&state)?;
-            if found.draft.is_none() && found.mismatches.is_empty() {
+            let review = checked.review(&state)?;
+            if review.draft.is_none() && review.mismatches.is_empty() {
                 self.admitted.clone_from(&checked.evidence.columns);
                 self.presence.clone_from(&checked.evidence.presence);
-                break Some((found, state));
+                break Some((review, state));
             }
             if !by.is_replaced()? {
-                let Some(draft) = found.draft.filter(|_| found.mismatches.is_empty()) else {
-                    return Ok(Err(Mismatch { by, needs: Needs::Pack(listed(&found.mismatches)) }));
+                let Some(draft) = review.draft.filter(|_| review.mismatches.is_empty()) else {
+                    return Ok(Err(Mismatch {
+                        by,
+                        needs: Needs::Pack(listed(&review.mismatches)),
+                    }));
                 };
-                let changes = listed(&found.changes);
+                let changes = listed(&review.changes);
                 if versions == MAX_VERSIONS {
                     return Err(WorkError::Restart(format!(
                         "the pack needs more changes: {changes}"
@@ -272,7 +277,8 @@ impl SchemaGuard {
                 match self.pin(files).await {
                     Ok(()) => {
                         versions += 1;
-                        let (pack, stream) = (by.pack.name(), &by.shard.stream);
+                        let pack = by.pack.name();
+                        let stream = &by.shard.stream;
                         let message =
                             format!("pack {pack} was updated for stream {stream}: {changes}");
                         by.alert(&SourceNotice::new("schema_changed", message)).await?;
@@ -290,14 +296,15 @@ impl SchemaGuard {
             }
             self.validator = Validator::new(&by.services, &by.shard, &by.run)?;
         };
-        let (started, output) = (checked.fetched.batch.started_files.as_deref(), &checked.output);
+        let started = checked.fetched.batch.started_files.as_deref();
+        let output = &checked.output;
         let keys = unchecked_keys(output)?;
         Box::pin(repeats.check(&self.validator, &output.bronze, &keys, started)).await?;
         if let Some(needs) = repeats.needs.take() {
             return Ok(Err(Mismatch { by: Arc::clone(&self.validator), needs }));
         }
-        if let Some((found, state)) = reviewed {
-            self.accept(found, &state).await?;
+        if let Some((review, state)) = reviewed {
+            self.accept(review, &state).await?;
         }
         for Midnights { notice, mix } in checked.midnights {
             let catalog = &self.validator.services.catalog;
@@ -339,10 +346,10 @@ impl SchemaGuard {
     }
 
     /// Raises the alerts before storing the schema, so that a crash cannot lose them.
-    async fn accept(&mut self, found: Review, state: &StreamState) -> Result<(), WorkError> {
-        self.raise(&found.notices).await?;
-        if state.mismatch.is_some() || state.schema != found.schema {
-            self.validator.note(StreamChange::Schema(found.schema)).await?;
+    async fn accept(&mut self, review: Review, state: &StreamState) -> Result<(), WorkError> {
+        self.raise(&review.notices).await?;
+        if state.mismatch.is_some() || state.schema != review.schema {
+            self.validator.note(StreamChange::Schema(review.schema)).await?;
         }
         Ok(())
     }

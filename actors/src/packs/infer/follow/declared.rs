@@ -17,7 +17,8 @@ use crate::pipeline::scan::names::fold_name;
 
 impl Subject<'_> {
     pub(super) fn compare_declared(&mut self) -> Result<(), String> {
-        let (entity, before) = (self.entity, self.before);
+        let entity = self.entity;
+        let before = self.before;
         if self.evidence.columns.is_empty() {
             return Ok(());
         }
@@ -61,7 +62,8 @@ impl Subject<'_> {
             let had_name = |name: &str| column.former.iter().any(|former| former == name);
             sources(def).any(had_name) && (self.draft.is_none() || !self.is_read(&column.name))
         });
-        let (name, waits) = (self.name(def), self.draft.is_none() && !self.is_settled(def));
+        let name = self.name(def);
+        let waits = self.draft.is_none() && !self.is_settled(def);
         let source = old.map(|old| old.name.as_str()).or(root(path)).unwrap_or_default();
         if let Some(at) = renamed.filter(|_| waits || self.draft.is_some()) {
             let new = columns[at].name.clone();
@@ -105,7 +107,8 @@ impl Subject<'_> {
         at: usize,
     ) -> Result<(), String> {
         let columns = &self.review.schema.columns;
-        let (now, name) = (&columns[at], self.name(def));
+        let now = &columns[at];
+        let name = self.name(def);
         if now.id.is_none() {
             return Ok(());
         }
@@ -153,7 +156,8 @@ impl Subject<'_> {
         use DeclaredType::{Json, Nested, Text, Uuid};
         let is_typed = !matches!(now.declared, Text | Uuid | Json | Nested);
         if is_typed && matches!(def.kind, FieldType::Text | FieldType::Json) {
-            let (table, column) = (self.entity.table(), def.display_name());
+            let table = self.entity.table();
+            let column = def.display_name();
             let message = format!(
                 "{:?} changed from {} to {}, but {table}.{column} is still {}",
                 now.name, old.declared, now.declared, def.kind
@@ -171,7 +175,8 @@ impl Subject<'_> {
     ) -> Result<(), String> {
         let FieldSource::Path(path, transform) = &def.source else { return Ok(()) };
         let evidence = self.evidence;
-        let (now, is_database) = (&evidence.columns[at].column, evidence.columns[at].id.is_some());
+        let now = &evidence.columns[at].column;
+        let is_database = evidence.columns[at].id.is_some();
         let has_failed = evidence.has_failed(def);
         let is_native = is_database
             && (def.reads_array_text()
@@ -221,7 +226,8 @@ impl Subject<'_> {
             && self.before.columns.is_empty()
             && (has_failed || kind != Kind::Text)
         {
-            let (source, name) = (&now.name, self.name(def));
+            let source = &now.name;
+            let name = self.name(def);
             let declared = now.declared;
             self.review.mismatches.push(format!(
                 "{source:?} is now {declared}, so column {name} needs `type: '{kind}'`"

@@ -117,8 +117,10 @@ impl Evidence {
 fn failures(output: &PipelineOutput) -> BTreeSet<String> {
     let lists = output.quality.column_by_name("failed_rules").and_then(|c| c.as_list_opt::<i32>());
     let Some(lists) = lists else { return BTreeSet::new() };
-    let (entities, ends) = (output.quality["entity"].as_string::<i32>(), lists.value_offsets());
-    let (labels, mut distinct) = (lists.values().as_string::<i32>(), BTreeSet::new());
+    let entities = output.quality["entity"].as_string::<i32>();
+    let ends = lists.value_offsets();
+    let labels = lists.values().as_string::<i32>();
+    let mut distinct = BTreeSet::new();
     for row in (0..lists.len()).filter(|row| ends[*row] < ends[row + 1]) {
         // A child can have columns with the names of its parent's.
         if output.lists.iter().all(|list| list.entity != entities.value(row)) {
@@ -151,7 +153,8 @@ fn text_cause(def: &FieldDef, field: &Field) -> Option<String> {
 impl Subject<'_> {
     /// Makes one kind of change to the draft, since each affects how the next is decided.
     pub(super) fn compare_observed(&mut self) -> Result<(), String> {
-        let (entity, evidence) = (self.entity, self.evidence);
+        let entity = self.entity;
+        let evidence = self.evidence;
         let Some((draft, observed)) = self.draft.as_ref().zip(evidence.observed.as_ref()) else {
             return Ok(());
         };
@@ -251,7 +254,8 @@ impl Subject<'_> {
 
     /// Returns whether the values of `field` decide a column's type.
     fn may_widen(&self, def: &FieldDef, field: &Field, table: &Table) -> Result<bool, String> {
-        let (evidence, has_failed) = (self.evidence, self.evidence.has_failed(def));
+        let evidence = self.evidence;
+        let has_failed = self.evidence.has_failed(def);
         if self.is_settled(def) {
             return Ok(false);
         }
@@ -279,7 +283,7 @@ impl Subject<'_> {
                 let fits = matches!(def.kind, FieldType::Decimal { .. })
                     && matches!(field.kind, Kind::Decimal(..) | Kind::Float)
                     && field.format.is_none()
-                    && matches!(&def.source, FieldSource::Path(_, own) if own.format.is_none());
+                    && matches!(&def.source, FieldSource::Path(_, transform) if transform.format.is_none());
                 Ok(has_failed || !fits)
             }
         }
@@ -287,7 +291,8 @@ impl Subject<'_> {
 
     /// Reports the values that become null although the pack needs no change.
     pub(super) fn report_nulls(&mut self) {
-        let (entity, evidence) = (self.entity, self.evidence);
+        let entity = self.entity;
+        let evidence = self.evidence;
         if self.draft.is_none() && !entity.is_inferred() && !evidence.is_of_stream {
             return;
         }

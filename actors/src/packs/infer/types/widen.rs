@@ -50,11 +50,11 @@ pub fn field_of<'a>(def: &FieldDef, table: &'a Table, entity: &Entity) -> Option
     let exact = |name: &str| table.fields.iter().find(|field| field.from == name);
     let similar = |name: &str| {
         let folded = fold_name(name);
-        let mut found = table.fields.iter().filter(|field| fold_name(&field.from) == folded);
-        let only = found.next().filter(|field| field.kind != Kind::Json)?;
+        let mut matches = table.fields.iter().filter(|field| fold_name(&field.from) == folded);
+        let only = matches.next().filter(|field| field.kind != Kind::Json)?;
         let mut known = entity.fields().iter().flat_map(sources);
         let has_rival = known.any(|other| other != name && fold_name(other) == folded);
-        (!has_rival && found.next().is_none()).then_some(only)
+        (!has_rival && matches.next().is_none()).then_some(only)
     };
     sources(def).find_map(exact).or_else(|| sources(def).find_map(similar))
 }
@@ -217,8 +217,9 @@ impl Field {
         for (origin, text) in self.column.samples.iter().filter(|(_, text)| keeps(text)) {
             column.take(*origin, text);
         }
-        let found = guess(&column, self.hints);
-        let (kind, format) = (found.kind, found.format.map(str::to_owned));
+        let guessed = guess(&column, self.hints);
+        let kind = guessed.kind;
+        let format = guessed.format.map(str::to_owned);
         let example = column.example.clone();
         Self { kind, format, example, column: Arc::new(column), remark: None, ..self.clone() }
     }
@@ -228,7 +229,8 @@ impl Field {
         let FieldSource::Path(_, transform) = &def.source else { return Vec::new() };
         let needs = |field: &Self| wider(def, transform.format.as_ref(), field).ok().flatten();
         let texts = self.column.samples.iter().map(|(_, text)| text);
-        let of = |text: &String| Some((text.clone(), needs(&self.restricted(|own| own == text))?));
+        let of =
+            |text: &String| Some((text.clone(), needs(&self.restricted(|sample| sample == text))?));
         needs(self).map(|_| texts.filter_map(of).collect()).unwrap_or_default()
     }
 
@@ -292,14 +294,14 @@ fn more_formats(def: &FieldDef, old: Option<&Format>, field: &Field) -> Option<S
         && matches!(def.kind, FieldType::Date | FieldType::Timestamp | FieldType::LocalTimestamp)
         && field.kind.has_date()
         && field.column.samples.iter().any(|(_, text)| instant(text, old).is_none());
-    let [own, new] = [&def.format, &field.format].map(|f| f.as_deref().unwrap_or(ISO_FORMAT));
-    let mut all: Vec<&str> = own.split(FORMAT_SEPARATOR).collect();
+    let [stored, new] = [&def.format, &field.format].map(|f| f.as_deref().unwrap_or(ISO_FORMAT));
+    let mut all: Vec<&str> = stored.split(FORMAT_SEPARATOR).collect();
     for format in [new].into_iter().chain(field.column.times.is_mixed().then_some(ISO_FORMAT)) {
         if !all.contains(&format) {
             all.push(format);
         }
     }
-    Some(all.join(FORMAT_SEPARATOR)).filter(|all| is_needed && all != own)
+    Some(all.join(FORMAT_SEPARATOR)).filter(|all| is_needed && all != stored)
 }
 
 fn wider(def: &FieldDef, format: Option<&Format>, field: &Field) -> Widening {

@@ -81,12 +81,13 @@ impl AdminService {
             read.insert(format!("{}.{}", mart.layer, mart.name));
             marts.push((pack, mart));
         }
-        let (definitions, mut metrics) = (session.definitions()?, Vec::new());
+        let definitions = session.definitions()?;
+        let mut metrics = Vec::new();
         for model in &definitions.models {
             let joined = model.joins.iter().map(|join| (&join.schema, &join.table));
             let is_reader = joined.chain([(&model.schema, &model.table)]).any(|(schema, name)| {
-                let mut found = read.iter().filter_map(|read| read.split_once('.'));
-                found.any(|(layer, table)| {
+                let mut relations = read.iter().filter_map(|read| read.split_once('.'));
+                relations.any(|(layer, table)| {
                     table == base(name) && schema.as_deref().is_none_or(|s| s == layer)
                 })
             });
@@ -95,15 +96,17 @@ impl AdminService {
                 metrics.push(format!("metrics.{} ({})", model.name, names.join(", ")));
             }
         }
-        let (rules, own) = (session.stored_rules()?, format!("silver.{}", table.name));
+        let rules = session.stored_rules()?;
+        let qualified = format!("silver.{}", table.name);
         let is_reader = |names: &BoundNames| names.reads.keys().any(|r| read.contains(base(r)));
         Ok(Readers {
             views: session.views()?.readers(|name| read.contains(name)),
             marts,
             metrics,
-            policies: rules.policies_where(|of, names| of != own && is_reader(names)),
-            own_policies: rules
-                .policies_where(|of, names| of == own && (names.names_table || is_reader(names))),
+            policies: rules.policies_where(|of, names| of != qualified && is_reader(names)),
+            own_policies: rules.policies_where(|of, names| {
+                of == qualified && (names.names_table || is_reader(names))
+            }),
         })
     }
 
@@ -153,7 +156,8 @@ impl AdminService {
         readers: &Readers,
         new: &Arc<LoadedPack>,
     ) -> Result<Vec<String>, Error> {
-        let (tenant, mut broken) = (table.tenant_id, Vec::new());
+        let tenant = table.tenant_id;
+        let mut broken = Vec::new();
         let proposal = Proposal::of(tenant, &Candidate::new(self.services(), tenant, new)?);
         let after = proposal.session(self.engine())?.without_restrictions()?;
         let stored = self.views(tenant)?;

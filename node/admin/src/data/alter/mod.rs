@@ -71,7 +71,8 @@ impl AdminService {
         let pb::AlterTableRequest { table, change, plan, .. } = request.into_inner();
         let change = change.ok_or_else(|| invalid("specify a change"))?;
         let table = self.target(&self.table(caller.tenant.id, &table)?)?.table;
-        let (admin, (sender, result)) = (self.clone(), mpsc::channel(1));
+        let admin = self.clone();
+        let (sender, result) = mpsc::channel(1);
         self.services().work.spawn(async move {
             let work = async {
                 match &change {
@@ -85,7 +86,8 @@ impl AdminService {
                 done = work => done,
                 () = sender.closed() => return,
             };
-            let (table_id, change) = (table.id.to_string(), describe(&table.name, &change));
+            let table_id = table.id.to_string();
+            let change = describe(&table.name, &change);
             let done = done.map(|done| pb::AlterTableResponse { table_id, change, ..done });
             // The caller may have gone.
             let _ = sender.send(done.map_err(Status::from)).await;
@@ -128,15 +130,16 @@ impl AdminService {
     /// Returns the pinned pack that defines a Silver table.
     pub(crate) fn defining_pack(&self, table: &Table) -> Result<Option<Arc<LoadedPack>>, Error> {
         let packs = self.engine().packs(table.tenant_id)?;
-        let own = packs.iter().find(|loaded| table.pack.as_deref() == Some(loaded.pack.hash()));
-        Ok(own.filter(|_| table.buckets > 0).cloned())
+        let defining =
+            packs.iter().find(|loaded| table.pack.as_deref() == Some(loaded.pack.hash()));
+        Ok(defining.filter(|_| table.buckets > 0).cloned())
     }
 
     /// Reads a table again, and checks that it can be changed.
     fn target(&self, known: &Table) -> Result<Target, Error> {
         let catalog = &self.services().catalog;
-        let (table, shown) =
-            (catalog.view().table(known.id)?, format!("{}.{}", known.layer, known.name));
+        let table = catalog.view().table(known.id)?;
+        let shown = format!("{}.{}", known.layer, known.name);
         if table.name != known.name {
             return Err(conflict(format!("{shown} has been renamed to {}", table.name)));
         }

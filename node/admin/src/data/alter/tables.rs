@@ -152,7 +152,8 @@ impl AdminService {
         command: Command,
     ) -> Result<(), Error> {
         let Some(pack) = pack else { return self.make(by, command).await.map(drop) };
-        let (hash, since) = (pack.hash.clone(), pack.created_at);
+        let hash = pack.hash.clone();
+        let since = pack.created_at;
         // A retry of the request must store it again.
         self.make(&by.step(&format!("{hash} {since}")), Command::PutPack(pack)).await?;
         let outcome = self.make(by, command).await.map(drop);
@@ -221,9 +222,9 @@ impl AdminService {
         let feeding: BTreeSet<_> =
             shards(&view, tenant, &table.streams)?.iter().map(|s| s.connector_id).collect();
         for id in feeding.into_iter().filter(|id| Some(*id) != plan.swap.connector) {
-            let found = view.get::<Connectors>(&(tenant, id))?;
+            let connector = view.get::<Connectors>(&(tenant, id))?;
             if let Some(kept) =
-                found.filter(|c| !matches!(c.status, ConnectorStatus::Deleted { .. }))
+                connector.filter(|c| !matches!(c.status, ConnectorStatus::Deleted { .. }))
             {
                 notes.push(format!(
                     "Connector {} and its unexpired Bronze records are kept.",
@@ -236,7 +237,9 @@ impl AdminService {
 
     async fn plan_rename(&self, caller: &Caller, table: &Table, new: &str) -> Result<Plan, Error> {
         validate_table(new)?;
-        let (target, tenant, old) = (self.target(table)?, table.tenant_id, table.name.as_str());
+        let target = self.target(table)?;
+        let tenant = table.tenant_id;
+        let old = table.name.as_str();
         let taken = |what: &str| {
             Err(Error::new(
                 ErrorCode::AlreadyExists,
@@ -288,7 +291,8 @@ impl AdminService {
 
     /// Plans the replacement of the table's pack with `files`.
     fn plan_swap(&self, target: Target, files: Option<Files>, change: &str) -> Result<Plan, Error> {
-        let (tenant, old) = (target.table.tenant_id, &target.pack.pack);
+        let tenant = target.table.tenant_id;
+        let old = &target.pack.pack;
         let new = files.as_deref().map(alter::parse).transpose()?;
         let mut indexes: Vec<String> =
             old.search().iter().map(|index| index.name.clone()).collect();
