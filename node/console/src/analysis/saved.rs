@@ -28,7 +28,6 @@ struct Pinned {
 struct Item<'a> {
     cx: &'a Context,
     item: pb::Bookmark,
-    path: String,
     /// `None` unless the reader owns the item.
     status: Option<pb::WatchStatus>,
     watch: pb::Watch,
@@ -130,8 +129,7 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
         false => None,
     };
     let watch = status.as_ref().and_then(|status| status.watch.clone()).unwrap_or_default();
-    let path = format!("/saved/{}", item.id);
-    cx.render(frame, &Item { cx: &cx, item, path, status, watch })
+    cx.render(frame, &Item { cx: &cx, item, status, watch })
 }
 
 /// Describes when a watch sends a message.
