@@ -232,6 +232,7 @@ fn today() -> Vec<(String, Vec<u8>)> {
     out.extend([super::sequences::samples(), super::sql_tables::samples()].concat());
     out.extend(super::loading::samples());
     out.extend(super::fleet::samples());
+    out.extend(super::alerts::samples());
     out.extend(super::mail::samples());
     let test = LineageFact::TestOf("graph".into());
     out.push(compat_samples::command("NoteLineage-test-of", Command::NoteLineage(tenant(), test)));
