@@ -1,4 +1,4 @@
-"""Each occurrence of a schedule gives one message, across restarts, crashes, restores and copies."""
+"""Each occurrence gives one message, across restarts, crashes, restores and copies."""
 
 import shutil
 import subprocess

@@ -99,7 +99,8 @@ def test_a_server_is_saved_only_if_it_is_encrypted_and_accepts_the_password(
 def test_each_recipient_gets_what_they_may_read(shop: Shop, server: MailServer) -> None:
     viewer = f"north@{shop.slug}.example"
     shop.user("north", "viewer")
-    rules = f"""GRANT USAGE ON SCHEMA silver TO "{viewer}"; GRANT SELECT ON silver.sale TO "{viewer}";
+    rules = f"""GRANT USAGE ON SCHEMA silver TO "{viewer}";
+        GRANT SELECT ON silver.sale TO "{viewer}";
         ALTER TABLE sale ENABLE ROW LEVEL SECURITY;
         CREATE POLICY north ON sale TO "{viewer}" USING (reseller = 'North');"""
     shop.run("sql", "--file", str(shop.directory({"r.sql": rules}) / "r.sql"))
