@@ -90,9 +90,12 @@ def company(site: Site) -> Company:
     return company
 
 
+def figure(text: str | None) -> float | None:
+    return None if text is None else round(float(text), 3)
+
+
 def numbers(block: dict[str, Any]) -> list[tuple[object, ...]]:
     """Returns each row's keys, and its four figures as numbers."""
-    figure = lambda text: None if text is None else round(float(text), 3)
     return [(*row[:-4], *map(figure, row[-4:])) for row in block["rows"]]
 
 

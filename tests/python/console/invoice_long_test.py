@@ -23,7 +23,7 @@ D/1 & co,birch,Birch,,{MONTH}-03,1000,190
 C-1,,,D/1 & co,{MONTH}-09,-100,-19""",
     "direct_payment": f"payment_id,invoice_id,paid_on,amount,fee\nP-1,D/1 & co,{MONTH}-20,600,6",
 }
-MARTS = ("open_items", "payout_invoices", "trial_balance", "recognition_mart", "revenue_mart")
+MARTS = ("open_items", "payout_invoices", "recognition_mart", "revenue_mart")
 
 
 def totals(page: Page) -> dict[str, str]:
@@ -41,7 +41,7 @@ def test_an_invoice_has_a_page(site: Site, visit: Visit) -> None:
     day = f"{MONTH}-07T00:00:00Z"
     events = rows(EVENTS, invoice_date=day, recipient_account_id="seller", end_user_account_id="a")
     write(folder, {"BillingEvent": events, "Account": rows("account_id tax_legal_name\n a Alder")})
-    site.cli(owner, "connect", "seller-feeds", folder)
+    site.cli(owner, "connect", "aws", "services=", f"feeds_url={folder}")
     for mart in MARTS:
         site.cli(owner, "mart", "rebuild", mart)
     finance = site.user("invoices", "viewer")

@@ -30,7 +30,8 @@ def load(node: Node, text: str, table: str = "direct_invoice", *flags: str) -> s
     [
         f"{HEADER}\n@,acme,2026-01-31,1200.50,EUR",
         'Invoice ID,Customer ID,Invoice Date,Amount,Currency\n@,acme,31 Jan 2026,"€1,200.50",eur',
-        "\ufeffinvoiceId;customer-id;InvoiceDate;AMOUNT;currency\r\n@;acme;31.01.2026;1200.50 EUR;EUR",
+        "\ufeffinvoiceId;customer-id;InvoiceDate;AMOUNT;currency\r\n"
+        "@;acme;31.01.2026;1200.50 EUR;EUR",
         f'{HEADER}\n@,acme,"January 31, 2026",1200.5,EUR',
     ],
 )
