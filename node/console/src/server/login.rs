@@ -18,7 +18,7 @@ use tonic::Code;
 
 use super::guard::local_path;
 use crate::web::backend::Backend;
-use crate::web::cookies::{Cookies, PREVIEW, SESSION, TENANT, THEME, YEAR_SECONDS, header};
+use crate::web::cookies::{Cookies, NOTICE, PREVIEW, SESSION, TENANT, THEME, YEAR_SECONDS, header};
 use crate::web::{Error, Form, Params, Response, Result, fragment, url};
 
 /// The cookie with the method and tenant of the last sign-in.
@@ -119,6 +119,9 @@ impl<'a> Login<'a> {
         let (cookies, seconds) = (self.cookies, SESSION_LIFETIME.as_secs());
         cookies.remove(&mut response, PREVIEW);
         cookies.set(&mut response, SESSION, &session.secret, seconds);
+        if self.method == "change" {
+            cookies.set(&mut response, NOTICE, "Changed your password.", 60);
+        }
         match self.method {
             "token" | "link" if self.tenant.is_empty() => cookies.remove(&mut response, TENANT),
             "token" | "link" => cookies.set(&mut response, TENANT, self.tenant, seconds),
