@@ -116,7 +116,7 @@ impl MailingCalls<'_> {
         let admin = self.0;
         let caller = admin.caller(&request, &request.get_ref().tenant, Action::RunQueries)?;
         let r = request.into_inner();
-        let watched = admin.watched(&caller, &r.report, "")?;
+        let watched = admin.watched(&caller, &r.report)?;
         if !is_report(&watched.bookmark.address) {
             return Err(invalid("only a report can be sent by e-mail; add the question to one"));
         }
@@ -200,7 +200,7 @@ impl MailingCalls<'_> {
             let (key, bookmark) = self.0.bookmark(caller.tenant.id, &r.id)?;
             return Ok((caller, key, bookmark));
         }
-        let watched = self.0.watched(&caller, &r.id, "")?;
+        let watched = self.0.watched(&caller, &r.id)?;
         Ok((caller, watched.key, watched.bookmark))
     }
 
