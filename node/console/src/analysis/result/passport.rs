@@ -155,6 +155,11 @@ impl Passport {
         }
     }
 
+    /// Returns whether the passport shows a notice, as it is or summed up.
+    pub fn covers(&self, notice: &String) -> bool {
+        self.notices.contains(notice) || self.delays.iter().any(|delay| delay.notice == *notice)
+    }
+
     pub fn can_trace(&self) -> bool {
         !self.is_restricted || self.traceable
     }
