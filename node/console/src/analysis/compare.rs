@@ -248,7 +248,7 @@ async fn fill(cx: &Context, mut subject: Subject, body: &mut Comparison) -> Resu
     }
     let limit = if cx.param("more").is_empty() { 0 } else { MORE_GROUPS };
     let mut found = compare_question(cx.admin(), cx.tenant(), &mut subject.ask, limit).await?;
-    found.notices.retain(|notice| !body.passport.notices.contains(notice));
+    found.notices.retain(|notice| !body.passport.covers(notice));
     body.words = subject.ask.words();
     body.can_trace = body.passport.can_trace_question(&subject.ask.question);
     let stories = Box::pin(Stories::of(cx, &subject.ask, &found, [from, to])).await?;
