@@ -80,6 +80,12 @@ fn page_of(remedy: &Remedy) -> Option<String> {
     })
 }
 
+/// Returns whether a step with this permission only shows something.
+fn only_shows(action: Action) -> bool {
+    use Action::{ListTables, ReadAlerts, ReadNode, ReadQuality, ReadRuns, ReadTables};
+    matches!(action, ListTables | ReadAlerts | ReadNode | ReadQuality | ReadRuns | ReadTables)
+}
+
 impl Context {
     /// Returns a sentence that says who has a permission that the reader lacks.
     pub fn who_can(&self, action: Action) -> String {
@@ -106,6 +112,7 @@ impl Context {
                     pages.push(page);
                     continue;
                 }
+                Some(_) if only_shows(action) => continue,
                 None if !remedy.step.is_option() => {
                     buttons += &in_terminal(remedy);
                     continue;
