@@ -3,7 +3,6 @@
 use futures::StreamExt as _;
 use futures::future::BoxFuture;
 use lakewright_api::admin as pb;
-use lakewright_catalog::Read as _;
 use lakewright_flight::{InternalQuery, SqlUser};
 use lakewright_metrics::Calendar;
 use lakewright_metrics::question::Outline;
