@@ -227,7 +227,12 @@ impl Figures {
     }
 
     /// Takes the figure of a block, which is labelled with its title and period.
-    pub fn of_block(answers: &Answers, report: &str, done: &Done) -> Result<Self, Error> {
+    pub fn of_block(
+        answers: &Answers,
+        report: &str,
+        done: &Done,
+        watch: &Watch,
+    ) -> Result<Self, Error> {
         let block = &done.task.block;
         let absent = || invalid(block.fault("it cannot be answered"));
         let answer = done.answer().ok_or_else(|| done.cause.clone().unwrap_or_else(absent))?;
@@ -236,7 +241,8 @@ impl Figures {
         }
         let ask = answer.query.bound.as_ref();
         let column = answer.first_value()?;
-        let is_sum = ask.map_or(Ok(false), |ask| is_sum(answers, ask))?;
+        // Only a lower threshold makes zero of what the page shows as no value.
+        let is_sum = ask.map_or(Ok(false), |ask| is_sum(answers, ask))? && watch.below.is_some();
         let mut list = figures_of(ask, &answer.result, 0, column.at, is_sum);
         list.resize_with(1, || Figure { group: String::new(), value: None });
         let mut field = block.field(&column.name, ask.map(|ask| &ask.outline));

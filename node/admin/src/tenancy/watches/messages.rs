@@ -35,13 +35,11 @@ fn shortened(mut lines: Vec<String>) -> Vec<String> {
     lines
 }
 
-/// Returns `None` if the owner or the question does not allow a comparison.
-fn if_allowed(movers: Result<Vec<String>, Error>) -> Result<Option<Vec<String>>, Error> {
+/// Returns `None` if the periods cannot be compared, because the figures are worth sending anyway.
+fn if_comparable(movers: Result<Vec<String>, Error>) -> Result<Option<Vec<String>>, Error> {
     match movers {
-        Err(e) if matches!(e.code, ErrorCode::InvalidArgument | ErrorCode::PermissionDenied) => {
-            Ok(None)
-        }
-        movers => movers.map(Some),
+        Err(e) if e.code == ErrorCode::Unavailable => Err(e),
+        movers => Ok(movers.ok()),
     }
 }
 
@@ -63,7 +61,7 @@ pub(super) async fn report_digest(
         };
         lines.extend(figures.lines());
         notes.extend(figures.notes.iter().cloned());
-        match if_allowed(figures.movers(session, watch).await)? {
+        match if_comparable(figures.movers(session, watch).await)? {
             Some(movers) => lines.extend(movers.iter().map(|line| format!("  {line}"))),
             None => notes.extend([format!("{title}: Its change and movers are not available")]),
         }
@@ -132,7 +130,7 @@ impl Figures {
         lines.extend(self.list.is_empty().then(|| "There are no rows.".to_owned()));
         let unavailable =
             || vec!["The largest movers are not available for this question.".to_owned()];
-        lines.extend(if_allowed(self.movers(session, watch).await)?.unwrap_or_else(unavailable));
+        lines.extend(if_comparable(self.movers(session, watch).await)?.unwrap_or_else(unavailable));
         Ok(self.message(lines))
     }
 

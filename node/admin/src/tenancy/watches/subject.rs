@@ -65,7 +65,7 @@ impl Reading {
         let mut blocks = Vec::new();
         let mut error = None;
         for done in run(answers, &report, figure.as_deref()).await? {
-            let figures = Figures::of_block(answers, &report.title, &done);
+            let figures = Figures::of_block(answers, &report.title, &done, watch);
             if figure.is_some() {
                 return Ok(Self::One(Box::new(figures?)));
             }
