@@ -14,7 +14,8 @@ use chrono::NaiveDate;
 use lakewright_metrics::Grain;
 use lakewright_metrics::question::{Bound, Period};
 use lakewright_metrics::report::{Block, BlockQuery, MAX_LIMIT, budget};
-use lakewright_proto::{Error, ErrorCode, boxed, invalid};
+use lakewright_proto::reasons::UNDEFINED_TABLE;
+use lakewright_proto::{Error, boxed, invalid};
 
 use super::Runner;
 use crate::answer::Answer;
@@ -253,11 +254,8 @@ impl Runner {
         conditions.extend(to.map(|day| format!("month <= DATE '{day}'")));
         let sql = budget::cells_sql(&ask.outline, &ask.metrics[0], &conditions.join(" AND "));
         let stored = match self.select(&sql, MAX_CELLS).await {
-            Err(e) if e.code == ErrorCode::NotFound && self.reader.is_viewer() => {
-                let message = "the budget is not shared with you";
-                return Err(Error::new(ErrorCode::PermissionDenied, message));
-            }
-            Err(e) if e.code == ErrorCode::NotFound => {
+            // For a viewer, the table may only be hidden.
+            Err(e) if e.is(UNDEFINED_TABLE) && !self.reader.is_viewer() => {
                 notices.push("A budget needs the current version of the pack aws-partner".into());
                 return Ok((Vec::new(), Passport::parse("{}".to_owned())?));
             }
