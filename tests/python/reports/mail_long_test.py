@@ -90,7 +90,6 @@ def test_a_copy_of_the_lake_sends_nothing(tmp_path: Path) -> None:
             assert "this lake is a copy" in shop.run("mail", "send", "shop", check=False).stderr
             assert server.received == []
             shop.node.cli("cluster", "place", "--moved", "--yes")
-            shop.run("mail", "send", "shop")
             server.take(1)
 
 

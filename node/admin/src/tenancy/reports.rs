@@ -136,21 +136,6 @@ fn of_pack(session: &QuerySession, name: &str) -> Result<Option<Arc<Report>>, Er
     Ok(all.into_iter().find(|stored| stored.name == name).map(|stored| stored.report))
 }
 
-/// Returns the report that a saved item has or names, unless the item is a question or a figure.
-pub(super) fn at_address(
-    session: &QuerySession,
-    address: &str,
-) -> Result<Option<Arc<Report>>, Error> {
-    match Saved::parse(address)? {
-        None | Some(Saved::Figure { .. }) => Ok(None),
-        Some(Saved::Own(report)) => Ok(Some(report)),
-        Some(Saved::OfPack(name)) => {
-            let missing = || not_found(format_args!("report {name:?}"));
-            of_pack(session, &name)?.ok_or_else(missing).map(Some)
-        }
-    }
-}
-
 /// Returns the report with an ID if it is a pack's or the user's own. Another owner could change
 /// theirs to send what only the watcher may read.
 pub(super) fn watchable(answers: &Answers, id: &str) -> Result<Arc<Report>, Error> {

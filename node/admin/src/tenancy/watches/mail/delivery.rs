@@ -12,7 +12,7 @@ use lakewright_api::admin as pb;
 use lakewright_catalog::Read as _;
 use lakewright_catalog::command::{Command, MailCommand, MailDelivery, MailStep};
 use lakewright_catalog::keyspace::{Mailings, Tenants};
-use lakewright_catalog::records::{BookmarkKey, MailFault, MailOutcome, MailRound, Mailing};
+use lakewright_catalog::records::{BookmarkKey, MailFault, MailOutcome, Mailing};
 use lakewright_proto::{Error, ErrorCode, TenantId, UserId, boxed};
 use lakewright_reports::task::{Done, Outcome};
 use lakewright_reports::workbook::Export;
@@ -64,7 +64,7 @@ pub(crate) async fn serve(admin: &AdminService, tenant: TenantId) -> Result<Opti
         // It may have changed while the others were sent.
         let mailing = admin.services().catalog.view().get::<Mailings>(&key)?;
         let Some(mailing) = mailing else { continue };
-        match Box::pin(Courier { admin, key, mailing }.step()).await {
+        match Box::pin(Courier { admin: admin.clone(), key, mailing }.step()).await {
             Ok(time) => times.extend(time),
             Err(e) => {
                 tracing::warn!(%tenant, code = ?e.code, "cannot serve a mailing; will retry");
@@ -76,17 +76,17 @@ pub(crate) async fn serve(admin: &AdminService, tenant: TenantId) -> Result<Opti
 }
 
 /// Serves one mailing.
-struct Courier<'a> {
-    admin: &'a AdminService,
+struct Courier {
+    admin: AdminService,
     key: BookmarkKey,
     mailing: Mailing,
 }
 
-impl Courier<'_> {
+impl Courier {
     async fn step(self) -> Result<Option<i64>, Error> {
         let now = cluster_us();
         let Some(round) = self.mailing.round.as_ref().filter(|round| round.is_open()) else {
-            let due = schedule::next_at(&self.mailing, &zone(self.admin, self.key.0)?)?;
+            let due = schedule::next_at(&self.mailing, &zone(&self.admin, self.key.0)?)?;
             if let Some(due) = due.filter(|due| *due <= now) {
                 self.propose(MailCommand::Start(self.key.clone(), due)).await?;
             }
@@ -106,17 +106,28 @@ impl Courier<'_> {
                     recipient: recipient.clone(),
                     outcome: *outcome,
                 };
-                return self.settle(round, delivery).await.map(|()| Some(now));
+                let attempts = round.attempts;
+                return self.settle_detached(delivery, attempts).await.map(|()| Some(now));
             }
             next = Some(next.map_or(due, |next: i64| next.min(due)));
         }
         Ok(next)
     }
 
+    /// A stopping node cancels its jobs but waits for this task, so that it leaves no claim open.
+    async fn settle_detached(self, delivery: MailDelivery, attempts: u32) -> Result<(), Error> {
+        let busy = self.admin.services().in_progress.begin(Work::Request);
+        let task = tokio::spawn(Box::pin(async move {
+            let settled = self.settle(delivery, attempts).await;
+            drop(busy);
+            settled
+        }));
+        task.await
+            .map_err(|e| Error::new(ErrorCode::Internal, format!("a delivery failed: {e}")))?
+    }
+
     /// Attempts a delivery, and records what became of it.
-    async fn settle(&self, round: &MailRound, mut delivery: MailDelivery) -> Result<(), Error> {
-        // A stopping node waits for this, so that it leaves no claim open.
-        let _busy = self.admin.services().in_progress.begin(Work::Request);
+    async fn settle(&self, mut delivery: MailDelivery, attempts: u32) -> Result<(), Error> {
         let result = match delivery.outcome {
             MailOutcome::Waiting => Box::pin(self.send(&mut delivery)).await,
             _ => Err(MailFault::Unconfirmed.into()),
@@ -125,8 +136,8 @@ impl Courier<'_> {
             Ok(()) => MailStep::Become(MailOutcome::Sent),
             Err(Stop::Error(e)) => return Err(e),
             Err(Stop::Fault(fault)) if is_worth_retrying(fault) => {
-                let salt = round.started_at as u64;
-                let retry_at = next_attempt(round.attempts, cluster_us(), salt, Duration::ZERO);
+                let salt = delivery.round as u64;
+                let retry_at = next_attempt(attempts, cluster_us(), salt, Duration::ZERO);
                 MailStep::Delay(fault, retry_at)
             }
             Err(Stop::Fault(fault)) => MailStep::Become(MailOutcome::Failed(fault)),
@@ -137,7 +148,7 @@ impl Courier<'_> {
     async fn send(&self, delivery: &mut MailDelivery) -> Result<(), Stop> {
         let tenant = self.admin.services().catalog.view().get::<Tenants>(&self.key.0);
         let tenant = tenant.map_err(Error::from)?.ok_or_else(|| not_found("the tenant"))?;
-        let account = server::account(self.admin, &tenant)??;
+        let account = server::account(&self.admin, &tenant)??;
         let message = Box::pin(self.write(&account, delivery)).await?;
         let connection = account.connect().await?;
         let claim = MailOutcome::Sending(cluster_us());
@@ -147,10 +158,10 @@ impl Courier<'_> {
     }
 
     async fn write(&self, account: &Account, delivery: &MailDelivery) -> Result<Message, Stop> {
-        let directory = Directory::read(self.admin, self.key.0)?;
+        let directory = Directory::read(&self.admin, self.key.0)?;
         let owner = directory.owner(&self.key)?;
         let addressee = directory.addressee(&delivery.recipient, &account.server)?;
-        let report = MailedReport::of(self.admin, &self.key)?;
+        let report = MailedReport::of(&self.admin, &self.key)?;
         if report.id.is_empty() {
             return Err(MailFault::ReportGone.into());
         }
@@ -169,7 +180,7 @@ impl Courier<'_> {
             recipient: addressee.address.parse().map_err(|_| MailFault::Unsupported)?,
             owner: owner.email.clone(),
             id: format!("{}.{}", delivery.round, hex::encode(&digest[..8])),
-            schedule: schedule::in_words(self.mailing.schedule, &zone(self.admin, self.key.0)?),
+            schedule: schedule::in_words(self.mailing.schedule, &zone(&self.admin, self.key.0)?),
             link: has_link.then(|| format!("{console}/reports/{}", report.id)),
             title: report.title,
         };
@@ -183,7 +194,7 @@ impl Courier<'_> {
             _ => MailFault::CannotAnswer,
         };
         let answers =
-            Answers::of_owner(self.admin, self.key.0, reader, PROTOCOL).map_err(fault_of)?;
+            Answers::of_owner(&self.admin, self.key.0, reader, PROTOCOL).map_err(fault_of)?;
         let subject = Subject::Report(report.id.clone());
         let selection = pb::ReportSelection::default();
         let export = Box::pin(answers.export(&subject, &selection)).await.map_err(fault_of)?;
@@ -205,6 +216,7 @@ impl Courier<'_> {
 
 /// Returns whether a fault can end within the day of retries, perhaps with an administrator's help.
 fn is_worth_retrying(fault: MailFault) -> bool {
-    use MailFault::{Credentials, Insecure, NotSetUp, PrivateAddress};
-    fault.is_outage() || matches!(fault, NotSetUp | PrivateAddress | Insecure | Credentials)
+    use MailFault::{Credentials, Insecure, NotSetUp, Paused, PrivateAddress};
+    fault.is_outage()
+        || matches!(fault, NotSetUp | Paused | PrivateAddress | Insecure | Credentials)
 }
