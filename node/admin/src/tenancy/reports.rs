@@ -126,12 +126,12 @@ impl Reader {
     }
 }
 
-pub(super) fn of_packs(packs: &[Arc<LoadedPack>], definitions: &Definitions) -> Vec<PackReport> {
+fn of_packs(packs: &[Arc<LoadedPack>], definitions: &Definitions) -> Vec<PackReport> {
     let pinned = Vec::from_iter(packs.iter().map(|own| (own.pack.name(), own.files.as_slice())));
     report::of_packs(&pinned, definitions, BUILTIN)
 }
 
-fn of_pack(session: &QuerySession, name: &str) -> Result<Option<Arc<Report>>, Error> {
+pub(super) fn of_pack(session: &QuerySession, name: &str) -> Result<Option<Arc<Report>>, Error> {
     let all = of_packs(&session.packs()?, &*session.definitions()?);
     Ok(all.into_iter().find(|stored| stored.name == name).map(|stored| stored.report))
 }

@@ -11,7 +11,7 @@ use lakewright_server::auth::{Action, allowed};
 use super::server::parse_address;
 use crate::service::AdminService;
 use crate::tenancy::bookmarks::id_of;
-use crate::tenancy::reports::of_packs;
+use crate::tenancy::reports::of_pack;
 
 const MAX_RECIPIENTS: usize = 50;
 
@@ -38,9 +38,8 @@ impl MailedReport {
         let existing = match Saved::parse(&address) {
             Ok(Some(Saved::Own(report))) => Some((id_of(key), report)),
             Ok(Some(Saved::OfPack(id))) => {
-                let session = admin.engine().session(key.0, None)?;
-                let mut all = of_packs(&session.packs()?, &*session.definitions()?).into_iter();
-                all.find(|stored| stored.name == id).map(|stored| (stored.name, stored.report))
+                let report = of_pack(&admin.engine().session(key.0, None)?, &id)?;
+                report.map(|report| (id, report))
             }
             _ => None,
         };
