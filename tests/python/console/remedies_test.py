@@ -37,9 +37,10 @@ blocks:
 
 
 def visible(reply: Reply) -> str:
-    """Returns a page's text, without definitions and the snippets for other programs."""
+    """Returns a page's text, without stored rows, definitions and code snippets."""
     main = reply.text[reply.text.index("<main") : reply.text.index("</main>")]
     main = re.sub(r"(?s)<(pre|textarea|script)\b.*?</\1>", " ", main)
+    main = re.sub(r'(?s)<table class="[^"]*\bgrid\b.*?</table>', " ", main)
     return " ".join(html.unescape(re.sub("<[^>]*>", " ", main)).split())
 
 
@@ -116,7 +117,7 @@ def test_a_reader_who_cannot_act_is_told_who_can(site: Site, token: str) -> None
     analyst = site.http(site.user("troubled", "analyst"))
     assert "a user with the role operator can do this" in visible(analyst.get("/alerts"))
     refusal = visible(analyst.get("/deleted-tables"))
-    assert "delete or restore tables" in refusal and "with the role engineer" in refusal
+    assert "restore deleted tables. A user with the role engineer can do this." in refusal
     stored = site.cli(token, "quality", "alerts")
     assert "choose --total-row skip or --total-row keep" in stored
 

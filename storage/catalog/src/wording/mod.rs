@@ -60,11 +60,11 @@ impl Alert {
 pub(crate) fn display(templates: &[(&str, &str)], message: &str) -> Message {
     for (stored, problem, wording, steps) in templates::ADVISED {
         let Some(values) = arguments(stored, message) else { continue };
-        let unused = &values[problem.matches("{}").count()..];
+        let (used, unused) = values.split_at(problem.matches("{}").count());
         let resources = Vec::from_iter(unused.iter().map(ToString::to_string));
         let remedies =
             steps.iter().map(|step| Remedy { step: *step, arguments: resources.clone() });
-        return fill(problem, &values).advise(wording, remedies);
+        return fill(problem, used).advise(wording, remedies);
     }
     reword(templates, message).into()
 }
@@ -105,11 +105,11 @@ mod tests {
 
     #[test]
     fn a_stored_command_becomes_a_remedy() {
-        for (stored, _, _, steps) in ADVISED {
+        for (stored, problem, _, steps) in ADVISED {
             let arguments = &["ä1", "b2", "c3"][..stored.matches("{}").count()];
             let shown = display(&[], &fill(stored, arguments));
             assert_eq!(Vec::from_iter(shown.remedies().map(|remedy| remedy.step)), *steps);
-            assert!(!shown.problem().contains("lakewright"), "{shown}");
+            assert_eq!(shown.problem(), fill(problem, &arguments[..problem.matches("{}").count()]));
         }
     }
 
