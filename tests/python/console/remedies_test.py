@@ -40,7 +40,7 @@ def visible(reply: Reply) -> str:
     """Returns a page's text, without stored rows, definitions and code snippets."""
     main = reply.text[reply.text.index("<main") : reply.text.index("</main>")]
     main = re.sub(r"(?s)<(pre|textarea|script)\b.*?</\1>", " ", main)
-    main = re.sub(r'(?s)<table class="[^"]*\bgrid\b.*?</table>', " ", main)
+    main = re.sub(r'(?s)<table class="data".*?</table>', " ", main)
     return " ".join(html.unescape(re.sub("<[^>]*>", " ", main)).split())
 
 
@@ -75,14 +75,13 @@ def token(site: Site) -> str:
 
     (folder / "b.csv").write_text("id,n\n2,0\n")
     (folder / "c.csv").write_bytes(b"id,n\n3,0\n" + "東京,0\n".encode("shift_jis"))
-    (folder / "d.csv").write_text("id,n\n4,5\n5,5\n6,-10\nTotal,99\n")
     site.node.cli("run", "start", "feed", "--follow", token=token, check=False)
     home = site.http(token)
     wait_until("the build fails", lambda: "Mart failed" in home.get("/").text, 60)
     return token
 
 
-@pytest.mark.parametrize("role", ["analyst", "operator"])
+@pytest.mark.parametrize("role", ["analyst", "operator", "admin"])
 def test_no_page_shows_text_for_a_terminal(site: Site, token: str, role: str) -> None:
     client = site.http(site.user("troubled", role))
     refused = ["/deleted-tables", "/metrics?metric=units&known_at=yesterday+noon"]
@@ -108,7 +107,7 @@ def test_the_cli_gets_a_command_and_the_console_a_button(
 
     tab = visit(site.user("troubled", "operator"))
     tab.goto("/alerts")
-    expect(tab.locator("main")).to_contain_text("Skip it as a total. Keep it as a record.")
+    expect(tab.locator("main")).to_contain_text("Choose the encoding.")
     tab.goto("/connectors/idle")
     press(tab, "Resume")
 
@@ -119,7 +118,7 @@ def test_a_reader_who_cannot_act_is_told_who_can(site: Site, token: str) -> None
     refusal = visible(analyst.get("/deleted-tables"))
     assert "restore deleted tables. A user with the role engineer can do this." in refusal
     stored = site.cli(token, "quality", "alerts")
-    assert "choose --total-row skip or --total-row keep" in stored
+    assert "utf-16le with --encoding" in stored
 
 
 def test_outdated_marts_share_one_notice(site: Site, token: str) -> None:
