@@ -46,7 +46,8 @@ pub(super) fn describe(tx: &Tx<'_>, command: &Command) -> Result<String> {
         let user = tx.get::<Users>(&(t.tenant_id, t.user_id))?;
         let owner = user.map(|user| format!(" of {}", user.email)).unwrap_or_default();
         let expires = t.expires_at.and_then(chrono::DateTime::from_timestamp_micros);
-        let expires = expires.map(|at| at.format("%FT%TZ").to_string());
+        let form = if tx.supports(Feature::Version2)? { "%F %T UTC" } else { "%FT%TZ" };
+        let expires = expires.map(|at| at.format(form).to_string());
         let status = if t.revoked_at.is_some() { "revoked" } else { "active" };
         Ok((
             format!("token {}{owner}", show(&json!(t.name))),
