@@ -1,9 +1,15 @@
 //! Locates the values of a YAML document, which its deserializer does not do.
 
-use std::iter::Peekable;
+use std::collections::BTreeSet;
+use std::iter::{Peekable, repeat_n};
 use std::ops::Range;
 
 use saphyr_parser::{Event, Marker, Parser, ScalarStyle, Span};
+
+/// The spaces added to a line that the parser finds too little indented.
+const PADDING: usize = 64;
+/// Limits the text that is parsed again with such lines. A small file counts as 16 KiB.
+const RETRY_BYTES: usize = 4 << 20;
 
 /// A value in the text. An alias has no entries.
 #[derive(Debug)]
@@ -43,11 +49,18 @@ impl Entry {
 impl Node {
     /// Returns the root of the first document. After a syntax error, it lacks the later entries.
     pub fn parse(text: &str) -> Option<Self> {
-        let events = Parser::new_from_iter(text.chars()).map_while(Result::ok).fuse();
-        let events = events
+        let mut padded = BTreeSet::new();
+        let mut attempt = Attempt::new(text, &padded);
+        for _ in 0..RETRY_BYTES / text.len().max(16 << 10) {
+            let Some(line) = attempt.line_to_pad(text, &padded) else { break };
+            padded.insert(line);
+            attempt = Attempt::new(text, &padded);
+        }
+        let events = attempt
+            .events
+            .into_iter()
             .skip_while(|(event, _)| matches!(event, Event::StreamStart | Event::DocumentStart(_)));
-        let offsets = text.char_indices().map(|(offset, _)| offset).collect();
-        Reader { text, offsets, events: events.peekable(), consumed: 0 }.node()
+        Reader { text, offsets: attempt.offsets, events: events.peekable(), consumed: 0 }.node()
     }
 
     /// Returns the value of a key.
@@ -76,17 +89,57 @@ pub(super) fn line_of_name(text: &str, name: &str) -> u32 {
     names.find(|node| node.scalar.as_deref() == Some(name)).map_or(0, |node| node.line)
 }
 
+/// One run of the parser. Unlike the deserializer, it refuses some tabs, and a line within brackets
+/// or quotes that is not indented beyond its key. It therefore reads a copy with more spaces.
+struct Attempt {
+    events: Vec<(Event<'static>, Span)>,
+    /// The offset in the text of each character of the copy.
+    offsets: Vec<usize>,
+    error: Option<Marker>,
+}
+
+impl Attempt {
+    /// `padded` has the offsets of the lines to indent.
+    fn new(text: &str, padded: &BTreeSet<usize>) -> Self {
+        let mut copy = Vec::new();
+        for (offset, character) in text.char_indices() {
+            if padded.contains(&offset) {
+                copy.extend(repeat_n((offset, ' '), PADDING));
+            }
+            copy.push((offset, if character == '\t' { ' ' } else { character }));
+        }
+        let offsets = copy.iter().map(|(offset, _)| *offset).collect();
+        let mut attempt = Self { events: Vec::new(), offsets, error: None };
+        for parsed in Parser::new_from_iter(copy.into_iter().map(|(_, character)| character)) {
+            match parsed {
+                Ok(event) => attempt.events.push(event),
+                Err(e) => return Self { error: Some(*e.marker()), ..attempt },
+            }
+        }
+        attempt
+    }
+
+    /// Returns the line that starts with the error, or else the next one of its scalar.
+    fn line_to_pad(&self, text: &str, padded: &BTreeSet<usize>) -> Option<usize> {
+        let error = *self.offsets.get(self.error?.index())?;
+        let blanks = text[..error].trim_end_matches([' ', '\t']).len();
+        let from = blanks.saturating_sub(1);
+        let breaks = text.bytes().enumerate().skip(from).filter(|(_, byte)| *byte == b'\n');
+        breaks.map(|(offset, _)| offset + 1).find(|line| !padded.contains(line))
+    }
+}
+
 /// Builds nodes from the parser's events.
 struct Reader<'a, I: Iterator> {
     text: &'a str,
-    /// The offset of each character, because the parser counts characters.
+    /// The offset of each character that the parser has counted.
     offsets: Vec<usize>,
     events: Peekable<I>,
     /// The end of the last node.
     consumed: usize,
 }
 
-impl<'a, I: Iterator<Item = (Event<'a>, Span)>> Reader<'a, I> {
+impl<I: Iterator<Item = (Event<'static>, Span)>> Reader<'_, I> {
     fn offset(&self, marker: Marker) -> usize {
         self.offsets.get(marker.index()).copied().unwrap_or(self.text.len())
     }

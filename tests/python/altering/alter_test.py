@@ -24,8 +24,10 @@ entities:
   - name: size
     type: string
     from: $.size
-  rules:
-  - {name: located, type: schema, required: [city]}
+  rules: [
+    {name: located, type: schema,
+  required: [city]}
+  ]
 - {name: Sale, table: sale, streams: [sales], key: {path: $.id},
    lookups: [{name: buyer, steps: [{table: client, on: {id: client}}]}],
    fields: [{name: client, type: string, from: $.client, references: client.id},

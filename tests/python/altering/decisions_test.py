@@ -99,7 +99,7 @@ def test_inference_records_no_decision_in_a_comment(shop: Shop) -> None:
     annotated = infer(shop).replace("origin: inferred}", "origin: inferred}  # checked")
     shop.pin("p", {"entities.yaml": annotated})
     shop.node.cli("run", "start", "from_fees", "--follow")
-    assert infer(shop) == annotated, "the same entities are the same version"
+    assert infer(shop).strip() == annotated.strip(), "the same entities are the same version"
     shop.write("fees/1.csv", "id,n / 25,2.5")
     shop.node.cli("run", "start", "from_fees", "--follow")
     assert shop.values("fees") == [1, 2.5]

@@ -12,7 +12,7 @@ from .shop import Shop
 REPORT = {
     "title": "Stock",
     "shared": True,
-    "blocks": [{"title": "Parts", "show": "table", "table": "silver.parts", "order": ["bin"]}],
+    "blocks": [{"title": "Parts", "show": "list", "table": "silver.parts", "order": ["bin"]}],
 }
 
 
@@ -56,8 +56,9 @@ def test_sql_renames_without_writing_rows(shop: Shop, listener: str) -> None:
                 connection.execute(statement)
 
     def data_files() -> set[str]:
-        paths = (str(path) for path in shop.node.data.rglob("*.parquet"))
-        return {path for path in paths if f"/{listener}_jan/" in path}
+        return {
+            path for path in shop.node.objects() if path.endswith(".parquet") and "silver" in path
+        }
 
     shop.load(f"{listener}_jan.csv", "id,Amt / 11,1 / 25,2")
     before = data_files()

@@ -16,6 +16,10 @@ fn changes_only_the_text_that_differs() {
         ("a:\n- {name: x} # c\n- {name: z}\n", "a:\n- {name: x, b: 1} # c\n"),
         ("a: &x [1, 2]\nb: *x\n", "a: &x [1]\nb: [1, 2]\n"),
         ("a: | # c\n  x > y\n\nb: 1 # d\n", "a: z\n\nb: 1 # d\n"),
+        (
+            "a:\n  b: {c: 'x\n y',\n d: 1} # e\nf:\t2\n",
+            "a:\n  b: {c: 'x\n y',\n d: 3} # e\nf:\t4\n",
+        ),
         ("a:\nb: # c\n", "a: 1\nb: 2 # c\n"),
         ("a:\n  b: [\n    1, # c\n  ]\n  d: 2 # e\n", "a:\n  b: [\n    1, # c\n  ]\n  d: 3 # e\n"),
         ("a:\r\n- x # c\r\n", "a:\r\n- x # c\r\n- fields:\r\n    - {b: 1}\r\n"),
