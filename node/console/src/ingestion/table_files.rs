@@ -2,9 +2,10 @@
 //!
 //! A *rule* says what each file does to its table. It is named `append`, `merge`, or by its slice.
 
+use chrono::DateTime;
 use lakewright_api::admin as pb;
 
-use crate::web::{Context, Result, optional, url};
+use crate::web::{Context, Result, fmt, optional, url};
 
 /// The operations that a page lists, and whose files it offers.
 const RECENT_OPERATIONS: u32 = 100;
@@ -48,6 +49,13 @@ pub(super) async fn replaceable(cx: &Context, table: &str) -> Result<Vec<pb::Tab
 pub(super) fn replace_page(table: &str, file: &pb::TableFile) -> String {
     let table = table.strip_prefix("silver.").unwrap_or(table);
     url("/load", &[("table", table), ("replace", file.id.as_str())])
+}
+
+/// Tells a file from others of its name, in plain text because the options of a list take no markup.
+pub(super) fn describe(file: &pb::TableFile) -> String {
+    let arrived = file.arrived_at.and_then(|at| DateTime::from_timestamp(at.seconds, 0));
+    let records = fmt::plural(file.records, "record");
+    format!("{} ({records}, {})", file.name, arrived.unwrap_or_default())
 }
 
 /// Names an operation by its files, if it has any.
@@ -101,7 +109,7 @@ pub(super) fn rule_name(rule: &str) -> String {
 pub(super) fn rule_help(rule: &str) -> String {
     if let Some(column) = rule.strip_prefix("column:") {
         return format!(
-            "Rows with a {column} that the new file also has are deleted, and all others stay. \
+            "Rows whose {column} occurs in the new file are deleted, and all others stay. \
              For reports that restate a period."
         );
     }

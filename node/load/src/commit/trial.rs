@@ -5,11 +5,12 @@ use std::time::Instant;
 
 use arrow_array::RecordBatch;
 use arrow_array::cast::AsArray as _;
+use lakewright_actors::pipeline::PipelineOutput;
 use lakewright_actors::runs::source::build_source;
 use lakewright_actors::services::erased;
 use lakewright_actors::supervision::shard::intake::keep_places;
 use lakewright_actors::transaction::Trial;
-use lakewright_api::admin::{LoadProgress, LoadedTable};
+use lakewright_api::admin::{LoadProgress, LoadedChild, LoadedTable};
 use lakewright_catalog::records::{Effect, RecordSet};
 use lakewright_connector::records_path::RecordsPath;
 use lakewright_proto::{Error, ShardId};
@@ -37,6 +38,20 @@ fn add_reasons(summary: &mut Summary<'_>, letters: &RecordBatch, inputs: &[Input
     for (((location, detail), key), _) in own.take(MAX_KEYS) {
         let [location, detail, key] = [location, detail, key].map(Option::unwrap_or_default);
         summary.add_reason(location, detail, key, inputs);
+    }
+}
+
+/// Adds the elements of a batch's lists to their child tables. Very large lists keep no rows to count.
+fn count_elements(children: &mut [LoadedChild], output: &PipelineOutput) {
+    for child in children {
+        let lists = output.lists.iter().filter(|list| list.table == child.table);
+        // Each record also has a head, which is no element.
+        let elements = lists.map(|list| {
+            (list.rows.num_rows() as u64)
+                .saturating_sub(list.counts.accepted + list.counts.rejected)
+        });
+        let count: u64 = elements.sum();
+        child.rows = child.rows.filter(|_| output.portions.is_empty()).map(|rows| rows + count);
     }
 }
 
@@ -110,6 +125,7 @@ impl Job<'_> {
         let people = erased::people(&lake.services, lake.tenant)?
             .map(|all| if plan.replaces { Arc::new(all.in_new_generation()) } else { all });
         let mut done = 0;
+        summary.table.children.iter_mut().for_each(|child| child.rows = Some(0));
         for (number, (inputs, config)) in (1..).zip(self.stage(plan).await?) {
             let pipeline = plan.to.pipeline(lake, &plan.target, &plan.stream, number)?;
             let source = build_source(&lake.services, &lake.unsaved_connector(&config))?;
@@ -129,10 +145,7 @@ impl Job<'_> {
                 done += batch.records();
                 let incomplete: u64 = output.lists.iter().map(|own| own.counts.rejected).sum();
                 summary.incomplete += incomplete;
-                for child in &mut summary.table.children {
-                    let lists = output.lists.iter().filter(|list| list.table == child.table);
-                    child.rows += lists.map(|list| list.counts.accepted).sum::<u64>();
-                }
+                count_elements(&mut summary.table.children, &output);
                 summary.table.rejected += output.counts.rejected.saturating_sub(incomplete);
                 summary.unmapped += output.counts.unmapped;
                 add_reasons(&mut summary, &output.dead_letters, inputs);

@@ -78,7 +78,7 @@ pub(super) fn describe(
         let table = child.table().to_owned();
         out.child_tables.push(table.clone());
         let columns = child.fields().iter().map(column).collect();
-        out.children.push(LoadedChild { table, columns, rows: 0 });
+        out.children.push(LoadedChild { table, columns, rows: None });
     }
     Ok(())
 }
@@ -89,7 +89,8 @@ impl Job<'_> {
         let (lake, options) = (self.lake, self.options);
         let is_used = !(options.records_path.is_empty() && options.nested.is_empty());
         if is_used && !lake.host.may_edit_packs() {
-            let why = "choosing the list of records or the form of nested data needs the role engineer";
+            let why =
+                "choosing the list of records or the form of nested data needs the role engineer";
             return Err(Error::new(ErrorCode::PermissionDenied, why));
         }
         Ok(())
@@ -155,7 +156,9 @@ impl Job<'_> {
         }
         let others = [&self.options.mode, &self.options.slice, &self.options.nested];
         if !self.options.key.is_empty() || others.iter().any(|option| !option.is_empty()) {
-            return Err(invalid("without files, the path of records cannot change with other settings"));
+            return Err(invalid(
+                "without files, the path of records cannot change with other settings",
+            ));
         }
         let mut to = Destination::find(self.lake, name, true)?;
         if to.table.is_none() {

@@ -56,7 +56,8 @@ def test_an_operator_replaces_one_of_three_files_of_one_name(
         file = directory(site, {"export.csv": spend(month, month)}) / "export.csv"
         site.cli(token, "load", file, "--mode=append")
     total = "SELECT sum(cost) FROM export"
-    page = visit(site.user("decide", "operator"))
+    # Only a user who may query is shown the rows that leave.
+    page = visit(site.user("decide", "operator", "analyst"))
     main = page.locator("main")
 
     page.goto("/load")
@@ -73,9 +74,11 @@ def test_an_operator_replaces_one_of_three_files_of_one_name(
     assert rows(site, token, total) == [(12,)]
     press(page, "Replace the file")
     page.go_back()
-    expect(main).to_contain_text("Replaced the 2 rows of export.csv")
+    expect(main).to_contain_text("Replaced 2 rows from export.csv")
     assert rows(site, token, total) == [(48,)]
 
+    page = visit(site.user("decide", "operator"))
+    main = page.locator("main")
     page.goto("/tables/silver.export")
     press(page, "Undo or change")
     history = main.locator("#history > li")
@@ -85,6 +88,8 @@ def test_an_operator_replaces_one_of_three_files_of_one_name(
     history.last.get_by_role("link", name="Replace").click()
     review(page, "replace choose")
     choose_file(page, directory(site, {"january.csv": spend(1, 100)}) / "january.csv")
+    expect(main).to_contain_text("This replaces 2 rows from export.csv")
+    expect(main).not_to_contain_text("2026-01-13web1")
     press(page, "Replace the file")
     assert rows(site, token, total) == [(246,)]
 
@@ -129,6 +134,8 @@ def test_a_held_file_is_shown_until_it_is_decided(site: Site, token: str, visit:
     site.cli(token, "run", "start", "files", "--follow")
     assert rows(site, token, "SELECT sum(cost) FROM costs") == [(640,)]
 
+    page = visit(token)
+    main = page.locator("main")
     page.goto("/load")
     choose_file(page, directory(site, {"costs.csv": spend(3, 1)}) / "costs.csv")
     expect(main.get_by_role("alert")).not_to_contain_text("--")
