@@ -11,6 +11,13 @@
     target.form.requestSubmit();
   });
 
+  // In the editor, a block that gets a date column starts to follow the report's period.
+  document.addEventListener("change", ({ target }) => {
+    if (!target.matches('.block-editor [name^="time."]') || !target.value) return;
+    const period = target.form.elements[target.name.replace("time", "period")];
+    if (period.value === "none") period.value = "";
+  });
+
   document.addEventListener("click", ({ target }) => {
     if (target.closest("[data-print]")) window.print();
   });

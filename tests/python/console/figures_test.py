@@ -157,12 +157,12 @@ def test_the_pickers_agree_with_the_figures(seller: Seller, visit: Visit) -> Non
     expect_view(page, "Last month", "Gateway", seller.total(f"{last_month} AND {gateway}"))
 
     page.get_by_role("button", name="Other months").click()
-    page.get_by_label("From").fill("2025-06")
-    page.get_by_label("To", exact=True).fill("2025-03")
+    page.get_by_role("textbox", name="From").fill("2025-06")
+    page.get_by_role("textbox", name="To").fill("2025-03")
     press(page, "Show these months")
     expect(page.get_by_role("alert")).to_contain_text("after it ends on 31 March 2025")
     page.get_by_role("button", name="Other months").click()
-    page.get_by_label("From").fill("2025-02")
+    page.get_by_role("textbox", name="From").fill("2025-02")
     press(page, "Show these months")
     spring = seller.total(f"month BETWEEN '2025-02-01' AND '2025-03-01' AND {gateway}")
     expect_view(page, "From February 2025 up to March 2025", "Gateway", spring)
@@ -243,6 +243,7 @@ def test_a_list_follows_the_period_once_it_has_a_date_column(seller: Seller, vis
     expect(page.get_by_role("region", name="Invoices")).to_contain_text("not of the chosen period")
     page.goto(f"{report}/edit")
     page.get_by_label("Date column").select_option(label="Issued on")
+    expect(page.locator("#period-0 option:checked")).to_have_text("The report's")
     review(page, "figures-editor")
     press(page, "Save")
     quarter = f"date_trunc('quarter', DATE '{TODAY}') - INTERVAL 3 MONTH"
