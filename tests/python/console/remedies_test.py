@@ -3,6 +3,7 @@
 import html
 import json
 import re
+from urllib.parse import urlencode
 
 import pytest
 from console_crawl import crawl
@@ -23,7 +24,9 @@ MARTS = """marts:
   - {name: share, description: Share, sql: share.sql, grain: [n], columns: {n: Share}}
   - {name: slow_a, description: A, sql: count.sql, debounce_seconds: 3600}
   - {name: slow_b, description: B, sql: count.sql, debounce_seconds: 3600}
+  - {name: unbuilt, description: C, sql: count.sql, debounce_seconds: 3600}
 """
+UNBUILT = "SELECT n FROM gold.unbuilt"
 METRICS = """models:
   - {name: stock, table: silver.parts, dimensions: [{name: id}]}
 metrics:
@@ -86,7 +89,7 @@ def test_no_page_shows_text_for_a_terminal(site: Site, token: str, role: str) ->
     client = site.http(site.user("troubled", role))
     refused = ["/deleted-tables", "/metrics?metric=units&known_at=yesterday+noon"]
     pages = crawl(client, *refused)
-    pages["start"] = client.post("/retry", {"connector": "idle"})
+    pages["start"] = client.post("/connectors/idle", {"do": "run"})
     assert {"/alerts", "/runs"} <= pages.keys()
     faults = [
         f"{link}: {kind}: {text[max(match.start() - 60, 0) : match.end() + 30]}"
@@ -102,14 +105,16 @@ def test_the_cli_gets_a_command_and_the_console_a_button(
 ) -> None:
     refusal = site.node.cli("run", "start", "idle", token=token, check=False).stderr
     assert 'connector "idle" is paused; run `lakewright connector resume idle`' in refusal
-    page = site.http(site.user("troubled", "operator")).post("/retry", {"connector": "idle"})
-    assert 'href="/connectors/idle">Resume the connector</a>' in page.text
 
-    tab = visit(site.user("troubled", "operator"))
-    tab.goto("/alerts")
-    expect(tab.locator("main")).to_contain_text("Choose the encoding.")
-    tab.goto("/connectors/idle")
-    press(tab, "Resume")
+    refusal = site.node.cli("sql", UNBUILT, token=token, check=False).stderr
+    assert "`lakewright mart rebuild unbuilt` builds it now" in refusal
+    tab = visit(site.user("troubled", "operator", "engineer"))
+    tab.goto("/sql?" + urlencode({"q": UNBUILT}))
+    tab.get_by_role("button", name="Run", exact=True).click()
+    expect(tab.get_by_role("alert")).not_to_contain_text("lakewright")
+    tab.get_by_role("link", name="Build it now").click()
+    press(tab, "Rebuild")
+    assert site.node.sql(UNBUILT, token) == [(2,)]
 
 
 def test_a_reader_who_cannot_act_is_told_who_can(site: Site, token: str) -> None:

@@ -61,7 +61,10 @@ pub async fn make_current(
             let node = &round.nodes[at];
             let upstream = round.ancestors(at).into_iter().find_map(|i| {
                 let (name, e) = (round.nodes[i].name(), errors.get(&i)?);
-                Some(Error::new(e.code, format!("it reads {name}, which cannot be built: {e}")))
+                let message = e
+                    .to_message()
+                    .within(|why| format!("it reads {name}, which cannot be built: {why}"));
+                Some(Error::new(e.code, message))
             });
             // Under continuous changes, a later build can replace this round's.
             let is_ahead = node.last.as_ref().is_some_and(|last| {

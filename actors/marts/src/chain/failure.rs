@@ -5,7 +5,7 @@ use lakewright_catalog::Read as _;
 use lakewright_catalog::command::Command;
 use lakewright_catalog::keyspace::Alerts;
 use lakewright_catalog::records::Alert;
-use lakewright_proto::{Error, Layer, TableId, TenantId};
+use lakewright_proto::{Error, Layer, Message, TableId, TenantId};
 use uuid::Uuid;
 
 use super::Round;
@@ -22,7 +22,8 @@ pub(crate) async fn report_failure(
         "{layer}.{name} could not be built: {cause}; retrying when its inputs change, and at least \
          hourly"
     );
-    let alert = Alert::new(tenant, "mart_failed", name.to_owned(), message);
+    let alert =
+        Alert::new(tenant, "mart_failed", name.to_owned(), Message::of(message, &cause.advice));
     // A requested build and a scheduled one can fail together.
     let _turn = services.rebuilds.hold(TableId(Uuid::new_v5(&tenant.0, b"failures"))).await;
     let is_reported = built_at.is_some_and(|built_at| {

@@ -167,8 +167,9 @@ fn wanted(services: &Services, known: &mut ByTenant<Vec<Table>>) -> Result<Vec<T
 }
 
 async fn raise_rebuild_failed(services: &Services, table: &Table, e: &WorkError) {
-    let message =
-        format!("failed to rebuild silver.{} from Bronze; retrying every minute: {e}", table.name);
+    let message = e.to_message().within(|why| {
+        format!("failed to rebuild silver.{} from Bronze; retrying every minute: {why}", table.name)
+    });
     let alert = Alert::new(table.tenant_id, "rebuild_failed", table.name.as_str(), message);
     if let Err(e) = services.catalog.propose("node", Command::RaiseAlert(alert)).await {
         tracing::warn!(error = %Error::from(e), "an alert could not be raised");

@@ -11,9 +11,9 @@ use super::chart::plot::{Plot, is_likely, plot};
 use super::result::grid::Grid;
 use super::result::passport::Passport;
 use super::result::script::Script;
-use super::result::{MAX_ROWS, in_place};
+use super::result::{MAX_ROWS, with_remedies};
 use super::{Choice, choices, page};
-use crate::web::{Context, Form, Params, Response, Result, fmt};
+use crate::web::{Context, Form, Markup, Params, Response, Result, fmt};
 
 /// Maximum columns offered for completion.
 const MAX_COLUMNS: usize = 50_000;
@@ -26,7 +26,7 @@ struct Editor {
     owner: String,
     charts: Vec<Choice>,
     output: Option<Output>,
-    error: String,
+    error: Markup,
 }
 
 struct Output {
@@ -42,17 +42,17 @@ struct Output {
 /// Shows the editor. A link can supply the text but never runs it, because it could drop a view.
 pub(super) async fn editor(cx: Context) -> Result<Response> {
     cx.flight()?;
-    render(&cx, cx.params(), None, String::new())
+    render(&cx, cx.params(), None, Markup::default())
 }
 
 pub(super) async fn run(cx: Context, form: Form) -> Result<Response> {
     cx.flight()?;
-    let (output, error) = in_place(execute(&cx, &form, false).await)?;
+    let (output, error) = with_remedies(&cx, execute(&cx, &form, false).await)?;
     render(&cx, &form, output, error)
 }
 
 pub(super) async fn run_saved(cx: &Context, params: &Params) -> Result<Response> {
-    let (output, error) = in_place(execute(cx, params, true).await)?;
+    let (output, error) = with_remedies(cx, execute(cx, params, true).await)?;
     render(cx, params, output, error)
 }
 
@@ -70,7 +70,7 @@ fn render(
     cx: &Context,
     params: &Params,
     output: Option<Output>,
-    error: String,
+    error: Markup,
 ) -> Result<Response> {
     let editor = Editor {
         sql: text(params),

@@ -18,9 +18,9 @@ use super::chart::rank::{Ranking, rankings};
 use super::look::Look;
 use super::result::grid::Grid;
 use super::result::passport::Passport;
-use super::result::{ResultSet, Row, in_place, select};
+use super::result::{ResultSet, Row, in_place, select, with_remedies};
 use super::{Link, catalog, page};
-use crate::web::{Context, Response, Result};
+use crate::web::{Context, Markup, Response, Result};
 
 /// Further metrics are only in the table.
 const MAX_CHARTS: usize = 6;
@@ -53,7 +53,7 @@ struct Metric {
     controls: Option<Controls>,
     sql: String,
     values: Option<Values>,
-    error: String,
+    error: Markup,
 }
 
 pub(super) async fn show(cx: &Context) -> Result<Response> {
@@ -84,13 +84,13 @@ pub(super) async fn show(cx: &Context) -> Result<Response> {
         controls: None,
         sql: ask.statement().unwrap_or_default(),
         values: None,
-        error: String::new(),
+        error: Markup::default(),
         metric,
         model,
     };
     if cx.can(Action::RunQueries) {
         body.controls = Some(Box::pin(Controls::new(cx, &ask)).await?);
-        (body.values, body.error) = in_place(Box::pin(values(cx, &ask)).await)?;
+        (body.values, body.error) = with_remedies(cx, Box::pin(values(cx, &ask)).await)?;
     }
     let Some(of) = explored else {
         return cx.render(page("metrics", &body.label).parent("Metrics", "/metrics"), &body);

@@ -15,7 +15,7 @@ use futures::{StreamExt as _, TryStreamExt as _};
 pub(super) use lakewright_reports::rows::{Row, printable, text_rows as rows};
 
 use self::passport::Passport;
-use crate::web::{Context, Error, Flight, Result};
+use crate::web::{Context, Error, Flight, Markup, Result};
 
 /// Maximum rows on a page.
 pub(super) const MAX_ROWS: usize = 1_000;
@@ -103,6 +103,12 @@ pub(super) fn in_place<T>(result: Result<T>) -> Result<(Option<T>, String)> {
         Err(e) if e.code == tonic::Code::Unauthenticated => Err(e),
         Err(e) => Ok((None, e.message)),
     }
+}
+
+/// Like [`in_place`], with the buttons of the error's remedies.
+pub(super) fn with_remedies<T>(cx: &Context, result: Result<T>) -> Result<(Option<T>, Markup)> {
+    let shown = result.as_ref().err().map(|error| cx.show_error(error));
+    Ok((in_place(result)?.0, shown.unwrap_or_default()))
 }
 
 /// Returns two hashes that identify a row when its query runs again, in any order. The second
