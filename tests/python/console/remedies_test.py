@@ -89,7 +89,7 @@ def test_no_page_shows_text_for_a_terminal(site: Site, token: str, role: str) ->
     client = site.http(site.user("troubled", role))
     refused = ["/deleted-tables", "/metrics?metric=units&known_at=yesterday+noon"]
     pages = crawl(client, *refused)
-    pages["start"] = client.post("/connectors/idle", {"do": "run"})
+    pages["start"] = client.post("/connectors/idle", {"do": "start"})
     assert {"/alerts", "/runs"} <= pages.keys()
     faults = [
         f"{link}: {kind}: {text[max(match.start() - 60, 0) : match.end() + 30]}"
