@@ -58,6 +58,7 @@ def test_an_invoice_has_a_page(site: Site, visit: Visit) -> None:
         "Fees": "-6.00 USD",
         "Credits": "-100.00 USD",
         "Paid": "600.00 USD",
+        "Outstanding": "471.00 USD",
     }
     details = page.get_by_role("region", name="Details")
     expect(details).to_contain_text("overdue")

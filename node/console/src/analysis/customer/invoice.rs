@@ -321,9 +321,10 @@ impl Reader<'_> {
     async fn add_status(&mut self) -> Result<()> {
         if self.tables.contains(open_invoices::TABLE) {
             let open = open_invoices::read(self.cx, &any_of("invoice_id", [self.id])).await;
-            let open = self.page.parts.admit("The status", open)?;
-            let status = open.iter().flat_map(open_invoices::statuses).next();
-            self.page.status = status.map(|(_, badge)| badge).unwrap_or_default();
+            let Some(open) = self.page.parts.admit("The status", open)? else { return Ok(()) };
+            self.page.status = open_invoices::statuses(&open).remove(self.id).unwrap_or_default();
+            let outstanding = |row: &Row| ("Outstanding", amount_of(&open, row, "outstanding"));
+            self.page.totals.extend(open.rows.first().map(outstanding));
         }
         Ok(())
     }

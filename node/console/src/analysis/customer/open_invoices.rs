@@ -11,7 +11,8 @@ pub(super) const TABLE: &str = "gold.open_items";
 
 pub(super) async fn read(cx: &Context, condition: &str) -> Result<ResultSet> {
     let sql = format!(
-        "SELECT invoice_id, min(due_date) AS due, current_date AS today, \
+        "SELECT invoice_id, min(coalesce(due_date, invoice_date)) AS due, current_date AS today, \
+                min(currency) AS currency, \
                 sum(outstanding) AS outstanding, sum(awaiting_buyer) AS unpaid \
          FROM {TABLE} WHERE is_current AND outstanding <> 0 AND {condition} GROUP BY 1"
     );
