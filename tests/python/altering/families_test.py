@@ -27,7 +27,7 @@ def test_a_family_goes_and_returns_in_one_step(shop: Shop) -> None:
     node.cli(
         "sql",
         """DROP VIEW rates; ALTER TABLE carts_items ENABLE ROW LEVEL SECURITY;
-        CREATE POLICY known ON carts_items USING (id IN (SELECT id FROM carts))""",
+        CREATE POLICY known ON carts_items USING (carts_id IN (SELECT id FROM carts))""",
     )
     policies = node.sql(query := "SELECT tablename, policyname FROM pg_policies")
 

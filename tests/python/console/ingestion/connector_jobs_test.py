@@ -19,7 +19,8 @@ def shop(database: servers.Database) -> Iterator[tuple[str, psycopg.Connection]]
     url, connection = database.create()
     with connection:
         connection.execute("""CREATE TABLE orders (id int PRIMARY KEY, total int);
-            INSERT INTO orders VALUES (1001, 5), (2, 6); CREATE PUBLICATION lakewright FOR ALL TABLES""")
+            INSERT INTO orders VALUES (1001, 5), (2, 6);
+            CREATE PUBLICATION lakewright FOR ALL TABLES""")
         try:
             yield url.replace("postgres@", "guarded@"), connection
         finally:
@@ -121,7 +122,8 @@ def test_a_changed_password_is_reported_and_replaced(
         return password
 
     password = change_password()
-    assert "connector set-secret shop" in site.node.error("run", "start", "shop", token=token)
+    refused = site.node.cli("run", "start", "shop", token=token, check=False)
+    assert "connector set-secret shop" in refused.stderr
     assert states() == ("failing", True)
     page = visit(site.user("rotation", "operator"))
     page.goto("/connectors")
