@@ -2,7 +2,7 @@
 //!
 //! New rejections are declared in [`rejections`] and stored without text. Older messages are part of
 //! the replicated state, so every release must produce the same bytes. To reword one, add it to
-//! [`templates`]. The audit log shows their stored text.
+//! [`templates`]. The audit log shows their stored text, unless it spells a command.
 
 mod redacted;
 pub(crate) mod rejections;
@@ -33,9 +33,10 @@ fn with_message(mut error: Error) -> Error {
 }
 
 impl AuditEntry {
-    /// Returns why the command was rejected, if it was.
+    /// Returns why the command was rejected, if it was. A log has no use for the remedy.
     pub fn refusal(&self) -> Option<String> {
-        self.refused.clone().map(|error| with_message(error).message)
+        let error = with_message(self.refused.clone()?);
+        Some(display(&[], &error.to_message().problem()).problem())
     }
 }
 
@@ -57,7 +58,7 @@ impl Alert {
 }
 
 /// Returns a message that `apply` has stored, with the remedies that its text spells.
-pub(crate) fn display(templates: &[(&str, &str)], message: &str) -> Message {
+fn display(templates: &[(&str, &str)], message: &str) -> Message {
     for (stored, problem, wording, steps) in templates::ADVISED {
         let Some(values) = arguments(stored, message) else { continue };
         let (used, unused) = values.split_at(problem.matches("{}").count());
