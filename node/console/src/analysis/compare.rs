@@ -18,8 +18,8 @@ use super::customer::movers::Stories;
 use super::look::Look;
 use super::page;
 use super::result::passport::{HIDDEN, Passport};
-use super::result::{in_place, select};
-use crate::web::{Context, Error, Response, Result, fmt};
+use super::result::{select, with_remedies};
+use crate::web::{Context, Error, Markup, Response, Result, fmt};
 
 /// The grains whose periods are offered.
 const GRAINS: [Grain; 5] =
@@ -83,7 +83,7 @@ struct Comparison {
     answer: Option<Answer>,
     history: Option<Bars>,
     passport: Passport,
-    error: String,
+    error: Markup,
 }
 
 struct Subject {
@@ -142,7 +142,7 @@ pub(super) async fn show(cx: Context) -> Result<Response> {
     };
     body.hidden.retain(|(name, _)| !["from", "to", "by"].contains(name));
     let filled = Box::pin(fill(&cx, Subject { ask, look }, &mut body)).await;
-    body.error = in_place(filled)?.1;
+    body.error = with_remedies(&cx, filled)?.1;
     cx.render(page("metrics", &body.title).parent("Metrics", "/metrics"), &body)
 }
 
