@@ -65,8 +65,12 @@ def test_finance_keeps_the_books(site: Site, visit: Visit, tmp_path: Path) -> No
     page.get_by_role("link", name="Month end").click()
     page.get_by_role("link", name="Exchange rates").click()
     form = page.locator("form", has=page.get_by_role("button", name="Save rate"))
-    for name, value in {"currency": "EUR", "rate": "1.25", "from": "2020-01-01"}.items():
+    for name, value in {"currency": "EUT", "rate": "1.25", "from": "2020-01-01"}.items():
         form.locator(f"[name={name}]").fill(value)
+    press(page, "Save rate")
+    # The other fields keep what was typed.
+    expect(form.get_by_role("alert")).to_contain_text("EUT is not the code of a currency")
+    form.locator("[name=currency]").fill("EUR")
     press(page, "Save rate")
     expect(page.locator("main")).to_contain_text("1 EUR = 1.25 USD")
 
