@@ -134,9 +134,10 @@ impl AdminService {
             // The alert itself may have been deleted to make room for newer ones.
             let raised = view.get::<Alerts>(&(tenant, since as u64))?;
             let raised = raised.filter(|alert| alert.kind == kind && alert.subject == subject);
-            let message = raised.map(|alert| alert.message).unwrap_or_default();
+            let pb::Alert { message, advice, .. } =
+                raised.as_ref().map(convert::alert).unwrap_or_default();
             let at = Some(convert::time(since));
-            alerts.push(pb::Alert { at, kind, subject, message, ..Default::default() });
+            alerts.push(pb::Alert { at, kind, subject, message, advice, ..Default::default() });
         }
         let r = request.get_ref();
         let (alerts, next_page_token) = page(alerts, r.page_size, &r.page_token, |a| {
