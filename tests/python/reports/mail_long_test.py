@@ -1,11 +1,13 @@
 """Each occurrence gives one message, across restarts, crashes, restores and copies."""
 
+import contextlib
 import shutil
 import subprocess
 import time
 from datetime import datetime
 from pathlib import Path
 
+from cluster import Cluster
 from lake import Node, clock, wait_until
 
 from .conftest import SETTINGS
@@ -78,6 +80,31 @@ def test_one_message_per_occurrence(tmp_path: Path) -> None:
         server.take(1)
 
 
+def test_another_node_finishes_the_round_of_a_dead_one(tmp_path: Path) -> None:
+    """Each node dies once, so one of them is the tenant's home."""
+    recipients = {"a@outside.example", "b@outside.example"}
+    with (
+        contextlib.closing(Cluster(tmp_path, settings=SETTINGS)) as cluster,
+        MailServer() as server,
+    ):
+        shop = Shop(cluster.start().any())
+        shop.run("mail", "set", *server.flags(), "--allow-outside=outside.example")
+        shop.run("mail", "schedule", "shop", "--every=month", f"--to={','.join(recipients)}")
+        for victim, survivor in zip(
+            cluster.nodes, [*cluster.nodes[1:], cluster.nodes[0]], strict=True
+        ):
+            shop.node = survivor
+            server.refusals = dict.fromkeys(recipients, "451 Try later")
+            assert "will be retried" in shop.run("mail", "send", "shop", check=False).stderr
+            victim.kill()
+            server.refusals = {}
+            assert set(server.take(2)) == recipients
+            wait_until("the round ends", lambda: shop.json("mail", "list")[0]["status"] == "sent")
+            victim.start()
+            cluster.ready(3)
+        assert_quiet(server)
+
+
 def test_a_copy_of_the_lake_sends_nothing(tmp_path: Path) -> None:
     with MailServer() as server:
         with Node(tmp_path / "original", SETTINGS) as node:
@@ -85,7 +112,9 @@ def test_a_copy_of_the_lake_sends_nothing(tmp_path: Path) -> None:
             shop.run("mail", "set", *server.flags())
             shop.run("mail", "schedule", "shop", "--every=week", f"--to={shop.email}")
             node.stop()
-        shutil.copytree(tmp_path / "original", tmp_path / "copy")
+        shutil.copytree(
+            tmp_path / "original", tmp_path / "copy", ignore=shutil.ignore_patterns("*.sock")
+        )
         with Node(tmp_path / "copy", SETTINGS) as shop.node:
             assert "this lake is a copy" in shop.run("mail", "send", "shop", check=False).stderr
             assert server.received == []
@@ -94,7 +123,7 @@ def test_a_copy_of_the_lake_sends_nothing(tmp_path: Path) -> None:
 
 
 def test_a_private_server_must_be_allowed(tmp_path: Path) -> None:
-    settings = ['network.private_addresses={listed=["127.0.0.1"]}']
+    settings = ["network.private_addresses=listed=127.0.0.1"]
     with Node(tmp_path, settings) as node, MailServer() as server:
         other = node.tenant("other", ["admin"])
         refused = node.cli("mail", "set", *server.flags(), token=other, check=False)
