@@ -18,8 +18,9 @@ pub(super) fn describe(
     if message.status() == pb::ConnectorStatus::Active {
         message.set_state(pb::ConnectorStatus::Failing);
     }
-    let reason =
-        failure.reason.unwrap_or_else(|| "the last attempt to read the source failed".into());
+    let reason = failure
+        .reason
+        .unwrap_or_else(|| "the last attempt failed, and a test gives the cause".into());
     let reason =
         advise_credentials(services, connector, Error::new(ErrorCode::Unavailable, reason));
     let mut advice = Vec::new();

@@ -11,6 +11,7 @@ use serde_json::Value;
 use super::{Flow, Part};
 use crate::ingestion::connector_draft::Draft;
 use crate::ingestion::connectors::check_name;
+use crate::ingestion::stream_tables::StreamTables;
 
 /// A summary of a source, or why it cannot be read.
 type Outcome = Result<String, Message>;
@@ -30,6 +31,9 @@ impl<'a> Flow<'a> {
                     true => self.test_files(part, &mut draft).boxed().await?,
                     false => draft.test().boxed().await?,
                 };
+                if outcome.is_ok() {
+                    self.check_table_names(&draft).boxed().await?;
+                }
                 (Some(draft), outcome)
             }
         };
@@ -37,6 +41,19 @@ impl<'a> Flow<'a> {
         let message = outcome.unwrap_or_else(|cause| advice::text(cause, &mut self.done.advice));
         self.done.checks.push(pb::ConnectorCheck { connector: part.name.clone(), ok, message });
         Ok(draft)
+    }
+
+    /// Fails if the request names a table that a stream cannot get.
+    async fn check_table_names(&self, draft: &Draft<'_>) -> Result<(), Error> {
+        let choices = &self.request.get_ref().tables;
+        // The folder of an unsaved connector may be on another node. The pin checks the names again.
+        if !choices.is_empty()
+            && let Ok(discovered) = draft.source()?.discover().await
+        {
+            let tables = StreamTables::read(self.admin.services(), &draft.connector)?;
+            tables.assign(tables.describe(discovered)?, choices)?;
+        }
+        Ok(())
     }
 
     /// Drafts a new connector, or a change of the one with its name.

@@ -118,8 +118,14 @@ impl AdminService {
         Ok(flow.done)
     }
 
-    /// Names the only stream of a folder, and therefore its table, after the folder.
-    fn name_stream(&self, tenant: TenantId, part: &mut Part) -> Result<(), Error> {
+    /// Names the only stream of a folder, and therefore its table, after the folder. A connector that
+    /// `has_tables` keeps its stream.
+    fn name_stream(
+        &self,
+        tenant: TenantId,
+        part: &mut Part,
+        has_tables: bool,
+    ) -> Result<(), Error> {
         let is_unnamed = part.config["stream"].is_null() && part.config["stream_by"].is_null();
         if part.kind != SourceKind::Files || part.pack.is_some() || !is_unnamed {
             return Ok(());
@@ -127,7 +133,7 @@ impl AdminService {
         let Some(url) = part.config["url"].as_str() else { return Ok(()) };
         let stored = self.connector(tenant, &part.name).ok();
         let stored = stored.and_then(|old| serde_json::from_str::<Value>(&old.config_json).ok());
-        let stream = match stored.filter(|old| old["url"] == url) {
+        let stream = match stored.filter(|old| has_tables && old["url"] == url) {
             Some(old) => old["stream"].clone(),
             None => {
                 let folder = table_name(url.trim_end_matches('/'));
@@ -194,13 +200,19 @@ impl Flow<'_> {
         Ok(!view.scan::<SourceShards>(&(self.tenant, connector.id))?.is_empty())
     }
 
+    /// Returns whether an earlier call has decided where a connector's records go.
+    fn has_tables(&self, part: &Part) -> Result<bool, Error> {
+        Ok(self.has_run(part)? || self.is_pinned(&table_name(&part.name))?)
+    }
+
     /// Returns the connectors of the request's form, or else the stored one that it names.
     fn parts(&self) -> Result<Vec<Part>, Error> {
         let r = self.request.get_ref();
         if let Some(settings) = &r.settings {
             let mut parts = forms::parts(settings, &r.name, self.tenant)?;
             for part in &mut parts {
-                self.admin.name_stream(self.tenant, part)?;
+                let has_tables = self.has_tables(part)?;
+                self.admin.name_stream(self.tenant, part, has_tables)?;
             }
             return Ok(parts);
         }
@@ -240,8 +252,7 @@ impl Flow<'_> {
             load.name = name.to_owned();
         } else {
             let Assignment { mapped, inferred: tables } = self.assign_tables(part).await?;
-            let has_own_tables = self.has_run(part)? || self.is_pinned(&table_name(&part.name))?;
-            if !mapped.is_empty() && (tables.is_empty() || has_own_tables) {
+            if !mapped.is_empty() && (tables.is_empty() || self.has_tables(part)?) {
                 return Ok(());
             }
             let nested = self.request.get_ref().nested.clone();
@@ -273,13 +284,15 @@ impl Flow<'_> {
             return Ok(assignment);
         }
         for pb::Stream { source_name, table, .. } in &assignment.mapped {
-            self.done.notices.push(format!("{source_name} is added to the existing table {table}"));
+            self.done
+                .notices
+                .push(format!("Stream {source_name} feeds the existing table {table}"));
         }
         let names = StreamNames::of(&connector);
         for (stream, table) in &assignment.inferred {
             let source_name = names.at_source(stream);
             if *table != stream_table_name(source_name) {
-                self.done.notices.push(format!("{source_name} gets the new table {table}"));
+                self.done.notices.push(format!("Stream {source_name} gets the new table {table}"));
             }
         }
         Ok(assignment)
