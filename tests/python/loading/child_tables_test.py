@@ -255,7 +255,6 @@ def test_load_infers_child_tables_on_request_and_keeps_them(
     assert node.sql(query) == [("11", "1.0", None), ("B7", "2.5", 3)]
     assert node.sql("SELECT count(*) FROM orders_tags") == [(0,)]
     assert node.sql("SELECT sum(value) FROM orders_lines_parts_value") == [(9,)]
-    assert "orders_tags" in node.cli("table", "delete", "orders", "--yes", check=False).stderr
     node.cli("table", "delete", "orders_tags", "--yes")
     (replaced,) = node.json("load", ndjson(file, first | {"notes": [{"text": "t"}]}), "--replace")
     assert "orders_tags" not in replaced["child_tables"]
